@@ -2,7 +2,7 @@
 import config from "./deno.json" with { type: "json" };
 import { denoHost } from "./lib/commands/deno_host.ts";
 import { runCommandIn, runNode } from "./lib/commands/dispatcher.ts";
-import { pipe } from "./lib/stdio/pipe.ts";
+import { pipe } from "./lib/core/stdio/pipe.ts";
 
 const host = denoHost(import.meta, config.version);
 
@@ -13,11 +13,11 @@ if (commandCode !== undefined) Deno.exit(commandCode);
 const { TextLineStream } = await import("@std/streams/text-line-stream")
   .catch((error) => {
     if (error.code !== "ERR_MODULE_NOT_FOUND") throw error;
-    return import("./lib/stdio/text_line_stream.ts"); // JSR is out of reach
+    return import("./lib/core/stdio/text_line_stream.ts"); // JSR is out of reach
   });
 
 // `runNode` reads the options, and creates a `Node` with a workload's handlers.
-// By default, they are those of `lib/workloads/callbacks.ts`.
+// By default, they are those of `lib/protocols/solutions/callbacks.ts`.
 const code = await runNode(
   Deno.args,
   host,

@@ -15,7 +15,7 @@ import {
   linKvWorkload,
   Simulation,
   type Workload,
-} from "../lib/sim/mod.ts";
+} from "../lib/testing/sim/mod.ts";
 import type { Sample, Suite } from "./harness.ts";
 
 const SIZES = [10, 100, 1000];

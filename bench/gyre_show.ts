@@ -6,10 +6,10 @@
 import { spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { NO_WORDS, testCommandOf } from "../lib/commands/test_options.ts";
-import { writeMessages } from "../lib/report/store/messages_file.ts";
-import { TimedLogs } from "../lib/report/store/timed_logs.ts";
-import type { SentMessage } from "../lib/runner/network.ts";
-import { EMPTY_RESULT } from "../lib/search/nodes/test_result.ts";
+import { writeMessages } from "../lib/tools/report/store/messages_file.ts";
+import { TimedLogs } from "../lib/tools/report/store/timed_logs.ts";
+import type { SentMessage } from "../lib/tools/runner/network.ts";
+import { EMPTY_RESULT } from "../lib/tools/search/nodes/test_result.ts";
 
 const MESSAGES = 500_000;
 const NODES = 25;

@@ -8,25 +8,28 @@
  */
 import process from "node:process";
 import { parseArgs } from "node:util";
-import type { Finding } from "../lib/checkers/history.ts";
+import type { Finding } from "../lib/testing/checkers/history.ts";
 import { readArguments } from "../lib/commands/test_options.ts";
-import { diagnose, type Diagnosed } from "../lib/diagnosis/diagnose.ts";
-import { maelstromServices } from "../lib/maelstrom/services.ts";
-import { createWorkload, WORKLOAD_NAMES } from "../lib/maelstrom/workloads.ts";
-import { reportPage } from "../lib/report/pages/report_page.ts";
+import { diagnose, type Diagnosed } from "../lib/tools/diagnosis/diagnose.ts";
+import { maelstromServices } from "../lib/testing/maelstrom/services.ts";
+import {
+  createWorkload,
+  WORKLOAD_NAMES,
+} from "../lib/testing/maelstrom/workloads.ts";
+import { reportPage } from "../lib/tools/report/pages/report_page.ts";
 import { verdictLines } from "../tests/support/verdict_lines.ts";
-import type { Message } from "../lib/rpc/message.ts";
+import type { Message } from "../lib/core/rpc/message.ts";
 import {
   checkHistory,
   findHints,
   outcomeOf,
-} from "../lib/runner/conclusion.ts";
-import { Load } from "../lib/runner/load.ts";
-import { MessageLog } from "../lib/runner/message_log.ts";
-import { TestNetwork } from "../lib/runner/network.ts";
-import type { TestResult } from "../lib/runner/result.ts";
+} from "../lib/tools/runner/conclusion.ts";
+import { Load } from "../lib/tools/runner/load.ts";
+import { MessageLog } from "../lib/tools/runner/message_log.ts";
+import { TestNetwork } from "../lib/tools/runner/network.ts";
+import type { TestResult } from "../lib/tools/runner/result.ts";
 import { Random } from "../lib/util/random.ts";
-import { ManualScheduler } from "../tests/runner/manual_scheduler.ts";
+import { ManualScheduler } from "../tests/tools/runner/manual_scheduler.ts";
 
 const SEED = 1;
 /** The largest time that a node takes to reply, in µs. */

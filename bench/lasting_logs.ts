@@ -1,5 +1,5 @@
 /** A `kafka` workload that measures the delay of polls. */
-import { kafkaWorkload, type Workload } from "../lib/sim/mod.ts";
+import { kafkaWorkload, type Workload } from "../lib/testing/sim/mod.ts";
 
 /**
  * Creates a workload that uses the same logs for the whole run, and polls them from

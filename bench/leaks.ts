@@ -1,7 +1,7 @@
 /** Measures the time that `gyre leaks` takes for correct nodes. */
 import { fileURLToPath } from "node:url";
 import { outcome } from "../tests/support/outcome.ts";
-import { CASES } from "../tests/virtual/leaks/nodes.ts";
+import { CASES } from "../tests/fixtures/leaks/nodes.ts";
 import { mainOf } from "./commit.ts";
 import type { Benchmark, Suite } from "./harness.ts";
 

@@ -1,10 +1,10 @@
 /** Measures echo over NATS, beside the NATS client's own `request`. */
 import { connect as connectRaw } from "@nats-io/transport-node";
 import { TextLineStream } from "@std/streams/text-line-stream";
-import { findProgram } from "../lib/process/find_program.ts";
+import { findProgram } from "../lib/tools/process/find_program.ts";
 import { Node } from "../lib/mod.ts";
-import { connect } from "../lib/nats/node.ts";
-import { startServer } from "../lib/nats/server.ts";
+import { connect } from "../lib/protocols/nats/node.ts";
+import { startServer } from "../lib/tools/up/server.ts";
 import { processCpuMs } from "./cpu.ts";
 import type { Prepared, Sample, Suite } from "./harness.ts";
 

@@ -1,7 +1,7 @@
 /** Answers echo requests over NATS: as a node, and as a bare subscription. */
 import { connect as connectRaw } from "@nats-io/transport-node";
 import { echo, Node } from "../lib/mod.ts";
-import { connect } from "../lib/nats/node.ts";
+import { connect } from "../lib/protocols/nats/node.ts";
 
 const [server] = Deno.args;
 const raw = await connectRaw({ servers: server! });

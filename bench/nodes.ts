@@ -69,7 +69,7 @@ export const nodes: Record<string, NodeProgram> = {
     build: () =>
       exists(
         "dist/node/main.mjs",
-        "deno task npm && deno run -A tests/npm/node_project.ts",
+        "deno task npm && deno run -A tests/end_to_end/npm/node_project.ts",
       ),
   },
   "TextLineStream": {

@@ -1,5 +1,5 @@
 /** Measures how fast the nodes of `gyre up` answer again after an outage of a NATS server. */
-import { freezeServer, restartServer } from "../tests/nats/outages.ts";
+import { freezeServer, restartServer } from "../tests/tools/up/outages.ts";
 import { MS_AT_MOST, type Suite } from "./harness.ts";
 
 const OUTAGES: Record<string, () => Promise<number>> = {

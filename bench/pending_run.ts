@@ -3,7 +3,7 @@
  * `pending_run.ts VARIANT COUNT` prints the sample as JSON. Needs
  * `--v8-flags=--expose-gc`.
  */
-import { PendingRpcs } from "../lib/rpc/pending_rpcs.ts";
+import { PendingRpcs } from "../lib/core/rpc/pending_rpcs.ts";
 import { processCpuMs, threadCpuMs } from "./cpu.ts";
 import type { Sample } from "./harness.ts";
 import { bytesInUse } from "./memory.ts";

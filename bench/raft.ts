@@ -2,14 +2,14 @@
 /** Measures the latency, messages and downtime of `lin-kv` on Raft. */
 import { markdownTable } from "npm:markdown-table@3.1.0";
 import { type AnyNode, linKv, Node } from "../lib/mod.ts";
-import { raftOf } from "../lib/raft/replica.ts";
+import { raftOf } from "../lib/protocols/raft/replica.ts";
 import {
   type Fault,
   type Latency,
   linKvWorkload,
   Simulation,
   type SimulationOptions,
-} from "../lib/sim/mod.ts";
+} from "../lib/testing/sim/mod.ts";
 import { waits } from "./cluster.ts";
 import { threadCpuMs } from "./cpu.ts";
 import type { Suite } from "./harness.ts";

@@ -15,7 +15,7 @@ import {
   Simulation,
   type SimulationOptions,
   type Workload,
-} from "../lib/sim/mod.ts";
+} from "../lib/testing/sim/mod.ts";
 
 const OPERATIONS = 100_000;
 const HOUR_MS = 3_600_000;

@@ -1,9 +1,9 @@
 /** Measures how the CPU time of simulations grows with the number of operations. */
 import { processCpuMs } from "./cpu.ts";
 import type { Sample } from "./harness.ts";
-import { Simulation, type Workload } from "../lib/sim/mod.ts";
-import type { Scenario } from "../lib/sim/scenarios/scenario.ts";
-import { SCENARIOS } from "../lib/sim/scenarios/scenarios.ts";
+import { Simulation, type Workload } from "../lib/testing/sim/mod.ts";
+import type { Scenario } from "../lib/testing/sim/scenarios/scenario.ts";
+import { SCENARIOS } from "../lib/testing/sim/scenarios/scenarios.ts";
 
 const OPERATIONS = 1500;
 const FACTOR = 10;

@@ -5,7 +5,7 @@
  */
 import { TextLineStream } from "@std/streams/text-line-stream";
 import { callbacks, Node } from "../lib/mod.ts";
-import { serve } from "../lib/stdio/mod.ts";
+import { serve } from "../lib/core/stdio/mod.ts";
 
 const node = new Node({ log: () => {} }); // logging would distort the measurement
 callbacks(node);

@@ -9,10 +9,10 @@
 import { execFileSync } from "node:child_process";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import { CHALLENGES } from "../lib/maelstrom/challenges.ts";
-import { BUGS, programOf } from "../tests/virtual/bugs/bugs.ts";
-import { CASES } from "../tests/virtual/leaks/nodes.ts";
-import { stopsPerMessage } from "../tests/virtual/native/stops.ts";
+import { CHALLENGES } from "../lib/testing/maelstrom/challenges.ts";
+import { BUGS, programOf } from "../tests/fixtures/bugs/bugs.ts";
+import { CASES } from "../tests/fixtures/leaks/nodes.ts";
+import { stopsPerMessage } from "../tests/tools/process/native/stops.ts";
 import { mainOf } from "./commit.ts";
 import { processCpuMs } from "./cpu.ts";
 import type { Benchmark, Sample, Suite } from "./harness.ts";

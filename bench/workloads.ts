@@ -22,7 +22,7 @@ import {
   txnRwRegisterWorkload,
   uniqueIdsWorkload,
   type Workload,
-} from "../lib/sim/mod.ts";
+} from "../lib/testing/sim/mod.ts";
 import { lastingLogs } from "./lasting_logs.ts";
 import type { Suite } from "./harness.ts";
 import { format } from "./report.ts";

@@ -13,8 +13,8 @@
  *
  * @module
  */
-export type { NodeHooks } from "./node/hooks.ts";
-export type { LogFacts } from "./node/log_facts.ts";
+export type { NodeHooks } from "./core/node/hooks.ts";
+export type { LogFacts } from "./core/node/log_facts.ts";
 export { type Clock, MAX_DELAY_MS, systemClock } from "./util/clock.ts";
 export {
   ErrorCode,
@@ -22,8 +22,8 @@ export {
   RpcError,
   type RpcErrorOptions,
 } from "./util/errors.ts";
-export { rpcAll, rpcHedged, rpcQuorum } from "./peers/fan_out.ts";
-export type { Journal } from "./raft/journal.ts";
+export { rpcAll, rpcHedged, rpcQuorum } from "./protocols/peers/fan_out.ts";
+export type { Journal } from "./protocols/raft/journal.ts";
 export {
   type Body,
   decode,
@@ -31,21 +31,25 @@ export {
   MAX_DEPTH,
   MAX_PARTS,
   type Message,
-} from "./rpc/message.ts";
-export { chunks, Gossip, type GossipOptions } from "./peers/gossip.ts";
+} from "./core/rpc/message.ts";
+export {
+  chunks,
+  Gossip,
+  type GossipOptions,
+} from "./protocols/peers/gossip.ts";
 export {
   type GossipPeers,
   type Neighbourhood,
   star,
   type StarOptions,
   type Topology,
-} from "./peers/topology.ts";
+} from "./protocols/peers/topology.ts";
 export {
   type AnyNode,
   type AskingNode,
   Node,
   type NodeStats,
-} from "./node/node.ts";
+} from "./core/node/node.ts";
 export type {
   CheckedHandler,
   Handler,
@@ -54,22 +58,22 @@ export type {
   ReplyBody,
   SendBody,
   TypedHandler,
-} from "./node/handler.ts";
+} from "./core/node/handler.ts";
 export {
   type HandlerOptions,
   LOG_LEVELS,
   type LogLevel,
   type NodeOptions,
   type Transport,
-} from "./node/options.ts";
-export type { RpcCallback } from "./rpc/pending_rpcs.ts";
+} from "./core/node/options.ts";
+export type { RpcCallback } from "./core/rpc/pending_rpcs.ts";
 export {
   type Machine,
   Replica,
   type ReplicaOptions,
   type StateMachine,
-} from "./raft/replica.ts";
-export type { PendingRpcsStats, ReapReport } from "./rpc/rpc_stats.ts";
+} from "./protocols/raft/replica.ts";
+export type { PendingRpcsStats, ReapReport } from "./core/rpc/rpc_stats.ts";
 export type {
   Answer,
   HedgeOptions,
@@ -78,29 +82,29 @@ export type {
   RetryOptions,
   RpcCaller,
   RpcOptions,
-} from "./node/call_options.ts";
-export type { CheckedBody, RpcReply } from "./node/call_types.ts";
-export { retry } from "./node/retry.ts";
-export { type Key, Kv, type KvService } from "./node/kv.ts";
+} from "./core/node/call_options.ts";
+export type { CheckedBody, RpcReply } from "./core/node/call_types.ts";
+export { retry } from "./core/node/retry.ts";
+export { type Key, Kv, type KvService } from "./core/node/kv.ts";
 export {
   broadcast,
   type BroadcastAim,
   type BroadcastOptions,
-} from "./workloads/broadcast.ts";
-export { callbacks } from "./workloads/callbacks.ts";
-export { echo } from "./workloads/echo.ts";
-export { gCounter } from "./workloads/g_counter.ts";
-export { gSet } from "./workloads/g_set.ts";
-export { kafka } from "./workloads/kafka.ts";
-export { linKv } from "./workloads/lin_kv.ts";
-export { pnCounter } from "./workloads/pn_counter.ts";
-export { replicatedKafka } from "./workloads/replicated_kafka.ts";
+} from "./protocols/solutions/broadcast.ts";
+export { callbacks } from "./protocols/solutions/callbacks.ts";
+export { echo } from "./protocols/solutions/echo.ts";
+export { gCounter } from "./protocols/solutions/g_counter.ts";
+export { gSet } from "./protocols/solutions/g_set.ts";
+export { kafka } from "./protocols/solutions/kafka.ts";
+export { linKv } from "./protocols/solutions/lin_kv.ts";
+export { pnCounter } from "./protocols/solutions/pn_counter.ts";
+export { replicatedKafka } from "./protocols/solutions/replicated_kafka.ts";
 export {
   replicatedTxnRwRegister,
   txnListAppend,
-} from "./workloads/transactions.ts";
-export { txnRwRegister } from "./workloads/txn_rw_register.ts";
-export { uniqueIds } from "./workloads/unique_ids.ts";
+} from "./protocols/solutions/transactions.ts";
+export { txnRwRegister } from "./protocols/solutions/txn_rw_register.ts";
+export { uniqueIds } from "./protocols/solutions/unique_ids.ts";
 export type {
   BodyIds,
   Exchange,
@@ -118,7 +122,7 @@ export type {
   TypedResult,
   Untyped,
   WithoutProtocol,
-} from "./node/protocol.ts";
+} from "./core/node/protocol.ts";
 export type {
   BroadcastProtocol,
   CounterProtocol,
@@ -135,4 +139,4 @@ export type {
   TxnRead,
   TxnRwRegisterProtocol,
   UniqueIdsProtocol,
-} from "./node/protocols.ts";
+} from "./core/node/protocols.ts";

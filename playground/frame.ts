@@ -1,6 +1,6 @@
 /** The data of one animation frame, which the worker sends to the page. */
 import type { Linked } from "./linked.ts";
-import type { ReplicaSnapshot } from "../lib/sim/scenarios/replica_snapshot.ts";
+import type { ReplicaSnapshot } from "../lib/testing/sim/scenarios/replica_snapshot.ts";
 
 /** A message in flight. */
 export interface Flying {

@@ -1,5 +1,5 @@
 /** Explanations with links, which the worker sends to the page. */
-import { type Phrase, textOf } from "../lib/diagnosis/words/phrases.ts";
+import { type Phrase, textOf } from "../lib/testing/explain/phrases.ts";
 
 /** A part of an explanation. It may link to a time, a message or a lesson. */
 export type Linked = Phrase | { lesson: number };

@@ -1,5 +1,5 @@
 /** A line of the log, which the worker sends to the page. */
-import type { LogLevel } from "../lib/node/node.ts";
+import type { LogLevel } from "../lib/core/node/node.ts";
 
 /** The maximum number of lines that the page shows. */
 export const MOST_LOG_LINES = 500;

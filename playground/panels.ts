@@ -1,6 +1,6 @@
 /** The data of the panels. */
-import type { InterventionOutcome } from "../lib/sim/cluster/intervention.ts";
-import type { ReplicaSnapshot } from "../lib/sim/scenarios/replica_snapshot.ts";
+import type { InterventionOutcome } from "../lib/testing/sim/cluster/intervention.ts";
+import type { ReplicaSnapshot } from "../lib/testing/sim/scenarios/replica_snapshot.ts";
 import type { Verdict } from "./frame.ts";
 import type { Failure } from "./failure.ts";
 import type { LogLine } from "./log_line.ts";

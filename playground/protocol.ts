@@ -3,7 +3,7 @@ import type {
   Intervention,
   InterventionAction,
   LinkedRun,
-} from "../lib/sim/mod.ts";
+} from "../lib/testing/sim/mod.ts";
 import type { Failure } from "./failure.ts";
 import type { Frame } from "./frame.ts";
 import type { MessageDetails, PanelQuery, Panels } from "./panels.ts";

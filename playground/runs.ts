@@ -1,5 +1,5 @@
 /** Creates the runs that the page shows. */
-import type { LinkedOptions, LinkedRun } from "../lib/sim/mod.ts";
+import type { LinkedOptions, LinkedRun } from "../lib/testing/sim/mod.ts";
 
 /** The workloads whose nodes replicate by Raft. */
 export const REPLICATED: readonly string[] = [

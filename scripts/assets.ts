@@ -1,5 +1,5 @@
 /**
- * Builds the assets of `lib/process/assets.ts` into `dist/`, unless they are up to
+ * Builds the assets of `lib/tools/process/assets.ts` into `dist/`, unless they are up to
  * date. As a program, it builds the one that its argument names.
  */
 import { existsSync, renameSync, writeFileSync } from "node:fs";
@@ -7,8 +7,12 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import config from "../deno.json" with { type: "json" };
 import { CONTENTS, readPackage } from "../lib/commands/new/package.ts";
-import { type Asset, assetPath, isCurrent } from "../lib/process/assets.ts";
-import { pack } from "../lib/process/files.ts";
+import {
+  type Asset,
+  assetPath,
+  isCurrent,
+} from "../lib/tools/process/assets.ts";
+import { pack } from "../lib/tools/process/files.ts";
 import { compilePackage } from "./npm/compile.ts";
 import { buildPlayer } from "./playground/player.ts";
 

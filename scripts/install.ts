@@ -3,8 +3,8 @@ import { cpSync, existsSync, readFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { delimiter, dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import { findProgram } from "../lib/process/find_program.ts";
-import { isWindows } from "../lib/process/system/system.ts";
+import { findProgram } from "../lib/tools/process/find_program.ts";
+import { isWindows } from "../lib/tools/system/system.ts";
 import { nonEmpty } from "../lib/util/command_line.ts";
 import { quoted } from "../lib/util/shell.ts";
 import { readTask } from "./options.ts";
@@ -99,8 +99,8 @@ function prepare(deno: string): void {
   const steps = [
     [
       "cache",
-      "lib/process/wasi/shim.ts",
-      "lib/search/nodes/strip_types.ts",
+      "lib/tools/process/wasi/shim.ts",
+      "lib/tools/search/nodes/strip_types.ts",
       "lib/commands/challenges/stated/shell_words.ts",
     ],
     ["run", "-A", "scripts/assets.ts", "player.txt"],

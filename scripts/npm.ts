@@ -6,7 +6,7 @@ import { dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import config from "../deno.json" with { type: "json" };
 import { readPackage } from "../lib/commands/new/package.ts";
-import { writeFiles } from "../lib/process/files.ts";
+import { writeFiles } from "../lib/tools/process/files.ts";
 import { nonEmpty } from "../lib/util/command_line.ts";
 import { buildAsset } from "./assets.ts";
 import { create } from "./npm/tar.ts";

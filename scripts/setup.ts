@@ -37,7 +37,9 @@ const jsr = new URL(
 
 /** The exports that Gyre uses of each package, and their stand-ins. */
 const STANDINS = {
-  "@std/streams": { "./text-line-stream": "../lib/stdio/text_line_stream.ts" },
+  "@std/streams": {
+    "./text-line-stream": "../lib/core/stdio/text_line_stream.ts",
+  },
   "@std/assert": { ".": "./standins/assert.ts" },
 };
 type Name = keyof typeof STANDINS;

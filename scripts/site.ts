@@ -5,8 +5,8 @@ import { fileURLToPath } from "node:url";
 import { Marked } from "npm:marked@18.2.1";
 // deno-lint-ignore no-import-prefix
 import { gfmHeadingId } from "npm:marked-gfm-heading-id@4.1.4";
-import { coloured } from "../lib/report/pages/formatter.ts";
-import { LOGO, page } from "../lib/report/pages/page.ts";
+import { coloured } from "../lib/tools/report/pages/formatter.ts";
+import { LOGO, page } from "../lib/tools/report/pages/page.ts";
 import { nonEmpty } from "../lib/util/command_line.ts";
 import { readTask } from "./options.ts";
 import { build } from "./playground/build.ts";
@@ -19,15 +19,15 @@ const CONTENTS = [
   "LICENSE",
   "docs",
   "lib/commands/README.md",
-  "lib/diagnosis/README.md",
-  "lib/process/README.md",
-  "lib/raft/README.md",
-  "lib/search/README.md",
+  "lib/tools/diagnosis/README.md",
+  "lib/tools/process/README.md",
+  "lib/protocols/raft/README.md",
+  "lib/tools/search/README.md",
   "playground/README.md",
   "bench/README.md",
   "bench/results",
   "tests/gallery/README.md",
-  "tests/verdicts/README.md",
+  "tests/fixtures/verdicts/README.md",
 ];
 /** Matches the documents that become the index of their folder. */
 const README = /(^|\/)README\.md$/;

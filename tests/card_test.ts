@@ -2,8 +2,8 @@
 import { assertEquals } from "@std/assert";
 import { runNode } from "../lib/commands/dispatcher.ts";
 import { callbacks } from "../lib/mod.ts";
-import { pipe } from "../lib/stdio/pipe.ts";
-import { TestNode } from "../lib/testing/mod.ts";
+import { pipe } from "../lib/core/stdio/pipe.ts";
+import { TestNode } from "../lib/testing/unit/mod.ts";
 import { SAMPLES } from "./support/samples.ts";
 import { memoryStreams } from "./support/memory_streams.ts";
 

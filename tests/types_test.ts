@@ -25,9 +25,9 @@ import {
   type TxnRwRegisterProtocol,
   type UniqueIdsProtocol,
 } from "../lib/mod.ts";
-import { Simulation } from "../lib/sim/mod.ts";
-import { serve } from "../lib/stdio/mod.ts";
-import { TestNode, type TestNodeOptions } from "../lib/testing/mod.ts";
+import { Simulation } from "../lib/testing/sim/mod.ts";
+import { serve } from "../lib/core/stdio/mod.ts";
+import { TestNode, type TestNodeOptions } from "../lib/testing/unit/mod.ts";
 
 interface Read {
   type: "read";

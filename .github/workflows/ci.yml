@@ -1,4 +1,4 @@
-# Runs the checks in tests/checks/table.ts. Pushes and pull requests get the short
+# Runs the checks in tests/harness/table.ts. Pushes and pull requests get the short
 # form, with fixed seeds. The weekly run and releases get the full one, with fresh seeds.
 name: ci
 on:

@@ -1,6 +1,6 @@
 /** `gyre ask`: sends a request to a node of `gyre up`. */
-import { ask, readRequest, showReply } from "../nats/ask.ts";
-import { checkToken } from "../nats/subjects.ts";
+import { ask, readRequest, showReply } from "../tools/up/ask.ts";
+import { checkToken } from "../protocols/nats/subjects.ts";
 import { runCommand, UsageError } from "../util/command_line.ts";
 import { CLUSTER_FLAGS, ENVIRONMENT, withCluster } from "./cluster_flags.ts";
 

@@ -1,13 +1,13 @@
 /** Builds the source that `--bin` names, once, before a command's tests. */
-import { lackOfNative } from "../process/native/open.ts";
-import type { Source, Target } from "../runtimes/runtime.ts";
-import { keepProgram } from "../runtimes/shared/cache.ts";
+import { lackOfNative } from "../tools/process/native/open.ts";
+import type { Source, Target } from "../tools/languages/runtime.ts";
+import { keepProgram } from "../tools/languages/shared/cache.ts";
 import {
   BuildFailure,
   InterruptedBuild,
   ProgramError,
   UnbuiltProgram,
-} from "../runtimes/shared/toolchain.ts";
+} from "../tools/languages/shared/toolchain.ts";
 
 /** If a build takes longer than this, in ms, Gyre prints "Building …". */
 const LONG_BUILD_MS = 2000;

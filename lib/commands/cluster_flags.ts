@@ -4,9 +4,9 @@ import {
   type Connection,
   ConnectionFailure,
   connectTo,
-} from "../nats/connection.ts";
-import { DEFAULT_SERVER, readLogin } from "../nats/login.ts";
-import { checkToken, Subjects } from "../nats/subjects.ts";
+} from "../protocols/nats/connection.ts";
+import { DEFAULT_SERVER, readLogin } from "../protocols/nats/login.ts";
+import { checkToken, Subjects } from "../protocols/nats/subjects.ts";
 import type { Flags, FlagValues } from "../util/command_line.ts";
 
 /** Parses a flag whose value must be valid as part of a NATS subject. */

@@ -1,6 +1,6 @@
 /** Runs `gyre`: one of its commands, or the node of a workload. */
-import { runProgram } from "../stdio/run.ts";
-import { type Connect, connectTo } from "../stdio/serve.ts";
+import { runProgram } from "../core/stdio/run.ts";
+import { type Connect, connectTo } from "../core/stdio/serve.ts";
 import { type Command, COMMANDS, type Self } from "./commands.ts";
 import { SUBCOMMANDS } from "./nodes.ts";
 
@@ -42,11 +42,11 @@ export async function runCommandIn(
     );
   const module: { main: Command } = await load(`commands/${name}`);
   const terminal: { guardConsole(): void } = await load(
-    "report/terminal/safe_console",
+    "tools/report/terminal/safe_console",
   );
   terminal.guardConsole();
   const errors: { reportUncaught(command: string): void } = await load(
-    "report/terminal/unexpected_error",
+    "tools/report/terminal/unexpected_error",
   );
   errors.reportUncaught(`gyre ${name}`);
   return await module.main(rest, { ...host.self(), version: host.version });

@@ -1,23 +1,29 @@
 /** `gyre leaks`: finds leaked callbacks in any program. */
 import process from "node:process";
-import { nodeErrorOf } from "../diagnosis/analysis/node_error.ts";
-import type { ChosenChallenge } from "../diagnosis/analysis/summary.ts";
-import { THRESHOLDS } from "../leaks/by_line/thresholds.ts";
-import { findLeaks } from "../leaks/find_leaks.ts";
-import { saveLeaks } from "../leaks/report.ts";
-import type { LeakOptions } from "../leaks/sample.ts";
-import type { LeakResult, NoVerdict } from "../leaks/verdict.ts";
-import { progressText, verdictLines } from "../leaks/words.ts";
-import { CHALLENGES, workloadOf } from "../maelstrom/challenges.ts";
-import { createWorkload, WORKLOAD_NAMES } from "../maelstrom/workloads.ts";
-import { lackOfNative } from "../process/native/open.ts";
-import { openMachine } from "../process/open_machine.ts";
-import { isWebAssembly } from "../process/program_file.ts";
-import { type Invocation, invocationOf } from "../report/pages/first_screen.ts";
-import { createStore, LEAK_GRADES } from "../report/store/store.ts";
-import { withStore } from "../report/terminal/command_result.ts";
-import type { TestOptions } from "../runner/options.ts";
-import { sourceAt } from "../runtimes/source.ts";
+import { nodeErrorOf } from "../tools/diagnosis/analysis/node_error.ts";
+import type { ChosenChallenge } from "../tools/diagnosis/analysis/summary.ts";
+import { THRESHOLDS } from "../tools/leaks/by_line/thresholds.ts";
+import { findLeaks } from "../tools/leaks/find_leaks.ts";
+import { saveLeaks } from "../tools/leaks/report.ts";
+import type { LeakOptions } from "../tools/leaks/sample.ts";
+import type { LeakResult, NoVerdict } from "../tools/leaks/verdict.ts";
+import { progressText, verdictLines } from "../tools/leaks/words.ts";
+import { CHALLENGES, workloadOf } from "../testing/maelstrom/challenges.ts";
+import {
+  createWorkload,
+  WORKLOAD_NAMES,
+} from "../testing/maelstrom/workloads.ts";
+import { lackOfNative } from "../tools/process/native/open.ts";
+import { openMachine } from "../tools/process/open_machine.ts";
+import { isWebAssembly } from "../tools/process/program_file.ts";
+import {
+  type Invocation,
+  invocationOf,
+} from "../tools/report/pages/first_screen.ts";
+import { createStore, LEAK_GRADES } from "../tools/report/store/store.ts";
+import { withStore } from "../tools/report/terminal/command_result.ts";
+import type { TestOptions } from "../tools/runner/options.ts";
+import { sourceAt } from "../tools/languages/source.ts";
 import {
   type CommandLine,
   type Flags,

@@ -1,25 +1,25 @@
 /** The step after the verdict of `gyre test` or `gyre sim`, which adds the lines of the user's code. */
 import { join, relative } from "node:path";
-import { leadOf } from "../inspect/lead.ts";
-import { findLines, linesIn } from "../lines/find_lines.ts";
-import { lackOfObserver } from "../lines/observable.ts";
-import type { ObservedRun } from "../lines/observed_run.ts";
-import type { FailedRun } from "../lines/repeat.ts";
-import type { Machine } from "../process/machine.ts";
-import type { FoundLines } from "../report/evidence/told_run.ts";
-import { REPEAT_FILE } from "../report/store/messages_file.ts";
+import { leadOf } from "../tools/debugging/lead.ts";
+import { findLines, linesIn } from "../tools/source_lines/find_lines.ts";
+import { lackOfObserver } from "../tools/source_lines/observable.ts";
+import type { ObservedRun } from "../tools/source_lines/observed_run.ts";
+import type { FailedRun } from "../tools/source_lines/repeat.ts";
+import type { Machine } from "../tools/process/machine.ts";
+import type { FoundLines } from "../tools/report/evidence/told_run.ts";
+import { REPEAT_FILE } from "../tools/report/store/messages_file.ts";
 import {
   type EndedTest,
   saveLines,
   storyOf,
   textOf,
-} from "../report/store/save.ts";
-import type { Lead } from "../report/terminal/command_result.ts";
-import { progressText } from "../report/terminal/progress.ts";
-import type { TestOptions } from "../runner/options.ts";
-import type { TestResult } from "../runner/result.ts";
-import type { TestRun } from "../runner/run.ts";
-import { sourceAt } from "../runtimes/source.ts";
+} from "../tools/report/store/save.ts";
+import type { Lead } from "../tools/report/terminal/command_result.ts";
+import { progressText } from "../tools/report/terminal/progress.ts";
+import type { TestOptions } from "../tools/runner/options.ts";
+import type { TestResult } from "../tools/runner/result.ts";
+import type { TestRun } from "../tools/runner/run.ts";
+import { sourceAt } from "../tools/languages/source.ts";
 import { build } from "./build.ts";
 import type { Finished, RunContext, TaskResult } from "./challenges/command.ts";
 import { USUAL_PACE } from "./test_options.ts";

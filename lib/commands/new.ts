@@ -2,7 +2,7 @@
 import { readdirSync } from "node:fs";
 import { isAbsolute, relative, resolve, sep } from "node:path";
 import process from "node:process";
-import { type Files, writeFiles } from "../process/files.ts";
+import { type Files, writeFiles } from "../tools/process/files.ts";
 import {
   type CommandLine,
   type Flags,

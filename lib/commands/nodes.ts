@@ -1,10 +1,17 @@
 /** The subcommands of the binary, one for each workload. A workload is loaded only when it runs. */
-import type { FileJournal } from "../raft/file_journal.ts";
-import type { AnyNode } from "../node/node.ts";
-import { CLIENT_TIMEOUT_MS } from "../node/options.ts";
-import { REPLICA_DEFAULTS, type ReplicaOptions } from "../raft/options.ts";
+import type { FileJournal } from "../protocols/raft/file_journal.ts";
+import type { AnyNode } from "../core/node/node.ts";
+import { CLIENT_TIMEOUT_MS } from "../core/node/options.ts";
+import {
+  REPLICA_DEFAULTS,
+  type ReplicaOptions,
+} from "../protocols/raft/options.ts";
 import { UsageError, wrap } from "../util/usage.ts";
-import type { SetUp, Subcommand, SubcommandOption } from "../stdio/program.ts";
+import type {
+  SetUp,
+  Subcommand,
+  SubcommandOption,
+} from "../core/stdio/program.ts";
 
 const { electionTimeoutMs, heartbeatMs, requestTimeoutMs } = REPLICA_DEFAULTS;
 
@@ -75,7 +82,7 @@ async function withRaft(
 async function openJournals(
   directory: string,
 ): Promise<(nodeId: string) => FileJournal> {
-  const { journalsIn } = await import("../raft/file_journal.ts");
+  const { journalsIn } = await import("../protocols/raft/file_journal.ts");
   try {
     return journalsIn(directory);
   } catch (error) {
@@ -99,17 +106,19 @@ export const SUBCOMMANDS: Readonly<Record<string, Subcommand>> = {
     does: "counts pending RPC callbacks; the default",
     requests: ["echo", "pending_count", "send_fire_forget", "stats"],
     firstMsgId: 0,
-    load: async () => (await import("../workloads/callbacks.ts")).callbacks,
+    load: async () =>
+      (await import("../protocols/solutions/callbacks.ts")).callbacks,
   },
   echo: {
     does: "echoes requests",
     requests: ["echo"],
-    load: async () => (await import("../workloads/echo.ts")).echo,
+    load: async () => (await import("../protocols/solutions/echo.ts")).echo,
   },
   "unique-ids": {
     does: "generates unique ids",
     requests: ["generate"],
-    load: async () => (await import("../workloads/unique_ids.ts")).uniqueIds,
+    load: async () =>
+      (await import("../protocols/solutions/unique_ids.ts")).uniqueIds,
   },
   broadcast: {
     does: "broadcasts messages to all nodes",
@@ -123,31 +132,33 @@ export const SUBCOMMANDS: Readonly<Record<string, Subcommand>> = {
       },
     },
     async load({ aim }) {
-      const { broadcast } = await import("../workloads/broadcast.ts");
+      const { broadcast } = await import("../protocols/solutions/broadcast.ts");
       return (node) => broadcast(node, { aim: aim as "speed" | "thrift" });
     },
   },
   "g-set": {
     does: "keeps a grow-only set",
     requests: ["add", "read"],
-    load: async () => (await import("../workloads/g_set.ts")).gSet,
+    load: async () => (await import("../protocols/solutions/g_set.ts")).gSet,
   },
   "g-counter": {
     does: "keeps a grow-only counter",
     requests: ["add", "read"],
-    load: async () => (await import("../workloads/g_counter.ts")).gCounter,
+    load: async () =>
+      (await import("../protocols/solutions/g_counter.ts")).gCounter,
   },
   "pn-counter": {
     does: "keeps a counter that goes up and down",
     requests: ["add", "read"],
-    load: async () => (await import("../workloads/pn_counter.ts")).pnCounter,
+    load: async () =>
+      (await import("../protocols/solutions/pn_counter.ts")).pnCounter,
   },
   "lin-kv": {
     does: "keeps a linearizable key-value store, with Raft",
     requests: ["read", "write", "cas"],
     options: raftOptions(),
     async load(values) {
-      const { linKv } = await import("../workloads/lin_kv.ts");
+      const { linKv } = await import("../protocols/solutions/lin_kv.ts");
       return withRaft(linKv, values);
     },
   },
@@ -166,10 +177,10 @@ export const SUBCOMMANDS: Readonly<Record<string, Subcommand>> = {
     async load({ log, ...values }) {
       if (log === "gossip") {
         refuseJournal(values["journal"], "--log raft");
-        return (await import("../workloads/kafka.ts")).kafka;
+        return (await import("../protocols/solutions/kafka.ts")).kafka;
       }
       const { replicatedKafka } = await import(
-        "../workloads/replicated_kafka.ts"
+        "../protocols/solutions/replicated_kafka.ts"
       );
       return withRaft(replicatedKafka, values);
     },
@@ -189,10 +200,11 @@ export const SUBCOMMANDS: Readonly<Record<string, Subcommand>> = {
     async load({ on, ...values }) {
       if (on === "gossip") {
         refuseJournal(values["journal"], "--on raft");
-        return (await import("../workloads/txn_rw_register.ts")).txnRwRegister;
+        return (await import("../protocols/solutions/txn_rw_register.ts"))
+          .txnRwRegister;
       }
       const { replicatedTxnRwRegister } = await import(
-        "../workloads/transactions.ts"
+        "../protocols/solutions/transactions.ts"
       );
       return withRaft(replicatedTxnRwRegister, values);
     },
@@ -202,7 +214,9 @@ export const SUBCOMMANDS: Readonly<Record<string, Subcommand>> = {
     requests: ["txn"],
     options: raftOptions(),
     async load(values) {
-      const { txnListAppend } = await import("../workloads/transactions.ts");
+      const { txnListAppend } = await import(
+        "../protocols/solutions/transactions.ts"
+      );
       return withRaft(txnListAppend, values);
     },
   },

@@ -4,7 +4,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { dirname, resolve } from "node:path";
-import { assetPath, readAsset } from "../process/assets.ts";
+import { assetPath, readAsset } from "../tools/process/assets.ts";
 import {
   type CommandLine,
   type Flags,

@@ -2,22 +2,31 @@
 import { existsSync, realpathSync } from "node:fs";
 import { delimiter, isAbsolute, relative, resolve, sep } from "node:path";
 import process from "node:process";
-import { findProgram, withExtension } from "../process/find_program.ts";
-import { interpreted } from "../process/interpreters.ts";
-import { commandOf, problemWithProgram } from "../process/program_file.ts";
-import { executableFor, staleExecutable } from "../runtimes/executables.ts";
+import { findProgram, withExtension } from "../tools/process/find_program.ts";
+import { interpreted } from "../tools/process/interpreters.ts";
+import {
+  commandOf,
+  problemWithProgram,
+} from "../tools/process/program_file.ts";
+import {
+  executableFor,
+  staleExecutable,
+} from "../tools/languages/executables.ts";
 import type {
   Caveats,
   NodeCommand,
   Source,
   StaleBuild,
   Variables,
-} from "../runtimes/runtime.ts";
-import { all } from "../runtimes/runtimes.ts";
-import { hasAny, isInside } from "../runtimes/shared/folders.ts";
-import { ProgramError, shownPath } from "../runtimes/shared/toolchain.ts";
+} from "../tools/languages/runtime.ts";
+import { all } from "../tools/languages/runtimes.ts";
+import { hasAny, isInside } from "../tools/languages/shared/folders.ts";
+import {
+  ProgramError,
+  shownPath,
+} from "../tools/languages/shared/toolchain.ts";
 import { UsageError } from "../util/command_line.ts";
-import { sourceAt } from "../runtimes/source.ts";
+import { sourceAt } from "../tools/languages/source.ts";
 
 /** The variables that list the folders of a program's imports. */
 const IMPORT_PATHS: readonly string[] = [

@@ -2,16 +2,20 @@
 import process from "node:process";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
-import { readScript } from "../inspect/node_script.ts";
-import { needsWatch, WATCH_MS } from "../inspect/recurrence.ts";
-import { Replay } from "../inspect/replay.ts";
-import { ReplayView } from "../inspect/replay_view.ts";
-import { checkNode, type OpenRun, openRun } from "../inspect/stored_run.ts";
-import { isWebAssembly } from "../process/program_file.ts";
-import { paintFor } from "../report/terminal/verdict_colour.ts";
-import type { NodeCommand } from "../runtimes/runtime.ts";
-import { ProgramError } from "../runtimes/shared/toolchain.ts";
-import { sourceAt } from "../runtimes/source.ts";
+import { readScript } from "../tools/debugging/node_script.ts";
+import { needsWatch, WATCH_MS } from "../tools/debugging/recurrence.ts";
+import { Replay } from "../tools/debugging/replay.ts";
+import { ReplayView } from "../tools/debugging/replay_view.ts";
+import {
+  checkNode,
+  type OpenRun,
+  openRun,
+} from "../tools/debugging/stored_run.ts";
+import { isWebAssembly } from "../tools/process/program_file.ts";
+import { paintFor } from "../tools/report/terminal/verdict_colour.ts";
+import type { NodeCommand } from "../tools/languages/runtime.ts";
+import { ProgramError } from "../tools/languages/shared/toolchain.ts";
+import { sourceAt } from "../tools/languages/source.ts";
 import {
   type Arguments,
   type CommandLine,
@@ -26,9 +30,9 @@ import { build, unlessInterrupted } from "./build.ts";
 import type { Stated } from "./challenges/pick_program.ts";
 import { withProgramFor } from "./challenges/programs.ts";
 import { COMMANDS } from "./commands.ts";
-import { onInterrupt } from "../process/system/interrupt.ts";
+import { onInterrupt } from "../tools/system/interrupt.ts";
 import { programOf } from "./program.ts";
-import { titleLine } from "../inspect/listing.ts";
+import { titleLine } from "../tools/debugging/listing.ts";
 
 /**
  * How long to wait after the last input, in ms: briefly in case the node

@@ -3,8 +3,8 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { resolve } from "node:path";
-import { storedRuns } from "../report/store/store.ts";
-import { answer } from "../report/pages/store_server.ts";
+import { storedRuns } from "../tools/report/store/store.ts";
+import { answer } from "../tools/report/pages/store_server.ts";
 import {
   type CommandLine,
   type Flags,

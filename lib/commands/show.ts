@@ -1,18 +1,18 @@
 /** `gyre show`: prints the messages and log lines of a stored run on one clock. */
 import process from "node:process";
-import { isClient } from "../diagnosis/messages/message.ts";
-import { Filter } from "../inspect/filter.ts";
-import { Listing, titleLine } from "../inspect/listing.ts";
+import { isClient } from "../testing/explain/messages/message.ts";
+import { Filter } from "../tools/debugging/filter.ts";
+import { Listing, titleLine } from "../tools/debugging/listing.ts";
 import {
   checkNode,
   eachEvent,
   type OpenRun,
   openRun,
   readMessageTable,
-} from "../inspect/stored_run.ts";
-import { SERVICES } from "../node/reply_limits.ts";
-import type { StoredEvent } from "../report/store/messages_file.ts";
-import { readTable } from "../report/store/tables.ts";
+} from "../tools/debugging/stored_run.ts";
+import { SERVICES } from "../core/node/reply_limits.ts";
+import type { StoredEvent } from "../tools/report/store/messages_file.ts";
+import { readTable } from "../tools/report/store/tables.ts";
 import {
   type Arguments,
   type CommandLine,

@@ -1,10 +1,10 @@
 /** `gyre status`: shows the nodes of `gyre up`. */
-import type { RaftCluster, Vote } from "../nats/election.ts";
+import type { RaftCluster, Vote } from "../protocols/nats/election.ts";
 import {
   type ClusterStatus,
   type NodeStatus,
   statusOf,
-} from "../nats/status.ts";
+} from "../tools/up/status.ts";
 import { runCommand } from "../util/command_line.ts";
 import { listed } from "../util/listed.ts";
 import { CLUSTER_FLAGS, ENVIRONMENT, withCluster } from "./cluster_flags.ts";

@@ -1,14 +1,14 @@
 /** `gyre test`: runs Maelstrom's exercises for nodes in any language. */
 import { parse } from "node:path";
 import process from "node:process";
-import { limitsOf } from "../diagnosis/analysis/summary.ts";
-import { CHALLENGES } from "../maelstrom/challenges.ts";
-import { lackOfNative } from "../process/native/open.ts";
-import { isWebAssembly } from "../process/program_file.ts";
-import { system } from "../process/system/system.ts";
-import { invocationOf } from "../report/pages/first_screen.ts";
-import { maelstromLines } from "../report/terminal/maelstrom_lines.ts";
-import { sourceAt } from "../runtimes/source.ts";
+import { limitsOf } from "../tools/diagnosis/analysis/summary.ts";
+import { CHALLENGES } from "../testing/maelstrom/challenges.ts";
+import { lackOfNative } from "../tools/process/native/open.ts";
+import { isWebAssembly } from "../tools/process/program_file.ts";
+import { system } from "../tools/system/system.ts";
+import { invocationOf } from "../tools/report/pages/first_screen.ts";
+import { maelstromLines } from "../tools/report/terminal/maelstrom_lines.ts";
+import { sourceAt } from "../tools/languages/source.ts";
 import { type Flags, givenValues, UsageError } from "../util/command_line.ts";
 import { quoted } from "../util/shell.ts";
 import { withFlags } from "./challenges/arguments.ts";

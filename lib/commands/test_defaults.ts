@@ -1,12 +1,12 @@
 /** Combines the flags of `gyre test` with the defaults of a challenge or workload. */
-import { CHALLENGES } from "../maelstrom/challenges.ts";
+import { CHALLENGES } from "../testing/maelstrom/challenges.ts";
 import {
   type Arguments,
   parseFlags,
   UsageError,
   withTrait,
 } from "../util/command_line.ts";
-import { WORKLOADS } from "../maelstrom/workloads.ts";
+import { WORKLOADS } from "../testing/maelstrom/workloads.ts";
 import { TEST, type TestValues } from "./test_flags.ts";
 
 /**

@@ -1,7 +1,10 @@
 /** Lets `gyre test` choose the callback exercise if the user has named nothing to test. */
-import { interruptibly } from "../process/system/interrupt.ts";
-import { type ExerciseRole, exerciseRoleOf } from "../runner/exercise_role.ts";
-import { asker } from "../runner/reaction.ts";
+import { interruptibly } from "../tools/system/interrupt.ts";
+import {
+  type ExerciseRole,
+  exerciseRoleOf,
+} from "../tools/runner/exercise_role.ts";
+import { asker } from "../tools/runner/reaction.ts";
 import {
   type Arguments,
   type Flags,

@@ -1,10 +1,10 @@
 /** The command line of `gyre test`: Maelstrom's options, with the same defaults. */
-import { firstOfMonth } from "../process/node_clock.ts";
-import { MODEL_NAMES } from "../maelstrom/consistency_names.ts";
-import { CHALLENGES } from "../maelstrom/challenges.ts";
-import { DISTRIBUTIONS } from "../maelstrom/latency.ts";
-import { TOPOLOGY_SHAPES } from "../maelstrom/topology.ts";
-import { HIDDEN } from "../report/pages/secrets.ts";
+import { firstOfMonth } from "../tools/process/node_clock.ts";
+import { MODEL_NAMES } from "../testing/maelstrom/consistency_names.ts";
+import { CHALLENGES } from "../testing/maelstrom/challenges.ts";
+import { DISTRIBUTIONS } from "../testing/maelstrom/latency.ts";
+import { TOPOLOGY_SHAPES } from "../testing/maelstrom/topology.ts";
+import { HIDDEN } from "../tools/report/pages/secrets.ts";
 import {
   type CommandLine,
   type Flags,
@@ -16,9 +16,9 @@ import {
   UsageError,
 } from "../util/command_line.ts";
 import { COMMANDS } from "./commands.ts";
-import { compiledLanguages } from "../runtimes/runtimes.ts";
-import { NEMESIS_FAULTS } from "../runner/options.ts";
-import { WORKLOAD_NAMES } from "../maelstrom/workloads.ts";
+import { compiledLanguages } from "../tools/languages/runtimes.ts";
+import { NEMESIS_FAULTS } from "../tools/runner/options.ts";
+import { WORKLOAD_NAMES } from "../testing/maelstrom/workloads.ts";
 
 const COUNT = numberIn({ min: 1 });
 const AMOUNT = numberIn({ min: 0, whole: false });

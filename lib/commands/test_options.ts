@@ -1,15 +1,18 @@
 /** Turns the arguments of `gyre test` into the options of a test. */
 import { readFileSync } from "node:fs";
-import type { ChosenChallenge } from "../diagnosis/analysis/summary.ts";
-import { isClient } from "../diagnosis/messages/message.ts";
-import { workloadOf } from "../maelstrom/challenges.ts";
-import { modelsNamed } from "../maelstrom/consistency_names.ts";
-import { isOwnWorkload, WORKLOAD_NAMES } from "../maelstrom/workloads.ts";
-import { SERVICES } from "../node/reply_limits.ts";
-import type { Pace } from "../process/machine.ts";
-import { firstOfMonth } from "../process/node_clock.ts";
-import { NEMESIS_FAULTS, type TestOptions } from "../runner/options.ts";
-import type { Source } from "../runtimes/runtime.ts";
+import type { ChosenChallenge } from "../tools/diagnosis/analysis/summary.ts";
+import { isClient } from "../testing/explain/messages/message.ts";
+import { workloadOf } from "../testing/maelstrom/challenges.ts";
+import { modelsNamed } from "../testing/maelstrom/consistency_names.ts";
+import {
+  isOwnWorkload,
+  WORKLOAD_NAMES,
+} from "../testing/maelstrom/workloads.ts";
+import { SERVICES } from "../core/node/reply_limits.ts";
+import type { Pace } from "../tools/process/machine.ts";
+import { firstOfMonth } from "../tools/process/node_clock.ts";
+import { NEMESIS_FAULTS, type TestOptions } from "../tools/runner/options.ts";
+import type { Source } from "../tools/languages/runtime.ts";
 import {
   type Arguments,
   type Flags,

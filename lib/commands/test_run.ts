@@ -5,29 +5,33 @@ import {
   type Grading,
   limitsOf,
   shadeOf,
-} from "../diagnosis/analysis/summary.ts";
-import { diagnose } from "../diagnosis/diagnose.ts";
-import { leadOf } from "../inspect/lead.ts";
-import type { Sample } from "../maelstrom/test_workload.ts";
-import { staysFree } from "../process/capacity.ts";
-import type { Machine } from "../process/machine.ts";
-import { openMachine } from "../process/open_machine.ts";
-import type { Invocation } from "../report/pages/first_screen.ts";
-import { saveTest, textOf } from "../report/store/save.ts";
-import { createStore, isDiskFull, lastRun } from "../report/store/store.ts";
-import { countFrom, TimedLogs } from "../report/store/timed_logs.ts";
-import { NOT_RUN, withStore } from "../report/terminal/command_result.ts";
-import { progressText } from "../report/terminal/progress.ts";
+} from "../tools/diagnosis/analysis/summary.ts";
+import { diagnose } from "../tools/diagnosis/diagnose.ts";
+import { leadOf } from "../tools/debugging/lead.ts";
+import type { Sample } from "../testing/maelstrom/test_workload.ts";
+import { staysFree } from "../tools/process/capacity.ts";
+import type { Machine } from "../tools/process/machine.ts";
+import { openMachine } from "../tools/process/open_machine.ts";
+import type { Invocation } from "../tools/report/pages/first_screen.ts";
+import { saveTest, textOf } from "../tools/report/store/save.ts";
+import {
+  createStore,
+  isDiskFull,
+  lastRun,
+} from "../tools/report/store/store.ts";
+import { countFrom, TimedLogs } from "../tools/report/store/timed_logs.ts";
+import { NOT_RUN, withStore } from "../tools/report/terminal/command_result.ts";
+import { progressText } from "../tools/report/terminal/progress.ts";
 import {
   shortVerdict,
   uncheckedLines,
   verdictFrame,
-} from "../report/text/verdict.ts";
-import type { TestOptions } from "../runner/options.ts";
-import type { TestResult } from "../runner/result.ts";
-import { TestRun } from "../runner/run.ts";
-import { mayBeDelay } from "../search/delays.ts";
-import { failureKind } from "../search/judge.ts";
+} from "../tools/report/text/verdict.ts";
+import type { TestOptions } from "../tools/runner/options.ts";
+import type { TestResult } from "../tools/runner/result.ts";
+import { TestRun } from "../tools/runner/run.ts";
+import { mayBeDelay } from "../tools/search/delays.ts";
+import { failureKind } from "../tools/search/judge.ts";
 import { onAbort } from "../util/on_abort.ts";
 import { withoutSwitch, withSeed } from "./challenges/arguments.ts";
 import type { RunContext, TaskResult } from "./challenges/command.ts";

@@ -2,11 +2,11 @@
  * Suggests a `gyre sim` command that may reproduce a failed test in a short
  * run.
  */
-import { problemsOf } from "../diagnosis/analysis/problems.ts";
-import type { TestOptions } from "../runner/options.ts";
-import type { TestResult } from "../runner/result.ts";
-import { SAMPLES_CHECK } from "../runner/samples/workload_samples.ts";
-import { failureKind, judged } from "../search/judge.ts";
+import { problemsOf } from "../tools/diagnosis/analysis/problems.ts";
+import type { TestOptions } from "../tools/runner/options.ts";
+import type { TestResult } from "../tools/runner/result.ts";
+import { SAMPLES_CHECK } from "../tools/runner/samples/workload_samples.ts";
+import { failureKind, judged } from "../tools/search/judge.ts";
 import { givenValues, withTrait } from "../util/command_line.ts";
 import { envFlags } from "./challenges/arguments.ts";
 import type { Request } from "./challenges/command.ts";

@@ -2,11 +2,14 @@
 import { resolve } from "node:path";
 import process from "node:process";
 import { parseArgs } from "node:util";
-import { Host, type HostOptions } from "../nats/host.ts";
-import { readLogin, sameLogin } from "../nats/login.ts";
-import { parseValue, type RecoverValue } from "../nats/recover_value.ts";
-import { findProgram, withExtension } from "../process/find_program.ts";
-import { problemWithProgram } from "../process/program_file.ts";
+import { Host, type HostOptions } from "../tools/up/host.ts";
+import { readLogin, sameLogin } from "../protocols/nats/login.ts";
+import {
+  parseValue,
+  type RecoverValue,
+} from "../protocols/nats/recover_value.ts";
+import { findProgram, withExtension } from "../tools/process/find_program.ts";
+import { problemWithProgram } from "../tools/process/program_file.ts";
 import {
   type Arguments,
   type CommandLine,
@@ -19,7 +22,7 @@ import { quoted } from "../util/shell.ts";
 import { didYouMean } from "../util/suggest.ts";
 import { CLUSTER_FLAGS, ENVIRONMENT, token } from "./cluster_flags.ts";
 import type { Self } from "./commands.ts";
-import { onInterrupt } from "../process/system/interrupt.ts";
+import { onInterrupt } from "../tools/system/interrupt.ts";
 import { SUBCOMMANDS } from "./nodes.ts";
 
 /**

@@ -14,14 +14,14 @@ export const IS_PACKAGE: boolean = LIB.endsWith("/dist/npm/lib/");
 /** The modules that programs can import, by their name after `@gyre/node`. */
 export const EXPORTS: Readonly<Record<string, string>> = {
   "": "mod",
-  "/journal": "raft/file_journal",
-  "/nats": "nats/node",
-  "/sim": "sim/mod",
-  "/stdio": "stdio/mod",
-  "/testing": "testing/mod",
+  "/journal": "protocols/raft/file_journal",
+  "/nats": "protocols/nats/node",
+  "/sim": "testing/sim/mod",
+  "/stdio": "core/stdio/mod",
+  "/testing": "testing/unit/mod",
 };
 
-/** Returns the URL of a module in `lib/`, from a path without extension such as "sim/mod". */
+/** Returns the URL of a module in `lib/`, from a path without extension such as "testing/sim/mod". */
 export function moduleUrl(path: string): string {
   return `${LIB}${path}${IS_SOURCE ? ".ts" : ".js"}`;
 }

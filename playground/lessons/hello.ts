@@ -1,5 +1,5 @@
 /** The runs of the first lessons, in which nodes say hello to each other. They have no clients, which would distract. */
-import type { LinkedRun } from "../../lib/sim/mod.ts";
+import type { LinkedRun } from "../../lib/testing/sim/mod.ts";
 import { runOf } from "../runs.ts";
 
 /** The end of each node's code. */

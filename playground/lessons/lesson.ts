@@ -1,5 +1,8 @@
 /** The parts of a lesson. */
-import type { InterventionAction, LinkedRun } from "../../lib/sim/mod.ts";
+import type {
+  InterventionAction,
+  LinkedRun,
+} from "../../lib/testing/sim/mod.ts";
 import type { Flying, Frame, NodeCounts, NodeView } from "../frame.ts";
 import type { Panels } from "../panels.ts";
 

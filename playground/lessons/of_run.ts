@@ -1,6 +1,6 @@
 /** Finds the lesson that a run belongs to. */
 import { canonical } from "../../lib/util/canonical.ts";
-import type { LinkedRun } from "../../lib/sim/mod.ts";
+import type { LinkedRun } from "../../lib/testing/sim/mod.ts";
 import { hashOf } from "../hash.ts";
 import type { Lesson } from "./lesson.ts";
 import { LESSONS } from "./mod.ts";

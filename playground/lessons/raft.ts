@@ -1,5 +1,5 @@
 /** Functions for the lessons about Raft. */
-import type { LinkedRun } from "../../lib/sim/mod.ts";
+import type { LinkedRun } from "../../lib/testing/sim/mod.ts";
 import { type Choices, runOf, TEXTBOOK } from "../runs.ts";
 
 /** Creates a run of `lin-kv` with Raft. */

@@ -1,5 +1,8 @@
 /** Makes, replaces and undoes the user's changes to the run. */
-import type { Intervention, InterventionAction } from "../../lib/sim/mod.ts";
+import type {
+  Intervention,
+  InterventionAction,
+} from "../../lib/testing/sim/mod.ts";
 import { activeUntil } from "../runs.ts";
 import { writeAddress } from "./links.ts";
 import {

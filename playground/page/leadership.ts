@@ -1,5 +1,5 @@
 /** Says what the user's changes have done to the leader of Gyre's Raft. */
-import type { Intervention } from "../../lib/sim/mod.ts";
+import type { Intervention } from "../../lib/testing/sim/mod.ts";
 import type { Frame, NodeView } from "../frame.ts";
 import { leaderIn } from "../lessons/lesson.ts";
 import { partitionOf } from "../views/links.ts";

@@ -1,7 +1,7 @@
 /** The page's address, which contains the run and the time that the page shows. */
 import { computed } from "@preact/signals";
-import type { Intervention, LinkedRun } from "../../lib/sim/mod.ts";
-import { decodeLink, encodeLink } from "../../lib/sim/link.ts";
+import type { Intervention, LinkedRun } from "../../lib/testing/sim/mod.ts";
+import { decodeLink, encodeLink } from "../../lib/testing/sim/link.ts";
 import { lessonOf } from "../lessons/of_run.ts";
 import { pointOf } from "../protocol.ts";
 import {

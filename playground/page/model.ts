@@ -1,6 +1,6 @@
 /** The state of the page: signals that views read. */
 import { computed, signal } from "@preact/signals";
-import type { Intervention, LinkedRun } from "../../lib/sim/mod.ts";
+import type { Intervention, LinkedRun } from "../../lib/testing/sim/mod.ts";
 import type { Failure } from "../failure.ts";
 import type { Linked } from "../linked.ts";
 import type { Broken, Frame } from "../frame.ts";

@@ -1,6 +1,6 @@
 /** The first exercise: crash the leader, and see the others elect another one. Other runs of Raft share what it says about changes. */
 import { computed, signal } from "@preact/signals";
-import type { LinkedRun } from "../../lib/sim/mod.ts";
+import type { LinkedRun } from "../../lib/testing/sim/mod.ts";
 import { leaderIn } from "../lessons/lesson.ts";
 import { FIRST_TERM } from "../lessons/raft.ts";
 import { isReplicated, OPENING } from "../runs.ts";

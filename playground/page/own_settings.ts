@@ -1,6 +1,6 @@
 /** Remembers how the user's own nodes were run, so that neither lessons nor other workloads replace it. */
 import { effect } from "@preact/signals";
-import type { LinkedRun } from "../../lib/sim/mod.ts";
+import type { LinkedRun } from "../../lib/testing/sim/mod.ts";
 import { baseOf } from "../runs.ts";
 import { ownLesson } from "./links.ts";
 import { lesson, settings } from "./model.ts";

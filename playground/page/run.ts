@@ -1,6 +1,6 @@
 /** Controls the run: the worker simulates, and the page shows its frames. */
 import { deferred } from "../../lib/util/deferred.ts";
-import type { Intervention, LinkedRun } from "../../lib/sim/mod.ts";
+import type { Intervention, LinkedRun } from "../../lib/testing/sim/mod.ts";
 import type { Failure } from "../failure.ts";
 import type { Frame } from "../frame.ts";
 import type { MessageDetails } from "../panels.ts";

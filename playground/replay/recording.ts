@@ -1,7 +1,7 @@
 /** A recorded run, as the player gets it. */
-import type { CausedFault } from "../../lib/runner/nemesis.ts";
-import type { SentMessage } from "../../lib/runner/network.ts";
-import { traceOf } from "../../lib/runner/trace.ts";
+import type { CausedFault } from "../../lib/tools/runner/nemesis.ts";
+import type { SentMessage } from "../../lib/tools/runner/network.ts";
+import { traceOf } from "../../lib/tools/runner/trace.ts";
 
 export interface Recording {
   /** The nodes' ids. */

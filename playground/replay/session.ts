@@ -1,8 +1,8 @@
 /** Plays a recorded run: the session of a worker without a simulation. */
-import { isClient } from "../../lib/diagnosis/messages/message.ts";
-import { isSetUpClient } from "../../lib/maelstrom/clients.ts";
-import { looksLikeReply } from "../../lib/report/diagram/message_colours.ts";
-import type { LinkedRun } from "../../lib/sim/mod.ts";
+import { isClient } from "../../lib/testing/explain/messages/message.ts";
+import { isSetUpClient } from "../../lib/testing/maelstrom/clients.ts";
+import { looksLikeReply } from "../../lib/testing/diagram/message_colours.ts";
+import type { LinkedRun } from "../../lib/testing/sim/mod.ts";
 import type { Flying, Frame, NodeView } from "../frame.ts";
 import { type LogLine, MOST_LOG_LINES } from "../log_line.ts";
 import type { MessageDetails, PanelQuery, Panels } from "../panels.ts";

@@ -5,7 +5,7 @@ import type {
   Intervention,
   InterventionOutcome,
   Operation,
-} from "../../lib/sim/mod.ts";
+} from "../../lib/testing/sim/mod.ts";
 import {
   busy,
   earlier,

@@ -1,5 +1,8 @@
 /** The colours of the network, which are the same in all views. */
-import { baseType, COLOURS } from "../../lib/report/diagram/message_colours.ts";
+import {
+  baseType,
+  COLOURS,
+} from "../../lib/testing/diagram/message_colours.ts";
 import type { Flying, How, NodeState } from "../frame.ts";
 
 /** The colours of a theme. */

@@ -1,6 +1,6 @@
 /** The form for a change that the user made: its time, and what it does. */
 import { useSignal } from "@preact/signals";
-import type { Intervention } from "../../lib/sim/mod.ts";
+import type { Intervention } from "../../lib/testing/sim/mod.ts";
 import { interventions } from "../page/model.ts";
 import { changeInterventions } from "../page/intervene.ts";
 

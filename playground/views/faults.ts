@@ -1,6 +1,6 @@
 /** The random faults of a run. */
-import type { LinkedOptions } from "../../lib/sim/mod.ts";
-import type { FaultKind } from "../../lib/sim/trace/fault.ts";
+import type { LinkedOptions } from "../../lib/testing/sim/mod.ts";
+import type { FaultKind } from "../../lib/testing/trace/fault.ts";
 
 /** Returns the kinds of a run's faults. A run that was continued lists each single fault. */
 export function kindsOf({ faults = [] }: LinkedOptions): FaultKind[] {

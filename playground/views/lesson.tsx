@@ -1,7 +1,7 @@
 /** The current lesson: an idea, a question, an action and the answer. */
 import { useSignal } from "@preact/signals";
 import { useEffect, useRef } from "preact/hooks";
-import type { InterventionAction } from "../../lib/sim/mod.ts";
+import type { InterventionAction } from "../../lib/testing/sim/mod.ts";
 import type { Cut, Frame } from "../frame.ts";
 import type { Control, Lesson, Question } from "../lessons/lesson.ts";
 import { LESSONS } from "../lessons/mod.ts";

@@ -2,7 +2,7 @@
 import { useSignal } from "@preact/signals";
 import type { ComponentChildren } from "preact";
 import { useEffect, useLayoutEffect } from "preact/hooks";
-import type { InterventionAction } from "../../lib/sim/mod.ts";
+import type { InterventionAction } from "../../lib/testing/sim/mod.ts";
 import type { Frame, NodeView } from "../frame.ts";
 import {
   details,

@@ -1,5 +1,5 @@
 /** The table of messages, and the selected message. */
-import { isClient } from "../../lib/diagnosis/messages/message.ts";
+import { isClient } from "../../lib/testing/explain/messages/message.ts";
 import { plural } from "../../lib/util/plural.ts";
 import { goToMessage } from "../page/causes.ts";
 import {

@@ -1,5 +1,5 @@
 /** The logs of Raft replicas: one row per node, and a list of the entries. */
-import { MAX_SNAPSHOT_ENTRIES } from "../../lib/sim/scenarios/replica_snapshot.ts";
+import { MAX_SNAPSHOT_ENTRIES } from "../../lib/testing/sim/scenarios/replica_snapshot.ts";
 import { listed } from "../../lib/util/listed.ts";
 import type { LogEntry, NodeLog } from "../panels.ts";
 import { selected } from "../page/model.ts";

@@ -1,5 +1,5 @@
 /** The sentence about the leader in a run of Gyre's Raft, and what to do next. */
-import type { InterventionAction } from "../../lib/sim/mod.ts";
+import type { InterventionAction } from "../../lib/testing/sim/mod.ts";
 import { listed } from "../../lib/util/listed.ts";
 import { plural } from "../../lib/util/plural.ts";
 import { fileFor, openFile } from "../page/files.ts";

@@ -1,5 +1,8 @@
 /** The requests that the user can send, by workload. */
-import type { InterventionAction, Operation } from "../../lib/sim/mod.ts";
+import type {
+  InterventionAction,
+  Operation,
+} from "../../lib/testing/sim/mod.ts";
 import { baseOf } from "../runs.ts";
 
 /** A field of the form. */

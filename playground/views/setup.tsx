@@ -1,7 +1,7 @@
 /** The drawer with the settings of a new run. */
 import { useSignal } from "@preact/signals";
-import type { Latency, LinkedOptions } from "../../lib/sim/mod.ts";
-import { FAULT_KINDS, type FaultKind } from "../../lib/sim/trace/fault.ts";
+import type { Latency, LinkedOptions } from "../../lib/testing/sim/mod.ts";
+import { FAULT_KINDS, type FaultKind } from "../../lib/testing/trace/fault.ts";
 import {
   allFiles,
   file,

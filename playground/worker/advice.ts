@@ -1,6 +1,6 @@
 /** Advice for learners on the explainer's causes: Gyre's API, and the lessons. */
-import { fixText } from "../../lib/diagnosis/words/fix_words.ts";
-import type { Cause } from "../../lib/sim/mod.ts";
+import { fixText } from "../../lib/tools/diagnosis/words/fix_words.ts";
+import type { Cause } from "../../lib/testing/sim/mod.ts";
 import type { Linked } from "../linked.ts";
 
 /** Returns the advice on a cause; it may be empty. */

@@ -1,5 +1,9 @@
 /** The outcomes of requests that the user sent. */
-import type { HistoryEntry, Operation, Snapshot } from "../../lib/sim/mod.ts";
+import type {
+  HistoryEntry,
+  Operation,
+  Snapshot,
+} from "../../lib/testing/sim/mod.ts";
 import type { AskedByHand } from "../panels.ts";
 
 /** Returns the user's requests so far, in order. */

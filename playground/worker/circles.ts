@@ -1,8 +1,8 @@
 /** Looks for a circle of messages while a run plays. */
-import { describeCause } from "../../lib/diagnosis/causes/rules.ts";
-import { circleEndingIn } from "../../lib/diagnosis/detectors/storm.ts";
-import { exactContentOf } from "../../lib/diagnosis/messages/relevance.ts";
-import { MessageTable } from "../../lib/diagnosis/messages/table.ts";
+import { describeCause } from "../../lib/testing/explain/causes/rules.ts";
+import { circleEndingIn } from "../../lib/testing/explain/detectors/storm.ts";
+import { exactContentOf } from "../../lib/testing/explain/messages/relevance.ts";
+import { MessageTable } from "../../lib/testing/explain/messages/table.ts";
 import type { Failure } from "../failure.ts";
 
 /** Reads each line of a trace once. */

@@ -4,7 +4,7 @@ import type {
   Playback,
   Snapshot,
   Workload,
-} from "../../lib/sim/mod.ts";
+} from "../../lib/testing/sim/mod.ts";
 import { ErrorCode } from "../../lib/util/errors.ts";
 import type { Failure } from "../failure.ts";
 import { explainSet } from "./lost_set.ts";

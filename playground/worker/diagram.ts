@@ -1,5 +1,5 @@
 /** The diagram of the last events. */
-import { diagram } from "../../lib/report/diagram/diagram.ts";
+import { diagram } from "../../lib/testing/diagram/diagram.ts";
 
 /** The width of the space beside the lanes, in px. */
 const BESIDE_LANES = 100;

@@ -1,12 +1,12 @@
 /** Reads the logs that replicas have on their disks while they are down. */
-import { idOf } from "../../lib/node/hooks.ts";
+import { idOf } from "../../lib/core/node/hooks.ts";
 import {
   type Intervention,
   Simulation,
   type SimulationOptions,
   type Snapshot,
-} from "../../lib/sim/mod.ts";
-import type { ReplicaSnapshot } from "../../lib/sim/scenarios/replica_snapshot.ts";
+} from "../../lib/testing/sim/mod.ts";
+import type { ReplicaSnapshot } from "../../lib/testing/sim/scenarios/replica_snapshot.ts";
 import type { PastFault } from "../panels.ts";
 import { withShow } from "./processes.ts";
 

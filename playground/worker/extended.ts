@@ -1,7 +1,7 @@
 /** Makes a run longer. */
-import type { LinkedRun } from "../../lib/sim/mod.ts";
-import { planAllFaults } from "../../lib/sim/cluster/fault_plan.ts";
-import { optionsOf } from "../../lib/sim/scenarios/linked_run.ts";
+import type { LinkedRun } from "../../lib/testing/sim/mod.ts";
+import { planAllFaults } from "../../lib/testing/sim/cluster/fault_plan.ts";
+import { optionsOf } from "../../lib/testing/sim/scenarios/linked_run.ts";
 import { activeUntil } from "../runs.ts";
 
 /**

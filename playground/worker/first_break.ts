@@ -1,6 +1,10 @@
 /** Finds the first step after which a workload's checker fails. */
-import type { Finding, HistoryEntry, Playback } from "../../lib/sim/mod.ts";
-import { explain } from "../../lib/diagnosis/explain.ts";
+import type {
+  Finding,
+  HistoryEntry,
+  Playback,
+} from "../../lib/testing/sim/mod.ts";
+import { explain } from "../../lib/testing/explain/explain.ts";
 import type { Broken } from "../frame.ts";
 import type { Point } from "../protocol.ts";
 import { brokenOf } from "./result.ts";

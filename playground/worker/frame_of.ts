@@ -1,14 +1,14 @@
 /** Creates a frame from a snapshot. It only contains what the page shows, because the page gets 60 per second. */
-import { isClient } from "../../lib/diagnosis/messages/message.ts";
-import { looksLikeReply } from "../../lib/report/diagram/message_colours.ts";
-import type { Body } from "../../lib/rpc/message.ts";
+import { isClient } from "../../lib/testing/explain/messages/message.ts";
+import { looksLikeReply } from "../../lib/testing/diagram/message_colours.ts";
+import type { Body } from "../../lib/core/rpc/message.ts";
 import type {
   HistoryEntry,
   InterventionOutcome,
   MessageInFlight,
   NodeSnapshot,
   Snapshot,
-} from "../../lib/sim/mod.ts";
+} from "../../lib/testing/sim/mod.ts";
 import {
   type Broken,
   COUNTERS,

@@ -1,5 +1,5 @@
 /** The log of the nodes, and the output of the user's code. */
-import type { LogEntry } from "../../lib/sim/mod.ts";
+import type { LogEntry } from "../../lib/testing/sim/mod.ts";
 import { plural } from "../../lib/util/plural.ts";
 import type { Failure } from "../failure.ts";
 import { type LogLine, MOST_LOG_LINES } from "../log_line.ts";

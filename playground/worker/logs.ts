@@ -1,8 +1,8 @@
 /** Formats the logs of Raft replicas. */
-import { type Entry, serverOf } from "../../lib/raft/messages.ts";
-import type { SessionCommand } from "../../lib/raft/sessions.ts";
-import type { Snapshot } from "../../lib/sim/mod.ts";
-import type { ReplicaSnapshot } from "../../lib/sim/scenarios/replica_snapshot.ts";
+import { type Entry, serverOf } from "../../lib/protocols/raft/messages.ts";
+import type { SessionCommand } from "../../lib/protocols/raft/sessions.ts";
+import type { Snapshot } from "../../lib/testing/sim/mod.ts";
+import type { ReplicaSnapshot } from "../../lib/testing/sim/scenarios/replica_snapshot.ts";
 import type { NodeLog } from "../panels.ts";
 import { ROLES, stateBefore } from "./shown.ts";
 import { beginningOf } from "./text.ts";

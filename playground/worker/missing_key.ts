@@ -1,6 +1,6 @@
 /** Notices nodes that ask a store for a key again and again, although nobody creates it. */
-import { isClient } from "../../lib/diagnosis/messages/message.ts";
-import { STORED } from "../../lib/maelstrom/services.ts";
+import { isClient } from "../../lib/testing/explain/messages/message.ts";
+import { STORED } from "../../lib/testing/maelstrom/services.ts";
 import { ErrorCode } from "../../lib/util/errors.ts";
 import type { Failure } from "../failure.ts";
 import { callLine, updateLine } from "./own_handlers.ts";

@@ -3,7 +3,7 @@ import type {
   HistoryEntry,
   LogEntry,
   SimulationOptions,
-} from "../../lib/sim/mod.ts";
+} from "../../lib/testing/sim/mod.ts";
 import { ErrorCode } from "../../lib/util/errors.ts";
 import type { Failure } from "../failure.ts";
 import type { LoggedError } from "./log.ts";

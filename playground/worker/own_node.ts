@@ -1,8 +1,11 @@
 /** Loads a user's code as a module. Each simulated process loads it anew. */
 import * as gyre from "../../lib/mod.ts";
-import { idOf } from "../../lib/node/hooks.ts";
-import type { SimulatedProcess, SimulationOptions } from "../../lib/sim/mod.ts";
-import { SetUpProcess } from "../../lib/testing/simulated_process.ts";
+import { idOf } from "../../lib/core/node/hooks.ts";
+import type {
+  SimulatedProcess,
+  SimulationOptions,
+} from "../../lib/testing/sim/mod.ts";
+import { SetUpProcess } from "../../lib/testing/unit/simulated_process.ts";
 import type { Failure } from "../failure.ts";
 import { guardLoop } from "./loop_guard.ts";
 import type { OwnConsole } from "./own_console.ts";

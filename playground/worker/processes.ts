@@ -1,7 +1,7 @@
 /** Adapts the nodes of a run to the page. */
-import type { SimulationOptions } from "../../lib/sim/mod.ts";
-import { SetUpProcess } from "../../lib/testing/simulated_process.ts";
-import type { ReplicaSnapshot } from "../../lib/sim/scenarios/replica_snapshot.ts";
+import type { SimulationOptions } from "../../lib/testing/sim/mod.ts";
+import { SetUpProcess } from "../../lib/testing/unit/simulated_process.ts";
+import type { ReplicaSnapshot } from "../../lib/testing/sim/scenarios/replica_snapshot.ts";
 
 type SetUp = SimulationOptions["setUp"];
 

@@ -1,7 +1,7 @@
 /** Says what a Raft node has decided in a single step. */
-import type { Entry } from "../../lib/raft/messages.ts";
-import type { Snapshot } from "../../lib/sim/mod.ts";
-import type { ReplicaSnapshot } from "../../lib/sim/scenarios/replica_snapshot.ts";
+import type { Entry } from "../../lib/protocols/raft/messages.ts";
+import type { Snapshot } from "../../lib/testing/sim/mod.ts";
+import type { ReplicaSnapshot } from "../../lib/testing/sim/scenarios/replica_snapshot.ts";
 import { plural } from "../../lib/util/plural.ts";
 import type { MessageRow } from "../panels.ts";
 import { entryText } from "./logs.ts";

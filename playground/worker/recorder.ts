@@ -1,11 +1,11 @@
 /** Collects data for the panels from a run's trace. */
-import type { HistoryEntry } from "../../lib/sim/mod.ts";
+import type { HistoryEntry } from "../../lib/testing/sim/mod.ts";
 import {
   baseType,
   inColourOrder,
   looksLikeReply,
-} from "../../lib/report/diagram/message_colours.ts";
-import { isSetUpClient } from "../../lib/maelstrom/clients.ts";
+} from "../../lib/testing/diagram/message_colours.ts";
+import { isSetUpClient } from "../../lib/testing/maelstrom/clients.ts";
 import type { Elected, Frame, Lost } from "../frame.ts";
 import type {
   Chart,

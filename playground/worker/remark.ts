@@ -1,9 +1,12 @@
 /** Remarks on a run whose checks have all passed. */
-import { describeCause } from "../../lib/diagnosis/causes/rules.ts";
-import { STORM_PER_REQUEST } from "../../lib/diagnosis/detectors/storm.ts";
-import { explain } from "../../lib/diagnosis/explain.ts";
-import { fixText } from "../../lib/diagnosis/words/fix_words.ts";
-import type { HistoryEntry, SimulationCounts } from "../../lib/sim/mod.ts";
+import { describeCause } from "../../lib/testing/explain/causes/rules.ts";
+import { STORM_PER_REQUEST } from "../../lib/testing/explain/detectors/storm.ts";
+import { explain } from "../../lib/testing/explain/explain.ts";
+import { fixText } from "../../lib/tools/diagnosis/words/fix_words.ts";
+import type {
+  HistoryEntry,
+  SimulationCounts,
+} from "../../lib/testing/sim/mod.ts";
 import { listed } from "../../lib/util/listed.ts";
 import { plural } from "../../lib/util/plural.ts";
 import type { PastFault } from "../panels.ts";

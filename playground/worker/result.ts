@@ -1,12 +1,12 @@
 /** Describes failed checks for learners. */
-import { phrasesOf } from "../../lib/diagnosis/causes/rules.ts";
-import { say, shown } from "../../lib/diagnosis/words/phrases.ts";
+import { phrasesOf } from "../../lib/testing/explain/causes/rules.ts";
+import { say, shown } from "../../lib/testing/explain/phrases.ts";
 import type {
   Cause,
   Facts,
   HistoryEntry,
   Violation,
-} from "../../lib/sim/mod.ts";
+} from "../../lib/testing/sim/mod.ts";
 import { ErrorCode } from "../../lib/util/errors.ts";
 import { listed } from "../../lib/util/listed.ts";
 import type { Broken } from "../frame.ts";

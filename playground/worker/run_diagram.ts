@@ -1,5 +1,5 @@
 /** Chooses the lanes and the lines for the diagram of a simulated run. */
-import type { Snapshot } from "../../lib/sim/mod.ts";
+import type { Snapshot } from "../../lib/testing/sim/mod.ts";
 import type { DrawingWanted } from "../panels.ts";
 import { draw } from "./diagram.ts";
 import type { FirstBreak } from "./first_break.ts";

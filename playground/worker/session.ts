@@ -7,15 +7,15 @@ import {
   type LinkedRun,
   type SimulationOptions,
   type Snapshot,
-} from "../../lib/sim/mod.ts";
-import { NotConnectedError } from "../../lib/node/log_facts.ts";
+} from "../../lib/testing/sim/mod.ts";
+import { NotConnectedError } from "../../lib/core/node/log_facts.ts";
 import { ErrorCode, isRpcError } from "../../lib/util/errors.ts";
 import type { MessageDetails, PanelQuery, Panels } from "../panels.ts";
 import type { Failure } from "../failure.ts";
 import type { Frame } from "../frame.ts";
 import type { Intervened, Point, Session } from "../protocol.ts";
-import { optionsOf } from "../../lib/sim/scenarios/linked_run.ts";
-import { workloadOf } from "../../lib/maelstrom/workload.ts";
+import { optionsOf } from "../../lib/testing/sim/scenarios/linked_run.ts";
+import { workloadOf } from "../../lib/testing/maelstrom/workload.ts";
 import { endOf, isReplicated } from "../runs.ts";
 import { askedByHand } from "./asked.ts";
 

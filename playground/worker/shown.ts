@@ -1,6 +1,6 @@
 /** Reads the data that a node's code shows. */
-import type { NodeSnapshot } from "../../lib/sim/mod.ts";
-import type { ReplicaSnapshot } from "../../lib/sim/scenarios/replica_snapshot.ts";
+import type { NodeSnapshot } from "../../lib/testing/sim/mod.ts";
+import type { ReplicaSnapshot } from "../../lib/testing/sim/scenarios/replica_snapshot.ts";
 import { plural } from "../../lib/util/plural.ts";
 import type { NodeView } from "../frame.ts";
 import { beginningOf } from "./text.ts";

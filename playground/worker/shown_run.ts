@@ -1,11 +1,11 @@
 /** A run that can go back one step at once, although its simulation can't. */
-import { nextMacrotask } from "../../lib/testing/macrotask.ts";
+import { nextMacrotask } from "../../lib/testing/unit/macrotask.ts";
 import {
   Playback,
   Simulation,
   type SimulationOptions,
   type Snapshot,
-} from "../../lib/sim/mod.ts";
+} from "../../lib/testing/sim/mod.ts";
 import type { Point } from "../protocol.ts";
 import { startLoopTime } from "./loop_guard.ts";
 import type { OwnConsole } from "./own_console.ts";

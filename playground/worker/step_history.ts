@@ -1,5 +1,5 @@
 /** The states after some of the latest steps, so that going back to them is immediate. */
-import type { Snapshot } from "../../lib/sim/mod.ts";
+import type { Snapshot } from "../../lib/testing/sim/mod.ts";
 
 /** The maximum number of states. */
 const MOST = 2000;

@@ -1,5 +1,5 @@
 /** Says what happened in a single step. */
-import { isSetUpClient } from "../../lib/maelstrom/clients.ts";
+import { isSetUpClient } from "../../lib/testing/maelstrom/clients.ts";
 import type { MessageRow } from "../panels.ts";
 import type { TraceEvent } from "./trace_event.ts";
 

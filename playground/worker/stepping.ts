@@ -1,5 +1,5 @@
 /** Finds the steps at which the buttons for single steps stop: events, or decisions of Raft. */
-import type { Snapshot } from "../../lib/sim/mod.ts";
+import type { Snapshot } from "../../lib/testing/sim/mod.ts";
 import { hasDecided } from "./raft_step.ts";
 import type { ShownRun } from "./shown_run.ts";
 

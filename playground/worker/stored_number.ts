@@ -1,5 +1,8 @@
 /** Follows the number in a store, such as a counter that the nodes share. */
-import { type Envelope, Linker } from "../../lib/diagnosis/messages/linker.ts";
+import {
+  type Envelope,
+  Linker,
+} from "../../lib/testing/explain/messages/linker.ts";
 import type { Frame } from "../frame.ts";
 import { STORE, type TraceEvent } from "./trace_event.ts";
 

@@ -1,6 +1,6 @@
 /** The lines of a trace. */
 
-export type { TraceEvent } from "../../lib/sim/trace/event.ts";
+export type { TraceEvent } from "../../lib/testing/trace/event.ts";
 
 /** A service with keys that all nodes share. */
 export const STORE = /^(?:lin|seq|lww)-kv$/;

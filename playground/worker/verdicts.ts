@@ -4,7 +4,7 @@ import {
   type HistoryEntry,
   INVARIANTS,
   type Violation,
-} from "../../lib/sim/mod.ts";
+} from "../../lib/testing/sim/mod.ts";
 import type { Verdict } from "../frame.ts";
 import { titleOf } from "./result.ts";
 

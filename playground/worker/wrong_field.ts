@@ -1,5 +1,5 @@
 /** Finds a field that a handler reads, although its messages don't have it. */
-import type { Facts } from "../../lib/sim/mod.ts";
+import type { Facts } from "../../lib/testing/sim/mod.ts";
 import { listed } from "../../lib/util/listed.ts";
 import type { Failure } from "../failure.ts";
 import { handlersIn } from "./own_handlers.ts";

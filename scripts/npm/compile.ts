@@ -20,12 +20,12 @@ const INLINE_MAP =
 /** The modules that import a package which is not optional, with the licences by package. */
 const BUNDLED: Readonly<Record<string, Record<string, string>>> = {
   "lib/commands/challenges/stated/shell_words": { "shell-quote": "MIT" },
-  "lib/report/pages/formatter": {
+  "lib/tools/report/pages/formatter": {
     "highlight.js": "BSD-3-Clause",
     marked: "MIT",
   },
-  "lib/search/nodes/strip_types": { sucrase: "MIT" },
-  "lib/process/wasi/shim": { "@bjorn3/browser_wasi_shim": "MIT" },
+  "lib/tools/search/nodes/strip_types": { sucrase: "MIT" },
+  "lib/tools/process/wasi/shim": { "@bjorn3/browser_wasi_shim": "MIT" },
 };
 
 /** All files below a folder. */
@@ -144,7 +144,7 @@ async function addKoffi(stage: string, compiled: string): Promise<void> {
     ["install", "--os=win32", "--arch=x64", "--node-modules-linker=hoisted"],
     project,
   );
-  const file = join(compiled, "lib/process/system/koffi.node");
+  const file = join(compiled, "lib/tools/system/koffi.node");
   cpSync(
     join(project, "node_modules", KOFFI.name, "win32_x64/koffi.node"),
     file,

@@ -5,7 +5,7 @@ import {
   assertStringIncludes,
   assertThrows,
 } from "@std/assert";
-import { CHALLENGES } from "../../lib/maelstrom/challenges.ts";
+import { CHALLENGES } from "../../lib/testing/maelstrom/challenges.ts";
 import { helpOf, UsageError } from "../../lib/util/command_line.ts";
 import { root } from "../support/root.ts";
 import { testCommand } from "../support/test_command.ts";

@@ -4,14 +4,14 @@ import { match } from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { eachChallenge } from "../../lib/commands/each_challenge.ts";
 import { TEST_COMMAND } from "../../lib/commands/test.ts";
-import { CHALLENGES } from "../../lib/maelstrom/challenges.ts";
-import type { Grade } from "../../lib/report/terminal/command_result.ts";
+import { CHALLENGES } from "../../lib/testing/maelstrom/challenges.ts";
+import type { Grade } from "../../lib/tools/report/terminal/command_result.ts";
 import {
   NotOneProgram,
   ProgramError,
   UnbuiltProgram,
   UnreadyProgram,
-} from "../../lib/runtimes/shared/toolchain.ts";
+} from "../../lib/tools/languages/shared/toolchain.ts";
 import { UsageError } from "../../lib/util/command_line.ts";
 import { outcome } from "../support/outcome.ts";
 import { root } from "../support/root.ts";

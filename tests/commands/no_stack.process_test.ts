@@ -7,7 +7,7 @@ import { type AddressInfo, createServer } from "node:net";
 import process from "node:process";
 import { resultOfError } from "../../lib/commands/challenges/attempt.ts";
 import type { COMMANDS } from "../../lib/commands/commands.ts";
-import { WorkerError } from "../../lib/search/watched_worker.ts";
+import { WorkerError } from "../../lib/tools/search/watched_worker.ts";
 import { outcome } from "../support/outcome.ts";
 import { test } from "../support/permissions.ts";
 import { inFolder } from "./folder.ts";

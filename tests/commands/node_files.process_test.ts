@@ -3,7 +3,7 @@ import { assertEquals } from "@std/assert";
 import { match } from "node:assert/strict";
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { FILE_LIMITS } from "../../lib/process/node_files.ts";
+import { FILE_LIMITS } from "../../lib/tools/process/node_files.ts";
 import { test } from "../support/permissions.ts";
 import { inFolder } from "./folder.ts";
 import { gyreIn, nodeWith } from "./repository.ts";

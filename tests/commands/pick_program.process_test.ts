@@ -10,8 +10,8 @@ import {
   programsFor,
   withProgramFor,
 } from "../../lib/commands/challenges/programs.ts";
-import { CHALLENGES } from "../../lib/maelstrom/challenges.ts";
-import { programsIn } from "../../lib/runtimes/programs.ts";
+import { CHALLENGES } from "../../lib/testing/maelstrom/challenges.ts";
+import { programsIn } from "../../lib/tools/languages/programs.ts";
 import { test } from "../support/permissions.ts";
 import { GO, inFolder, PYTHON } from "./folder.ts";
 

@@ -8,8 +8,8 @@ import { eachChallenge } from "../../lib/commands/each_challenge.ts";
 import { LEAKS_COMMAND } from "../../lib/commands/leaks.ts";
 import { needsBin, SIM } from "../../lib/commands/sim/flags.ts";
 import { TEST_COMMAND } from "../../lib/commands/test.ts";
-import { NotOneProgram } from "../../lib/runtimes/shared/toolchain.ts";
-import { isFile } from "../../lib/runtimes/shared/folders.ts";
+import { NotOneProgram } from "../../lib/tools/languages/shared/toolchain.ts";
+import { isFile } from "../../lib/tools/languages/shared/folders.ts";
 import type { Flags } from "../../lib/util/command_line.ts";
 import { outcome } from "../support/outcome.ts";
 

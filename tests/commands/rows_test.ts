@@ -14,9 +14,9 @@ import {
   tableLines,
 } from "../../lib/commands/challenges/table.ts";
 import { LiveTable } from "../../lib/commands/challenges/table_view.ts";
-import type { NodeError } from "../../lib/diagnosis/analysis/node_error.ts";
-import type { Grade } from "../../lib/report/terminal/command_result.ts";
-import { paintFor } from "../../lib/report/terminal/verdict_colour.ts";
+import type { NodeError } from "../../lib/tools/diagnosis/analysis/node_error.ts";
+import type { Grade } from "../../lib/tools/report/terminal/command_result.ts";
+import { paintFor } from "../../lib/tools/report/terminal/verdict_colour.ts";
 
 interface Plan {
   needs?: Needs;

@@ -6,7 +6,7 @@ import { text } from "node:stream/consumers";
 import { fileURLToPath } from "node:url";
 import { outcome } from "../support/outcome.ts";
 import { root } from "../support/root.ts";
-import { nodeArguments, startGyreTest } from "../runner/program.ts";
+import { nodeArguments, startGyreTest } from "../tools/runner/program.ts";
 import { test } from "../support/permissions.ts";
 
 const SERVE = [

@@ -1,7 +1,7 @@
 /** `deno task sim`: options, exit codes, files. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import { plan } from "../../lib/search/nodes/plan.ts";
-import { diagram } from "../../lib/sim/mod.ts";
+import { plan } from "../../lib/tools/search/nodes/plan.ts";
+import { diagram } from "../../lib/testing/sim/mod.ts";
 import { quoted } from "../../lib/util/shell.ts";
 import { outcome } from "../support/outcome.ts";
 import { latestRun } from "../support/latest_run.ts";
@@ -201,11 +201,11 @@ test("sim: a failure that doesn't repeat is not shrunk", async () => {
 test("sim: a node that reads stdin or exits the process is refused", async () => {
   const files = {
     serves: `import { Node } from "${lib}mod.ts";
-      import { serve } from "${lib}stdio/mod.ts";
+      import { serve } from "${lib}core/stdio/mod.ts";
       export const setUp = () => {};
       Deno.exit(await serve(new Node()));`,
     "serves meanwhile": `import { Node } from "${lib}mod.ts";
-      import { serve } from "${lib}stdio/mod.ts";
+      import { serve } from "${lib}core/stdio/mod.ts";
       export const setUp = () => {};
       serve(new Node());`,
     ends: "export const setUp = () => {}; Deno.exit(0);",

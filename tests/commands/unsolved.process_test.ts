@@ -6,10 +6,10 @@ import {
   type EndedRow,
   tableLines,
 } from "../../lib/commands/challenges/table.ts";
-import { examiner } from "../../lib/runner/knowledge.ts";
-import type { Reaction } from "../../lib/runner/reaction.ts";
+import { examiner } from "../../lib/tools/runner/knowledge.ts";
+import type { Reaction } from "../../lib/tools/runner/reaction.ts";
 import { NO_PROGRAM } from "../../lib/commands/challenges/unsolved.ts";
-import { gyre } from "../inspect/runs.ts";
+import { gyre } from "../tools/debugging/runs.ts";
 import { outcome } from "../support/outcome.ts";
 import { test } from "../support/permissions.ts";
 import { root } from "../support/root.ts";

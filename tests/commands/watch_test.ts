@@ -5,8 +5,8 @@ import { resolve } from "node:path";
 import { orderOf } from "../../lib/commands/watch/order.ts";
 import { outcomeOf } from "../../lib/commands/watch/round.ts";
 import { wordRows } from "../../lib/commands/watch/screen.ts";
-import { firstLines, shortTimeline } from "../../lib/report/story/fit.ts";
-import { BRIEF, rowsOf } from "../../lib/report/story/style.ts";
+import { firstLines, shortTimeline } from "../../lib/tools/report/story/fit.ts";
+import { BRIEF, rowsOf } from "../../lib/tools/report/story/style.ts";
 
 const STYLE = { ...BRIEF, columns: 80 };
 

@@ -1,7 +1,7 @@
 /** Checks all that users read about the gallery's nodes. */
 import { assert, assertEquals } from "@std/assert";
-import { ALL_RULES } from "../../lib/diagnosis/causes/programs.ts";
-import { WORKLOAD_NAMES } from "../../lib/maelstrom/workloads.ts";
+import { ALL_RULES } from "../../lib/testing/explain/causes/programs.ts";
+import { WORKLOAD_NAMES } from "../../lib/testing/maelstrom/workloads.ts";
 import { seed } from "../support/form.ts";
 import { test, variable } from "../support/permissions.ts";
 import { assertProperties, assertRepaired, play } from "./check_entry.ts";

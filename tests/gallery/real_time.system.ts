@@ -1,7 +1,7 @@
 /** Without the tracer, the gallery's nodes in Python and JavaScript name their marked lines, too. */
 import { byForm } from "../support/form.ts";
 import { outcome } from "../support/outcome.ts";
-import { GYRE } from "../virtual/native/gyre.ts";
+import { GYRE } from "../support/gyre.ts";
 import { entriesIn, type Entry } from "./entry.ts";
 import { assertBugNamed, folderFor } from "./transcript.ts";
 

@@ -1,6 +1,6 @@
 /** Changes the spelling of a run's messages, afterwards or while it runs. */
-import type { Machine } from "../../lib/process/machine.ts";
-import type { TestResult } from "../../lib/runner/result.ts";
+import type { Machine } from "../../lib/tools/process/machine.ts";
+import type { TestResult } from "../../lib/tools/runner/result.ts";
 import type { Body, Sending } from "./spellings.ts";
 
 type Spell = (sending: Sending) => Body;

@@ -7,8 +7,8 @@ import type {
   NodeProcess,
   ProcessExit,
   ProcessOptions,
-} from "../../lib/process/machine.ts";
-import { VirtualTime } from "../../lib/process/virtual_time.ts";
+} from "../../lib/tools/process/machine.ts";
+import { VirtualTime } from "../../lib/tools/process/virtual_time.ts";
 import { type Deferred, deferred } from "../../lib/util/deferred.ts";
 import { ScriptObserver } from "./script_observer.ts";
 

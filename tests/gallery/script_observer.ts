@@ -1,10 +1,10 @@
 /** Writes the reports of Gyre's JavaScript observer for nodes that run inside this process. It doesn't report blocked handlers. */
 import { Session } from "node:inspector/promises";
 import { join } from "node:path";
-import { javascript } from "../../lib/runtimes/javascript/javascript.ts";
-import type { RawReport } from "../../lib/runtimes/javascript/report.ts";
-import { COUNTS_VARIABLE } from "../../lib/runtimes/shared/observer.ts";
-import type { ProcessOptions } from "../../lib/process/machine.ts";
+import { javascript } from "../../lib/tools/languages/javascript/javascript.ts";
+import type { RawReport } from "../../lib/tools/languages/javascript/report.ts";
+import { COUNTS_VARIABLE } from "../../lib/tools/languages/shared/observer.ts";
+import type { ProcessOptions } from "../../lib/tools/process/machine.ts";
 
 interface Watch {
   /** Returns the code to run in place of a file's. */

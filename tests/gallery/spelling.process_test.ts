@@ -1,10 +1,10 @@
 /** The spelling of a node's messages changes neither the cause, nor the fix, nor the marked messages. */
 import { assert } from "@std/assert";
-import { diagnose } from "../../lib/diagnosis/diagnose.ts";
-import type { Machine } from "../../lib/process/machine.ts";
-import type { TestOptions } from "../../lib/runner/options.ts";
-import type { TestResult } from "../../lib/runner/result.ts";
-import { TestRun } from "../../lib/runner/run.ts";
+import { diagnose } from "../../lib/tools/diagnosis/diagnose.ts";
+import type { Machine } from "../../lib/tools/process/machine.ts";
+import type { TestOptions } from "../../lib/tools/runner/options.ts";
+import type { TestResult } from "../../lib/tools/runner/result.ts";
+import { TestRun } from "../../lib/tools/runner/run.ts";
 import { Random } from "../../lib/util/random.ts";
 import { byForm, seed } from "../support/form.ts";
 import { test } from "../support/permissions.ts";

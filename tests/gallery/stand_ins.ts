@@ -1,6 +1,6 @@
 /** The gallery's import map puts this file in place of the modules that start programs. */
-import type { InterpretedScript } from "../../lib/process/interpreters.ts";
-import type { Machine } from "../../lib/process/machine.ts";
+import type { InterpretedScript } from "../../lib/tools/process/interpreters.ts";
+import type { Machine } from "../../lib/tools/process/machine.ts";
 import { scriptMachine } from "./script_machine.ts";
 
 export const realMachine: () => Machine = scriptMachine;

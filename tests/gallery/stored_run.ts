@@ -1,8 +1,8 @@
 /** Reads a run's files without Gyre's code, so that the properties don't share its mistakes. */
 import { join } from "node:path";
-import type { HistoryEntry } from "../../lib/checkers/history.ts";
-import type { SourceLines } from "../../lib/diagnosis/analysis/source_lines.ts";
-import type { Diagnosed } from "../../lib/diagnosis/diagnose.ts";
+import type { HistoryEntry } from "../../lib/testing/checkers/history.ts";
+import type { SourceLines } from "../../lib/tools/diagnosis/analysis/source_lines.ts";
+import type { Diagnosed } from "../../lib/tools/diagnosis/diagnose.ts";
 import type { Body } from "./spellings.ts";
 
 export interface StoredMessage {

@@ -25,25 +25,25 @@ const RULES: Record<string, WrongRule> = {
   "each message with an in_reply_to is a reply": {
     breaks: "spelling",
     entry: "counter_overwrites",
-    file: "diagnosis/messages/linker.ts",
+    file: "testing/explain/messages/linker.ts",
     change: ["Boolean(body.in_reply_to)", "body.in_reply_to != null"],
   },
   "each id that starts with c is a client's": {
     breaks: "spelling",
     entry: "broadcast_gives_up",
-    file: "diagnosis/messages/message.ts",
+    file: "testing/explain/messages/message.ts",
     change: [" && /^c\\d+$/.test(id)", ""],
   },
   "copies differ only in their ids": {
     breaks: "spelling",
     entry: "flood_forwards_copies",
-    file: "diagnosis/messages/table.ts",
+    file: "testing/explain/messages/table.ts",
     change: ["type, this.payloadOf(message)]", "type, dataOf(message.body)]"],
   },
   "a value may be in any field": {
     breaks: "spelling",
     entry: "broadcast_gives_up",
-    file: "diagnosis/detectors/missing_value.ts",
+    file: "testing/explain/detectors/missing_value.ts",
     change: [
       "= carriersOf(value, table)",
       "= table.internal.filter(({ body: { msg_id, in_reply_to, ...data } }) => JSON.stringify(data).split(/\\W/).includes(`${value}`))",
@@ -52,31 +52,31 @@ const RULES: Record<string, WrongRule> = {
   "messages are recorded after a flood has ended the run": {
     breaks: "figures",
     entry: "flood_never_remembers",
-    file: "runner/run.ts",
+    file: "tools/runner/run.ts",
     change: ["if (this.#isFlooded) return;", ""],
   },
   "all missing values were acknowledged": {
     breaks: "figures",
     entry: "broadcast_keeps_unconfirmed",
-    file: "diagnosis/words/problem_words.ts",
+    file: "tools/diagnosis/words/problem_words.ts",
     change: ["acknowledged.has(canonical(value))", "true"],
   },
   "a value's waits overlap": {
     breaks: "figures",
     entry: "broadcast_slow_batches",
-    file: "diagnosis/messages/spread.ts",
+    file: "testing/explain/messages/spread.ts",
     change: ["sentMs - gotMs(src)", "sentMs - Math.min(...nodes.map(gotMs))"],
   },
   "a node got a value from its last sender": {
     breaks: "evidence",
     entry: "broadcast_ignores_gossip",
-    file: "diagnosis/detectors/missing_value.ts",
+    file: "testing/explain/detectors/missing_value.ts",
     change: ["arrived.find(", "arrived.findLast("],
   },
   "a node's later calls belong to an operation": {
     breaks: "evidence",
     entry: "kafka_overwrites",
-    file: "diagnosis/messages/table.ts",
+    file: "testing/explain/messages/table.ts",
     change: [
       "if (one.m < first || one.m > last) return false;",
       "return one.src === entry.node && one.m > last;",
@@ -85,13 +85,13 @@ const RULES: Record<string, WrongRule> = {
   "a malformed reply is also listed as a failed request": {
     breaks: "evidence",
     entry: "echo_wrong_field",
-    file: "diagnosis/words/problem_words.ts",
+    file: "tools/diagnosis/words/problem_words.ts",
     change: ["type === faults[0]?.type", "false"],
   },
   "each language gets the advice of all": {
     breaks: "evidence",
     entry: "ids_rounded",
-    file: "diagnosis/notes.ts",
+    file: "tools/diagnosis/notes.ts",
     change: ["runtimeAt(bin)?.advice?.[pitfall]", "allAdvice(pitfall)[0]"],
   },
 };

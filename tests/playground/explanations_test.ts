@@ -6,12 +6,12 @@ import {
   type LogEntry,
   Simulation,
   type SimulationOptions,
-} from "../../lib/sim/mod.ts";
-import { optionsOf } from "../../lib/sim/scenarios/linked_run.ts";
+} from "../../lib/testing/sim/mod.ts";
+import { optionsOf } from "../../lib/testing/sim/scenarios/linked_run.ts";
 import { wordsOf } from "../../playground/linked.ts";
 import { runOf } from "../../playground/runs.ts";
 import { brokenOf } from "../../playground/worker/result.ts";
-import { tellOnce } from "../verdicts/variant.ts";
+import { tellOnce } from "../fixtures/verdicts/variant.ts";
 
 /** Describes the first violation of a run, or the first of a check. */
 async function brokenIn(

@@ -1,6 +1,6 @@
 /** The playground's main paths in Firefox. `BROWSER=firefox deno task test:playground` runs all tests there. */
 import { pathToFileURL } from "node:url";
-import { encodeLink, FAULT_KINDS } from "../../lib/sim/mod.ts";
+import { encodeLink, FAULT_KINDS } from "../../lib/testing/sim/mod.ts";
 import { LESSONS } from "../../playground/lessons/mod.ts";
 import { runOf } from "../../playground/runs.ts";
 import { build } from "../../scripts/playground/build.ts";

@@ -1,7 +1,7 @@
 /** Mistakes that the playground finds in the user's handlers. */
 import { assertEquals } from "@std/assert";
-import type { HistoryEntry, LogEntry } from "../../lib/sim/mod.ts";
-import { optionsOf } from "../../lib/sim/scenarios/linked_run.ts";
+import type { HistoryEntry, LogEntry } from "../../lib/testing/sim/mod.ts";
+import { optionsOf } from "../../lib/testing/sim/scenarios/linked_run.ts";
 import { runOf } from "../../playground/runs.ts";
 import { Circles } from "../../playground/worker/circles.ts";
 import { explainSet } from "../../playground/worker/lost_set.ts";

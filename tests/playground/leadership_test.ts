@@ -1,6 +1,9 @@
 /** The state of Raft's leadership after the user's changes. */
 import { assert, assertEquals } from "@std/assert";
-import type { Intervention, InterventionAction } from "../../lib/sim/mod.ts";
+import type {
+  Intervention,
+  InterventionAction,
+} from "../../lib/testing/sim/mod.ts";
 import type { Flying } from "../../playground/frame.ts";
 import { leadershipIn } from "../../playground/page/leadership.ts";
 import type { NodeLog } from "../../playground/panels.ts";

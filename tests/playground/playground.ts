@@ -3,8 +3,12 @@ import { assertEquals } from "@std/assert";
 // deno-lint-ignore no-import-prefix -- not in deno.json, so that only who needs a browser downloads it
 import type { Browser, Locator, Page } from "npm:playwright-core@1.64.1";
 import { isFirefox } from "../support/browser.ts";
-import { decodeLink, type LinkedRun, Simulation } from "../../lib/sim/mod.ts";
-import { optionsOf } from "../../lib/sim/scenarios/linked_run.ts";
+import {
+  decodeLink,
+  type LinkedRun,
+  Simulation,
+} from "../../lib/testing/sim/mod.ts";
+import { optionsOf } from "../../lib/testing/sim/scenarios/linked_run.ts";
 
 /** The time limit for anything that a page does. Several pages share the processor. */
 export const TIMEOUT_MS = 60_000;

@@ -11,7 +11,7 @@ import {
   type InterventionAction,
   Playback,
   Simulation,
-} from "../../lib/sim/mod.ts";
+} from "../../lib/testing/sim/mod.ts";
 import {
   type Frame,
   MOST_RINGS,
@@ -31,10 +31,10 @@ import {
   runOf,
   WORKLOADS,
 } from "../../playground/runs.ts";
-import { optionsOf } from "../../lib/sim/scenarios/linked_run.ts";
-import type { ReplicaSnapshot } from "../../lib/sim/scenarios/replica_snapshot.ts";
-import { REPLICATED as ALL_REPLICATED } from "../../lib/sim/scenarios/replicas.ts";
-import { SCENARIOS } from "../../lib/sim/scenarios/scenarios.ts";
+import { optionsOf } from "../../lib/testing/sim/scenarios/linked_run.ts";
+import type { ReplicaSnapshot } from "../../lib/testing/sim/scenarios/replica_snapshot.ts";
+import { REPLICATED as ALL_REPLICATED } from "../../lib/testing/sim/scenarios/replicas.ts";
+import { SCENARIOS } from "../../lib/testing/sim/scenarios/scenarios.ts";
 import { strip } from "../../playground/editor/strip.ts";
 import { EXCHANGES } from "../../playground/editor/exchanges.ts";
 import { distance, onTheWay } from "../../playground/views/geometry.ts";

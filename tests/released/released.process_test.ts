@@ -9,7 +9,7 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { pnCounterWorkload, Simulation } from "@gyre/node/sim";
 import config from "../../deno.json" with { type: "json" };
-import { readCommandLine } from "../../lib/stdio/program.ts";
+import { readCommandLine } from "../../lib/core/stdio/program.ts";
 import { SUBCOMMANDS } from "../../lib/commands/nodes.ts";
 import { outcome } from "../support/outcome.ts";
 import { root } from "../support/root.ts";

@@ -1,7 +1,7 @@
 /** Seeds give the traces that they gave at commit 31faded. These runs have corrupted replies. */
 import { assertEquals } from "@std/assert";
-import { plan } from "../../lib/search/nodes/plan.ts";
-import { Simulation } from "../../lib/sim/mod.ts";
+import { plan } from "../../lib/tools/search/nodes/plan.ts";
+import { Simulation } from "../../lib/testing/sim/mod.ts";
 
 const RUNS = [
   ["callbacks", 1, "6e3ea38b04dee2ce"],

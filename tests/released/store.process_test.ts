@@ -1,8 +1,8 @@
 /** Runs that `gyre test` of commit 2b1b3ab and `gyre leaks` of commit 7954fbe have stored. */
 import { match } from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { runsPage } from "../../lib/report/pages/runs_page.ts";
-import { readResults, storedRuns } from "../../lib/report/store/store.ts";
+import { runsPage } from "../../lib/tools/report/pages/runs_page.ts";
+import { readResults, storedRuns } from "../../lib/tools/report/store/store.ts";
 import { test } from "../support/permissions.ts";
 
 test("gyre serve lists released runs with their verdicts", () => {

@@ -1,13 +1,13 @@
 /** The files in other languages that Gyre carries as text. */
 import { assertEquals, assertStringIncludes } from "@std/assert";
-import { ADDED_FILE } from "../../lib/runtimes/go/stacks.ts";
-import { AGENT_HEADING } from "../../lib/runtimes/jvm/agent.ts";
-import { HOLD_IMPORT } from "../../lib/runtimes/runtime.ts";
+import { ADDED_FILE } from "../../lib/tools/languages/go/stacks.ts";
+import { AGENT_HEADING } from "../../lib/tools/languages/jvm/agent.ts";
+import { HOLD_IMPORT } from "../../lib/tools/languages/runtime.ts";
 import {
   PROBE_MARK,
   PROBE_POLL_MS,
   PROBE_VARIABLE,
-} from "../../lib/runtimes/shared/probe.ts";
+} from "../../lib/tools/languages/shared/probe.ts";
 import { EMBEDDED } from "../../lib/util/embedded.ts";
 import { readEmbedded } from "../../scripts/embed.ts";
 import { test } from "../support/permissions.ts";

@@ -1,10 +1,10 @@
-/** The contents of the npm package, without building it. `tests/npm/` uses the built one. */
+/** The contents of the npm package, without building it. `tests/end_to_end/npm/` uses the built one. */
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { posix } from "node:path";
 import { fileURLToPath } from "node:url";
 import config from "../../deno.json" with { type: "json" };
 import manifest from "../../package.json" with { type: "json" };
-import { type Files, readFiles } from "../../lib/process/files.ts";
+import { type Files, readFiles } from "../../lib/tools/process/files.ts";
 import { readPackage } from "../../lib/commands/new/package.ts";
 import { EXPORTS } from "../../lib/util/installation.ts";
 import { root } from "../support/root.ts";

@@ -21,7 +21,7 @@ class Copy implements AsyncDisposable {
       const path of [
         "scripts/setup.ts",
         "scripts/standins/assert.ts",
-        "lib/stdio/text_line_stream.ts",
+        "lib/core/stdio/text_line_stream.ts",
       ]
     ) this.write(path, Deno.readTextFileSync(new URL(path, root)));
     // Without the workspace, because Deno before 2.9 requires its members.
@@ -46,7 +46,7 @@ class Copy implements AsyncDisposable {
 
   /** Marks the copy's stand-ins, so that they can represent the real packages. */
   alter(): void {
-    const path = "lib/stdio/text_line_stream.ts";
+    const path = "lib/core/stdio/text_line_stream.ts";
     this.write(
       path,
       this.read(path).replace("{\n", "{\n  static real = true;\n"),

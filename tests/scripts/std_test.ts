@@ -9,7 +9,7 @@ import {
   assertThrows,
 } from "@std/assert";
 import { TextLineStream } from "@std/streams/text-line-stream";
-import { TextLineStream as Own } from "../../lib/stdio/text_line_stream.ts";
+import { TextLineStream as Own } from "../../lib/core/stdio/text_line_stream.ts";
 
 for (
   const [name, Lines] of Object.entries({

@@ -3,7 +3,7 @@ import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import config from "../../deno.json" with { type: "json" };
 import { outcome } from "../support/outcome.ts";
 import { root } from "../support/root.ts";
-import { CHECKS, UPDATES } from "../checks/table.ts";
+import { CHECKS, UPDATES } from "../harness/table.ts";
 import { test } from "../support/permissions.ts";
 import { everyNth } from "../support/form.ts";
 
@@ -60,9 +60,12 @@ test("every task and check prints its usage with --help", async () => {
 
 test("deno task verify passes on a check's arguments and exit code, and refuses other names", async () => {
   const verify = (...args: string[]) =>
-    outcome([Deno.execPath(), "run", "-A", "tests/checks/verify.ts", ...args], {
-      cwd: root,
-    });
+    outcome(
+      [Deno.execPath(), "run", "-A", "tests/harness/verify.ts", ...args],
+      {
+        cwd: root,
+      },
+    );
   const [passed, unknown] = await Promise.all([
     verify("coverage", "--nope"),
     verify("sook"),
@@ -81,7 +84,11 @@ test("deno task verify passes on a check's arguments and exit code, and refuses 
 test("removed options are accepted with a message that they have no effect", async () => {
   for (
     const [script, args, told] of [
-      ["tests/mutants/main.ts", "--suite core --list", "--suite has no effect"],
+      [
+        "tests/harness/mutants/main.ts",
+        "--suite core --list",
+        "--suite has no effect",
+      ],
       ["bench/main.ts", "steady --help", "no effect: steady"],
     ] as const
   ) {

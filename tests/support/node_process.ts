@@ -1,6 +1,6 @@
 /**
  * Runs the node as a process: `deno run main.ts`, the binary in GYRE_BIN, or the
- * output of `tests/npm/node_project.ts` in the Node.js that GYRE_NODE names, such as
+ * output of `tests/end_to_end/npm/node_project.ts` in the Node.js that GYRE_NODE names, such as
  * `node`.
  */
 import { basename } from "node:path";

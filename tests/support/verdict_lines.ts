@@ -1,8 +1,8 @@
 /** The text of a test's verdict, for tests that run no command. */
-import type { Diagnosed } from "../../lib/diagnosis/diagnose.ts";
-import { type Story, verdictText } from "../../lib/report/story/story.ts";
-import { type Style, VERBOSE } from "../../lib/report/story/style.ts";
-import { verdictFrame } from "../../lib/report/text/verdict.ts";
+import type { Diagnosed } from "../../lib/tools/diagnosis/diagnose.ts";
+import { type Story, verdictText } from "../../lib/tools/report/story/story.ts";
+import { type Style, VERBOSE } from "../../lib/tools/report/story/style.ts";
+import { verdictFrame } from "../../lib/tools/report/text/verdict.ts";
 
 type Run = Pick<Story, "result" | "options"> & Partial<Story>;
 

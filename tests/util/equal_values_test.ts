@@ -1,8 +1,8 @@
 import { assertEquals } from "@std/assert";
-import { TestNode } from "../../lib/testing/mod.ts";
-import { broadcast } from "../../lib/workloads/broadcast.ts";
-import { gSet } from "../../lib/workloads/g_set.ts";
-import { txnRwRegister } from "../../lib/workloads/txn_rw_register.ts";
+import { TestNode } from "../../lib/testing/unit/mod.ts";
+import { broadcast } from "../../lib/protocols/solutions/broadcast.ts";
+import { gSet } from "../../lib/protocols/solutions/g_set.ts";
+import { txnRwRegister } from "../../lib/protocols/solutions/txn_rw_register.ts";
 
 const ONE = { a: 1, b: [{ c: 2, d: 3 }] };
 const SAME = { b: [{ d: 3, c: 2 }], a: 1 };

@@ -1,6 +1,6 @@
 /** The log names the place in the user's code that an error comes from. */
 import { assert, assertEquals } from "@std/assert";
-import { stderrLog } from "../../lib/stdio/mod.ts";
+import { stderrLog } from "../../lib/core/stdio/mod.ts";
 import { type AnyNode, ErrorCode, Node, RpcError } from "../../lib/mod.ts";
 
 /** Returns the errors in the log of a node whose handler fails, each with its place. */
@@ -70,7 +70,8 @@ Deno.test("errors with odd stacks are logged, and soon", async () => {
 });
 
 Deno.test("the place of an error is found in the stacks of all runtimes", async () => {
-  const library = new URL("../../lib/node/node.ts:9:9", import.meta.url).href;
+  const library =
+    new URL("../../lib/core/node/node.ts:9:9", import.meta.url).href;
   const stacks = {
     "file:///me/node.ts:7:11": [
       "f (ext:core/01_core.js:1:2)",

@@ -2,8 +2,8 @@
  * Separates the challenges on a command line from the arguments for the user's
  * program.
  */
-import { CHALLENGES, workloadOf } from "../../maelstrom/challenges.ts";
-import type { NodeCommand } from "../../runtimes/runtime.ts";
+import { CHALLENGES, workloadOf } from "../../testing/maelstrom/challenges.ts";
+import type { NodeCommand } from "../../tools/languages/runtime.ts";
 import {
   type Arguments,
   type CommandLine,

@@ -1,8 +1,8 @@
 /** Runs a task once, and turns an error into a result. */
-import { LateError } from "../../report/terminal/command_result.ts";
-import { isDiskFull } from "../../report/store/store.ts";
+import { LateError } from "../../tools/report/terminal/command_result.ts";
+import { isDiskFull } from "../../tools/report/store/store.ts";
 import { type Flags, UsageError } from "../../util/command_line.ts";
-import { unexpectedText } from "../../report/terminal/unexpected_error.ts";
+import { unexpectedText } from "../../tools/report/terminal/unexpected_error.ts";
 import { withCaveats } from "./caveats.ts";
 import type {
   ChallengeCommand,

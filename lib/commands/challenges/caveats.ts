@@ -5,10 +5,10 @@ import {
   createRunFolder,
   placeIn,
   removeRunFolder,
-} from "../../process/run_folder.ts";
-import { system } from "../../process/system/system.ts";
-import { plainText } from "../../report/text/event_words.ts";
-import type { NodeCommand, StaleBuild } from "../../runtimes/runtime.ts";
+} from "../../tools/process/run_folder.ts";
+import { system } from "../../tools/system/system.ts";
+import { plainText } from "../../tools/report/text/event_words.ts";
+import type { NodeCommand, StaleBuild } from "../../tools/languages/runtime.ts";
 import type { Task, TaskResult } from "./command.ts";
 
 /** A program that still waits for input after this time has loaded, in ms. */

@@ -5,12 +5,12 @@
  * a task for each request, and runs it. The result is printed as a verdict, as
  * a row of a table, or as JSON.
  */
-import type { Story } from "../../report/story/story.ts";
+import type { Story } from "../../tools/report/story/story.ts";
 import type {
   CommandResult,
   Grade,
-} from "../../report/terminal/command_result.ts";
-import type { TestOptions } from "../../runner/options.ts";
+} from "../../tools/report/terminal/command_result.ts";
+import type { TestOptions } from "../../tools/runner/options.ts";
 import type { Arguments, CommandLine, Flags } from "../../util/command_line.ts";
 import type { Build } from "../build.ts";
 import type { Round } from "../watch/round.ts";

@@ -1,7 +1,7 @@
 /** `gyre test --node` takes a file, as in `gyre sim`, or a node's id, as in Maelstrom. */
 import { existsSync } from "node:fs";
-import { all } from "../../runtimes/runtimes.ts";
-import { isFile } from "../../runtimes/shared/folders.ts";
+import { all } from "../../tools/languages/runtimes.ts";
+import { isFile } from "../../tools/languages/shared/folders.ts";
 import {
   type Arguments,
   type Flags,

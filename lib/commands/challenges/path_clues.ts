@@ -1,6 +1,6 @@
 /** Guesses from a program's path which challenges it solves. */
 import { relative } from "node:path";
-import { CHALLENGES } from "../../maelstrom/challenges.ts";
+import { CHALLENGES } from "../../testing/maelstrom/challenges.ts";
 
 /** For each challenge number, the words in a path that name its workload. */
 const WORKLOADS = {

@@ -3,8 +3,8 @@
  * unclear.
  */
 import { basename, extname } from "node:path";
-import type { Found } from "../../runtimes/programs.ts";
-import type { NodeCommand } from "../../runtimes/runtime.ts";
+import type { Found } from "../../tools/languages/programs.ts";
+import type { NodeCommand } from "../../tools/languages/runtime.ts";
 import { type PathClues, pathCluesOf } from "./path_clues.ts";
 
 export type NamedFile = Found & PathClues;

@@ -3,7 +3,7 @@ import {
   ProgramError,
   UnbuiltProgram,
   UnreadyProgram,
-} from "../../runtimes/shared/toolchain.ts";
+} from "../../tools/languages/shared/toolchain.ts";
 import type { Flags } from "../../util/command_line.ts";
 import type { ChallengeCommand, Request, Task, Workshop } from "./command.ts";
 import type { Row } from "./table.ts";

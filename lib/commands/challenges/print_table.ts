@@ -1,10 +1,10 @@
 /** Prints a table that has ended, and the commands that change its rows. */
 import { relative } from "node:path";
 import process from "node:process";
-import { storeSizeLines } from "../../report/store/size.ts";
-import { saveTable } from "../../report/store/tables.ts";
-import { paintFor } from "../../report/terminal/verdict_colour.ts";
-import { plainText } from "../../report/text/event_words.ts";
+import { storeSizeLines } from "../../tools/report/store/size.ts";
+import { saveTable } from "../../tools/report/store/tables.ts";
+import { paintFor } from "../../tools/report/terminal/verdict_colour.ts";
+import { plainText } from "../../tools/report/text/event_words.ts";
 import type { Flags } from "../../util/command_line.ts";
 import { quoted } from "../../util/shell.ts";
 import { FILE_NAME } from "../saved/file.ts";

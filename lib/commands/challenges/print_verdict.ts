@@ -1,16 +1,20 @@
 /** Prints the verdict of one run. */
 import process from "node:process";
-import { interruptibly } from "../../process/system/interrupt.ts";
-import { firstLines } from "../../report/story/fit.ts";
-import { storyLines, storyWithin } from "../../report/story/story.ts";
-import { rowsOf, sentenceRows, type Style } from "../../report/story/style.ts";
+import { interruptibly } from "../../tools/system/interrupt.ts";
+import { firstLines } from "../../tools/report/story/fit.ts";
+import { storyLines, storyWithin } from "../../tools/report/story/story.ts";
+import {
+  rowsOf,
+  sentenceRows,
+  type Style,
+} from "../../tools/report/story/style.ts";
 import {
   type CommandResult,
   detailsLines,
   leadLines,
-} from "../../report/terminal/command_result.ts";
-import { StatusLine } from "../../report/terminal/status_line.ts";
-import { paintFor } from "../../report/terminal/verdict_colour.ts";
+} from "../../tools/report/terminal/command_result.ts";
+import { StatusLine } from "../../tools/report/terminal/status_line.ts";
+import { paintFor } from "../../tools/report/terminal/verdict_colour.ts";
 import type { Flags } from "../../util/command_line.ts";
 import { stringifyExact } from "../../util/exact_json.ts";
 import type {

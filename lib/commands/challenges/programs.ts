@@ -1,13 +1,13 @@
 /** Chooses the program for each challenge from the folder of `--bin`. */
 import { join, relative, resolve } from "node:path";
-import { CHALLENGES } from "../../maelstrom/challenges.ts";
-import { type Found, programsIn } from "../../runtimes/programs.ts";
-import { isFile } from "../../runtimes/shared/folders.ts";
+import { CHALLENGES } from "../../testing/maelstrom/challenges.ts";
+import { type Found, programsIn } from "../../tools/languages/programs.ts";
+import { isFile } from "../../tools/languages/shared/folders.ts";
 import {
   NotOneProgram,
   ProgramError,
-} from "../../runtimes/shared/toolchain.ts";
-import { sourceAt } from "../../runtimes/source.ts";
+} from "../../tools/languages/shared/toolchain.ts";
+import { sourceAt } from "../../tools/languages/source.ts";
 import { groupBy } from "../../util/group_by.ts";
 import { quoted } from "../../util/shell.ts";
 import { programOf, staleBuildOf } from "../program.ts";

@@ -1,5 +1,5 @@
 /** Runs tasks in threads of their own, so that one task's checks don't delay another's messages. */
-import { startThread, type Thread } from "../../process/worker_thread.ts";
+import { startThread, type Thread } from "../../tools/process/worker_thread.ts";
 import { parseExact } from "../../util/exact_json.ts";
 import { moduleUrl } from "../../util/installation.ts";
 import { onAbort } from "../../util/on_abort.ts";

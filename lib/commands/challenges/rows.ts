@@ -1,5 +1,5 @@
 /** Runs the rows of a table: first those that can share the machine, then the others alone. */
-import type { CommandResult } from "../../report/terminal/command_result.ts";
+import type { CommandResult } from "../../tools/report/terminal/command_result.ts";
 import type { Flags } from "../../util/command_line.ts";
 import { attempt } from "./attempt.ts";
 import type {

@@ -1,9 +1,9 @@
 /** Runs a command for one challenge or workload, and prints its verdict. */
-import { storeSizeLines } from "../../report/store/size.ts";
+import { storeSizeLines } from "../../tools/report/store/size.ts";
 import type {
   CommandResult,
   Grade,
-} from "../../report/terminal/command_result.ts";
+} from "../../tools/report/terminal/command_result.ts";
 import type { Arguments, Flags } from "../../util/command_line.ts";
 import { save, savedFlags } from "../saved/requests.ts";
 import { recordResult, unsaid } from "../watch/round.ts";

@@ -1,7 +1,13 @@
 /** Runs a command for several challenges, and prints their table. */
-import { capacityOfMachine, usableCores } from "../../process/capacity.ts";
-import { interruptibly } from "../../process/system/interrupt.ts";
-import { type Grade, NOT_RUN } from "../../report/terminal/command_result.ts";
+import {
+  capacityOfMachine,
+  usableCores,
+} from "../../tools/process/capacity.ts";
+import { interruptibly } from "../../tools/system/interrupt.ts";
+import {
+  type Grade,
+  NOT_RUN,
+} from "../../tools/report/terminal/command_result.ts";
 import type { CommandLine, Flags } from "../../util/command_line.ts";
 import { onAbort } from "../../util/on_abort.ts";
 import { isWorthSaving, save, savedFlags } from "../saved/requests.ts";

@@ -1,7 +1,7 @@
 /** Completes a command line with its defaults, and with `gyre.json`. */
 import { existsSync } from "node:fs";
-import { CHALLENGES } from "../../maelstrom/challenges.ts";
-import { WORKLOAD_NAMES } from "../../maelstrom/workloads.ts";
+import { CHALLENGES } from "../../testing/maelstrom/challenges.ts";
+import { WORKLOAD_NAMES } from "../../testing/maelstrom/workloads.ts";
 import {
   type Arguments,
   type Flags,

@@ -1,5 +1,5 @@
 /** Runs jobs at the same time, as many as the machine can take. */
-import { type Capacity, staysFree } from "../../process/capacity.ts";
+import { type Capacity, staysFree } from "../../tools/process/capacity.ts";
 import { deferred } from "../../util/deferred.ts";
 
 export interface Job {

@@ -5,9 +5,12 @@ import {
   filesLines,
   type Grade,
   leadLines,
-} from "../../report/terminal/command_result.ts";
-import { type Paint, PLAIN } from "../../report/terminal/verdict_colour.ts";
-import { plainText } from "../../report/text/event_words.ts";
+} from "../../tools/report/terminal/command_result.ts";
+import {
+  type Paint,
+  PLAIN,
+} from "../../tools/report/terminal/verdict_colour.ts";
+import { plainText } from "../../tools/report/text/event_words.ts";
 import { alignColumns } from "../../util/columns.ts";
 import { stringifyExact } from "../../util/exact_json.ts";
 import { groupBy } from "../../util/group_by.ts";

@@ -1,7 +1,10 @@
 /** Shows the progress of a table's rows on stderr. */
 import process from "node:process";
-import { StatusLine } from "../../report/terminal/status_line.ts";
-import { type Paint, paintFor } from "../../report/terminal/verdict_colour.ts";
+import { StatusLine } from "../../tools/report/terminal/status_line.ts";
+import {
+  type Paint,
+  paintFor,
+} from "../../tools/report/terminal/verdict_colour.ts";
 import {
   folded,
   labelsOf,

@@ -1,8 +1,8 @@
 /** Ends the rows of a table that a program for all challenges doesn't solve yet. */
-import { HOW_TO_PASS } from "../../diagnosis/notes.ts";
-import { plainText } from "../../report/text/event_words.ts";
-import { examiner, type Knowledge } from "../../runner/knowledge.ts";
-import { asker } from "../../runner/reaction.ts";
+import { HOW_TO_PASS } from "../../tools/diagnosis/notes.ts";
+import { plainText } from "../../tools/report/text/event_words.ts";
+import { examiner, type Knowledge } from "../../tools/runner/knowledge.ts";
+import { asker } from "../../tools/runner/reaction.ts";
 import { groupBy } from "../../util/group_by.ts";
 import type { Task } from "./command.ts";
 import type { Row } from "./table.ts";

@@ -1,7 +1,7 @@
 /**
  * The entry point of a worker thread that runs rows of a table, one at a time.
  */
-import { joinParent } from "../../process/worker_thread.ts";
+import { joinParent } from "../../tools/process/worker_thread.ts";
 import type { Flags } from "../../util/command_line.ts";
 import { stringifyExact } from "../../util/exact_json.ts";
 import { LEAKS_COMMAND } from "../leaks.ts";

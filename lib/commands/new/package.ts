@@ -3,8 +3,8 @@ import { Buffer } from "node:buffer";
 import { readFileSync } from "node:fs";
 import { join, posix } from "node:path";
 import { fileURLToPath } from "node:url";
-import { readAsset } from "../../process/assets.ts";
-import { type Files, readFiles, unpack } from "../../process/files.ts";
+import { readAsset } from "../../tools/process/assets.ts";
+import { type Files, readFiles, unpack } from "../../tools/process/files.ts";
 import { IS_PACKAGE, LIB } from "../../util/installation.ts";
 
 /**
@@ -15,7 +15,7 @@ import { IS_PACKAGE, LIB } from "../../util/installation.ts";
 export const CONTENTS: readonly string[] = [
   ...["dist/npm", "docs", "templates"],
   ...["README.md", "CONTRIBUTING.md", "LICENSE"],
-  ...["bench/README.md", "bench/results", "tests/verdicts/README.md"],
+  ...["bench/README.md", "bench/results", "tests/fixtures/verdicts/README.md"],
 ];
 
 /** Matches a link to a relative path, with its text and its path. */

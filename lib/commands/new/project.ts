@@ -2,7 +2,7 @@
 import { Buffer } from "node:buffer";
 import { isAbsolute, join, relative, sep } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import { type Files, readFiles } from "../../process/files.ts";
+import { type Files, readFiles } from "../../tools/process/files.ts";
 import { EXPORTS, IS_SOURCE, LIB } from "../../util/installation.ts";
 import { quotedForSh } from "../../util/shell.ts";
 import { ownPackage } from "./package.ts";

@@ -1,19 +1,19 @@
 /** `gyre test --samples`: pipes a task's samples into a program. */
-import type { Sample } from "../../maelstrom/test_workload.ts";
-import { MachineError } from "../../process/machine.ts";
-import { openMachine } from "../../process/open_machine.ts";
+import type { Sample } from "../../testing/maelstrom/test_workload.ts";
+import { MachineError } from "../../tools/process/machine.ts";
+import { openMachine } from "../../tools/process/open_machine.ts";
 import {
   type CommandResult,
   NOT_RUN,
-} from "../../report/terminal/command_result.ts";
-import type { TestOptions } from "../../runner/options.ts";
+} from "../../tools/report/terminal/command_result.ts";
+import type { TestOptions } from "../../tools/runner/options.ts";
 import {
   checkSample,
   explainEarlyExit,
   type Pipe,
   type SampleResult,
-} from "../../runner/samples/check.ts";
-import { pipeSample } from "../../runner/samples/pipe.ts";
+} from "../../tools/runner/samples/check.ts";
+import { pipeSample } from "../../tools/runner/samples/pipe.ts";
 import { UsageError } from "../../util/command_line.ts";
 import type { Request, RunContext } from "../challenges/command.ts";
 import type { TEST } from "../test_flags.ts";

@@ -4,9 +4,9 @@ import { basename } from "node:path";
 import {
   type Sample,
   SAMPLE_TIMEOUT_MS,
-} from "../../maelstrom/test_workload.ts";
-import { withoutBlankEnd } from "../../runner/samples/pipe.ts";
-import { isFile, pathsIn } from "../../runtimes/shared/folders.ts";
+} from "../../testing/maelstrom/test_workload.ts";
+import { withoutBlankEnd } from "../../tools/runner/samples/pipe.ts";
+import { isFile, pathsIn } from "../../tools/languages/shared/folders.ts";
 import { UsageError } from "../../util/command_line.ts";
 import { groupBy } from "../../util/group_by.ts";
 import { orElse } from "../../util/or_else.ts";

@@ -2,8 +2,8 @@
 import {
   type Sample,
   SAMPLE_TIMEOUT_MS,
-} from "../../maelstrom/test_workload.ts";
-import { withoutBlankEnd } from "../../runner/samples/pipe.ts";
+} from "../../testing/maelstrom/test_workload.ts";
+import { withoutBlankEnd } from "../../tools/runner/samples/pipe.ts";
 import { UsageError } from "../../util/command_line.ts";
 import { tryParseExact } from "../../util/exact_json.ts";
 

@@ -2,15 +2,15 @@
 import {
   type CommandResult,
   NOT_CHECKED,
-} from "../../report/terminal/command_result.ts";
-import { plainText } from "../../report/text/event_words.ts";
-import type { TestOptions } from "../../runner/options.ts";
-import type { SampleResult } from "../../runner/samples/check.ts";
+} from "../../tools/report/terminal/command_result.ts";
+import { plainText } from "../../tools/report/text/event_words.ts";
+import type { TestOptions } from "../../tools/runner/options.ts";
+import type { SampleResult } from "../../tools/runner/samples/check.ts";
 import {
   evidenceLines,
   exitHints,
   failureText,
-} from "../../runner/samples/words.ts";
+} from "../../tools/runner/samples/words.ts";
 import { indentedTable } from "../../util/columns.ts";
 import { plural } from "../../util/plural.ts";
 

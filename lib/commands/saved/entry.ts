@@ -1,5 +1,5 @@
 /** One challenge in `gyre.json`: its contents, and the errors in them. */
-import { CHALLENGES } from "../../maelstrom/challenges.ts";
+import { CHALLENGES } from "../../testing/maelstrom/challenges.ts";
 import { type Flag, UsageError } from "../../util/command_line.ts";
 import { listed } from "../../util/listed.ts";
 import { didYouMean } from "../../util/suggest.ts";

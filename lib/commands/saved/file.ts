@@ -2,12 +2,12 @@
 import { existsSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { dirname, isAbsolute, join, relative, resolve, sep } from "node:path";
 import process from "node:process";
-import { CHALLENGES } from "../../maelstrom/challenges.ts";
+import { CHALLENGES } from "../../testing/maelstrom/challenges.ts";
 import {
   ancestorsOf,
   hasAny,
   isInside,
-} from "../../runtimes/shared/folders.ts";
+} from "../../tools/languages/shared/folders.ts";
 import { UsageError } from "../../util/command_line.ts";
 import { harmless } from "../../util/harmless.ts";
 import { orElse } from "../../util/or_else.ts";

@@ -1,7 +1,7 @@
 /** Compares the programs in `gyre.json` with those in the repository. */
 import { dirname, relative, resolve } from "node:path";
-import { programsIn } from "../../runtimes/programs.ts";
-import { isInside } from "../../runtimes/shared/folders.ts";
+import { programsIn } from "../../tools/languages/programs.ts";
+import { isInside } from "../../tools/languages/shared/folders.ts";
 import { type NamedFile, withNames } from "../challenges/pick_program.ts";
 import {
   isProgramFolder,

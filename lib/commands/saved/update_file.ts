@@ -7,7 +7,7 @@ import {
   statSync,
   writeFileSync,
 } from "node:fs";
-import { shownPath } from "../../runtimes/shared/toolchain.ts";
+import { shownPath } from "../../tools/languages/shared/toolchain.ts";
 import { UsageError } from "../../util/command_line.ts";
 import { orElse } from "../../util/or_else.ts";
 

@@ -5,9 +5,9 @@
  */
 import { existsSync, readFileSync } from "node:fs";
 import process from "node:process";
-import { guardConsole } from "../../report/terminal/safe_console.ts";
+import { guardConsole } from "../../tools/report/terminal/safe_console.ts";
 import { sim } from "../sim.ts";
-import { reportUncaught } from "../../report/terminal/unexpected_error.ts";
+import { reportUncaught } from "../../tools/report/terminal/unexpected_error.ts";
 
 const hasTask = existsSync("deno.json") &&
   /"sim":/.test(readFileSync("deno.json", "utf8"));

@@ -1,22 +1,22 @@
 /** Prepares and runs the search of one challenge, for `gyre sim` and for a watch. */
 import { resolve } from "node:path";
 import process from "node:process";
-import { diagnose } from "../../diagnosis/diagnose.ts";
+import { diagnose } from "../../tools/diagnosis/diagnose.ts";
 import {
   type Invocation,
   invocationOf,
-} from "../../report/pages/first_screen.ts";
-import { NodeEngine } from "../../search/nodes/engine.ts";
-import { prepareNode } from "../../search/nodes/prepare.ts";
-import type { Task as NodeTask } from "../../search/nodes/tasks.ts";
-import type { ScriptedRun } from "../../search/programs/draw_run.ts";
-import { playRun } from "../../search/programs/play_run.ts";
-import { holdsOf } from "../../search/real_time/runs.ts";
-import { type RunRecord, SHORT_GRADING } from "../../search/record.ts";
-import { Search, type SearchResult } from "../../search/search.ts";
-import { WorkerError } from "../../search/watched_worker.ts";
-import { realTimeLine } from "../../search/words.ts";
-import { Workers } from "../../search/workers.ts";
+} from "../../tools/report/pages/first_screen.ts";
+import { NodeEngine } from "../../tools/search/nodes/engine.ts";
+import { prepareNode } from "../../tools/search/nodes/prepare.ts";
+import type { Task as NodeTask } from "../../tools/search/nodes/tasks.ts";
+import type { ScriptedRun } from "../../tools/search/programs/draw_run.ts";
+import { playRun } from "../../tools/search/programs/play_run.ts";
+import { holdsOf } from "../../tools/search/real_time/runs.ts";
+import { type RunRecord, SHORT_GRADING } from "../../tools/search/record.ts";
+import { Search, type SearchResult } from "../../tools/search/search.ts";
+import { WorkerError } from "../../tools/search/watched_worker.ts";
+import { realTimeLine } from "../../tools/search/words.ts";
+import { Workers } from "../../tools/search/workers.ts";
 import { UsageError, withTrait } from "../../util/command_line.ts";
 import { onAbort } from "../../util/on_abort.ts";
 import type {
@@ -90,7 +90,10 @@ export function simCommand(program: string, gyre?: string): SimCommand {
 async function forNodes(request: SimRequest): Promise<Prepared> {
   const { plan, settings } = await nodeSearchOf(request);
   const stallSeconds = request.parsed.values["stall-seconds"];
-  const workers = new Workers<NodeTask>("search/nodes/worker", stallSeconds);
+  const workers = new Workers<NodeTask>(
+    "tools/search/nodes/worker",
+    stallSeconds,
+  );
   const start = async (_: RunContext, cleanUps: (() => void)[]) => {
     const first = { ...settings.choices, seed: plan.firstSeed };
     try {

@@ -1,10 +1,10 @@
 /** The flags of `gyre sim`, for both engines. */
-import { LOG_LEVELS } from "../../node/options.ts";
-import { SCRIPT_FAULTS } from "../../runner/script.ts";
-import { isFile } from "../../runtimes/shared/folders.ts";
-import type { SearchPlan } from "../../search/plan.ts";
-import { FAULT_KINDS } from "../../sim/mod.ts";
-import { SCENARIOS } from "../../sim/scenarios/scenarios.ts";
+import { LOG_LEVELS } from "../../core/node/options.ts";
+import { SCRIPT_FAULTS } from "../../tools/runner/script.ts";
+import { isFile } from "../../tools/languages/shared/folders.ts";
+import type { SearchPlan } from "../../tools/search/plan.ts";
+import { FAULT_KINDS } from "../../testing/sim/mod.ts";
+import { SCENARIOS } from "../../testing/sim/scenarios/scenarios.ts";
 import {
   type Arguments,
   type CommandLine,

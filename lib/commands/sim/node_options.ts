@@ -1,10 +1,10 @@
 /** Reads the flags of `gyre sim` without `--bin`. */
 import { appendFileSync, statSync } from "node:fs";
-import type { NodeSettings } from "../../search/nodes/engine.ts";
-import { LOW_LIMIT, replayed } from "../../search/nodes/plan.ts";
-import type { SearchPlan } from "../../search/plan.ts";
-import { FAULT_KINDS } from "../../sim/mod.ts";
-import { SCENARIOS } from "../../sim/scenarios/scenarios.ts";
+import type { NodeSettings } from "../../tools/search/nodes/engine.ts";
+import { LOW_LIMIT, replayed } from "../../tools/search/nodes/plan.ts";
+import type { SearchPlan } from "../../tools/search/plan.ts";
+import { FAULT_KINDS } from "../../testing/sim/mod.ts";
+import { SCENARIOS } from "../../testing/sim/scenarios/scenarios.ts";
 import {
   oneOf,
   parseFlags,

@@ -1,16 +1,19 @@
 /** Reads the flags of `gyre sim --bin`. */
-import { WORKLOADS } from "../../maelstrom/workloads.ts";
-import type { Lack } from "../../process/native/open.ts";
-import { isWebAssembly } from "../../process/program_file.ts";
-import { SCRIPT_FAULTS } from "../../runner/script.ts";
-import type { Cut } from "../../search/engine.ts";
-import { drawRun, type RunSpace } from "../../search/programs/draw_run.ts";
-import { CUT_FLAGS, faultsOf } from "../../search/programs/engine.ts";
-import { NOT_IN_REAL_TIME } from "../../search/real_time/engine.ts";
-import type { SearchPlan } from "../../search/plan.ts";
+import { WORKLOADS } from "../../testing/maelstrom/workloads.ts";
+import type { Lack } from "../../tools/process/native/open.ts";
+import { isWebAssembly } from "../../tools/process/program_file.ts";
+import { SCRIPT_FAULTS } from "../../tools/runner/script.ts";
+import type { Cut } from "../../tools/search/engine.ts";
+import {
+  drawRun,
+  type RunSpace,
+} from "../../tools/search/programs/draw_run.ts";
+import { CUT_FLAGS, faultsOf } from "../../tools/search/programs/engine.ts";
+import { NOT_IN_REAL_TIME } from "../../tools/search/real_time/engine.ts";
+import type { SearchPlan } from "../../tools/search/plan.ts";
 import { numberIn, UsageError, withTrait } from "../../util/command_line.ts";
 import { listed } from "../../util/listed.ts";
-import type { Source } from "../../runtimes/runtime.ts";
+import type { Source } from "../../tools/languages/runtime.ts";
 import { hasNoEffect } from "../test_options.ts";
 import {
   NUMBERS,

@@ -1,20 +1,20 @@
 /** Prepares the search of `gyre sim --bin`: builds the program, and chooses its engine. */
-import { capacityOfMachine } from "../../process/capacity.ts";
-import { lackOfNative } from "../../process/native/open.ts";
-import { realMachine } from "../../process/open_machine.ts";
-import { isWebAssembly } from "../../process/program_file.ts";
-import type { Engine } from "../../search/engine.ts";
-import type { RunSpace } from "../../search/programs/draw_run.ts";
-import { ProgramEngine } from "../../search/programs/engine.ts";
-import { playIn, type Task } from "../../search/programs/tasks.ts";
+import { capacityOfMachine } from "../../tools/process/capacity.ts";
+import { lackOfNative } from "../../tools/process/native/open.ts";
+import { realMachine } from "../../tools/process/open_machine.ts";
+import { isWebAssembly } from "../../tools/process/program_file.ts";
+import type { Engine } from "../../tools/search/engine.ts";
+import type { RunSpace } from "../../tools/search/programs/draw_run.ts";
+import { ProgramEngine } from "../../tools/search/programs/engine.ts";
+import { playIn, type Task } from "../../tools/search/programs/tasks.ts";
 import {
   MAX_RUNS,
   NOT_IN_REAL_TIME,
   RealTimeEngine,
-} from "../../search/real_time/engine.ts";
-import { Runs } from "../../search/real_time/runs.ts";
-import type { SearchPlan } from "../../search/plan.ts";
-import { Workers } from "../../search/workers.ts";
+} from "../../tools/search/real_time/engine.ts";
+import { Runs } from "../../tools/search/real_time/runs.ts";
+import type { SearchPlan } from "../../tools/search/plan.ts";
+import { Workers } from "../../tools/search/workers.ts";
 import { build } from "../build.ts";
 import type { RunContext, Workshop } from "../challenges/command.ts";
 import type { SimRequest } from "./flags.ts";
@@ -75,7 +75,10 @@ export async function forProgram(
     };
   }
   const stallSeconds = request.parsed.values["stall-seconds"];
-  const workers = new Workers<Task>("search/programs/worker", stallSeconds);
+  const workers = new Workers<Task>(
+    "tools/search/programs/worker",
+    stallSeconds,
+  );
   const forRaces = async (context: RunContext) => {
     if (!source || !isWebAssembly(test.bin) || plan.seeds === 1) return;
     // If this build fails, the verdict lists data races under "Not checked".

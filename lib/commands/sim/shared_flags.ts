@@ -1,6 +1,6 @@
 /** Reads the flags that `gyre sim` shares with `gyre test`. */
-import type { TestOptions } from "../../runner/options.ts";
-import type { SearchedChallenge } from "../../search/beyond_challenge.ts";
+import type { TestOptions } from "../../tools/runner/options.ts";
+import type { SearchedChallenge } from "../../tools/search/beyond_challenge.ts";
 import { givenValues, oneOf } from "../../util/command_line.ts";
 import {
   type TestCommand,

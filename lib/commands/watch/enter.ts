@@ -1,6 +1,6 @@
 /** Notices when the user presses Enter. */
 import process from "node:process";
-import { textOf } from "../../runtimes/shared/folders.ts";
+import { textOf } from "../../tools/languages/shared/folders.ts";
 
 /** Calls a function after each line that the user types. Returns a function that stops this, or `undefined` without a keyboard. */
 export function onEnter(listener: () => void): (() => void) | undefined {

@@ -6,7 +6,7 @@ import {
   interruptAll,
   onInterrupt,
   outlastInterrupts,
-} from "../../process/system/interrupt.ts";
+} from "../../tools/system/interrupt.ts";
 import { recordFolders, type Round, ROUND_VARIABLE } from "./round.ts";
 
 /** Waits for the round, unless the watch ends first. The round is cancelled when its input ends. */

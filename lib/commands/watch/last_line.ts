@@ -1,6 +1,6 @@
 /** The last line of a round, with the results of the search and of the test. */
-import type { Grade } from "../../report/terminal/command_result.ts";
-import type { Paint } from "../../report/terminal/verdict_colour.ts";
+import type { Grade } from "../../tools/report/terminal/command_result.ts";
+import type { Paint } from "../../tools/report/terminal/verdict_colour.ts";
 import type { Outcome, StepResult } from "./round.ts";
 
 /** The words and the colour of each outcome, from the worst to the best. */

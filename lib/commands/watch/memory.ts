@@ -1,5 +1,5 @@
 /** The facts that a watch keeps from one round to the next. */
-import { removeStored } from "../../report/store/store.ts";
+import { removeStored } from "../../tools/report/store/store.ts";
 import {
   isFinding,
   type Round,

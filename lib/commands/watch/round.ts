@@ -3,9 +3,9 @@
  * own, so a watch can end it at any time, and inherits no state from it.
  */
 import { appendFileSync } from "node:fs";
-import { onRunFolder } from "../../process/run_folder.ts";
-import type { CommandResult } from "../../report/terminal/command_result.ts";
-import { textOf } from "../../runtimes/shared/folders.ts";
+import { onRunFolder } from "../../tools/process/run_folder.ts";
+import type { CommandResult } from "../../tools/report/terminal/command_result.ts";
+import { textOf } from "../../tools/languages/shared/folders.ts";
 
 /** This variable tells a process to read a {@linkcode Round} from stdin, as a line of JSON. */
 export const ROUND_VARIABLE = "GYRE_WATCH_ROUND";

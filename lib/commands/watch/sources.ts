@@ -6,14 +6,14 @@ import { readdirSync, realpathSync, statSync } from "node:fs";
 import { homedir } from "node:os";
 import { basename, dirname, join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { FOREIGN } from "../../runtimes/build_tools.ts";
-import { all } from "../../runtimes/runtimes.ts";
+import { FOREIGN } from "../../tools/languages/build_tools.ts";
+import { all } from "../../tools/languages/runtimes.ts";
 import {
   ancestorsOf,
   hasAny,
   isFile,
   isInside,
-} from "../../runtimes/shared/folders.ts";
+} from "../../tools/languages/shared/folders.ts";
 import { orElse } from "../../util/or_else.ts";
 import { pairedFiles } from "../samples/files.ts";
 import { FILE_NAME } from "../saved/file.ts";

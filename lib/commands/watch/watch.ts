@@ -2,13 +2,16 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
-import { createRunFolder, removeRunFolder } from "../../process/run_folder.ts";
+import {
+  createRunFolder,
+  removeRunFolder,
+} from "../../tools/process/run_folder.ts";
 import {
   interruptibly,
   outlastInterrupts,
-} from "../../process/system/interrupt.ts";
-import { paintFor } from "../../report/terminal/verdict_colour.ts";
-import { shownPath } from "../../runtimes/shared/toolchain.ts";
+} from "../../tools/system/interrupt.ts";
+import { paintFor } from "../../tools/report/terminal/verdict_colour.ts";
+import { shownPath } from "../../tools/languages/shared/toolchain.ts";
 import { UsageError } from "../../util/command_line.ts";
 import { onAbort } from "../../util/on_abort.ts";
 import { plural } from "../../util/plural.ts";

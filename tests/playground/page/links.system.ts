@@ -4,7 +4,7 @@ import {
   decodeLink,
   encodeLink,
   type LinkedRun,
-} from "../../../lib/sim/mod.ts";
+} from "../../../lib/testing/sim/mod.ts";
 import { LESSONS } from "../../../playground/lessons/mod.ts";
 import { runOf, WORKLOADS } from "../../../playground/runs.ts";
 import { SimulatedSession } from "../../../playground/worker/session.ts";

@@ -1,7 +1,7 @@
 /** Building, serving and opening the playground. */
 import { assert, assertEquals } from "@std/assert";
 import { fileURLToPath } from "node:url";
-import { encodeLink } from "../../../lib/sim/mod.ts";
+import { encodeLink } from "../../../lib/testing/sim/mod.ts";
 import { runOf } from "../../../playground/runs.ts";
 import { outcome } from "../../support/outcome.ts";
 import { root } from "../../support/root.ts";

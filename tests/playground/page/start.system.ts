@@ -1,6 +1,6 @@
 /** The first impression: the size, what fits where, and the first exercise. */
 import { assert, assertEquals } from "@std/assert";
-import { encodeLink } from "../../../lib/sim/mod.ts";
+import { encodeLink } from "../../../lib/testing/sim/mod.ts";
 import { LESSONS } from "../../../playground/lessons/mod.ts";
 import { OPENING } from "../../../playground/runs.ts";
 import { built, inPage } from "../in_page.ts";

@@ -1,7 +1,11 @@
 /** Reads the files of a repository that may contain commands. */
 import { lstatSync, realpathSync } from "node:fs";
 import { basename, join, relative, sep } from "node:path";
-import { isInside, pathsIn, textOf } from "../../../runtimes/shared/folders.ts";
+import {
+  isInside,
+  pathsIn,
+  textOf,
+} from "../../../tools/languages/shared/folders.ts";
 import { orElse } from "../../../util/or_else.ts";
 
 const SKIPPED =

@@ -1,6 +1,6 @@
 /** Maps the `--bin` of a command to one of the repository's programs. */
 import { posix } from "node:path";
-import type { Found } from "../../../runtimes/programs.ts";
+import type { Found } from "../../../tools/languages/programs.ts";
 import { isReallyInside, nameIn, smallText } from "./files.ts";
 import { folderOf, ROOT, UNKNOWN } from "./lines.ts";
 import { pathFrom, type Step } from "./steps.ts";

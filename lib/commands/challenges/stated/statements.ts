@@ -1,6 +1,6 @@
 /** Lists the programs that a repository's own `maelstrom test` commands start. */
 import { join, resolve } from "node:path";
-import type { Found } from "../../../runtimes/programs.ts";
+import type { Found } from "../../../tools/languages/programs.ts";
 import { moduleUrl } from "../../../util/installation.ts";
 import { pathCluesOf } from "../path_clues.ts";
 import { commandFilesIn } from "./files.ts";

@@ -1,6 +1,9 @@
 /** Recognises a `maelstrom test` command, and tells which challenges it means. */
 import { parseArgs } from "node:util";
-import { CHALLENGES, workloadOf } from "../../../maelstrom/challenges.ts";
+import {
+  CHALLENGES,
+  workloadOf,
+} from "../../../testing/maelstrom/challenges.ts";
 import { TEST } from "../../test_flags.ts";
 import { partsNamedIn } from "../path_clues.ts";
 import { UNKNOWN } from "./lines.ts";

@@ -1,0 +1,221 @@
+/** Options of functions that send RPCs, and the part of a node that these functions use. */
+import { checkNames } from "../../util/check_names.ts";
+import { didYouMean } from "../../util/suggest.ts";
+import type { Body } from "../rpc/message.ts";
+
+/** Options of one RPC. */
+export interface RpcOptions {
+  /**
+   * The timeout, in ms, from 1 to 24 days.
+   *
+   * @default the node's `rpcTimeoutMs`
+   */
+  timeoutMs?: number | undefined;
+  /**
+   * The latest time for the reply, in ms on the node's clock
+   * ({@linkcode Node.now}, not `Date.now()`). Several RPCs may share a deadline.
+   * The time left is sent as `deadline_ms`, and limits the RPCs of the other
+   * node's handler. With less than 1 ms left nothing is sent, and the RPC times
+   * out (code 0).
+   *
+   * @default none
+   */
+  deadline?: number | undefined;
+  /**
+   * Cancels the RPC. Its callback gets an error whose `cause` is the signal's
+   * reason. Many RPCs may share a signal: they are cancelled in slices of 2 ms.
+   *
+   * @default {undefined}
+   */
+  signal?: AbortSignal | undefined;
+  /**
+   * Whether the receiver may forward the request to another node, which then
+   * replies directly. The first reply counts, whoever sends it.
+   *
+   * @default {false}
+   */
+  mayForward?: boolean | undefined;
+}
+
+/** Options of {@linkcode retry}, and of the RPCs of each attempt. */
+export interface RetryOptions extends RpcOptions {
+  /**
+   * The time limit for all attempts and the waits between them, in ms; `Infinity`
+   * for none. An earlier `deadline` takes precedence.
+   *
+   * @default 4000, or 90 % of the node's `replyLimitMs` if that is less
+   */
+  totalMs?: number;
+  /**
+   * Maximum number of attempts, from 1.
+   *
+   * @default {Infinity}
+   */
+  maxAttempts?: number;
+  /**
+   * The longest wait after the first attempt, in ms, from 1. It doubles after
+   * each further attempt. The actual wait is random ("full jitter"), so that
+   * nodes that failed together don't retry together.
+   *
+   * @default {50}
+   */
+  minDelayMs?: number;
+  /**
+   * The longest wait after any attempt, in ms, from `minDelayMs` to 24 days.
+   *
+   * @default 2000, or `minDelayMs` if that is more
+   */
+  maxDelayMs?: number;
+  /**
+   * Whether several executions, even late ones, have the same effect as one.
+   * Attempts are then repeated after indefinite errors, too.
+   *
+   * @default {false}
+   */
+  idempotent?: boolean;
+  /**
+   * Whether an attempt changes nothing. Attempts are then repeated after
+   * indefinite errors, too, and the last error stays definite if it is.
+   *
+   * @default {false}
+   */
+  readOnly?: boolean;
+  /**
+   * Decides whether to retry after an error.
+   *
+   * @param byDefault The decision without this option.
+   * @default {byDefault}
+   */
+  retryIf?: (error: unknown, byDefault: boolean) => boolean;
+}
+
+/** Options of {@linkcode Kv.read}. */
+export interface ReadOptions extends RpcOptions {
+  /**
+   * Whether the value must be the latest one. `seq-kv` then gets a write first:
+   * see {@linkcode Kv}.
+   *
+   * @default {false}
+   */
+  sync?: boolean;
+}
+
+/** A reply to a request that was sent to several nodes. */
+export interface Answer<R = Body> {
+  /** The node that replied. */
+  from: string;
+  /** The reply's body. */
+  reply: R;
+}
+
+/** Options of {@linkcode rpcQuorum}, and of each of its RPCs. */
+export interface QuorumOptions<R = Body> extends RpcOptions {
+  /**
+   * Whether a reply counts towards the quorum. Any other reply is treated as an
+   * error.
+   *
+   * @default every reply counts
+   */
+  isGood?: (answer: Answer<R>) => boolean;
+}
+
+/** Options of {@linkcode rpcHedged}, and of each of its RPCs. */
+export interface HedgeOptions<R = Body> extends QuorumOptions<R> {
+  /**
+   * The wait for a reply before the next node is asked as well, in ms,
+   * from 1 to 24 days.
+   *
+   * @default {100}
+   */
+  hedgeMs?: number;
+}
+
+/**
+ * The members of a {@linkcode Node} that {@linkcode retry} and {@linkcode Kv}
+ * use.
+ */
+export interface RpcCaller {
+  /** The node's id. */
+  readonly nodeId: string;
+  /** The time limit for replies to clients, in ms. */
+  readonly replyLimitMs: number;
+  /** Returns a random number from 0 to below 1. */
+  readonly random: () => number;
+  /** Returns the time on the node's clock, in ms. */
+  now(): number;
+  /**
+   * Resolves after a delay.
+   *
+   * @param ms The delay in ms.
+   * @param options `signal` ends the wait early.
+   */
+  sleep(
+    ms: number,
+    options?: { signal?: AbortSignal | undefined },
+  ): Promise<void>;
+  /**
+   * Sends an RPC, and resolves with the reply's body.
+   *
+   * @param dest The node or service to ask.
+   * @param body The request.
+   * @param options Timeout, deadline and signal.
+   */
+  rpc(
+    dest: string,
+    body: { type: string; [field: string]: unknown },
+    options?: RpcOptions,
+  ): Promise<Body>;
+}
+
+type CallOptions = HedgeOptions & ReadOptions & RetryOptions;
+
+/** The options of all functions: one object may be used for several of them. */
+const CALL_OPTIONS: Readonly<Record<keyof CallOptions, true>> = {
+  timeoutMs: true,
+  deadline: true,
+  signal: true,
+  mayForward: true,
+  totalMs: true,
+  maxAttempts: true,
+  minDelayMs: true,
+  maxDelayMs: true,
+  idempotent: true,
+  readOnly: true,
+  retryIf: true,
+  sync: true,
+  isGood: true,
+  hedgeMs: true,
+};
+
+/**
+ * Rejects options that no function which sends RPCs has.
+ *
+ * @param subject The function, for the error.
+ * @throws {TypeError} An option is unknown.
+ */
+export function checkCallOptions(options: object, subject: string): void {
+  checkNames(options, CALL_OPTIONS, subject);
+}
+
+/** The maximum number of unknown names that a node warns of. */
+const MAX_WARNINGS = 10;
+
+/**
+ * Returns a check of the options of `node.rpc` that warns once of each unknown
+ * name. It doesn't throw, because working programs pass such options.
+ */
+export function warnOfUnknownOptions(
+  warn: (text: string) => void,
+): (options: RpcOptions) => void {
+  const warned = new Set<string>();
+  return (options) => {
+    for (const name in options) {
+      if (Object.hasOwn(CALL_OPTIONS, name) || warned.has(name)) continue;
+      if (warned.size === MAX_WARNINGS) return;
+      warned.add(name);
+      const known = ["timeoutMs", "deadline", "signal", "mayForward"];
+      const advice = didYouMean(name, known) || `: use ${known.join(", ")}`;
+      warn(`node.rpc ignores the unknown option '${name}'${advice}`);
+    }
+  };
+}

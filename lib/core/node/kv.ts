@@ -1,0 +1,266 @@
+/** A client for Maelstrom's key-value stores. */
+import { canonical } from "../../util/canonical.ts";
+import { ErrorCode, RpcError } from "../../util/errors.ts";
+import type {
+  ReadOptions,
+  RetryOptions,
+  RpcCaller,
+  RpcOptions,
+} from "./call_options.ts";
+import { retry } from "./retry.ts";
+import { startedHere } from "./watcher.ts";
+
+/** Maelstrom's key-value stores. */
+export type KvService = "lin-kv" | "seq-kv" | "lww-kv";
+
+/** The key of a value. */
+export type Key = string | number;
+
+/**
+ * A client for one of Maelstrom's key-value stores. Operations fail with an
+ * {@linkcode RpcError}. If it is `definite`, nothing has changed and never will.
+ * Otherwise, for example after a timeout, the value may have changed or may still
+ * change. Only {@linkcode Kv.update} retries; wrap other operations in `retry`.
+ *
+ * Consistency:
+ *
+ * - `lin-kv` is linearizable: a read returns the latest value.
+ * - `seq-kv` is sequentially consistent: all clients see the same changes in the
+ *   same order, but a read may return an old value. Later reads catch up: on
+ *   average the fifth returns the latest value. A client that changes something
+ *   sees all earlier changes. `read(key, { sync: true })` therefore first writes a new
+ *   value to the node's own key, `sync <node id>`, which costs one more RPC.
+ * - `lww-kv` loses writes. Each request goes to one of two replicas, which don't
+ *   exchange their values. Its compare-and-set can't create keys.
+ *
+ * A value of `null` counts as none. `docs/nodes/services.md` has a counter with one key
+ * per node, for many changes at once.
+ *
+ * @example A counter for few clients: if several nodes `update` a key at once, one succeeds and the others retry
+ * ```ts
+ * import { TestNode } from "@gyre/node/testing";
+ * import { assertEquals } from "@std/assert";
+ *
+ * const test = new TestNode((node) => {
+ *   const kv = node.kv<number>("seq-kv");
+ *   node.on<{ delta: number }>("add", async ({ body }, limits) => {
+ *     await kv.update("sum", (sum = 0) => sum + body.delta, limits);
+ *     return {};
+ *   });
+ *   node.on("read", async (_, limits) => ({
+ *     value: await kv.readOr("sum", 0, { ...limits, sync: true }),
+ *   }));
+ * });
+ * for (const delta of [3, 4]) {
+ *   await test.deliver({ src: "c1", body: { type: "add", msg_id: 1, delta } });
+ * }
+ * await test.deliver({ src: "c1", body: { type: "read", msg_id: 2 } });
+ * assertEquals(test.sent().at(-1)?.body.value, 7);
+ * ```
+ *
+ * @typeParam V The type of the values: any JSON.
+ */
+export class Kv<V = unknown> {
+  readonly #node: RpcCaller;
+  readonly #service: string;
+
+  /**
+   * Creates a client; `node.kv(service)` is shorter.
+   *
+   * @param node The node that sends the requests.
+   * @param service The store's id.
+   */
+  constructor(node: RpcCaller, service: KvService) {
+    this.#node = node;
+    this.#service = service;
+  }
+
+  /**
+   * Returns the value of a key.
+   *
+   * @param options Timeout, deadline, signal and `sync`.
+   * @throws {RpcError} The key does not exist (code 20), or the read failed.
+   */
+  async read(key: Key, options: ReadOptions = {}): Promise<V> {
+    const { sync = false, ...limits } = startedHere(options);
+    if (sync) await this.#catchUp(limits);
+    const { value } = await this.#ask<{ value: V }>(
+      { type: "read", key },
+      limits,
+    );
+    return value;
+  }
+
+  /**
+   * Returns the value of a key, or a fallback if the key does not exist.
+   *
+   * @param fallback The result for a key without a value.
+   * @param options Options of {@linkcode Kv.read}.
+   * @throws {RpcError} The read failed.
+   */
+  async readOr<F>(
+    key: Key,
+    fallback: F,
+    options?: ReadOptions,
+  ): Promise<V | F> {
+    try {
+      return await this.read(key, options) ?? fallback;
+    } catch (error) {
+      if (isCode(error, ErrorCode.keyDoesNotExist)) return fallback;
+      throw error;
+    }
+  }
+
+  /**
+   * Sets the value of a key.
+   *
+   * @param options Timeout, deadline and signal.
+   * @throws {RpcError} The write failed. Unless the error is definite, it may have happened.
+   */
+  async write(key: Key, value: V, options?: RpcOptions): Promise<void> {
+    await this.#ask({ type: "write", key, value }, options);
+  }
+
+  /**
+   * Compares and sets: replaces the value of a key if it is the expected one.
+   *
+   * @param from The expected value.
+   * @param to The new value.
+   * @param options Timeout, deadline and signal.
+   * @throws {RpcError} The key has another value (code 22) or none (20), or the request failed. Unless the error is definite, it may have happened.
+   */
+  async cas(key: Key, from: V, to: V, options?: RpcOptions): Promise<void> {
+    await this.#ask({ type: "cas", key, from, to }, options);
+  }
+
+  /**
+   * Sets the value of a key that does not exist. It is idempotent.
+   *
+   * @param options Timeout, deadline and signal.
+   * @returns Whether the key has this value now. If several nodes try different values, one of them gets `true`.
+   * @throws {RpcError} The request failed. Unless the error is definite, it may have happened. `lww-kv` can't create keys (code 20).
+   */
+  async createIfNotExists(
+    key: Key,
+    value: V,
+    options?: RpcOptions,
+  ): Promise<boolean> {
+    try {
+      await this.#create(key, value, value, options);
+      return true;
+    } catch (error) {
+      if (isCode(error, ErrorCode.preconditionFailed)) return false;
+      throw error;
+    }
+  }
+
+  /**
+   * Applies a function to the value of a key: reads it, and replaces it by
+   * compare-and-set. If another client was faster it starts again, with the waits
+   * and limits of {@linkcode retry}. When it resolves, the function has been
+   * applied exactly once. If it fails with a definite error, it has not been
+   * applied and never will be. (`lww-kv` guarantees neither.)
+   *
+   * If the reply to a compare-and-set is lost, no later read can tell whether it
+   * happened. The update then fails with an indefinite error. An `idempotent`
+   * update, such as adding to a set, starts again instead.
+   *
+   * @param fn Returns the new value for the current one, or for `undefined` if there is none. It may be called several times. If it returns an equal value, nothing is written. An error that it throws ends the update.
+   * @param options Options of {@linkcode retry}.
+   * @returns The new value.
+   * @throws {RpcError} The update failed. Unless the error is definite, it may have happened.
+   */
+  async update(
+    key: Key,
+    fn: (value: V | undefined) => V,
+    options: RetryOptions = {},
+  ): Promise<V> {
+    let thrown: { error: unknown } | undefined;
+    const { retryIf = (_, byDefault) => byDefault } = options;
+    return await retry(this.#node, async (limits) => {
+      const from = await this.readOr(key, undefined, limits).catch((error) => {
+        throw isIndefinite(error) ? unchanged(error) : error;
+      });
+      let to;
+      try {
+        to = fn(structuredClone(from));
+        if (typeof to === "number" && !Number.isFinite(to)) {
+          throw new TypeError(
+            `The function of update returned ${to} for ${
+              JSON.stringify(from) ??
+                "undefined, as the key doesn't exist: use (now = 0) => …, and check the other values"
+            }`,
+          );
+        }
+      } catch (error) {
+        thrown = { error };
+        throw error;
+      }
+      if (canonical(to) === canonical(from)) return to;
+      try {
+        if (from === undefined) await this.#create(key, null, to, limits);
+        else await this.cas(key, from, to, limits);
+      } catch (error) {
+        const another = isCode(error, ErrorCode.preconditionFailed) ||
+          isCode(error, ErrorCode.keyDoesNotExist) && from !== undefined;
+        throw another ? unchanged(error) : error;
+      }
+      return to;
+    }, {
+      ...startedHere(options),
+      retryIf: (error, byDefault) =>
+        thrown?.error !== error && retryIf(error, byDefault),
+    });
+  }
+
+  /** Makes `seq-kv` return the latest values to this node, by changing something. */
+  async #catchUp(limits: RpcOptions): Promise<void> {
+    if (this.#service === "lin-kv") return;
+    if (this.#service === "lww-kv") {
+      throw new RpcError(
+        ErrorCode.notSupported,
+        "lww-kv does not support `sync`; use seq-kv or lin-kv",
+      );
+    }
+    const value = [this.#node.now(), this.#node.random()]; // no one has written that before
+    const key = `sync ${this.#node.nodeId}`;
+    await this.#ask({ type: "write", key, value }, limits);
+  }
+
+  async #create(
+    key: Key,
+    from: V | null,
+    to: V,
+    limits?: RpcOptions,
+  ): Promise<void> {
+    const create_if_not_exists = true;
+    await this.#ask(
+      { type: "cas", key, from, to, create_if_not_exists },
+      limits,
+    );
+  }
+
+  #ask<R>(
+    body: { type: string; key: Key; [field: string]: unknown },
+    limits?: RpcOptions,
+  ): Promise<R> {
+    return this.#node.rpc(this.#service, body, limits) as Promise<R>;
+  }
+}
+
+function isCode(error: unknown, code: number): error is RpcError {
+  return error instanceof RpcError && error.code === code;
+}
+
+function isIndefinite(error: unknown): error is RpcError {
+  return error instanceof RpcError && !error.definite;
+}
+
+/** The definite error of an attempt that had no effect, and may be repeated. */
+function unchanged(cause: RpcError): RpcError {
+  return new RpcError(
+    ErrorCode.abort,
+    `nothing was changed: ${cause.message}`,
+    { cause },
+  );
+}

@@ -1,0 +1,664 @@
+/**
+ * A Maelstrom node. The class follows a message: receive, dispatch, reply, send,
+ * RPC. Helpers for handlers come next, and the members for transports come last.
+ * `rpcs.ts` connects RPCs to the reaper.
+ */
+import {
+  type Body,
+  decode,
+  InvalidMessageError,
+  type Message,
+  show,
+} from "../rpc/message.ts";
+import type { RpcCallback } from "../rpc/pending_rpcs.ts";
+import { checkNames } from "../../util/check_names.ts";
+import { type Clock, isFrom, MAX_DELAY_MS, shown } from "../../util/clock.ts";
+import { deferred } from "../../util/deferred.ts";
+import { ErrorCode } from "../../util/errors.ts";
+import { isShutDown, own } from "../../util/shut_down.ts";
+import type { RpcOptions } from "./call_options.ts";
+import type { CheckedBody, RpcReply } from "./call_types.ts";
+import type {
+  CheckedHandler,
+  Handler,
+  HandlerOf,
+  HandlerResult,
+  ReplyBody,
+  SendBody,
+} from "./handler.ts";
+import { Handlers } from "./handlers.ts";
+import { connectHooks, NodeHooks } from "./hooks.ts";
+import { Identity, problemOfInit } from "./init.ts";
+import { Kv, type KvService } from "./kv.ts";
+import { NodeLog } from "./node_log.ts";
+import {
+  type HandlerOptions,
+  type LogLevel,
+  NODE_DEFAULTS,
+  NODE_OPTIONS,
+  type NodeOptions,
+  type Transport,
+} from "./options.ts";
+import type { BodyIds, HandledType, Untyped } from "./protocol.ts";
+import { Replier } from "./replier.ts";
+import { type Origin, originOf } from "./replies.ts";
+import { Rpcs } from "./rpcs.ts";
+import { Sender } from "./sender.ts";
+import type { NodeStats } from "./stats.ts";
+import { Timers } from "./timers.ts";
+import { setWarningLog } from "./wall_clock.ts";
+import { reportToWatcher } from "./watcher.ts";
+
+/**
+ * A Maelstrom node: answers requests with its handlers, and sends messages and
+ * RPCs. It is independent of stdin and stdout: {@linkcode Node.receive} takes a
+ * line of input, and a {@linkcode Transport} sends the output. `serve` and `run`
+ * of `@gyre/node/stdio` connect it to the process's streams.
+ *
+ * @example An echo node
+ * ```ts
+ * import { Node } from "@gyre/node";
+ * import { assertEquals } from "@std/assert";
+ *
+ * const sent: string[] = [];
+ * const node = new Node();
+ * node.connect({ send: (line) => sent.push(line) });
+ * node.on<{ echo: string }>("echo", ({ body }) => ({ echo: body.echo }));
+ *
+ * node.receive('{"src":"c0","dest":"n1","body":{"type":"init","msg_id":1,"node_id":"n1","node_ids":["n1"]}}');
+ * node.receive('{"src":"c1","dest":"n1","body":{"type":"echo","msg_id":2,"echo":"hi"}}');
+ * assertEquals(JSON.parse(sent[1]!), {
+ *   src: "n1",
+ *   dest: "c1",
+ *   body: { type: "echo_ok", echo: "hi", in_reply_to: 2, msg_id: 1 },
+ * });
+ * ```
+ *
+ * @example A node with a protocol: a misspelt field or type does not compile
+ * ```ts
+ * import { type KvProtocol, Node } from "@gyre/node";
+ *
+ * interface CounterProtocol {
+ *   add: { request: { delta: number }; reply: { total: number } };
+ * }
+ * // It handles CounterProtocol, and sends requests of both protocols.
+ * const node = new Node<CounterProtocol, CounterProtocol & KvProtocol>();
+ * node.on("add", async ({ body }) => {
+ *   const { value } = await node.rpc("seq-kv", { type: "read", key: "total" });
+ *   return { total: Number(value) + body.delta };
+ * });
+ * ```
+ *
+ * @typeParam Handled The protocol that it handles: see {@linkcode Exchange}. By default any requests.
+ * @typeParam Asked The protocol of the requests that it sends. By default the same.
+ */
+export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
+  /** Returns a random number from 0 to below 1. */
+  readonly random: () => number;
+  readonly #clock: Clock;
+  readonly #identity: Identity = new Identity();
+  readonly #handlers: Handlers;
+  readonly #replier: Replier;
+  readonly #sender: Sender;
+  readonly #rpcs: Rpcs;
+  readonly #timers: Timers;
+  readonly #log: NodeLog;
+  readonly #startedAt: number;
+  #closing: Promise<void> | undefined;
+  #received = 0;
+  #invalidLines = 0;
+
+  /**
+   * Creates a node. It gets its id from `init`.
+   *
+   * @param options Clock, timeouts, limits and log.
+   * @throws {RangeError} An option is out of range.
+   * @throws {TypeError} An option is unknown.
+   */
+  constructor(options: NodeOptions = {}) {
+    super();
+    checkNames(options, NODE_OPTIONS, "a Node");
+    const {
+      clock = NODE_DEFAULTS.clock,
+      random = Math.random,
+      log: output = (...line) => this.#sender.transport?.log?.(...line),
+    } = options;
+    const log = new NodeLog(output, (facts) => this.beforeLog(facts));
+    const sender = new Sender(options.firstMsgId);
+    const identity = this.#identity;
+    const parts = { node: this as AnyNode, clock, identity, log, sender };
+    this.random = random;
+    this.#clock = clock;
+    this.#log = log;
+    this.#sender = sender;
+    this.#replier = new Replier(
+      parts,
+      this.ordersReplies,
+      options.replyLimitMs,
+    );
+    this.#handlers = new Handlers(this.#replier, options.maxRunning);
+    this.#rpcs = new Rpcs(parts, options);
+    this.#timers = new Timers(clock, log);
+    reportToWatcher(this.#handlers, this.#rpcs, this.#timers);
+    this.#startedAt = clock.now();
+    connectHooks(this, {
+      identity,
+      sender,
+      rpcs: this.#rpcs,
+      received: () => this.#received,
+      uptimeMs: () => this.#uptimeMs,
+    });
+    setWarningLog(this, (text) => log.write("warn", text));
+  }
+
+  // Receive
+
+  /**
+   * Handles one line of input. A reply settles its RPC. A request goes to the
+   * handler of its type, whose result goes to the transport as `<type>_ok`.
+   *
+   * It never throws. An invalid message is logged and counted, and its sender gets
+   * an error reply if possible.
+   *
+   * @param line One message as JSON. Empty lines are ignored.
+   * @param readableAt The time at which the line became readable, in ms on the node's clock ({@linkcode Node.now}); by default now. The time limit for the reply starts then.
+   */
+  receive(line: string, readableAt?: number): void {
+    if (line === "") return;
+    let message;
+    try {
+      message = decode(line);
+    } catch (error) {
+      this.reject(line, error as InvalidMessageError, readableAt);
+      return;
+    }
+    this.#received++;
+    const { src, body: { in_reply_to } } = message;
+    if (in_reply_to === undefined) return this.#dispatch(message, readableAt);
+    const outcome = this.#rpcs.settle(message);
+    if (outcome !== "replied") {
+      this.#log.write(
+        "debug",
+        `${outcome} reply to ${in_reply_to} from ${src}`,
+      );
+    }
+  }
+
+  // Dispatch
+
+  /**
+   * Sets the handler of a type of request.
+   *
+   * The handler of `init` runs when the node knows its id, before `init_ok` is
+   * sent. If it fails, its error is the reply, and the next `init` runs it again.
+   * Other requests are handled while it runs, so that nodes whose `init` handlers
+   * send each other RPCs don't block each other.
+   *
+   * In a node with a protocol, the compiler checks the request's fields and the
+   * reply's fields. The handler of `init` is always allowed.
+   *
+   * @example Pass on the time limit of a request
+   * ```ts
+   * import { TestNode } from "@gyre/node/testing";
+   * import { assertEquals } from "@std/assert";
+   *
+   * const test = new TestNode((node) => {
+   *   node.on("get", async (_, limits) => {
+   *     const { value } = await node.rpc("n2", { type: "read" }, limits);
+   *     return { value };
+   *   });
+   * });
+   * await test.deliver({ src: "c1", body: { type: "get", msg_id: 1, deadline_ms: 300 } });
+   * assertEquals(test.sent()[0]?.body.deadline_ms, 300);
+   * await test.advance(300);
+   * assertEquals(test.sent()[0]?.body.text, "no reply from n2 within 300 ms");
+   * ```
+   *
+   * @param handler Returns the reply's body, or nothing for no reply. It may be async.
+   * @param options The time limit for replies.
+   * @throws {Error} The type already has a handler.
+   * @throws {TypeError} `type` is not a string, or `handler` is not a function.
+   * @throws {RangeError} `replyLimitMs` is out of range.
+   * @typeParam B The fields of the request's body, in a node without a protocol.
+   * @typeParam T The request's type. Inferred.
+   * @typeParam F The handler's type. Inferred.
+   */
+  on<
+    B = Body,
+    T extends HandledType<Handled> = HandledType<Handled>,
+    F extends HandlerOf<Handled, T> = HandlerOf<Handled, T>,
+  >(
+    type: T,
+    handler: CheckedHandler<Handled, T, B, F>,
+    options: HandlerOptions = {},
+  ): void {
+    this.#handlers.set(type, handler as unknown as Handler, options);
+  }
+
+  /** Gives a request to its handler, whose result becomes the reply. */
+  #dispatch(message: Message, readableAt = this.#clock.now()): void {
+    const { type, deadline_ms } = message.body;
+    const origin = originOf(message, readableAt);
+    this.#replier.limits.heard(message.src, readableAt);
+    if (type === "init") return this.#init(message, origin);
+    if (this.#identity.nodeId === undefined) {
+      return this.#replier.refuse(
+        origin,
+        ErrorCode.temporarilyUnavailable,
+        `${message.dest} has not been initialized yet`,
+      );
+    }
+    const handler = this.#handlers.get(type);
+    if (handler === undefined) {
+      return this.#replier.refuse(
+        origin,
+        ErrorCode.notSupported,
+        `message type ${show(type)} is not supported`,
+      );
+    }
+    if (deadline_ms === undefined || deadline_ms === null) {
+      return this.#handlers.run(handler, message, origin);
+    }
+    if (!(typeof deadline_ms === "number" && deadline_ms >= 0)) {
+      return this.#replier.refuse(
+        origin,
+        ErrorCode.malformedRequest,
+        "'deadline_ms' is not a number from 0",
+      );
+    }
+    const deadline = this.#clock.now() + deadline_ms;
+    this.#handlers.run(handler, message, origin, { deadline });
+  }
+
+  /** Takes the node's id from the first `init`, and runs the handler of `init`. */
+  #init(message: Message, origin: Origin): void {
+    const problem = problemOfInit(message.body, this.#identity);
+    if (problem !== undefined) {
+      return this.#replier.refuse(
+        origin,
+        ErrorCode.malformedRequest,
+        `init: ${problem}`,
+      );
+    }
+    if (this.#identity.nodeId === undefined) {
+      this.#identity.adopt(message);
+      const { nodeId, nodeIds } = this.#identity;
+      this.#log.write("info", `initialized as ${nodeId} of ${nodeIds}`);
+      this.#timers.start();
+    }
+    const handler: Handler = (request, limits) =>
+      this.#handlers.initialize(request, limits);
+    this.#handlers.run(handler, message, origin);
+  }
+
+  // Reply
+
+  /**
+   * Replies to a request before its handler has returned, or after it has returned
+   * nothing. A request without a `msg_id` gets no reply.
+   *
+   * @param request The request, with its original `src`, `type` and `msg_id`.
+   * @param body The reply's body: see {@linkcode ReplyBody}.
+   * @throws {Error} The node has no transport.
+   * @throws {TypeError} The body is not a plain object, or its `type` is not a string.
+   * @throws {RangeError} The message is nested deeper than {@linkcode MAX_DEPTH}, or has more than {@linkcode MAX_PARTS}.
+   */
+  reply(request: Message<{ type: string } & BodyIds>, body: ReplyBody): void {
+    this.#replier.replyTo(request, body);
+  }
+
+  // Send
+
+  /**
+   * Sends a message that expects no reply. It has no `msg_id`, because a node
+   * replies to every message that has one.
+   *
+   * @param body The body. A `msg_id` in it is ignored.
+   * @returns A number that is unique among this node's messages.
+   * @throws {Error} The node has no transport, or has not been initialized.
+   * @throws {TypeError} `dest`, or the body's `type` or `in_reply_to`, is invalid.
+   * @throws {RangeError} The message is nested deeper than {@linkcode MAX_DEPTH}, or has more than {@linkcode MAX_PARTS}.
+   */
+  send<T extends string>(
+    dest: string,
+    // The second type lets a subclass with a protocol override this.
+    body: CheckedBody<Asked, T> | CheckedBody<Asked, string>,
+  ): number;
+  send(dest: string, body: SendBody): number {
+    const expiresAt = this.#replier.expiryOfSent(dest, body);
+    if (expiresAt === "overdue") return this.#sender.nextMsgId;
+    const src = this.#identity.nodeId ?? "";
+    return this.#sender.send(src, dest, body, expiresAt);
+  }
+
+  // RPC
+
+  /**
+   * Sends an RPC, and resolves with the reply's body. Rejects with an
+   * {@linkcode RpcError}: the error reply, a timeout (code 0), or a cancellation
+   * (code 13). It also rejects with the errors that the variant with a callback
+   * throws.
+   *
+   * @param dest The node or service to ask.
+   * @param body The request. The node adds the `msg_id`.
+   * @param options Timeout, deadline and signal.
+   * @typeParam T The fields of the reply. With a protocol, the type of the request.
+   */
+  rpc<const T = Body>(
+    dest: string,
+    body: CheckedBody<Asked, T>,
+    options?: RpcOptions,
+  ): Promise<RpcReply<Asked, T>>;
+  /**
+   * Sends an RPC, and calls the callback exactly once, with the reply's body or an
+   * {@linkcode RpcError}. It needs no timer and no promise of its own. If the
+   * transport delivers synchronously, the callback may run before this returns.
+   *
+   * @param dest The node or service to ask.
+   * @param body The request. The node adds the `msg_id`.
+   * @param callback Called with the outcome.
+   * @param options Timeout, deadline and signal.
+   * @returns The RPC's `msg_id`.
+   * @throws {RpcError} Nothing was sent: no time is left (code 0), too many RPCs are pending (11), the receiver's name is longer than 255 characters (12), or the node is closed or the signal aborted (13).
+   * @throws {RangeError} `timeoutMs` or `deadline` is out of range, or the message is nested deeper than {@linkcode MAX_DEPTH} or has more than {@linkcode MAX_PARTS}.
+   * @throws {TypeError} `dest` or the body's `type` is invalid, or the body has an `in_reply_to`.
+   * @throws {Error} The node has no transport, or has not been initialized.
+   * @typeParam T The fields of the reply. With a protocol, the type of the request.
+   */
+  rpc<const T = Body>(
+    dest: string,
+    body: CheckedBody<Asked, T>,
+    callback: RpcCallback<RpcReply<Asked, T>>,
+    options?: RpcOptions,
+  ): number;
+  rpc(
+    dest: string,
+    body: SendBody,
+    // deno-lint-ignore no-explicit-any -- the overloads have the types
+    third: RpcOptions | RpcCallback<any> = {},
+    options: RpcOptions = {},
+    // deno-lint-ignore no-explicit-any -- as above
+  ): any {
+    if (typeof third === "function") {
+      return this.#rpcs.start(dest, body, options, third);
+    }
+    // An executor function would keep the body in memory until the RPC ends.
+    const { promise, resolve, reject } = deferred<Body>();
+    try {
+      this.#rpcs.start(
+        dest,
+        body,
+        third,
+        (error, reply) => error ? reject(own(error)) : resolve(reply!),
+      );
+    } catch (error) {
+      reject(error);
+    }
+    return promise;
+  }
+
+  /** The number of pending RPC callbacks. */
+  get pendingCount(): number {
+    return this.#rpcs.size;
+  }
+
+  // For handlers: ids, services and timers
+
+  /** This node's id, such as "n1". Empty before `init`; reading it then logs a warning. */
+  get nodeId(): string {
+    if (this.#identity.nodeId === undefined) this.#log.readEarly("nodeId");
+    return this.#identity.nodeId ?? "";
+  }
+
+  /** The ids of all nodes of the cluster, including this one. Empty before `init`; reading them then logs a warning. */
+  get nodeIds(): readonly string[] {
+    if (this.#identity.nodeId === undefined) this.#log.readEarly("nodeIds");
+    return this.#identity.nodeIds;
+  }
+
+  /** The ids of the other nodes. Empty before `init`; reading them then logs a warning. */
+  get peers(): readonly string[] {
+    if (this.#identity.nodeId === undefined) this.#log.readEarly("peers");
+    return this.#identity.peers;
+  }
+
+  /** A program may keep a list of its own under this name. Gyre doesn't use that list. */
+  set peers(value: readonly string[]) {
+    Object.defineProperty(this, "peers", {
+      value,
+      writable: true,
+      enumerable: true,
+      configurable: true,
+    });
+  }
+
+  /**
+   * Creates a client for one of Maelstrom's key-value stores.
+   *
+   * @param service The store. {@linkcode Kv} describes their consistency.
+   * @typeParam V The type of the values.
+   */
+  kv<V = unknown>(service: KvService): Kv<V> {
+    return new Kv<V>(this as AnyNode, service);
+  }
+
+  /**
+   * Gets a timestamp from Maelstrom's service `lin-tso`: an integer greater than
+   * all timestamps that any node received before this call.
+   *
+   * @param options Timeout, deadline and signal.
+   */
+  async tso(options?: RpcOptions): Promise<number> {
+    const body = { type: "ts" };
+    const { ts } = await (this as AnyNode)
+      .rpc<{ ts: number }>("lin-tso", body, options);
+    return ts;
+  }
+
+  /** The time on the node's monotonic clock, in ms. Deadlines refer to it. */
+  now(): number {
+    return this.#clock.now();
+  }
+
+  /**
+   * Calls a function at a fixed interval, from `init` until the node closes.
+   * Errors it throws are logged.
+   *
+   * @param ms The interval in ms, from 1 to 24 days.
+   * @param fn The function. If it is async, the next call does not wait for it.
+   * @returns Stops the calls.
+   * @throws {RangeError} `ms` is out of range.
+   */
+  every(ms: number, fn: () => unknown): () => void {
+    return this.#timers.every(ms, fn);
+  }
+
+  /**
+   * Calls a function once after a delay, unless the node closes before. Errors it
+   * throws are logged.
+   *
+   * @param ms The delay in ms, from 0 to 24 days.
+   * @param fn The function. It may be async.
+   * @returns Cancels the call.
+   * @throws {RangeError} `ms` is out of range.
+   */
+  after(ms: number, fn: () => unknown): () => void {
+    return this.#timers.after(ms, fn);
+  }
+
+  /**
+   * Resolves after a delay. Rejects with the signal's reason if the signal is
+   * aborted, and with an {@linkcode RpcError} of code 13 if the node closes. The
+   * latter needs no handler: see {@linkcode Node.unhandled}.
+   *
+   * @param ms The delay in ms, from 0 to 24 days.
+   * @param options `signal` ends the wait early.
+   * @throws {RangeError} `ms` is out of range.
+   */
+  sleep(
+    ms: number,
+    options: { signal?: AbortSignal | undefined } = {},
+  ): Promise<void> {
+    return this.#timers.sleep(
+      ms,
+      options.signal,
+      (ms, fn) => this.after(ms, fn),
+    );
+  }
+
+  /** The default timeout of RPCs, in ms. */
+  get rpcTimeoutMs(): number {
+    return this.#rpcs.defaultTimeoutMs;
+  }
+
+  /** The time limit for replies to clients, in ms: see {@linkcode NodeOptions.replyLimitMs}. */
+  get replyLimitMs(): number {
+    return this.#replier.limits.defaultMs;
+  }
+
+  /** Returns the node's counters. */
+  stats(): NodeStats {
+    return {
+      ...this.#rpcs.stats(),
+      invalid_lines: this.#invalidLines,
+      uptime_ms: this.#uptimeMs,
+      received: this.#received,
+      sent: this.#sender.sent,
+      dropped_replies: this.#replier.limits.dropped +
+        (this.#sender.transport?.droppedReplies ?? 0),
+      running: this.#handlers.running.size,
+      failures: this.#log.failures,
+    };
+  }
+
+  get #uptimeMs(): number {
+    return Math.round(this.#clock.now() - this.#startedAt);
+  }
+
+  // For transports
+
+  /** Sets the node's transport. */
+  connect(transport: Transport): void {
+    this.#sender.transport = transport;
+    this.#log.connected();
+  }
+
+  /**
+   * Logs and counts input that is not a valid message. Its sender gets an error
+   * reply if possible.
+   *
+   * @param line The input, or its start.
+   * @param readableAt The time at which the line became readable: see {@linkcode Node.receive}.
+   */
+  reject(line: string, error: Error, readableAt?: number): void {
+    this.#invalidLines++;
+    const start = JSON.stringify(line.slice(0, 100));
+    const { nodeId, nodeIds } = this.#identity;
+    const hint = this.#sender.transport?.hintFor?.(line, nodeId, nodeIds);
+    this.#log.write(
+      "warn",
+      `invalid line: ${error.message}: ${start}${hint ? `; ${hint}` : ""}`,
+    );
+    if (error instanceof InvalidMessageError && error.replyTo) {
+      const { src, dest, msgId } = error.replyTo;
+      // The reply would have no sender.
+      if (nodeId === undefined && dest === "") return;
+      this.#replier.refuse(
+        { src, dest, type: "", msgId, readableAt },
+        ErrorCode.malformedRequest,
+        error.message,
+      );
+    }
+  }
+
+  /**
+   * Logs and counts an unhandled promise rejection. `serve` calls this for those
+   * of the process. Rejections caused by the node's closing are ignored.
+   */
+  unhandled(reason: unknown): void {
+    if (isShutDown(reason)) return;
+    this.#log.failed("a promise that nobody handles", reason);
+  }
+
+  /**
+   * Closes the node: stops periodic and delayed work, rejects sleeps, cancels all
+   * pending RPCs, and waits for running handlers. Further calls wait for the first
+   * one. The RPCs are cancelled in slices of 2 ms.
+   *
+   * @param graceMs The longest wait for handlers, in ms from 0 to 24 days, or `Infinity`.
+   * @throws {RangeError} `graceMs` is out of range. The node stays open.
+   */
+  async close(graceMs = 1000): Promise<void> {
+    if (!isFrom(0, graceMs, MAX_DELAY_MS) && graceMs !== Infinity) {
+      throw new RangeError(
+        `'graceMs' must be from 0 to ${MAX_DELAY_MS} ms (24 days), or Infinity, got ${
+          shown(graceMs)
+        }`,
+      );
+    }
+    if (this.#closing === undefined) {
+      const { promise, resolve } = deferred<void>();
+      this.#closing = promise; // before callbacks run, so that they can't send RPCs
+      resolve(this.#close(graceMs));
+    }
+    await this.#closing;
+  }
+
+  async #close(graceMs: number): Promise<void> {
+    this.#timers.stop();
+    const grace = deferred<void>();
+    const cancelTimer = graceMs === Infinity
+      ? () => {}
+      : this.#clock.setTimer(grace.resolve, Math.ceil(graceMs));
+    await this.#rpcs.close();
+    await Promise.race([Promise.all(this.#handlers.running), grace.promise]);
+    cancelTimer();
+    const count = this.#handlers.running.size;
+    if (count > 0) {
+      this.#log.write(
+        "warn",
+        `${count} handler${
+          count === 1 ? " was" : "s were"
+        } still running after ${graceMs} ms`,
+      );
+    }
+  }
+}
+
+/**
+ * A node with any protocol, or none.
+ *
+ * @example Handlers for any node
+ * ```ts
+ * import type { AnyNode } from "@gyre/node";
+ *
+ * function ping(node: AnyNode): void {
+ *   node.on("ping", () => ({}));
+ * }
+ * ```
+ */
+// deno-lint-ignore no-explicit-any -- only `any` accepts every protocol
+export type AnyNode = Node<any, any>;
+
+/**
+ * A node that sends the requests of a protocol, or any requests
+ * ({@linkcode Untyped}). It may handle any.
+ *
+ * @typeParam Asked The requests that it sends.
+ */
+// deno-lint-ignore no-explicit-any -- as above
+export type AskingNode<Asked> = Node<any, Asked>;
+
+export { LOG_LEVELS } from "./options.ts";
+export type {
+  Handler,
+  HandlerOptions,
+  HandlerResult,
+  LogLevel,
+  NodeOptions,
+  NodeStats,
+  ReplyBody,
+  RpcOptions,
+  SendBody,
+  Transport,
+};

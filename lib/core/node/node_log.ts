@@ -1,0 +1,83 @@
+/** A node's log, and its count of failures. */
+import { describe, errorLocation, guard, stackOf } from "../../util/guard.ts";
+import type { LogFacts } from "./log_facts.ts";
+import type { LogLevel } from "./options.ts";
+
+type Line = [level: LogLevel, text: string, place?: string];
+
+/** Writes log lines. It never throws, even if the user's log does. */
+export class NodeLog {
+  readonly #output: (...line: Line) => unknown;
+  readonly #onFacts: (facts: LogFacts) => void;
+  #failures = 0;
+  #isWriting = false;
+  #isConnected = false;
+  /** The warning about an id that was read before `init`. */
+  #earlyRead: string | undefined;
+
+  /** @param onFacts Gets the data of a log line that has any, before the line is written. */
+  constructor(
+    output: (...line: Line) => unknown,
+    onFacts: (facts: LogFacts) => void,
+  ) {
+    this.#output = output;
+    this.#onFacts = onFacts;
+  }
+
+  /** The number of errors that the user's code has thrown. */
+  get failures(): number {
+    return this.#failures;
+  }
+
+  write(...line: Line): void {
+    const output = this.#output;
+    this.#isWriting = true;
+    guard(() => output(...line), () => this.#failures++);
+    this.#isWriting = false;
+  }
+
+  writeWithFacts(facts: LogFacts, ...line: Line): void {
+    this.#onFacts(facts);
+    this.write(...line);
+  }
+
+  /** Logs and counts an error. `what` names the code that threw it. */
+  failed(
+    what: string,
+    error: unknown,
+    facts: LogFacts = { kind: "failure" },
+  ): void {
+    this.#failures++;
+    const text = `${what} failed: ${describe(error)}`;
+    const [place] = errorLocation(error);
+    if (place) this.writeWithFacts({ ...facts, place }, "error", text, place);
+    else this.writeWithFacts(facts, "error", text);
+    const stack = stackOf(error);
+    if (stack) this.write("debug", stack);
+  }
+
+  /** Calls a function, and logs and counts the error that it throws. */
+  guard(what: string, fn: () => unknown): void {
+    guard(fn, (error) => this.failed(what, error));
+  }
+
+  /** Warns once that a property was read before `init`, unless the user's log read it. */
+  readEarly(property: string): void {
+    if (this.#earlyRead !== undefined || this.#isWriting) return;
+    this.#earlyRead =
+      `node.${property} was read before init, when it is empty: read it in a handler, such as that of "init", not while the node is set up`;
+    this.#warnOfEarlyRead();
+  }
+
+  /** Called when the node gets a transport. Until then, the default log drops its lines. */
+  connected(): void {
+    if (this.#isConnected) return;
+    this.#isConnected = true;
+    this.#warnOfEarlyRead();
+  }
+
+  #warnOfEarlyRead(): void {
+    if (!this.#isConnected || this.#earlyRead === undefined) return;
+    this.writeWithFacts({ kind: "early-read" }, "warn", this.#earlyRead);
+  }
+}

@@ -1,0 +1,75 @@
+/** Connects the reaper to a node's options, transport and log. */
+import type { PendingRpcs } from "../rpc/pending_rpcs.ts";
+import { Reaper } from "../rpc/reaper.ts";
+import type { ReapReport } from "../rpc/rpc_stats.ts";
+import { checkDuration, type Clock } from "../../util/clock.ts";
+import { isThenable } from "../../util/guard.ts";
+import { plural } from "../../util/plural.ts";
+import type { NodeLog } from "./node_log.ts";
+import { NODE_DEFAULTS, type NodeOptions } from "./options.ts";
+import type { Sender } from "./sender.ts";
+
+/** The parts of a node that its reaper uses. */
+export interface ReaperParts {
+  clock: Clock;
+  log: NodeLog;
+  sender: Sender;
+}
+
+export function createReaper(
+  pending: PendingRpcs,
+  parts: ReaperParts,
+  options: NodeOptions,
+): Reaper {
+  const { clock, log } = parts;
+  const {
+    inputGraceMs = NODE_DEFAULTS.inputGraceMs,
+    reapIntervalMs,
+    onReap = () => {},
+  } = options;
+  checkDuration(inputGraceMs, "inputGraceMs");
+  if (reapIntervalMs !== undefined) {
+    checkDuration(reapIntervalMs, "reapIntervalMs");
+  }
+  return new Reaper({
+    pending,
+    clock,
+    intervalMs: reapIntervalMs,
+    graceMs: Math.ceil(inputGraceMs),
+    afterInput: (lateMs, then) => afterInput(parts, lateMs, then),
+    report(report) {
+      logReap(log, report);
+      log.guard("onReap", () => onReap(report));
+    },
+  });
+}
+
+/** Calls `then` when the transport has caught up with its input, or has failed to. */
+function afterInput(
+  { sender, log }: ReaperParts,
+  lateMs: number,
+  then: () => void,
+): void {
+  function failed(error: unknown): void {
+    log.failed("the transport's caughtUp", error);
+    then();
+  }
+  try {
+    const caughtUp = sender.transport?.caughtUp?.(lateMs);
+    if (isThenable(caughtUp)) Promise.resolve(caughtUp).then(then, failed);
+    else then();
+  } catch (error) {
+    failed(error);
+  }
+}
+
+function logReap(log: NodeLog, report: ReapReport): void {
+  const { count, oldestAgeMs, remaining } = report;
+  log.writeWithFacts(
+    { kind: "timeouts", count },
+    "info",
+    `reaped ${plural(count, "expired callback")}, the oldest ${
+      Math.round(oldestAgeMs)
+    } ms old; ${remaining} pending`,
+  );
+}

@@ -1,0 +1,209 @@
+/** Sends replies: results of handlers, and errors. */
+import type { Message } from "../rpc/message.ts";
+import type { Clock } from "../../util/clock.ts";
+import { ErrorCode, isRpcError, RpcError } from "../../util/errors.ts";
+import { describe } from "../../util/guard.ts";
+import type { HandlerResult, ReplyBody, SendBody } from "./handler.ts";
+import type { Identity } from "./init.ts";
+import type { NodeLog } from "./node_log.ts";
+import { NODE_DEFAULTS } from "./options.ts";
+import type { BodyIds } from "./protocol.ts";
+import {
+  checkReplyBody,
+  copyOf,
+  type Origin,
+  originOf,
+  replyTypeOf,
+  requestTypeOf,
+  withTypeFirst,
+} from "./replies.ts";
+import { ReplyLimits, type TimedRequest } from "./reply_limits.ts";
+import type { Sender } from "./sender.ts";
+
+/** The parts of a node that a {@linkcode Replier} uses. */
+interface ReplierParts {
+  clock: Clock;
+  identity: Identity;
+  log: NodeLog;
+  sender: Sender;
+}
+
+/** Sends replies, unless they are overdue. */
+export class Replier {
+  readonly limits: ReplyLimits;
+  readonly #parts: ReplierParts;
+  readonly #firstMsgId: number;
+  readonly #copy: (body: ReplyBody) => ReplyBody;
+  /** Requests that the program has answered itself. */
+  readonly #answered: WeakSet<object> = new WeakSet();
+  /** Types whose missing reply has been logged, by log level. */
+  readonly #unanswered: Set<string> = new Set();
+
+  /** @param limitMs See `NodeOptions.replyLimitMs`. */
+  constructor(
+    parts: ReplierParts,
+    ordersFields: boolean,
+    limitMs: number = NODE_DEFAULTS.replyLimitMs,
+  ) {
+    this.#parts = parts;
+    this.#copy = ordersFields ? withTypeFirst : copyOf;
+    this.#firstMsgId = parts.sender.nextMsgId;
+    this.limits = new ReplyLimits(
+      limitMs,
+      (level, text) => parts.log.write(level, text),
+    );
+  }
+
+  /** Sends a reply that is not a handler's result. */
+  replyTo(
+    request: Message<{ type: string } & BodyIds>,
+    body: ReplyBody,
+  ): void {
+    this.#reply(originOf(request, this.limits.readableAt(request)), body);
+    this.#answered.add(request);
+  }
+
+  /**
+   * Replies with a handler's result.
+   *
+   * @param origin Its original fields.
+   * @param result The handler's result.
+   * @param isPrompt Whether the request has just been read.
+   */
+  answer(
+    request: Message,
+    origin: Origin,
+    result: HandlerResult,
+    isPrompt: boolean,
+  ): void {
+    if (result === undefined) return this.#noteUnanswered(request, origin);
+    try {
+      if (result instanceof Error) this.handlerFailed(origin, result);
+      else this.#reply(origin, result as ReplyBody, isPrompt);
+    } catch (error) {
+      // The handler has done its work, so the error must not be definite.
+      const field = promiseIn(result);
+      const crash = this.#crashed("the reply to", origin.type, error, field);
+      this.error(origin, crash);
+    }
+  }
+
+  /** Replies with the error that a handler threw. */
+  handlerFailed(origin: Origin, error: unknown): void {
+    this.error(origin, this.toRpcError(origin.type, error));
+  }
+
+  /** Converts a handler's error for the client. Any error but an {@linkcode RpcError} is counted as a failure. */
+  toRpcError(type: string, error: unknown): RpcError {
+    return isRpcError(error)
+      ? error
+      : this.#crashed("the handler of", type, error);
+  }
+
+  /** Refuses a request that no handler gets. An error would only be created for its stack. */
+  refuse(origin: Origin, code: number, message: string): void {
+    this.error(origin, { code, message, details: {} });
+  }
+
+  /** Replies with an error. */
+  error(
+    origin: Origin,
+    error: Pick<RpcError, "code" | "message" | "details">,
+  ): void {
+    const { code, message: text, details } = error;
+    try {
+      this.#reply(origin, { ...details, type: "error", code, text });
+    } catch (failure) {
+      this.#parts.log.failed("a reply", failure);
+      if (Object.keys(details).length === 0) return;
+      // `details` may not be serializable: retry without them.
+      this.error(origin, new RpcError(code, text));
+    }
+  }
+
+  /**
+   * Applies the time limit to a body of `Node.send`, which may be a reply to a
+   * client. Returns the time at which it expires, or `undefined` if it never does.
+   */
+  expiryOfSent(dest: string, body: SendBody): number | "overdue" | undefined {
+    const { type, in_reply_to } = body;
+    if (in_reply_to === undefined || in_reply_to === null) return undefined;
+    const readableAt = this.limits.readableAt({ src: dest });
+    const request = { src: dest, type: requestTypeOf(type), readableAt };
+    const { nodeIds } = this.#parts.identity;
+    const expiresAt = this.limits.expiryOf(request, nodeIds);
+    return this.#hasExpired(request, expiresAt) ? "overdue" : expiresAt;
+  }
+
+  /** Whether a reply is overdue. It is then counted, and must be dropped. */
+  #hasExpired(request: TimedRequest, expiresAt = Infinity): boolean {
+    const now = expiresAt === Infinity ? 0 : this.#parts.clock.now();
+    if (expiresAt >= now) return false;
+    this.limits.drop(request, now);
+    return true;
+  }
+
+  #reply(origin: Origin, body: ReplyBody, isPrompt = false): void {
+    checkReplyBody(body);
+    const { type, msgId } = origin;
+    if (msgId === undefined) return;
+    const { identity, sender } = this.#parts;
+    const expiresAt = this.limits.expiryOf(origin, identity.nodeIds);
+    // Reading the clock for each prompt reply would cost a twentieth more CPU time.
+    const isLeftToTransport = isPrompt &&
+      sender.transport?.sendReply !== undefined;
+    if (!isLeftToTransport && this.#hasExpired(origin, expiresAt)) return;
+    const reply = this.#copy(body) as SendBody & Required<BodyIds>;
+    const number = sender.takeMsgId();
+    // Only a reply to an RPC of this node has such an id.
+    const isPassedOn = body["in_reply_to"] >= this.#firstMsgId &&
+      body["in_reply_to"] < number;
+    reply.type = replyTypeOf(type, body, isPassedOn);
+    reply.in_reply_to = msgId;
+    reply.msg_id = number;
+    if (reply["deadline_ms"] !== undefined) reply["deadline_ms"] = undefined;
+    const src = identity.nodeId ?? origin.dest;
+    sender.transmit(src, origin.src, reply, number, expiresAt);
+  }
+
+  /**
+   * Logs once per type that a request gets no reply: its handler may lack a
+   * `return`. Messages of other nodes may not expect one.
+   */
+  #noteUnanswered(request: Message, { src, type, msgId }: Origin): void {
+    if (msgId === undefined || this.#answered.has(request)) return;
+    const level = this.#parts.identity.nodeIds.includes(src) ? "debug" : "info";
+    const key = `${level} ${type}`;
+    if (this.#unanswered.has(key)) return;
+    this.#unanswered.add(key);
+    this.#parts.log.writeWithFacts(
+      { kind: "no-reply", type },
+      level,
+      `the handler of ${
+        JSON.stringify(type)
+      } returned nothing: ${src}'s request ${msgId} gets no reply unless node.reply gives one later; return {} to acknowledge (this is said once per type)`,
+    );
+  }
+
+  #crashed(
+    what: string,
+    type: string,
+    error: unknown,
+    field?: string,
+  ): RpcError {
+    const facts = { kind: "failure", type, field } as const;
+    this.#parts.log.failed(`${what} ${JSON.stringify(type)}`, error, facts);
+    return new RpcError(ErrorCode.crash, describe(error));
+  }
+}
+
+/** Returns the field of a handler's result that is a promise. It calls no getters, which may throw. */
+function promiseIn(result: unknown): string | undefined {
+  try {
+    return Object.entries(Object.getOwnPropertyDescriptors(result)).find((
+      [, { value }],
+    ) => value instanceof Promise)?.[0];
+  } catch { // `null`, or a proxy
+    return undefined;
+  }
+}

@@ -1,0 +1,157 @@
+/** Retries failed operations. */
+import {
+  checkCallOptions,
+  type RetryOptions,
+  type RpcCaller,
+  type RpcOptions,
+} from "./call_options.ts";
+import { isFrom, MAX_DELAY_MS, shown } from "../../util/clock.ts";
+import { ErrorCode, RpcError } from "../../util/errors.ts";
+import { warnOfWallClock } from "./wall_clock.ts";
+
+export type { RetryOptions };
+
+/** Default values of {@linkcode RetryOptions}. */
+const RETRY_DEFAULTS = {
+  /** Less than Maelstrom's clients wait. */
+  totalMs: 4000,
+  minDelayMs: 50,
+  maxDelayMs: 2000,
+} as const satisfies RetryOptions;
+
+/** Codes of definite errors that are temporary. */
+const TEMPORARY: ReadonlySet<number> = new Set<number>([
+  ErrorCode.temporarilyUnavailable,
+  ErrorCode.abort,
+  ErrorCode.txnConflict,
+]);
+
+/**
+ * Repeats an attempt until it succeeds or the time limit is reached. The waits between
+ * attempts get longer.
+ *
+ * By default it retries after temporary definite errors: 11 (temporarily
+ * unavailable), 14 (aborted) and 30 (conflict). After an indefinite error the
+ * attempt may have happened. It is then repeated only if it is `idempotent` or
+ * `readOnly`. If only that rule prevents a retry after a timeout, the error says so.
+ *
+ * It fails with the last attempt's error. If an earlier attempt may have
+ * happened, a definite error becomes the `cause` of an indefinite one (code 0).
+ *
+ * @example
+ * ```ts
+ * import { ErrorCode, retry, RpcError } from "@gyre/node";
+ * import { TestNode } from "@gyre/node/testing";
+ * import { assertEquals } from "@std/assert";
+ *
+ * const test = new TestNode((node) => {
+ *   let busy = 2;
+ *   node.on("work", (_, limits) =>
+ *     retry(node, async () => {
+ *       if (busy-- > 0) throw new RpcError(ErrorCode.temporarilyUnavailable, "busy");
+ *       return { attempts: 3 };
+ *     }, limits));
+ * });
+ * await test.deliver({ src: "c1", body: { type: "work", msg_id: 1 } });
+ * await test.advance(150); // at most 50 ms, then at most 100 ms
+ * assertEquals(test.sent()[0]?.body.attempts, 3);
+ * ```
+ *
+ * @param node The node that sends the RPCs.
+ * @param attempt Makes one attempt. It must pass its options to its RPCs, so that they end in time.
+ * @param options Time limits, and the errors to retry after.
+ * @throws {RangeError} An option is out of range.
+ * @throws {TypeError} An option is unknown.
+ * @throws The signal's reason, if it is aborted.
+ */
+export async function retry<T>(
+  node: RpcCaller,
+  attempt: (options: RpcOptions) => Promise<T>,
+  options: RetryOptions = {},
+): Promise<T> {
+  checkCallOptions(options, "retry");
+  const {
+    totalMs = defaultTotalMs(node),
+    maxAttempts = Infinity,
+    minDelayMs = RETRY_DEFAULTS.minDelayMs,
+    maxDelayMs = Math.max(RETRY_DEFAULTS.maxDelayMs, minDelayMs),
+    idempotent = false,
+    readOnly = false,
+    retryIf = (_, byDefault) => byDefault,
+    ...rpcOptions
+  } = options;
+  checkRange("totalMs", totalMs, 1, Infinity);
+  checkRange("maxAttempts", maxAttempts, 1, Infinity);
+  checkRange("minDelayMs", minDelayMs, 1, MAX_DELAY_MS);
+  checkRange("maxDelayMs", maxDelayMs, minDelayMs, MAX_DELAY_MS);
+  const { signal, deadline: given = Infinity } = rpcOptions;
+  checkRange("deadline", given, -Infinity, Infinity); // NaN would never pass
+  warnOfWallClock(node, given);
+  const deadline = Math.min(given, node.now() + totalMs);
+  let mayHaveHappened = false;
+  for (let attempts = 1, longestMs = minDelayMs;; attempts++) {
+    signal?.throwIfAborted();
+    try {
+      return await attempt({ ...rpcOptions, deadline });
+    } catch (error) {
+      signal?.throwIfAborted();
+      const definite = error instanceof RpcError && error.definite;
+      const again = retryIf(
+        error,
+        definite
+          ? TEMPORARY.has(error.code)
+          : (idempotent || readOnly) && error instanceof RpcError,
+      );
+      const delayMs = Math.max(1, node.random() * longestMs);
+      const isAtLimit = attempts >= maxAttempts ||
+        node.now() + delayMs >= deadline;
+      if (!again && !isAtLimit && !options.retryIf && isTimeout(error)) {
+        throw notRepeated(error);
+      }
+      if (!again || isAtLimit) {
+        throw definite && mayHaveHappened ? indefinite(error) : error;
+      }
+      mayHaveHappened ||= !definite && !readOnly;
+      await node.sleep(delayMs, { signal });
+      longestMs = Math.min(2 * longestMs, maxDelayMs);
+    }
+  }
+}
+
+function defaultTotalMs({ replyLimitMs }: RpcCaller): number {
+  return Math.max(1, Math.min(RETRY_DEFAULTS.totalMs, 0.9 * replyLimitMs));
+}
+
+function checkRange(
+  name: string,
+  value: number,
+  min: number,
+  max: number,
+): void {
+  if (isFrom(min, value, max)) return;
+  throw new RangeError(
+    `'${name}' must be from ${min} to ${max}, got ${shown(value)}`,
+  );
+}
+
+/** Subclasses don't count, because callers may test for them with `instanceof`. */
+function isTimeout(error: unknown): error is RpcError {
+  return error instanceof RpcError && error.constructor === RpcError &&
+    error.code === ErrorCode.timeout;
+}
+
+function notRepeated(cause: RpcError): RpcError {
+  return new RpcError(
+    cause.code,
+    `${cause.message}; not retried, because the request may have taken effect and isn't marked 'idempotent' or 'readOnly'`,
+    { cause, details: cause.details },
+  );
+}
+
+function indefinite(cause: RpcError): RpcError {
+  return new RpcError(
+    ErrorCode.timeout,
+    `an earlier attempt may have succeeded; the last one: ${cause.message}`,
+    { cause },
+  );
+}

@@ -1,0 +1,75 @@
+/** Checks the arguments of an RPC, and works out its timeout. */
+import { checkDuration, type Clock, isFrom, shown } from "../../util/clock.ts";
+import { ErrorCode, RpcError } from "../../util/errors.ts";
+import { type RpcOptions, warnOfUnknownOptions } from "./call_options.ts";
+import type { SendBody } from "./handler.ts";
+import type { NodeLog } from "./node_log.ts";
+import { NODE_DEFAULTS } from "./options.ts";
+import { checkNoReply } from "./replies.ts";
+import { warnOfWallClock } from "./wall_clock.ts";
+
+interface PlannerParts {
+  node: { now(): number };
+  clock: Clock;
+  log: NodeLog;
+}
+
+/** An RPC that is ready to be sent. It expires at `now + timeoutMs`. */
+interface Plan {
+  /** The body, with `deadline_ms` if the RPC has the option `deadline`. */
+  request: SendBody;
+  now: number;
+  timeoutMs: number;
+}
+
+export class RpcPlanner {
+  readonly defaultTimeoutMs: number;
+  readonly #parts: PlannerParts;
+  readonly #checkNames: (options: RpcOptions) => void;
+
+  constructor(
+    parts: PlannerParts,
+    rpcTimeoutMs: number = NODE_DEFAULTS.rpcTimeoutMs,
+  ) {
+    checkDuration(rpcTimeoutMs, "rpcTimeoutMs");
+    this.defaultTimeoutMs = rpcTimeoutMs;
+    this.#parts = parts;
+    this.#checkNames = warnOfUnknownOptions((text) =>
+      parts.log.write("warn", text)
+    );
+  }
+
+  /** Throws if an argument is invalid, or no time is left: see `Node.rpc`. */
+  plan(dest: string, body: SendBody, options: RpcOptions): Plan {
+    const { node, clock } = this.#parts;
+    checkNoReply(body);
+    warnOfWallClock(node, options.deadline);
+    this.#checkNames(options);
+    const { deadline = Infinity, timeoutMs = this.defaultTimeoutMs } = options;
+    checkDuration(timeoutMs, "timeoutMs");
+    const now = clock.now();
+    if (deadline === Infinity) return { request: body, now, timeoutMs };
+    const leftMs = Math.min(timeoutMs, timeLeft(deadline, now));
+    if (leftMs < 1) {
+      throw new RpcError(ErrorCode.timeout, `no time is left to ask ${dest}`);
+    }
+    return {
+      request: { ...body, deadline_ms: Math.floor(leftMs) },
+      now,
+      // In whole ms, RPCs with the same deadline can share their errors.
+      timeoutMs: leftMs < timeoutMs ? Math.ceil(leftMs) : timeoutMs,
+    };
+  }
+}
+
+/** Returns the time until a deadline, in ms. */
+function timeLeft(deadline: number, now: number): number {
+  if (!isFrom(-Infinity, deadline, Infinity)) {
+    throw new RangeError(
+      `'deadline' must be a time on the node's clock in ms, such as node.now() + 500, got ${
+        shown(deadline)
+      }`,
+    );
+  }
+  return deadline - now;
+}

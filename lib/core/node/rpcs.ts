@@ -1,0 +1,114 @@
+/** Joins a node to the table and the reaper: `node.rpc` calls `start`, and each reply goes to `settle`. */
+import { AbortGroups } from "../rpc/abort_groups.ts";
+import type { Message } from "../rpc/message.ts";
+import { PendingRpcs, type RpcCallback } from "../rpc/pending_rpcs.ts";
+import type { Reaper } from "../rpc/reaper.ts";
+import { aborted } from "../rpc/rpc_errors.ts";
+import type { PendingRpcsStats, ReplyOutcome } from "../rpc/rpc_stats.ts";
+import { checkLimit } from "../../util/clock.ts";
+import { shuttingDown } from "../../util/shut_down.ts";
+import { runInTimeSlices } from "../../util/time_slices.ts";
+import type { RpcOptions } from "./call_options.ts";
+import type { SendBody } from "./handler.ts";
+import { createReaper, type ReaperParts } from "./node_reaper.ts";
+import { MAX_PENDING, NODE_DEFAULTS, type NodeOptions } from "./options.ts";
+import { RpcPlanner } from "./rpc_planner.ts";
+
+interface RpcsParts extends ReaperParts {
+  node: { now(): number; send(dest: string, body: SendBody): void };
+}
+
+export class Rpcs {
+  readonly #parts: RpcsParts;
+  readonly #planner: RpcPlanner;
+  readonly #pending: PendingRpcs;
+  readonly #reaper: Reaper;
+  readonly #aborts: AbortGroups;
+  #isClosed = false;
+
+  constructor(parts: RpcsParts, options: NodeOptions) {
+    const { maxPending = NODE_DEFAULTS.maxPending } = options;
+    checkLimit(maxPending, "maxPending", 0, MAX_PENDING);
+    this.#parts = parts;
+    this.#planner = new RpcPlanner(parts, options.rpcTimeoutMs);
+    this.#pending = new PendingRpcs(
+      maxPending,
+      (error) => parts.log.failed("an RPC callback", error),
+    );
+    this.#reaper = createReaper(this.#pending, parts, options);
+    this.#aborts = new AbortGroups(parts.clock, (id, reason) => {
+      this.#pending.cancel(id, reason);
+      this.#reaper.update();
+    });
+  }
+
+  /**
+   * Registers a callback, sends the request, and returns its `msg_id`. The
+   * timeout is that of the options, or else the node's: 2 s by default.
+   */
+  start(
+    dest: string,
+    body: SendBody,
+    options: RpcOptions,
+    callback: RpcCallback,
+  ): number {
+    const { node, sender, log } = this.#parts;
+    const { request, now, timeoutMs } = this.#planner.plan(dest, body, options);
+    const { signal, mayForward } = options;
+    if (this.#isClosed) throw shuttingDown("RPC");
+    if (signal?.aborted) throw aborted(signal);
+    const id = sender.nextMsgId;
+    if (signal) callback = this.#aborts.leaveOnCall(signal, id, callback);
+    // Before sending, because a transport may deliver the reply at once.
+    this.#pending.register(id, dest, now, timeoutMs, callback, mayForward);
+    try {
+      if (signal) this.#aborts.join(signal, id);
+      sender.expectReplyTo(id); // only such a message gets a `msg_id`
+      node.send(dest, request); // subclasses may override `send`
+    } catch (error) {
+      sender.expectNoReply();
+      if (signal) this.#aborts.leave(signal, id);
+      if (this.#pending.withdraw(id)) throw error;
+      log.failed("the transport", error); // the callback has already run
+    }
+    this.#reaper.update();
+    return id;
+  }
+
+  /** Calls the callback that a reply belongs to. */
+  settle(reply: Message): ReplyOutcome {
+    const outcome = this.#pending.settle(reply);
+    if (outcome === "replied") this.#reaper.update();
+    return outcome;
+  }
+
+  /** Rejects new RPCs, and cancels the pending ones in slices of 2 ms. */
+  async close(): Promise<void> {
+    this.#isClosed = true; // before callbacks run
+    this.#reaper.stop();
+    const reason = shuttingDown("RPC");
+    await new Promise<void>((done) =>
+      runInTimeSlices(
+        this.#parts.clock,
+        () => this.#pending.cancelFirst(reason),
+        done,
+      )
+    );
+  }
+
+  get size(): number {
+    return this.#pending.size;
+  }
+
+  get defaultTimeoutMs(): number {
+    return this.#planner.defaultTimeoutMs;
+  }
+
+  get nextReapAt(): number {
+    return this.#reaper.wakesAt;
+  }
+
+  stats(): PendingRpcsStats {
+    return this.#pending.stats();
+  }
+}

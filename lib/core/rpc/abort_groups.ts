@@ -1,0 +1,74 @@
+import type { Clock } from "../../util/clock.ts";
+import type { RpcError } from "../../util/errors.ts";
+import { onAbort } from "../../util/on_abort.ts";
+import { runInTimeSlices } from "../../util/time_slices.ts";
+import type { RpcCallback } from "./pending_rpcs.ts";
+import { aborted, tooManyPending } from "./rpc_errors.ts";
+
+/** The pending RPCs of each `AbortSignal`, which are cancelled together. */
+export class AbortGroups {
+  readonly #groups: Map<
+    AbortSignal,
+    { readonly ids: Set<number>; readonly stop: () => void }
+  > = new Map();
+  readonly #clock: Clock;
+  readonly #cancel: (msgId: number, reason: RpcError) => void;
+
+  /** @param cancel Called for each RPC of an aborted signal, in the order in which they joined. RPCs that end meanwhile are skipped. */
+  constructor(clock: Clock, cancel: (msgId: number, reason: RpcError) => void) {
+    this.#clock = clock;
+    this.#cancel = cancel;
+  }
+
+  /**
+   * Adds an RPC.
+   *
+   * @param msgId The RPC's message id. Call {@linkcode AbortGroups.leave} when it ends.
+   * @throws {RpcError} Temporarily unavailable (code 11): the signal has too many RPCs.
+   */
+  join(signal: AbortSignal, msgId: number): void {
+    let group = this.#groups.get(signal);
+    if (group === undefined) {
+      const ids = new Set<number>();
+      const stop = onAbort(signal, () => this.#cancelAll(signal, ids.values()));
+      group = { ids, stop };
+      this.#groups.set(signal, group);
+    }
+    try {
+      group.ids.add(msgId);
+    } catch { // V8 limits the size of a Set
+      throw tooManyPending(group.ids.size, "their signal can't take more");
+    }
+  }
+
+  /** Removes an RPC, if it has joined. */
+  leave(signal: AbortSignal, msgId: number): void {
+    const group = this.#groups.get(signal);
+    if (group === undefined) return;
+    group.ids.delete(msgId);
+    if (group.ids.size > 0) return;
+    this.#groups.delete(signal);
+    group.stop();
+  }
+
+  /** Wraps an RPC's callback, so that the RPC leaves its group when it ends. */
+  leaveOnCall(
+    signal: AbortSignal,
+    msgId: number,
+    callback: RpcCallback,
+  ): RpcCallback {
+    return (error, reply) => {
+      this.leave(signal, msgId);
+      return callback(error, reply);
+    };
+  }
+
+  #cancelAll(signal: AbortSignal, ids: Iterator<number>): void {
+    const reason = aborted(signal);
+    runInTimeSlices(this.#clock, () => {
+      const { done, value: msgId } = ids.next();
+      if (!done) this.#cancel(msgId, reason);
+      return !done;
+    });
+  }
+}

@@ -1,0 +1,44 @@
+/** Errors of RPCs, other than the reaper's timeouts. */
+import { ErrorCode, RpcError } from "../../util/errors.ts";
+import type { Body } from "./message.ts";
+
+/**
+ * Maximum length of a destination's name, in UTF-16 code units. It limits the
+ * memory per pending RPC. Maelstrom's names are shorter than ten.
+ */
+const MAX_DEST_LENGTH = 255;
+
+/** Rejects a name that is too long. `encode` rejects values that are not strings. */
+export function checkDest(dest: string): void {
+  if (dest?.length > MAX_DEST_LENGTH) {
+    throw new RpcError(
+      ErrorCode.malformedRequest,
+      `a destination's name has at most ${MAX_DEST_LENGTH} characters, got ${dest.length}`,
+    );
+  }
+}
+
+/** Creates the error for an RPC that doesn't fit. */
+export function tooManyPending(count: number, reason: string): RpcError {
+  return new RpcError(
+    ErrorCode.temporarilyUnavailable,
+    `${count} ${count === 1 ? "RPC is" : "RPCs are"} pending: ${reason}`,
+  );
+}
+
+/** Converts the body of an error reply. */
+export function replyError(body: Body): RpcError {
+  const { code, text } = body;
+  return new RpcError(
+    Number.isSafeInteger(code) ? code as number : ErrorCode.crash,
+    typeof text === "string" ? text : "",
+    { details: body },
+  );
+}
+
+/** Creates the error that all RPCs cancelled by a signal share. */
+export function aborted({ reason: cause }: AbortSignal): RpcError {
+  return Object.freeze(
+    new RpcError(ErrorCode.crash, "RPC cancelled: aborted", { cause }),
+  );
+}

@@ -1,0 +1,122 @@
+/** The standard streams, memory, signals and event loop of Node.js and Bun. */
+import * as fs from "node:fs";
+import * as net from "node:net";
+import process from "node:process";
+import * as tty from "node:tty";
+import { deferred } from "../../util/deferred.ts";
+import type { EventLoop } from "./event_loop.ts";
+import type { Input } from "./inbox.ts";
+import type { Output } from "./outbox.ts";
+import { type MemoryUsage, patient, plainEventLoop } from "./runtime.ts";
+import { socketInput, socketOutput } from "./sockets.ts";
+
+const { Bun } = globalThis as { Bun?: { gc(isSynchronous: boolean): void } };
+/** In Bun, a socket on a file descriptor receives nothing. */
+const HAS_SOCKETS = Bun === undefined;
+
+/** The command-line arguments, without the program's name. */
+export const args: readonly string[] = process.argv.slice(2);
+
+let input: Input | undefined;
+/** The default input. */
+export const stdin: Input = {
+  get prompt() {
+    return input?.prompt ?? false;
+  },
+  read: (buffer) => (input ??= openInput()).read(buffer),
+};
+
+let output: Output | undefined;
+/** The default output. */
+export const stdout: Output = {
+  write: (bytes) => (output ??= openOutput()).write(bytes),
+};
+
+/** The default log output. */
+export const stderr: Output = fileOutput(2);
+
+function openInput(): Input {
+  try {
+    if (HAS_SOCKETS) return socketInput(openSocket);
+  } catch { /* neither pipe nor socket */ }
+  return fileInput(0);
+}
+
+function openOutput(): Output {
+  try {
+    if (HAS_SOCKETS) {
+      return socketOutput(
+        new net.Socket({ fd: 1, readable: false, writable: true }),
+      );
+    }
+  } catch { /* neither pipe nor socket */ }
+  return fileOutput(1);
+}
+
+/** Opens a pipe, a socket or a terminal as a socket. */
+function openSocket(
+  options: net.SocketConstructorOpts & { fd: number },
+): net.Socket {
+  return tty.isatty(options.fd)
+    ? new tty.ReadStream(options.fd, options)
+    : new net.Socket(options);
+}
+
+/** Reads a file, using another thread. */
+function fileInput(fd: number): Input {
+  return {
+    read: (buffer) =>
+      new Promise((resolve, reject) =>
+        fs.read(
+          fd,
+          buffer,
+          0,
+          buffer.length,
+          null,
+          (error, count) =>
+            error ? reject(error) : resolve(count === 0 ? null : count),
+        )
+      ),
+  };
+}
+
+/** Writes to a file, using another thread. */
+function fileOutput(fd: number): Output {
+  return patient((bytes) =>
+    new Promise((resolve, reject) =>
+      fs.write(
+        fd,
+        bytes,
+        (error, count) => error ? reject(error) : resolve(count),
+      )
+    )
+  );
+}
+
+/** Memory used by the process and its heap, in bytes. */
+export function memoryUsage(): MemoryUsage {
+  return process.memoryUsage();
+}
+
+/** Collects all garbage in Bun, which does not use V8. */
+export const collect: (() => void) | undefined = Bun && (() => Bun.gc(true));
+
+/** Listens for signals that end the process, until `stop`. `received` resolves with the name of the first. */
+export function onSignals(): { received: Promise<string>; stop: () => void } {
+  const names = ["SIGINT", "SIGTERM"] as const;
+  const { promise, resolve } = deferred<string>();
+  for (const name of names) process.on(name, resolve);
+  return {
+    received: promise,
+    stop: () => {
+      for (const name of names) process.off(name, resolve);
+    },
+  };
+}
+
+/** The event loop. */
+export const eventLoop: EventLoop = {
+  ...plainEventLoop,
+  // `nextTick` runs after all promise callbacks only if one of them calls it.
+  settled: (fn) => queueMicrotask(() => process.nextTick(fn)),
+};

@@ -1,0 +1,108 @@
+/** Runs a program: creates the node that its command line asks for, and serves it. */
+import { idOf } from "../node/hooks.ts";
+import { Node } from "../node/node.ts";
+import { UsageError } from "../../util/usage.ts";
+import { consoleToStderr } from "./console.ts";
+import { currentProcess } from "./current_process.ts";
+import { stderrLog } from "./log.ts";
+import type { ServeOptions } from "./options.ts";
+import { Outbox, type Output } from "./outbox.ts";
+import {
+  type ParsedCommand,
+  type ProgramOptions,
+  readCommandLine,
+  type SetUp,
+  type Subcommand,
+} from "./program.ts";
+import { plainEventLoop, type Process } from "./runtime.ts";
+import { type Connect, serveNode } from "./serve.ts";
+
+/** Options of {@linkcode run}. */
+export interface RunOptions
+  extends ProgramOptions, Pick<ServeOptions, "input" | "lines" | "output"> {
+  /**
+   * The command-line arguments, without the program's name.
+   *
+   * @default the arguments of the process
+   */
+  args?: readonly string[];
+}
+
+/** The names of {@linkcode RunOptions}. */
+export const RUN_OPTIONS: Record<keyof RunOptions, true> = {
+  args: true,
+  commands: true,
+  does: true,
+  input: true,
+  lines: true,
+  name: true,
+  output: true,
+  version: true,
+};
+
+/** See `run` in `mod.ts`. `connect` must write to `options.output`. */
+export async function runProgram(
+  node: SetUp | Readonly<Record<string, Subcommand>>,
+  options: Omit<RunOptions, "input" | "lines">,
+  connect: Connect,
+): Promise<number> {
+  const process = await currentProcess();
+  const { output = process.stdout } = options;
+  const restoreConsole = output === process.stdout
+    ? consoleToStderr()
+    : () => {};
+  try {
+    return await runIn(process, node, { ...options, output }, connect);
+  } finally {
+    restoreConsole();
+  }
+}
+
+async function runIn(
+  process: Process,
+  node: SetUp | Readonly<Record<string, Subcommand>>,
+  options: RunOptions & { output: Output },
+  connect: Connect,
+): Promise<number> {
+  const {
+    name = "maelstrom-node",
+    version,
+    args = process.args,
+    output,
+  } = options;
+  let command: ParsedCommand;
+  try {
+    command = await readCommandLine(node, args, { ...options, name });
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error;
+    await write(process.stderr, `${name}: ${error.message}`);
+    return 2;
+  }
+  if ("text" in command) {
+    const failure = await write(output, command.text.trimEnd());
+    if (failure === undefined) return 0;
+    const text = `stdout can't be written to: ${failure.message}`;
+    await write(process.stderr, `${name}: ${text}`);
+    return 1;
+  }
+  const { setUp, nodeOptions, serveOptions } = command;
+  const { log, flush } = stderrLog(
+    serveOptions.logLevel,
+    () => `${name} ${idOf(made) ?? "-"}`,
+  );
+  const made = new Node({ ...nodeOptions, log });
+  setUp(made, log);
+  const versioned = version === undefined ? "" : `version ${version}, `;
+  log("info", `${versioned}waiting for init`);
+  const code = await serveNode(made, { ...serveOptions, output, log }, connect);
+  await flush();
+  return code;
+}
+
+/** Writes a line. Returns the error if that fails. */
+async function write(output: Output, line: string): Promise<Error | undefined> {
+  const outbox = new Outbox(output, Infinity, plainEventLoop);
+  outbox.send(line);
+  await outbox.flush();
+  return outbox.failure;
+}

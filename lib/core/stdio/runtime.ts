@@ -1,0 +1,83 @@
+/** The common interface and functions of all runtimes. */
+import { systemClock } from "../../util/clock.ts";
+import { isOldEngine } from "../../util/v8_version.ts";
+import { type EventLoop, sleep } from "./event_loop.ts";
+import type { Output } from "./outbox.ts";
+import type { Runtime } from "./pipe_parts.ts";
+
+/** The functions that differ between runtimes. */
+export interface Process extends Omit<Runtime, "usedMemory"> {
+  /** The command-line arguments, without the program's name. */
+  args: readonly string[];
+  /** The default log output. */
+  stderr: Output;
+  /** Memory used by the process and its heap. */
+  memoryUsage(): MemoryUsage;
+  /** Collects all garbage, in an engine other than V8. */
+  collect?: (() => void) | undefined;
+}
+
+/** Memory usage in bytes. */
+export interface MemoryUsage {
+  /** The process's resident memory, as `ps` shows it. */
+  rss: number;
+  /** The used heap, including garbage. */
+  heapUsed: number;
+}
+
+/**
+ * `setImmediate` of the runtime. An import would load `node:timers` at the start,
+ * for which Deno takes 10 ms. So does the first use of any timer.
+ */
+function setImmediate(fn: () => void): void {
+  (globalThis as unknown as {
+    setImmediate(fn: () => void): unknown;
+  }).setImmediate(fn);
+}
+
+/** An event loop for all runtimes. Some have a faster way to implement `settled`. */
+export const plainEventLoop: EventLoop = {
+  ...systemClock,
+  settled: setImmediate,
+  soon: setImmediate,
+};
+
+/** Interval of attempts to write to a full pipe, in ms. */
+const RETRY_MS = 4;
+
+/** Retries writes to a full pipe that is non-blocking, for example because it is also stdout. */
+export function patient(write: Output["write"]): Output {
+  return {
+    async write(bytes) {
+      for (;;) {
+        try {
+          return await write(bytes);
+        } catch (error) {
+          if ((error as { code?: string }).code !== "EAGAIN") throw error;
+          await sleep(plainEventLoop, RETRY_MS);
+        }
+      }
+    },
+  };
+}
+
+type Gc = (options?: Record<"type" | "execution" | "flavor", string>) => void;
+
+/**
+ * Collects all garbage and returns unused memory to the system, which an
+ * ordinary collection does not. Before 2.9, Deno needs
+ * `--v8-flags=--expose-gc` for this.
+ */
+export async function collect(): Promise<void> {
+  const gc = (globalThis as { gc?: Gc }).gc ?? await exposedGc();
+  if (isOldEngine) gc?.(); // with options it collects the young generation only
+  else gc?.({ type: "major", execution: "sync", flavor: "last-resort" });
+}
+
+/** Returns V8's `gc` function in a process started without `--expose-gc`. */
+async function exposedGc(): Promise<Gc | undefined> {
+  const { setFlagsFromString } = await import("node:v8");
+  const { runInNewContext } = await import("node:vm");
+  setFlagsFromString("--expose-gc");
+  return runInNewContext("globalThis.gc");
+}

@@ -1,0 +1,87 @@
+/** Prepares a process for a node: its log, console, memory and unhandled rejections. */
+import { idOf } from "../node/hooks.ts";
+import type { AnyNode } from "../node/node.ts";
+import { hearUnhandled } from "../../util/unhandled.ts";
+import { consoleToStderr } from "./console.ts";
+import { currentProcess } from "./current_process.ts";
+import { nextTurn } from "./event_loop.ts";
+import { inputHint } from "./input_hint.ts";
+import { filteredLog, stderrLog } from "./log.ts";
+import { Memory } from "./memory.ts";
+import { SERVE_DEFAULTS, type ServeOptions } from "./options.ts";
+import { pipe } from "./pipe.ts";
+import type { ServedNode, Settings } from "./pipe_parts.ts";
+import { collect, plainEventLoop, type Process } from "./runtime.ts";
+import { TextLineStream } from "./text_line_stream.ts";
+
+/** Calls `pipe` with a program's streams. */
+export type Connect = (node: ServedNode, settings: Settings) => Promise<number>;
+
+/** Connects a node to the given streams, by default to those of the runtime. */
+export function connectTo(
+  streams: Pick<ServeOptions, "input" | "lines" | "output">,
+): Connect {
+  return (node, settings) => {
+    const {
+      input = settings.runtime.stdin,
+      lines = new TextLineStream(),
+      output = settings.runtime.stdout,
+    } = streams;
+    return pipe(input, lines, node, output, settings);
+  };
+}
+
+/** See `serve` in `mod.ts`. `connect` must write to `options.output`. */
+export async function serveNode(
+  node: AnyNode,
+  options: Omit<ServeOptions, "input" | "lines">,
+  connect: Connect,
+): Promise<number> {
+  const listen = () => hearUnhandled((reason) => node.unhandled(reason));
+  // Before the first await: the node's set-up may have left a rejected promise.
+  let stopListening = options.output === undefined ? listen() : undefined;
+  try {
+    const process = await currentProcess();
+    if (options.output === process.stdout) stopListening ??= listen();
+    return await serveIn(process, node, options, connect);
+  } finally {
+    stopListening?.();
+  }
+}
+
+async function serveIn(
+  process: Process,
+  node: AnyNode,
+  options: ServeOptions,
+  connect: Connect,
+): Promise<number> {
+  const {
+    output = process.stdout,
+    logLevel = SERVE_DEFAULTS.logLevel,
+  } = options;
+  const { log, flush } = options.log
+    ? { log: filteredLog(options.log, logLevel), flush: () => {} }
+    : stderrLog(logLevel, () => idOf(node) ?? "node");
+  const memory = new Memory(() => node.pendingCount, {
+    ...process,
+    collect: process.collect ?? collect,
+    now: () => performance.now(),
+  });
+  const restoreConsole = output === process.stdout
+    ? consoleToStderr()
+    : () => {};
+  try {
+    const runtime = {
+      ...process,
+      repliesAtOnce: true,
+      hintFor: inputHint,
+      usedMemory: () => memory.used(),
+    };
+    return await connect(node, { ...options, log, runtime });
+  } finally {
+    restoreConsole();
+    memory.stop();
+    await nextTurn(plainEventLoop); // the runtime reports the last rejections only then
+    await flush();
+  }
+}

@@ -1,0 +1,186 @@
+/** Sends and receives the messages of one node or client on NATS. */
+import type { Msg, Subscription } from "@nats-io/transport-node";
+import type { SendBody } from "../../core/node/handler.ts";
+import { decode } from "../../core/rpc/message.ts";
+import { ErrorCode, RpcError } from "../../util/errors.ts";
+import { guard } from "../../util/guard.ts";
+import type { Connection } from "./connection.ts";
+import { isToken, notRunning, type Subjects } from "./subjects.ts";
+
+/** The receiver of a message, and the id of a request. */
+export interface Recipient {
+  /** The id of the receiver. */
+  dest: string;
+  /** The `msg_id`, if the sender expects a reply. */
+  msgId: number | undefined;
+}
+
+/** Asks whether an endpoint is open, and its answer. Without a `src`, earlier versions ignore both. */
+const PING = '{"ping":true}';
+const PONG = '{"pong":true}';
+
+/** The address of a node, a service or a client in a cluster. */
+export class Endpoint {
+  /** The nodes from which it has had messages. */
+  readonly heard: Set<string> = new Set();
+  /** Whether it has had a message from anyone else. */
+  hasClients = false;
+  readonly #nodeIds: ReadonlySet<string>;
+  readonly #connection: Connection;
+  readonly #subjects: Subjects;
+  readonly #id: string;
+  readonly #receive: (line: string) => void;
+  readonly #decoder = new TextDecoder();
+  #onPong = () => {};
+  #subscription: Subscription | undefined;
+
+  /**
+   * @param connection The connection to the server.
+   * @param subjects The cluster's subjects.
+   * @param id The id of the node, service or client.
+   * @param receive Gets each message.
+   * @param nodeIds The senders to record in `heard`.
+   */
+  constructor(
+    connection: Connection,
+    subjects: Subjects,
+    id: string,
+    receive: (line: string) => void,
+    nodeIds: readonly string[] = [],
+  ) {
+    this.#nodeIds = new Set(nodeIds);
+    this.#connection = connection;
+    this.#subjects = subjects;
+    this.#id = id;
+    this.#receive = receive;
+  }
+
+  /**
+   * Begins to receive messages. Until then, requests get the error that it is not
+   * running.
+   *
+   * @throws {Error} The server refuses it.
+   */
+  async open(): Promise<void> {
+    let refusal: Error | undefined;
+    this.#subscription = this.#connection.client.subscribe(
+      this.#subjects.to(this.#id),
+      {
+        callback: (error, message) => {
+          if (error) refusal = error;
+          else guard(() => this.#take(message), () => {}); // else the client would stop reading
+        },
+      },
+    );
+    // A server that is away gets the subscription later.
+    await this.#connection.client.flush().catch(() => {});
+    if (refusal === undefined) return;
+    throw new Error(
+      `the NATS server doesn't let this user run ${this.#id}: ${refusal.message}`,
+    );
+  }
+
+  /** Stops receiving messages. */
+  close(): void {
+    this.#subscription?.unsubscribe();
+    this.#subscription = undefined;
+  }
+
+  /**
+   * Sends a message.
+   *
+   * @param line The message as JSON.
+   * @param recipient Its receiver and id.
+   * @throws {RpcError} It was certainly not sent: there is no connection (code 11), or it is too long or has an invalid receiver (12).
+   */
+  send(line: string, { dest, msgId }: Recipient): void {
+    if (!this.#connection.isUp) {
+      throw new RpcError(
+        ErrorCode.temporarilyUnavailable,
+        "there is no connection to the NATS server",
+      );
+    }
+    if (!isToken(dest)) {
+      throw new RpcError(
+        ErrorCode.malformedRequest,
+        `the receiver's id must consist of letters, digits, - and _, got ${
+          JSON.stringify(dest.slice(0, 40))
+        }`,
+      );
+    }
+    this.#checkLength(line);
+    this.#connection.client.publish(
+      this.#subjects.message(dest, this.#id),
+      line,
+      msgId === undefined
+        ? undefined
+        : { reply: this.#subjects.undelivered(this.#id, dest, msgId) },
+    );
+  }
+
+  /** Answers a message in place of its receiver, if it is a request. */
+  refuse(line: string, error: SendBody): void {
+    const { src, body: { msg_id, in_reply_to } } = decode(line);
+    if (msg_id === undefined || in_reply_to !== undefined) return;
+    this.reply(src, { ...error, in_reply_to: msg_id });
+  }
+
+  /** Sends a message that expects no reply. */
+  reply(dest: string, body: SendBody): void {
+    const line = JSON.stringify({ src: this.#id, dest, body });
+    this.send(line, { dest, msgId: undefined });
+  }
+
+  /**
+   * Resolves when another endpoint has confirmed that it is open. If the server
+   * knows that it isn't, a reply with error 1 arrives instead.
+   */
+  ping(dest: string): Promise<void> {
+    this.send(PING, { dest, msgId: 0 });
+    return new Promise((resolve) => this.#onPong = resolve);
+  }
+
+  #checkLength(line: string): void {
+    const limit = this.#connection.maxMessageBytes;
+    if (3 * line.length <= limit) return; // a character has up to 3 bytes
+    const { length } = new TextEncoder().encode(line);
+    if (length <= limit) return;
+    throw new RpcError(
+      ErrorCode.malformedRequest,
+      `the message has ${length} bytes, but the NATS server accepts at most ${limit}`,
+    );
+  }
+
+  #take({ subject, data }: Msg): void {
+    if (this.#subscription === undefined) return;
+    const { src, msgId } = this.#subjects.parse(subject);
+    if (msgId !== undefined) {
+      const body = { ...notRunning(src), in_reply_to: msgId };
+      this.#receive(JSON.stringify({ src, dest: this.#id, body }));
+      return;
+    }
+    const line = this.#decoder.decode(data);
+    if (line === PING) return this.send(PONG, { dest: src, msgId: undefined });
+    if (line === PONG) return this.#onPong();
+    if (!isFrom(line, src)) return;
+    if (this.#nodeIds.has(src)) this.heard.add(src);
+    else this.hasClients = true;
+    this.#receive(line);
+  }
+}
+
+/**
+ * Whether a message names its real sender: the server checks only subjects. An
+ * invalid line names nobody.
+ */
+function isFrom(line: string, src: string): boolean {
+  const start = `{"src":"${src}",`;
+  const isObvious = line.startsWith(start) &&
+    !line.includes('"src"', start.length) && !line.includes("\\u");
+  if (isObvious) return true; // nearly always, at a tenth of the time
+  try {
+    return JSON.parse(line)?.src === src;
+  } catch {
+    return true;
+  }
+}

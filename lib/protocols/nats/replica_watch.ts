@@ -1,0 +1,96 @@
+/** The launcher's side of the messages in `lib/protocols/raft/status.ts`. */
+import { serverOf } from "../raft/messages.ts";
+import {
+  type Launch,
+  LAUNCHER,
+  type RaftState,
+  type ReplicaStatus,
+} from "../raft/status.ts";
+import type { Body } from "../../core/rpc/message.ts";
+import type { NodeState } from "./presence.ts";
+
+/** A shorter wait for a cluster is normal, and is not logged. In ms. */
+const QUIET_WAIT_MS = 1000;
+
+/** The environment of a {@linkcode ReplicaWatch}. */
+export interface ReplicaWatchOptions extends Launch {
+  /** The node's id. */
+  id: string;
+  /** Sends a line to the node. */
+  send(line: string): void;
+  /** Prints a line about the node. */
+  print(text: string): void;
+  /** Called when the replica reports a new cluster or leader. */
+  onChange(): void;
+}
+
+/** Keeps the latest status of the replica of one process, and logs its changes. */
+export class ReplicaWatch {
+  readonly #options: ReplicaWatchOptions;
+  #latest: { status: ReplicaStatus; atMs: number } | undefined;
+  /** The reason for which it waits, since when, and whether that is logged. */
+  #wait = { reason: "", sinceMs: 0, isLogged: false };
+  /** The member whose admission is logged. */
+  #admitted: string | undefined;
+
+  constructor(options: ReplicaWatchOptions) {
+    this.#options = options;
+  }
+
+  /** The fields of an announcement; none if the node has no replica. */
+  get state(): Pick<NodeState, "replica" | "pendingRpcs"> {
+    if (this.#latest === undefined) return {};
+    const { status, atMs } = this.#latest;
+    const ageMs = Math.round(performance.now() - atMs);
+    return { replica: { ...status, ageMs }, pendingRpcs: status.pendingRpcs };
+  }
+
+  /** Handles the body of a `raft_status`. */
+  take(body: Body): void {
+    const { id, isNew, workload, send, print, onChange } = this.#options;
+    const status = body as unknown as ReplicaStatus;
+    const before = this.#latest?.status;
+    this.#latest = { status, atMs: performance.now() };
+    if (before === undefined) {
+      const body = { type: "raft_launch", isNew, workload };
+      send(JSON.stringify({ src: LAUNCHER, dest: id, body }));
+    }
+    const keyOf = (raft?: RaftState) => `${raft?.founders} ${raft?.leader}`;
+    if (keyOf(status.raft) !== keyOf(before?.raft)) onChange();
+    // The node logs the journal's errors itself.
+    if (before?.journalError && !status.journalError) {
+      print("can use its journal again");
+    }
+    this.#logWait(status.waiting ?? "");
+    if (status.raft) this.#logRaft(status.raft, before?.raft);
+  }
+
+  #logWait(reason: string): void {
+    const nowMs = performance.now();
+    if (reason !== this.#wait.reason) {
+      this.#wait = { reason, sinceMs: nowMs, isLogged: false };
+    }
+    const { sinceMs, isLogged } = this.#wait;
+    if (reason === "" || isLogged || nowMs - sinceMs < QUIET_WAIT_MS) return;
+    this.#wait.isLogged = true;
+    this.#options.print(reason);
+  }
+
+  #logRaft(now: RaftState, before: RaftState | undefined): void {
+    const { print } = this.#options;
+    const { member, leader, term } = now;
+    if (leader === undefined) {
+      if (before?.leader) print(`has lost the leader of term ${before.term}`);
+    } else if (leader !== before?.leader || term !== before.term) {
+      print(
+        leader === member
+          ? `is elected leader in term ${term}`
+          : `follows ${serverOf(leader)} in term ${term}`,
+      );
+    }
+    if (!now.isMember || !leader || this.#admitted === member) return;
+    this.#admitted = member;
+    if (now.founders?.includes(member) !== false) return;
+    print(`has rejoined the cluster as ${member}`);
+  }
+}

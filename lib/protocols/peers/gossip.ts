@@ -1,0 +1,299 @@
+/** Gossip: updates that reach every node of the cluster. */
+import type { Message } from "../../core/rpc/message.ts";
+import type { AnyNode } from "../../core/node/node.ts";
+import { checkDuration } from "../../util/clock.ts";
+import { ErrorCode, RpcError } from "../../util/errors.ts";
+import { type GossipBody, GossipLink } from "./gossip_link.ts";
+import { star, type Topology } from "./topology.ts";
+
+/** The default of `maxParts`. */
+const MAX_PARTS = 1000;
+
+/**
+ * Options of {@linkcode Gossip}: the gossiped state, and when to send it. The
+ * state must only grow, and merging an update must have the same effect if it is
+ * repeated, late or out of order.
+ *
+ * @typeParam D An update: a part of the state as JSON, such as some of a set's elements.
+ */
+export interface GossipOptions<D> {
+  /**
+   * Adds an update to this node's state. Returns the part of it that was new, which
+   * is sent on, or `undefined` if nothing was. If it throws, the update is sent
+   * again, so it must not have added a part of it by then.
+   */
+  merge(delta: D): D | undefined;
+  /** Combines two updates into one. */
+  join(a: D, b: D): D;
+  /**
+   * Splits an update into several with at most `maxParts` parts each. A part is,
+   * for example, an element of a set. For lists, use {@linkcode chunks}.
+   *
+   * @default updates are not split, which suits small states
+   */
+  split?(delta: D, maxParts: number): D[];
+  /**
+   * Maximum number of parts per message. For a peer that does not reply, up to ten
+   * times as many are kept. Beyond that, the peer gets the whole state once it
+   * replies.
+   *
+   * @default {1000}
+   */
+  maxParts?: number;
+  /**
+   * Returns the whole state, for a peer that has restarted or missed too many
+   * updates; `undefined` while the state is empty.
+   */
+  full(): D | undefined;
+  /**
+   * Selects the peers of each node.
+   *
+   * @default {star()}
+   */
+  topology?: Topology;
+  /**
+   * The type of the messages.
+   *
+   * @default {"gossip"}
+   */
+  type?: string;
+  /**
+   * An acknowledgement's longest wait for an update to travel with, in ms, from
+   * 1 to 24 days.
+   *
+   * @default {500}
+   */
+  ackMs?: number;
+  /**
+   * The wait for an acknowledgement before a message is repeated, in ms,
+   * from 2 to 24 days. Further repeats follow after half of this time. It must be
+   * longer than `ackMs` and the round trip together.
+   *
+   * @default {800}
+   */
+  retryMs?: number;
+}
+
+/**
+ * Splits a list into pieces. Use it as the `split` of a {@linkcode Gossip} of
+ * lists.
+ *
+ * @example
+ * ```ts
+ * import { chunks } from "@gyre/node";
+ * import { assertEquals } from "@std/assert";
+ *
+ * assertEquals(chunks([1, 2, 3], 2), [[1, 2], [3]]);
+ * ```
+ *
+ * @typeParam T The type of the elements.
+ * @param max Maximum length of a piece.
+ */
+export function chunks<T>(list: readonly T[], max: number): T[][] {
+  return Array.from(
+    { length: Math.ceil(list.length / max) },
+    (_, i) => list.slice(i * max, (i + 1) * max),
+  );
+}
+
+/**
+ * Sends updates of a shared state to all nodes. Every update that one node
+ * {@linkcode Gossip.add}s reaches the `merge` function of every other node, even
+ * if messages are lost, as long as the nodes can reach each other at times.
+ *
+ * A node collects updates for a short time, and sends them to its peers in one
+ * message. Peers pass on what was new to them. A message is repeated until it is
+ * acknowledged. Acknowledgements travel with updates if possible. Acknowledged
+ * updates are forgotten, so memory depends on the updates in flight.
+ *
+ * If a peer does not reply, only one message is repeated, and further updates are
+ * collected up to a limit. Beyond it, the peer will get the whole state. After four
+ * times `retryMs` the peer is considered unreachable. The topology then selects
+ * peers from the other nodes as well, until the peer replies.
+ *
+ * A restarted node has lost its memory. Its peers notice that, and send it the whole
+ * state.
+ *
+ * @example A set that all nodes share
+ * ```ts
+ * import { chunks, Gossip } from "@gyre/node";
+ * import { TestNode } from "@gyre/node/testing";
+ * import { assertEquals } from "@std/assert";
+ *
+ * const test = new TestNode((node) => {
+ *   const set = new Set<number>();
+ *   const gossip = new Gossip<number[]>(node, {
+ *     merge(delta) {
+ *       const added = delta.filter((element) => !set.has(element));
+ *       for (const element of added) set.add(element);
+ *       return added.length > 0 ? added : undefined;
+ *     },
+ *     join: (a, b) => [...a, ...b],
+ *     split: chunks,
+ *     full: () => set.size > 0 ? [...set] : undefined,
+ *   });
+ *   node.on<{ element: number }>("add", ({ body: { element } }) => {
+ *     gossip.add([element]);
+ *     return {};
+ *   });
+ *   node.on("read", () => ({ value: [...set] }));
+ * });
+ * await test.deliver({ src: "c1", body: { type: "add", msg_id: 1, element: 7 } });
+ * await test.advance(200);
+ * const updates = test.sent().filter(({ body }) => body.type === "gossip");
+ * assertEquals(updates.map(({ dest, body }) => [dest, body.delta]), [["n2", [7]], ["n3", [7]]]);
+ * ```
+ *
+ * @typeParam D An update: a part of the state.
+ */
+export class Gossip<D> {
+  readonly #node: AnyNode;
+  readonly #options: GossipOptions<D>;
+  readonly #topology: Topology;
+  readonly #type: string;
+  readonly #ackMs: number;
+  readonly #retryMs: number;
+  readonly #maxParts: number;
+  readonly #epoch: number;
+  readonly #links: Map<string, GossipLink<D>> = new Map();
+  #delayMs = 1;
+  #isScheduled = false;
+
+  /**
+   * Starts to gossip. It sets the node's handler for gossip messages.
+   *
+   * @param node The node, while it is set up.
+   * @param options The state, the topology and the timing.
+   * @throws {RangeError} A duration, or `maxParts`, is out of range.
+   * @throws {Error} The message type already has a handler.
+   */
+  constructor(node: AnyNode, options: GossipOptions<D>) {
+    const {
+      topology = star(),
+      type = "gossip",
+      ackMs = 500,
+      retryMs = 800,
+      maxParts = MAX_PARTS,
+    } = options;
+    if (!Number.isSafeInteger(maxParts) || maxParts < 1) {
+      throw new RangeError(
+        `'maxParts' must be a whole number from 1, got ${maxParts}`,
+      );
+    }
+    checkDuration(ackMs, "ackMs");
+    checkDuration(retryMs / 2, "retryMs / 2");
+    this.#node = node;
+    this.#options = options;
+    this.#topology = topology;
+    this.#type = type;
+    this.#ackMs = ackMs;
+    this.#retryMs = retryMs;
+    this.#maxParts = maxParts;
+    this.#epoch = node.random();
+    node.on<GossipBody<D>>(type, (message) => this.#receive(message));
+    node.every(retryMs / 2, () => {
+      const mayGreet = this.#node.mayContactPeers;
+      for (const link of this.#activeLinks()) link.tick(mayGreet);
+      this.#selectPeers();
+    });
+  }
+
+  /**
+   * Merges an update into this node's state, and sends the part that was new to the
+   * other nodes.
+   */
+  add(delta: D): void {
+    this.#merge(delta, undefined);
+  }
+
+  /** Number of updates that are kept because a peer has not acknowledged them. */
+  get unacknowledged(): number {
+    let count = 0;
+    for (const link of this.#links.values()) count += link.unacknowledged;
+    return count;
+  }
+
+  #receive({ src, body }: Message<GossipBody<D>>): void {
+    const { epoch, batch, delta, urgent, far = false, acks = [], of } = body;
+    if (
+      typeof epoch !== "number" || !Array.isArray(acks) ||
+      (batch !== undefined && typeof batch !== "number") ||
+      !this.#node.nodeIds.includes(src)
+    ) {
+      throw new RpcError(
+        ErrorCode.malformedRequest,
+        `not a valid message of type '${this.#type}' from a node`,
+      );
+    }
+    this.#activeLinks();
+    const link = this.#link(src);
+    const isRestarted = link.heard(epoch, far);
+    if (of === this.#epoch) link.acknowledged(acks);
+    if (batch !== undefined) {
+      if (delta !== undefined) this.#merge(delta, link);
+      link.acknowledge(batch, urgent ? 1 : this.#ackMs);
+    }
+    if (isRestarted) link.sendState(); // after `merge`: the update may be a late one, which the peer has lost
+    else if (link.canSend) this.#schedule();
+  }
+
+  #merge(delta: D, from: GossipLink<D> | undefined): void {
+    const links = this.#activeLinks(); // before `merge`: new links send the whole state as it is now
+    const added = this.#options.merge(delta);
+    if (added === undefined) return;
+    for (const link of links) {
+      if (link === from) continue;
+      link.queue(added);
+      if (link.canSend) this.#schedule();
+    }
+  }
+
+  /** Sends to all peers at the same time, after the delay. With a delay for each peer, updates would take longer. */
+  #schedule(): void {
+    if (this.#isScheduled) return;
+    this.#isScheduled = true;
+    this.#node.after(this.#delayMs, () => {
+      this.#isScheduled = false;
+      for (const link of this.#links.values()) {
+        if (link.canSend) link.send();
+      }
+    });
+  }
+
+  #activeLinks(): Iterable<GossipLink<D>> {
+    if (this.#links.size === 0) this.#selectPeers();
+    return this.#links.values();
+  }
+
+  /** Updates the peers. Unreachable peers remain peers, and others may replace them meanwhile. */
+  #selectPeers(): void {
+    const { nodeId, nodeIds } = this.#node;
+    const reachable = nodeIds.filter((id) =>
+      !this.#links.get(id)?.isUnreachable
+    );
+    const { peers, delayMs } = this.#topology(nodeId, reachable);
+    checkDuration(delayMs, "delayMs");
+    this.#delayMs = delayMs;
+    const all = new Set([...this.#topology(nodeId, nodeIds).peers, ...peers]);
+    for (const peer of all) this.#link(peer);
+    for (const [peer, link] of this.#links) {
+      link.isPeer = all.has(peer);
+      if (link.canSend) this.#schedule();
+    }
+  }
+
+  /** Returns the link to a node. Creates it if necessary. */
+  #link(peer: string): GossipLink<D> {
+    let link = this.#links.get(peer);
+    if (link === undefined) {
+      link = new GossipLink(this.#node, this.#options, {
+        epoch: this.#epoch,
+        retryMs: this.#retryMs,
+        maxParts: this.#maxParts,
+        send: (body) => this.#node.send(peer, { type: this.#type, ...body }),
+      });
+      this.#links.set(peer, link);
+    }
+    return link;
+  }
+}

@@ -1,0 +1,30 @@
+/** The identity of a cluster follows from its founders: the members of its initial configuration. */
+import { Random } from "../../util/random.ts";
+import { type Member, memberOf, serverOf } from "./messages.ts";
+
+/** Random bits in an incarnation and in a cluster's id. */
+const BITS = 48;
+
+/** Returns a name that no other process chooses. */
+export function uniqueName(random: () => number): string {
+  return Math.ceil(random() * 2 ** BITS).toString(36);
+}
+
+/**
+ * Returns a server's founder under Maelstrom, which says whether a process is its
+ * node's first. No process that starts independently takes this id.
+ */
+export function firstMemberOf(server: string): Member {
+  return memberOf(server, "0");
+}
+
+/**
+ * Returns the id of a cluster, which all of its messages contain.
+ *
+ * @returns `undefined` if all founders are first members: such messages have no id.
+ */
+export function clusterIdOf(founders: readonly Member[]): string | undefined {
+  if (founders.every((one) => one === firstMemberOf(serverOf(one)))) return;
+  const random = new Random(0, founders.join());
+  return uniqueName(() => random.fraction());
+}

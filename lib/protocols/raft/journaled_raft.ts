@@ -1,0 +1,223 @@
+/** Connects a node's Raft to the node's journal. */
+import { describe } from "../../util/guard.ts";
+import type { AnyNode } from "../../core/node/node.ts";
+import { maybeApplied, report } from "./errors.ts";
+import { clusterIdOf, firstMemberOf, uniqueName } from "./identity.ts";
+import type { Journal } from "./journal.ts";
+import { charsPerMessage } from "./message_size.ts";
+import { type Member, memberOf } from "./messages.ts";
+import type { ReplicaSettings } from "./options.ts";
+import { Raft, type StoredState } from "./raft.ts";
+import { RaftStorage } from "./storage.ts";
+
+/** Returns a journal whose lines are set aside and ignored. */
+function withoutLines(journal: Journal): Journal {
+  journal.setAside?.();
+  return {
+    read: () => [],
+    append: (line) => journal.append(line),
+    replace: (line) => journal.replace(line),
+  };
+}
+
+/** Time until a journal is used again after an error, in ms. */
+const JOURNAL_RETRY_MS = 1000;
+
+/**
+ * The Raft of a node. If the node has a journal, the Raft continues with the
+ * state in it, and every change is written to it. While the journal fails, the
+ * node doesn't take part in the cluster.
+ */
+export class JournaledRaft {
+  readonly #node: AnyNode;
+  readonly #settings: ReplicaSettings;
+  readonly #onStart: (raft: Raft, members: readonly Member[]) => void;
+  #raft: Raft | undefined;
+  #storage: RaftStorage | undefined;
+  #founders: readonly Member[] = [];
+  #cluster: string | undefined;
+  #starts = 1;
+  #firstTerm = 0;
+  #journalError: string | undefined;
+  #retryAt = 0;
+
+  /**
+   * @param node The node.
+   * @param settings Timeouts, limits and the journal.
+   * @param onStart Called with the initial configuration when a Raft is created: at the start, and when the node enters a cluster.
+   */
+  constructor(
+    node: AnyNode,
+    settings: ReplicaSettings,
+    onStart: (raft: Raft, members: readonly Member[]) => void,
+  ) {
+    this.#node = node;
+    this.#settings = settings;
+    this.#onStart = onStart;
+  }
+
+  /** The Raft, created on first use: the node's id is unknown before `init`. */
+  get raft(): Raft {
+    return this.#raft ??= this.#start();
+  }
+
+  /** The Raft, with all its state in the journal. Throws while the journal fails. */
+  get writtenRaft(): Raft {
+    const { raft } = this;
+    this.#useJournal(() => this.#storage?.retry(raft.stored));
+    return raft;
+  }
+
+  /** Whether the node knows for certain if this is its first process. Only Maelstrom can tell it. */
+  get isToldOfRestarts(): boolean {
+    return !this.#node.startsIndependently;
+  }
+
+  /**
+   * The number of members that must have a write. Nodes that start independently
+   * need a majority of all nodes, as a recovered cluster begins with one member.
+   */
+  get minCopies(): number {
+    const { startsIndependently, nodeIds } = this.#node;
+    return startsIndependently ? Math.floor(nodeIds.length / 2) + 1 : 1;
+  }
+
+  /** Whether the node's state is in a journal. */
+  get hasJournal(): boolean {
+    return this.#storage !== undefined;
+  }
+
+  /** The cluster's initial configuration; empty while the node is blank. */
+  get founders(): readonly Member[] {
+    this.#raft ??= this.#start();
+    return this.#founders;
+  }
+
+  /** Whether the node has no cluster yet. Its Raft then has no members. */
+  get isBlank(): boolean {
+    return this.founders.length === 0;
+  }
+
+  /** The cluster's id, if it has one. */
+  get cluster(): string | undefined {
+    return this.isBlank ? undefined : this.#cluster;
+  }
+
+  /** Whether a message with a cluster's id is from this node's cluster. */
+  isOwn({ cluster }: { cluster?: string | undefined }): boolean {
+    return !this.isBlank && cluster === this.#cluster;
+  }
+
+  /** Makes a node with an empty log part of a cluster. Throws if the journal fails. */
+  enter(founders: readonly Member[], id: Member = this.raft.id): void {
+    this.#storage?.enter(id, founders);
+    this.#raft = this.#create(id, founders);
+    this.save();
+  }
+
+  /** Like {@linkcode JournaledRaft.enter}, for a node that may have voted in another cluster. */
+  enterAsNewMember(founders: readonly Member[]): void {
+    this.enter(founders, this.#newMember());
+  }
+
+  /** Number of processes that have used the journal; 1 without a journal. */
+  get starts(): number {
+    return this.#starts;
+  }
+
+  /**
+   * The first term that may have begun in this process. Requests of earlier
+   * terms may have been applied.
+   */
+  get firstTerm(): number {
+    return this.#firstTerm;
+  }
+
+  /** The journal's last error; `undefined` if the journal works. */
+  get journalError(): string | undefined {
+    return this.#journalError;
+  }
+
+  /** Writes the changes of the state to the journal. Throws if that fails. */
+  save(): void {
+    this.#useJournal(() => this.#storage?.save(this.raft.stored));
+  }
+
+  /**
+   * Runs a background step. The step may fail while the journal does.
+   *
+   * @param step The step.
+   */
+  attempt(step: () => void): void {
+    try {
+      step();
+    } catch (error) {
+      if (this.#journalError === undefined) throw error;
+    }
+  }
+
+  #newMember(): Member {
+    return memberOf(this.#node.nodeId, uniqueName(this.#node.random));
+  }
+
+  #start(): Raft {
+    const { nodeId, nodeIds, isRestarted, isJournalOutdated } = this.#node;
+    const { isToldOfRestarts } = this;
+    const founders = isToldOfRestarts ? nodeIds.map(firstMemberOf) : [];
+    const id = isToldOfRestarts && !isRestarted
+      ? firstMemberOf(nodeId)
+      : this.#newMember();
+    const { journal } = this.#settings;
+    if (!journal) return this.#create(id, founders);
+    const storage = this.#useJournal(() => {
+      const opened = journal(nodeId);
+      const lines = isJournalOutdated ? withoutLines(opened) : opened;
+      return new RaftStorage(lines, id, founders, nodeIds);
+    });
+    this.#storage = storage;
+    this.#starts = storage.starts;
+    this.#firstTerm = storage.stored.currentTerm + 1;
+    return this.#create(storage.id, storage.founders, storage.stored);
+  }
+
+  #create(id: Member, members: readonly Member[], stored?: StoredState): Raft {
+    const { electionTimeoutMs, heartbeatMs, maxMessageSize } = this.#settings;
+    this.#founders = members;
+    this.#cluster = clusterIdOf(members);
+    const raft = new Raft({
+      id,
+      ...stored && { stored },
+      members,
+      // With 1, followers would start an election between two heartbeats.
+      electionTicks: Math.max(2, Math.ceil(electionTimeoutMs / heartbeatMs)),
+      heartbeatTicks: 1,
+      random: this.#node.random,
+      plainElections: this.#settings.plainElections,
+      minCopies: this.minCopies,
+      maxMessageSize: charsPerMessage(this.#node, maxMessageSize),
+    });
+    this.#onStart(raft, members);
+    return raft;
+  }
+
+  /** Uses the journal. After an error, which is logged, every use fails until `#retryAt`. */
+  #useJournal<T>(use: () => T): T {
+    if (this.#journalError !== undefined && this.#node.now() < this.#retryAt) {
+      throw maybeApplied(this.#journalError);
+    }
+    try {
+      const result = use();
+      this.#journalError = undefined;
+      return result;
+    } catch (error) {
+      const text =
+        `${this.#node.nodeId} can't use its journal and stays out of the cluster until it can: ${
+          describe(error)
+        }`;
+      if (text !== this.#journalError) report(this.#node, new Error(text));
+      this.#journalError = text;
+      this.#retryAt = this.#node.now() + JOURNAL_RETRY_MS;
+      throw maybeApplied(text);
+    }
+  }
+}

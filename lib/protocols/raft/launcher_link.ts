@@ -1,0 +1,86 @@
+/** A replica's side of the messages in `status.ts`. */
+import type { AnyNode } from "../../core/node/node.ts";
+import type { Founding } from "./founding.ts";
+import type { JournaledRaft } from "./journaled_raft.ts";
+import { sendToPeer } from "./peers.ts";
+import { type Launch, LAUNCHER, type ReplicaStatus } from "./status.ts";
+
+/** The longest time between two reports, in ms. */
+const REPORT_MS = 250;
+
+/**
+ * Reports a replica's status to its launcher. The replica speaks first, as other
+ * programs may end at a message that they don't know. A launcher that doesn't
+ * answer gets no further report.
+ */
+export class LauncherLink {
+  readonly #node: AnyNode;
+  readonly #member: JournaledRaft;
+  readonly #founding: Founding;
+  #isAnswered = false;
+  #leader: string | undefined;
+  #last: { summary: string; atMs: number } | undefined;
+
+  /** Registers the handler of `raft_launch`. */
+  constructor(node: AnyNode, member: JournaledRaft, founding: Founding) {
+    this.#node = node;
+    this.#member = member;
+    this.#founding = founding;
+    node.on("raft_launch", ({ src, body }) => {
+      if (src !== LAUNCHER) return;
+      const { isNew, workload } = body as unknown as Launch;
+      founding.launch = { isNew, workload };
+      this.#isAnswered = true;
+    });
+  }
+
+  /**
+   * Reports a new leader at once. Call it before sending Raft's messages: the
+   * launcher must spend a value of `--recover` before a write is acknowledged.
+   */
+  reportLeader(): void {
+    const { leader } = this.#member.raft;
+    if (!this.#isAnswered || leader === this.#leader) return;
+    this.#leader = leader;
+    this.report();
+  }
+
+  /** Sends the status if it has changed, or if the last report is old. */
+  report(): void {
+    if (this.#last !== undefined && !this.#isAnswered) return;
+    const status = this.#status();
+    const summary = JSON.stringify({
+      ...status,
+      raft: { ...status.raft, commitIndex: 0, log: 0 },
+      pendingRpcs: 0,
+    });
+    const atMs = this.#node.now();
+    if (
+      summary === this.#last?.summary && atMs < this.#last.atMs + REPORT_MS
+    ) return;
+    this.#last = { summary, atMs };
+    sendToPeer(this.#node, LAUNCHER, { type: "raft_status", ...status });
+  }
+
+  #status(): ReplicaStatus {
+    const pendingRpcs = this.#node.pendingCount;
+    const { journalError } = this.#member;
+    if (journalError !== undefined) return { journalError, pendingRpcs };
+    const { waiting, refusal } = this.#founding;
+    if (waiting !== undefined) return { waiting, pendingRpcs };
+    const { founders, raft, cluster, hasJournal } = this.#member;
+    const { id: member, role, currentTerm: term, leader, commitIndex } = raft;
+    const { members, lastTerm, lastIndex } = raft.log;
+    return {
+      raft: {
+        ...{ member, role, term, leader, commitIndex, cluster, hasJournal },
+        log: { members, lastTerm, lastIndex },
+        isMember: members.includes(member),
+        hasData: raft.log.hasData,
+        founders,
+      },
+      refusal,
+      pendingRpcs,
+    };
+  }
+}

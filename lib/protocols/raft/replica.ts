@@ -1,0 +1,325 @@
+/** Replicates a state machine on all nodes of a cluster with Raft. */
+import type { Message } from "../../core/rpc/message.ts";
+import type { AnyNode, RpcOptions } from "../../core/node/node.ts";
+import { notApplied, report } from "./errors.ts";
+import { Founding } from "./founding.ts";
+import { clusterIdOf, uniqueName } from "./identity.ts";
+import { JournaledRaft } from "./journaled_raft.ts";
+import { LauncherLink } from "./launcher_link.ts";
+import { LeaderRequests } from "./leader_requests.ts";
+import {
+  type Entry,
+  MESSAGE_TYPES,
+  type RaftMessage,
+  serverOf,
+  type Snapshot,
+} from "./messages.ts";
+import {
+  type ReplicaOptions,
+  type ReplicaSettings,
+  replicaSettings,
+} from "./options.ts";
+import { checkPeer, sendToPeer } from "./peers.ts";
+import type { Raft } from "./raft.ts";
+import { Rejoining } from "./rejoining.ts";
+import {
+  type Result,
+  type SavedSessions,
+  type SessionCommand,
+  Sessions,
+} from "./sessions.ts";
+import { resultOf, type StateMachine } from "./state_machine.ts";
+
+export type { ReplicaOptions, StateMachine };
+
+/**
+ * The former name of {@linkcode StateMachine}.
+ *
+ * @deprecated Use {@linkcode StateMachine}.
+ */
+export type Machine<Command, Query> = StateMachine<Command, Query>;
+
+/** The data of a snapshot, as JSON. */
+interface SavedState {
+  state: unknown;
+  sessions: SavedSessions;
+}
+
+/** Heartbeats between two requests to rejoin the cluster. */
+const HELLO_TICKS = 2;
+/**
+ * A snapshot is replaced after one entry for each this many characters, at the
+ * earliest, so that saving a large state costs little for each entry.
+ */
+const SNAPSHOT_CHARS_PER_ENTRY = 100;
+
+const rafts = new WeakMap<
+  AnyNode,
+  { raft: Raft; cluster: string | undefined }
+>();
+
+/**
+ * The Raft of a node with a {@linkcode Replica}, for checks and displays.
+ *
+ * @param node The node.
+ * @returns `undefined` for a node without a replica, and before `init`.
+ */
+export function raftOf(node: AnyNode): Raft | undefined {
+  return rafts.get(node)?.raft;
+}
+
+/** The id of the cluster of a node with a {@linkcode Replica}, if it has one. */
+export function clusterOf(node: AnyNode): string | undefined {
+  return rafts.get(node)?.cluster;
+}
+
+/**
+ * A node's copy of a replicated state machine. All nodes apply the same commands
+ * in the same order. Commands and queries are linearizable on every node.
+ *
+ * The node forwards each request to the leader and retries it. A command is
+ * applied at most once, however often it is sent. If it fails with a definite
+ * error, it was not applied and never will be. After an indefinite error, it may
+ * have been applied.
+ */
+export class Replica<Command, Query> {
+  readonly #node: AnyNode;
+  readonly #machine: StateMachine<Command, Query>;
+  readonly #settings: ReplicaSettings;
+  readonly #sessions = new Sessions();
+  readonly #member: JournaledRaft;
+  readonly #requests: LeaderRequests;
+  readonly #rejoining: Rejoining;
+  readonly #founding: Founding;
+  readonly #launcher: LauncherLink;
+  /** The name of this process in its commands, if nodes start independently. */
+  #process: string | undefined;
+  #ticks = 0;
+  #hasTickedRaft = false;
+  #isFlushScheduled = false;
+  /** The number of the next command in this process. */
+  #nextNumber = 0;
+  readonly #unsettled: Set<number> = new Set();
+
+  /**
+   * Registers the handlers of the messages between nodes.
+   *
+   * @param node The node.
+   * @param machine The state machine, in the same initial state on all nodes.
+   * @param options Timeouts, limits and the journal.
+   * @throws {RangeError} An option is out of range.
+   * @throws {TypeError} An option is unknown, or has a wrong type.
+   */
+  constructor(
+    node: AnyNode,
+    machine: StateMachine<Command, Query>,
+    options: ReplicaOptions = {},
+  ) {
+    const settings = replicaSettings(options);
+    this.#node = node;
+    this.#machine = machine;
+    this.#settings = settings;
+    const member = new JournaledRaft(node, settings, (raft, members) => {
+      this.#sessions.setMembers(members);
+      rafts.set(node, { raft, cluster: clusterIdOf(members) });
+    });
+    this.#member = member;
+    if (settings.journal) {
+      // Writes the member's id to the journal at once. Otherwise a crash of all
+      // nodes could leave a cluster of which no server is a member.
+      const stop = node.every(1, () => {
+        stop();
+        member.attempt(() => member.raft);
+      });
+    }
+    this.#founding = new Founding(node, member, settings.electionTimeoutMs);
+    this.#launcher = new LauncherLink(node, member, this.#founding);
+    node.every(settings.heartbeatMs, () => {
+      member.attempt(() => this.#tick());
+      if (node.startsIndependently) {
+        member.attempt(() => this.#launcher.report());
+      }
+    });
+    for (const type of MESSAGE_TYPES) {
+      node.on(type, (message) => member.attempt(() => this.#receive(message)));
+    }
+    const flushSoon = () => this.#flushSoon();
+    this.#rejoining = new Rejoining(node, member, flushSoon);
+    this.#requests = new LeaderRequests(
+      node,
+      member,
+      this.#founding,
+      this.#sessions,
+      settings,
+      flushSoon,
+    );
+  }
+
+  /**
+   * Applies a command on all nodes, exactly once.
+   *
+   * @param command The command.
+   * @param limits The time limit of the client's request: the second argument of its handler.
+   * @returns The result of the state machine.
+   * @throws {RpcError} The state machine's error. Or a definite error, such as code 11 when there is no leader, if the command was not applied and never will be. Or an indefinite error if it may have been applied.
+   */
+  command(command: Command, limits: RpcOptions = {}): Promise<unknown> {
+    const number = this.#nextNumber++;
+    this.#unsettled.add(number);
+    return this.#requests.send(
+      () => {
+        const { raft, starts } = this.#member;
+        const session = raft.id;
+        if (!raft.log.members.includes(session)) {
+          throw notApplied(`${session} is not a member of the cluster yet`);
+        }
+        // Earlier processes with the same journal used the numbers below.
+        const first = (starts - 1) * 2 ** 32;
+        const [settled = number] = this.#unsettled;
+        const numbers = { number: first + number, settled: first + settled };
+        const { startsIndependently, random } = this.#node;
+        const sender = startsIndependently &&
+          { process: this.#process ??= uniqueName(random) };
+        return { command: { session, ...numbers, ...sender, command } };
+      },
+      { ...limits, idempotent: true },
+    ).finally(() => this.#unsettled.delete(number));
+  }
+
+  /**
+   * Answers a query from a state that includes every command that had completed
+   * before this call.
+   *
+   * @param query The query.
+   * @param limits The time limit of the client's request: the second argument of its handler.
+   * @returns The result of the state machine.
+   * @throws {RpcError} The state machine's error, or the last attempt's if no leader answered in time.
+   */
+  read(query: Query, limits: RpcOptions = {}): Promise<unknown> {
+    return this.#requests.send(
+      () => ({ query }),
+      { ...limits, readOnly: true },
+    );
+  }
+
+  // ---- Input of the Raft ----
+
+  #tick(): void {
+    const { isBlank } = this.#member;
+    const raft = this.#member.writtenRaft;
+    if (!this.#mayContactPeers) return;
+    if (this.#ticks++ % HELLO_TICKS === 0) {
+      if (!isBlank) this.#rejoining.sayHello();
+      if (isBlank || this.#node.startsIndependently) this.#founding.tick();
+    }
+    if (isBlank) return;
+    if (!this.#hasTickedRaft && this.#leadsFirst) raft.campaign();
+    else raft.tick();
+    this.#hasTickedRaft = true;
+    this.#flush();
+  }
+
+  #receive({ src, body }: Message): void {
+    const message = body as unknown as RaftMessage;
+    checkPeer(this.#node, src);
+    this.#founding.heard(message);
+    if (!this.#member.isOwn(message)) return;
+    if (message.to !== this.#member.raft.id) return; // to an earlier incarnation
+    this.#member.writtenRaft.step(message);
+    this.#flushSoon();
+  }
+
+  /** Whether this node is the first one, which Maelstrom initializes last. */
+  get #isFirst(): boolean {
+    return this.#node.nodeId === this.#node.nodeIds[0];
+  }
+
+  /** Whether the other nodes may have started. A restarted node knows that they have. */
+  get #mayContactPeers(): boolean {
+    return this.#isFirst || this.#node.isRestarted ||
+      this.#node.mayContactPeers;
+  }
+
+  /**
+   * Whether this node starts the first election of a new cluster, without waiting
+   * for a timeout. If the others may have started long before, it does so only in
+   * term 1, as a higher term would depose their leader.
+   */
+  get #leadsFirst(): boolean {
+    const { isRestarted, startsIndependently } = this.#node;
+    const { starts, raft } = this.#member;
+    return this.#isFirst && !isRestarted && starts === 1 &&
+      (!startsIndependently || raft.currentTerm === 0);
+  }
+
+  // ---- Output of the Raft ----
+
+  /** Flushes after the current event, so that its messages leave together. */
+  #flushSoon(): void {
+    this.#requests.updateLeadership();
+    if (this.#isFlushScheduled) return;
+    this.#isFlushScheduled = true;
+    Promise.resolve().then(() => this.#member.attempt(() => this.#flush()));
+  }
+
+  #flush(): void {
+    this.#isFlushScheduled = false;
+    this.#requests.updateLeadership();
+    // Raft requires this before the rest. If it throws, the rest waits.
+    this.#member.save();
+    this.#launcher.reportLeader();
+    const { snapshot, committed, reads, messages } = this.#member.raft.ready();
+    if (snapshot) this.#restore(snapshot);
+    for (const { entry } of committed) this.#apply(entry);
+    for (const id of reads) {
+      this.#requests.answer(
+        id,
+        (query) => this.#resultOf(() => this.#machine.read(query as Query)),
+      );
+    }
+    const { cluster } = this.#member;
+    for (const message of messages) {
+      const body = cluster ? { ...message, cluster } : { ...message };
+      sendToPeer(this.#node, serverOf(message.to), body);
+    }
+    this.#compact();
+  }
+
+  #apply({ members, command }: Entry): void {
+    if (members) this.#sessions.setMembers(members);
+    if (command === undefined) return;
+    const sessionCommand = command as SessionCommand;
+    const result = this.#sessions.apply(
+      sessionCommand,
+      (command) =>
+        this.#resultOf(() => this.#machine.apply(command as Command)),
+    );
+    this.#requests.settle(sessionCommand, result);
+  }
+
+  #resultOf(method: () => unknown): Result {
+    return resultOf(method, (error) => report(this.#node, error));
+  }
+
+  #restore({ data }: Snapshot): void {
+    const { state, sessions } = JSON.parse(data) as SavedState;
+    this.#machine.restore(state);
+    this.#sessions.restore(sessions);
+  }
+
+  /** Replaces applied entries with a snapshot if there are enough of them. */
+  #compact(): void {
+    const { raft } = this.#member;
+    const { commitIndex, log: { snapshot } } = raft;
+    const after = Math.max(
+      this.#settings.compactAfter,
+      snapshot.data.length / SNAPSHOT_CHARS_PER_ENTRY,
+    );
+    if (commitIndex - snapshot.index < after) return;
+    const saved: SavedState = {
+      state: this.#machine.save(),
+      sessions: this.#sessions.save(),
+    };
+    raft.compact(JSON.stringify(saved), Math.ceil(after / 4));
+  }
+}

@@ -1,0 +1,51 @@
+/** Requests that show pending RPC callbacks, and how they settle. */
+import { ErrorCode, RpcError } from "../../util/errors.ts";
+import { type Body, show } from "../../core/rpc/message.ts";
+import type { AnyNode, SendBody } from "../../core/node/node.ts";
+
+/**
+ * Registers these handlers:
+ * - `echo` replies with the field `echo`.
+ * - `pending_count` replies with the number of pending callbacks.
+ * - `send_fire_forget` sends `payload` to the node `target` as an RPC, and replies
+ *   without waiting for the result.
+ * - `stats` replies with the node's statistics.
+ */
+export function callbacks(node: AnyNode): void {
+  node.on("echo", ({ body: { echo } }) => ({ echo }));
+  node.on("pending_count", () => ({ count: node.pendingCount }));
+  node.on("send_fire_forget", ({ body: { target, payload } }) => {
+    if (typeof target !== "string" || target === "") {
+      throw malformed(`'target' must be a node id, got ${show(target)}`);
+    }
+    checkPayload(payload);
+    node.rpc(target, payload, ignore);
+    return { pending: node.pendingCount };
+  });
+  node.on("stats", () => node.stats());
+}
+
+function ignore(): void {}
+
+function checkPayload(payload: unknown): asserts payload is SendBody {
+  if (
+    typeof payload !== "object" || payload === null ||
+    Array.isArray(payload)
+  ) {
+    throw malformed(`'payload' must be an object, got ${show(payload)}`);
+  }
+  const { type, in_reply_to } = payload as Partial<Body>;
+  if (typeof type !== "string") {
+    throw malformed(`'payload.type' must be a string, got ${show(type)}`);
+  }
+  if (in_reply_to !== undefined && in_reply_to !== null) {
+    throw malformed("'payload' must be a request, but has 'in_reply_to'");
+  }
+}
+
+function malformed(text: string): RpcError {
+  return new RpcError(
+    ErrorCode.malformedRequest,
+    `send_fire_forget: ${text}`,
+  );
+}

@@ -1,0 +1,77 @@
+/** Maelstrom's `g-set`: a grow-only set. */
+import { canonical } from "../../util/canonical.ts";
+import { ErrorCode, RpcError } from "../../util/errors.ts";
+import { chunks, Gossip, type GossipOptions } from "../peers/gossip.ts";
+import type { AnyNode } from "../../core/node/node.ts";
+
+/** The topology of the gossip, and its delays. */
+export type GossipSettings = Pick<
+  GossipOptions<unknown[]>,
+  "topology" | "ackMs" | "retryMs"
+>;
+
+/** A grow-only set that nodes share by gossip. */
+export interface GossipedSet {
+  /** Adds an element, which can be any JSON value. */
+  add(element: unknown): void;
+  /** Returns all elements that this node knows. */
+  elements(): unknown[];
+}
+
+/**
+ * Creates a grow-only set that nodes share by `Gossip`.
+ *
+ * @param options The topology and delays.
+ */
+export function gossipedSet(
+  node: AnyNode,
+  options: GossipSettings = {},
+): GossipedSet {
+  const known = new Map<string, unknown>(); // by canonical JSON, so that equal elements have the same key
+  const gossip = new Gossip<unknown[]>(node, {
+    merge(delta) {
+      const added = delta.filter((element) => {
+        const key = canonical(element);
+        return !known.has(key) && known.set(key, element);
+      });
+      return added.length > 0 ? added : undefined;
+    },
+    join: (a, b) => [...a, ...b],
+    split: chunks,
+    full: () => known.size > 0 ? [...known.values()] : undefined,
+    ...options,
+  });
+  return {
+    add: (element) => gossip.add([element]),
+    elements: () => [...known.values()],
+  };
+}
+
+/**
+ * Registers the handlers of `add` and `read`. Both answer at once from the node's
+ * own copy of the set, so they work during partitions. Nodes exchange new elements
+ * by gossip.
+ *
+ * A node that crashes loses the elements that it has not sent yet: those of the
+ * last 0.2 s. After a restart it gets all others from its peers.
+ */
+export function gSet(node: AnyNode): void {
+  setOf(node);
+}
+
+/** Does the same as {@linkcode gSet}, and returns the set. */
+export function setOf(node: AnyNode): GossipedSet {
+  const set = gossipedSet(node);
+  node.on("add", ({ body: { element } }) => {
+    if (element === undefined) {
+      throw new RpcError(
+        ErrorCode.malformedRequest,
+        "add: 'element' is missing",
+      );
+    }
+    set.add(element);
+    return {};
+  });
+  node.on("read", () => ({ value: set.elements() }));
+  return set;
+}

@@ -1,0 +1,99 @@
+/** Maelstrom's `lin-kv`: a linearizable key-value store. */
+import { canonical } from "../../util/canonical.ts";
+import { ErrorCode, RpcError } from "../../util/errors.ts";
+import type { Body } from "../../core/rpc/message.ts";
+import type { AnyNode } from "../../core/node/node.ts";
+import { Replica, type ReplicaOptions } from "../raft/replica.ts";
+
+/**
+ * Maelstrom's `lin-kv` clients wait for at least 1 s. An operation that times out
+ * may take effect at any later time, which makes Maelstrom's check for
+ * linearizability slow. A definite error within that time avoids it. The last
+ * attempt begins up to 40 ms after this limit.
+ */
+const UNAVAILABLE_AFTER_MS = 940;
+
+type Command =
+  | { type: "write"; key: unknown; value: unknown }
+  | { type: "cas"; key: unknown; from: unknown; to: unknown; create: boolean };
+
+/**
+ * Registers the handlers of `read`, `write` and `cas`. `cas` accepts
+ * `create_if_not_exists`. Keys and values can be any JSON values.
+ *
+ * Operations are linearizable: each one takes effect at one moment between its
+ * request and its reply. Writes go through the log of a {@linkcode Replica}. For a
+ * read, the leader only confirms with a majority that it still leads.
+ *
+ * This needs a majority of the nodes. Without one, an operation fails with error 11
+ * if it had no effect and never will have, and with error 0 if that is unknown.
+ */
+export function linKv(node: AnyNode, options: ReplicaOptions = {}): void {
+  const registers = new Map<string, unknown>(); // by the canonical JSON of the key
+  const valueOf = (key: unknown) => {
+    const name = canonical(key);
+    if (registers.has(name)) return registers.get(name);
+    throw new RpcError(ErrorCode.keyDoesNotExist, `key ${name} does not exist`);
+  };
+  const replica = new Replica<Command, { key: unknown }>(node, {
+    apply(command) {
+      const name = canonical(command.key);
+      if (command.type === "write") {
+        registers.set(name, command.value);
+        return;
+      }
+      const isNew = command.create && !registers.has(name);
+      if (!isNew) checkEqual(valueOf(command.key), command.from);
+      registers.set(name, command.to);
+    },
+    read: ({ key }) => valueOf(key),
+    save: () => [...registers],
+    restore(state) {
+      registers.clear();
+      for (const [name, value] of state as [string, unknown][]) {
+        registers.set(name, value);
+      }
+    },
+  }, {
+    ...options,
+    unavailableAfterMs: options.unavailableAfterMs ?? UNAVAILABLE_AFTER_MS,
+  });
+
+  node.on("read", async ({ body }, limits) => ({
+    value: await replica.read({ key: field(body, "key") }, limits),
+  }));
+  node.on("write", async ({ body }, limits) => {
+    const [key, value] = [field(body, "key"), field(body, "value")];
+    await replica.command({ type: "write", key, value }, limits);
+    return {};
+  });
+  node.on("cas", async ({ body }, limits) => {
+    const command = {
+      type: "cas",
+      key: field(body, "key"),
+      from: field(body, "from"),
+      to: field(body, "to"),
+      create: body["create_if_not_exists"] === true,
+    } as const;
+    await replica.command(command, limits);
+    return {};
+  });
+}
+
+/** Throws unless the current value of a register is the expected one. */
+function checkEqual(value: unknown, expected: unknown): void {
+  const [current, from] = [canonical(value), canonical(expected)];
+  if (current === from) return;
+  throw new RpcError(
+    ErrorCode.preconditionFailed,
+    `the current value is ${current}, not ${from}`,
+  );
+}
+
+function field(body: Body, name: string): unknown {
+  if (Object.hasOwn(body, name)) return body[name];
+  throw new RpcError(
+    ErrorCode.malformedRequest,
+    `${body.type}: '${name}' is missing`,
+  );
+}

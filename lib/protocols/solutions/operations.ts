@@ -1,0 +1,42 @@
+/** The operations of Maelstrom's transactions. */
+import { ErrorCode, RpcError } from "../../util/errors.ts";
+import { type Body, show } from "../../core/rpc/message.ts";
+
+/** An operation: a read, or a write of type `F`. */
+export type Operation<F extends string> = [
+  f: "r" | F,
+  key: unknown,
+  value: unknown,
+];
+
+/**
+ * Returns the operations of a `txn` request. It checks all of them, so that an
+ * invalid transaction has no effect.
+ *
+ * @param write The type of the workload's writes, such as "append".
+ * @throws {RpcError} The request has no valid list of operations.
+ */
+export function operationsOf<F extends string>(
+  body: Body,
+  write: F,
+): Operation<F>[] {
+  const { txn } = body;
+  if (!Array.isArray(txn)) {
+    throw malformed(`'txn' must be a list of operations, got ${show(txn)}`);
+  }
+  for (const operation of txn) {
+    const ok = Array.isArray(operation) && operation.length === 3 &&
+      (operation[0] === "r" || operation[0] === write);
+    if (ok) continue;
+    throw malformed(
+      `an operation must be ["r", key, null] or ["${write}", key, value], got ${
+        JSON.stringify(operation)
+      }`,
+    );
+  }
+  return txn;
+}
+
+function malformed(text: string): RpcError {
+  return new RpcError(ErrorCode.malformedRequest, `txn: ${text}`);
+}

@@ -1,0 +1,86 @@
+/** Maelstrom's `txn-list-append` and `txn-rw-register`, strict serializable with Raft. */
+import { canonical } from "../../util/canonical.ts";
+import type { AnyNode } from "../../core/node/node.ts";
+import { Replica, type ReplicaOptions } from "../raft/replica.ts";
+import { type Operation, operationsOf } from "./operations.ts";
+
+/** The write operation of a workload. */
+interface Write<F extends string> {
+  type: F;
+  /** Returns the new value of a key, from the value before and that of the operation. */
+  apply(before: unknown, value: unknown): unknown;
+}
+
+/**
+ * Registers the handler of `txn`. Each transaction is one command of a
+ * {@linkcode Replica}, or one query if it only reads.
+ *
+ * @param write The write operation of the workload.
+ */
+function replicate<F extends string>(
+  node: AnyNode,
+  write: Write<F>,
+  options: ReplicaOptions,
+): void {
+  const values = new Map<string, unknown>(); // by the canonical JSON of the key
+  const execute = (txn: Operation<F>[]): Operation<F>[] =>
+    txn.map(([f, key, value]) => {
+      const name = canonical(key);
+      if (f === "r") return [f, key, values.get(name) ?? null];
+      values.set(name, write.apply(values.get(name), value));
+      return [f, key, value];
+    });
+  const replica = new Replica<Operation<F>[], Operation<F>[]>(node, {
+    apply: execute,
+    read: execute,
+    save: () => [...values],
+    restore(state) {
+      values.clear();
+      for (const [name, value] of state as [string, unknown][]) {
+        values.set(name, value);
+      }
+    },
+  }, options);
+  node.on("txn", async ({ body }, limits) => {
+    const txn = operationsOf(body, write.type);
+    const isReadOnly = txn.every(([f]) => f === "r");
+    const result = isReadOnly
+      ? replica.read(txn, limits)
+      : replica.command(txn, limits);
+    return { txn: await result };
+  });
+}
+
+/**
+ * Registers the handler of `txn` for Maelstrom's `txn-list-append`. A transaction
+ * is a list of reads (`["r", key, null]`) and appends (`["append", key, element]`).
+ * A read returns the key's list, or `null` if it has no elements. Keys and elements
+ * can be any JSON values.
+ *
+ * Transactions are strict serializable: each one takes effect as a whole, at one
+ * moment between its request and its reply. This needs a majority of the nodes.
+ * Without one, a transaction fails with error 11 if it had no effect and never will
+ * have, and with error 0 if that is unknown.
+ */
+export function txnListAppend(
+  node: AnyNode,
+  options: ReplicaOptions = {},
+): void {
+  const append = (list: unknown, element: unknown) => [
+    ...(list ?? []) as unknown[],
+    element,
+  ];
+  replicate(node, { type: "append", apply: append }, options);
+}
+
+/**
+ * Registers the handler of `txn` for Maelstrom's `txn-rw-register`, with the
+ * guarantees of {@linkcode txnListAppend}. A transaction is a list of reads
+ * (`["r", key, null]`) and writes (`["w", key, value]`).
+ */
+export function replicatedTxnRwRegister(
+  node: AnyNode,
+  options: ReplicaOptions = {},
+): void {
+  replicate(node, { type: "w", apply: (_, value) => value }, options);
+}

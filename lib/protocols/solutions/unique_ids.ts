@@ -1,0 +1,18 @@
+/** Maelstrom's `unique-ids`: ids that are unique in the whole cluster. */
+import type { AnyNode } from "../../core/node/node.ts";
+
+/**
+ * Registers the handler of `generate`. An id consists of the node's id, a random
+ * number of this process, and a counter. Nodes need no messages to agree on ids,
+ * so partitions have no effect. A restarted node has a new random number and
+ * repeats no ids.
+ */
+export function uniqueIds(node: AnyNode): void {
+  const incarnation = [node.random(), node.random()]
+    .map((number) => Math.floor(number * 2 ** 32).toString(36)).join("");
+  let count = 0;
+  node.on(
+    "generate",
+    () => ({ id: `${node.nodeId}-${incarnation}-${count++}` }),
+  );
+}

@@ -1,0 +1,71 @@
+/** The history of a run: the operations of its clients, and their results. */
+import type { SendBody } from "../../core/node/node.ts";
+import type { Facts } from "./facts.ts";
+
+/** An operation of a workload. */
+export interface Operation {
+  /** The kind of operation, such as "read". */
+  f: string;
+  /** The object that it concerns, such as the key of a register. */
+  key?: unknown;
+  /** Its argument, such as the value to write. */
+  value?: unknown;
+}
+
+/** The outcome of an operation: it happened (ok), it did not happen (fail), or unknown (info). */
+export type OperationStatus = "ok" | "fail" | "info";
+
+/** An operation that a client requested. */
+export interface HistoryEntry extends Operation {
+  /** The operation's number. Final operations come last. */
+  index: number;
+  /** The client and the number of its earlier operations with status "info". The operations of one process happen one after the other. */
+  process: string;
+  /** The node that got the request. */
+  node: string;
+  /** The body of the request, without `msg_id`. */
+  request?: SendBody;
+  /** The time of the request, in ms of simulated time. */
+  invokedAt: number;
+  /** The time of the reply, or `Infinity` if the outcome is unknown. */
+  completedAt: number;
+  /** The outcome. */
+  status: OperationStatus;
+  /** The result in the reply. */
+  result?: unknown;
+  /** The error's code and text. */
+  error?: string;
+  /** Set if the client timed out. "empty-handler" means that the node's handler had returned nothing. */
+  unanswered?: "timeout" | "empty-handler";
+  /** Whether a reply came after the client had timed out. */
+  isAnsweredLate?: boolean;
+  /** The error's code. */
+  code?: number;
+  /** The other fields of the error reply, such as the leader to ask instead. */
+  details?: Readonly<Record<string, unknown>>;
+  /** Whether it is a final operation, sent after the quiet period. */
+  final: boolean;
+  /** Whether it is a probe, repeated after the faults until it succeeds. */
+  probe?: boolean;
+  /** The number of the operation that it follows: see the workload's `followUp`. */
+  follows?: number;
+  /** The node's incarnation, if the node did not restart between request and reply. */
+  incarnation?: number | undefined;
+}
+
+/** A result of a checker. */
+export interface Finding extends Facts {
+  /** The check's name. */
+  check: string;
+  /** "unknown" means that the checker reached a limit, or that there was nothing to check. */
+  outcome: "pass" | "fail" | "unknown";
+  /** The description, for people. Its wording may change. */
+  text: string;
+  /** The number of further problems that this finding stands for. */
+  unlisted?: number;
+}
+
+/** Counts requests as Maelstrom counts operations: with the final ones, and without those that follow up another. */
+export function requestsOf(history: readonly HistoryEntry[]): number {
+  return history.filter(({ follows }) => follows === undefined).length;
+}

@@ -1,0 +1,31 @@
+/** An RPC of a simulated node, as the checks see it. */
+import type { Body } from "../../core/rpc/message.ts";
+
+/** An RPC as seen from outside. */
+export interface ObservedRpc {
+  /** Its `msg_id`. */
+  id: number;
+  /** The receiver. */
+  dest: string;
+  /** The number of messages sent before it, by anyone. Its reply has a higher number. */
+  since: number;
+  /** The time at which it was sent, in ms on the node's clock. */
+  registeredAt: number;
+  /** The deadline, in ms on the node's clock. */
+  deadline: number;
+  signal: AbortSignal | undefined;
+  /** Whether any other node may reply, too. */
+  mayForward: boolean;
+  /** The body of the reply, once it has arrived. */
+  answer: Body | undefined;
+  /** Whether its callback was called. */
+  done: boolean;
+}
+
+/** Whether a node may answer an RPC. */
+export function mayAnswer(
+  { dest, mayForward }: ObservedRpc,
+  src: string,
+): boolean {
+  return mayForward || src === dest;
+}

@@ -1,0 +1,44 @@
+/** The checker for unique ids. */
+import { canonical } from "../../util/canonical.ts";
+import { finding, type Problem, problem } from "./finding.ts";
+import type { Finding, HistoryEntry } from "./history.ts";
+
+/**
+ * Checks that no two operations returned the same id.
+ *
+ * @param history Operations whose results are ids.
+ */
+export function checkUniqueIds(history: readonly HistoryEntry[]): Finding[] {
+  const owners = new Map<string, HistoryEntry>();
+  const problems: Problem[] = [];
+  for (const entry of history) {
+    const { status, result, index } = entry;
+    if (status !== "ok") continue;
+    if (result === undefined || result === null) {
+      problems.push(
+        problem("malformed-result", [entry], `operation ${index} got no id`, {
+          values: [null],
+        }),
+      );
+      continue;
+    }
+    const id = canonical(result);
+    const owner = owners.get(id);
+    if (owner === undefined) {
+      owners.set(id, entry);
+      continue;
+    }
+    const both = owner.completedAt > entry.completedAt
+      ? [owner, entry]
+      : [entry, owner];
+    problems.push(
+      problem(
+        "duplicate",
+        both,
+        `operations ${owner.index} and ${index} both got ${id}`,
+        { values: [result] },
+      ),
+    );
+  }
+  return finding("unique-ids", problems, `${owners.size} ids`);
+}

@@ -1,0 +1,84 @@
+/** The declaration of a cause. */
+import type { HistoryEntry } from "../../checkers/history.ts";
+import type { Blame, Conditions, Mark, Role } from "../pointers.ts";
+import type { AnyCause, Remedy } from "../detectors/cause.ts";
+import { missingAddition } from "../detectors/missing_value.ts";
+import type { TracedMessage } from "../messages/message.ts";
+import type { Subject } from "../messages/subject.ts";
+import type { Phrase } from "../phrases.ts";
+
+/** The largest number of a cause's messages that are marked as evidence. */
+export const MAX_EVIDENCE = 6;
+
+/** All that Gyre knows about one kind of cause. */
+export interface Rule<C = AnyCause> {
+  /** The condition. Several kinds may share one function, which then runs once. */
+  find(subject: Subject): AnyCause | AnyCause[] | undefined;
+  /** The kinds that are left out if this one is found, as they may only be its effects. */
+  hides: readonly AnyCause["kind"][];
+  /** A "Cause" is proven, "Seen" states a fact, and a "Hint" need not concern the problem. Without a label, only the evidence is shown. */
+  label: "Cause" | "Seen" | "Hint" | undefined;
+  /** The fix, if it needs no further condition. Otherwise `find` supplies it. */
+  remedy?: Remedy;
+  /** One sentence, without a full stop. */
+  words(cause: C): Phrase[];
+  /** The messages that have a role or a label, by importance. The cause's other messages are marked as plain evidence. */
+  marks(cause: C, subject: Subject): Mark[];
+  /** The place at which to start debugging. By default, it has the cause's node and time. */
+  suspect(cause: C, subject: Subject): Suspect;
+  /**
+   * The code to show: the lines that sent the marked messages; also the code that never ran;
+   * also the place at which a silent node is stuck; or the lines that sent the most messages.
+   */
+  code: "senders" | "unused" | "stuck" | "frequent";
+  /** Whether it proves a mistake even on a busy machine. */
+  proves: "always" | "after-recovery" | "never";
+}
+
+export type Rules<C extends AnyCause, Kind extends C["kind"] = C["kind"]> =
+  Readonly<Record<Kind, Rule<C>>>;
+
+export interface Suspect extends Partial<Blame> {
+  /** The default selects the failed operations. */
+  filter?: Conditions;
+}
+
+/** Marks a message, if there is one. */
+export function mark(
+  message: TracedMessage | undefined,
+  role: Role,
+  details?: Pick<Mark, "label" | "operation" | "more">,
+): Mark[] {
+  return message ? [{ m: message.m, role, ...details }] : [];
+}
+
+/** Marks the replies to the failed operations, their writes to services, and the first one's reads. */
+export function operationMarks({ operations, table }: Subject): Mark[] {
+  const calls = (entry: HistoryEntry, role: "write" | "read") =>
+    table.callsOf(entry)
+      .filter(({ body }) =>
+        ["write", "cas"].includes(body.type) === (role === "write")
+      )
+      .reverse() // the last one has decided
+      .flatMap((call) => mark(call, role, { operation: entry.index }));
+  return [
+    ...operations.flatMap((entry) => [
+      ...mark(table.replyTo(entry), "reply", { operation: entry.index }),
+      ...calls(entry, "write"),
+    ]),
+    ...operations.slice(0, 1).flatMap((entry) => calls(entry, "read")),
+  ];
+}
+
+/** Marks the reply to the client that added a missing value. */
+export function receiptMark(subject: Subject): Mark[] {
+  const add = missingAddition(subject);
+  return mark(add && subject.table.replyTo(add), "receipt", {
+    operation: add?.index,
+  });
+}
+
+/** Returns the numbers of a message, its request and its reply. */
+export function exchangeOf({ m, request, reply }: TracedMessage): number[] {
+  return [request ?? m, m, reply ?? m];
+}

@@ -1,0 +1,67 @@
+/** Finds the causes of failed checks in the history and the trace of a run. */
+import type { Facts } from "../checkers/facts.ts";
+import type { HistoryEntry } from "../checkers/history.ts";
+import type { TraceEvent } from "../trace/event.ts";
+import { findCauses, RULES } from "./causes/rules.ts";
+import type { Cause } from "./detectors/cause.ts";
+import { factsOf } from "./detectors/facts.ts";
+import { subjectOf } from "./messages/subject.ts";
+import { MessageTable } from "./messages/table.ts";
+
+/** The record of a simulation, or of a test with real programs. */
+export interface ExplainedRun {
+  /** Findings or violations, the most important first. Passed checks are ignored. */
+  findings: readonly (Facts & { check: string; outcome?: string })[];
+  /** The clients' operations. */
+  history: readonly HistoryEntry[];
+  /** The lines of the trace, or their events. */
+  trace: Iterable<string | TraceEvent>;
+  /**
+   * Whether the trace has only the first messages. It then proves nothing by a
+   * missing one.
+   *
+   * @default {false}
+   */
+  isTruncated?: boolean;
+}
+
+/**
+ * Explains the first problem of a run. Each cause states only what its messages
+ * show. If the trace shows no cause, the result has the problem's operations. A
+ * message storm is reported even if all checks have passed.
+ *
+ * @example
+ * ```ts
+ * import type { Node } from "@gyre/node";
+ * import { describeCause, explain, gSetWorkload, Simulation } from "@gyre/node/sim";
+ * import { assertEquals, assertStringIncludes } from "@std/assert";
+ *
+ * function setUp(node: Node) { // it tells no other node
+ *   const value: unknown[] = [];
+ *   node.on("add", ({ body }) => (value.push(body.element), {}));
+ *   node.on("read", () => ({ value }));
+ * }
+ * const trace: string[] = [];
+ * const { violations, history } = await new Simulation({
+ *   seed: 1,
+ *   setUp,
+ *   workload: gSetWorkload,
+ *   onTrace: (line) => trace.push(line),
+ * }).run();
+ * const [cause] = explain({ findings: violations, history, trace });
+ * assertEquals(cause?.kind, "value-not-sent");
+ * assertStringIncludes(describeCause(cause!), "was sent to n0");
+ * ```
+ *
+ * @param run The findings, history and trace.
+ * @returns The causes, the earliest first. Mere facts come last.
+ */
+export function explain(run: ExplainedRun): Cause[] {
+  const { findings, history, trace, isTruncated } = run;
+  const table = new MessageTable(trace, { history });
+  const subject = subjectOf(table, findings, isTruncated);
+  const isFact = ({ kind }: Cause) => Number(RULES[kind].find === factsOf);
+  return (findCauses(RULES, subject) as Cause[]).sort((a, b) =>
+    isFact(a) - isFact(b) || a.atMs - b.atMs
+  );
+}

@@ -1,0 +1,34 @@
+/** The workload `broadcast`. */
+import type { BroadcastProtocol } from "../../../core/node/protocols.ts";
+import type { RepliesOf } from "../reply_schema.ts";
+import type { Workload } from "../workload.ts";
+import {
+  hadNoEffect,
+  type TestWorkload,
+  type WorkloadOptions,
+} from "../test_workload.ts";
+import { gSetWorkload, setTest } from "./g_set.ts";
+
+const REPLIES: RepliesOf<BroadcastProtocol> = {
+  topology: {},
+  broadcast: {},
+  read: { messages: { listOf: "any" } },
+};
+
+/** The workload `broadcast`: at the end, every node must have all messages. */
+export const broadcastWorkload: Workload = {
+  ...gSetWorkload,
+  request: ({ f, value }) =>
+    f === "add" ? { type: "broadcast", message: value } : { type: "read" },
+  replies: REPLIES,
+  result: ({ f }, { messages }) => f === "read" ? messages ?? [] : undefined,
+  prepare: (topology) => ({ type: "topology", topology }),
+};
+
+/** The workload as `gyre test` runs it. */
+export function broadcastTest(options: WorkloadOptions): TestWorkload {
+  return {
+    ...setTest(broadcastWorkload, "message", options),
+    keepsClient: (entry) => hadNoEffect(entry, "read"),
+  };
+}

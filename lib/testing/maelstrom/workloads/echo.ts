@@ -1,0 +1,49 @@
+/** The workload `echo`. */
+import { checkEcho } from "../../checkers/echo.ts";
+import type { EchoProtocol } from "../../../core/node/protocols.ts";
+import type { RepliesOf } from "../reply_schema.ts";
+import type { Workload } from "../workload.ts";
+import {
+  acknowledged,
+  hadNoEffect,
+  type TestWorkload,
+} from "../test_workload.ts";
+
+const REPLIES: RepliesOf<EchoProtocol> = { echo: { echo: "any" } };
+
+/** The workload `echo`: nodes return each message. */
+export const echoWorkload: Workload = {
+  generate: (_, index) => ({ f: "echo", value: `please echo ${index}` }),
+  request: ({ value }) => ({ type: "echo", echo: value }),
+  replies: REPLIES,
+  result: (_, reply) => reply["echo"],
+  probe: (node) => [{ f: "echo", value: `still there, ${node}?` }],
+  check: (history) => checkEcho(history, "echo", { refusable: false }),
+};
+
+/** The workload as `gyre test` runs it. */
+export function echoTest(): TestWorkload {
+  return {
+    ...echoWorkload,
+    generate: (random) => ({
+      f: "echo",
+      value: `Please echo ${random.int(128)}`,
+    }),
+    keepsClient: hadNoEffect,
+    leakLoad: {
+      first: (index) => ({ f: "echo", value: `Please echo ${index}` }),
+      repeated: [{ f: "echo", value: "Please echo 0" }],
+    },
+    picksClientsAtRandom: true,
+    // No request is garbled here, so no error code excuses a refusal.
+    check: (history) =>
+      echoWorkload.check(history.map(({ code: _, ...entry }) => entry)),
+    checkCost: 0.2,
+    summary(history) {
+      const count = acknowledged(history);
+      return count === 1
+        ? "the reply is correct"
+        : `all ${count} replies are correct`;
+    },
+  };
+}

@@ -1,0 +1,33 @@
+/** The workload `unique-ids`. */
+import { checkIdsComparable } from "../../checkers/maelstrom_crashes.ts";
+import { checkUniqueIds } from "../../checkers/unique_ids.ts";
+import type { UniqueIdsProtocol } from "../../../core/node/protocols.ts";
+import type { RepliesOf } from "../reply_schema.ts";
+import type { Workload } from "../workload.ts";
+import { acknowledged, type TestWorkload } from "../test_workload.ts";
+
+const REPLIES: RepliesOf<UniqueIdsProtocol> = { generate: { id: "any" } };
+
+/** The workload `unique-ids`: no two requests get the same id. */
+export const uniqueIdsWorkload: Workload = {
+  generate: () => ({ f: "generate" }),
+  request: () => ({ type: "generate" }),
+  replies: REPLIES,
+  keepsClients: true,
+  result: (_, reply) => reply["id"],
+  probe: () => [{ f: "generate" }],
+  check: (history) => checkUniqueIds(history),
+};
+
+/** The workload as `gyre test` runs it. */
+export function uniqueIdsTest(): TestWorkload {
+  return {
+    ...uniqueIdsWorkload,
+    keepsClient: () => true,
+    checkCost: 0.2,
+    checkMore: checkIdsComparable,
+    missingEvidence: (history) =>
+      acknowledged(history) === 1 ? "one-id" : undefined,
+    summary: (history) => `all ${acknowledged(history)} ids are different`,
+  };
+}

@@ -1,0 +1,152 @@
+/** Interventions: changes to a running simulation. */
+import type { SendBody } from "../../../core/node/node.ts";
+import type { Operation } from "../../checkers/history.ts";
+
+/**
+ * The time of an intervention. {@linkcode Simulation.intervene} returns both
+ * fields. Together they are exact, even if earlier interventions change later
+ * events. Without either field the intervention happens at once.
+ */
+export interface InterventionTime {
+  /** The number of steps before it. With `atMs`, it only orders events at that time. */
+  step?: number;
+  /** The simulated time in ms, rounded to µs. Without `step`, everything due by then happens first. */
+  atMs?: number;
+}
+
+/** Drops, delivers, delays or duplicates a message in flight. */
+export interface MessageIntervention {
+  /** The action. */
+  kind: "drop" | "deliver" | "delay" | "duplicate";
+  /** The message's number in the trace. */
+  message: number;
+  /**
+   * The number of the message's copy, from 0.
+   *
+   * @default the copy that arrives next
+   */
+  copy?: number;
+  /**
+   * The delay of the message, or of its duplicate, in ms. Required for "delay".
+   *
+   * @default {0}
+   */
+  ms?: number;
+}
+
+/** Cuts a link, or restores it. */
+export interface LinkIntervention {
+  /** The action. */
+  kind: "cut" | "mend";
+  /** The sender: a node, client or service. */
+  src: string;
+  /** The receiver. */
+  dest: string;
+  /**
+   * Whether messages from `dest` to `src` still pass.
+   *
+   * @default {false}
+   */
+  oneWay?: boolean;
+}
+
+/** Divides the nodes into groups that can't reach each other. Replaces all earlier cuts. */
+export interface PartitionIntervention {
+  /** "partition". */
+  kind: "partition";
+  /** The groups. Nodes in no group form another one. A single group of all nodes restores all links. */
+  groups: readonly (readonly string[])[];
+}
+
+/** Crashes, restarts, pauses or resumes a node's process. */
+export interface ProcessIntervention {
+  /** The action. */
+  kind: "crash" | "restart" | "pause" | "resume";
+  /** The node. */
+  node: string;
+}
+
+/** Makes a node slow. Use 0 ms to restore its normal speed. */
+export interface SlowIntervention {
+  /** "slow". */
+  kind: "slow";
+  /** The node. */
+  node: string;
+  /** The time it takes for a message, in ms. */
+  messageMs: number;
+  /**
+   * The time it takes for an RPC's callback, in ms.
+   *
+   * @default {0}
+   */
+  callbackMs?: number;
+}
+
+/** Changes a node's clocks. */
+export interface ClockIntervention {
+  /** "clock". */
+  kind: "clock";
+  /** The node. */
+  node: string;
+  /** The speed of its monotonic clock, above 0: 1 is correct. */
+  rate?: number;
+  /** The offset of its wall clock, in ms. */
+  wallOffsetMs?: number;
+}
+
+/**
+ * Sends a message from a client. The workload's checker doesn't know about it:
+ * problems found afterwards are reported as undecided.
+ */
+export interface SendIntervention {
+  /** "send". */
+  kind: "send";
+  /** The client's id. A client with a new id is created. */
+  src: string;
+  /** The node. */
+  dest: string;
+  /** The message's body. A missing `msg_id` is added. */
+  body: SendBody;
+}
+
+/** Starts another operation of the workload. It is added to the history. */
+export interface AskIntervention {
+  /** "ask". */
+  kind: "ask";
+  /** The client's id. A client with a new id is created. */
+  client: string;
+  /** The node. */
+  node: string;
+  /** The operation. */
+  operation: Operation;
+}
+
+/** A change to a simulation. */
+export type InterventionAction =
+  | MessageIntervention
+  | LinkIntervention
+  | PartitionIntervention
+  | ProcessIntervention
+  | SlowIntervention
+  | ClockIntervention
+  | SendIntervention
+  | AskIntervention;
+
+/**
+ * A change to a simulation, and its time: plain data. Faults that it causes end
+ * at `durationMs`, like all faults. Later interventions are not possible.
+ */
+export type Intervention = InterventionTime & InterventionAction;
+
+/** A kind of intervention. */
+export type InterventionKind = InterventionAction["kind"];
+
+/** An intervention and its outcome. */
+export interface InterventionOutcome {
+  /** The intervention. */
+  intervention: Intervention;
+  /** Its outcome. */
+  outcome: "done" | "without effect" | "to come";
+  /** The reason if it had no effect. */
+  why?: string;
+}

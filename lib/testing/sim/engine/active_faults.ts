@@ -1,0 +1,129 @@
+/** Starts and ends faults. */
+import type { Network } from "../cluster/network.ts";
+import type { NodeProcess } from "../cluster/node_process.ts";
+import type { ActingFault } from "../snapshot.ts";
+import type { Fault } from "../../trace/fault.ts";
+import type { Recorder } from "./recorder.ts";
+import type { VirtualScheduler } from "./virtual_scheduler.ts";
+
+/** The parts of a simulation that faults act on. */
+export interface FaultyParts {
+  /** The simulation's time. */
+  readonly scheduler: VirtualScheduler;
+  /** Records the start and end of each fault. */
+  readonly recorder: Recorder;
+  /** The network. */
+  readonly network: Network;
+  /** The nodes' processes, by id. */
+  readonly processes: ReadonlyMap<string, NodeProcess>;
+  /** Starts a crashed node. */
+  start(node: string): void;
+}
+
+/** The faults that are active now. */
+export class ActiveFaults {
+  readonly #parts: FaultyParts;
+  /** The faults, with their numbers. */
+  readonly #active: Map<Fault, number> = new Map();
+  #nextNumber: number;
+
+  /**
+   * No fault is active yet.
+   *
+   * @param planned The number of planned faults. Other faults get higher numbers.
+   */
+  constructor(parts: FaultyParts, planned: number) {
+    this.#parts = parts;
+    this.#nextNumber = planned;
+  }
+
+  /** The active faults, with their numbers. */
+  list(): ActingFault[] {
+    return [...this.#active].map(([fault, number]) => ({ number, fault }));
+  }
+
+  /** The active faults. */
+  get faults(): Fault[] {
+    return [...this.#active.keys()];
+  }
+
+  /**
+   * Returns the ids whose messages don't reach a node.
+   *
+   * @param node The node's id.
+   */
+  cutOffFrom(node: string): string[] {
+    const ids = new Set<string>();
+    for (const fault of this.#active.keys()) {
+      if (fault.kind !== "partition") continue;
+      for (const id of fault.drops?.[node] ?? []) ids.add(id);
+    }
+    return [...ids];
+  }
+
+  /**
+   * Starts a fault, and schedules its end.
+   *
+   * @param number The number of a planned fault.
+   */
+  begin(fault: Fault, number: number = this.#nextNumber++): void {
+    const { scheduler, recorder, network, processes } = this.#parts;
+    this.#active.set(fault, number);
+    const { at: _, until, ...details } = fault;
+    const fields = JSON.stringify(details).slice(1, -1);
+    recorder.event("fault", `"fault":${number},${fields}`);
+    network.begin(fault);
+    if (fault.kind === "crash") {
+      const process = processes.get(fault.node);
+      if (process && fault.wipe) process.losesDisk = true;
+      process?.crash();
+    } else if (fault.kind === "pause") processes.get(fault.node)?.pause();
+    else this.#adjustProcesses();
+    scheduler.at(Math.max(scheduler.us, until * 1000), () => this.end(fault));
+  }
+
+  /** Ends a fault. Does nothing if it has ended already. */
+  end(fault: Fault): void {
+    const number = this.#active.get(fault);
+    if (number === undefined) return;
+    const { recorder, network, processes } = this.#parts;
+    this.#active.delete(fault);
+    recorder.event("heal", `"fault":${number}`);
+    network.end(fault);
+    if (fault.kind === "crash" && !this.#isActive("crash", fault.node)) {
+      processes.get(fault.node)?.checkEnded(false);
+      processes.get(fault.node)?.kill();
+      if (processes.has(fault.node)) this.#parts.start(fault.node);
+    } else if (fault.kind === "pause" && !this.#isActive("pause", fault.node)) {
+      processes.get(fault.node)?.resume();
+    } else this.#adjustProcesses();
+  }
+
+  #isActive(kind: "crash" | "pause", node: string): boolean {
+    return this.faults.some((fault) =>
+      fault.kind === kind && fault.node === node
+    );
+  }
+
+  /** Sets the clocks and the speed of all processes according to the active faults. */
+  #adjustProcesses(): void {
+    for (const process of this.#parts.processes.values()) {
+      let rate = 1;
+      process.messageMs = process.callbackMs = process.wallOffsetMs = 0;
+      process.throwProbability = 0;
+      for (const fault of this.#active.keys()) {
+        if (fault.kind === "throw") {
+          process.throwProbability = fault.probability;
+        }
+        if (!("node" in fault) || fault.node !== process.id) continue;
+        if (fault.kind === "drift") rate = fault.rate;
+        if (fault.kind === "wall-clock") process.wallOffsetMs += fault.byMs;
+        if (fault.kind === "busy") {
+          process.messageMs = fault.messageMs;
+          process.callbackMs = fault.callbackMs;
+        }
+      }
+      process.setRate(rate);
+    }
+  }
+}

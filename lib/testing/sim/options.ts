@@ -1,0 +1,214 @@
+/** Options of a simulation. */
+import type { LogFacts } from "../../core/node/log_facts.ts";
+import type { AnyNode, LogLevel, NodeOptions } from "../../core/node/node.ts";
+import type { Service } from "../maelstrom/services.ts";
+import type { TopologyShape } from "../maelstrom/topology.ts";
+import type { SimulatedProcess } from "../unit/simulated_process.ts";
+import type { Random } from "../../util/random.ts";
+import type { Check } from "../checkers/check.ts";
+import type { Intervention } from "./cluster/intervention.ts";
+import type { NetworkOptions } from "./cluster/network.ts";
+import type { BytesOptions } from "./cluster/bytes_options.ts";
+import type { Fault, FaultKind } from "../trace/fault.ts";
+import type { Workload } from "../maelstrom/workload.ts";
+
+/** A line of a node's log. */
+export interface LogEntry extends Partial<LogFacts> {
+  /** The simulated time, in ms. */
+  atMs: number;
+  /** The node's id. */
+  node: string;
+  /** The log level. */
+  level: LogLevel;
+  /** The text. */
+  text: string;
+}
+
+/** Options of a {@linkcode Simulation}. An unknown option is an error, because it may be a misspelt one. */
+export interface SimulationOptions {
+  /** The seed of all random choices: a whole number from 0 to below 2^53. */
+  seed: number;
+  /**
+   * The number of nodes, from 1 to 10,000. Their ids are `n0`, `n1`, …
+   *
+   * @default {3}
+   */
+  nodes?: number;
+  /** Adds a node's handlers and periodic work. Use the same function as your `main.ts`. */
+  setUp: (node: AnyNode, process: SimulatedProcess) => void;
+  /** Options of the nodes, except the clock. */
+  nodeOptions?: Omit<NodeOptions, "clock">;
+  /**
+   * The class of the nodes.
+   *
+   * @default {Node}
+   */
+  nodeClass?: new (options?: NodeOptions) => AnyNode;
+  /** Adds services to Maelstrom's four, or replaces those with the same id. `null` removes a service. */
+  services?: (random: Random) => Record<string, Service | null>;
+  /** Message latencies. */
+  network?: NetworkOptions;
+  /**
+   * Sends messages as bytes through the code of `@gyre/node/stdio` that reads
+   * stdin and writes stdout. The reader of stdout may be slow, or stop for a while.
+   *
+   * @default messages are passed to the node as lines
+   */
+  bytes?: BytesOptions | undefined;
+  /**
+   * The faults, or kinds of faults. For kinds, the seed chooses times and details.
+   *
+   * @default {[]}
+   */
+  faults?: readonly Fault[] | readonly FaultKind[];
+  /**
+   * The number of healthy nodes that must make progress after `durationMs`. If
+   * `faults` contains the kinds "crash", "pause" or "partition", the other nodes
+   * stay faulty for another `recoveryMs`.
+   *
+   * @default a majority
+   */
+  needs?: number;
+  /**
+   * The nodes that may crash and lose their memory if `faults` contains the kind
+   * "crash": all nodes, or the same minority throughout the run.
+   *
+   * @default {"all"}
+   */
+  crashes?: "all" | "minority" | undefined;
+  /**
+   * The time limit for healthy nodes to make progress while others are faulty,
+   * in ms. Only workloads with a `probe` check this.
+   *
+   * @default {10_000}
+   */
+  recoveryMs?: number;
+  /**
+   * The requests of the clients, and their checks. Without a workload there are
+   * no clients, and without `checks` as well the outcome is "undecided". Pass a
+   * function if the workload has state: each simulation calls it once.
+   */
+  workload?: Workload | (() => Workload);
+  /**
+   * The topology sent to the nodes by workloads such as broadcast.
+   *
+   * @default {"grid"}
+   */
+  topology?: TopologyShape;
+  /**
+   * The number of operations.
+   *
+   * @default {100}
+   */
+  operations?: number;
+  /**
+   * The number of operations that start within the same millisecond. A longer
+   * pause follows them.
+   *
+   * @default {1}
+   */
+  burst?: number;
+  /**
+   * The number of clients, from 1 to 100,000. Their ids are `c1`, `c2`, …
+   *
+   * @default the number of nodes
+   */
+  clients?: number;
+  /** Replaces `clients`: each node gets this many clients of its own, as in Maelstrom. */
+  clientsPerNode?: number;
+  /**
+   * The time during which clients send requests and faults occur, in ms. A quiet
+   * period follows.
+   *
+   * @default {10_000}
+   */
+  durationMs?: number;
+  /**
+   * The timeout of the clients' requests, in ms.
+   *
+   * @default Maelstrom's timeout for the workload: 5000, or for `lin-kv` ten times the mean latency and at least 1000
+   */
+  clientTimeoutMs?: number;
+  /**
+   * The length of the quiet periods before and after the final operations, in ms.
+   *
+   * @default {10_000}
+   */
+  quietMs?: number;
+  /** Your own checks. Pass a function if they have state: each simulation calls it once. */
+  checks?: readonly Check[] | (() => readonly Check[]) | undefined;
+  /** Runs only the faults with these numbers, counted from 0. */
+  onlyFaults?: readonly number[] | undefined;
+  /** Runs only the operations with these numbers, counted from 0. */
+  onlyOperations?: readonly number[] | undefined;
+  /**
+   * Changes to make during the run, in this order. An intervention that has no
+   * effect when it is due is skipped.
+   *
+   * @default {[]}
+   */
+  interventions?: readonly Intervention[];
+  /** Called with each line of the trace: JSON without a newline. */
+  onTrace?: (line: string) => void;
+  /** Called with each line that a node logs, at all levels. The `log` in `nodeOptions` is called as well. */
+  onLog?: (entry: LogEntry) => void;
+  /**
+   * The maximum number of events. Reaching it is a violation.
+   *
+   * @default {100_000_000}
+   */
+  maxEvents?: number;
+}
+
+/** Default values of {@linkcode SimulationOptions}. */
+export const SIMULATION_DEFAULTS = {
+  nodes: 3,
+  operations: 100,
+  burst: 1,
+  durationMs: 10_000,
+  quietMs: 10_000,
+  recoveryMs: 10_000,
+  topology: "grid",
+  crashes: "all",
+  maxEvents: 100_000_000,
+} as const satisfies Partial<SimulationOptions>;
+
+/** Limits of {@linkcode Simulation.runUntil}. It stops at the first one that it reaches. */
+export interface RunLimit {
+  /**
+   * The number of steps since the beginning: see {@linkcode Simulation.steps}.
+   *
+   * @default {Infinity}
+   */
+  step?: number;
+  /**
+   * The simulated time in ms, rounded to µs. Everything due by then has happened.
+   *
+   * @default {Infinity}
+   */
+  atMs?: number;
+  /** Called before each step. The simulation stops when it returns `true`. */
+  when?: () => boolean;
+}
+
+/** {@linkcode SimulationOptions} with default values. */
+export type FullSimulationOptions =
+  & SimulationOptions
+  & Required<Pick<SimulationOptions, keyof typeof SIMULATION_DEFAULTS>>;
+
+/**
+ * Adds default values to a simulation's options.
+ *
+ * @param options The options. `undefined` stands for the default.
+ */
+export function withDefaults(
+  options: SimulationOptions,
+): FullSimulationOptions {
+  const given = Object.entries(options).filter(([, value]) =>
+    value !== undefined
+  );
+  return {
+    ...SIMULATION_DEFAULTS,
+    ...Object.fromEntries(given),
+  } as FullSimulationOptions;
+}

@@ -1,0 +1,86 @@
+/** The result of a simulation. */
+import type { Facts } from "../checkers/facts.ts";
+import type { Finding, HistoryEntry } from "../checkers/history.ts";
+import type { SimulationMetrics } from "../checkers/metrics.ts";
+import type { SometimesCounts } from "../checkers/sometimes.ts";
+import type { Fault } from "../trace/fault.ts";
+
+/** The outcome of a simulation. It is "undecided" if a checker could neither prove nor refute something. */
+export type Outcome = "pass" | "fail" | "undecided";
+
+/** A failed check. */
+export interface Violation extends Facts {
+  /**
+   * The name of the check: one of {@linkcode INVARIANTS}, a check of the workload
+   * or your own, "set-up", "progress", "unfinished", "unhandled",
+   * "answered-once", "late-reply", "reply-type", "malformed-reply", "addressed"
+   * or "limit".
+   */
+  check: string;
+  /** The problem. */
+  text: string;
+  /** The number of the trace event at which the problem was found. */
+  event: number;
+  /** The simulated time, in ms. */
+  atMs: number;
+  /** The node that caused it, if it was a single one. */
+  node?: string;
+}
+
+/** Counts of messages, RPCs and operations. */
+export interface SimulationCounts {
+  /** Messages sent. */
+  messages: number;
+  /** Messages lost: at random, in a partition, or because the receiver was down. */
+  lost: number;
+  /** Messages delivered twice. */
+  duplicated: number;
+  /** Messages corrupted on the way. */
+  garbled: number;
+  /** RPCs sent by nodes. */
+  rpcs: number;
+  /** RPCs that got a reply. */
+  replied: number;
+  /** RPCs that timed out. */
+  reaped: number;
+  /** RPCs that were cancelled. */
+  cancelled: number;
+  /** Replies that arrived after their RPC had ended, as counted by the nodes that are up at the end. */
+  late: number;
+  /** Operations that succeeded. */
+  ok: number;
+  /** Operations that definitely had no effect. */
+  failed: number;
+  /** Operations that may or may not have had an effect. */
+  unknown: number;
+}
+
+/** The result of a simulation. */
+export interface SimulationResult {
+  /** The outcome: "pass" only if every check was decided and passed. */
+  outcome: Outcome;
+  /** The violations and undecided checks, as text. Empty for a pass. */
+  reasons: string[];
+  /** The seed. */
+  seed: number;
+  /** The hash of the trace. The same seed and options give the same hash on every machine. */
+  hash: string;
+  /** The number of lines in the trace. */
+  events: number;
+  /** The failed checks. A simulation ends at its first violation. */
+  violations: Violation[];
+  /** The results of the history's checks. Empty if the simulation ended early. */
+  findings: Finding[];
+  /** The clients' operations and their results. */
+  history: HistoryEntry[];
+  /** The planned faults. */
+  faults: Fault[];
+  /** Counts of messages, RPCs and operations. */
+  counts: SimulationCounts;
+  /** Counts of rare events that some simulation must reach: see {@linkcode SOMETIMES}. */
+  sometimes: SometimesCounts;
+  /** Messages per operation, and latencies. */
+  metrics: SimulationMetrics;
+  /** The simulated time, in ms. */
+  simulatedMs: number;
+}

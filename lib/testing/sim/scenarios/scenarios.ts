@@ -1,0 +1,139 @@
+/** The scenarios of `deno task sim` and the playground. */
+import type { AnyNode } from "../../../core/node/node.ts";
+import { messagesOf } from "../../../protocols/solutions/broadcast.ts";
+import { callbacks } from "../../../protocols/solutions/callbacks.ts";
+import { echo } from "../../../protocols/solutions/echo.ts";
+import { type GossipedSet, setOf } from "../../../protocols/solutions/g_set.ts";
+import { kafka } from "../../../protocols/solutions/kafka.ts";
+import { counter } from "../../../protocols/solutions/pn_counter.ts";
+import { txnRwRegister } from "../../../protocols/solutions/txn_rw_register.ts";
+import { uniqueIds } from "../../../protocols/solutions/unique_ids.ts";
+import {
+  broadcastWorkload,
+  callbacksWorkload,
+  checkCounter,
+  checkSet,
+  checkTransactions,
+  echoWorkload,
+  FAULT_KINDS,
+  type FaultKind,
+  gCounterWorkload,
+  gSetWorkload,
+  kafkaWorkload,
+  linKvWorkload,
+  pnCounterWorkload,
+  raftChecks,
+  txnListAppendWorkload,
+  txnRwRegisterWorkload,
+  uniqueIdsWorkload,
+  type Workload,
+} from "../mod.ts";
+import { plural } from "../../../util/plural.ts";
+import { linKvProxy, promises, txnListAppendProxy } from "./nodes.ts";
+import { replica } from "./replicas.ts";
+import type { Scenario, SetUp } from "./scenario.ts";
+
+/** The faults for nodes that execute a duplicated request twice. */
+export const WITHOUT_DUPLICATION: readonly FaultKind[] = FAULT_KINDS
+  .filter((kind) => kind !== "duplication");
+
+/** The faults for such nodes if others rely on what they keep in memory. */
+const WITHOUT_CRASHES = WITHOUT_DUPLICATION.filter((kind) => kind !== "crash");
+
+/** Allows a crash to lose values that only the crashed node knew, unless the nodes use a store. */
+function inMemory(workload: Workload, check: typeof checkSet): Workload {
+  return {
+    ...workload,
+    check: (history) => check(history, { inMemory: true }),
+    checkStored: (history) => workload.check(history),
+  };
+}
+
+/** Sets up nodes that show how much of their set they know. */
+function showing(create: (node: AnyNode) => GossipedSet): SetUp {
+  return (node, { show }) => {
+    const set = create(node);
+    show(() => plural(set.elements().length, "value"));
+  };
+}
+
+function counting(workload: Workload, lowest?: number): Scenario {
+  return {
+    setUp: (node, { show }) => {
+      const value = counter(node, lowest);
+      show(() => `counter ${value()}`);
+    },
+    workload: inMemory(workload, checkCounter),
+    faults: WITHOUT_DUPLICATION,
+  };
+}
+
+function replicated(name: string, workload: Workload): Scenario {
+  return {
+    setUp: replica(name),
+    workload,
+    faults: FAULT_KINDS,
+    crashes: "minority",
+    checks: raftChecks,
+  };
+}
+
+/** The scenarios by name. Most have the name of their workload. */
+export const SCENARIOS: Readonly<Record<string, Scenario>> = {
+  callbacks: {
+    setUp: (node, { random }) =>
+      random.chance(0.5) ? callbacks(node) : promises(node),
+    workload: callbacksWorkload,
+    faults: FAULT_KINDS,
+  },
+  echo: {
+    setUp: echo,
+    workload: echoWorkload,
+    faults: FAULT_KINDS,
+  },
+  "unique-ids": {
+    setUp: uniqueIds,
+    workload: uniqueIdsWorkload,
+    faults: FAULT_KINDS,
+  },
+  "lin-kv": replicated("lin-kv", linKvWorkload),
+  "kafka-raft": replicated("kafka-raft", kafkaWorkload),
+  "txn-list-append": replicated("txn-list-append", txnListAppendWorkload),
+  "txn-rw-register-raft": replicated("txn-rw-register-raft", {
+    ...txnRwRegisterWorkload,
+    check: (history) =>
+      checkTransactions(history, { strictSerializable: true }),
+  }),
+  "lin-kv-proxy": {
+    setUp: linKvProxy,
+    workload: linKvWorkload,
+    faults: WITHOUT_DUPLICATION,
+  },
+  "g-set": {
+    setUp: showing(setOf),
+    workload: inMemory(gSetWorkload, checkSet),
+    faults: FAULT_KINDS,
+  },
+  broadcast: {
+    setUp: showing(messagesOf),
+    workload: inMemory(broadcastWorkload, checkSet),
+    faults: FAULT_KINDS,
+  },
+  "g-counter": counting(gCounterWorkload, 0),
+  "pn-counter": counting(pnCounterWorkload),
+  "txn-rw-register": {
+    setUp: txnRwRegister,
+    workload: txnRwRegisterWorkload,
+    faults: WITHOUT_CRASHES,
+  },
+  "txn-list-append-proxy": {
+    setUp: txnListAppendProxy,
+    workload: txnListAppendWorkload,
+    faults: WITHOUT_DUPLICATION,
+  },
+  kafka: {
+    setUp: kafka,
+    workload: kafkaWorkload,
+    faults: WITHOUT_CRASHES,
+  },
+};

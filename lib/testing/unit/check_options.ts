@@ -1,0 +1,57 @@
+/** Checks options that `TestNode` and `Simulation` have in common. */
+import type { Service } from "../maelstrom/services.ts";
+import { NODE_OPTIONS as ALL_NODE_OPTIONS } from "../../core/node/options.ts";
+import { show } from "../../core/rpc/message.ts";
+
+/** An object with a field for each option of a type, which the compiler keeps complete. */
+export type Names<T> = Readonly<Record<keyof Required<T>, true>>;
+
+const { clock: _, ...names } = ALL_NODE_OPTIONS;
+
+/** The names of a node's options, except `clock`: tests and simulations have their own. */
+export const NODE_OPTIONS: Omit<typeof ALL_NODE_OPTIONS, "clock"> = names;
+
+/**
+ * Checks an option `services`.
+ *
+ * @param services Services by id. `null` removes one.
+ * @throws {TypeError} A service has no method `handle`.
+ */
+export function checkServices(
+  services: Record<string, Service | null> | undefined,
+): void {
+  if (services === undefined) return;
+  checkObject(services, "services");
+  for (const [id, service] of Object.entries(services)) {
+    if (service === null) continue;
+    checkObject(service, `services["${id}"]`);
+    checkFunction(service.handle, `services["${id}"].handle`);
+  }
+}
+
+/**
+ * Checks that an option is a function.
+ *
+ * @throws {TypeError} It is not.
+ */
+export function checkFunction(value: unknown, name: string): void {
+  if (typeof value === "function") return;
+  throw new TypeError(
+    `'${name}' must be a function, got ${show(value)}`,
+  );
+}
+
+/**
+ * Checks that an option is an object.
+ *
+ * @throws {TypeError} It is not.
+ */
+export function checkObject(
+  value: unknown,
+  name: string,
+): void {
+  if (typeof value === "object" && value !== null) return;
+  throw new TypeError(
+    `'${name}' must be an object, got ${show(value)}`,
+  );
+}

@@ -1,0 +1,323 @@
+/**
+ * Tests nodes without a network and without waiting. Start with
+ * {@linkcode TestNode}: it runs a node with a virtual clock, delivers messages
+ * to it, and returns the messages that it sends.
+ *
+ * @example Test the timeout of an RPC
+ * ```ts
+ * import { TestNode } from "@gyre/node/testing";
+ * import { assertEquals } from "@std/assert";
+ *
+ * const test = new TestNode((node) => {
+ *   node.on("ask", async () => ({ answer: (await node.rpc("n2", { type: "get" })).value }));
+ * });
+ * await test.deliver({ src: "c1", body: { type: "ask", msg_id: 1 } });
+ * assertEquals(test.sent()[0]?.dest, "n2");
+ * await test.advance(2000);
+ * assertEquals(test.sent()[0]?.body.code, 0); // timeout
+ * ```
+ *
+ * @module
+ */
+import { checkNames } from "../../util/check_names.ts";
+import { MemoryJournal } from "../../protocols/raft/journal.ts";
+import {
+  type Body,
+  decode,
+  type Message,
+  problemOf,
+  show,
+} from "../../core/rpc/message.ts";
+import { idOf } from "../../core/node/hooks.ts";
+import {
+  type AnyNode,
+  type LogLevel,
+  Node,
+  type NodeOptions,
+} from "../../core/node/node.ts";
+import { CLIENT_TIMEOUT_MS } from "../../core/node/options.ts";
+import { checkServices, NODE_OPTIONS } from "./check_options.ts";
+import { nextMacrotask } from "./macrotask.ts";
+import { SetUpProcess, type SimulatedProcess } from "./simulated_process.ts";
+import { RealTimers } from "./real_timers.ts";
+import { type Chooser, Random } from "../../util/random.ts";
+import { maelstromServices, type Service } from "../maelstrom/services.ts";
+import { VirtualClock } from "./virtual_clock.ts";
+
+export type {
+  Body,
+  Chooser,
+  LogLevel,
+  Message,
+  NodeOptions,
+  Service,
+  SimulatedProcess,
+};
+export { LinKv, LinTso, LwwKv, SeqKv } from "../maelstrom/services.ts";
+export { VirtualClock };
+
+/** Options of a {@linkcode TestNode}: those of a node, and its place in the cluster. */
+export interface TestNodeOptions extends Omit<NodeOptions, "clock"> {
+  /**
+   * The node's id.
+   *
+   * @default {"n1"}
+   */
+  nodeId?: string | undefined;
+  /**
+   * The ids of all nodes in the cluster.
+   *
+   * @default `n1`, `n2`, `n3`, and `nodeId`
+   */
+  nodeIds?: string[] | undefined;
+  /**
+   * Whether to initialize the node at once. {@linkcode TestNode.sent} doesn't
+   * return its `init_ok`.
+   *
+   * @default {true}
+   */
+  init?: boolean | undefined;
+  /**
+   * Adds services to Maelstrom's four, or replaces those with the same id. `null`
+   * removes a service. Maelstrom's services return the newest data here.
+   */
+  services?: Record<string, Service | null> | undefined;
+  /**
+   * The seed of the node's random numbers.
+   *
+   * @default {0}
+   */
+  seed?: number | undefined;
+}
+
+const OPTIONS: Readonly<Record<keyof TestNodeOptions, true>> = {
+  nodeId: true,
+  nodeIds: true,
+  init: true,
+  services: true,
+  seed: true,
+  ...NODE_OPTIONS,
+};
+
+/** A message to deliver. The default `dest` is the node under test. */
+export type Delivery = { src: string; dest?: string | undefined; body: Body };
+
+/** Makes services return the newest state. */
+const newest: Chooser = { int: (n) => n - 1 };
+
+/** A node under test. It only receives the messages that a test delivers, and time only passes when a test advances it. */
+export class TestNode {
+  /** The node. */
+  readonly node: Node;
+  /** The node's clock. {@linkcode TestNode.advance} advances it. */
+  readonly clock: VirtualClock = new VirtualClock();
+  /** The node's log lines, unless the option `log` is set. */
+  readonly logged: [level: LogLevel, text: string][] = [];
+  readonly #services: Map<string, Service> = new Map();
+  readonly #realTimers: RealTimers = new RealTimers();
+  /** Resolves once the node has answered `init`, or needs a test's help for it. */
+  readonly #initialized: Promise<void> | undefined;
+  #initOk: Message | undefined;
+  /** Requests to services that have no reply yet. */
+  #requests: Message[] = [];
+  readonly #messages: Message[] = [];
+  /** The number of messages that {@linkcode TestNode.sent} has returned. */
+  #taken = 0;
+
+  /**
+   * Creates a node and initializes it. {@linkcode TestNode.deliver} and
+   * {@linkcode TestNode.advance} wait for an async handler of `init`.
+   *
+   * @param setUp Adds the node's handlers. Use the same function as your `main.ts`.
+   * @throws {RangeError} An option of the node is out of range.
+   * @throws {TypeError} An option doesn't exist or has the wrong type, or `nodeIds` doesn't contain `nodeId`.
+   */
+  constructor(
+    setUp: (node: AnyNode, process: SimulatedProcess) => void,
+    options: TestNodeOptions = {},
+  ) {
+    if (typeof setUp !== "function") {
+      throw new TypeError(
+        `'setUp' must be a function that adds the node's handlers, such as (node) => node.on("ping", () => ({})), got ${
+          show(setUp)
+        }`,
+      );
+    }
+    checkNames(options, OPTIONS, "a TestNode");
+    const { nodeId = "n1" } = options;
+    const {
+      nodeIds = [...new Set([nodeId, "n1", "n2", "n3"])].sort(),
+      init = true,
+      services,
+      seed = 0,
+      log = (level, text) => this.logged.push([level, text]),
+      nodeId: _,
+      ...nodeOptions
+    } = options;
+    if (typeof nodeId !== "string" || nodeId === "") {
+      throw new TypeError(
+        `'nodeId' must be a non-empty string, got ${show(nodeId)}`,
+      );
+    }
+    if (
+      !Array.isArray(nodeIds) || nodeIds.some((id) => typeof id !== "string")
+    ) {
+      throw new TypeError(
+        `'nodeIds' must be an array of strings, got ${JSON.stringify(nodeIds)}`,
+      );
+    }
+    if (!nodeIds.includes(nodeId)) {
+      throw new TypeError(
+        `'nodeIds' must contain 'nodeId', ${show(nodeId)}, got ${
+          JSON.stringify(nodeIds)
+        }`,
+      );
+    }
+    checkServices(services);
+    const all = { ...maelstromServices(newest), ...services };
+    for (const [id, service] of Object.entries(all)) {
+      if (service !== null) this.#services.set(id, service);
+    }
+    const random = new Random(seed, `numbers ${nodeId}`);
+    this.node = new Node({
+      random: () => random.fraction(),
+      replyLimitMs: CLIENT_TIMEOUT_MS, // replies arrive at once
+      ...nodeOptions,
+      log,
+      clock: this.clock,
+    });
+    this.node.connect({ send: (line) => this.#capture(line) });
+    this.#realTimers.run(() =>
+      setUp(
+        this.node,
+        new SetUpProcess({
+          random: new Random(seed, `node ${nodeId}`),
+          wallNow: () => this.clock.now(),
+          journal: new MemoryJournal(),
+          show: () => {},
+        }),
+      )
+    );
+    if (!init) return;
+    const body = {
+      type: "init",
+      msg_id: 1,
+      node_id: nodeId,
+      node_ids: nodeIds,
+    };
+    this.#receive(JSON.stringify({ src: "c0", dest: nodeId, body }));
+    if (this.#initOk === undefined) this.#initialized = this.#settle();
+  }
+
+  /** All messages that the node has sent, including its `init_ok`. */
+  get messages(): readonly Message[] {
+    return this.#messages;
+  }
+
+  /**
+   * Delivers a message to the node. Synchronous handlers have run when this method
+   * returns. Await the promise if handlers are async.
+   *
+   * @param message The message, or a line of text, which may be invalid.
+   * @throws {TypeError} The message is invalid, for example without `src`, or is for another node.
+   */
+  deliver(message: Delivery | string): Promise<void> {
+    const line = typeof message === "string" ? message : this.#toLine(message);
+    const receive = () => {
+      this.#receive(line);
+      return this.#settle();
+    };
+    const waits = this.#initialized && this.#initOk === undefined;
+    return waits ? this.#initialized.then(receive) : receive();
+  }
+
+  /**
+   * Returns the messages that the node has sent since the last call, except its `init_ok`.
+   *
+   * @throws {Error} There are none because a handler waits for a real timer.
+   */
+  sent(): Message[] {
+    const sent = this.#messages.slice(this.#taken);
+    this.#taken = this.#messages.length;
+    const messages = sent.filter((message) => message !== this.#initOk);
+    if (messages.length === 0) this.#checkTimers();
+    return messages;
+  }
+
+  /**
+   * Advances the node's clock, and fires its timers.
+   *
+   * @param ms The time to advance by, in ms.
+   * @throws {RangeError} `ms` is not a finite number from 0.
+   * @throws {Error} A handler waits for a real timer, which doesn't fire.
+   */
+  async advance(ms: number): Promise<void> {
+    await this.#initialized;
+    await this.#realTimers.run(() =>
+      this.clock.advanceSettled(ms, () => this.#settle())
+    );
+    this.#checkTimers();
+  }
+
+  #receive(line: string): void {
+    this.#realTimers.run(() => this.node.receive(line));
+  }
+
+  /** Throws if a handler waits for a real timer. */
+  #checkTimers(): void {
+    if (this.node.stats().running > 0) this.#realTimers.check();
+  }
+
+  #toLine(delivery: Delivery): string {
+    const message = {
+      ...delivery,
+      dest: delivery?.dest ?? idOf(this.node) ?? "n1",
+    };
+    const problem = problemOf(message);
+    if (problem !== undefined) {
+      throw new TypeError(
+        `Cannot deliver ${
+          JSON.stringify(delivery)
+        }: ${problem}. Use a message such as { src: "c1", body: { type: "ping", msg_id: 1 } }, or a string for invalid input`,
+      );
+    }
+    const nodeId = idOf(this.node);
+    if (nodeId !== undefined && message.dest !== nodeId) {
+      throw new TypeError(
+        `Cannot deliver a message to ${message.dest}: the node under test is ${nodeId}. Omit 'dest'`,
+      );
+    }
+    return JSON.stringify(message);
+  }
+
+  #capture(line: string): void {
+    const message = decode(line);
+    this.#messages.push(message);
+    const { dest, body } = message;
+    if (dest === "c0" && body.type === "init_ok") this.#initOk ??= message;
+    if (body.in_reply_to === undefined && this.#services.has(dest)) {
+      this.#requests.push(message);
+    }
+  }
+
+  /** Lets services reply and promises settle. */
+  async #settle(): Promise<void> {
+    for (;;) {
+      await nextMacrotask();
+      const requests = this.#requests;
+      if (requests.length === 0) return;
+      this.#requests = [];
+      for (const request of requests) this.#answer(request);
+    }
+  }
+
+  #answer({ src, dest, body }: Message): void {
+    const reply = this.#services.get(dest)!.handle({ src, dest, body });
+    if (reply === undefined) return;
+    this.#receive(JSON.stringify({
+      src: dest,
+      dest: src,
+      body: { ...reply, in_reply_to: body.msg_id },
+    }));
+  }
+}

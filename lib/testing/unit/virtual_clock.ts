@@ -1,0 +1,131 @@
+/** A clock that only advances when told to. */
+import { type Clock, MAX_DELAY_MS } from "../../util/clock.ts";
+import { EventQueue } from "../../util/event_queue.ts";
+import { show } from "../../core/rpc/message.ts";
+
+/**
+ * A clock with virtual time, in ms from 0. {@linkcode VirtualClock.advance} fires
+ * the timers that become due, ordered by time. Timers with equal times fire in
+ * the order in which they were set.
+ *
+ * @example
+ * ```ts
+ * import { VirtualClock } from "@gyre/node/testing";
+ * import { assertEquals } from "@std/assert";
+ *
+ * const clock = new VirtualClock();
+ * const fired: number[] = [];
+ * clock.setTimer(() => fired.push(clock.now()), 100);
+ * clock.advance(99);
+ * assertEquals(fired, []);
+ * clock.advance(1);
+ * assertEquals(fired, [100]);
+ * ```
+ */
+export class VirtualClock implements Clock {
+  #now = 0;
+  readonly #queue = new EventQueue();
+
+  /** Returns the virtual time in ms since the clock was created. */
+  now(): number {
+    return this.#now;
+  }
+
+  /**
+   * Sets a timer.
+   *
+   * @param fn Called when it fires.
+   * @param delayMs The delay: a whole number of ms, from 0 to 24 days.
+   * @returns A function that cancels the timer.
+   * @throws {RangeError} The delay is out of range. A real timer would change it.
+   */
+  setTimer(fn: () => void, delayMs: number): () => void {
+    if (
+      !Number.isInteger(delayMs) || delayMs < 0 || delayMs > MAX_DELAY_MS
+    ) {
+      throw new RangeError(
+        `'delayMs' must be a whole number from 0 to ${MAX_DELAY_MS}, got ${delayMs}`,
+      );
+    }
+    return this.#queue.schedule(this.#now + delayMs, fn);
+  }
+
+  /** The number of timers that have not fired. */
+  get timers(): number {
+    return this.#queue.size;
+  }
+
+  /** The time of the next timer; `Infinity` if there is none. */
+  get nextTime(): number {
+    return this.#queue.nextTime;
+  }
+
+  /**
+   * Advances the time. A timer may advance it further with {@linkcode VirtualClock.busy}.
+   *
+   * @param ms The time to advance by, in ms.
+   * @throws {RangeError} `ms` is not a finite number from 0.
+   */
+  advance(ms: number): void {
+    checkElapsed(ms);
+    const end = this.#now + ms;
+    while (this.fireNext(end));
+    this.#now = Math.max(this.#now, end);
+  }
+
+  /**
+   * Advances the time. The async consequences of a timer happen before the next
+   * timer fires.
+   *
+   * @param ms The time to advance by, in ms.
+   * @param settle Resolves once all async code has finished or waits for a timer.
+   * @throws {RangeError} `ms` is not a finite number from 0.
+   */
+  async advanceSettled(
+    ms: number,
+    settle: () => Promise<void>,
+  ): Promise<void> {
+    checkElapsed(ms);
+    const end = this.#now + ms;
+    do await settle(); while (this.fireNext(end)); // async code may set timers
+    this.#now = Math.max(this.#now, end);
+  }
+
+  /**
+   * Advances the time to the next timer and fires it, if there is one.
+   *
+   * @param end The latest time.
+   * @returns Whether a timer fired.
+   */
+  fireNext(end: number): boolean {
+    if (this.#queue.nextTime > end) return false;
+    this.#now = Math.max(this.#now, this.#queue.nextTime);
+    this.#queue.take()();
+    return true;
+  }
+
+  /**
+   * Advances the time without firing timers, like a handler that computes for a while.
+   *
+   * @param ms The time to advance by, in ms.
+   * @throws {RangeError} `ms` is not a finite number from 0.
+   */
+  busy(ms: number): void {
+    checkElapsed(ms);
+    this.#now += ms;
+  }
+}
+
+/**
+ * Checks a time to advance by.
+ *
+ * @param ms The time, in ms.
+ * @throws {RangeError} It is not a finite number from 0.
+ */
+function checkElapsed(ms: number): void {
+  if (!(Number.isFinite(ms) && ms >= 0)) {
+    throw new RangeError(
+      `'ms' must be a finite number from 0, got ${show(ms)}`,
+    );
+  }
+}

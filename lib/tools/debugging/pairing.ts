@@ -1,0 +1,104 @@
+/** Pairs the messages that a node sends now with those that it sent in a stored run. */
+import {
+  type Envelope,
+  isReply,
+} from "../../testing/explain/messages/linker.ts";
+import type { TracedBody } from "../../testing/trace/event.ts";
+import { canonical } from "../../util/canonical.ts";
+import { roleOf, type TimedMessage } from "./node_script.ts";
+
+/**
+ * Returns a key for comparing message bodies. It ignores `msg_id` and the order
+ * of elements in sets, which both vary between runs. It does tell whether a
+ * reply's `msg_id` has a wrong type, because that may be the failure.
+ */
+export function contentOf({ msg_id = 0, ...fields }: TracedBody): string {
+  // Treat arrays as sets in replies to reads, and in requests, which list
+  // values to pass on. In other replies, the order matters.
+  const hasSets = fields.type === "read_ok" || !isReply({ body: fields });
+  const hasWrongId = fields.in_reply_to != null &&
+    !Number.isInteger(msg_id) && typeof msg_id !== "bigint";
+  return canonical([
+    hasWrongId,
+    Object.entries(fields).sort().map(([field, value]) => [
+      field,
+      hasSets && Array.isArray(value) ? value.map(canonical).sort() : value,
+    ]),
+  ]);
+}
+
+interface Candidate {
+  body: TracedBody;
+  /** The message's role and content, from {@linkcode identityOf}. */
+  identity: string;
+}
+
+export function identityOf(message: Envelope): string {
+  return roleOf(message) + contentOf(message.body);
+}
+
+/**
+ * Whether a message may stand in for a stored one although their contents
+ * differ.
+ */
+type MayReplace = (stored: TimedMessage, body: TracedBody) => boolean;
+
+export class Pairing {
+  /** The new body of each stored message that the node has sent again. */
+  readonly bodies: Map<TimedMessage, TracedBody> = new Map();
+  readonly #paired = new Set<TracedBody>();
+  /** The messages sent in the replay that are not paired yet, by role. */
+  readonly #candidates = new Map<string, Candidate[]>();
+  /** The number of stored messages that are not paired yet, by identity. */
+  readonly #unpaired = new Map<string, number>();
+  readonly #mayReplace: MayReplace;
+
+  constructor(
+    awaited: readonly TimedMessage[],
+    mayReplace: MayReplace = () => true,
+  ) {
+    this.#mayReplace = mayReplace;
+    for (const message of awaited) {
+      this.#candidates.set(roleOf(message), []);
+      this.#count(identityOf(message), 1);
+    }
+  }
+
+  /** Records a message that the node has sent in the replay. */
+  offer(message: Envelope): void {
+    this.#candidates.get(roleOf(message))
+      ?.push({ body: message.body, identity: identityOf(message) });
+  }
+
+  /**
+   * Pairs a stored message with one from the replay, preferably an equal one. A
+   * message with different content is accepted only if it doesn't equal another
+   * unpaired stored message, because threads may send two requests in either
+   * order.
+   */
+  pair(stored: TimedMessage): "equal" | "similar" | undefined {
+    const candidates = this.#candidates.get(roleOf(stored))!;
+    const identity = identityOf(stored);
+    const equal = candidates.findIndex((one) => one.identity === identity);
+    const at = equal >= 0
+      ? equal
+      : candidates.findIndex((one) =>
+        !this.#unpaired.get(one.identity) && this.#mayReplace(stored, one.body)
+      );
+    if (at < 0) return undefined;
+    const { body } = candidates.splice(at, 1)[0]!;
+    this.bodies.set(stored, body);
+    this.#paired.add(body);
+    this.#count(identity, -1);
+    return equal >= 0 ? "equal" : "similar";
+  }
+
+  /** Whether a message from the replay has been paired with a stored one. */
+  isPaired({ body }: Envelope): boolean {
+    return this.#paired.has(body);
+  }
+
+  #count(identity: string, change: number): void {
+    this.#unpaired.set(identity, (this.#unpaired.get(identity) ?? 0) + change);
+  }
+}

@@ -1,0 +1,316 @@
+/**
+ * Feeds a process the input that a node received in a stored run. Each input is
+ * sent once the node has repeated the output that preceded it, rather than at
+ * its original time.
+ */
+import {
+  asksForReply,
+  type Envelope,
+} from "../../testing/explain/messages/linker.ts";
+import { isClient } from "../../testing/explain/messages/message.ts";
+import { SERVICES } from "../../core/node/reply_limits.ts";
+import { LineProcess } from "../process/line_process.ts";
+import type { ProcessExit } from "../process/machine.ts";
+import {
+  createRunFolder,
+  placeIn,
+  removeRunFolder,
+} from "../process/run_folder.ts";
+import { parseLine } from "../runner/envelope.ts";
+import { INIT_MS } from "../runner/set_up.ts";
+import type { NodeCommand } from "../languages/runtime.ts";
+import { deferred } from "../../util/deferred.ts";
+import { stringifyExact } from "../../util/exact_json.ts";
+import type { Input, NodeScript, TimedMessage } from "./node_script.ts";
+import { identityOf, Pairing } from "./pairing.ts";
+import { mayReplace } from "./recurrence.ts";
+
+/** A message is late if it takes this much longer than in the stored run, in ms. */
+const LATE_MS = 1000;
+/** The range of the default wait for a late message, in ms. */
+const MIN_TIMEOUT_MS = 3000;
+const MAX_TIMEOUT_MS = 30_000;
+/**
+ * The longest pause before a client's request when there is no output to wait
+ * for, in ms. It lets the node finish handling the previous input.
+ */
+const SETTLE_MS = 10;
+
+/** Receives the events of a replay. */
+export interface ReplayListener {
+  gave(input: Input): void;
+  sent(message: Envelope, line: string): void;
+  /** The node has printed a line that is not a valid message. */
+  misprinted(line: string, problem: string): void;
+  logged(line: string): void;
+  /**
+   * The node sent a request that differs from `stored`, and the replay accepted
+   * it instead.
+   */
+  replaced(stored: TimedMessage): void;
+  /**
+   * The node should have sent `stored` by now, but hasn't.
+   *
+   * @param surplus The latest request since the last input that matches no
+   * stored message, if any.
+   * @param timeoutMs The time until the replay gives up.
+   */
+  late(
+    stored: TimedMessage,
+    surplus: Envelope | undefined,
+    timeoutMs: number,
+  ): void;
+}
+
+/** Controls where and for how long a replay waits. */
+export interface ReplayWaits {
+  /** The longest wait for a late message. The default is finite. */
+  timeoutMs?: number | undefined;
+  /**
+   * Called when a process has started. It gets no input until the promise
+   * resolves.
+   */
+  started(pid: number): Promise<void>;
+  /**
+   * Called after the last input. The node keeps running until the promise
+   * resolves.
+   */
+  finished(): Promise<void>;
+}
+
+export interface ReplayEnd {
+  /** The stored message that the replay was still waiting for when it ended. */
+  missing?: TimedMessage | undefined;
+  /** Set if the process exited by itself. */
+  exit?: ProcessExit | undefined;
+  /** The first request to a service for which the stored run had no reply. */
+  surplus?: Envelope | undefined;
+  /** The stored request that equals `surplus`, but came after `missing`. */
+  early?: TimedMessage | undefined;
+  isCancelled: boolean;
+}
+
+export class Replay {
+  readonly #script: NodeScript;
+  readonly #program: NodeCommand;
+  readonly #listener: ReplayListener;
+  readonly #waits: ReplayWaits;
+  readonly #pairing: Pairing;
+  #process: LineProcess | undefined;
+  #folder: string | undefined;
+  #exit: ProcessExit | undefined;
+  #isCancelled = false;
+  /** Resolves when the node sends its next message. */
+  #change = deferred<void>();
+  readonly #end = deferred<void>();
+  /** The index of the first message in `script.awaited` that isn't due yet. */
+  #due = 0;
+  /** The time of the latest input in the stored run. */
+  #nowMs = 0;
+  /**
+   * The requests that the node has sent. The first `#earlier` of them came
+   * before the latest input.
+   */
+  readonly #requests: Envelope[] = [];
+  #earlier = 0;
+
+  constructor(
+    script: NodeScript,
+    program: NodeCommand,
+    listener: ReplayListener,
+    waits: ReplayWaits,
+  ) {
+    this.#script = script;
+    this.#program = program;
+    this.#listener = listener;
+    this.#waits = waits;
+    this.#pairing = new Pairing(
+      script.awaited,
+      (stored, body) => mayReplace(script, stored, body),
+    );
+  }
+
+  cancel(): void {
+    this.#isCancelled = true;
+    this.#end.resolve();
+  }
+
+  /** Whether the user has interrupted, or the process has ended. */
+  get isOver(): boolean {
+    return this.#isCancelled || this.#exit !== undefined;
+  }
+
+  /** Runs the replay, and always stops the process before returning. */
+  async run(): Promise<ReplayEnd> {
+    try {
+      const missing = await this.#play();
+      const surplus = this.#surplus(0).find(({ dest }) => SERVICES.has(dest));
+      const early = missing && surplus &&
+        this.#script.awaited.find((one) =>
+          one.m > missing.m && identityOf(one) === identityOf(surplus)
+        );
+      return {
+        missing,
+        early,
+        exit: this.#exit,
+        surplus,
+        isCancelled: this.#isCancelled,
+      };
+    } finally {
+      await this.#stop();
+      if (this.#folder) removeRunFolder(this.#folder);
+    }
+  }
+
+  async #play(): Promise<TimedMessage | undefined> {
+    for (const input of this.#script.inputs) {
+      const { src, body } = input.message;
+      // Output from before the first "init" is awaited once the process runs.
+      const due = this.#process
+        ? this.#takeDue(input.atMs, input.message.m)
+        : [];
+      const missing = await this.#await(due);
+      if (missing || this.isOver) return missing;
+      if (isClient(src) && body.type === "init") await this.#start();
+      else if (isClient(src) && due.length === 0) {
+        await this.#within(Math.min(SETTLE_MS, input.atMs - this.#nowMs));
+      }
+      if (this.isOver) return undefined;
+      this.#give(input);
+    }
+    const missing = await this.#await(this.#takeDue(Infinity));
+    if (missing || this.isOver) return missing;
+    await Promise.race([this.#waits.finished(), this.#end.promise]);
+    return undefined;
+  }
+
+  /**
+   * Takes the next awaited messages that were sent before the time `beforeMs`,
+   * or before the message numbered `beforeNumber`. The number orders messages
+   * that have the same time.
+   */
+  #takeDue(beforeMs: number, beforeNumber = 0): TimedMessage[] {
+    const { awaited } = this.#script;
+    const first = this.#due;
+    const isDue = ({ t, m }: TimedMessage) => t < beforeMs || m < beforeNumber;
+    while (this.#due < awaited.length && isDue(awaited[this.#due]!)) {
+      this.#due++;
+    }
+    return awaited.slice(first, this.#due);
+  }
+
+  /**
+   * Waits for the node to repeat the stored messages. Returns the first one
+   * that it fails to send, if any.
+   */
+  async #await(
+    messages: readonly TimedMessage[],
+  ): Promise<TimedMessage | undefined> {
+    const startMs = performance.now();
+    for (const stored of messages) {
+      const lateMs = startMs + stored.t - this.#nowMs + LATE_MS;
+      if (await this.#pairsBy(stored, lateMs)) continue;
+      if (this.isOver) return stored;
+      const timeoutMs = this.#waits.timeoutMs ?? this.#defaultTimeoutMs(stored);
+      const surplus = this.#surplus(this.#earlier).at(-1);
+      this.#listener.late(stored, surplus, timeoutMs);
+      if (!await this.#pairsBy(stored, lateMs + timeoutMs)) return stored;
+    }
+    return undefined;
+  }
+
+  /**
+   * A replay skips the pauses between inputs, so a timer of the node can be
+   * late by the sum of all pauses so far.
+   */
+  #defaultTimeoutMs({ body }: TimedMessage): number {
+    if (body.type === "init_ok") return INIT_MS;
+    const pausesMs = this.#nowMs - this.#script.inputs[0]!.atMs;
+    return Math.min(MIN_TIMEOUT_MS + pausesMs, MAX_TIMEOUT_MS);
+  }
+
+  /**
+   * Returns the node's requests from index `start` on that match no stored
+   * message.
+   */
+  #surplus(start: number): Envelope[] {
+    return this.#requests.slice(start).filter((one) =>
+      !this.#pairing.isPaired(one)
+    );
+  }
+
+  async #pairsBy(stored: TimedMessage, untilMs: number): Promise<boolean> {
+    for (;;) {
+      const match = this.#pairing.pair(stored);
+      if (match === "similar" && asksForReply(stored)) {
+        this.#listener.replaced(stored);
+      }
+      if (match !== undefined) return true;
+      const leftMs = untilMs - performance.now();
+      if (this.isOver || leftMs <= 0) return false;
+      this.#change = deferred();
+      await this.#within(Math.min(leftMs, LATE_MS), this.#change.promise);
+    }
+  }
+
+  /** Waits for some time, unless an event comes or the replay ends. */
+  async #within(ms: number, ...events: Promise<void>[]): Promise<void> {
+    const timeout = deferred<void>();
+    const timer = setTimeout(timeout.resolve, ms);
+    await Promise.race([timeout.promise, this.#end.promise, ...events]);
+    clearTimeout(timer);
+  }
+
+  #give(input: Input): void {
+    const { message: { m: id, src, dest, body: stored }, request } = input;
+    const sent = request && this.#pairing.bodies.get(request);
+    const body = sent ? { ...stored, in_reply_to: sent.msg_id } : stored;
+    this.#nowMs = input.atMs;
+    this.#earlier = this.#requests.length;
+    this.#listener.gave(input);
+    this.#process?.send(stringifyExact({ id, src, dest, body }));
+  }
+
+  /**
+   * Starts the process, replacing the previous one if the node was restarted in
+   * the stored run.
+   */
+  async #start(): Promise<void> {
+    await this.#stop(0);
+    const { bin: file, args, env } = this.#program;
+    const place = placeIn(this.#folder ??= createRunFolder());
+    const counts = () => this.#process === process;
+    const process: LineProcess = await LineProcess.start({
+      file,
+      args,
+      env: { ...place.env, ...env },
+      cwd: place.cwd,
+      onLine: (line) => counts() && this.#read(line),
+      onLog: (line) => counts() && this.#listener.logged(line),
+      onExit: (exit) => {
+        if (!counts()) return;
+        this.#exit = exit;
+        this.#end.resolve();
+      },
+    });
+    this.#process = process;
+    await Promise.race([this.#waits.started(process.pid), this.#end.promise]);
+  }
+
+  async #stop(graceMs?: number): Promise<void> {
+    const process = this.#process;
+    this.#process = undefined;
+    await process?.stop(graceMs);
+  }
+
+  #read(line: string): void {
+    const parsed = parseLine(line);
+    if ("problem" in parsed) {
+      return this.#listener.misprinted(line, parsed.problem);
+    }
+    this.#listener.sent(parsed.message, line);
+    if (asksForReply(parsed.message)) this.#requests.push(parsed.message);
+    this.#pairing.offer(parsed.message);
+    this.#change.resolve();
+  }
+}

@@ -1,0 +1,301 @@
+/** Finds a stored run, and reads its `messages.jsonl` as a stream. */
+import {
+  createReadStream,
+  existsSync,
+  lstatSync,
+  realpathSync,
+  statSync,
+} from "node:fs";
+import { basename, dirname, join, relative, resolve, sep } from "node:path";
+import { isCollection } from "../../testing/explain/messages/relevance.ts";
+import { MessageTable } from "../../testing/explain/messages/table.ts";
+import { CHALLENGES, workloadOf } from "../../testing/maelstrom/challenges.ts";
+import {
+  FORMAT,
+  MESSAGES_FILE,
+  REPEAT_FILE,
+  type RunHeader,
+  type StoredEvent,
+} from "../report/store/messages_file.ts";
+import { isLeaks, readResults, storedRuns } from "../report/store/store.ts";
+import { plainText } from "../report/text/event_words.ts";
+import { UsageError } from "../../util/command_line.ts";
+import { isPlain, tryParseExact } from "../../util/exact_json.ts";
+import { orElse } from "../../util/or_else.ts";
+import { didYouMean } from "../../util/suggest.ts";
+
+const STORE = "store";
+/**
+ * The maximum length of a line in the file, in characters. It is twice the
+ * limit for a message.
+ */
+const MAX_LINE = 1 << 26;
+/**
+ * Naming one of these files opens the run in its directory. Any other file is
+ * read as a copy of `messages.jsonl`.
+ */
+const OTHER_FILES = [
+  "index.html",
+  "results.json",
+  "results.edn",
+  "jepsen.log",
+  "history.jsonl",
+];
+
+/** A run can't be read. The message says why. */
+export class UnreadableRun extends UsageError {}
+
+/** The facts by which a user recognizes a run. */
+export interface RunOverview {
+  /** The run's directory, relative to the working directory. */
+  path: string;
+  passed: boolean;
+  command: string;
+}
+
+export interface OpenRun extends RunHeader {
+  file: string;
+  /** Undefined if the run has no results, as with a copy of its messages. */
+  overview: RunOverview | undefined;
+  /** Whether it is in `store/` of the working directory. Someone else may have written any other run. */
+  isOwn: boolean;
+  /** The file of another run, whose messages have the lines that sent them. */
+  repeat?: string | undefined;
+}
+
+/**
+ * Opens a run by its directory, one of its files, a copy of its messages, or its challenge; by default the latest one.
+ *
+ * @throws {UnreadableRun}
+ */
+export async function openRun(name: string = latestRun()): Promise<OpenRun> {
+  // A name such as "3d" may also be the folder of a solution. Read it as a
+  // challenge, unless that folder contains a stored run.
+  const id = name.toLowerCase();
+  const isChallenge = CHALLENGES.has(id) &&
+    !existsSync(join(name, MESSAGES_FILE));
+  const path = isChallenge ? latestRunOf(id) : name;
+  if (!existsSync(path)) throw new UnreadableRun(`${path} does not exist`);
+  const folder = statSync(path).isDirectory() ? path : dirname(path);
+  // Follow a link only once, because another run may replace `store/latest`.
+  const shown = lstatSync(resolve(folder)).isSymbolicLink()
+    ? withoutLinks(folder)
+    : folder;
+  const isCopy = folder !== path && basename(path) !== MESSAGES_FILE &&
+    !OTHER_FILES.includes(basename(path));
+  const file = isCopy ? path : join(shown, MESSAGES_FILE);
+  if (!existsSync(file)) throw new UnreadableRun(whyMissing(shown));
+  const isOwn = existsSync(STORE) &&
+    realpathSync(file).startsWith(realpathSync(STORE) + sep);
+  for await (const [first] of linesOf(file)) {
+    if (first === undefined) continue;
+    const header = tryParseExact(first) as RunHeader | undefined;
+    if (header?.e !== "run") break;
+    if (header.format !== FORMAT) {
+      throw new UnreadableRun(`${file} is from a later version: update Gyre`);
+    }
+    if (!Array.isArray(header.nodes) || !header.leftOut) break;
+    const { operations = [], messages = [] } = header.blame ?? {};
+    if (!Array.isArray(operations) || !Array.isArray(messages)) break;
+    const { stacks = [], marks = [] } = header;
+    if (!Array.isArray(marks) || !marks.every(isCollection)) break;
+    const isStack = (one: unknown) =>
+      Array.isArray(one) && typeof one[0]?.file === "string";
+    if (!Array.isArray(stacks) || !stacks.every(isStack)) break;
+    const repeat = join(shown, REPEAT_FILE);
+    return {
+      ...header,
+      file,
+      isOwn,
+      repeat: !isCopy && existsSync(repeat) ? repeat : undefined,
+      overview: isCopy ? undefined : overviewOf(shown),
+    };
+  }
+  if (!isCopy) throw damaged(file, 1);
+  throw new UnreadableRun(
+    `${path} has no messages of a run: name the directory of a run, or its ${MESSAGES_FILE}`,
+  );
+}
+
+/**
+ * Returns the directory of the latest run, even on a file system without links,
+ * where `store/latest` doesn't exist.
+ */
+function latestRun(): string {
+  const link = join(STORE, "latest");
+  if (existsSync(link)) return link;
+  const [run] = storedRuns(STORE);
+  if (run) return join(STORE, run.workload, run.time);
+  throw new UnreadableRun(
+    "there are no runs in this directory: run gyre test or gyre sim first, or name a run",
+  );
+}
+
+function latestRunOf(id: string): string {
+  const run = storedRuns(STORE).find((one) => {
+    const results = one.workload === workloadOf(id) && readResults(STORE, one);
+    return results && !isLeaks(results) && results.challenge?.id === id;
+  });
+  if (run) return join(STORE, run.workload, run.time);
+  throw new UnreadableRun(
+    `there is no run of challenge ${id} in this directory: run gyre test ${id} first`,
+  );
+}
+
+/** Returns the real path of a directory, relative to the working directory. */
+function withoutLinks(directory: string): string {
+  return relative(realpathSync("."), realpathSync(directory)) || ".";
+}
+
+function resultsIn(directory: string): ReturnType<typeof readResults> {
+  const path = realpathSync(directory);
+  return readResults(dirname(path), { workload: "", time: basename(path) });
+}
+
+function overviewOf(directory: string): RunOverview | undefined {
+  const results = resultsIn(directory);
+  if (results === undefined || isLeaks(results)) return undefined;
+  const path = withoutLinks(directory);
+  return { path, passed: results.passed, command: results.command };
+}
+
+/**
+ * Whether storing a run was cut short. Gyre writes `results.json` first and
+ * `index.html` last. Results without `traffic` don't count, because they come
+ * from a version that didn't store messages.
+ */
+function isIncomplete(directory: string): boolean {
+  const has = (name: string) => existsSync(join(directory, name));
+  if (!has("results.json") || has("index.html")) return false;
+  const results = resultsIn(directory);
+  return results === undefined || "traffic" in results;
+}
+
+function incompleteText(directory: string): string {
+  return `${directory} was not stored completely, as happens if the disk is full or Gyre is killed. Check the free space, and repeat the run`;
+}
+
+function whyMissing(directory: string): string {
+  const results = resultsIn(directory);
+  if (isIncomplete(directory)) return incompleteText(directory);
+  if (results === undefined) {
+    return `${directory} is not a finished run of gyre test or gyre sim: it has no ${MESSAGES_FILE}`;
+  }
+  if (isLeaks(results)) {
+    return `${directory} is a run of gyre leaks, which stores no messages`;
+  }
+  const { command, seed } = results;
+  const flag = `${command} `.includes(` --seed ${seed} `)
+    ? ""
+    : ` with --seed ${seed}`;
+  return plainText(
+    `an earlier version of Gyre stored ${directory}, without ${MESSAGES_FILE} and the times of log lines. Its index.html still plays the messages. To store them, repeat the run${flag}: ${command}`,
+  );
+}
+
+/** @throws {UsageError} The run has no such node. */
+export function checkNode({ nodes }: OpenRun, node: string): void {
+  if (nodes.includes(node)) return;
+  const advice = didYouMean(node, nodes) ||
+    `. Its nodes are ${nodes.join(", ")}`;
+  throw new UsageError(plainText(`the run has no node '${node}'${advice}`));
+}
+
+/**
+ * Calls a function for each event of a run.
+ *
+ * @param pause Is awaited after each piece of the file. It may return `false` to end early.
+ * @throws {UnreadableRun} A line is damaged or missing.
+ */
+export async function eachEvent(
+  { file, events: total = 0 }: OpenRun,
+  take: (event: StoredEvent, line: string) => void,
+  pause: () => Promise<boolean> | boolean = () => true,
+): Promise<void> {
+  let [number, taken] = [0, 0];
+  for await (const lines of linesOf(file)) {
+    const events = allParsed(lines);
+    lines.forEach((line, i) => {
+      if (++number === 1 || line.trim() === "") return;
+      const event = events[i] as StoredEvent | undefined;
+      if (!event || !isWhole(event)) throw damaged(file, number);
+      take(event, line);
+      taken++;
+    });
+    if (!await pause()) return;
+  }
+  if (taken < total) {
+    throw unreadable(file, `${file} has only ${taken} of its ${total} events`);
+  }
+}
+
+/** Reads the table of a run's messages up to a time. It has no operations or faults. */
+export async function readMessageTable(
+  run: OpenRun,
+  untilMs: number,
+): Promise<MessageTable> {
+  const table = new MessageTable();
+  await eachEvent(run, (event) => {
+    if (event.e !== "send") return;
+    table.add(event);
+    for (const t of event.arrived) table.add({ t, e: "recv", m: event.m });
+  }, () => (table.messages.at(-1)?.sentMs ?? -Infinity) <= untilMs);
+  return table;
+}
+
+function isWhole(event: StoredEvent): boolean {
+  if (typeof event.t !== "number") return false;
+  if (event.e === "fault") return typeof event.kind === "string";
+  if (event.e !== "send") return typeof event.text === "string";
+  const { src, dest, body, arrived } = event;
+  return typeof src === "string" && typeof dest === "string" &&
+    body instanceof Object && Array.isArray(arrived);
+}
+
+/**
+ * Parses all lines with one call of `JSON.parse`, which is much faster. It
+ * falls back to single lines if one is damaged, or has numbers that
+ * `JSON.parse` would alter.
+ */
+function allParsed(lines: readonly string[]): unknown[] {
+  const text = `[${lines.join()}]`;
+  const all = isPlain(text) && orElse(() => JSON.parse(text), undefined);
+  return Array.isArray(all) && all.length === lines.length
+    ? all
+    : lines.map(tryParseExact);
+}
+
+function damaged(file: string, line: number): UnreadableRun {
+  return unreadable(file, `line ${line} of ${file} is damaged`);
+}
+
+function unreadable(file: string, problem: string): UnreadableRun {
+  const directory = dirname(file);
+  const isCutOff = basename(file) === MESSAGES_FILE && isIncomplete(directory);
+  return new UnreadableRun(
+    isCutOff ? `${problem}: ${incompleteText(directory)}` : problem,
+  );
+}
+
+/** Reads a file in chunks, and yields the complete lines of each chunk. */
+async function* linesOf(file: string): AsyncGenerator<string[]> {
+  const decoder = new TextDecoder();
+  const stream = createReadStream(file);
+  const closed = new Promise<void>((resolve) => stream.on("close", resolve));
+  let rest = "";
+  try {
+    for await (const piece of stream) {
+      const lines = decoder.decode(piece, { stream: true }).split("\n");
+      lines[0] = rest + lines[0];
+      rest = lines.pop()!;
+      if (rest.length > MAX_LINE) throw new Error("a line is too long");
+      yield lines;
+    }
+  } catch (error) {
+    const { message } = error as Error;
+    throw new UnreadableRun(`${file} can't be read: ${message}`);
+  } finally {
+    await closed; // Windows can't remove an open file
+  }
+  yield [rest];
+}

@@ -1,0 +1,51 @@
+/** Counts the requests that nodes answered with an error. Maelstrom allows those in a valid run. */
+import type { TestResult } from "../../runner/result.ts";
+import { groupBy } from "../../../util/group_by.ts";
+import { shortened } from "./node_error.ts";
+
+/** The requests of one type that got errors with one code. */
+export interface ErrorReplies {
+  type: string;
+  code: number | undefined;
+  count: number;
+  /** The code and the text of one of those errors. */
+  example: string;
+}
+
+export function errorRepliesOf(
+  { history, faults }: TestResult,
+): ErrorReplies[] {
+  // An operation also has an `error` after a timeout or a malformed reply.
+  const malformed = new Set(
+    faults.filter(({ kind }) => kind === "malformed-reply")
+      .flatMap(({ operations = [] }) => operations),
+  );
+  return joinErrorReplies(
+    history.flatMap(({ index, request, f, code, error, unanswered }) =>
+      error === undefined || unanswered || malformed.has(index) ? [] : {
+        type: request?.type ?? f,
+        code,
+        count: 1,
+        example: shortened(error),
+      }
+    ),
+  );
+}
+
+/**
+ * Adds up the counts of each type and code, and puts the largest first. The
+ * input's order doesn't matter, because the seeds of a search end in any order.
+ */
+export function joinErrorReplies(all: readonly ErrorReplies[]): ErrorReplies[] {
+  const sorted = all.toSorted((a, b) =>
+    a.type + a.example < b.type + b.example ? -1 : 1
+  );
+  const groups = groupBy(sorted, ({ type, code }) => `${type} ${code}`);
+  return [...groups.values()]
+    .map((group) => ({ ...group[0]!, count: totalOf(group) }))
+    .sort((a, b) => b.count - a.count);
+}
+
+export function totalOf(errors: readonly ErrorReplies[]): number {
+  return errors.reduce((sum, { count }) => sum + count, 0);
+}

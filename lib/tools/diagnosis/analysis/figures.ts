@@ -1,0 +1,104 @@
+/** The figures of a test, computed as Maelstrom computes them. */
+import {
+  type HistoryEntry,
+  requestsOf,
+} from "../../../testing/checkers/history.ts";
+import { propagationOf } from "../../../testing/checkers/propagation.ts";
+import type { Limits } from "../../../testing/maelstrom/challenges.ts";
+import { isComplete } from "../../runner/load.ts";
+import type { TestResult } from "../../runner/result.ts";
+import { tableOf } from "../../runner/trace.ts";
+
+/** Maelstrom's percentiles, as fractions. */
+export const POINTS = [0, 0.5, 0.95, 0.99, 1] as const;
+
+/** The value at each percentile. */
+export type Percentiles = Record<typeof POINTS[number], number>;
+
+/** The figures of a test. */
+export interface Figures {
+  operations: number;
+  /** The number of operations that succeeded, failed, or have an unknown outcome. */
+  ok: number;
+  fail: number;
+  info: number;
+  /** The number of all messages after the set-up. */
+  messages: number;
+  /** The number of messages between nodes, and with services. */
+  serverMessages: number;
+  /** `serverMessages` per operation. */
+  messagesPerOperation: number;
+  /** The time until the reply to a successful request. */
+  latenciesMs: Percentiles | undefined;
+  /** The time until all reads contained a value, in whole ms. */
+  stableLatenciesMs: Percentiles | undefined;
+  /** Maelstrom's counts of a set's values. A stale value is a stable one whose latency isn't 0. */
+  values?: { stable: number; stale: number; lost: number };
+}
+
+/** Computes the figures of a test. */
+export function figuresOf(
+  result: TestResult,
+  hasStableLatencies: boolean,
+): Figures {
+  const { history } = result;
+  const having = (status: string) =>
+    history.filter((entry) => entry.status === status);
+  const succeeded = having("ok");
+  const operations = requestsOf(history);
+  // A Kafka poll and its commit count as one operation, which fails if the
+  // commit does.
+  const [fail, info] = [having("fail").length, having("info").length];
+  return {
+    operations,
+    ok: operations - fail - info,
+    fail,
+    info,
+    messages: result.messageCount,
+    serverMessages: result.messagesBetweenNodes,
+    messagesPerOperation: tableOf(result).perRequest,
+    latenciesMs: percentiles(
+      succeeded.map(({ invokedAt, completedAt }) =>
+        Math.round((completedAt - invokedAt) * 1000) / 1000
+      ),
+    ),
+    stableLatenciesMs: undefined,
+    ...hasStableLatencies && isComplete(history) && figuresOfSet(history),
+  };
+}
+
+export function figuresOfSet(
+  history: readonly HistoryEntry[],
+): Pick<Figures, "stableLatenciesMs" | "values"> {
+  const { latenciesMs, lost } = propagationOf(history);
+  const wholeMs = latenciesMs.map(Math.floor);
+  const stale = wholeMs.filter((ms) => ms > 0).length;
+  return {
+    stableLatenciesMs: percentiles(wholeMs),
+    values: { stable: wholeMs.length, stale, lost },
+  };
+}
+
+/** Picks the value at the index `floor(count * point)`, without interpolation. */
+export function percentiles(
+  values: readonly number[],
+): Percentiles | undefined {
+  const { length } = values;
+  if (length === 0) return undefined;
+  const sorted = Float64Array.from(values).sort();
+  return Object.fromEntries(POINTS.map((point) => [
+    point,
+    sorted[Math.min(length - 1, Math.floor(length * point))],
+  ])) as Percentiles;
+}
+
+/** Returns the figures that a challenge may limit. */
+export function limitedFigures(
+  { messagesPerOperation, stableLatenciesMs }: Figures,
+): Record<keyof Limits, number | undefined> {
+  return {
+    messagesPerOperation,
+    medianLatencyMs: stableLatenciesMs?.[0.5],
+    maximumLatencyMs: stableLatenciesMs?.[1],
+  };
+}

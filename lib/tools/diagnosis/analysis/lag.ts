@@ -1,0 +1,65 @@
+/** The effect of Gyre's own delays on the figures of a test. */
+import type { Limits } from "../../../testing/maelstrom/challenges.ts";
+import type { Lag } from "../../runner/lag.ts";
+import type { TestOptions } from "../../runner/options.ts";
+import type { TestResult } from "../../runner/result.ts";
+
+/**
+ * Delays up to these limits affect the figures no more than random variation
+ * does.
+ */
+export const TOLERATED: Lag = { share: 0.03, longestMs: 60 };
+/**
+ * The looser limits for a verdict that shows no latencies. There, only the
+ * approximate number of requests matters.
+ */
+const TOLERATED_FOR_COUNTS: Lag = { share: 0.1, longestMs: Infinity };
+/**
+ * When Gyre lags, the nodes are delayed too, by an unknown amount. A figure
+ * must then be this many times its limit to count as a miss.
+ */
+const CLEAR_MISS = 1.5;
+
+/** A run in which Gyre's timers fired late because it lacked CPU time. */
+export interface LateRun extends Lag {
+  /** The number of requests before the final ones, and the number that the rate asks for. */
+  sent: number;
+  planned: number;
+  /** Whether the machine had CPU time to spare before and after the test. */
+  wasFree: boolean;
+}
+
+/**
+ * Returns `undefined` if Gyre was on time.
+ *
+ * @param hasLatencies Whether the verdict shows latencies.
+ */
+export function lateRunOf(
+  { lag, history }: TestResult,
+  { rate, timeLimitMs }: TestOptions,
+  wasFree: boolean,
+  hasLatencies: boolean,
+): LateRun | undefined {
+  if (lag === undefined) return undefined;
+  const { share, longestMs } = lag;
+  const tolerated = hasLatencies ? TOLERATED : TOLERATED_FOR_COUNTS;
+  if (share <= tolerated.share && longestMs <= tolerated.longestMs) return;
+  const sent = history.filter(({ final }) => !final).length;
+  const planned = Math.round(rate * timeLimitMs / 1000);
+  return { ...lag, sent, planned, wasFree };
+}
+
+/**
+ * Whether a figure is so far over its limit that Gyre's lag can't explain it.
+ * This applies only if the machine was otherwise idle: then the nodes' own
+ * traffic probably caused the lag, which must not excuse them.
+ */
+export function isClearMiss(
+  figure: keyof Limits,
+  value: number,
+  limit: number,
+  { share, longestMs, wasFree }: LateRun,
+): boolean {
+  const delayMs = figure === "messagesPerOperation" ? 0 : longestMs;
+  return wasFree && (value - delayMs) * (1 - share) >= CLEAR_MISS * limit;
+}

@@ -1,0 +1,50 @@
+/** Finds the crash or uncaught error of a node. */
+import type { NodeCrash, NodeErrors, TestResult } from "../../runner/result.ts";
+import type { TraceEvent } from "../../../testing/trace/event.ts";
+
+/** An exception or a panic, as a verdict quotes it. */
+export interface NodeError {
+  text: string;
+  /** Whether it has ended the process, and not only a thread. */
+  isCrash: boolean;
+}
+
+/** The number of characters to keep at each end of a long error. */
+const KEPT = 300;
+
+/** Returns the event in which the first process ended. */
+export function exitOf({ pipeEvents }: NodeErrors): TraceEvent | undefined {
+  return pipeEvents.find(({ e }) => e === "exit");
+}
+
+/** Returns the error that has ended a node, or else one of its threads. */
+export function nodeErrorOf(
+  errors: NodeErrors,
+): NodeError | undefined {
+  const { threadError } = errors;
+  const crash = exitOf(errors)?.text;
+  if (crash) return { text: crash, isCrash: true };
+  return threadError && { text: shortened(threadError.text), isCrash: false };
+}
+
+/** Returns a node's crash, unless Gyre has caused it: it ends a node that loops, and refuses some system calls. */
+export function crashOf(
+  { crash, looping, outcome }: TestResult,
+): NodeCrash | undefined {
+  return looping === undefined && outcome !== "unknown" ? crash : undefined;
+}
+
+/** Like {@linkcode nodeErrorOf}, but ignores an exit that Gyre has caused. */
+export function ownErrorOf(result: TestResult): NodeError | undefined {
+  return nodeErrorOf(crashOf(result) ? result : { ...result, pipeEvents: [] });
+}
+
+/**
+ * Cuts out the middle of a long error, because its source location may be at
+ * either end.
+ */
+export function shortened(text: string): string {
+  return text.length > 2 * KEPT
+    ? `${text.slice(0, KEPT)}…${text.slice(-KEPT)}`
+    : text;
+}

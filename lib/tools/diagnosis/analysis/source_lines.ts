@@ -1,0 +1,88 @@
+/** The lines of the user's code that the repeat of a failed run has shown: `lines` in `results.json`. */
+import type { Stack } from "../../languages/shared/observer.ts";
+import type { Place } from "../../languages/shared/place.ts";
+import type { Role } from "../../../testing/explain/pointers.ts";
+
+export interface SourceLines {
+  sent: SentBy[];
+  /** The lines that sent the most messages, if there were too many. */
+  frequent: FrequentLine[];
+  neverRan: Block[];
+  stuck: StuckAt[];
+  /** An error that has ended a task, if only the repeat shows it or its line. */
+  uncaught?: Uncaught | undefined;
+  /** The lines that took a lock, and returned without releasing it. */
+  unreleased?: { node: string; stack: Stack }[] | undefined;
+  /** Whether the repeat was in real time. */
+  isRealTime?: true | undefined;
+  /** Set if the lines come from a run with other messages than the stored one. */
+  fromOtherRun?: "all" | undefined;
+  /** The reason why some or all lines are missing. */
+  lack?: Lack | undefined;
+}
+
+export interface BlamedMessage {
+  role: Exclude<Role, "evidence" | "context">;
+  src: string;
+  /** Its number among the stored messages, or those of the other run. A rejected line has no number, receiver or type. */
+  m?: number;
+  dest?: string;
+  type?: string;
+  operation?: number | undefined;
+}
+
+export interface SentBy extends BlamedMessage {
+  stack: Stack;
+}
+
+export interface FrequentLine {
+  stack: Stack;
+  type: string;
+  count: number;
+  /** Its share of the messages between nodes, and with services. */
+  share: number;
+}
+
+/** Consecutive lines that never ran in any node. */
+export interface Block extends Place {
+  file: string;
+  line: number;
+  lastLine: number;
+  /** The line that opens the block, such as a condition. */
+  opener?: Place | undefined;
+}
+
+export interface StuckAt {
+  node: string;
+  /** Whether it was computing, and not waiting. */
+  isRunning: boolean;
+  stack: Stack;
+  /** The type of the request that it has sent just before. */
+  sent?: string;
+  /** The type of the request without a reply, if the stack is only that of its handler. */
+  handles?: string;
+}
+
+export interface Uncaught {
+  node: string;
+  text: string;
+  stack: Stack;
+}
+
+export type Lack =
+  /** Gyre has no observer for the language, or needs the source for it. */
+  | { kind: "language" | "source" }
+  | { kind: "virtual-time" | "build" | "error" | "tool"; reason: string }
+  /** The repeat did not fail in the same way, or was ended. */
+  | { kind: "passed" | "other-failure" | "no-verdict" | "slow" | "interrupted" }
+  /** The repeat had other messages, which don't prove the failed run's cause. */
+  | { kind: "no-cause" }
+  | { kind: "no-report" };
+
+/** The stacks of a run's messages. */
+export interface Senders {
+  /** Each starts with the call that tells its messages from others. */
+  stacks: readonly Stack[];
+  /** For each message, including those of the set-up: the index of its stack, if that is known. */
+  byMessage: readonly (number | undefined)[];
+}

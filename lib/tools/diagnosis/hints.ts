@@ -1,0 +1,121 @@
+/** The problems of a valid test: real bugs and risks that Maelstrom overlooks. */
+import type { Exercised } from "../runner/exercised.ts";
+import type { TestResult } from "../runner/result.ts";
+import { exitHints } from "../runner/samples/words.ts";
+import { groupBy } from "../../util/group_by.ts";
+import { listed } from "../../util/listed.ts";
+import type { Case } from "./case.ts";
+import { hangLines } from "./hang_hint.ts";
+import { mutualWaitNotes } from "./mutual_wait.ts";
+import { hintOf } from "./notes.ts";
+import type { Note } from "./words/note.ts";
+import { shown } from "../../testing/explain/phrases.ts";
+import { MAX_SHOWN, rejectionsOf } from "./words/problem_words.ts";
+import { raceLines, threadErrorText, waitLines } from "./words/thread_lines.ts";
+
+/** The note for a search in which no partition dropped a message. */
+export const NOTHING_CUT =
+  "The partitions never cut a message, so they had no effect. They separate nodes from each other, but not from clients or services.";
+
+/** The lines of a hint: a sentence, and then any evidence, such as a node's output. */
+type Hint = readonly string[];
+
+/** Returns the hints that show a mistake in a valid test. They fail it with `--strict`. */
+export function hintsOf({ result, causes }: Case): Note[] {
+  return [
+    ...rejectionsOf(result.faults).flatMap((lines) => hint("output", lines)),
+    ...causes.map(hintOf),
+    ...checkHints(result).slice(0, MAX_SHOWN),
+    ...hint("final-read", finalReadHint(result)),
+    ...hint("data-race", unindented(raceLines(result))),
+  ];
+}
+
+export function hint(kind: string, [text, ...rows]: Hint): Note[] {
+  return text ? [{ label: "Hint", kind, text, rows }] : [];
+}
+
+/**
+ * Returns the hints that are only warnings. They don't prove a
+ * mistake, so they don't fail a test even with `--strict`, unless `stuckOf`
+ * finds a node.
+ */
+export function cautionsOf(result: TestResult): Note[] {
+  const { threadError: error } = result;
+  const hang = hangLines(result);
+  return [
+    ...hint("exit", exitHints(result.samples ?? [])),
+    ...hint("held-back", heldBackHint(result)),
+    ...hint("slowed-loop", slowedLoopHint(result)),
+    ...hint("thread-error", error ? [threadErrorText(error)] : []),
+    ...mutualWaitNotes(result, "Hint"),
+    ...hint("stuck", hang.length > 0 ? hang : blockedHint(result)),
+  ];
+}
+
+/**
+ * Returns a hint if the nodes of one or more valid runs don't seem to replicate
+ * their writes.
+ */
+export function replicationHints(exercised: Exercised): string[] {
+  return exercised.lacksReplication
+    ? [
+      `no node ever read another node's write, although ${exercised.chances} reads asked for a key that another node had written last. The checks accept nodes without replication, so make sure that yours pass their writes on`,
+    ]
+    : [];
+}
+
+/** Shows the blocked threads of a node that left a final request unanswered. */
+function blockedHint({ stacks = [], history }: TestResult): Hint {
+  const blocked = stacks.find(({ node, waits }) =>
+    waits.length > 0 &&
+    history.some((one) => one.node === node && one.final && one.unanswered)
+  );
+  if (blocked === undefined) return [];
+  const [heading, ...rows] = unindented(waitLines(blocked));
+  return [
+    `${blocked.node} may be stuck, as it left a request unanswered. ${heading}`,
+    ...rows,
+  ];
+}
+
+function unindented(lines: readonly string[]): string[] {
+  return lines.map((line) => line.trim());
+}
+
+function slowedLoopHint({ slowedLoop }: TestResult): Hint {
+  if (slowedLoop === undefined) return [];
+  const { node, type, store, tries } = slowedLoop;
+  return [
+    `${node} retried a failing "${type}" to ${store} ${tries} times in quick succession. Gyre slowed that loop down, so expect more messages in real time`,
+  ];
+}
+
+function heldBackHint({ heldBack }: TestResult): Hint {
+  if (heldBack === undefined) return [];
+  const { src, dest, body: { type } } = heldBack;
+  return [
+    `${src} sent ${
+      shown(type)
+    } to ${dest} before ${dest} had answered "init". Gyre held it back, but Maelstrom doesn't: make sure that a node handles other messages only after "init"`,
+  ];
+}
+
+/** Returns the first problem found by each check that is stricter than Maelstrom's. */
+export function checkHints({ hints }: TestResult, ending = ""): Note[] {
+  return [...groupBy(hints, ({ check }) => check)].flatMap(([check, [first]]) =>
+    hint(check, (first!.text + ending).split("\n"))
+  );
+}
+
+function finalReadHint({ history }: TestResult): Hint {
+  const refused = history.filter(({ final, f, status }) =>
+    final && f === "read" && status !== "ok"
+  );
+  const nodes = [...new Set(refused.map(({ node }) => node))].sort();
+  if (nodes.length === 0) return [];
+  const { code, error = "no reply" } = refused[0]!;
+  const verb = code === undefined ? "did not answer" : "failed";
+  const reads = nodes.length === 1 ? "its last read" : "their last reads";
+  return [`${listed(nodes)} ${verb} ${reads}: ${error}`];
+}

@@ -1,0 +1,121 @@
+/** The statements below the headline of a run that is not valid. */
+import { runtimeAt } from "../process/stack_signals.ts";
+import { USAGE } from "../runner/log_errors.ts";
+import type { TestResult } from "../runner/result.ts";
+import { allAdvice } from "../languages/runtimes.ts";
+import { exitOf } from "./analysis/node_error.ts";
+import { remedyOf } from "./analysis/remedies.ts";
+import { firstStuck } from "./analysis/stuck.ts";
+import type { Case } from "./case.ts";
+import { ALL_RULES } from "../../testing/explain/causes/programs.ts";
+import type { AnyCause } from "../../testing/explain/detectors/cause.ts";
+import { mutualWaitNotes } from "./mutual_wait.ts";
+import type { Trail } from "./trail/trail.ts";
+import { fixNotes, fixText } from "./words/fix_words.ts";
+import type { Note } from "./words/note.ts";
+import {
+  preciseSeconds,
+  seconds,
+  textOf,
+  typeText,
+} from "../../testing/explain/phrases.ts";
+import { switchNote } from "./words/switch_lines.ts";
+import {
+  raceLines,
+  stacksLines,
+  threadErrorNotes,
+} from "./words/thread_lines.ts";
+
+/** The advice for a program that has printed its usage. */
+export const HOW_TO_PASS =
+  "To pass arguments or variables, test one challenge at a time: gyre test 1 --bin PROGRAM --env NAME=VALUE -- ARGUMENTS";
+
+const DATA_RACE =
+  "two threads used the same memory, at least one of them wrote it, and no lock or channel ordered them.";
+const OTHER_RACE = "a data race, which may be a separate bug.";
+
+export function failureNotes(run: Case, bin: string): Note[] {
+  const { result, causes } = run;
+  const { threadSwitch, looping } = result;
+  const stacks = firstStuck(result);
+  const rank = ({ kind }: AnyCause) => Number(ALL_RULES[kind].label === "Hint");
+  return [
+    ...lossNotes(run.trail),
+    ...causes.toSorted((a, b) => rank(a) - rank(b)).flatMap((cause) =>
+      causeNotes(cause, result)
+    ),
+    ...mutualWaitNotes(result, "Seen"),
+    ...threadSwitch ? [switchNote(threadSwitch)] : [],
+    ...threadErrorNotes(result),
+    ...languageNotes(run, bin),
+    ...adviceNotes(run),
+    ...stacks ? [{ text: "", evidence: stacksLines(stacks, looping) }] : [],
+    ...raceNotes(run),
+  ];
+}
+
+/** Returns the statement of a cause, and its fix. */
+export function causeNotes(cause: AnyCause, result?: TestResult): Note[] {
+  const { kind, isFact, remedy } = cause;
+  const { label, words } = ALL_RULES[kind];
+  const timeOf = result ? preciseSeconds : seconds;
+  if (label === undefined) return [];
+  if (label === "Hint") return [hintOf(cause)];
+  const text = `${textOf(words(cause), timeOf)}.`;
+  return [
+    { label: isFact ? "Seen" : label, kind, text },
+    ...fixNotes(remedy, result?.causes !== undefined),
+  ];
+}
+
+/** Describes a cause and its fix in one line. */
+export function hintOf(cause: AnyCause): Note {
+  const { kind, remedy } = cause;
+  const sentence = textOf(ALL_RULES[kind].words(cause), seconds);
+  const fix = remedy ? ` Fix: ${fixText(remedy)}.` : "";
+  return { label: "Hint", kind, text: `${sentence}.${fix}` };
+}
+
+/** States that messages to the node were lost for good. */
+function lossNotes({ losses }: Trail): Note[] {
+  if (!losses?.isFinal) return [];
+  const { messages: { 0: first, length }, sum } = losses;
+  const what = `${typeText(first)} message`;
+  const [lost, whose] = length === 1
+    ? [`a ${what} to ${first!.dest} was`, "Its amount is"]
+    : [`${length} ${what}s to ${first!.dest} were`, "Their amounts add up to"];
+  const amount = sum ? ` ${whose} the missing ${sum}.` : "";
+  const text = `${lost} lost, and never sent again.${amount}`;
+  return [{ label: "Seen", kind: "lost-inputs", text }];
+}
+
+/** Names a pitfall of the program's own language. */
+function languageNotes({ result, causes }: Case, bin: string): Note[] {
+  const pitfall = result.faults[0]?.pitfall ??
+    (causes.some(({ kind }) => kind === "rounded-id") && "rounding");
+  const text = pitfall && runtimeAt(bin)?.advice?.[pitfall];
+  return text ? [{ label: "Hint", text }] : [];
+}
+
+/** Returns the fix for a mistake that the problem itself names. */
+function adviceNotes(run: Case): Note[] {
+  const { problem: { kind, nodes }, history, result } = run;
+  const crash = exitOf(result)?.text ?? "";
+  if (history.length === 0 && USAGE.test(crash)) return [{ text: HOW_TO_PASS }];
+  // A node that never answered "init" may have caught its error, and logged it.
+  const error = kind === "no-set-up"
+    ? result.warnings[nodes?.[0] ?? ""]
+    : crash;
+  const [fix] = allAdvice("fixFor").flatMap((find) => find(error ?? "") ?? []);
+  return fix
+    ? [{ label: "Fix", kind: "known-error", text: `${fix}.` }]
+    : fixNotes(remedyOf(run));
+}
+
+function raceNotes({ result, problem }: Case): Note[] {
+  const race = { kind: "data-race", evidence: raceLines(result) };
+  if (race.evidence.length === 0) return [];
+  return problem.kind === race.kind
+    ? [{ ...race, label: "Cause", text: DATA_RACE }]
+    : [{ ...race, label: "Also", text: OTHER_RACE }];
+}

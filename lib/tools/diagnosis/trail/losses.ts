@@ -1,0 +1,122 @@
+/** Finds the messages that a node never got before it returned a wrong result. */
+import type { FindingKind } from "../../../testing/checkers/facts.ts";
+import type { HistoryEntry } from "../../../testing/checkers/history.ts";
+import { groupBy } from "../../../util/group_by.ts";
+import { amountOf } from "../../../testing/explain/detectors/stores.ts";
+import { wrongValuesOf } from "../../../testing/explain/messages/focus.ts";
+import {
+  isBetweenNodes,
+  isClient,
+  isLost,
+  type TracedMessage,
+} from "../../../testing/explain/messages/message.ts";
+import { hasData, holds } from "../../../testing/explain/messages/relevance.ts";
+import type { Subject } from "../../../testing/explain/messages/subject.ts";
+
+/** The problems in which a result lacks something that a peer may have sent. */
+const LACKS: readonly (FindingKind | undefined)[] = [
+  "missing-values",
+  "stale-read",
+  "disagreement",
+];
+
+export interface Losses {
+  /** They have one type and one receiver. */
+  messages: readonly TracedMessage[];
+  /** Whether none was sent again, and no later message can have replaced them. */
+  isFinal: boolean;
+  /** The amount that a counter lacks, if one of their fields adds up to it. */
+  sum?: number | undefined;
+}
+
+export function lossesOf(
+  entry: HistoryEntry,
+  subject: Subject,
+): Losses | undefined {
+  const {
+    table,
+    problem: { kind, keys: [key] = [], values: [result, least] = [] },
+  } = subject;
+  // A loss explains only a result that lacks something.
+  const lacks = kind === "wrong-sum"
+    ? Number(result) < Number(least)
+    : LACKS.includes(kind);
+  if (!lacks) return undefined;
+  const { m: last } = table.replyTo(entry)!;
+  const sent = table.internal.filter((one) =>
+    one.m < last && one.dest === entry.node && isBetweenNodes(one) &&
+    hasData(one)
+  );
+  const relevant = key === undefined ? [sent] : wrongValuesOf(subject)
+    .map((value) => sent.filter(({ body }) => holds(body, key, value)))
+    .filter((carriers) => carriers.every(isLost));
+  const all = relevant.flatMap((messages) =>
+    [...groupBy(messages, ({ body }) => body.type).values()]
+      .flatMap((ofType) => lossesAmong(ofType, entry, subject) ?? [])
+  );
+  return all.find(({ isFinal }) => isFinal) ?? all[0];
+}
+
+/** @param sent The messages of one type to the node. */
+function lossesAmong(
+  sent: readonly TracedMessage[],
+  { final }: HistoryEntry,
+  subject: Subject,
+): Losses | undefined {
+  const all = sent.filter(isLost);
+  if (all.length === 0) return undefined;
+  const sum = sumOf(all, subject);
+  const arrived = groupBy(sent.filter((one) => !isLost(one)), ({ src }) => src);
+  const lastTwoAfter = ({ src, m }: TracedMessage) =>
+    (arrived.get(src) ?? []).slice(-2).filter((later) => later.m > m);
+  // A peer that keeps repeating one message sends its whole state.
+  const isMadeUpFor = (one: TracedMessage) => {
+    const [before, last] = lastTwoAfter(one);
+    const { table } = subject;
+    return last && table.contentOf(before!) === table.contentOf(last);
+  };
+  // Any later message may have the whole state, unless the sum shows otherwise.
+  const lost = sum ? all : all.filter((one) => !isMadeUpFor(one));
+  const lasting = sum
+    ? all
+    : all.filter((one) => lastTwoAfter(one).length === 0);
+  if (lost.length === 0) return undefined;
+  // Before the final read, a node may still be about to repeat them.
+  const isFinal = final && lasting.length > 0 &&
+    !lasting.some(repeatedLike(lost[0]!, subject));
+  return isFinal
+    ? { messages: lasting, sum, isFinal }
+    : { messages: lost, isFinal };
+}
+
+/** Returns a test for whether a message like this one has a copy. The first reaction to a client's request is none. */
+function repeatedLike(
+  { dest, body: { type } }: TracedMessage,
+  { table }: Subject,
+): (message: TracedMessage) => boolean {
+  const sent = table.internal.filter((one) =>
+    one.dest === dest && one.body.type === type
+  );
+  const keyOf = (one: TracedMessage) => `${one.src} ${table.contentOf(one)}`;
+  const repeated = new Set<string>();
+  for (const [key, same] of groupBy(sent, keyOf)) {
+    const requests = same.map(({ after }) => table.at(after))
+      .filter((one) =>
+        one && isClient(one.src) && !table.operationOf(one)?.final
+      );
+    if (same.length > Math.max(1, new Set(requests).size)) repeated.add(key);
+  }
+  return (message) => repeated.has(keyOf(message));
+}
+
+function sumOf(
+  lost: readonly TracedMessage[],
+  { table, problem: { kind, values: [result, least, most] = [] } }: Subject,
+): number | undefined {
+  if (kind !== "wrong-sum" || least !== most) return undefined;
+  const missing = Number(least) - Number(result);
+  const payloads = lost.map((one) => table.payloadOf(one));
+  const addsUp = (field: string) =>
+    amountOf(payloads.map((payload) => payload[field])) === missing;
+  return Object.keys(payloads[0]!).some(addsUp) ? missing : undefined;
+}

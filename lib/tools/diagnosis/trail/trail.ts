@@ -1,0 +1,70 @@
+/** Follows a wrong result one step back through the messages. It only observes, and proves no cause. */
+import type { HistoryEntry } from "../../../testing/checkers/history.ts";
+import type { Mark } from "../../../testing/explain/pointers.ts";
+import { mark } from "../../../testing/explain/causes/rule.ts";
+import { Stores } from "../../../testing/explain/detectors/stores.ts";
+import { writersOf } from "../../../testing/explain/messages/focus.ts";
+import type { Subject } from "../../../testing/explain/messages/subject.ts";
+import { callMarks } from "./calls.ts";
+import { inputMarks } from "./inputs.ts";
+import { type Losses, lossesOf } from "./losses.ts";
+import { firstExcess, firstImbalance } from "./sums.ts";
+
+export interface Trail {
+  /** The operations that it passes, beyond those of the problem. */
+  operations: readonly HistoryEntry[];
+  /** Its messages, by importance. */
+  marks: readonly Mark[];
+  losses?: Losses | undefined;
+}
+
+export const NO_TRAIL: Trail = { operations: [], marks: [] };
+
+export function trailOf(subject: Subject): Trail {
+  const { table, operations } = subject;
+  const excess = firstExcess(subject);
+  const first = excess?.read ?? operations[0];
+  if (first === undefined || !table.replyTo(first)) return NO_TRAIL;
+  const stores = new Stores(subject);
+  const replyOf = (entry: HistoryEntry, label?: string) =>
+    mark(table.replyTo(entry), "reply", { operation: entry.index, label });
+  const callsOf = (entry: HistoryEntry) => callMarks(entry, subject, stores);
+  const imbalance = firstImbalance(subject, stores);
+  if (imbalance) {
+    const { addition, stored } = imbalance;
+    const { decisive, others } = callsOf(addition);
+    const reply = replyOf(addition, `it changed the stored sum by ${stored}`);
+    return {
+      operations: [addition],
+      marks: [...decisive, ...reply, ...others],
+    };
+  }
+
+  const writers = writersOf(subject).filter((one) => !operations.includes(one));
+  const losses = excess ? undefined : lossesOf(first, subject);
+  const lost = losses
+    ? mark(losses.messages[0], "missed", { more: losses.messages.length - 1 })
+    : [];
+  const inputs = inputMarks(first, subject);
+  const own = callsOf(first);
+  const others = [...operations.slice(1), ...writers];
+  const theirs = others.map(callsOf);
+  return {
+    operations: excess ? [first] : writers,
+    losses,
+    marks: [
+      ...losses?.isFinal ? lost : [],
+      ...inputs.withValue,
+      ...own.decisive,
+      ...replyOf(first, excess && `only ${excess.most} had been added`),
+      ...own.others.slice(0, 1),
+      ...theirs.flatMap(({ decisive }) => decisive),
+      ...own.others.slice(1),
+      ...inputs.latest,
+      ...others.flatMap((one) => replyOf(one)),
+      ...lost,
+      ...own.earlier,
+      ...theirs.flatMap(({ others }) => others),
+    ],
+  };
+}

@@ -1,0 +1,106 @@
+/** Puts remedies into words. */
+import type { Remedy } from "../../../testing/explain/detectors/cause.ts";
+import type { Note } from "./note.ts";
+
+/** Formats a duration, with a fraction only if it is very short. */
+function duration(ms: number): string {
+  return `${ms < 10 ? Number(ms.toPrecision(2)) : Math.round(ms)} ms`;
+}
+
+/**
+ * Returns the text after "Fix:", without a full stop.
+ *
+ * @param usesLibrary Whether the node is written with Gyre's library.
+ */
+export function fixText(remedy: Remedy, usesLibrary = false): string {
+  switch (remedy.kind) {
+    case "repeat":
+      return "wait for each acknowledgement with a timeout, and repeat the message until one comes, but don't let the client wait for that";
+    case "keep-repeating":
+      return `${remedy.node} stopped after ${remedy.tries} tries, although nothing had acknowledged the value${
+        remedy.followsOtherReply
+          ? ". It had just got the reply to another message: check what an acknowledgement removes, and what else ends the retries"
+          : ": go on until an acknowledgement comes"
+      }`;
+    case "repeat-on-timer":
+      return `${remedy.node} was idle for ${
+        duration(remedy.ms)
+      }, and repeated the value only when its next input came: retry on a timer`;
+    case "send-sooner":
+      return `${remedy.node} kept the value for ${
+        duration(remedy.ms)
+      }: pass values on sooner`;
+    case "wait-for-reply":
+      return `${remedy.node} repeats a message after ${
+        duration(remedy.everyMs)
+      }, but its reply takes ${
+        duration(remedy.replyMs)
+      }: raise the timeout or the interval`;
+    case "repeat-less":
+      return `${remedy.node} repeats a message every ${
+        duration(remedy.everyMs)
+      }${
+        remedy.isAnswered ? ", even after its reply: stop then, or" : ":"
+      } repeat it less often`;
+    case "forward-once":
+      return "pass a message on only the first time";
+    case "ignore-replies":
+      return "don't answer replies or errors, not even those of an unknown type";
+    case "reply-first":
+      return "reply to the client first, and pass the value on in the background";
+    case "keep-numbers":
+      return "return the values as numbers";
+    case "share-counts":
+      return "keep one count per node, and let each node send its own to all others again and again";
+    case "use-cas":
+      return "replace that write with a cas from the value that was read, and start again if it fails";
+    case "repeat-cas":
+      return "acknowledge an addition only when a cas from the current value has succeeded, however many tries that takes";
+    case "read-again":
+      return "read the value again before each repeat of the cas";
+    case "check-from":
+      return "'from' must equal the key's current value, also in its type. If the key is a lock, release it on every path";
+    case "sync":
+      return usesLibrary
+        ? "seq-kv may return old values: read with { sync: true }"
+        : "seq-kv may return old values: before each read, write a value that no node has written before to a spare key, such as the node's id with a counter";
+    case "use-lin-kv":
+      return "lww-kv loses writes: use lin-kv";
+    case "start-empty":
+      return "error 20 only says that a key has no value yet: continue with an empty one, such as 0";
+    case "create-key":
+      return `a cas got error 20, because its key has no value yet: ${
+        usesLibrary
+          ? "use kv.update, or kv.createIfNotExists"
+          : "set 'create_if_not_exists', or with Gyre's library use kv.update"
+      }`;
+    case "own-ids":
+      return `different nodes make the same ids: build each id from the 'node_id' from "init", a separator and a counter, as in "n1-7"`;
+    case "id-as-string":
+      return "return the id as a string";
+    case "new-msg-id":
+      return "give each request a new 'msg_id'";
+    case "copy-msg-id":
+      return "'in_reply_to' must be the request's 'msg_id'";
+    case "swap-addresses":
+      return "swap the request's 'src' and 'dest'";
+    case "add-type":
+      return "put a 'type' into the body of each message";
+    case "answer-at-once":
+      return "answer each line at once. Either the program doesn't flush stdout after each line, or it waits for the end of stdin";
+    case "end-line":
+      return "end each message with a line break";
+    case "read-unbuffered":
+      return "that line came together with another, so it may have waited in a buffer, where select() and poll() don't see it. If you use those, read stdin without a buffer";
+  }
+}
+
+/** Returns the note "Fix", if there is a remedy. */
+export function fixNotes(
+  remedy: Remedy | undefined,
+  usesLibrary = false,
+): Note[] {
+  if (remedy === undefined) return [];
+  const text = `${fixText(remedy, usesLibrary)}.`;
+  return [{ label: "Fix", kind: remedy.kind, text }];
+}

@@ -1,0 +1,71 @@
+/** Says what a valid test has shown, and what it hasn't. */
+import type { Limits } from "../../../testing/maelstrom/challenges.ts";
+import type { Gap } from "../../../testing/maelstrom/gaps.ts";
+import type { TestResult } from "../../runner/result.ts";
+import { listed } from "../../../util/listed.ts";
+import type { Summary } from "../analysis/summary.ts";
+
+const MISSING: Readonly<Record<Exclude<Gap["kind"], "no-final-read">, string>> =
+  {
+    "no-request": "no request was sent",
+    "no-write": "no acknowledged request changed anything",
+    "no-read": "no request read what another one had written",
+    "one-id": "there is only one id",
+    "no-rules": "Elle has no rules for this consistency model",
+  };
+
+/** The name of each figure. */
+export const FIGURE_NAMES: Readonly<Record<keyof Limits, string>> = {
+  messagesPerOperation: "messages per operation",
+  medianLatencyMs: "median latency",
+  maximumLatencyMs: "maximum latency",
+};
+
+/** Describes a gap in a few words. */
+export function gapText(gap: Gap): string {
+  if (gap.kind !== "no-final-read") return MISSING[gap.kind];
+  const { type, nodes: { length }, of, isSilent } = gap;
+  if (length < of) {
+    const verb = isSilent ? "answered no" : "had no successful";
+    return `${length} of ${of} nodes ${verb} final ${type}`;
+  }
+  return isSilent
+    ? `no node answered its final ${type}`
+    : `no final ${type} succeeded`;
+}
+
+/**
+ * Returns the text of a valid test's headline.
+ *
+ * @param claim The workload's summary. It holds only for the nodes whose final requests succeeded.
+ */
+export function shownText(gap: Gap | undefined, claim: string): string {
+  if (gap === undefined) return claim;
+  if (gap.kind !== "no-final-read") {
+    return `${gapText(gap)}, so this run proves little`;
+  }
+  const rest = gap.nodes.length < gap.of
+    ? `. ${claim.charAt(0).toUpperCase()}${claim.slice(1)}`
+    : "";
+  return `${gapText(gap)}, which Maelstrom's checks miss${rest}`;
+}
+
+/** Names the cases that a passed run was too short for, if there are any. */
+export function missedCases({ findings }: TestResult): string[] {
+  const cases = findings
+    .filter(({ outcome, kind }) => outcome === "pass" && kind === "unchecked")
+    .map(({ text }) => text);
+  return cases.length > 0
+    ? [`${listed(cases)}, as this run had too few requests`]
+    : [];
+}
+
+/** Says why a valid run has not passed. */
+export function shortfallText({ undecided, limits }: Summary): string {
+  if (undecided) return "the run is valid, but the limits can't be judged";
+  const misses = limits.filter(({ met, doubtful }) => !met && !doubtful)
+    .map(({ figure }) => FIGURE_NAMES[figure]);
+  return misses.length > 0
+    ? `the run is valid, but misses the limit on ${listed(misses)}`
+    : "the run is valid, but --strict allows no hints";
+}

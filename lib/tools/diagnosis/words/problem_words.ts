@@ -1,0 +1,111 @@
+/** The problems of a run in words. */
+import type {
+  Finding,
+  HistoryEntry,
+} from "../../../testing/checkers/history.ts";
+import { OUTPUT_CHECK } from "../../runner/conclusion.ts";
+import type { Fault } from "../../runner/network.ts";
+import type { TestResult } from "../../runner/result.ts";
+import { canonical } from "../../../util/canonical.ts";
+import { groupBy } from "../../../util/group_by.ts";
+import { plural } from "../../../util/plural.ts";
+import { problemsOf, silentNode } from "../analysis/problems.ts";
+import { entriesOf } from "../../../testing/explain/messages/subject.ts";
+import { MAX_LINE } from "../../../testing/explain/phrases.ts";
+
+/** The maximum number of problems, and of hints from checks. */
+export const MAX_SHOWN = 5;
+
+export interface ProblemWords {
+  /** The lines of the first problem, and the facts that concern the whole run. */
+  first: string[];
+  /** The lines of some further problems. */
+  others: string[];
+  /** The number of all further problems. */
+  count: number;
+}
+
+/** Rejected output comes before the checkers' findings, because it loses replies and so may have caused them. */
+export function problemWords(result: TestResult): ProblemWords {
+  const { failure, faults, history, warnings } = result;
+  const problems = problemsOf(result);
+  const [first] = problems;
+  const isCrash = failure !== undefined && first === undefined;
+  // These findings would only repeat the wrong output.
+  const isRepeat = ({ check, kind, type }: Finding) =>
+    check === OUTPUT_CHECK ||
+    kind === "none-succeeded" && type === faults[0]?.type;
+  const { listed, unlisted } = first?.check === "set" &&
+      first.kind === "missing-values"
+    ? { listed: [[describeMissing(first, history)]], unlisted: 0 }
+    : listOf(problems.filter((one) => !isRepeat(one)));
+  const [lines = [], ...others] = [
+    ...isCrash ? [[failure]] : [],
+    ...rejectionsOf(faults),
+    ...listed,
+  ];
+  if (result.outcome === "invalid" && failure !== undefined) {
+    lines.push(
+      `The test ended early (${failure}), so only the replies until then were checked.`,
+    );
+  }
+  if (result.stoppedEarly && first?.outcome === "unknown" && isRepeat(first)) {
+    lines.push(`So far, ${first.text}.`);
+  }
+  const isUnanswered = first?.kind === "no-final-read" || silentNode(result);
+  const node = [first?.nodes?.[0] ?? "", ...Object.keys(warnings)].find((id) =>
+    id in warnings
+  );
+  if (isUnanswered && node !== undefined && !result.threadError) {
+    lines.push(`The log of ${node}: ${warnings[node]!.slice(0, MAX_LINE)}`);
+  }
+  const rest = unlisted > 0 ? [`and ${plural(unlisted, "other problem")}`] : [];
+  return {
+    first: lines,
+    others: [...others.flat(), ...rest],
+    count: others.length + unlisted,
+  };
+}
+
+/** Returns the lines of each of the first problems, and the number of the others. */
+function listOf(
+  problems: readonly Finding[],
+): { listed: string[][]; unlisted: number } {
+  const own = problems.filter(({ unlisted }) => unlisted === undefined);
+  const texts = [...new Set(own.map(({ text }) => text))];
+  const shown = texts.slice(0, MAX_SHOWN);
+  const unlisted = texts.length - shown.length +
+    problems.reduce((sum, { unlisted = 0 }) => sum + unlisted, 0);
+  // A text can have several lines: it may list a cycle, or come from a user's
+  // own check. Drop trailing colons, as callers end the first line with a period.
+  return { listed: shown.map((text) => text.split(/:?\n/)), unlisted };
+}
+
+function describeMissing(
+  { nodes, values = [], operations = [] }: Finding,
+  history: readonly HistoryEntry[],
+): string {
+  const [read] = entriesOf(history, operations);
+  const untilMs = read?.final === false ? read.invokedAt : Infinity;
+  const adds = history.filter(({ f, status, completedAt }) =>
+    f === "add" && status === "ok" && completedAt <= untilMs
+  );
+  const who = read?.final === false
+    ? `no final read succeeded, so the last other one counts: operation ${read.index}, a read of ${read.node},`
+    : nodes![0];
+  const acknowledged = new Set(adds.map(({ value }) => canonical(value)));
+  // A value also counts once a read has returned it.
+  const what = values.every((value) => acknowledged.has(canonical(value)))
+    ? `${values.length} of ${plural(adds.length, "acknowledged message")}`
+    : `${plural(values.length, "message")} that had been acknowledged or read`;
+  return `${who} is missing ${what}, for example ${canonical(values[0])}`;
+}
+
+/** Describes the first rejected output of each kind, followed by the line that the node printed. */
+export function rejectionsOf(faults: readonly Fault[]): string[][] {
+  return [...groupBy(faults, ({ kind }) => kind).values()].map((group) => {
+    const [{ text, line }] = group as [Fault];
+    const more = group.length > 1 ? ` (${group.length} times)` : "";
+    return [text + more, ...line === "" ? [] : [line.slice(0, MAX_LINE)]];
+  });
+}

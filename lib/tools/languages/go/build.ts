@@ -1,0 +1,272 @@
+/** Builds a package or a file of Go. */
+import { existsSync, readFileSync } from "node:fs";
+import { dirname, join, resolve, sep } from "node:path";
+import { EMBEDDED } from "../../../util/embedded.ts";
+import type { Compiler, Source, Target } from "../runtime.ts";
+import {
+  BuildFailure,
+  InterruptedBuild,
+  onlyProgram,
+  runTool,
+} from "../shared/toolchain.ts";
+import { filesWithCounters } from "./counters.ts";
+import { withOverlay } from "./overlay.ts";
+import { filesWithHeldLocks, filesWithSwitches } from "./switches.ts";
+import {
+  libraryFiles,
+  missingFunction,
+  replaceableRoot,
+} from "./wasm_library.ts";
+
+const WASM = { GOOS: "wasip1", GOARCH: "wasm" };
+const WASM_COMMAND = "GOOS=wasip1 GOARCH=wasm go build";
+/** No optimization or inlining, and the real paths of the source, whatever `GOFLAGS` says. */
+const DEBUG_FLAGS = ["-gcflags=all=-N -l", "-ldflags=", "-trimpath=false"];
+/** The template with which `go list` prints the paths of the files in a package `main`. */
+const MAIN_FILES =
+  '{{if eq .Name "main"}}{{range .GoFiles}}{{$.Dir}}/{{.}}{{"\\n"}}{{end}}{{end}}';
+const LOCK = /\bR?Lock\(\)/;
+const SETTINGS = [
+  "GOHOSTOS",
+  "GOHOSTARCH",
+  "GOMOD",
+  "GOMODCACHE",
+  "GOROOT",
+  "GOWORK",
+] as const;
+
+type Settings = Record<typeof SETTINGS[number], string>;
+
+export const compiler: Compiler = {
+  files: /\.go$/,
+  main: /^\uFEFF?package main\b[^]*^func\s+main\s*\(/m,
+  manifests: ["go.mod", "go.work"],
+  wasmCommand: WASM_COMMAND,
+  build,
+};
+
+/** A program that doesn't build with the probe goes without. */
+async function build(
+  source: Source,
+  target: Target,
+  output: string,
+  isProbed: boolean,
+): Promise<string> {
+  const command = await buildTarget(source, target, output, isProbed).catch(
+    async (error) => {
+      if (!isProbed || !(error instanceof BuildFailure)) throw error;
+      const plain = await buildTarget(source, target, output, false);
+      return `${plain} but without a probe (adding it failed: ${
+        reasonOf(error)
+      })`;
+    },
+  );
+  const missing = target.startsWith("wasm") && missingFunction(output);
+  if (!missing) return command;
+  throw new BuildFailure(
+    "go",
+    `it uses ${missing}, which needs a native build`,
+  );
+}
+
+function reasonOf({ output }: BuildFailure): string | undefined {
+  return output.split("\n").find((line) => line[0] !== "#");
+}
+
+/** The target "race" falls back to "plain", and "wasm-with-switches" to "wasm". An observed one may only count lines. */
+async function buildTarget(
+  source: Source,
+  target: Target,
+  output: string,
+  isProbed: boolean,
+): Promise<string> {
+  const isWasm = target.startsWith("wasm");
+  const settings: Settings = JSON.parse(
+    await runTool(source, ["go", "env", "-json", ...SETTINGS]),
+  );
+  // The user's own variables may be set for another system.
+  const host = { GOOS: settings.GOHOSTOS, GOARCH: settings.GOHOSTARCH };
+  const env = {
+    ...isWasm ? WASM : host,
+    ...await isOutsideWorkspace(source, settings) && { GOWORK: "off" },
+  };
+  const choices = await inputsOf(source, env, isManifest(settings.GOMOD));
+  const root = isWasm
+    ? replaceableRoot(settings.GOROOT, settings.GOMODCACHE)
+    : settings.GOROOT;
+  const library = isWasm ? libraryFiles(root) : new Map<string, string>();
+  // A change of toolchain would reset GOROOT.
+  const linked = root !== settings.GOROOT &&
+    { GOROOT: root, GOTOOLCHAIN: "local" };
+  const compile = (kind?: Target) =>
+    withFirstThatBuilds(choices, async (inputs) => {
+      const isList = inputs[0]!.endsWith(".go");
+      const folder = isList ? dirname(inputs[0]!) : inputs[0]!;
+      const probe = `${folder}/gyre_probe.go`;
+      const files: Map<string, string> = kind === "wasm-with-switches"
+        // With the same library as the build, Go compiles that only once.
+        ? await withOverlay(
+          library,
+          (flags) =>
+            filesWithSwitches(source, [...flags, ...inputs], {
+              host,
+              target: env,
+            }),
+        )
+        : target.endsWith("observed")
+        ? await filesWithCounters(source, inputs, env)
+        : new Map<string, string>();
+      if (
+        kind?.endsWith("observed") &&
+        [...files.values()].some((text) => LOCK.test(text))
+      ) {
+        const changed: Map<string, string> = await withOverlay(
+          new Map([...files, ...library]),
+          (flags) =>
+            filesWithHeldLocks(source, [...flags, ...inputs], {
+              host,
+              target: env,
+            }),
+        );
+        for (const [path, text] of changed) files.set(path, text);
+      }
+      if (isProbed) {
+        files.set(
+          resolve(source.folder, probe),
+          probeSource(librariesOf(settings)),
+        );
+      }
+      // A build that is killed leaves its temporary files, so they go where Gyre removes them.
+      await withOverlay(
+        new Map([...files, ...library]),
+        (overlay) =>
+          runTool(source, [
+            linked ? join(root, "bin", "go") : "go",
+            "build",
+            ...kind === "race" ? ["-race"] : [],
+            ...target === "debug" ? DEBUG_FLAGS : [],
+            ...overlay,
+            // The probe tells libraries by their paths.
+            ...isProbed ? ["-trimpath=false"] : [],
+            // The state of the repository would change the program, and so its runs.
+            ...["-buildvcs=false", "-o", output, ...inputs],
+            ...isProbed && isList ? [probe] : [],
+          ], { ...env, ...linked, GOTMPDIR: dirname(output) }),
+      );
+    });
+  const command = isWasm ? WASM_COMMAND : "go build";
+  if (target.endsWith("observed")) {
+    await compile(target).catch((error) => {
+      if (!(error instanceof BuildFailure)) throw error;
+      return compile();
+    });
+    return command;
+  }
+  if (target !== "race" && target !== "wasm-with-switches") {
+    await compile();
+    return target === "debug" ? `${command} without optimization` : command;
+  }
+  try {
+    await compile(target);
+    return `${command} ${isWasm ? "and switches at locks" : "-race"}`;
+  } catch (error) {
+    if (!(error instanceof BuildFailure)) throw error;
+    await compile();
+    const reason = reasonOf(error);
+    return isWasm
+      ? `${command} but without switches at locks (adding them failed: ${reason})`
+      : `${command}, as -race failed (${reason})`;
+  }
+}
+
+/** Go refuses to build a module below a `go.work` that doesn't list it. */
+async function isOutsideWorkspace(
+  source: Source,
+  { GOMOD, GOWORK }: Settings,
+): Promise<boolean> {
+  if (!isManifest(GOMOD) || !isManifest(GOWORK)) return false;
+  const listed = await runTool(source, ["go", "list", "-m", "-f={{.GoMod}}"]);
+  return !listed.split("\n").includes(GOMOD);
+}
+
+/** Returns the module cache and the vendor folders. Go's stacks have forward slashes on all systems. */
+function librariesOf({ GOMODCACHE, GOMOD, GOWORK }: Settings): string[] {
+  const vendors = [GOMOD, GOWORK].filter(isManifest)
+    .map((manifest) => join(dirname(manifest), "vendor"));
+  return [GOMODCACHE, ...vendors].filter((folder) => folder !== "")
+    .map((folder) => join(folder, sep).replaceAll(sep, "/"));
+}
+
+function probeSource(libraries: readonly string[]): string {
+  const list = libraries.map((folder) => JSON.stringify(folder)).join();
+  return EMBEDDED["go/probe/probe.go"].replace("/* LIBRARIES */", () => list);
+}
+
+/** Without such a file, `go env` prints nothing, "off", or the null device. */
+function isManifest(path: string): boolean {
+  return /\.(mod|work)$/.test(path);
+}
+
+/** Tries each choice in turn. If none builds, it throws the failure of the first. */
+async function withFirstThatBuilds(
+  choices: readonly string[][],
+  build: (inputs: string[]) => Promise<void>,
+): Promise<void> {
+  let failure: unknown;
+  for (const inputs of choices) {
+    try {
+      return await build(inputs);
+    } catch (error) {
+      if (error instanceof InterruptedBuild) throw error;
+      failure ??= error;
+    }
+  }
+  throw failure;
+}
+
+/** Returns the arguments of `go build` that may name the program, the best ones first. */
+async function inputsOf(
+  source: Source,
+  env: Record<string, string>,
+  isModule: boolean,
+): Promise<string[][]> {
+  const { folder, file } = source;
+  const go = async (args: string[], more = {}) =>
+    (await runTool(source, ["go", ...args], { ...env, ...more }))
+      .split("\n").filter((line) => line !== "");
+  const files = await go(
+    ["list", "-e", "-f", '{{join .GoFiles "\\n"}}\n{{join .CgoFiles "\\n"}}'],
+    isModule ? {} : { GO111MODULE: "off" },
+  );
+  const mains = files.filter((name) => hasMain(join(folder, name)));
+  const paths = (names: string[]) => names.map((name) => `./${name}`);
+  if (file !== undefined && !files.includes(file)) return [paths([file])];
+  if (file !== undefined && mains.length > 1 && mains.includes(file)) {
+    // The files without main may be shared, or belong to the other programs.
+    const shared = files.filter((name) => !mains.includes(name));
+    return [paths([file, ...shared]), paths([file])];
+  }
+  if (mains.length > 0) {
+    onlyProgram(source, mains.map((name) => join(folder, name)));
+    return [isModule ? ["."] : paths(files)];
+  }
+  const roots = existsSync(join(folder, "go.work"))
+    ? await go(["list", "-m", "-f", "{{.Dir}}"])
+    : isModule
+    ? ["."]
+    : [];
+  const patterns = file === undefined ? roots.map((root) => `${root}/...`) : [];
+  const below = patterns.length === 0
+    ? []
+    : (await go(["list", "-e", "-f", MAIN_FILES, ...patterns])).filter(hasMain);
+  const programs = below.map((path) =>
+    below.some((other) => other !== path && dirname(other) === dirname(path))
+      ? path
+      : dirname(path)
+  );
+  return [[onlyProgram(source, programs)]];
+}
+
+function hasMain(path: string): boolean {
+  return compiler.main.test(readFileSync(path, "utf8"));
+}

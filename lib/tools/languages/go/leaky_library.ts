@@ -1,0 +1,20 @@
+/** The leak of Maelstrom's Go library, and its fix. */
+import { EMBEDDED } from "../../../util/embedded.ts";
+import type { LeakyLibrary } from "../runtime.ts";
+
+export const leakyLibrary: LeakyLibrary = {
+  language: "Go",
+  // The linker keeps this name only if the program uses the method.
+  mark: "maelstrom/demo/go.(*Node).RPC",
+  calls:
+    /\/maelstrom\/demo\/go\.\(\*(?:Node|KV)\)\.((?:Sync)?RPC|Read\w*|Write|CompareAndSwap)$/,
+  cause: (call = "RPC") =>
+    `${call} of Maelstrom's Go library removes its callback only when the reply comes`,
+  fix:
+    "replace it with a helper that has its own table. A context's timeout doesn't remove the callback",
+  details: [
+    EMBEDDED["go/fix/fix.md"],
+    "```go",
+    EMBEDDED["go/fix/call.go"] + "```\n",
+  ].join("\n"),
+};

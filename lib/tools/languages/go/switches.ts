@@ -1,0 +1,67 @@
+/** Adds code at the user's locks: a chance to switch goroutines, or a record of the locks that are left held. */
+import { existsSync, renameSync } from "node:fs";
+import { join } from "node:path";
+import process from "node:process";
+import { EMBEDDED } from "../../../util/embedded.ts";
+import type { Source } from "../runtime.ts";
+import { workFolder } from "../shared/cache.ts";
+import { runTool } from "../shared/toolchain.ts";
+import { withOverlay } from "./overlay.ts";
+import { MAELSTROM } from "./stacks.ts";
+
+const CODE = {
+  hold: EMBEDDED["go/hold/hold.go"],
+  held: EMBEDDED["go/held/held.go"],
+};
+const REWRITER = [
+  EMBEDDED["go/rewriter/main.go"],
+  EMBEDDED["go/rewriter/held.go"],
+];
+
+/** Adds a chance to switch goroutines before each lock. In WebAssembly, nothing else preempts them. */
+export const filesWithSwitches = rewrite.bind(null, "hold");
+/** Records the locks that calls leave held. */
+export const filesWithHeldLocks = rewrite.bind(null, "held");
+
+/**
+ * Returns the new texts of the files that have locks, by their paths.
+ *
+ * @param inputs The arguments of `go build` that name the program.
+ * @param env The variables for this system, and those for the program's.
+ * @throws {BuildFailure}
+ */
+async function rewrite(
+  mode: keyof typeof CODE,
+  source: Source,
+  inputs: readonly string[],
+  env: Record<"host" | "target", Record<string, string>>,
+): Promise<Map<string, string>> {
+  // Only the user's version of Go can read its own compiled packages.
+  const folder = workFolder(
+    "go",
+    await runTool(source, ["go", "version"]) + REWRITER.join(),
+  );
+  const tool = join(folder, "rewriter.exe");
+  if (!existsSync(tool)) {
+    const draft = `${tool}.${process.pid}`;
+    const files = new Map(
+      REWRITER.map((text, i) => [join(folder, `${i}.go`), text]),
+    );
+    await withOverlay(
+      files,
+      (flags) =>
+        runTool(
+          source,
+          ["go", "build", ...flags, "-o", draft, ...files.keys()],
+          env.host,
+        ),
+    );
+    renameSync(draft, tool);
+  }
+  const json = await runTool(source, [tool, mode, ...inputs], {
+    ...env.target,
+    GYRE_CODE: CODE[mode].slice(CODE[mode].indexOf("\n//line ")),
+    GYRE_LIBRARY: MAELSTROM.source,
+  });
+  return new Map(Object.entries(JSON.parse(json)));
+}

@@ -1,0 +1,52 @@
+/** Makes a program of a module that only exports its node, as `node.ts` of `gyre new` does. */
+import { realpathSync } from "node:fs";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import type { Launch } from "../runtime.ts";
+import { textOf } from "../shared/folders.ts";
+import { GYRE_PACKAGE } from "../shared/own_files.ts";
+import { DENO_MANIFESTS, installed, type Project } from "./project.ts";
+
+/** Matches a script that starts its node itself. */
+export const STARTS_NODE: RegExp =
+  /^((Deno|process)\.exit\()?(await |new |void )?([\w.()]+\.)?(main|run|serve|start|listen|on)\(|^require\(.*\.on\(|^if \((import\.meta|require)\.main\b/m;
+const NAMED_EXPORT = /^export (.*|\{[^}]*)\bsetUp\b/m;
+const DEFAULT_EXPORT = /^export default [\w ]*\(\s*(node|\w+: Node)\b/m;
+const STDIO = `${GYRE_PACKAGE}/stdio`;
+
+export function isNodeModule(path: string): boolean {
+  const text = textOf(path);
+  return (NAMED_EXPORT.test(text) || DEFAULT_EXPORT.test(text)) &&
+    !STARTS_NODE.test(text);
+}
+
+/** Returns the specifier of `@gyre/node/stdio` in a project's own copy of Gyre, if it has one. */
+export function stdioOf(project: Project): string | undefined {
+  const isMapped = DENO_MANIFESTS.some((name) =>
+    textOf(join(project.folder, name)).includes(GYRE_PACKAGE)
+  );
+  if (isMapped) return STDIO;
+  const path = installed(project, `${GYRE_PACKAGE}/dist/npm/stdio.js`);
+  return path && pathToFileURL(realpathSync(path)).href;
+}
+
+/**
+ * Adds a preload that runs the module's node. The module stays the entry point,
+ * because Deno looks for the project's settings from there.
+ */
+export function servingNode(launched: Launch, stdio: string = STDIO): Launch {
+  const url = pathToFileURL(launched.args.at(-1)!).href;
+  // Deno loads the observer and the probe only after this preload has ended.
+  const code = `const serve = async () => {
+const { run } = await import(${JSON.stringify(stdio)});
+const node = await import(${JSON.stringify(url)});
+(globalThis.Deno ?? process).exit(await run(node.setUp ?? node.default));
+};
+globalThis.Deno ? addEventListener("load", serve) : await serve();`;
+  const preload = `--import=data:text/javascript,${encodeURIComponent(code)}`;
+  return {
+    ...launched,
+    args: launched.args.toSpliced(-1, 0, preload),
+    firstLine: undefined,
+  };
+}

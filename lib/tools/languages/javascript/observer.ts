@@ -1,0 +1,45 @@
+/** The observer for Node.js and Deno. The part that runs inside the program is in `embedded/observer/`. */
+import { mkdirSync, writeFileSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
+import { EMBEDDED } from "../../../util/embedded.ts";
+import { MAX_RECORDED, REPORTS_VARIABLE } from "../shared/observer.ts";
+import type { Observer } from "../runtime.ts";
+import { loaderOf, type Preload, wrapped } from "./preload.ts";
+import { FUNCTION_START, type RawReport, translate } from "./report.ts";
+
+export const observer: Observer = {
+  signal: "SIGQUIT",
+  isPortable: true,
+  install(folder, { isStuck, mayWait, isRealTime }) {
+    const preload = preloadIn(folder);
+    const own = dirname(preload.file);
+    const settings = JSON.stringify({
+      isStuck,
+      mayWait,
+      isRealTime,
+      maxRecorded: MAX_RECORDED,
+    });
+    mkdirSync(own);
+    for (const [path, text] of Object.entries(EMBEDDED)) {
+      if (!path.startsWith("javascript/observer/")) continue;
+      writeFileSync(
+        join(own, basename(path)),
+        text.replace('"<settings>"', settings),
+      );
+    }
+    return loaderOf(preload);
+  },
+  wrap: (folder, program) =>
+    program.source ? undefined : wrapped(program, preloadIn(folder)),
+  translate: (contents) => translate(contents as RawReport),
+  functionStart: FUNCTION_START,
+  errorLine:
+    /\b(catch|throw)\b|\breject\(|\.exit\(|Error\(|\bif \((e|err|error)\b|^default:|\.(on|once)\(["'](close|end|exit|SIG|uncaught)/,
+};
+
+function preloadIn(folder: string): Preload {
+  return {
+    file: join(folder, "gyre_observer", "main.cjs"),
+    access: { read: folder, write: folder, env: REPORTS_VARIABLE },
+  };
+}

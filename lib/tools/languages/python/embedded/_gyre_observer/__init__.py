@@ -1,0 +1,206 @@
+"""The observer for Python. lib/tools/languages/shared/observer.ts describes its report.
+
+It imports little until the report, because each file delays the node's start.
+"""
+
+from __future__ import annotations
+
+import _signal  # type: ignore[import-not-found]
+import _thread
+import atexit
+import os
+import sys
+import time
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from types import CodeType, FrameType
+    from typing import Any, Callable, Tuple
+
+    Stack = Tuple[Tuple[str, int, str], ...]
+
+MAX_RECORDED = 100_000_000
+# The number of callers that are kept for the place at which a task was created.
+ORIGIN_DEPTH = 2
+POLL_SECONDS = 0.02
+# A node is in a loop if it runs this many lines in this time, and prints nothing.
+LOOP_LINES = 5000
+LOOP_SECONDS = 0.2
+LIBRARIES = (os.path.dirname(os.__file__) + os.sep, os.path.dirname(__file__), "<")
+
+own_files: dict[str, bool] = {}
+modules: list[CodeType] = []
+ran: set[tuple[str, int]] = set()
+stacks: dict[Stack, int] = {}
+# Text is recorded before it enters a buffer. Bytes may repeat that text.
+text_writes: list[tuple[int, str]] = []
+byte_writes: list[tuple[int, str]] = []
+recorded = 0
+# The number of lines that have run, and the thread of the last one.
+steps = 0
+last_thread = 0
+# Lines may run unseen in a forked process, or under another tracer.
+sees_all_lines = os.environ["GYRE_COUNTS"] == "1"
+set_trace = sys.settrace
+
+
+def is_own(file: str) -> bool:
+    if file not in own_files:
+        is_installed = "site-packages" in file or "dist-packages" in file
+        own_files[file] = not is_installed and not file.startswith(LIBRARIES)
+    return own_files[file]
+
+
+def callers(frame: FrameType | None) -> list[FrameType]:
+    frames = []
+    while frame:
+        frames.append(frame)
+        frame = frame.f_back
+    return frames
+
+
+def stack_of(frames: list[FrameType]) -> Stack:
+    return tuple(
+        (frame.f_code.co_filename, frame.f_lineno, frame.f_code.co_name)
+        for frame in frames
+        if is_own(frame.f_code.co_filename)
+    )
+
+
+def sender() -> Stack:
+    """Returns the present calls, followed by those that created the present task."""
+    frames = callers(sys._getframe())
+    try:
+        coroutine = sys.modules["asyncio"].current_task().get_coro()
+        inside = frames[: frames.index(coroutine.cr_frame) + 1]
+        origin = tuple(call for call in coroutine.cr_origin if is_own(call[0]))
+    except (KeyError, RuntimeError, AttributeError, ValueError, TypeError):
+        return stack_of(frames)
+    return stack_of(inside) + origin
+
+
+def record(data: str | bytes) -> None:
+    global recorded
+    recorded += len(data)
+    if recorded > MAX_RECORDED:
+        return
+    index = stacks.setdefault(sender(), len(stacks))
+    if isinstance(data, str):
+        text_writes.append((index, data))
+    else:
+        byte_writes.append((index, bytes(data).decode(errors="replace")))
+
+
+def watch_stream(stream: Any) -> None:
+    write = stream.write
+
+    def recording_write(data: Any) -> Any:
+        record(data)
+        return write(data)
+
+    stream.write = recording_write
+
+
+def recording_os_write(fd: int, data: Any, write: Callable[..., int] = os.write) -> int:
+    count = write(fd, data)
+    if fd == 1:
+        record(data[:count])
+    return count
+
+
+def trace_call(frame: FrameType, event: str, argument: Any) -> Any:
+    code = frame.f_code
+    if not is_own(code.co_filename):
+        return None
+    if code.co_name == "<module>":
+        modules.append(code)
+    return trace_line
+
+
+def trace_line(frame: FrameType, event: str, argument: Any) -> Any:
+    global steps, last_thread
+    steps += 1
+    last_thread = _thread.get_ident()
+    ran.add((frame.f_code.co_filename, frame.f_lineno))
+    return trace_line
+
+
+def lose_sight() -> None:
+    global sees_all_lines
+    sees_all_lines = False
+
+
+def replace_trace(function: Any) -> None:
+    if function is not trace_call:
+        lose_sight()
+    set_trace(function)
+
+
+def trace_threads(name: str) -> None:
+    """Replaces a function that starts threads. The module threading uses it, too."""
+    start_thread = getattr(_thread, name)
+
+    def start_traced(function: Any, *args: Any, **options: Any) -> Any:
+        def run(*args: Any, **keywords: Any) -> None:
+            set_trace(trace_call)
+            function(*args, **keywords)
+
+        return start_thread(run, *args, **options)
+
+    setattr(_thread, name, start_traced)
+
+
+def looping_thread() -> int | None:
+    steps_before, recorded_before = steps, recorded
+    time.sleep(LOOP_SECONDS)
+    is_busy = steps - steps_before >= LOOP_LINES and recorded == recorded_before
+    return last_thread if is_busy else None
+
+
+def start(folder: str) -> None:
+    def report(frame: FrameType | None = None, looping: int | None = None) -> None:
+        frames = {**sys._current_frames(), _thread.get_ident(): frame}
+        running = stack_of(callers(frames.pop(looping, None))) if looping else ()
+        set_trace(None)
+        # One of the user's files may have the name of a standard module.
+        sys.path[:] = [path for path in sys.path if not is_own(path + os.sep)]
+        from .report import write_report
+
+        write_report(folder, [callers(one) for one in frames.values()], running)
+
+    def end(frame: FrameType | None, looping: int | None = None) -> None:
+        try:
+            report(frame, looping)
+        finally:
+            os._exit(0)
+
+    def await_end() -> None:
+        while not os.path.exists(f"{folder}/end"):
+            time.sleep(POLL_SECONDS)
+        end(None, looping_thread())
+
+    if os.environ["GYRE_REAL_TIME"] == "1":
+        open(f"{folder}/watching", "w").close()
+        # threading doesn't list this thread, so a node that joins all can end.
+        _thread.start_new_thread(await_end, ())
+    else:
+        _signal.signal(_signal.SIGQUIT, lambda _, frame: end(frame))
+    atexit.register(report)
+    if hasattr(os, "register_at_fork"):
+        os.register_at_fork(before=lose_sight)
+    sys.set_coroutine_origin_tracking_depth(ORIGIN_DEPTH)
+    watch_stream(sys.stdout)
+    watch_stream(sys.stdout.buffer)
+    os.write = recording_os_write
+    if sees_all_lines:
+        trace_lines()
+
+
+def trace_lines() -> None:
+    for name in ("start_new_thread", "start_joinable_thread"):
+        if hasattr(_thread, name):
+            trace_threads(name)
+    if "threading" in sys.modules:
+        sys.modules["threading"].settrace(trace_call)
+    sys.settrace = replace_trace
+    set_trace(trace_call)

@@ -1,0 +1,133 @@
+/** Adds the probe or the observer to a program, whose files stay as they are. */
+import {
+  existsSync,
+  mkdtempSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
+import { join } from "node:path";
+import { EMBEDDED } from "../../../util/embedded.ts";
+import type { Source } from "../runtime.ts";
+import { workFolder } from "../shared/cache.ts";
+import { pathsIn } from "../shared/folders.ts";
+import { runTool } from "../shared/toolchain.ts";
+
+const ALLOCATOR = EMBEDDED["rust/allocator.rs"];
+const PROBE = EMBEDDED["rust/probe.rs"];
+const OBSERVER = EMBEDDED["rust/observer.rs"];
+/** Only Windows cares about the extension of a shared library. */
+const LIBRARY = "probe.dll";
+const CRATE = "libgyre_std.rlib";
+const WRAPPER = "wrapper.sh";
+/** The linker redirects the calls of these functions to the observer. */
+const WRAPPED = [
+  "memcpy",
+  "read",
+  "write",
+  "writev",
+  "_Unwind_RaiseException",
+  "__llvm_profile_initialize",
+];
+
+export interface Addition {
+  /** The flags of `rustc` for the program's own crate. */
+  flags: string[];
+  /** A script that takes a command of `rustc`, and adds the flags for each of the user's crates. */
+  wrapper?: string;
+}
+
+/** @throws {BuildFailure} */
+export async function probeAddition(source: Source): Promise<Addition> {
+  const built = await buildOnce(source, ALLOCATOR + PROBE, async (compile) => {
+    await compile("gyre_std", ALLOCATOR, CRATE, "--crate-type=rlib");
+    await compile("gyre_probe", PROBE, LIBRARY, "--crate-type=cdylib");
+  });
+  return { flags: ["--extern", `std=${join(built, CRATE)}`] };
+}
+
+/** @throws {BuildFailure} */
+export async function observerAddition(source: Source): Promise<Addition> {
+  const libraries = await runTool(source, ["rustc", "--print=target-libdir"]);
+  const canCount = pathsIn(libraries.trim()).some((path) =>
+    path.includes("libprofiler_builtins")
+  );
+  const options = await runTool(source, ["rustc", "-Chelp"]);
+  const script = [
+    '#!/bin/sh\nrustc="$1"\nshift\nexec "$rustc"',
+    // Level 0 would turn on assertions and overflow checks. The project's own settings follow, and win.
+    '-Cdebug-assertions=off "$@"',
+    // The optimizer merges calls and removes frames, which would give false lines.
+    "-Copt-level=0 -Cdebuginfo=1 -Cstrip=none -Csplit-debuginfo=off -Cforce-unwind-tables=yes",
+    // The code of a macro gets the line that uses it. Older compilers always do that.
+    options.includes("collapse-macro-debuginfo")
+      ? "-Ccollapse-macro-debuginfo=yes"
+      : "",
+    canCount ? "-Cinstrument-coverage" : "",
+  ].join(" ");
+  const built = await buildOnce(source, OBSERVER + script, (compile, draft) => {
+    writeFileSync(join(draft, WRAPPER), script, { mode: 0o755 });
+    const features = canCount ? ['--cfg=feature="counts"'] : [];
+    return compile(
+      "gyre_std",
+      OBSERVER,
+      CRATE,
+      "--crate-type=rlib",
+      ...features,
+    );
+  });
+  return {
+    flags: [
+      `--extern=std=${join(built, CRATE)}`,
+      ...WRAPPED.map((name) => `-Clink-arg=-Wl,--wrap=${name}`),
+    ],
+    wrapper: join(built, WRAPPER),
+  };
+}
+
+type Compile = (
+  name: string,
+  text: string,
+  output: string,
+  ...flags: string[]
+) => Promise<unknown>;
+
+/** Fills a folder once for each compiler and key, and returns it. */
+async function buildOnce(
+  source: Source,
+  key: string,
+  fill: (compile: Compile, draft: string) => Promise<unknown>,
+): Promise<string> {
+  const version = await runTool(source, ["rustc", "-vV"]);
+  const cache = workFolder("cargo", version + key);
+  const built = join(cache, "built");
+  if (existsSync(built)) return built;
+  const draft = mkdtempSync(join(cache, "draft-"));
+  const compile: Compile = (name, text, output, ...flags) => {
+    const file = join(draft, `${name}.rs`);
+    writeFileSync(file, text);
+    return runTool(
+      source,
+      [
+        "rustc",
+        "-O",
+        "--edition=2021",
+        ...flags,
+        "-o",
+        join(draft, output),
+        file,
+      ],
+      { GYRE_LIBRARY: join(built, LIBRARY) },
+    );
+  };
+  try {
+    await fill(compile, draft);
+    renameSync(draft, built);
+  } catch (error) {
+    // Another command may have been faster.
+    if (!existsSync(built)) throw error;
+  } finally {
+    rmSync(draft, { recursive: true, force: true });
+  }
+  return built;
+}

@@ -1,0 +1,21 @@
+/** The leak of the crate `maelstrom-node`, and its fix. */
+import { EMBEDDED } from "../../../util/embedded.ts";
+import type { LeakyLibrary } from "../runtime.ts";
+
+export const leakyLibrary: LeakyLibrary = {
+  language: "Rust",
+  // The crate's panics name this file, and the linker keeps them only if the program makes calls.
+  mark: "maelstrom-node-0.1.6/src/rpc.rs",
+  calls: /^maelstrom::(?:.*::)?(\w+)$/,
+  cause: (call) =>
+    `the crate maelstrom-node removes a call from its table only when the reply comes${
+      call === "call_async" ? ", even one of call_async" : ""
+    }`,
+  fix:
+    "replace its calls with a helper that has its own table. A context's timeout doesn't remove the call",
+  details: [
+    EMBEDDED["rust/fix/fix.md"],
+    "```rust",
+    EMBEDDED["rust/fix/calls.rs"] + "```\n",
+  ].join("\n"),
+};

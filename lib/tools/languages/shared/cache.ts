@@ -1,0 +1,104 @@
+/**
+ * The folder of the programs that Gyre builds. A program's path is part of its runs, so it
+ * depends only on the program's contents. A file named after a process id marks it as in use.
+ */
+import { orElse } from "../../../util/or_else.ts";
+import { createHash } from "node:crypto";
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  utimesSync,
+  writeFileSync,
+} from "node:fs";
+import { homedir } from "node:os";
+import { join, resolve } from "node:path";
+import process from "node:process";
+
+/** A compiler's intermediate files are removed after this long without a build, in ms. */
+const MAX_UNUSED_MS = 14 * 24 * 3600_000;
+const PROGRAM = process.platform === "win32" ? "node.exe" : "node";
+
+/**
+ * Lets a function write a program, and keeps that for as long as this process runs.
+ * It also removes the programs that no process uses any more. Calls must not overlap.
+ *
+ * @returns The program's path.
+ */
+export async function keepProgram(
+  write: (path: string) => Promise<void>,
+): Promise<string> {
+  const programs = cacheFolder("programs");
+  // Each folder is created with its mark, or its name, so that no other command removes it.
+  const draft = join(programs, String(process.pid));
+  removeFrom(
+    programs,
+    (path, name) => ![name, ...readdirSync(path)].some(isRunning),
+  );
+  mkdirSync(draft, { recursive: true });
+  try {
+    const built = join(draft, PROGRAM);
+    await write(built);
+    const folder = join(programs, `sha-${hashOf(readFileSync(built))}`);
+    const path = join(folder, PROGRAM);
+    writeFileSync(join(draft, String(process.pid)), "");
+    try {
+      renameSync(draft, folder);
+    } catch {
+      // Another command has built the same program.
+      writeFileSync(join(folder, String(process.pid)), "");
+      if (!existsSync(path)) renameSync(built, path);
+    }
+    return path;
+  } finally {
+    rmSync(draft, { recursive: true, force: true });
+  }
+}
+
+/** Returns the folder for a tool's intermediate files. Each key, such as a workspace, has its own. */
+export function workFolder(tool: string, key: string): string {
+  const all = cacheFolder(tool);
+  const folder = join(all, hashOf(key));
+  mkdirSync(folder, { recursive: true });
+  utimesSync(folder, new Date(), new Date());
+  removeFrom(
+    all,
+    (path) => Date.now() - statSync(path).mtimeMs > MAX_UNUSED_MS,
+  );
+  return folder;
+}
+
+function cacheFolder(name: string): string {
+  const caches = process.env["XDG_CACHE_HOME"] || join(homedir(), ".cache");
+  const folder = resolve(caches, "gyre", name);
+  mkdirSync(folder, { recursive: true });
+  return folder;
+}
+
+function removeFrom(
+  parent: string,
+  isUnused: (path: string, name: string) => boolean,
+): void {
+  for (const name of readdirSync(parent)) {
+    const path = join(parent, name);
+    try {
+      if (isUnused(path, name)) rmSync(path, { recursive: true });
+    } catch {
+      // Another command was faster.
+    }
+  }
+}
+
+/** Whether a name is the id of a process that runs. */
+function isRunning(name: string): boolean {
+  return /^\d+$/.test(name) &&
+    orElse(() => process.kill(Number(name), 0), false);
+}
+
+function hashOf(data: string | Uint8Array): string {
+  return createHash("sha256").update(data).digest("hex").slice(0, 16);
+}

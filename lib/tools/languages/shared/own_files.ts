@@ -1,0 +1,54 @@
+/** The one rule that tells the user's source files from installed packages, and from any copy of Gyre. */
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { LIB } from "../../../util/installation.ts";
+import { ancestorsOf, textOf } from "./folders.ts";
+
+export const GYRE_PACKAGE = "@gyre/node";
+/** Matches a URL on the web, and the folders in which package managers keep other people's code. */
+const INSTALLED =
+  /^https?:|\/(node_modules|(site|dist)-packages|vendor|pkg\/mod|\.cargo|\.rustup|deno\/npm|npm\/registry[^/]*)\//;
+/** The library's folder in a checkout, and in the npm package. */
+const IN_GYRE = /\/(dist\/npm|lib)\//;
+
+/** Whether each folder is a checkout or a package of Gyre. */
+const roots = new Map<string, boolean>();
+
+/** @param file A path or a URL, as a stack has it. */
+export function isOwnFile(file: string): boolean {
+  return !INSTALLED.test(file.replaceAll("\\", "/")) && !isGyreFile(file);
+}
+
+/** Whether a file belongs to Gyre's library. A project may link to it, or have a copy. */
+export function isGyreFile(file: string): boolean {
+  const path = pathOf(file);
+  if (!IN_GYRE.test(path.replaceAll("\\", "/"))) return false;
+  return path.startsWith(pathOf(LIB)) ||
+    ancestorsOf(path).some((folder) =>
+      ["lib/", "dist/npm/"].some((part) =>
+        path.startsWith(join(folder, part))
+      ) &&
+      isGyreRoot(folder)
+    );
+}
+
+/** Turns a file's URL into its path, and leaves all else as it is. */
+export function pathOf(file: string): string {
+  try {
+    return file.startsWith("file:") ? fileURLToPath(file) : file;
+  } catch {
+    return file; // a log may have any text
+  }
+}
+
+function isGyreRoot(folder: string): boolean {
+  if (!roots.has(folder)) {
+    roots.set(
+      folder,
+      ["deno.json", "package.json"].some((name) =>
+        textOf(join(folder, name)).includes(`"name": "${GYRE_PACKAGE}"`)
+      ),
+    );
+  }
+  return roots.get(folder)!;
+}

@@ -1,0 +1,153 @@
+/** Runs the user's compilers. */
+import { once } from "node:events";
+import { relative, resolve } from "node:path";
+import process from "node:process";
+import { text } from "node:stream/consumers";
+import { interruptibly } from "../../system/interrupt.ts";
+import { system } from "../../system/system.ts";
+import { UsageError } from "../../../util/command_line.ts";
+import { onAbort } from "../../../util/on_abort.ts";
+import { quoted } from "../../../util/shell.ts";
+import type { Source } from "../runtime.ts";
+import { isFile } from "./folders.ts";
+
+/** Matches a path before a line number: Go puts it at the start of a line, and Rust after an arrow. */
+const ERROR_PATH = /^([ \t]*(?:--> |::: )?)([^:\n]+)(?=:\d)/gm;
+
+/** A tool has refused the source. */
+export class BuildFailure extends Error {
+  /** The tool's own words. */
+  readonly output: string;
+
+  constructor(tool: string, output: string) {
+    super(tool);
+    this.output = output;
+  }
+}
+
+/** A signal has ended a tool. The command must end, too. */
+export class InterruptedBuild extends Error {}
+
+/** The program that `--bin` names can't be used. */
+export class ProgramError extends UsageError {
+  constructor(problem: string) {
+    super(`--bin: ${problem}`);
+  }
+}
+
+/** A source has no program, or several. */
+export class NotOneProgram extends ProgramError {}
+
+/** A program can start only after the user has run a command. */
+export class UnreadyProgram extends ProgramError {
+  /** For example "a build". */
+  readonly lack: string;
+  /** The command and its folder, in words. */
+  readonly step: string;
+
+  /** @param folder The folder in which the command must run. */
+  constructor(path: string, lack: string, command?: string, folder = ".") {
+    const step = stepOf(command, folder);
+    super(`${shownPath(path)} needs ${lack}. ${step}`);
+    this.step = step;
+    this.lack = lack;
+  }
+}
+
+/** Tells the user to run a command in a folder. */
+export function stepOf(command: string | undefined, folder = "."): string {
+  const place = shownPath(folder) === "." ? "" : ` in ${shownPath(folder)}`;
+  return command === undefined
+    ? "Build an executable program or script, and name that with --bin"
+    : `Run this${place}:\n  ${command}`;
+}
+
+/** Returns a path as the user would type it. */
+export function shownPath(path: string): string {
+  return quoted(relative(".", path) || ".");
+}
+
+/** A source has errors. */
+export class UnbuiltProgram extends ProgramError {
+  /** The compiler's own words. */
+  declare readonly output: string;
+
+  constructor(problem: string, output: string) {
+    super(problem);
+    this.output = output;
+  }
+}
+
+type Command = readonly [string, ...string[]];
+type Variables = Readonly<Record<string, string>>;
+
+/**
+ * Runs a tool in the source's folder, whose files may choose its version and settings.
+ *
+ * @param root The folder to which the paths in the tool's errors are relative.
+ * @returns Its stdout.
+ * @throws {BuildFailure | ProgramError | InterruptedBuild} It fails, is not installed, or is ended.
+ */
+export async function runTool(
+  { folder, typed }: Source,
+  [tool, ...args]: Command,
+  env: Variables = {},
+  root: string = folder,
+): Promise<string> {
+  const options = { cwd: folder, env: { ...process.env, PWD: folder, ...env } };
+  const [code, stdout, stderr] = await interruptibly(async (signal) => {
+    const { child, streams } = system.spawn(tool, args, options);
+    const exit = once(child, "exit").catch((error: NodeJS.ErrnoException) => {
+      const problem = error.code === "ENOENT"
+        ? "is not in the PATH"
+        : `can't be started (${error.message})`;
+      throw new ProgramError(
+        `${typed} is source code, but ${tool} ${problem}: install it, or name a program that is already built`,
+      );
+    });
+    if (child.pid === undefined) await exit;
+    const tree = system.treeOf(child);
+    onAbort(signal, () => tree.signal("SIGKILL"));
+    streams.stdin.end();
+    const outcome = await Promise.all([
+      exit.then(([code]) => code),
+      text(streams.stdout),
+      text(streams.stderr),
+    ]).finally(() => tree.release());
+    if (signal.aborted) throw new InterruptedBuild();
+    return outcome;
+  });
+  if (code === 0) return stdout;
+  throw new BuildFailure(tool, withLocalPaths(stderr.trimEnd(), root));
+}
+
+/** Makes the paths in a compiler's errors relative to the working directory, so that editors can open them. */
+function withLocalPaths(errors: string, root: string): string {
+  return errors.replace(ERROR_PATH, (all, start: string, path: string) => {
+    const file = resolve(root, path);
+    return file !== resolve(path) && isFile(file)
+      ? start + relative(".", file)
+      : all;
+  });
+}
+
+/**
+ * Returns the only one of a source's programs.
+ *
+ * @param paths The path with which `--bin` would name each program.
+ * @throws {NotOneProgram} There are none, or several.
+ */
+export function onlyProgram(
+  { typed }: Source,
+  paths: readonly string[],
+): string {
+  if (paths.length === 1) return paths[0]!;
+  const names = paths.map(shownPath).sort();
+  throw new NotOneProgram(
+    paths.length === 0
+      ? `${typed} has no program: name the folder or the file with the function main`
+      : `${typed} has ${paths.length} programs: name one of ${
+        names.join(", ")
+      }`,
+  );
+}

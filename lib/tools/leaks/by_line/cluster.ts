@@ -1,0 +1,384 @@
+/**
+ * Runs a cluster through rounds of requests, and measures its memory with a
+ * probe in each node.
+ */
+import type { Operation } from "../../../testing/checkers/history.ts";
+import { isReply } from "../../../testing/explain/messages/linker.ts";
+import { maelstromServices } from "../../../testing/maelstrom/services.ts";
+import { isOwnWorkload } from "../../../testing/maelstrom/workloads.ts";
+import { topology } from "../../../testing/maelstrom/topology.ts";
+import type { Machine, NodeProcess } from "../../process/machine.ts";
+import type { Message } from "../../../core/rpc/message.ts";
+import { type SentMessage, TestNetwork } from "../../runner/network.ts";
+import { Processes } from "../../runner/processes.ts";
+import type { NodeErrors } from "../../runner/result.ts";
+import { askOnce } from "../../runner/set_up.ts";
+import type { Stacks } from "../../runner/threads/stacks.ts";
+import { PROBE_POLL_MS } from "../../languages/shared/probe.ts";
+import { stringifyExact } from "../../../util/exact_json.ts";
+import { Random } from "../../../util/random.ts";
+import { isTooLarge, type LeakOptions } from "../sample.ts";
+import { failureOf, type NoVerdict } from "../verdict.ts";
+import { HeldReplies } from "./held_replies.ts";
+import type { Activity, Meter } from "./meter.ts";
+import { Probes } from "./probes.ts";
+import { lengthOf, type Phase, PHASE_MS, type Round } from "./rounds.ts";
+import type { LineSample } from "./samples.ts";
+import { THRESHOLDS } from "./thresholds.ts";
+import { Traffic } from "./traffic.ts";
+
+export type Measurement = Omit<
+  LineSample,
+  "question" | "nodes" | "rounds" | "isQuiet"
+>;
+
+/** With this delay between nodes, a node gets a value from its client before any peer can send it. */
+const PEER_DELAY_US = 10_000;
+/**
+ * Reads are sent in batches of this size, which takes less real time than
+ * sending them one by one.
+ */
+const READS_AT_ONCE = 4;
+/**
+ * How long to wait for the probes' reports, and how often to check for them.
+ */
+const REPORT_MS = 10_000;
+const CHECK_MS = PROBE_POLL_MS + 100;
+
+export class Cluster {
+  readonly held: HeldReplies;
+  readonly #options: LeakOptions;
+  readonly #machine: Machine;
+  readonly #probes: Probes;
+  readonly #network: TestNetwork;
+  readonly #processes: Processes;
+  /**
+   * The ids of the nodes, plus that of the workload's simulated peer, if it has
+   * one.
+   */
+  readonly #allIds: readonly string[];
+  readonly #serviceIds: readonly string[];
+  readonly #clients = new Map<string, string>();
+  readonly #traffic: Traffic;
+  readonly #meter: Meter;
+  #activity: Activity = "start";
+  /** The node that has caused a storm. */
+  #flooding: string | undefined;
+  #loses = false;
+  #replies: Phase["replies"];
+  #repliesLeft = 0;
+  #lastLossUs = 0;
+  #written = 0;
+  #pausedMs = 0;
+  #release: (() => void) | undefined;
+
+  /** @param ended Called if a node crashes, prints a wrong line, or can't be simulated. */
+  constructor(
+    options: LeakOptions,
+    machine: Machine,
+    meter: Meter,
+    ended: (verdict: NoVerdict) => void,
+  ) {
+    const failed = (failure: string) => ended(failureOf(failure));
+    const { nodeIds, load: { peer }, seed, latency } = options;
+    const services = maelstromServices(new Random(seed, "services"));
+    this.#options = options;
+    this.#machine = machine;
+    this.#meter = meter;
+    this.#probes = new Probes(options);
+    this.#allIds = peer ? [...nodeIds, peer.id] : nodeIds;
+    this.#serviceIds = Object.keys(services);
+    this.#traffic = new Traffic(
+      nodeIds.length,
+      (storm) => {
+        this.#flooding = nodeIds.find((id) => id === storm.cause?.node);
+        ended({
+          verdict: "unknown",
+          reason: "storm",
+          storm: { ...storm, loses: this.#loses },
+        });
+      },
+    );
+    const network = this.#network = new TestNetwork(nodeIds, {
+      time: machine.time,
+      random: new Random(seed, "latency"),
+      latency,
+      isOwnWorkload: isOwnWorkload(options.workload),
+      services,
+      delaysUs: (message) => this.#route(message),
+      onSend: (message) => this.#count(message),
+      keepsClients: true,
+      onArrive() {},
+      onFault: ({ kind, text }) => kind === "invalid-output" && failed(text),
+    });
+    this.held = new HeldReplies(
+      machine.time,
+      (reply) =>
+        network.nodes.get(reply.dest)?.(stringifyExact(reply), reply.src),
+    );
+    if (peer) {
+      network.connect((message) => this.#answerAsPeer(message), peer.id);
+    }
+    const { bin, args } = this.#probes.command;
+    this.#processes = new Processes({ ...options, bin, args }, {
+      machine,
+      network,
+      failed,
+      unsupported: (failure) =>
+        ended({ ...failureOf(failure), needsRealTime: true }),
+      onRun: (ms, hadInput) => meter.add(this.#activity, ms, hadInput),
+      probeOf: (node) => this.#probes.of(node),
+    });
+  }
+
+  /** The last lines of the first node's log. */
+  get log(): readonly string[] {
+    return this.#processes.get(this.#options.nodeIds[0]!)?.log ?? [];
+  }
+
+  /** The time since the last lost message, including pauses. */
+  get sinceLossMs(): number {
+    return (this.#machine.time.nowUs() - this.#lastLossUs) / 1000;
+  }
+
+  get errors(): NodeErrors {
+    return this.#processes.errors();
+  }
+
+  /** The error of a probe that has not completed its report. */
+  get probeFailure(): string | undefined {
+    return this.#probes.failure;
+  }
+
+  /**
+   * Lets this cluster's virtual time advance while `steps` runs. Between calls,
+   * the time is frozen, so that the cluster doesn't run on while another one is
+   * in use.
+   */
+  async use<T>(steps: (cluster: Cluster) => Promise<T>): Promise<T> {
+    this.#release?.();
+    const result = await steps(this);
+    this.#release = this.#machine.time.hold?.();
+    return result;
+  }
+
+  /** @throws {SetUpFailure} */
+  async start(): Promise<void> {
+    const { nodeIds, load, topology: shape } = this.#options;
+    const { time } = this.#machine;
+    const each = (call: (node: string) => Promise<void>) =>
+      Promise.all(nodeIds.map(call));
+    await each((node) => this.#processes.start(node));
+    await each((node_id) =>
+      askOnce(this.#network, time, node_id, {
+        type: "init",
+        node_id,
+        node_ids: this.#allIds,
+      })
+    );
+    const request = load.prepare?.(topology(shape, nodeIds));
+    if (request) {
+      await each((node) => askOnce(this.#network, time, node, request));
+    }
+    for (const node of nodeIds) {
+      this.#clients.set(
+        node,
+        this.#network.connect(() => this.#traffic.counts.replies++),
+      );
+    }
+  }
+
+  async play(round: Round): Promise<void> {
+    const { time } = this.#machine;
+    this.#activity = "rounds";
+    this.#traffic.startRound();
+    for (const phase of round) {
+      this.#loses = phase.loses;
+      this.#replies = phase.replies;
+      this.#repliesLeft = phase.maxReplies ?? THRESHOLDS.late.mostReplies;
+      await Promise.all([
+        time.sleep(PHASE_MS.busy),
+        this.#write(phase),
+        this.#read(phase),
+      ]);
+      if (phase.releases) await this.held.release(phase.releases);
+      const { pauseMs = THRESHOLDS.deadlineMs.virtual } = phase;
+      if (this.#options.pace && pauseMs > 0) await this.#pause(pauseMs);
+      await time.sleep(PHASE_MS.idle);
+      this.#meter.ran(this.#options.nodeIds.length, lengthOf([phase]));
+    }
+  }
+
+  /** Plays rounds, and then measures. It plays fewer if the nodes have too many threads or files. */
+  async measureAfter(
+    count: number,
+    round: Round,
+  ): Promise<Measurement | undefined> {
+    for (let i = 0; i < count; i++) {
+      await this.play(round);
+      if (isTooLarge({ bytes: 0, ...this.#handles() })) break;
+    }
+    return await this.measure();
+  }
+
+  /**
+   * Asks all probes for a report. Returns `undefined` if a node has no probe,
+   * or its probe doesn't answer.
+   */
+  async measure(): Promise<Measurement | undefined> {
+    const { time } = this.#machine;
+    const probes = this.#probes;
+    const nodes = this.#options.nodeIds
+      .map((node): [string, NodeProcess] => [node, this.#processes.get(node)!]);
+    // A node may be a wrapper script that starts the real program, and the
+    // wrapper's probe can't see that program's memory. So wait for the probe of
+    // the program's runtime. If Gyre doesn't know the runtime, accept any
+    // probe.
+    const hasReported = ([node, process]: [string, NodeProcess]) => {
+      // A program that Gyre built from source can't be a wrapper.
+      const named = this.#options.source
+        ? undefined
+        : process.coverage?.()?.runtime;
+      return probes.reported.get(node)
+        ?.some((runtime) => named === undefined || runtime === named);
+    };
+    this.#activity = "reports";
+    probes.ask();
+    for (const [, process] of nodes) process.askProbe?.();
+    let waitedMs = 0;
+    do {
+      if ((waitedMs += CHECK_MS) > REPORT_MS) return undefined;
+      await time.sleep(CHECK_MS);
+    } while (!nodes.every(hasReported));
+    const { threads, files } = this.#handles();
+    const bytes = Object.values(probes.live)
+      .reduce((sum, held) => sum + held.bytes, 0);
+    const { handleBytes } = THRESHOLDS;
+    probes.add({ unit: "thread" }, threads, threads * handleBytes);
+    probes.add({ unit: "open file" }, files, files * handleBytes);
+    return {
+      ms: Math.round(time.nowUs() / 1000) - this.#pausedMs,
+      bytes,
+      threads,
+      files,
+      ...this.#traffic.counts,
+      released: this.held.released,
+      live: structuredClone(probes.live),
+    };
+  }
+
+  /** Returns the stacks of a node that is in an endless loop, or has caused a storm. The cluster can't go on afterwards. */
+  async takeStacks(): Promise<Stacks | undefined> {
+    this.#machine.time.stop();
+    if (this.#flooding) await this.#processes.dumpStacks([this.#flooding]);
+    const { stacks, looping } = this.#processes.threads;
+    return stacks.find(({ node }) => node === (this.#flooding ?? looping));
+  }
+
+  async close(): Promise<void> {
+    this.#machine.time.stop();
+    this.#release?.();
+    await this.#processes.stop();
+    this.#machine.close();
+    this.#probes.close();
+  }
+
+  async #write({ writes = 0, writesToAll }: Phase): Promise<void> {
+    const { nodeIds, load: { leakLoad } } = this.#options;
+    const values = writesToAll ? Math.ceil(writes / nodeIds.length) : writes;
+    for (let i = 0; i < values; i++) {
+      const operation = leakLoad.first(this.#written++);
+      const nodes = writesToAll ? nodeIds : [nodeIds[i % nodeIds.length]!];
+      for (const node of nodes) this.#ask(node, operation);
+      this.#traffic.counts.writes += nodes.length;
+      await this.#machine.time.sleep(PHASE_MS.busy / (values + 1));
+    }
+  }
+
+  async #read({ reads = 0 }: Phase): Promise<void> {
+    const { nodeIds, load: { leakLoad: { repeated } } } = this.#options;
+    const count = Math.ceil(reads / nodeIds.length);
+    const gapMs = PHASE_MS.busy / Math.ceil(count / READS_AT_ONCE);
+    for (let i = 0; i < count; i++) {
+      if (i > 0 && i % READS_AT_ONCE === 0) {
+        await this.#machine.time.sleep(gapMs);
+      }
+      for (const node of nodeIds) {
+        this.#ask(node, repeated[i % repeated.length]!);
+      }
+    }
+  }
+
+  /**
+   * Suspends the nodes while the clock advances, so that their timeouts expire.
+   */
+  async #pause(ms: number): Promise<void> {
+    const { nodeIds } = this.#options;
+    for (const node of nodeIds) this.#processes.signal(node, "SIGSTOP");
+    await this.#machine.time.sleep(ms);
+    this.#pausedMs += ms;
+    for (const node of nodeIds) this.#processes.signal(node, "SIGCONT");
+  }
+
+  #handles(): { threads: number; files: number } {
+    const usages = this.#options.nodeIds
+      .flatMap((node) => this.#processes.get(node)!.usage?.() ?? []);
+    const sum = (name: "threads" | "files") =>
+      usages.reduce((sum, usage) => sum + usage[name], 0);
+    return { threads: sum("threads"), files: sum("files") };
+  }
+
+  #ask(dest: string, operation: Operation): void {
+    const msg_id = ++this.#traffic.counts.requests;
+    const body = { ...this.#options.load.request(operation), msg_id };
+    this.#network.send({ src: this.#clients.get(dest)!, dest, body });
+  }
+
+  #answerAsPeer({ src, dest, body: { msg_id, ...body } }: Message): void {
+    if (this.#isLost(src, dest) || msg_id === undefined) return;
+    const reply = { ...body, type: `${body.type}_ok`, in_reply_to: msg_id };
+    this.#network.send({ src: dest, dest: src, body: reply });
+  }
+
+  /** Returns the delay of a message in µs, or none if it is lost or held back. */
+  #route(message: Message): number[] {
+    const { src, dest, body } = message;
+    if (this.#isLost(src, dest)) return [];
+    const delays = [this.#arePeers(src, dest) ? PEER_DELAY_US : 0];
+    if (!isReply({ body }) || !this.#isFaulty(dest, src)) return delays;
+    this.#traffic.counts.answers++;
+    const fate = this.#repliesLeft-- > 0 ? this.#replies : undefined;
+    if (fate === "late" || fate === "repeated") this.held.add(message);
+    return fate === "late" || fate === "lost" ? [] : delays;
+  }
+
+  #arePeers(src: string, dest: string): boolean {
+    const ids = this.#allIds;
+    return src !== dest && ids.includes(src) && ids.includes(dest);
+  }
+
+  #isLost(src: string, dest: string): boolean {
+    return this.#loses && this.#isFaulty(src, dest);
+  }
+
+  /** Whether this run's faults affect the calls from `src` to `dest`. */
+  #isFaulty(src: string, dest: string): boolean {
+    return this.#options.silencesServices
+      ? this.#serviceIds.includes(dest)
+      : this.#arePeers(src, dest);
+  }
+
+  #count(message: SentMessage): void {
+    const { src, dest, line } = message;
+    this.#meter.sent(line.length);
+    if (this.#isLost(src, dest)) {
+      this.#lastLossUs = message.sentUs;
+      return this.#traffic.count(message, "lost");
+    }
+    const other = this.#serviceIds.includes(dest) ? "service" : "other";
+    this.#traffic.count(
+      message,
+      this.#arePeers(src, dest) ? "delivered" : other,
+    );
+  }
+}

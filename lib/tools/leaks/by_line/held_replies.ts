@@ -1,0 +1,66 @@
+/** Keeps replies, in order to deliver them late or a second time. */
+import type { TestTime } from "../../process/machine.ts";
+import type { Message } from "../../../core/rpc/message.ts";
+import { THRESHOLDS } from "./thresholds.ts";
+
+/** Replies arrive in small batches, because one burst would enlarge a node's queues. */
+const BATCH = { replies: 16, ms: 2 };
+/** Nodes often take turns, so this is no multiple of their usual numbers. */
+const SOME_ONE_IN = 7;
+/** No node reaches this id in a run, and it still fits into 32 bits. */
+const FIRST_UNUSED_ID = 1e9;
+
+export class HeldReplies {
+  /** The number of held replies that have been delivered. */
+  released = 0;
+  readonly #time: TestTime;
+  readonly #deliver: (reply: Message) => void;
+  #held: { reply: Message; dueUs: number }[] = [];
+  #lastReleased: Message | undefined;
+  #unusedId: number = FIRST_UNUSED_ID;
+
+  constructor(time: TestTime, deliver: (reply: Message) => void) {
+    this.#time = time;
+    this.#deliver = deliver;
+  }
+
+  get size(): number {
+    return this.#held.length;
+  }
+
+  add(reply: Message): void {
+    const dueUs = this.#time.nowUs() + THRESHOLDS.late.leastMs * 1000;
+    this.#held.push({ reply, dueUs });
+  }
+
+  /** Delivers all or some of the replies that have been held for long enough. */
+  async release(share: "all" | "some"): Promise<void> {
+    const nowUs = this.#time.nowUs();
+    const isDue = ({ dueUs }: { dueUs: number }, i: number) =>
+      dueUs <= nowUs && (share === "all" || i % SOME_ONE_IN === 0);
+    const due = this.#held.filter(isDue);
+    this.#held = this.#held.filter((one, i) => !isDue(one, i));
+    this.#lastReleased = due.at(-1)?.reply ?? this.#lastReleased;
+    this.released += due.length;
+    await this.#inBatches(due.length, (i) => due[i]!.reply);
+  }
+
+  /** Delivers copies of the last released reply, each with an id that no RPC has had. */
+  async imitate(count: number): Promise<void> {
+    const model = this.#lastReleased;
+    if (model === undefined) return;
+    await this.#inBatches(count, () => (
+      { ...model, body: { ...model.body, in_reply_to: this.#unusedId++ } }
+    ));
+  }
+
+  async #inBatches(
+    count: number,
+    replyAt: (index: number) => Message,
+  ): Promise<void> {
+    for (let i = 0; i < count; i++) {
+      if (i % BATCH.replies === 0) await this.#time.sleep(BATCH.ms);
+      this.#deliver(replyAt(i));
+    }
+  }
+}

@@ -1,0 +1,139 @@
+/**
+ * Installs the memory probes in a cluster's nodes, and collects their reports.
+ * Each node gets the probes of all runtimes, because a wrapper script may start
+ * a program in any language.
+ */
+import {
+  appendFileSync,
+  mkdtempSync,
+  realpathSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { ProcessOptions } from "../../process/machine.ts";
+import type {
+  LeakyLibrary,
+  NodeCommand,
+  ProbedProgram,
+  Site,
+  Variables,
+} from "../../languages/runtime.ts";
+import { all } from "../../languages/runtimes.ts";
+import {
+  PROBE_FILE,
+  PROBE_VARIABLE,
+  probeLineOf,
+} from "../../languages/shared/probe.ts";
+
+/**
+ * The live memory of one site, summed over all nodes. `objects` is 0 if the
+ * probe only samples allocations.
+ */
+export interface Held {
+  site: Site;
+  objects: number;
+  bytes: number;
+}
+
+/** The live memory of all nodes, by the id of its site. */
+export type Live = Readonly<Record<string, Held>>;
+
+const LEAKY = all("probe").flatMap((probe) => probe.leakyLibrary ?? []);
+
+/** Returns the library whose leaking function a site has called, if any. */
+export function leakyLibraryOf({ calls = "" }: Site): LeakyLibrary | undefined {
+  return LEAKY.find((library) => library.calls.test(calls));
+}
+
+export function idOf(site: Site): string {
+  const { file, line, name, calls, unit, dependency, variable } = site;
+  return [file, line, name, calls, unit, dependency, variable].join("\t");
+}
+
+export class Probes {
+  /** The memory that the probes have reported since the last call of `ask`. */
+  live: Record<string, Held> = {};
+  /**
+   * For each node, the runtimes whose probes have finished their report since
+   * `ask`.
+   */
+  readonly reported: Map<string, string[]> = new Map();
+  /** The last error that a probe has reported since `ask`. */
+  failure: string | undefined;
+  /** The command that starts a node: the user's, or one that a probe needs in its place. */
+  readonly command: NodeCommand;
+  /**
+   * The folder for the probes' files. Without permissions, Deno loads a probe
+   * only by its real path, and on macOS `TMPDIR` contains a symbolic link.
+   */
+  readonly #folder: string = realpathSync(
+    mkdtempSync(join(tmpdir(), "gyre-probes-")),
+  );
+  readonly #requests: string = join(this.#folder, PROBE_FILE);
+  readonly #loaders: ((env: Variables) => Variables)[];
+
+  constructor(program: ProbedProgram) {
+    writeFileSync(this.#requests, "");
+    this.#loaders = all("probe")
+      .flatMap((probe) => probe.install?.(this.#folder, program) ?? []);
+    this.command =
+      all("probe").flatMap((probe) =>
+        probe.wrap?.(this.#folder, program) ?? []
+      )[0] ?? program;
+  }
+
+  /** Returns the options for a node's process. */
+  of(node: string): ProcessOptions["probe"] {
+    const readers = [
+      probeLineOf,
+      ...all("probe").flatMap((probe) => probe.reader?.() ?? []),
+    ];
+    return {
+      variables: (env) =>
+        this.#loaders.reduce((env, load) => load(env), {
+          ...env,
+          [PROBE_VARIABLE]: this.#requests,
+        } as Variables),
+      takes: (text) => {
+        const [line] = readers.flatMap((read) => read(text) ?? []);
+        if (line && "site" in line) {
+          this.add(line.site, line.objects, line.bytes);
+        }
+        if (line && "end" in line) {
+          this.reported.set(node, [...this.reported.get(node) ?? [], line.end]);
+        }
+        if (line && "failed" in line) this.failure = line.failed;
+        return line !== undefined;
+      },
+    };
+  }
+
+  /**
+   * Clears the previous reports, and requests new ones by appending to the file
+   * that probes poll.
+   */
+  ask(): void {
+    this.live = {};
+    this.reported.clear();
+    this.failure = undefined;
+    appendFileSync(this.#requests, ".");
+  }
+
+  add(reported: Site, objects: number, bytes: number): void {
+    if (!(bytes > 0)) return;
+    // Merge all allocations of a line into one site, except those inside a
+    // dependency or a leaky library, which are kept apart by the called
+    // function.
+    const { calls: _, ...line } = reported;
+    const site = line.dependency || leakyLibraryOf(reported) ? reported : line;
+    const held = this.live[idOf(site)] ??= { site, objects: 0, bytes: 0 };
+    held.objects += objects;
+    held.bytes += bytes;
+  }
+
+  close(): void {
+    rmSync(this.#folder, { recursive: true, force: true });
+  }
+}

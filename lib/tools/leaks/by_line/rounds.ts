@@ -1,0 +1,95 @@
+/** Defines the requests and message loss in one round of each scenario. */
+import type { LeakLoad } from "../../../testing/maelstrom/test_workload.ts";
+import {
+  isAboutReplies,
+  type Question,
+  type ReplyQuestion,
+} from "./samples.ts";
+
+/** A part of a round. Its request counts are totals for the whole cluster. */
+export interface Phase {
+  /**
+   * Whether all messages between nodes are lost. With `silencesServices`,
+   * requests to services are lost instead.
+   */
+  loses: boolean;
+  /**
+   * The fate of the replies from peers, or with `silencesServices` from
+   * services. A late reply, or the copy of a repeated one, is held back.
+   */
+  replies?: ReplyQuestion | "lost" | undefined;
+  /** The number of replies with that fate. The default is `THRESHOLDS.late.mostReplies`. */
+  maxReplies?: number;
+  /** The held replies that arrive at the end of the busy part. */
+  releases?: "all" | "some";
+  /**
+   * How long the nodes are suspended in virtual time, in ms. The default is
+   * `THRESHOLDS.deadlineMs.virtual`.
+   */
+  pauseMs?: number;
+  /** The number of requests with new data. */
+  writes?: number;
+  /** Whether all nodes get each new value at the same moment. */
+  writesToAll?: boolean;
+  /** The number of requests that add no data. */
+  reads?: number;
+}
+
+export type Round = readonly Phase[];
+
+/**
+ * The durations of a phase's two parts. Requests are sent in the busy part. In
+ * virtual time, the nodes are suspended between the parts until their timeouts
+ * have expired, so even slow timers fire in every phase.
+ */
+export const PHASE_MS = { busy: 2000, idle: 1000 } as const;
+
+export function roundOf(question: Question, load: LeakLoad): Round {
+  const busy = busyPhaseOf(load);
+  // A few values must still arrive from peers, so that the code for those runs.
+  const healed = { loses: false, writes: 3 };
+  if (question === "lost") return [{ ...busy, loses: true }, healed];
+  if (isAboutReplies(question)) {
+    return [{ ...busy, replies: question }, { ...healed, releases: "all" }];
+  }
+  return [{ loses: question === "outage", reads: 144 }];
+}
+
+/** Returns a phase with new data, and without faults. */
+export function busyPhaseOf({ isIdempotent = false }: LeakLoad): Phase {
+  // If all nodes get each value from a client, they have the same data with and without faults.
+  return { loses: false, writes: 36, writesToAll: isIdempotent, reads: 12 };
+}
+
+/** Gives the nodes some data before a question that has only reads. */
+export function firstRoundOf(question: Question): Round {
+  return [{ loses: question === "outage", writes: 12 }];
+}
+
+/** Returns the round of each control cluster that a scenario needs. */
+export function controlsOf(question: Question, round: Round): Round[] {
+  if (question === "healthy" || question === "outage") return [];
+  if (question !== "late") return [withoutFaults(round)];
+  // A late reply also causes a timeout, and often a retry. The second control
+  // has those too, so that only the reply's arrival makes the difference.
+  const unanswered = round.map((phase): Phase => (
+    { ...phase, replies: phase.replies && "lost" }
+  ));
+  return [withoutFaults(round), unanswered];
+}
+
+export function withoutFaults(round: Round): Round {
+  return round.map((phase) => ({ ...phase, loses: false, replies: undefined }));
+}
+
+export function withoutRequests(round: Round): Round {
+  return round.map(({ loses }) => ({ loses }));
+}
+
+/**
+ * Returns the duration of a round in ms, not counting the time for which the
+ * nodes are suspended.
+ */
+export function lengthOf(round: Round): number {
+  return round.length * (PHASE_MS.busy + PHASE_MS.idle);
+}

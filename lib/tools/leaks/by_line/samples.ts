@@ -1,0 +1,143 @@
+/** The samples that probes produce, and the quantities derived from them. */
+import type { Site } from "../../languages/runtime.ts";
+import type { Counts, Sample } from "../sample.ts";
+import { leakyLibraryOf, type Live } from "./probes.ts";
+
+/**
+ * The three scenarios in which Gyre looks for leaks. Each asks a question.
+ * "healthy": does memory grow without faults or new data? "lost": do lost
+ * messages leave memory behind? "outage": does memory grow while the network
+ * stays down?
+ */
+export const QUESTIONS = ["healthy", "lost", "outage"] as const;
+/**
+ * The scenarios that follow if a `ReplyTrial` has seen growth. "late": does a
+ * reply leave memory behind if it comes after its timeout? "repeated": does a
+ * second copy of a reply?
+ */
+export const REPLY_QUESTIONS = ["late", "repeated"] as const;
+export type ReplyQuestion = typeof REPLY_QUESTIONS[number];
+export type Question = typeof QUESTIONS[number] | ReplyQuestion;
+
+export function isAboutReplies(
+  question: Question | undefined,
+): question is ReplyQuestion {
+  return REPLY_QUESTIONS.some((one) => one === question);
+}
+
+export interface LineSample extends Sample {
+  question: Question;
+  nodes: number;
+  rounds: number;
+  /** Whether the rounds since the sample before had no requests. */
+  isQuiet: boolean;
+  /** The number of messages between nodes that have arrived. */
+  delivered: number;
+  /** The number of requests with new data. */
+  writes: number;
+  /** The number of replies from peers, or with `silencesServices` from services. */
+  answers: number;
+  /** The number of those replies that have arrived late, or a second time. */
+  released: number;
+  live: Live;
+  /**
+   * The memory of a control cluster, which gets the same requests without the
+   * scenario's fault. With several of them, each site has its largest size.
+   */
+  control?: Live;
+}
+
+export type Quantity = "objects" | "bytes";
+
+/** Goroutines, threads, tasks, files and a leaky library's callbacks are never data that a node needs. */
+export function isNeverData(site: Site): boolean {
+  return site.unit !== undefined || leakyLibraryOf(site) !== undefined;
+}
+
+export function siteOf(id: string, sample: LineSample): Site | undefined {
+  return (sample.live[id] ?? sample.control?.[id])?.site;
+}
+
+/**
+ * Returns the size of a site. If the site may hold data, its size in the run
+ * without loss is subtracted.
+ */
+export function levelOf(
+  id: string,
+  sample: LineSample,
+  quantity: Quantity = "bytes",
+): number {
+  return (sample.live[id]?.[quantity] ?? 0) - dataOf(id, sample, quantity);
+}
+
+/**
+ * Returns how much of a site counts as legitimate data: its size in the run
+ * without loss, or 0 if it can't hold data. Late and repeated replies are
+ * never blamed for memory that also grows without them.
+ */
+export function dataOf(
+  id: string,
+  { control, question }: LineSample,
+  quantity: Quantity = "bytes",
+): number {
+  const held = control?.[id];
+  if (held === undefined) return 0;
+  return isAboutReplies(question) || !isNeverData(held.site)
+    ? held[quantity]
+    : 0;
+}
+
+/** Returns the difference in a site's size between two measurements. */
+export function changeOf(
+  id: string,
+  from: Live = {},
+  to: Live = {},
+): Record<Quantity, number> {
+  return {
+    objects: (to[id]?.objects ?? 0) - (from[id]?.objects ?? 0),
+    bytes: (to[id]?.bytes ?? 0) - (from[id]?.bytes ?? 0),
+  };
+}
+
+/**
+ * Returns the total increase of {@linkcode levelOf} for some sites between two
+ * samples.
+ */
+export function gainOf(
+  ids: readonly string[],
+  from: LineSample,
+  to: LineSample,
+  quantity: Quantity = "bytes",
+): number {
+  return ids.reduce(
+    (sum, id) => sum + levelOf(id, to, quantity) - levelOf(id, from, quantity),
+    0,
+  );
+}
+
+/** Counts the lost RPCs since a sample, or all lost messages if none has asked for a reply. */
+export function lostOf(
+  to: Counts,
+  from: Counts,
+): { count: number; areRpcs: boolean } {
+  const rpcs = to.rpcs - from.rpcs;
+  return { count: rpcs || to.unanswered - from.unanswered, areRpcs: rpcs > 0 };
+}
+
+/** Counts the requests with new data since a sample, or all requests if there were only reads. */
+export function requestsOf(to: LineSample, from: LineSample): number {
+  return to.writes - from.writes || to.requests - from.requests;
+}
+
+export function hasLostMessages(samples: readonly LineSample[]): boolean {
+  return samples.some(({ unanswered }) => unanswered > 0);
+}
+
+/**
+ * Counts the events so far that could each have leaked something: the lost
+ * messages or the replies that the scenario is about, and otherwise requests.
+ */
+export function eventsOf(sample: LineSample): number {
+  const { question, unanswered, released, requests } = sample;
+  return (question === "lost" ? unanswered : released) || requests;
+}

@@ -1,0 +1,83 @@
+/**
+ * Counts the messages of a cluster, and detects a storm: a round with too many
+ * messages to measure.
+ */
+import { floodOf } from "../../../testing/explain/detectors/programs.ts";
+import { subjectOf } from "../../../testing/explain/messages/subject.ts";
+import { MessageLog } from "../../runner/message_log.ts";
+import type { SentMessage } from "../../runner/network.ts";
+import { tableOf } from "../../runner/trace.ts";
+import { groupBy } from "../../../util/group_by.ts";
+import { asksForReply, type Counts, noCounts } from "../sample.ts";
+import type { Flow, Storm } from "../verdict.ts";
+import { THRESHOLDS } from "./thresholds.ts";
+
+/** The description of a storm is based on this many of its last messages. */
+const LAST_MESSAGES = 1000;
+
+export class Traffic {
+  readonly counts: Counts & Record<"delivered" | "writes" | "answers", number> =
+    {
+      ...noCounts(),
+      delivered: 0,
+      writes: 0,
+      answers: 0,
+    };
+  readonly #limit: number;
+  readonly #onStorm: (storm: Omit<Storm, "loses">) => void;
+  #round = new MessageLog();
+  #last: SentMessage[] = [];
+
+  constructor(nodes: number, onStorm: (storm: Omit<Storm, "loses">) => void) {
+    this.#limit = THRESHOLDS.stormMessages * nodes;
+    this.#onStorm = onStorm;
+  }
+
+  startRound(): void {
+    this.#round = new MessageLog();
+    this.#last = [];
+  }
+
+  count(
+    message: SentMessage,
+    kind: "lost" | "delivered" | "service" | "other",
+  ): void {
+    const { counts } = this;
+    if (kind === "service") counts.serviceCalls++;
+    if (kind === "delivered") counts.delivered++;
+    if (kind === "lost") counts.unanswered++;
+    if (kind === "lost" && asksForReply(message.line)) counts.rpcs++;
+    this.#round.add(message);
+    const left = this.#limit - this.#round.count;
+    if (left >= 0 && left < LAST_MESSAGES) this.#last.push(message);
+    if (left !== 0) return;
+    this.#onStorm({
+      messages: this.#limit,
+      flows: flowsOf(this.#last),
+      cause: floodOf(subjectOf(tableOf({ messages: this.#round.kept }))),
+    });
+  }
+}
+
+/** Groups messages by their type, and then by their direction. The most frequent come first. */
+function flowsOf(messages: readonly SentMessage[]): Flow[] {
+  const types = groupsOf(
+    messages,
+    ({ line }) => `${JSON.parse(line).body.type}`,
+  );
+  return types.map(([type, ofType]) => ({
+    type,
+    share: ofType.length / messages.length,
+    directions: groupsOf(ofType, ({ src, dest }) => `${src} ${dest}`)
+      .map(([, [first]]) => ({ src: first!.src, dest: first!.dest })),
+  }));
+}
+
+function groupsOf(
+  messages: readonly SentMessage[],
+  keyOf: (message: SentMessage) => string,
+): [string, SentMessage[]][] {
+  return [...groupBy(messages, keyOf)].sort(([, x], [, y]) =>
+    y.length - x.length
+  );
+}

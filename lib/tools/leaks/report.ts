@@ -1,0 +1,39 @@
+/** The files of a run of `gyre leaks`. */
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { stringifyExact } from "../../util/exact_json.ts";
+import type { LineSample } from "./by_line/samples.ts";
+import { type EndedExperiment, leaksPage } from "./page.ts";
+import type { Sample } from "./sample.ts";
+import { FIX_FILE } from "./words.ts";
+
+/** Writes the results, the samples, the end of the node's log, and the report. */
+export async function saveLeaks(
+  directory: string,
+  run: EndedExperiment,
+): Promise<void> {
+  const { stored, result, options } = run;
+  const write = (name: string, lines: readonly string[]) =>
+    writeFileSync(join(directory, name), `${lines.join("\n")}\n`);
+  // The messages of a flood may have bigints.
+  const plain: unknown = JSON.parse(stringifyExact(stored));
+  write("results.json", [JSON.stringify(plain, undefined, 2)]);
+  write("samples.jsonl", result.samples.map(lineOf));
+  write(`node-logs/${options.nodeIds[0]}.log`, result.log);
+  if (result.library) write(FIX_FILE, [result.library.details]);
+  write("index.html", [await leaksPage(run)]);
+}
+
+/**
+ * Formats a sample as a line of `samples.jsonl`, with its sites as arrays
+ * instead of maps.
+ */
+function lineOf(sample: Sample | LineSample): string {
+  if (!("live" in sample)) return JSON.stringify(sample);
+  const { live, control } = sample;
+  return JSON.stringify({
+    ...sample,
+    live: Object.values(live),
+    control: control && Object.values(control),
+  });
+}

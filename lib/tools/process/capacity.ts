@@ -1,0 +1,99 @@
+/** Measures how many real processes this machine can take. */
+import { availableParallelism, cpus } from "node:os";
+import process from "node:process";
+import { type CpuShare, cpuShare } from "./cpu_share.ts";
+import { type MemoryShare, memoryShare } from "./memory_share.ts";
+import { system } from "../system/system.ts";
+
+/** A process costs three pipes, and a descriptor that reports its end. */
+const FILES_PER_PROCESS = 4;
+const OWN_FILES = 64;
+const BYTES_PER_PROCESS = 48e6;
+const SPARE_BYTES = 1e9;
+const SAMPLE_MS = 50;
+/** A timer that is later than this shows that Gyre itself lacks CPU time, in ms. */
+const MAX_LATE_MS = 15;
+const MIN_IDLE_CORES = 0.4;
+/** A single sample is too short to tell a free machine from a gap in its load. */
+const SAMPLES = 6;
+const MIN_FREE_SAMPLES = 5;
+
+/** "busy": no core is idle, but a process that wakes up gets one soon. */
+export type Load = "free" | "busy" | "full";
+
+export interface Capacity {
+  /** The number of processes that open files and memory allow. */
+  processes: number;
+  /** Watches the machine for a moment. */
+  load(): Promise<Load>;
+}
+
+export function capacityOfMachine(
+  memory: MemoryShare = memoryShare(),
+): Capacity {
+  const processes = Math.min(
+    (system.maxOpenFiles() - OWN_FILES) / FILES_PER_PROCESS,
+    memory.totalBytes / BYTES_PER_PROCESS,
+  );
+  return { processes, load: () => load(memory) };
+}
+
+/** Watches a machine for a third of a second. Returns whether it had CPU time to spare nearly throughout. */
+export async function staysFree(
+  capacity: Pick<Capacity, "load"> = { load },
+): Promise<boolean> {
+  let free = 0;
+  for (let i = 0; i < SAMPLES; i++) {
+    if (await capacity.load() === "free") free++;
+  }
+  return free >= MIN_FREE_SAMPLES;
+}
+
+async function load(memory: MemoryShare = memoryShare()): Promise<Load> {
+  const spareCores = watchCores(cpuShare());
+  const startMs = performance.now();
+  await new Promise((resolve) => setTimeout(resolve, SAMPLE_MS));
+  const ms = performance.now() - startMs;
+  const isIdle = spareCores(ms) >= MIN_IDLE_CORES;
+  if (lacksMemory(memory) || ms > SAMPLE_MS + MAX_LATE_MS) return "full";
+  return isIdle ? "free" : "busy";
+}
+
+export function lacksMemory(memory: MemoryShare): boolean {
+  // macOS keeps almost no memory free.
+  return process.platform !== "darwin" &&
+    memory.freeBytes() < Math.min(SPARE_BYTES, memory.totalBytes / 2);
+}
+
+/**
+ * Starts to watch the cores that Gyre may use.
+ *
+ * @param idleTimes Returns the idle time of each core of the host, in ms.
+ * @returns Gets the time since then in ms, and returns the number of cores that were unused.
+ */
+export function watchCores(
+  { cores, quota }: CpuShare,
+  idleTimes: () => number[] = () => cpus().map(({ times }) => times.idle),
+): (ms: number) => number {
+  const idleMs = () => {
+    const all = idleTimes();
+    // Some containers list only their own cores, and number them anew.
+    const isListed = cores && cores.length < all.length;
+    return all.filter((_, core) => !isListed || cores.includes(core))
+      .reduce((sum, ms) => sum + ms, 0);
+  };
+  const usedBefore = quota?.usedMs() ?? 0;
+  const idleBefore = idleMs();
+  return (ms) =>
+    Math.min(
+      (idleMs() - idleBefore) / ms,
+      quota ? quota.cores - (quota.usedMs() - usedBefore) / ms : Infinity,
+    );
+}
+
+/** Returns the number of cores that Gyre can keep busy. */
+export function usableCores(): number {
+  // Node.js 20 overlooks a quota.
+  const quota = "deno" in process.versions ? undefined : cpuShare().quota;
+  return Math.min(availableParallelism(), Math.ceil(quota?.cores ?? Infinity));
+}

@@ -1,0 +1,48 @@
+/** Finds programs by their names, as the system does. */
+import { lstatSync, statSync } from "node:fs";
+import { delimiter, extname, join } from "node:path";
+import process from "node:process";
+import { orElse } from "../../util/or_else.ts";
+import { system } from "../system/system.ts";
+
+/**
+ * Returns the path of a program in the PATH; `undefined` if there is none.
+ *
+ * @param name The program's name, such as "python3".
+ */
+export function findProgram(name: string): string | undefined {
+  return (process.env["PATH"] ?? "").split(delimiter)
+    .flatMap((directory) => spellingsOf(join(directory, name))).find(isFile);
+}
+
+/** Adds the extension that one may leave out, as in "node" for "node.exe". Other paths stay as they are. */
+export function withExtension(path: string): string {
+  return spellingsOf(path).find(isFile) ?? path;
+}
+
+/** Whether the system would start a file with this name. */
+export function hasProgramName(path: string): boolean {
+  const { extensions } = system;
+  return extensions.length === 0 ||
+    extensions.includes(extname(path).toLowerCase());
+}
+
+function spellingsOf(path: string): string[] {
+  return hasProgramName(path)
+    ? [path]
+    : system.extensions.map((extension) => path + extension);
+}
+
+function isFile(path: string): boolean {
+  try {
+    return statSync(path, { throwIfNoEntry: false })?.isFile() ?? false;
+  } catch {
+    return isAlias(path);
+  }
+}
+
+/** A program from the Microsoft Store is a special link, which can be started but not followed. */
+function isAlias(path: string): boolean {
+  return system.extensions.length > 0 &&
+    orElse(() => !lstatSync(path).isDirectory(), false);
+}

@@ -1,0 +1,99 @@
+/** The interface of a program that runs only when it is told to: a traced process, or WebAssembly. */
+import type { Coverage } from "../languages/runtime.ts";
+import type { Random } from "../../util/random.ts";
+import type { NodeExperiment } from "./lock_experiment.ts";
+import type { ProcessExit, ProcessOptions, Refusal, Usage } from "./machine.ts";
+import type { NodeClock } from "./node_clock.ts";
+
+/** A program whose time, input and random numbers are all under control. */
+export interface Guest {
+  /** Adds bytes to its stdin. It reads them when it runs. */
+  write(bytes: Uint8Array): void;
+  /** Closes its stdin, after the bytes so far. */
+  endInput(): void;
+  /**
+   * Runs it until it waits or ends, but for at most `calls` system calls.
+   *
+   * @returns The time of its clock at which it wants to continue, in ns: `Infinity`
+   * if it waits only for input, and `undefined` if it is still busy.
+   * @throws {Unsupported}
+   */
+  run(calls: number): number | undefined;
+  /** Whether Gyre delays one of its threads, which would otherwise run. */
+  isHeldUp?(): boolean;
+  usage(): Usage;
+  coverage?(): Coverage | undefined;
+  /** Measures its CPU time. Only the difference across a call of `run` has a meaning. */
+  cpuMs?(): number;
+  askProbe?(): void;
+  /** Reads the executables that its processes run. */
+  executables?(): Uint8Array[];
+  /**
+   * Makes its runtimes print their stacks. Returns whether any of its processes can.
+   * An observer inside a process writes its report instead.
+   *
+   * @param loops Whether it is in an {@linkcode EndlessLoop}.
+   */
+  askForStacks?(loops: boolean): boolean;
+  /** Whether an observer inside one of its processes waits for `askForStacks`. */
+  owesReport?(): boolean;
+  /** Ends it, if it still runs, and frees its resources. */
+  kill(): void;
+}
+
+/** The surroundings of a {@linkcode Guest}. */
+export interface GuestHost {
+  readonly clock: NodeClock;
+  /** The number of guests that the test has started before this one. */
+  readonly index: number;
+  /** In an experiment, this decides on the thread switches instead of the seed. */
+  readonly experiment?: NodeExperiment | undefined;
+  /** Returns a generator for one purpose. The seed, the guest and the purpose decide its numbers. */
+  random(purpose: string): Random;
+  /** Takes bytes of its stdout. The guest may reuse them afterwards. */
+  output(bytes: Uint8Array): void;
+  /** Takes bytes of its stderr. The guest may reuse them afterwards. */
+  log(bytes: Uint8Array): void;
+  /** It has tried to use an address, or a system call, that virtual time doesn't have. */
+  refused(refusal: Refusal): void;
+  /** It has ended by itself, during {@linkcode Guest.run}. */
+  exited(exit: ProcessExit): void;
+}
+
+/** Creates the guests of one test. */
+export interface Guests {
+  /** Their working directory, if that is on the disk. */
+  readonly cwd?: string;
+  /** Prepares a program, without running any of its code. */
+  create(
+    program: Pick<
+      ProcessOptions,
+      "file" | "args" | "env" | "node" | "probe" | "reports" | "favoursMain"
+    >,
+    host: GuestHost,
+  ): Guest;
+  /** Frees its resources, after all guests were killed. */
+  close(): void;
+}
+
+/** A guest does something that can't be simulated. */
+export class Unsupported extends Error {
+  /** The user's next step, as a sentence without its full stop; empty if there is none. */
+  readonly nextStep: string;
+
+  /** @param action Continues "n1 …", as in "stops a process with a signal". */
+  constructor(action: string, nextStep: string = IN_REAL_TIME) {
+    super(action);
+    this.nextStep = nextStep;
+  }
+}
+
+/** A guest computes for so long that virtual time can't go on. */
+export class EndlessLoop extends Unsupported {}
+
+/** The next step for most programs that virtual time can't run. */
+export const IN_REAL_TIME =
+  "Test it in real time: use gyre test without --virtual-time";
+
+/** A guest that computes this long without a system call is ended, in ms of real time. */
+export const MAX_COMPUTE_MS = 5000;

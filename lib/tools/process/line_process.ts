@@ -1,0 +1,219 @@
+/** A node as a process: it exchanges lines through stdin and stdout, and logs to stderr. */
+import type { ChildProcess } from "node:child_process";
+import process from "node:process";
+import type { Coverage } from "../languages/runtime.ts";
+import { variablesFor } from "../languages/runtimes.ts";
+import type { NodeProcess, ProcessExit, ProcessOptions } from "./machine.ts";
+import { ProcessOutput } from "./output.ts";
+import {
+  busyPrinters,
+  coverageOf,
+  DUMP_MS,
+  signalRuntimes,
+} from "./stack_signals.ts";
+import type { ProcessTree, Streams } from "../system/interface.ts";
+import { system } from "../system/system.ts";
+
+/** Options of {@linkcode LineProcess.start}. */
+export interface LineProcessOptions extends ProcessOptions {
+  /**
+   * Its working directory.
+   *
+   * @default that of this process
+   */
+  cwd?: string;
+  /** Returns the time for which new input is held back, in ms, as if it were busy. */
+  holdMs?: (() => number) | undefined;
+}
+
+/** How long a process may take to end after SIGTERM and the end of its input, in ms. */
+const GRACE_MS = 300;
+/** How long the output of a killed process may stay open, in ms: a process that left its group may hold it. */
+const CLOSE_MS = 1000;
+
+/** The coverage of each command. Finding it holds up all other runs. */
+const coverages = new Map<string, Coverage>();
+
+/**
+ * A running program. Signals reach all processes that it starts, and those end with it.
+ */
+export class LineProcess implements NodeProcess {
+  /** Resolves when the process has ended and all of its output has been read. */
+  readonly exited: Promise<ProcessExit>;
+  readonly #child: ChildProcess;
+  readonly #tree: ProcessTree;
+  readonly #stdin: Streams["stdin"];
+  readonly #output: ProcessOutput;
+  readonly #holdMs: LineProcessOptions["holdMs"];
+  readonly #onLoop: ProcessOptions["onLoop"];
+  #outputBytes = 0;
+  /** Lines to write at the end of this turn of the event loop. */
+  #unsent = "";
+  #isOver = false;
+
+  private constructor(
+    child: ChildProcess,
+    { stdin, stdout, stderr }: Streams,
+    options: LineProcessOptions,
+  ) {
+    this.#child = child;
+    this.#holdMs = options.holdMs;
+    this.#onLoop = options.onLoop;
+    this.#tree = system.treeOf(child);
+    const output = this.#output = new ProcessOutput(options);
+    stdout.on("data", (bytes: Uint8Array) => {
+      this.#outputBytes += bytes.length;
+      output.stdout(bytes);
+    });
+    stdout.once("end", () => output.endStdout());
+    stderr.on("data", (bytes: Uint8Array) => output.stderr(bytes));
+    this.#stdin = stdin;
+    stdin.on("error", () => {}); // it has closed its input, or has ended
+    const allRead = Promise.all(
+      [stdout, stderr].map((stream) =>
+        new Promise((resolve) => stream.once("end", resolve))
+      ),
+    );
+    let closing: ReturnType<typeof setTimeout> | undefined;
+    this.exited = new Promise((resolve) => {
+      const exit: ProcessExit = { code: null, signal: null };
+      const close = async () => {
+        if (this.#isOver) return;
+        this.#isOver = true;
+        clearTimeout(closing);
+        const released = this.#tree.release();
+        output.close();
+        options.onExit?.(exit);
+        await released;
+        resolve(exit);
+      };
+      child.once("exit", (code, signal) => {
+        Object.assign(exit, { code, signal });
+        this.signal("SIGKILL"); // what it has started
+        closing = setTimeout(close, CLOSE_MS);
+        allRead.then(close);
+      });
+    });
+  }
+
+  /**
+   * Starts a program.
+   *
+   * @param options The program, and what happens with its output.
+   * @throws {Error} It can't be started.
+   */
+  static async start(options: LineProcessOptions): Promise<LineProcess> {
+    const { cwd, probe, isPiped } = options;
+    const command = { file: options.file, args: options.args ?? [] };
+    const { file, args } = isPiped ? system.piped(command) : command;
+    const env = variablesFor({ ...process.env, ...options.env });
+    const { child, streams } = system.spawn(file, args, {
+      env: probe?.variables(env) ?? env,
+      ...cwd === undefined ? {} : { cwd },
+    });
+    return await new Promise((resolve, reject) => {
+      child.once("error", reject);
+      if (child.pid !== undefined) {
+        resolve(new LineProcess(child, streams, options));
+      }
+    });
+  }
+
+  /** The process's id. */
+  get pid(): number {
+    return this.#child.pid!;
+  }
+
+  /** The latest lines of its stderr. */
+  get log(): readonly string[] {
+    return this.#output.log;
+  }
+
+  /** The size of the input that doesn't fit into its pipe yet, in bytes, approximately. */
+  get unread(): number {
+    return this.#stdin.writableLength + this.#unsent.length;
+  }
+
+  /** The text in its stdout since the last line break. */
+  get unfinished(): string {
+    return this.#output.unfinished;
+  }
+
+  /**
+   * Writes a line to its stdin. All lines of one turn of the event loop are
+   * written together.
+   *
+   * @param line The line, without a line break.
+   */
+  send(line: string): void {
+    if (this.#unsent === "") {
+      const ms = Math.round(this.#holdMs?.() ?? 0);
+      if (ms > 0) setTimeout(() => this.#write(), ms);
+      else queueMicrotask(() => this.#write());
+    }
+    this.#unsent += line + "\n";
+  }
+
+  /** Closes its stdin. Most programs then flush their output and end. */
+  endInput(): void {
+    this.#write();
+    this.#stdin.end();
+  }
+
+  #write(): void {
+    const text = this.#unsent;
+    this.#unsent = "";
+    if (text !== "" && this.#stdin.writable) this.#stdin.write(text);
+  }
+
+  /**
+   * Sends a signal to the process and to all that it has started.
+   *
+   * @param name The signal, such as "SIGSTOP".
+   */
+  signal(name: NodeJS.Signals): void {
+    this.#tree.signal(name);
+  }
+
+  coverage(): Coverage {
+    const { spawnfile, spawnargs } = this.#child;
+    const command = [spawnfile, ...spawnargs].join(" ");
+    const coverage = coverages.get(command) ?? coverageOf(this.#tree);
+    coverages.set(command, coverage);
+    return coverage;
+  }
+
+  askProbe(): void {
+    signalRuntimes(this.#tree, "probe");
+  }
+
+  /** Makes its runtime print the stacks of its threads to its log. */
+  async dumpStacks(): Promise<void> {
+    if (this.#isOver) return;
+    const sent = this.#outputBytes;
+    const busy = await busyPrinters(this.#tree);
+    if (this.#isOver || !signalRuntimes(this.#tree, "stacks", busy)) return;
+    // A node that still sends messages may only be working off a backlog.
+    if (busy.size > 0 && this.#outputBytes === sent) this.#onLoop?.();
+    this.#output.divert();
+    await new Promise<void>((resolve) => {
+      const timer = setTimeout(resolve, DUMP_MS);
+      this.exited.then(() => resolve(clearTimeout(timer)));
+    });
+  }
+
+  /**
+   * Ends the process: by SIGTERM and the end of its input, then by SIGKILL. Windows has no SIGTERM.
+   *
+   * @param graceMs How long it may take before it is killed.
+   */
+  async stop(graceMs: number = GRACE_MS): Promise<ProcessExit> {
+    this.signal("SIGCONT"); // else a paused one would not notice
+    this.signal("SIGTERM");
+    this.#stdin.end();
+    const killing = setTimeout(() => this.signal("SIGKILL"), graceMs);
+    const exit = await this.exited;
+    clearTimeout(killing);
+    return exit;
+  }
+}

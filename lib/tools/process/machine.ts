@@ -1,0 +1,161 @@
+/** The interface of all ways to run a user's program: real, traced, and WebAssembly. */
+import type { Coverage, Variables } from "../languages/runtime.ts";
+import type { Scheduler } from "../../util/scheduler.ts";
+
+/** How a process ended: by itself, or by a signal. */
+export interface ProcessExit {
+  /** The exit code; `null` after a signal. */
+  code: number | null;
+  /** The signal, such as "SIGKILL"; `null` after an exit. */
+  signal: string | null;
+}
+
+/** Continues a sentence about a process, as in "exited with code 2". */
+export function exitText({ code, signal }: ProcessExit): string {
+  return signal === null ? `exited with code ${code}` : `got ${signal}`;
+}
+
+/** A program, and the receivers of its output. */
+export interface ProcessOptions {
+  /** Path of the program. */
+  file: string;
+  /**
+   * Its arguments.
+   *
+   * @default {[]}
+   */
+  args?: readonly string[];
+  /** The variables that it gets besides those of Gyre. */
+  env?: Variables | undefined;
+  /** The id of its node. A WebAssembly program gets the files of the node's previous process. */
+  node?: string;
+  /** Whether it must find all of its input, and the end of that, when it starts. Virtual time does that anyway. */
+  isPiped?: boolean;
+  /**
+   * Whether its main thread runs whenever it can, and each write to stdout takes
+   * a moment. It then exits as early as it could. That needs the tracer.
+   */
+  favoursMain?: boolean | undefined;
+  /** The file that gets its stderr. An existing file is continued. */
+  logFile?: string;
+  /** That file can't be written any further, as on a full disk. */
+  onLogError?: ((error: Error) => void) | undefined;
+  probe?: {
+    /** Adds the variables that load the probes. */
+    variables(env: Variables): Variables;
+    /** Gets each line of stderr first. Returns whether it is a probe's, and no part of the log. */
+    takes(line: string): boolean;
+  } | undefined;
+  /** The folder for the reports of observers, if it is observed. That needs virtual time. */
+  reports?: string | undefined;
+  /** Gets each line of its stdout, without the line break. */
+  onLine(line: string): void;
+  /** Gets the start of each line of its stdout that is too long. */
+  onLongLine?(start: string): void;
+  /** Gets each line of its stderr. */
+  onLog?(line: string): void;
+  /** It has ended, and all of its output has been read. */
+  onExit?(exit: ProcessExit): void;
+  /** It was ended because it did something that can't be simulated, such as "is a 32-bit program". The text may end with a next step. */
+  onUnsupported?(action: string): void;
+  /** It seems to be in an endless loop. Its stacks follow in its log. Then `onUnsupported` is called, unless the test is already over. */
+  onLoop?(): void;
+  /** It has run in virtual time until it had to wait. That took `ms` of real time. */
+  onRun?: ((ms: number, hadInput: boolean) => void) | undefined;
+  /** Called while it computes in virtual time without output. Returns whether to take that for an endless loop now. */
+  isStalled?: (() => boolean) | undefined;
+  /** Returns whether a client's request has arrived since its last message. */
+  hasRequest?: (() => boolean) | undefined;
+}
+
+/** The errors of a node's clocks. */
+export interface ClockFault {
+  /** The speed of both clocks: 1 is correct. */
+  rate: number;
+  /** The error of the wall clock, in ms. */
+  offsetMs: number;
+}
+
+/** The resources that a program holds, with all processes that it has started. */
+export interface Usage {
+  /** Its own memory, without the files that it has mapped. */
+  bytes: number;
+  threads: number;
+  /** Its open file descriptors. */
+  files: number;
+}
+
+/** A program's attempt to use something that virtual time doesn't have. */
+export interface Refusal {
+  kind: "address" | "call";
+  /** For example "127.0.0.1:6379", the path of a Unix socket, or "io_uring_setup". */
+  name: string;
+  /** Whether libraries try it without needing it. */
+  isProbe: boolean;
+}
+
+/** A running program, with all processes that it has started. */
+export interface NodeProcess {
+  /** Resolves when it has ended and all of its output has been read. */
+  readonly exited: Promise<ProcessExit>;
+  /** The latest lines of its stderr. */
+  readonly log: readonly string[];
+  /** The text in its stdout since the last line break. */
+  readonly unfinished: string;
+  /** The refusal that may have stopped it, as it has sent nothing since. */
+  readonly needed?: Refusal | undefined;
+  /** Writes a line, without its line break, to its stdin. */
+  send(line: string): void;
+  /** Closes its stdin. Most programs then flush their output and end. */
+  endInput(): void;
+  signal(name: "SIGKILL" | "SIGSTOP" | "SIGCONT"): void;
+  /** Changes its clocks from now on. A real process has no such method. */
+  setClock?(fault: ClockFault): void;
+  /** Measures it. A real process has no such method. */
+  usage?(): Usage;
+  /** Says which kinds of bugs its run could show. It must still be running. */
+  coverage?(): Coverage | undefined;
+  /** Asks its probe for a report, if that doesn't look at a file of this machine. */
+  askProbe?(): void;
+  /** Reads the executables that its processes run. Only a traced program has any. */
+  executables?(): Uint8Array[];
+  /**
+   * Makes its runtime print the stacks of its threads to its log, if that can. All further
+   * output goes there, too, and the program may end. Call it once the test's time has stopped.
+   */
+  dumpStacks?(): Promise<void> | void;
+  stop(): Promise<ProcessExit>;
+}
+
+/** The time of one test: real or virtual. */
+export interface TestTime extends Scheduler {
+  sleep(ms: number): Promise<void>;
+  /** Stops virtual time until the result is called, so that a caller may await something else. */
+  hold?(): () => void;
+  /** Cancels all calls. */
+  stop(): void;
+}
+
+/** Runs the programs of one test. */
+export interface Machine {
+  readonly time: TestTime;
+  /** The working directory of its programs, if that is on the disk. `close` removes it. */
+  readonly cwd?: string | undefined;
+  /** @throws {Error} The program can't be started. */
+  start(options: ProcessOptions): Promise<NodeProcess>;
+  /** Frees its resources, after all programs have ended. */
+  close(): void;
+}
+
+/** The timing of programs in virtual time. */
+export interface Pace {
+  /** The mean time for which a node is busy before it reads new input, in ms. */
+  busyMs: number;
+  /** Whether threads are also held up at their system calls and locks, so that handlers overlap. */
+  interleaves: boolean;
+  /** Whether runtimes are told to collect garbage early, so that it doesn't look like growth. */
+  collectsEarly?: boolean;
+}
+
+/** This system or runtime can't run a program in the requested way. The message says what works instead. */
+export class MachineError extends Error {}

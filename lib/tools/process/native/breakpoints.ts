@@ -1,0 +1,64 @@
+/** Hardware breakpoints, which stop a thread just before it takes a lock. They change no code. */
+import type { LockSites } from "../../languages/runtime.ts";
+import type { Random } from "../../../util/random.ts";
+import type { LockPlace } from "../lock_experiment.ts";
+import { type Executable, loadedEntry } from "./executable.ts";
+import { stackOf } from "./stack.ts";
+import type { Tracee } from "./tracee.ts";
+import { DEBUG_REGISTERS, REGISTERS } from "./x86_64.ts";
+
+/** The breakpoints of a process end after this many stops, so that a busy lock doesn't slow a run down. */
+const MAX_HITS = 500;
+
+/** The breakpoints of one process. Each of its threads needs them in its own registers. */
+export class Breakpoints {
+  readonly executable: Executable;
+  /** The distance from an address in the file to the one in memory. */
+  readonly #offset: number;
+  readonly #addresses: readonly number[];
+  readonly #armed = new WeakSet<Tracee>();
+  /** The number of stops so far. */
+  hits = 0;
+
+  /** @param sites Addresses in the file of a process that has just started its program. */
+  constructor(pid: number, executable: Executable, sites: readonly number[]) {
+    this.executable = executable;
+    this.#offset = loadedEntry(pid) - executable.entry;
+    this.#addresses = sites.map((address) => address + this.#offset);
+  }
+
+  /** Prepares a thread that is about to run. Without debug registers, that has no effect. */
+  arm(thread: Tracee): void {
+    if (this.hits >= MAX_HITS) {
+      if (this.#armed.delete(thread)) thread.setBreakpoints([]);
+    } else if (!this.#armed.has(thread)) {
+      this.#armed.add(thread);
+      thread.setBreakpoints(this.#addresses);
+    }
+  }
+
+  /** Whether a thread has got its SIGTRAP from one of them. */
+  hasStopped(thread: Tracee): boolean {
+    thread.loadRegisters();
+    const address = thread.get(REGISTERS.instruction);
+    if (!this.#addresses.includes(address)) return false;
+    this.hits++;
+    return true;
+  }
+
+  /** Returns the place of a thread that has stopped at one of them. */
+  lockPlaceOf(thread: Tracee): LockPlace {
+    const { path: file, lockSites } = this.executable;
+    const stack = stackOf(thread, this.executable, this.#offset);
+    return { file, site: lockSites.flat().indexOf(stack[0]!), stack };
+  }
+}
+
+/** Lets the seed choose among the locks of a program. */
+export function drawSites(lockSites: LockSites, random: Random): number[] {
+  const groups = lockSites.map((group) => random.shuffle(group));
+  return Array.from(
+    { length: DEBUG_REGISTERS.count },
+    (_, i) => groups.flatMap((group) => group[i] ?? []),
+  ).flat().slice(0, DEBUG_REGISTERS.count);
+}

@@ -1,0 +1,74 @@
+/** The facts of the program that a traced process runs. Each file is read once. */
+import type { LockSites, Runtime } from "../../languages/runtime.ts";
+import {
+  detectsRaces,
+  programFile,
+  runtimeOf,
+} from "../../languages/runtimes.ts";
+import { Elf, longAt, type Span } from "../../languages/shared/elf.ts";
+import { readProc, readProcBytes } from "./libc.ts";
+
+export interface Executable {
+  path: string;
+  runtime: Runtime | undefined;
+  /** Whether it was built with ThreadSanitizer, or with a race detector that uses it. */
+  detectsRaces: boolean;
+  /** The address of its first instruction, in the file. */
+  entry: number;
+  lockSites: LockSites;
+  ownFunctions(): readonly Span[];
+  /** See {@linkcode Runtime.canPollInput}. */
+  canPollInput: boolean;
+}
+
+/** The first code in `/proc/PID/maps` is the program's. The group has its device, inode and path. */
+const CODE_MAPPING = /^\S+ r-xp \w+ (.*)/m;
+/** The entry of the auxiliary vector with the address of the first instruction. */
+const AT_ENTRY = 9;
+
+const known = new Map<string, Executable>();
+
+export function executableOf(pid: number): Executable {
+  const [, file = ""] = CODE_MAPPING.exec(readProc(`${pid}/maps`)) ?? [];
+  if (!known.has(file)) known.set(file, read(pid, file));
+  return known.get(file)!;
+}
+
+/** Returns the address at which the kernel has started a process's program. */
+export function loadedEntry(pid: number): number {
+  const vector = readProcBytes(`${pid}/auxv`);
+  let at = 0;
+  while (longAt(vector, at) !== AT_ENTRY) at += 16;
+  return longAt(vector, at + 8);
+}
+
+function read(pid: number, mapping: string): Executable {
+  const path = mapping.slice(mapping.indexOf("/"));
+  const file = programFile(path, () => readProcBytes(`${pid}/exe`));
+  const runtime = runtimeOf(file);
+  const facts: Executable = {
+    path,
+    runtime,
+    detectsRaces: false,
+    entry: 0,
+    lockSites: [],
+    ownFunctions: () => [],
+    canPollInput: false,
+  };
+  if (runtime?.lockSites === undefined) return facts;
+  facts.detectsRaces = detectsRaces(file);
+  try {
+    const elf = new Elf(file.bytes());
+    return {
+      ...facts,
+      entry: elf.entry,
+      lockSites: runtime.lockSites(elf),
+      ownFunctions: () => runtime.ownFunctions?.(elf) ?? [],
+      canPollInput: runtime.canPollInput?.(elf) ?? false,
+    };
+  } catch (error) {
+    // The kernel needs none of the tables, so a packer may have damaged them.
+    if (error instanceof RangeError) return facts;
+    throw error;
+  }
+}

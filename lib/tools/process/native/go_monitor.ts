@@ -1,0 +1,93 @@
+/**
+ * Go's monitor thread wakes every 20 µs to look at the other threads, which would be half
+ * of all stops. A sleep may always take longer, so it sleeps until there is something to see.
+ */
+import type { Variables } from "../../languages/runtime.ts";
+import type { Executable } from "./executable.ts";
+import type { Monitor, Thread, Wait } from "./tasks.ts";
+import { REGISTERS, SYSCALL } from "./x86_64.ts";
+
+/** No other thread of Go sleeps for this long, in ns. */
+const FIRST_SLEEP_NS = 20_000;
+/** The monitor needs two looks to take the processor from a blocked thread. */
+const LOOKS_AT_BLOCKED = 2;
+/** While another processor is free, it leaves that one to the thread for this long, in ns. */
+const GRACE_NS = 10e6;
+/** It gets a look after this many stops, to preempt a goroutine that keeps running. */
+const STOPS_PER_LOOK = 64;
+/** Its longest sleep, in ns. It also starts periodic garbage collections. */
+const MAX_SLEEP_NS = 1e9;
+/** Go's scheduler waits in these calls, without a goroutine. */
+const IDLE_CALLS: readonly number[] = [
+  SYSCALL.futex,
+  SYSCALL.epoll_pwait,
+  SYSCALL.nanosleep,
+];
+
+/** Decides when the monitor of one process wakes. */
+export class GoMonitor implements Monitor {
+  thread: Thread | undefined;
+  readonly #processors: number;
+  /** The looks that it needs at the thread that has blocked last, and their latest time. */
+  #looks = 0;
+  #dueNs = Infinity;
+  #stops = 0;
+
+  /** @param processors The value of `GOMAXPROCS`. */
+  constructor(processors: number) {
+    this.#processors = processors;
+  }
+
+  /** Returns a monitor if a program is in Go. */
+  static of({ runtime }: Executable, env: Variables): GoMonitor | undefined {
+    if (runtime?.name !== "Go") return undefined;
+    return new GoMonitor(Number(env["GOMAXPROCS"]) || 1);
+  }
+
+  waitOf(thread: Thread, ns: number): Wait | undefined {
+    if (ns === FIRST_SLEEP_NS) this.thread ??= thread;
+    if (thread !== this.thread) return undefined;
+    const latestNs = thread.node.clock.ns + MAX_SLEEP_NS;
+    const dueNs = () => this.#looks > 0 ? this.#dueNs : latestNs;
+    return {
+      get untilNs(): number {
+        return dueNs();
+      },
+      isReady: () => this.#stops >= STOPS_PER_LOOK,
+      isReadyWhenIdle: () => this.#looks > 0 && this.#lacksProcessors(thread),
+      finish: () => {
+        this.#looks = Math.max(0, this.#looks - 1);
+        return this.#stops = 0;
+      },
+    };
+  }
+
+  stopped(thread: Thread): void {
+    if (thread === this.thread) return;
+    this.#stops++;
+    // The only processor waits for input, so there is no goroutine to preempt.
+    if (this.#processors === 1 && awaitsInput(thread)) this.#stops = 0;
+    if (!isBlocked(thread)) return;
+    this.#looks = LOOKS_AT_BLOCKED;
+    this.#dueNs = thread.node.clock.ns + GRACE_NS;
+  }
+
+  /** Whether goroutines may be waiting for a processor, while no thread can run. */
+  #lacksProcessors({ node, process }: Thread): boolean {
+    const occupying = node.tasks.threadsOf(process)
+      .filter((one) => one.wait === undefined || isBlocked(one));
+    return occupying.length >= this.#processors;
+  }
+}
+
+/** Whether a thread waits in a goroutine's system call, such as the `read` of stdin. */
+function isBlocked(thread: Thread): boolean {
+  return thread.wait !== undefined &&
+    !IDLE_CALLS.includes(thread.get(REGISTERS.call));
+}
+
+/** Whether a thread waits in Go's poller for a non-blocking stdin. */
+function awaitsInput(thread: Thread): boolean {
+  return thread.process.pollsInput === true && thread.wait !== undefined &&
+    thread.get(REGISTERS.call) === SYSCALL.epoll_pwait;
+}

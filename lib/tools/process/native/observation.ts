@@ -1,0 +1,100 @@
+/** Records the writes of traced processes whose observers read their memory. */
+import { Buffer } from "node:buffer";
+import { join } from "node:path";
+import type { Memory } from "../../languages/shared/observer.ts";
+import { Recorder } from "../recorder.ts";
+import { awaitRoom } from "./calls/transfers.ts";
+import { executableOf } from "./executable.ts";
+import { readProc } from "./libc.ts";
+import { EVENT, getLong } from "./linux.ts";
+import type { Thread } from "./tasks.ts";
+import {
+  eventOf,
+  hasEnded,
+  INTERRUPTED,
+  type Status,
+  Tracee,
+} from "./tracee.ts";
+import { REGISTERS, SYSCALL } from "./x86_64.ts";
+
+const STDOUT = 1;
+
+export class Observation {
+  readonly #folder: string;
+  /** The recorder of each process that has written to stdout. */
+  readonly #recorders = new Map<number, Recorder | undefined>();
+  #hasEnded = false;
+
+  /** @param folder The folder for the reports. */
+  constructor(folder: string) {
+    this.#folder = folder;
+  }
+
+  /** Looks at a thread that has stopped, and writes its report if it exits. Returns whether it stands before a write to stdout. */
+  noteWrite(thread: Thread, status: Status): boolean {
+    if (hasEnded(status)) return false;
+    const { pid } = thread.process;
+    const event = eventOf(status);
+    if (event === EVENT.EXEC) this.#recorders.delete(pid);
+    if (
+      event === INTERRUPTED && awaitRoom(thread) && thread.int(0) === STDOUT
+    ) this.#recorders.get(pid)?.undo();
+    if (event !== EVENT.SECCOMP) return false;
+    thread.loadRegisters();
+    const call = thread.get(REGISTERS.call);
+    // Go exits by itself if all its goroutines are blocked.
+    if (call === SYSCALL.exit_group) this.#save(pid);
+    if (!writesStdout(thread)) return false;
+    if (!this.#recorders.has(pid)) {
+      const { runtime, path } = executableOf(pid);
+      this.#recorders.set(
+        pid,
+        Recorder.of(runtime, `/proc/${pid}/exe`, memoryOf(pid, path)),
+      );
+    }
+    this.#recorders.get(pid)?.add(
+      {
+        instruction: thread.get(REGISTERS.instruction),
+        stack: thread.get(REGISTERS.stack),
+      },
+      bytesAt(thread, thread.long(1), thread.long(2)).toString(),
+    );
+    return true;
+  }
+
+  /** Writes the reports, once. */
+  end(): void {
+    for (const pid of this.#recorders.keys()) this.#save(pid);
+    this.#hasEnded = true;
+  }
+
+  #save(pid: number): void {
+    if (this.#hasEnded) return;
+    this.#recorders.get(pid)?.save(join(this.#folder, `${pid}.json`));
+    this.#recorders.delete(pid);
+  }
+}
+
+function memoryOf(pid: number, path: string): Memory {
+  const tracee = new Tracee(pid);
+  const bounds = readProc(`${pid}/maps`).split("\n").filter((line) =>
+    line.endsWith(path)
+  )
+    .flatMap((line) => line.split("-", 2).map((hex) => parseInt(hex, 16)));
+  return {
+    start: bounds[0]!,
+    end: bounds.at(-1)!,
+    read: (address, length) => bytesAt(tracee, address, length),
+    word: (address) => getLong(tracee.peek(address, 8), 0),
+  };
+}
+
+function bytesAt(tracee: Tracee, address: number, length: number): Buffer {
+  return Buffer.from(tracee.read(address, length).buffer);
+}
+
+/** Whether a thread stands before a write to stdout. Its registers must be loaded. */
+export function writesStdout(thread: Thread): boolean {
+  return thread.get(REGISTERS.call) === SYSCALL.write &&
+    thread.int(0) === STDOUT;
+}

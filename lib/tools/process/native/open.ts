@@ -1,0 +1,83 @@
+/** Checks whether this system can trace programs, and says what works otherwise. */
+import process from "node:process";
+import { fileURLToPath } from "node:url";
+import { wasmExample } from "../../languages/runtimes.ts";
+import { LIB } from "../../../util/installation.ts";
+import { quoted } from "../../../util/shell.ts";
+import type { Guests } from "../guest.ts";
+import { MachineError, type Pace } from "../machine.ts";
+
+const DENO = "deno@2.9.6";
+
+type Tracer = typeof import("./traced_guests.ts");
+
+/** The reason why virtual time can't run native programs here, and the change after which it can. */
+export interface Lack {
+  reason: string;
+  step: string;
+}
+
+let tracer: Promise<Tracer | Lack> | undefined;
+
+/**
+ * Prepares this thread for the native programs of one test.
+ *
+ * @param core The position of the core to use.
+ * @throws {MachineError}
+ */
+export async function openNative(
+  pace: Pace,
+  core?: number,
+  folder?: string,
+): Promise<Guests> {
+  const loaded = await (tracer ??= loadTracer());
+  if ("tracedGuests" in loaded) return loaded.tracedGuests(pace, core, folder);
+  throw new MachineError(
+    `${loaded.reason}: ${loaded.step}. Or use gyre test in real time, or a program compiled to WebAssembly, ${wasmExample()}`,
+  );
+}
+
+/** Returns `undefined` if virtual time can run native programs here. */
+export async function lackOfNative(): Promise<Lack | undefined> {
+  const loaded = await (tracer ??= loadTracer());
+  return "tracedGuests" in loaded ? undefined : loaded;
+}
+
+async function loadTracer(): Promise<Tracer | Lack> {
+  if (process.env["GYRE_NATIVE"] === "off") {
+    return {
+      reason: "GYRE_NATIVE=off forbids native programs in virtual time",
+      step: "unset that variable",
+    };
+  }
+  const { platform, arch, versions } = process;
+  if (platform !== "linux" || arch !== "x64") {
+    return {
+      reason: `virtual time can't run native programs on ${platform} ${arch}`,
+      step: "use Linux on x86-64, for example in CI",
+    };
+  }
+  if (!("deno" in versions)) {
+    const main = quoted(fileURLToPath(new URL("../gyre.js", LIB)));
+    return {
+      reason: "virtual time needs Deno for native programs",
+      step: `replace npx gyre with npx -y ${DENO} run -A ${main}`,
+    };
+  }
+  let loaded: Tracer;
+  try {
+    loaded = await import("./traced_guests.ts");
+  } catch (error) {
+    const [need, step] = (error as Error).name === "NotCapable"
+      ? ["more permissions", "run Deno with -A"]
+      : ["glibc 2.29 or later", "use a system that has it, such as Debian 11"];
+    return { reason: `virtual time needs ${need} for native programs`, step };
+  }
+  const refused = loaded.findRefusedCall();
+  return refused === undefined ? loaded : {
+    reason:
+      `this system refuses ${refused}, which virtual time needs for native programs`,
+    step:
+      "in Docker, add --cap-add SYS_PTRACE --security-opt seccomp=unconfined",
+  };
+}

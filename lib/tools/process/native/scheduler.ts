@@ -1,0 +1,132 @@
+/** Chooses the thread of a node that runs next. Only the seed, or an experiment, decides. */
+import type { LockSites } from "../../languages/runtime.ts";
+import { HOLD_AT_LOCK_ONE_IN, Holds } from "../holds.ts";
+import type { NodeExperiment } from "../lock_experiment.ts";
+import type { Pace } from "../machine.ts";
+import { drawSites } from "./breakpoints.ts";
+import { SIGNAL } from "./linux.ts";
+import { accept, isInterrupted } from "./signals.ts";
+import type { Thread, TracedNode } from "./tasks.ts";
+
+/** At one of this many stops, another thread may be chosen although the present one could go on. */
+const SWITCH_ONE_IN = 4;
+/** With interleaving, a thread is held up at one of this many system calls. The seed picks a number for each node. */
+const HOLD_ONE_IN = [2, 4, 8];
+
+export class Scheduler {
+  readonly #node: TracedNode;
+  readonly #pace: Pace;
+  readonly #holds: Record<"call" | "lock", Holds>;
+  readonly #experiment: NodeExperiment | undefined;
+  /** In an experiment: the thread that runs until it blocks, even across the node's turns. */
+  #current: Thread | undefined;
+  #turns = 0;
+
+  constructor(node: TracedNode, pace: Pace, experiment?: NodeExperiment) {
+    this.#experiment = experiment;
+    this.#node = node;
+    this.#pace = pace;
+    this.#holds = {
+      call: new Holds(node.order, pace.busyMs, node.order.pick(HOLD_ONE_IN)),
+      lock: new Holds(node.order, pace.busyMs, HOLD_AT_LOCK_ONE_IN),
+    };
+  }
+
+  /** The next time at which a thread or a timer is due. */
+  get dueNs(): number {
+    const { tasks, timers } = this.#node;
+    let first = timers.dueNs;
+    for (const { wait, heldUntilNs } of tasks.threads) {
+      first = Math.min(first, wait?.untilNs ?? heldUntilNs);
+    }
+    return first;
+  }
+
+  /**
+   * Returns a thread that can run, if there is one.
+   *
+   * @param last The thread that has just stopped.
+   */
+  next(last: Thread | undefined): Thread | undefined {
+    if (!this.#experiment) return this.#after(last);
+    return this.#current = this.#after(this.#current);
+  }
+
+  /** Returns the program's main thread, if that can run. */
+  readyMain(): Thread | undefined {
+    const { tasks: { threads: [main] }, clock } = this.#node;
+    return main && !main.hasYielded && canRun(main, clock.ns)
+      ? main
+      : undefined;
+  }
+
+  #after(last: Thread | undefined): Thread | undefined {
+    const { tasks: { threads }, timers, clock: { ns } } = this.#node;
+    if (timers.size > 0) timers.fireDue(ns);
+    if (last !== undefined && this.#goesOn(last)) return last;
+    let ready = threads.filter((thread) => canRun(thread, ns));
+    if (ready.some(({ hasYielded }) => hasYielded)) {
+      const others = ready.filter(({ hasYielded }) => !hasYielded);
+      for (const thread of ready) thread.hasYielded = false;
+      if (others.length > 0) ready = others;
+    }
+    if (ready.length > 1) return this.#pick(ready);
+    return ready[0] ?? threads.find(({ wait }) => wait?.isReadyWhenIdle?.());
+  }
+
+  /** Returns the addresses of the locks at which the threads of a new program stop. */
+  chooseSites(lockSites: LockSites): number[] {
+    if (!this.#pace.interleaves) return [];
+    if (!this.#experiment) return drawSites(lockSites, this.#node.order);
+    const all = lockSites.flat();
+    this.#experiment.hasSites(all.length);
+    return this.#experiment.sites.flatMap((site) => all[site] ?? []);
+  }
+
+  /** Decides on a thread that is about to take a lock. */
+  atLock(thread: Thread): void {
+    if (!this.#experiment) return this.#mayHold(thread, "lock");
+    const { clock, tasks } = this.#node;
+    if (tasks.threads.length === 1) return;
+    const breakpoints = thread.process.breakpoints!;
+    const { action, ns = 0 } = this.#experiment.atLock(
+      breakpoints.lockPlaceOf(thread),
+      breakpoints.executable.runtime?.name,
+    ) ?? {};
+    if (action === "hold") thread.heldUntilNs = clock.ns + ns;
+    else if (action === "stall") clock.ns += ns;
+    else if (action === "print") accept(thread, SIGNAL.SIGTRAP);
+  }
+
+  /** Without interleaving, threads take turns: that is closest to a machine on which all run at once. */
+  #pick(ready: readonly Thread[]): Thread {
+    if (this.#pace.interleaves) return this.#node.order.pick(ready);
+    const thread = ready.reduce((a, b) => b.lastTurn < a.lastTurn ? b : a);
+    thread.lastTurn = ++this.#turns;
+    return thread;
+  }
+
+  #goesOn(thread: Thread): boolean {
+    const { tasks, order, clock } = this.#node;
+    if (thread.isGone || thread.wait || thread.hasYielded) return false;
+    if (this.#experiment) return thread.heldUntilNs <= clock.ns;
+    if (this.#pace.interleaves && thread.isAtCall) {
+      this.#mayHold(thread, "call");
+    }
+    if (thread.heldUntilNs > clock.ns) return false;
+    return tasks.threads.length === 1 || order.int(SWITCH_ONE_IN) > 0;
+  }
+
+  #mayHold(thread: Thread, at: "call" | "lock"): void {
+    const { clock: { ns }, tasks } = this.#node;
+    if (tasks.threads.length === 1) return;
+    const holdNs = this.#holds[at].draw(ns);
+    if (holdNs !== undefined) thread.heldUntilNs = ns + holdNs;
+  }
+}
+
+function canRun(thread: Thread, ns: number): boolean {
+  const { wait } = thread;
+  if (wait === undefined) return thread.heldUntilNs <= ns;
+  return wait.untilNs <= ns || wait.isReady?.() || isInterrupted(thread);
+}

@@ -1,0 +1,78 @@
+/** Reads the stack of a thread at a lock, as far as frame pointers prove it. */
+import { Elf } from "../../languages/shared/elf.ts";
+import { hexAt } from "../../languages/shared/machine_code.ts";
+import type { Executable } from "./executable.ts";
+import { readProcBytes } from "./libc.ts";
+import { getLong } from "./linux.ts";
+import type { Tracee } from "./tracee.ts";
+import { REGISTERS } from "./x86_64.ts";
+
+/** Without optimization, a library may need ten calls to get from the user's code to a lock. */
+const MAX_DEPTH = 16;
+/** `push rbp; mov rbp, rsp`, perhaps after `endbr64`. */
+const PROLOGUE = /^(f30f1efa)?554889e5/;
+/** A jump to a function of a shared library. */
+const JUMP = /^ff25/;
+
+/** The place of an instruction's return address: on top of the stack, beside the frame pointer, or unknown. */
+type ReturnPlace = "top" | "frame" | "unknown";
+
+/** The code of a program. Only experiments need it, so it is read on first use. */
+const codes = new WeakMap<
+  Executable,
+  (address: number) => ReturnPlace | undefined
+>();
+
+/**
+ * Returns the thread's instruction and the calls that have led to it, as addresses in its file.
+ *
+ * @param offset The distance from an address in the file to the one in memory.
+ */
+export function stackOf(
+  thread: Tracee,
+  executable: Executable,
+  offset: number,
+): number[] {
+  if (!codes.has(executable)) {
+    codes.set(executable, readCode(thread.tid, executable));
+  }
+  const returnPlaceOf = codes.get(executable)!;
+  const wordAt = (address: number) => getLong(thread.peek(address, 8), 0);
+  const stack: number[] = [];
+  let address = thread.get(REGISTERS.instruction) - offset;
+  let frame = thread.get(REGISTERS.frame);
+  while (stack.length < MAX_DEPTH) {
+    const place = returnPlaceOf(address);
+    if (place === undefined) break;
+    stack.push(address);
+    if (place === "unknown") break;
+    const slot = place === "top" ? thread.get(REGISTERS.stack) : frame + 8;
+    // A return address may belong to the next line, but the byte before it is part of the call.
+    address = wordAt(slot) - offset - 1;
+    if (place === "frame") frame = wordAt(frame);
+  }
+  return stack;
+}
+
+/** The result returns `undefined` for an address outside the program's code. */
+function readCode(
+  pid: number,
+  { runtime }: Executable,
+): (address: number) => ReturnPlace | undefined {
+  const elf = new Elf(readProcBytes(`${pid}/exe`));
+  const sections = elf.sections.filter(({ name }) =>
+    /^\.(plt|text)/.test(name)
+  );
+  const functions = elf.functions();
+  return (address) => {
+    const contains = ({ start, end }: { start: number; end: number }) =>
+      start <= address && address < end;
+    const section = sections.find(contains);
+    if (section === undefined) return undefined;
+    if (runtime?.hasFramePointers) return "frame";
+    const hex = (at: number) => hexAt(section.bytes, at - section.start, 8);
+    const start = functions.find(contains)?.start;
+    if (start === address || JUMP.test(hex(address))) return "top";
+    return start && PROLOGUE.test(hex(start)) ? "frame" : "unknown";
+  };
+}

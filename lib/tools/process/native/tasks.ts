@@ -1,0 +1,220 @@
+/** The state of a traced node: its processes and threads, and what they wait for. */
+import { firstProcessId } from "../process_ids.ts";
+import type { Random } from "../../../util/random.ts";
+import type { GuestHost } from "../guest.ts";
+import type { ProcessExit } from "../machine.ts";
+import type { NodeClock } from "../node_clock.ts";
+import type { Breakpoints } from "./breakpoints.ts";
+import type { Forks } from "./forks.ts";
+import { libc, syscall } from "./libc.ts";
+import { SIGNAL } from "./linux.ts";
+import type { Timers } from "./timers.ts";
+import { hasEnded, type Status, Tracee } from "./tracee.ts";
+import type { CallName } from "./x86_64.ts";
+
+/** The kernel performs the call. It must not block. */
+export const REAL = undefined;
+/** The kernel performs the call, and this function changes its result. */
+export type After = (result: number) => number;
+/** The course of a system call. A number is its result, or its negated error code. */
+export type Outcome = number | typeof REAL | After | Wait;
+/** Decides on the system call at which a thread has stopped. */
+export type Handler = (thread: Thread) => Outcome;
+export type Handlers = Partial<Record<CallName, Handler>>;
+
+/** The conditions on which a stopped thread continues. */
+export interface Wait {
+  /** Its timeout on the node's monotonic clock. */
+  untilNs: number;
+  /** Whether Gyre imposes the wait, and the program has not asked for it. */
+  isImposed?: boolean;
+  isReady?(): boolean;
+  /** Like `isReady`, but all other threads go first. */
+  isReadyWhenIdle?(): boolean;
+  /** The signals that don't end the wait, if they aren't those that the thread blocks. */
+  blocked?: bigint;
+  /** The signals that end the wait in any case. */
+  wanted?: bigint;
+  futex?: { address: number; value: number; bits: number };
+  /** Continues the call. */
+  finish(reason: "ready" | "timeout" | "signal"): Outcome;
+  /** Frees its descriptors. */
+  release?(): void;
+}
+
+/** The parts of a node that all of its threads share. */
+export interface TracedNode {
+  /** The number of system calls at which it has stopped. */
+  calls: number;
+  readonly clock: NodeClock;
+  readonly tasks: Tasks;
+  readonly timers: Timers;
+  readonly forks: Forks;
+  /** The inodes of its stdin, stdout and stderr. */
+  readonly streamInodes: readonly (number | undefined)[];
+  /** Chooses among threads. */
+  readonly order: Random;
+  /** Gives the program's random bytes. */
+  readonly entropy: Random;
+  /** The real time at which its test began, in ms since 1970. */
+  readonly realStartMs: number;
+  readonly refused: GuestHost["refused"];
+}
+
+/** Decides when a runtime's thread that watches the others wakes. */
+export interface Monitor {
+  /** That thread, once it has slept. */
+  readonly thread: Thread | undefined;
+  /** Returns its wait in place of a sleep of `ns`; `undefined` for other threads. */
+  waitOf(thread: Thread, ns: number): Wait | undefined;
+  /** Notes that a thread has stopped, or has begun to wait. */
+  stopped(thread: Thread): void;
+}
+
+export interface Process {
+  /** Its id in the kernel, and the one that the program sees. */
+  readonly pid: number;
+  readonly id: number;
+  readonly pidfd: number;
+  readonly parent: Process | undefined;
+  /** The children that it has not collected. */
+  readonly children: Set<Process>;
+  /** The id of its process group, as the program sees it. */
+  group: number;
+  /** Whether it has called `execve` or has ended, which ends its parent's `vfork`. */
+  hasLeft: boolean;
+  /** Whether one of its threads may have a signal that it has not taken. */
+  hasSignals: boolean;
+  /** Whether it has read from its stdin. */
+  readsInput?: boolean;
+  /** Whether its stdin is non-blocking, so that reading it causes no stop. */
+  pollsInput?: boolean;
+  /** Gyre's copy of the descriptor on which it then waits for input. */
+  poller?: number;
+  /** Whether it has started a second thread. */
+  hasThreads?: boolean;
+  goMonitor?: Monitor | undefined;
+  breakpoints?: Breakpoints | undefined;
+  exit: ProcessExit | undefined;
+}
+
+/** A thread of a node. */
+export class Thread extends Tracee {
+  /** The id that the program sees. */
+  readonly id: number;
+  readonly process: Process;
+  readonly node: TracedNode;
+  /** Whether it stands before a system call on which no handler has decided. */
+  isAtCall = false;
+  wait: Wait | undefined;
+  /** Changes the result of the system call that the kernel is performing. */
+  after: After | undefined;
+  /** The signal that it takes when it continues. */
+  signal = 0;
+  /** Whether it lets all other threads go first. */
+  hasYielded = false;
+  /** The number of the last choice among threads that it won. */
+  lastTurn = 0;
+  /** It doesn't run before this time, as if it had lost its core. */
+  heldUntilNs = 0;
+  /** Whether it ends its whole process when it continues. */
+  isExiting = false;
+  isGone = false;
+
+  constructor(tid: number, id: number, process: Process, node: TracedNode) {
+    super(tid);
+    this.id = id;
+    this.process = process;
+    this.node = node;
+  }
+}
+
+/** The threads and processes of a node. Their ids are the same in each run. */
+export class Tasks {
+  /** The living threads, oldest first. */
+  readonly threads: Thread[] = [];
+  #lastId: number;
+
+  /** @param index Tells the nodes of a test apart. */
+  constructor(index: number) {
+    this.#lastId = firstProcessId(index) - 1;
+  }
+
+  get processes(): Process[] {
+    return [...new Set(this.threads.map(({ process }) => process))];
+  }
+
+  threadsOf(process: Process): Thread[] {
+    return this.threads.filter((thread) => thread.process === process);
+  }
+
+  /** Adds a process with one thread. */
+  addProcess(pid: number, node: TracedNode, parent?: Process): Thread {
+    const id = this.#lastId + 1;
+    const process: Process = {
+      pid,
+      id,
+      pidfd: syscall("pidfd_open", pid),
+      parent,
+      children: new Set(),
+      group: parent?.group ?? id,
+      hasLeft: false,
+      hasSignals: false,
+      exit: undefined,
+    };
+    parent?.children.add(process);
+    return this.addThread(pid, node, process);
+  }
+
+  addThread(tid: number, node: TracedNode, process: Process): Thread {
+    const thread = new Thread(tid, ++this.#lastId, process, node);
+    this.threads.push(thread);
+    return thread;
+  }
+
+  /** Forgets a thread that has been collected. */
+  remove(thread: Thread): void {
+    thread.wait?.release?.();
+    thread.isGone = true;
+    this.threads.splice(this.threads.indexOf(thread), 1);
+  }
+
+  /** Records the end of a process whose threads have all been collected. */
+  ended(process: Process, status: Status): void {
+    const signal = status & 0x7f;
+    const [name = `signal ${signal}`] =
+      Object.entries(SIGNAL).find(([, number]) => number === signal) ?? [];
+    process.exit = signal === 0
+      ? { code: status >> 8, signal: null }
+      : { code: null, signal: name };
+    process.hasLeft = true;
+    if (process.parent) process.parent.hasSignals = true; // SIGCHLD
+    libc.close(process.pidfd);
+    if (process.poller !== undefined) libc.close(process.poller);
+  }
+
+  /** Collects the threads of a dying process. The kernel gives up the first one last. */
+  collect(process: Process): void {
+    let status = 0;
+    for (const thread of this.threadsOf(process).reverse()) {
+      do status = thread.waitFully(); while (!hasEnded(status));
+      this.remove(thread);
+    }
+    this.ended(process, status);
+  }
+
+  kill(process: Process): void {
+    libc.kill(process.pid, SIGNAL.SIGKILL);
+    this.collect(process);
+  }
+}
+
+/** Returns bytes from a node's source of randomness. */
+export function randomBytes(
+  { entropy }: TracedNode,
+  count: number,
+): Uint8Array {
+  const bytes = new Uint8Array(count);
+  for (let i = 0; i < count; i++) bytes[i] = entropy.int(256);
+  return bytes;
+}

@@ -1,0 +1,126 @@
+/** Runs the Linux programs of one test under `ptrace`. */
+import process from "node:process";
+import { variablesFor } from "../../languages/runtimes.ts";
+import { Random } from "../../../util/random.ts";
+import type { Guests } from "../guest.ts";
+import type { Pace } from "../machine.ts";
+import { NodeClock } from "../node_clock.ts";
+import {
+  createRunFolder,
+  masked,
+  placeIn,
+  removeRunFolder,
+} from "../run_folder.ts";
+import { pinToCore } from "./affinity.ts";
+import { Forks } from "./forks.ts";
+import { libc, syscall } from "./libc.ts";
+import { SIGNAL } from "./linux.ts";
+import { OutputPipes } from "./pipes.ts";
+import { Refused } from "./spawn.ts";
+import { TracedProgram, type TraceSettings } from "./traced_program.ts";
+import { eventOf, signalOf } from "./tracee.ts";
+import { startTicks } from "./watchdog.ts";
+import { REGISTERS } from "./x86_64.ts";
+
+/** The result of {@linkcode hasBreakpoints}. */
+let triggers: boolean | undefined;
+
+/**
+ * Prepares this thread for tracing.
+ *
+ * @param core The position of the core to use.
+ */
+export function tracedGuests(
+  pace: Pace,
+  core?: number,
+  directory: string = createRunFolder(),
+  onExec?: TraceSettings["onExec"],
+): Guests {
+  const outputs = new OutputPipes();
+  const forks = new Forks();
+  const { cwd, env } = placeIn(directory);
+  const settings = {
+    pace,
+    outputs,
+    forks,
+    cwd,
+    env: variablesFor({ ...process.env, ...env }, { ...pace, directory }),
+    realStartMs: Date.now(),
+    onExec,
+    hasBreakpoints,
+  };
+  const unpin = pinToCore(core);
+  const stopTicks = startTicks();
+  return {
+    cwd,
+    create: (program, host) => {
+      const { file, args = [], env: added, probe, reports } = program;
+      const own = { ...settings.env, ...added };
+      const env = probe?.variables(own) ?? own;
+      const log = (bytes: Uint8Array) => host.log(masked(bytes, directory));
+      return new TracedProgram([file, ...args], { ...host, log }, {
+        ...settings,
+        env,
+        reports,
+        favoursMain: program.favoursMain,
+      });
+    },
+    close() {
+      stopTicks();
+      unpin();
+      outputs.close();
+      forks.close();
+      removeRunFolder(directory);
+    },
+  };
+}
+
+/** Traces a trivial program. Returns the system call that the kernel refuses, if any. */
+export function findRefusedCall(): string | undefined {
+  const pidfd = syscall("pidfd_open", process.pid);
+  const copy = syscall("pidfd_getfd", pidfd, pidfd);
+  for (const fd of [pidfd, copy]) libc.close(fd);
+  if (copy < 0) return "pidfd_getfd";
+  try {
+    startShell();
+    return undefined;
+  } catch (error) {
+    if (error instanceof Refused) return error.message;
+    throw error;
+  }
+}
+
+/** Whether a hardware breakpoint stops a thread. Some machines refuse to set one, and others ignore it. */
+function hasBreakpoints(): boolean {
+  if (triggers !== undefined) return triggers;
+  startShell((thread) => {
+    thread.loadRegisters();
+    thread.setBreakpoints([thread.get(REGISTERS.instruction)]);
+    thread.resume();
+    const status = thread.waitFully();
+    triggers = eventOf(status) === 0 && signalOf(status) === SIGNAL.SIGTRAP;
+  });
+  return triggers!;
+}
+
+/** Traces a trivial program up to its first instruction. */
+function startShell(onExec?: TraceSettings["onExec"]): void {
+  const pace = { busyMs: 0, interleaves: false };
+  const guests = tracedGuests(pace, undefined, undefined, onExec);
+  let guest;
+  try {
+    guest = guests.create({ file: "/bin/sh", args: ["-c", ":"] }, {
+      clock: new NodeClock(0),
+      index: 0,
+      random: (purpose) => new Random(0, purpose),
+      output() {},
+      log() {},
+      refused() {},
+      exited() {},
+    });
+    guest.run(0);
+  } finally {
+    guest?.kill();
+    guests.close();
+  }
+}

@@ -1,0 +1,459 @@
+/**
+ * A Linux program as a guest. One of its threads runs at a time, from one stop to the
+ * next. A thread whose system call would block stays stopped until the call can go on.
+ */
+import type { Coverage } from "../../languages/runtime.ts";
+import type { Guest, GuestHost } from "../guest.ts";
+import type { Pace, Usage } from "../machine.ts";
+import { CALL_NS } from "../node_clock.ts";
+import { Breakpoints } from "./breakpoints.ts";
+import { channelInodeOf, setNonBlocking } from "./calls/descriptors.ts";
+import { HANDLED, HANDLERS } from "./calls/handlers.ts";
+import { wakeJoiners } from "./calls/futex.ts";
+import { started } from "./calls/processes.ts";
+import { awaitRoom } from "./calls/transfers.ts";
+import { coverageOf } from "./coverage.ts";
+import { prepare } from "./exec.ts";
+import { executableOf } from "./executable.ts";
+import { filterFor } from "./filter.ts";
+import type { Forks } from "./forks.ts";
+import { GoMonitor } from "./go_monitor.ts";
+import { emulateFaulting } from "./instructions.ts";
+import { libc } from "./libc.ts";
+import { EVENT, PIPE_BUF, SIGNAL } from "./linux.ts";
+import { Observation, writesStdout } from "./observation.ts";
+import { stepToLoopStart } from "./loop_start.ts";
+import type { OutputPipes } from "./pipes.ts";
+import { Scheduler } from "./scheduler.ts";
+import { accept, noteTakenSignals, signalProcess } from "./signals.ts";
+import { type Command, seize, spawn } from "./spawn.ts";
+import { Streams } from "./streams.ts";
+import {
+  type Outcome,
+  type Process,
+  Tasks,
+  type Thread,
+  type TracedNode,
+  type Wait,
+} from "./tasks.ts";
+import { Timers } from "./timers.ts";
+import {
+  CALL_ENDED,
+  eventOf,
+  hasEnded,
+  INTERRUPTED,
+  signalOf,
+  type Status,
+} from "./tracee.ts";
+import { executablesOf, usageOf } from "./usage.ts";
+import { Vdso } from "./vdso.ts";
+import { statOf, Watchdog } from "./watchdog.ts";
+import { REGISTERS } from "./x86_64.ts";
+
+/** A node's turn ends when its clock is this far ahead of the test, in ns. */
+const MAX_AHEAD_NS = 1e6;
+/** An endless loop runs on for at most this long, in ms of real or virtual time, until a tick preempts it. */
+const MAX_PREEMPT_MS = 2000;
+/** It is then held up for this long, in ns, while another thread takes the signal for stacks. */
+const HEAD_START_NS = 500_000;
+/** The duration of a write to stdout with `favoursMain`, in ns. */
+const SLOW_WRITE_NS = 1e6;
+
+/** The settings that all programs of a test share. */
+export interface TraceSettings extends Pick<Command, "env" | "cwd"> {
+  pace: Pace;
+  outputs: OutputPipes;
+  forks: Forks;
+  /** The folder for the reports of observers, if the program is observed. */
+  reports?: string | undefined;
+  favoursMain?: boolean | undefined;
+  /** The real time at which the test began, in ms since 1970. */
+  realStartMs: number;
+  /** Called when a process stands before the first instruction of a new program. */
+  onExec: ((thread: Thread) => void) | undefined;
+  /** Whether this machine stops a thread at a hardware breakpoint. */
+  hasBreakpoints(): boolean;
+}
+
+export class TracedProgram implements Guest {
+  readonly #host: GuestHost;
+  readonly #node: TracedNode;
+  readonly #scheduler: Scheduler;
+  readonly #streams: Streams;
+  readonly #vdso: Vdso;
+  readonly #settings: TraceSettings;
+  readonly #root: Process;
+  readonly #observation: Observation | undefined;
+  #wasAskedForStacks = false;
+  /** Whether threads also stop at the system calls that the filter lets pass. */
+  #stopsAtAllCalls = false;
+  /** The thread that has not come to its next stop, if the watchdog gave up on it. */
+  #running: Thread | undefined;
+  /** Whether it prints its stacks during an endless loop. Ticks then preempt its threads. */
+  #loops = false;
+  /** The thread of the last stop, if a tick has caused that stop. */
+  #preempted: Thread | undefined;
+
+  /** @throws {Error} The program can't be started, or tracing is refused. */
+  constructor(
+    argv: readonly string[],
+    host: GuestHost,
+    settings: TraceSettings,
+  ) {
+    const { env, cwd, pace, outputs, forks, realStartMs } = settings;
+    const streams = this.#streams = new Streams(host, outputs);
+    const streamInodes = streams.theirs.map(channelInodeOf);
+    const pid = spawn({ argv, env, cwd, fds: streams.theirs });
+    streams.awaitShell();
+    seize(pid);
+    const node = this.#node = {
+      clock: host.clock,
+      tasks: new Tasks(host.index),
+      timers: new Timers(),
+      forks,
+      streamInodes,
+      order: host.random("threads"),
+      entropy: host.random("entropy"),
+      realStartMs,
+      calls: 0,
+      refused: host.refused,
+    };
+    this.#host = host;
+    this.#settings = settings;
+    if (settings.reports) this.#observation = new Observation(settings.reports);
+    this.#scheduler = new Scheduler(node, pace, host.experiment);
+    this.#vdso = new Vdso(host.clock);
+    this.#root = node.tasks.addProcess(pid, node).process;
+  }
+
+  write(bytes: Uint8Array): void {
+    this.#streams.write(bytes);
+  }
+
+  endInput(): void {
+    this.#streams.endInput();
+    // Time must pass in a loop that ignores the end of its input and reads again.
+    if (this.#root.pollsInput) this.#stopsAtAllCalls = true;
+  }
+
+  run(calls: number): number | undefined {
+    try {
+      return this.#run(calls);
+    } catch (error) {
+      this.#moveBytes(); // the next node must not get its output
+      throw error;
+    }
+  }
+
+  #run(calls: number): number | undefined {
+    const [first] = this.#node.tasks.threads;
+    if (!this.#root.hasLeft) {
+      // The shell is not stopped: it goes on to `execve`.
+      this.#streams.releaseShell();
+      this.#stopped(first!, this.#awaitStop(first!));
+    }
+    this.#streams.fillInput();
+    let thread: Thread | undefined;
+    const { clock } = this.#node;
+    const untilNs = clock.ns + MAX_AHEAD_NS;
+    for (; calls > 0 && clock.ns < untilNs && !this.#root.exit; calls--) {
+      thread = this.#scheduler.next(thread);
+      if (this.#settings.favoursMain) {
+        thread = this.#scheduler.readyMain() ?? thread;
+      }
+      if (thread !== undefined) {
+        this.#step(thread);
+        thread.process.goMonitor?.stopped(thread);
+      } else if (!this.#moveBytes()) {
+        noteTakenSignals(this.#node.tasks);
+        return this.#scheduler.dueNs;
+      }
+    }
+    this.#moveBytes();
+    if (this.#root.exit !== undefined) this.#host.exited(this.#root.exit);
+    return undefined;
+  }
+
+  isHeldUp(): boolean {
+    return this.#node.tasks.threads.some(({ wait }) => !wait || wait.isImposed);
+  }
+
+  usage(): Usage {
+    return usageOf(this.#node.tasks);
+  }
+
+  coverage(): Coverage | undefined {
+    return coverageOf(this.#node.tasks, this.#settings.hasBreakpoints);
+  }
+
+  executables(): Uint8Array[] {
+    return executablesOf(this.#node.tasks);
+  }
+
+  cpuMs(): number {
+    return this.#node.tasks.processes
+      .reduce((sum, { pid }) => sum + statOf(`${pid}`).cpuMs, 0);
+  }
+
+  askProbe(): void {
+    const { tasks } = this.#node;
+    for (const process of tasks.processes) {
+      const name = executableOf(process.pid).runtime?.probe?.signal;
+      if (name !== undefined) signalProcess(tasks, process, SIGNAL[name]);
+    }
+  }
+
+  owesReport(): boolean {
+    return this.#observation !== undefined && !this.#wasAskedForStacks &&
+      this.#node.tasks.processes.some(({ pid }) =>
+        executableOf(pid).runtime?.observer?.signal
+      );
+  }
+
+  askForStacks(loops: boolean): boolean {
+    const { tasks } = this.#node;
+    this.#wasAskedForStacks = true;
+    this.#observation?.end();
+    this.#loops = loops;
+    const spinner = this.#running;
+    if (spinner) this.#stopped(spinner, this.#awaitStop(spinner));
+    else if (loops) this.#preemptLoop();
+    if (spinner && spinner === this.#preempted && !spinner.wait) {
+      stepToLoopStart(spinner, () => this.#singleStep(spinner));
+    }
+    return tasks.processes.filter((process) => {
+      const { observer, stacks } = executableOf(process.pid).runtime ?? {};
+      const name = this.#observation && observer?.signal || stacks?.signal;
+      if (name === undefined) return false;
+      // A thread that never stops must print its own stack. One that stands at a
+      // system call can't always do that, so a waiting thread does it.
+      const printers = tasks.threadsOf(process)
+        .filter((thread) =>
+          spinner ? thread === spinner : loops && thread.wait
+        );
+      // That may be Go's monitor. The signal's handler sleeps before it prints,
+      // so the monitor's sleeps must no longer be stretched.
+      if (loops) process.goMonitor = undefined;
+      signalProcess(tasks, process, SIGNAL[name], undefined, printers);
+      return true;
+    }).length > 0;
+  }
+
+  kill(): void {
+    const { tasks, timers } = this.#node;
+    this.#observation?.end();
+    for (const process of tasks.processes.reverse()) tasks.kill(process);
+    for (const { fd } of timers.values()) if (fd !== undefined) libc.close(fd);
+    this.#streams.close();
+    this.#vdso.close();
+  }
+
+  /**
+   * Stops an endless loop between two system calls. Most of its calls are those of the
+   * garbage collector, and Go can't print the stack of a goroutine that is pausing the others.
+   */
+  #preemptLoop(): void {
+    const { clock } = this.#node;
+    const endMs = performance.now() + MAX_PREEMPT_MS;
+    const endNs = clock.ns + MAX_PREEMPT_MS * 1e6;
+    while (performance.now() < endMs && !this.#root.exit) {
+      const thread = this.#scheduler.next(undefined);
+      if (thread === undefined) {
+        const { dueNs } = this.#scheduler;
+        if (dueNs > endNs) return;
+        clock.ns = dueNs;
+        continue;
+      }
+      const from = thread.get(REGISTERS.instruction);
+      this.#step(thread);
+      thread.process.goMonitor?.stopped(thread);
+      // On a busy machine, the tick may come before the thread has got a core.
+      const hasMoved = thread.get(REGISTERS.instruction) !== from;
+      if (thread === this.#preempted && hasMoved) {
+        thread.heldUntilNs = clock.ns + HEAD_START_NS;
+        return;
+      }
+    }
+  }
+
+  /** Runs one instruction of a preempted thread. Returns whether it can run another. */
+  #singleStep(thread: Thread): boolean {
+    thread.singleStep();
+    const status = this.#awaitStop(thread);
+    const isTrap = !hasEnded(status) && signalOf(status) === SIGNAL.SIGTRAP;
+    if (isTrap && eventOf(status) === 0) return true;
+    this.#stopped(thread, status);
+    return eventOf(status) === INTERRUPTED && !thread.wait;
+  }
+
+  /** Fills stdin, and empties stdout and stderr. Returns whether that may let a thread go on. */
+  #moveBytes(): boolean {
+    const streams = this.#streams;
+    const moved = [
+      streams.fillInput(),
+      streams.drainOutput(),
+      streams.drainLog(),
+    ];
+    return moved.includes(true);
+  }
+
+  /** Lets a thread run to its next stop, unless its system call has to wait. */
+  #step(thread: Thread): void {
+    const outcome = decide(thread);
+    if (thread.isGone) return;
+    if (typeof outcome === "object") return void (thread.wait = outcome);
+    if (typeof outcome === "function") thread.after = outcome;
+    if (typeof outcome === "number") {
+      thread.set(REGISTERS.call, -1); // the kernel skips the call
+      thread.set(REGISTERS.result, outcome);
+      thread.storeRegisters();
+    }
+    if (thread !== thread.process.goMonitor?.thread) {
+      thread.process.breakpoints?.arm(thread);
+    }
+    this.#vdso.publish();
+    thread.resume(
+      thread.signal,
+      thread.after !== undefined || this.#stopsAtAllCalls,
+    );
+    thread.signal = 0;
+    if (thread.isExiting) return this.#node.tasks.collect(thread.process);
+    const status = this.#awaitStop(thread);
+    this.#vdso.collect();
+    this.#stopped(thread, status);
+  }
+
+  /** Records a write to stdout. Returns whether only an observed program stops there. */
+  #observe(thread: Thread, status: Status): boolean {
+    return this.#observation?.noteWrite(thread, status) === true &&
+      thread.long(2) <= PIPE_BUF && !this.#settings.pace.interleaves;
+  }
+
+  /** Real time decides when a tick comes, so a tick may act only on a thread that can't go on. */
+  #awaitStop(thread: Thread): Status {
+    const { tasks } = this.#node;
+    for (let watchdog: Watchdog | undefined;;) {
+      const status = thread.tryWait();
+      if (status !== undefined && this.#observe(thread, status)) {
+        // The scheduler must not see this stop, or the run would differ.
+        thread.resume(0, this.#stopsAtAllCalls);
+        continue;
+      }
+      if (status !== undefined) {
+        this.#running = undefined;
+        return status;
+      }
+      if (watchdog === undefined) {
+        this.#running = thread;
+        watchdog = new Watchdog(thread.tid);
+        continue;
+      }
+      // `execve`, or a kill from outside, ends the other threads, and waits until they are collected.
+      for (const other of tasks.threadsOf(thread.process).slice(1)) {
+        if (other !== thread && other.tryCollect()) tasks.remove(other);
+      }
+      if (watchdog.tick() || this.#loops) thread.interrupt();
+    }
+  }
+
+  #stopped(thread: Thread, status: Status): void {
+    if (hasEnded(status)) return this.#ended(thread, status);
+    const event = eventOf(status);
+    const signal = signalOf(status);
+    this.#preempted = event === INTERRUPTED ? thread : undefined;
+    if (event === INTERRUPTED) thread.wait = awaitRoom(thread);
+    else if (event === EVENT.SECCOMP) {
+      thread.loadRegisters();
+      thread.isAtCall = true;
+      if (this.#settings.favoursMain && writesStdout(thread)) {
+        thread.heldUntilNs = this.#node.clock.ns + SLOW_WRITE_NS;
+      }
+    } else if (event === EVENT.EXEC) {
+      const filter = this.#root.hasLeft
+        ? undefined
+        : this.#chooseFilter(thread);
+      thread.process.hasLeft = true;
+      prepare(thread, this.#vdso.path, filter);
+      this.#settings.onExec?.(thread);
+      this.#examine(thread.process);
+    } else if (event !== 0) started(thread, event);
+    else if (signal === CALL_ENDED) {
+      if (thread.after === undefined) return;
+      thread.loadRegisters();
+      thread.set(REGISTERS.result, thread.after(thread.get(REGISTERS.result)));
+      thread.storeRegisters();
+      thread.after = undefined;
+    } else if (
+      signal === SIGNAL.SIGTRAP &&
+      thread.process.breakpoints?.hasStopped(thread)
+    ) this.#scheduler.atLock(thread);
+    else {
+      const isFault = signal === SIGNAL.SIGSEGV || signal === SIGNAL.SIGILL;
+      if (!isFault || !emulateFaulting(thread)) accept(thread, signal);
+    }
+  }
+
+  /**
+   * Returns the filter for the node's first program, and makes its stdin non-blocking if
+   * that is safe. Whenever a read blocks, Go hands its processor to another thread, which
+   * takes about six stops. A run that looks for races needs those stops to hold threads up.
+   */
+  #chooseFilter(thread: Thread): Uint8Array {
+    if (this.#settings.pace.interleaves || this.#settings.favoursMain) {
+      return filterFor(HANDLED, "interleaving");
+    }
+    const isObserved = this.#observation !== undefined;
+    if (!executableOf(thread.process.pid).canPollInput) {
+      return filterFor(HANDLED, "usual", isObserved);
+    }
+    setNonBlocking(thread, 0);
+    thread.process.pollsInput = true;
+    return filterFor(HANDLED, "polling", isObserved);
+  }
+
+  /** Fits the scheduling of a process to the program that it has just started. */
+  #examine(process: Process): void {
+    const { env } = this.#settings;
+    const executable = executableOf(process.pid);
+    process.goMonitor = GoMonitor.of(executable, env);
+    const sites = this.#scheduler.chooseSites(executable.lockSites);
+    process.breakpoints = sites.length > 0
+      ? new Breakpoints(process.pid, executable, sites)
+      : undefined;
+  }
+
+  #ended(thread: Thread, status: Status): void {
+    const { tasks } = this.#node;
+    tasks.remove(thread);
+    if (thread.tid === thread.process.pid) tasks.ended(thread.process, status);
+    else if ((status & 0x7f) !== 0) tasks.collect(thread.process);
+    else wakeJoiners(thread);
+  }
+}
+
+/** Returns the course of the system call that a thread stands at or waits in, if any. */
+function decide(thread: Thread): Outcome {
+  const { wait, isAtCall } = thread;
+  thread.isAtCall = false;
+  thread.wait = undefined;
+  if (isAtCall) {
+    thread.node.clock.ns += CALL_NS;
+    thread.node.calls++;
+    return HANDLERS.get(thread.get(REGISTERS.call))!(thread);
+  }
+  if (wait === undefined) return undefined;
+  const outcome = wait.finish(reasonOf(thread, wait));
+  if (outcome !== wait) wait.release?.();
+  return outcome;
+}
+
+/** Returns the reason for which the scheduler has ended a wait. */
+function reasonOf(
+  { node, process }: Thread,
+  wait: Wait,
+): Parameters<Wait["finish"]>[0] {
+  const isDue = wait.untilNs <= node.clock.ns;
+  // Polling takes time, so it is left out if there can be no other reason.
+  if (!isDue && !process.hasSignals || wait.isReady?.()) return "ready";
+  return isDue ? "timeout" : "signal";
+}

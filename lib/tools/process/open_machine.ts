@@ -1,0 +1,86 @@
+/** Chooses the way to run a program. */
+import { tmpdir } from "node:os";
+import { orElse } from "../../util/or_else.ts";
+import type { Guests } from "./guest.ts";
+import { LineProcess } from "./line_process.ts";
+import type { LockExperiment } from "./lock_experiment.ts";
+import type { Machine, Pace } from "./machine.ts";
+import { openNative } from "./native/open.ts";
+import { firstOfMonth } from "./node_clock.ts";
+import { isWebAssembly } from "./program_file.ts";
+import { RealTime } from "./real_time.ts";
+import { createRunFolder, placeIn, removeRunFolder } from "./run_folder.ts";
+import { VirtualProcess } from "./virtual_process.ts";
+import { VirtualTime } from "./virtual_time.ts";
+
+/** Options of {@linkcode openMachine}. */
+export interface MachineOptions {
+  /** The absolute path of the program. */
+  bin: string;
+  seed: number;
+  /** The timing in virtual time. Without it, time is real. */
+  pace?: Pace | undefined;
+  /** The day on which virtual time starts. The default is the first of this month. */
+  date?: string | undefined;
+  /** Tells tests that run side by side apart, from 0, so that each gets its own core. */
+  core?: number | undefined;
+  experiment?: LockExperiment | undefined;
+  /** A folder from {@linkcode createRunFolder} for a traced run, if another thread must be able to remove it. */
+  folder?: string | undefined;
+}
+
+/**
+ * Prepares the machine for one test.
+ *
+ * @throws {MachineError} This system can't run the program in that way.
+ */
+export async function openMachine(
+  options: MachineOptions,
+): Promise<Machine> {
+  const { seed, pace, experiment, date = firstOfMonth() } = options;
+  const guests = await guestsFor(options);
+  if (guests === undefined) return realMachine();
+  const time = pace === undefined ? new RealTime() : new VirtualTime();
+  const startMs = pace === undefined ? Date.now() : Date.parse(date);
+  const context = { time, guests, seed, startMs, busyMs: pace?.busyMs ?? 0 };
+  let index = 0;
+  return {
+    time,
+    cwd: guests.cwd,
+    // deno-lint-ignore require-await -- errors become rejections
+    start: async (process) =>
+      new VirtualProcess(process, { ...context, experiment, index: index++ }),
+    close: () => guests.close(),
+  };
+}
+
+async function guestsFor(
+  { bin, pace, core, folder }: MachineOptions,
+): Promise<Guests | undefined> {
+  if (isWebAssembly(bin)) {
+    const { openWasiGuests } = await import("./wasi/wasi_guests.ts");
+    return openWasiGuests(bin, pace);
+  }
+  return pace && await openNative(pace, core, folder);
+}
+
+/** @param holdMs Returns the time for which a process's new input is held back. */
+export function realMachine(holdMs?: () => number): Machine {
+  // Most programs need no files, so they get their chance even without a folder.
+  const folder = orElse(createRunFolder, undefined);
+  const { cwd, env } = folder ? placeIn(folder) : { cwd: tmpdir(), env: {} };
+  return {
+    time: new RealTime(),
+    cwd: folder && cwd,
+    start: (options) =>
+      LineProcess.start({
+        ...options,
+        holdMs,
+        cwd,
+        env: { ...env, ...options.env },
+      }),
+    close() {
+      if (folder) removeRunFolder(folder);
+    },
+  };
+}

@@ -1,0 +1,121 @@
+/** Says why a file can't be started as one. */
+import { Buffer } from "node:buffer";
+import { closeSync, existsSync, openSync, readSync, statSync } from "node:fs";
+import { basename } from "node:path";
+import { wasmExample } from "../languages/runtimes.ts";
+import { isFile } from "../languages/shared/folders.ts";
+import { orElse } from "../../util/or_else.ts";
+import { quoted } from "../../util/shell.ts";
+import { problemWithFormat } from "./executable_format.ts";
+import { findProgram, hasProgramName } from "./find_program.ts";
+import { isWindows } from "../system/system.ts";
+
+/** The longest first line of a script that is read. */
+const MAX_FIRST_LINE = 256;
+/** The names and first lines of scripts that are not for the shell. */
+const OTHER_FILE = /\.(py|rb|[mc]?js|ts|pl|php|lua|exs|clj)$/;
+const OTHER_LINE = /^(import|from|require|const|use)\b/;
+
+/**
+ * Says why a file can't be started.
+ *
+ * @param path The file.
+ * @returns The problem and its solution; `undefined` if there is none.
+ */
+export function problemWithProgram(path: string): string | undefined {
+  let stat;
+  try {
+    stat = statSync(path, { throwIfNoEntry: false });
+  } catch (error) {
+    return `${path} can't be read: ${(error as Error).message}`;
+  }
+  if (stat === undefined) return `${path} does not exist`;
+  if (stat.isDirectory()) {
+    return `${path} is a directory in which Gyre finds no program: write one there, or name the program itself`;
+  }
+  if (!stat.isFile()) return `${path} is not a regular file`;
+  if (isWebAssembly(path)) return undefined;
+  if (path.endsWith(".wasm")) {
+    return `${path} is not WebAssembly: build it for wasip1, ${wasmExample()}`;
+  }
+  const foreign = problemWithFormat(path, startOf(path));
+  if (foreign !== undefined) return foreign;
+  if (isWindows) return problemWithName(path);
+  if ((stat.mode & 0o111) === 0) {
+    return `${path} is not executable: run chmod +x ${quoted(path)}`;
+  }
+  return problemWithInterpreter(path, firstLine(path));
+}
+
+/** Whether a file starts with the magic number of WebAssembly. */
+export function isWebAssembly(path: string): boolean {
+  return firstLine(path).startsWith("\0asm");
+}
+
+/** Returns the command that starts a program. As in Maelstrom, the shell runs a script without `#!`. */
+export function commandOf(
+  path: string,
+  args: readonly string[],
+): { bin: string; args: readonly string[] } {
+  const line = firstLine(path);
+  const needsShell = !isWindows && !line.startsWith("#!") && isText(line);
+  return needsShell
+    ? { bin: "/bin/sh", args: [path, ...args] }
+    : { bin: path, args };
+}
+
+/** Whether the first line of a file is text. Otherwise the file is a binary. */
+function isText(line: string): boolean {
+  return /^[\t\x20-\x7e]*\r?$/.test(line);
+}
+
+/** The start of a file, up to the first line break. */
+export function firstLine(path: string): string {
+  return startOf(path).toString("latin1").split("\n", 1)[0]!;
+}
+
+function startOf(path: string): Buffer {
+  if (!isFile(path)) return Buffer.alloc(0);
+  const file = orElse(() => openSync(path, "r"), undefined);
+  if (file === undefined) return Buffer.from("#!"); // it may be executable, but not readable
+  const bytes = Buffer.alloc(MAX_FIRST_LINE);
+  const length = readSync(file, bytes, 0, bytes.length, 0);
+  closeSync(file);
+  return bytes.subarray(0, length);
+}
+
+/** Windows tells programs by their extensions. */
+function problemWithName(path: string): string | undefined {
+  if (hasProgramName(path)) return undefined;
+  return firstLine(path).startsWith("MZ")
+    ? `${path} lacks the extension of a program: rename it to ${
+      basename(path)
+    }.exe`
+    : `Windows can't start ${path}: name an .exe file, or a .cmd file that runs this one`;
+}
+
+function problemWithInterpreter(
+  path: string,
+  line: string,
+): string | undefined {
+  if (!line.startsWith("#!")) {
+    // Maelstrom gives such a script to the shell, which helps only if it is a shell script.
+    return isText(line) && (OTHER_FILE.test(path) || OTHER_LINE.test(line))
+      ? `${path} has no interpreter: start it with the line #!/usr/bin/env, followed by the name of that`
+      : undefined;
+  }
+  if (line.endsWith("\r")) {
+    return `${path} has Windows line breaks, so its interpreter can't be found: run perl -pi -e 's/\\r$//' ${
+      quoted(path)
+    }`;
+  }
+  const [interpreter = "", ...args] = line.slice(2).trim().split(/\s+/);
+  if (interpreter !== "" && !existsSync(interpreter)) {
+    return `${path} needs the interpreter ${interpreter}, which does not exist`;
+  }
+  const program = args.find((arg) => !/^-|=/.test(arg));
+  if (!interpreter.endsWith("/env") || program === undefined) return undefined;
+  return findProgram(program) !== undefined
+    ? undefined
+    : `${path} needs the interpreter ${program}, which is not in the PATH`;
+}

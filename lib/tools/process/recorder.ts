@@ -1,0 +1,82 @@
+/** Records a compiled program's stacks from its memory, and stores them as an observer's report. */
+import { statSync, writeFileSync } from "node:fs";
+import type { Runtime } from "../languages/runtime.ts";
+import {
+  MAX_RECORDED,
+  type Memory,
+  type MemoryReader,
+  type Report,
+  type Stack,
+  type Writer,
+} from "../languages/shared/observer.ts";
+
+export class Recorder {
+  readonly #reader: MemoryReader;
+  readonly #facts: Pick<Report, "runtime" | "builtMs">;
+  readonly #stacks: Stack[] = [];
+  /** The index of each stack, by its addresses. */
+  readonly #indices = new Map<string, number>();
+  readonly #writes: [stack: number, text: string][] = [];
+  #characters = 0;
+
+  private constructor(reader: MemoryReader, runtime: string, program: string) {
+    this.#reader = reader;
+    this.#facts = { runtime, builtMs: statSync(program).mtimeMs };
+  }
+
+  /**
+   * Returns `undefined` if the runtime can't read this program.
+   *
+   * @param program The path of its file.
+   */
+  static of(
+    runtime: Runtime | undefined,
+    program: string,
+    memory: Memory,
+  ): Recorder | undefined {
+    try {
+      const reader = runtime?.observer?.reader?.(memory);
+      return reader && new Recorder(reader, runtime!.name, program);
+    } catch (error) {
+      if (error instanceof RangeError) return undefined;
+      throw error;
+    }
+  }
+
+  /** Records a write to stdout. */
+  add(writer: Writer, text: string): void {
+    this.#characters += text.length;
+    if (this.#characters > MAX_RECORDED) return;
+    // A line break alone needs no stack.
+    const addresses = text === "\n" && !this.#writes.at(-1)?.[1].endsWith("\n")
+      ? []
+      : this.#reader.unwind(writer);
+    const key = addresses.join();
+    if (!this.#indices.has(key)) {
+      this.#indices.set(key, this.#stacks.length);
+      this.#stacks.push(addresses.flatMap(this.#reader.placesAt));
+    }
+    this.#writes.push([this.#indices.get(key)!, text]);
+  }
+
+  /** Forgets the last write, because the program will repeat it. */
+  undo(): void {
+    this.#writes.pop();
+  }
+
+  /** Call it while the program's memory still exists. */
+  save(path: string): void {
+    try {
+      const report: Report = {
+        ...this.#facts,
+        stacks: this.#stacks,
+        writes: this.#writes,
+        counts: this.#reader.counts(),
+        unreleased: this.#reader.unreleased(),
+      };
+      writeFileSync(path, JSON.stringify(report));
+    } catch {
+      // The program must be ended even if the disk is full. The user is told that there is no report.
+    }
+  }
+}

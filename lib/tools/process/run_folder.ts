@@ -1,0 +1,61 @@
+/** The folder of one run. Nodes name files after ids that other runs have too, so runs must not share one. */
+import { Buffer } from "node:buffer";
+import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { basename, join, resolve } from "node:path";
+import type { Variables } from "../languages/runtime.ts";
+import { MachineError } from "./machine.ts";
+
+/** The nodes' part of the folder. Gyre keeps its own files beside it. */
+const NODES = "tmp";
+
+let onCreated: ((folder: string) => void) | undefined;
+
+/** Sets the function that gets each folder which this thread creates from now on. */
+export function onRunFolder(listener: (folder: string) => void): void {
+  onCreated = listener;
+}
+
+/**
+ * Creates a folder. Its path always has the same length, so that it doesn't change a node's addresses.
+ *
+ * @throws {MachineError}
+ */
+export function createRunFolder(): string {
+  try {
+    const folder = mkdtempSync(resolve(tmpdir(), "gyre-run-"));
+    onCreated?.(folder);
+    mkdirSync(join(folder, NODES));
+    return folder;
+  } catch (error) {
+    const { message } = error as Error;
+    throw new MachineError(
+      `the nodes' temporary folder can't be created: ${message}. Set TMPDIR to a folder that you can write to`,
+    );
+  }
+}
+
+/** Returns a node's working directory, and the variables that make it the temporary one. In Maelstrom, they are the same too. */
+export function placeIn(folder: string): { cwd: string; env: Variables } {
+  const cwd = join(folder, NODES);
+  return { cwd, env: { TMPDIR: cwd, TMP: cwd, TEMP: cwd } };
+}
+
+/** Hides the random part of the folder's name in a log, so that the log repeats. The JVM prints it at each start. */
+export function masked(log: Uint8Array, folder: string): Uint8Array {
+  const text = Buffer.from(log.buffer, log.byteOffset, log.length).toString(
+    "latin1",
+  );
+  const name = basename(folder);
+  return text.includes(name)
+    ? Buffer.from(text.replaceAll(name, "gyre-run-XXXXXX"), "latin1")
+    : log;
+}
+
+export function removeRunFolder(folder: string): void {
+  try {
+    rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
+  } catch {
+    // A file that is locked or protected must not cost the run its verdict.
+  }
+}

@@ -1,0 +1,284 @@
+/** A guest as a node of a test: decides when it runs. */
+import type { Coverage } from "../languages/runtime.ts";
+import { Random } from "../../util/random.ts";
+import {
+  EndlessLoop,
+  type Guest,
+  type Guests,
+  MAX_COMPUTE_MS,
+  Unsupported,
+} from "./guest.ts";
+import type { LockExperiment } from "./lock_experiment.ts";
+import { LoopWatch } from "./loop_watch.ts";
+import type {
+  ClockFault,
+  NodeProcess,
+  ProcessExit,
+  ProcessOptions,
+  Refusal,
+  TestTime,
+  Usage,
+} from "./machine.ts";
+import { NodeClock } from "./node_clock.ts";
+import { ProcessOutput } from "./output.ts";
+import { Refusals } from "./refusals.ts";
+import { DUMP_MS } from "./stack_signals.ts";
+
+/** Programs start up to this much apart, in µs. Some seed their random numbers with the time. */
+const MAX_START_US = 2000;
+/** A node that keeps running gets a slice of system calls in each interval of this length, in µs. */
+const SLICE_US = 1000;
+/** The system calls in a slice. Slices without output shrink, so that a polling loop costs little. */
+const MAX_CALLS = 256;
+const MIN_CALLS = 16;
+/** Stacks end after this many bytes, about 300 goroutines. Go makes a system call for each word. */
+const MAX_DUMP_BYTES = 400_000;
+/** The maximum length of an input in a failure. */
+const MAX_SHOWN = 200;
+const KILLED: ProcessExit = { code: null, signal: "SIGKILL" };
+const encoder = new TextEncoder();
+
+/** The surroundings of a {@linkcode VirtualProcess}. */
+export interface VirtualContext {
+  time: TestTime;
+  guests: Guests;
+  seed: number;
+  /** The wall clock at the start of the test, in ms since 1970. */
+  startMs: number;
+  /** The number of processes that the test has started before this one. */
+  index: number;
+  /** The mean time for which it is busy before it reads new input, in ms. */
+  busyMs: number;
+  experiment?: LockExperiment | undefined;
+}
+
+/** Runs a guest whenever it has input, or one of its timers is due. */
+export class VirtualProcess implements NodeProcess {
+  readonly exited: Promise<ProcessExit>;
+  readonly #options: ProcessOptions;
+  readonly #time: TestTime;
+  readonly #busyMs: number;
+  /** Gives the delays of inputs. An observer changes how often the guest runs, so the clock has its own stream. */
+  readonly #pace: Random;
+  readonly #clockSteps: Random;
+  readonly #clock: NodeClock;
+  readonly #output: ProcessOutput;
+  readonly #refusals = new Refusals();
+  readonly #guest: Guest;
+  readonly #watch: LoopWatch;
+  #resolve!: (exit: ProcessExit) => void;
+  /** The input that arrived while it was busy, and the time at which it gets it. */
+  #input = "";
+  #inputUs = Infinity;
+  #endsInput = false;
+  /** The last lines that it got before it began to compute. */
+  #lastInput = "";
+  #next: { us: number; cancel(): void } | undefined;
+  #calls = MAX_CALLS;
+  #logBytes = 0;
+  #exit: ProcessExit | undefined;
+  #isPaused = false;
+  #isOver = false;
+
+  constructor(
+    options: ProcessOptions,
+    { time, guests, seed, startMs, index, busyMs, experiment }: VirtualContext,
+  ) {
+    const random = (purpose: string) => new Random(seed, `${purpose} ${index}`);
+    this.exited = new Promise((resolve) => this.#resolve = resolve);
+    this.#options = options;
+    this.#time = time;
+    this.#clock = new NodeClock(startMs);
+    this.#busyMs = busyMs;
+    this.#pace = random("pace");
+    this.#clockSteps = random("clock");
+    this.#guest = guests.create(options, {
+      clock: this.#clock,
+      index,
+      random,
+      experiment: experiment?.forNode(
+        options.node ?? "",
+        random("experiment"),
+        () => this.#clock.usAt(this.#clock.ns) / 1000,
+      ),
+      output: (bytes) => {
+        this.#calls = MAX_CALLS;
+        this.#refusals.wentOn();
+        this.#watch.wentOn();
+        this.#output.stdout(bytes);
+      },
+      log: (bytes) => {
+        this.#logBytes += bytes.length;
+        this.#watch.logged(bytes.length);
+        this.#output.stderr(bytes);
+      },
+      refused: (refusal) => this.#refusals.add(refusal),
+      exited: (exit) => this.#exit = exit,
+    });
+    this.#watch = new LoopWatch(this.#guest, options);
+    this.#output = new ProcessOutput(options, { batchesLog: true });
+    this.#runAt(time.nowUs() + this.#pace.int(MAX_START_US));
+  }
+
+  get log(): readonly string[] {
+    return this.#output.log;
+  }
+
+  get unfinished(): string {
+    return this.#output.unfinished;
+  }
+
+  get needed(): Refusal | undefined {
+    return this.#refusals.needed(this.log);
+  }
+
+  send(line: string): void {
+    this.#input += line + "\n";
+    this.#expectInput();
+  }
+
+  endInput(): void {
+    this.#endsInput = true;
+    this.#expectInput();
+  }
+
+  signal(name: "SIGKILL" | "SIGSTOP" | "SIGCONT"): void {
+    if (name === "SIGKILL") return this.#end(KILLED);
+    this.#isPaused = name === "SIGSTOP";
+    this.#runAt(this.#time.nowUs());
+  }
+
+  setClock(fault: ClockFault): void {
+    this.#clock.set(this.#time.nowUs(), fault);
+    this.#runAt(this.#time.nowUs()); // its timers are due at another time now
+  }
+
+  usage(): Usage {
+    return this.#guest.usage();
+  }
+
+  coverage(): Coverage | undefined {
+    return this.#guest.coverage?.();
+  }
+
+  askProbe(): void {
+    this.#guest.askProbe?.();
+    this.#runAt(this.#time.nowUs());
+  }
+
+  executables(): Uint8Array[] {
+    return this.#guest.executables?.() ?? [];
+  }
+
+  dumpStacks(loops = false): void {
+    try {
+      if (this.#isOver || !this.#guest.askForStacks?.(loops)) return;
+      if (!loops && this.#watch.isSpinning) this.#options.onLoop?.();
+      this.#output.divert();
+      this.#awaitStacks(loops);
+    } catch (error) {
+      // The verdict is there already.
+      if (!(error instanceof Unsupported)) throw error;
+    }
+  }
+
+  stop(): Promise<ProcessExit> {
+    this.#end(KILLED);
+    return this.exited;
+  }
+
+  /** Runs the guest on its own clock, as the test's time has stopped. */
+  #awaitStacks(loops: boolean): void {
+    const clock = this.#clock;
+    const endBytes = this.#logBytes + MAX_DUMP_BYTES;
+    const endNs = clock.ns + DUMP_MS * 1e6;
+    // A loop may go on afterwards, and its slices take long in real time.
+    const endMs = loops ? performance.now() + MAX_COMPUTE_MS : Infinity;
+    while (!this.#exit && clock.ns < endNs && this.#logBytes < endBytes) {
+      if (performance.now() > endMs) return;
+      // Go sleeps before it prints its stacks. A slice must take time, as it does
+      // in a test, or that sleep would never end beside a busy thread.
+      const sliceEndNs = clock.ns + SLICE_US * 1000;
+      const calls = loops ? MIN_CALLS : MAX_CALLS;
+      const untilNs = this.#guest.run(calls) ?? sliceEndNs;
+      clock.ns = Math.max(clock.ns, Math.min(untilNs, endNs));
+    }
+  }
+
+  #expectInput(): void {
+    if (this.#inputUs !== Infinity) return;
+    const busyUs = this.#busyMs * 1000 * this.#pace.exponential();
+    this.#inputUs = this.#time.nowUs() + Math.ceil(busyUs);
+    this.#runAt(this.#inputUs);
+  }
+
+  #runAt(earliestUs: number): void {
+    // It is busy until the test has caught up with its clock.
+    const us = Math.max(earliestUs, this.#clock.usAt(this.#clock.ns));
+    if (this.#isOver || us >= (this.#next?.us ?? Infinity)) return;
+    this.#next?.cancel();
+    this.#next = { us, cancel: this.#time.schedule(us, () => this.#run()) };
+  }
+
+  #run(): void {
+    this.#next = undefined;
+    if (this.#isPaused) return;
+    const nowUs = this.#time.nowUs();
+    this.#clock.advanceTo(nowUs, this.#clockSteps.int(1000));
+    const { onRun } = this.#options;
+    const startMs = onRun ? performance.now() : 0;
+    const hasInput = this.#inputUs <= nowUs;
+    if (hasInput) this.#passInput();
+    const calls = this.#calls;
+    this.#calls = Math.max(MIN_CALLS, calls / 2);
+    let untilNs: number | undefined;
+    try {
+      untilNs = this.#watch.run(calls, nowUs);
+    } catch (error) {
+      return this.#giveUp(
+        error instanceof Unsupported
+          ? error
+          : new Unsupported(`can't be simulated: ${error}`),
+      );
+    }
+    onRun?.(performance.now() - startMs, hasInput);
+    if (this.#exit !== undefined) return this.#end(this.#exit);
+    if (untilNs === undefined) return this.#runAt(nowUs + SLICE_US);
+    this.#calls = MAX_CALLS;
+    const untilUs = Math.min(this.#clock.usAt(untilNs), this.#inputUs);
+    this.#runAt(Math.max(nowUs + 1, untilUs));
+  }
+
+  #giveUp(error: Unsupported): void {
+    const sentences = [error.message];
+    if (error instanceof EndlessLoop) {
+      const line = this.#lastInput.split("\n").at(-2)?.slice(0, MAX_SHOWN);
+      if (line) sentences.push(`Its last input before that was ${line}`);
+      this.#options.onLoop?.();
+      this.dumpStacks(true);
+      this.#output.cutLog();
+    }
+    if (error.nextStep) sentences.push(error.nextStep);
+    this.#options.onUnsupported?.(sentences.join(". "));
+    this.#end(KILLED);
+  }
+
+  #passInput(): void {
+    if (!this.#watch.isOccupied) this.#lastInput = this.#input;
+    if (this.#input !== "") this.#guest.write(encoder.encode(this.#input));
+    if (this.#endsInput) this.#guest.endInput();
+    this.#input = "";
+    this.#inputUs = Infinity;
+  }
+
+  #end(exit: ProcessExit): void {
+    if (this.#isOver) return;
+    if (!this.#exit && this.#guest.owesReport?.()) this.dumpStacks();
+    this.#isOver = true;
+    this.#next?.cancel();
+    this.#guest.kill();
+    this.#output.close();
+    this.#options.onExit?.(exit);
+    this.#resolve(exit);
+  }
+}

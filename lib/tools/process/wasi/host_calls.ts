@@ -1,0 +1,35 @@
+/** Gyre's additions to WASI. A program imports them if Gyre has built it in place of a native one. */
+import { Buffer } from "node:buffer";
+import process from "node:process";
+import { HOLD_IMPORT, type Variables } from "../../languages/runtime.ts";
+import type { Scheduler } from "./scheduler.ts";
+
+export const HOST_CALLS = ["getpid", "getenv", "dial"] as const;
+
+export function replacesNative(module: WebAssembly.Module): boolean {
+  return WebAssembly.Module.imports(module).some((one) =>
+    one.module === HOLD_IMPORT.module && one.name === "getenv"
+  );
+}
+
+/** @param env The variables that override the user's. */
+export function hostCalls(
+  pid: number,
+  env: Variables,
+  scheduler: Scheduler,
+  memory: () => ArrayBufferLike,
+): Record<typeof HOST_CALLS[number], (...args: number[]) => unknown> {
+  const bytes = (at: number, size: number) => Buffer.from(memory(), at, size);
+  const variables = new Map(Object.entries({ ...process.env, ...env }));
+  return {
+    getpid: () => pid,
+    /** Returns the value's size, or -1. Variables come one by one, so that unused ones can't change a run. */
+    getenv(nameAt, nameSize, valueAt, valueSize) {
+      const value = variables.get(bytes(nameAt, nameSize).toString());
+      if (value === undefined) return -1;
+      Buffer.from(value).copy(bytes(valueAt, valueSize));
+      return Buffer.byteLength(value);
+    },
+    dial: (at, size) => scheduler.dial(bytes(at, size)),
+  };
+}

@@ -1,0 +1,221 @@
+/** Runs a program with WASI's system calls: those of the library, except for time, input and random bytes. */
+import { Buffer } from "node:buffer";
+import { HOLD_IMPORT } from "../../languages/runtime.ts";
+import { Random } from "../../../util/random.ts";
+import { Unsupported } from "../guest.ts";
+import { HOLD_AT_LOCK_ONE_IN, Holds } from "../holds.ts";
+import { type Launch, Value } from "./channel.ts";
+import type { Disk } from "./disk.ts";
+import { hostCalls } from "./host_calls.ts";
+import { devices } from "./host_files.ts";
+import { poll } from "./poll.ts";
+import type { Scheduler } from "./scheduler.ts";
+import { WASI, wasi, WASIProcExit } from "./shim.ts";
+import { Input, Output } from "./streams.ts";
+
+type Calls = WASI["wasiImport"];
+
+const MAX_MEMORY_MIB = 1024;
+/** The name and the environment are constant, so that runs don't depend on a path or a shell. */
+const PROGRAM_NAME = "node.wasm";
+const ENVIRONMENT = { HOME: "/tmp" };
+/** The positions of two arguments of `path_open`. */
+const OPEN_ARGUMENT = { flags: 7, result: 8 };
+/** The calls that change the number of open files. */
+const OPENED: Readonly<Record<string, number>> = { path_open: 1, fd_close: -1 };
+/** A program may write this often after a request for its stacks, until a write fails instead of the clock. */
+const MAX_LATE_WRITES = 100;
+const OK = wasi.ERRNO_SUCCESS;
+
+/**
+ * Runs a program to its end, and returns its exit code.
+ *
+ * @param observe Replaces system calls. Its result is called when the program ends.
+ * @throws {Unsupported | Killed} Any other error is a trap.
+ */
+export function runProgram(
+  launch: Launch,
+  scheduler: Scheduler,
+  disk: Disk,
+  observe?: (calls: Calls, system: WASI) => () => void,
+): number {
+  const { module, args, pid, seed } = launch;
+  const own = { ...disk.env, ...launch.env };
+  const env = Object.entries({ ...ENVIRONMENT, ...own }).map((pair) =>
+    pair.join("=")
+  );
+  const { stdout, stderr } = scheduler.channel;
+  const system = new WASI([PROGRAM_NAME, ...args], env, [
+    new Input(scheduler),
+    new Output(scheduler, stdout),
+    new Output(scheduler, stderr),
+    disk.root,
+  ], { debug: false });
+  disk.root.dir.contents.set(
+    "dev",
+    devices(system.fds, new Random(seed, "devices")),
+  );
+  const calls = {
+    ...system.wasiImport,
+    ...clockCalls(system, scheduler),
+    ...writeCalls(system, scheduler),
+    ...descriptorCalls(system, disk),
+    ...processCalls(system, new Random(seed, "bytes")),
+  };
+  for (const { module: from, name } of WebAssembly.Module.imports(module)) {
+    if (from === HOLD_IMPORT.module || Object.hasOwn(calls, name)) continue;
+    throw new Unsupported(`imports ${name}, which WASI preview 1 doesn't have`);
+  }
+  const endObservation = observe?.(calls, system);
+  const instance = new WebAssembly.Instance(module, {
+    wasi_snapshot_preview1: metered(calls, system, scheduler),
+    [HOLD_IMPORT.module]: {
+      [HOLD_IMPORT.name]: holdCall(launch, scheduler),
+      ...hostCalls(pid, own, scheduler, () => memoryOf(system).buffer),
+    },
+  });
+  try {
+    return system.start(instance as unknown as Parameters<WASI["start"]>[0]);
+  } finally {
+    endObservation?.();
+  }
+}
+
+/** It doesn't count as a system call, so an endless loop around a lock is still noticed. */
+function holdCall(
+  { seed, pace, asksAtLocks }: Launch,
+  scheduler: Scheduler,
+): (place: number) => number {
+  if (asksAtLocks) {
+    return (place) => place ? scheduler.askAtLock(place) : HOLD_IMPORT.askPlace;
+  }
+  if (!pace?.interleaves) return () => 0;
+  const random = new Random(seed, "holds");
+  const holds = new Holds(random, pace.busyMs, HOLD_AT_LOCK_ONE_IN);
+  return () => {
+    const ns = holds.draw(scheduler.nowNs) ?? 0;
+    if (ns > 0) scheduler.channel.values[Value.wasHeld] = 1;
+    return ns;
+  };
+}
+
+/** Makes each call count itself, and measure the program's memory and open files. */
+function metered(calls: Calls, system: WASI, scheduler: Scheduler): Calls {
+  const { values } = scheduler.channel;
+  const meter = (call: Calls[string], opened = 0) => (...args: unknown[]) => {
+    scheduler.countCall();
+    const { byteLength } = system.inst.exports.memory.buffer;
+    if (byteLength > MAX_MEMORY_MIB * 2 ** 20) {
+      throw new Unsupported(`uses more than ${MAX_MEMORY_MIB} MiB of memory`);
+    }
+    values[Value.memoryBytes] = byteLength;
+    const error = call(...args);
+    if (error === OK) values[Value.openFiles]! += opened;
+    return error;
+  };
+  return Object.fromEntries(
+    Object.entries(calls).map((
+      [name, call],
+    ) => [name, meter(call, OPENED[name])]),
+  );
+}
+
+function memoryOf(system: WASI): DataView {
+  return new DataView(system.inst.exports.memory.buffer);
+}
+
+function clockCalls(system: WASI, scheduler: Scheduler): Calls {
+  return {
+    clock_res_get(_id: number, resultAt: number): number {
+      memoryOf(system).setBigUint64(resultAt, 1n, true);
+      return OK;
+    },
+    clock_time_get(id: number, _precision: bigint, resultAt: number): number {
+      if (scheduler.takeFailure()) return wasi.ERRNO_IO;
+      let ns = BigInt(scheduler.readClock());
+      if (id === wasi.CLOCKID_REALTIME) ns += scheduler.wallOffsetNs;
+      memoryOf(system).setBigUint64(resultAt, ns, true);
+      return OK;
+    },
+    poll_oneoff(
+      subscriptionsAt: number,
+      eventsAt: number,
+      count: number,
+      resultAt: number,
+    ): number {
+      if (count <= 0) return wasi.ERRNO_INVAL;
+      const memory = memoryOf(system);
+      const request = { memory, subscriptionsAt, eventsAt, count };
+      const events = poll(request, scheduler, system.fds);
+      memory.setUint32(resultAt, events, true);
+      return events > 0 ? OK : wasi.ERRNO_IO;
+    },
+  };
+}
+
+/** Gets the stack of a loop that only writes. Go's `println` ends at an error, and `os.File` at an impossible count. */
+function writeCalls(system: WASI, scheduler: Scheduler): Calls {
+  let lateWrites = 0;
+  return {
+    fd_write(fd: number, at: number, count: number, resultAt: number): unknown {
+      if (scheduler.channel.values[Value.failsCall]) lateWrites++;
+      if (lateWrites <= MAX_LATE_WRITES || !scheduler.takeFailure()) {
+        return system.wasiImport["fd_write"]!(fd, at, count, resultAt);
+      }
+      memoryOf(system).setUint32(resultAt, 2 ** 31 - 1, true);
+      return wasi.ERRNO_IO;
+    },
+  };
+}
+
+function descriptorCalls(system: WASI, disk: Disk): Calls {
+  const { fds, wasiImport: library } = system;
+  const refuseSocket = () => {
+    throw new Unsupported("uses a network socket");
+  };
+  return {
+    fd_read(fd: number, ...rest: number[]): unknown {
+      const source = fds[fd];
+      return source instanceof Input && !source.awaitInput()
+        ? wasi.ERRNO_AGAIN
+        : library["fd_read"]!(fd, ...rest);
+    },
+    path_open(...args: number[]): unknown {
+      const error = library["path_open"]!(...args);
+      if (error !== OK) return error;
+      const fd = memoryOf(system).getUint32(args[OPEN_ARGUMENT.result]!, true);
+      fds[fd] = disk.adopt(fds[fd]!, args[OPEN_ARGUMENT.flags]!);
+      return OK;
+    },
+    sched_yield(): number {
+      if (fds[0] instanceof Input) fds[0].countYield();
+      return OK;
+    },
+    sock_accept: refuseSocket,
+    sock_recv: refuseSocket,
+    sock_send: refuseSocket,
+    sock_shutdown: refuseSocket,
+  };
+}
+
+function processCalls(system: WASI, random: Random): Calls {
+  // The library counts characters instead of bytes.
+  const sizesOf = (texts: string[]) => (countAt: number, bytesAt: number) => {
+    const bytes = Buffer.byteLength(texts.join("\0") + "\0");
+    memoryOf(system).setUint32(countAt, texts.length, true);
+    memoryOf(system).setUint32(bytesAt, bytes, true);
+    return OK;
+  };
+  return {
+    args_sizes_get: sizesOf(system.args),
+    environ_sizes_get: sizesOf(system.env),
+    proc_exit(code: number): never {
+      throw new WASIProcExit(code & 0xff);
+    },
+    random_get(at: number, length: number): number {
+      const bytes = new Uint8Array(memoryOf(system).buffer, at, length);
+      for (let i = 0; i < length; i++) bytes[i] = random.int(256);
+      return OK;
+    },
+  };
+}

@@ -1,0 +1,141 @@
+/** Shortens a message's fields, but keeps the values that matter and those that changed. */
+import type { Diagnosis } from "../../diagnosis/diagnose.ts";
+import {
+  contains,
+  ENVELOPE,
+  isCollection,
+} from "../../../testing/explain/messages/relevance.ts";
+import { shown } from "../../../testing/explain/phrases.ts";
+import { canonical } from "../../../util/canonical.ts";
+
+/** A list or a map with more entries is shortened. */
+const MAX_ENTRIES = 4;
+const MAX_FIELDS = 12;
+const MAX_DEPTH = 4;
+const MAX_SCALAR = 40;
+/** Of a map with a longer text, only the key that matters is shown. */
+const MAX_MAP = 50;
+/** The number of characters that a shortened text keeps before its first change. */
+const LEAD = 8;
+
+export type Focus = Pick<Diagnosis, "values" | "key">;
+
+/**
+ * Formats a body without its type and ids, such as `key "9", to [<14 items>,16]`.
+ *
+ * @param versionsOf Returns the values that a field has in related messages.
+ */
+export function briefFields(
+  body: Readonly<Record<string, unknown>>,
+  focus: Focus,
+  versionsOf: (field: string) => readonly unknown[] = () => [],
+): string {
+  const fields = Object.entries(body).filter(([name]) =>
+    !ENVELOPE.includes(name)
+  );
+  const texts = fields.slice(0, MAX_FIELDS).map(([name, part]) => {
+    const text = briefValue(part, focus, versionsOf(name));
+    // A field such as "txn" only repeats the type.
+    const isImplied = fields.length === 1 &&
+      [name, `${name}_ok`].includes(`${body["type"]}`);
+    return isImplied ? text : `${name.slice(0, MAX_SCALAR)} ${text}`;
+  });
+  return [...texts, ...fields.length > MAX_FIELDS ? ["…"] : []].join(", ");
+}
+
+/** @param versions The values with which to compare it. */
+export function briefValue(
+  part: unknown,
+  focus: Focus,
+  versions: readonly unknown[],
+  depth = 1,
+): string {
+  if (typeof part === "string") return stringText(part, versions);
+  if (!isCollection(part)) return shown(part, MAX_SCALAR);
+  const isList = Array.isArray(part);
+  if (depth > MAX_DEPTH) return isList ? "[…]" : "{…}";
+  const others = versions.filter(isCollection) as Record<string, unknown>[];
+  const entries = Object.entries(part);
+  const kept = keptOf(part, focus, others);
+  const texts = kept.flatMap((at, i) => {
+    const [key, inner] = entries[at]!;
+    const inOthers = others.map((other) => other[key]);
+    const text = briefValue(inner, focus, inOthers, depth + 1);
+    return isList
+      ? [...gapOf(at - (kept[i - 1] ?? -1) - 1), text]
+      : `${key.slice(0, MAX_SCALAR)}:${text}`;
+  });
+  return isList
+    ? `[${[...texts, ...gapOf(entries.length - (kept.at(-1) ?? -1) - 1)]}]`
+    : `{${[...texts, ...kept.length < entries.length ? ["…"] : []]}}`;
+}
+
+/** Says how many items of a list are left out, so that the positions of the others are clear. */
+function gapOf(count: number): string[] {
+  return count === 0 ? [] : [count === 1 ? "<1 item>" : `<${count} items>`];
+}
+
+/** Returns the positions of the entries to show. */
+function keptOf(
+  collection: object,
+  { key, values }: Focus,
+  others: readonly Record<string, unknown>[],
+): number[] {
+  const isList = Array.isArray(collection);
+  const entries = Object.entries(collection);
+  const all = [...entries.keys()];
+  const named = isList || key === undefined
+    ? -1
+    : entries.findIndex(([name]) => name === `${key}`);
+  const isLong = named >= 0 && shown(collection).length > MAX_MAP;
+  if (all.length <= MAX_ENTRIES && !isLong) return all;
+  if (named >= 0) return [named];
+  const wanted = all.filter((i) => {
+    const [name, part] = entries[i]!;
+    return values.some((value) =>
+      contains([part], value) || !isList && name === `${value}`
+    );
+  });
+  const changed = all.filter((i) => {
+    const [key, part] = entries[i]!;
+    return others.some((other) => canonical(other[key]) !== canonical(part));
+  });
+  const kept = new Set([
+    ...wanted.slice(-MAX_ENTRIES),
+    ...changed.length <= MAX_ENTRIES ? changed : [changed[0]!, changed.at(-1)!],
+  ]);
+  // The shortest of several versions has nothing new, and its length says enough.
+  const isStart = isList &&
+    others.some(({ length }) => Number(length) > all.length);
+  if (kept.size === 0 && !isStart) return [0, 1, all.length - 1];
+  // One item is shorter than its count.
+  return all.filter((i) =>
+    kept.has(i) ||
+    isList && (i === 0 || kept.has(i - 1)) &&
+      (i === all.length - 1 || kept.has(i + 1))
+  );
+}
+
+/** Leaves out the middle of a long text, and the start that it shares with its other versions. */
+function stringText(text: string, versions: readonly unknown[]): string {
+  if (text.length <= MAX_SCALAR) return quoted(text);
+  const others = versions.filter((one) =>
+    typeof one === "string" && one !== text
+  ) as string[];
+  let same = 0;
+  while (
+    others.length > 0 && others.every((other) => other[same] === text[same])
+  ) same++;
+  const rest = same > LEAD ? `…${text.slice(same - LEAD)}` : text;
+  const half = MAX_SCALAR / 2;
+  return quoted(
+    rest.length > MAX_SCALAR
+      ? `${rest.slice(0, half)}…${rest.slice(-half)}`
+      : rest,
+  );
+}
+
+/** Nodes often store JSON as a text, which is easier to read in single quotes. */
+function quoted(text: string): string {
+  return /^[^'\\]*"[^'\\]*$/.test(text) ? `'${text}'` : JSON.stringify(text);
+}

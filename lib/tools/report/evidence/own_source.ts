@@ -1,0 +1,100 @@
+/**
+ * Reads the source files that a report may quote. People share reports, and a
+ * node's log can name any path, so only the project's own source counts.
+ */
+import { readFileSync, realpathSync, statSync } from "node:fs";
+import { extname, isAbsolute, join, resolve } from "node:path";
+import { fileURLToPath } from "node:url";
+import { firstLine } from "../../process/program_file.ts";
+import type { TestOptions } from "../../runner/options.ts";
+import { all } from "../../languages/runtimes.ts";
+import {
+  ancestorsOf,
+  changedMs,
+  isFile,
+} from "../../languages/shared/folders.ts";
+import { isOwnFile } from "../../languages/shared/own_files.ts";
+import { sourceAt } from "../../languages/source.ts";
+import { isInProject } from "./project_folders.ts";
+
+const MAX_BYTES = 1_000_000;
+/** A longer line is cut, in characters. */
+const MAX_LINE = 240;
+const SOURCE = /\.(go|rs|py|[cm]?[jt]sx?|java|rb|c|cc|cpp|h|hpp)$/;
+/** The compiled languages that Gyre doesn't build. */
+const COMPILED = /\.(java|c|cc|cpp|h|hpp)$/;
+/** Control characters but the tab, and those that would reorder the text. */
+const INVISIBLE = /(?!\t)[\p{Cc}\u202a-\u202e\u2066-\u2069]/gu;
+
+/** The program of a run. */
+export interface RunProgram
+  extends Pick<TestOptions, "bin" | "named" | "staleBuild"> {
+  /** The time at which the command started, before any build, in ms since 1970. */
+  startedMs: number;
+}
+
+export interface SourceFile {
+  language: string;
+  lines: readonly string[];
+  /** Whether a script has started a build of it, whose age Gyre doesn't know. */
+  mayDiffer: boolean;
+}
+
+/** The reason why a file is not quoted. The lines of a `changed` file may have moved. */
+export type NoSource = "missing" | "foreign" | "changed";
+
+/** @param file A path or a URL, as a stack has it. */
+export function readOwnSource(
+  file: string,
+  program: RunProgram,
+): SourceFile | NoSource {
+  try {
+    const path = realpathSync(locate(file, program));
+    const stats = statSync(path);
+    const { named, bin } = program;
+    // `--bin` may name an interpreter, and an argument its script.
+    const scripts = named?.args.filter((arg) => SOURCE.test(arg)) ?? [];
+    const isOwn = SOURCE.test(path) && isOwnFile(path) &&
+      [named?.bin ?? bin, ...scripts].some((one) => isInProject(path, one));
+    if (!isOwn || !stats.isFile() || stats.size > MAX_BYTES) return "foreign";
+    const builtMs = builtMsOf(path, program);
+    const { mtimeMs } = stats;
+    // A time in the future comes from another clock, as on a shared folder.
+    const isEdited = program.startedMs < mtimeMs && mtimeMs <= Date.now() + 1;
+    if (isEdited || mtimeMs > (builtMs ?? Infinity)) return "changed";
+    const text = new TextDecoder().decode(readFileSync(path));
+    return {
+      language: extname(path).slice(1),
+      lines: text.replace(/\r?\n$/, "").split(/\r?\n/).map(visible),
+      mayDiffer: builtMs === undefined,
+    };
+  } catch {
+    return "missing";
+  }
+}
+
+/** Rust names a file by its path in the workspace, which contains the program. */
+function locate(file: string, { named, bin }: RunProgram): string {
+  if (file.startsWith("file:")) return fileURLToPath(file);
+  if (isAbsolute(file)) return file;
+  return ancestorsOf(resolve(named?.bin ?? bin))
+    .map((folder) => join(folder, file)).find(isFile) ?? file;
+}
+
+/** Returns the time of the build that contains a file. It is `Infinity` if the run has read the file itself. */
+function builtMsOf(
+  path: string,
+  { bin, named, staleBuild }: RunProgram,
+): number | undefined {
+  if (staleBuild) return changedMs(staleBuild.file);
+  const isCompiled = COMPILED.test(path) ||
+    all("compiler").some(({ files }) => files.test(path));
+  if (!isCompiled || named && sourceAt(named.bin)) return Infinity;
+  const file = named && isFile(named.bin) ? named.bin : bin;
+  return firstLine(file).startsWith("#!") ? undefined : changedMs(file);
+}
+
+function visible(line: string): string {
+  const start = line.length > MAX_LINE ? `${line.slice(0, MAX_LINE)}…` : line;
+  return start.replace(INVISIBLE, "\ufffd");
+}

@@ -1,0 +1,167 @@
+/** Shows the source around some lines, with a remark at each of them. */
+import { shortName } from "../../diagnosis/words/thread_lines.ts";
+import type { Mark } from "../evidence/code_marks.ts";
+import {
+  type NoSource,
+  readOwnSource,
+  type RunProgram,
+  type SourceFile,
+} from "../evidence/own_source.ts";
+import { type Window, windowsOf } from "../evidence/windows.ts";
+import { plainText } from "../text/event_words.ts";
+import { placeNamer } from "../text/place_lines.ts";
+import { sourceLine } from "../text/source_line.ts";
+import { type Content, Html, markup } from "../../../util/html.ts";
+import { loadFormatter } from "./load_formatter.ts";
+
+/** The number of characters in a row, on a laptop. */
+const COLUMNS = 78;
+/** The rows that a file's name and the frame take. Each mark's remark takes one more. */
+const FRAME_ROWS = 2;
+
+const NO_SOURCE: Readonly<Record<NoSource, string>> = {
+  missing: "Gyre didn't find this file.",
+  foreign: "A report quotes only the source files of your project.",
+  changed:
+    "This file is newer than the program that ran, so its lines may have moved.",
+};
+
+const MAY_DIFFER =
+  "A script started the program. If this file changed after the build, the mark is on the wrong line.";
+
+/** The source files of one report. */
+export class Excerpts {
+  readonly #program: RunProgram;
+  readonly #files = new Map<string, SourceFile | NoSource>();
+  readonly #coloured = new Map<SourceFile, string[]>();
+  /** The marks so far whose files must not be quoted. */
+  readonly #foreign: Mark[] = [];
+
+  constructor(program: RunProgram) {
+    this.#program = program;
+  }
+
+  /**
+   * Shows marks in the order of their importance. Those that are close share an excerpt.
+   *
+   * @param room The number of rows that fit on the screen.
+   */
+  async show(marks: readonly Mark[], room: number): Promise<Html> {
+    this.#foreign.push(
+      ...marks.filter((mark) => this.#sourceOf(mark) === "foreign"),
+    );
+    const nameOf = placeNamer(marks);
+    const parts: Html[] = [];
+    const linesAt = (mark: Mark) => {
+      const source = this.#sourceOf(mark);
+      return typeof source === "string" ? undefined : source.lines;
+    };
+    const windows = windowsOf(marks, linesAt, {
+      room,
+      rowsOf: ({ marks, from, to }) =>
+        (linesAt(marks[0]!)?.slice(from - 1, to) ?? [""]).reduce(
+          (sum, { length }) => sum + Math.ceil((length + 1) / COLUMNS),
+          FRAME_ROWS + marks.length,
+        ),
+      mainMarks: 2,
+      leastContext: 3,
+      maxGap: FRAME_ROWS,
+    });
+    for (const excerpt of windows) {
+      const [first] = excerpt.marks as [Mark];
+      const source = this.#sourceOf(first);
+      const name = first.file && first.line ? nameOf(first) : first.name ?? "?";
+      const lines = typeof source === "string"
+        ? markup`${remarkOf(first)}${
+          source !== "foreign" && first.code &&
+          markup`<div class="line"><code>${first.code}</code></div>`
+        }<p class="soft">${
+          first.line ? NO_SOURCE[source] : "Gyre knows no line for this place."
+        }</p>`
+        : linesOf(excerpt, await this.#colour(source));
+      const doubt = typeof source !== "string" && source.mayDiffer &&
+        !first.code && markup`<p class="doubt">${MAY_DIFFER}</p>`;
+      parts.push(
+        markup`<figure class="excerpt"><figcaption><b>${
+          plainText(name)
+        }</b> <span class="soft">${
+          first.line && first.name ? `in ${plainText(shortName(first))} ` : ""
+        }</span></figcaption>${doubt}${lines}</figure>`,
+      );
+    }
+    return markup`${parts}`;
+  }
+
+  /** Removes the code of the foreign marks so far from the terminal's text, which quotes any file. */
+  withoutForeignCode(text: readonly string[]): string[] {
+    const quotes = this.#foreign.map(({ file, line, code }) =>
+      code ?? sourceLine(file, line)
+    );
+    return text.map((line) =>
+      quotes.reduce<string>(
+        (rest, quote) => quote ? rest.replace(`  ${quote}`, "  …") : rest,
+        line,
+      )
+    );
+  }
+
+  #sourceOf({ file, line, lack }: Mark): SourceFile | NoSource {
+    if (!file || !line) return "missing";
+    if (!this.#files.has(file)) {
+      this.#files.set(file, readOwnSource(file, this.#program));
+    }
+    const source = this.#files.get(file)!;
+    if (typeof source === "string") return source;
+    return lack ?? (line > source.lines.length ? "changed" : source);
+  }
+
+  /** Colours a whole file, because a comment or a string may have begun before an excerpt. */
+  async #colour(source: SourceFile): Promise<string[]> {
+    if (!this.#coloured.has(source)) {
+      const { coloured } = await loadFormatter();
+      const html = coloured(source.lines.join("\n"), source.language);
+      this.#coloured.set(source, splitLines(html));
+    }
+    return this.#coloured.get(source)!;
+  }
+}
+
+/** Splits coloured code into lines, each with all the spans that it needs. */
+function splitLines(html: string): string[] {
+  const open: string[] = [];
+  return html.split("\n").map((line) => {
+    const start = open.join("");
+    for (const [tag] of line.matchAll(/<[^>]*>/g)) {
+      if (tag === "</span>") open.pop();
+      else open.push(tag);
+    }
+    return start + line + "</span>".repeat(open.length);
+  });
+}
+
+function linesOf({ marks, from, to }: Window<Mark>, file: string[]): Content {
+  return file.slice(from - 1, to).map((code, i) => {
+    const number = from + i;
+    const { tone = "" } =
+      marks.find(({ line = 0, firstLine = line, lastLine = line }) =>
+        firstLine <= number && number <= lastLine
+      ) ?? {};
+    // A long line wraps below its start.
+    const [, spaces] = /^(?:<[^>]*>)*([ \t]*)/.exec(code)!;
+    const indent = spaces!.replaceAll("\t", "  ").length;
+    return markup`<div class="line ${tone}" data-line="${number}"><code style="--indent:${indent}">${new Html(
+      code,
+    )}</code></div>${
+      marks.filter(({ line, lastLine = line }) =>
+        Math.min(lastLine!, to) === number
+      ).map(remarkOf)
+    }`;
+  });
+}
+
+function remarkOf({ tone, label, text = "", line, lastLine }: Mark): Html {
+  const range = line! < lastLine! ? `lines ${line} to ${lastLine}` : "";
+  return markup`<div class="remark ${tone}"><b>${label}</b> ${
+    plainText(text || range)
+  }</div>`;
+}

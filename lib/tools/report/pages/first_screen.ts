@@ -1,0 +1,153 @@
+/** The top of every report: what failed, why, and where. It needs no JavaScript. */
+import { basename, resolve } from "node:path";
+import { CHALLENGES } from "../../../testing/maelstrom/challenges.ts";
+import type { NodeCommand } from "../../languages/runtime.ts";
+import { EMBEDDED } from "../../../util/embedded.ts";
+import type { ChosenChallenge } from "../../diagnosis/analysis/summary.ts";
+import { plainText } from "../text/event_words.ts";
+import type { Note } from "../../diagnosis/words/note.ts";
+import { type Content, Html, mapText, markup } from "../../../util/html.ts";
+import { LOGO, page } from "./page.ts";
+import { hiderOf } from "./secrets.ts";
+
+/** The facts about a command that its run doesn't have. */
+export interface Invocation {
+  /** The words that start Gyre, for a shell. */
+  gyre: string;
+  /** The value of `--bin` or `--node`. */
+  program: string | undefined;
+  /** The time at which the command started, before any build, in ms since 1970. */
+  startedMs: number;
+  /** The variables from `--env`, or from a script. A report hides their values. */
+  env?: NodeCommand["env"];
+  isVerbose?: boolean;
+}
+
+export function invocationOf(
+  gyre: string,
+  program: string | undefined,
+  { env, verbose }: {
+    env: Iterable<readonly [string, string]>;
+    verbose?: boolean;
+  },
+): Invocation {
+  return {
+    gyre,
+    program,
+    startedMs: Date.now(),
+    env: Object.fromEntries(env),
+    isVerbose: verbose ?? false,
+  };
+}
+
+export interface Verdict {
+  /** The class that gives it its colour. */
+  shade: string;
+  /** The terminal's word for it, such as "failed", unless the headline has its own. */
+  word?: string | undefined;
+  headline: string;
+  notes: readonly Note[];
+}
+
+export interface Report extends Verdict {
+  invocation: Invocation;
+  /** The challenge, the program, the seed, and so on. */
+  facts: readonly (string | undefined)[];
+  /** At most two results of {@linkcode pane}. */
+  panes: readonly Content[];
+  /** The commands by their labels. */
+  commands: Readonly<Record<string, string | undefined>>;
+  /** The parts below the first screen, by their titles. */
+  sections: Readonly<Record<string, Content>>;
+  /** Further CSS rules. */
+  style?: string;
+}
+
+/** Names a run's challenge, or else its workload, and its program. */
+export function namesOf(
+  challenge: ChosenChallenge | undefined,
+  workload: string,
+  { program }: Invocation,
+): (string | undefined)[] {
+  return [
+    challenge
+      ? `Challenge ${challenge.id}, ${CHALLENGES.get(challenge.id)!.title}`
+      : workload,
+    // A path such as "." would say nothing.
+    program && basename(resolve(program)),
+  ];
+}
+
+/** Returns the number of rows of code that fit below a verdict, at 1366 × 768. */
+export function roomBelow({ headline, notes }: Verdict): number {
+  const lines = notes.reduce(
+    (sum, { text, rows = [] }) =>
+      sum + Math.ceil(text.length / 160) + rows.length,
+    Math.ceil(headline.length / 100),
+  );
+  return Math.floor(33 - 1.35 * lines);
+}
+
+/** Returns one half of the first screen. Its body scrolls if it doesn't fit. */
+export function pane(id: string, title: Content, body: Content): Html {
+  return markup`<section class="card pane" id="${id}"><header>${title}</header>
+<div class="body" tabindex="0">${body}</div></section>`;
+}
+
+/** Returns the pane of a pass that says what it doesn't show. */
+export function uncheckedPane(unchecked: readonly string[]): Html {
+  return pane(
+    "unchecked",
+    markup`<h2>Not checked</h2>`,
+    markup`<ul>${unchecked.map((text) => markup`<li>${text}</li>`)}</ul>`,
+  );
+}
+
+/** Returns a text that the reader can unfold. */
+export function folded(summary: string, text: string): Html {
+  return markup`<details><summary>${summary}</summary><pre tabindex="0">${
+    text || "empty"
+  }</pre></details>`;
+}
+
+/** Returns a whole report as HTML. */
+export function reportHtml(report: Report): string {
+  const { shade, word, headline, notes, facts, panes, style = "" } = report;
+  const body = markup`<div class="first">
+<header class="top"><span class="brand">${new Html(LOGO)}Gyre</span>
+<p class="soft">${plainText(facts.filter(Boolean).join(" · "))}</p></header>
+<section class="card verdict ${shade}" tabindex="0">
+<h1>${word && markup`<span class="word">${word}</span> `}${
+    plainText(headline)
+  }</h1>
+${notes.map(noteHtml)}</section>
+${panes.some(Boolean) && markup`<div class="panes">${panes}</div>`}
+<div class="commands">${Object.entries(report.commands).map(commandHtml)}</div>
+</div>
+${
+    Object.entries(report.sections).map(([title, content]) =>
+      content &&
+      markup`<section class="card more"><h2>${title}</h2>\n${content}</section>\n`
+    )
+  }<script>${new Html(EMBEDDED["pages/report.js"])}</script>`;
+  const title = plainText(word ? `${word}: ${headline}` : headline);
+  const hide = hiderOf(report.invocation);
+  return page(
+    hide?.(title) ?? title,
+    hide ? mapText(body.text, hide) : body.text,
+    EMBEDDED["pages/report.css"] + style,
+  );
+}
+
+function noteHtml({ label, text, rows = [] }: Note): Html {
+  return markup`<div class="note ${label ? "" : "soft"}"><b>${label}</b><div>${
+    plainText(text)
+  }${
+    rows.length > 0 && markup`<pre>${rows.map(plainText).join("\n")}</pre>`
+  }</div></div>\n`;
+}
+
+function commandHtml([label, command]: [string, string | undefined]): Content {
+  return command &&
+    markup`<div class="command"><span>${label}</span><code tabindex="0">${command}</code><button class="button small" aria-label="Copy: ${label}" hidden>Copy</button></div>`;
+}

@@ -1,0 +1,205 @@
+/** Writes `messages.jsonl`: the messages, faults and log lines of a run, in the order of time. */
+import { closeSync, openSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import type { Blame, Mark } from "../../../testing/explain/pointers.ts";
+import type { Senders } from "../../diagnosis/analysis/source_lines.ts";
+import type { Envelope } from "../../../testing/explain/messages/linker.ts";
+import { isClient } from "../../../testing/explain/messages/message.ts";
+import type { SentMessage } from "../../runner/network.ts";
+import type { TestOptions } from "../../runner/options.ts";
+import type { TestResult } from "../../runner/result.ts";
+import { plainFaults, tableOf } from "../../runner/trace.ts";
+import type { NodeCommand } from "../../languages/runtime.ts";
+import type { Fault } from "../../../testing/trace/fault.ts";
+import { parseExact, stringifyExact } from "../../../util/exact_json.ts";
+import type { TimedLogs } from "./timed_logs.ts";
+
+export const MESSAGES_FILE = "messages.jsonl";
+/** The messages of the repeat that has shown the user's lines, if they differ from the run's own. */
+export const REPEAT_FILE = "repeat.jsonl";
+export const FORMAT = 1;
+/** The number of characters in one write. Larger strings each need fresh pages of memory. */
+const BATCH = 1 << 15;
+/** It encodes several times as fast as `writeFileSync` does in Deno. */
+const ENCODER = new TextEncoder();
+
+/** The first line of the file. */
+export interface RunHeader {
+  e: "run";
+  format: number;
+  /** The number of lines after the header, for detecting a truncated file. */
+  events?: number;
+  nodes: readonly string[];
+  challenge?: string | undefined;
+  /** The value of `--bin` and its arguments. Nodes in the simulator have none. */
+  program?: NodeCommand | undefined;
+  /** The node that the failure points to. Runs of earlier versions lack it. */
+  blame?: Blame | undefined;
+  /** The marks of the diagnosis. Earlier runs lack them, too. */
+  marks?: readonly Mark[] | undefined;
+  /** The calls that sent messages, if Gyre knows them. */
+  stacks?: Senders["stacks"] | undefined;
+  /**
+   * Counts what the file omits: messages and log lines beyond the size limits,
+   * and `echoes`, which are log lines that only repeat a message.
+   */
+  leftOut: { messages: number; logs: number; echoes: number };
+}
+
+export interface StoredMessage extends Envelope {
+  e: "send";
+  m: number;
+  /** The time of each arrival, in ms. */
+  arrived: number[];
+  /**
+   * The sequence number of the message's first arrival. It orders arrivals that
+   * have the same time.
+   */
+  turn?: number;
+  lost?: string;
+  /** The operation that a client's request starts. */
+  op?: number;
+  /** The index of its stack in the header. */
+  stack?: number;
+}
+
+/**
+ * A line after the header. `t` is in ms since the first request. `until` is
+ * `null` if a fault never ended.
+ */
+export type StoredEvent =
+  & { t: number }
+  & (
+    | StoredMessage
+    | { e: "log" | "rejected"; node: string; text: string }
+    | { e: "fault"; until: number | null } & WithoutTimes<Fault>
+  );
+
+type WithoutTimes<Each> = Each extends Fault ? Omit<Each, "at" | "until">
+  : never;
+
+/**
+ * An event other than a message, with the number of messages sent before it.
+ * That number places it among messages that have the same time.
+ */
+type Between = readonly [event: StoredEvent, sent: number];
+
+export function writeMessages(
+  directory: string,
+  result: TestResult,
+  logs: TimedLogs,
+  { nodeIds, named }: TestOptions,
+  { challenge, blame, marks }: Pick<RunHeader, "challenge" | "blame" | "marks">,
+  senders?: Senders,
+  name: string = MESSAGES_FILE,
+): void {
+  const others = eventsBetween(result, logs);
+  const header: RunHeader = {
+    e: "run",
+    format: FORMAT,
+    events: tableOf(result).messages.length + others.length,
+    nodes: nodeIds,
+    challenge,
+    program: named,
+    blame,
+    marks,
+    stacks: senders?.stacks,
+    leftOut: {
+      messages: result.messageCount - result.messages.length,
+      logs: logs.dropped,
+      echoes: logs.echoes,
+    },
+  };
+  const file = openSync(join(directory, name), "w");
+  try {
+    let batch = `${stringifyExact(header)}\n`;
+    for (const line of linesOf(result, others, -Infinity, senders)) {
+      batch += `${line}\n`;
+      if (batch.length < BATCH) continue;
+      writeFileSync(file, ENCODER.encode(batch));
+      batch = "";
+    }
+    writeFileSync(file, ENCODER.encode(batch));
+  } finally {
+    closeSync(file);
+  }
+}
+
+/**
+ * Yields the events that the file would contain, without writing it. Messages
+ * sent before `fromMs` are skipped.
+ */
+export function* storedEvents(
+  result: TestResult,
+  logs: TimedLogs,
+  fromMs: number,
+): Generator<StoredEvent> {
+  const others = eventsBetween(result, logs);
+  for (const line of linesOf(result, others, fromMs)) {
+    yield parseExact(line) as StoredEvent;
+  }
+}
+
+function* linesOf(
+  result: TestResult,
+  others: readonly Between[],
+  fromMs: number,
+  senders?: Senders,
+): Generator<string> {
+  const messages = (result.setUp ?? []).concat(result.messages);
+  const table = tableOf(result);
+  let next = 0;
+  for (const [m, message] of messages.entries()) {
+    const t = message.sentUs / 1000;
+    for (; next < others.length; next++) {
+      const [event, sent] = others[next]!;
+      if (event.t > t || event.t === t && sent > m) break;
+      yield JSON.stringify(event);
+    }
+    if (t < fromMs) continue;
+    const entry = isClient(message.src)
+      ? table.operationOf(table.at(m)!)
+      : undefined;
+    yield messageLine(message, m, entry?.index, senders?.byMessage[m]);
+  }
+  for (const [event] of others.slice(next)) yield JSON.stringify(event);
+}
+
+function eventsBetween(
+  { causedFaults, faults }: TestResult,
+  logs: TimedLogs,
+): Between[] {
+  const events: Between[] = logs.lines.map((
+    { atMs: t, node, text, sent = 0 },
+  ) => [{ t, e: "log", node, text }, sent]);
+  for (const { at: t, ...fault } of plainFaults(causedFaults)) {
+    events.push([{ t, e: "fault", ...fault }, -1]);
+  }
+  for (const { atUs, nodes, line: text } of faults) {
+    if (atUs === undefined) continue;
+    const node = nodes![0]!;
+    events.push([{ t: atUs / 1000, e: "rejected", node, text }, Infinity]);
+  }
+  return events.sort(([a, aSent], [b, bSent]) => a.t - b.t || aSent - bSent);
+}
+
+/**
+ * Formats a message as a line of the file. The body is copied as text, which is
+ * fast and keeps its numbers exact.
+ */
+function messageLine(
+  { sentUs, arrivedUs, againUs, turn, lost, line }: SentMessage,
+  m: number,
+  op: number | undefined,
+  stack: number | undefined,
+): string {
+  let fields = `"t":${sentUs / 1000},"e":"send","m":${m}`;
+  if (op !== undefined) fields += `,"op":${op}`;
+  const again = againUs === undefined ? "" : `,${againUs / 1000}`;
+  const arrived = arrivedUs === undefined ? "" : `${arrivedUs / 1000}${again}`;
+  fields += `,"arrived":[${arrived}]`;
+  if (turn !== undefined) fields += `,"turn":${turn}`;
+  if (lost !== undefined) fields += `,"lost":${JSON.stringify(lost)}`;
+  if (stack !== undefined) fields += `,"stack":${stack}`;
+  return `{${fields},${line.slice(line.indexOf('"src"'))}`;
+}

@@ -1,0 +1,345 @@
+/**
+ * Creates and reads the directories of runs in `store/`, which has the same
+ * layout as Maelstrom's.
+ */
+import {
+  closeSync,
+  existsSync,
+  fstatSync,
+  mkdirSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  readSync,
+  realpathSync,
+  renameSync,
+  rmdirSync,
+  rmSync,
+  symlinkSync,
+  unlinkSync,
+  writeFileSync,
+} from "node:fs";
+import { basename, dirname, join, relative, resolve } from "node:path";
+import type { HistoryEntry } from "../../../testing/checkers/history.ts";
+import type { SourceLines } from "../../diagnosis/analysis/source_lines.ts";
+import type { Summary } from "../../diagnosis/analysis/summary.ts";
+import { CHALLENGES } from "../../../testing/maelstrom/challenges.ts";
+import { isWindows } from "../../system/system.ts";
+import { isComplete } from "../../runner/load.ts";
+import { isInside } from "../../languages/shared/folders.ts";
+import { stringifyExact } from "../../../util/exact_json.ts";
+import { orElse } from "../../../util/or_else.ts";
+import { jepsenLog } from "../terminal/maelstrom_lines.ts";
+import { resultsEdn } from "./results_edn.ts";
+
+/** Maximum length of a node's log in the report, in bytes. */
+const MAX_LOG = 100_000;
+/**
+ * The number of operations per write. A whole history may exceed the maximum
+ * length of a string.
+ */
+const BATCH = 200;
+
+/** The links in `store/` to the latest run. */
+const STORE_LINKS: readonly string[] = ["latest", "current"];
+
+/** The contents of `results.json`. */
+export interface StoredResults extends Summary {
+  /** The command. Runs of earlier versions lack it, and `program`. */
+  kind?: "test" | "sim";
+  /** The value of `--bin` or `--node`. */
+  program?: string | undefined;
+  /** The lines of the verdict, for people. */
+  text: readonly string[];
+  /** The lines of the user's code behind a failure, if Gyre has looked for them. */
+  lines?: SourceLines;
+}
+
+/**
+ * Maps each verdict of `gyre leaks` to the grade that sets its colour and exit
+ * code.
+ */
+export const LEAK_GRADES = {
+  "leak": "invalid",
+  "no-leak": "valid",
+  "unknown": "unknown",
+} as const;
+
+/** The terminal's words for those verdicts. */
+export const LEAK_WORDS = {
+  "leak": "leak",
+  "no-leak": "no leak",
+  "unknown": "no verdict",
+} as const;
+
+/** The fields in `results.json` of `gyre leaks` that pages show. */
+export interface StoredLeaks
+  extends
+    Pick<StoredResults, "challenge" | "command" | "program" | "seed" | "text"> {
+  kind: "leaks";
+  verdict: keyof typeof LEAK_GRADES;
+  passed?: boolean;
+  needsSilentService?: true;
+  question?: string;
+  date: string;
+}
+
+/** The directory `store/WORKLOAD/TIME` of an earlier test. Maelstrom's have the same names. */
+export interface StoredRun {
+  workload: string;
+  /** The start, such as "20261226T043953.123Z". */
+  time: string;
+}
+
+/** A run can't be stored. */
+export class StoreError extends Error {}
+
+/** Whether an error of the file system means that there is no space left. */
+export function isDiskFull(error: unknown): boolean {
+  const { code } = Object(error);
+  return code === "ENOSPC" || code === "EDQUOT";
+}
+
+/** The directory of a test. */
+export interface Store {
+  /** Its path. */
+  directory: string;
+  /** Returns the path to tell the user: `store/latest` if that still leads here, or else the directory. */
+  shown(): string;
+}
+
+/**
+ * Creates the directory `store/WORKLOAD/TIME`. The links `store/latest`, `store/current` and
+ * `store/WORKLOAD/latest` lead there.
+ *
+ * @param parent The directory that contains `store`; by default the working directory.
+ * @throws {StoreError} It can't be created.
+ */
+export function createStore(workload: string, parent = ""): Store {
+  const store = join(parent, "store");
+  let time: string;
+  try {
+    createStoreFolder(store);
+    time = createRunFolder(join(store, workload));
+  } catch (error) {
+    const problem = isDiskFull(error)
+      ? "the disk is full. Free some space"
+      : `${
+        (error as Error).message
+      }. Start the test in a directory that you may write to`;
+    throw new StoreError(
+      `the results can't be written to ${resolve(store)}: ${problem}`,
+    );
+  }
+  const directory = join(store, workload, time);
+  link(join(store, workload, "latest"), time);
+  const latest = join(store, "latest");
+  for (const name of STORE_LINKS) link(join(store, name), join(workload, time));
+  return {
+    directory,
+    shown: () => leadsTo(latest, directory) ? latest : directory,
+  };
+}
+
+/** Removes a run or a table. The links that led to the run then lead to the latest one that is left. */
+export function removeStored(path: string): void {
+  const parent = dirname(path);
+  const store = dirname(parent);
+  const links = [
+    join(parent, "latest"),
+    ...STORE_LINKS.map((name) => join(store, name)),
+  ]
+    .filter((one) => leadsTo(one, path));
+  succeeds(() => rmSync(path, { recursive: true, maxRetries: 3 }));
+  for (const one of links) {
+    const next = storedRuns(store)
+      .map(({ workload, time }) => join(store, workload, time))
+      .find((run) => isInside(dirname(one), run));
+    if (next === undefined) succeeds(() => unlinkSync(one));
+    else link(one, relative(dirname(one), next));
+  }
+}
+
+/** Creates `store/` if it is missing, and tells Git to ignore it. */
+export function createStoreFolder(store: string): void {
+  if (existsSync(store)) return;
+  mkdirSync(store, { recursive: true });
+  writeFileSync(join(store, ".gitignore"), "*\n");
+}
+
+function leadsTo(path: string, directory: string): boolean {
+  // The link may be missing.
+  return orElse(() => realpathSync(path) === realpathSync(directory), false);
+}
+
+/**
+ * Creates a folder named after the current time, and returns its name. If
+ * another run has taken that name, it tries the next millisecond.
+ */
+function createRunFolder(parent: string): string {
+  mkdirSync(parent, { recursive: true });
+  for (let ms = Date.now();; ms++) {
+    const time = new Date(ms).toISOString().replaceAll(/[-:]/g, "");
+    try {
+      mkdirSync(join(parent, time));
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code === "EEXIST") continue;
+      throw error;
+    }
+    mkdirSync(join(parent, time, "node-logs"));
+    return time;
+  }
+}
+
+/**
+ * Creates or replaces a link. Failures are ignored, because some file systems
+ * have no links.
+ */
+function link(path: string, target: string): void {
+  // A rename is atomic, so other processes never find the link missing.
+  // Windows can't rename over a link to a folder.
+  const temporary = `${path}.${crypto.randomUUID()}`;
+  const isReplaced = !isWindows && succeeds(() => {
+    symlinkSync(target, temporary);
+    renameSync(temporary, path);
+  });
+  if (isReplaced) return;
+  for (const old of [temporary, path]) succeeds(() => unlinkSync(old));
+  const folder = resolve(dirname(path), target);
+  // Windows allows symbolic links only in developer mode, but junctions always.
+  const tries = (to: string, type: "dir" | "junction") =>
+    succeeds(() => symlinkSync(to, path, type)) &&
+    succeeds(() => readlinkSync(path));
+  const isLinked = tries(target, "dir") || tries(folder, "junction");
+  // On a file system without junctions, the attempt leaves an empty folder.
+  if (!isLinked) succeeds(() => rmdirSync(path));
+}
+
+function succeeds(call: () => unknown): boolean {
+  try {
+    call();
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/** Writes `results.json`, `results.edn`, `jepsen.log` and `history.jsonl`. */
+export function writeResults(
+  directory: string,
+  results: StoredResults,
+  history: readonly HistoryEntry[],
+): void {
+  const fields = Object.entries(results)
+    .filter(([, value]) => value !== undefined)
+    .map(([key, value]) => `  "${key}": ${stringifyExact(value)}`);
+  writeFileSync(
+    join(directory, "results.json"),
+    `{\n${fields.join(",\n")}\n}\n`,
+  );
+  const edn = resultsEdn(results);
+  writeFileSync(join(directory, "results.edn"), edn);
+  writeFileSync(join(directory, "jepsen.log"), jepsenLog(edn, results.verdict));
+  const file = openSync(join(directory, "history.jsonl"), "w");
+  try {
+    for (let i = 0; i < history.length; i += BATCH) {
+      const lines = history.slice(i, i + BATCH).map((entry) =>
+        stringifyExact(
+          isComplete([entry]) ? entry : { ...entry, result: undefined },
+        )
+      );
+      writeFileSync(file, `${lines.join("\n")}\n`);
+    }
+  } finally {
+    closeSync(file);
+  }
+}
+
+/** Lists the runs in a store, the latest first. */
+export function storedRuns(store: string): StoredRun[] {
+  return foldersIn(store)
+    .flatMap((workload) =>
+      foldersIn(join(store, workload)).map((time) => ({ workload, time }))
+    )
+    .filter(({ time }) => /^\d{8}T\d{6}/.test(time))
+    .sort((a, b) => a.time < b.time ? 1 : -1);
+}
+
+/** Lists folders, without links such as `latest`. */
+function foldersIn(directory: string): string[] {
+  return orElse(() => readdirSync(directory, { withFileTypes: true }), [])
+    .filter((entry) => entry.isDirectory()).map(({ name }) => name);
+}
+
+/** Reads a run's `results.json`; `undefined` if it is missing or damaged. */
+export function readResults(
+  store: string,
+  { workload, time }: StoredRun,
+): StoredResults | StoredLeaks | undefined {
+  try {
+    const file = join(store, workload, time, "results.json");
+    const results: StoredResults | StoredLeaks = JSON.parse(
+      readFileSync(file, "utf8"),
+    );
+    if (isLeaks(results)) {
+      return Array.isArray(results.text) ? results : undefined;
+    }
+    const { figures, limits, text, traffic } = results;
+    const isWhole = typeof figures.messagesPerOperation === "number" &&
+      Array.isArray(text) &&
+      (traffic?.types.every(({ type }) => typeof type === "string") ?? true) &&
+      limits.every(({ value = 0 }) => typeof value === "number");
+    return isWhole ? results : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+export function isLeaks(
+  results: StoredResults | StoredLeaks,
+): results is StoredLeaks {
+  return "kind" in results && results.kind === "leaks";
+}
+
+/**
+ * Returns the latest stored test of the same challenge whose figures are fit
+ * for comparison: it was valid, and Gyre didn't lag.
+ */
+export function lastRun(
+  { workload, challenge, limits }: Summary,
+  store = "store",
+): Summary | undefined {
+  const comparesRequests = CHALLENGES.get(challenge?.id ?? "")?.showsRequests;
+  if (limits.length === 0 && !comparesRequests) return undefined;
+  for (const run of storedRuns(store)) {
+    const last = run.workload === workload && readResults(store, run);
+    if (!last || isLeaks(last) || last.challenge?.id !== challenge?.id) {
+      continue;
+    }
+    const hasFigures = comparesRequests
+      ? last.verdict === "valid" && last.traffic?.operations
+      : last.limits.length > 0;
+    if (hasFigures && !last.late) return last;
+  }
+  return undefined;
+}
+
+/** Returns the end of each node's log. */
+export function logsOf(directory: string): Record<string, string> {
+  const logs = join(directory, "node-logs");
+  return Object.fromEntries(
+    readdirSync(logs).map((
+      file,
+    ) => [basename(file, ".log"), endOf(join(logs, file))]),
+  );
+}
+
+function endOf(path: string): string {
+  const file = openSync(path, "r");
+  const bytes = new Uint8Array(MAX_LOG);
+  const position = Math.max(0, fstatSync(file).size - MAX_LOG);
+  const length = readSync(file, bytes, 0, MAX_LOG, position);
+  closeSync(file);
+  return new TextDecoder().decode(bytes.subarray(0, length));
+}

@@ -1,0 +1,28 @@
+/** Stores a table of challenges with the details of all its rows, for `gyre show`. */
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { orElse } from "../../../util/or_else.ts";
+import { createStoreFolder } from "./store.ts";
+
+const FOLDER = join("store", "tables");
+const NAME = /\d{8}T[\d.]+Z\.txt$/;
+
+/** Returns the path of the new file, or `undefined` if it can't be written. */
+export function saveTable(lines: readonly string[]): string | undefined {
+  const time = new Date().toISOString().replaceAll(/[-:]/g, "");
+  const file = join(FOLDER, `${time}.txt`);
+  try {
+    createStoreFolder("store");
+    mkdirSync(FOLDER, { recursive: true });
+    writeFileSync(file, `${lines.join("\n")}\n`, { flag: "wx" });
+    return file;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Returns the text of a stored table, or `undefined` for any other path. */
+export function readTable(path = ""): string | undefined {
+  if (!NAME.test(path)) return undefined;
+  return orElse(() => readFileSync(path, "utf8").trimEnd(), undefined);
+}

@@ -1,0 +1,59 @@
+/** Shows progress on stderr. */
+import process from "node:process";
+import { harmless } from "../../../util/harmless.ts";
+
+/** Moves to the start of the line, and clears it. */
+const CLEAR = "\r\x1b[K";
+/** The shortest time between two updates on a terminal, in ms. */
+const TERMINAL_MS = 100;
+
+/** A line that a terminal overwrites in place. */
+export class StatusLine {
+  readonly #intervalMs: number | undefined;
+  #shownAt = -Infinity;
+  /** The latest text, if it has not been printed. */
+  #unshown: string | undefined;
+
+  /**
+   * @param logMs The time between progress lines when stderr is not a terminal.
+   * By default, none are printed in that case.
+   */
+  constructor(logMs?: number) {
+    this.#intervalMs = process.stderr.isTTY ? TERMINAL_MS : logMs;
+  }
+
+  show(text: string): void {
+    if (this.#intervalMs === undefined) return;
+    this.#unshown = text;
+    if (performance.now() - this.#shownAt >= this.#intervalMs) {
+      this.#print(text);
+    }
+  }
+
+  /** Prints a permanent line, which progress updates won't overwrite. */
+  note(line: string): void {
+    if (process.stderr.isTTY) process.stderr.write(CLEAR);
+    console.error(line);
+  }
+
+  /**
+   * Clears the line on a terminal. Elsewhere, prints the latest text if it is
+   * still pending.
+   */
+  end(): void {
+    if (process.stderr.isTTY) process.stderr.write(CLEAR);
+    else if (this.#unshown !== undefined) this.#print(this.#unshown);
+  }
+
+  #print(raw: string): void {
+    const text = harmless(raw);
+    const { isTTY, columns } = process.stderr;
+    // A line that wraps can't be overwritten.
+    const line = isTTY
+      ? CLEAR + text.slice(0, (columns || 80) - 1)
+      : `${text}\n`;
+    process.stderr.write(line);
+    this.#shownAt = performance.now();
+    this.#unshown = undefined;
+  }
+}

@@ -1,0 +1,113 @@
+/** The words for messages, log lines and faults. Timelines, `gyre show` and `gyre replay` share them. */
+import { stripVTControlCharacters } from "node:util";
+import {
+  type Envelope,
+  isReply,
+} from "../../../testing/explain/messages/linker.ts";
+import { bodyText } from "../../../testing/explain/evidence_lines.ts";
+import { MAX_LINE } from "../../../testing/explain/phrases.ts";
+import type { TracedBody } from "../../../testing/trace/event.ts";
+import {
+  describeFault,
+  type Fault,
+  partitionText,
+} from "../../../testing/trace/fault.ts";
+
+/** The date and time at the start of a log line. */
+const STAMP = /^\[?(\d{4}[-/]\d\d[-/]\d\d[ T])?\d\d:\d\d:\d\d[\d.,:Z+]*\]? */;
+/**
+ * Matches words such as "received" that commonly surround a logged message, and
+ * add no information.
+ */
+const FILLER =
+  /\b(received?|receiving|recv|got|sent|send(ing)?|in|out|from|to|message|msg|request|reply|info|debug|trace|root|__main__|line|input|output|[nc]\d+|\w+-kv)\b|[\W\d]/gi;
+/** Matches a logged message, either as JSON or in a language's debug format. */
+const MESSAGE = /^\{\S+ \S+ \{|\b(msg_id|in_reply_to|body)\b/i;
+/**
+ * Matches the lines in which Maelstrom's Go library logs every message. This is
+ * a fast path for the most common case.
+ */
+const LIBRARY_ECHO =
+  /^[\d/]+ [\d:]+ (Received \{\S+ \S+ \{|Sent \{"src":"[^"]*","dest":"[^"]*","body":)/;
+/**
+ * Recognizes a structured log entry, which looks like a message but has a
+ * "level" field.
+ */
+const LEVEL = /\blevel\b/i;
+
+/**
+ * Removes control characters, so that a node's output can't manipulate the
+ * terminal.
+ */
+export function plainText(text: string): string {
+  return /\p{Cc}/u.test(text)
+    ? stripVTControlCharacters(text).replace(/\p{Cc}/gu, " ")
+    : text;
+}
+
+/** Formats a body without its ids. */
+export function contentText(
+  { msg_id: _, in_reply_to: __, ...content }: TracedBody,
+): string {
+  return bodyText(content);
+}
+
+/** A message, and the request that a {@linkcode Linker} has found for it. */
+type Linked = Envelope & { request?: unknown };
+
+export function verbOf(message: Linked): string {
+  return isReply(message) ? "replied" : "sent";
+}
+
+export function sentText(message: Linked): string {
+  const { src, dest, body } = message;
+  return `${src} ${verbOf(message)} ${contentText(body)} to ${dest}`;
+}
+
+export function gotText({ src, dest, body }: Envelope): string {
+  return `${dest} got ${contentText(body)} from ${src}`;
+}
+
+/** Describes what the network did to a message; "" if it delivered it once. */
+export function fateOf(
+  { lost, arrivals }: { lost?: string | undefined; arrivals: number },
+): string {
+  if (arrivals > 1) return "delivered twice";
+  return lost && arrivals === 0 ? `lost (${lost})` : "";
+}
+
+/** Describes a fault, without its times. */
+export function faultText(fault: Fault): string {
+  return fault.kind === "partition" && fault.shape === "links"
+    ? `partition: ${partitionText(fault.drops ?? {})}`
+    : describeFault(fault);
+}
+
+export function rejectionText(node: string, line: string): string {
+  return `${node} printed ${
+    line.slice(0, MAX_LINE)
+  }, and is ignored from now on`;
+}
+
+/**
+ * Removes control characters from a log line. It also removes the node's own
+ * timestamp, which wouldn't match the run's clock.
+ */
+export function logText(line: string): string {
+  return plainText(line).replace(STAMP, "");
+}
+
+/** Whether a log line seems to report an error, or to be part of its stack. */
+export function isTrouble(line: string): boolean {
+  return /error|panic|exception|fail|warn|^\s+at /i.test(line);
+}
+
+/** Whether a log line only says that a message was sent or received. */
+export function repeatsMessage(line: string): boolean {
+  if (LIBRARY_ECHO.test(line) && line.endsWith("}")) return true;
+  const [start, end] = [line.indexOf("{"), line.lastIndexOf("}")];
+  const message = line.slice(start, end < start ? undefined : end);
+  const around = line.slice(0, start) + (end < start ? "" : line.slice(end));
+  return start >= 0 && MESSAGE.test(message) && !LEVEL.test(message) &&
+    around.replace(STAMP, "").replace(FILLER, "") === "";
+}

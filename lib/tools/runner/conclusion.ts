@@ -1,0 +1,146 @@
+/** The checks at the end of a test. */
+import { problem } from "../../testing/checkers/finding.ts";
+import {
+  type Finding,
+  type HistoryEntry,
+  requestsOf,
+} from "../../testing/checkers/history.ts";
+import { checkSucceeded } from "../../testing/checkers/succeeded.ts";
+import type { TestWorkload } from "../../testing/maelstrom/test_workload.ts";
+import { isComplete, isOpen } from "./load.ts";
+
+/** The largest history that is searched for hints, in elements: it takes about a second. */
+const MAX_HINT_SIZE = 1_000_000;
+
+/** The check whose finding repeats the first wrong output of a node. */
+export const OUTPUT_CHECK = "output";
+
+/** The result of all checks. */
+export type Outcome = "valid" | "invalid" | "unknown";
+
+/**
+ * Makes all checks that Maelstrom makes.
+ *
+ * @param availability The part of the requests that must succeed.
+ */
+export function checkHistory(
+  workload: TestWorkload,
+  history: readonly HistoryEntry[],
+  availability = 0,
+): Finding[] {
+  if (history.length === 0) return []; // as with --rate 0
+  return [
+    ...workload.check(history),
+    ...checkSucceeded(history).filter((one) => !isOptional(one, workload)).map(
+      asInMaelstrom,
+    ),
+    checkAvailability(history, availability),
+  ];
+}
+
+/** Returns the failures that the start of a history proves, however it would have continued. */
+export function provenFailures(
+  workload: TestWorkload,
+  history: readonly HistoryEntry[],
+  availability: number | undefined,
+): Finding[] {
+  if (history.length === 0) return [];
+  const ended = history.filter((entry) => !isOpen(entry));
+  const proven = [
+    ...workload.check(history).filter((finding) =>
+      !workload.isProvisional?.(finding, history)
+    ),
+    // Enough later successes would meet any lower demand.
+    ...availability === 1 ? [checkAvailability(ended, availability)] : [],
+  ].filter(({ outcome }) => outcome === "fail");
+  // If all requests of its type were refused, that says more than the first refusal.
+  const refusals = checkSucceeded(ended).filter(({ operations = [] }) =>
+    proven.some((one) =>
+      one.kind === "unavailable" && one.operations![0] === operations[0]
+    )
+  );
+  return [...proven, ...refusals.map(asInMaelstrom)];
+}
+
+/**
+ * Whether a test may stop, because the start of its history proves a failure. A
+ * missing reply isn't enough: the rest of the test shows whether the node is stuck.
+ */
+export function isCertainFailure(
+  workload: TestWorkload,
+  history: readonly HistoryEntry[],
+  availability: number | undefined,
+): boolean {
+  const isAnswered = (number: number) =>
+    !history.find(({ index }) => index === number)!.unanswered;
+  return provenFailures(workload, history, availability).some((
+    { operations: [first] = [] },
+  ) => first !== undefined && isAnswered(first));
+}
+
+/**
+ * Makes stricter checks than Maelstrom.
+ *
+ * @returns The problems; none if the history is too large to be searched quickly.
+ */
+export function findHints(
+  workload: TestWorkload,
+  history: readonly HistoryEntry[],
+): Finding[] {
+  const size = history.reduce(
+    (sum, { result }) => sum + (Array.isArray(result) ? result.length : 1),
+    0,
+  );
+  if (size > MAX_HINT_SIZE || !isComplete(history)) return [];
+  const found = [
+    ...workload.checkMore?.(history) ?? [],
+    ...checkSucceeded(history).filter((one) => isOptional(one, workload)).map(
+      asInMaelstrom,
+    ),
+  ];
+  return found.filter(({ outcome }) => outcome === "fail");
+}
+
+function isOptional(
+  { type = "" }: Finding,
+  { optional = [] }: TestWorkload,
+): boolean {
+  return optional.includes(type);
+}
+
+/** In Maelstrom, a test is invalid if no request of some type succeeded. */
+function asInMaelstrom(finding: Finding): Finding {
+  const isInvalid = finding.kind === "none-succeeded";
+  return isInvalid ? { ...finding, outcome: "fail" } : finding;
+}
+
+function checkAvailability(
+  history: readonly HistoryEntry[],
+  availability: number,
+): Finding {
+  const check = "availability";
+  const failed = history.filter(({ status }) => status !== "ok");
+  const requests = requestsOf(history); // a failed commit counts for its poll
+  const count = `${failed.length} of ${requests} requests failed`;
+  if (requests - failed.length >= availability * requests) {
+    return { check, outcome: "pass", text: count };
+  }
+  const limit = availability === 1
+    ? "total allows no failures"
+    : `${availability} allows ${Math.floor((1 - availability) * requests)}`;
+  const { index, error = "no reply" } = failed[0]!;
+  const text =
+    `${count}, but --availability ${limit}: operation ${index} got "${error}"`;
+  return {
+    check,
+    outcome: "fail",
+    ...problem("unavailable", [failed[0]!], text),
+  };
+}
+
+/** The outcome of all checks together. */
+export function outcomeOf(findings: readonly Finding[]): Outcome {
+  if (findings.some(({ outcome }) => outcome === "fail")) return "invalid";
+  const isUnknown = findings.some(({ outcome }) => outcome === "unknown");
+  return isUnknown ? "unknown" : "valid";
+}

@@ -1,0 +1,57 @@
+/** Counts how far runs have put replication and partitions to the test. */
+import { transactionReads } from "../../testing/checkers/transaction_reads.ts";
+import { disruptionsOf } from "./disruptions.ts";
+import type { TestResult } from "./result.ts";
+
+/** Nodes may replicate in batches, so they get this long after the first write and after each fault, in ms. */
+const CATCH_UP_MS = 2000;
+/** Nodes that never send a message get only this long, whatever the faults, in ms. */
+const SILENT_MS = 1000;
+/** With fewer chances, it may be luck that no read returned another node's write. */
+const ENOUGH_CHANCES = 10;
+
+/** The counts of one run, or the sums of several. */
+export class Exercised {
+  /** The reads of a key that another node had written last, when the nodes had had time to replicate. */
+  chances = 0;
+  /** The reads that returned another node's write. */
+  sharedReads = 0;
+  /** The runs with a partition. */
+  partitioned = 0;
+  /** The runs in which a partition cut a message. */
+  cut = 0;
+
+  /** Whether no node has read another node's write, although there were enough chances. */
+  get lacksReplication(): boolean {
+    return this.sharedReads === 0 && this.chances >= ENOUGH_CHANCES;
+  }
+
+  /** Whether there were partitions, and none had any effect. */
+  get cutsNothing(): boolean {
+    return this.partitioned > 0 && this.cut === 0;
+  }
+
+  /** Adds a run that broke no check. */
+  add(result: TestResult): this {
+    const { history, causedFaults, messagesBetweenNodes } = result;
+    const disruptions = disruptionsOf(result);
+    const isPartition = ({ kind }: { kind: string }) => kind === "partition";
+    if (causedFaults.some(isPartition)) this.partitioned++;
+    if (disruptions.some(isPartition)) this.cut++;
+    const reads = this.sharedReads > 0 ? [] : transactionReads(history);
+    const startMs = reads.find(({ latest }) => latest)?.latest?.completedAt ??
+      0;
+    const hadTime = (ms: number) =>
+      messagesBetweenNodes === 0
+        ? ms > startMs + SILENT_MS
+        : ms > startMs + CATCH_UP_MS &&
+          disruptions.every(({ fromMs, untilMs }) =>
+            ms < fromMs || ms > untilMs + CATCH_UP_MS
+          );
+    for (const { reader: { node, invokedAt }, writers, latest } of reads) {
+      if (writers.some((writer) => writer.node !== node)) this.sharedReads++;
+      if (latest && latest.node !== node && hadTime(invokedAt)) this.chances++;
+    }
+    return this;
+  }
+}

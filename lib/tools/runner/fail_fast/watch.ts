@@ -1,0 +1,86 @@
+/** Checks the history of a running test, to learn when its failure is certain. */
+import type { HistoryEntry } from "../../../testing/checkers/history.ts";
+import type { TestWorkload } from "../../../testing/maelstrom/test_workload.ts";
+import type { TestTime } from "../../process/machine.ts";
+import { isCertainFailure } from "../conclusion.ts";
+import type { Fault } from "../network.ts";
+import type { TestOptions } from "../options.ts";
+import { alwaysMalformed } from "./malformed.ts";
+import { type Checker, inOtherThread } from "./other_thread.ts";
+
+/** The shortest time between two checks, in ms. */
+const INTERVAL_MS = 100;
+/** In virtual time, checks end after this part of the load. Later ones cost the most, and save the least. */
+const CHECKED_SHARE = 0.75;
+
+/** The parts of a running test that the checks read. */
+export interface WatchedTest {
+  time: TestTime;
+  workload: TestWorkload;
+  history: readonly HistoryEntry[];
+  faults: readonly Fault[];
+  /** Returns the number of messages so far. */
+  messageCount(): number;
+}
+
+export interface FailureWatch {
+  /** Starts the checks, and resolves when the test may stop. */
+  untilCertain(): Promise<void>;
+  end(): void;
+}
+
+/**
+ * Returns `undefined` if a test can't fail early. Call this before the set-up,
+ * because the start of a thread would delay the first requests.
+ */
+export function failureWatch(
+  options: TestOptions,
+  test: WatchedTest,
+): FailureWatch | undefined {
+  const { time, workload, history, faults } = test;
+  const checker = checkerOf(options, test);
+  if (!checker && !options.stopsIfMalformed) return;
+  const mayStop = () =>
+    checker?.hasProof() ||
+    options.stopsIfMalformed && alwaysMalformed(workload, history, faults);
+  return {
+    async untilCertain() {
+      do await time.sleep(INTERVAL_MS); while (!mayStop());
+    },
+    end: () => checker?.end?.(),
+  };
+}
+
+function checkerOf(
+  options: TestOptions,
+  test: WatchedTest,
+): Checker | undefined {
+  const { workload, history } = test;
+  if (workload.checksOnlyFinalReads && options.availability !== 1) return;
+  // A played peer keeps its part of the record in this thread.
+  return options.pace || workload.peer
+    ? inThisThread(options, test)
+    : inOtherThread(options, history);
+}
+
+/**
+ * A check reads the whole history, so it waits until enough messages have paid
+ * for it. That bounds the cost of all checks without a real clock, so a seed
+ * always stops at the same point.
+ */
+function inThisThread(
+  { availability, timeLimitMs }: TestOptions,
+  { time, workload, history, messageCount }: WatchedTest,
+): Checker {
+  const { checkCost = 1 } = workload;
+  let paid = 0;
+  return {
+    hasProof() {
+      const isDue = messageCount() - paid >= checkCost * history.length;
+      const ms = time.nowUs() / 1000 - (history[0]?.invokedAt ?? 0);
+      if (!isDue || ms > CHECKED_SHARE * timeLimitMs) return false;
+      paid = messageCount();
+      return isCertainFailure(workload, history, availability);
+    },
+  };
+}

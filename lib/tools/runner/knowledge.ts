@@ -1,0 +1,185 @@
+/**
+ * Finds out whether a program knows a workload. It doesn't if it treats each of the
+ * workload's own requests as it treats a made-up one.
+ */
+import type { SendBody } from "../../core/node/node.ts";
+import { all } from "../languages/runtimes.ts";
+import { stringifyExact } from "../../util/exact_json.ts";
+import { USAGE } from "./log_errors.ts";
+import { type Ask, hasSucceeded, type Reaction } from "./reaction.ts";
+
+const TOPOLOGY = { type: "topology", topology: { n0: [] } };
+/** For the workload of each challenge, the requests that those of the other challenges don't have. */
+const OWN_REQUESTS: Readonly<Record<string, readonly SendBody[]>> = {
+  "echo": [{ type: "echo", echo: "Please echo 1" }],
+  "unique-ids": [{ type: "generate" }],
+  "broadcast": [
+    TOPOLOGY,
+    { type: "broadcast", message: 1 },
+  ],
+  "g-counter": [{ type: "add", delta: 1 }],
+  "kafka": [
+    { type: "send", key: "1", msg: 1 },
+    { type: "poll", offsets: { 1: 0 } },
+    { type: "commit_offsets", offsets: { 1: 0 } },
+    { type: "list_committed_offsets", keys: ["1"] },
+  ],
+  "txn-rw-register": [{ type: "txn", txn: [["w", 1, 1]] }],
+};
+export const NONSENSE: SendBody = { type: "gyreprobe" };
+/** A difference must show this many times. Fewer tries suffice if each one lasts until the timeout. */
+const TRIES = { usual: 5, unanswered: 2 };
+/** Python and Ruby suggest a similar name, which a made-up one may not have. */
+const SUGGESTION = /Did you mean.*/;
+
+export type Knowledge =
+  /** With "no-init", the program has not answered `init`. */
+  | { kind: "known" | "refused" | "no-init" }
+  /** It has ignored a request of this type, as a handler that is stuck would. */
+  | { kind: "silent"; type: string }
+  /** It has printed its usage, and exited before `init`. */
+  | { kind: "usage"; lines: readonly string[] };
+
+/** Returns a function that asks one program about a workload, once. */
+export function examiner(ask: Ask): (workload: string) => Promise<Knowledge> {
+  const askOnce = memoized(ask);
+  let logsRefusal: Promise<boolean> | undefined;
+  return memoized(async (workload: string): Promise<Knowledge> => {
+    const requests = OWN_REQUESTS[workload]!;
+    const first = await askOnce(requests[0]!);
+    const { type, hasExited, lines } = first;
+    if (hasSucceeded(first)) return { kind: "known" };
+    if (type === "init") {
+      return hasExited && lines.some((line) => USAGE.test(line))
+        ? { kind: "usage", lines }
+        : { kind: "no-init" };
+    }
+    const known = await Promise.all([
+      ...requests.map((request) => knows(request, ask, askOnce)),
+      workload === "g-counter" && readsCounter(ask, askOnce),
+    ]);
+    if (known.includes(true)) return { kind: "known" };
+    const isRefused = !isUnanswered(first) ||
+      lines.length > 0 &&
+        await (logsRefusal ??= logsUnknownTypes(ask, askOnce));
+    return isRefused ? { kind: "refused" } : { kind: "silent", type };
+  });
+}
+
+/** Whether a request succeeds, or its reaction always differs in the same way from that to a made-up one. */
+async function knows(
+  request: SendBody,
+  ask: Ask,
+  askOnce: Ask,
+): Promise<boolean> {
+  let lasting: string[] | undefined;
+  for (let tries = 1;; tries++) {
+    const pair = await Promise.all([
+      (tries === 1 ? askOnce : ask)(request),
+      ask(disguised(request)),
+    ]);
+    if (hasSucceeded(pair[0])) return true;
+    // A failed start leaves nothing to compare, so the test must decide.
+    if (pair.some(({ type }) => type === "init")) return true;
+    const [real, madeUp] = [traitsOf(pair[0]), traitsOf(pair[1])];
+    const differences = [
+      ...without(real, madeUp).map((trait) => `+${trait}`),
+      ...without(madeUp, real).map((trait) => `-${trait}`),
+    ];
+    lasting = differences.filter((one) => lasting?.includes(one) ?? true);
+    if (lasting.length === 0) return false;
+    if (tries >= TRIES[pair.some(isUnanswered) ? "unanswered" : "usual"]) {
+      return true;
+    }
+  }
+}
+
+/** Broadcast has `read`, too. That of a counter returns a number, or fails because a service has none yet. */
+async function readsCounter(ask: Ask, askOnce: Ask): Promise<boolean> {
+  const read = { type: "read" };
+  const reaction = await askOnce(read);
+  return hasSucceeded(reaction)
+    ? typeof reaction.reply!["value"] === "number"
+    : reaction.sent.size > 0 && !hasSucceeded(await askOnce(TOPOLOGY)) &&
+      await knows(read, ask, askOnce);
+}
+
+/** Whether a program logs something for a made-up type that it doesn't log for a request that it handles. */
+async function logsUnknownTypes(ask: Ask, askOnce: Ask): Promise<boolean> {
+  for (const [request] of Object.values(OWN_REQUESTS)) {
+    if (!hasSucceeded(await askOnce(request!))) continue;
+    // The second try removes random words.
+    const [usual, one, other] =
+      (await Promise.all([ask(request!, true), ask(NONSENSE), ask(NONSENSE)]))
+        .map(({ lines }) => lines.flatMap(wordsOf));
+    return without(one!, [...usual!, ...wordsOf(NONSENSE.type)])
+      .some((word) => other!.includes(word));
+  }
+  return false;
+}
+
+/**
+ * Returns a request of the same shape, with its type and its fields' names in ROT13.
+ * The field `key` stays, because a program may know it from the services.
+ */
+function disguised({ type, ...fields }: SendBody): SendBody {
+  const renamed = Object.entries(fields)
+    .map(([name, value]) => [name === "key" ? name : rot13(name), value]);
+  return { type: rot13(type), ...Object.fromEntries(renamed) };
+}
+
+/** Lists the parts of a reaction. The order of words doesn't count, because maps print in any order. */
+function traitsOf({ reply, exitCode, lines, sent }: Reaction): string[] {
+  const places = all("errors").flatMap(({ find }) => find(lines))
+    .flatMap(({ places }) => places).filter(({ isOwn }) => isOwn);
+  // A timer may log the same line any number of times.
+  const texts = new Set(
+    [stringifyExact(reply ?? {}), ...lines].map((line) =>
+      wordsOf(line).sort().join()
+    ),
+  );
+  const counts = new Map<string, number>();
+  return [
+    `exit ${exitCode}`,
+    `error ${reply?.["code"]}`,
+    ...[...sent].map((type) => `sent ${wordsOf(type)}`),
+    ...places.map(({ file, line }) => `${file}:${line}`),
+    ...[...texts].join().split(",").filter(Boolean).map((word) => {
+      counts.set(word, (counts.get(word) ?? 0) + 1);
+      return `${word} ${counts.get(word)}`;
+    }),
+  ];
+}
+
+/** Returns the words without digits, which leaves out times and ids. ROT13 doesn't change the result. */
+function wordsOf(text: string): string[] {
+  return text.replace(SUGGESTION, "").toLowerCase().replace(/[n-z]+/g, rot13)
+    .split(/[^\p{L}\d]+/u).filter((word) => /^\D+$/.test(word));
+}
+
+function rot13(text: string): string {
+  return text.replace(
+    /[a-z]/g,
+    (letter) =>
+      String.fromCharCode(letter.charCodeAt(0) + (letter < "n" ? 13 : -13)),
+  );
+}
+
+function isUnanswered({ reply, hasExited }: Reaction): boolean {
+  return !reply && !hasExited;
+}
+
+function without(some: readonly string[], others: readonly string[]): string[] {
+  const excluded = new Set(others);
+  return some.filter((one) => !excluded.has(one));
+}
+
+function memoized<Key, Value>(
+  compute: (key: Key) => Value,
+): (key: Key) => Value {
+  const values = new Map<Key, Value>();
+  return (key) => {
+    if (!values.has(key)) values.set(key, compute(key));
+    return values.get(key)!;
+  };
+}

@@ -1,0 +1,331 @@
+/** The clients of a test, and the rate at which they send requests. */
+import type {
+  HistoryEntry,
+  Operation,
+} from "../../testing/checkers/history.ts";
+import { clientOf } from "../../testing/explain/messages/message.ts";
+import type { TestWorkload } from "../../testing/maelstrom/test_workload.ts";
+import { Client, type ClientWorld } from "../../testing/sim/cluster/client.ts";
+import { Random } from "../../util/random.ts";
+import type { Scheduler } from "../../util/scheduler.ts";
+import { LATE_US } from "./lag.ts";
+import type { TestNetwork } from "./network.ts";
+import type { TestOptions } from "./options.ts";
+import type { ScriptedRequest } from "./script.ts";
+
+/** The time that clients wait for a reply by default, in ms, as in Maelstrom. */
+const TIMEOUT_MS = 5000;
+/** The time limit for the final requests, in ms, as in Maelstrom's `kafka`. */
+const FINAL_MS = 10_000;
+/** Timers have whole ms, so a request may leave this early, in µs. */
+const EARLY_US = 500;
+/** The mean pause before a repeated final request, in ms. */
+const FINAL_PAUSE_MS = 200;
+/** A scripted request is left out if its client or node is not ready within this time, in ms. */
+const MAX_WAIT_MS = 6000;
+
+/** The number of elements that are kept of all reads together, except for the last ones. */
+const MAX_ELEMENTS = 20_000_000;
+/** The result of a read whose elements were too many to keep. */
+const NOT_KEPT: readonly unknown[] = [];
+
+/**
+ * Whether a history has the results of all operations.
+ *
+ * @param history The history.
+ */
+export function isComplete(history: readonly HistoryEntry[]): boolean {
+  return history.every(({ result }) => result !== NOT_KEPT);
+}
+
+/** Whether a client still waits for the reply to an operation. */
+export function isOpen({ completedAt, error }: HistoryEntry): boolean {
+  return completedAt === Infinity && error === undefined;
+}
+
+/** A client, and the node that it sends all requests to. */
+interface Worker {
+  client: Client;
+  readonly node: string;
+  /** The failed request that ends its client. The next request opens a new one. */
+  fatal?: HistoryEntry | undefined;
+}
+
+/** The environment of {@linkcode Load}. */
+export interface LoadContext {
+  /** The test's time, real or virtual. */
+  time: Scheduler;
+  /** Chooses requests and clients. */
+  random: Random;
+  /** Delivers requests and replies. */
+  network: TestNetwork;
+  /** Generates the requests. */
+  workload: TestWorkload;
+  /** How often a node has been started. */
+  incarnation(node: string): number;
+  /** Whether a node runs and has been set up. Otherwise it gets no requests. */
+  isReady(node: string): boolean;
+  /** A node broke the protocol. */
+  violated: ClientWorld["violated"];
+}
+
+/** Clients that send requests. Each waits for the reply before it sends the next one. */
+export class Load {
+  /** All operations, in the order in which they were sent. */
+  readonly history: HistoryEntry[] = [];
+  /** By the index of an operation: the request of the script that it stems from. */
+  readonly origins: Map<number, ScriptedRequest> = new Map();
+  readonly #context: LoadContext;
+  readonly #options: TestOptions;
+  readonly #timeoutMs: number;
+  #workers: Worker[] = [];
+  #elements = 0;
+  #operations = 0;
+  /** When the next request is due; `undefined` if none is to come. */
+  #dueUs: number | undefined;
+  /** Whether a timer is set for that time. */
+  #isTimerSet = false;
+  /** Whether the request that is due waits for an idle client. */
+  #lacksClient = false;
+  /** The index of the worker whose turn is next. */
+  #turn = 0;
+  /** The scripted requests that are due, each with the time at which it is left out. */
+  #queued: { request: ScriptedRequest; untilUs: number }[] = [];
+  #cancelScript: (() => void)[] = [];
+  readonly #waiting = new Set<() => void>();
+
+  constructor(options: TestOptions, context: LoadContext) {
+    this.#options = options;
+    this.#context = context;
+    this.#timeoutMs = context.workload.timeoutMs?.(options.latency.meanMs) ??
+      TIMEOUT_MS;
+  }
+
+  /** The number of clients that wait for a reply. */
+  get busy(): number {
+    return this.#workers.filter(({ client }) => client.busy).length;
+  }
+
+  /** Connects the clients, and sends requests until {@linkcode Load.stop} is called. */
+  start(): void {
+    const { concurrency, nodeIds, rate, script } = this.#options;
+    this.#workers = Array.from({ length: concurrency }, (_, i) => ({
+      client: this.#connect(),
+      node: nodeIds[i % nodeIds.length]!,
+    }));
+    if (script) return this.#play(script.requests);
+    if (rate === 0) return;
+    this.#dueUs = this.#context.time.nowUs();
+    this.#sendDue();
+  }
+
+  /**
+   * Ends the requests to a node that was killed, as no reply can come.
+   *
+   * @param node The node's id.
+   */
+  killed(node: string): void {
+    for (const { client, node: asked } of this.#workers) {
+      if (asked === node && client.busy) client.timeoutEvent();
+    }
+  }
+
+  /** Sends the requests that had to wait until a node was ready. */
+  resume(): void {
+    this.#sendDue();
+  }
+
+  /** Sends no more requests, and waits until all clients are idle. */
+  async stop(): Promise<void> {
+    this.#dueUs = undefined;
+    for (const cancel of this.#cancelScript) cancel();
+    await this.#until(() => this.busy === 0 && this.#queued.length === 0);
+  }
+
+  /** Lets each client send the workload's final requests, and waits for the replies. */
+  async finish(): Promise<void> {
+    const { time, workload } = this.#context;
+    const untilUs = time.nowUs() + FINAL_MS * 1000;
+    const operations = workload.final?.(this.history) ?? [];
+    const { script, nodeIds } = this.#options;
+    // One client per node keeps a scripted run small.
+    const workers = this.#workers.slice(0, script && nodeIds.length);
+    await Promise.all(
+      workers.map((worker) => this.#finish(worker, operations, untilUs)),
+    );
+  }
+
+  async #finish(
+    worker: Worker,
+    operations: readonly Operation[],
+    untilUs: number,
+  ): Promise<void> {
+    const { time, random, workload } = this.#context;
+    const { node } = worker;
+    const ask = (operation: Operation) => {
+      const client = this.#clientOf(worker);
+      client.ask({ index: this.#operations++, operation, node, final: true });
+      return this.#until(() => !client.busy);
+    };
+    for (const operation of operations) await ask(operation);
+    // A new client would not know where to continue.
+    while (worker.fatal === undefined) {
+      const next = workload.finalAgain?.(worker.client.id);
+      if (next === undefined) return;
+      const us = time.nowUs() + random.int(2 * FINAL_PAUSE_MS * 1000);
+      if (us > untilUs) return;
+      await new Promise<void>((resolve) => time.schedule(us, resolve));
+      await ask(next);
+    }
+  }
+
+  /** Resolves when a condition holds, which may change whenever a request ends. */
+  #until(holds: () => boolean): Promise<void> {
+    return new Promise((resolve) => {
+      const check = () => {
+        if (!holds()) return;
+        this.#waiting.delete(check);
+        resolve();
+      };
+      this.#waiting.add(check);
+      check();
+    });
+  }
+
+  #play(requests: readonly ScriptedRequest[]): void {
+    const { time } = this.#context;
+    const startUs = time.nowUs();
+    this.#cancelScript = requests.map((request) => {
+      const us = startUs + Math.round(request.atMs * 1000);
+      return time.schedule(us, () => {
+        this.#queued.push({ request, untilUs: us + MAX_WAIT_MS * 1000 });
+        this.#sendQueued();
+      });
+    });
+  }
+
+  #sendQueued(): void {
+    const { time, isReady } = this.#context;
+    this.#queued = this.#queued.filter(({ request, untilUs }) => {
+      const worker = this.#workers[request.client]!;
+      if (time.nowUs() > untilUs) return false;
+      if (worker.client.busy || !isReady(worker.node)) return true;
+      this.origins.set(this.#operations, request);
+      this.#send(worker, new Random(request.seed, "operation"));
+      return false;
+    });
+    for (const check of this.#waiting) check();
+  }
+
+  #send(worker: Worker, random: Random): void {
+    const { workload } = this.#context;
+    const { nodeIds } = this.#options;
+    const index = this.#operations++;
+    this.#clientOf(worker).ask({
+      index,
+      operation: (view) => workload.generate(random, index, nodeIds, view),
+      node: worker.node,
+      final: false,
+    });
+  }
+
+  #sendDue(): void {
+    const { time, random } = this.#context;
+    const { rate, script } = this.#options;
+    if (script) return this.#sendQueued();
+    while (this.#dueUs !== undefined) {
+      const now = time.nowUs();
+      if (this.#dueUs - EARLY_US > now) {
+        if (this.#isTimerSet) return;
+        this.#isTimerSet = true;
+        time.schedule(this.#dueUs - EARLY_US, () => {
+          this.#isTimerSet = false;
+          this.#sendDue();
+        });
+        return;
+      }
+      const worker = this.#nextWorker();
+      // As in Maelstrom, a late request delays all further ones. The usual
+      // delay of a timer doesn't count, because Maelstrom's timers have almost none.
+      const fromUs = Math.max(
+        this.#dueUs,
+        now - (this.#lacksClient ? 0 : LATE_US),
+      );
+      this.#lacksClient = worker === undefined;
+      if (worker === undefined) return; // the first one that is idle goes on
+      this.#send(worker, random);
+      this.#dueUs = fromUs + Math.round(random.fraction() * 2e6 / rate);
+    }
+  }
+
+  /** Picks the idle worker for the next request. The order shapes stable latencies. */
+  #nextWorker(): Worker | undefined {
+    const { random, isReady, workload } = this.#context;
+    const workers = this.#workers;
+    const isIdle = ({ client, node }: Worker) => !client.busy && isReady(node);
+    if (workload.picksClientsAtRandom) {
+      const idle = workers.filter(isIdle);
+      return idle.length === 0 ? undefined : random.pick(idle);
+    }
+    const worker = workers.find((one, i) => i >= this.#turn && isIdle(one)) ??
+      workers.find(isIdle);
+    // Maelstrom's nemesis has a turn too, which goes to the first idle client.
+    if (worker) this.#turn = (this.#turn + 1) % (workers.length + 1);
+    return worker;
+  }
+
+  #connect(): Client {
+    const { time, network, workload, incarnation, violated } = this.#context;
+    const id = network.connect((message) => client.receive(message));
+    const world: ClientWorld = {
+      nowUs: () => time.nowUs(),
+      schedule: (us, fn) => time.schedule(us, fn),
+      request: (message) => network.send(message),
+      incarnation,
+      numberFollowUp: () => this.#operations++,
+      recorded: (entry) => this.#recorded(entry),
+      violated,
+      mayRepeat: false,
+      acceptsAnySender: true,
+    };
+    const client: Client = new Client(id, world, workload, {
+      requestMs: this.#timeoutMs,
+      replyMs: Infinity, // the network rejects overdue replies
+    });
+    client.start();
+    return client;
+  }
+
+  #recorded(entry: HistoryEntry): void {
+    if (isOpen(entry)) return void this.history.push(entry);
+    if (entry.status !== "ok" && !this.#context.workload.keepsClient(entry)) {
+      const id = clientOf(entry);
+      this.#workers.find(({ client }) => client.id === id)!.fatal = entry;
+    }
+    if (Array.isArray(entry.result) && !entry.final) {
+      this.#elements += entry.result.length;
+      if (entry.f === "read" && this.#elements > MAX_ELEMENTS) {
+        entry.result = NOT_KEPT;
+      }
+    }
+    queueMicrotask(() => {
+      for (const check of this.#waiting) check();
+      this.#sendDue();
+    });
+  }
+
+  /** Returns the client for a new request. As in Maelstrom, a failed client gets messages until then. */
+  #clientOf(worker: Worker): Client {
+    const { client, fatal } = worker;
+    if (fatal === undefined) return client;
+    const { type } = fatal.request!;
+    this.#context.network.disconnect(
+      client.id,
+      fatal.unanswered
+        ? `it waited ${this.#timeoutMs / 1000} s for the reply to "${type}"`
+        : `its "${type}" had failed`,
+    );
+    worker.fatal = undefined;
+    return worker.client = this.#connect();
+  }
+}

@@ -1,0 +1,129 @@
+/** Finds the exceptions and panics in a node's log, however long their stacks are. */
+import { all } from "../languages/runtimes.ts";
+import type { Stack } from "../languages/shared/observer.ts";
+import { Latest } from "../../util/latest.ts";
+
+/** The number of entries that are kept. An entry is a line and the stack below it. */
+const KEPT_ENTRIES = 100;
+/** A longer stack keeps at least this many lines at each end. */
+const KEPT_STACK_LINES = 200;
+/** A thread's error must be among this many entries after the line that announces it. Other threads log meanwhile. */
+const THREAD_ENTRIES = 50;
+/** An error without a stack explains a crash only if it is among this many last entries. */
+const LAST_ENTRIES = 4;
+/** A process has survived an error if it sends a message this much later, in ms. */
+const SURVIVED_MS = 100;
+const ERROR_WITHOUT_STACK = /^[\w.$]*([Ee]rror|Exception)( \[\w+\])?: /;
+/** A line that may explain a missing reply. */
+const WARNING = /\b(warn|warning|error|no reply)\b/i;
+/** The line in which a program names its arguments, possibly after a time. */
+export const USAGE = /^\W*(\S+ ){0,2}usage\b/i;
+const NAMES_ERROR = /(Error|Exception|Uncaught)\b/;
+
+const FORMATS = all("errors");
+const STACK_LINE = anyOf([/^\s/, ...FORMATS.map((one) => one.stackLine)]);
+const IN_THREAD = anyOf(FORMATS.map((one) => one.inThread));
+
+/** An exception or a panic in a log. */
+export interface LoggedError {
+  text: string;
+  /** The user's calls in the thread that had it. */
+  stack?: Stack;
+}
+
+/** An uncaught error that has ended a thread or a task, but not its process. */
+export interface ThreadError extends LoggedError {
+  node: string;
+  atMs: number;
+}
+
+/** A line, the stack below it, and the time of its last line. */
+interface Entry {
+  lines: string[];
+  atMs: number;
+}
+
+/** Follows the log of one process. */
+export class LogErrors {
+  /** The time of the process's latest message, in ms. */
+  sentMs = -Infinity;
+  readonly #entries = new Latest<Entry>(KEPT_ENTRIES);
+  /** The entries from the first uncaught error of a thread on. */
+  #ofThread: Entry[] | undefined;
+
+  /** Takes a line. Returns whether it announces the first uncaught error of a thread. */
+  add(line: string, atMs = 0): boolean {
+    const { last } = this.#entries;
+    if (last && STACK_LINE.test(line)) {
+      last.atMs = atMs;
+      if (last.lines.push(line) > 3 * KEPT_STACK_LINES) {
+        last.lines.splice(KEPT_STACK_LINES, KEPT_STACK_LINES);
+      }
+      return false;
+    }
+    const entry = { lines: [line], atMs };
+    this.#entries.add(entry);
+    const isFirst = this.#ofThread === undefined && IN_THREAD.test(line);
+    if (isFirst) this.#ofThread = [];
+    if (this.#ofThread && this.#ofThread.length < THREAD_ENTRIES) {
+      this.#ofThread.push(entry);
+    }
+    return isFirst;
+  }
+
+  /** Returns the first uncaught error of a thread. */
+  ofThread(): LoggedError | undefined {
+    return errorsIn(linesOf(this.#ofThread ?? []))[0];
+  }
+
+  /** Returns the error that has ended the process, or else its last line, unless it has survived that. */
+  ofCrash(): LoggedError | undefined {
+    // An error's heading stays with its message, whose stack may take long to print.
+    const entries = this.#entries.items.filter(({ lines }, i, all) =>
+      all[IN_THREAD.test(lines[0]!) && all[i + 1] ? i + 1 : i]!.atMs +
+          SURVIVED_MS > this.sentMs
+    );
+    const lines = linesOf(entries);
+    const error = errorsIn(lines).at(-1);
+    const end = lines.length - linesOf(entries.slice(-LAST_ENTRIES)).length;
+    // The line after an error may be its message.
+    const bare = lines.slice(Math.max(end, error ? error.at + 2 : 0))
+      .findLast((line) => ERROR_WITHOUT_STACK.test(line));
+    const usage = this.sentMs === -Infinity
+      ? lines.find((line) => USAGE.test(line))
+      : undefined;
+    if (error && !usage && !bare) return error;
+    const text = usage ?? bare ??
+      lines.findLast((line) => line.trim() !== "")?.trim();
+    return text === undefined ? undefined : { text };
+  }
+
+  /** Returns a recent error, or else the last warning. */
+  warning(): string | undefined {
+    return errorsIn(linesOf(this.#entries.items))[0]?.text ??
+      this.#entries.items.map(({ lines }) => lines[0]!)
+        .findLast((line) => WARNING.test(line) || NAMES_ERROR.test(line))
+        ?.trim();
+  }
+}
+
+/** Returns the errors of all languages in order, each with its place in the user's code if it has one. */
+function errorsIn(lines: readonly string[]): (LoggedError & { at: number })[] {
+  return FORMATS.flatMap(({ find }) => find(lines))
+    .sort((a, b) => a.at - b.at)
+    .map(({ at, text, places, depth }) => {
+      const place = places.find(({ isOwn }) => isOwn) ?? places[0];
+      const stack = places.slice(0, depth).filter(({ isOwn }) => isOwn)
+        .map(({ file, line, name }) => ({ file, line, name }));
+      const where = place?.text ? ` (${place.text})` : "";
+      return { at, text: text + where, stack };
+    });
+}
+
+function linesOf(entries: readonly Entry[]): string[] {
+  return entries.flatMap(({ lines }) => lines);
+}
+
+function anyOf(patterns: readonly (RegExp | undefined)[]): RegExp {
+  return RegExp(patterns.flatMap((one) => one?.source ?? []).join("|"));
+}

@@ -1,0 +1,55 @@
+/** The messages on their way to one receiver. */
+import { DeadlineHeap, type HeapEntry } from "../../util/deadline_heap.ts";
+import type { Scheduler } from "../../util/scheduler.ts";
+
+/** The receiver of a {@linkcode Mailbox}. */
+export interface Receiver<T> {
+  /** Called when an item's turn has come. Returns whether it gets lost. */
+  loses(item: T): boolean;
+  receive(item: T): void;
+}
+
+/**
+ * Delivers items as Maelstrom does. It takes the one that is due first, and waits
+ * for it. Meanwhile, items that are due earlier wait too, such as a client's
+ * request. This shapes the latencies that the challenges grade.
+ */
+export class Mailbox<T> {
+  readonly #heap = new DeadlineHeap<HeapEntry & { item: T }>();
+  readonly #time: Scheduler;
+  readonly #receiver: Receiver<T>;
+  #count = 0;
+  #isBusy = false;
+
+  constructor(time: Scheduler, receiver: Receiver<T>) {
+    this.#time = time;
+    this.#receiver = receiver;
+  }
+
+  /** Adds an item that is due at a time in µs. */
+  put(item: T, deadline: number): void {
+    this.#heap.push({ item, id: this.#count++, position: -1 }, deadline);
+    if (!this.#isBusy) this.#deliver();
+  }
+
+  #deliver(): void {
+    this.#isBusy = true;
+    for (let next; (next = this.#heap.first) !== undefined;) {
+      const { item } = next;
+      const deadline = this.#heap.firstDeadline;
+      this.#heap.remove(next);
+      if (this.#receiver.loses(item)) continue;
+      const nowUs = this.#time.nowUs();
+      const waitMs = Math.floor((deadline - nowUs) / 1000); // Maelstrom sleeps whole ms
+      if (waitMs > 0) {
+        this.#time.schedule(nowUs + waitMs * 1000, () => {
+          this.#receiver.receive(item);
+          this.#deliver();
+        });
+        return;
+      }
+      this.#receiver.receive(item);
+    }
+    this.#isBusy = false;
+  }
+}

@@ -1,0 +1,175 @@
+/** Causes faults while clients send requests. */
+import type { Scheduler } from "../../util/scheduler.ts";
+import type { Random } from "../../util/random.ts";
+import { partitionDrops } from "../../testing/sim/cluster/fault_plan.ts";
+import type { Fault } from "../../testing/trace/fault.ts";
+import type { NemesisFault, TestOptions } from "./options.ts";
+
+/** A fault that a test caused. */
+export interface CausedFault {
+  /** Its kind. */
+  kind: NemesisFault | Fault["kind"];
+  /** When it began, in µs. */
+  fromUs: number;
+  /** When it ended, in µs; `Infinity` before that. */
+  untilUs: number;
+  /** The nodes that were killed or paused, or whose clocks were wrong. */
+  nodes: readonly string[];
+  /** Of a partition, by receiving node: the nodes whose messages got lost. */
+  drops: Readonly<Record<string, readonly string[]>>;
+  /** The fault of a script that caused it. */
+  scripted?: Fault;
+}
+
+/** What the nemesis does to the cluster. */
+export interface NemesisTarget {
+  /** Replaces the partition; an empty object ends it. */
+  partition(drops: CausedFault["drops"]): void;
+  /** Kills a node's process. */
+  kill(node: string): void;
+  /** Starts a killed node again; resolves when it has answered `init`. */
+  restart(node: string): Promise<void>;
+  /** Stops a node's process for a while. */
+  pause(node: string): void;
+  /** Lets a paused process continue. */
+  resume(node: string): void;
+}
+
+/**
+ * The longest pause of a node, in ms. After 5 s, clients are gone. A correct
+ * node would then answer too late, and its further output would be ignored.
+ */
+export const MAX_PAUSE_MS = 4000;
+
+/** Returns one of Maelstrom's partitions of the nodes, among those that cut something. */
+export function drawPartition(
+  nodes: readonly string[],
+  random: Random,
+): Record<string, string[]> {
+  const third = nodes.slice(0, Math.floor((nodes.length - 1) / 3));
+  const others = nodes.slice(third.length);
+  const minorityThird = Object.fromEntries(
+    nodes.map((node) => [node, third.includes(node) ? others : third]),
+  );
+  const all = (["single", "halves", "majorities-ring"] as const)
+    .map((shape) => partitionDrops(shape, nodes)).concat(minorityThird);
+  return random.pick(
+    all.filter((drops) => Object.values(drops).flat().length > 0),
+  );
+}
+
+/** Causes faults of some kinds. Of each kind there is at most one at a time. */
+export class Nemesis {
+  /** All faults so far. */
+  readonly faults: CausedFault[] = [];
+  readonly #time: Scheduler;
+  readonly #random: Random;
+  readonly #options: TestOptions;
+  readonly #target: NemesisTarget;
+  readonly #active: Set<CausedFault> = new Set();
+  /** The restarts in progress, by node. */
+  readonly #restarts = new Map<string, Promise<void>>();
+  #endUs = 0;
+  #isOver = false;
+
+  constructor(
+    options: TestOptions,
+    time: Scheduler,
+    random: Random,
+    target: NemesisTarget,
+  ) {
+    this.#options = options;
+    this.#time = time;
+    this.#random = random;
+    this.#target = target;
+  }
+
+  /** Causes faults until {@linkcode Nemesis.stop} is called. The first partition begins at once, as in Maelstrom. */
+  start(): void {
+    const { nemesis, nemesisIntervalMs, timeLimitMs, nodeIds } = this.#options;
+    this.#endUs = this.#time.nowUs() + timeLimitMs * 1000;
+    for (const kind of new Set(nemesis)) {
+      const latestMs = Math.min(nemesisIntervalMs, timeLimitMs / 2);
+      if (kind !== "partition") {
+        this.#after(
+          latestMs * this.#random.fraction(),
+          () => this.#begin(kind),
+        );
+      } else if (nodeIds.length > 1) this.#begin(kind);
+    }
+  }
+
+  /** Ends kills and pauses, and resolves when all nodes run. A partition stays until {@linkcode Nemesis.heal}. */
+  async stop(): Promise<void> {
+    this.#isOver = true;
+    for (const fault of this.#active) {
+      if (fault.kind !== "partition") this.#end(fault);
+    }
+    await Promise.all(this.#restarts.values());
+  }
+
+  /** Ends all faults. */
+  heal(): void {
+    for (const fault of this.#active) this.#end(fault);
+  }
+
+  #after(ms: number, fn: () => void): void {
+    this.#time.schedule(this.#time.nowUs() + Math.round(ms * 1000), () => {
+      if (!this.#isOver) fn();
+    });
+  }
+
+  /** Returns a time from 0 to twice the mean interval, as in Maelstrom. */
+  #intervalMs(): number {
+    return this.#options.nemesisIntervalMs * 2 * this.#random.fraction();
+  }
+
+  #begin(kind: NemesisFault): void {
+    const nodes = this.#random.shuffle(this.#options.nodeIds);
+    const isPartition = kind === "partition";
+    // A node that is killed or paused while it starts would fail its `init`.
+    const victims = nodes.filter((node) => !this.#restarts.has(node));
+    const minority = Math.max(1, Math.floor((nodes.length - 1) / 2));
+    const fault: CausedFault = {
+      kind,
+      fromUs: this.#time.nowUs(),
+      untilUs: Infinity,
+      nodes: isPartition
+        ? []
+        : victims.slice(0, 1 + this.#random.int(minority)),
+      drops: isPartition ? drawPartition(nodes, this.#random) : {},
+    };
+    this.faults.push(fault);
+    this.#active.add(fault);
+    if (isPartition) this.#target.partition(fault.drops);
+    for (const node of fault.nodes) {
+      if (kind === "kill") this.#target.kill(node);
+      else this.#target.pause(node);
+    }
+    const leftMs = (this.#endUs - fault.fromUs) / 1000;
+    // Clients need time to find out what a killed or paused node has forgotten.
+    const longestMs = isPartition
+      ? Infinity
+      : Math.min(leftMs / 2, kind === "pause" ? MAX_PAUSE_MS : Infinity);
+    this.#after(Math.min(this.#intervalMs(), longestMs), () => {
+      this.#end(fault);
+      this.#after(this.#intervalMs(), () => this.#begin(kind));
+    });
+  }
+
+  #end(fault: CausedFault): void {
+    this.#active.delete(fault);
+    fault.untilUs = this.#time.nowUs();
+    if (fault.kind === "partition") this.#target.partition({});
+    for (const node of fault.nodes) {
+      if (fault.kind === "pause") this.#target.resume(node);
+      else {
+        const restart = this.#target.restart(node);
+        this.#restarts.set(
+          node,
+          restart.then(() => void this.#restarts.delete(node)),
+        );
+      }
+    }
+  }
+}

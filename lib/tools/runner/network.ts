@@ -1,0 +1,368 @@
+/** The network between processes, clients and services. It accepts what Maelstrom accepts. */
+import type { Facts, FindingKind } from "../../testing/checkers/facts.ts";
+import { isClient } from "../../testing/explain/messages/message.ts";
+import {
+  drawLatencyUs,
+  type Latency,
+} from "../../testing/maelstrom/latency.ts";
+import type { Service } from "../../testing/maelstrom/services.ts";
+import { MAX_LINE } from "../process/output.ts";
+import type { SendBody } from "../../core/node/node.ts";
+import type { Message } from "../../core/rpc/message.ts";
+import type { TracedBody } from "../../testing/trace/event.ts";
+import { type Deferred, deferred } from "../../util/deferred.ts";
+import { isPlain, stringifyExact } from "../../util/exact_json.ts";
+import type { Random } from "../../util/random.ts";
+import type { Scheduler } from "../../util/scheduler.ts";
+import { WholeFloat } from "../../util/whole_float.ts";
+import { parseLine } from "./envelope.ts";
+import { Mailbox } from "./mailbox.ts";
+
+/** A message that was sent during a test. */
+export interface SentMessage {
+  /** When it was sent, in µs. */
+  sentUs: number;
+  /** When it arrived, in µs; `undefined` if it did not. */
+  arrivedUs?: number;
+  /** The number of messages that had arrived before it. */
+  turn?: number;
+  /** When a duplicate arrived, in µs. */
+  againUs?: number;
+  /** Why it got lost, such as "partition", "down" or "loss". */
+  lost?: string;
+  /** The sender's id. */
+  src: string;
+  /** The receiver's id. */
+  dest: string;
+  /** The message as JSON, as its receiver gets it. */
+  line: string;
+  /** If a node has printed it: the number of lines that all nodes had printed before. */
+  printed?: number | undefined;
+  /** The body in `line`, if it is kept to save parsing it again. Nobody may change it. */
+  body?: TracedBody | undefined;
+}
+
+/** An output of a node that Maelstrom does not accept, or misreads. */
+export interface Fault extends Facts {
+  /** The problem, and its fix. */
+  text: string;
+  /** The line that the node printed. */
+  line: string;
+  /** The client that was gone, if the line was rejected for that reason. */
+  goneClient?: string;
+  /** The advice of a runtime that may explain it. */
+  pitfall?: "secondInit";
+  /** The time of a line that made Maelstrom ignore its node, in µs. */
+  atUs?: number;
+}
+
+/** Options of {@linkcode TestNetwork}. */
+export interface TestNetworkOptions {
+  /** The test's time, real or virtual. */
+  time: Scheduler;
+  /** Draws latencies. */
+  random: Random;
+  /** Latency between nodes, and between nodes and services. Clients have none. */
+  latency: Latency;
+  /** The services, by id. */
+  services: Readonly<Record<string, Service>>;
+  /** Returns the extra delay of each copy of a message between nodes and services, in µs. */
+  delaysUs?: ((message: Message) => number[]) | undefined;
+  /** Returns the time for which a service holds back a reply, in µs. */
+  holdsUs?: ((request: Message, reply: SendBody) => number) | undefined;
+  /** Whether clients stay, so that a late reply is no fault. */
+  keepsClients?: boolean;
+  /** Whether only Gyre has the workload. Faults then don't say what Maelstrom would do. */
+  isOwnWorkload?: boolean;
+  /** A message was sent. */
+  onSend(message: SentMessage): void;
+  /** A message has arrived. */
+  onArrive(message: SentMessage): void;
+  /** A node printed a line that Maelstrom rejects, or reads only in part. */
+  onFault(fault: Fault): void;
+}
+
+/** Passes a message from `src` to a node. */
+type Write = (line: string, src: string) => void;
+
+/** A message on its way. */
+interface Parcel {
+  sent: SentMessage;
+  message: Message;
+}
+
+/** The maximum length of a line in a fault. */
+export const MAX_SHOWN = 1000;
+
+const SECOND_INIT_OK = 'a second "init_ok": it answered "init" twice';
+/** In Maelstrom, the second reply races with the end of the client that sent `init`. */
+const SECOND_INIT_OK_IN_MAELSTROM =
+  `Maelstrom only sometimes notices, and then ignores the node's later output`;
+
+/** Delivers each message, after its latency, unless a partition separates sender and receiver. */
+export class TestNetwork {
+  /** Writes a line to a node's process, by node id; missing while it is down. */
+  readonly nodes: Map<string, Write> = new Map();
+  /** By receiving node: the nodes whose messages get lost. */
+  drops: Readonly<Record<string, readonly string[]>> = {};
+  /** The message that is being delivered to a client. */
+  delivering: SentMessage | undefined;
+  readonly #options: TestNetworkOptions;
+  /** The mailboxes of nodes and services. Clients get their messages at once. */
+  readonly #mailboxes = new Map<string, Mailbox<Parcel>>();
+  readonly #clients = new Map<string, (message: Message) => void>();
+  /** The clients that are gone, with the reason. */
+  readonly #goneClients = new Map<string, string>();
+  /** The nodes whose output is ignored: as in Maelstrom, those that have printed a wrong line. */
+  readonly #ignored = new Set<string>();
+  readonly #whenIgnored = new Map<string, Deferred<void>>();
+  /** The nodes that were killed, and have not started again. */
+  readonly #killed = new Set<string>();
+  #nextClient = 0;
+  #nextId = 0;
+  #arrivals = 0;
+  #printed = 0;
+
+  constructor(nodeIds: readonly string[], options: TestNetworkOptions) {
+    this.#options = options;
+    for (const id of [...nodeIds, ...Object.keys(options.services)]) {
+      this.#mailboxes.set(
+        id,
+        new Mailbox(options.time, {
+          loses: ({ sent }) => this.#loses(sent),
+          receive: (parcel) => this.#arrive(parcel),
+        }),
+      );
+    }
+  }
+
+  /** Connects a node's new process. */
+  started(node: string, write: Write): void {
+    this.nodes.set(node, write);
+    this.#killed.delete(node);
+    if (this.#ignored.delete(node)) this.#whenIgnored.delete(node);
+  }
+
+  /** Drops the rest of a process's output. It may be killed in the middle of a line, which is not its fault. */
+  killed(node: string): void {
+    this.#killed.add(node);
+  }
+
+  /** Connects a client. Returns its id: by default c0, c1, …, as in Maelstrom. */
+  connect(
+    receive: (message: Message) => void,
+    id = `c${this.#nextClient++}`,
+  ): string {
+    this.#clients.set(id, receive);
+    return id;
+  }
+
+  /** Removes a client. A message to it is a fault from now on. */
+  disconnect(id: string, reason: string): void {
+    if (this.#options.keepsClients) return;
+    this.#clients.delete(id);
+    this.#goneClients.set(id, reason);
+  }
+
+  /** Passes the messages for all clients so far to one function, also those for clients that are gone. */
+  replaceClients(receive: (message: Message) => void): void {
+    for (const id of [...this.#clients.keys(), ...this.#goneClients.keys()]) {
+      if (isClient(id)) this.#clients.set(id, receive);
+    }
+  }
+
+  /** Whether the output of a node is ignored. */
+  isIgnored(node: string): boolean {
+    return this.#ignored.has(node);
+  }
+
+  /** Resolves once the output of a node is ignored. */
+  whenIgnored(node: string): Promise<void> {
+    if (!this.#whenIgnored.has(node)) this.#whenIgnored.set(node, deferred());
+    return this.#whenIgnored.get(node)!.promise;
+  }
+
+  /** Takes a line that a node printed. */
+  fromNode(node: string, line: string): void {
+    const printed = this.#printed++;
+    if (this.isIgnored(node) || this.#killed.has(node)) return;
+    const parsed = parseLine(line);
+    if ("problem" in parsed) return this.#reject(node, line, parsed.problem);
+    const { message, rest } = parsed;
+    const problem = this.#wrongAddress(message, node);
+    if (problem !== undefined) {
+      const { dest } = message;
+      const facts = this.#goneClients.has(dest) ? { goneClient: dest } : {};
+      if (facts.goneClient && message.body.type === "init_ok") {
+        return this.#reject(
+          node,
+          line,
+          SECOND_INIT_OK,
+          { ...facts, pitfall: "secondInit" },
+          SECOND_INIT_OK_IN_MAELSTROM,
+        );
+      }
+      return this.#reject(node, line, problem, facts);
+    }
+    const warning = warningOn(message, rest);
+    if (warning !== undefined) {
+      this.#fault("misread-output", node, line, warning);
+    }
+    this.send(message, printed);
+  }
+
+  /** Takes the start of a line that a node did not end in time. */
+  lineTooLong(node: string, start: string): void {
+    if (this.isIgnored(node)) return;
+    this.#ignore(
+      node,
+      start,
+      `a line of more than ${MAX_LINE} characters: end each message with a line break. Its later output is ignored`,
+    );
+  }
+
+  /** Sends a message. It gets the next `id`, as in Maelstrom. */
+  send({ src, dest, body }: Message, printed?: number): void {
+    const { time, latency, random, delaysUs } = this.#options;
+    const message = { id: this.#nextId++, src, dest, body };
+    const sentUs = time.nowUs();
+    const line = stringifyExact(message);
+    // Clients and services may change the bodies that they send or receive.
+    const isReusable = printed !== undefined && this.nodes.has(dest);
+    const kept = isReusable ? body : flatCopyOf(body);
+    const sent: SentMessage = {
+      sentUs,
+      src,
+      dest,
+      line,
+      printed,
+      body: kept && isPlain(line) ? kept as TracedBody : undefined,
+    };
+    this.#options.onSend(sent);
+    const mailbox = this.#mailboxes.get(dest);
+    if (mailbox === undefined) return this.#arrive({ sent, message });
+    const latencyMs = isClient(src)
+      ? 0
+      : Math.floor(drawLatencyUs(latency, random) / 1000);
+    const put = () =>
+      mailbox.put({ sent, message }, time.nowUs() + latencyMs * 1000);
+    if (delaysUs === undefined || isClient(src)) {
+      return mailbox.put({ sent, message }, sentUs + latencyMs * 1000);
+    }
+    const delays = delaysUs(message);
+    if (delays.length === 0) sent.lost = "loss";
+    // A delayed message waits outside the mailbox, where it would hold up all others.
+    for (const us of delays) us === 0 ? put() : time.schedule(sentUs + us, put);
+  }
+
+  #reject(
+    node: string,
+    line: string,
+    problem: string,
+    facts: Partial<Fault> = {},
+    inMaelstrom = `Maelstrom ignores all later output of ${node}`,
+  ): void {
+    const text = this.#options.isOwnWorkload
+      ? problem
+      : `${problem}. ${inMaelstrom}`;
+    this.#ignore(node, line, text, facts);
+  }
+
+  #ignore(
+    node: string,
+    line: string,
+    problem: string,
+    facts: Partial<Fault> = {},
+  ): void {
+    this.#ignored.add(node);
+    const atUs = this.#options.time.nowUs();
+    this.#fault("invalid-output", node, line, problem, { ...facts, atUs });
+    this.whenIgnored(node);
+    this.#whenIgnored.get(node)!.resolve();
+  }
+
+  #fault(
+    kind: FindingKind,
+    node: string,
+    line: string,
+    problem: string,
+    facts: Partial<Fault> = {},
+  ): void {
+    const text = `${node} printed ${problem}`;
+    this.#options.onFault({
+      ...facts,
+      kind,
+      nodes: [node],
+      text,
+      line: line.slice(0, MAX_SHOWN),
+    });
+  }
+
+  /** Returns the reason why Maelstrom would not deliver a message. */
+  #wrongAddress({ src, dest }: Message, node: string): string | undefined {
+    const exists = (id: string) =>
+      this.#mailboxes.has(id) || this.#clients.has(id);
+    if (!exists(src)) {
+      return `a message whose 'src' is '${src}' instead of '${node}'`;
+    }
+    if (exists(dest)) return undefined;
+    const gone = this.#goneClients.get(dest);
+    return gone === undefined
+      ? `a message to '${dest}', which does not exist`
+      : `a message to ${dest}, which is gone: ${gone}`;
+  }
+
+  #loses(sent: SentMessage): boolean {
+    const isCut = this.drops[sent.dest]?.includes(sent.src) ?? false;
+    if (isCut) sent.lost = "partition";
+    return isCut;
+  }
+
+  #arrive({ sent, message }: Parcel): void {
+    const { services, time, holdsUs } = this.#options;
+    const { src, dest, body } = message;
+    const write = this.nodes.get(dest);
+    const receive = this.#clients.get(dest);
+    if (!write && !receive && !Object.hasOwn(services, dest)) {
+      sent.lost = "down";
+      return;
+    }
+    if (sent.arrivedUs === undefined) sent.arrivedUs = time.nowUs();
+    else sent.againUs = time.nowUs();
+    sent.turn ??= this.#arrivals++;
+    this.#options.onArrive(sent);
+    if (write) return write(sent.line, src);
+    if (receive) {
+      this.delivering = sent;
+      receive(message);
+      this.delivering = undefined;
+      return;
+    }
+    const reply = services[dest]!.handle(message);
+    if (reply === undefined) return;
+    const in_reply_to = (body.msg_id ?? null) as number;
+    const send = () =>
+      this.send({ src: dest, dest: src, body: { ...reply, in_reply_to } });
+    const us = holdsUs?.(message, reply);
+    if (us) time.schedule(time.nowUs() + us, send);
+    else send();
+  }
+}
+
+/** Copies a body that has only texts and numbers, which is faster than parsing it later. */
+function flatCopyOf(body: object): object | undefined {
+  const isFlat = Object.values(body).every((one) =>
+    typeof one === "string" || Number.isFinite(one)
+  );
+  return isFlat ? { ...body } : undefined;
+}
+
+/** Describes a part of a message that Maelstrom reads in another way than its sender means it. */
+function warningOn({ dest, body }: Message, rest: string): string | undefined {
+  if (rest !== "") {
+    return "text after a message, which is dropped: print one message per line, and logs to stderr";
+  }
+  return isClient(dest) && (body.in_reply_to as unknown) instanceof WholeFloat
+    ? `a reply whose 'in_reply_to' is ${body.in_reply_to}, which no client recognizes: send it as an integer`
+    : undefined;
+}

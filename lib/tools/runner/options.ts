@@ -1,0 +1,73 @@
+/** What a test does. */
+import type { TopologyShape } from "../../testing/maelstrom/topology.ts";
+import type { Latency } from "../../testing/maelstrom/latency.ts";
+import type { WorkloadOptions } from "../../testing/maelstrom/test_workload.ts";
+import type { Pace } from "../process/machine.ts";
+import type { Caveats, NodeCommand } from "../languages/runtime.ts";
+import type { Script } from "./script.ts";
+
+/** A kind of fault that a test causes. */
+export type NemesisFault = "partition" | "kill" | "pause";
+
+/** All kinds of faults. */
+export const NEMESIS_FAULTS: readonly NemesisFault[] = [
+  "partition",
+  "kill",
+  "pause",
+];
+
+/** The options of one test. */
+export interface TestOptions extends WorkloadOptions, Caveats {
+  /** The workload's name. */
+  workload: string;
+  /** Absolute path of the node's program. */
+  bin: string;
+  /** The program's arguments. */
+  args: readonly string[];
+  /** The variables that the program gets besides those of Gyre. */
+  env?: NodeCommand["env"];
+  /** The value of `--bin`, its arguments and its variables, as the user has named them. */
+  named?: NodeCommand | undefined;
+  /** The timing of the program in virtual time. Without it, time is real. */
+  pace?: Pace | undefined;
+  /** The day on which virtual time starts, such as "2026-12-01". */
+  date?: string | undefined;
+  /** The requests and faults. Without it, `rate` and `nemesis` choose them. */
+  script?: Script | undefined;
+  /** Whether the test stops soon after its history proves a failure. */
+  failFast?: boolean;
+  /** Whether `failFast` also stops, without a verdict, if all replies to one type of request are malformed. */
+  stopsIfMalformed?: boolean;
+  /** Whether a test in real time repeats one with a flood. It then ends at the flood's start. */
+  expectsFlood?: boolean;
+  /** Whether stuck nodes are ended without being asked for their stacks, which takes time. */
+  skipsStacks?: boolean;
+  /** Whether requests that never got a reply are sent again at the end. The test fails if one hangs again. */
+  resends?: boolean;
+  /** The wait for a reply to such a request, in ms. By default it is long enough for nodes that back off. */
+  patienceMs?: number;
+  /** The wait between the set-up and the first request, in ms, for nodes that must elect a leader. */
+  waitMs?: number | undefined;
+  /** How long clients send requests, in ms. */
+  timeLimitMs: number;
+  /** The wait before the final requests, in ms. */
+  recoveryMs: number;
+  /** Requests per second, all clients together. */
+  rate: number;
+  /** The latency between nodes. */
+  latency: Latency;
+  /** The faults. */
+  nemesis: readonly NemesisFault[];
+  /** The mean time between two changes by the nemesis, in ms. */
+  nemesisIntervalMs: number;
+  /** What `topology` requests contain. */
+  topology: TopologyShape;
+  /** The fraction of requests that must succeed. */
+  availability: number | undefined;
+  /** Whether lines that nodes write to stderr are also printed. */
+  logStderr: boolean;
+  /** Whether messages are printed when they are sent. */
+  logNetSend: boolean;
+  /** Whether messages are printed when they arrive. */
+  logNetRecv: boolean;
+}

@@ -1,0 +1,283 @@
+/** The nodes of a test as processes: their starts, signals, crashes and logs. */
+import { join } from "node:path";
+import { isClient } from "../../testing/explain/messages/message.ts";
+import { IN_REAL_TIME } from "../process/guest.ts";
+import {
+  type ClockFault,
+  exitText,
+  type Machine,
+  type NodeProcess,
+  type ProcessExit,
+  type ProcessOptions,
+} from "../process/machine.ts";
+import type { Message } from "../../core/rpc/message.ts";
+import type { TraceEvent } from "../../testing/trace/event.ts";
+import { LogErrors, type ThreadError } from "./log_errors.ts";
+import type { TestNetwork } from "./network.ts";
+import type { TestOptions } from "./options.ts";
+import type { NodeCrash, NodeErrors } from "./result.ts";
+import { StartGate } from "./start_gate.ts";
+import { ThreadEvidence } from "./threads/evidence.ts";
+import { REPORT_BORDER } from "./threads/races.ts";
+
+/** A silent node gets this long before its input is closed, and as long again afterwards, in ms. */
+const OVERTIME_MS = 3500;
+/** The interval of checks for its output, in ms. */
+const POLL_MS = 5;
+/** The maximum length of a message in a failure. */
+const MAX_SHOWN = 200;
+/** The exit code of a program that its race detector has ended. */
+const RACE_EXIT_CODE = 66;
+
+/** The environment of {@linkcode Processes}. */
+export interface ProcessesContext {
+  machine: Machine;
+  network: TestNetwork;
+  /** The directory of the nodes' logs, if they are written to files. */
+  logDirectory?: string | undefined;
+  /** Gets each line of the nodes' logs, and whether it is part of a race report or of stacks. */
+  onLog?: ((node: string, line: string, isDump: boolean) => void) | undefined;
+  onLogError?: ((node: string, error: Error) => void) | undefined;
+  isStalled?: ProcessOptions["isStalled"];
+  onRun?: ProcessOptions["onRun"];
+  /** Returns the probe for a node's new process. */
+  probeOf?(node: string): ProcessOptions["probe"];
+  /** Called when a process has crashed, or can't be started. */
+  failed(text: string): void;
+  /** Called when a node does something that can't be simulated. */
+  unsupported(text: string): void;
+}
+
+/** Runs a program once for each node, and connects it to the network. */
+export class Processes {
+  readonly threads: ThreadEvidence = new ThreadEvidence();
+  readonly #options: TestOptions;
+  readonly #context: ProcessesContext;
+  readonly #processes = new Map<string, NodeProcess>();
+  readonly #starts = new Map<string, number>();
+  /** The nodes whose end is no crash. */
+  readonly #ended = new Set<string>();
+  readonly #events: TraceEvent[] = [];
+  readonly #lastInputs = new Map<string, string>();
+  /** The errors of each node's latest process. */
+  readonly #errors = new Map<string, LogErrors>();
+  /** The first process with an uncaught error in a thread. */
+  #withThreadError:
+    | { node: string; atMs: number; errors: LogErrors }
+    | undefined;
+  #crash: NodeCrash | undefined;
+  #heldBack: string | undefined;
+  #isOver = false;
+
+  constructor(options: TestOptions, context: ProcessesContext) {
+    this.#options = options;
+    this.#context = context;
+  }
+
+  /** The first message that a {@linkcode StartGate} held back, except after a restart. */
+  get heldBack(): Message | undefined {
+    return this.#heldBack && JSON.parse(this.#heldBack);
+  }
+
+  /** Returns the latest process of a node. */
+  get(node: string): NodeProcess | undefined {
+    return this.#processes.get(node);
+  }
+
+  /** Returns how often a node has been started. */
+  starts(node: string): number {
+    return this.#starts.get(node) ?? 0;
+  }
+
+  /** Starts a node, once its previous process has ended. */
+  async start(node: string): Promise<void> {
+    const { bin, args, env } = this.#options;
+    const { machine, network, logDirectory, onLog, failed, unsupported } =
+      this.#context;
+    await this.#processes.get(node)?.exited;
+    if (this.#isOver) return;
+    this.#ended.delete(node);
+    const gate = new StartGate((line) => {
+      this.#lastInputs.set(node, line);
+      this.#processes.get(node)!.send(line);
+    });
+    const read = this.threads.follow(node, () => this.#counts(node));
+    const errors = new LogErrors();
+    this.#errors.set(node, errors);
+    let hasRequest = false;
+    const process = await machine.start({
+      file: bin,
+      node,
+      args,
+      env,
+      probe: this.#context.probeOf?.(node),
+      ...logDirectory && { logFile: join(logDirectory, `${node}.log`) },
+      onLine: (line) => {
+        if (this.#isOver) return;
+        if (this.starts(node) === 1) this.#heldBack ??= gate.firstWaiting;
+        hasRequest = false;
+        gate.open();
+        errors.sentMs = machine.time.nowUs() / 1000;
+        network.fromNode(node, line);
+      },
+      onLogError: (error) => this.#context.onLogError?.(node, error),
+      onLongLine: (start) => network.lineTooLong(node, start),
+      onExit: (exit) => this.#exited(node, exit),
+      onUnsupported: (action) => unsupported(`${node} ${action}`),
+      onLoop: () => {
+        this.threads.expectStacks(node);
+        this.threads.looping ??= node;
+      },
+      isStalled: this.#context.isStalled,
+      hasRequest: () => hasRequest,
+      onRun: this.#context.onRun,
+      onLog: (line) => {
+        const isDump = read(line);
+        const atMs = machine.time.nowUs() / 1000;
+        if (!isDump && errors.add(line, atMs) && this.#counts(node)) {
+          this.#withThreadError ??= { node, atMs, errors };
+        }
+        onLog?.(node, line, isDump);
+      },
+    }).catch((error) => failed(`${bin} can't be started: ${error.message}`));
+    if (!process) return;
+    this.#processes.set(node, process);
+    if (this.#isOver) return void process.stop();
+    this.#starts.set(node, this.starts(node) + 1);
+    network.started(node, (line, src) => {
+      hasRequest ||= isClient(src);
+      gate.write(line, src);
+    });
+  }
+
+  kill(node: string): void {
+    this.#ended.add(node);
+    this.#context.network.nodes.delete(node);
+    this.signal(node, "SIGKILL");
+  }
+
+  signal(node: string, name: "SIGKILL" | "SIGSTOP" | "SIGCONT"): void {
+    this.#processes.get(node)!.signal(name);
+  }
+
+  setClock(node: string, fault: ClockFault): void {
+    this.#processes.get(node)!.setClock?.(fault);
+  }
+
+  /** Asks nodes for their stacks. From now on, no node's output or end counts. */
+  async dumpStacks(nodes: readonly string[]): Promise<void> {
+    this.#isOver = true;
+    await Promise.all(nodes.map((node) => {
+      this.threads.expectStacks(node);
+      return this.#processes.get(node)!.dumpStacks?.();
+    }));
+  }
+
+  /** Ends all processes. */
+  async stop(): Promise<void> {
+    this.#isOver = true;
+    await Promise.all([...this.#processes.values()].map((one) => one.stop()));
+  }
+
+  /**
+   * Gathers evidence on a node that has not replied: a slow program replies later,
+   * and one that doesn't flush replies when its input ends.
+   *
+   * @param hasSent Whether the node has sent a message since it was asked.
+   */
+  async watchSilence(node: string, hasSent: () => boolean): Promise<void> {
+    const { machine: { time }, network } = this.#context;
+    const process = this.#processes.get(node)!;
+    const isSilent = () =>
+      process.unfinished === "" && !network.isIgnored(node) && !hasSent();
+    const wait = async () => {
+      const untilUs = time.nowUs() + OVERTIME_MS * 1000;
+      while (isSilent() && time.nowUs() < untilUs) await time.sleep(POLL_MS);
+    };
+    await wait();
+    if (!isSilent()) return;
+    this.#ended.add(node);
+    this.#events.push({ t: time.nowUs() / 1000, e: "eof", node });
+    process.endInput();
+    await wait();
+  }
+
+  /** Says which node fell silent after virtual time refused it something, if any. */
+  refusal(): string | undefined {
+    for (const [node, { needed }] of this.#processes) {
+      if (needed === undefined) continue;
+      const what = needed.kind === "address"
+        ? `${needed.name}, as virtual time has no network`
+        : `the system call ${needed.name}, which virtual time doesn't have`;
+      return `${node} sent nothing after it was refused ${what}. ${IN_REAL_TIME}`;
+    }
+    return undefined;
+  }
+
+  /** Returns an error in each node's log, or else its last warning. */
+  warnings(): Record<string, string> {
+    const warnings: Record<string, string> = {};
+    for (const [node, errors] of this.#errors) {
+      const line = errors.warning();
+      if (line !== undefined) warnings[node] = line;
+    }
+    return warnings;
+  }
+
+  /** Returns the crashes so far, and the first uncaught error of a thread. */
+  errors(): NodeErrors {
+    const threadError = this.#threadError();
+    return { pipeEvents: this.#events, threadError, crash: this.#crash };
+  }
+
+  /** Returns the first uncaught error of a thread in any node. */
+  #threadError(): ThreadError | undefined {
+    if (this.#withThreadError === undefined) return undefined;
+    const { node, atMs, errors } = this.#withThreadError;
+    const error = errors.ofThread();
+    return error && { node, atMs, text: error.text, stack: error.stack ?? [] };
+  }
+
+  /** Returns events for the inputs that were closed, for crashes, and for output without a line break at the time `t`. */
+  pipeEvents(t: number): TraceEvent[] {
+    return this.#events.concat(
+      [...this.#processes].flatMap(([node, { unfinished: text }]) =>
+        text === "" ? [] : { t, e: "unfinished", node, text }
+      ),
+    );
+  }
+
+  /** Whether a node runs as part of the test, and is not being ended. */
+  #counts(node: string): boolean {
+    return !this.#isOver && !this.#ended.has(node);
+  }
+
+  #exited(node: string, exit: ProcessExit): void {
+    if (!this.#counts(node)) return;
+    const runtime = this.threads.deadlockOf(node);
+    if (runtime !== undefined) {
+      return this.#context.failed(
+        `${node} is deadlocked: ${runtime.name} ended it, as none of its ${
+          runtime.stacks!.unit
+        }s could run`,
+      );
+    }
+    const how = exitText(exit);
+    const { log } = this.#processes.get(node)!;
+    const isHalted = exit.code === RACE_EXIT_CODE &&
+      log.at(-1) === REPORT_BORDER;
+    const { text: error, stack = [] } = isHalted
+      ? { text: "its race detector ended it" }
+      : this.#errors.get(node)!.ofCrash() ?? {};
+    const text = error ??
+      (log.length > 0
+        ? "its log shows no reason"
+        : "it wrote nothing to stderr");
+    const t = this.#context.machine.time.nowUs() / 1000;
+    this.#events.push({ t, e: "exit", node, text: error ?? "" });
+    const last = this.#lastInputs.get(node)?.slice(0, MAX_SHOWN);
+    const input = last === undefined ? "" : `. Its last input was ${last}`;
+    this.#crash ??= { node, atMs: t, how, text, stack };
+    this.#context.failed(`${node} crashed: it ${how}: ${text}${input}`);
+  }
+}

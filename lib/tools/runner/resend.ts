@@ -1,0 +1,126 @@
+/** Sends the unanswered requests of a short run again, to find those that hang for good. */
+import { problem } from "../../testing/checkers/finding.ts";
+import type { Finding, HistoryEntry } from "../../testing/checkers/history.ts";
+import type { TestWorkload } from "../../testing/maelstrom/test_workload.ts";
+import { PROBED } from "../../testing/maelstrom/workloads/keys.ts";
+import { canonical } from "../../util/canonical.ts";
+import type { Scheduler } from "../../util/scheduler.ts";
+import type { TestNetwork } from "./network.ts";
+
+/** The shortest wait for a reply, in ms. */
+const MIN_PATIENCE_MS = 30_000;
+/** A request is sent this often during that wait, because a node may drop it until it knows a leader. */
+const ATTEMPTS = 4;
+/** A late reply to an earlier request restarts the wait, as the node may have a backlog. This limits the attempts. */
+const MAX_ATTEMPTS = 12;
+/** After this time, each node gets only one request of each type, in ms. */
+const BUDGET_MS = 10_000;
+
+/** A request that hangs for good. */
+export interface Hang {
+  /** The first attempt to send it again. */
+  entry: HistoryEntry;
+  finding: Finding;
+}
+
+/** The environment of a {@linkcode Resender}. All faults must have ended. */
+export interface ResendContext {
+  time: Scheduler;
+  network: TestNetwork;
+  workload: TestWorkload;
+  /** The duration of the faults, in ms. A node that backs off may sleep for longer than that. */
+  loadMs: number;
+  /** Replaces the wait for a reply, in ms. */
+  patienceMs: number | undefined;
+}
+
+/** Sends requests again, one at a time. Any reply counts, even an error or a late one. */
+export class Resender {
+  /** The indices of the operations that got a reply when they, or one like them, were sent again. */
+  readonly answered: Set<number> = new Set();
+  readonly #context: ResendContext;
+  readonly #patienceMs: number;
+  #lateReplies = 0;
+  #nextValue = PROBED;
+
+  constructor(context: ResendContext) {
+    this.#context = context;
+    this.#patienceMs = context.patienceMs ??
+      Math.max(MIN_PATIENCE_MS, 2 * context.loadMs);
+  }
+
+  /** Returns the first request that gets no reply again. It doesn't change the history. */
+  async findHang(history: readonly HistoryEntry[]): Promise<Hang | undefined> {
+    const { time, network } = this.#context;
+    const untilUs = time.nowUs() + BUDGET_MS * 1000;
+    const index = history.at(-1)!.index + 1;
+    const answeredKeys = new Set<string>();
+    network.replaceClients(() => this.#lateReplies++);
+    for (const entry of history.filter(isNeverAnswered)) {
+      const typeKey = `${entry.node} ${entry.f}`;
+      const requestKey = `${entry.node} ${canonical(entry.request)}`;
+      if (!answeredKeys.has(time.nowUs() > untilUs ? typeKey : requestKey)) {
+        const again = await this.#resend(entry, index);
+        if (again === "undecided") break;
+        if (again !== "answered") return this.#hang(entry, again);
+        answeredKeys.add(typeKey).add(requestKey);
+      }
+      this.answered.add(entry.index);
+    }
+    return undefined;
+  }
+
+  /** Returns the first attempt if the node has answered none. */
+  async #resend(
+    { f, key, value, node }: HistoryEntry,
+    index: number,
+  ): Promise<HistoryEntry | "answered" | "undecided"> {
+    const { time, network, workload } = this.#context;
+    let onReply = () => {};
+    const client = network.connect(() => onReply());
+    let first: HistoryEntry | undefined;
+    let quietAttempts = 0;
+    for (let msg_id = 1; msg_id <= MAX_ATTEMPTS; msg_id++) {
+      const operation = { f, key, value };
+      const renewed = workload.withNewValues?.(
+        operation,
+        () => this.#nextValue++,
+      ) ?? operation;
+      const request = workload.request(renewed);
+      first ??= {
+        ...renewed,
+        ...{ index, process: `${client}.0`, node, request, status: "info" },
+        ...{ invokedAt: time.nowUs() / 1000, completedAt: Infinity },
+        ...{ error: "no reply", unanswered: "timeout" },
+        ...{ final: false, probe: true },
+      };
+      const lateReplies = this.#lateReplies;
+      const isAnswered = await new Promise<boolean>((resolve) => {
+        const waitUs = Math.round(this.#patienceMs / ATTEMPTS * 1000);
+        onReply = () => resolve(true);
+        time.schedule(time.nowUs() + waitUs, () => resolve(false));
+        network.send({ src: client, dest: node, body: { ...request, msg_id } });
+      });
+      if (isAnswered) return "answered";
+      quietAttempts = lateReplies === this.#lateReplies ? quietAttempts + 1 : 0;
+      if (quietAttempts === ATTEMPTS) return first;
+    }
+    return "undecided";
+  }
+
+  #hang(original: HistoryEntry, entry: HistoryEntry): Hang {
+    const { node, index, request } = original;
+    const { type } = request!;
+    const seconds = Math.round(this.#patienceMs / 1000);
+    const text =
+      `${node} never answered operation ${index}, "${type}". Sent again on a healed network, it got no reply in ${seconds} s`;
+    // The new request comes first, because no fault can explain its fate.
+    const facts = problem("no-progress", [entry, original], text, { type });
+    return { entry, finding: { check: "hang", outcome: "fail", ...facts } };
+  }
+}
+
+/** Whether an operation got no reply, not even after its client's timeout. */
+export function isNeverAnswered(entry: HistoryEntry): boolean {
+  return entry.unanswered !== undefined && !entry.isAnsweredLate;
+}

@@ -1,0 +1,104 @@
+/** The result of a test. */
+import type { Finding, HistoryEntry } from "../../testing/checkers/history.ts";
+import type { Message } from "../../core/rpc/message.ts";
+import type { NodeFiles } from "../process/node_files.ts";
+import type { Coverage } from "../languages/runtime.ts";
+import type { Cause } from "../../testing/explain/detectors/cause.ts";
+import type { RetryLoop } from "../../testing/explain/messages/retry_loop.ts";
+import type { TraceEvent } from "../../testing/trace/event.ts";
+import type { Lag } from "./lag.ts";
+import type { ThreadError } from "./log_errors.ts";
+import type { CausedFault } from "./nemesis.ts";
+import type { Fault, SentMessage } from "./network.ts";
+import type { SampleResult } from "./samples/check.ts";
+import type { Race } from "./threads/races.ts";
+import type { Stacks } from "./threads/stacks.ts";
+import type { ThreadSwitch } from "./threads/switch.ts";
+
+/** The result of a test. */
+export interface TestResult {
+  /** "failed" if the test could not go on, such as after a crash; "unknown" also if it was interrupted before any failure, or a node can't be simulated. */
+  outcome: "valid" | "invalid" | "unknown" | "failed";
+  /** The reason why the test ended early. */
+  failure: string | undefined;
+  /** Whether the test left out requests, because its failure was certain, or likely with `stopsIfMalformed`. */
+  stoppedEarly?: true | undefined;
+  /** Whether a node did something that works only in real time. */
+  needsRealTime?: boolean;
+  /** The results of the workload's checks, or the failure of the set-up. */
+  findings: readonly Finding[];
+  /** The problems that only checks stricter than Maelstrom's found. */
+  hints: readonly Finding[];
+  /** The results of the workload's samples. */
+  samples?: readonly SampleResult[];
+  /** The first message of a node that waited because its receiver had not answered `init`. */
+  heldBack?: Message | undefined;
+  /** The nodes' output that Maelstrom doesn't accept. */
+  faults: readonly Fault[];
+  /** The faults that the nemesis caused. */
+  causedFaults: readonly CausedFault[];
+  /** By node: an error in its log, or else the last warning. */
+  warnings: Readonly<Record<string, string>>;
+  /** The first uncaught error of a thread. */
+  threadError?: ThreadError | undefined;
+  /** The first crash of a node. */
+  crash?: NodeCrash | undefined;
+  /** The trace events "eof", "exit" and "unfinished": closed inputs, crashes, and output without a line break. */
+  pipeEvents: readonly TraceEvent[];
+  /** The data races that the nodes' detectors have reported. */
+  races?: readonly Race[];
+  /** The stacks of the nodes that seemed to be stuck. */
+  stacks?: readonly Stacks[];
+  /** The thread switch that the failure needs, if experiments have shown one. */
+  threadSwitch?: ThreadSwitch | undefined;
+  /** The node that was in an endless loop when the test ended. */
+  looping?: string | undefined;
+  /** The first loop of retries that virtual time has slowed down. */
+  slowedLoop?: RetryLoop | undefined;
+  /** The loop of retries that has ended the test. */
+  endlessLoop?: RetryLoop | undefined;
+  /** For each node of a short run, the kinds of bugs that it could show. */
+  coverage?: readonly (Coverage | undefined)[];
+  /** The files that the nodes have left in their working directory. */
+  files?: NodeFiles | undefined;
+  /** The nodes' ids. */
+  nodes?: readonly string[] | undefined;
+  /** All operations. */
+  history: readonly HistoryEntry[];
+  /** The indices of the operations without a reply that got one when they were sent again. */
+  answeredAgain?: readonly number[] | undefined;
+  /** The messages of the set-up, if that has ended. Their times are negative. */
+  setUp?: readonly SentMessage[];
+  /** The time of the first request on the machine's clock, in µs. The other times count from it. */
+  startUs?: number;
+  /** The messages that were sent after the set-up; the first ones, if there are very many. */
+  messages: readonly SentMessage[];
+  /** The number of all messages after the set-up. */
+  messageCount: number;
+  /** The number of messages between nodes, and with services, during the whole test. */
+  messagesBetweenNodes: number;
+  /** Whether it is a run of `gyre sim`. Its few requests make counts per request meaningless. */
+  isShort?: boolean;
+  /** The causes of a simulation's problem. Those of a program are found in `messages`. */
+  causes?: readonly Cause[];
+  /** The duration of the load, in ms. */
+  loadMs: number;
+  /** In real time: the delays of Gyre's own timers during the load. */
+  lag?: Lag | undefined;
+  /** In real time: the longest of those delays in any phase, in ms. */
+  longestLagMs?: number | undefined;
+  /** The duration of the whole test in its own time, real or virtual, in ms. */
+  elapsedMs: number;
+}
+
+/** The unexpected end of a process. Its `text` is the error in its log, or says that there is none. */
+export interface NodeCrash extends ThreadError {
+  /** The way in which it ended, such as "exited with code 2". */
+  how: string;
+}
+
+/** The part of a result with the errors of its nodes. */
+export type NodeErrors = Pick<
+  TestResult,
+  "pipeEvents" | "threadError" | "crash"
+>;

@@ -1,0 +1,615 @@
+/** Runs one test: starts the nodes, sends requests, causes faults, and checks the history. */
+import type { Finding } from "../../testing/checkers/history.ts";
+import { isClient } from "../../testing/explain/messages/message.ts";
+import type { RetryLoop } from "../../testing/explain/messages/retry_loop.ts";
+import { maelstromServices } from "../../testing/maelstrom/services.ts";
+import type { TestWorkload } from "../../testing/maelstrom/test_workload.ts";
+import { topology } from "../../testing/maelstrom/topology.ts";
+import {
+  createWorkload,
+  isOwnWorkload,
+} from "../../testing/maelstrom/workloads.ts";
+import {
+  type Machine,
+  MachineError,
+  type TestTime,
+} from "../process/machine.ts";
+import { readNodeFiles } from "../process/node_files.ts";
+import { deferred } from "../../util/deferred.ts";
+import { Random } from "../../util/random.ts";
+import {
+  checkHistory,
+  findHints,
+  outcomeOf,
+  OUTPUT_CHECK,
+  provenFailures,
+} from "./conclusion.ts";
+import type { FaultRecord } from "./disruptions.ts";
+import { alwaysMalformed } from "./fail_fast/malformed.ts";
+import { type FailureWatch, failureWatch } from "./fail_fast/watch.ts";
+import { findFlood, findKnownFlood, tooManyText } from "./flood.ts";
+import { type Lag, watchLag } from "./lag.ts";
+import { Load } from "./load.ts";
+import { MessageLog } from "./message_log.ts";
+import { type CausedFault, Nemesis } from "./nemesis.ts";
+import { type Fault, TestNetwork } from "./network.ts";
+import type { TestOptions } from "./options.ts";
+import { Processes, type ProcessesContext } from "./processes.ts";
+import { type Hang, isNeverAnswered, Resender } from "./resend.ts";
+import type { TestResult } from "./result.ts";
+import { endlessText, isEndless, RetryLoops } from "./retry_loops.ts";
+import type { SampleResult } from "./samples/check.ts";
+import {
+  runWorkloadSamples,
+  sampleFindings,
+} from "./samples/workload_samples.ts";
+import type { ScriptedRequest } from "./script.ts";
+import { ScriptedNemesis, type ScriptTarget } from "./scripted_nemesis.ts";
+import { askOnce, SetUpFailure, startNodes } from "./set_up.ts";
+import { silentNodes } from "./threads/evidence.ts";
+import { unansweredOf } from "./unanswered.ts";
+
+/** A test goes on for this long after its failure is certain, in ms, because a crash or an error may follow that explains it. */
+const AFTERMATH_MS = 500;
+
+/** A test can't go on; the message says why. */
+class TestFailure extends Error {}
+
+/** A test ends through no fault of a node: it can't be simulated, or isn't needed. */
+class NoVerdict extends TestFailure {}
+
+/** A test ends after Ctrl-C or a flood. It has a verdict only if its history already proves a failure. */
+class CutShort extends NoVerdict {}
+
+/** The result of sending unanswered requests again. */
+interface Resent {
+  hang?: Hang | undefined;
+  answeredAgain?: number[];
+}
+
+/** The state of a running test. */
+export interface TestProgress {
+  /** The time since the first request, in ms. */
+  nowMs: number;
+  /** The number of requests so far. */
+  requests: number;
+  /** The number of messages between nodes, and with services, so far. */
+  messages: number;
+  /** The kinds of the faults that are active. */
+  faults: readonly CausedFault["kind"][];
+  /** The time left until the final requests, in ms, while the nodes recover. */
+  recoveryLeftMs: number | undefined;
+  /** The first wrong output, if it is a malformed reply. */
+  malformed?: Pick<Fault, "type" | "detail"> | undefined;
+}
+
+/** The destinations of a test's logs and lines. */
+export interface TestOutput {
+  /** The directory of the nodes' logs, if they are written to files. */
+  logDirectory?: string;
+  onLog?: ProcessesContext["onLog"];
+  onLogError?: ProcessesContext["onLogError"];
+  isStalled?: ProcessesContext["isStalled"];
+  /** Prints a line while the test runs. */
+  print(line: string): void;
+}
+
+/** A test of a program, in real or virtual time, on Maelstrom's schedule. */
+export class TestRun {
+  readonly #options: TestOptions;
+  readonly #output: TestOutput;
+  readonly #machine: Machine;
+  readonly #time: TestTime;
+  readonly #workload: TestWorkload;
+  readonly #network: TestNetwork;
+  readonly #processes: Processes;
+  readonly #load: Load;
+  readonly #nemesis: Nemesis | ScriptedNemesis;
+  readonly #messages = new MessageLog();
+  readonly #faults: Fault[] = [];
+  /** The nodes that run, and have answered the set-up. Only they get requests. */
+  readonly #ready = new Set<string>();
+  /** Rejects when the test can't go on. */
+  readonly #failure = deferred<never>();
+  /** The time of the first request; 0 before it. */
+  #startUs = 0;
+  /** The record ends at the message that proves a flood, although the nodes take a moment to stop. */
+  #isFlooded = false;
+  readonly #loops = new RetryLoops((loop) => this.#checkLoop(loop));
+  #endlessLoop: RetryLoop | undefined;
+  /** Whether all phases have ended. */
+  #isPlayed = false;
+  /** Whether a node did something that can't be simulated. An endless loop counts, too. */
+  #isUnsupported = false;
+  #loadMs = 0;
+  #lag: Lag | undefined;
+  /** Ends the measurement of Gyre's own delays in all phases. */
+  #endLag: (() => Lag) | undefined;
+  #recoveredUs: number | undefined;
+  /** Resolves when the test may stop, because it will fail anyway. */
+  readonly #certain = deferred<true>();
+  #watch: FailureWatch | undefined;
+  #stoppedEarly: true | undefined;
+  #samples: SampleResult[] = [];
+  readonly #stopped = new AbortController();
+
+  /** @param machine Runs the program. The test closes it. */
+  constructor(options: TestOptions, machine: Machine, output: TestOutput) {
+    this.#options = options;
+    this.#machine = machine;
+    this.#time = machine.time;
+    this.#output = output;
+    this.#failure.promise.catch(() => {}); // it may reject while nothing awaits it
+    this.#workload = createWorkload(options.workload, options);
+    this.#nemesis = this.#createNemesis();
+    this.#network = this.#createNetwork();
+    this.#processes = new Processes(options, {
+      ...output,
+      machine,
+      network: this.#network,
+      failed: (text) => this.cancel(text),
+      unsupported: (text) => {
+        this.#isUnsupported = true;
+        this.abandon(text);
+      },
+    });
+    this.#load = new Load(options, {
+      time: this.#time,
+      random: new Random(options.seed, "requests"),
+      network: this.#network,
+      workload: this.#workload,
+      incarnation: (node) => this.#processes.starts(node),
+      violated: (_, text, node, facts) => {
+        const line = this.#network.delivering?.line ?? "";
+        this.#faults.push({ ...facts, nodes: [node], text, line });
+      },
+      isReady: (node) => this.#ready.has(node),
+    });
+  }
+
+  #createNetwork(): TestNetwork {
+    const { seed, nodeIds, latency, logNetSend, logNetRecv } = this.#options;
+    const { print } = this.#output;
+    const nemesis = this.#nemesis;
+    const network = new TestNetwork(nodeIds, {
+      time: this.#time,
+      random: new Random(seed, "latency"),
+      latency,
+      isOwnWorkload: isOwnWorkload(this.#options.workload),
+      services: maelstromServices(new Random(seed, "services")),
+      delaysUs: nemesis instanceof ScriptedNemesis
+        ? ({ src, dest }) => nemesis.delaysUs(src, dest)
+        : undefined,
+      holdsUs: this.#options.pace &&
+        ((request, reply) =>
+          this.#loops.add(request, reply, this.#time.nowUs())),
+      onSend: (message) => {
+        if (this.#isFlooded) return;
+        if (isClient(message.src)) this.#loops.requested(message.dest);
+        if (this.#messages.add(message)) this.#checkFlood();
+        if (logNetSend) print(`sent ${message.line}`);
+      },
+      onArrive: ({ line }) => logNetRecv && print(`received ${line}`),
+      onFault: (fault) => this.#faults.push(fault),
+    });
+    const { peer } = this.#workload;
+    if (peer) {
+      network.connect(
+        (message) =>
+          peer.receive(message, this.#time, (reply) => network.send(reply)),
+        peer.id,
+      );
+    }
+    return network;
+  }
+
+  #createNemesis(): Nemesis | ScriptedNemesis {
+    const random = new Random(this.#options.seed, "nemesis");
+    const target: ScriptTarget = {
+      partition: (drops) => this.#network.drops = drops,
+      pause: (node) => this.#processes.signal(node, "SIGSTOP"),
+      resume: (node) => this.#processes.signal(node, "SIGCONT"),
+      kill: (node) => {
+        this.#ready.delete(node);
+        this.#network.killed(node);
+        this.#processes.kill(node);
+        this.#load.killed(node);
+      },
+      restart: (node) => this.#restart(node).catch(this.#failure.reject),
+      setClock: (node, fault) => this.#processes.setClock(node, fault),
+    };
+    const Kind = this.#options.script ? ScriptedNemesis : Nemesis;
+    return new Kind(this.#options, this.#time, random, target);
+  }
+
+  /** Ends a test that the nodes' own messages would keep from ending in virtual time. */
+  #checkFlood(): void {
+    const { kept, betweenNodes } = this.#messages;
+    const { pace, expectsFlood } = this.#options;
+    const find = pace ? findFlood : expectsFlood ? findKnownFlood : undefined;
+    const flood = find?.(kept, this.#load.history.length);
+    if (!flood) return;
+    this.#isFlooded = true;
+    this.cutShort(tooManyText(betweenNodes, this.progress.nowMs, flood));
+  }
+
+  /** Ends a test for a loop of retries. After the last phase, that would only hide a request that hangs. */
+  #checkLoop(loop: RetryLoop): void {
+    if (this.#isFlooded || this.#isPlayed) return;
+    if (!isEndless(loop, this.#record())) return;
+    this.#isFlooded = true;
+    this.#endlessLoop = loop;
+    this.cutShort(endlessText(loop));
+  }
+
+  #record(): FaultRecord & Pick<TestResult, "history"> {
+    return {
+      history: this.#load.history,
+      causedFaults: this.#nemesis.faults,
+      messages: this.#messages.kept,
+      messageCount: this.#messages.count,
+    };
+  }
+
+  get progress(): TestProgress {
+    const nowUs = this.#time.nowUs();
+    const leftUs = (this.#recoveredUs ?? 0) - nowUs;
+    const [fault] = this.#faults;
+    return {
+      malformed: fault?.kind === "malformed-reply" ? fault : undefined,
+      nowMs: this.#startUs && (nowUs - this.#startUs) / 1000,
+      requests: this.#load.history.length,
+      messages: this.#messages.betweenNodes,
+      faults: this.#nemesis.faults.filter(({ untilUs }) => untilUs === Infinity)
+        .map(({ kind }) => kind),
+      recoveryLeftMs: leftUs > 0 ? leftUs / 1000 : undefined,
+    };
+  }
+
+  /** Returns the request of the script that an operation stems from. */
+  originOf(index: number): ScriptedRequest | undefined {
+    return this.#load.origins.get(index);
+  }
+
+  /** Ends the test early. */
+  cancel(reason: string): void {
+    this.#failure.reject(new TestFailure(reason));
+  }
+
+  /** Ends the test early, without a verdict. */
+  abandon(reason: string): void {
+    this.#failure.reject(new NoVerdict(reason));
+  }
+
+  /** Ends the test early, and checks the history so far. */
+  cutShort(reason: string): void {
+    this.#failure.reject(new CutShort(reason));
+  }
+
+  /** Runs the test. No process outlives it. */
+  async run(): Promise<TestResult> {
+    try {
+      const result = await this.#runNodes();
+      const { cwd } = this.#machine;
+      return { ...result, files: cwd ? readNodeFiles(cwd) : undefined };
+    } finally {
+      this.#machine.close();
+    }
+  }
+
+  async #runNodes(): Promise<TestResult> {
+    if (this.#options.failFast) this.#watch = this.#createWatch();
+    if (!this.#options.pace) this.#endLag = watchLag(this.#time);
+    try {
+      await Promise.race([this.#play(), this.#failure.promise]);
+      this.#isPlayed = true;
+      const { history } = this.#load;
+      const coverage = this.#options.nodeIds.filter(() => this.#options.script)
+        .map((node) => this.#processes.get(node)?.coverage?.());
+      const resent = await this.#resend();
+      await this.#dumpStacks(this.#suspects(resent));
+      await this.#stop(); // checks take time, in which no node may crash or send
+      const { hang, answeredAgain } = resent;
+      const findings = [
+        ...this.#check(),
+        ...sampleFindings(this.#samples),
+        ...hang ? [hang.finding] : [],
+      ];
+      if (hang) history.push(hang.entry);
+      return { ...this.#result(findings), coverage, answeredAgain };
+    } catch (error) {
+      if (error instanceof NoVerdict) {
+        const { message: failure } = error;
+        const proven = error instanceof CutShort ? this.#proven() : [];
+        const result = this.#result(proven, failure);
+        const outcome = result.findings.length > 0 ? "invalid" : "unknown";
+        return { ...result, outcome, failure };
+      }
+      if (error instanceof TestFailure) return this.#result([], error.message);
+      if (!(error instanceof SetUpFailure)) throw error;
+      return this.#result(await this.#examine(error), error.message);
+    } finally {
+      await this.#stop();
+    }
+  }
+
+  #check(): Finding[] {
+    const { history } = this.#load;
+    if (!this.#stoppedEarly) {
+      return this.#wrongOutput() ??
+        checkHistory(this.#workload, history, this.#options.availability);
+    }
+    const proven = this.#proven();
+    if (proven.length > 0) return proven;
+    const malformed = alwaysMalformed(this.#workload, history, this.#faults);
+    if (malformed) return [malformed];
+    // A search for a linearization may reach its limit in the longer history.
+    throw new NoVerdict(
+      "the test was stopped for a failure that its final check can't confirm: add --no-fail-fast",
+    );
+  }
+
+  #proven(): Finding[] {
+    const { history } = this.#load;
+    return this.#wrongOutput() ??
+      provenFailures(this.#workload, history, this.#options.availability);
+  }
+
+  /** Wrong output fails a workload of Gyre's own. The history then lacks replies, so it isn't checked. */
+  #wrongOutput(): Finding[] | undefined {
+    const [fault] = this.#faults;
+    if (!fault || !isOwnWorkload(this.#options.workload)) return undefined;
+    return [{ ...fault, check: OUTPUT_CHECK, outcome: "fail" }];
+  }
+
+  /** Plays all phases of the test. */
+  async #play(): Promise<void> {
+    const { nodeIds, timeLimitMs, waitMs } = this.#options;
+    await this.#runSamples();
+    await this.#setUp();
+    if (waitMs) await this.#time.sleep(waitMs);
+    this.#messages.endSetUp();
+    this.#startUs = this.#time.nowUs();
+    this.#nemesis.start();
+    this.#load.start();
+    const endLag = this.#options.pace ? undefined : watchLag(this.#time);
+    this.#watch?.untilCertain()
+      .then(() => this.#time.sleep(AFTERMATH_MS))
+      .then(() => this.#certain.resolve(true), this.#failure.reject);
+    const allIgnored = nodeIds.map((node) => this.#network.whenIgnored(node));
+    await this.#unlessCertain(
+      Promise.race([this.#time.sleep(timeLimitMs), Promise.all(allIgnored)]),
+    );
+    this.#loadMs = this.progress.nowMs;
+    this.#lag = endLag?.();
+    // A partition lasts while clients wait for their last replies.
+    await Promise.all([this.#nemesis.stop(), this.#load.stop()]);
+    this.#nemesis.heal();
+    if (this.#workload.final !== undefined) await this.#finish();
+  }
+
+  async #runSamples(): Promise<void> {
+    this.#samples = await runWorkloadSamples(
+      this.#workload.samples ?? [],
+      this.#options,
+      { ...this.#output, machine: this.#machine },
+      this.#stopped.signal,
+    ).catch((error) => {
+      throw error instanceof MachineError
+        ? new TestFailure(error.message)
+        : error;
+    });
+    const action = this.#samples.find((one) => one.unsupported)?.unsupported;
+    if (action === undefined) return;
+    this.#isUnsupported = true;
+    throw new NoVerdict(`the program ${action}`);
+  }
+
+  #createWatch(): FailureWatch | undefined {
+    return failureWatch(this.#options, {
+      time: this.#time,
+      workload: this.#workload,
+      history: this.#load.history,
+      faults: this.#faults,
+      messageCount: () => this.#messages.count,
+    });
+  }
+
+  /** Waits for the end of a phase, unless the test may stop first. */
+  async #unlessCertain(phase: Promise<unknown>): Promise<void> {
+    this.#stoppedEarly ??= await Promise.race([
+      this.#certain.promise,
+      phase.then(() => undefined),
+    ]);
+  }
+
+  /** Starts all nodes. Once all have answered `init`, each gets the workload's own request. */
+  async #setUp(): Promise<void> {
+    const { nodeIds, topology: shape } = this.#options;
+    const { prepare, replies } = this.#workload;
+    const random = new Random(this.#options.seed, "start");
+    await startNodes(nodeIds, this.#time, random, {
+      start: (node) => this.#processes.start(node),
+      init: (node) => this.#init(node),
+    });
+    const request = prepare?.(topology(shape, nodeIds));
+    await Promise.all(
+      nodeIds.map((node) =>
+        request
+          ? askOnce(
+            this.#network,
+            this.#time,
+            node,
+            request,
+            replies?.[request.type],
+          )
+          : this.#network.connect(() => {}) // Maelstrom opens this client anyway
+      ),
+    );
+    for (const node of nodeIds) this.#ready.add(node);
+  }
+
+  #init(node_id: string): Promise<void> {
+    const { nodeIds } = this.#options;
+    const { peer } = this.#workload;
+    const node_ids = peer ? [...nodeIds, peer.id] : nodeIds;
+    const request = { type: "init", node_id, node_ids };
+    return askOnce(this.#network, this.#time, node_id, request);
+  }
+
+  async #restart(node: string): Promise<void> {
+    await this.#processes.start(node);
+    await this.#init(node);
+    this.#ready.add(node);
+    this.#load.resume();
+  }
+
+  /** Lets the nodes recover, and then sends the final requests, once. */
+  async #finish(): Promise<void> {
+    const { nodeIds } = this.#options;
+    const isHopeless = nodeIds.every((node) => this.#network.isIgnored(node));
+    const ms = isHopeless
+      ? 0
+      : this.#workload.recoveryMs ?? this.#options.recoveryMs;
+    this.#recoveredUs = this.#time.nowUs() + ms * 1000;
+    await this.#unlessCertain(this.#time.sleep(ms));
+    if (!this.#stoppedEarly) await this.#load.finish();
+  }
+
+  /**
+   * Sends the requests without a reply again, unless the run fails anyway. The history is
+   * complete by then, so nothing else that happens counts, such as a crash or a wrong line.
+   */
+  async #resend(): Promise<Resent> {
+    const { resends, nodeIds } = this.#options;
+    const { history } = this.#load;
+    const isIgnored = () => nodeIds.some((id) => this.#network.isIgnored(id));
+    if (!resends || !history.some(isNeverAnswered) || isIgnored()) return {};
+    const fails =
+      history.some(({ final, unanswered }) => final && unanswered) ||
+      this.#check().some((
+        { outcome, kind },
+      ) => outcome === "fail" && kind !== "none-succeeded");
+    if (fails) return {};
+    const resender = new Resender({
+      time: this.#time,
+      network: this.#network,
+      workload: this.#workload,
+      loadMs: this.#loadMs,
+      patienceMs: this.#options.patienceMs,
+    });
+    const faults = this.#faults.length;
+    const hang = await Promise.race([
+      resender.findHang(history),
+      this.#failure.promise.catch(() => undefined),
+    ]);
+    this.#faults.length = faults;
+    const answeredAgain = [...resender.answered];
+    return isIgnored() ? { answeredAgain } : { hang, answeredAgain };
+  }
+
+  /** Returns the nodes whose stacks may show why a request got no reply. */
+  #suspects({ hang, answeredAgain }: Resent): string[] {
+    if (this.#wrongOutput()) return [];
+    if (hang) return [hang.entry.node];
+    const { history } = this.#load;
+    const unanswered = unansweredOf({ ...this.#record(), answeredAgain });
+    const open = history.filter(({ index }) => !answeredAgain?.includes(index));
+    return [
+      ...new Set([
+        ...silentNodes(open, this.#options.availability === 1),
+        ...unanswered.map(({ entries }) => entries[0]!.node),
+      ]),
+    ];
+  }
+
+  /** Returns the finding of a node that has not replied, after gathering evidence on it. */
+  async #examine({ silent, message: text }: SetUpFailure): Promise<Finding[]> {
+    if (silent === undefined) return [];
+    const { kept } = this.#messages;
+    const asked = kept.findLastIndex(({ dest }) => dest === silent);
+    const hasSent = () => kept.slice(asked).some(({ src }) => src === silent);
+    if (this.#startUs === 0) {
+      const watching = this.#processes.watchSilence(silent, hasSent);
+      await Promise.race([watching, this.#failure.promise]).catch(() => {});
+    }
+    await this.#dumpStacks([silent]);
+    const kind = "no-set-up";
+    return [{ check: "set-up", outcome: "fail", text, kind, nodes: [silent] }];
+  }
+
+  #result(findings: Finding[], failure?: string): TestResult {
+    const { history } = this.#load;
+    const outcome = failure === undefined ? outcomeOf(findings) : "failed";
+    this.#countFrom(this.#startUs);
+    const { threadError, crash } = this.#processes.errors();
+    const startMs = this.#startUs / 1000;
+    const lack = outcome !== "valid" && this.#processes.refusal();
+    return {
+      ...lack
+        ? { outcome: "unknown", failure: lack, findings: [] }
+        : { outcome, failure, findings },
+      needsRealTime: Boolean(lack) ||
+        this.#isUnsupported && this.#processes.threads.looping === undefined,
+      stoppedEarly: this.#stoppedEarly,
+      hints: outcome === "valid" ? findHints(this.#workload, history) : [],
+      samples: this.#samples,
+      heldBack: this.#processes.heldBack,
+      faults: this.#faults,
+      causedFaults: this.#nemesis.faults,
+      warnings: this.#processes.warnings(),
+      threadError: threadError &&
+        { ...threadError, atMs: threadError.atMs - startMs },
+      crash: crash && { ...crash, atMs: crash.atMs - startMs },
+      pipeEvents: this.#processes.pipeEvents(this.#loadMs),
+      races: this.#processes.threads.races,
+      stacks: this.#processes.threads.stacks,
+      looping: this.#processes.threads.looping,
+      slowedLoop: this.#loops.slowed,
+      endlessLoop: this.#endlessLoop,
+      history,
+      nodes: this.#options.nodeIds,
+      setUp: this.#messages.setUp,
+      startUs: this.#startUs,
+      messages: this.#messages.kept,
+      messageCount: this.#messages.count,
+      messagesBetweenNodes: this.#messages.betweenNodes,
+      loadMs: this.#loadMs,
+      lag: this.#lag,
+      longestLagMs: this.#endLag?.().longestMs,
+      elapsedMs: this.#time.nowUs() / 1000,
+    };
+  }
+
+  /** Makes all times of the result count from the first request. */
+  #countFrom(startUs: number): void {
+    for (const entry of this.#load.history) {
+      entry.invokedAt -= startUs / 1000;
+      entry.completedAt -= startUs / 1000;
+    }
+    for (const message of this.#messages.setUp.concat(this.#messages.kept)) {
+      message.sentUs -= startUs;
+      if (message.arrivedUs !== undefined) message.arrivedUs -= startUs;
+      if (message.againUs !== undefined) message.againUs -= startUs;
+    }
+    for (const fault of this.#faults) {
+      if (fault.atUs !== undefined) fault.atUs -= startUs;
+    }
+    for (const fault of this.#nemesis.faults) {
+      fault.fromUs -= startUs;
+      fault.untilUs -= startUs;
+    }
+  }
+
+  #dumpStacks(nodes: readonly string[]): Promise<void> {
+    this.#time.stop();
+    return this.#processes.dumpStacks(this.#options.skipsStacks ? [] : nodes);
+  }
+
+  async #stop(): Promise<void> {
+    this.#stopped.abort();
+    this.#watch?.end();
+    this.#time.stop();
+    await this.#processes.stop();
+  }
+}

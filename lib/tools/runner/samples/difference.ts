@@ -1,0 +1,32 @@
+/** Compares lines as JSON values if both are JSON, and otherwise as text. */
+import { canonical } from "../../../util/canonical.ts";
+import { bigintOf, parseExact } from "../../../util/exact_json.ts";
+import { orElse } from "../../../util/or_else.ts";
+
+/** The first line of an output that differs. JSON has sorted keys, and no spaces. */
+export interface Difference {
+  /** It counts from 1. */
+  line: number;
+  /** It is missing if the output has too many lines. */
+  expected: string | undefined;
+  /** It is missing if the output has too few lines. */
+  found: string | undefined;
+}
+
+export function firstDifference(
+  expectedLines: readonly string[],
+  foundLines: readonly string[],
+): Difference | undefined {
+  for (let i = 0; i < Math.max(expectedLines.length, foundLines.length); i++) {
+    const texts = [expectedLines[i]?.trimEnd(), foundLines[i]?.trimEnd()];
+    const values = texts.map(canonicalJson);
+    const [expected, found] = values.includes(undefined) ? texts : values;
+    if (expected !== found) return { line: i + 1, expected, found };
+  }
+  return undefined;
+}
+
+/** Large integers keep all their digits, and 1.0 becomes 1. */
+function canonicalJson(text = ""): string | undefined {
+  return orElse(() => canonical(parseExact(text, bigintOf)), undefined);
+}

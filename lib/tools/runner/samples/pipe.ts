@@ -1,0 +1,95 @@
+/** Pipes a sample into a new process, as `program < input` does, and collects its output. */
+import type { Sample } from "../../../testing/maelstrom/test_workload.ts";
+import { IN_REAL_TIME } from "../../process/guest.ts";
+import {
+  type Machine,
+  MachineError,
+  type ProcessExit,
+  type ProcessOptions,
+} from "../../process/machine.ts";
+import { deferred } from "../../../util/deferred.ts";
+import { onAbort } from "../../../util/on_abort.ts";
+
+/** A program that prints this many more lines than expected is ended, as it may never stop. */
+const MAX_EXTRA_LINES = 100;
+
+export interface Output {
+  lines: string[];
+  /** The last lines of stderr. */
+  log: readonly string[];
+  /** It is missing if Gyre has ended the process. */
+  exit?: ProcessExit;
+  /** The duration on the machine's clock. */
+  ms: number;
+  /** The action that virtual time could not simulate. */
+  unsupported?: string;
+}
+
+export interface Piping extends Sample, Pick<ProcessOptions, "favoursMain"> {
+  /** Whether stdin stays open. The run then ends at the expected number of lines. */
+  staysOpen?: boolean;
+}
+
+/** @throws {Error} The program can't be started, or the signal has aborted. */
+export async function pipeSample(
+  { input, expected, timeoutMs, staysOpen, favoursMain }: Piping,
+  program: Pick<
+    ProcessOptions,
+    "file" | "args" | "env" | "logFile" | "isStalled"
+  >,
+  machine: Machine,
+  signal: AbortSignal,
+): Promise<Output> {
+  signal.throwIfAborted();
+  const { time } = machine;
+  const startUs = time.nowUs();
+  const maxLines = expected.length + (staysOpen ? 0 : MAX_EXTRA_LINES);
+  const lines: string[] = [];
+  const ended = deferred<Pick<Output, "exit" | "unsupported">>();
+  const end = () => ended.resolve({});
+  const onLine = (line: string) => {
+    if (lines.length < maxLines) lines.push(line);
+    if (lines.length === maxLines) end();
+  };
+  const process = await machine.start({
+    ...program,
+    isPiped: !staysOpen,
+    favoursMain,
+    onLine,
+    onLongLine: onLine,
+    onLoop: end,
+    onUnsupported: (unsupported) => ended.resolve({ unsupported }),
+    onExit: (exit) => ended.resolve({ exit }),
+  }).catch((error) => {
+    throw new MachineError(
+      `${program.file} can't be started: ${error.message}`,
+    );
+  });
+  for (const line of input) process.send(line);
+  if (!staysOpen) process.endInput();
+  const cancelTimeout = time.schedule(time.nowUs() + timeoutMs * 1000, end);
+  const stopListening = onAbort(signal, end);
+  const ending = await ended.promise;
+  const { needed } = process;
+  const output = {
+    ...needed && lines.length < expected.length && {
+      unsupported:
+        `needs ${needed.name}, which virtual time doesn't have. ${IN_REAL_TIME}`,
+    },
+    ...ending,
+    lines: lines.length === maxLines
+      ? lines
+      : withoutBlankEnd([...lines, process.unfinished]),
+    log: [...process.log],
+    ms: (time.nowUs() - startUs) / 1000,
+  };
+  cancelTimeout();
+  stopListening();
+  await process.stop();
+  signal.throwIfAborted();
+  return output;
+}
+
+export function withoutBlankEnd(lines: readonly string[]): string[] {
+  return lines.slice(0, lines.findLastIndex((line) => line.trim() !== "") + 1);
+}

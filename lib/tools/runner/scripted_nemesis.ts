@@ -1,0 +1,140 @@
+/** Causes the faults of a script. */
+import type { ClockFault } from "../process/machine.ts";
+import { Network } from "../../testing/sim/cluster/network.ts";
+import type { Fault } from "../../testing/trace/fault.ts";
+import type { Random } from "../../util/random.ts";
+import type { Scheduler } from "../../util/scheduler.ts";
+import type { CausedFault, NemesisTarget } from "./nemesis.ts";
+import type { TestOptions } from "./options.ts";
+
+/** Slow links and reordering multiply the latency, but at least this time, in ms. */
+const MIN_LATENCY_MS = 5;
+/** The highest latency of a slow link, in µs. */
+const MAX_SLOW_US = 1_000_000;
+
+/** The cluster, with the parts that only scripts disturb. */
+export interface ScriptTarget extends NemesisTarget {
+  setClock(node: string, fault: ClockFault): void;
+}
+
+/** Begins and ends each fault at its time. */
+export class ScriptedNemesis {
+  /** All faults so far. */
+  readonly faults: CausedFault[] = [];
+  readonly #script: readonly Fault[];
+  readonly #time: Scheduler;
+  readonly #target: ScriptTarget;
+  readonly #network: Network;
+  readonly #latencyUs: number;
+  readonly #active = new Map<Fault, CausedFault>();
+  /** The nodes that have crashed, and have not answered `init` since. */
+  readonly #down = new Set<string>();
+  readonly #restarts: Promise<void>[] = [];
+  #isOver = false;
+
+  constructor(
+    { script, latency }: TestOptions,
+    time: Scheduler,
+    random: Random,
+    target: ScriptTarget,
+  ) {
+    const meanMs = Math.max(MIN_LATENCY_MS, Math.round(latency.meanMs));
+    this.#script = script!.faults;
+    this.#time = time;
+    this.#target = target;
+    this.#latencyUs = meanMs * 1000;
+    this.#network = new Network(random, {
+      latency: { distribution: "constant", meanMs },
+    });
+  }
+
+  /** Causes faults until {@linkcode ScriptedNemesis.stop} is called. */
+  start(): void {
+    const startUs = this.#time.nowUs();
+    const at = (ms: number, fn: () => void) =>
+      this.#time.schedule(startUs + Math.round(ms * 1000), fn);
+    for (const fault of this.#script) {
+      at(fault.at, () => this.#begin(fault));
+      at(fault.until, () => this.#end(fault));
+    }
+  }
+
+  /** Ends all faults, and resolves when all nodes run. */
+  async stop(): Promise<void> {
+    this.#isOver = true;
+    this.heal();
+    await Promise.all(this.#restarts);
+  }
+
+  /** Ends all faults. */
+  heal(): void {
+    for (const fault of this.#active.keys()) this.#end(fault);
+  }
+
+  /** Returns the extra delay of each copy of a message that arrives, in µs. */
+  delaysUs(src: string, dest: string): number[] {
+    const network = this.#network;
+    const copies = network.loses() ? 0 : network.doubles() ? 2 : 1;
+    return Array.from(
+      { length: copies },
+      () => network.latencyUs(src, dest, false, MAX_SLOW_US) - this.#latencyUs,
+    );
+  }
+
+  #begin(fault: Fault): void {
+    const nodes = "node" in fault ? [fault.node] : [];
+    // A node that is killed or paused while it starts would fail its `init`.
+    if (this.#isOver || nodes.some((node) => this.#down.has(node))) return;
+    const caused: CausedFault = {
+      kind: fault.kind === "crash" ? "kill" : fault.kind,
+      fromUs: this.#time.nowUs(),
+      untilUs: Infinity,
+      nodes,
+      drops: fault.kind === "partition" ? fault.drops! : {},
+      scripted: fault,
+    };
+    this.faults.push(caused);
+    this.#active.set(fault, caused);
+    if (fault.kind === "partition") this.#target.partition(caused.drops);
+    else if (fault.kind === "pause") this.#target.pause(fault.node);
+    else if (fault.kind === "crash") {
+      this.#down.add(fault.node);
+      this.#target.kill(fault.node);
+    } else if ("node" in fault) this.#setClock(fault.node);
+    else this.#network.begin(fault);
+  }
+
+  #end(fault: Fault): void {
+    const caused = this.#active.get(fault);
+    if (caused === undefined) return;
+    this.#active.delete(fault);
+    caused.untilUs = this.#time.nowUs();
+    if (fault.kind === "partition") this.#target.partition({});
+    else if (fault.kind === "pause") {
+      const isHeld = [...this.#active.values()].some(({ kind, nodes }) =>
+        kind === "pause" && nodes[0] === fault.node
+      );
+      if (!isHeld) this.#target.resume(fault.node);
+    } else if (fault.kind === "crash") {
+      this.#restarts.push(this.#restart(fault.node));
+    } else if ("node" in fault) this.#setClock(fault.node);
+    else this.#network.end(fault);
+  }
+
+  async #restart(node: string): Promise<void> {
+    await this.#target.restart(node);
+    this.#down.delete(node);
+    this.#setClock(node);
+  }
+
+  /** Sets a node's clocks according to the active faults. */
+  #setClock(node: string): void {
+    const clock: ClockFault = { rate: 1, offsetMs: 0 };
+    for (const fault of this.#active.keys()) {
+      if (!("node" in fault) || fault.node !== node) continue;
+      if (fault.kind === "drift") clock.rate = fault.rate;
+      if (fault.kind === "wall-clock") clock.offsetMs += fault.byMs;
+    }
+    this.#target.setClock(node, clock);
+  }
+}

@@ -1,0 +1,114 @@
+/** The steps before a test's first operation: starts, `init`, and the workload's own request, such as `topology`. */
+import {
+  malformed,
+  type ReplySchema,
+} from "../../testing/maelstrom/reply_schema.ts";
+import type { SendBody } from "../../core/node/node.ts";
+import type { TestTime } from "../process/machine.ts";
+import type { Body } from "../../core/rpc/message.ts";
+import { ErrorCode } from "../../util/errors.ts";
+import type { Random } from "../../util/random.ts";
+import type { Scheduler } from "../../util/scheduler.ts";
+import type { TestNetwork } from "./network.ts";
+
+/** Maelstrom's time limits, in ms. */
+export const INIT_MS = 10_000;
+const REQUEST_MS = 5000;
+/** The `msg_id` of a client's first request. */
+const MSG_ID = 1;
+/** The time for each node in each step of a start, in ms. Maelstrom takes 50 to 320 ms to start 25 processes. */
+const STEP_MS = 10;
+/** The maximum duration of a step, in ms. */
+const MAX_STEP_MS = 500;
+
+/** A node has failed a request of the set-up. */
+export class SetUpFailure extends Error {
+  /** The node, if it has not replied. */
+  readonly silent: string | undefined;
+
+  constructor(message: string, silent?: string) {
+    super(message);
+    this.silent = silent;
+  }
+}
+
+/**
+ * Starts all processes, and then sends `init` to all. As in Maelstrom, each node has its
+ * own time in both steps. Otherwise the nodes' tickers would be in step, which changes
+ * the latencies of gossip.
+ */
+export async function startNodes(
+  nodeIds: readonly string[],
+  time: TestTime,
+  random: Random,
+  steps: Record<"start" | "init", (node: string) => Promise<void>>,
+): Promise<void> {
+  const spreadMs = Math.min(STEP_MS * nodeIds.length, MAX_STEP_MS);
+  for (const step of [steps.start, steps.init]) {
+    await Promise.all(nodeIds.map(async (node) => {
+      await time.sleep(random.fraction() * spreadMs);
+      await step(node);
+    }));
+  }
+}
+
+/**
+ * Sends a request from a new client, and checks the reply. As in Maelstrom, the client
+ * of `init` is gone right after that, and any other stays.
+ *
+ * @param schema The reply's fields. Without it, the reply may have any.
+ * @throws {SetUpFailure} There is no correct reply in time.
+ */
+export async function askOnce(
+  network: TestNetwork,
+  time: Scheduler,
+  node: string,
+  request: SendBody,
+  schema?: ReplySchema,
+): Promise<void> {
+  const { type } = request;
+  const isInit = type === "init";
+  const timeoutMs = isInit ? INIT_MS : REQUEST_MS;
+  const reply = await new Promise<Body | undefined>((resolve) => {
+    time.schedule(time.nowUs() + timeoutMs * 1000, () => resolve(undefined));
+    network.whenIgnored(node).then(() => resolve(undefined));
+    const client: string = network.connect(({ body }) => {
+      if (body.in_reply_to !== MSG_ID) return;
+      if (isInit) network.disconnect(client, 'it had got its reply to "init"');
+      resolve(body);
+    });
+    const body = { ...request, msg_id: MSG_ID };
+    network.send({ src: client, dest: node, body });
+  });
+  if (reply === undefined) {
+    const limit = network.isIgnored(node)
+      ? ""
+      : ` within ${timeoutMs / 1000} s`;
+    throw new SetUpFailure(
+      `${node} has not replied to "${type}"${limit}`,
+      node,
+    );
+  }
+  const problem = problemWith(reply, type, schema);
+  if (problem === undefined) return;
+  throw new SetUpFailure(`${node} replied to "${type}" with ${problem}`);
+}
+
+function problemWith(
+  reply: Body,
+  type: string,
+  schema: ReplySchema | undefined,
+): string | undefined {
+  if (reply.type === "error") {
+    const advice = reply["code"] === ErrorCode.notSupported
+      ? ". This workload's nodes must reply to it, even if they don't need it"
+      : "";
+    const text = reply["text"] == null ? "" : `: ${reply["text"]}`;
+    return `error ${reply["code"] ?? "(no code)"}${text}${advice}`;
+  }
+  if (reply.type !== `${type}_ok`) {
+    return `"${reply.type}" instead of "${type}_ok"`;
+  }
+  const detail = schema && malformed(reply, schema);
+  return detail && `a malformed "${type}_ok": ${detail}`;
+}

@@ -1,0 +1,83 @@
+/** Collects the data races and the stacks that the nodes' runtimes print. */
+import type { HistoryEntry } from "../../../testing/checkers/history.ts";
+import type { Runtime } from "../../languages/runtime.ts";
+import { RUNTIMES } from "../../languages/runtimes.ts";
+import { type Race, raceKey, RaceReader } from "./races.ts";
+import { type Stacks, stacksIn } from "./stacks.ts";
+
+/** The largest number of lines of a node's stacks that are read. */
+const MAX_DUMP_LINES = 200_000;
+
+/** The evidence on the threads of a test's nodes. */
+export class ThreadEvidence {
+  /** The node that seems to be in an endless loop. */
+  looping: string | undefined;
+  /** The first race between each pair of places. */
+  readonly #races = new Map<string, Race>();
+  readonly #dumps = new Map<string, string[]>();
+
+  get races(): Race[] {
+    return [...this.#races.values()];
+  }
+
+  get stacks(): Stacks[] {
+    return [...this.#dumps]
+      .flatMap(([node, lines]) => stacksIn(node, lines) ?? []);
+  }
+
+  /**
+   * Follows the log of a new process.
+   *
+   * @param counts Whether the test still runs. A program that is being ended may race with its own clean-up.
+   * @returns Takes a line, and returns whether it belongs to a report or to stacks.
+   */
+  follow(node: string, counts: () => boolean): (line: string) => boolean {
+    const reader = new RaceReader((race) => {
+      const key = raceKey(race);
+      if (!counts() || this.#races.has(key)) return;
+      this.#races.set(key, { node, ...race });
+    });
+    return (line) => {
+      if (reporterOfDeadlock(line) && counts()) this.expectStacks(node);
+      const dump = this.#dumps.get(node);
+      if (dump === undefined) return reader.read(line);
+      // A loop may log many lines before the first stack.
+      if (dump.length === MAX_DUMP_LINES - 1 && !stacksIn(node, dump)) {
+        dump.length = 0;
+      }
+      if (dump.length < MAX_DUMP_LINES) dump.push(line);
+      return true;
+    };
+  }
+
+  /** Takes the rest of a node's log for its stacks. */
+  expectStacks(node: string): void {
+    if (!this.#dumps.has(node)) this.#dumps.set(node, []);
+  }
+
+  /** Returns the runtime that has ended a node because none of its threads could run, if any. */
+  deadlockOf(node: string): Runtime | undefined {
+    return reporterOfDeadlock(this.#dumps.get(node)?.[0] ?? "");
+  }
+}
+
+function reporterOfDeadlock(line: string): Runtime | undefined {
+  return RUNTIMES.find(({ stacks }) => stacks?.deadlock === line);
+}
+
+/**
+ * Returns the nodes that may be stuck: those that did not answer their last request.
+ *
+ * @param countsAll Whether any request without a reply counts.
+ */
+export function silentNodes(
+  history: readonly HistoryEntry[],
+  countsAll: boolean,
+): string[] {
+  const silent = new Set<string>();
+  for (const { node, unanswered } of history) {
+    if (unanswered) silent.add(node);
+    else if (!countsAll) silent.delete(node);
+  }
+  return [...silent];
+}

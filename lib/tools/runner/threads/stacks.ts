@@ -1,0 +1,45 @@
+/** Finds the blocked threads in the stacks that a runtime has printed. */
+import type { Frame, Wait } from "../../languages/runtime.ts";
+import { all } from "../../languages/runtimes.ts";
+
+/** The stacks of a node. */
+export interface Stacks {
+  node: string;
+  /** The runtime's word for a thread. */
+  unit: string;
+  waits: readonly Wait[];
+  /** The frames of the user's code in each thread that has any, innermost first. */
+  threads: readonly (readonly Frame[])[];
+  /** The same for the threads that were not waiting, if the runtime can tell. */
+  running?: Stacks["threads"] | undefined;
+  /** The same for the threads that were waiting for another one, if the runtime can tell. */
+  parked?: Stacks["threads"] | undefined;
+  /** Whether further threads are missing in the dump. */
+  isPartial: boolean;
+}
+
+/** Reads a runtime's dump. Returns `undefined` if the lines have none. */
+export function stacksIn(
+  node: string,
+  lines: readonly string[],
+): Stacks | undefined {
+  const format = all("stacks")
+    .find(({ heading }) => lines.some((line) => heading.test(line)));
+  if (format === undefined) return undefined;
+  const { unit, heading, framesOf, waitOf, isPartial, deadlock } = format;
+  const starts = lines.flatMap((line, i) => heading.test(line) ? i : []);
+  const parts = starts.map((start, i) => lines.slice(start, starts[i + 1]));
+  const isDeadlocked = lines.some((line) => line === deadlock);
+  const ownFrames = (threads: string[][]) =>
+    threads.map((part) => framesOf(part).filter(({ isOwn }) => isOwn))
+      .filter(({ length }) => length > 0);
+  return {
+    node,
+    unit,
+    waits: parts.flatMap((part) => waitOf(part, isDeadlocked) ?? []),
+    threads: ownFrames(parts),
+    running: format.running && ownFrames(format.running(parts)),
+    parked: format.isParked && ownFrames(parts.filter(format.isParked)),
+    isPartial: isPartial?.(lines) ?? false,
+  };
+}

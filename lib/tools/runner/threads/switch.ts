@@ -1,0 +1,16 @@
+/** The result of the experiments on a failure that needs a thread switch. */
+import type { LockWait } from "../../process/lock_experiment.ts";
+import type { Place } from "../../languages/shared/place.ts";
+
+export interface ThreadSwitch {
+  /** The runtime's word for a thread. */
+  unit: string;
+  /** It is missing if no single place has sufficed. */
+  place?: {
+    node: string;
+    /** The user's calls that lead to the lock, innermost first. A program without symbols has none. */
+    frames: readonly Place[];
+    /** The periods in which a thread waited there. */
+    waits: readonly Omit<LockWait, "node">[];
+  };
+}

@@ -1,0 +1,89 @@
+/** A test's messages and faults in the format of a simulation's trace. */
+import type { RunFacts } from "../../testing/explain/messages/links.ts";
+import { labelOf } from "../../testing/explain/messages/message.ts";
+import { MessageTable } from "../../testing/explain/messages/table.ts";
+import type { TracedBody, TraceEvent } from "../../testing/trace/event.ts";
+import type { Fault } from "../../testing/trace/fault.ts";
+import { bigintOf, parseExact, stringifyExact } from "../../util/exact_json.ts";
+import type { CausedFault } from "./nemesis.ts";
+import type { SentMessage } from "./network.ts";
+
+/** The parts of a result that its table is made from. */
+export interface TabledRun extends RunFacts {
+  messages: readonly SentMessage[];
+  setUp?: readonly SentMessage[];
+  causedFaults?: readonly CausedFault[];
+  pipeEvents?: readonly TraceEvent[];
+}
+
+const tables = new WeakMap<TabledRun, MessageTable>();
+
+/** Returns the table of a finished run. It numbers the messages as `messages.jsonl` does. */
+export function tableOf(run: TabledRun): MessageTable {
+  if (!tables.has(run)) {
+    const { setUp = [], messages, causedFaults = [], pipeEvents = [] } = run;
+    const events = eventsOf(setUp.concat(messages), causedFaults);
+    tables.set(run, new MessageTable(events.concat(pipeEvents), run));
+  }
+  return tables.get(run)!;
+}
+
+/** Returns the body of a message. Callers must not change it. */
+export function bodyOf({ body, line }: SentMessage): TracedBody {
+  return body ?? (parseExact(line, bigintOf) as { body: TracedBody }).body;
+}
+
+/** Returns the events of a trace, in order. It ends with the last message. */
+export function eventsOf(
+  messages: readonly SentMessage[],
+  faults: readonly CausedFault[],
+): TraceEvent[] {
+  const events: TraceEvent[] = [];
+  messages.forEach((message, m) => {
+    const { sentUs, arrivedUs, againUs, lost, src, dest } = message;
+    const t = sentUs / 1000;
+    events.push({ t, e: "send", m, src, dest, body: bodyOf(message) });
+    if (lost !== undefined) events.push({ t, e: "lost", m, why: lost });
+    for (const us of [arrivedUs, againUs]) {
+      if (us !== undefined) events.push({ t: us / 1000, e: "recv", m });
+    }
+  });
+  const last = events.reduce((last, { t }) => Math.max(last, t), 0);
+  plainFaults(faults).filter(({ at }) => at <= last).forEach(
+    ({ at, until, ...what }, fault) => {
+      events.push({ t: at, e: "fault", fault, ...what });
+      events.push({ t: until, e: "heal", fault });
+    },
+  );
+  return events.sort((a, b) => a.t - b.t);
+}
+
+/** Returns faults in the simulator's terms, with the times at which they happened. */
+export function plainFaults(faults: readonly CausedFault[]): Fault[] {
+  return faults.flatMap(({ kind, fromUs, untilUs, nodes, drops, scripted }) => {
+    const each = kind === "partition"
+      ? [{ kind, shape: "links", drops }]
+      : scripted
+      ? [scripted]
+      : nodes.map((node) => ({ kind: kind === "kill" ? "crash" : kind, node }));
+    const times = { at: fromUs / 1000, until: untilUs / 1000 };
+    return each.map((fields) => ({ ...fields, ...times }) as Fault);
+  });
+}
+
+/** Returns the same events as lines, for the player. */
+export function traceOf(
+  messages: readonly SentMessage[],
+  faults: readonly CausedFault[],
+): string[] {
+  // JSON has no time for the end of a fault that never ended.
+  return eventsOf(messages, faults).filter(({ t }) => t < Infinity).map((
+    event,
+  ) =>
+    stringifyExact(
+      event.body && typeof event.body.type !== "string"
+        ? { ...event, body: { ...event.body, type: labelOf(event.body) } }
+        : event,
+    )
+  );
+}

@@ -1,0 +1,57 @@
+/** Finds the requests without a reply that no fault explains. */
+import type { HistoryEntry } from "../../testing/checkers/history.ts";
+import { groupBy } from "../../util/group_by.ts";
+import { disruptionsOf, type FaultRecord } from "./disruptions.ts";
+import { isNeverAnswered } from "./resend.ts";
+
+/** A fault explains a missing reply if it is this close to the request, in ms. An election takes a few seconds. */
+const NEAR_MS = 5000;
+
+/** Requests of one type that one node never answered. */
+export interface Unanswered {
+  /** The requests, in order. */
+  entries: HistoryEntry[];
+  /** Whether they are the node's last ones of that type, and it answered none when it got them again. */
+  isStuck: boolean;
+  /** Whether each of them was close to a fault, or came before the node was ready. */
+  isExcused: boolean;
+}
+
+/** The part of a test's result that shows which requests were answered. */
+export interface ReplyRecord extends FaultRecord {
+  history: readonly HistoryEntry[];
+  answeredAgain?: readonly number[] | undefined;
+}
+
+/** Groups the requests that never got a reply, except for final ones. Stuck nodes come first, then the earliest request. */
+export function unansweredOf(run: ReplyRecord): Unanswered[] {
+  const { history, answeredAgain = [] } = run;
+  if (!history.some(isNeverAnswered)) return [];
+  const disruptions = disruptionsOf(run);
+  const isCalm = ({ invokedAt: ms }: HistoryEntry) =>
+    disruptions.every(({ fromMs, untilMs }) =>
+      ms < fromMs - NEAR_MS || ms > untilMs + NEAR_MS
+    );
+  const groups = groupBy(history, ({ node, f }) => `${node} ${f}`);
+  return [...groups.values()].flatMap((group): Unanswered[] => {
+    const lastAnswered = group.findLastIndex((one) =>
+      !isNeverAnswered(one) || answeredAgain.includes(one.index)
+    );
+    const stuck = group.slice(lastAnswered + 1);
+    // A node may drop requests while it starts, for example until it knows a leader.
+    const readyMs = history.find(({ node, status }) =>
+      node === group[0]!.node && status === "ok"
+    )?.completedAt ?? Infinity;
+    const dropped = group.slice(0, lastAnswered + 1).filter((one) =>
+      isNeverAnswered(one) && one.invokedAt >= readyMs && isCalm(one)
+    );
+    return [
+      { entries: stuck, isStuck: true, isExcused: !stuck.some(isCalm) },
+      { entries: dropped, isStuck: false, isExcused: false },
+    ];
+  }).filter(({ entries: [first] }) => first !== undefined && !first.final)
+    .sort((a, b) =>
+      Number(b.isStuck) - Number(a.isStuck) ||
+      a.entries[0]!.index - b.entries[0]!.index
+    );
+}

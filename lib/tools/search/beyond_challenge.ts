@@ -1,0 +1,201 @@
+/** Tries seeds within the limits of a challenge, after a failure beyond them. */
+import type { HistoryEntry } from "../../testing/checkers/history.ts";
+import { CLIENT_TIMEOUT_MS } from "../../core/node/options.ts";
+import type { ChosenChallenge } from "../diagnosis/analysis/summary.ts";
+import { listed } from "../../util/listed.ts";
+import { plural } from "../../util/plural.ts";
+import type { Engine, Played } from "./engine.ts";
+import { failureKind, hasOnlyRaces } from "./judge.ts";
+import { Seeds } from "./seeds.ts";
+
+/** The limits of the search that stays within the challenge. */
+const SEEDS = 60;
+const MAX_MS = 10_000;
+/** A seed that has started may take until this time, in ms. */
+const END_MS = 15_000;
+/** The flag that leaves out the faults that no challenge has. */
+const PARTITIONS = { faults: "partition" };
+
+/** The challenge of a search. */
+export interface SearchedChallenge extends ChosenChallenge {
+  clientsPerNode: number;
+  /** The kinds of faults that the user has added. */
+  addedFaults: readonly string[];
+}
+
+/** The differences between a failing run and the challenges. */
+export interface Beyond {
+  /** The words after "Seed 1 fails". */
+  condition?: string;
+  /** The lines between the verdict and its cause. */
+  opening?: readonly string[];
+  /** The lines at the end. */
+  remarks?: readonly string[];
+}
+
+/** The parts of a search that a comparison needs. */
+export interface ComparisonContext {
+  engine: Engine;
+  /** The number of runs that the engine plays at once. */
+  width: number;
+  /** Returns the user's command with other values for some flags, and without those for a single seed. */
+  searchWith(flags: Record<string, string | undefined>): string;
+}
+
+/**
+ * Says so if a run has more clients or faults than its challenge, and runs
+ * without them break no check. It only states what was tried, because a rare failure may
+ * still happen within the challenge.
+ */
+export async function beyondChallenge(
+  run: Played,
+  { id, changed, clientsPerNode, addedFaults }: SearchedChallenge,
+  context: ComparisonContext,
+): Promise<Beyond> {
+  if (changed.length > 0) {
+    const flags = listed(changed.map((name) => `--${name}`));
+    return {
+      remarks: [`This run differs from the official challenge in ${flags}.`],
+    };
+  }
+  if (hasOnlyRaces(run.result)) return {};
+  const clients = mostAtOnce(run);
+  const faults = addedFaults.filter((kind) =>
+    run.result.causedFaults.some(({ scripted }) => scripted?.kind === kind)
+  );
+  const isCrowded = clients > clientsPerNode;
+  if (!isCrowded && faults.length === 0) return {};
+  const { passes } = await searchWithin(run, 1, context);
+  if (passes === undefined) return {};
+  const extra = isCrowded ? [`${clients} clients on one node`] : [];
+  const has = isCrowded ? [`${plural(clientsPerNode, "client")} per node`] : [];
+  const text = `This run has ${
+    listed([...extra, ...faults.map((kind) => `the fault ${kind}`)])
+  }. Challenge ${id} has ${
+    listed([...has, ...faults.map((kind) => `no ${kind}`)])
+  }, and ${passes} that way.`;
+  if (faults.length === 0) return { remarks: [text] };
+  const command = context.searchWith({ faults: undefined });
+  return { opening: [text, `To search without added faults: ${command}`] };
+}
+
+/**
+ * Compares a run whose seed chose among all faults with runs that have only
+ * partitions. Returns `undefined` if that proves nothing.
+ */
+export async function beyondPartitions(
+  run: Played,
+  context: ComparisonContext,
+): Promise<Beyond | undefined> {
+  const kinds = otherFaultsOf(run);
+  if (kinds.length === 0) return undefined;
+  const { passes, failing } = await searchWithin(run, run.seed, context);
+  if (failing !== undefined) {
+    const command = context.searchWith({ ...PARTITIONS, seed: `${failing}` });
+    return {
+      remarks: [`The node also fails with only partitions: ${command}`],
+    };
+  }
+  if (passes === undefined) return undefined;
+  if (!await needsOtherFaults(run, context.engine)) return undefined;
+  const faults = kinds.length === 1 ? "a fault" : "faults";
+  return {
+    condition: ` under ${faults} that Maelstrom's challenges don't have (${
+      kinds.join(", ")
+    })`,
+    opening: [
+      `With only partitions, ${passes}: ${context.searchWith(PARTITIONS)}`,
+    ],
+  };
+}
+
+/** Returns a way to leave out the faults of a run that no challenge has. It plays no further run. */
+export function partitionsHint(
+  run: Played,
+  { searchWith }: ComparisonContext,
+): string[] {
+  if (otherFaultsOf(run).length === 0) return [];
+  return [
+    `Seeds choose among all kinds of faults. Maelstrom's challenges have only partitions: ${
+      searchWith(PARTITIONS)
+    }`,
+  ];
+}
+
+/** Returns the kinds of a run's faults, except for partitions. */
+function otherFaultsOf({ result }: Played): string[] {
+  const kinds = new Set(result.causedFaults.map(({ kind }) => kind));
+  return [...kinds].filter((kind) => kind !== "partition");
+}
+
+/** Whether a run no longer fails if only its partitions are left. Shrinking may have ended before it tried that. */
+async function needsOtherFaults(
+  { seed, cut, demands, result: { causedFaults } }: Played,
+  engine: Engine,
+): Promise<boolean> {
+  const faults = (cut.faults ?? [...causedFaults.keys()])
+    .filter((_, i) => causedFaults[i]?.kind === "partition");
+  const { result } = await engine.play({
+    seed,
+    cut: { ...cut, faults },
+    demands,
+  });
+  return failureKind(result) === undefined && result.failure === undefined;
+}
+
+/**
+ * Plays seeds within the challenge. Returns their description if none broke a
+ * check, a seed that failed, or neither if one had no verdict or took too long.
+ */
+async function searchWithin(
+  { demands }: Played,
+  firstSeed: number,
+  { engine, width }: ComparisonContext,
+): Promise<{ passes?: string; failing?: number }> {
+  if (!engine.withinChallenge) return {};
+  const limits = { firstSeed, seeds: SEEDS, maxMs: MAX_MS, playsAll: false };
+  const plan = { ...limits, demands, cut: undefined };
+  const seeds = new Seeds(plan, engine.withinChallenge());
+  const timeout = AbortSignal.timeout(END_MS);
+  const found = await seeds.run(width, () => {}, timeout);
+  const { passed, failed, onlyRaced } = seeds;
+  if (failed.length > onlyRaced) {
+    return found && failureKind(found.result) ? { failing: found.seed } : {};
+  }
+  if (timeout.aborted) return {};
+  const passes = onlyRaced > 0
+    ? `${onlyRaced} of ${plural(passed + onlyRaced, "seed")} had a data race`
+    : `${plural(passed, "seed")} passed`;
+  return { passes };
+}
+
+/** Returns a line if a run has more clients than its challenge. It plays no further run. */
+export function crowdLines(
+  run: Played,
+  { clientsPerNode }: SearchedChallenge,
+): string[] {
+  if (run.result.faults.length > 0 || hasOnlyRaces(run.result)) return [];
+  const clients = mostAtOnce(run);
+  if (clients <= clientsPerNode) return [];
+  return [
+    `Here, a node serves up to ${clients} clients at once. In the test, it serves ${clientsPerNode}.`,
+  ];
+}
+
+/** Returns the largest number of clients that wait for one node at the same time. */
+function mostAtOnce(
+  { result, options: { concurrency, nodeIds } }: Played,
+): number {
+  const entries = result.history.filter(({ final }) => !final);
+  const waitsAt = (ms: number, { invokedAt, completedAt }: HistoryEntry) =>
+    invokedAt <= ms &&
+    ms < Math.min(completedAt, invokedAt + CLIENT_TIMEOUT_MS - 1);
+  const open = entries.reduce((most, { node, invokedAt }) =>
+    Math.max(
+      most,
+      entries.filter((one) => one.node === node && waitsAt(invokedAt, one))
+        .length,
+    ), 0);
+  // An operation with an unknown outcome stays open, although its client goes on.
+  return Math.min(open, Math.ceil(concurrency / nodeIds.length));
+}

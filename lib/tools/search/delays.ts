@@ -1,0 +1,88 @@
+/** Decides whether a busy machine could be the reason why a run in real time did not pass. */
+import type { FindingKind } from "../../testing/checkers/facts.ts";
+import type { HistoryEntry } from "../../testing/checkers/history.ts";
+import { nodeErrorOf } from "../diagnosis/analysis/node_error.ts";
+import { problemsOf } from "../diagnosis/analysis/problems.ts";
+import { caseOf } from "../diagnosis/case.ts";
+import { ALL_RULES } from "../../testing/explain/causes/programs.ts";
+import { disruptionsOf } from "../runner/disruptions.ts";
+import type { TestOptions } from "../runner/options.ts";
+import type { TestResult } from "../runner/result.ts";
+import { ErrorCode } from "../../util/errors.ts";
+
+/** Gyre's timers show a busy machine if one is this late, in ms. Nodes rarely have shorter timeouts. */
+const LATE_TIMER_MS = 100;
+/** A request shows a delay if it takes this long, in ms. */
+const SLOW_REQUEST_MS = 1000;
+/** A node that answers all its requests also gets to repeat a message within this time, in ms. */
+const AMPLE_RECOVERY_MS = 10_000;
+
+/** The kinds of problems that no delay excuses, and the check for polls that skip a message. */
+const PROBLEMS: readonly (FindingKind | "skipped")[] = [
+  "skipped",
+  "wrong-order",
+  "data-race",
+  "duplicate",
+  "unsent-value",
+  "dirty-read",
+  "lost-update",
+  "cycle",
+  "not-linearizable",
+  "malformed-result",
+  "malformed-reply",
+];
+
+/** Whether a run has evidence of a delay, and none of a mistake that is independent of delays. */
+export function mayBeDelay(
+  result: TestResult,
+  options: Pick<TestOptions, "recoveryMs">,
+): boolean {
+  return showsDelay(result) && !provesMistake(result, options);
+}
+
+function showsDelay(result: TestResult): boolean {
+  const { longestLagMs = 0, history, findings } = result;
+  if (longestLagMs >= LATE_TIMER_MS) return true;
+  // The node's own error explains its missing replies, and a fault explains those during it.
+  if (nodeErrorOf(result)) return false;
+  const disruptions = disruptionsOf(result);
+  const isDisrupted = ({ invokedAt: ms }: HistoryEntry) =>
+    disruptions.some(({ fromMs, untilMs }) =>
+      ms + SLOW_REQUEST_MS > fromMs && ms < untilMs
+    );
+  return findings.some(({ kind }) => kind === "no-set-up") ||
+    history.some((entry) => isSlow(entry) && !isDisrupted(entry));
+}
+
+function isSlow(
+  { unanswered, code, invokedAt, completedAt }: HistoryEntry,
+): boolean {
+  return unanswered !== undefined || code === ErrorCode.timeout ||
+    completedAt < Infinity && completedAt - invokedAt >= SLOW_REQUEST_MS;
+}
+
+function provesMistake(
+  result: TestResult,
+  { recoveryMs }: Pick<TestOptions, "recoveryMs">,
+): boolean {
+  const { outcome, hints, faults, history } = result;
+  // A valid run fails only with --strict, for its hints. Its causes are hints, too.
+  const isValid = outcome === "valid";
+  const hadTime = recoveryMs >= AMPLE_RECOVERY_MS &&
+    !history.some(({ unanswered }) => unanswered);
+  const problems = [...isValid ? hints : problemsOf(result), ...faults];
+  return faults.some((one) =>
+    one.kind === "invalid-output" && !one.goneClient
+  ) ||
+    problems.some((one) =>
+      PROBLEMS.some((name) =>
+        name === one.kind || "check" in one && name === one.check
+      )
+    ) ||
+    caseOf(result).causes.some(({ kind, isUnrelated }) =>
+      isValid
+        ? kind !== "late-input" && kind !== "storm"
+        : !isUnrelated && ALL_RULES[kind].proves === "always" ||
+          hadTime && ALL_RULES[kind].proves === "after-recovery"
+    );
+}

@@ -1,0 +1,116 @@
+/** Judges short runs. Some of Maelstrom's checks need a long one, and some bugs need a long one to fail them. */
+import { problem } from "../../testing/checkers/finding.ts";
+import type { Finding, HistoryEntry } from "../../testing/checkers/history.ts";
+import { provenCause } from "../diagnosis/case.ts";
+import { raceText } from "../diagnosis/words/thread_lines.ts";
+import type { TestResult } from "../runner/result.ts";
+
+/** The demands on a short run, besides the workload's checks. */
+export interface Demands {
+  /** Whether the checks that are stricter than Maelstrom's count. */
+  strict: boolean;
+  /** A type of request that must succeed at least once. */
+  mustSucceed?: string | undefined;
+  /** Whether only data races count. */
+  onlyRaces?: boolean;
+}
+
+/**
+ * Returns the result with the findings that hold for a run of any length. It is no
+ * failure if there was nothing to check, or no request of some type succeeded. It is
+ * one if a node has a data race, is stuck at the end, or prints a line that Maelstrom rejects.
+ */
+export function judged(result: TestResult, demands: Demands): TestResult {
+  if (demands.onlyRaces) {
+    const rest = { failure: undefined, faults: [], findings: [], history: [] };
+    const { history } = result;
+    return { ...judged({ ...result, ...rest }, { strict: false }), history };
+  }
+  if (result.failure !== undefined) return { ...result, isShort: true };
+  const isRejected = result.faults.some(({ kind }) =>
+    kind === "invalid-output"
+  );
+  // A node whose output is ignored only seems to be stuck.
+  const findings = judgedFindings(result, demands)
+    .filter(({ kind }) => !isRejected || kind !== "no-progress");
+  const fails = isRejected ||
+    findings.some(({ outcome }) => outcome === "fail");
+  const races = fails ? [] : dataRaces(result);
+  return {
+    ...result,
+    isShort: true,
+    outcome: fails || races.length > 0 ? "invalid" : "valid",
+    findings: [...races, ...findings],
+    hints: result.hints.filter((hint) => counts(hint, demands)),
+  };
+}
+
+/** Returns the findings of a history that hold for a run of any length. */
+export function judgedFindings(
+  result: Pick<TestResult, "history" | "findings" | "hints">,
+  demands: Demands,
+): Finding[] {
+  return [
+    ...stuckNodes(result.history),
+    ...result.findings,
+    ...demands.strict ? result.hints : [],
+  ].filter((finding) => counts(finding, demands));
+}
+
+function counts({ outcome, kind, type }: Finding, demands: Demands): boolean {
+  return kind === "none-succeeded"
+    ? type === demands.mustSucceed
+    : outcome !== "unknown";
+}
+
+/** Whether a judged run fails only because of a data race, which may be harmless. */
+export function hasOnlyRaces({ findings }: TestResult): boolean {
+  return findings[0]?.kind === "data-race";
+}
+
+/** Returns the first data race as a finding. */
+function dataRaces({ races = [] }: TestResult): Finding[] {
+  return races.slice(0, 1).map((race) => ({
+    check: "threads",
+    outcome: "fail",
+    kind: "data-race",
+    nodes: [race.node],
+    text: raceText(race),
+  }));
+}
+
+/** Finds the first final request without a reply. All faults had ended by then. */
+function stuckNodes(history: readonly HistoryEntry[]): Finding[] {
+  const stuck = history.find(({ final, unanswered }) => final && unanswered);
+  if (stuck === undefined) return [];
+  const { node, request } = stuck;
+  const text = `${node} is stuck: it did not answer its final "${
+    request!.type
+  }"`;
+  // The node's first unanswered request shows where it got stuck.
+  const first = history.find((one) => one.node === node && one.unanswered)!;
+  return [{
+    check: "progress",
+    outcome: "fail",
+    ...problem("no-progress", [...new Set([first, stuck])], text),
+  }];
+}
+
+/** Returns a key that failures of the same kind share; `undefined` if a judged run has none. */
+export function failureKind(result: TestResult): string | undefined {
+  const { outcome, findings, faults, history } = result;
+  if (outcome === "valid" || outcome === "unknown") return undefined;
+  const rejected = faults.find(({ kind }) => kind === "invalid-output");
+  if (rejected) return rejected.goneClient ? "overdue-reply" : "invalid-output";
+  const finding = findings.find(({ outcome }) => outcome === "fail");
+  if (finding) return `${finding.check}/${finding.kind}`;
+  return history.length === 0 ? "set-up" : "crash";
+}
+
+/** Whether a smaller run shows a cause. Any run does if there is none. */
+export function keepsCause(
+  result: TestResult,
+  cause: string | undefined,
+): boolean {
+  return cause === undefined || provenCause(result) === cause;
+}

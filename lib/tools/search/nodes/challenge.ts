@@ -1,0 +1,76 @@
+/** Plans simulations that ask what a challenge asks: its nodes, faults and checks. */
+import type {
+  Finding,
+  HistoryEntry,
+} from "../../../testing/checkers/history.ts";
+import type { Workload } from "../../../testing/maelstrom/workload.ts";
+import { createWorkload } from "../../../testing/maelstrom/workloads.ts";
+import { checkHistory, findHints } from "../../runner/conclusion.ts";
+import type { TestOptions } from "../../runner/options.ts";
+import {
+  type FaultKind,
+  Random,
+  type SimulationOptions,
+} from "../../../testing/sim/mod.ts";
+import { SCENARIOS } from "../../../testing/sim/scenarios/scenarios.ts";
+import { type Demands, judgedFindings } from "../judge.ts";
+
+/** The options of a challenge, after the user's changes. */
+export interface ChallengeChoices {
+  test: Omit<TestOptions, "seed">;
+  /** The seed chooses this, unless the user does. */
+  clientsPerNode: number | undefined;
+}
+
+/** The probability that a run has a certain kind of fault. */
+const FAULT_CHANCE = 0.6;
+
+/**
+ * Returns the options of a seed, except for the nodes' code.
+ *
+ * @param added The kinds of faults that the challenge doesn't have.
+ */
+export function challengeOptions(
+  { test, clientsPerNode }: ChallengeChoices,
+  seed: number,
+  added: readonly FaultKind[],
+  demands: Demands,
+): Omit<SimulationOptions, "setUp"> & { faults: FaultKind[] } {
+  const random = new Random(seed, "challenge");
+  const own = test.nemesis.map((kind) => kind === "kill" ? "crash" : kind);
+  const kinds = [...new Set([...own, ...added])];
+  const chosenClients = random.pick([1, 2, 4]);
+  // A simulated node takes no time, so without latency it would have no races.
+  const jitter = { distribution: "exponential", meanMs: 1 } as const;
+  // A share of failures means little in a short run, and a crashed node can't reply.
+  const isTotal = test.availability === 1 && !kinds.includes("crash");
+  const checked = { ...test, seed, availability: isTotal ? 1 : undefined };
+  return {
+    seed,
+    nodes: test.nodeIds.length,
+    clientsPerNode: clientsPerNode ?? chosenClients,
+    operations: random.pick([10, 20, 40, 120]),
+    burst: random.pick([1, 3, 8]),
+    // A fault lasts for up to 40 % of this time.
+    durationMs: random.pick([500, 3000, 4 * test.nemesisIntervalMs]),
+    quietMs: test.recoveryMs,
+    network: { latency: test.latency.meanMs > 0 ? test.latency : jitter },
+    topology: test.topology,
+    faults: kinds.filter(() => random.chance(FAULT_CHANCE)),
+    workload: workloadOf(checked, demands),
+  };
+}
+
+/** Returns the simulator's requests with Maelstrom's checks. Maelstrom probes no node. */
+function workloadOf(test: TestOptions, demands: Demands): Workload {
+  const { probe: _, checkStored: __, final, ...requests } =
+    SCENARIOS[test.workload]!.workload;
+  const hasFinal = createWorkload(test.workload, test).final !== undefined;
+  const check = (history: readonly HistoryEntry[]): Finding[] => {
+    const workload = createWorkload(test.workload, test);
+    const findings = checkHistory(workload, history, test.availability);
+    const hints = demands.strict ? findHints(workload, history) : [];
+    return judgedFindings({ history, findings, hints }, demands);
+  };
+  return { ...requests, ...hasFinal && final && { final }, check };
+}

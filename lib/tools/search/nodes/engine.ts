@@ -1,0 +1,253 @@
+/** The engine for `--node` and for Gyre's own nodes: an adapter for the simulator. */
+import { writeFileSync } from "node:fs";
+import type { ObservedRun } from "../../source_lines/observed_run.ts";
+import type { TestOptions } from "../../runner/options.ts";
+import { pathOf } from "../../languages/shared/own_files.ts";
+import {
+  type DiagramOptions,
+  diagrams,
+  type LogLevel,
+} from "../../../testing/sim/mod.ts";
+import { UsageError } from "../../../util/command_line.ts";
+import { listed } from "../../../util/listed.ts";
+import {
+  Dropped,
+  type Engine,
+  type IsWanted,
+  type Played,
+  rangesText,
+  type ShrinkLimits,
+  type Smallest,
+  type Trial,
+} from "../engine.ts";
+import type { WatchedWorker, WorkerError } from "../watched_worker.ts";
+import type { Workers } from "../workers.ts";
+import { urlOf, usageText } from "./load.ts";
+import type { Choices } from "./plan.ts";
+import { Tables } from "./tables.ts";
+import type { Ran, Shrank, Task } from "./tasks.ts";
+import { EMPTY_RESULT } from "./test_result.ts";
+
+/** The time after which a step counts as hanging when a stalled seed runs again, in s. */
+const FOLLOW_SECONDS = 5;
+/** Capturing stacks is slow, so only this part of a flood is played again. */
+const OBSERVED_FLOOD = 0.05;
+/** The time between checks that a run is still wanted, in ms. Dropping it costs a new worker, so short runs finish. */
+const POLL_MS = 1000;
+
+/** The simulations that a command line asks for. */
+export interface NodeSettings {
+  choices: Omit<Choices, "seed">;
+  /** The options of the challenge, or else the defaults of `gyre test`. */
+  test: Omit<TestOptions, "seed">;
+  /** Whether only one seed runs. The other outputs need that. */
+  isSingle: boolean;
+  logLevel: LogLevel | undefined;
+  traceFile: string | undefined;
+  diagramFile: string | undefined;
+  diagram: DiagramOptions;
+  countsRareEvents: boolean;
+}
+
+/** Plays and shrinks simulations in workers. */
+export class NodeEngine implements Engine {
+  readonly #settings: NodeSettings;
+  readonly #workers: Workers<Task>;
+  readonly #tables = new Tables();
+  /** The lines about the diagram's pages. */
+  #pages: string[] = [];
+
+  constructor(settings: NodeSettings, workers: Workers<Task>) {
+    this.#settings = settings;
+    this.#workers = workers;
+  }
+
+  async play(trial: Trial, isWanted: IsWanted = () => true): Promise<Played> {
+    const { isSingle, logLevel, test } = this.#settings;
+    const choices = this.#choicesOf(trial);
+    const isFirst = isSingle && this.#tables.isEmpty;
+    const task = { task: "run", choices, inFull: isFirst } as const;
+    const ran = await this.#useWhile(
+      isWanted,
+      (worker) =>
+        worker.ask<Ran>({ ...task, logLevel: isFirst ? logLevel : undefined })
+          .catch((error: WorkerError) => follow(worker, choices, error)),
+    );
+    const { cut, demands } = trial;
+    const { seed } = typeof ran === "string" ? trial : ran; // a link has its own
+    const optionsOf = (length: number, workload: string): TestOptions => {
+      const nodeIds = Array.from({ length }, (_, i) => `n${i}`);
+      const bin = choices.node ? pathOf(urlOf(choices.node)) : "";
+      return { ...test, bin, seed, workload, nodeIds };
+    };
+    if (typeof ran === "string") {
+      this.#tables.addHanging();
+      const result = { ...EMPTY_RESULT, failure: ran };
+      const options = optionsOf(0, choices.workload ?? "custom");
+      return { seed, cut, demands, result, logs: [], options, hangs: true };
+    }
+    const { result, logs, nodes, clientsPerNode, counted, trace } = ran;
+    this.#tables.add(counted);
+    if (isFirst) this.#write(trace);
+    const options = optionsOf(nodes, counted.workload);
+    if (clientsPerNode) options.concurrency = clientsPerNode * nodes;
+    const notes = settingsLines(ran);
+    if (ran.link !== undefined) notes.push(`Its link: #${ran.link}`);
+    return { seed, cut, demands, result, logs, options, notes };
+  }
+
+  async shrink(
+    found: Played,
+    { maxMs, cause, onAttempt }: ShrinkLimits,
+  ): Promise<Smallest> {
+    const choices = this.#choicesOf(found);
+    const { cut, isCutShort } = await this.#workers.use((worker) =>
+      worker.ask<Shrank>(
+        { task: "shrink", choices, maxMs, cause },
+        (answer) => "left" in answer && onAttempt(answer.left),
+      )
+    ).catch((error: WorkerError): Shrank => {
+      // A smaller run that stalls is no reason to lose the failure.
+      if (error.kind !== "stalled") throw error;
+      return { cut: undefined, isCutShort: false };
+    });
+    const small = cut && await this.play({ ...found, cut });
+    const fails = small !== undefined && small.result.outcome !== "valid";
+    return { small: fails ? small : found, isCutShort };
+  }
+
+  async observe(run: Played): Promise<ObservedRun | undefined> {
+    const { failure, endlessLoop } = run.result;
+    // A lower limit would end a loop of retries before it counts as endless.
+    const floodShare = failure && !endlessLoop ? OBSERVED_FLOOD : undefined;
+    const choices = { ...this.#choicesOf(run), twice: false, floodShare };
+    if (run.hangs || choices.node === undefined) return undefined;
+    // Nothing here may change the verdict.
+    return await this.#workers.use((worker) =>
+      worker.ask<ObservedRun>({ task: "observe", choices })
+    ).catch(() => undefined);
+  }
+
+  flagsOf({ cut }: Trial): Record<string, string | undefined> {
+    const { nodes, requests, faults } = cut;
+    const { replay, challenge: { clientsPerNode } = {} } =
+      this.#settings.choices;
+    return {
+      ...replay !== undefined && { seed: undefined },
+      ...clientsPerNode && { concurrency: `${clientsPerNode}n` },
+      ...nodes && { "node-count": undefined, nodes: String(nodes.length) },
+      "only-nodes": undefined,
+      "only-faults": faults && rangesText(faults),
+      "only-ops": requests && rangesText(requests),
+    };
+  }
+
+  withinChallenge(): Engine {
+    const { choices, test } = this.#settings;
+    const clientsPerNode = Math.ceil(test.concurrency / test.nodeIds.length);
+    const challenge = choices.challenge &&
+      { ...choices.challenge, clientsPerNode };
+    const faults = challenge ? undefined : ["partition"] as const;
+    return new NodeEngine({
+      ...this.#settings,
+      isSingle: false,
+      choices: { ...choices, challenge, faults },
+    }, this.#workers);
+  }
+
+  statistics(
+    seconds: number,
+  ): { lines: string[]; passes: boolean } | undefined {
+    const { choices, countsRareEvents, isSingle } = this.#settings;
+    if (choices.challenge && !countsRareEvents) return undefined;
+    const tables = this.#tables;
+    const missing = countsRareEvents ? tables.missing() : [];
+    const lines = isSingle
+      ? tables.ofOne(countsRareEvents)
+      : tables.ofMany(countsRareEvents, seconds, choices.twice ?? false);
+    return {
+      lines: [...this.#pages, ...lines, ...missing],
+      passes: missing.length === 0,
+    };
+  }
+
+  /** @throws {Dropped} The job was no longer wanted. */
+  #useWhile<T>(
+    isWanted: IsWanted,
+    job: (worker: WatchedWorker<Task>) => Promise<T>,
+  ): Promise<T> {
+    let timer: ReturnType<typeof setInterval> | undefined;
+    return this.#workers.use((worker) =>
+      new Promise<T>((resolve, reject) => {
+        timer = setInterval(() => {
+          if (isWanted(true)) return;
+          worker.end();
+          reject(new Dropped());
+        }, POLL_MS);
+        job(worker).then(resolve, reject);
+      })
+    ).finally(() => clearInterval(timer));
+  }
+
+  #choicesOf({ seed, cut, demands }: Trial): Choices {
+    const { choices } = this.#settings;
+    return {
+      ...choices,
+      seed,
+      demands,
+      nodes: cut.nodes?.length ?? choices.nodes,
+      onlyFaults: cut.faults,
+      onlyOperations: cut.requests,
+    };
+  }
+
+  /** Writes the trace and the diagram. A long diagram continues in further files. */
+  #write(trace: string[]): void {
+    const { traceFile, diagramFile: file, diagram } = this.#settings;
+    if (traceFile) writeFileSync(traceFile, trace.join("\n") + "\n");
+    if (!file) return;
+    let pages;
+    try {
+      pages = diagrams(trace, diagram);
+    } catch (error) {
+      const usage = usageText(error);
+      throw usage === undefined ? error : new UsageError(usage);
+    }
+    pages.forEach((svg, i) => {
+      const name = i === 0 ? file : file.replace(/(\.\w+)?$/, `-${i + 1}$1`);
+      writeFileSync(name, svg);
+      if (pages.length > 1) this.#pages.push(`Diagram ${i + 1}: ${name}`);
+    });
+  }
+}
+
+function settingsLines({ settings }: Ran): string[] {
+  const texts = settings.map(({ name, value, usual = "none" }) =>
+    `${name} ${value} (default: ${usual})`
+  );
+  return texts.length > 0
+    ? [`In this run, the nodes had ${listed(texts)}.`]
+    : [];
+}
+
+/** Runs a stalled seed again, and describes the step that hangs. Throws all other errors. */
+async function follow(
+  worker: WatchedWorker<Task>,
+  choices: Choices,
+  error: WorkerError,
+): Promise<string> {
+  if (error.kind === "forbidden") error.message = `the node ${error.message}`;
+  if (error.kind !== "stalled") throw error;
+  let last = "none: no node had started";
+  const seconds = Math.min(worker.stallSeconds, FOLLOW_SECONDS);
+  try {
+    await worker.ask({ task: "follow", choices }, (answer) => {
+      if ("alive" in answer) last = answer.alive ?? last;
+    }, seconds);
+    last =
+      "unknown, as it did not hang again. Two runs of the seed differ: see --twice";
+  } catch (error) {
+    if ((error as WorkerError).kind !== "stalled") throw error;
+  }
+  return `${error.message}. Last step: ${last}`;
+}

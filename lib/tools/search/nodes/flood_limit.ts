@@ -1,0 +1,41 @@
+/** Ends a simulation whose nodes flood each other. The simulator's own limit would take hours. */
+import type { Check } from "../../../testing/checkers/check.ts";
+import { endlessText } from "../../runner/retry_loops.ts";
+import type { SimulationOptions } from "../../../testing/sim/mod.ts";
+import type { TracedRetries } from "./traced_retries.ts";
+
+/** The name of the check. Its violation means that there is no verdict. */
+export const FLOOD = "flood";
+/** Each node may take this many steps in a simulated second, and more for each request and peer. */
+const MAX_STEPS = { perSecond: 10_000, perRequest: 8 };
+
+/** @param share The part of the usual limit that applies. */
+export function withFloodLimit(
+  options: SimulationOptions,
+  share = 1,
+  retries?: TracedRetries,
+): SimulationOptions {
+  const { nodes = 3, operations = 100, checks = [] } = options;
+  const maxSteps = Math.ceil(
+    share * nodes *
+      (MAX_STEPS.perSecond + MAX_STEPS.perRequest * operations * nodes),
+  );
+  const limit = (): Check => {
+    let [steps, sinceMs] = [0, 0];
+    return {
+      name: FLOOD,
+      check(_, nowMs) {
+        if (retries?.endless) return endlessText(retries.endless);
+        if (nowMs >= sinceMs + 1000) [steps, sinceMs] = [0, nowMs];
+        return ++steps > maxSteps
+          ? `the nodes handled more than ${maxSteps} messages and timers within a second, too many to simulate`
+          : undefined;
+      },
+    };
+  };
+  return {
+    ...options,
+    checks:
+      () => [...typeof checks === "function" ? checks() : checks, limit()],
+  };
+}

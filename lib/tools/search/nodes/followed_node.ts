@@ -1,0 +1,114 @@
+/** Nodes that report their progress. */
+import { AsyncLocalStorage } from "node:async_hooks";
+import { fileAndLine } from "../../diagnosis/words/thread_lines.ts";
+import { idOf } from "../../../core/node/hooks.ts";
+import { type AnyNode, Node } from "../../../core/node/node.ts";
+import type {
+  HandlerOptions,
+  NodeOptions,
+} from "../../../core/node/options.ts";
+import type { Handler, SendBody } from "../../../core/node/handler.ts";
+import type { Body } from "../../../core/rpc/message.ts";
+import { ownCalls } from "./load.ts";
+
+/** The number of messages and delayed functions between two reports. */
+const BEAT = 1000;
+
+/**
+ * Creates a class of nodes that report regularly that they make progress.
+ *
+ * @param alive Called for each report.
+ */
+export function beating(
+  alive: () => void,
+): new (options?: NodeOptions) => AnyNode {
+  let beats = 0;
+  return class BeatingNode extends Node {
+    override receive(line: string, readableAt?: number): void {
+      if (++beats % BEAT === 0) alive();
+      super.receive(line, readableAt);
+    }
+
+    override after(ms: number, fn: () => unknown): () => void {
+      return super.after(ms, () => {
+        if (++beats % BEAT === 0) alive();
+        return fn();
+      });
+    }
+  };
+}
+
+/**
+ * Creates a class of nodes that describe each step before they start it, with the
+ * request that caused it.
+ *
+ * @param begins Called with each description.
+ */
+export function followed(
+  begins: (what: string) => void,
+): new (options?: NodeOptions) => AnyNode {
+  /** The message that caused the current step. */
+  const origin = new AsyncLocalStorage<string>();
+  return class FollowedNode extends Node {
+    /** The causes of the messages that the node has sent, by `msg_id`. */
+    readonly #origins: Map<number, string | undefined> = new Map();
+    /** The description of its latest input. */
+    #step = "";
+
+    #begins(what: string, from: string | undefined): void {
+      const of = from === undefined ? "" : `, for the request ${from}`;
+      begins(
+        `at ${this.now()} ms, ${idOf(this) ?? "a node"} was ${what}${of}`,
+      );
+    }
+
+    override receive(line: string, readableAt?: number): void {
+      const id = Number(/"in_reply_to":(\d+)/.exec(line)?.[1]);
+      const from = this.#origins.get(id);
+      this.#step = `handling ${line}`;
+      this.#begins(this.#step, from);
+      origin.run(from ?? line, () => super.receive(line, readableAt));
+    }
+
+    override on<B = Body>(
+      type: string,
+      handler: Handler<B>,
+      options?: HandlerOptions,
+    ): void {
+      const place = placeText();
+      super.on<B>(type, (request, limits) => {
+        this.#begins(`${this.#step}, in the handler${place}`, undefined);
+        return handler(request, limits);
+      }, options);
+    }
+
+    override send(dest: string, body: SendBody): number {
+      const id = super.send(dest, body);
+      this.#origins.set(id, origin.getStore());
+      return id;
+    }
+
+    override every(ms: number, fn: () => unknown): () => void {
+      const place = placeText();
+      return super.every(ms, () => {
+        this.#begins(`running a task of every ${ms} ms${place}`, undefined);
+        return fn();
+      });
+    }
+
+    override after(ms: number, fn: () => unknown): () => void {
+      const from = origin.getStore();
+      const place = placeText();
+      return super.after(ms, () => {
+        this.#begins(`running a task scheduled ${ms} ms before${place}`, from);
+        return fn();
+      });
+    }
+  };
+}
+
+/** Names the user's present line, if there is one. */
+function placeText(): string {
+  const [place] = ownCalls();
+  return place ? ` at ${fileAndLine(place)}` : "";
+}

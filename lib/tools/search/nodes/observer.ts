@@ -1,0 +1,71 @@
+/** Records the user's calls behind each message of a simulation, as the observer for JavaScript does for a process. */
+import type { ObservedRun } from "../../source_lines/observed_run.ts";
+import { WATCHER, type Watcher } from "../../../core/node/watcher.ts";
+import type { TestResult } from "../../runner/result.ts";
+import {
+  asHandler,
+  type Report,
+  type Stack,
+} from "../../languages/shared/observer.ts";
+import { ownCalls } from "./load.ts";
+
+export class SimulationObserver implements Watcher<Stack> {
+  startedBy: Stack | undefined;
+  readonly #handlers = new Map<string, Stack>();
+  /** The different stacks so far, and the index of each by its text. */
+  readonly #stacks: Stack[] = [];
+  readonly #indices = new Map<string, number>();
+  /** The index of each message's stack. */
+  readonly #senders: number[] = [];
+
+  calls(): Stack {
+    return ownCalls();
+  }
+
+  handles(type: string): void {
+    this.#handlers.set(type, asHandler(ownCalls()));
+  }
+
+  /** Watches the nodes that are created while a function runs. */
+  async during<T>(run: () => Promise<T>): Promise<T> {
+    Object.assign(globalThis, { [WATCHER]: this });
+    return await run().finally(() =>
+      Object.assign(globalThis, { [WATCHER]: undefined })
+    );
+  }
+
+  /** Called for each message, while it is being sent. */
+  sent(): void {
+    const stack = ownCalls().concat(this.startedBy ?? []);
+    const key = JSON.stringify(stack);
+    if (!this.#indices.has(key)) {
+      this.#indices.set(key, this.#stacks.push(stack) - 1);
+    }
+    this.#senders.push(this.#indices.get(key)!);
+  }
+
+  runOf(simulated: TestResult, nodes: number): ObservedRun {
+    const processes = Array.from({ length: nodes }, (_, i) => {
+      const node = `n${i}`;
+      return { node, report: this.#reportOf(node, simulated) };
+    });
+    const printed: ObservedRun["printed"][number][] = [];
+    const messages = simulated.messages.map((message) => {
+      const process = processes.find(({ node }) => node === message.src);
+      const count = process && printed.push({ process, text: message.line });
+      return count ? { ...message, printed: count - 1 } : message;
+    });
+    return { result: { ...simulated, messages }, processes, printed };
+  }
+
+  #reportOf(node: string, { messages }: TestResult): Report {
+    return {
+      runtime: "JavaScript",
+      stacks: this.#stacks,
+      writes: messages.flatMap(({ src, line }, m) =>
+        src === node ? [[this.#senders[m]!, `${line}\n`] as const] : []
+      ),
+      handlers: [...this.#handlers],
+    };
+  }
+}

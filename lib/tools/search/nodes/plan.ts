@@ -1,0 +1,351 @@
+/** Plans the run of a seed: the workload, the cluster and the faults. */
+import { NODE_DEFAULTS } from "../../../core/node/options.ts";
+import {
+  type BytesOptions,
+  decodeLink,
+  encodeLink,
+  type FaultKind,
+  type Latency,
+  type LinkedOptions,
+  Random,
+  Simulation,
+  type SimulationOptions,
+  type SimulationResult,
+  TOPOLOGY_SHAPES,
+  type TopologyShape,
+} from "../../../testing/sim/mod.ts";
+import {
+  optionsOf,
+  withFewerKinds,
+} from "../../../testing/sim/scenarios/linked_run.ts";
+import {
+  REPLICATED,
+  seededReplicas,
+} from "../../../testing/sim/scenarios/replicas.ts";
+import type { Scenario } from "../../../testing/sim/scenarios/scenario.ts";
+import {
+  SCENARIOS,
+  WITHOUT_DUPLICATION,
+} from "../../../testing/sim/scenarios/scenarios.ts";
+import { SERVE_DEFAULTS } from "../../../core/stdio/options.ts";
+import type { Demands } from "../judge.ts";
+import { type ChallengeChoices, challengeOptions } from "./challenge.ts";
+import { load, type NodeModule, urlOf } from "./load.ts";
+
+/** The maximum length of a message in bytes, by workload. The default is 1,024. It is no field of a scenario, which users spread into a simulation's options. */
+const LONG_MESSAGES: Readonly<Record<string, number>> = {
+  "g-set": 16_384,
+  broadcast: 16_384,
+  "txn-list-append": 40_000,
+  "txn-list-append-proxy": 32_768,
+  "txn-rw-register": 16_384,
+  kafka: 32_768,
+  "lin-kv": 40_000,
+  "kafka-raft": 40_000,
+  "txn-rw-register-raft": 40_000,
+};
+
+/** The fault that lowers `maxPending`. Only Gyre's own nodes get it without being asked. */
+export const LOW_LIMIT = "max-pending";
+const LOW_MAX_PENDING = 10;
+
+/** The user's choices. The seed chooses the rest. */
+export interface Choices {
+  seed: number;
+  workload?: string | undefined;
+  /** The challenge. It replaces most of the seed's choices. */
+  challenge?: ChallengeChoices | undefined;
+  /** The demands on the runs of a challenge. */
+  demands?: Demands;
+  /** The path or URL of a module with the nodes' code. By default, the workload's own nodes run. */
+  node?: string | undefined;
+  /** The URL to load instead of `node`, if the runtime needs a translation. */
+  nodeUrl?: string;
+  nodes?: number | undefined;
+  needs?: number | undefined;
+  operations?: number | undefined;
+  topology?: TopologyShape | undefined;
+  faults?: readonly (FaultKind | typeof LOW_LIMIT)[] | undefined;
+  /** Whether messages are sent as bytes. */
+  bytes?: boolean | undefined;
+  onlyFaults?: readonly number[] | undefined;
+  onlyOperations?: readonly number[] | undefined;
+  /** A link that defines the whole run. */
+  replay?: string | undefined;
+  /** Whether to run the seed twice, and compare the traces. */
+  twice?: boolean | undefined;
+  /** The part of the limit for floods that applies; by default all of it. */
+  floodShare?: number | undefined;
+}
+
+/** The name of a workload that the node's module defines. */
+const CUSTOM = "custom";
+
+/** An option of the nodes, its value in a run, and its default. */
+export interface ChangedSetting {
+  name: string;
+  value: unknown;
+  usual: unknown;
+}
+
+/** A planned simulation. */
+export interface Planned {
+  /** The workload's name, or {@linkcode CUSTOM}. */
+  workload: string;
+  faults: readonly FaultKind[];
+  options: SimulationOptions;
+}
+
+/**
+ * Returns the workload of a user's module, and its faults.
+ *
+ * @throws {Error} The module exports no workload, or one that doesn't exist.
+ */
+function workloadOfModule(
+  { setUp, workload }: NodeModule,
+): Pick<Scenario, "faults" | "checks"> & {
+  name: string;
+  workload: NonNullable<SimulationOptions["workload"]>;
+} {
+  const names = Object.keys(SCENARIOS);
+  if (typeof workload === "string" && names.includes(workload)) {
+    return { ...SCENARIOS[workload]!, name: workload };
+  }
+  if (workload === undefined || typeof workload === "string") {
+    const reason = workload === undefined
+      ? "it exports no 'workload'"
+      : `there is no workload '${workload}'`;
+    throw new Error(
+      `${reason}: use --workload NAME, or export const workload = "echo"`,
+    );
+  }
+  try {
+    new Simulation({ seed: 0, setUp, workload });
+  } catch (error) {
+    throw new Error(`Invalid 'workload' export: ${(error as Error).message}`);
+  }
+  return { name: CUSTOM, workload, faults: WITHOUT_DUPLICATION };
+}
+
+/**
+ * Plans the run of a seed. The seed always chooses everything, so that a user's
+ * choice doesn't change the others.
+ *
+ * @throws {Error} The node can't be loaded.
+ */
+export async function plan(choices: Choices): Promise<Planned> {
+  if (choices.replay !== undefined) return await replayed(choices.replay);
+  const random = new Random(choices.seed, "scenario");
+  const chosen = random.pick(Object.keys(SCENARIOS));
+  // Some runs have many RPCs at once, whose replies arrive as they expire. Then the
+  // table of pending RPCs has several segments, and the reaper needs many slices.
+  const many = random.chance(0.02);
+  const node = choices.node === undefined
+    ? undefined
+    : await load(choices.nodeUrl ?? urlOf(choices.node));
+  if (choices.challenge) return planChallenge(choices, node!);
+  const own = node === undefined || choices.workload !== undefined
+    ? undefined
+    : workloadOfModule(node);
+  const workload = choices.workload ?? own?.name ??
+    (many ? "callbacks" : chosen);
+  // A user's workload may have state, so it must not generate operations that are then left out.
+  const scenario = own?.name === CUSTOM ? own : {
+    ...SCENARIOS[workload]!,
+    workload: withFewerKinds(SCENARIOS[workload]!.workload, choices.seed),
+  };
+  const isReplicated = REPLICATED.has(workload);
+  const chosenNodes = 1 + random.int(5);
+  const nodes = many
+    ? Math.ceil(chosenNodes / 3)
+    : isReplicated && new Random(choices.seed, "seven").chance(0.1)
+    ? 7
+    : chosenNodes;
+  const few = 20 + random.int(131);
+  const operations = many ? 3000 : random.chance(0.1) ? 1000 : few;
+  const burst = many ? operations : random.pick([1, 1, 1, 30, 200]);
+  const latency: Latency = {
+    distribution: random.pick(["constant", "uniform", "exponential"]),
+    meanMs: random.pick(many ? [20, 50, 100] : [0, 1, 5, 20, 100]),
+  };
+  const patientMs = random.pick(many ? [100] : [100, 500, 2000, 2000.5]);
+  const reapIntervalMs = random.chance(0.2) ? 500 : undefined;
+  const inputGraceMs = random.pick([2000, 2000, 20]);
+  // With constant latencies and rare reaps, replies arrive exactly at their deadlines.
+  const isExact = random.chance(0.5) && reapIntervalMs !== undefined &&
+    latency.distribution === "constant" && latency.meanMs > 0;
+  // With a shorter timeout, requests that need RPCs might never succeed.
+  const leastMs = workload === "callbacks" ? 0 : 5 * latency.meanMs;
+  const rpcTimeoutMs = isExact
+    ? 2 * latency.meanMs
+    : Math.max(patientMs, leastMs);
+  // Many requests at once that each need an RPC would all be refused.
+  const mayBeFull = !many || workload === "callbacks";
+  const isLow = random.chance(0.2) && !node ||
+    choices.faults?.includes(LOW_LIMIT);
+  const maxPending = isLow && mayBeFull
+    ? LOW_MAX_PENDING
+    : NODE_DEFAULTS.maxPending;
+  // Users' nodes may not detect duplicate requests.
+  const kinds = isReplicated && node ? WITHOUT_DUPLICATION : scenario.faults;
+  const faults = choices.faults?.filter((kind) => kind !== LOW_LIMIT) ??
+    kinds.filter((kind) => random.chance(0.4) || (many && kind === "busy"));
+  const maxMessageBytes = LONG_MESSAGES[workload] ?? 1024;
+  const { needs } = choices;
+  const bytes: BytesOptions = {
+    maxLineBytes: 70_000,
+    // There must be room for replies to 200 clients at once. Otherwise some might never get one.
+    maxOutputBytes: random.pick([many ? 40_000 : maxMessageBytes * 2, 524_288]),
+  };
+  // With seven nodes, a seed with bytes would take as long as thirty others.
+  const asBytes = random.chance(many ? 0.6 : 0.25) && nodes < 7;
+  const topology = random.pick(TOPOLOGY_SHAPES);
+  const nodeCount = choices.nodes ?? Math.max(nodes, choices.needs ?? 1);
+  const linked = {
+    seed: choices.seed,
+    operations: choices.operations ?? operations,
+    network: { latency },
+  };
+  const { setUp, crashes } = node ??
+    (isReplicated ? seededReplicas(workload, linked) : SCENARIOS[workload]!);
+  return {
+    workload,
+    faults,
+    options: {
+      ...linked,
+      setUp,
+      workload: scenario.workload,
+      nodes: nodeCount,
+      ...needs === undefined ? {} : { needs },
+      burst,
+      ...many ? { clients: 200 } : {},
+      bytes: choices.bytes ?? asBytes ? bytes : undefined,
+      faults,
+      crashes,
+      checks: scenario.checks,
+      topology: choices.topology ?? topology,
+      nodeOptions: { rpcTimeoutMs, reapIntervalMs, inputGraceMs, maxPending },
+      onlyFaults: choices.onlyFaults,
+      onlyOperations: choices.onlyOperations,
+    },
+  };
+}
+
+function planChallenge(choices: Choices, node: NodeModule): Planned {
+  const { challenge, seed, faults = [], demands = { strict: false } } = choices;
+  const kinds = faults.filter((kind) => kind !== LOW_LIMIT);
+  const chosen = challengeOptions(challenge!, seed, kinds, demands);
+  return {
+    workload: challenge!.test.workload,
+    faults: chosen.faults,
+    options: {
+      ...chosen,
+      ...faults.includes(LOW_LIMIT) &&
+        { nodeOptions: { maxPending: LOW_MAX_PENDING } },
+      setUp: node.setUp,
+      crashes: node.crashes,
+      nodes: choices.nodes ?? chosen.nodes!,
+      operations: choices.operations ?? chosen.operations!,
+      bytes: choices.bytes ? {} : undefined,
+      onlyFaults: choices.onlyFaults,
+      onlyOperations: choices.onlyOperations,
+    },
+  };
+}
+
+/** Returns the settings of a simulation's nodes that differ from their defaults. */
+export function changedSettings(
+  { nodeOptions, bytes }: SimulationOptions,
+): ChangedSetting[] {
+  const defaults: Record<string, unknown> = {
+    ...NODE_DEFAULTS,
+    ...SERVE_DEFAULTS,
+  };
+  return Object.entries({ ...nodeOptions, ...bytes })
+    .map(([name, value]) => ({ name, value, usual: defaults[name] }))
+    .filter(({ value, usual }) => typeof value === "number" && value !== usual);
+}
+
+/**
+ * Creates a link to a planned simulation.
+ *
+ * @param options The nodes must be the workload's own.
+ */
+export function linkOf(
+  workload: string,
+  options: SimulationOptions,
+): Promise<string> {
+  return encodeLink({
+    workload,
+    options: options as LinkedOptions,
+    leavesOut: true,
+  });
+}
+
+/**
+ * Plans the run of a link.
+ *
+ * @throws {Error} The link is invalid, its workload doesn't exist, or it contains a node's code.
+ */
+export async function replayed(link: string): Promise<Planned> {
+  const run = await decodeLink(link);
+  if (run.source !== undefined) {
+    throw new Error(
+      "it contains the code of a node, which only the playground runs. Save the code to a file and use --node",
+    );
+  }
+  const options = optionsOf(run);
+  new Simulation(options); // checks the options
+  const kinds = (options.faults ?? []).map((fault) =>
+    typeof fault === "string" ? fault : fault.kind
+  );
+  return { workload: run.workload, faults: [...new Set(kinds)], options };
+}
+
+/**
+ * Runs a planned simulation, with `twice` a second time.
+ *
+ * @param told Gets the trace and the log of the first run.
+ */
+export async function runPlanned(
+  { options }: Planned,
+  { twice = false }: Choices,
+  told: Pick<SimulationOptions, "onTrace" | "onLog"> = {},
+): Promise<SimulationResult> {
+  const first: string[] = [];
+  const result = await new Simulation({
+    ...options,
+    ...told,
+    onTrace(line) {
+      if (twice) first.push(line);
+      told.onTrace?.(line);
+    },
+  }).run();
+  if (!twice) return result;
+  let event = 0;
+  let other: string | undefined;
+  const again = await new Simulation({
+    ...options,
+    onTrace(line) {
+      if (other !== undefined) return;
+      if (line === first[event]) event++;
+      else other = line;
+    },
+  }).run();
+  if (again.hash === result.hash) return result;
+  const one = first[event];
+  const violation = {
+    check: "repeatable",
+    text: `the traces of two runs differ from event ${event} on:\n  first  ${
+      one ?? "nothing more"
+    }\n  second ${other ?? "nothing more"}`,
+    event,
+    atMs: JSON.parse((one ?? other)!).t,
+  };
+  return {
+    ...result,
+    outcome: "fail",
+    reasons: [...result.reasons, `${violation.check}: ${violation.text}`],
+    violations: [...result.violations, violation],
+  };
+}

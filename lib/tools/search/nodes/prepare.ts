@@ -1,0 +1,51 @@
+/** Makes a user's module ready for the workers. */
+import { moduleUrl } from "../../../util/installation.ts";
+import type { WorkerError } from "../watched_worker.ts";
+import type { Workers } from "../workers.ts";
+import { urlOf } from "./load.ts";
+import type { Choices } from "./plan.ts";
+import type { Task } from "./tasks.ts";
+
+/**
+ * Loads the node of some choices once, and adds the URL from which workers load it.
+ *
+ * @param cleanUps Gets a function that removes temporary files.
+ * @throws {Error} The module can't be loaded. The message starts with its name.
+ */
+export async function prepareNode(
+  given: Choices,
+  workers: Workers<Task>,
+  cleanUps: (() => void)[],
+): Promise<Choices> {
+  const { node } = given;
+  if (node === undefined) return given;
+  try {
+    const choices = { ...given, nodeUrl: await loadableUrl(node, cleanUps) };
+    await workers.use((worker) => worker.ask({ task: "load", choices }));
+    return choices;
+  } catch (error) {
+    const { kind, message } = error as WorkerError;
+    const when = kind === "stalled" ? " while it was being loaded," : "";
+    throw new Error(
+      `${node}${kind === "forbidden" ? "" : ":"}${when} ${message}`,
+    );
+  }
+}
+
+async function loadableUrl(
+  node: string,
+  cleanUps: (() => void)[],
+): Promise<string> {
+  const url = urlOf(node);
+  const { Deno: deno } = globalThis as {
+    Deno?: { build: { standalone: boolean } };
+  };
+  if (deno?.build.standalone === false) return url;
+  // Not a literal: Deno would download the package that strips types.
+  const { Translation }: typeof import("./translate.ts") = await import(
+    moduleUrl("tools/search/nodes/translate")
+  );
+  const translation = new Translation();
+  cleanUps.push(() => translation.remove());
+  return translation.of(url);
+}

@@ -1,0 +1,50 @@
+/** The tasks of the simulator's workers, and their results. */
+import type { ShortRun } from "../../report/text/short_run.ts";
+import type { LogLevel } from "../../../testing/sim/mod.ts";
+import type { Cut } from "../engine.ts";
+import type { ChangedSetting, Choices } from "./plan.ts";
+import type { SeedResult } from "./tables.ts";
+
+/** A task for a worker. */
+export type Task =
+  /** Loads the node's module, and plans the seed's run. */
+  | { task: "load"; choices: Choices }
+  /** Runs a seed. With `inFull`, a run that passes keeps its messages and logs, too. */
+  | {
+    task: "run";
+    choices: Choices;
+    inFull: boolean;
+    logLevel?: LogLevel | undefined;
+  }
+  /** Runs a seed, and describes each step before it starts. */
+  | { task: "follow"; choices: Choices }
+  /** Runs a seed, and records the user's calls behind each message. */
+  | { task: "observe"; choices: Choices }
+  /** Looks for a smaller failing run. */
+  | {
+    task: "shrink";
+    choices: Choices;
+    maxMs: number;
+    cause: string | undefined;
+  };
+
+/** The result of `run`. */
+export interface Ran extends Omit<ShortRun, "options"> {
+  seed: number;
+  nodes: number;
+  /** Set in the runs of a challenge, whose clients each stay with one node. */
+  clientsPerNode: number | undefined;
+  settings: ChangedSetting[];
+  counted: SeedResult;
+  /** The link for the playground, if the nodes are Gyre's own and the run did not pass. */
+  link: string | undefined;
+  /** The lines of the trace, with `inFull`. */
+  trace: string[];
+}
+
+/** The result of `shrink`. */
+export interface Shrank {
+  /** The smaller run; `undefined` if the seed did not fail again. */
+  cut: Cut | undefined;
+  isCutShort: boolean;
+}

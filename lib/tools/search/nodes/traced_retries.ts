@@ -1,0 +1,46 @@
+/** Finds endless retries in the trace of a running simulation. Its latency already slows them down. */
+import {
+  isClient,
+  isStore,
+} from "../../../testing/explain/messages/message.ts";
+import type { RetryLoop } from "../../../testing/explain/messages/retry_loop.ts";
+import type { Message } from "../../../core/rpc/message.ts";
+import { beganDuring, RetryLoops } from "../../runner/retry_loops.ts";
+import type { TraceEvent } from "../../../testing/trace/event.ts";
+
+/** Parsing every line would slow a search down. */
+const RELEVANT = /"e":"(?:lost|fault)"|"(?:src|dest)":"(?:c\d+|\w+-kv)"/;
+
+export class TracedRetries {
+  endless: RetryLoop | undefined;
+  /** The unanswered requests from clients and to stores. */
+  readonly #open = new Map<string, Message & { t: number }>();
+  readonly #loops = new RetryLoops((loop) => this.#check(loop));
+  /** Whether a fault may explain a long wait. */
+  #isDisrupted = false;
+
+  add(line: string): void {
+    if (this.#isDisrupted || !RELEVANT.test(line)) return;
+    const { e, t, kind, src = "", dest = "", body }: TraceEvent = JSON.parse(
+      line,
+    );
+    this.#isDisrupted = e === "lost" || e === "fault" && kind !== "partition";
+    if (e !== "send" || !body) return;
+    if (isClient(src)) this.#loops.requested(dest);
+    if (isClient(src) || isStore(dest)) {
+      this.#open.set(`${src} ${body.msg_id}`, { t, src, dest, body });
+      return;
+    }
+    const id = `${dest} ${body.in_reply_to}`;
+    const request = this.#open.get(id);
+    this.#open.delete(id);
+    if (request && isStore(src)) this.#loops.add(request, body, 1000 * t);
+  }
+
+  #check(loop: RetryLoop): void {
+    const blocksClient = [...this.#open.values()].some(({ dest, t }) =>
+      beganDuring(loop, { node: dest, invokedAt: t })
+    );
+    if (blocksClient) this.endless ??= loop;
+  }
+}

@@ -1,0 +1,107 @@
+/**
+ * Prepares a user's modules for Node.js 20 and the binary, which can't load
+ * TypeScript, and don't know where `@gyre/node` is.
+ */
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { fileURLToPath, pathToFileURL } from "node:url";
+import { ancestorsOf } from "../../languages/shared/folders.ts";
+import { EXPORTS, moduleUrl } from "../../../util/installation.ts";
+import { COPIES } from "./load.ts";
+import { stripTypes } from "./strip_types.ts";
+
+/** Matches the specifier of an import or of a re-export. */
+const SPECIFIER = /(\b(?:from|import)\s*\(?\s*)(["'])([^"'\n]+)\2/g;
+const PACKAGE = "@gyre/node";
+
+/** JavaScript copies of a module and of the files that it imports, in a temporary directory. */
+export class Translation {
+  readonly #directory: string = mkdtempSync(join(tmpdir(), COPIES));
+  /** The URLs of the copies, by the path of the original. */
+  readonly #copies: Map<string, string> = new Map();
+
+  /**
+   * Translates a program, and returns the URL of its copy.
+   *
+   * @throws {Error} The file is missing, or a module has a syntax error.
+   */
+  of(url: string): string {
+    const file = fileURLToPath(url);
+    if (!existsSync(file)) throw new Error(`Module not found "${url}"`);
+    const packages = ancestorsOf(dirname(file))
+      .map((folder) => join(folder, "node_modules")).find(existsSync);
+    if (packages !== undefined) {
+      symlinkSync(packages, join(this.#directory, "node_modules"), "junction");
+    }
+    return this.#copy(file);
+  }
+
+  remove(): void {
+    rmSync(this.#directory, { recursive: true, force: true });
+  }
+
+  #copy(file: string): string {
+    const known = this.#copies.get(file);
+    if (known !== undefined) return known;
+    const url = pathToFileURL(file).href;
+    if (!/\.m?[jt]s$/.test(file)) return url;
+    const copy = join(this.#directory, `${file.replace(":", "")}.mjs`);
+    this.#copies.set(file, pathToFileURL(copy).href);
+    const code = javaScriptOf(file).replace(/^#!.*/, "").replace(
+      SPECIFIER,
+      (all, before: string, quote: string, specifier: string) => {
+        const target = this.#resolve(specifier, url);
+        return target === undefined
+          ? all
+          : before + quote + target.replaceAll("'", "%27") + quote;
+      },
+    );
+    const meta = { url, filename: file, dirname: dirname(file) };
+    const prelude = code.includes("import.meta")
+      ? `Object.assign(import.meta, ${JSON.stringify(meta)});`
+      : "";
+    mkdirSync(dirname(copy), { recursive: true });
+    writeFileSync(copy, prelude + code);
+    return this.#copies.get(file)!;
+  }
+
+  /** Returns the URL for a specifier; `undefined` leaves it to the runtime. */
+  #resolve(specifier: string, parent: string): string | undefined {
+    if (specifier.startsWith(PACKAGE)) {
+      // The simulator's own copy, because it must share classes with the node.
+      const path = EXPORTS[specifier.slice(PACKAGE.length)];
+      return path && moduleUrl(path);
+    }
+    if (!/^(\.{0,2}\/|file:)/.test(specifier)) return undefined;
+    const url = new URL(specifier, parent);
+    const path = fileURLToPath(url);
+    // In projects that tsc compiles, "./a.js" means a.ts.
+    const file = [path, path.replace(/js$/, "ts")].find(existsSync);
+    return file === undefined ? undefined : this.#copy(file);
+  }
+}
+
+function javaScriptOf(file: string): string {
+  const source = readFileSync(file, "utf8");
+  try {
+    const stripped = stripTypes(source); // for JavaScript, too: its errors have a place
+    return file.endsWith("ts") ? stripped : source;
+  } catch (error) {
+    const { message, loc } = error as Error & {
+      loc?: { line: number; column: number };
+    };
+    const place = `${pathToFileURL(file)}:${loc?.line}:${loc?.column}`;
+    throw new Error(
+      `SyntaxError: ${message.replace(/ \(\d+:\d+\)$/, "")}\n    at ${place}`,
+    );
+  }
+}

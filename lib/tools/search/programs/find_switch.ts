@@ -1,0 +1,257 @@
+/**
+ * Finds the thread switch that a failure needs. Holding a thread up also delays its
+ * messages, which can cause a failure by itself, or by chance. So a switch counts only if
+ * many timings fail with it, and none fails if the whole node or the network is slow instead.
+ */
+import { keyOfPlace, type LockPlace } from "../../process/lock_experiment.ts";
+import { DEBUG_REGISTERS } from "../../process/native/x86_64.ts";
+import { sourceLine } from "../../report/text/source_line.ts";
+import { stacksIn } from "../../runner/threads/stacks.ts";
+import type { ThreadSwitch } from "../../runner/threads/switch.ts";
+import type { Coverage, Frame, StackFormat } from "../../languages/runtime.ts";
+import { RUNTIMES } from "../../languages/runtimes.ts";
+import { framesAt } from "../../languages/shared/native_frames.ts";
+import { groupBy } from "../../../util/group_by.ts";
+import { Random } from "../../../util/random.ts";
+import type { Played } from "../engine.ts";
+import {
+  type Experiments,
+  NoSwitch,
+  type Outcome,
+  type Variant,
+} from "./experiments.ts";
+
+/** The number of timings that must not fail without any switch. */
+const CONTROLS = 12;
+/** Each place is tried with this many timings, or with more if all places together need fewer runs than the second number. */
+const MIN_ROUNDS = 10;
+const MIN_TRIALS = 150;
+/** This many further timings must fail with the switch. If it made no difference, a control would fail first in 127 of 128 cases. */
+const CONFIRMATIONS = 7;
+/** The confirmation gives up after this many timings in a row that don't fail. */
+const MAX_MISSES = 60;
+const MAX_FRAMES = 3;
+
+/** Builds the program again if the present build has no lines, and returns its path. */
+export type BuildWithLines = () => Promise<string | undefined>;
+
+/** The places at which the threads of a run take locks. */
+interface Survey {
+  places: LockPlace[];
+  stacks: StackFormat | undefined;
+  /** The user's frames at each place, unless the runtime prints them itself. */
+  frames: Map<LockPlace, Frame[]>;
+}
+
+/**
+ * Returns the run to show for a failure. If one switch suffices, that run has no other.
+ *
+ * @throws {NoSwitch}
+ */
+export async function findSwitch(
+  failing: Played,
+  experiments: Experiments,
+  buildWithLines?: BuildWithLines,
+): Promise<Played> {
+  if (failing.result.coverage?.every(cannotSwitch)) throw new NoSwitch();
+  const { record } = await experiments.play({ sites: [], timing: 0 });
+  if (record.siteCount === 0) throw new NoSwitch();
+  await experiments.playAll(
+    range(CONTROLS).map((i) => ({
+      sites: [],
+      timing: i + 1,
+      isCrowded: i % 2 === 0,
+      hasSlowNetwork: i % 4 >= 2,
+    })),
+  );
+  experiments.bin = await buildWithLines?.() ?? experiments.bin;
+  const survey = await surveyPlaces(experiments);
+  const unit = survey.stacks?.unit ?? "thread";
+  const place = await sufficientPlace(experiments, survey.places);
+  const sites = [...new Set(survey.places.map(({ site }) => site))];
+  const confirmed = await confirm(experiments, (timing) => {
+    if (place) return holdAt(place, timing);
+    const chosen = new Random(timing, "sites").shuffle(sites);
+    return {
+      sites: chosen.slice(0, DEBUG_REGISTERS.count),
+      action: "hold",
+      timing,
+      isCrowded: timing % 2 === 0,
+    };
+  });
+  const shown = place && await inOneNode(experiments, confirmed);
+  if (!shown) return withSwitch(failing, { unit });
+  const frames = survey.frames.get(place) ??
+    await printedFrames(experiments, shown.variant);
+  return withSwitch(shown.run, { unit, place: describe(shown, frames) });
+}
+
+function cannotSwitch(coverage: Coverage | undefined): boolean {
+  return coverage?.machine === "traced" &&
+    (!coverage.hasThreads || coverage.locks === "none-found");
+}
+
+/** Lists the places that the user's code reaches. Each run can watch only a few sites. */
+async function surveyPlaces(experiments: Experiments): Promise<Survey> {
+  const { count } = DEBUG_REGISTERS;
+  const watching = (batch: number): Variant => (
+    { sites: range(count).map((i) => batch * count + i), timing: 0 }
+  );
+  const first = await experiments.play(watching(0));
+  const batches = range(Math.ceil(first.record.siteCount / count)).slice(1);
+  const records = [first, ...await experiments.playAll(batches.map(watching))]
+    .map(({ record }) => record);
+  const places = records.flatMap((record) => [...record.places.values()]);
+  if (places.length === 0) throw new NoSwitch();
+  const { stacks } =
+    RUNTIMES.find(({ name }) =>
+      records.some(({ runtime }) => runtime === name)
+    ) ?? {};
+  const frames = await ownFrames(stacks?.followsTrap ? [] : places);
+  // A library's own threads take many locks. Without symbols, they can't be told apart.
+  const own = places.filter((place) => frames.get(place)?.length);
+  return { places: own.length > 0 ? own : places, stacks, frames };
+}
+
+async function ownFrames(
+  places: readonly LockPlace[],
+): Promise<Survey["frames"]> {
+  const own: Survey["frames"] = new Map();
+  for (const [file, group] of groupBy(places, ({ file }) => file)) {
+    const known = await framesAt(file, group.flatMap(({ stack }) => stack));
+    for (const place of group) {
+      const frames = place.stack.flatMap((address) => known.get(address) ?? []);
+      // Beside frames with lines, the others belong to code that the compiler has added.
+      const hasLines = frames.some(({ isOwn, line }) => isOwn && line);
+      own.set(
+        place,
+        frames.filter(({ isOwn, line }) => isOwn && (line || !hasLines)),
+      );
+    }
+  }
+  return own;
+}
+
+/** Returns a place at which holding threads up has made the run fail. */
+async function sufficientPlace(
+  experiments: Experiments,
+  places: readonly LockPlace[],
+): Promise<LockPlace | undefined> {
+  const rounds = Math.max(MIN_ROUNDS, Math.floor(MIN_TRIALS / places.length));
+  for (const timing of range(rounds)) {
+    const outcomes = await experiments.playAll(
+      places.map((place) => holdAt(place, timing)),
+    );
+    const [first, ...others] = places.filter((_, i) => outcomes[i]!.fails);
+    if (first === undefined) continue;
+    // Any lock between a read and its use suffices, such as that of a logger. The last one is the use.
+    let last = first;
+    for (const other of others) {
+      const sites = [last.site, other.site];
+      const { record } = await experiments.play({ sites, timing });
+      const order = [...record.places.keys()];
+      if (order.indexOf(keyOfPlace(other)) > order.indexOf(keyOfPlace(last))) {
+        last = other;
+      }
+    }
+    return last;
+  }
+  return undefined;
+}
+
+/** Plays new timings, each with holds, with stalls and with a slow network. Returns those that have failed only with the holds. */
+async function confirm(
+  experiments: Experiments,
+  variantOf: (timing: number) => Variant,
+): Promise<Outcome[]> {
+  const confirmed: Outcome[] = [];
+  for (let timing = MIN_TRIALS; confirmed.length < CONFIRMATIONS; timing++) {
+    const lastHit = confirmed.at(-1)?.variant.timing ?? MIN_TRIALS;
+    if (timing > lastHit + MAX_MISSES) throw new NoSwitch();
+    const variant = variantOf(timing);
+    const [held, stalled] = await experiments.playAll([
+      variant,
+      { ...variant, action: "stall" },
+      { ...variant, action: undefined, hasSlowNetwork: true },
+    ]);
+    if (held!.fails && stalled!.passes) confirmed.push(held!);
+  }
+  return confirmed;
+}
+
+/** Returns a run that fails if only the threads of one node wait, and passes if none do. */
+async function inOneNode(
+  experiments: Experiments,
+  confirmed: readonly Outcome[],
+): Promise<Outcome | undefined> {
+  for (const { variant, record } of confirmed) {
+    const control = await experiments.play({ ...variant, action: undefined });
+    if (!control.passes) continue;
+    for (const node of new Set(record.waits.map(({ node }) => node))) {
+      const held = await experiments.play({
+        ...variant,
+        node,
+        wantsStacks: true,
+      });
+      if (held.fails) return held;
+    }
+  }
+  return undefined;
+}
+
+/** Lets the runtime print the stack at a place. It knows inlined calls, even in a stripped program. */
+async function printedFrames(
+  experiments: Experiments,
+  variant: Variant,
+): Promise<readonly Frame[]> {
+  const { run, record } = await experiments.play({
+    ...variant,
+    action: "print",
+  });
+  const { node, fromMs } = record.waits[0] ?? { node: "", fromMs: 0 };
+  // The log may have earlier stacks. A node's clock is at most 1 ms ahead of its log.
+  const sinceMs = fromMs - startMsOf(run) - 1;
+  const lines = run.logs.filter((line) =>
+    line.node === node && line.atMs >= sinceMs
+  );
+  return stacksIn(node, lines.map(({ text }) => text))?.threads[0] ?? [];
+}
+
+function describe(
+  { variant, run, record }: Outcome,
+  frames: readonly Frame[],
+): NonNullable<ThreadSwitch["place"]> {
+  const sinceStart = (ms: number) =>
+    Math.round((ms - startMsOf(run)) * 1000) / 1000;
+  // A closure may be called from its own line, through other functions that add nothing.
+  const first = frames.findLastIndex(({ file, line }, i) =>
+    i === 0 || line && file === frames[0]!.file && line === frames[0]!.line
+  );
+  return {
+    node: variant.node!,
+    frames: frames.slice(first, first + MAX_FRAMES).map((
+      { name, file, line },
+    ) => (
+      { name, file, line, code: sourceLine(file, line) }
+    )),
+    waits: record.waits.map(({ fromMs, untilMs }) => (
+      { fromMs: sinceStart(fromMs), untilMs: sinceStart(untilMs) }
+    )),
+  };
+}
+
+function holdAt(place: LockPlace, timing: number): Variant {
+  return { sites: [place.site], action: "hold", place, timing };
+}
+
+function withSwitch(run: Played, threadSwitch: ThreadSwitch): Played {
+  return { ...run, result: { ...run.result, threadSwitch } };
+}
+
+function startMsOf({ result: { startUs = 0 } }: Played): number {
+  return startUs / 1000;
+}
+
+function range(length: number): number[] {
+  return Array.from({ length }, (_, i) => i);
+}

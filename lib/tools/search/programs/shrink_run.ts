@@ -1,0 +1,157 @@
+/** Reduces a failing run of a program to a smaller one. */
+import { fewer } from "../../../testing/sim/shrink.ts";
+import type { Cut, Played } from "../engine.ts";
+import { cutRun, partsOf } from "./cut_run.ts";
+import type { ScriptedRun } from "./draw_run.ts";
+import type { PlayedRun } from "./play_run.ts";
+
+/** The limits for waits, in ms. The first one with which the run fails is kept. */
+export const MAX_GAPS_MS: readonly number[] = [0, 10, 1000];
+const MAX_FAULTS_MS = [100, 1000, 6000];
+/** The number of runs that are tried at once. It is fixed, so that all machines find the same cut. */
+const WIDTH = 2;
+/** A race may need many timings to show again. They are tried while more requests than this are left. */
+const FEW_REQUESTS = 3;
+/** The number of rounds in a row that may fail to remove a request then. */
+const MAX_IDLE_ROUNDS = 5;
+/** In each round, the requests that a problem names get this many timings, with these numbers of neighbours in turn. */
+const RACE_TIMINGS = 20;
+const NEIGHBOURS = [0, 6, 2, 4];
+
+/** A trial of a program, and its result. */
+export type ProgramRun = Played & PlayedRun;
+
+/** The environment of {@linkcode shrinkRun}. */
+export interface ShrinkContext {
+  /** Runs a cut. Returns its failure if that is of the original kind. Calls may overlap. */
+  run(cut: Cut): Promise<ProgramRun | undefined>;
+  /** Whether the time for shrinking is over. */
+  isOver(): boolean;
+  /** Called after each attempt, with the smallest cut so far. */
+  onAttempt(cut: Cut): void;
+}
+
+/** Finds a smaller cut of a run that fails in the same way. */
+export async function shrinkRun(
+  run: ScriptedRun,
+  first: ProgramRun,
+  context: ShrinkContext,
+): Promise<ProgramRun> {
+  const shrinker = new RunShrinker(run, first, context);
+  // After a slow run, there is no time for another one of its size.
+  if (first.isSlow) {
+    await shrinker.nearSuspects(NEIGHBOURS.length);
+    await shrinker.fewer("nodes");
+  }
+  // Most bugs don't need faults, and a run without them is easiest to read.
+  await shrinker.first([{ faults: [] }]);
+  const isRace = first.suspects.length > 1;
+  await shrinker.nearSuspects(isRace ? RACE_TIMINGS : NEIGHBOURS.length);
+  await shrinker.fewer("nodes"); // early, because it makes runs faster
+  for (let idle = 0; idle < MAX_IDLE_ROUNDS && !context.isOver();) {
+    const isNearer = shrinker.variesTiming &&
+      await shrinker.nearSuspects(RACE_TIMINGS);
+    idle = await shrinker.fewer("requests") || isNearer ? 0 : idle + 1;
+    await shrinker.fewer("faults");
+    await shrinker.fewer("nodes");
+    await shrinker.first(MAX_GAPS_MS.map((maxGapMs) => ({ maxGapMs })));
+    if (shrinker.left("requests").length <= FEW_REQUESTS) break;
+    shrinker.variesTiming = true;
+  }
+  await shrinker.first(MAX_FAULTS_MS.map((maxFaultMs) => ({ maxFaultMs })));
+  return shrinker.best;
+}
+
+type Part = "nodes" | "requests" | "faults";
+
+class RunShrinker {
+  best: ProgramRun;
+  /** Whether each run gets a new timing. Any change upsets a race, so only luck shrinks it. */
+  variesTiming = false;
+  readonly #run: ScriptedRun;
+  readonly #context: ShrinkContext;
+  /** The runs so far, as JSON. */
+  readonly #tried = new Set<string>();
+  #timings = 0;
+
+  constructor(run: ScriptedRun, first: ProgramRun, context: ShrinkContext) {
+    this.best = first;
+    this.#run = run;
+    this.#context = context;
+  }
+
+  left(part: Part): number[] {
+    return partsOf(this.#run, this.best.cut)[part];
+  }
+
+  /** Removes nodes, requests or faults. Returns whether it could. */
+  fewer(part: Part): Promise<boolean> {
+    return fewer(
+      this.left(part),
+      (rests) => this.first(rests.map((rest) => ({ [part]: rest }))),
+      this.#context.isOver,
+      WIDTH,
+    );
+  }
+
+  /** Keeps only the requests that the problem names, and those closest to them in time. Returns whether it could. */
+  async nearSuspects(count: number): Promise<boolean> {
+    const { cut, suspects } = this.best;
+    if (suspects.length === 0) return false;
+    const left = this.left("requests");
+    const nearest = byDistance(cutRun(this.#run, cut), suspects);
+    const changes = Array.from({ length: count }, (_, i): Cut => {
+      const size = suspects.length + NEIGHBOURS[i % NEIGHBOURS.length]!;
+      const kept = nearest.slice(0, size);
+      const requests = left.filter((_, i) => kept.includes(i));
+      return i < NEIGHBOURS.length
+        ? { requests }
+        : { requests, timing: ++this.#timings };
+    });
+    return await this.first(changes) >= 0;
+  }
+
+  /** Keeps the first change with which the run still fails. Returns its index, or -1. */
+  async first(changes: readonly Cut[]): Promise<number> {
+    const { isOver, onAttempt } = this.#context;
+    for (let start = 0; start < changes.length && !isOver(); start += WIDTH) {
+      const failing = await Promise.all(
+        changes.slice(start, start + WIDTH).map((change) => this.#try(change)),
+      );
+      const i = failing.findIndex((one) => one !== undefined);
+      this.best = failing[i] ?? this.best;
+      onAttempt(this.best.cut);
+      if (i >= 0) return start + i;
+    }
+    return -1;
+  }
+
+  async #try(change: Cut): Promise<ProgramRun | undefined> {
+    const before = cutRun(this.#run, this.best.cut);
+    const timing = this.variesTiming ? { timing: ++this.#timings } : {};
+    const cut = { ...this.best.cut, ...timing, ...change };
+    const run = cutRun(this.#run, cut);
+    const key = JSON.stringify(run);
+    const isWorthIt = run.script.requests.length > 0 &&
+      sizeOf(run) < sizeOf(before) && !this.#tried.has(key);
+    if (!isWorthIt) return undefined;
+    this.#tried.add(key);
+    return await this.#context.run(cut);
+  }
+}
+
+/** Returns the positions of a run's requests: the suspects, and then the others by their distance in time. */
+export function byDistance(run: ScriptedRun, suspects: number[]): number[] {
+  const times = run.script.requests.map(({ atMs }) => atMs);
+  const distance = (i: number) =>
+    suspects.includes(i)
+      ? -1
+      : Math.min(...suspects.map((one) => Math.abs(times[one]! - times[i]!)));
+  return [...times.keys()].sort((a, b) => distance(a) - distance(b));
+}
+
+/** Returns a number that falls with each node, request or fault that is cut, and else with the duration. */
+export function sizeOf({ nodeIds, script, timeLimitMs }: ScriptedRun): number {
+  const parts = nodeIds.length + script.requests.length + script.faults.length;
+  return parts + timeLimitMs / (timeLimitMs + 1);
+}

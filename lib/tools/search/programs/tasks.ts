@@ -1,0 +1,53 @@
+/** Passes runs of programs to the workers, and their results back. */
+import { createRunFolder, removeRunFolder } from "../../process/run_folder.ts";
+import { parseExact, stringifyExact } from "../../../util/exact_json.ts";
+import type { Demands } from "../judge.ts";
+import type { Workers } from "../workers.ts";
+import type { ScriptedRun } from "./draw_run.ts";
+import type { Play, PlayedRun } from "./play_run.ts";
+
+/** A task for a worker. */
+export interface Task {
+  run: ScriptedRun;
+  demands: Demands;
+  /** The worker's number, from 0. */
+  core: number;
+  folder: string;
+  /** The time without progress after which the run is ended. */
+  stallMs: number;
+}
+
+/** Returns a function that plays runs in workers. It throws a `WorkerError` if a run can't start, or stalls. */
+export function playIn(workers: Workers<Task>): Play {
+  return (run, demands) => {
+    // A worker that is terminated can't remove its run's folder.
+    let folder: string | undefined;
+    return workers.use(async (worker, core) => {
+      folder = createRunFolder();
+      const stallMs = worker.stallSeconds * 1000;
+      const task = { run, demands, core, folder, stallMs };
+      const played = await worker.ask<PlayedRun>(task);
+      return withValues(played, (text) => parseExact(text as string));
+    }).finally(() => folder && removeRunFolder(folder));
+  };
+}
+
+/** Prepares a run for another thread. A structured clone would lose numbers such as `1.0`. */
+export function packed(played: PlayedRun): PlayedRun {
+  return withValues(played, stringifyExact);
+}
+
+/** Converts the values that nodes have returned, in place. */
+function withValues(
+  played: PlayedRun,
+  convert: (value: unknown) => unknown,
+): PlayedRun {
+  const { history, findings, hints } = played.result;
+  for (const entry of history) {
+    if (entry.result !== undefined) entry.result = convert(entry.result);
+  }
+  for (const finding of new Set([...findings, ...hints])) {
+    if (finding.values) finding.values = convert(finding.values) as unknown[];
+  }
+  return played;
+}

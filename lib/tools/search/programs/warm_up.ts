@@ -1,0 +1,95 @@
+/** Finds out how long nodes need before they serve, as when they must elect a leader. */
+import type { HistoryEntry } from "../../../testing/checkers/history.ts";
+import { ErrorCode } from "../../../util/errors.ts";
+import { groupBy } from "../../../util/group_by.ts";
+import type { WarmUp } from "../engine.ts";
+import type { RunSpace, ScriptedRun } from "./draw_run.ts";
+import type { Play } from "./play_run.ts";
+
+/** The runs, each with evenly spread requests. The next one is played only while some type of request isn't served. */
+const ATTEMPTS = [
+  { periodMs: 300, requests: 30 },
+  { periodMs: 8000, requests: 120 },
+  { periodMs: 32_000, requests: 120 },
+];
+/** A client whose request was dropped waits for its timeout, so others must go on. */
+const CLIENTS_PER_NODE = 8;
+/** Runs wait this many times as long as the measured time, which varies with the seed. */
+const MARGIN = 2;
+/** These errors answer a request, unlike those that refuse it. */
+const ANSWERS: readonly (number | undefined)[] = [
+  ErrorCode.keyDoesNotExist,
+  ErrorCode.keyAlreadyExists,
+  ErrorCode.preconditionFailed,
+  ErrorCode.txnConflict,
+];
+
+/** Whether the first request of some type was refused, or got no reply. */
+export function mayBeTooEarly(history: readonly HistoryEntry[]): boolean {
+  return byType(history).some(([first]) => !isServed(first!));
+}
+
+/**
+ * Asks nodes on a healthy network until they have served each type of request.
+ * These runs only measure. They end without a recovery, so their checks would prove nothing.
+ */
+export async function warmUp(space: RunSpace, play: Play): Promise<WarmUp> {
+  let history: readonly HistoryEntry[] = [];
+  for (const attempt of ATTEMPTS) {
+    const { result } = await play(runOf(space, attempt), { strict: false });
+    const { failure } = result;
+    if (failure !== undefined) return { ...warmUpOf(history), failure };
+    history = result.history.filter(({ final }) => !final);
+    const isIgnored = result.faults.length > 0;
+    if (isIgnored || byType(history).every((all) => all.some(isServed))) break;
+  }
+  return warmUpOf(history);
+}
+
+function runOf(
+  { test }: RunSpace,
+  { periodMs, requests: length }: typeof ATTEMPTS[number],
+): ScriptedRun {
+  const concurrency = CLIENTS_PER_NODE * test.nodeIds.length;
+  const requests = Array.from({ length }, (_, i) => (
+    { atMs: periodMs * i / length, client: i % concurrency, seed: i }
+  ));
+  return {
+    ...test,
+    seed: 0,
+    pace: { busyMs: 0.2, interleaves: false },
+    concurrency,
+    isShort: true,
+    resends: false,
+    skipsStacks: true,
+    timeLimitMs: periodMs,
+    recoveryMs: 0,
+    script: { requests, faults: [] },
+  };
+}
+
+function warmUpOf(history: readonly HistoryEntry[]): WarmUp {
+  // A type whose first request was served needs no wait.
+  const times = byType(history).map((all) =>
+    isServed(all[0]!) ? 0 : all.find(isServed)?.invokedAt ?? 0
+  );
+  const succeeded = history.filter(({ status }) => status === "ok");
+  return {
+    waitMs: Math.ceil(MARGIN * Math.max(0, ...times) / 1000) * 1000,
+    succeeded: [...new Set(succeeded.map(typeOf))],
+    periodMs: history.at(-1)?.invokedAt ?? 0,
+  };
+}
+
+function byType(history: readonly HistoryEntry[]): HistoryEntry[][] {
+  return [...groupBy(history, typeOf).values()];
+}
+
+export function typeOf({ request }: HistoryEntry): string {
+  return request!.type;
+}
+
+/** Whether a request succeeded, or got an error that is its right answer. */
+export function isServed({ status, code }: HistoryEntry): boolean {
+  return status === "ok" || ANSWERS.includes(code);
+}

@@ -1,0 +1,99 @@
+/** Plays runs side by side in real time, as many as the machine can take. Short runs mostly wait. */
+import type { Capacity } from "../../process/capacity.ts";
+import type { Machine } from "../../process/machine.ts";
+import { deferred } from "../../../util/deferred.ts";
+import { Random } from "../../../util/random.ts";
+import { Dropped, type IsWanted } from "../engine.ts";
+import type { Demands } from "../judge.ts";
+import type { ScriptedRun } from "../programs/draw_run.ts";
+import { type PlayedRun, playRun } from "../programs/play_run.ts";
+
+/** The share of inputs that wait for up to a stall's length in a crowded run. A scripted stall rarely meets a real node's short steps. */
+const STALL_CHANCE = 0.05;
+
+type Open = (holdMs: () => number) => Machine;
+
+/** Starts cost the most CPU time, so runs start one after the other. */
+export class Runs {
+  /** The largest number of nodes at once. A single run may have more. */
+  maxNodes: number;
+  readonly #capacity: Capacity;
+  readonly #open: Open;
+  readonly #signal: AbortSignal;
+  #nodes = 0;
+  /** Resolves when the latest run has been set up. */
+  #latest: Promise<void> = Promise.resolve();
+  /** A busy machine rests until then, for as long as the latest start took. */
+  #restsUntilMs = 0;
+
+  /** @param signal Ends all runs. */
+  constructor(
+    capacity: Capacity,
+    open: Open,
+    signal: AbortSignal,
+  ) {
+    this.maxNodes = capacity.processes;
+    this.#capacity = capacity;
+    this.#open = open;
+    this.#signal = signal;
+  }
+
+  /** The number of nodes that run. */
+  get nodes(): number {
+    return this.#nodes;
+  }
+
+  /** @throws {Dropped} */
+  async play(
+    run: ScriptedRun,
+    demands: Demands,
+    isWanted: IsWanted,
+  ): Promise<PlayedRun> {
+    const { length } = run.nodeIds;
+    const [previous, setUp] = [this.#latest, deferred<void>()];
+    this.#latest = setUp.promise;
+    const goesOn = (hasStarted: boolean) =>
+      !this.#signal.aborted && isWanted(hasStarted);
+    try {
+      await previous;
+      while (goesOn(false) && !await this.#hasRoom(length));
+      if (!goesOn(false)) throw new Dropped();
+      const startMs = performance.now();
+      setUp.promise.then(() =>
+        this.#restsUntilMs = 2 * performance.now() - startMs
+      );
+      this.#nodes += length;
+      let isDropped = false;
+      const played = await playRun(
+        { ...run, pace: undefined },
+        demands,
+        this.#open(holdsOf(run)),
+        (test) => {
+          if (test.progress.nowMs > 0) setUp.resolve();
+          isDropped ||= !goesOn(true);
+          if (isDropped) test.abandon("it was dropped");
+        },
+      ).finally(() => this.#nodes -= length);
+      if (isDropped || !goesOn(true)) throw new Dropped();
+      return played;
+    } finally {
+      setUp.resolve();
+    }
+  }
+
+  async #hasRoom(nodes: number): Promise<boolean> {
+    if (this.#nodes === 0) return true;
+    const load = await this.#capacity.load();
+    return this.#nodes + nodes <= this.maxNodes && load !== "full" &&
+      (load === "free" || performance.now() >= this.#restsUntilMs);
+  }
+}
+
+/** Returns a function that draws the time for which a node's new input is held back, in ms. */
+export function holdsOf({ seed, pace, maxStallMs }: ScriptedRun): () => number {
+  const random = new Random(seed, "holds");
+  return () =>
+    maxStallMs && random.chance(STALL_CHANCE)
+      ? random.fraction() * maxStallMs
+      : random.exponential() * pace!.busyMs;
+}

@@ -1,0 +1,276 @@
+/** Tries seeds on all cores. */
+import {
+  type ErrorReplies,
+  errorRepliesOf,
+  joinErrorReplies,
+} from "../diagnosis/analysis/error_replies.ts";
+import { cautionsOf, checkHints } from "../diagnosis/hints.ts";
+import type { Note } from "../diagnosis/words/note.ts";
+import { WORKLOADS } from "../../testing/maelstrom/workloads.ts";
+import { joinCoverage } from "../report/text/blind_spots.ts";
+import { problemText } from "../report/text/short_run.ts";
+import { Exercised } from "../runner/exercised.ts";
+import { type Race, raceKey } from "../runner/threads/races.ts";
+import type { Coverage } from "../languages/runtime.ts";
+import { deferred } from "../../util/deferred.ts";
+import {
+  type Cut,
+  type Engine,
+  type IsWanted,
+  type Played,
+  type Trial,
+  unlessDropped,
+  type WarmUp,
+} from "./engine.ts";
+import { type Demands, hasOnlyRaces } from "./judge.ts";
+import { mayBeTooEarly } from "./programs/warm_up.ts";
+import { Successes } from "./successes.ts";
+import { WorkerError } from "./watched_worker.ts";
+
+/** One of this many seeds doesn't wait until the nodes serve, because their start may have bugs, too. */
+const EARLY_EVERY = 10;
+
+/** The seeds to try. */
+export interface SeedPlan {
+  firstSeed: number;
+  /** The distance between two seeds; 1 by default. */
+  step?: number;
+  /** The number of seeds; `Infinity` if only time limits them. */
+  seeds: number;
+  /** The time after which no further seed starts; `Infinity` without a limit. */
+  maxMs: number;
+  /** Whether seeds go on after one has not passed, unless a flood or an endless loop has ended it. */
+  playsAll: boolean;
+  demands: Demands;
+  /** The part of the only seed's run that is played. */
+  cut: Cut | undefined;
+}
+
+/** The state of a search. */
+export class Seeds {
+  passed = 0;
+  /** The seeds that did not pass. */
+  readonly failed: number[] = [];
+  /** The number of requests of the seeds that broke no check, and of those that succeeded. */
+  readonly requests = { sent: 0, ok: 0 };
+  /** The errors that clients got in those seeds. */
+  errorReplies: readonly ErrorReplies[] = [];
+  /** The number of those seeds in which no write succeeded. */
+  withoutWrites = 0;
+  /** The number of seeds that broke no check, but had a data race. */
+  onlyRaced = 0;
+  /** For each kind of hint, that of the lowest seed. */
+  readonly hints: Map<string, Note & { seed: number }> = new Map();
+  /** For each pair of places, the data race of the lowest seed. */
+  readonly races: Map<string, Required<Race>> = new Map();
+  /** The kinds of bugs that the seeds could show. */
+  coverage: Coverage | undefined;
+  /** How far the seeds that broke no check have tested replication and partitions. */
+  readonly exercised: Exercised = new Exercised();
+  /** It is measured only once a seed has had requests that the nodes didn't serve. */
+  warmUp: WarmUp | undefined;
+  readonly #plan: SeedPlan;
+  readonly #engine: Engine;
+  #warmingUp: Promise<WarmUp> | undefined;
+  /** The wait with which further seeds start, in ms. */
+  #waitMs: number | undefined;
+
+  constructor(plan: SeedPlan, engine: Engine) {
+    this.#plan = plan;
+    this.#engine = engine;
+  }
+
+  /**
+   * Runs the seeds. Returns the lowest one that does not pass, or else the last one.
+   * A data race that broke no check may hide a worse bug, so the search goes on after it.
+   *
+   * @param width The number of seeds that run at once.
+   * @param onEnded Called after each seed.
+   * @param stop Drops the seeds that are running. Then there may be no result.
+   */
+  async run(
+    width: number,
+    onEnded: () => void,
+    stop?: AbortSignal,
+  ): Promise<Played | undefined> {
+    const { firstSeed, seeds, maxMs, playsAll, step = 1 } = this.#plan;
+    const untilMs = performance.now() + maxMs;
+    let found: Played | undefined;
+    let raced: Played | undefined;
+    let last: Played | undefined;
+    let next = firstSeed;
+    let endSeed = firstSeed + seeds * step;
+    const isWanted = (seed: number, hasStarted: boolean) =>
+      !stop?.aborted && seed < endSeed &&
+      (hasStarted || seed === firstSeed || performance.now() < untilMs);
+    // Among all seeds, a failure matters more than a missing verdict.
+    const rank = ({ result }: Played) =>
+      Number(playsAll && result.outcome === "unknown");
+    const successes = this.#successes(width);
+    const firstPlayed = deferred<void>();
+    await Promise.all(Array.from({ length: width }, async (_, lane) => {
+      // The first seed decides whether the others wait. That must not depend on the number of cores.
+      const { warmUp, isRealTime } = this.#engine;
+      if (lane > 0 && warmUp && !isRealTime) await firstPlayed.promise;
+      while (isWanted(next, false)) {
+        const seed = next;
+        next += step;
+        const played = await unlessDropped(
+          this.#playSeed(
+            seed,
+            successes,
+            (hasStarted) => isWanted(seed, hasStarted),
+          ),
+        );
+        firstPlayed.resolve();
+        if (played === undefined) return;
+        if (played.seed > (last?.seed ?? -Infinity)) last = played;
+        const { result } = played;
+        this.#noteRaces(played);
+        if (result.outcome === "valid") this.passed++;
+        else this.failed.push(played.seed);
+        if (result.outcome === "valid") this.#count(played);
+        else if (hasOnlyRaces(result)) {
+          this.#count(played);
+          this.onlyRaced++;
+          if (played.seed < (raced?.seed ?? Infinity)) raced = played;
+        } else {
+          [found] = [played, found ?? played]
+            .sort((a, b) => rank(a) - rank(b) || a.seed - b.seed);
+          if (!playsAll || result.failure !== undefined) {
+            // In virtual time, lower seeds go on, so that every machine reports the same one.
+            endSeed = Math.min(endSeed, isRealTime ? firstSeed : seed);
+          }
+        }
+        onEnded();
+      }
+    }));
+    this.failed.sort((a, b) => a - b);
+    if (found?.result.outcome === "unknown") return raced ?? found;
+    return found ?? raced ?? last;
+  }
+
+  /** Counts seeds as failed, after all have passed in an engine without a race detector. */
+  revoke(raced: readonly number[]): void {
+    const { firstSeed } = this.#plan;
+    const { length } = raced.filter((seed) =>
+      seed >= firstSeed && seed < firstSeed + this.passed
+    );
+    this.passed -= length;
+    this.onlyRaced += length;
+    this.failed.push(...raced);
+  }
+
+  #noteRaces({ seed, result: { races = [] } }: Played): void {
+    for (const race of races) {
+      keepLowest(this.races, raceKey(race), { ...race, seed });
+    }
+  }
+
+  #successes(width: number): Successes {
+    return new Successes({
+      width,
+      warmUp: async () => (await this.#warmUp())?.succeeded ?? [],
+      play: (seed, isWanted) => {
+        const cut = { waitMs: this.warmUp?.waitMs };
+        return this.#play({ seed, cut, demands: { strict: false } }, isWanted);
+      },
+    });
+  }
+
+  /** Plays a seed. It also fails if it has a type of request that never succeeds. */
+  async #playSeed(
+    seed: number,
+    successes: Successes,
+    isWanted: IsWanted,
+  ): Promise<Played> {
+    const played = await this.#playWhenServed(seed, isWanted);
+    const { result, cut, demands } = played;
+    const isBroken = result.outcome !== "valid" && !hasOnlyRaces(result);
+    if (isBroken || !needsSuccesses(this.#plan)) return played;
+    const mustSucceed = await successes.findHopeless(played);
+    return mustSucceed === undefined ? played : this.#play(
+      { seed, cut, demands: { ...demands, mustSucceed } },
+      () => isWanted(true),
+    );
+  }
+
+  /** Plays a seed. If it passes, but came before the nodes served, it is played again after a wait. */
+  async #playWhenServed(seed: number, isWanted: IsWanted): Promise<Played> {
+    const { cut, demands, firstSeed } = this.#plan;
+    const play = (cut: Cut) => this.#play({ seed, cut, demands }, isWanted);
+    const isFirst = seed === firstSeed;
+    if (cut || !isFirst && seed % EARLY_EVERY === 0) return play(cut ?? {});
+    if (this.#waitMs) return play({ waitMs: this.#waitMs });
+    const played = await play({});
+    const { outcome, history } = played.result;
+    if (outcome !== "valid" || !mayBeTooEarly(history)) return played;
+    const { waitMs, failure } = await this.#warmUp() ?? {};
+    if (failure !== undefined) {
+      const text =
+        `requests were refused, and a further run without faults then failed: ${failure}`;
+      keepLowest(this.hints, "warm-up", { seed, text });
+    }
+    if (isFirst || this.#engine.isRealTime) this.#waitMs = waitMs;
+    return waitMs ? play({ waitMs }) : played;
+  }
+
+  async #warmUp(): Promise<WarmUp | undefined> {
+    return this.warmUp = await (this.#warmingUp ??= this.#engine.warmUp?.());
+  }
+
+  async #play(trial: Trial, isWanted?: IsWanted): Promise<Played> {
+    const { seeds } = this.#plan;
+    try {
+      return await this.#engine.play(trial, isWanted);
+    } catch (error) {
+      const isOfSeed = error instanceof WorkerError && seeds > 1 &&
+        (error.kind === "stalled" || error.kind === "forbidden");
+      if (isOfSeed) error.message = `seed ${trial.seed}: ${error.message}`;
+      throw error;
+    }
+  }
+
+  #count({ seed, result, options, unconfirmed }: Played): void {
+    if (unconfirmed) {
+      const text =
+        `one run failed, but not again with few other runs. The cause is a busy machine or a rare bug: ${
+          problemText(unconfirmed)
+        }`;
+      this.hints.set(`unconfirmed ${seed}`, { seed, text });
+    }
+    this.coverage = joinCoverage([this.coverage, ...result.coverage ?? []]);
+    this.exercised.add(result);
+    const strict = checkHints(result, ". That fails only with --strict");
+    for (const note of [...strict, ...cautionsOf(result)]) {
+      keepLowest(this.hints, note.kind!, { ...note, seed });
+    }
+    const { history } = result;
+    const ok = history.filter(({ status }) => status === "ok").length;
+    this.requests.sent += history.length;
+    this.requests.ok += ok;
+    this.errorReplies = joinErrorReplies([
+      ...this.errorReplies,
+      ...errorRepliesOf(result),
+    ]);
+    // Without a challenge, the simulator makes this check itself, and returns no history.
+    if (history.length === 0 || !needsSuccesses(this.#plan)) return;
+    const gap = WORKLOADS[options.workload]?.create(options).missingEvidence?.(
+      history,
+    );
+    if (ok === 0 || gap === "no-write") this.withoutWrites++;
+  }
+}
+
+/** A part of a run may have only reads, or only requests that must fail. */
+function needsSuccesses({ cut, demands }: SeedPlan): boolean {
+  return !cut?.requests && !cut?.nodes && !demands.onlyRaces;
+}
+
+function keepLowest<T extends { seed: number }>(
+  kept: Map<string, T>,
+  key: string,
+  value: T,
+): void {
+  if (value.seed < (kept.get(key)?.seed ?? Infinity)) kept.set(key, value);
+}

@@ -1,0 +1,129 @@
+/** A worker that runs tasks, and is stopped if one hangs. */
+import { moduleUrl } from "../../util/installation.ts";
+import { startThread, type Thread } from "../process/worker_thread.ts";
+
+/** A message from a worker. */
+export type Answer =
+  /** It makes progress. For `follow`, this describes the next step. */
+  | { alive: string | undefined }
+  /** The size of the smallest run, during `shrink`. */
+  | { left: string }
+  /** The task's result. */
+  | { done: unknown }
+  /** The library refuses the options. `usage` is set if a flag names something that the seed doesn't have. */
+  | { refused: string; usage: string | undefined }
+  /** The node does something that is impossible in a simulation. */
+  | { forbidden: string }
+  /** Another error. */
+  | { error: string };
+
+/** The error of a task that failed. */
+export class WorkerError extends Error {
+  readonly kind: "usage" | "refused" | "forbidden" | "error" | "stalled";
+
+  constructor(kind: WorkerError["kind"], text: string) {
+    super(text);
+    this.kind = kind;
+  }
+}
+
+/**
+ * A worker that is terminated when it makes no progress. This is the only way to
+ * notice and end an endless loop in a node's code.
+ */
+export class WatchedWorker<Task> {
+  /** The time without progress after which it is terminated, in s. */
+  readonly stallSeconds: number;
+  readonly #module: string;
+  #worker: Thread | undefined;
+  /** Takes the answers to the running task. */
+  #hear: ((answer: Answer) => void) | undefined;
+  /** Whether the worker has been loaded, which takes a while on a busy machine. */
+  #isUp = false;
+  /** Terminates the worker if it makes no progress. */
+  #timer: ReturnType<typeof setTimeout> | undefined;
+
+  /** @param module The worker's path in `lib/`, without extension. */
+  constructor(module: string, stallSeconds: number) {
+    this.#module = module;
+    this.stallSeconds = stallSeconds;
+  }
+
+  /**
+   * Runs a task.
+   *
+   * @param hear Called with each message before the result.
+   * @param stallSeconds The time without progress after which the worker is terminated, in s.
+   * @throws {WorkerError} The task failed or stalled.
+   */
+  ask<T>(
+    ask: Task,
+    hear: (answer: Answer) => void = () => {},
+    stallSeconds: number = this.stallSeconds,
+  ): Promise<T> {
+    const worker = this.#worker ??= this.#start();
+    return new Promise<T>((resolve, reject) => {
+      const end = () => {
+        clearTimeout(this.#timer);
+        this.#hear = undefined; // a late sign of life would start the timer again
+      };
+      const fail = (kind: WorkerError["kind"], text: string) => {
+        end();
+        reject(new WorkerError(kind, text));
+      };
+      const stalled = () => {
+        this.end();
+        fail(
+          "stalled",
+          `nothing happened for ${stallSeconds} s, as in an endless loop (see --stall-seconds)`,
+        );
+      };
+      // Count single seconds: if the whole process is stopped, as by Ctrl-Z, at most one of them passes.
+      const wait = (seconds = stallSeconds) => {
+        const next = () => seconds > 1 ? wait(seconds - 1) : stalled();
+        this.#timer = setTimeout(next, Math.min(seconds, 1) * 1000);
+      };
+      if (this.#isUp) wait();
+      this.#hear = (data) => {
+        clearTimeout(this.#timer);
+        if ("done" in data) {
+          end();
+          return resolve(data.done as T);
+        }
+        if ("refused" in data) {
+          return fail(
+            data.usage ? "usage" : "refused",
+            data.usage ?? data.refused,
+          );
+        }
+        if ("forbidden" in data) return fail("forbidden", data.forbidden);
+        if ("error" in data) return fail("error", data.error);
+        this.#isUp = true; // it reports this once it is loaded
+        wait();
+        hear(data);
+      };
+      worker.postMessage(ask);
+    });
+  }
+
+  #start(): Thread {
+    const worker = startThread<Answer>(
+      moduleUrl(this.#module),
+      (answer) => this.#worker === worker && this.#hear?.(answer),
+      (error) => {
+        if (this.#worker !== worker) return;
+        this.end();
+        this.#hear?.({ error });
+      },
+    );
+    return worker;
+  }
+
+  /** Terminates the worker. The next task starts another one. */
+  end(): void {
+    clearTimeout(this.#timer);
+    this.#worker?.terminate();
+    this.#worker = undefined;
+    this.#isUp = false;
+  }
+}

@@ -1,0 +1,50 @@
+/** Decides which observers a program may have, and whether they work on this machine. */
+import { readFileSync } from "node:fs";
+import type { Lack } from "../diagnosis/analysis/source_lines.ts";
+import { lackOfNative } from "../process/native/open.ts";
+import { firstLine, isWebAssembly } from "../process/program_file.ts";
+import type { Runtime, Source } from "../languages/runtime.ts";
+import { programFile, runtimeOf, RUNTIMES } from "../languages/runtimes.ts";
+
+/** The names of programs that start a node in any language. */
+const SHELL = /^((ba|da|z|k)?sh|env|busybox)$/;
+
+/** Returns the reason why a program can't be observed on this machine, if there is one. */
+export async function lackOfObserver(
+  bin: string,
+  source: Source | undefined,
+): Promise<Lack | undefined> {
+  const runtimes = runtimesOf(bin, source);
+  if (runtimes.length === 0) return { kind: "language" };
+  if (!source && runtimes.every(needsBuild)) return { kind: "source" };
+  if (isWebAssembly(bin) || source?.compiler.wasmCommand) return undefined;
+  const lack = await lackOfNative();
+  if (lack === undefined || runtimes.some(isPortable)) return undefined;
+  return runtimes.every(({ compiler }) => compiler?.wasmCommand)
+    ? { kind: "source" }
+    : { kind: "virtual-time", reason: lack.reason };
+}
+
+function isPortable({ observer }: Runtime): boolean {
+  return observer!.isPortable === true;
+}
+
+/** Whether a runtime's observer must be built into the program. */
+export function needsBuild({ compiler, observer }: Runtime): boolean {
+  return compiler !== undefined && observer!.reader === undefined;
+}
+
+/** Returns the runtimes with an observer that a program may have. A script may start any. */
+export function runtimesOf(bin: string, source: Source | undefined): Runtime[] {
+  const observed = RUNTIMES.filter(({ observer }) => observer);
+  if (source) {
+    return observed.filter(({ compiler }) => compiler === source.compiler);
+  }
+  const file = programFile(bin, () => readFileSync(bin));
+  if (!firstLine(bin).startsWith("#!") && !SHELL.test(file.name)) {
+    const runtime = runtimeOf(file);
+    return runtime?.observer ? [runtime] : [];
+  }
+  const own = RUNTIMES.find(({ scripts }) => scripts?.files.test(bin));
+  return observed.filter((one) => one === (own ?? one));
+}

@@ -1,0 +1,180 @@
+/** Collects the places at which a repeat sent its blamed messages, or was stuck. */
+import { statSync } from "node:fs";
+import type {
+  Senders,
+  SentBy,
+  SourceLines,
+  StuckAt,
+  Uncaught,
+} from "../diagnosis/analysis/source_lines.ts";
+import type { Diagnosis } from "../diagnosis/diagnose.ts";
+import { hasLine } from "../diagnosis/selection.ts";
+import { isClient, labelOf } from "../../testing/explain/messages/message.ts";
+import { sourceLine } from "../report/text/source_line.ts";
+import { tableOf } from "../runner/trace.ts";
+import { textOf } from "../languages/shared/folders.ts";
+import type { Stack } from "../languages/shared/observer.ts";
+import type { Place } from "../languages/shared/place.ts";
+import { lastProcess, type ObservedRun } from "./observed_run.ts";
+import { Outline } from "./outline.ts";
+import { handlerOf, keyOf, SenderIndex } from "./senders.ts";
+import { openRequests, waitingSender } from "./waiting_senders.ts";
+
+/** A line with a smaller share of the messages is not worth counting. */
+const MIN_SHARE = 0.02;
+/** The number of unanswered requests whose senders are looked for. */
+const MAX_OPEN = 2;
+
+export interface Repeat extends ObservedRun {
+  diagnosis: Diagnosis;
+}
+
+export interface Places {
+  lines: SourceLines;
+  senders: Senders;
+  /** The calls through which the story's messages were sent, if they have no line of their own. */
+  shared: Stack;
+  /** The files that only pass on messages. */
+  helperFiles: readonly string[];
+}
+
+export function placesOf(run: Repeat): Places {
+  const index = new SenderIndex(run);
+  const { isFlood, isSlow, silent } = run.diagnosis.symptoms!;
+  const quote = quoter(run);
+  const quoted = <T extends { stack: Stack }>(one: T): T => ({
+    ...one,
+    stack: one.stack.map((place) => ({
+      ...quote(place),
+      ...index.isShared(place) && { isShared: true },
+    })),
+  });
+  const [fault] = isSlow ? [] : run.result.faults;
+  const sent: SentBy[] = fault
+    ? [{ role: "rejected", src: fault.nodes![0]!, stack: index.ofFault(fault) }]
+    : run.diagnosis.marks.filter(hasLine).map(({ m, role, operation }) => {
+      const { src, dest, body } = tableOf(run.result).at(m)!;
+      const stack = index.ofMessage(m);
+      return { role, m, src, dest, type: labelOf(body), operation, stack };
+    });
+  // A line that sends all replies says less than any other.
+  const rank = ({ role, stack }: SentBy) =>
+    Number(
+      ["reply", "receipt"].includes(role) && stack.length > 0 &&
+        index.isShared(stack[0]!),
+    );
+  sent.sort((a, b) => rank(a) - rank(b));
+  const open = isFlood ? [] : openRequests(run.result, run.diagnosis);
+  const stuck = [
+    ...open.slice(0, MAX_OPEN).flatMap((request) =>
+      waitingSender(run, index, request) ?? []
+    ),
+    ...silent ? stuckAt(run, silent) : [],
+    ...silentHandler(run),
+  ];
+  const uncaught = uncaughtIn(run);
+  const { stacks, byMessage } = index.all();
+  return {
+    lines: {
+      sent: isFlood ? [] : distinct(sent).map(quoted),
+      frequent: isFlood
+        ? index.frequent().filter(({ share }) => share >= MIN_SHARE).map(quoted)
+        : [],
+      stuck: distinct(stuck).map(quoted),
+      uncaught: uncaught && quoted(uncaught),
+      unreleased: silent ? unreleasedBy(run, silent)?.map(quoted) : undefined,
+      neverRan: [],
+    },
+    senders: { stacks: stacks.map((stack) => stack.map(quote)), byMessage },
+    shared: sent.flatMap(({ m, stack }) =>
+      m === undefined || stack.length > 0 ? [] : index.wholeOf(m)
+    ).map((place) => ({ ...place, isShared: true })),
+    helperFiles: index.helperFiles(),
+  };
+}
+
+/** Returns a function that adds the text of a place's line, unless the file has changed since the build. */
+export function quoter(
+  { processes }: ObservedRun,
+): <T extends Place>(place: T) => T {
+  const builtMs = Math.min(
+    ...processes.map(({ report }) => report?.builtMs ?? Infinity),
+  );
+  return (place) => {
+    const quote = quoteAt(place);
+    return quote.code && statSync(place.file!).mtimeMs <= builtMs
+      ? { ...place, ...quote }
+      : place;
+  };
+}
+
+/** A line such as `.await;` says little, so its quote starts with the call before it. */
+function quoteAt(
+  { file = "", line = 0 }: Place,
+): Pick<Place, "code" | "firstLine"> {
+  const code = sourceLine(file, line);
+  if (!code?.startsWith(".")) return { code };
+  const firstLine = new Outline(textOf(file)).chainStart(line);
+  return { code: sourceLine(file, firstLine, line), firstLine };
+}
+
+function stuckAt(run: ObservedRun, node: string): StuckAt[] {
+  const { result } = run;
+  const { running, waiting = [] } = lastProcess(run, node)?.report ?? {};
+  // A runtime that is observed from outside has printed its own stacks.
+  const printed = result.looping === node
+    ? result.stacks?.find((one) => one.node === node)?.running
+    : undefined;
+  const stacks = running ? [running] : printed;
+  return (stacks ?? waiting).map((stack) => ({
+    node,
+    isRunning: stacks !== undefined,
+    stack,
+  }));
+}
+
+/** Returns the handler of the story's first request that has arrived and got no reply. */
+function silentHandler(run: Repeat): StuckAt[] {
+  return run.diagnosis.marks.flatMap(({ m }) => {
+    const { src, dest: node, body, reply, arrivals } = tableOf(run.result).at(
+      m,
+    )!;
+    const process = lastProcess(run, node);
+    const stack = process && isClient(src) && arrivals > 0 &&
+      reply === undefined && handlerOf(process, body.type);
+    return stack ? { node, isRunning: false, stack, handles: body.type } : [];
+  }).slice(0, 1);
+}
+
+/** Returns an uncaught error with a line. One of the blamed node comes first. */
+function uncaughtIn(
+  { result, processes, diagnosis }: Repeat,
+): Uncaught | undefined {
+  const errors = [
+    ...[result.threadError ?? []].flat(),
+    ...processes.flatMap(({ node, report }) =>
+      (report?.uncaught ?? []).map((error) => ({ ...error, node }))
+    ),
+  ].map(({ node, text, stack = [] }) => ({ node, text, stack }))
+    .filter(({ stack }) => stack.length > 0);
+  return errors.find(({ node }) => node === diagnosis.blame?.node) ?? errors[0];
+}
+
+function unreleasedBy(
+  run: ObservedRun,
+  node: string,
+): SourceLines["unreleased"] {
+  return lastProcess(run, node)?.report?.unreleased
+    ?.map((place) => ({ node, stack: [place] }));
+}
+
+/** Removes the calls with which an earlier item's stack starts, too, and then the items without any. */
+function distinct<T extends { stack: Stack }>(items: readonly T[]): T[] {
+  const starts = new Set<string>();
+  return items.flatMap((item) => {
+    const keys = item.stack.map((_, i) => keyOf(...item.stack.slice(0, i + 1)));
+    const stack = item.stack.filter((_, i) => !starts.has(keys[i]!));
+    for (const key of keys) starts.add(key);
+    return stack.length > 0 ? { ...item, stack } : [];
+  });
+}

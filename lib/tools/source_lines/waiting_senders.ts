@@ -1,0 +1,105 @@
+/** Finds the place at which the sender of an unanswered request still waits. */
+import type { StuckAt } from "../diagnosis/analysis/source_lines.ts";
+import {
+  isClient,
+  labelOf,
+  type TracedMessage,
+} from "../../testing/explain/messages/message.ts";
+import type { Diagnosis } from "../diagnosis/diagnose.ts";
+import { lastRequestOf } from "../diagnosis/mutual_wait.ts";
+import type { TestResult } from "../runner/result.ts";
+import { tableOf } from "../runner/trace.ts";
+import { textOf } from "../languages/shared/folders.ts";
+import type { Place } from "../languages/shared/place.ts";
+import { groupBy } from "../../util/group_by.ts";
+import { lastProcess, type ObservedRun, observerOf } from "./observed_run.ts";
+import { Outline } from "./outline.ts";
+import { keyOf, type SenderIndex } from "./senders.ts";
+
+/** Matches a line whose wait ends by itself. */
+const TIMED = /sleep|delay|tick|time(out|r|\.)|\.C\b|\bwait(_for|\(\d)/i;
+
+/** Returns the requests whose senders may still wait: a stuck node's last one, and the marked ones without a reply. */
+export function openRequests(
+  result: TestResult,
+  diagnosis: Diagnosis,
+): TracedMessage[] {
+  const marked = diagnosis.marks.map(({ m }) => tableOf(result).at(m)!);
+  return [
+    ...[lastOfStuck(result, diagnosis) ?? []].flat(),
+    ...marked.filter((one) => isOpen(one, result)),
+  ];
+}
+
+/**
+ * No observer can tell which thread has sent a message. So a wait counts if it follows the send in
+ * the same function, and as many threads wait there as requests from that line are unanswered.
+ * After a stuck node's last message, a wait with a time limit counts, too, and so does one for a
+ * reply that has arrived, as the node may not have read it.
+ */
+export function waitingSender(
+  run: ObservedRun & { diagnosis: Diagnosis },
+  index: SenderIndex,
+  request: TracedMessage,
+): StuckAt | undefined {
+  const { src: node, m, body } = request;
+  const process = lastProcess(run, node);
+  const isLast = request === lastOfStuck(run.result, run.diagnosis);
+  const { parked: untimed = [], sleeping = [] } = process?.report ?? {};
+  const parked = process?.stacks?.parked ??
+    untimed.concat(isLast ? sleeping : []);
+  const sent = tableOf(run.result).messages.filter(({ src }) => src === node);
+  for (const place of process?.report ? index.wholeOf(m) : []) {
+    const through = sent.filter((one) =>
+      index.wholeOf(one.m).some((call) => keyOf(call) === keyOf(place))
+    );
+    // A shared helper says nothing, and a main loop waits in a healthy node, too.
+    if (through.some(({ dest }) => isClient(dest))) continue;
+    const { length } = through.filter((one) =>
+      one === request || isOpen(one, run.result)
+    );
+    const follows = followerOf(place, observerOf(process!).functionStart);
+    // The calls inside that function are only helpers, such as one that reads a message.
+    const waits = parked.flatMap((stack) => {
+      const at = stack.findIndex(follows);
+      return at === -1 || !isLast && stack.slice(0, at + 1).some(isTimed)
+        ? []
+        : { stack: stack.slice(at), key: keyOf(...stack.slice(0, at + 1)) };
+    });
+    const { stack } = [...groupBy(waits, ({ key }) => key).values()]
+      .find((group) => group.length === length)?.[0] ?? {};
+    if (stack) return { node, isRunning: false, stack, sent: labelOf(body) };
+  }
+  return undefined;
+}
+
+function lastOfStuck(
+  result: TestResult,
+  { symptoms }: Diagnosis,
+): TracedMessage | undefined {
+  return symptoms?.silent === undefined
+    ? undefined
+    : lastRequestOf(result, symptoms.silent);
+}
+
+function isOpen(message: TracedMessage, result: TestResult): boolean {
+  const table = tableOf(result);
+  return !isClient(message.src) && table.isRequest(message) &&
+    !table.at(message.reply)?.arrivals;
+}
+
+/** Returns a test for the lines from a place to the end of its function. */
+function followerOf(
+  { file = "", line = 0 }: Place,
+  functionStart: RegExp,
+): (place: Place) => boolean {
+  const outline = new Outline(textOf(file), functionStart);
+  const [start] = outline.functionsAround(line);
+  return (place) =>
+    place.file === file && place.line! >= line &&
+    outline.functionsAround(place.line!)[0] === start;
+}
+
+function isTimed({ file = "", line = 0 }: Place): boolean {
+  return TIMED.test(new Outline(textOf(file)).text(line));
+}

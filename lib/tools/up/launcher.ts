@@ -1,0 +1,257 @@
+/** Runs one node as a process, and connects its stdin and stdout to NATS. */
+import process from "node:process";
+import { LineProcess } from "../process/line_process.ts";
+import type { ProcessExit } from "../process/machine.ts";
+import type { Settings } from "../../protocols/raft/settings.ts";
+import { LAUNCHER } from "../../protocols/raft/status.ts";
+import { decode, type Message } from "../../core/rpc/message.ts";
+import { ErrorCode, type RpcError } from "../../util/errors.ts";
+import type { Connection } from "../../protocols/nats/connection.ts";
+import { Endpoint } from "../../protocols/nats/endpoint.ts";
+import { initLine, STARTER } from "../../protocols/nats/init.ts";
+import type { NodeState } from "../../protocols/nats/presence.ts";
+import { ReplicaWatch } from "../../protocols/nats/replica_watch.ts";
+import { notRunning, type Subjects } from "../../protocols/nats/subjects.ts";
+
+/** The most input that is kept for a node that doesn't read it, in MiB. */
+const MAX_UNREAD_MIB = 16;
+/** The first pause before a crashed node is started again, in ms. It doubles with each crash in a row, ... */
+const MIN_PAUSE_MS = 200;
+/** ... up to this pause. */
+const MAX_PAUSE_MS = 10_000;
+/** After so many ms without a reply to `init`, a line says so. */
+const SILENT_MS = 5000;
+/** A node that ran for so many ms has not crashed in a row. */
+const STABLE_MS = 10_000;
+/** The shortest time between two lines about dropped messages, in ms. */
+const DROP_LOG_MS = 5000;
+
+/** Options of a {@linkcode Launcher}. */
+export interface LauncherOptions extends Settings {
+  /** The node's id. */
+  id: string;
+  /** Whether the user wants an empty cluster. */
+  isNew: boolean;
+  /** The path of the program. */
+  file: string;
+  /** Its arguments. */
+  args: readonly string[];
+  /** Prints a line about the node. */
+  print(line: string): void;
+  /** Returns whether a message may reach the node. It may answer through the endpoint instead. */
+  admits(line: string, endpoint: Endpoint): boolean;
+  /** Called when the node's replica reports a new cluster or leader. */
+  onChange(): void;
+}
+
+/** Runs a node, and restarts it if it crashes. */
+export class Launcher {
+  /** Resolves when the node has answered `init` for the first time. */
+  readonly ready: Promise<void>;
+  readonly #connection: Connection;
+  readonly #subjects: Subjects;
+  readonly #options: LauncherOptions;
+  readonly #endpoint: Endpoint;
+  #process: LineProcess | undefined;
+  #watch: ReplicaWatch | undefined;
+  /** Whether the current process has answered `init`. */
+  #isInitialized = false;
+  #dropped = 0;
+  #dropLog: ReturnType<typeof setTimeout> | undefined;
+  #startedAt = 0;
+  #pauseMs = 0;
+  #restart: ReturnType<typeof setTimeout> | undefined;
+  #silence: ReturnType<typeof setTimeout> | undefined;
+  #isRestarted = false;
+  #isStopping = false;
+  #onReady: () => void = () => {};
+
+  /**
+   * @param connection The connection to the server.
+   * @param subjects The cluster's subjects.
+   * @param options The node and its program.
+   */
+  constructor(
+    connection: Connection,
+    subjects: Subjects,
+    options: LauncherOptions,
+  ) {
+    this.#connection = connection;
+    this.#subjects = subjects;
+    this.#options = options;
+    this.#endpoint = new Endpoint(
+      connection,
+      subjects,
+      options.id,
+      (line) => options.admits(line, this.#endpoint) && this.#receive(line),
+      options.nodeIds,
+    );
+    this.ready = new Promise((resolve) => this.#onReady = resolve);
+  }
+
+  /** The node's id. */
+  get id(): string {
+    return this.#options.id;
+  }
+
+  /** The state of the node, for its announcements. */
+  get state(): NodeState {
+    const uptimeMs = Math.round(performance.now() - this.#startedAt);
+    return {
+      pid: this.#process?.pid ?? process.pid,
+      heard: [...this.#endpoint.heard],
+      hasClients: this.#endpoint.hasClients,
+      dropped: this.#dropped,
+      ...this.#isInitialized && { uptimeMs, ...this.#watch?.state },
+    };
+  }
+
+  /**
+   * Starts the node.
+   *
+   * @param isRestarted Whether it is known to have run before.
+   * @throws {Error} The server refuses the node, or the program can't be started.
+   */
+  async start(isRestarted: boolean): Promise<void> {
+    if (this.#isStopping) return;
+    this.#isRestarted = isRestarted;
+    await this.#launch();
+    await this.#endpoint.open(); // after `init` has been written
+  }
+
+  /** Ends the node. */
+  async stop(): Promise<void> {
+    this.#isStopping = true;
+    this.#endpoint.close();
+    for (const timer of [this.#restart, this.#silence, this.#dropLog]) {
+      clearTimeout(timer);
+    }
+    await this.#process?.stop();
+  }
+
+  async #launch(): Promise<void> {
+    const { id, nodeIds, file, args, print } = this.#options;
+    const isRestarted = this.#isRestarted;
+    const isNew = this.#options.isNew && !isRestarted;
+    this.#watch = new ReplicaWatch({
+      ...this.#options,
+      isNew,
+      send: (line) => this.#write(line),
+    });
+    this.#process = await LineProcess.start({
+      file,
+      args,
+      onLine: (line) => line.trim() === "" || this.#send(line),
+      onLog: print,
+      onExit: (exit) => this.#ended(exit),
+    });
+    this.#startedAt = performance.now();
+    clearTimeout(this.#silence);
+    this.#silence = setTimeout(
+      () => print("has not replied to init yet: nodes reply with init_ok"),
+      SILENT_MS,
+    );
+    const { maxMessageBytes } = this.#connection;
+    this.#write(initLine(id, nodeIds, { isRestarted, isNew, maxMessageBytes }));
+  }
+
+  /** Writes a line to the node, unless too much is unread. */
+  #write(line: string): void {
+    if ((this.#process?.unread ?? 0) <= MAX_UNREAD_MIB * 2 ** 20) {
+      return this.#process?.send(line);
+    }
+    this.#dropped++;
+    if (this.#dropLog === undefined) this.#logDrops();
+  }
+
+  /** Logs the number of dropped messages, and again later if it has grown. */
+  #logDrops(): void {
+    const logged = this.#dropped;
+    this.#options.print(
+      `has ${MAX_UNREAD_MIB} MiB of unread messages: further ones are dropped, ${logged} so far`,
+    );
+    this.#dropLog = setTimeout(() => {
+      this.#dropLog = undefined;
+      if (this.#dropped > logged) this.#logDrops();
+    }, DROP_LOG_MS);
+  }
+
+  #ended({ code, signal }: ProcessExit): void {
+    clearTimeout(this.#silence);
+    if (this.#isStopping) return;
+    this.#process = undefined;
+    this.#isInitialized = false;
+    const wasStable = performance.now() - this.#startedAt > STABLE_MS;
+    this.#pauseMs = wasStable || this.#pauseMs === 0
+      ? MIN_PAUSE_MS
+      : Math.min(2 * this.#pauseMs, MAX_PAUSE_MS);
+    const { print } = this.#options;
+    const how = signal === null ? `with exit code ${code}` : `by ${signal}`;
+    print(`ended ${how}; it starts again in ${this.#pauseMs / 1000} s`);
+    this.#restart = setTimeout(() => {
+      this.#launch().catch((error) => print(error.message));
+    }, this.#pauseMs);
+  }
+
+  /** Passes a message on to the node. While there is none, requests get an error. */
+  #receive(line: string): void {
+    if (this.#process !== undefined) return this.#write(line);
+    this.#endpoint.refuse(line, notRunning(this.id));
+  }
+
+  /** Sends a line of the node's output. */
+  #send(line: string): void {
+    const { id, print } = this.#options;
+    const start = line.slice(0, 100);
+    let message: Message;
+    try {
+      message = decode(line);
+    } catch (error) {
+      return print(`not a message: ${(error as Error).message}: ${start}`);
+    }
+    const { src, dest, body } = message;
+    if (dest === STARTER) return this.#initialized(message);
+    if (dest === LAUNCHER) return this.#watch!.take(body);
+    if (src !== id) {
+      return print(`sent a message as ${src}, which is dropped: ${start}`);
+    }
+    const msgId = body.in_reply_to === undefined ? body.msg_id : undefined;
+    try {
+      this.#endpoint.send(line, { dest, msgId });
+    } catch (error) {
+      this.#reject(message, error as RpcError);
+    }
+  }
+
+  #initialized({ body }: Message): void {
+    clearTimeout(this.#silence);
+    if (body.type !== "init_ok") {
+      return this.#options.print(`init failed: ${JSON.stringify(body)}`);
+    }
+    this.#isInitialized = true;
+    this.#isRestarted = true; // for the next process
+    this.#onReady();
+  }
+
+  /** Tells the node, or the receiver of its reply, that a message can't be sent. */
+  #reject({ dest, body }: Message, { code, message: text }: RpcError): void {
+    const { id, print } = this.#options;
+    if (code !== ErrorCode.temporarilyUnavailable) {
+      print(`a message to ${dest} can't be sent: ${text}`);
+    }
+    const error = { type: "error", code, text };
+    if (body.in_reply_to === undefined) {
+      if (body.msg_id === undefined) return;
+      const reply = { ...error, in_reply_to: body.msg_id };
+      this.#write(JSON.stringify({ src: dest, dest: id, body: reply }));
+    } else if (code === ErrorCode.malformedRequest) {
+      // The request may have had an effect.
+      const { in_reply_to } = body;
+      this.#endpoint.reply(dest, {
+        ...error,
+        code: ErrorCode.crash,
+        in_reply_to,
+      });
+    }
+  }
+}

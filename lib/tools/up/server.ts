@@ -1,0 +1,57 @@
+/** Starts a NATS server for a cluster on this machine. */
+import { existsSync } from "node:fs";
+import { devNull } from "node:os";
+import { LineProcess } from "../process/line_process.ts";
+import { findProgram } from "../process/find_program.ts";
+import { deferred } from "../../util/deferred.ts";
+
+/** The program of Debian's package. Its directory is not in the PATH of all users. */
+const DEBIAN_SERVER = "/usr/sbin/nats-server";
+
+/** How long a server may take until it accepts connections, in ms. */
+const START_MS = 5000;
+
+/** Returns the path of `nats-server`, if it is installed. */
+export function findServer(): string | undefined {
+  return findProgram("nats-server") ??
+    (existsSync(DEBIAN_SERVER) ? DEBIAN_SERVER : undefined);
+}
+
+/**
+ * Starts a server. It ends with this process.
+ *
+ * @param address Host and port to listen at.
+ * @throws {Error} It is not installed, or doesn't start.
+ */
+export async function startServer(address: string): Promise<LineProcess> {
+  const file = findServer();
+  if (file === undefined) {
+    throw new Error(
+      `there is no NATS server at ${address}, and no nats-server in the PATH to start one: install it with apt install nats-server, brew install nats-server or go install github.com/nats-io/nats-server/v2@latest`,
+    );
+  }
+  const colon = address.lastIndexOf(":");
+  const [host, port] = [address.slice(0, colon), address.slice(colon + 1)];
+  const { promise: ready, resolve, reject } = deferred<void>();
+  const timer = setTimeout(
+    () => reject(new Error(`${file} was not ready within ${START_MS} ms`)),
+    START_MS,
+  );
+  const server = await LineProcess.start({
+    file,
+    args: ["--addr", host, "--port", port],
+    logFile: devNull,
+    onLine: () => {},
+    onLog: (line) => line.includes("Server is ready") && resolve(),
+    onExit: () => reject(new Error(`${file} ended: ${server.log.at(-1)}`)),
+  });
+  try {
+    await ready;
+  } catch (error) {
+    await server.stop();
+    throw error;
+  } finally {
+    clearTimeout(timer);
+  }
+  return server;
+}

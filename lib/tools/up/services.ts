@@ -1,0 +1,49 @@
+/** Serves Maelstrom's key-value stores and timestamps on NATS. */
+import {
+  maelstromServices,
+  type Service,
+} from "../../testing/maelstrom/services.ts";
+import { decode } from "../../core/rpc/message.ts";
+import { Random } from "../../util/random.ts";
+import type { Connection } from "../../protocols/nats/connection.ts";
+import { Endpoint } from "../../protocols/nats/endpoint.ts";
+import type { Subjects } from "../../protocols/nats/subjects.ts";
+
+/**
+ * Answers requests to `lin-kv`, `seq-kv`, `lww-kv` and `lin-tso`. Their data is lost
+ * when the connection closes.
+ *
+ * @param connection The connection to the server.
+ * @param subjects The cluster's subjects.
+ * @param admits Returns whether a message may reach a service.
+ * @returns The services' names.
+ */
+export async function serveServices(
+  connection: Connection,
+  subjects: Subjects,
+  admits: (line: string, endpoint: Endpoint) => boolean,
+): Promise<string[]> {
+  const random = new Random(Math.floor(Math.random() * 2 ** 32), "services");
+  const services = Object.entries(maelstromServices(random));
+  await Promise.all(services.map(([name, service]) => {
+    const endpoint: Endpoint = new Endpoint(
+      connection,
+      subjects,
+      name,
+      (line) => {
+        if (admits(line, endpoint)) answer(endpoint, service, line);
+      },
+    );
+    return endpoint.open();
+  }));
+  return services.map(([name]) => name);
+}
+
+/** Answers a request. The endpoint drops an invalid one, as Maelstrom's services do. */
+function answer(endpoint: Endpoint, service: Service, line: string): void {
+  const request = decode(line);
+  const { src, body: { msg_id } } = request;
+  const body = service.handle(request);
+  if (body === undefined || msg_id === undefined) return;
+  endpoint.reply(src, { ...body, in_reply_to: msg_id });
+}

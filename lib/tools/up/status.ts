@@ -1,0 +1,161 @@
+/** Finds out which nodes of a cluster run, and whether it can serve requests. */
+import { setTimeout as delay } from "node:timers/promises";
+import { serverOf } from "../../protocols/raft/messages.ts";
+import type { Role } from "../../protocols/raft/raft.ts";
+import { deferred } from "../../util/deferred.ts";
+import { describeStandoff } from "../../protocols/nats/conflicts.ts";
+import {
+  clusterOf,
+  clustersOf,
+  type RaftCluster,
+  serves,
+} from "../../protocols/nats/election.ts";
+import type { Connection } from "../../protocols/nats/connection.ts";
+import {
+  ANNOUNCE_MS,
+  callRoll,
+  listen,
+  type Presence,
+} from "../../protocols/nats/presence.ts";
+import { describeWait } from "./recovery.ts";
+import type { Subjects } from "../../protocols/nats/subjects.ts";
+
+/** How long to wait for silent nodes, in ms. */
+const SILENCE_MS = 1.5 * ANNOUNCE_MS;
+/** How long to wait for further processes once all nodes have answered, in ms. */
+const RIVALS_MS = 250;
+/** A replica whose last report is older has frozen. In ms. */
+const FROZEN_MS = 2000;
+
+/** The status of a node. Unknown fields are absent. */
+export interface NodeStatus {
+  id: string;
+  /** "starting" includes the pause before a restart. A "frozen" process has stopped reporting. */
+  state: "running" | "starting" | "frozen" | "not running";
+  host?: string | undefined;
+  pid?: number | undefined;
+  uptimeMs?: number | undefined;
+  pendingRpcs?: number | undefined;
+  /** The number of messages that were dropped because the node didn't read them. */
+  dropped?: number | undefined;
+  /** The id of its Raft cluster. */
+  cluster?: string | undefined;
+  role?: Role | "joining" | "waiting" | undefined;
+  term?: number | undefined;
+  /** The id of its leader. */
+  leader?: string | undefined;
+  /** The number of committed entries that it doesn't know to be committed. */
+  lag?: number | undefined;
+  /** The reason why it takes no part. */
+  problem?: string | undefined;
+}
+
+/** The status of a cluster. */
+export interface ClusterStatus {
+  canServe: boolean;
+  nodes: NodeStatus[];
+  /** The Raft clusters of the running nodes, if there are any. More than one is a mistake. */
+  clusters?: RaftCluster[];
+  /** Present while a node waits for others to start with `--recover`. */
+  isRecovering?: true;
+}
+
+/**
+ * Asks the nodes of a cluster for their status.
+ *
+ * @throws {Error} This user may not ask.
+ */
+export async function statusOf(
+  connection: Connection,
+  subjects: Subjects,
+): Promise<ClusterStatus> {
+  const found = new Map<string, Presence>();
+  const { promise: complete, resolve } = deferred<void>();
+  const isAllowed = await listen(connection, subjects, "*", (presence) => {
+    if (presence === undefined || presence.isStarting) return;
+    found.set(`${presence.owner} ${presence.id}`, presence);
+    const all = [...found.values()];
+    if (idsOf(all).every((id) => all.some((one) => one.id === id))) resolve();
+  });
+  if (!isAllowed) {
+    throw new Error(
+      "the NATS server doesn't let this user watch nodes: log in as another one",
+    );
+  }
+  callRoll(connection, subjects);
+  const timer = setTimeout(resolve, SILENCE_MS);
+  await complete;
+  clearTimeout(timer);
+  await delay(RIVALS_MS);
+  return summarize([...found.values()]);
+}
+
+function idsOf(found: readonly Presence[]): string[] {
+  const listed = found.flatMap(({ nodeIds }) => nodeIds);
+  return [...new Set([...listed, ...found.map(({ id }) => id)])];
+}
+
+/** Makes the status of a cluster from the announcements of its nodes. A node that runs twice is listed twice. */
+function summarize(found: readonly Presence[]): ClusterStatus {
+  const ids = idsOf(found);
+  const processesOf = (id: string) => found.filter((one) => one.id === id);
+  const nodes = ids.flatMap((id): NodeStatus[] =>
+    processesOf(id).length === 0
+      ? [{ id, state: "not running" }]
+      : processesOf(id).map((one) => nodeStatusOf(one, found))
+  );
+  const running = ids.flatMap(processesOf)
+    .filter((one) => stateOf(one) === "running");
+  const clusters = clustersOf(running);
+  return {
+    canServe: serves(running),
+    nodes,
+    ...clusters.length > 0 && { clusters },
+    ...found.some(({ recovery }) => recovery) && { isRecovering: true },
+  };
+}
+
+function stateOf({ uptimeMs, replica }: Presence): NodeStatus["state"] {
+  if (uptimeMs === undefined) return "starting";
+  return (replica?.ageMs ?? 0) > FROZEN_MS ? "frozen" : "running";
+}
+
+function nodeStatusOf(
+  presence: Presence,
+  all: readonly Presence[],
+): NodeStatus {
+  const { id, host, pid, uptimeMs, pendingRpcs, dropped, replica } = presence;
+  const { recovery, standoff } = presence;
+  const state = stateOf(presence);
+  const status: NodeStatus = {
+    id,
+    state,
+    host,
+    pid,
+    uptimeMs,
+    pendingRpcs,
+    dropped,
+    problem: standoff
+      ? describeStandoff(standoff)
+      : recovery && describeWait(recovery),
+  };
+  if (replica === undefined || state !== "running") return status;
+  const { raft, journalError, refusal, waiting } = replica;
+  const problem = journalError ?? status.problem ?? refusal ?? waiting;
+  if (raft === undefined) return { ...status, role: "waiting", problem };
+  const { role, isMember, term, leader, commitIndex } = raft;
+  const cluster = clusterOf(presence);
+  const committed = Math.max(
+    ...all.filter((one) => clusterOf(one) === cluster)
+      .map(({ replica }) => replica!.raft!.commitIndex),
+  );
+  return {
+    ...status,
+    cluster,
+    role: isMember || role === "leader" ? role : "joining",
+    term,
+    leader: leader && serverOf(leader),
+    lag: committed - commitIndex,
+    problem,
+  };
+}

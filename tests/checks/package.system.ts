@@ -1,7 +1,0 @@
-/** Builds the npm package, and the nodes for Node.js and Bun, for the checks that follow. */
-import { succeed } from "../support/succeed.ts";
-
-Deno.test("deno task npm builds the package", async () => {
-  await succeed([Deno.execPath(), "task", "npm"]);
-  await succeed([Deno.execPath(), "run", "-A", "tests/npm/node_project.ts"]);
-});

@@ -1,0 +1,154 @@
+/**
+ * Runs the commands of the README and of docs/reaper.md, and compares their output.
+ * Those that need the binary run only if `GYRE_BIN` names it, as in CI.
+ */
+import { assert, assertEquals } from "@std/assert";
+import { TextLineStream } from "@std/streams/text-line-stream";
+import { fileURLToPath } from "node:url";
+import { readFiles } from "../../lib/tools/process/files.ts";
+import { TestNode } from "../../lib/testing/unit/mod.ts";
+import { NPX_DENO, succeedTyped } from "../support/ordinary_shell.ts";
+import { root } from "../support/root.ts";
+import { test, variable } from "../support/permissions.ts";
+
+const NPX = NPX_DENO.join(" ");
+const binary = variable("GYRE_BIN");
+const read = (path: string) => Deno.readTextFileSync(new URL(path, root));
+
+/** Returns a page's blocks of commands, each with the lines of the output below it. */
+function blocksOf(path: string) {
+  const blocks = read(path).matchAll(
+    /^```sh\n([^`]*)```\n(?:\n```text\n([^`]*)\n```)?/gm,
+  );
+  return Array.from(
+    blocks,
+    ([, script, output]) => ({
+      script: script!,
+      output: output?.split("\n") ?? [],
+    }),
+  );
+}
+
+/** Hides the figures that differ between runs. */
+const steady = (line: string) => line.replace(/\d+(?= ms old)/g, "N");
+
+/** Runs a conversation with a node. Instead of sleeping, it waits for the reaper. */
+async function converse(script: string): Promise<string[]> {
+  const command = script.replace(NPX, `"${Deno.execPath()}"`).replace(
+    /sleep \d+/,
+    "cat",
+  );
+  const child = new Deno.Command("sh", {
+    args: ["-c", `(${command}) 2>&1`],
+    cwd: fileURLToPath(root),
+    stdin: "piped",
+    stdout: "piped",
+  }).spawn();
+  const lines: string[] = [];
+  const output = child.stdout.pipeThrough(new TextDecoderStream()).pipeThrough(
+    new TextLineStream(),
+  );
+  for await (const line of output) {
+    if (line.startsWith("{") || line.includes(": reaped ")) {
+      lines.push(steady(line));
+    }
+    if (line.includes(": reaped ")) await child.stdin.close();
+  }
+  await child.stdin.close().catch(() => {}); // it is still open if nothing was reaped
+  assertEquals((await child.status).code, 0);
+  return lines;
+}
+
+for (
+  const [path, count] of [["README.md", 1], ["docs/reaper.md", 2]] as const
+) {
+  test({
+    name: `${path}: the node answers as shown`,
+    ignore: Deno.build.os === "windows",
+    async fn() {
+      const blocks = blocksOf(path).filter(({ script }) =>
+        script.includes("task -q start")
+      );
+      assertEquals(blocks.length, count);
+      await Promise.all(blocks.map(async ({ script, output }) => {
+        const expected = output.map(steady);
+        assertEquals(await converse(script), expected);
+      }));
+    },
+  });
+}
+
+test({
+  name: "README.md: the commands of the binary work as shown",
+  ignore: binary === undefined || Deno.build.os === "windows",
+  async fn() {
+    const dir = Deno.makeTempDirSync({ prefix: "gyre-readme-" });
+    Deno.mkdirSync(`${dir}/gyre/dist`, { recursive: true });
+    Deno.symlinkSync(Deno.realPathSync(binary!), `${dir}/gyre/dist/gyre`);
+    const blocks = blocksOf("README.md").filter(({ script }) =>
+      script.includes("dist/gyre")
+    );
+    assertEquals(blocks.length, 1);
+    // The binary is built already, and takes Maelstrom's options.
+    const prelude =
+      `set -e; npx() { :; }; maelstrom() { "\${MAELSTROM:-dist/gyre}" "$@"; }`;
+    const output = await succeedTyped(
+      ["sh", "-c", `${prelude}\n${blocks[0]!.script}\ndist/gyre new my-node`],
+      { cwd: `${dir}/gyre`, env: { MAELSTROM: variable("MAELSTROM") ?? "" } },
+    );
+    assert(output.includes("Valid: both sample cases match"), output);
+    assert(Deno.statSync(`${dir}/gyre/my-node/node.ts`).isFile);
+    Deno.removeSync(dir, { recursive: true });
+  },
+});
+
+test("the README's first 55 lines show the reaper, and a tour that starts there and has the stated length", () => {
+  const start = read("README.md").split("\n").slice(0, 55).join("\n");
+  assert(start.includes("reaped 1 expired callback"));
+  const [tour, stated] = /This tour has about (\d+) lines.*/s.exec(start)!;
+  const links = [...tour.matchAll(/\[(?:`(\w+)`|.*?)\]\((.*?)\)/g)];
+  assertEquals(links[0]![2], "lib/core/rpc/reaper.ts");
+  const texts = links.map(([, name, path]) =>
+    name ? functionIn(read(path!), name) : read(path!)
+  );
+  const length = texts.join("").split("\n").length - 1;
+  assert(Math.abs(length - Number(stated)) <= 20, `it has ${length} lines`);
+});
+
+/** Returns a function or method with its doc comment. */
+function functionIn(source: string, name: string): string {
+  const pattern = `^( *)(export async function )?${name}\\(.*?^\\1}\n`;
+  const found = new RegExp(pattern, "ms").exec(source);
+  assert(found, `there is no function ${name}`);
+  return source.slice(source.lastIndexOf("/**", found.index), found.index) +
+    found[0];
+}
+
+test("the README's node answers null when its RPC times out, and keeps no callback", async () => {
+  const [, source] = /^```ts\n(.*?)^```/ms.exec(read("README.md"))!;
+  const { setUp } = await import(
+    `data:text/typescript,${encodeURIComponent(source!)}`
+  );
+  const tested = new TestNode(setUp);
+  await tested.deliver({ src: "c1", body: { type: "ask", msg_id: 7 } });
+  await tested.advance(1999);
+  assertEquals(tested.sent().map(({ dest }) => dest), ["n2"]);
+  await tested.advance(1);
+  const { type, value } = tested.sent()[0]!.body;
+  assertEquals([type, value, tested.node.pendingCount], ["ask_ok", null, 0]);
+});
+
+test("README.md has at most 145 lines", () => {
+  assert(read("README.md").trimEnd().split("\n").length <= 145);
+});
+
+test("the index lists every page, except those that keep printed links working", () => {
+  const index = read("docs/README.md");
+  const pages = [...readFiles(fileURLToPath(root), ["docs"]).keys()]
+    .filter((path) => path.endsWith(".md"))
+    .map((path) => path.slice("docs/".length));
+  assertEquals(
+    pages.filter((path) => !index.includes(`](${path})`)).sort(),
+    ["README.md", "getting-started.md", "leaks.md"],
+  );
+});

@@ -1,0 +1,60 @@
+/** A temporary project that has installed the npm package. */
+import { readdirSync, readFileSync } from "node:fs";
+import { join, relative } from "node:path";
+import { outcome } from "../../support/outcome.ts";
+import { root } from "../../support/root.ts";
+import { succeed } from "../../support/succeed.ts";
+
+/** `GYRE_NODE` overrides the Node.js in PATH. */
+export const node: string = Deno.env.get("GYRE_NODE") ??
+  (await outcome(["node", "-p", "process.execPath"])).stdout.trim();
+export const npx: string = Deno.build.os === "windows" ? "npx.cmd" : "npx";
+export const npm: string = Deno.build.os === "windows" ? "npm.cmd" : "npm";
+
+/** Returns the texts of the files below a directory, by their relative paths. */
+export function textsIn(dir: string): Map<string, string> {
+  const files = readdirSync(dir, { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isFile())
+    .map((entry) => join(entry.parentPath, entry.name))
+    .sort();
+  return new Map(
+    files.map((file) => [relative(dir, file), readFileSync(file, "utf8")]),
+  );
+}
+
+/** The project's directory. */
+export const installed: string = Deno.makeTempDirSync({ prefix: "gyre-npm-" });
+addEventListener(
+  "unload",
+  () => Deno.removeSync(installed, { recursive: true }),
+);
+/** The package's archive. `GYRE_PACKAGE` names one that is built already. */
+export const archive: string = Deno.env.get("GYRE_PACKAGE") ??
+  `${installed}/package.tgz`;
+
+if (!Deno.env.has("GYRE_PACKAGE")) {
+  await succeed([
+    Deno.execPath(),
+    "run",
+    "-A",
+    "scripts/npm.ts",
+    "--output",
+    archive,
+  ], root);
+}
+Deno.writeTextFileSync(
+  `${installed}/package.json`,
+  JSON.stringify({ private: true, type: "module" }),
+);
+await succeed(
+  [
+    npm,
+    "install",
+    "--no-audit",
+    "--no-fund",
+    archive,
+    "typescript@5.9.3",
+    "@types/node@20",
+  ],
+  installed,
+);

@@ -1,0 +1,237 @@
+/** Imports between folders, and packages imported by the exports. */
+import { assert, assertEquals } from "@std/assert";
+import { readdirSync } from "node:fs";
+import { posix } from "node:path";
+import config from "../../deno.json" with { type: "json" };
+import { root } from "../support/root.ts";
+import { test } from "../support/permissions.ts";
+
+const STATIC_IMPORTS =
+  /^(?:import|export)\b[^;"]*?\bfrom\s*"([^"]+)"|^import\s*"([^"]+)"/gm;
+const IMPORTS = RegExp(
+  `${STATIC_IMPORTS.source}|\\bimport\\("([^"]+)"\\)|new URL\\("(\\./[^"]+\\.ts)"`, // a worker's
+  "gm",
+);
+
+/** A file without its comments. */
+function code(url: URL): string {
+  return Deno.readTextFileSync(url)
+    .replace(/\/\*.*?\*\/|^\s*\/\/.*?$/gms, "");
+}
+
+/** The packages, and modules of the runtime, that a file of `lib/` imports, itself or through others. */
+function imports(url: URL, seen = new Set<string>()): Set<string> {
+  const found = new Set<string>();
+  if (seen.has(url.href)) return found;
+  seen.add(url.href);
+  for (const [, ...names] of code(url).matchAll(IMPORTS)) {
+    const specifier = names.find((name) => name !== undefined);
+    if (specifier!.startsWith(".")) {
+      for (const name of imports(new URL(specifier!, url), seen)) {
+        found.add(name);
+      }
+    } else found.add(/^(?:npm:)?((?:@[^/]+\/)?[^/@]+)/.exec(specifier!)![1]!);
+  }
+  return found;
+}
+
+/** The packages and runtime modules that each entry of the package imports. */
+const PACKAGES: Record<string, string[]> = {
+  ".": [],
+  "./journal": ["node:fs", "node:path", "node:process"],
+  "./nats": [
+    "@nats-io/transport-node",
+    "node:fs",
+    "node:module",
+    "node:net",
+    "node:os",
+    "node:process",
+    "node:tls",
+    "node:tty",
+    "node:util",
+    "node:v8",
+    "node:vm",
+  ],
+  "./sim": [],
+  "./sim/cli": [
+    "node:buffer",
+    "node:child_process",
+    "node:console",
+    "node:crypto",
+    "node:events",
+    "node:fs",
+    "node:module",
+    "node:net",
+    "node:os",
+    "node:path",
+    "node:process",
+    "node:stream",
+    "node:timers",
+    "node:tty",
+    "node:url",
+    "node:util",
+    "node:v8",
+    "node:vm",
+    "node:worker_threads",
+    "node:zlib",
+    "shell-quote",
+    "sucrase",
+  ],
+  "./stdio": [
+    "node:fs",
+    "node:net",
+    "node:process",
+    "node:tty",
+    "node:util",
+    "node:v8",
+    "node:vm",
+  ],
+  "./testing": [],
+};
+
+test("each export imports only the expected packages and runtime modules", () => {
+  const found = Object.entries(config.exports).map(([entry, path]) => [
+    entry,
+    [...imports(new URL(path, root))].sort(),
+  ]);
+  assertEquals(Object.fromEntries(found), PACKAGES);
+});
+
+/** The folders of `lib/`, and their subfolders. Each imports only from those before it. */
+const LIB = {
+  util: "",
+  core: "rpc node stdio",
+  protocols: "peers raft nats solutions",
+  testing: "checkers maelstrom unit trace explain diagram sim",
+  tools:
+    "system languages process up runner diagnosis report debugging source_lines search leaks",
+  commands: "",
+};
+const LAYERS = Object.entries(LIB).flatMap(([folder, subfolders]) =>
+  subfolders.split(" ").map((name) => posix.join("lib", folder, name))
+).concat("lib/mod.ts", "scripts", "playground");
+
+/** The static imports of each file below some folders, types included. */
+function importsByFile(...folders: string[]): Map<string, string[]> {
+  const files = folders.flatMap((folder) =>
+    readdirSync(new URL(folder, root), { recursive: true }).map(String)
+      .map((file) => `${folder}/${file.replaceAll("\\", "/")}`)
+      .filter((file) => /\.tsx?$/.test(file))
+  );
+  return new Map(files.map((file) => {
+    const url = new URL(file, root);
+    const targets = [...code(url).matchAll(STATIC_IMPORTS)]
+      .map(([, from, alone]) => (from ?? alone)!)
+      .filter((specifier) => /^\..*\.tsx?$/.test(specifier))
+      .map((specifier) => new URL(specifier, url).href.slice(root.href.length));
+    return [file, targets];
+  }));
+}
+
+function layerOf(path: string): number {
+  const index = LAYERS.findIndex((layer) => `${path}/`.startsWith(`${layer}/`));
+  assert(index >= 0, `${path} belongs to no layer`);
+  return index;
+}
+
+/** A cycle of imports, if there is one. */
+function findCycle(imports: ReadonlyMap<string, string[]>): string[] {
+  const done = new Set<string>();
+  const path: string[] = [];
+  const visit = (file: string): string[] => {
+    const start = path.indexOf(file);
+    if (start >= 0) return [...path.slice(start), file];
+    if (done.has(file)) return [];
+    path.push(file);
+    for (const target of imports.get(file) ?? []) {
+      const cycle = visit(target);
+      if (cycle.length > 0) return cycle;
+    }
+    path.pop();
+    done.add(file);
+    return [];
+  };
+  for (const file of imports.keys()) {
+    const cycle = visit(file);
+    if (cycle.length > 0) return cycle;
+  }
+  return [];
+}
+
+const allImports = () => importsByFile("lib", "scripts", "playground");
+
+test("files import only from their own folder and from lower ones", () => {
+  const upward = [...allImports()].flatMap(([file, targets]) =>
+    targets.filter((target) => layerOf(target) > layerOf(file))
+      .map((target) => `${file} imports ${target}`)
+  );
+  assertEquals(upward, []);
+});
+
+test("there are no import cycles", () => {
+  assertEquals(findCycle(allImports()), []);
+});
+
+/** The files that a file loads with itself, those of its dynamic imports left out. */
+function loaded(url: URL, seen = new Set<string>()): Set<string> {
+  if (seen.has(url.href)) return seen;
+  seen.add(url.href);
+  for (const [, ...names] of code(url).matchAll(STATIC_IMPORTS)) {
+    const specifier = names.find((name) => name !== undefined)!;
+    if (specifier.startsWith(".") && specifier.endsWith(".ts")) {
+      loaded(new URL(specifier, url), seen);
+    }
+  }
+  return seen;
+}
+
+/** The workloads that a file loads. */
+function workloads(path: string): string[] {
+  return [...loaded(new URL(path, root))].map((href) =>
+    /lib\/protocols\/solutions\/(.*)/.exec(href)?.[1]
+  ).filter((file) => file !== undefined).sort();
+}
+
+test("the binary loads only the requested workload", () => {
+  assertEquals(workloads("main.ts"), []);
+  assert(
+    !loaded(new URL("main.ts", root)).has(new URL("lib/mod.ts", root).href),
+  );
+  const uses: Record<string, string[]> = {
+    "broadcast.ts": ["g_set.ts"],
+    "g_counter.ts": ["pn_counter.ts"],
+    "replicated_kafka.ts": ["kafka.ts"],
+    "transactions.ts": ["operations.ts"],
+    "txn_rw_register.ts": ["operations.ts"],
+  };
+  for (
+    const { name } of Deno.readDirSync(
+      new URL("lib/protocols/solutions/", root),
+    )
+  ) {
+    const expected = [name, ...uses[name] ?? []].sort();
+    assertEquals(workloads(`lib/protocols/solutions/${name}`), expected);
+  }
+});
+
+test("only five files use Deno, and only two files of the library use node:fs or node:tty", () => {
+  const lib = new URL("lib/", root);
+  const touching = (globals: RegExp) =>
+    readdirSync(lib, { recursive: true }).map(String)
+      .map((file) => file.replaceAll("\\", "/"))
+      .filter((file) => file.endsWith(".ts"))
+      .filter((file) => globals.test(code(new URL(file, lib))));
+  assertEquals(touching(/\bDeno[.;]/).sort(), [
+    "commands/deno_host.ts",
+    "core/stdio/deno.ts",
+    "tools/process/assets.ts",
+    "tools/process/native/libc.ts",
+    "tools/system/kernel32.ts",
+  ]);
+  const others = touching(/\bfrom "node:(fs|tty|child_process)"|\bBun\b/)
+    .filter((file) => !/^(commands|tools|protocols\/nats)\//.test(file)); // `gyre test` and `gyre up`
+  assertEquals(others.sort(), [
+    "core/stdio/node.ts",
+    "protocols/raft/file_journal.ts",
+  ]);
+});

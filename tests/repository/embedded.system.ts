@@ -1,0 +1,72 @@
+/**
+ * Runs each language's formatter and linter on its folder `embedded/`. Tools that don't come
+ * with a compiler are installed in `dist/linters/`. Deno itself checks JavaScript and Markdown.
+ */
+import { assertEquals } from "@std/assert";
+import { cpSync, rmSync } from "node:fs";
+import { fileURLToPath } from "node:url";
+import { root } from "../support/root.ts";
+import { succeed } from "../support/succeed.ts";
+
+/** This version of mypy still knows the standard library of Python 3.8. */
+const PYTHON_TOOLS = ["ruff==0.17.5", "mypy==1.14.1"];
+/** Later versions of google-java-format don't run on Java 17. */
+const JAVA_FORMAT = "1.28.0";
+const TOOLS = fileURLToPath(new URL("dist/linters", root));
+
+const folderOf = (runtime: string) =>
+  fileURLToPath(new URL(`lib/tools/languages/${runtime}/embedded`, root));
+
+/** Returns a function that runs a command, which must succeed. It splits only its first argument at spaces. */
+function runnerIn(folder: string, ...variables: string[]) {
+  return (command: string, ...args: string[]) =>
+    succeed(["env", ...variables, ...command.split(" "), ...args], folder);
+}
+
+Deno.test("Python passes ruff format, ruff check and mypy --strict", async () => {
+  await succeed(["python3", "-m", "venv", `${TOOLS}/python`]);
+  const run = runnerIn(folderOf("python"), `PATH=${TOOLS}/python/bin`);
+  await run("pip install", ...PYTHON_TOOLS);
+  await run("ruff format --no-cache --diff");
+  await run("ruff check --no-cache");
+  const others = ["tests/end_to_end/exercise", "bench/peers"]
+    .map((path) => fileURLToPath(new URL(path, root)));
+  await run("ruff format --no-cache --diff", ...others);
+  await run("ruff check --no-cache", ...others);
+  await run("mypy --cache-dir=/dev/null .");
+});
+
+Deno.test("Go passes gofmt and go vet", async () => {
+  // hold.go compiles only for WebAssembly, and the other files for any system.
+  const run = runnerIn(folderOf("go"), "GOOS=wasip1", "GOARCH=wasm");
+  assertEquals(await run("gofmt -d ."), "");
+  await run("go vet ./...");
+});
+
+Deno.test("Rust passes rustfmt and Clippy", async () => {
+  // Cargo writes a lock file, which must not get into the package.
+  const copy = `${TOOLS}/rust`;
+  rmSync(copy, { recursive: true, force: true });
+  cpSync(folderOf("rust"), copy, { recursive: true });
+  const run = runnerIn(
+    copy,
+    "GYRE_LIBRARY=probe.dll",
+    `CARGO_TARGET_DIR=${TOOLS}/target`,
+    "CARGO_RESOLVER_INCOMPATIBLE_RUST_VERSIONS=fallback",
+  );
+  await run("cargo fmt --check");
+  await run("cargo clippy --lib --examples -- --deny warnings");
+});
+
+Deno.test("Java passes google-java-format and javac -Xlint", async () => {
+  const run = runnerIn(folderOf("jvm"));
+  await run(
+    "mvn --batch-mode org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy",
+    `-Dartifact=com.google.googlejavaformat:google-java-format:${JAVA_FORMAT}:jar:all-deps`,
+    `-DoutputDirectory=${TOOLS}`,
+  );
+  const jar = `${TOOLS}/google-java-format-${JAVA_FORMAT}-all-deps.jar`;
+  const file = "GyreProbe.java";
+  await run("java -jar", jar, "--dry-run", "--set-exit-if-changed", file);
+  await run("javac --release 8 -Xlint:all,-options -Werror -d", TOOLS, file);
+});

@@ -1,0 +1,111 @@
+/** What the table of messages learns from a run. */
+import { assert, assertEquals } from "@std/assert";
+import { fieldsOf } from "../../../lib/testing/explain/messages/fields.ts";
+import { typesOf } from "../../../lib/testing/explain/messages/message_types.ts";
+import { Filter } from "../../../lib/tools/debugging/filter.ts";
+import { tableOf } from "../../../lib/tools/runner/trace.ts";
+
+type Sent = [src: string, dest: string, body: object, travelMs?: number];
+
+/** The messages leave 1 ms apart. */
+function tableWith(...all: Sent[]) {
+  const messages = all.map(([src, dest, fields, travelMs = 0], m) => ({
+    src,
+    dest,
+    line: JSON.stringify({ body: { type: "tell", ...fields } }),
+    sentUs: 1000 * m,
+    arrivedUs: 1000 * (m + travelMs),
+  }));
+  return tableOf({ messages });
+}
+
+const add = (
+  message: number,
+): Sent => ["c1", "n0", { type: "broadcast", message }];
+const upTo = (length: number) => Array.from({ length }, (_, i) => i);
+
+Deno.test("the lists in a map are one field, and reading them leaves the body unchanged", () => {
+  const byNode = { n0: [1], n1: [2, 3] };
+  const { messages, ids } = tableWith(["n0", "n1", { msg_id: 7, byNode }]);
+  const fields = fieldsOf(messages, (key) => ids.has(key));
+  assertEquals(fields.map(({ cells }) => cells[0]!.parts), [["n0", "n1"], [
+    1,
+    2,
+    3,
+  ]]);
+  assertEquals(messages[0]!.body["byNode"], byNode);
+});
+
+Deno.test("a message brings nothing new if only a counter in it looked like a new value", () => {
+  const table = tableWith(
+    ...upTo(20).map(add),
+    ...[[19], [19], upTo(20)].map((
+      list,
+      round,
+    ): Sent => ["n0", "n1", { list, round }]),
+  );
+  const [type] = typesOf(table, table.values);
+  assertEquals([type!.values, type!.nothingNew], [22, 1]);
+});
+
+Deno.test("a constant is no value, neither for causes nor for gyre show", () => {
+  const table = tableWith(
+    ...upTo(3).map(add),
+    ...upTo(3).map((value): Sent => ["n0", "n1", { value, version: 1 }]),
+    ["n0", "c1", { type: "read_ok", messages: [0], version: 1 }],
+  );
+  const filter = new Filter({ value: "1" }, table);
+  const shown = table.messages.filter(({ m, src, dest, body }) =>
+    filter.matches({ m, src, dest, body, e: "send", t: 0, arrived: [] })
+  );
+  assertEquals(shown.map(({ m }) => m), [1, 4]);
+  assertEquals(table.messages.filter((one) => table.carries(one, 1)), shown);
+});
+
+Deno.test("a route follows the first arrivals, not the first departures", () => {
+  const table = tableWith(add(5), ["n0", "n2", { value: 5 }, 50], ["n0", "n1", {
+    value: 5,
+  }], ["n1", "n2", { value: 5 }]);
+  assertEquals(table.routeTo("n2", 5).map(({ m }) => m), [2, 3]);
+});
+
+Deno.test("outside sets, a field is bookkeeping if it changes more often than clients can explain", () => {
+  const table = tableWith(...[3, 6].flatMap((sum): Sent[] => [
+    ["c1", "n0", { type: "add", delta: 3 }],
+    ...upTo(3).map((i): Sent => ["n0", "n1", { sum, seq: sum + i }]),
+  ]));
+  const [first, second, , later] = table.internal.map((one) =>
+    table.contentOf(one)
+  );
+  assertEquals(first, second);
+  assert(first !== later);
+});
+
+Deno.test("an acknowledgement needs neither an id nor a certain name", () => {
+  const table = tableWith(["n0", "n1", {}], ["n1", "n0", { type: "got" }], [
+    "n0",
+    "n1",
+    {},
+  ]);
+  assertEquals(table.messages.map((one) => table.acknowledges(one)), [
+    false,
+    true,
+    false,
+  ]);
+});
+
+Deno.test("a sequence number doesn't stand in for a value that was skipped", () => {
+  const table = tableWith(
+    ...upTo(5).map(add),
+    ...[0, 1, 3, 4].flatMap((
+      value,
+      seq,
+    ): Sent[] => [["n0", "n1", { value, seq }], ["n0", "n2", {
+      type: "ping",
+      seq,
+    }]]),
+  );
+  const countOf = (value: number) =>
+    table.internal.filter((one) => table.carries(one, value)).length;
+  assertEquals(upTo(5).map(countOf), [1, 1, 0, 1, 1]);
+});

@@ -1,0 +1,149 @@
+/** The commands in the last lines of a failure. */
+import { assert, assertEquals } from "@std/assert";
+import { match } from "node:assert/strict";
+import { requestOf } from "../../../lib/commands/challenges/arguments.ts";
+import { TEST } from "../../../lib/commands/test_flags.ts";
+import { canShrink, simArguments } from "../../../lib/commands/test_to_sim.ts";
+import { leadOf } from "../../../lib/tools/debugging/lead.ts";
+import { leadLines } from "../../../lib/tools/report/terminal/command_result.ts";
+import type { TestResult } from "../../../lib/tools/runner/result.ts";
+import { parseFlags } from "../../../lib/util/command_line.ts";
+import { diagnosed } from "../diagnosis/diagnosed.ts";
+import type { FakeProgram } from "../runner/fake_machine.ts";
+import { testProgram } from "../runner/test_program.ts";
+import { testCommand } from "../../support/test_command.ts";
+
+/** Sends each value to all peers, once. The node `deaf` ignores those messages. */
+const sendsOnce = (deaf?: string): FakeProgram => (node) => {
+  const messages: number[] = [];
+  return ({ type, message }) => {
+    if (type === "broadcast") {
+      for (const peer of node.peers) node.send(peer, { type: "tell", message });
+    }
+    if (type === "broadcast" || type === "tell" && node.id !== deaf) {
+      messages.push(message);
+    }
+    if (type === "tell") return new Promise(() => {}); // no reply
+    return type === "read" ? { messages } : {};
+  };
+};
+
+async function failure(line: string, program: FakeProgram) {
+  const { result, options, ...summary } = await testProgram(line, program);
+  assert(!summary.passed);
+  const lead = leadOf(result, options, summary);
+  return { lead, result, options, summary, show: lead.show.join(" ") };
+}
+
+Deno.test("lead: a lost value leads to its sender, until its last attempt", async () => {
+  const { lead, show, summary, result, options } = await failure(
+    "3c",
+    sendsOnce(),
+  );
+  const [, sender, value, dest] = /Cause: (\w+) sent the value (\d+) to (\w+)/
+    .exec(summary.text)!;
+  assertEquals(lead.replay, sender);
+  match(show, RegExp(`^--node ${sender} --value ${value} --to [\\d.]+$`));
+  const { symptom, messages: [m] } = diagnosed(result).diagnosis.blame!;
+  assertEquals(symptom, {
+    kind: "withheld",
+    value: Number(value),
+    dest: dest!,
+  });
+  assertEquals([...result.setUp!, ...result.messages][m!]!.lost, "partition");
+  assert(canShrink(result, options));
+});
+
+Deno.test("lead: a value that has arrived leads to its receiver", async () => {
+  const { lead } = await failure("3b", sendsOnce("n2"));
+  match(
+    leadLines(
+      { lead: { ...lead, sim: ["3b"] }, directory: "store/a/1" },
+      "gyre",
+      true,
+    ).join("\n"),
+    /: gyre sim 3b\nMessages and logs: gyre show store\/a\/1 --node n2 --value .* Debug: gyre replay n2 store\/a\/1$/,
+  );
+});
+
+Deno.test("lead: a duplicate id shows both operations, and a race gets no replay", async () => {
+  const { show, lead, result, options } = await failure(
+    "2 --time-limit 0.1",
+    () => ({ type }) => type === "generate" ? { id: 1 } : {},
+  );
+  assertEquals(show, "--operation 0,1");
+  assert(lead.replay);
+  const raced = { ...result, threadSwitch: { unit: "thread" } };
+  assertEquals(leadOf(raced, options, diagnosed(raced)).replay, undefined);
+});
+
+Deno.test("lead: a late crash shows only the last two screens of its node", async () => {
+  const { show, result } = await failure("1 --rate 100", (node) => {
+    let count = 0;
+    return ({ echo }) => {
+      if (++count === 300) node.crash("Error: oops");
+      return { echo };
+    };
+  });
+  const [, from, to] = /^--node n0 --from (\S+) --to (\S+)$/.exec(show)!;
+  const shown = result.messages.filter(({ sentUs }) =>
+    sentUs >= Number(from) * 1e6 && sentUs <= Number(to) * 1e6
+  );
+  assert(shown.length >= 60 && shown.length <= 80, `${shown.length} lines`);
+  assertEquals(shown.at(-1), result.messages.at(-1));
+});
+
+Deno.test("lead: a missed limit gets neither a search nor a replay", async () => {
+  const { lead, show, result, options } = await failure(
+    "3e --node-count 60 --time-limit 2",
+    sendsOnce(),
+  );
+  match(show, /^--type tell /);
+  assertEquals([lead.replay, canShrink(result, options)], [undefined, false]);
+});
+
+Deno.test("lead: the search keeps the test's nodes and faults, and no flag that it refuses", () => {
+  const args =
+    "-w g-set -n a -n b --nemesis kill,pause --seed 3 --log-stderr --rate 9"
+      .split(" ");
+  const parsed = parseFlags(TEST, args);
+  assert(parsed !== "help");
+  const options = {
+    ...testCommand(args).options,
+    named: { bin: "x", args: ["y"] },
+  };
+  assertEquals(
+    simArguments(requestOf(parsed, args), options).join(" "),
+    "-w g-set --bin x --nodes a,b --nemesis kill,pause -- y",
+  );
+});
+
+Deno.test("lead: a missing value without a known cause leads to the node that accepted it", async () => {
+  const { lead, summary } = await failure("3b", (node) => {
+    const { send } = node;
+    node.send = (dest, body) =>
+      send(dest, { ...body, message: `v${body.message}` });
+    return sendsOnce(node.options.node)(node);
+  });
+  assert(!summary.text.includes("Cause:"), summary.text);
+  const [, reader] = /(\w+) is missing/.exec(summary.text)!;
+  assert(lead.replay !== undefined && lead.replay !== reader);
+});
+
+Deno.test("lead: a data race rules out a replay only if the failed operations overlap", async () => {
+  for (const [clients, isRace] of [[1, undefined], [2, true]]) {
+    const { result } = await failure(
+      `2 --node-count 1 --concurrency ${clients} --time-limit 0.1`,
+      (node) => () => node.sleep(20).then(() => ({ id: 1 })),
+    );
+    const access = { isWrite: true, frame: undefined };
+    const races: TestResult["races"] = [{
+      node: "n0",
+      accesses: [access, access],
+    }];
+    assertEquals(
+      diagnosed({ ...result, races }).diagnosis.blame!.isRace,
+      isRace,
+    );
+  }
+});

@@ -1,0 +1,70 @@
+/** Loops that let virtual time pass, and the correct nodes that resemble them. */
+import { assert, assertThrows } from "@std/assert";
+import { EndlessLoop, type Guest } from "../../../lib/tools/process/guest.ts";
+import { LoopWatch } from "../../../lib/tools/process/loop_watch.ts";
+
+/** The actions of a guest in one run. */
+interface Step {
+  hasRequest?: boolean;
+  pausedUs?: number;
+  logs?: number;
+  sends?: boolean;
+  waits?: boolean;
+  isHeldUp?: boolean;
+}
+
+/** Runs a guest 1000 times, 100 ms apart. */
+function watched(stepAt: (index: number) => Step): LoopWatch {
+  let step: Step;
+  const guest: Partial<Guest> = {
+    isHeldUp: () => step.isHeldUp ?? false,
+    run() {
+      if (step.sends) watch.wentOn();
+      watch.logged(step.logs ?? 0);
+      return step.waits || step.isHeldUp ? 1 : undefined;
+    },
+  };
+  const watch = new LoopWatch(guest as Guest, {
+    hasRequest: () => step.hasRequest ?? false,
+  });
+  for (let i = 0, us = 0; i < 1000; i++) {
+    step = stepAt(i);
+    watch.run(1, us += step.pausedUs ?? 100_000);
+  }
+  return watch;
+}
+
+Deno.test("a loop that logs is ended, also if a full pipe holds it up", () => {
+  for (const isHeldUp of [false, true]) {
+    assertThrows(
+      () => watched(() => ({ logs: 1e6, isHeldUp })),
+      EndlessLoop,
+      "logs 32 MB",
+    );
+  }
+});
+
+Deno.test("a chatty node that waits, sends, or logs slowly is in no loop", () => {
+  watched((i) => ({ logs: 1e6, waits: i % 30 === 0 }));
+  watched((i) => ({ logs: 1e6, sends: i % 30 === 0 }));
+  watched(() => ({ logs: 1e5 }));
+});
+
+Deno.test("a node spins only if it fell silent when it stopped waiting", () => {
+  assert(watched((i) => ({ waits: i < 900, sends: i <= 900 })).isSpinning);
+  assert(watched((i) => ({ waits: i < 9, sends: i <= 900 })).isSpinning);
+  assert(!watched((i) => ({ sends: i <= 900 })).isSpinning);
+  assert(!watched((i) => ({ waits: i % 4 === 0, sends: i === 0 })).isSpinning);
+  assert(!watched((i) => ({ sends: i === 0, waits: true })).isSpinning);
+});
+
+Deno.test("a node that spins is ended only if it ignores a request for 6 s", () => {
+  const asked = (stepAt: (index: number) => Step) =>
+    watched((i) => ({ sends: i === 0, hasRequest: true, ...stepAt(i) }));
+  assertThrows(() => asked(() => ({})), EndlessLoop, "runs for 6 s");
+  asked((i) => ({ hasRequest: i > 950 }));
+  asked((i) => ({ hasRequest: i > 990, pausedUs: 60e6 }));
+  asked((i) => ({ waits: i % 50 === 0 }));
+  asked((i) => ({ sends: i < 50 })); // it polls by design
+  asked(() => ({ sends: false })); // it is still starting
+});

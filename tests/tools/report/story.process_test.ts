@@ -1,0 +1,89 @@
+/** The story of a failure in the terminal, beyond the examples of the gallery. */
+import { doesNotMatch, match } from "node:assert";
+import { join } from "node:path";
+import { stripVTControlCharacters } from "node:util";
+import { assert, assertEquals } from "@std/assert";
+import type { FoundLines } from "../../../lib/tools/report/evidence/told_run.ts";
+import {
+  BRIEF,
+  type Style,
+  wrapped,
+} from "../../../lib/tools/report/story/style.ts";
+import { paintFor } from "../../../lib/tools/report/terminal/verdict_colour.ts";
+import { temporaryFolder, test } from "../../support/permissions.ts";
+import { verdictLines } from "../../support/verdict_lines.ts";
+import { lostValue, reportOf, rowsOf, SOURCE, type Tested } from "./reports.ts";
+
+function fileWith(source: string): string {
+  const file = join(temporaryFolder("gyre-story-"), "node.py");
+  Deno.writeTextFileSync(file, source);
+  return file;
+}
+
+const textOf = (
+  tested: Tested,
+  found: FoundLines,
+  style: Partial<Style> = {},
+) =>
+  verdictLines(tested.summary, { ...tested, found, startedMs: Infinity }, {
+    ...BRIEF,
+    ...style,
+  }).join("\n");
+
+test("story: the cause, the timeline and the source come in this order", async () => {
+  const { tested, found } = await lostValue(fileWith(SOURCE));
+  const text = textOf(tested, found);
+  match(
+    text,
+    /^Challenge 3c.*\n\nCause: .*\n\n[^]*tell message \d+ {2}← lost +node\.py:5\n[^]*\n\n {2}node\.py:5\n[^]*> +5 \| .*← Sent "tell"\n[^]*> 10 \| .*← Never ran\n/,
+  );
+  doesNotMatch(text, /messages each|SECRET/);
+  match(textOf(tested, found, { isVerbose: true }), /messages each/);
+});
+
+test("story: it fits any terminal, and colours change nothing else", async () => {
+  const long = SOURCE.replace("node.peers", `node.peers[${"0:".repeat(90)}]`);
+  const fields = { text: "\x1b[2J x".repeat(30), list: [[1, 2, 3], [4, 5, 6]] };
+  const { tested, found } = await lostValue(fileWith(long), "tell", fields);
+  const paint = paintFor({ isTTY: true }, {});
+  for (const columns of [60, 80, 100, 200]) {
+    const plain = textOf(tested, found, { columns });
+    doesNotMatch(plain, /(?!\n)\p{Cc}/u);
+    const [, ...rows] = plain.split("\n");
+    assertEquals(rows.filter(({ length }) => length > columns), []);
+    const coloured = textOf(tested, found, { columns, paint });
+    assert(coloured.includes(paint("Cause:", "invalid")));
+    assertEquals(stripVTControlCharacters(coloured), plain);
+  }
+});
+
+test("story: after a repeat with other messages, the terminal and the report have only those", async () => {
+  const file = fileWith(SOURCE);
+  const first = await lostValue(file, "first");
+  const { tested: { result, summary }, found } = await lostValue(
+    file,
+    "second",
+  );
+  const other = {
+    result,
+    diagnosis: { ...summary.diagnosis, headline: "more" },
+  };
+  const text = textOf(first.tested, { ...found, other });
+  match(text, /^Challenge 3c.*\n\nThe rest describes a repeat .*:\nMore\.\n/);
+  const html = await reportOf(first.tested, { found: { ...found, other } });
+  match(html, /The rest describes a repeat/);
+  for (const rows of [text, rowsOf(html).join()]) {
+    match(rows, /second message/);
+    doesNotMatch(rows, /first/);
+  }
+});
+
+Deno.test("story: wrapping keeps every character but spaces, and a count of items in one piece", () => {
+  const text = `read_ok ${"[1,<14 items>,2], ".repeat(9)}${"x".repeat(70)}`;
+  for (let width = 24; width < 80; width++) {
+    const rows = wrapped(text, width);
+    assertEquals(rows.filter(({ length }) => length > width), []);
+    assertEquals(rows.join("").replaceAll(" ", ""), text.replaceAll(" ", ""));
+    assertEquals(rows.join("\n").match(/<14 items>/g)!.length, 9);
+  }
+});

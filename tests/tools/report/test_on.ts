@@ -1,0 +1,49 @@
+/** The results of `gyre test` for a given history, without processes. */
+import { diagnose } from "../../../lib/tools/diagnosis/diagnose.ts";
+import { createWorkload } from "../../../lib/testing/maelstrom/workloads.ts";
+import {
+  checkHistory,
+  findHints,
+  outcomeOf,
+} from "../../../lib/tools/runner/conclusion.ts";
+import type { TestResult } from "../../../lib/tools/runner/result.ts";
+import { historyOf, type Step } from "../../testing/checkers/history.ts";
+import { assertSameCausesOfTest } from "../diagnosis/oddities.ts";
+import { testCommand } from "../../support/test_command.ts";
+import { verdictLines } from "../../support/verdict_lines.ts";
+
+/** Checks and grades operations, for a command line without `--bin`. */
+export function testOn(
+  args: readonly string[],
+  operations: readonly Step[],
+  fields: Partial<TestResult> = {},
+) {
+  const command = testCommand(args);
+  const options = { ...command.options, seed: 4711 };
+  const workload = createWorkload(options.workload, options);
+  const history = historyOf(
+    operations.map((one) => ({ request: workload.request(one), ...one })),
+  );
+  const findings = checkHistory(workload, history);
+  const result: TestResult = {
+    outcome: outcomeOf(findings),
+    failure: undefined,
+    findings,
+    hints: findHints(workload, history),
+    faults: [],
+    causedFaults: [],
+    warnings: {},
+    pipeEvents: [],
+    history,
+    messages: [],
+    messageCount: 0,
+    messagesBetweenNodes: 0,
+    elapsedMs: 0,
+    loadMs: 2 * history.length,
+    ...fields,
+  };
+  assertSameCausesOfTest(result);
+  const summary = diagnose(result, options, { ...command, args }, 1000);
+  const lines = verdictLines(summary, { result, options });
+  return { result, options, summary, lines };
+}

@@ -1,0 +1,136 @@
+/** Endless retries end a test in virtual time. Contention that resolves doesn't. */
+import { assert, assertEquals } from "@std/assert";
+import { match } from "node:assert/strict";
+import { RetryLoops } from "../../../lib/tools/runner/retry_loops.ts";
+import { NEVER } from "../report/advice_nodes.ts";
+import type { FakeNode, FakeProgram } from "./fake_machine.ts";
+import { testProgram } from "./test_program.ts";
+
+const TEST = "4 --virtual-time --time-limit 8 --recovery-time 1";
+
+type Add = (node: FakeNode, delta: number) => Promise<void>;
+
+async function read(node: FakeNode, key = "sum"): Promise<number | undefined> {
+  return (await node.call("lin-kv", { type: "read", key }))["value"];
+}
+
+async function cas(
+  node: FakeNode,
+  from: unknown,
+  to: unknown,
+  key = "sum",
+): Promise<boolean> {
+  const body = { type: "cas", key, from, to, create_if_not_exists: true };
+  return (await node.call("lin-kv", body))["type"] === "cas_ok";
+}
+
+const counter =
+  (add: Add): FakeProgram => (node) => async ({ type, delta }) => {
+    if (type === "read") return { value: await read(node) ?? 0 };
+    await add(node, delta);
+    return {};
+  };
+
+const correct: Add = async (node, delta) => {
+  for (;;) {
+    const old = await read(node) ?? 0;
+    if (await cas(node, old, old + delta)) return;
+  }
+};
+
+async function awaitKey(node: FakeNode): Promise<void> {
+  while (await read(node, "missing") === undefined);
+}
+
+/** The loops of n0, by their fix. The other nodes keep changing the sum. */
+const ENDLESS: Record<string, Add> = {
+  "read the value again": async (node, delta) => {
+    const old = await read(node) ?? 0;
+    await node.sleep(200);
+    while (!await cas(node, old, old + delta));
+  },
+  "error 20 only says": awaitKey,
+  "'from' must equal": async (node) => {
+    while (!await cas(node, String(await read(node)), 0));
+  },
+};
+
+for (const [fix, add] of Object.entries(ENDLESS)) {
+  Deno.test(`retries: an endless loop ends the test with "${fix}"`, async () => {
+    const { text, result } = await testProgram(
+      TEST,
+      counter((node, delta) => (node.id === "n0" ? add : correct)(node, delta)),
+    );
+    match(text, RegExp(`no verdict.* n0 .*again and again[^]*Fix: ${fix}`));
+    assert(result.endlessLoop!.tries < 1300 && result.elapsedMs < 6000);
+  });
+}
+
+Deno.test("retries: a spin lock that is held for 4 s passes, with a hint", async () => {
+  const { passed, text } = await testProgram(
+    `${TEST} --strict`,
+    counter(async (node, delta) => {
+      while (!await cas(node, "free", "held", "lock"));
+      if (await read(node) === undefined) await node.sleep(4000);
+      await correct(node, delta);
+      await cas(node, "held", "free", "lock");
+    }),
+  );
+  assert(passed, text);
+  match(text, /Gyre slowed that loop down/);
+});
+
+Deno.test("retries: a loop goes on if a partition has cut a message", async () => {
+  const { result } = await testProgram(
+    `${TEST} --nemesis-interval 1`,
+    (node) => async ({ type }) => {
+      while (type === "add" && !await read(node)) {
+        node.send(node.peers[0]!, { type: "ping" });
+      }
+      return type === "read" ? { value: 0 } : NEVER;
+    },
+  );
+  assert(result.slowedLoop && !result.failure);
+});
+
+Deno.test("retries: a loop in the background is not blamed for a later timeout", async () => {
+  let adds = 0;
+  const { result } = await testProgram(
+    `${TEST} --node-count 1`,
+    counter(async (node) => {
+      if (adds++ === 0) awaitKey(node);
+      else await NEVER;
+    }),
+  );
+  assert(result.slowedLoop && !result.failure);
+});
+
+Deno.test("retries: one failed read for each request is no loop", async () => {
+  const { result } = await testProgram(
+    "1 --virtual-time --rate 1000 --time-limit 3",
+    (node) => ({ echo }) => read(node).then(() => ({ echo })),
+  );
+  assert(result.history.length > 1100 && !result.slowedLoop);
+});
+
+Deno.test("retries: polling, lost races and a lock that changes hands are not slowed", () => {
+  const isSlowed = (
+    everyUs: number,
+    fromOf: (turn: number) => number,
+    hasWinner: boolean,
+  ) => {
+    const loops = new RetryLoops(() => {});
+    for (let turn = 0; turn < 3000; turn++) {
+      const body = { type: "cas", key: "k", from: fromOf(turn) };
+      const add = (src: string, type: string) =>
+        loops.add({ src, dest: "lin-kv", body }, { type }, turn * everyUs);
+      if (hasWinner) add("n1", "cas_ok");
+      add("n0", "error");
+    }
+    return loops.slowed !== undefined;
+  };
+  assertEquals(isSlowed(100, () => 0, false), true);
+  assertEquals(isSlowed(5000, () => 0, false), false);
+  assertEquals(isSlowed(100, (turn) => turn, true), false);
+  assertEquals(isSlowed(100, () => 0, true), false);
+});

@@ -1,0 +1,34 @@
+/** Runs `gyre test` in virtual time, with nodes that are functions. */
+import { diagnose } from "../../../lib/tools/diagnosis/diagnose.ts";
+import { shortVerdict } from "../../../lib/tools/report/text/verdict.ts";
+import { TestRun } from "../../../lib/tools/runner/run.ts";
+import { testCommand } from "../../support/test_command.ts";
+import { verdictLines } from "../../support/verdict_lines.ts";
+import { fakeMachine, type FakeProgram } from "./fake_machine.ts";
+
+/**
+ * @param line The arguments, without `--bin`.
+ * @param interruptMs The time of a Ctrl-C.
+ */
+export async function testProgram(
+  line: string,
+  program: FakeProgram,
+  interruptMs?: number,
+) {
+  const args = line.split(" ");
+  const command = testCommand(args);
+  const failFast = args.includes("--fail-fast");
+  const stopsIfMalformed = args.includes("--watch");
+  const options = { ...command.options, seed: 1, failFast, stopsIfMalformed };
+  const machine = fakeMachine(program);
+  const run = new TestRun(options, machine, { print() {} });
+  if (interruptMs !== undefined) {
+    machine.time.sleep(interruptMs).then(() => run.cutShort("interrupted"));
+  }
+  const result = await run.run();
+  const grading = { ...command, args };
+  const summary = diagnose(result, options, grading, 0);
+  const text = verdictLines(summary, { result, options }).join("\n");
+  const row = shortVerdict(summary);
+  return { ...summary, result, options, text, row };
+}

@@ -1,0 +1,86 @@
+/** The results that a busy machine could explain. */
+import { assertEquals } from "@std/assert";
+import { mayBeDelay } from "../../../lib/tools/search/delays.ts";
+import type { FakeProgram } from "../runner/fake_machine.ts";
+import { testProgram } from "../runner/test_program.ts";
+
+/** Sends each value to its peers once, after a wait. */
+const sendsOnce = (waitMs: number): FakeProgram => (node) => {
+  const messages: number[] = [];
+  return ({ type, message }) => {
+    if (type === "read") return { messages };
+    if (message !== undefined) messages.push(message);
+    if (type !== "broadcast") return {};
+    node.sleep(waitMs).then(() => {
+      for (const peer of node.peers) node.call(peer, { type: "news", message });
+    });
+    return {};
+  };
+};
+
+/** Returns whether a delay may explain a failure: on a quiet machine, and on one where a timer of Gyre was late. */
+async function judge(line: string, program: FakeProgram, recoveryMs = 10_000) {
+  const { passed, result } = await testProgram(line, program);
+  assertEquals(passed, false);
+  return [0, 500].map((longestLagMs) =>
+    mayBeDelay({ ...result, longestLagMs }, { recoveryMs })
+  );
+}
+
+Deno.test("a missing value needs evidence of a delay, and no delay explains one that a partition lost long ago", async () => {
+  assertEquals(await judge("3b", sendsOnce(12_000), 1000), [false, true]);
+  assertEquals(await judge("3c", sendsOnce(0)), [false, false]);
+  assertEquals(await judge("3c", sendsOnce(0), 1000), [false, true]);
+});
+
+Deno.test("a request without a reply is evidence of a delay", async () => {
+  const slow: FakeProgram = (node) => ({ echo }) =>
+    node.sleep(6000).then(() => ({ echo }));
+  assertEquals(await judge("1", slow), [true, true]);
+});
+
+Deno.test("a missing reply is no evidence of a delay if an uncaught error or a partition explains it", async () => {
+  const panicking: FakeProgram = (node) => () => {
+    node.options.onLog!("thread 'worker' panicked at a.rs:1:1: no");
+    return new Promise(() => {});
+  };
+  assertEquals(await judge("1", panicking), [false, true]);
+  const waiting: FakeProgram = (node) => async ({ type }) => {
+    if (type === "generate") await node.call(node.peers[0]!, { type: "ask" });
+    return { id: `${node.id} ${Math.random()}` };
+  };
+  assertEquals(await judge("2 --time-limit 1 --rate 20", waiting), [
+    false,
+    true,
+  ]);
+});
+
+Deno.test("a delay can't explain a duplicate id", async () => {
+  const same = () => () => ({ id: 1 });
+  assertEquals(await judge("2 --time-limit 1", same), [false, false]);
+});
+
+Deno.test("a delay can't explain a stale read from seq-kv", async () => {
+  const stale: FakeProgram = (node) => {
+    let own = 0;
+    return async ({ type, delta }) => {
+      if (type === "add") {
+        await node.call("seq-kv", {
+          type: "write",
+          key: node.id,
+          value: own += delta,
+        });
+        return {};
+      }
+      let value = own;
+      for (const key of node.peers) {
+        value += (await node.call("seq-kv", { type: "read", key })).value ?? 0;
+      }
+      return { value };
+    };
+  };
+  assertEquals(await judge("4 --time-limit 2", stale, 0), [
+    false,
+    false,
+  ]);
+});

@@ -1,0 +1,128 @@
+/** Runs `gyre sim --bin` with nodes that are functions. */
+import { assert } from "@std/assert";
+import { existsSync } from "node:fs";
+import { requestOf } from "../../../lib/commands/challenges/arguments.ts";
+import { EXIT_CODES } from "../../../lib/commands/challenges/command.ts";
+import { argumentsWith, SIM } from "../../../lib/commands/sim/flags.ts";
+import { programSearchOf } from "../../../lib/commands/sim/program_options.ts";
+import type { Capacity } from "../../../lib/tools/process/capacity.ts";
+import type { Lack } from "../../../lib/tools/process/native/open.ts";
+import { detailsLines } from "../../../lib/tools/report/terminal/command_result.ts";
+import type { TestResult } from "../../../lib/tools/runner/result.ts";
+import { ProgramEngine } from "../../../lib/tools/search/programs/engine.ts";
+import { playRun } from "../../../lib/tools/search/programs/play_run.ts";
+import { RealTimeEngine } from "../../../lib/tools/search/real_time/engine.ts";
+import { Runs } from "../../../lib/tools/search/real_time/runs.ts";
+import { Search } from "../../../lib/tools/search/search.ts";
+import { parseFlags } from "../../../lib/util/command_line.ts";
+import { stringifyExact } from "../../../lib/util/exact_json.ts";
+import { quoted } from "../../../lib/util/shell.ts";
+import { fakeMachine, type FakeProgram } from "../runner/fake_machine.ts";
+import { fixFirstSeed } from "../../support/form.ts";
+import { latestRun } from "../../support/latest_run.ts";
+
+const STORED = [
+  "index.html",
+  "history.jsonl",
+  "results.json",
+  "node-logs/n0.log",
+];
+
+/** A machine that always has room. */
+export const ROOMY: Capacity = {
+  processes: Infinity,
+  load: () => new Promise((resolve) => setTimeout(resolve, 0, "free")),
+};
+
+/** Makes a program report a data race at its start, in a line that depends on its node. */
+export const racing = (program: FakeProgram): FakeProgram => (node) => {
+  const access = (verb: string) => [
+    `${verb} at 0x1 by goroutine 9:`,
+    "main.f()",
+    `\t/a.go:${node.options.node === "n0" ? 7 : 8} +0x1`,
+  ];
+  [
+    "WARNING: DATA RACE",
+    ...access("Read"),
+    ...access("Previous write"),
+    "=".repeat(18),
+  ]
+    .forEach((line) => node.options.onLog!(line));
+  return program(node);
+};
+
+export function assertMatch(text: string, pattern: RegExp): void {
+  assert(pattern.test(text), `${pattern} does not match:\n${text}`);
+}
+
+/** Reads a command line, in which BIN stands for a program. */
+export function read(line: string, lack?: Lack) {
+  const args = line.split(" ").map((arg) =>
+    arg === "BIN" ? Deno.execPath() : arg
+  );
+  const parsed = parseFlags(SIM, args);
+  assert(parsed !== "help");
+  const undo = fixFirstSeed();
+  try {
+    return { args, ...programSearchOf(requestOf(parsed, args), lack) };
+  } finally {
+    undo();
+  }
+}
+
+/** Runs the command. It is interrupted before the run with the number `interruptAt`. */
+export async function sim(
+  line: string,
+  program: FakeProgram,
+  interruptAt = Infinity,
+) {
+  const { args, plan, space, isRealTime } = read(line);
+  const controller = new AbortController();
+  const { signal } = controller;
+  let runs = 0;
+  /** The runs that did not pass, in order. */
+  const failed: TestResult[] = [];
+  const open = () => {
+    if (++runs === interruptAt) controller.abort();
+    return fakeMachine(program);
+  };
+  const real = new RealTimeEngine(space, new Runs(ROOMY, open, signal));
+  const engine = isRealTime
+    ? real
+    : new ProgramEngine(space, async (run, demands) => {
+      if (++runs === interruptAt) controller.abort();
+      signal.throwIfAborted();
+      const played = await playRun(run, demands, fakeMachine(program));
+      if (played.result.outcome !== "valid") failed.push(played.result);
+      return played;
+    });
+  const directory = Deno.makeTempDirSync();
+  try {
+    const result = await new Search(plan, {
+      ...{ engine, width: 2, signal, directory },
+      commandWith: (flags) =>
+        `sim ${argumentsWith(args, { seeds: undefined, ...flags })}`,
+      searchWith: (flags) => `sim ${argumentsWith(args, flags)}`,
+      invocation: {
+        gyre: "gyre",
+        program: undefined,
+        startedMs: 0,
+        isVerbose: args.includes("--verbose"),
+      },
+      progress() {},
+      isRow: false,
+    }).run();
+    const code = EXIT_CODES[result.grade];
+    const lines = plan.json
+      ? [stringifyExact(result.json)]
+      : [...result.lines, ...detailsLines(result)];
+    const files = STORED.map((name) => `${latestRun(directory)}/${name}`)
+      .filter(existsSync).map((path) => Deno.readTextFileSync(path));
+    // Commands for Windows have more quotes, which no shell removes here.
+    const text = lines.join("\n").replaceAll(quoted(Deno.execPath()), "BIN")
+      .replace(/^Details: .*/m, (command) => command.replaceAll('"', ""));
+    return { code, text, files, failed };
+  } finally {
+    Deno.removeSync(directory, { recursive: true });
+  }
+}

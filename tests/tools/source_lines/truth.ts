@@ -1,0 +1,54 @@
+/**
+ * Checks lines against nodes that know their own. Such a node puts the number of the sending
+ * line into the field `line` of its messages to other nodes, and marks lines with comments.
+ */
+import { assert, assertEquals } from "@std/assert";
+import type { SourceLines } from "../../../lib/tools/diagnosis/analysis/source_lines.ts";
+import type { Project } from "../../support/source_project.ts";
+
+/** A short test in which a partition loses values. */
+export const LOSSY =
+  "test 3c --virtual-time --seed 1 --time-limit 2 --recovery-time 1 --node-count 3";
+
+export function nodeFile(name: string): string {
+  return Deno.readTextFileSync(new URL(`nodes/${name}`, import.meta.url));
+}
+
+/** Returns the numbers of the lines that end with a comment, such as "never". */
+export function marked(source: string, comment: string): number[] {
+  const lines = source.split("\n").flatMap((text, i) =>
+    RegExp(`(//|#) ${comment}$`).test(text) ? i + 1 : []
+  );
+  assert(lines.length > 0, `no line is marked with ${comment}`);
+  return lines;
+}
+
+export function linesOf(project: Project): SourceLines {
+  return JSON.parse(project.read("store/latest/results.json")).lines;
+}
+
+/**
+ * Checks that the stack of each message with a `line` starts there.
+ *
+ * @param least The least number of different lines.
+ */
+export async function assertTrueSenders(
+  project: Project,
+  least: number,
+): Promise<void> {
+  const { fromOtherRun, lack } = linesOf(project);
+  const file = fromOtherRun === "all" ? "repeat" : "messages";
+  const { stdout } = await project.gyre(
+    `show store/latest/${file}.jsonl --json`,
+  );
+  const messages = stdout.trim().split("\n").map((line) => JSON.parse(line))
+    .filter(({ body }) => body?.line);
+  for (const { body, sentBy } of messages) {
+    assertEquals(
+      sentBy?.[0].line,
+      body.line,
+      JSON.stringify({ body, sentBy, lack }),
+    );
+  }
+  assert(new Set(messages.map(({ body }) => body.line)).size >= least, stdout);
+}
