@@ -5,8 +5,6 @@ on:
   push:
     branches: [main]
   pull_request:
-  schedule:
-    - cron: "17 3 * * 1"
   workflow_call:
     inputs:
       full:
@@ -15,7 +13,7 @@ on:
 permissions:
   contents: read
 env:
-  FORM: ${{ (inputs.full || github.event_name == 'schedule') && '--all' || '--short' }}
+  FORM: ${{ inputs.full && '--all' || '--short' }}
   # A new Go can change what a seed does, so only the weekly run takes the latest.
   GO_VERSION: ${{ github.event_name == 'schedule' && 'stable' || '1.26.8' }}
 defaults:

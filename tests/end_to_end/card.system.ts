@@ -13,7 +13,6 @@ import { cpSync, existsSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { COMMANDS } from "../../lib/commands/commands.ts";
-import { isFull } from "../support/form.ts";
 import { npmProgram, OLD_DENO } from "../support/npm_program.ts";
 import { PAGE } from "./exercise/page.ts";
 import { hasOfficialRuntime } from "../support/official_runtime.ts";
@@ -188,16 +187,4 @@ Deno.test("deno test FILE skips the tests that need permissions, and -A runs the
   const file = "tests/end_to_end/node/memory.process_test.ts";
   assertStringIncludes(await totals(file), "| 1 ignored");
   assertEquals((await totals("-A", file)).includes("ignored"), false);
-});
-
-Deno.test("deno test -A tests passes", { ignore: !isFull }, async () => {
-  const env = { GYRE_FORM: "short" };
-  const { code, stdout, stderr } = await outcome(
-    [deno, "test", "-A", "tests"],
-    {
-      cwd: copy,
-      env,
-    },
-  );
-  assertEquals(code, 0, stdout.slice(stdout.indexOf(" ERRORS ")) + stderr);
 });

@@ -2,15 +2,12 @@
 import { npmProgram } from "../support/npm_program.ts";
 import type { Check } from "./table.ts";
 
-/** `all` is the form of `--all`: the full one, or the check's sample. */
-export type Form = "short" | "all" | "full";
-
-type Row = Omit<Check, "stage">;
+export type Form = "short" | "full";
 
 /** Returns Deno's arguments for a form of a check. */
-export function argumentsOf(check: Row, form: Form): string[] {
-  const { full, short = full, sample = full, shortTests } = check;
-  const words = { short, all: sample, full }[form].split(" ");
+export function argumentsOf(check: Check, form: Form): string[] {
+  const { full, short = full, shortTests } = check;
+  const words = { short, full }[form].split(" ");
   return form === "short" && shortTests
     ? [...words, `--filter=/${shortTests.join("|")}/`]
     : words;
@@ -18,7 +15,7 @@ export function argumentsOf(check: Row, form: Form): string[] {
 
 /** Installs the runtimes of a check, and returns its program, arguments and variables. */
 export async function commandOf(
-  check: Row,
+  check: Check,
   form: Form,
 ): Promise<{ file: string; args: string[]; env: Record<string, string> }> {
   return {

@@ -1,6 +1,7 @@
 /** Runs the tests, and `deno coverage` with a threshold. */
+import { existsSync } from "node:fs";
 import { numberIn } from "../../lib/util/usage.ts";
-import { readTask } from "../../scripts/options.ts";
+import { readTask, usageError } from "../../scripts/options.ts";
 import { root } from "../support/root.ts";
 
 /** Only these tests reach the tracer, the runtimes and `gyre up`. They run one kind after the other. */
@@ -17,6 +18,7 @@ const SYSTEM_TESTS = [
     `tests/tools/up/${name}.system.ts`
   ),
 ];
+const TASK = "deno task verify coverage";
 const COLLECT = ["--coverage=coverage", "--coverage-raw-data-only"];
 
 const PERCENT = {
@@ -24,7 +26,7 @@ const PERCENT = {
   parse: numberIn({ min: 0, max: 100, whole: false }),
 };
 const { values } = readTask({
-  name: "deno task verify coverage",
+  name: TASK,
   does:
     "runs the tests, and reports how much of lib/ they cover; needs compilers and nats-server",
   flags: {
@@ -35,7 +37,7 @@ const { values } = readTask({
     },
     folder: {
       value: "NAME",
-      help: "only lib/NAME, with the tests in tests/NAME",
+      help: "only one folder of lib/, such as core or rpc, with its own tests",
       parse: String,
     },
     lines: PERCENT,
@@ -45,9 +47,19 @@ const { values } = readTask({
     "--lines N and --branches N also set the threshold: the lowest counts.",
   ],
 });
-const { folder, ...limits } = values;
+const { folder: typed, ...limits } = values;
+const folder = typed && findFolder(typed);
 const given = Object.values(limits).filter((value) => value !== undefined);
 const threshold = given.length > 0 ? Math.min(...given) : 90;
+
+/** Completes the name of a subfolder, such as "rpc" to "core/rpc". */
+function findFolder(name: string): string {
+  const paths = ["", "core/", "protocols/", "testing/", "tools/"].map((
+    parent,
+  ) => parent + name);
+  return paths.find((path) => existsSync(new URL(`lib/${path}`, root))) ??
+    usageError({ name: TASK }, `lib/ has no folder '${name}'`);
+}
 
 /** Runs Deno in the project's directory; ends this process if that fails. */
 async function deno(...args: string[]): Promise<void> {
@@ -80,9 +92,10 @@ function removeTruncatedProfiles(): void {
   }
 }
 
+// Unlike `deno task test`, this also shows that each file passes by itself.
 // Processes that tests start inherit the folder for their coverage.
 await deno(
-  ...["task", "test", ...folder ? [`tests/${folder}`] : []],
+  ...["test", "--no-check", "--parallel", "-A", `tests/${folder ?? ""}`],
   ...["--clean", ...COLLECT],
 );
 for (const files of folder ? [] : SYSTEM_TESTS) {

@@ -1,93 +1,90 @@
-/** Runs the checks of a table stage by stage, and prints each one's output when it ends. */
-import { existsSync } from "node:fs";
-import { stripVTControlCharacters } from "node:util";
-import { root } from "../support/root.ts";
-import { commandOf, type Form } from "./command.ts";
+/** Runs all checks, stage by stage. */
+import { join } from "node:path";
+import type { Form } from "./command.ts";
+import { Progress } from "./progress.ts";
 import { excerptOf, type Result, resultOf } from "./result.ts";
-import { type Check, STAGES } from "./table.ts";
+import { runCheck } from "./run_check.ts";
+import { changesSince, snapshotOf } from "./snapshot.ts";
+import type { Check, Stage } from "./table.ts";
 
-/** A check that hangs is ended after this time. Deno has then said which tests still run. */
-const LIMIT_MINUTES = { short: 10, all: 40, full: 40 };
 /** The number of lines in which the end repeats the failures. */
 const SUMMARY_LINES = 38;
 
+export interface RunOptions {
+  /** The path of the checkout. */
+  cwd: string;
+  /** The form of all checks except the searches, which are always short. */
+  form: Form;
+  /** Whether to skip the checks that the previous run passed with the same files. */
+  resumes: boolean;
+  isPortableOnly: boolean;
+}
+
 /** Runs the checks, and returns the exit code. The last line is "N passed, N failed". */
 export async function runChecks(
-  checks: readonly [name: string, Check][],
-  form: Form,
+  stages: readonly Stage[],
+  { cwd, form, resumes, isPortableOnly }: RunOptions,
 ): Promise<number> {
+  const snapshot = await snapshotOf(cwd);
+  const progress = new Progress(
+    join(cwd, "dist/checks.json"),
+    `${form} ${snapshot}`,
+  );
+  if (!resumes) console.log("== after an interruption, add --resume to go on");
+  else if (!progress.resume()) {
+    console.log(
+      "== starting anew: there is no run of this form and these files to resume",
+    );
+  }
+  progress.save();
+
   const results: Result[] = [];
-  for (const [stage, width] of Object.entries(STAGES)) {
-    const queue = checks.filter(([, check]) => check.stage === stage).values();
-    await Promise.all(Array.from({ length: width }, async () => {
+  const run = async (name: string, check: Check): Promise<void> => {
+    const passed = progress.passed.get(name);
+    if (passed !== undefined) {
+      console.log(`== ${name}: passed in the previous run`);
+      results.push({ name, output: "", passed, failed: 0 });
+    } else if (check.needsVariable && !Deno.env.has(check.needsVariable)) {
+      console.log(
+        `== ${name}: not checked, as ${check.needsVariable} is not set`,
+      );
+    } else {
+      const result = await runCheck(
+        name,
+        check,
+        check.isSearch ? "short" : form,
+        cwd,
+      );
+      results.push(result);
+      if (result.failed === 0) progress.passed.set(name, result.passed);
+      progress.save();
+    }
+  };
+
+  for (const { checks, jobs, isRequired } of stages) {
+    const mustStop = () =>
+      isRequired && results.some(({ failed }) => failed > 0);
+    const queue = Object.entries(checks)
+      .filter(([, { isPortable }]) => isPortable || !isPortableOnly).values();
+    await Promise.all(Array.from({ length: jobs }, async () => {
       for (const [name, check] of queue) {
-        const missing = check.needsVariable;
-        if (missing && !Deno.env.has(missing)) {
-          console.log(`== ${name}: not checked, as ${missing} is not set`);
-        } else results.push(await run(name, check, form));
+        if (!mustStop()) await run(name, check);
       }
     }));
-    if (stage === "static" && results.some(({ failed }) => failed > 0)) {
+    if (mustStop()) {
       console.log("== the other checks don't run after this failure");
       break;
     }
   }
+
+  const changes = await changesSince(snapshot, cwd);
+  if (changes !== "") {
+    results.push(resultOf("files changed during the run", false, changes));
+    // Some checks have seen other files than those of the snapshot.
+    progress.passed.clear();
+    progress.save();
+  }
   return summarize(results);
-}
-
-async function run(name: string, check: Check, form: Form): Promise<Result> {
-  const startMs = performance.now();
-  const { isSuccess, output: coloured } = await execute(check, form)
-    .catch((error) => ({ isSuccess: false, output: String(error) }));
-  const output = stripVTControlCharacters(coloured);
-  const result = resultOf(name, isSuccess, output);
-  const seconds = (ms: number) => `${Math.round(ms / 1000)} s`;
-  const now = performance.now();
-  console.log(
-    `== ${name} (${seconds(now - startMs)}, ended after ${seconds(now)})`,
-  );
-  // `deno check` lists each file.
-  console.log(output.replace(/^(Check|Download) \S+\n/gm, "").trimEnd());
-  if (result.failed > 0) console.log(`FAILED: ${name}`);
-  return result;
-}
-
-async function execute(check: Check, form: Form) {
-  const { file, args, env } = await commandOf(check, form);
-  const builds = Object.entries(check.reuses ?? {}).filter(([, path]) =>
-    existsSync(path)
-  );
-  // Not node:child_process, which would give another Deno all permissions.
-  const child = new Deno.Command(file, {
-    args,
-    cwd: root,
-    env: { ...Object.fromEntries(builds), ...env },
-    stdin: "null",
-    stdout: "piped",
-    stderr: "piped",
-  }).spawn();
-  let output = "";
-  const collect = async (stream: typeof child.stdout) => {
-    for await (const text of stream.pipeThrough(new TextDecoderStream())) {
-      output += text;
-    }
-  };
-  const ended = Promise.all([
-    child.status,
-    collect(child.stdout),
-    collect(child.stderr),
-  ]);
-  const limit = Promise.withResolvers<undefined>();
-  const timer = setTimeout(
-    () => limit.resolve(undefined),
-    LIMIT_MINUTES[form] * 60_000,
-  );
-  const [status] = await Promise.race([ended, limit.promise]) ?? [];
-  clearTimeout(timer);
-  if (status) return { isSuccess: status.success, output };
-  child.kill();
-  output += `\nThe check was ended after ${LIMIT_MINUTES[form]} minutes.`;
-  return { isSuccess: false, output };
 }
 
 function summarize(results: readonly Result[]): number {

@@ -1,33 +1,16 @@
-/** The table of all checks. It drives `deno task verify`, `.ci/run` and the workflow. */
+/** The table of all checks. It drives `deno task verify`, `.ci/run` and the workflows. */
 import { fileURLToPath } from "node:url";
 import config from "../../deno.json" with { type: "json" };
 import { OLD_DENO } from "../support/npm_program.ts";
 import { root } from "../support/root.ts";
 
-/** The stages run in this order. Each runs a number of checks at once. */
-export const STAGES = {
-  /** Format, lint and types. After a failure, no other stage runs. */
-  static: 2,
-  /** These tests start many processes themselves. */
-  tests: 1,
-  /** Builds the binary and the npm package for later stages. */
-  builds: 2,
-  systems: 2,
-  /** These checks have timeouts in real time, so no compiler or browser runs beside them. */
-  quiet: 2,
-  last: 1,
-} as const;
-
-/** A command of Deno, in up to three forms. */
+/** A command of Deno, in a full and a short form. */
 export interface Check {
   does: string;
-  stage: keyof typeof STAGES;
   /** Deno's arguments for the full form. */
   full: string;
   /** Those for the short form, if it differs by more than `GYRE_FORM`. */
   short?: string;
-  /** Those for `--all`, if the full form takes too long even for that. */
-  sample?: string;
   /** Only the tests whose names match one of these run in the short form. */
   shortTests?: readonly string[];
   /** The npm package of another Deno that runs it. */
@@ -41,6 +24,20 @@ export interface Check {
   needsVariable?: string;
   /** Whether the workflow also runs it on macOS and Windows. */
   isPortable?: true;
+  /** A search's full form is too long for `--all`. The weekly workflow runs it. */
+  isSearch?: true;
+}
+
+export type Checks = Readonly<Record<string, Check>>;
+
+/** Checks that may run at the same time. */
+export interface Stage {
+  title: string;
+  checks: Checks;
+  /** The number of checks that run at once. */
+  jobs: number;
+  /** Whether a failure ends the whole run. */
+  isRequired?: true;
 }
 
 const inDist = (name: string) => fileURLToPath(new URL(`dist/${name}`, root));
@@ -55,14 +52,13 @@ function tests(...paths: string[]): string {
   return `test --no-check --parallel -A ${files.join(" ")}`;
 }
 
-/** Returns the forms of a script, given the options of the shorter ones. */
-function script(command: string, short: string, sample?: string) {
-  const full = `run ${command}`;
-  return {
-    full,
-    short: `${full} ${short}`,
-    ...sample && { sample: `${full} ${sample}` },
-  };
+/** Returns the forms of a script, given the options of the short one. */
+function script(command: string, short: string): Omit<Check, "does"> {
+  return { full: `run ${command}`, short: `run ${command} ${short}` };
+}
+
+function search(command: string, short: string): Omit<Check, "does"> {
+  return { ...script(command, short), isSearch: true };
 }
 
 /** Runs the rest of the line on a terminal, without the variables of CI. */
@@ -76,7 +72,7 @@ const STREAMS = [
   "end_to_end/node/console.process_test",
   "end_to_end/node/sockets.process_test",
 ];
-const BASICS = [
+const MAIN_CASES = [
   "pending",
   "unanswered RPC",
   "SIGTERM",
@@ -84,49 +80,35 @@ const BASICS = [
   "closed stdout",
 ];
 
-/** The checks by name. In each stage, the longest come first, so that no core is idle at its end. */
-export const CHECKS: Readonly<Record<string, Check>> = {
-  "types": {
-    does: "the types of code and examples",
-    stage: "static",
-    full: "task check",
-    isPortable: true,
-  },
+/** The tests use all cores themselves. Later stages need the two builds. */
+const BASICS: Checks = {
   "format": {
     does: "the format of all files",
-    stage: "static",
     full: "fmt --check",
     isPortable: true,
   },
   "lint": {
     does: "the lint rules, for code and doc comments",
-    stage: "static",
     full: "task lint",
     isPortable: true,
   },
-  "types-2.7": {
-    does: "the types, with Deno 2.7",
-    stage: "static",
+  "types": {
+    does: "the types of code and examples",
     full: "task check",
-    short: "check main.ts lib/",
-    deno: OLD_DENO,
     isPortable: true,
   },
-  "publish": {
-    does: "a dry run of publishing to JSR",
-    stage: "static",
-    full: "publish --dry-run --no-check --allow-dirty",
+  "unit": {
+    does: "a plain deno test, which runs the core's tests",
+    full: `${AS_TYPED} deno test`,
+    isPortable: true,
   },
-
   "tests": {
     does: "deno task test; the full form has more seeds, and fresh ones",
-    stage: "tests",
     full: `${AS_TYPED} npx task test`,
     isPortable: true,
   },
   "tests-2.7": {
-    does: "the same with Deno 2.7",
-    stage: "tests",
+    does: "deno task test with Deno 2.7",
     full: "task test",
     short: tests(
       "core/stdio/idle_test",
@@ -140,43 +122,41 @@ export const CHECKS: Readonly<Record<string, Check>> = {
     env: { GYRE_FORM: "short" },
     isPortable: true,
   },
-  "coverage": {
-    does: "how much of lib/ the tests cover",
-    stage: "tests",
-    ...script("-A tests/harness/coverage.ts", "--folder core/rpc"),
-    env: { GYRE_FORM: "short" },
-  },
-
-  "unit": {
-    does: "a plain deno test, which runs the core's tests",
-    stage: "builds",
-    full: `${AS_TYPED} deno test`,
-    isPortable: true,
-  },
-  "no-permissions": {
-    does: "the other unit tests, on a terminal and without permissions",
-    stage: "builds",
-    full: `${AS_TYPED} deno test ./tests`,
-    // These format tables and verdicts, which must not read TERM.
-    short:
-      `${AS_TYPED} deno test --no-check tests/commands/rows_test.ts tests/end_to_end/exercise/verdicts_test.ts`,
-    isPortable: true,
-  },
   "binary": {
     does: "deno task compile; it builds dist/gyre",
-    stage: "builds",
     full: tests("scripts/binary.system"),
     isPortable: true,
   },
   "package": {
     does: "deno task npm; it builds the package, and dist/node",
-    stage: "builds",
     full: tests("scripts/package.system"),
   },
+};
 
+/** The longest come first, so that no core is idle at the end. */
+const SYSTEMS: Checks = {
+  "lines": {
+    does:
+      "the source lines behind failures, in each language; needs their compilers",
+    full: tests("tools/source_lines/*.system"),
+    reuses: BINARY,
+  },
+  "smoke": {
+    does: "a learner's steps on this system; needs Go, Python and Node.js",
+    full: tests("end_to_end/smoke/deno.system", "end_to_end/smoke/node.system"),
+    shortTests: [
+      "it installs",
+      "Deno: test and sim .* Python",
+      "Node.js: a wrong reply",
+      "test all",
+      "wrapper",
+      "no process is left",
+    ],
+    reuses: PACKAGE,
+    isPortable: true,
+  },
   "playground": {
     does: "the playground in Chromium and Firefox",
-    stage: "systems",
     full: tests(
       "playground/groups/*",
       "playground/firefox.system",
@@ -190,18 +170,16 @@ export const CHECKS: Readonly<Record<string, Check>> = {
     ),
   },
   "virtual": {
-    does: "programs in many languages in virtual time; needs their compilers",
-    stage: "systems",
+    does:
+      "programs in many languages, mostly in virtual time; needs their compilers",
     full: tests(
       "commands/tables.system",
       "tools/languages/*.system",
       "tools/leaks/*.system",
       "tools/process/**/*.system",
       "tools/search/*.system",
-      "tools/source_lines/*.system",
     ),
     short: tests(
-      "tools/source_lines/*.system",
       "tools/process/native/calls.system",
       "tools/process/native/forks.system",
       "tools/process/native/go_stdin.system",
@@ -218,67 +196,44 @@ export const CHECKS: Readonly<Record<string, Check>> = {
   "gallery": {
     does:
       "all that Gyre prints about faulty nodes in Python, Go and JavaScript",
-    stage: "systems",
     full: tests("gallery/programs.system", "gallery/wrong_rules.system"),
     short: tests("gallery/programs.system"),
   },
   "exercise": {
     does:
       "whether gyre test or gyre leaks fails each mutant of four reapers in Python",
-    stage: "systems",
     full: tests("end_to_end/exercise/mutants.system"),
+    isSearch: true,
     reuses: BINARY,
   },
   "exercise-cases": {
     does:
       "reapers in Go and Python that lose their last replies, or keep late ones",
-    stage: "systems",
     full: tests("end_to_end/exercise/cases.system"),
     reuses: BINARY,
   },
   "watch": {
     does: "a watch on a small terminal, with learners' mistakes in Go and Rust",
-    stage: "systems",
     full: tests("commands/watch.system"),
   },
   "guide": {
     does: "the commands and the output of docs/guide.md; needs Go",
-    stage: "systems",
     full: tests("docs/guide.system"),
   },
   "release": {
     does: "a release's archives, and its trial of dist/gyre; after binary",
-    stage: "systems",
     full: tests("scripts/release.system"),
-  },
-  "smoke": {
-    does: "a learner's steps on this system; needs Go, Python and Node.js",
-    stage: "systems",
-    full: tests("end_to_end/smoke/deno.system", "end_to_end/smoke/node.system"),
-    shortTests: [
-      "it installs",
-      "Deno: test and sim .* Python",
-      "Node.js: a wrong reply",
-      "test all",
-      "wrapper",
-      "no process is left",
-    ],
-    reuses: PACKAGE,
-    isPortable: true,
   },
   "languages": {
     does: "format, lint and types of the Python, Go, Rust and Java in lib/",
-    stage: "systems",
     full: tests("repository/embedded.system"),
   },
   "seeds": {
     does: "simulations of each workload, with both versions of Deno",
-    stage: "systems",
     full: tests("testing/sim/seeds.system"),
   },
   "npm": {
     does: "the npm package in Node.js and Chromium, and all commands",
-    stage: "systems",
     full: tests("end_to_end/npm/package.system"),
     shortTests: [
       "the package has",
@@ -292,114 +247,123 @@ export const CHECKS: Readonly<Record<string, Check>> = {
   },
   "card": {
     does: "Deno's and the README's commands in a fresh copy; after binary",
-    stage: "systems",
     full: tests("end_to_end/card.system"),
-  },
-  "leaks": {
-    does: "the verdicts of gyre leaks on leaking and correct nodes",
-    stage: "systems",
-    ...script(
-      "-A tests/tools/leaks/verdicts.ts",
-      "--only go/table,python/ticks,gyre/callbacks --seeds 1",
-      "--sample",
-    ),
-    reuses: BINARY,
-  },
-  "bugs": {
-    does: "whether gyre sim --bin finds and shrinks learners' bugs",
-    stage: "systems",
-    ...script(
-      "-A tests/tools/search/find_bugs.ts",
-      "--only retry-gives-up,first-write-races --seeds 10",
-      "--sample",
-    ),
   },
   "projects": {
     does: "types, tests and binaries of projects that use Gyre",
-    stage: "systems",
     full: tests("end_to_end/projects.system"),
     shortTests: ["strictest", "binary"],
     isPortable: true,
   },
   "projects-2.7": {
     does: "the same with Deno 2.7",
-    stage: "systems",
     full: tests("end_to_end/projects.system"),
     shortTests: ["first project", "embedded files"],
     deno: OLD_DENO,
     isPortable: true,
   },
+  "no-permissions": {
+    does: "the other unit tests, on a terminal and without permissions",
+    full: `${AS_TYPED} deno test ./tests`,
+    // These format tables and verdicts, which must not read TERM.
+    short:
+      `${AS_TYPED} deno test --no-check tests/commands/rows_test.ts tests/end_to_end/exercise/verdicts_test.ts`,
+    isPortable: true,
+  },
+  "types-2.7": {
+    does: "the types, with Deno 2.7",
+    full: "task check",
+    short: "check main.ts lib/",
+    deno: OLD_DENO,
+    isPortable: true,
+  },
+  "leaks": {
+    does: "the verdicts of gyre leaks on leaking and correct nodes",
+    ...search(
+      "-A tests/tools/leaks/verdicts.ts",
+      "--only go/table,python/ticks,gyre/callbacks --seeds 1",
+    ),
+    reuses: BINARY,
+  },
+  "bugs": {
+    does: "whether gyre sim --bin finds and shrinks learners' bugs",
+    ...search(
+      "-A tests/tools/search/find_bugs.ts",
+      "--only retry-gives-up,first-write-races --seeds 10",
+    ),
+  },
   "in-binary": {
     does: "the end-to-end tests with dist/gyre; after binary",
-    stage: "systems",
     full: tests(...END_TO_END, "docs/docs.process_test"),
-    shortTests: [...BASICS, "commands of the binary"],
+    shortTests: [...MAIN_CASES, "commands of the binary"],
     env: BINARY,
     isPortable: true,
   },
   "in-node-20": {
     does: "the end-to-end tests in Node.js 20; after package",
-    stage: "systems",
     full: tests(...END_TO_END, ...STREAMS),
     node: "node@20",
   },
   "in-node-24": {
     does: "the same in Node.js 24",
-    stage: "systems",
     full: tests(...END_TO_END, ...STREAMS),
-    shortTests: BASICS,
+    shortTests: MAIN_CASES,
     node: "node@24",
   },
   "in-bun": {
     does: "the same in Bun",
-    stage: "systems",
     full: tests(...END_TO_END),
-    shortTests: BASICS,
+    shortTests: MAIN_CASES,
     node: "bun@1.3.3",
   },
   "mutants": {
     does: "whether simulation finds faults planted in Raft",
-    stage: "systems",
-    ...script("-A tests/harness/mutants/main.ts", "--limit 1", "--limit 3"),
-  },
-  "core-mutants": {
-    does:
-      "whether a plain deno test catches each mutant of the reaper, its table and its heap",
-    stage: "systems",
-    ...script(
-      "-A tests/harness/mutants/core/main.ts",
-      "--file heap --only firstDeadline: --nearest",
-      "--file heap --only firstDeadline:",
-    ),
-  },
-  "explore": {
-    does: "every order of events in small systems",
-    stage: "systems",
-    ...script(
-      "--allow-env tests/testing/sim/explore/main.ts",
-      "--depth 3",
-      "--seconds 2",
-    ),
-  },
-  "fuzz": {
-    does: "a node with mutated conversations",
-    stage: "systems",
-    ...script(
-      "-A --v8-flags=--expose-gc tests/end_to_end/node/fuzz.ts",
-      "--lines 20000 --seed 1",
-      "--lines 200000",
-    ),
+    ...search("-A tests/harness/mutants/main.ts", "--limit 1"),
   },
   "site": {
     does:
       "the static site: its links, titles and colours, and its width on a phone",
-    stage: "systems",
     full: tests("playground/site.system"),
   },
+  "core-mutants": {
+    does:
+      "whether a plain deno test catches each mutant of the reaper, its table and its heap",
+    ...search(
+      "-A tests/harness/mutants/core/main.ts",
+      "--file heap --only firstDeadline: --nearest",
+    ),
+  },
+  "coverage": {
+    does: "how much of lib/ the tests cover",
+    ...search("-A tests/harness/coverage.ts", "--folder rpc"),
+    env: { GYRE_FORM: "short" },
+  },
+  "explore": {
+    does: "every order of events in small systems",
+    ...search("--allow-env tests/testing/sim/explore/main.ts", "--depth 3"),
+  },
+  "fuzz": {
+    does: "a node with mutated conversations",
+    ...search(
+      "-A --v8-flags=--expose-gc tests/end_to_end/node/fuzz.ts",
+      "--lines 20000 --seed 1",
+    ),
+  },
+  "publish": {
+    does: "a dry run of publishing to JSR",
+    full: "publish --dry-run --no-check --allow-dirty",
+  },
+};
 
+/** These checks have timeouts in real time, so no compiler or browser runs beside them. */
+const REAL_TIME: Checks = {
+  "real-time-lines": {
+    does: "whether the gallery's nodes get their lines without the tracer",
+    full: tests("gallery/real_time.system"),
+    reuses: BINARY,
+  },
   "nats": {
     does: "clusters over NATS; nats-server must be in the PATH",
-    stage: "quiet",
     full: tests("tools/up/*.system"),
     short: tests(
       "tools/up/crashes.system",
@@ -415,61 +379,46 @@ export const CHECKS: Readonly<Record<string, Check>> = {
   },
   "soak": {
     does: "memory and counters after millions of RPCs",
-    stage: "quiet",
-    ...script(
-      "-A tests/end_to_end/node/soak.ts",
-      "--rpcs 1000000",
-      "--rpcs 1000000",
-    ),
+    ...search("-A tests/end_to_end/node/soak.ts", "--rpcs 1000000"),
     reuses: BINARY,
   },
   "programs": {
     does: "gyre test's verdicts on programs in Python against Maelstrom's",
-    stage: "quiet",
     full: tests("tools/runner/programs.system"),
-  },
-  "real-time-lines": {
-    does: "whether the gallery's nodes get their lines without the tracer",
-    stage: "quiet",
-    full: tests("gallery/real_time.system"),
-    reuses: BINARY,
   },
   "callbacks": {
     does: "gyre test -w callbacks with right and wrong solutions in Python",
-    stage: "quiet",
     full: tests("end_to_end/exercise/real_time.system"),
   },
   "figures": {
     does: "deno task bench check, which fails only on counts",
-    stage: "quiet",
     full: "task bench check",
   },
   "verdicts": {
     does: "gyre test's verdicts against Maelstrom's",
-    stage: "quiet",
-    ...script(
+    ...search(
       "-A tests/tools/runner/verdicts.ts",
       "echo/correct echo/wrong-value",
-      "echo",
     ),
   },
   "maelstrom": {
     does: "the workloads with a real Maelstrom",
-    stage: "quiet",
     ...script("-A tests/end_to_end/maelstrom/main.ts", "echo --seconds 5"),
     needsVariable: "MAELSTROM",
   },
-
-  "clean": {
-    does: "whether the other checks have changed files of the checkout",
-    stage: "last",
-    full: tests("repository/clean.system"),
-    isPortable: true,
-  },
 };
 
-/** These names of `deno task verify` make files of the docs again. They check nothing. */
-export const UPDATES: Readonly<Record<string, Pick<Check, "does" | "full">>> = {
+/** The stages run in this order. */
+export const STAGES: readonly Stage[] = [
+  { title: "Basics", checks: BASICS, jobs: 1, isRequired: true },
+  { title: "With other programs", checks: SYSTEMS, jobs: 2 },
+  { title: "In real time", checks: REAL_TIME, jobs: 2 },
+];
+
+export const CHECKS: Checks = { ...BASICS, ...SYSTEMS, ...REAL_TIME };
+
+/** `deno task verify` runs these only if it is given their names. */
+export const ON_REQUEST: Checks = {
   runs: {
     does: "draws the runs that the docs show",
     full:
@@ -478,5 +427,9 @@ export const UPDATES: Readonly<Record<string, Pick<Check, "does" | "full">>> = {
   picture: {
     does: "takes the README's picture of a report",
     full: "run -A tests/docs/pictures/report_picture.ts",
+  },
+  clean: {
+    does: "tests that a run of all checks notices changes to the checkout",
+    full: `${tests("harness/run_checks.process_test")} --filter=checkout`,
   },
 };

@@ -1,52 +1,49 @@
 /** `deno task verify`: runs one check of the table, or all of them. */
+import { fileURLToPath } from "node:url";
 import { didYouMean } from "../../lib/util/suggest.ts";
 import { helpEntry } from "../../lib/util/usage.ts";
 import { readTask, usageError } from "../../scripts/options.ts";
 import { root } from "../support/root.ts";
 import { commandOf } from "./command.ts";
 import { runChecks } from "./run_checks.ts";
-import { snapshotOf } from "./snapshot.ts";
-import { CHECKS, UPDATES } from "./table.ts";
+import { CHECKS, type Checks, ON_REQUEST, STAGES } from "./table.ts";
 
 const TASK = { name: "deno task verify" };
 
-function listOf(rows: typeof UPDATES): string {
-  return Object.entries(rows).map(([name, { does }]) => helpEntry(name, does))
-    .join("\n");
+const OPTIONS = {
+  "--short":
+    "run the short form, with fixed seeds; without NAME, of every check",
+  "--all": "run the full form of every check, except for the searches",
+  "--resume":
+    "skip the checks that passed in the previous run, unless a file has changed",
+  "--portable": "only the checks that also work on macOS and Windows",
+};
+
+function section(title: string, checks: Checks): string {
+  const entries = Object.entries(checks).map(([name, { does, isSearch }]) =>
+    helpEntry(isSearch ? `${name} *` : name, does)
+  );
+  return [`${title}:`, ...entries].join("\n");
 }
 
 const HELP = `${TASK.name}: runs one check, or all of them
 
 Usage: ${TASK.name} NAME [--short] [options]
-       ${TASK.name} --short | --all [--portable]
+       ${TASK.name} --short | --all [--resume] [--portable]
 
-${
-  helpEntry(
-    "--short",
-    "run the short form, with fixed seeds; without NAME, of every check",
-  )
-}
-${
-  helpEntry(
-    "--all",
-    "run every check in its full form, or a sample if that takes very long",
-  )
-}
-${
-  helpEntry("--portable", "only the checks that also work on macOS and Windows")
-}
+${Object.entries(OPTIONS).map((entry) => helpEntry(...entry)).join("\n")}
 
-Checks:
-${listOf(CHECKS)}
+${STAGES.map(({ title, checks }) => section(title, checks)).join("\n\n")}
 
-These write files of the docs:
-${listOf(UPDATES)}
+${section("Only by name", ON_REQUEST)}
+
+* A search. Its full form runs only by name, and in the weekly workflow.
 
 Run '${TASK.name} NAME --help' to see a check's options.`;
 
 /** Runs a check in this terminal. All options except `--short` are the check's. */
 async function runOne(name: string, options: string[]): Promise<number> {
-  const rows = { ...CHECKS, ...UPDATES };
+  const rows = { ...CHECKS, ...ON_REQUEST };
   if (!Object.hasOwn(rows, name)) {
     usageError(
       TASK,
@@ -63,7 +60,7 @@ async function runAll(): Promise<number> {
   const { values } = readTask({
     ...TASK,
     does: "",
-    flags: { short: {}, all: {}, portable: {} },
+    flags: { short: {}, all: {}, resume: {}, portable: {} },
   });
   if (!values.short === !values.all) {
     usageError(
@@ -71,11 +68,12 @@ async function runAll(): Promise<number> {
       "give either --short or --all, or begin with a check's name",
     );
   }
-  const checks = Object.entries(CHECKS).filter(([, { isPortable }]) =>
-    isPortable || !values.portable
-  );
-  Deno.env.set("GYRE_SNAPSHOT", await snapshotOf(root));
-  return await runChecks(checks, values.all ? "all" : "short");
+  return await runChecks(STAGES, {
+    cwd: fileURLToPath(root),
+    form: values.all ? "full" : "short",
+    resumes: Boolean(values.resume),
+    isPortableOnly: Boolean(values.portable),
+  });
 }
 
 const [first = "--help", ...rest] = Deno.args;

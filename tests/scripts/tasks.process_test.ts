@@ -3,19 +3,19 @@ import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import config from "../../deno.json" with { type: "json" };
 import { outcome } from "../support/outcome.ts";
 import { root } from "../support/root.ts";
-import { CHECKS, UPDATES } from "../harness/table.ts";
+import { CHECKS, ON_REQUEST } from "../harness/table.ts";
 import { test } from "../support/permissions.ts";
 import { everyNth } from "../support/form.ts";
 
 const tasks: Record<string, string | { command: string }> = config.tasks;
-const ROWS = { ...CHECKS, ...UPDATES };
+const ROWS = { ...CHECKS, ...ON_REQUEST };
 
 Deno.test("deno task lists the main tasks first, and the aliases last", () => {
   assertEquals(Object.keys(tasks).slice(0, 4), [
     "demo",
-    "start",
     "test",
-    "compile",
+    "install",
+    "playground",
   ]);
   const isAlias = Object.values(tasks).map((task) => typeof task === "string");
   assertEquals(isAlias.indexOf(true), isAlias.lastIndexOf(false) + 1);

@@ -1,0 +1,40 @@
+# Runs the full checks with the latest Go, and the searches, which are too long for them.
+name: weekly
+on:
+  schedule:
+    - cron: "17 3 * * 1"
+  workflow_dispatch:
+permissions:
+  contents: read
+jobs:
+  checks:
+    uses: ./.github/workflows/ci.yml
+    with:
+      full: true
+  searches:
+    runs-on: ubuntu-latest
+    timeout-minutes: 360
+    strategy:
+      fail-fast: false
+      matrix:
+        search:
+          - bugs
+          - core-mutants
+          - coverage
+          - exercise
+          - explore
+          - fuzz
+          - leaks --jobs 3
+          - mutants
+          - soak
+          - verdicts
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 22
+      - uses: actions/setup-go@v6
+        with:
+          go-version: stable
+          cache: false
+      - run: CHROMIUM=$(command -v google-chrome) .ci/run ${{ matrix.search }}
