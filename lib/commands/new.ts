@@ -16,8 +16,8 @@ import {
   CHECKOUT,
   linkedProject,
   projectWithCopy,
-  type Runtime,
   RUNTIMES,
+  type Template,
 } from "./new/project.ts";
 
 const FLAGS = {
@@ -46,7 +46,7 @@ const NEW: CommandLine<typeof FLAGS> = {
 };
 
 /** The commands and notes to print after a project has been created. */
-const NEXT: Readonly<Record<Runtime, { steps: string[]; notes: string }>> = {
+const NEXT: Readonly<Record<Template, { steps: string[]; notes: string }>> = {
   deno: {
     steps: ["deno task test", "deno task sim"],
     notes:

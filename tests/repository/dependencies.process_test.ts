@@ -168,6 +168,20 @@ test("files import only from their own folder and from lower ones", () => {
   assertEquals(upward, []);
 });
 
+test("the analysis of a run imports no wording", () => {
+  const wording =
+    /\/(words|causes|trail)\/|\/(phrases|evidence_lines|explain)\.ts$/;
+  const imports = importsByFile(
+    "lib/testing/explain/messages",
+    "lib/testing/explain/detectors",
+    "lib/tools/diagnosis/analysis",
+  );
+  assertEquals(
+    [...imports.values()].flat().filter((file) => wording.test(file)),
+    [],
+  );
+});
+
 test("there are no import cycles", () => {
   assertEquals(findCycle(allImports()), []);
 });

@@ -9,7 +9,7 @@ import { ownPackage } from "./package.ts";
 
 /** The runtimes that have a template. */
 export const RUNTIMES = ["deno", "node"] as const;
-export type Runtime = typeof RUNTIMES[number];
+export type Template = typeof RUNTIMES[number];
 
 /** The path of the checkout; `undefined` in the binary and in the npm package. */
 export const CHECKOUT: string | undefined = IS_SOURCE
@@ -37,7 +37,7 @@ export function linkedProject(dir: string, checkout: string): Files {
 }
 
 /** Returns the files of a project with its own copy of the package. */
-export function projectWithCopy(runtime: Runtime, version: string): Files {
+export function projectWithCopy(runtime: Template, version: string): Files {
   const own = ownPackage(version);
   const files = fill(own, runtime, COPY, useCopy);
   for (const [path, bytes] of own) files.set(join(COPY, path), bytes);
@@ -47,7 +47,7 @@ export function projectWithCopy(runtime: Runtime, version: string): Files {
 /** Picks a runtime's template from `files`, and inserts the path to Gyre. */
 function fill(
   files: Files,
-  runtime: Runtime,
+  runtime: Template,
   gyre: string,
   adapt: (config: DenoConfig) => void,
 ): Files {
@@ -89,10 +89,11 @@ function linkTo(checkout: string, config: DenoConfig): void {
 function useCopy(config: DenoConfig): void {
   const { imports, tasks } = config;
   const built = `./${COPY}/dist/npm`;
-  const modules = { ...EXPORTS, "/sim/cli": "commands/sim/cli" };
-  for (const [name, path] of Object.entries(modules)) {
-    imports[`@gyre/node${name}`] = `${built}/lib/${path}.js`;
+  // These paths must exist in every later copy.
+  for (const name of Object.keys(EXPORTS)) {
+    imports[`@gyre/node${name}`] = `${built}${name || "/mod"}.js`;
   }
+  imports["@gyre/node/sim/cli"] = `${built}/lib/commands/sim/cli.js`;
   delete config.links;
   config.exclude.push(`${COPY}/`);
   delete tasks["setup"];

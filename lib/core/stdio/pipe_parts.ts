@@ -10,7 +10,7 @@ import { SERVE_DEFAULTS, type ServeOptions } from "./options.ts";
 import { Outbox, type Output } from "./outbox.ts";
 
 /** The parts of a runtime, such as Deno, that `pipe` needs. */
-export interface Runtime {
+export interface PipeHost {
   /** The default input. */
   stdin: Input;
   /** The default output. */
@@ -45,7 +45,7 @@ export type ServedNode = Pick<
 /** The runtime, limits and log of a pipe. */
 export interface Settings
   extends Pick<ServeOptions, "logLevel" | "maxLineBytes" | "maxOutputBytes"> {
-  runtime: Runtime;
+  runtime: PipeHost;
   /** Gets the lines of every level. */
   log: (level: LogLevel, text: string) => unknown;
 }
@@ -54,7 +54,7 @@ export interface PipeParts {
   node: ServedNode;
   inbox: Inbox;
   outbox: Outbox;
-  runtime: Runtime;
+  runtime: PipeHost;
   maxLineBytes: number;
   /** Writes a log line. It never throws. */
   log: (level: LogLevel, text: string) => void;

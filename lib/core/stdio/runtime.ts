@@ -3,10 +3,10 @@ import { systemClock } from "../../util/clock.ts";
 import { isOldEngine } from "../../util/v8_version.ts";
 import { type EventLoop, sleep } from "./event_loop.ts";
 import type { Output } from "./outbox.ts";
-import type { Runtime } from "./pipe_parts.ts";
+import type { PipeHost } from "./pipe_parts.ts";
 
 /** The functions that differ between runtimes. */
-export interface Process extends Omit<Runtime, "usedMemory"> {
+export interface Process extends Omit<PipeHost, "usedMemory"> {
   /** The command-line arguments, without the program's name. */
   args: readonly string[];
   /** The default log output. */
