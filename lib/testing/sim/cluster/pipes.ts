@@ -1,7 +1,7 @@
 /** A simulated process's stdin and stdout, which the real inbox and outbox use. */
 import { deferred } from "../../../util/deferred.ts";
 import type { ServeOptions } from "../../../core/stdio/options.ts";
-import type { Runtime } from "../../../core/stdio/pipe_parts.ts";
+import type { PipeHost } from "../../../core/stdio/pipe_parts.ts";
 import type { BytesOptions, FullBytesOptions } from "./bytes_options.ts";
 import type { Envelope } from "./envelope.ts";
 import { mayAnswer, type ObservedRpc } from "../../checkers/observed_rpc.ts";
@@ -136,7 +136,7 @@ export class Pipes {
   }
 
   /** The runtime that the process uses. */
-  get runtime(): Runtime {
+  get runtime(): PipeHost {
     return {
       isSimulated: true,
       stdin: { prompt: true, read: (buffer) => this.#startRead(buffer) },
