@@ -74,3 +74,15 @@ Deno.test("watch: a proven cause counts without a verdict, and an error of Gyre 
     "no-verdict",
   );
 });
+
+Deno.test("watch: a row that may be unsolved runs first only once it has passed", () => {
+  const rows = [{ id: "1", program: undefined }, {
+    id: "2",
+    program: "/r/all.py",
+    mayBeUnsolved: true,
+  }];
+  const firstAfter = (...passed: string[]) =>
+    orderOf(rows, { changed: [resolve("/r/all.py")], failed: [], passed }).first
+      ?.id;
+  assertEquals([firstAfter(), firstAfter("2")], [undefined, "2"]);
+});

@@ -188,3 +188,22 @@ Deno.test("a finding of a user's checker needs no facts, and passes on those tha
     ]);
   }
 });
+
+Deno.test("logs: a message may have one offset for each send that has not failed", () => {
+  const send = { f: "send", key: "k", value: 7 };
+  const hasDuplicate = (status: HistoryEntry["status"]) =>
+    checkLogs(historyOf([
+      { ...send, result: 0 },
+      { ...send, status },
+      { f: "poll", value: { k: 0 }, result: { k: [[0, 7], [1, 7]] } },
+    ])).some(({ kind }) => kind === "duplicate");
+  assertEquals([hasDuplicate("info"), hasDuplicate("fail")], [false, true]);
+});
+
+Deno.test("counter: a huge sum is impossible, but is not said to be no integer", () => {
+  const expected = [2 ** 60, 2n ** 60n, 1.5].map((result) =>
+    checkCounter(historyOf([{ f: "read", result, final: true }]))[0]?.text
+      .match(/a possible sum|an integer/)?.[0]
+  );
+  assertEquals(expected, ["a possible sum", "a possible sum", "an integer"]);
+});

@@ -1,0 +1,66 @@
+/** The state that a watch keeps between its rounds. */
+import { assertEquals } from "@std/assert";
+import { readdirSync } from "node:fs";
+import { join } from "node:path";
+import { Memory } from "../../lib/commands/watch/memory.ts";
+import type { Outcome, StepResult } from "../../lib/commands/watch/round.ts";
+import { Sources } from "../../lib/commands/watch/sources.ts";
+import { test } from "../support/permissions.ts";
+import { inFolder } from "./folder.ts";
+
+test("watch: a round waits until files have stopped changing", () =>
+  inFolder({ "a.py": "", "b.py": "" }, async (folder) => {
+    const [a, b] = [join(folder, "a.py"), join(folder, "b.py")];
+    const sources = new Sources();
+    sources.add(a, Infinity);
+    Deno.writeTextFileSync(a, "changed");
+    const changes = sources.changes(new AbortController().signal);
+    Deno.writeTextFileSync(b, "changed after the first listing");
+    assertEquals(await changes, [a, b]);
+  }));
+
+test("watch: a challenge counts as failed until both its search and its test have passed", () => {
+  const memory = new Memory();
+  const steps: [StepResult["step"], Outcome, hasPassed: boolean][] = [
+    ["search", "failed", false],
+    ["test", "passed", false],
+    ["search", "not-run", false],
+    ["search", "passed", true],
+    ["search", "mistake", false],
+    ["search", "no-verdict", true],
+    ["test", "doubtful", false],
+  ];
+  for (const [step, outcome, hasPassed] of steps) {
+    memory.learn([{ kind: "result", name: "2", step, outcome }], true);
+    const { passed, failed } = memory.facts;
+    assertEquals(
+      [passed, failed],
+      hasPassed ? [["2"], []] : [[], ["2"]],
+      `${step} ${outcome}`,
+    );
+  }
+});
+
+test("watch: a cancelled round keeps its changes, and its notes are printed again", () => {
+  const memory = new Memory();
+  memory.addChanges(["a.py"]);
+  const after = (isWhole: boolean) => {
+    memory.learn([{ kind: "said", text: "a note" }], isWhole);
+    return [memory.facts.changed, memory.facts.said];
+  };
+  assertEquals(after(false), [["a.py"], []]);
+  assertEquals(after(true), [[], ["a note"]]);
+});
+
+test("watch: a search that passes removes the run of its earlier finding", () =>
+  inFolder({ "echo/test/a": "", "echo/search/a": "" }, (store) => {
+    const memory = new Memory();
+    for (const name of ["test", "search"]) {
+      memory.learn(
+        [{ kind: "stored", name, path: join(store, "echo", name) }],
+        true,
+      );
+    }
+    memory.learn([{ kind: "stored", name: "search", path: undefined }], true);
+    assertEquals(readdirSync(join(store, "echo")), ["test"]);
+  }));

@@ -1,0 +1,15 @@
+import { assertEquals } from "@std/assert";
+import { hiderOf } from "../../../lib/tools/report/pages/secrets.ts";
+
+Deno.test("secrets: a value is hidden in a message, and in JSON that quotes the message", () => {
+  const forms = (
+    text: string,
+  ) => [text, JSON.stringify(text), JSON.stringify(JSON.stringify(text))];
+  const KEY = 'a"b\\cd';
+  assertEquals(forms(KEY).map(hiderOf({ env: { KEY } })!), forms("[hidden]"));
+});
+
+Deno.test("secrets: empty values, and names that each report has, are not secret", () => {
+  const env = { A: "", B: "broadcast", C: "lin-kv", D: "node.py" };
+  assertEquals(hiderOf({ env, program: "node.py" }), undefined);
+});
