@@ -109,3 +109,19 @@ Deno.test("a sequence number doesn't stand in for a value that was skipped", () 
     table.internal.filter((one) => table.carries(one, value)).length;
   assertEquals(upTo(5).map(countOf), [1, 1, 0, 1, 1]);
 });
+
+Deno.test("a value may be a map, with its keys in any order", () => {
+  const value = { a: 1, b: 2 };
+  for (const type of ["broadcast", "write"]) {
+    const table = tableWith(
+      ["c1", "n0", { type, message: value }],
+      ["c1", "n0", { type, message: { a: 2 } }],
+      ["n0", "n1", { all: [{ b: 2, a: 1 }] }],
+      ["n0", "n1", { all: [{ a: 2 }] }],
+    );
+    assertEquals(table.internal.map((one) => table.carries(one, value)), [
+      true,
+      false,
+    ], type);
+  }
+});

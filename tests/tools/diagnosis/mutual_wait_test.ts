@@ -2,6 +2,8 @@
 import { doesNotMatch, match } from "node:assert";
 import type { FakeProgram } from "../runner/fake_machine.ts";
 import { testProgram } from "../runner/test_program.ts";
+import { assertEquals } from "@std/assert";
+import { mutualWaitNotes } from "../../../lib/tools/diagnosis/mutual_wait.ts";
 
 const TEST = "3b --node-count 3 --time-limit 2 --rate 20 --latency 100";
 const WAIT = /seem to wait for each other's replies: n\d sent "copy" to n\d/;
@@ -20,7 +22,11 @@ Deno.test("mutual wait: nodes that handle one message at a time wait for each ot
         return type === "read" ? { messages: seen } : {};
       });
   };
-  match((await testProgram(TEST, program)).text, WAIT);
+  const { text, result } = await testProgram(TEST, program);
+  match(text, WAIT);
+  // If later messages were not kept, the nodes may have gone on.
+  result.messageCount++;
+  assertEquals(mutualWaitNotes(result, "Seen"), []);
 });
 
 Deno.test("mutual wait: stuck nodes whose messages never needed a reply don't wait", async () => {

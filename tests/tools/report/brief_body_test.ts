@@ -60,3 +60,17 @@ Deno.test("each item that a shortened list shows is at its true position", () =>
     assertEquals(items.map((item, at) => item ?? list[at]), list, text);
   }
 });
+
+Deno.test("maps are shortened in depth and in width, but keep a key that matters", () => {
+  const map = Object.fromEntries(upTo(13).map((key) => [key, 0]));
+  assertEquals(briefValue(map, about([7]), []), "{7:0,…}");
+  assertEquals(
+    briefValue(Array(13).fill(0), about([7]), []),
+    "[0,0,<10 items>,0]",
+  );
+  assertEquals(briefFields(map, about([])).split(", ").slice(-2), [
+    "11 0",
+    "…",
+  ]);
+  assertEquals(briefValue([[[[map]]]], about([]), []), "[[[[{…}]]]]");
+});

@@ -8,7 +8,10 @@ import { testCommand } from "../../support/test_command.ts";
  * Returns the first lines of the chosen blocks. The first character of a line of Go says
  * that no node ran it (-), that only one did (1), or that it is blamed (>).
  */
-function chosen(source: string, hasCrashed = false) {
+function chosen(
+  source: string,
+  { hasCrashed = false, keepsCallback = false } = {},
+) {
   const rows = source.split("\n");
   const file = Deno.makeTempFileSync();
   Deno.writeTextFileSync(file, rows.map((row) => row.slice(1)).join("\n"));
@@ -32,6 +35,7 @@ function chosen(source: string, hasCrashed = false) {
     blamed,
     types: ["gossip"],
     helperFiles: [],
+    keepsCallback,
   });
   Deno.removeSync(file);
   return blocks?.map(({ line }) => rows[line - 1]!.slice(1).trim());
@@ -50,7 +54,7 @@ test("never ran: a block that any node ran, or may have run, is not named", () =
     ">  reply()",
   );
   assertEquals(chosen(source), ["a"]);
-  assertEquals(chosen(source, true), undefined);
+  assertEquals(chosen(source, { hasCrashed: true }), undefined);
   assertEquals(
     chosen(func("f", "-  for x {\n     y()\n   }", ">  reply()")),
     [],
@@ -110,4 +114,14 @@ test("never ran: a block that would send a blamed message is named, wherever it 
   assertEquals(chosen(retry('send("other")') + blamed), []);
   const handler = ' n.Handle("a", func() {\n>  send()\n })\n';
   assertEquals(chosen(retry('n.Handle("b", f)') + handler), []);
+});
+
+test("never ran: after a kept callback, the reaper is named, or else a whole function", () => {
+  const others = func("tidy", "-  u") + func("g", branches("c"));
+  const reaper = func("tick", branches("delete(all, id)"));
+  assertEquals(chosen(others + reaper, { keepsCallback: true }), [
+    "delete(all, id)",
+  ]);
+  assertEquals(chosen(others, { keepsCallback: true }), ["u"]);
+  assertEquals(chosen(others + reaper), []);
 });

@@ -1,0 +1,72 @@
+/** The verdict of a test in the few rows that a watch has for it. */
+import { assertEquals } from "@std/assert";
+import type { Task, Workshop } from "../../lib/commands/challenges/command.ts";
+import { runAndPrint } from "../../lib/commands/challenges/run_one.ts";
+import { TEST } from "../../lib/commands/test_flags.ts";
+import type { CommandResult } from "../../lib/tools/report/terminal/command_result.ts";
+import { join } from "node:path";
+import { stripVTControlCharacters } from "node:util";
+import { test } from "../support/permissions.ts";
+import { runMain } from "../support/run_script.ts";
+
+const FAILED: CommandResult = {
+  grade: "invalid",
+  summary: "",
+  lines: ["verdict", "details"],
+  failureKind: "lost",
+};
+
+async function printed(
+  changes: Partial<CommandResult>,
+  rows: number | undefined,
+  finding?: CommandResult,
+): Promise<string[]> {
+  const task: Task<null> = {
+    options: null,
+    needs: "core",
+    errorGrade: "failed",
+  };
+  const command = {
+    line: TEST,
+    prepare: () => Promise.resolve(task),
+    search: () => Promise.resolve({ task, finding }),
+    run: () => Promise.resolve({ ...FAILED, ...changes }),
+  };
+  const output = { isJson: false, isVerbose: false, isRow: false, rows };
+  const { stdout } = await runMain(() =>
+    runAndPrint(command, task, {} as Workshop, output).then(() => 0)
+  );
+  return stripVTControlCharacters(stdout).trimEnd().split("\n");
+}
+
+test("watch: only a failure of another kind pushes the search's finding off the screen", async () => {
+  const other = { failureKind: "other" };
+  assertEquals(await printed({}, 9, FAILED), ["verdict"]);
+  for (const grade of ["valid", "unknown"] as const) {
+    assertEquals(await printed({ ...other, grade }, 9, FAILED), ["verdict"]);
+  }
+  assertEquals(await printed(other, 9, FAILED), FAILED.lines);
+  assertEquals(await printed({}, undefined, FAILED), FAILED.lines);
+});
+
+test("watch: a pass with too many hints keeps its limits and its report, but not a long command", async () => {
+  const unchecked = "Not checked: races";
+  const lines = ["valid", "a", "b", "c", unchecked];
+  const repeat = "x".repeat(1000);
+  assertEquals(
+    await printed({
+      grade: "valid",
+      lines,
+      unchecked,
+      directory: "run",
+      repeat,
+    }, 5),
+    [
+      "valid",
+      "a",
+      "    … 2 more lines",
+      unchecked,
+      `Details: ${join("run", "index.html")}`,
+    ],
+  );
+});
