@@ -1,4 +1,4 @@
-/** Unusual paths in and of `gyre.json`. */
+/** Unusual paths and entries of `gyre.json`. */
 import { assertEquals, assertThrows } from "@std/assert";
 import { join } from "node:path";
 import { readSaved, writeSaved } from "../../lib/commands/saved/file.ts";
@@ -24,4 +24,10 @@ test("gyre.json: a file that can't be created is not said to be locked", () =>
   inFolder({}, (folder) => {
     const write = () => writeSaved(join(folder, "gone/gyre.json"), new Map());
     assertThrows(write, UsageError, "gyre.json can't be written: ENOENT");
+  }));
+
+test("gyre.json: the example for a wrong entry is a valid one", () =>
+  inFolder({ "gyre.json": '{"challenges": {"1": 7}}' }, (folder) => {
+    const read = () => readSaved(join(folder, "gyre.json"));
+    assertThrows(read, UsageError, 'such as {"bin": "cmd/echo"}');
   }));

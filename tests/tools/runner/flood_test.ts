@@ -5,9 +5,6 @@ import { broadcast, every, refusing, tellAll } from "../report/advice_nodes.ts";
 import { isFull } from "../../support/form.ts";
 import type { FakeProgram } from "./fake_machine.ts";
 import { testProgram } from "./test_program.ts";
-import { findKnownFlood, isHeavy } from "../../../lib/tools/runner/flood.ts";
-import { STORM_PER_REQUEST } from "../../../lib/testing/explain/detectors/storm.ts";
-import type { TestResult } from "../../../lib/tools/runner/result.ts";
 
 const VIRTUAL = "3b --virtual-time --time-limit 2 --recovery-time 1";
 
@@ -263,14 +260,4 @@ Deno.test("flood: the gaps within bursts are no interval", async () => {
   );
   match(text, /sent the same "tell"/);
   doesNotMatch(text, /Fix:/);
-});
-
-Deno.test("flood: the repeat of a heavy run ends once it has many messages, in total and per request", () => {
-  const inTwoSeconds = (messagesBetweenNodes: number) =>
-    isHeavy({ messagesBetweenNodes, elapsedMs: 2000 } as TestResult);
-  assertEquals([9999, 10_000].map(inTwoSeconds), [false, true]);
-  const messages = Array(100 * STORM_PER_REQUEST);
-  assertEquals(findKnownFlood(messages, 100), "too-many");
-  assertEquals(findKnownFlood(messages, 101), undefined);
-  assertEquals(findKnownFlood(Array(1000), 1), undefined);
 });

@@ -1,0 +1,15 @@
+/** The early end of a repeat whose first run had a flood. */
+import { assertEquals } from "@std/assert";
+import { findKnownFlood, isHeavy } from "../../../lib/tools/runner/flood.ts";
+import { STORM_PER_REQUEST } from "../../../lib/testing/explain/detectors/storm.ts";
+import type { TestResult } from "../../../lib/tools/runner/result.ts";
+
+Deno.test("flood: the repeat of a heavy run ends once it has many messages, in total and per request", () => {
+  const inTwoSeconds = (messagesBetweenNodes: number) =>
+    isHeavy({ messagesBetweenNodes, elapsedMs: 2000 } as TestResult);
+  assertEquals([9999, 10_000].map(inTwoSeconds), [false, true]);
+  const messages = Array(100 * STORM_PER_REQUEST);
+  assertEquals(findKnownFlood(messages, 100), "too-many");
+  assertEquals(findKnownFlood(messages, 101), undefined);
+  assertEquals(findKnownFlood(Array(1000), 1), undefined);
+});
