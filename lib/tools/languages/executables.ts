@@ -11,6 +11,7 @@ import {
   filesIn,
   isFile,
   pathsIn,
+  startOf,
   textOf,
 } from "./shared/folders.ts";
 import { isOlder, staleBuild } from "./shared/stale.ts";
@@ -150,7 +151,7 @@ function isExecutable(path: string): boolean {
       : statSync(path).mode & 0o111;
     if (!mayRun || LIBRARY.test(path) || !isFile(path)) return false;
     const file = programFile(path, () => readFileSync(path));
-    const start = file.bytes().toString("latin1", 0, 80);
+    const start = startOf(path).toString("latin1", 0, 80);
     return /^#!.*\bescript/.test(start) && parse(path).ext === "" ||
       start.startsWith(MAGIC[process.platform] ?? "\x7fELF") &&
         !runtimeOf(file)?.compiler;

@@ -1,17 +1,13 @@
 /** Says why a file can't be started as one. */
-import { Buffer } from "node:buffer";
-import { closeSync, existsSync, openSync, readSync, statSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import { basename } from "node:path";
 import { wasmExample } from "../languages/runtimes.ts";
-import { isFile } from "../languages/shared/folders.ts";
-import { orElse } from "../../util/or_else.ts";
+import { startOf } from "../languages/shared/folders.ts";
 import { quoted } from "../../util/shell.ts";
 import { problemWithFormat } from "./executable_format.ts";
 import { findProgram, hasProgramName } from "./find_program.ts";
 import { isWindows } from "../system/system.ts";
 
-/** The longest first line of a script that is read. */
-const MAX_FIRST_LINE = 256;
 /** The names and first lines of scripts that are not for the shell. */
 const OTHER_FILE = /\.(py|rb|[mc]?js|ts|pl|php|lua|exs|clj)$/;
 const OTHER_LINE = /^(import|from|require|const|use)\b/;
@@ -72,16 +68,6 @@ function isText(line: string): boolean {
 /** The start of a file, up to the first line break. */
 export function firstLine(path: string): string {
   return startOf(path).toString("latin1").split("\n", 1)[0]!;
-}
-
-function startOf(path: string): Buffer {
-  if (!isFile(path)) return Buffer.alloc(0);
-  const file = orElse(() => openSync(path, "r"), undefined);
-  if (file === undefined) return Buffer.from("#!"); // it may be executable, but not readable
-  const bytes = Buffer.alloc(MAX_FIRST_LINE);
-  const length = readSync(file, bytes, 0, bytes.length, 0);
-  closeSync(file);
-  return bytes.subarray(0, length);
 }
 
 /** Windows tells programs by their extensions. */

@@ -26,7 +26,9 @@ const DENO_DOWNLOADS = ["remote", "npm"];
 export const javascript: Runtime = {
   name: "JavaScript",
   // Programs in any language may be called "node", and compiled ones have any name.
-  recognizes: ({ has }) => has("NODE_EXTRA_CA_CERTS") || has("libnode.so"),
+  // Deno's name saves reading 100 MB.
+  recognizes: ({ name, has }) =>
+    name === "deno" || has("NODE_EXTRA_CA_CERTS") || has("libnode.so"),
   // The user's code has one thread, and the search varies the order of its callbacks.
   blindSpots: () => [],
   scripts: {

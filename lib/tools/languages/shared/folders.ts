@@ -1,7 +1,19 @@
 /** Looks around in the user's project. Missing and unreadable files count as empty. */
 import { orElse } from "../../../util/or_else.ts";
-import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
+import { Buffer } from "node:buffer";
+import {
+  closeSync,
+  existsSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  readSync,
+  statSync,
+} from "node:fs";
 import { dirname, isAbsolute, join, relative, resolve, sep } from "node:path";
+
+/** The longest first line of a script that is read. */
+const MAX_FIRST_LINE = 256;
 
 /** Returns a folder and those that contain it, the nearest first. */
 export function ancestorsOf(folder: string): string[] {
@@ -25,6 +37,17 @@ export function hasAny(folder: string, names: readonly string[]): boolean {
 /** Returns the text of a file, without a byte order mark. */
 export function textOf(path: string): string {
   return orElse(() => new TextDecoder().decode(readFileSync(path)), "");
+}
+
+/** Returns the first bytes of a program, which tell its format. */
+export function startOf(path: string): Buffer {
+  if (!isFile(path)) return Buffer.alloc(0);
+  const file = orElse(() => openSync(path, "r"), undefined);
+  if (file === undefined) return Buffer.from("#!"); // it may be executable, but not readable
+  const bytes = Buffer.alloc(MAX_FIRST_LINE);
+  const length = readSync(file, bytes, 0, bytes.length, 0);
+  closeSync(file);
+  return bytes.subarray(0, length);
 }
 
 export function isFile(path: string): boolean {
