@@ -1,7 +1,11 @@
 /** The command lines that stop early. These tests run in real time, where another thread makes the checks. */
-import { assertEquals } from "@std/assert";
+import { assert, assertEquals } from "@std/assert";
 import { match } from "node:assert/strict";
 import { join } from "node:path";
+import { requestOf } from "../../lib/commands/challenges/arguments.ts";
+import { TEST_COMMAND } from "../../lib/commands/test.ts";
+import { TEST } from "../../lib/commands/test_flags.ts";
+import { parseFlags } from "../../lib/util/command_line.ts";
 import { latestRun } from "../support/latest_run.ts";
 import { test } from "../support/permissions.ts";
 import { inFolder } from "./folder.ts";
@@ -31,25 +35,36 @@ async function resultsOf(source: string, line: string, env = {}) {
   return results;
 }
 
-test("fail fast: a challenge stops early, and so does --fail-fast", async () => {
-  await Promise.all(STOPPING.map(async (line) => {
-    const results = await resultsOf(
-      DUPLICATE_IDS,
-      `${line} --time-limit 100`,
-    );
-    assertEquals([results.verdict, results.stoppedEarly], ["invalid", true]);
-    match(results.text.join("\n"), /both got 0[^]*stopped early/, line);
-  }));
+test("fail fast: it is on for a challenge and with --fail-fast, and off for the command lines of scripts", async () => {
+  for (const line of [...STOPPING, ...WHOLE]) {
+    const args = [...line.split(" "), "--bin", Deno.execPath()];
+    const parsed = parseFlags(TEST, args);
+    assert(parsed !== "help");
+    const { options } = await TEST_COMMAND.prepare(requestOf(parsed, args), {
+      gyre: "gyre",
+      warn() {},
+      build: () => Promise.reject(new Error("there is nothing to build")),
+    });
+    assertEquals(options.test.failFast, STOPPING.includes(line), line);
+  }
 });
 
-test("fail fast: the command lines of scripts run to the end", async () => {
-  const runs = [
-    ...WHOLE.map((line) => resultsOf(DUPLICATE_IDS, `${line} --time-limit 3`)),
-    resultsOf(DUPLICATE_IDS, "2 --time-limit 3", { GYRE_NAME: "maelstrom" }),
-  ];
-  for (const { verdict, stoppedEarly } of await Promise.all(runs)) {
-    assertEquals([verdict, stoppedEarly], ["invalid", undefined]);
-  }
+test("fail fast: a test stops early if it is on", async () => {
+  const results = await resultsOf(
+    DUPLICATE_IDS,
+    "2 --json --fail-fast --time-limit 100",
+  );
+  assertEquals([results.verdict, results.stoppedEarly], ["invalid", true]);
+  match(results.text.join("\n"), /both got 0[^]*stopped early/);
+});
+
+test("fail fast: under the name maelstrom, a test runs to the end", async () => {
+  const { verdict, stoppedEarly } = await resultsOf(
+    DUPLICATE_IDS,
+    "2 --time-limit 3",
+    { GYRE_NAME: "maelstrom" },
+  );
+  assertEquals([verdict, stoppedEarly], ["invalid", undefined]);
 });
 
 test("fail fast: the other thread sees late replies, and tells 1.0 from 2.0", async () => {

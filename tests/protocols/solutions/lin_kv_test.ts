@@ -14,6 +14,7 @@ import {
 } from "../../../lib/testing/sim/mod.ts";
 import { TestNode } from "../../../lib/testing/unit/mod.ts";
 import { linKv } from "../../../lib/protocols/solutions/lin_kv.ts";
+import { byForm } from "../../support/form.ts";
 
 /** All faults except duplication, because lin-kv would apply a duplicated request twice. */
 const ONCE = FAULT_KINDS.filter((kind) => kind !== "duplication");
@@ -206,7 +207,7 @@ Deno.test("lin-kv: an isolated leader answers requests with correct definite or 
 Deno.test("lin-kv: nodes that reach the leader answer in a bridge partition, and all answer after it", async () => {
   const { outcome, reasons, history } = await simulate({
     nodes: 5,
-    operations: 1000,
+    operations: byForm(300, 1000),
     faults: [
       { kind: "partition", shape: "bridge", at: 2000, until: 5000 },
       { kind: "partition", shape: "apart", at: 6000, until: 8000 },
@@ -254,7 +255,7 @@ Deno.test("lin-kv: the log is compacted, so its length stays bounded", async () 
     },
   };
   const { outcome } = await simulate({
-    operations: 2000,
+    operations: byForm(1000, 2000),
     checks: [lengths],
     setUp: (node) => linKv(node, { compactAfter: 100 }),
   });

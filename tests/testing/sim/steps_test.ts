@@ -220,7 +220,7 @@ Deno.test("a snapshot contains the pending RPCs, messages in flight and next eve
       process.show(() => ({ role: "follower", asked: node.pendingCount }));
     },
   });
-  let seen = 0;
+  let [seen, sent, counted] = [0, 0, 0];
   const kinds = new Set<string>();
   const ended = new Map<string, string>();
   for (let more = true; more;) {
@@ -229,7 +229,9 @@ Deno.test("a snapshot contains the pending RPCs, messages in flight and next eve
       assertEquals(structuredClone(before), before);
     }
     assertEquals(before.events, trace.length);
-    assertEquals(before.counts.messages, of("send").length);
+    sent += trace.slice(counted).filter(({ e }) => e === "send").length;
+    counted = trace.length;
+    assertEquals(before.counts.messages, sent);
     more = await simulation.step();
     for (const node of before.nodes) {
       assertEquals(node.pending.length, node.stats?.pending ?? 0);

@@ -22,6 +22,7 @@ import { fakeMachine } from "../runner/fake_machine.ts";
 import { test } from "../../support/permissions.ts";
 import { root } from "../../support/root.ts";
 import { gyre, message, RUN, storeOf } from "./runs.ts";
+import { startGyre } from "../../gallery/gyre.ts";
 
 const EVENTS = [
   message(-5, "c0", "n0", { type: "init", msg_id: 1 }),
@@ -245,15 +246,14 @@ test("show says what is wrong with a run or a filter", () => {
     [["--node", "n7"], 2, /no node 'n7'/],
     [["--operation", "9"], 1, /nothing in this run matches/],
   ];
-  return inFolder(
-    files,
-    (folder) =>
-      Promise.all(cases.map(async ([args, expected, pattern]) => {
-        const { code, stderr } = await gyre(folder, ["show", ...args]);
-        assert(pattern.test(stderr), stderr);
-        assertEquals(code, expected);
-      })),
-  );
+  return inFolder(files, async (folder) => {
+    await using server = startGyre();
+    for (const [args, expected, pattern] of cases) {
+      const { code, stderr } = await server.run(folder, ["show", ...args]);
+      assert(pattern.test(stderr), stderr);
+      assertEquals(code, expected);
+    }
+  });
 });
 
 test({

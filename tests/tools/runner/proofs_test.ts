@@ -9,6 +9,8 @@ import { fakeMachine } from "./fake_machine.ts";
 import { type Fate, sloppyNode } from "./sloppy_nodes.ts";
 
 const SEEDS = byForm(100, 2000);
+/** The search ends early after this many proofs and a valid run. */
+const ENOUGH_PROOFS = byForm(8, Infinity);
 const MAX_CUT_MS = 300;
 /** The fate of a continuation applies for this long, in ms. All later replies are right. */
 const FATE_MS = 60;
@@ -55,6 +57,7 @@ for (const workload of WORKLOAD_NAMES) {
     Deno.test(`no continuation is valid after a proven failure: ${workload} ${variant}`, async () => {
       let [proven, valid] = [0, 0];
       for (let seed = firstSeed; seed < firstSeed + SEEDS; seed++) {
+        if (proven >= ENOUGH_PROOFS && valid > 0) break;
         const start = await outcomeOf(line, seed);
         if (start.outcome !== "invalid") {
           if (valid > 0) continue;
