@@ -4,8 +4,9 @@ import { numberIn } from "../../lib/util/usage.ts";
 import { readTask, usageError } from "../../scripts/options.ts";
 import { root } from "../support/root.ts";
 
-/** Only these tests reach the tracer, the runtimes and `gyre up`. They run one kind after the other. */
+/** Only these tests reach the watch, the tracer, the runtimes and `gyre up`. They run one kind after the other. */
 const SYSTEM_TESTS = [
+  ["tests/**/*.slow.system.ts"],
   [
     "process/native/calls",
     "process/native/command",

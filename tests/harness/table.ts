@@ -107,6 +107,12 @@ const BASICS: Checks = {
     full: `${AS_TYPED} npx task test`,
     isPortable: true,
   },
+  "slow": {
+    does: "the tests that need only Deno, but many processes or long runs",
+    full: tests("**/*.slow.system"),
+    env: { DENO_JOBS: "4" },
+    isPortable: true,
+  },
   "tests-2.7": {
     does: "deno task test with Deno 2.7",
     full: "task test",

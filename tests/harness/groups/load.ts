@@ -7,12 +7,9 @@ import { filesLike } from "../../support/files.ts";
 
 /** The groups, which take about equally long. The first match counts. */
 export const GROUPS = {
-  reports: /^tests\/tools\/(debugging|leaks|report)\//,
-  nodes: /\/(binary|console|journal_option|process_faults|sockets)\.process/,
-  programs:
-    /\/(compile|getting_started|runner\/program|maelstrom|new|setup|tasks)\.process/,
-  simulator: /\/(explore|sim|verdicts|checkers|custom_workload)/,
-  workloads: /^tests\/(protocols|released)\//,
+  tools: /^tests\/tools\//,
+  simulator: /^tests\/(testing|protocols)\//,
+  programs: /^tests\/(commands|end_to_end|scripts)\//,
   library: /./,
 };
 

@@ -1,5 +1,6 @@
-/** `deno task test`: runs the named files and folders, or else all groups. Other arguments go to `deno test`. */
-import { existsSync } from "node:fs";
+/** `deno task test`: runs the named files and folders, including their slow tests, or else all groups. Other arguments go to `deno test`. */
+import { existsSync, readdirSync, statSync } from "node:fs";
+import { join } from "node:path";
 import { GROUPS } from "./load.ts";
 
 const PERMISSIONS = [
@@ -17,11 +18,21 @@ const groups = [...Object.keys(GROUPS), "examples"].map((name) =>
   `tests/harness/groups/${name}.ts`
 );
 
+const paths = Deno.args.filter(isPath);
+
+/** Deno doesn't find these files by their names. */
+function slowTestsIn(path: string): string[] {
+  if (!statSync(path).isDirectory()) return [];
+  return readdirSync(path, { recursive: true, encoding: "utf8" }).filter((
+    name,
+  ) => name.endsWith(".slow.system.ts")).map((name) => join(path, name));
+}
+
 const { code } = await new Deno.Command(Deno.execPath(), {
   args: [
     ...["test", "--no-check", "--parallel"],
     ...PERMISSIONS.map((name) => `--allow-${name}`),
-    ...Deno.args.some(isPath) ? ["--doc"] : groups,
+    ...paths.length > 0 ? ["--doc", ...paths.flatMap(slowTestsIn)] : groups,
     ...Deno.args,
   ],
   // Many tests wait for processes, so all groups run at once.

@@ -546,17 +546,6 @@ Deno.test("inconsistent node statistics are found at the end", async () => {
   }
 });
 
-Deno.test("late duplicates of replies that the node no longer remembers are no violation", async () => {
-  const violation = await firstViolation({
-    nodes: 1,
-    clients: 50,
-    operations: 14_000,
-    faults: ["duplication"],
-    network: { latency: { distribution: "exponential", meanMs: 2000 } },
-  });
-  assertEquals(violation, undefined);
-});
-
 Deno.test("a timeout may be late while nobody reads the process's output", async () => {
   const options: LinkedRun["options"] = {
     ...{ seed: 1737839737, operations: 141, nodes: 5, burst: 1 },

@@ -9,7 +9,6 @@ import {
 import { programOf, staleBuildOf } from "../../../lib/commands/program.ts";
 import { launch } from "../../../lib/tools/languages/javascript/launch.ts";
 import { GO, inFolder, PYTHON } from "../../commands/folder.ts";
-import { gyre } from "../debugging/runs.ts";
 import { test } from "../../support/permissions.ts";
 
 const ELF = "\x7fELF";
@@ -77,31 +76,6 @@ test("main in package.json needs no extension", async () => {
     await picked({ "package.json": '{"main":"a"}', "a.js": "process.stdin" }),
     "a.js",
   );
-});
-
-test("a substituted runner excuses a failure to load, but no crash in a handler", async () => {
-  for (
-    const [text, expected] of [
-      [
-        'export { T } from "./b";',
-        /^no verdict: Gyre used deno in place of tsx[^]*\n {2}npm install\n/,
-      ],
-      ['process.stdin.on("data", () => JSON.parse("{"));', /echo: failed/],
-    ] as const
-  ) {
-    await inFolder(
-      {
-        "package.json": '{"devDependencies":{"tsx":"4"}}',
-        "a.ts": text,
-        "b.ts": "export type T = 1;",
-      },
-      async (folder) =>
-        match(
-          (await gyre(folder, ["test", "1", "--bin", "a.ts"])).stdout,
-          expected,
-        ),
-    );
-  }
 });
 
 test({

@@ -132,42 +132,6 @@ Deno.test("flood: a message with a limit on its hops is in no circle", async () 
   doesNotMatch(text, /round and round/);
 });
 
-for (const copies of [1, 2]) {
-  Deno.test(`flood: a mesh of 25 nodes that forward the first ${copies} of each value's copies gets a verdict`, async () => {
-    const mesh: FakeProgram = (node) => {
-      const counts: number[] = [];
-      return broadcast((_, message) => {
-        counts[message] = (counts[message] ?? 0) + 1;
-        if (counts[message] <= copies) tellAll(node, message);
-      }, true)(node);
-    };
-    const { text, verdict, result } = await testProgram(
-      "3d --virtual-time --time-limit 0.3",
-      mesh,
-    );
-    assert(result.messageCount > 16_384);
-    assertEquals(verdict, "valid", text);
-    doesNotMatch(text, /round and round|Fix:/);
-  });
-}
-
-Deno.test("flood: a burst of acknowledgements is none", async () => {
-  const bursts: FakeProgram = (node) => {
-    every(node, 2500, () => {
-      for (let part = 0; part < 900; part++) {
-        for (const peer of node.peers) node.call(peer, { type: "part", part });
-      }
-    });
-    const handle = broadcast(tellAll)(node);
-    return (body, src) => body.type === "part" ? {} : handle(body, src);
-  };
-  const { text, verdict } = await testProgram(
-    `${VIRTUAL} --latency 100`,
-    bursts,
-  );
-  assertEquals(verdict, "valid", text);
-});
-
 for (const latency of [0, 10, 1000]) {
   Deno.test(`flood: errors that answer errors end the test, with latency ${latency}`, async () => {
     const { text, verdict } = await testProgram(

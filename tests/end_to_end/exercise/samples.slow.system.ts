@@ -1,0 +1,72 @@
+/** `gyre test --samples` and a plain `gyre test`, with real programs. */
+import { deepEqual, doesNotMatch, equal, match } from "node:assert/strict";
+import { inFolder } from "../../commands/folder.ts";
+import { gyreIn, nodeWith } from "../../commands/repository.ts";
+import { test } from "../../support/permissions.ts";
+
+/** It fails if an earlier run has left its file, and prints only after its input has ended. */
+const SHOUT = `import { readFileSync, writeFileSync } from "node:fs";
+writeFileSync("state", "", { flag: "wx" });
+console.error("a log line");
+console.log(readFileSync(0, "utf8").toUpperCase());`;
+
+test("samples: each has a row, a failure has its evidence, and a pass its limit", () =>
+  inFolder({
+    "deno.json": "{}",
+    "main.js": SHOUT,
+    "task.md": "Input\n$(a) %s \\n\nOutput\n$(A) %S \\N",
+    "s/input-2.jsonl": "\ufeffa b\r\n",
+    "s/expected-2.txt": "A C\r\n",
+    "s/input-10.jsonl": "a\nb",
+    "s/expected-10.txt": "A",
+  }, async (cwd) => {
+    const run = (flags: string) => gyreIn(cwd, `test ${flags} --bin main.js`);
+    const failed = await run("--samples s");
+    equal(failed.code, 1);
+    match(
+      failed.stdout,
+      /^Invalid: 2 of 2 .*\n {2}1 {2}failed {2}input-2.jsonl\n {2}2 {2}failed/,
+    );
+    match(
+      failed.stdout,
+      /A «C»\n.*A «B»\n.*stderr:\n +a log line[^]*line 2 .* not expected/,
+    );
+    doesNotMatch(failed.stdout + failed.stderr, /Cause|lin-kv|Maelstrom/);
+    const passed = await run("--samples task.md --json");
+    equal(passed.code, 0, passed.stdout);
+    const { samples, text } = JSON.parse(passed.stdout);
+    deepEqual(samples[0].stdout, ["$(A) %S \\N"]);
+    match(text.at(-1), /Only these samples ran/);
+    for (const other of ["3c", "--rate 1"]) {
+      match(
+        (await run(`${other} --samples s`)).stderr,
+        /only the samples: leave out/,
+      );
+    }
+  }));
+
+test("samples: a line that is missing with an open stdin, too, gets no cause", () =>
+  inFolder({
+    "deno.json": "{}",
+    "reaper.cjs": 'require("node:process").on("exit", () => console.log(1))',
+    "task": "Input\n1\nOutput\n1\n2",
+  }, async (cwd) => {
+    const { stdout } = await gyreIn(cwd, "test --samples task");
+    match(stdout, /exited with code 0 after 1 of 2 lines/);
+    doesNotMatch(stdout, /Cause/);
+  }));
+
+test("exercise: a program that solves a challenge, too, keeps its table, and the worse result counts", () =>
+  inFolder({
+    "deno.json": "{}",
+    "unique-ids.js": nodeWith(
+      'body.type === "generate" ? { id: me + count++ } : body.type === "pending_count" ? { count: 0 } : {}',
+    ),
+  }, async (cwd) => {
+    const { code, stdout } = await gyreIn(
+      cwd,
+      "test --time-limit 0.3 --fail-fast",
+    );
+    match(stdout, /^2 .*passed[^]*^Invalid: /m);
+    equal(code, 1);
+  }));
