@@ -1,4 +1,4 @@
-"""Answers Gyre's requests. lib/tools/languages/shared/probe.ts describes the protocol."""
+"""Answers Gyre's requests. languages/shared/probe.ts describes the protocol."""
 
 from __future__ import annotations
 
