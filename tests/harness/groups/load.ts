@@ -7,7 +7,7 @@ import { filesLike } from "../../support/files.ts";
 
 /** The groups, which take about equally long. The first match counts. */
 export const GROUPS = {
-  tools: /^tests\/tools\//,
+  tools: /^tests\/tools\/(?!leaks)/,
   simulator: /^tests\/(testing|protocols)\//,
   programs: /^tests\/(commands|end_to_end|scripts)\//,
   library: /./,

@@ -1,4 +1,7 @@
-/** `deno task test`: runs the named files and folders, including their slow tests, or else all groups. Other arguments go to `deno test`. */
+/**
+ * `deno task test`: runs the named files and folders, or else all groups. A folder or
+ * a filter includes the slow tests. Other arguments go to `deno test`.
+ */
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { GROUPS } from "./load.ts";
@@ -19,20 +22,23 @@ const groups = [...Object.keys(GROUPS), "examples"].map((name) =>
 );
 
 const paths = Deno.args.filter(isPath);
+const hasFilter = Deno.args.some((arg) => arg.startsWith("--filter"));
 
 /** Deno doesn't find these files by their names. */
 function slowTestsIn(path: string): string[] {
   if (!statSync(path).isDirectory()) return [];
-  return readdirSync(path, { recursive: true, encoding: "utf8" }).filter((
-    name,
-  ) => name.endsWith(".slow.system.ts")).map((name) => join(path, name));
+  return readdirSync(path, { recursive: true, encoding: "utf8" })
+    .filter((name) => name.endsWith(".slow.system.ts"))
+    .map((name) => join(path, name));
 }
 
 const { code } = await new Deno.Command(Deno.execPath(), {
   args: [
     ...["test", "--no-check", "--parallel"],
     ...PERMISSIONS.map((name) => `--allow-${name}`),
-    ...paths.length > 0 ? ["--doc", ...paths.flatMap(slowTestsIn)] : groups,
+    ...paths.length > 0
+      ? ["--doc", ...paths.flatMap(slowTestsIn)]
+      : [...groups, ...hasFilter ? slowTestsIn("tests") : []],
     ...Deno.args,
   ],
   // Many tests wait for processes, so all groups run at once.
