@@ -5,12 +5,18 @@ import { javascript } from "../../lib/tools/languages/javascript/javascript.ts";
 import type { RawReport } from "../../lib/tools/languages/javascript/report.ts";
 import { COUNTS_VARIABLE } from "../../lib/tools/languages/shared/observer.ts";
 import type { ProcessOptions } from "../../lib/tools/process/machine.ts";
+import { LIB } from "../../lib/util/installation.ts";
 
 interface Watch {
   /** Returns the code to run in place of a file's. */
   loads(file: string, code: string): string;
   wrote(text: string): void;
 }
+
+/** The folder of `deno test --coverage`, which shares V8's counters with this observer. */
+const COVERAGE = Deno.env.get("DENO_COVERAGE_DIR");
+/** If a session ended, V8 would count each function that has started as fully covered. */
+const LASTING_SESSION = COVERAGE ? countingSession() : undefined;
 
 let loaded = 0;
 
@@ -22,7 +28,7 @@ export class ScriptObserver {
   /** Observes one process. */
   watch({ reports: folder, probe }: ProcessOptions): Watch {
     if (probe!.variables({})[COUNTS_VARIABLE] === "1") {
-      this.#session ??= countingSession();
+      this.#session ??= LASTING_SESSION ?? countingSession();
     }
     const writes: [number, string][] = [];
     const report: RawReport = {
@@ -62,8 +68,11 @@ export class ScriptObserver {
     this.#session = undefined;
     const { result } = await session?.post("Profiler.takePreciseCoverage") ??
       { result: [] };
-    await session?.post("Profiler.stopPreciseCoverage");
-    session?.disconnect();
+    if (COVERAGE) keepForCoverage(result, COVERAGE);
+    else {
+      await session?.post("Profiler.stopPreciseCoverage");
+      session?.disconnect();
+    }
     // The latest scripts are those of this run, in the order of their loading.
     const counted = result.filter(({ url }) => url.endsWith(".cjs"))
       .sort((a, b) => Number(a.scriptId) - Number(b.scriptId));
@@ -73,6 +82,17 @@ export class ScriptObserver {
       }
       Deno.writeTextFileSync(join(folder, "0.json"), JSON.stringify(report));
     }
+  }
+}
+
+/** Reading the counters resets them, so Deno would miss these counts. */
+function keepForCoverage(
+  scripts: readonly { url: string }[],
+  folder: string,
+): void {
+  for (const script of scripts.filter(({ url }) => url.startsWith(LIB))) {
+    const file = join(folder, `${crypto.randomUUID()}.json`);
+    Deno.writeTextFileSync(file, JSON.stringify(script));
   }
 }
 
