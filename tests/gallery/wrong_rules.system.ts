@@ -124,7 +124,7 @@ for (const [name, { breaks, entry, file, change }] of Object.entries(RULES)) {
         "test",
         "-A",
         "--no-check",
-        `tests/gallery/${test}.slow.system.ts`,
+        `tests/gallery/${test}.slow.ts`,
       ],
       {
         cwd: copy,

@@ -6,7 +6,7 @@ import { root } from "../support/root.ts";
 
 /** Only these tests reach the watch, the tracer, the runtimes and `gyre up`. They run one kind after the other. */
 const SYSTEM_TESTS = [
-  ["tests/**/*.slow.system.ts"],
+  ["tests/**/*.slow.ts"],
   [
     "process/native/calls",
     "process/native/command",

@@ -45,7 +45,7 @@ test("every test file belongs to a check", () => {
     }
   }
   const hasTests = (file: string) =>
-    /[._](system|test)\.ts$/.test(file) ||
+    /[._](slow|system|test)\.ts$/.test(file) ||
     /^ *(Deno\.)?test\(/m.test(read(file));
   assertEquals(files.filter((file) => hasTests(file) && !loaded.has(file)), []);
 });

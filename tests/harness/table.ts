@@ -109,7 +109,7 @@ const BASICS: Checks = {
   },
   "slow": {
     does: "the tests that need only Deno, but many processes or long runs",
-    full: tests("**/*.slow.system"),
+    full: tests("**/*.slow"),
     env: { DENO_JOBS: "4" },
     isPortable: true,
   },

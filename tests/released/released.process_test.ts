@@ -4,7 +4,7 @@
  *
  * Don't change the files in `released/` to make a test pass. If a wrong result was
  * fixed on purpose, change the expectation and say why in the file. Its journals
- * and links have tests of their own: `journals.process_test.ts`, `first_links.slow.system.ts`.
+ * and links have tests of their own: `journals.process_test.ts`, `first_links.slow.ts`.
  */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { pnCounterWorkload, Simulation } from "@gyre/node/sim";

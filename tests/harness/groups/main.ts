@@ -28,7 +28,7 @@ const hasFilter = Deno.args.some((arg) => arg.startsWith("--filter"));
 function slowTestsIn(path: string): string[] {
   if (!statSync(path).isDirectory()) return [];
   return readdirSync(path, { recursive: true, encoding: "utf8" })
-    .filter((name) => name.endsWith(".slow.system.ts"))
+    .filter((name) => name.endsWith(".slow.ts"))
     .map((name) => join(path, name));
 }
 
