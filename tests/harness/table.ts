@@ -109,13 +109,14 @@ const BASICS: Checks = {
   },
   "slow": {
     does: "the tests that need only Deno, but many processes or long runs",
-    full: tests("**/*.slow"),
+    full: `${AS_TYPED} deno ${tests("**/*.slow")}`,
     env: { DENO_JOBS: "4" },
     isPortable: true,
   },
   "tests-2.7": {
-    does: "deno task test with Deno 2.7",
-    full: "task test",
+    does: "both with Deno 2.7",
+    // With a filter, the task includes the slow tests.
+    full: "task test --filter=/./",
     short: tests(
       "core/stdio/idle_test",
       "core/stdio/stdio_test",
