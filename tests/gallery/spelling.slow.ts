@@ -31,6 +31,8 @@ const RENAMED = "renamed nodes";
 /** They are sorted like the usual ones, and some start like a client's. */
 const NAMES = "ant cat cow dog eel fox gnu hen owl".split(" ");
 const CLEAR = [RENAMED, ...Object.keys({ ...FORMS, ...ADDITIONS, ...LAYOUTS })];
+/** Two nodes exchange a message for each value, so with some seeds these counters can't be told from the values. */
+const LIKE_VALUES = ["vector clock", "counter for each link"];
 
 interface Claims {
   grade: string;
@@ -104,13 +106,18 @@ async function trialOf({ name, path }: Entry, args: string[]) {
     return claimsOn(await run.run(), options);
   }
 
+  const isPairWithSet = usual.nodeIds.length === 2 &&
+    plain.messages.some(({ line }) => line.includes('"broadcast_ok"'));
+  const mayHideValues = (spelling: string) =>
+    spelling in OPAQUE || isPairWithSet && LIKE_VALUES.includes(spelling);
+
   return {
     messages: plain.messagesBetweenNodes,
     changesBy: async (names: readonly string[]) =>
       changes(
         expected,
         await claimsWith(names),
-        names.some((one) => one in OPAQUE),
+        names.some(mayHideValues),
       ),
   };
 }
