@@ -5,19 +5,21 @@ export class Progress {
   /** The number of tests in each check that has passed. */
   passed: Map<string, number> = new Map();
   readonly #path: string;
-  readonly #key: string;
+  readonly #snapshot: string;
 
-  /** @param key Only a run with the same key can take over the results. */
-  constructor(path: string, key: string) {
+  /** @param snapshot The hash of the checkout's files. The results hold only for these. */
+  constructor(path: string, snapshot: string) {
     this.#path = path;
-    this.#key = key;
+    this.#snapshot = snapshot;
   }
 
-  /** Takes over the stored results. Returns false if there are none for this key. */
+  /** Takes over the stored results. Returns false if there are none for this snapshot. */
   resume(): boolean {
     try {
-      const { key, passed } = JSON.parse(Deno.readTextFileSync(this.#path));
-      if (key !== this.#key) return false;
+      const { snapshot, passed } = JSON.parse(
+        Deno.readTextFileSync(this.#path),
+      );
+      if (snapshot !== this.#snapshot) return false;
       this.passed = new Map(passed);
       return true;
     } catch { // the file is missing or damaged
@@ -26,7 +28,10 @@ export class Progress {
   }
 
   save(): void {
-    const text = JSON.stringify({ key: this.#key, passed: [...this.passed] });
+    const text = JSON.stringify({
+      snapshot: this.#snapshot,
+      passed: [...this.passed],
+    });
     Deno.mkdirSync(dirname(this.#path), { recursive: true });
     Deno.writeTextFileSync(`${this.#path}.new`, text);
     Deno.renameSync(`${this.#path}.new`, this.#path);

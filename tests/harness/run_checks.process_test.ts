@@ -104,9 +104,13 @@ test("a full run keeps the searches short, and a portable one skips the other ch
 test("a resumed run skips only the checks that had passed at the interruption", async () => {
   const { cwd, run } = await newCheckout();
   // The second check keeps what a kill at that moment would leave.
-  const second = running('Deno.copyFileSync("dist/checks.json", "dist/left")');
+  const second = running(
+    'Deno.copyFileSync("dist/checks-full.json", "dist/left")',
+  );
   await run({ first: PASSES, second }, {});
-  Deno.renameSync(`${cwd}/dist/left`, `${cwd}/dist/checks.json`);
+  Deno.renameSync(`${cwd}/dist/left`, `${cwd}/dist/checks-full.json`);
+  // A run of the other form leaves the progress alone.
+  await run({}, {}, { form: "short", resumes: true });
   for (const expected of [["second", "third"], ["third"]]) {
     const { ran, last } = await run(
       { first: PASSES, second },
@@ -126,7 +130,7 @@ test("earlier results count only with --resume, the same form and the same files
   await assertRuns({ resumes: false });
   write("new", "");
   await assertRuns({ resumes: true });
-  write("dist/checks.json", "{");
+  write("dist/checks-full.json", "{");
   await assertRuns({ resumes: true });
 });
 

@@ -27,11 +27,12 @@ export async function runChecks(
 ): Promise<number> {
   const snapshot = await snapshotOf(cwd);
   const progress = new Progress(
-    join(cwd, "dist/checks.json"),
-    `${form} ${snapshot}`,
+    join(cwd, `dist/checks-${form}.json`),
+    snapshot,
   );
-  if (!resumes) console.log("== after an interruption, add --resume to go on");
-  else if (!progress.resume()) {
+  if (!resumes) {
+    console.log("== after an interruption, repeat this command with --resume");
+  } else if (!progress.resume()) {
     console.log(
       "== starting anew: there is no run of this form and these files to resume",
     );

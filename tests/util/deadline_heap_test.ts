@@ -113,7 +113,7 @@ Deno.test("a large heap stays sorted while it shrinks, also when it is filled ag
   }
 });
 
-// Only a copy frees an array's memory. `end_to_end/memory.process_test.ts` measures that.
+// Only a copy frees an array's memory. `end_to_end/node/memory.process_test.ts` measures that.
 Deno.test("a large heap copies both arrays whenever it has shrunk to less than a quarter", () => {
   function copiedLengths(size: number): number[] {
     const heap = new DeadlineHeap<Entry>();
