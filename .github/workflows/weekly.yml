@@ -26,6 +26,7 @@ jobs:
           - fuzz
           - leaks --jobs 3
           - mutants
+          - seeds
           - soak
           - verdicts
     steps:

@@ -238,6 +238,7 @@ const SYSTEMS: Checks = {
   "seeds": {
     does: "simulations of each workload, with both versions of Deno",
     full: tests("testing/sim/seeds.system"),
+    isSearch: true,
   },
   "npm": {
     does: "the npm package in Node.js and Chromium, and all commands",
@@ -271,7 +272,7 @@ const SYSTEMS: Checks = {
   },
   "no-permissions": {
     does: "the other unit tests, on a terminal and without permissions",
-    full: `${AS_TYPED} deno test ./tests`,
+    full: `${AS_TYPED} deno test --no-check ./tests`,
     // These format tables and verdicts, which must not read TERM.
     short:
       `${AS_TYPED} deno test --no-check tests/commands/rows_test.ts tests/end_to_end/exercise/verdicts_test.ts`,
@@ -364,11 +365,6 @@ const SYSTEMS: Checks = {
 
 /** These checks have timeouts in real time, so no compiler or browser runs beside them. */
 const REAL_TIME: Checks = {
-  "real-time-lines": {
-    does: "whether the gallery's nodes get their lines without the tracer",
-    full: tests("gallery/real_time.system"),
-    reuses: BINARY,
-  },
   "nats": {
     does: "clusters over NATS; nats-server must be in the PATH",
     full: tests("tools/up/*.system"),
@@ -407,6 +403,12 @@ const REAL_TIME: Checks = {
       "-A tests/tools/runner/verdicts.ts",
       "echo/correct echo/wrong-value",
     ),
+  },
+  // Late, so that it runs nearly alone. Gyre doesn't judge latencies on a busy machine.
+  "real-time-lines": {
+    does: "whether the gallery's nodes get their lines without the tracer",
+    full: tests("gallery/real_time.system"),
+    reuses: BINARY,
   },
   "maelstrom": {
     does: "the workloads with a real Maelstrom",
