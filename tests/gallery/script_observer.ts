@@ -1,11 +1,10 @@
 /** Writes the reports of Gyre's JavaScript observer for nodes that run inside this process. It doesn't report blocked handlers. */
-import { Session } from "node:inspector/promises";
 import { join } from "node:path";
 import { javascript } from "../../lib/tools/languages/javascript/javascript.ts";
 import type { RawReport } from "../../lib/tools/languages/javascript/report.ts";
 import { COUNTS_VARIABLE } from "../../lib/tools/languages/shared/observer.ts";
 import type { ProcessOptions } from "../../lib/tools/process/machine.ts";
-import { LIB } from "../../lib/util/installation.ts";
+import { type EndCount, startCount } from "./counters.ts";
 
 interface Watch {
   /** Returns the code to run in place of a file's. */
@@ -13,22 +12,17 @@ interface Watch {
   wrote(text: string): void;
 }
 
-/** The folder of `deno test --coverage`, which shares V8's counters with this observer. */
-const COVERAGE = Deno.env.get("DENO_COVERAGE_DIR");
-/** If a session ended, V8 would count each function that has started as fully covered. */
-const LASTING_SESSION = COVERAGE ? countingSession() : undefined;
-
 let loaded = 0;
 
 export class ScriptObserver {
   /** The reports by their folders. */
   readonly #reports = new Map<string, RawReport>();
-  #session: Session | undefined;
+  #endCount: EndCount | undefined;
 
   /** Observes one process. */
   watch({ reports: folder, probe }: ProcessOptions): Watch {
     if (probe!.variables({})[COUNTS_VARIABLE] === "1") {
-      this.#session ??= LASTING_SESSION ?? countingSession();
+      this.#endCount ??= startCount();
     }
     const writes: [number, string][] = [];
     const report: RawReport = {
@@ -62,19 +56,13 @@ export class ScriptObserver {
 
   /** Writes the reports of all processes so far, which must end together. */
   async report(): Promise<void> {
-    const session = this.#session;
+    const endCount = this.#endCount;
     const reports = [...this.#reports];
     this.#reports.clear();
-    this.#session = undefined;
-    const { result } = await session?.post("Profiler.takePreciseCoverage") ??
-      { result: [] };
-    if (COVERAGE) keepForCoverage(result, COVERAGE);
-    else {
-      await session?.post("Profiler.stopPreciseCoverage");
-      session?.disconnect();
-    }
+    this.#endCount = undefined;
+    const scripts = await endCount?.() ?? [];
     // The latest scripts are those of this run, in the order of their loading.
-    const counted = result.filter(({ url }) => url.endsWith(".cjs"))
+    const counted = scripts.filter(({ url }) => url.endsWith(".cjs"))
       .sort((a, b) => Number(a.scriptId) - Number(b.scriptId));
     for (const [folder, report] of reports.reverse()) {
       for (const script of report.scripts.toReversed()) {
@@ -83,28 +71,6 @@ export class ScriptObserver {
       Deno.writeTextFileSync(join(folder, "0.json"), JSON.stringify(report));
     }
   }
-}
-
-/** Reading the counters resets them, so Deno would miss these counts. */
-function keepForCoverage(
-  scripts: readonly { url: string }[],
-  folder: string,
-): void {
-  for (const script of scripts.filter(({ url }) => url.startsWith(LIB))) {
-    const file = join(folder, `${crypto.randomUUID()}.json`);
-    Deno.writeTextFileSync(file, JSON.stringify(script));
-  }
-}
-
-function countingSession(): Session {
-  const session = new Session();
-  session.connect();
-  session.post("Profiler.enable");
-  session.post("Profiler.startPreciseCoverage", {
-    callCount: true,
-    detailed: true,
-  });
-  return session;
 }
 
 /** The types of Deno 2.7 lack V8's API for stacks. */
