@@ -19,6 +19,11 @@ const SYSTEM_TESTS = [
     `tests/tools/up/${name}.system.ts`
   ),
 ];
+/** Other names that `--folder` accepts. */
+const ALIASES = new Map([["inspect", "debugging"], ["lines", "source_lines"], [
+  "runtimes",
+  "languages",
+], ["workloads", "solutions"]]);
 const TASK = "deno task verify coverage";
 const COLLECT = ["--coverage=coverage", "--coverage-raw-data-only"];
 
@@ -49,7 +54,7 @@ const { values } = readTask({
   ],
 });
 const { folder: typed, ...limits } = values;
-const folder = typed && findFolder(typed);
+const folder = typed && findFolder(ALIASES.get(typed) ?? typed);
 const given = Object.values(limits).filter((value) => value !== undefined);
 const threshold = given.length > 0 ? Math.min(...given) : 90;
 
