@@ -1,4 +1,5 @@
 /** Finds the files whose tests and examples `deno task test` runs. */
+import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { root } from "./root.ts";
 
@@ -12,7 +13,7 @@ const SKIPPED = /^(\..*|bench|coverage|dist|node_modules|store|vendor)$/;
  * @param folder Where to look, relative to the project.
  */
 export function filesLike(name: RegExp, folder = ""): string[] {
-  const entries = Deno.readDirSync(fileURLToPath(new URL(folder, root)));
+  const entries = Deno.readDirSync(resolve(fileURLToPath(root), folder));
   return Array.from(entries).flatMap((entry) => {
     const path = folder + entry.name;
     if (!entry.isDirectory) return name.test(path) ? path : [];

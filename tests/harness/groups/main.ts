@@ -2,8 +2,8 @@
  * `deno task test`: runs the named files and folders, or else all groups. A folder or
  * a filter includes the slow tests. Other arguments go to `deno test`.
  */
-import { existsSync, readdirSync, statSync } from "node:fs";
-import { join } from "node:path";
+import { existsSync, statSync } from "node:fs";
+import { filesLike } from "../../support/files.ts";
 import { GROUPS } from "./load.ts";
 
 const PERMISSIONS = [
@@ -26,10 +26,9 @@ const hasFilter = Deno.args.some((arg) => arg.startsWith("--filter"));
 
 /** Deno doesn't find these files by their names. */
 function slowTestsIn(path: string): string[] {
-  if (!statSync(path).isDirectory()) return [];
-  return readdirSync(path, { recursive: true, encoding: "utf8" })
-    .filter((name) => name.endsWith(".slow.ts"))
-    .map((name) => join(path, name));
+  return statSync(path).isDirectory()
+    ? filesLike(/\.slow\.ts$/, `${path}/`)
+    : [];
 }
 
 const { code } = await new Deno.Command(Deno.execPath(), {
