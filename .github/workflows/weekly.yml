@@ -22,6 +22,7 @@ jobs:
           - core-mutants
           - coverage
           - exercise
+          - exercise-cases
           - explore
           - fuzz
           - leaks --jobs 3

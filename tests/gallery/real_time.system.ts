@@ -12,6 +12,8 @@ const SHORT = /^(task_dies|kafka_forwards_wrongly)\./;
 
 /** In real time, the nodes keep up with this flood. Maelstrom accepts the run, and a pass has no lines. */
 const PASSES = "flood_of_errors.cjs";
+/** Gyre doesn't judge latencies on a busy machine, so this entry runs after the others. */
+const ALONE = "broadcast_misses_limit.cjs";
 
 const entries = [...entriesIn("programs"), ...entriesIn("entries")].filter((
   { name, bug },
@@ -36,18 +38,20 @@ async function check(entry: Entry): Promise<void> {
 }
 
 Deno.test("gallery in real time", async (t) => {
-  const left = entries.values();
+  const step = (entry: Entry) =>
+    t.step({
+      name: entry.name,
+      fn: () => check(entry),
+      ...{
+        sanitizeOps: false,
+        sanitizeResources: false,
+        sanitizeExit: false,
+      },
+    });
+  const left = entries.filter(({ name }) => name !== ALONE).values();
   await Promise.all(Array.from({ length: AT_ONCE }, async () => {
-    for (const entry of left) {
-      await t.step({
-        name: entry.name,
-        fn: () => check(entry),
-        ...{
-          sanitizeOps: false,
-          sanitizeResources: false,
-          sanitizeExit: false,
-        },
-      });
-    }
+    for (const entry of left) await step(entry);
   }));
+  const last = entries.find(({ name }) => name === ALONE);
+  if (last) await step(last);
 });

@@ -217,6 +217,7 @@ const SYSTEMS: Checks = {
     does:
       "reapers in Go and Python that lose their last replies, or keep late ones",
     full: tests("end_to_end/exercise/cases.system"),
+    isSearch: true,
     reuses: BINARY,
   },
   "watch": {
@@ -385,6 +386,16 @@ const REAL_TIME: Checks = {
     ...search("-A tests/end_to_end/node/soak.ts", "--rpcs 1000000"),
     reuses: BINARY,
   },
+  "figures": {
+    does: "deno task bench check, which fails only on counts",
+    full: "task bench check",
+  },
+  // Its last test needs a quiet machine, so only short checks that mostly wait follow.
+  "real-time-lines": {
+    does: "whether the gallery's nodes get their lines without the tracer",
+    full: tests("gallery/real_time.system"),
+    reuses: BINARY,
+  },
   "programs": {
     does: "gyre test's verdicts on programs in Python against Maelstrom's",
     full: tests("tools/runner/programs.system"),
@@ -393,22 +404,12 @@ const REAL_TIME: Checks = {
     does: "gyre test -w callbacks with right and wrong solutions in Python",
     full: tests("end_to_end/exercise/real_time.system"),
   },
-  "figures": {
-    does: "deno task bench check, which fails only on counts",
-    full: "task bench check",
-  },
   "verdicts": {
     does: "gyre test's verdicts against Maelstrom's",
     ...search(
       "-A tests/tools/runner/verdicts.ts",
       "echo/correct echo/wrong-value",
     ),
-  },
-  // Late, so that it runs nearly alone. Gyre doesn't judge latencies on a busy machine.
-  "real-time-lines": {
-    does: "whether the gallery's nodes get their lines without the tracer",
-    full: tests("gallery/real_time.system"),
-    reuses: BINARY,
   },
   "maelstrom": {
     does: "the workloads with a real Maelstrom",
