@@ -2,11 +2,11 @@
 import { existsSync } from "node:fs";
 import { numberIn } from "../../lib/util/usage.ts";
 import { readTask, usageError } from "../../scripts/options.ts";
+import { filesLike } from "../support/files.ts";
 import { root } from "../support/root.ts";
 
-/** Only these tests reach the watch, the tracer, the runtimes and `gyre up`. They run one kind after the other. */
+/** Only these tests reach the tracer, the runtimes and `gyre up`. They run one kind after the other. */
 const SYSTEM_TESTS = [
-  ["tests/**/*.slow.ts"],
   [
     "process/native/calls",
     "process/native/command",
@@ -55,6 +55,7 @@ const { values } = readTask({
 });
 const { folder: typed, ...limits } = values;
 const folder = typed && findFolder(ALIASES.get(typed) ?? typed);
+const tests = folder ? `tests/${folder}/` : "tests/";
 const given = Object.values(limits).filter((value) => value !== undefined);
 const threshold = given.length > 0 ? Math.min(...given) : 90;
 
@@ -101,10 +102,12 @@ function removeTruncatedProfiles(): void {
 // Unlike `deno task test`, this also shows that each file passes by itself.
 // Processes that tests start inherit the folder for their coverage.
 await deno(
-  ...["test", "--no-check", "--parallel", "-A", `tests/${folder ?? ""}`],
+  ...["test", "--no-check", "--parallel", "-A", tests],
   ...["--clean", ...COLLECT],
 );
-for (const files of folder ? [] : SYSTEM_TESTS) {
+const slowTests = filesLike(/\.slow\.ts$/, tests);
+for (const files of [slowTests, ...folder ? [] : SYSTEM_TESTS]) {
+  if (files.length === 0) continue;
   await deno("test", "--no-check", "--parallel", "-A", ...COLLECT, ...files);
 }
 removeTruncatedProfiles();
