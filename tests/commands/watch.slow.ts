@@ -171,6 +171,28 @@ test({
 });
 
 test({
+  name: "watch: samples run in real time if the program needs the network",
+  ignore: lacksVirtualTime,
+  async fn() {
+    using server = Deno.listen({ hostname: "127.0.0.1", port: 0 });
+    await inFolder({
+      "deno.json": "{}",
+      "main.js":
+        `await Deno.connect({ port: ${server.addr.port} }); console.log(2)`,
+      "task": "Input\n1\nOutput\n2",
+    }, async (cwd) => {
+      await using watch = startWatch(
+        cwd,
+        "test --samples task --bin main.js --watch",
+      );
+      const text = await watch.until(IDLE);
+      match(text, /so it runs in real time/);
+      match(text, /Valid: 1 sample passed/);
+    });
+  },
+});
+
+test({
   name:
     "watch: it waits for a program, searches before it tests, and gives both results",
   ignore: lacksVirtualTime,

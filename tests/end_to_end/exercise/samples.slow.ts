@@ -10,6 +10,10 @@ writeFileSync("state", "", { flag: "wx" });
 console.error("a log line");
 console.log(readFileSync(0, "utf8").toUpperCase());`;
 
+const IDS_AND_COUNT = nodeWith(
+  'body.type === "generate" ? { id: me + count++ } : body.type === "pending_count" ? { count: 0 } : {}',
+);
+
 test("samples: each has a row, a failure has its evidence, and a pass its limit", () =>
   inFolder({
     "deno.json": "{}",
@@ -59,9 +63,7 @@ test("samples: a line that is missing with an open stdin, too, gets no cause", (
 test("exercise: a program that solves a challenge, too, keeps its table, and the worse result counts", () =>
   inFolder({
     "deno.json": "{}",
-    "unique-ids.js": nodeWith(
-      'body.type === "generate" ? { id: me + count++ } : body.type === "pending_count" ? { count: 0 } : {}',
-    ),
+    "unique-ids.js": IDS_AND_COUNT,
   }, async (cwd) => {
     const { code, stdout } = await gyreIn(
       cwd,
@@ -69,4 +71,19 @@ test("exercise: a program that solves a challenge, too, keeps its table, and the
     );
     match(stdout, /^2 .*passed[^]*^Invalid: /m);
     equal(code, 1);
+  }));
+
+test("exercise: with only --bin, it replaces the test unless the program solves a challenge, too", () =>
+  inFolder({
+    "deno.json": "{}",
+    "only.js": nodeWith('body.type === "pending_count" ? { count: 0 } : {}'),
+    "also.js": IDS_AND_COUNT,
+  }, async (cwd) => {
+    const run = (file: string) =>
+      gyreIn(cwd, `test --time-limit 0.3 --fail-fast --bin ${file}`);
+    const [only, also] = await Promise.all([run("only.js"), run("also.js")]);
+    match(only.stderr, /so Gyre tests the callback exercise/);
+    match(only.stdout, /^Details: store.callbacks/m);
+    match(also.stderr, /For the callback exercise, add -w callbacks/);
+    doesNotMatch(also.stdout, /callbacks/);
   }));
