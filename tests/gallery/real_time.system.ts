@@ -6,7 +6,7 @@ import { entriesIn, type Entry } from "./entry.ts";
 import { assertBugNamed, folderFor } from "./transcript.ts";
 
 /** The runs mostly wait, so several share the machine. */
-const AT_ONCE = 3;
+const AT_ONCE = 6;
 /** The short form has no races, whose repeat may differ on a busy machine. */
 const SHORT = /^(task_dies|kafka_forwards_wrongly)\./;
 
@@ -14,6 +14,15 @@ const SHORT = /^(task_dies|kafka_forwards_wrongly)\./;
 const PASSES = "flood_of_errors.cjs";
 /** Gyre doesn't judge latencies on a busy machine, so this entry runs after the others. */
 const ALONE = "broadcast_misses_limit.cjs";
+
+/** In real time, a seed doesn't force a race. With these options, latencies decide it, and it has many chances. */
+const OPTIONS: Record<string, string[]> = {
+  "kafka_counter_goes_back.cjs": [
+    "--latency=10",
+    "--rate=100",
+    "--time-limit=10",
+  ],
+};
 
 const entries = [...entriesIn("programs"), ...entriesIn("entries")].filter((
   { name, bug },
@@ -26,6 +35,7 @@ async function check(entry: Entry): Promise<void> {
   const args = entry.commands[0]!.filter((arg, i, all) =>
     arg !== "--virtual-time" && arg !== "--date" && all[i - 1] !== "--date"
   );
+  args.push(...OPTIONS[entry.name] ?? []);
   const { stdout, stderr } = await outcome([...GYRE, ...args], {
     cwd: folderFor(entry, entry.source),
     env: { GYRE_NATIVE: "off" },
