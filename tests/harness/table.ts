@@ -237,8 +237,13 @@ const SYSTEMS: Checks = {
     full: tests("repository/embedded.system"),
   },
   "seeds": {
-    does: "simulations of each workload, with both versions of Deno",
-    full: tests("testing/sim/seeds.system"),
+    does:
+      "simulations of each workload in both versions of Deno, and leaks of generated nodes",
+    full: tests(
+      "testing/sim/seeds.system",
+      "end_to_end/generated_leaks.system",
+    ),
+    short: tests("testing/sim/seeds.system"),
     isSearch: true,
   },
   "npm": {
