@@ -1,5 +1,6 @@
 /** `gyre test --samples` and a plain `gyre test`, with real programs. */
 import { deepEqual, doesNotMatch, equal, match } from "node:assert/strict";
+import { existsSync } from "node:fs";
 import { inFolder } from "../../commands/folder.ts";
 import { gyreIn, nodeWith } from "../../commands/repository.ts";
 import { test } from "../../support/permissions.ts";
@@ -81,9 +82,12 @@ test("exercise: with only --bin, it replaces the test unless the program solves 
   }, async (cwd) => {
     const run = (file: string) =>
       gyreIn(cwd, `test --time-limit 0.3 --fail-fast --bin ${file}`);
-    const [only, also] = await Promise.all([run("only.js"), run("also.js")]);
-    match(only.stderr, /so Gyre tests the callback exercise/);
-    match(only.stdout, /^Details: store.callbacks/m);
-    match(also.stderr, /For the callback exercise, add -w callbacks/);
-    doesNotMatch(also.stdout, /callbacks/);
+    const hasExercised = () => existsSync(`${cwd}/store/callbacks`);
+    match(
+      (await run("also.js")).stderr,
+      /For the callback exercise, add -w callbacks/,
+    );
+    equal(hasExercised(), false);
+    match((await run("only.js")).stderr, /so Gyre tests the callback exercise/);
+    equal(hasExercised(), true);
   }));
