@@ -20,10 +20,12 @@ const SYSTEM_TESTS = [
   ),
 ];
 /** Other names that `--folder` accepts. */
-const ALIASES = new Map([["inspect", "debugging"], ["lines", "source_lines"], [
-  "runtimes",
-  "languages",
-], ["workloads", "solutions"]]);
+const ALIASES = new Map([
+  ["inspect", "debugging"],
+  ["lines", "source_lines"],
+  ["runtimes", "languages"],
+  ["workloads", "solutions"],
+]);
 const TASK = "deno task verify coverage";
 const COLLECT = ["--coverage=coverage", "--coverage-raw-data-only"];
 
