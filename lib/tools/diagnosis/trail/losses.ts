@@ -12,6 +12,7 @@ import {
 } from "../../../testing/explain/messages/message.ts";
 import { hasData, holds } from "../../../testing/explain/messages/relevance.ts";
 import type { Subject } from "../../../testing/explain/messages/subject.ts";
+import type { MessageTable } from "../../../testing/explain/messages/table.ts";
 
 /** The problems in which a result lacks something that a peer may have sent. */
 const LACKS: readonly (FindingKind | undefined)[] = [
@@ -65,7 +66,7 @@ function lossesAmong(
 ): Losses | undefined {
   const all = sent.filter(isLost);
   if (all.length === 0) return undefined;
-  const sum = sumOf(all, subject);
+  const sum = sumOf(sent, subject);
   const arrived = groupBy(sent.filter((one) => !isLost(one)), ({ src }) => src);
   const lastTwoAfter = ({ src, m }: TracedMessage) =>
     (arrived.get(src) ?? []).slice(-2).filter((later) => later.m > m);
@@ -109,14 +110,40 @@ function repeatedLike(
   return (message) => repeated.has(keyOf(message));
 }
 
+/** Returns the amount that a counter lacks, if the lost ones among these messages carried it. */
 function sumOf(
-  lost: readonly TracedMessage[],
+  sent: readonly TracedMessage[],
   { table, problem: { kind, values: [result, least, most] = [] } }: Subject,
 ): number | undefined {
   if (kind !== "wrong-sum" || least !== most) return undefined;
   const missing = Number(least) - Number(result);
-  const payloads = lost.map((one) => table.payloadOf(one));
+  const payloads = sent.filter(isLost).map((one) => table.payloadOf(one));
   const addsUp = (field: string) =>
-    amountOf(payloads.map((payload) => payload[field])) === missing;
+    amountOf(payloads.map((payload) => payload[field])) === missing &&
+    passesOnAdditions(field, sent, table);
   return Object.keys(payloads[0]!).some(addsUp) ? missing : undefined;
+}
+
+/**
+ * Whether a field has the amounts that clients added at each sender, one by one
+ * or in batches. Any other small numbers may add up to a missing amount by chance.
+ */
+function passesOnAdditions(
+  field: string,
+  sent: readonly TracedMessage[],
+  table: MessageTable,
+): boolean {
+  return [...groupBy(sent, ({ src }) => src)].every(([sender, messages]) => {
+    const additions = table.history.filter(({ f, node, status }) =>
+      f === "add" && status === "ok" && node === sender
+    );
+    const totals = new Set(runningTotals(additions.map(({ value }) => value)));
+    return runningTotals(messages.map((one) => table.payloadOf(one)[field]))
+      .every((total) => totals.has(total));
+  });
+}
+
+function runningTotals(values: readonly unknown[]): number[] {
+  let total = 0;
+  return [0, ...values.map((value) => total += amountOf(value))];
 }
