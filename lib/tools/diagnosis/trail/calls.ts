@@ -151,7 +151,10 @@ function folded(
       contains(valuesIn(call, table.at(call.reply)), value)
     );
   const contentOf = (call: TracedMessage) =>
-    linkOf(call) + [call, table.at(call.reply) ?? call].map(exactContentOf);
+    linkOf(call) +
+    [call, table.at(call.reply) ?? call].map((one) =>
+      isStore(one.dest) ? table.contentOf(one) : exactContentOf(one)
+    );
   const counts = [...groupBy(calls, shapeOf).values()].flatMap((group) => {
     const different = [...groupBy(group, contentOf).values()].map(([one]) =>
       one!
