@@ -1,5 +1,5 @@
 /** The spelling of a node's messages changes neither the cause, nor the fix, nor the marked messages. */
-import { assert } from "@std/assert";
+import { assert, assertEquals } from "@std/assert";
 import { diagnose } from "../../lib/tools/diagnosis/diagnose.ts";
 import type { Machine } from "../../lib/tools/process/machine.ts";
 import type { TestOptions } from "../../lib/tools/runner/options.ts";
@@ -31,8 +31,18 @@ const RENAMED = "renamed nodes";
 /** They are sorted like the usual ones, and some start like a client's. */
 const NAMES = "ant cat cow dog eel fox gnu hen owl".split(" ");
 const CLEAR = [RENAMED, ...Object.keys({ ...FORMS, ...ADDITIONS, ...LAYOUTS })];
-/** Two nodes exchange a message for each value, so with some seeds these counters can't be told from the values. */
+/** In a run with few values of a set, these counters may look like the values. */
 const LIKE_VALUES = ["vector clock", "counter for each link"];
+/** In a run with few additions, a counter may equal their amounts. */
+const AMOUNTS = / (Its amount is|Their amounts add up to) the missing \d+\./;
+
+/** By entry: a seed with which the spelling "counter" is most misleading. */
+const HARD_SEEDS: Record<string, number> = {
+  // The counters of the lost messages add up to the missing amount.
+  "counter_shares_once.cjs": 10,
+  // Two reads of a store differ only in their counters.
+  "kafka_poll_skips.cjs": 11,
+};
 
 interface Claims {
   grade: string;
@@ -42,7 +52,9 @@ interface Claims {
 }
 
 /** Plays an entry, and returns a function that says what a spelling changes. */
-async function trialOf({ name, path }: Entry, args: string[]) {
+async function trialOf({ name, path }: Entry, args: string[], seed: number) {
+  // With any other seed, a counter may look like data by chance.
+  const isVetted = [1, HARD_SEEDS[name]].includes(seed);
   const command = testCommand(
     args.slice(1, args.indexOf("--bin")).concat("--virtual-time"),
   );
@@ -57,7 +69,8 @@ async function trialOf({ name, path }: Entry, args: string[]) {
       grade: result.failure === "interrupted" ? "never ends" : grade,
       messages: counts.messages,
       notes: notes.filter(({ label }) => label).map(({ label, kind, text }) =>
-        `${label} (${kind}): ${text}`.replace(/\{.*\}|"[^"]*"/g, "…")
+        `${label} (${kind}): ${isVetted ? text : text.replace(AMOUNTS, "")}`
+          .replace(/\{.*\}|"[^"]*"/g, "…")
           .replace(
             /\w+/g,
             (word) => usual.nodeIds[options.nodeIds.indexOf(word)] ?? word,
@@ -106,10 +119,10 @@ async function trialOf({ name, path }: Entry, args: string[]) {
     return claimsOn(await run.run(), options);
   }
 
-  const isPairWithSet = usual.nodeIds.length === 2 &&
+  const mayCoincide = !isVetted &&
     plain.messages.some(({ line }) => line.includes('"broadcast_ok"'));
   const mayHideValues = (spelling: string) =>
-    spelling in OPAQUE || isPairWithSet && LIKE_VALUES.includes(spelling);
+    spelling in OPAQUE || mayCoincide && LIKE_VALUES.includes(spelling);
 
   return {
     messages: plain.messagesBetweenNodes,
@@ -155,7 +168,7 @@ for (const entry of entriesIn("entries")) {
   // The other nodes send only messages whose form the workload dictates.
   if (!args || !/node\.(send|rpc|key)\(/.test(entry.source)) continue;
   test(`spelling doesn't matter: ${entry.name}`, async () => {
-    const { messages, changesBy } = await trialOf(entry, args);
+    const { messages, changesBy } = await trialOf(entry, args, seed);
     const random = new Random(seed, entry.name);
     const some = () => random.shuffle(CLEAR).slice(0, 2 + random.int(5));
     const alone = messages < MANY_MESSAGES
@@ -185,5 +198,12 @@ for (const entry of entriesIn("entries")) {
       );
     }
     assert(failed.length === 0, [`GYRE_SEED=${seed}`, ...report].join("\n"));
+  });
+
+  const hardSeed = HARD_SEEDS[entry.name];
+  if (hardSeed === undefined) continue;
+  test(`a counter doesn't matter: ${entry.name} with seed ${hardSeed}`, async () => {
+    const { changesBy } = await trialOf(entry, args, hardSeed);
+    assertEquals(await changesBy(["counter"]), []);
   });
 }
