@@ -12,8 +12,8 @@ const SHORT = /^(task_dies|kafka_forwards_wrongly)\./;
 
 /** In real time, the nodes keep up with this flood. Maelstrom accepts the run, and a pass has no lines. */
 const PASSES = "flood_of_errors.cjs";
-/** Gyre doesn't judge latencies on a busy machine, so this entry runs after the others. */
-const ALONE = "broadcast_misses_limit.cjs";
+/** These run one by one at the end. On a busy machine, Gyre judges no latencies, and a very short test has too few requests. */
+const ALONE = /^(broadcast_misses_limit|kafka_)/;
 
 /** In real time, a seed doesn't force a race. With these options, latencies decide it, and it has many chances. */
 const OPTIONS: Record<string, string[]> = {
@@ -58,10 +58,11 @@ Deno.test("gallery in real time", async (t) => {
         sanitizeExit: false,
       },
     });
-  const left = entries.filter(({ name }) => name !== ALONE).values();
+  const left = entries.filter(({ name }) => !ALONE.test(name)).values();
   await Promise.all(Array.from({ length: AT_ONCE }, async () => {
     for (const entry of left) await step(entry);
   }));
-  const last = entries.find(({ name }) => name === ALONE);
-  if (last) await step(last);
+  for (const entry of entries) {
+    if (ALONE.test(entry.name)) await step(entry);
+  }
 });

@@ -395,7 +395,7 @@ const REAL_TIME: Checks = {
     does: "deno task bench check, which fails only on counts",
     full: "task bench check",
   },
-  // Its last test needs a quiet machine, so only short checks that mostly wait follow.
+  // Its last tests need a quiet machine, so only short checks that mostly wait follow.
   "real-time-lines": {
     does: "whether the gallery's nodes get their lines without the tracer",
     full: tests("gallery/real_time.system"),
