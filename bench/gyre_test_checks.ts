@@ -163,7 +163,7 @@ async function run(
     services: {},
     onSend: (message) => messages.add(message),
     onArrive: () => {},
-    onFault: ({ text }) => {
+    onRejection: ({ text }) => {
       throw new Error(text);
     },
   });
@@ -218,7 +218,7 @@ async function run(
     failure: undefined,
     findings,
     hints,
-    faults: [],
+    rejections: [],
     causedFaults: [],
     warnings: {},
     pipeEvents: [],

@@ -1,6 +1,6 @@
 /** The step after the verdict of `gyre test` or `gyre sim`, which adds the lines of the user's code. */
 import { join, relative } from "node:path";
-import { leadOf } from "../tools/debugging/lead.ts";
+import { nextStepsOf } from "../tools/debugging/next_steps.ts";
 import { findLines, linesIn } from "../tools/source_lines/find_lines.ts";
 import { lackOfObserver } from "../tools/source_lines/observable.ts";
 import type { ObservedRun } from "../tools/source_lines/observed_run.ts";
@@ -14,7 +14,7 @@ import {
   storyOf,
   textOf,
 } from "../tools/report/store/save.ts";
-import type { Lead } from "../tools/report/terminal/command_result.ts";
+import type { NextSteps } from "../tools/report/terminal/command_result.ts";
 import { progressText } from "../tools/report/terminal/progress.ts";
 import type { TestOptions } from "../tools/runner/options.ts";
 import type { TestResult } from "../tools/runner/result.ts";
@@ -82,17 +82,21 @@ async function addLines(
     : await repeatProgram(test, repeater, context);
   const text = textOf(test, summary, found);
   const stored = { ...summary, text, lines: found.lines };
-  let { lead } = test;
+  let { nextSteps } = test;
   try {
     if (!signal.aborted) {
-      lead = leadAfter(found, directory, test);
-      await saveLines(directory, { ...test, stored, lead }, found);
+      nextSteps = nextStepsAfter(found, directory, test);
+      await saveLines(directory, { ...test, stored, nextSteps }, found);
     }
   } catch (error) {
-    lead = test.lead;
+    nextSteps = test.nextSteps;
     note(`The lines can't be stored: ${(error as Error).message}`);
   }
-  return { story: storyOf(test, summary, found), json: jsonWith(stored), lead };
+  return {
+    story: storyOf(test, summary, found),
+    json: jsonWith(stored),
+    nextSteps,
+  };
 }
 
 async function repeatProgram(
@@ -135,16 +139,16 @@ async function repeatProgram(
 }
 
 /** Points the suggested commands to the repeat, if the story is about that. */
-function leadAfter(
+function nextStepsAfter(
   { other }: FoundLines,
   directory: string,
-  { lead, options }: EndedTest,
-): Lead | undefined {
-  return lead && other
+  { nextSteps, options }: EndedTest,
+): NextSteps | undefined {
+  return nextSteps && other
     ? {
-      ...lead,
-      ...leadOf(other.result, options, other),
+      ...nextSteps,
+      ...nextStepsOf(other.result, options, other),
       run: relative("", join(directory, REPEAT_FILE)),
     }
-    : lead;
+    : nextSteps;
 }

@@ -7,7 +7,7 @@ import {
   shadeOf,
 } from "../tools/diagnosis/analysis/summary.ts";
 import { diagnose } from "../tools/diagnosis/diagnose.ts";
-import { leadOf } from "../tools/debugging/lead.ts";
+import { nextStepsOf } from "../tools/debugging/next_steps.ts";
 import type { Sample } from "../testing/maelstrom/test_workload.ts";
 import { staysFree } from "../tools/process/capacity.ts";
 import type { Machine } from "../tools/process/machine.ts";
@@ -106,14 +106,14 @@ export async function runTest(
   const grade = context.signal.aborted
     ? "interrupted"
     : summary.diagnosis.grade;
-  const lead = summary.passed || grade === "interrupted" ? undefined : {
-    ...leadOf(result, options, summary, logs),
+  const nextSteps = summary.passed || grade === "interrupted" ? undefined : {
+    ...nextStepsOf(result, options, summary, logs),
     // Name the run's own directory, because running the suggested search
     // would replace store/latest.
     ...canShrink(result, options) && { sim, run: directory },
   };
   const repeat = `${gyre} test ${withSeed(grading.args, summary)}`;
-  const ended = { ...run, stored, repeat, lead };
+  const ended = { ...run, stored, repeat, nextSteps };
   const verdict = await withStore({
     grade,
     shade: shadeOf(summary),
@@ -125,7 +125,7 @@ export async function runTest(
     nodeError: summary.diagnosis.nodeError,
     failureKind: summary.diagnosis.cause?.kind ?? failureKind(result),
     files: result.files,
-    lead,
+    nextSteps,
   }, async () => {
     await saveTest(directory, ended);
     return context.isRow ? directory : shown();

@@ -1,6 +1,6 @@
 /** Follows the number in a store, such as a counter that the nodes share. */
 import {
-  type Envelope,
+  type AddressedBody,
   Linker,
 } from "../../lib/testing/explain/messages/linker.ts";
 import type { Frame } from "../frame.ts";
@@ -19,7 +19,7 @@ export class StoredNumber {
     const { type } = body!;
     const isWrite = STORE.test(dest!) && (type === "write" || type === "cas");
     const request = this.#writes.add(
-      event as Envelope,
+      event as AddressedBody,
       isWrite ? event : undefined,
     );
     if (request === undefined || type === "error") return;

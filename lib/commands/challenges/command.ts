@@ -126,7 +126,7 @@ export interface Telling {
 }
 
 /** The story of a failure, and the parts of its result that a repeat has changed. */
-export interface Finished extends Pick<CommandResult, "json" | "lead"> {
+export interface Finished extends Pick<CommandResult, "json" | "nextSteps"> {
   story: Story;
 }
 

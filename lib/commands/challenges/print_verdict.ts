@@ -11,7 +11,7 @@ import {
 import {
   type CommandResult,
   detailsLines,
-  leadLines,
+  nextStepLines,
 } from "../../tools/report/terminal/command_result.ts";
 import { StatusLine } from "../../tools/report/terminal/status_line.ts";
 import { paintFor } from "../../tools/report/terminal/verdict_colour.ts";
@@ -64,7 +64,7 @@ export async function printVerdict<T extends Flags, Options>(
   const { json, story, error, ...ended } = { ...result, ...finished };
   const details = [
     ...detailsLines(ended),
-    ...leadLines(ended, gyre, isVerbose),
+    ...nextStepLines(ended, gyre, isVerbose),
   ];
   if (isJson) {
     if (json) console.log(stringifyExact(json));

@@ -4,7 +4,7 @@ import {
   detailsLines,
   filesLines,
   type Grade,
-  leadLines,
+  nextStepLines,
 } from "../../tools/report/terminal/command_result.ts";
 import {
   type Paint,
@@ -329,7 +329,7 @@ function detailsOf(
   return [
     ...grade === "valid"
       ? [...lines.slice(1), ...filesLines(result)]
-      : [...lines, ...detailsLines(result), ...leadLines(result, gyre)],
+      : [...lines, ...detailsLines(result), ...nextStepLines(result, gyre)],
     ...gyre && result.forLines
       ? [
         `To run it again, and look for the lines of your code: ${gyre} ${result.forLines}`,

@@ -100,7 +100,7 @@ export interface Span {
 }
 
 /** Text across the whole width, such as a fault. */
-export interface Note {
+export interface Banner {
   y: number;
   text: string;
   colour: string;
@@ -146,7 +146,7 @@ export class Layout {
   readonly colours: Map<string, string> = new Map();
   readonly arrows: Arrow[] = [];
   spans: Span[] = [];
-  readonly notes: Note[] = [];
+  readonly notes: Banner[] = [];
   readonly texts: LaneTexts[] = [];
   /** Ids of messages that are not drawn, such as `init`. */
   readonly hidden: Set<number> = new Set();

@@ -2,6 +2,7 @@
 import { FAILED, REFUSED } from "./message_colours.ts";
 import {
   type Arrow,
+  type Banner,
   CHARACTER_WIDTH,
   LABEL_DISTANCE,
   LABEL_PX,
@@ -11,7 +12,6 @@ import {
   legendWidth,
   LINE_HEIGHT,
   NAME_PX,
-  type Note,
   type Span,
   TEXT_PX,
 } from "./layout.ts";
@@ -216,7 +216,7 @@ export class Drawing {
     return parts;
   }
 
-  #drawNote({ y, text, colour }: Note) {
+  #drawNote({ y, text, colour }: Banner) {
     const lines = this.#layout.wrap(text);
     const spans = lines.map((line, i) =>
       `<tspan x="12" y="${

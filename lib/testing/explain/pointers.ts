@@ -49,7 +49,7 @@ export interface Mark {
 }
 
 /** The behaviour that a replay looks for to tell whether a node fails again. */
-export type Symptom =
+export type ReplayCheck =
   /** The node crashes with this error, or prints this invalid line. */
   | { kind: "crash" | "misprint"; text: string }
   /** The node sends the marked messages and replies again. */
@@ -74,7 +74,7 @@ export interface Blame {
    * Undefined if replaying one node can't reproduce the failure, for example if
    * a reply was merely late.
    */
-  symptom?: Symptom | undefined;
+  symptom?: ReplayCheck | undefined;
   /**
    * Whether the failure depends on thread scheduling, which a replay doesn't
    * control.

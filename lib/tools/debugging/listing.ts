@@ -1,7 +1,7 @@
 /** Turns the events of a run into the lines of `gyre show`. */
 import type { Mark } from "../../testing/explain/pointers.ts";
 import {
-  type Envelope,
+  type AddressedBody,
   Linker,
 } from "../../testing/explain/messages/linker.ts";
 import { stepLine } from "../../testing/explain/evidence_lines.ts";
@@ -48,7 +48,7 @@ export class OperationLabels {
    * Adds the prefix of a message's line, such as "operation 5: ". Call it
    * for a request before calling it for the reply.
    */
-  of(message: Envelope & { op?: number }): Labelled {
+  of(message: AddressedBody & { op?: number }): Labelled {
     const { src, dest, body, op } = message;
     const own = op === undefined ? "" : `operation ${op}: `;
     const request = this.#linker.add(message, own);
@@ -56,7 +56,7 @@ export class OperationLabels {
   }
 }
 
-type Labelled = Envelope & { request: unknown; label: string };
+type Labelled = AddressedBody & { request: unknown; label: string };
 
 /** Prints the events that pass a filter, in chronological order. */
 export class Listing {

@@ -1,7 +1,7 @@
 /** Extracts one node's inputs and outputs from a stored run, for a replay. */
 import type { Blame } from "../../testing/explain/pointers.ts";
 import {
-  type Envelope,
+  type AddressedBody,
   isReply,
   Linker,
 } from "../../testing/explain/messages/linker.ts";
@@ -52,7 +52,7 @@ export interface NodeScript {
  * receiver and `in_reply_to` for a reply. In a replay, a message can stand in
  * for a stored one only if they have the same role.
  */
-export function roleOf({ dest, body }: Envelope): string {
+export function roleOf({ dest, body }: AddressedBody): string {
   return !isReply({ body }) && !(isClient(dest) && body.in_reply_to === 0)
     ? canonical([dest, body.type, body["key"]])
     : canonical([dest, body.in_reply_to]);
@@ -107,7 +107,7 @@ export async function readScript(
 }
 
 /** Returns the role of the reply to a request. */
-export function replyRoleOf({ src, body }: Envelope): string {
+export function replyRoleOf({ src, body }: AddressedBody): string {
   return canonical([src, body.msg_id ?? 0]);
 }
 

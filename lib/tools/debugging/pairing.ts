@@ -1,6 +1,6 @@
 /** Pairs the messages that a node sends now with those that it sent in a stored run. */
 import {
-  type Envelope,
+  type AddressedBody,
   isReply,
 } from "../../testing/explain/messages/linker.ts";
 import type { TracedBody } from "../../testing/trace/event.ts";
@@ -33,7 +33,7 @@ interface Candidate {
   identity: string;
 }
 
-export function identityOf(message: Envelope): string {
+export function identityOf(message: AddressedBody): string {
   return roleOf(message) + contentOf(message.body);
 }
 
@@ -65,7 +65,7 @@ export class Pairing {
   }
 
   /** Records a message that the node has sent in the replay. */
-  offer(message: Envelope): void {
+  offer(message: AddressedBody): void {
     this.#candidates.get(roleOf(message))
       ?.push({ body: message.body, identity: identityOf(message) });
   }
@@ -94,7 +94,7 @@ export class Pairing {
   }
 
   /** Whether a message from the replay has been paired with a stored one. */
-  isPaired({ body }: Envelope): boolean {
+  isPaired({ body }: AddressedBody): boolean {
     return this.#paired.has(body);
   }
 

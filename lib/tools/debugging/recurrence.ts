@@ -1,6 +1,6 @@
 /** Decides whether a replay has reproduced the failure of the stored run. */
-import type { Symptom } from "../../testing/explain/pointers.ts";
-import type { Envelope } from "../../testing/explain/messages/linker.ts";
+import type { ReplayCheck } from "../../testing/explain/pointers.ts";
+import type { AddressedBody } from "../../testing/explain/messages/linker.ts";
 import { isClient } from "../../testing/explain/messages/message.ts";
 import { contains } from "../../testing/explain/messages/relevance.ts";
 import { LogErrors } from "../runner/log_errors.ts";
@@ -33,7 +33,7 @@ export interface ReplayCourse {
 }
 
 /** Returns the symptom that a replay of this node can show. */
-function symptomOf({ node, blame }: NodeScript): Symptom | undefined {
+function symptomOf({ node, blame }: NodeScript): ReplayCheck | undefined {
   return blame?.node === node ? blame.symptom : undefined;
 }
 
@@ -55,7 +55,7 @@ export function needsWatch(script: NodeScript): boolean {
 export function isRepeatOf(
   script: NodeScript,
   stored: TimedMessage,
-  message: Envelope,
+  message: AddressedBody,
 ): boolean {
   return carriesLostValue(script, stored)
     ? roleOf(stored) === roleOf(message) && carriesLostValue(script, message)
@@ -79,7 +79,7 @@ export function mayReplace(
 
 function carriesLostValue(
   script: NodeScript,
-  { dest, body }: Envelope,
+  { dest, body }: AddressedBody,
 ): boolean {
   const symptom = symptomOf(script);
   return symptom?.kind === "withheld" && !isClient(dest) &&
@@ -92,7 +92,7 @@ function carriesLostValue(
 export class Recurrence {
   readonly errors: LogErrors = new LogErrors();
   readonly #script: NodeScript;
-  readonly #sent: Envelope[] = [];
+  readonly #sent: AddressedBody[] = [];
   readonly misprint: WrongLine | undefined;
 
   constructor(script: NodeScript) {
@@ -107,7 +107,7 @@ export class Recurrence {
    * Records a line of stdout. `message` is its parsed form, if it is a valid
    * message.
    */
-  printed(line: string, message?: Envelope): void {
+  printed(line: string, message?: AddressedBody): void {
     if (message) this.#sent.push(message);
     this.misprint?.check(line);
   }
@@ -133,7 +133,7 @@ export class Recurrence {
           ? this.#leavesUnanswered()
           : undefined;
       case "withheld": {
-        const count = (messages: readonly Envelope[]) =>
+        const count = (messages: readonly AddressedBody[]) =>
           messages.filter(({ dest, body }) =>
             dest === symptom.dest && contains(body, symptom.value)
           ).length;
@@ -155,7 +155,7 @@ export class Recurrence {
     const { marked, outputs } = this.#script;
     const unanswered = (
       requests: TimedMessage[],
-      sent: readonly Envelope[],
+      sent: readonly AddressedBody[],
     ) => {
       const roles = new Set(sent.map(roleOf));
       return requests.filter((one) => !roles.has(replyRoleOf(one)));

@@ -4,8 +4,8 @@
  * its original time.
  */
 import {
+  type AddressedBody,
   asksForReply,
-  type Envelope,
 } from "../../testing/explain/messages/linker.ts";
 import { isClient } from "../../testing/explain/messages/message.ts";
 import { SERVICES } from "../../core/node/reply_limits.ts";
@@ -16,7 +16,7 @@ import {
   placeIn,
   removeRunFolder,
 } from "../process/run_folder.ts";
-import { parseLine } from "../runner/envelope.ts";
+import { parseLine } from "../runner/parse_line.ts";
 import { INIT_MS } from "../runner/set_up.ts";
 import type { NodeCommand } from "../languages/runtime.ts";
 import { deferred } from "../../util/deferred.ts";
@@ -39,7 +39,7 @@ const SETTLE_MS = 10;
 /** Receives the events of a replay. */
 export interface ReplayListener {
   gave(input: Input): void;
-  sent(message: Envelope, line: string): void;
+  sent(message: AddressedBody, line: string): void;
   /** The node has printed a line that is not a valid message. */
   misprinted(line: string, problem: string): void;
   logged(line: string): void;
@@ -57,7 +57,7 @@ export interface ReplayListener {
    */
   late(
     stored: TimedMessage,
-    surplus: Envelope | undefined,
+    surplus: AddressedBody | undefined,
     timeoutMs: number,
   ): void;
 }
@@ -84,7 +84,7 @@ export interface ReplayEnd {
   /** Set if the process exited by itself. */
   exit?: ProcessExit | undefined;
   /** The first request to a service for which the stored run had no reply. */
-  surplus?: Envelope | undefined;
+  surplus?: AddressedBody | undefined;
   /** The stored request that equals `surplus`, but came after `missing`. */
   early?: TimedMessage | undefined;
   isCancelled: boolean;
@@ -111,7 +111,7 @@ export class Replay {
    * The requests that the node has sent. The first `#earlier` of them came
    * before the latest input.
    */
-  readonly #requests: Envelope[] = [];
+  readonly #requests: AddressedBody[] = [];
   #earlier = 0;
 
   constructor(
@@ -233,7 +233,7 @@ export class Replay {
    * Returns the node's requests from index `start` on that match no stored
    * message.
    */
-  #surplus(start: number): Envelope[] {
+  #surplus(start: number): AddressedBody[] {
     return this.#requests.slice(start).filter((one) =>
       !this.#pairing.isPaired(one)
     );

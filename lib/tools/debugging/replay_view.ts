@@ -1,6 +1,6 @@
 /** Prints a replay, and compares the node's replies to clients with the stored ones. */
-import type { Symptom } from "../../testing/explain/pointers.ts";
-import type { Envelope } from "../../testing/explain/messages/linker.ts";
+import type { ReplayCheck } from "../../testing/explain/pointers.ts";
+import type { AddressedBody } from "../../testing/explain/messages/linker.ts";
 import { isClient } from "../../testing/explain/messages/message.ts";
 import {
   MAX_LINE,
@@ -17,7 +17,7 @@ import {
   repeatsMessage,
   sentText,
 } from "../report/text/event_words.ts";
-import { parseLine } from "../runner/envelope.ts";
+import { parseLine } from "../runner/parse_line.ts";
 import type { TracedBody } from "../../testing/trace/event.ts";
 import { canonical } from "../../util/canonical.ts";
 import { plural } from "../../util/plural.ts";
@@ -52,7 +52,7 @@ export class ReplayView implements ReplayListener {
   readonly #expected: Set<TimedMessage>;
   readonly #labels = new OperationLabels();
   /** The first awaited message of each role, for comparing replies. */
-  readonly #stored = new Map<string, Envelope>();
+  readonly #stored = new Map<string, AddressedBody>();
   /** The clients' unanswered requests, by the role of the expected reply. */
   readonly unanswered: Map<string, TimedMessage> = new Map();
   readonly #counts = { replies: 0, different: 0, misprinted: 0, ignored: 0 };
@@ -112,7 +112,7 @@ export class ReplayView implements ReplayListener {
     );
   }
 
-  sent(message: Envelope, printed: string): void {
+  sent(message: AddressedBody, printed: string): void {
     this.#recurrence.printed(printed, message);
     const linked = this.#labels.of(message);
     const line = NO_TIME + plainText(linked.label + sentText(linked));
@@ -195,7 +195,7 @@ export class ReplayView implements ReplayListener {
 
   late(
     stored: TimedMessage,
-    surplus: Envelope | undefined,
+    surplus: AddressedBody | undefined,
     timeoutMs: number,
   ): void {
     this.#lines.reveal();
@@ -333,7 +333,7 @@ function failureText(
     : "This replay can't tell whether the failure would happen again.";
 }
 
-function symptomText(symptom: Symptom): string {
+function symptomText(symptom: ReplayCheck): string {
   const within = `within ${WATCH_MS / 1000} s`;
   switch (symptom.kind) {
     case "crash":

@@ -1,5 +1,5 @@
 /** Recognizes a wrong line of a stored run in a replay, where its ids may differ. */
-import { parseLine } from "../runner/envelope.ts";
+import { parseLine } from "../runner/parse_line.ts";
 import { MAX_SHOWN } from "../runner/network.ts";
 import { stringifyExact } from "../../util/exact_json.ts";
 import type { NodeScript } from "./node_script.ts";

@@ -1,6 +1,6 @@
 /** Decides where to start debugging: the node for `gyre replay`, and the filter for `gyre show`. */
 import { CLIENT_TIMEOUT_MS } from "../../core/node/options.ts";
-import type { Fault } from "../runner/network.ts";
+import type { Rejection } from "../runner/network.ts";
 import type { TestResult } from "../runner/result.ts";
 import { all } from "../languages/runtimes.ts";
 import { exitOf } from "./analysis/node_error.ts";
@@ -42,7 +42,7 @@ export function blameOf(run: Case, summary: Summary): Leads {
 
 function ofFailure(run: Case): Blamed | undefined {
   const { result, main: cause } = run;
-  const { faults: [fault], threadError: error, startUs = 0 } = result;
+  const { rejections: [fault], threadError: error, startUs = 0 } = result;
   const exit = exitOf(result);
   if (exit) {
     const symptom = { kind: "crash", text: exit.text! } as const;
@@ -86,7 +86,7 @@ function overlapsWithDataRace(
 }
 
 /** Blames the node whose output Maelstrom doesn't accept. */
-function ofOutput(fault: Fault, { history }: TestResult): Blame {
+function ofOutput(fault: Rejection, { history }: TestResult): Blame {
   const { kind, nodes, atUs, goneClient, line } = fault;
   const entry = history.findLast((one) =>
     one.index === fault.operations?.[0] || clientOf(one) === goneClient
@@ -131,14 +131,17 @@ function ofLastMessage(result: TestResult): Blame | undefined {
 }
 
 /** Selects the blamed operations, or else the node. */
-function filterOf(blame: Blame, { history, faults }: TestResult): Conditions {
+function filterOf(
+  blame: Blame,
+  { history, rejections }: TestResult,
+): Conditions {
   const operations = blame.operations.slice(0, MAX_OPERATIONS).sort((a, b) =>
     a - b
   );
   const entries = entriesOf(history, operations);
   if (entries.length === 0) return { ends: [blame.node] };
   // `--operation` prints events until the reply. Without one, stop at the client's timeout.
-  return entries.some(({ unanswered }) => unanswered) && faults.length === 0
+  return entries.some(({ unanswered }) => unanswered) && rejections.length === 0
     ? { operations, toMs: entries.at(-1)!.invokedAt + CLIENT_TIMEOUT_MS }
     : { operations };
 }

@@ -1,5 +1,5 @@
 /** Selects the problem that a verdict starts with, and finds its causes. */
-import { parseLine } from "../runner/envelope.ts";
+import { parseLine } from "../runner/parse_line.ts";
 import type { TestResult } from "../runner/result.ts";
 import { tableOf } from "../runner/trace.ts";
 import { exitOf } from "./analysis/node_error.ts";
@@ -39,7 +39,7 @@ export interface Case extends Subject {
 }
 
 export function caseOf(result: TestResult): Case {
-  const { history, faults: [fault] } = result;
+  const { history, rejections: [fault] } = result;
   const problems = problemsOf(result);
   const subject = subjectIn(result);
   const causes = causesOf(result, subject);
@@ -80,7 +80,7 @@ function causesOf(result: TestResult, subject: Subject): AnyCause[] {
   // Wrong output or a proven failure matters more than the loop.
   if (
     result.endlessLoop && result.outcome === "unknown" &&
-    result.faults.length === 0
+    result.rejections.length === 0
   ) {
     return endlessRetry(result.endlessLoop, subject.table);
   }
@@ -104,7 +104,7 @@ function programCauses(result: TestResult, subject: Subject): AnyCause[] {
   // Don't look for other causes if bad output explains the failure. After an
   // invalid line, the node's output is ignored, so missing messages prove
   // nothing. Other bad output explains failures of the same node or operation.
-  const isRejected = result.faults.some(({ kind, nodes, operations }) =>
+  const isRejected = result.rejections.some(({ kind, nodes, operations }) =>
     kind === "invalid-output" ||
     (kind === "misread-output"
       ? nodes![0] === node
@@ -121,8 +121,8 @@ function programCauses(result: TestResult, subject: Subject): AnyCause[] {
  * ignored.
  */
 function overdueCauses(result: TestResult, whole: Subject): AnyCause[] {
-  const { messages, faults } = result;
-  const { goneClient: dest, nodes, atUs: sentUs = 0, line } = faults[0]!;
+  const { messages, rejections } = result;
+  const { goneClient: dest, nodes, atUs: sentUs = 0, line } = rejections[0]!;
   // A long line is stored only in part, and can't be parsed.
   const parsed = parseLine(line);
   if (!dest || result.outcome === "valid" || "problem" in parsed) return [];

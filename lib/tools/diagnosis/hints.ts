@@ -23,7 +23,9 @@ type Hint = readonly string[];
 /** Returns the hints that show a mistake in a valid test. They fail it with `--strict`. */
 export function hintsOf({ result, causes }: Case): Note[] {
   return [
-    ...rejectionsOf(result.faults).flatMap((lines) => hint("output", lines)),
+    ...rejectionsOf(result.rejections).flatMap((lines) =>
+      hint("output", lines)
+    ),
     ...causes.map(hintOf),
     ...checkHints(result).slice(0, MAX_SHOWN),
     ...hint("final-read", finalReadHint(result)),

@@ -91,7 +91,7 @@ function lossNotes({ losses }: Trail): Note[] {
 
 /** Names a pitfall of the program's own language. */
 function languageNotes({ result, causes }: Case, bin: string): Note[] {
-  const pitfall = result.faults[0]?.pitfall ??
+  const pitfall = result.rejections[0]?.pitfall ??
     (causes.some(({ kind }) => kind === "rounded-id") && "rounding");
   const text = pitfall && runtimeAt(bin)?.advice?.[pitfall];
   return text ? [{ label: "Hint", text }] : [];

@@ -118,7 +118,7 @@ export function choose(
     requests.map(withClient).forEach(add);
   }
   // A larger run has lost messages by chance. They explain no wrong output, and no data race.
-  const isLocal = result.faults.length > 0 ||
+  const isLocal = result.rejections.length > 0 ||
     failure.problem.kind === "data-race";
   const hasNoise = isShrunken && isLocal && requests.length > MAX_OPERATIONS;
   if (isShrunken && !isExplained && !hasNoise) {
@@ -166,7 +166,7 @@ type Moment = Pick<Blame, "node" | "atMs"> | undefined;
 
 /** Returns the moment of a crash, the blamed node's uncaught error, or a rejected output. */
 function errorOf({ result, blame }: Failure): Moment {
-  const { faults: [{ atUs, nodes } = {}], threadError } = result;
+  const { rejections: [{ atUs, nodes } = {}], threadError } = result;
   const isBlamed = threadError?.node === (blame ?? threadError)?.node;
   return crashOf(result) ?? (isBlamed ? threadError : undefined) ??
     (atUs === undefined ? undefined : { node: nodes![0]!, atMs: atUs / 1000 });

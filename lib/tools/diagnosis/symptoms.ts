@@ -43,7 +43,7 @@ export interface Symptoms {
 /** Returns `undefined` if the run shows no mistake of a node. */
 export function symptomsOf(run: Case, summary: Summary): Symptoms | undefined {
   const { result, problem, main: cause } = run;
-  const { outcome, faults, looping } = result;
+  const { outcome, rejections, looping } = result;
   const missed = summary.limits.filter(({ met, doubtful }) =>
     !met && !doubtful
   );
@@ -61,7 +61,7 @@ export function symptomsOf(run: Case, summary: Summary): Symptoms | undefined {
   ) {
     return { key: "flood", isFlood: true, isOmission: true };
   }
-  if (faults.length > 0) return { key: natureOf(result) };
+  if (rejections.length > 0) return { key: natureOf(result) };
   if (isCutShort && looping) return { key: "silence", silent: looping };
   const silent = summary.stuck?.nodes[0] ?? silentNode(result);
   // Other causes mean that the node did reply, but in the wrong way.

@@ -11,7 +11,7 @@ import {
 } from "../report/pages/first_screen.ts";
 import { type Content, Html, markup } from "../../util/html.ts";
 import { loadFormatter } from "../report/pages/load_formatter.ts";
-import { errorMarks, type Mark } from "../report/evidence/code_marks.ts";
+import { errorMarks, type SourceMark } from "../report/evidence/code_marks.ts";
 import { LEAK_GRADES, type StoredLeaks } from "../report/store/store.ts";
 import type { Note } from "../diagnosis/words/note.ts";
 import type { TestOptions } from "../runner/options.ts";
@@ -108,7 +108,7 @@ async function codeOf(
     const marks = siteRows(sites, after).slice(0, MAX_SITES).map((
       { site, growth },
       i,
-    ): Mark => ({
+    ): SourceMark => ({
       ...site,
       tone: isLeak && i === 0 ? "blamed" : "related",
       label: labelOf(site),

@@ -15,7 +15,7 @@ import { isPlain, stringifyExact } from "../../util/exact_json.ts";
 import type { Random } from "../../util/random.ts";
 import type { Scheduler } from "../../util/scheduler.ts";
 import { WholeFloat } from "../../util/whole_float.ts";
-import { parseLine } from "./envelope.ts";
+import { parseLine } from "./parse_line.ts";
 import { Mailbox } from "./mailbox.ts";
 
 /** A message that was sent during a test. */
@@ -43,7 +43,7 @@ export interface SentMessage {
 }
 
 /** An output of a node that Maelstrom does not accept, or misreads. */
-export interface Fault extends Facts {
+export interface Rejection extends Facts {
   /** The problem, and its fix. */
   text: string;
   /** The line that the node printed. */
@@ -70,7 +70,7 @@ export interface TestNetworkOptions {
   delaysUs?: ((message: Message) => number[]) | undefined;
   /** Returns the time for which a service holds back a reply, in µs. */
   holdsUs?: ((request: Message, reply: SendBody) => number) | undefined;
-  /** Whether clients stay, so that a late reply is no fault. */
+  /** Whether clients stay, so that a late reply is accepted. */
   keepsClients?: boolean;
   /** Whether only Gyre has the workload. Faults then don't say what Maelstrom would do. */
   isOwnWorkload?: boolean;
@@ -79,7 +79,7 @@ export interface TestNetworkOptions {
   /** A message has arrived. */
   onArrive(message: SentMessage): void;
   /** A node printed a line that Maelstrom rejects, or reads only in part. */
-  onFault(fault: Fault): void;
+  onRejection(rejection: Rejection): void;
 }
 
 /** Passes a message from `src` to a node. */
@@ -91,7 +91,7 @@ interface Parcel {
   message: Message;
 }
 
-/** The maximum length of a line in a fault. */
+/** The maximum length of a line in a rejection. */
 export const MAX_SHOWN = 1000;
 
 const SECOND_INIT_OK = 'a second "init_ok": it answered "init" twice';
@@ -157,7 +157,7 @@ export class TestNetwork {
     return id;
   }
 
-  /** Removes a client. A message to it is a fault from now on. */
+  /** Removes a client. A message to it is rejected from now on. */
   disconnect(id: string, reason: string): void {
     if (this.#options.keepsClients) return;
     this.#clients.delete(id);
@@ -206,7 +206,7 @@ export class TestNetwork {
     }
     const warning = warningOn(message, rest);
     if (warning !== undefined) {
-      this.#fault("misread-output", node, line, warning);
+      this.#report("misread-output", node, line, warning);
     }
     this.send(message, printed);
   }
@@ -259,7 +259,7 @@ export class TestNetwork {
     node: string,
     line: string,
     problem: string,
-    facts: Partial<Fault> = {},
+    facts: Partial<Rejection> = {},
     inMaelstrom = `Maelstrom ignores all later output of ${node}`,
   ): void {
     const text = this.#options.isOwnWorkload
@@ -272,24 +272,24 @@ export class TestNetwork {
     node: string,
     line: string,
     problem: string,
-    facts: Partial<Fault> = {},
+    facts: Partial<Rejection> = {},
   ): void {
     this.#ignored.add(node);
     const atUs = this.#options.time.nowUs();
-    this.#fault("invalid-output", node, line, problem, { ...facts, atUs });
+    this.#report("invalid-output", node, line, problem, { ...facts, atUs });
     this.whenIgnored(node);
     this.#whenIgnored.get(node)!.resolve();
   }
 
-  #fault(
+  #report(
     kind: FindingKind,
     node: string,
     line: string,
     problem: string,
-    facts: Partial<Fault> = {},
+    facts: Partial<Rejection> = {},
   ): void {
     const text = `${node} printed ${problem}`;
-    this.#options.onFault({
+    this.#options.onRejection({
       ...facts,
       kind,
       nodes: [node],

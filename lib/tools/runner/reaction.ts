@@ -100,7 +100,7 @@ async function reactionTo(
       }
     },
     onArrive() {},
-    onFault: ({ line }) => void lines.push(line),
+    onRejection: ({ line }) => void lines.push(line),
   });
   const onExit = () => {
     hasExited = true;

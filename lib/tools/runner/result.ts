@@ -9,7 +9,7 @@ import type { TraceEvent } from "../../testing/trace/event.ts";
 import type { Lag } from "./lag.ts";
 import type { ThreadError } from "./log_errors.ts";
 import type { CausedFault } from "./nemesis.ts";
-import type { Fault, SentMessage } from "./network.ts";
+import type { Rejection, SentMessage } from "./network.ts";
 import type { SampleResult } from "./samples/check.ts";
 import type { Race } from "./threads/races.ts";
 import type { Stacks } from "./threads/stacks.ts";
@@ -34,7 +34,7 @@ export interface TestResult {
   /** The first message of a node that waited because its receiver had not answered `init`. */
   heldBack?: Message | undefined;
   /** The nodes' output that Maelstrom doesn't accept. */
-  faults: readonly Fault[];
+  rejections: readonly Rejection[];
   /** The faults that the nemesis caused. */
   causedFaults: readonly CausedFault[];
   /** By node: an error in its log, or else the last warning. */

@@ -32,7 +32,7 @@ import { type Lag, watchLag } from "./lag.ts";
 import { Load } from "./load.ts";
 import { MessageLog } from "./message_log.ts";
 import { type CausedFault, Nemesis } from "./nemesis.ts";
-import { type Fault, TestNetwork } from "./network.ts";
+import { type Rejection, TestNetwork } from "./network.ts";
 import type { TestOptions } from "./options.ts";
 import { Processes, type ProcessesContext } from "./processes.ts";
 import { type Hang, isNeverAnswered, Resender } from "./resend.ts";
@@ -80,7 +80,7 @@ export interface TestProgress {
   /** The time left until the final requests, in ms, while the nodes recover. */
   recoveryLeftMs: number | undefined;
   /** The first wrong output, if it is a malformed reply. */
-  malformed?: Pick<Fault, "type" | "detail"> | undefined;
+  malformed?: Pick<Rejection, "type" | "detail"> | undefined;
 }
 
 /** The destinations of a test's logs and lines. */
@@ -106,7 +106,7 @@ export class TestRun {
   readonly #load: Load;
   readonly #nemesis: Nemesis | ScriptedNemesis;
   readonly #messages = new MessageLog();
-  readonly #faults: Fault[] = [];
+  readonly #rejections: Rejection[] = [];
   /** The nodes that run, and have answered the set-up. Only they get requests. */
   readonly #ready = new Set<string>();
   /** Rejects when the test can't go on. */
@@ -161,7 +161,7 @@ export class TestRun {
       incarnation: (node) => this.#processes.starts(node),
       violated: (_, text, node, facts) => {
         const line = this.#network.delivering?.line ?? "";
-        this.#faults.push({ ...facts, nodes: [node], text, line });
+        this.#rejections.push({ ...facts, nodes: [node], text, line });
       },
       isReady: (node) => this.#ready.has(node),
     });
@@ -190,7 +190,7 @@ export class TestRun {
         if (logNetSend) print(`sent ${message.line}`);
       },
       onArrive: ({ line }) => logNetRecv && print(`received ${line}`),
-      onFault: (fault) => this.#faults.push(fault),
+      onRejection: (one) => this.#rejections.push(one),
     });
     const { peer } = this.#workload;
     if (peer) {
@@ -254,9 +254,9 @@ export class TestRun {
   get progress(): TestProgress {
     const nowUs = this.#time.nowUs();
     const leftUs = (this.#recoveredUs ?? 0) - nowUs;
-    const [fault] = this.#faults;
+    const [rejection] = this.#rejections;
     return {
-      malformed: fault?.kind === "malformed-reply" ? fault : undefined,
+      malformed: rejection?.kind === "malformed-reply" ? rejection : undefined,
       nowMs: this.#startUs && (nowUs - this.#startUs) / 1000,
       requests: this.#load.history.length,
       messages: this.#messages.betweenNodes,
@@ -341,7 +341,11 @@ export class TestRun {
     }
     const proven = this.#proven();
     if (proven.length > 0) return proven;
-    const malformed = alwaysMalformed(this.#workload, history, this.#faults);
+    const malformed = alwaysMalformed(
+      this.#workload,
+      history,
+      this.#rejections,
+    );
     if (malformed) return [malformed];
     // A search for a linearization may reach its limit in the longer history.
     throw new NoVerdict(
@@ -357,9 +361,9 @@ export class TestRun {
 
   /** Wrong output fails a workload of Gyre's own. The history then lacks replies, so it isn't checked. */
   #wrongOutput(): Finding[] | undefined {
-    const [fault] = this.#faults;
-    if (!fault || !isOwnWorkload(this.#options.workload)) return undefined;
-    return [{ ...fault, check: OUTPUT_CHECK, outcome: "fail" }];
+    const [rejection] = this.#rejections;
+    if (!rejection || !isOwnWorkload(this.#options.workload)) return undefined;
+    return [{ ...rejection, check: OUTPUT_CHECK, outcome: "fail" }];
   }
 
   /** Plays all phases of the test. */
@@ -410,7 +414,7 @@ export class TestRun {
       time: this.#time,
       workload: this.#workload,
       history: this.#load.history,
-      faults: this.#faults,
+      rejections: this.#rejections,
       messageCount: () => this.#messages.count,
     });
   }
@@ -498,12 +502,12 @@ export class TestRun {
       loadMs: this.#loadMs,
       patienceMs: this.#options.patienceMs,
     });
-    const faults = this.#faults.length;
+    const earlier = this.#rejections.length;
     const hang = await Promise.race([
       resender.findHang(history),
       this.#failure.promise.catch(() => undefined),
     ]);
-    this.#faults.length = faults;
+    this.#rejections.length = earlier;
     const answeredAgain = [...resender.answered];
     return isIgnored() ? { answeredAgain } : { hang, answeredAgain };
   }
@@ -555,7 +559,7 @@ export class TestRun {
       hints: outcome === "valid" ? findHints(this.#workload, history) : [],
       samples: this.#samples,
       heldBack: this.#processes.heldBack,
-      faults: this.#faults,
+      rejections: this.#rejections,
       causedFaults: this.#nemesis.faults,
       warnings: this.#processes.warnings(),
       threadError: threadError &&
@@ -592,8 +596,8 @@ export class TestRun {
       if (message.arrivedUs !== undefined) message.arrivedUs -= startUs;
       if (message.againUs !== undefined) message.againUs -= startUs;
     }
-    for (const fault of this.#faults) {
-      if (fault.atUs !== undefined) fault.atUs -= startUs;
+    for (const rejection of this.#rejections) {
+      if (rejection.atUs !== undefined) rejection.atUs -= startUs;
     }
     for (const fault of this.#nemesis.faults) {
       fault.fromUs -= startUs;

@@ -174,7 +174,7 @@ export function crowdLines(
   run: Played,
   { clientsPerNode }: SearchedChallenge,
 ): string[] {
-  if (run.result.faults.length > 0 || hasOnlyRaces(run.result)) return [];
+  if (run.result.rejections.length > 0 || hasOnlyRaces(run.result)) return [];
   const clients = mostAtOnce(run);
   if (clients <= clientsPerNode) return [];
   return [

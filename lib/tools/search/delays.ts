@@ -65,13 +65,13 @@ function provesMistake(
   result: TestResult,
   { recoveryMs }: Pick<TestOptions, "recoveryMs">,
 ): boolean {
-  const { outcome, hints, faults, history } = result;
+  const { outcome, hints, rejections, history } = result;
   // A valid run fails only with --strict, for its hints. Its causes are hints, too.
   const isValid = outcome === "valid";
   const hadTime = recoveryMs >= AMPLE_RECOVERY_MS &&
     !history.some(({ unanswered }) => unanswered);
-  const problems = [...isValid ? hints : problemsOf(result), ...faults];
-  return faults.some((one) =>
+  const problems = [...isValid ? hints : problemsOf(result), ...rejections];
+  return rejections.some((one) =>
     one.kind === "invalid-output" && !one.goneClient
   ) ||
     problems.some((one) =>

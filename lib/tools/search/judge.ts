@@ -22,12 +22,17 @@ export interface Demands {
  */
 export function judged(result: TestResult, demands: Demands): TestResult {
   if (demands.onlyRaces) {
-    const rest = { failure: undefined, faults: [], findings: [], history: [] };
+    const rest = {
+      failure: undefined,
+      rejections: [],
+      findings: [],
+      history: [],
+    };
     const { history } = result;
     return { ...judged({ ...result, ...rest }, { strict: false }), history };
   }
   if (result.failure !== undefined) return { ...result, isShort: true };
-  const isRejected = result.faults.some(({ kind }) =>
+  const isRejected = result.rejections.some(({ kind }) =>
     kind === "invalid-output"
   );
   // A node whose output is ignored only seems to be stuck.
@@ -98,9 +103,9 @@ function stuckNodes(history: readonly HistoryEntry[]): Finding[] {
 
 /** Returns a key that failures of the same kind share; `undefined` if a judged run has none. */
 export function failureKind(result: TestResult): string | undefined {
-  const { outcome, findings, faults, history } = result;
+  const { outcome, findings, rejections, history } = result;
   if (outcome === "valid" || outcome === "unknown") return undefined;
-  const rejected = faults.find(({ kind }) => kind === "invalid-output");
+  const rejected = rejections.find(({ kind }) => kind === "invalid-output");
   if (rejected) return rejected.goneClient ? "overdue-reply" : "invalid-output";
   const finding = findings.find(({ outcome }) => outcome === "fail");
   if (finding) return `${finding.check}/${finding.kind}`;

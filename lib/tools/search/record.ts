@@ -3,7 +3,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { diagnose, type Diagnosis } from "../diagnosis/diagnose.ts";
 import type { Grading } from "../diagnosis/analysis/summary.ts";
-import { leadOf } from "../debugging/lead.ts";
+import { nextStepsOf } from "../debugging/next_steps.ts";
 import { type EndedTest, saveTest, textOf } from "../report/store/save.ts";
 import {
   createStore,
@@ -61,7 +61,9 @@ export function recordOf(
   };
   const test = {
     ...ended,
-    lead: summary.passed ? undefined : leadOf(result, options, summary, logs),
+    nextSteps: summary.passed
+      ? undefined
+      : nextStepsOf(result, options, summary, logs),
     repeat: command,
     stored: results,
   };

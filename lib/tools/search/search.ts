@@ -139,7 +139,7 @@ export class Search {
       blindSpots: this.#unchecked,
       failureKind: diagnosis?.cause?.kind ?? (shown && failureKind(shown)),
       ...details,
-      lead: this.#record?.test.lead,
+      nextSteps: this.#record?.test.nextSteps,
       nodeError: diagnosis?.nodeError,
       json: {
         verdict,
@@ -279,7 +279,7 @@ export class Search {
   }
 
   /**
-   * The way to the smallest run may lead through runs that prove no cause. So the cause is demanded
+   * The way to the smallest run may nextSteps through runs that prove no cause. So the cause is demanded
    * only if it got lost, except in real time, where one attempt takes all the time.
    */
   async #shrink(found: Played): Promise<Smallest | undefined> {

@@ -40,7 +40,7 @@ export interface ObservedRun {
   printed: readonly { process: ObservedProcess; text: string }[];
 }
 
-export interface Subject {
+export interface ObserverOptions {
   source: Source | undefined;
   /** The runtimes that the program may have. */
   runtimes: readonly Runtime[];
@@ -69,7 +69,7 @@ export function observerOf({ report }: ObservedProcess): Observer {
 /** @param options Without a `pace`, the run is in real time. */
 export async function observedRun(
   options: TestOptions,
-  subject: Subject,
+  subject: ObserverOptions,
   play: (options: TestOptions, machine: Machine) => Promise<TestResult>,
 ): Promise<ObservedRun> {
   const { source, runtimes, needsCounts, isStuck } = subject;

@@ -49,9 +49,13 @@ export function placesOf(run: Repeat): Places {
       ...index.isShared(place) && { isShared: true },
     })),
   });
-  const [fault] = isSlow ? [] : run.result.faults;
-  const sent: SentBy[] = fault
-    ? [{ role: "rejected", src: fault.nodes![0]!, stack: index.ofFault(fault) }]
+  const [rejection] = isSlow ? [] : run.result.rejections;
+  const sent: SentBy[] = rejection
+    ? [{
+      role: "rejected",
+      src: rejection.nodes![0]!,
+      stack: index.ofRejection(rejection),
+    }]
     : run.diagnosis.marks.filter(hasLine).map(({ m, role, operation }) => {
       const { src, dest, body } = tableOf(run.result).at(m)!;
       const stack = index.ofMessage(m);

@@ -13,7 +13,11 @@ import {
   UnbuiltProgram,
 } from "../languages/shared/toolchain.ts";
 import { runtimesOf } from "./observable.ts";
-import { type ObservedRun, observedRun, type Subject } from "./observed_run.ts";
+import {
+  type ObservedRun,
+  observedRun,
+  type ObserverOptions,
+} from "./observed_run.ts";
 import type { Repeat } from "./places.ts";
 import { openRequests } from "./waiting_senders.ts";
 
@@ -28,7 +32,7 @@ export interface FailedRun {
   result: TestResult;
   summary: Diagnosed;
   source: Source | undefined;
-  holdMs?: Subject["holdMs"];
+  holdMs?: ObserverOptions["holdMs"];
   /** Called before repeats in real time, with the duration of one in ms, and their largest number. */
   announce?(ms: number, attempts: number): void;
   /** Plays the run again, until it ends or the signal aborts. */

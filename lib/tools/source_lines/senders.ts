@@ -4,7 +4,11 @@ import type {
   Senders,
 } from "../diagnosis/analysis/source_lines.ts";
 import { isInternal, labelOf } from "../../testing/explain/messages/message.ts";
-import { type Fault, MAX_SHOWN, type SentMessage } from "../runner/network.ts";
+import {
+  MAX_SHOWN,
+  type Rejection,
+  type SentMessage,
+} from "../runner/network.ts";
 import { tableOf } from "../runner/trace.ts";
 import type { Report, Stack } from "../languages/shared/observer.ts";
 import type { Place } from "../languages/shared/place.ts";
@@ -63,8 +67,8 @@ export class SenderIndex {
           this.#stacks[at];
     }
     const kept = this.#messages.flatMap(({ printed }) => printed ?? []);
-    const rejected = result.faults.slice(0, 1).map((fault) =>
-      this.#positionOf(fault)
+    const rejected = result.rejections.slice(0, 1).map((rejection) =>
+      this.#positionOf(rejection)
     );
     const byStack = groupBy([...kept, ...rejected], (at) => this.#stacks[at]);
     for (const [stack = [], lines] of byStack) {
@@ -92,8 +96,8 @@ export class SenderIndex {
     return this.#stacks[this.#messages[m]?.printed ?? -1] ?? [];
   }
 
-  ofFault(fault: Fault): Stack {
-    const position = this.#positionOf(fault);
+  ofRejection(rejection: Rejection): Stack {
+    const position = this.#positionOf(rejection);
     const { process, text } = this.#printed[position] ?? {};
     // A library may have repeated a reply that the user's code had sent.
     const earlier = this.#printed.findIndex((one) =>
@@ -152,8 +156,8 @@ export class SenderIndex {
     return { stacks, byMessage };
   }
 
-  /** Returns the position of a fault's line among the printed ones, or -1. */
-  #positionOf({ kind, nodes, line }: Fault): number {
+  /** Returns the position of a rejection's line among the printed ones, or -1. */
+  #positionOf({ kind, nodes, line }: Rejection): number {
     const isRejected = kind === "invalid-output";
     if (!isRejected && kind !== "misread-output") {
       return this.#messages.find((one) => one.line === line)?.printed ?? -1;

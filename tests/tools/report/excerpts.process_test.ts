@@ -3,7 +3,7 @@ import { assertEquals, assertStringIncludes } from "@std/assert";
 import { doesNotMatch, match } from "node:assert/strict";
 import { dirname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import type { Mark } from "../../../lib/tools/report/evidence/code_marks.ts";
+import type { SourceMark } from "../../../lib/tools/report/evidence/code_marks.ts";
 import { Excerpts } from "../../../lib/tools/report/pages/excerpts.ts";
 import { formatted } from "../../../lib/tools/report/pages/formatter.ts";
 import {
@@ -36,7 +36,7 @@ function kindOf(file: string, program: Partial<RunProgram> = {}): string {
 }
 
 async function show(file: string, lines: number[], room = 30): Promise<string> {
-  const marks = lines.map((line): Mark => (
+  const marks = lines.map((line): SourceMark => (
     { file, line, tone: "blamed", label: "Here" }
   ));
   return (await new Excerpts(SCRIPT).show(marks, room)).text;

@@ -157,7 +157,7 @@ Deno.test("an overdue reply is drawn as rejected output, because it is not among
     unanswered: "timeout",
   }], {
     ...{ messages, messageCount: messages.length },
-    faults: [{ ...fault, text: "gone", line, atUs }],
+    rejections: [{ ...fault, text: "gone", line, atUs }],
   });
   const html = await reportOf(tested);
   assertStringIncludes(html, "only when the next one came");

@@ -98,7 +98,7 @@ Deno.test("an invalid challenge starts with its problem", () => {
 Deno.test("--strict fails a valid test only if it has hints", () => {
   const run = (flags: string[], line?: string) =>
     testOn(["-w", "echo", ...flags], [{ f: "echo", value: 1, result: 1 }], {
-      faults: line
+      rejections: line
         ? [{ kind: "invalid-output", nodes: ["n1"], text: "no JSON", line }]
         : [],
     });

@@ -30,7 +30,7 @@ export function testOn(
     failure: undefined,
     findings,
     hints: findHints(workload, history),
-    faults: [],
+    rejections: [],
     causedFaults: [],
     warnings: {},
     pipeEvents: [],

@@ -221,7 +221,7 @@ Deno.test("the same rejected output is no other failure, even if it loses no val
       ["3a"],
       [{ f: "add", value: 1 }, { f: "read", final: true, result }],
       {
-        faults: [{
+        rejections: [{
           kind: "invalid-output",
           nodes: [node],
           text: `${node} printed text`,

@@ -1,8 +1,8 @@
 /** The figures that explain a test's messages and latencies. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { match } from "node:assert/strict";
-import { leadLines } from "../../../lib/tools/report/terminal/command_result.ts";
-import { leadOf } from "../../../lib/tools/debugging/lead.ts";
+import { nextStepLines } from "../../../lib/tools/report/terminal/command_result.ts";
+import { nextStepsOf } from "../../../lib/tools/debugging/next_steps.ts";
 import { trafficOf } from "../../../lib/tools/diagnosis/analysis/traffic_figures.ts";
 import { serviceLines } from "../../../lib/tools/report/text/traffic_lines.ts";
 import type { FakeNode, FakeProgram, Fields } from "../runner/fake_machine.ts";
@@ -103,8 +103,11 @@ Deno.test("the last line after a missed latency shows the slowest value until al
     SMALL,
     star({ ...PLAIN, keepsMs: 900 }),
   );
-  const lead = leadOf(result, options, summary);
-  const [line] = leadLines({ lead, directory: "store/latest" }, "gyre");
+  const nextSteps = nextStepsOf(result, options, summary);
+  const [line] = nextStepLines(
+    { nextSteps, directory: "store/latest" },
+    "gyre",
+  );
   const [, value, to] =
     /^Messages and logs: gyre show --value (\d+) --to ([\d.]+)$/.exec(line!)!;
   const holders = result.messages.filter(({ line }) =>

@@ -347,14 +347,14 @@ Deno.test("an overwrite after an old value is told in the order of its events", 
 
 Deno.test("no cause rests on the missing messages of a node whose output is ignored", () => {
   const lost = [sent(1000, "n0", "n1", tell(8), "partition")];
-  const faults = [{
+  const rejections = [{
     kind: "invalid-output",
     nodes: ["n0"],
     text: "n0 printed text",
     line: "hello",
   }] as const;
   assertEquals(reasons(missing(lost)).length, 1);
-  assertEquals(reasons(missing(lost, { faults })), []);
+  assertEquals(reasons(missing(lost, { rejections })), []);
 });
 
 Deno.test("a storm shows the error that feeds it, and gets no advice on retries", () => {
@@ -515,11 +515,11 @@ Deno.test("a reply right after the next input is pointed out, unless the node ma
   const after = (first: SentMessage) => isSaid([first, next, reply, fast]);
   const causedFaults = [fault("kill", 2, 9000, "n0")];
   assertEquals(isSaid([next, reply, fast]), true);
-  const faults = [{
+  const rejections = [{
     ...{ kind: "invalid-output", nodes: ["n0"], text: "gone" },
     ...{ goneClient: "c1", atUs: reply.sentUs, line: reply.line },
   }];
-  assertEquals(isSaid([...pair(1, 2, "c3"), next], { faults }), true);
+  assertEquals(isSaid([...pair(1, 2, "c3"), next], { rejections }), true);
   assertEquals([
     isSaid([next, reply]), // it is always slow
     isSaid([...pair(2000, 2001, "c2"), reply]), // no input woke it
@@ -574,13 +574,13 @@ Deno.test("flushing is blamed only if the reply came when the input was closed",
 
 Deno.test("rejected output comes before the missing reply that it causes, and is its only reason", () => {
   const text = "n0 printed text";
-  const faults = [{
+  const rejections = [{
     kind: "invalid-output",
     nodes: ["n0"],
     text,
     line: "hello",
   }] as const;
-  assertEquals(unanswered([], { faults }).slice(0, 3), [
+  assertEquals(unanswered([], { rejections }).slice(0, 3), [
     `Invalid: ${text}.`,
     "  hello",
     `  none of 1 "echo" succeeded: no reply`,

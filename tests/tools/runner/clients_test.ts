@@ -19,7 +19,7 @@ Deno.test("a node that is killed in the middle of a line has printed nothing wro
     return handlerOf();
   });
   assert(result.causedFaults.length > 0);
-  assertEquals(result.faults, [], text);
+  assertEquals(result.rejections, [], text);
 });
 
 /** Handles the requests of a single node correctly. The offsets of its logs begin at `start`. */

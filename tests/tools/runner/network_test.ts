@@ -2,14 +2,17 @@
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { maelstromServices } from "../../../lib/testing/maelstrom/services.ts";
 import { MessageLog } from "../../../lib/tools/runner/message_log.ts";
-import { type Fault, TestNetwork } from "../../../lib/tools/runner/network.ts";
+import {
+  type Rejection,
+  TestNetwork,
+} from "../../../lib/tools/runner/network.ts";
 import { askOnce } from "../../../lib/tools/runner/set_up.ts";
 import { Random } from "../../../lib/util/random.ts";
 import { ManualScheduler } from "./manual_scheduler.ts";
 
 function setUp(meanMs = 0) {
   const time = new ManualScheduler();
-  const faults: Fault[] = [];
+  const rejections: Rejection[] = [];
   /** The lines that n1 gets, and their times in ms. */
   const got: [number, string][] = [];
   const log = new MessageLog();
@@ -19,17 +22,17 @@ function setUp(meanMs = 0) {
     latency: { distribution: "constant", meanMs },
     onSend: (message) => log.add(message),
     onArrive() {},
-    onFault: (fault) => faults.push(fault),
+    onRejection: (one) => rejections.push(one),
   });
   network.started("n1", (line) => got.push([time.nowUs() / 1000, line]));
-  return { time, network, faults, got, log };
+  return { time, network, rejections, got, log };
 }
 
 const from = (src: string, dest: string, body: string) =>
   `{"src":"${src}","dest":"${dest}","body":${body}}`;
 
 Deno.test("network: a node gets each message with an id, and its numbers unchanged", () => {
-  const { network, got, faults } = setUp();
+  const { network, got, rejections } = setUp();
   const body = '{"a":1.0,"b":[12345678901234567890,0.5],"c":"1.0"}';
   network.fromNode(
     "n0",
@@ -40,7 +43,7 @@ Deno.test("network: a node gets each message with an id, and its numbers unchang
     `{"id":0,"src":"n0","dest":"n1","body":${body}}`,
     '{"id":1,"src":"n0","dest":"n1","body":{}}',
   ]);
-  assertEquals(faults, []);
+  assertEquals(rejections, []);
 });
 
 Deno.test("network: after a line that Maelstrom rejects, a node's output is ignored", () => {
@@ -62,22 +65,22 @@ Deno.test("network: after a line that Maelstrom rejects, a node's output is igno
       [from("n0", "n9", "{}"), "does not exist"],
     ] as const
   ) {
-    const { network, got, faults } = setUp();
+    const { network, got, rejections } = setUp();
     network.fromNode("n0", line);
     network.fromNode("n0", from("n0", "n1", "{}"));
-    assertStringIncludes(faults[0]!.text, reason);
+    assertStringIncludes(rejections[0]!.text, reason);
     assertEquals(got, []);
   }
 });
 
 Deno.test("network: text after a message is dropped, with a warning", () => {
-  const { network, got, faults } = setUp();
+  const { network, got, rejections } = setUp();
   network.fromNode(
     "n0",
     from("n0", "n1", '{"a":"}"}') + from("n0", "n1", "{}"),
   );
   assertEquals([got.length, network.isIgnored("n0")], [1, false]);
-  assertEquals(faults.map(({ kind }) => kind), ["misread-output"]);
+  assertEquals(rejections.map(({ kind }) => kind), ["misread-output"]);
 });
 
 Deno.test("network: services tell 1.0 from 1, and keep large integers", () => {

@@ -25,7 +25,7 @@ function startLoad(args: string, time = new ManualScheduler()) {
   const random = new Random(1, "test");
   const network = new TestNetwork(options.nodeIds, {
     ...{ time, random, latency: options.latency, services: {} },
-    ...{ onSend() {}, onArrive() {}, onFault() {} },
+    ...{ onSend() {}, onArrive() {}, onRejection() {} },
   });
   for (const node of options.nodeIds) {
     network.started(node, (line) => {

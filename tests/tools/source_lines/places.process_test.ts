@@ -64,7 +64,7 @@ function linesOf(
   return placesOf({
     processes: [process],
     printed: messages.map(({ line: text }) => ({ process, text })),
-    result: { messages, faults: [], history },
+    result: { messages, rejections: [], history },
     diagnosis: {
       marks: [{ m: 1, role: "lost" }],
       symptoms: isSilent ? { silent: "n0" } : {},

@@ -33,7 +33,7 @@ function shown(...writes: [types: string, stack: string][]) {
   const index = new SenderIndex({
     processes: [process],
     printed: messages.map(({ line: text }) => ({ process, text })),
-    result: { messages, faults: [], history: [] },
+    result: { messages, rejections: [], history: [] },
   } as unknown as ObservedRun);
   return messages.map((_, m) =>
     index.ofMessage(m).map(({ file, line }) => `${file}:${line}`).join(" ")

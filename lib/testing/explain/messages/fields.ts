@@ -2,7 +2,7 @@
 import { canonical } from "../../../util/canonical.ts";
 import { groupBy } from "../../../util/group_by.ts";
 import { labelOf, linkOf, type TracedMessage } from "./message.ts";
-import { ENVELOPE, isCollection } from "./relevance.ts";
+import { HEADER_FIELDS, isCollection } from "./relevance.ts";
 
 /** Deeper parts of a body are not split. */
 const MAX_DEPTH = 12;
@@ -74,7 +74,7 @@ function stepsOf(
         if (isList) put("[]", message, part.slice());
       } else {
         for (const key in part) {
-          if (path.length === 0 && ENVELOPE.includes(key)) continue;
+          if (path.length === 0 && HEADER_FIELDS.includes(key)) continue;
           const inner = part[key as keyof object];
           // A number for each node, as in a vector clock, is a field of its own.
           const isItem = isNumber(key) || isData(key) && !isNumber(inner);

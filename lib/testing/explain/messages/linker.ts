@@ -2,7 +2,7 @@
 import type { TracedBody } from "../../trace/event.ts";
 import { isClient } from "./message.ts";
 
-export interface Envelope {
+export interface AddressedBody {
   src: string;
   dest: string;
   body: TracedBody;
@@ -35,7 +35,7 @@ export class Linker<Value> {
   readonly #padded = new Set<string>();
 
   /** Reads the next message. Returns the value of the request that it answers, or else keeps `value` for it. */
-  add(message: Envelope, value: Value | undefined): Value | undefined {
+  add(message: AddressedBody, value: Value | undefined): Value | undefined {
     const { body } = message;
     const request = this.#requestOf(message);
     if (value !== undefined && !isReply({ body, request })) {
@@ -45,15 +45,15 @@ export class Linker<Value> {
   }
 
   /** Returns the value of the last request with the same ends and `msg_id`. */
-  get({ src, dest, body }: Envelope): Value | undefined {
+  get({ src, dest, body }: AddressedBody): Value | undefined {
     return this.#link(src, dest).get(keyOf(body.msg_id));
   }
 
-  set({ src, dest, body: { msg_id: id } }: Envelope, value: Value): void {
+  set({ src, dest, body: { msg_id: id } }: AddressedBody, value: Value): void {
     if (id != null) this.#link(src, dest).set(keyOf(id), value);
   }
 
-  #requestOf({ src, dest, body }: Envelope): Value | undefined {
+  #requestOf({ src, dest, body }: AddressedBody): Value | undefined {
     const { in_reply_to: id, type } = body;
     // A client recognizes its id only as a number.
     if (id == null || typeof keyOf(id) !== typeof id && isClient(dest)) {

@@ -4,7 +4,11 @@ import { canonical } from "../../../util/canonical.ts";
 import type { TracedMessage } from "./message.ts";
 
 /** Fields of a message that carry no values. */
-export const ENVELOPE: readonly string[] = ["type", "msg_id", "in_reply_to"];
+export const HEADER_FIELDS: readonly string[] = [
+  "type",
+  "msg_id",
+  "in_reply_to",
+];
 
 /** Returns a body without those fields. */
 export function dataOf(
@@ -35,7 +39,7 @@ export function contains(body: unknown, value: unknown): boolean {
         ? part.some(isIn)
         : Object.entries(part).some(hasIt));
   const hasIt = ([key, inner]: [string, unknown]) =>
-    !ENVELOPE.includes(key) && (key === text || isIn(inner));
+    !HEADER_FIELDS.includes(key) && (key === text || isIn(inner));
   return isIn(body);
 }
 
@@ -51,7 +55,7 @@ export function holds(body: unknown, key: unknown, value?: unknown): boolean {
   if (!isCollection(body)) return false;
   const isList = Array.isArray(body);
   const entries = Object.entries(body).filter(([name]) =>
-    !ENVELOPE.includes(name)
+    !HEADER_FIELDS.includes(name)
   );
   const hasValue = (part: unknown) =>
     value === undefined || contains(part, value) || contains(part, `${value}`);

@@ -13,11 +13,11 @@ export interface ErrorReplies {
 }
 
 export function errorRepliesOf(
-  { history, faults }: TestResult,
+  { history, rejections }: TestResult,
 ): ErrorReplies[] {
   // An operation also has an `error` after a timeout or a malformed reply.
   const malformed = new Set(
-    faults.filter(({ kind }) => kind === "malformed-reply")
+    rejections.filter(({ kind }) => kind === "malformed-reply")
       .flatMap(({ operations = [] }) => operations),
   );
   return joinErrorReplies(

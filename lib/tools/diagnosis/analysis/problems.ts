@@ -26,7 +26,7 @@ export function silentNode(result: TestResult): string | undefined {
  * values, nodes and operations involved.
  */
 export function natureOf(result: TestResult): string {
-  const [fault] = result.faults;
+  const [fault] = result.rejections;
   const [finding] = problemsOf(result);
   const { kind, type, keys, values = [] } = fault ?? finding ?? {};
   const crash = finding ? "" : exitOf(result)?.text ?? result.failure ?? "";

@@ -26,7 +26,7 @@ export function remedyOf(
 
 /** Only an addition can be answered early. Other requests need their result first. */
 function waitedForPeer(result: TestResult, table: MessageTable): boolean {
-  const { goneClient, atUs: repliedUs = 0 } = result.faults[0] ?? {};
+  const { goneClient, atUs: repliedUs = 0 } = result.rejections[0] ?? {};
   const add = result.history.findLast((one) => clientOf(one) === goneClient);
   if (!add?.unanswered || add.f !== "add") return false;
   const endMs = Math.min(repliedUs / 1000, add.completedAt);

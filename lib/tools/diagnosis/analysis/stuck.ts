@@ -12,8 +12,8 @@ export interface Stuck {
 }
 
 /** Whether Maelstrom ignores a node's output. That node then only seems to be stuck, and so may its peers. */
-export function hasIgnoredNode({ faults }: TestResult): boolean {
-  return faults.some(({ kind }) => kind === "invalid-output");
+export function hasIgnoredNode({ rejections }: TestResult): boolean {
+  return rejections.some(({ kind }) => kind === "invalid-output");
 }
 
 /** Returns the stacks of a node if one of its threads waits for a lock. */

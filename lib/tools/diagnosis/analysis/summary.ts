@@ -6,7 +6,7 @@ import {
 } from "../../../testing/maelstrom/challenges.ts";
 import { type Gap, gapOf } from "../../../testing/maelstrom/gaps.ts";
 import { WORKLOADS } from "../../../testing/maelstrom/workloads.ts";
-import type { Fault } from "../../runner/network.ts";
+import type { Rejection } from "../../runner/network.ts";
 import type { TestOptions } from "../../runner/options.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { quoted } from "../../../util/shell.ts";
@@ -73,7 +73,7 @@ export interface Summary {
   /** The thread switch that triggers the failure, if `gyre sim` found one. */
   threadSwitch?: TestResult["threadSwitch"];
   /** The first outputs of nodes that Maelstrom doesn't accept. */
-  rejectedOutput: readonly Fault[];
+  rejectedOutput: readonly Rejection[];
   /** The problems of a valid run that Maelstrom overlooks. */
   hints: readonly string[];
   /** The reason why a valid run proves less than it should. */
@@ -146,7 +146,7 @@ export function summaryOf(
     stoppedEarly: result.stoppedEarly,
     findings: result.findings,
     threadSwitch: result.threadSwitch,
-    rejectedOutput: result.faults.slice(0, MAX_REJECTED),
+    rejectedOutput: result.rejections.slice(0, MAX_REJECTED),
     hints: [],
     gap: isValid && tested
       ? gapOf(tested, result.history, options.nodeIds)

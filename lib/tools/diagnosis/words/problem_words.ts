@@ -4,7 +4,7 @@ import type {
   HistoryEntry,
 } from "../../../testing/checkers/history.ts";
 import { OUTPUT_CHECK } from "../../runner/conclusion.ts";
-import type { Fault } from "../../runner/network.ts";
+import type { Rejection } from "../../runner/network.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { canonical } from "../../../util/canonical.ts";
 import { groupBy } from "../../../util/group_by.ts";
@@ -27,21 +27,21 @@ export interface ProblemWords {
 
 /** Rejected output comes before the checkers' findings, because it loses replies and so may have caused them. */
 export function problemWords(result: TestResult): ProblemWords {
-  const { failure, faults, history, warnings } = result;
+  const { failure, rejections, history, warnings } = result;
   const problems = problemsOf(result);
   const [first] = problems;
   const isCrash = failure !== undefined && first === undefined;
   // These findings would only repeat the wrong output.
   const isRepeat = ({ check, kind, type }: Finding) =>
     check === OUTPUT_CHECK ||
-    kind === "none-succeeded" && type === faults[0]?.type;
+    kind === "none-succeeded" && type === rejections[0]?.type;
   const { listed, unlisted } = first?.check === "set" &&
       first.kind === "missing-values"
     ? { listed: [[describeMissing(first, history)]], unlisted: 0 }
     : listOf(problems.filter((one) => !isRepeat(one)));
   const [lines = [], ...others] = [
     ...isCrash ? [[failure]] : [],
-    ...rejectionsOf(faults),
+    ...rejectionsOf(rejections),
     ...listed,
   ];
   if (result.outcome === "invalid" && failure !== undefined) {
@@ -102,9 +102,9 @@ function describeMissing(
 }
 
 /** Describes the first rejected output of each kind, followed by the line that the node printed. */
-export function rejectionsOf(faults: readonly Fault[]): string[][] {
-  return [...groupBy(faults, ({ kind }) => kind).values()].map((group) => {
-    const [{ text, line }] = group as [Fault];
+export function rejectionsOf(rejections: readonly Rejection[]): string[][] {
+  return [...groupBy(rejections, ({ kind }) => kind).values()].map((group) => {
+    const [{ text, line }] = group as [Rejection];
     const more = group.length > 1 ? ` (${group.length} times)` : "";
     return [text + more, ...line === "" ? [] : [line.slice(0, MAX_LINE)]];
   });

@@ -109,7 +109,8 @@ export class Cluster {
       onSend: (message) => this.#count(message),
       keepsClients: true,
       onArrive() {},
-      onFault: ({ kind, text }) => kind === "invalid-output" && failed(text),
+      onRejection: ({ kind, text }) =>
+        kind === "invalid-output" && failed(text),
     });
     this.held = new HeldReplies(
       machine.time,

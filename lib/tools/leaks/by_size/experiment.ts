@@ -80,7 +80,8 @@ export class Experiment {
       services,
       onSend: (message) => this.#count(message, message.dest in services),
       onArrive() {},
-      onFault: ({ kind, text }) => kind === "invalid-output" && failed(text),
+      onRejection: ({ kind, text }) =>
+        kind === "invalid-output" && failed(text),
     });
     const context = { machine, network, failed, unsupported: failed };
     this.#processes = new Processes(options, context);

@@ -171,7 +171,7 @@ function waitsOf({ threadSwitch }: TestResult, messages: Messages): Period[] {
 }
 
 function errorsOf(result: TestResult): Period[] {
-  const { threadError, faults: [fault] } = result;
+  const { threadError, rejections: [fault] } = result;
   const crash = crashOf(result);
   const error = crash ?? threadError;
   const events: Period[] = [];

@@ -2,7 +2,7 @@
 import type { Diagnosis } from "../../diagnosis/diagnose.ts";
 import {
   contains,
-  ENVELOPE,
+  HEADER_FIELDS,
   isCollection,
 } from "../../../testing/explain/messages/relevance.ts";
 import { shown } from "../../../testing/explain/phrases.ts";
@@ -31,7 +31,7 @@ export function briefFields(
   versionsOf: (field: string) => readonly unknown[] = () => [],
 ): string {
   const fields = Object.entries(body).filter(([name]) =>
-    !ENVELOPE.includes(name)
+    !HEADER_FIELDS.includes(name)
   );
   const texts = fields.slice(0, MAX_FIELDS).map(([name, part]) => {
     const text = briefValue(part, focus, versionsOf(name));

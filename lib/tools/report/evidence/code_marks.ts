@@ -34,7 +34,7 @@ const LABELS: Readonly<Record<Item["kind"], string>> = {
 type NodeError = Omit<ThreadError, "atMs">;
 
 /** A named line, or a block of lines. */
-export interface Mark extends Place {
+export interface SourceMark extends Place {
   lastLine?: number;
   /** The line that opens the block. */
   opener?: Place | undefined;
@@ -55,7 +55,11 @@ export interface Mark extends Place {
 }
 
 /** Marks the innermost call of a stack, and its callers. */
-export function stackMarks(stack: Stack, label: string, text?: string): Mark[] {
+export function stackMarks(
+  stack: Stack,
+  label: string,
+  text?: string,
+): SourceMark[] {
   const calls = new Map(
     stack.map((place) => [`${place.file}:${place.line ?? place.name}`, place]),
   );
@@ -81,7 +85,7 @@ export function codeMarksOf(
   result: TestResult,
   { stacksOf, blame }: Diagnosis,
   lines: SourceLines | undefined,
-): Mark[] {
+): SourceMark[] {
   const { threadSwitch, looping } = result;
   const threadError = result.threadError?.stack?.length
     ? result.threadError
@@ -102,13 +106,13 @@ export function codeMarksOf(
     ...stacks ? threadMarks(stacks, looping) : [],
     ...lines && !lines.unreleased?.length ? observedMarks(lines) : [],
     ...errorMarks(undefined, isSeparate ? threadError : undefined)
-      .map((mark): Mark => ({ ...mark, tone: "related" })),
+      .map((mark): SourceMark => ({ ...mark, tone: "related" })),
     ...raceMarks(result),
   ];
 }
 
 /** A data race beside another failure may have nothing to do with it. */
-function raceMarks(result: TestResult): Mark[] {
+function raceMarks(result: TestResult): SourceMark[] {
   const { races = [] } = result;
   const [problem] = problemsOf(result);
   const isMain = problem === undefined || problem.kind === "data-race";
@@ -116,7 +120,7 @@ function raceMarks(result: TestResult): Mark[] {
     { node, accesses },
     i,
   ) =>
-    accesses.flatMap(({ frame, isWrite }, side): Mark | [] =>
+    accesses.flatMap(({ frame, isWrite }, side): SourceMark | [] =>
       frame
         ? {
           ...frame,
@@ -137,7 +141,7 @@ function raceMarks(result: TestResult): Mark[] {
 export function errorMarks(
   crash: NodeError | undefined,
   inThread: NodeError | undefined,
-): Mark[] {
+): SourceMark[] {
   const other = inThread?.text === crash?.text ? undefined : inThread;
   return [
     ...stackMarks(crash?.stack ?? [], `${crash?.node} crashed here`),
@@ -154,20 +158,20 @@ export function repeatMarks(
   stack: Stack,
   label: string,
   text?: string,
-): Mark[] {
+): SourceMark[] {
   return stackMarks(stack, label, text).map(withAge);
 }
 
-function withAge(mark: Mark): Mark {
+function withAge(mark: SourceMark): SourceMark {
   return mark.code === undefined ? { ...mark, lack: "changed" } : mark;
 }
 
-function observedMarks(lines: SourceLines): Mark[] {
+function observedMarks(lines: SourceLines): SourceMark[] {
   return [
     ...shownItems(lines).flatMap((
       { kind, heading, stack, isMinor, ...remark },
     ) =>
-      repeatMarks(stack, LABELS[kind], heading).map((mark, i): Mark => ({
+      repeatMarks(stack, LABELS[kind], heading).map((mark, i): SourceMark => ({
         ...mark,
         ...i === 0 && remark,
         looksAhead: mark.isHandler || kind === "locks",
@@ -181,7 +185,10 @@ function observedMarks(lines: SourceLines): Mark[] {
 }
 
 /** @param looping The node that was seen to keep running. */
-function threadMarks(stacks: Stacks, looping: string | undefined): Mark[] {
+function threadMarks(
+  stacks: Stacks,
+  looping: string | undefined,
+): SourceMark[] {
   const { node, unit, waits, threads, running } = stacks;
   const loops = node === looping ? running ?? threads : [];
   const byLine = groupBy(waits, ({ frame }) => `${frame.file}:${frame.line}`);

@@ -1,6 +1,6 @@
 /** Shows the source around some lines, with a remark at each of them. */
 import { shortName } from "../../diagnosis/words/thread_lines.ts";
-import type { Mark } from "../evidence/code_marks.ts";
+import type { SourceMark } from "../evidence/code_marks.ts";
 import {
   type NoSource,
   readOwnSource,
@@ -35,7 +35,7 @@ export class Excerpts {
   readonly #files = new Map<string, SourceFile | NoSource>();
   readonly #coloured = new Map<SourceFile, string[]>();
   /** The marks so far whose files must not be quoted. */
-  readonly #foreign: Mark[] = [];
+  readonly #foreign: SourceMark[] = [];
 
   constructor(program: RunProgram) {
     this.#program = program;
@@ -46,13 +46,13 @@ export class Excerpts {
    *
    * @param room The number of rows that fit on the screen.
    */
-  async show(marks: readonly Mark[], room: number): Promise<Html> {
+  async show(marks: readonly SourceMark[], room: number): Promise<Html> {
     this.#foreign.push(
       ...marks.filter((mark) => this.#sourceOf(mark) === "foreign"),
     );
     const nameOf = placeNamer(marks);
     const parts: Html[] = [];
-    const linesAt = (mark: Mark) => {
+    const linesAt = (mark: SourceMark) => {
       const source = this.#sourceOf(mark);
       return typeof source === "string" ? undefined : source.lines;
     };
@@ -68,7 +68,7 @@ export class Excerpts {
       maxGap: FRAME_ROWS,
     });
     for (const excerpt of windows) {
-      const [first] = excerpt.marks as [Mark];
+      const [first] = excerpt.marks as [SourceMark];
       const source = this.#sourceOf(first);
       const name = first.file && first.line ? nameOf(first) : first.name ?? "?";
       const lines = typeof source === "string"
@@ -105,7 +105,7 @@ export class Excerpts {
     );
   }
 
-  #sourceOf({ file, line, lack }: Mark): SourceFile | NoSource {
+  #sourceOf({ file, line, lack }: SourceMark): SourceFile | NoSource {
     if (!file || !line) return "missing";
     if (!this.#files.has(file)) {
       this.#files.set(file, readOwnSource(file, this.#program));
@@ -139,7 +139,10 @@ function splitLines(html: string): string[] {
   });
 }
 
-function linesOf({ marks, from, to }: Window<Mark>, file: string[]): Content {
+function linesOf(
+  { marks, from, to }: Window<SourceMark>,
+  file: string[],
+): Content {
   return file.slice(from - 1, to).map((code, i) => {
     const number = from + i;
     const { tone = "" } =
@@ -159,7 +162,9 @@ function linesOf({ marks, from, to }: Window<Mark>, file: string[]): Content {
   });
 }
 
-function remarkOf({ tone, label, text = "", line, lastLine }: Mark): Html {
+function remarkOf(
+  { tone, label, text = "", line, lastLine }: SourceMark,
+): Html {
   const range = line! < lastLine! ? `lines ${line} to ${lastLine}` : "";
   return markup`<div class="remark ${tone}"><b>${label}</b> ${
     plainText(text || range)

@@ -8,7 +8,7 @@ import { tableOf } from "../../runner/trace.ts";
 import { conflictChart } from "../diagram/conflict_chart.ts";
 import { sequence } from "../diagram/sequence.ts";
 import { arrowsOf, periodsOf } from "../evidence/arrows.ts";
-import { codeMarksOf, type Mark } from "../evidence/code_marks.ts";
+import { codeMarksOf, type SourceMark } from "../evidence/code_marks.ts";
 import { type FoundLines, toldRun } from "../evidence/told_run.ts";
 import { plainText } from "../text/event_words.ts";
 import { lineCaveats, lockCaveats } from "../text/place_lines.ts";
@@ -164,7 +164,7 @@ function codePane(
 /** Says why there are no lines, or what limits they have. */
 function caveatsOf(
   result: TestResult,
-  marks: readonly Mark[],
+  marks: readonly SourceMark[],
   { found, options, summary: { diagnosis } }: ReportContext,
 ): string[] {
   const { threadSwitch, races = [] } = result;

@@ -3,7 +3,7 @@ import { closeSync, openSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Blame, Mark } from "../../../testing/explain/pointers.ts";
 import type { Senders } from "../../diagnosis/analysis/source_lines.ts";
-import type { Envelope } from "../../../testing/explain/messages/linker.ts";
+import type { AddressedBody } from "../../../testing/explain/messages/linker.ts";
 import { isClient } from "../../../testing/explain/messages/message.ts";
 import type { SentMessage } from "../../runner/network.ts";
 import type { TestOptions } from "../../runner/options.ts";
@@ -46,7 +46,7 @@ export interface RunHeader {
   leftOut: { messages: number; logs: number; echoes: number };
 }
 
-export interface StoredMessage extends Envelope {
+export interface StoredMessage extends AddressedBody {
   e: "send";
   m: number;
   /** The time of each arrival, in ms. */
@@ -166,7 +166,7 @@ function* linesOf(
 }
 
 function eventsBetween(
-  { causedFaults, faults }: TestResult,
+  { causedFaults, rejections }: TestResult,
   logs: TimedLogs,
 ): Between[] {
   const events: Between[] = logs.lines.map((
@@ -175,7 +175,7 @@ function eventsBetween(
   for (const { at: t, ...fault } of plainFaults(causedFaults)) {
     events.push([{ t, e: "fault", ...fault }, -1]);
   }
-  for (const { atUs, nodes, line: text } of faults) {
+  for (const { atUs, nodes, line: text } of rejections) {
     if (atUs === undefined) continue;
     const node = nodes![0]!;
     events.push([{ t: atUs / 1000, e: "rejected", node, text }, Infinity]);

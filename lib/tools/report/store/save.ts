@@ -16,7 +16,7 @@ import type { FoundLines } from "../evidence/told_run.ts";
 import { type ReportContext, reportPage } from "../pages/report_page.ts";
 import { type Story, verdictText } from "../story/story.ts";
 import { BRIEF, VERBOSE } from "../story/style.ts";
-import { type Lead, leadCommands } from "../terminal/command_result.ts";
+import { nextCommands, type NextSteps } from "../terminal/command_result.ts";
 import type { Frame } from "../text/frame.ts";
 import { REPEAT_FILE, writeMessages } from "./messages_file.ts";
 import { logsOf, type StoredResults, writeResults } from "./store.ts";
@@ -31,10 +31,10 @@ export interface EndedTest
   frame: Frame;
   /** The command that repeats the run. */
   repeat: string;
-  lead: Lead | undefined;
+  nextSteps: NextSteps | undefined;
 }
 
-type Unstored = Omit<EndedTest, "stored" | "repeat" | "lead">;
+type Unstored = Omit<EndedTest, "stored" | "repeat" | "nextSteps">;
 
 export function storyOf(
   { result, options, frame, logs, invocation: { startedMs } }: Unstored,
@@ -118,10 +118,10 @@ function pageOf(
   test: EndedTest,
   found?: FoundLines,
 ): Promise<string> {
-  const { stored, result, logs, lead, invocation } = test;
+  const { stored, result, logs, nextSteps, invocation } = test;
   // A report outlives the link store/latest, so its commands name the directory.
-  const { sim, show, replay } = leadCommands(
-    { show: [], ...lead },
+  const { sim, show, replay } = nextCommands(
+    { show: [], ...nextSteps },
     relative("", directory),
     invocation.gyre,
   );
@@ -134,7 +134,7 @@ function pageOf(
       "Repeat this run": test.repeat,
       "Look for a short run": sim,
       "List messages and logs": show,
-      [`Debug ${lead?.replay}`]: replay,
+      [`Debug ${nextSteps?.replay}`]: replay,
     },
     logs: logsOf(directory),
     logLines: logs.lines,

@@ -2,7 +2,7 @@
 import { isAbsolute, relative } from "node:path";
 import { shortName } from "../../diagnosis/words/thread_lines.ts";
 import { isInside } from "../../languages/shared/folders.ts";
-import type { Mark } from "../evidence/code_marks.ts";
+import type { SourceMark } from "../evidence/code_marks.ts";
 import { readOwnSource, type RunProgram } from "../evidence/own_source.ts";
 import { type Window, windowsOf } from "../evidence/windows.ts";
 import { plainText } from "../text/event_words.ts";
@@ -23,7 +23,7 @@ const MAX_JOINED = 80;
 /** Matches a name such as "main.func1.2", whose end only numbers a closure. */
 const GO_CLOSURE = /^(.+?)(?:\.(?:func|gowrap|deferwrap)?\d+)+$/;
 
-type LinesAt = (mark: Mark) => readonly string[] | undefined;
+type LinesAt = (mark: SourceMark) => readonly string[] | undefined;
 
 /**
  * Shows the first mark, the blocks that never ran, and as many others as fit.
@@ -31,7 +31,7 @@ type LinesAt = (mark: Mark) => readonly string[] | undefined;
  * @param room The number of rows that are left on the screen.
  */
 export function sourceRows(
-  all: readonly Mark[],
+  all: readonly SourceMark[],
   program: RunProgram,
   room: number,
   style: Style,
@@ -39,9 +39,9 @@ export function sourceRows(
   const marks = all.filter(({ file, line }) => file && line);
   const linesAt = readerOf(program);
   const nameOf = namerOf(marks, style);
-  const rowsIn = (window: Window<Mark>) =>
+  const rowsIn = (window: Window<SourceMark>) =>
     windowRows(window, marks, linesAt, nameOf, style);
-  const fitted = (chosen: readonly Mark[], leastContext: number) =>
+  const fitted = (chosen: readonly SourceMark[], leastContext: number) =>
     windowsOf(chosen, linesAt, {
       room,
       rowsOf: (window) => rowsIn(window).length,
@@ -72,9 +72,9 @@ export function sourceRows(
  * outside the working directory gets only a short name.
  */
 function namerOf(
-  marks: readonly Mark[],
+  marks: readonly SourceMark[],
   { columns }: Style,
-): (mark: Mark) => string {
+): (mark: SourceMark) => string {
   const shortNameOf = placeNamer(marks);
   return (mark) => {
     const { file = "", line } = mark;
@@ -97,10 +97,10 @@ function readerOf(program: RunProgram): LinesAt {
 
 /** @param marks All marks. Those that fall into the window get their remarks, too. */
 function windowRows(
-  { marks: chosen, from, to }: Window<Mark>,
-  marks: readonly Mark[],
+  { marks: chosen, from, to }: Window<SourceMark>,
+  marks: readonly SourceMark[],
   linesAt: LinesAt,
-  nameOf: (mark: Mark) => string,
+  nameOf: (mark: SourceMark) => string,
   style: Style,
 ): string[] {
   const { paint } = style;
@@ -162,7 +162,7 @@ function condensed(
   source: readonly string[],
   from: number,
   to: number,
-  markAt: (at: number) => Mark | undefined,
+  markAt: (at: number) => SourceMark | undefined,
 ): { at: number; text: string }[] {
   const textAt = (at: number) =>
     source[at - 1]!.replaceAll("\t", "  ").trimEnd();
@@ -180,20 +180,20 @@ function condensed(
   return lines;
 }
 
-function wordsOf(marks: readonly Mark[]): string {
+function wordsOf(marks: readonly SourceMark[]): string {
   const texts = marks.map(({ label, brief = label }) => brief);
   return plainText([...new Set(texts)].slice(0, 2).join("; "));
 }
 
 function remarkOf(
-  marks: readonly Mark[],
+  marks: readonly SourceMark[],
   { paint }: Style,
   pointer = "←",
 ): string {
   return paint(`${pointer} ${wordsOf(marks)}`, toneOf(marks[0]!));
 }
 
-function toneOf({ tone }: Mark): "invalid" | "unknown" | "place" {
+function toneOf({ tone }: SourceMark): "invalid" | "unknown" | "place" {
   return tone === "blamed"
     ? "invalid"
     : tone === "unused"

@@ -41,7 +41,7 @@ export interface CommandResult {
   /** The command, or the flags to add, that repeat the run. */
   repeat?: string | undefined;
   /** The commands to suggest for investigating a failed run. */
-  lead?: Lead | undefined;
+  nextSteps?: NextSteps | undefined;
   /** In a table: the arguments of `gyre` that show the lines of the user's code, for a shell. */
   forLines?: string;
   /**
@@ -63,7 +63,7 @@ export const NOT_RUN: CommandResult = {
 /**
  * The arguments of the commands that Gyre suggests for investigating a failure.
  */
-export interface Lead {
+export interface NextSteps {
   /** The arguments with which `gyre sim` looks for a smaller run, if it can. */
   sim?: readonly string[] | undefined;
   /** The run's own directory, if the commands must not rely on `store/latest`. */
@@ -79,12 +79,12 @@ export interface Lead {
  *
  * @param gyre The command that starts Gyre.
  */
-export function leadCommands(
-  lead: Lead,
+export function nextCommands(
+  nextSteps: NextSteps,
   directory: string,
   gyre: string,
 ): { sim: string | undefined; show: string; replay: string | undefined } {
-  const { sim, show, replay, run: path = directory } = lead;
+  const { sim, show, replay, run: path = directory } = nextSteps;
   const run = basename(path) === "latest" ? [] : [path];
   const command = (...words: string[]) =>
     [gyre, ...words.map(quoted)].join(" ");
@@ -96,13 +96,13 @@ export function leadCommands(
 }
 
 /** Returns the next step, or with `isVerbose` all of those commands. */
-export function leadLines(
-  { lead, directory }: Pick<CommandResult, "lead" | "directory">,
+export function nextStepLines(
+  { nextSteps, directory }: Pick<CommandResult, "nextSteps" | "directory">,
   gyre: string | undefined,
   isVerbose = false,
 ): string[] {
-  if (!lead || !directory || !gyre) return [];
-  const { sim, show, replay } = leadCommands(lead, directory, gyre);
+  if (!nextSteps || !directory || !gyre) return [];
+  const { sim, show, replay } = nextCommands(nextSteps, directory, gyre);
   return [
     ...sim ? [`Look for a short run: ${sim}`] : [],
     `Messages and logs: ${show}${replay ? `    Debug: ${replay}` : ""}`,

@@ -1,7 +1,7 @@
 /** The words for messages, log lines and faults. Timelines, `gyre show` and `gyre replay` share them. */
 import { stripVTControlCharacters } from "node:util";
 import {
-  type Envelope,
+  type AddressedBody,
   isReply,
 } from "../../../testing/explain/messages/linker.ts";
 import { bodyText } from "../../../testing/explain/evidence_lines.ts";
@@ -53,7 +53,7 @@ export function contentText(
 }
 
 /** A message, and the request that a {@linkcode Linker} has found for it. */
-type Linked = Envelope & { request?: unknown };
+type Linked = AddressedBody & { request?: unknown };
 
 export function verbOf(message: Linked): string {
   return isReply(message) ? "replied" : "sent";
@@ -64,7 +64,7 @@ export function sentText(message: Linked): string {
   return `${src} ${verbOf(message)} ${contentText(body)} to ${dest}`;
 }
 
-export function gotText({ src, dest, body }: Envelope): string {
+export function gotText({ src, dest, body }: AddressedBody): string {
   return `${dest} got ${contentText(body)} from ${src}`;
 }
 

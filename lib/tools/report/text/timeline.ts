@@ -17,7 +17,7 @@ import { MAX_LINE, preciseSeconds } from "../../../testing/explain/phrases.ts";
 import { waitText } from "../../diagnosis/words/switch_lines.ts";
 import { isSetUpClient } from "../../../testing/maelstrom/clients.ts";
 import type { CausedFault } from "../../runner/nemesis.ts";
-import type { Fault } from "../../runner/network.ts";
+import type { Rejection } from "../../runner/network.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { tableOf } from "../../runner/trace.ts";
 import { groupBy } from "../../../util/group_by.ts";
@@ -107,7 +107,7 @@ export function timelineOf(
   const logged = logSteps(own, result.history[0]?.invokedAt ?? -Infinity);
   const all = [
     ...result.causedFaults.map(faultStep),
-    ...result.faults.flatMap(rejectionStep),
+    ...result.rejections.flatMap(rejectionStep),
     ...trafficSteps(result, diagnosis),
     ...silencesOf(result).map(silenceStep),
     ...switchSteps(result),
@@ -217,7 +217,7 @@ function switchSteps({ threadSwitch }: TestResult): Step[] {
   }));
 }
 
-function rejectionStep({ atUs, nodes, line }: Fault): Step[] {
+function rejectionStep({ atUs, nodes, line }: Rejection): Step[] {
   if (atUs === undefined) return [];
   return [remarkStep(atUs / 1000, rejectionText(nodes![0]!, line), EVIDENCE)];
 }

@@ -6,7 +6,7 @@ import type {
 } from "../../../testing/checkers/history.ts";
 import type { TestWorkload } from "../../../testing/maelstrom/test_workload.ts";
 import { groupBy } from "../../../util/group_by.ts";
-import type { Fault } from "../network.ts";
+import type { Rejection } from "../network.ts";
 
 /** Fewer replies, or a shorter time, may only show a node without data, such as Go's `null` for an empty list. */
 const ENOUGH = { replies: 20, ms: 1000 };
@@ -15,9 +15,9 @@ const ENOUGH = { replies: 20, ms: 1000 };
 export function alwaysMalformed(
   { optional = [] }: TestWorkload,
   history: readonly HistoryEntry[],
-  faults: readonly Fault[],
+  rejections: readonly Rejection[],
 ): Finding | undefined {
-  const malformed = faults.filter(({ kind }) => kind === "malformed-reply");
+  const malformed = rejections.filter(({ kind }) => kind === "malformed-reply");
   for (const [type, { length }] of groupBy(malformed, (one) => one.type!)) {
     if (length < ENOUGH.replies || optional.includes(type)) continue;
     const hasType = ({ request }: HistoryEntry) => request?.type === type;

@@ -3,7 +3,7 @@ import type { HistoryEntry } from "../../../testing/checkers/history.ts";
 import type { TestWorkload } from "../../../testing/maelstrom/test_workload.ts";
 import type { TestTime } from "../../process/machine.ts";
 import { isCertainFailure } from "../conclusion.ts";
-import type { Fault } from "../network.ts";
+import type { Rejection } from "../network.ts";
 import type { TestOptions } from "../options.ts";
 import { alwaysMalformed } from "./malformed.ts";
 import { type Checker, inOtherThread } from "./other_thread.ts";
@@ -18,7 +18,7 @@ export interface WatchedTest {
   time: TestTime;
   workload: TestWorkload;
   history: readonly HistoryEntry[];
-  faults: readonly Fault[];
+  rejections: readonly Rejection[];
   /** Returns the number of messages so far. */
   messageCount(): number;
 }
@@ -37,12 +37,12 @@ export function failureWatch(
   options: TestOptions,
   test: WatchedTest,
 ): FailureWatch | undefined {
-  const { time, workload, history, faults } = test;
+  const { time, workload, history, rejections } = test;
   const checker = checkerOf(options, test);
   if (!checker && !options.stopsIfMalformed) return;
   const mayStop = () =>
     checker?.hasProof() ||
-    options.stopsIfMalformed && alwaysMalformed(workload, history, faults);
+    options.stopsIfMalformed && alwaysMalformed(workload, history, rejections);
   return {
     async untilCertain() {
       do await time.sleep(INTERVAL_MS); while (!mayStop());

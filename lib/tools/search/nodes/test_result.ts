@@ -16,7 +16,13 @@ import { FLOOD } from "./flood_limit.ts";
 /** The result of a run that ended before anything was recorded. */
 export const EMPTY_RESULT: TestResult = {
   ...{ outcome: "failed", failure: undefined, isShort: true, warnings: {} },
-  ...{ findings: [], hints: [], faults: [], causedFaults: [], pipeEvents: [] },
+  ...{
+    findings: [],
+    hints: [],
+    rejections: [],
+    causedFaults: [],
+    pipeEvents: [],
+  },
   ...{ history: [], messages: [], messageCount: 0, messagesBetweenNodes: 0 },
   ...{ loadMs: 0, elapsedMs: 0 },
 };

@@ -40,7 +40,7 @@ export async function warmUp(space: RunSpace, play: Play): Promise<WarmUp> {
     const { failure } = result;
     if (failure !== undefined) return { ...warmUpOf(history), failure };
     history = result.history.filter(({ final }) => !final);
-    const isIgnored = result.faults.length > 0;
+    const isIgnored = result.rejections.length > 0;
     if (isIgnored || byType(history).every((all) => all.some(isServed))) break;
   }
   return warmUpOf(history);

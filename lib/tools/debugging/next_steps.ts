@@ -3,7 +3,7 @@ import type { Conditions } from "../../testing/explain/pointers.ts";
 import type { Diagnosed } from "../diagnosis/diagnose.ts";
 import { storedEvents } from "../report/store/messages_file.ts";
 import { TimedLogs } from "../report/store/timed_logs.ts";
-import type { Lead } from "../report/terminal/command_result.ts";
+import type { NextSteps } from "../report/terminal/command_result.ts";
 import type { TestOptions } from "../runner/options.ts";
 import type { TestResult } from "../runner/result.ts";
 import { tableOf } from "../runner/trace.ts";
@@ -20,12 +20,12 @@ const MAX_LINES = 70;
  * Returns the arguments to suggest for `gyre show` and `gyre replay` after a
  * run that didn't pass.
  */
-export function leadOf(
+export function nextStepsOf(
   result: TestResult,
   { nodeIds, named }: TestOptions,
   { diagnosis: { blame, filter } }: Pick<Diagnosed, "diagnosis">,
   logs: TimedLogs = new TimedLogs(),
-): Lead {
+): NextSteps {
   const centreMs = blame?.atMs ?? 0;
   const ofNode = { ends: blame ? [blame.node] : [] };
   // The excerpt may be empty, because the end of a very long run isn't stored.

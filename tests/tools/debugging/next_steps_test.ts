@@ -4,8 +4,8 @@ import { match } from "node:assert/strict";
 import { requestOf } from "../../../lib/commands/challenges/arguments.ts";
 import { TEST } from "../../../lib/commands/test_flags.ts";
 import { canShrink, simArguments } from "../../../lib/commands/test_to_sim.ts";
-import { leadOf } from "../../../lib/tools/debugging/lead.ts";
-import { leadLines } from "../../../lib/tools/report/terminal/command_result.ts";
+import { nextStepsOf } from "../../../lib/tools/debugging/next_steps.ts";
+import { nextStepLines } from "../../../lib/tools/report/terminal/command_result.ts";
 import type { TestResult } from "../../../lib/tools/runner/result.ts";
 import { parseFlags } from "../../../lib/util/command_line.ts";
 import { diagnosed } from "../diagnosis/diagnosed.ts";
@@ -31,18 +31,24 @@ const sendsOnce = (deaf?: string): FakeProgram => (node) => {
 async function failure(line: string, program: FakeProgram) {
   const { result, options, ...summary } = await testProgram(line, program);
   assert(!summary.passed);
-  const lead = leadOf(result, options, summary);
-  return { lead, result, options, summary, show: lead.show.join(" ") };
+  const nextSteps = nextStepsOf(result, options, summary);
+  return {
+    nextSteps,
+    result,
+    options,
+    summary,
+    show: nextSteps.show.join(" "),
+  };
 }
 
-Deno.test("lead: a lost value leads to its sender, until its last attempt", async () => {
-  const { lead, show, summary, result, options } = await failure(
+Deno.test("nextSteps: a lost value leads to its sender, until its last attempt", async () => {
+  const { nextSteps, show, summary, result, options } = await failure(
     "3c",
     sendsOnce(),
   );
   const [, sender, value, dest] = /Cause: (\w+) sent the value (\d+) to (\w+)/
     .exec(summary.text)!;
-  assertEquals(lead.replay, sender);
+  assertEquals(nextSteps.replay, sender);
   match(show, RegExp(`^--node ${sender} --value ${value} --to [\\d.]+$`));
   const { symptom, messages: [m] } = diagnosed(result).diagnosis.blame!;
   assertEquals(symptom, {
@@ -54,11 +60,11 @@ Deno.test("lead: a lost value leads to its sender, until its last attempt", asyn
   assert(canShrink(result, options));
 });
 
-Deno.test("lead: a value that has arrived leads to its receiver", async () => {
-  const { lead } = await failure("3b", sendsOnce("n2"));
+Deno.test("nextSteps: a value that has arrived leads to its receiver", async () => {
+  const { nextSteps } = await failure("3b", sendsOnce("n2"));
   match(
-    leadLines(
-      { lead: { ...lead, sim: ["3b"] }, directory: "store/a/1" },
+    nextStepLines(
+      { nextSteps: { ...nextSteps, sim: ["3b"] }, directory: "store/a/1" },
       "gyre",
       true,
     ).join("\n"),
@@ -66,18 +72,18 @@ Deno.test("lead: a value that has arrived leads to its receiver", async () => {
   );
 });
 
-Deno.test("lead: a duplicate id shows both operations, and a race gets no replay", async () => {
-  const { show, lead, result, options } = await failure(
+Deno.test("nextSteps: a duplicate id shows both operations, and a race gets no replay", async () => {
+  const { show, nextSteps, result, options } = await failure(
     "2 --time-limit 0.1",
     () => ({ type }) => type === "generate" ? { id: 1 } : {},
   );
   assertEquals(show, "--operation 0,1");
-  assert(lead.replay);
+  assert(nextSteps.replay);
   const raced = { ...result, threadSwitch: { unit: "thread" } };
-  assertEquals(leadOf(raced, options, diagnosed(raced)).replay, undefined);
+  assertEquals(nextStepsOf(raced, options, diagnosed(raced)).replay, undefined);
 });
 
-Deno.test("lead: a late crash shows only the last two screens of its node", async () => {
+Deno.test("nextSteps: a late crash shows only the last two screens of its node", async () => {
   const { show, result } = await failure("1 --rate 100", (node) => {
     let count = 0;
     return ({ echo }) => {
@@ -93,16 +99,19 @@ Deno.test("lead: a late crash shows only the last two screens of its node", asyn
   assertEquals(shown.at(-1), result.messages.at(-1));
 });
 
-Deno.test("lead: a missed limit gets neither a search nor a replay", async () => {
-  const { lead, show, result, options } = await failure(
+Deno.test("nextSteps: a missed limit gets neither a search nor a replay", async () => {
+  const { nextSteps, show, result, options } = await failure(
     "3e --node-count 60 --time-limit 2",
     sendsOnce(),
   );
   match(show, /^--type tell /);
-  assertEquals([lead.replay, canShrink(result, options)], [undefined, false]);
+  assertEquals([nextSteps.replay, canShrink(result, options)], [
+    undefined,
+    false,
+  ]);
 });
 
-Deno.test("lead: the search keeps the test's nodes and faults, and no flag that it refuses", () => {
+Deno.test("nextSteps: the search keeps the test's nodes and faults, and no flag that it refuses", () => {
   const args =
     "-w g-set -n a -n b --nemesis kill,pause --seed 3 --log-stderr --rate 9"
       .split(" ");
@@ -118,8 +127,8 @@ Deno.test("lead: the search keeps the test's nodes and faults, and no flag that 
   );
 });
 
-Deno.test("lead: a missing value without a known cause leads to the node that accepted it", async () => {
-  const { lead, summary } = await failure("3b", (node) => {
+Deno.test("nextSteps: a missing value without a known cause leads to the node that accepted it", async () => {
+  const { nextSteps, summary } = await failure("3b", (node) => {
     const { send } = node;
     node.send = (dest, body) =>
       send(dest, { ...body, message: `v${body.message}` });
@@ -127,10 +136,10 @@ Deno.test("lead: a missing value without a known cause leads to the node that ac
   });
   assert(!summary.text.includes("Cause:"), summary.text);
   const [, reader] = /(\w+) is missing/.exec(summary.text)!;
-  assert(lead.replay !== undefined && lead.replay !== reader);
+  assert(nextSteps.replay !== undefined && nextSteps.replay !== reader);
 });
 
-Deno.test("lead: a data race rules out a replay only if the failed operations overlap", async () => {
+Deno.test("nextSteps: a data race rules out a replay only if the failed operations overlap", async () => {
   for (const [clients, isRace] of [[1, undefined], [2, true]]) {
     const { result } = await failure(
       `2 --node-count 1 --concurrency ${clients} --time-limit 0.1`,
