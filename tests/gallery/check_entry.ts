@@ -1,5 +1,7 @@
 /** Runs an entry's commands, and checks the properties of each run that they store. */
 import { assert, assertEquals } from "@std/assert";
+import { readdirSync } from "node:fs";
+import { join } from "node:path";
 import { latestRun } from "../support/latest_run.ts";
 import type { Entry } from "./entry.ts";
 import { falseEvidence } from "./evidence.ts";
@@ -18,8 +20,10 @@ export async function play(gyre: Gyre, entry: Entry): Promise<Played> {
   const folder = folderFor(entry, entry.source);
   const played: Played = { transcripts: [], runs: [] };
   for (const args of entry.commands) {
-    const outcome = await gyre.run(folder, args);
+    const outcome = await gyre.run(folder, withLatestTable(args, folder));
     played.transcripts.push(transcriptOf(args, outcome, folder));
+    // A run of `gyre leaks` stores no messages.
+    if (args[0] === "leaks") continue;
     // A table, a listing and a search without a failure have no run of their own.
     if (!/^Details: /m.test(outcome.stdout) || /^== /m.test(outcome.stdout)) {
       continue;
@@ -30,6 +34,13 @@ export async function play(gyre: Gyre, entry: Entry): Promise<Played> {
     );
   }
   return played;
+}
+
+/** Replaces `$TIME.txt` with the name of the latest stored table. */
+function withLatestTable(args: readonly string[], folder: string): string[] {
+  const latest = () =>
+    readdirSync(join(folder, "store", "tables")).sort().at(-1)!;
+  return args.map((arg) => arg.replace("$TIME.txt", latest));
 }
 
 export function assertProperties({ runs }: Played): void {

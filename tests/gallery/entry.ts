@@ -13,6 +13,8 @@ export interface Entry {
   /** The arguments of each of its commands. */
   commands: string[][];
   bug: Bug | undefined;
+  /** Whether it stands for a build that is older than its source. */
+  isOldBuild: boolean;
 }
 
 export interface Bug {
@@ -39,7 +41,8 @@ export function entriesIn(folder: "entries" | "programs"): Entry[] {
       assert(commands.length > 0, `${name} has no command`);
       const bug = bugIn(source);
       assert(bug || name.startsWith("correct_"), `${name} marks no bug`);
-      return { name, path, source, commands, bug };
+      const isOldBuild = name.includes("old_build");
+      return { name, path, source, commands, bug, isOldBuild };
     });
 }
 

@@ -1,26 +1,39 @@
 /** Runs an entry's commands, and compares their output with the file beside it. */
 import { assertEquals } from "@std/assert";
-import { existsSync } from "node:fs";
-import { dirname, extname, join } from "node:path";
+import { existsSync, readdirSync } from "node:fs";
+import { dirname, extname, join, parse } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { Outcome } from "../support/outcome.ts";
 import { temporaryFolder, variable } from "../support/permissions.ts";
 import type { Entry } from "./entry.ts";
+import { readableJson } from "./json.ts";
 
-/** The parts of the output that depend on the real clock. */
+/** The parts of the output that depend on the real clock, or on the length of the temporary folder's path. */
 const VARYING: readonly [RegExp, string][] = [
   [/\d{8}T\d{6}\.\d{3}Z/g, "$TIME"],
   [/(?<=(\d s|passed) in )[\d.]+ s/g, "$N s"],
+  [/(?<=logged: at file:\S*)\n +(?=\S*:\d+$)/gm, ""],
 ];
 
 /** Copies a node and its library to a new folder, and returns that. */
-export function folderFor({ name, path }: Entry, source: string): string {
+export function folderFor(entry: Entry, source: string): string {
+  const { name, path } = entry;
   const folder = temporaryFolder("gyre-gallery-");
   Deno.writeTextFileSync(join(folder, name), source, { mode: 0o755 });
   const library = `node${extname(name)}`;
   const from = join(dirname(path), library);
   if (existsSync(from)) Deno.copyFileSync(from, join(folder, library));
+  if (entry.isOldBuild) makeOld(folder, name);
   return folder;
+}
+
+/** Makes a folder's scripts look as if they were compiled before the last edit. */
+function makeOld(folder: string, name: string): void {
+  const built = new Date(Date.now() - 60_000);
+  for (const file of readdirSync(folder)) {
+    Deno.utimeSync(join(folder, file), built, built);
+  }
+  Deno.writeTextFileSync(join(folder, `${parse(name).name}.ts`), "");
 }
 
 /** Returns a command with all that it has printed. */
@@ -32,16 +45,19 @@ export function transcriptOf(
   // Apart from warnings, a run prints only its progress to stderr, which depends on the machine's speed.
   const hasProgress = args[0] !== "show" && stdout !== "";
   const notes = hasProgress ? stderr.replace(/^(?!gyre ).*\n/gm, "") : stderr;
-  const printed = (notes + stdout)
-    .replaceAll(pathToFileURL(folder).href, "$DIR").replaceAll(folder, "$DIR");
-  const text = VARYING.reduce((text, rule) => text.replace(...rule), printed);
+  const masked = (text: string) =>
+    VARYING.reduce((text, rule) => text.replace(...rule), text)
+      .replaceAll(pathToFileURL(folder).href, "$DIR")
+      .replaceAll(folder, "$DIR");
+  const text = masked(notes) +
+    (args.includes("--json") ? readableJson(stdout, masked) : masked(stdout));
   return `$ gyre ${args.join(" ")}\n${text}[exit code ${code}]\n`;
 }
 
 /** On Windows, paths have backslashes, commands have more quotes, and `store/latest` may be missing. */
 function comparable(text: string): string {
   return Deno.build.os === "windows"
-    ? text.replaceAll("\\", "/").replace(/["']/g, "").replace(
+    ? text.replace(/\\+/g, "/").replace(/["']/g, "").replace(
       / store\/(latest|[\w-]+\/\$TIME)/g,
       "",
     )

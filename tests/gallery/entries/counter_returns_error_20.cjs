@@ -17,3 +17,6 @@ node.on("read", async () => {
   const { value = 0 } = await sum.read();
   return { value };
 });
+
+// The JSON of a failure with code that never ran:
+// $ gyre test 4 --time-limit 0.5 --latency 10 --json
