@@ -4,12 +4,16 @@ import { entriesIn } from "./entry.ts";
 import { startGyre } from "./gyre.ts";
 import { assertBugNamed, assertExpected } from "./transcript.ts";
 
+/** The figures of `gyre leaks`, which depend on the sizes of a runtime's objects. */
+const AMOUNTS = /[\d,]+(?= (bytes|entries|requests)\b)/g;
+
 /** Removes the parts that depend on the version of a runtime. */
 function portable(transcript: string): string {
   return transcript
     .replace(/^ {2}([ >]) +(\d+\.\d+ s)? +(?=\S+ → |until )/gm, "  $1 ")
     .replace(/ +\d+(\.\d+)? s\b/g, " $N s")
-    .replace(/--(from|to) [\d.]+/g, "--$1 $N");
+    .replace(/--(from|to) [\d.]+/g, "--$1 $N")
+    .replace(/^\$ gyre leaks [^]*/m, (text) => text.replace(AMOUNTS, "$N"));
 }
 
 Deno.test("gallery of real programs", async (t) => {

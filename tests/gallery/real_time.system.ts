@@ -25,9 +25,10 @@ const OPTIONS: Record<string, string[]> = {
 };
 
 const entries = [...entriesIn("programs"), ...entriesIn("entries")].filter((
-  { name, bug },
+  { name, bug, commands },
 ) =>
-  bug?.isNamed && name !== PASSES && /\.(py|cjs)$/.test(name) &&
+  bug?.isNamed && commands[0]![0] !== "leaks" && name !== PASSES &&
+  /\.(py|cjs)$/.test(name) &&
   byForm(SHORT, /./).test(name)
 );
 
