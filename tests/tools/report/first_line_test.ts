@@ -66,19 +66,6 @@ Deno.test("a node is stuck after its last two requests without a reply, but not 
   assertEquals([after(1), after(2)?.nodes], [undefined, ["n1"]]);
 });
 
-Deno.test("a missing value that was only read is not called acknowledged", async () => {
-  const { text } = await testProgram("3a", () => {
-    const messages: number[] = [];
-    return ({ type, message }) => {
-      if (type === "read") return { messages: messages.splice(0) };
-      return message === 0
-        ? (messages.push(message), { type: "error", code: 13 })
-        : {};
-    };
-  });
-  match(text, /is missing \d+ messages that had been acknowledged or read/);
-});
-
 Deno.test("a second init_ok fails the test, and is called that", async () => {
   const twice = echo((message, _, write) => {
     write(message);

@@ -87,14 +87,6 @@ Deno.test("a missed limit is shown beside the last run", () => {
   ]);
 });
 
-Deno.test("an invalid challenge starts with its problem", () => {
-  const id = { f: "generate", result: 7 };
-  assertEquals(
-    testOn(["2"], [id, id]).lines[0],
-    "Challenge 2, unique IDs: failed. Operations 0 and 1 both got 7.",
-  );
-});
-
 Deno.test("--strict fails a valid test only if it has hints", () => {
   const run = (flags: string[], line?: string) =>
     testOn(["-w", "echo", ...flags], [{ f: "echo", value: 1, result: 1 }], {

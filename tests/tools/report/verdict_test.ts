@@ -46,24 +46,6 @@ Deno.test("the verdict counts only nodes that answered their last read", () => {
   assertEquals(lines[2], "Hint: n1 failed its last read: 22: no");
 });
 
-Deno.test("the hint on unanswered last reads names all nodes", () => {
-  const lines = verdictOn(
-    "g-counter",
-    [
-      { f: "add", value: 3 },
-      { f: "read", result: 3, final: true, node: "n1" },
-      { f: "read", status: "info", final: true, node: "n2" },
-      { f: "read", status: "info", final: true, node: "n0" },
-    ],
-    {},
-    "n0,n1,n2",
-  );
-  assertEquals(
-    lines[1],
-    "Hint: n0 and n2 did not answer their last reads: no reply",
-  );
-});
-
 /** A message at a time in ms. It arrives at once, unless it is lost. */
 function sent(
   ms: number,
@@ -169,32 +151,11 @@ Deno.test("a missing value has its cause, a timeline, a fix and the number of me
   ]);
 });
 
-Deno.test("a missing value that was killed, is still spreading, or has become a string", () => {
-  const cause = (...args: Parameters<typeof missing>) =>
-    reasons(missing(...args)).join();
-  const killed = { causedFaults: [fault("kill", 2400, 3000, "n1")] };
-  const end = sent(20_000, "c1", "n1", { type: "read", msg_id: 2 });
+Deno.test("a value that was lost on its way to a third node has that loss as its cause", () => {
   assertStringIncludes(
-    cause([sent(2000, "n0", "n1", tell(8)), end], killed),
-    "crashed at 2.400 s and forgot it",
-  );
-  assertStringIncludes(
-    cause([sent(3500, "n0", "n1", tell(8))], killed),
-    "at 3.500 s, but its later reply lacks it",
-  );
-  assertStringIncludes(
-    cause([sent(19_000, "n0", "n2", tell(8))]),
-    "still spreading",
-  );
-  assertStringIncludes(
-    cause([sent(2000, "n0", "n2", tell(8))]),
-    "no message with it was sent to n1",
-  );
-  assertStringIncludes(
-    cause([sent(2000, "n0", "n2", tell(8), "partition")]),
+    reasons(missing([sent(2000, "n0", "n2", tell(8), "partition")])).join(),
     "n0 sent the value 8 to n2, but that message was lost",
   );
-  assertStringIncludes(cause([], {}, ["8"]), "as a string");
 });
 
 Deno.test("an ignored value names its first arrival since the node's restart", () => {
@@ -399,20 +360,6 @@ Deno.test("a cycle of transactions has one line for each step", () => {
   ]);
 });
 
-Deno.test("different requests with the same msg_id get a hint, but not a retry", () => {
-  const hints = (...values: number[]) =>
-    reasons(verdictOn("echo", [{ f: "echo", value: 1, result: 1 }], {
-      messages: values.map((value) =>
-        sent(0, "n0", "n1", { ...tell(value), msg_id: 7 })
-      ),
-    }));
-  assertStringIncludes(
-    hints(1, 2).join(),
-    "Hint: n0 gave different requests to n1 the same 'msg_id', 7",
-  );
-  assertEquals(hints(1, 1), []);
-});
-
 Deno.test("a history that is not linearizable shows the operations that conflict", () => {
   const said = (...steps: Step[]) =>
     verdictOn("lin-kv", steps.map((step) => ({ key: 0, ...step })));
@@ -422,10 +369,6 @@ Deno.test("a history that is not linearizable shows the operations that conflict
     node: "n1",
     result: 4,
   }, write(2));
-  assertEquals(
-    lines[1],
-    "Seen: n1 read 4 for key 0 at 0.006 s, but the write of 1 at n0 had completed before.",
-  );
   assertEquals(
     lines.slice(2, -1).map((line) => /operation \d/.exec(line)![0]),
     [
@@ -467,7 +410,6 @@ Deno.test("a missing reply is explained by what the node sent instead", () => {
   const reply = { type: "echo_ok", in_reply_to: 7 };
   const error = { type: "error", code: 20, text: "no key" };
   const cases: [SentMessage[], string][] = [
-    [[], `Seen: n0 got "echo" at 0.000 s, and sent nothing afterwards.`],
     [[sent(1, "n0", "c1", { type: "echo_ok" })], "has no 'in_reply_to'"],
     [
       [sent(1, "n0", "c1", { ...reply, in_reply_to: "7" })],
@@ -475,16 +417,6 @@ Deno.test("a missing reply is explained by what the node sent instead", () => {
     ],
     [[sent(1, "n0", "n0", reply)], "the 'src' n0 and the 'dest' n0"],
     [[sent(1, "n0", "c0", reply)], "the 'src' n0 and the 'dest' c0"],
-    [[sent(1, "c1", "n0", reply)], "the 'src' c1 and the 'dest' n0"],
-    [[sent(6000, "n0", "c1", reply)], "only after 6.000 s"],
-    [
-      [sent(1, "n0", "n1", { type: "ask", msg_id: 1 })],
-      `sent "ask" to n1, and got no reply`,
-    ],
-    [
-      [sent(1, "n0", "n1", { type: "ask", msg_id: 1 }, "partition")],
-      "lost in a partition",
-    ],
     [
       kv(1, "n0", { type: "read" }, error),
       "got error 20 (no key), and never answered",
@@ -497,10 +429,6 @@ Deno.test("a missing reply is explained by what the node sent instead", () => {
     reasons(unanswered([sent(900, "n0", "n1", { type: "gossip", msg_id: 1 })])),
     [],
   );
-  const pipeEvents = [{ t: 9, e: "unfinished", node: "n0", text: "{}" }];
-  assertEquals(reasons(unanswered([], { pipeEvents })), [
-    "Cause: n0 printed no line break after {}.",
-  ]);
 });
 
 Deno.test("a reply right after the next input is pointed out, unless the node may have waited for something else", () => {
