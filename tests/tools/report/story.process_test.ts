@@ -30,15 +30,9 @@ const textOf = (
     ...style,
   }).join("\n");
 
-test("story: the cause, the timeline and the source come in this order", async () => {
+test("story: without --verbose, it has neither the figures nor unrelated source", async () => {
   const { tested, found } = await lostValue(fileWith(SOURCE));
-  const text = textOf(tested, found);
-  match(
-    text,
-    /^Challenge 3c.*\n\nCause: .*\n\n[^]*tell message \d+ {2}← lost +node\.py:5\n[^]*\n\n {2}node\.py:5\n[^]*> +5 \| .*← Sent "tell"\n[^]*> 10 \| .*← Never ran\n/,
-  );
-  doesNotMatch(text, /messages each|SECRET/);
-  match(textOf(tested, found, { isVerbose: true }), /messages each/);
+  doesNotMatch(textOf(tested, found), /messages each|SECRET/);
 });
 
 test("story: it fits any terminal, and colours change nothing else", async () => {

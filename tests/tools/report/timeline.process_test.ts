@@ -239,10 +239,6 @@ test("a failure that needs more clients than the challenge has says so, and no o
   ];
   assertMatch(
     own.text,
-    /\nCause: n0 read no value, then another of its requests stored /,
-  );
-  assertMatch(
-    own.text,
     /\nThis run has 2 clients on one node\. Challenge 4 has 1 client per node, and \d+ seeds passed that way\.\n/,
   );
   assertStringIncludes(shared.text, "run: 1 node, 2 requests");

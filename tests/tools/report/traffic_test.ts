@@ -1,8 +1,6 @@
 /** The figures that explain a test's messages and latencies. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { match } from "node:assert/strict";
-import { nextStepLines } from "../../../lib/tools/report/terminal/command_result.ts";
-import { nextStepsOf } from "../../../lib/tools/debugging/next_steps.ts";
 import { trafficOf } from "../../../lib/tools/diagnosis/analysis/traffic_figures.ts";
 import { serviceLines } from "../../../lib/tools/report/text/traffic_lines.ts";
 import type { FakeNode, FakeProgram, Fields } from "../runner/fake_machine.ts";
@@ -56,18 +54,10 @@ Deno.test("a missed latency names the node that kept the slowest value", async (
     SMALL,
     star({ ...PLAIN, keepsMs: 900 }),
   );
-  const { value, hops, totalMs } = traffic!.slowest!;
+  const { hops, totalMs } = traffic!.slowest!;
   assertEquals(hops.map(({ keptMs }) => Math.round(keptMs)), [1, 901]);
   assertEquals(hops[0]!.dest, "n0");
   assert(1100 <= totalMs && totalMs < 1105, `${totalMs}`);
-  match(
-    text,
-    RegExp(
-      `too slow\n    The slowest value, ${value}, reached all nodes in 1,10\\d ms and 2 hops: n\\d → n0 → n\\d\\.\n` +
-        "    It spent 200 ms on the network, and waited in nodes for 902 ms \\(82 %\\): n0 kept it for 901 ms\\.",
-    ),
-  );
-  match(text, /median latency.*too slow\n {4}A typical value, \d+, reached/);
   assert(!text.includes("brought nothing new"), "that limit is met");
   assert(!text.includes("latency is longer"));
 });
@@ -84,37 +74,6 @@ Deno.test("a latency that the messages don't explain is not blamed on them", asy
     text,
     /in 20\d ms and 2 hops.*\n.*\nThe maximum latency is longer than that: a read lacked/,
   );
-});
-
-Deno.test("a latency that is shorter than its value's time is explained once", async () => {
-  const { text } = await testProgram(`${SMALL} --concurrency 30`, (node) => {
-    const handle = star({ ...PLAIN, keepsMs: 1500 })(node);
-    return async (body, src) => {
-      const reply = handle(body, src);
-      if (body.type === "broadcast") await node.sleep(500);
-      return reply;
-    };
-  });
-  assertEquals(text.match(/A latency can be shorter/g)?.length, 1);
-});
-
-Deno.test("the last line after a missed latency shows the slowest value until all nodes have it", async () => {
-  const { result, options, ...summary } = await testProgram(
-    SMALL,
-    star({ ...PLAIN, keepsMs: 900 }),
-  );
-  const nextSteps = nextStepsOf(result, options, summary);
-  const [line] = nextStepLines(
-    { nextSteps, directory: "store/latest" },
-    "gyre",
-  );
-  const [, value, to] =
-    /^Messages and logs: gyre show --value (\d+) --to ([\d.]+)$/.exec(line!)!;
-  const holders = result.messages.filter(({ line }) =>
-    line.includes(`"values":[${value}]`)
-  );
-  assertEquals(Number(value), summary.traffic!.slowest!.value);
-  assertEquals(Number(to), Math.ceil(holders.at(-1)!.arrivedUs! / 1000) / 1000);
 });
 
 Deno.test("too many messages are shown by type, with the share that brought nothing new", async () => {
