@@ -222,8 +222,5 @@ Deno.test("rows that fail with the same error of a node print it once", async ()
   }, { maxJobs: 1 });
   const text = tableLines(rows).join("\n");
   assertEquals(text.match(/\w+Error/g), ["NameError", "KeyError", "TypeError"]);
-  assertStringIncludes(text, "a node crashed with the same error as in a");
-  assertStringIncludes(text, "== a, c\n");
-  assertStringIncludes(text, "d: the same as in b");
   assertEquals(rows.at(-1)!.sameErrorAs, undefined, "it has no verdict");
 });

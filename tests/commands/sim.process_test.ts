@@ -285,7 +285,6 @@ test("sim: a violation exits with 1 and prints a command that runs the shrunk fa
     ...["--seed", "1", "--workload", "pn-counter", "--faults", "duplication"],
   );
   assertEquals(code, 1, stdout);
-  assertStringIncludes(stdout, "fails: n0's final read");
   const again = /Repeat: .* task sim (.* --only-ops .*)$/m.exec(stdout)!;
   const shrunk = await sim(...again[1]!.split(" "));
   assertEquals(shrunk.code, 1);

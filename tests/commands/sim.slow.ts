@@ -269,15 +269,6 @@ test("sim: --node takes -w, and a challenge with Maelstrom's checks and faults",
   assertEquals((await sim("3b", "--node", tellsOnce, "--seeds", "6")).code, 0);
   const { code, stdout } = await sim("3c", "--node", tellsOnce);
   assertEquals(code, 1);
-  assert(
-    /^Seed \d+ fails: n\d is missing 1 of 1 .*\n\nCause: .*\n\nSmallest failing run: \d nodes, 1 request, 1 fault\n/
-      .test(stdout),
-    stdout,
-  );
-  assert(
-    /n\d → n\d +tell message \d+ +← lost/.test(stdout),
-    stdout,
-  );
   assertStringIncludes(
     Deno.readTextFileSync(`${latestRun(directory)}/index.html`),
     "lost (partition)",

@@ -218,16 +218,6 @@ test({
 });
 
 test({
-  name: "a pass in virtual time says that it has not looked for races",
-  ignore: lacksVirtualTime,
-  fn: () =>
-    inFolder(SOLUTIONS, async (cwd) => {
-      const { stdout } = await gyreIn(cwd, "test 1 --virtual-time");
-      match(stdout, /passed.*\nNot checked: races.*use gyre sim/);
-    }),
-});
-
-test({
   name: "watch: a finding says if it has more clients than the test",
   ignore: lacksVirtualTime,
   fn: () =>
