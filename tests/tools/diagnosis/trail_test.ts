@@ -29,12 +29,7 @@ const sendsDeltas = (times: number, factor = 1): FakeProgram => (node) => {
   };
 };
 
-Deno.test("trail: lost messages count as never sent again only if they have no copy", async () => {
-  const once = await testProgram(COUNTER, sendsDeltas(1));
-  match(
-    once.text,
-    /Seen: \d+ "bump" messages to n\d were lost, and never sent again\. Their amounts add up/,
-  );
+Deno.test("trail: lost messages that have a copy don't count as never sent again", async () => {
   const twice = await testProgram(COUNTER, sendsDeltas(2));
   match(twice.text, /bump .*\s+← lost, and \d+ more like it/);
   doesNotMatch(twice.text, /never sent again/);

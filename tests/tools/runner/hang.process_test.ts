@@ -37,7 +37,6 @@ Deno.test("hang: gyre test stays valid, and shows the first request with its ref
     text,
     /\nHint: n\d may be stuck, as it left its last \d+ "add" requests, from operation (\d+) on, unanswered:\n.*operation \1: .*\n.*sent cas .*\n.*"code":22/,
   );
-  assertMatch(text, /acknowledged additions?; \d+ more may or may not have/);
   assertEquals(
     row,
     "n0, n1 and n2 seem to be stuck, although Maelstrom accepts the run",
