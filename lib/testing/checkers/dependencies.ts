@@ -9,7 +9,7 @@ import {
   CYCLES,
 } from "./consistency.ts";
 import { type Problem, problem, valueOf } from "./finding.ts";
-import { type Edge, EdgeList, Graph } from "./graph.ts";
+import { EdgeList, Graph } from "./graph.ts";
 import type { HistoryEntry } from "./history.ts";
 
 /**
@@ -252,19 +252,17 @@ function shortestCycle(
 ): readonly Dependency[] | undefined {
   const of = (...kinds: (DependencyKind | undefined)[]) =>
     all.filter(({ kind }) => kinds.includes(kind));
-  const labels = (edges: Edge<HistoryEntry, Dependency>[] | undefined) =>
-    edges?.map(({ label }) => label);
   switch (name) {
     case "G0":
-      return labels(graphOf(of("ww", ordering)).shortestCycle());
+      return graphOf(of("ww", ordering)).shortestCycle();
     case "G1c":
-      return labels(graphOf(of("ww", "wr", ordering)).shortestCycle());
+      return graphOf(of("ww", "wr", ordering)).shortestCycle();
     case "G-single-item":
       return shortestWithOne(of("rw"), graphOf(of("ww", "wr", ordering)));
     case "G-nonadjacent-item":
       return shortestNonadjacent(of("ww", "wr", ordering), of("rw"));
     case "G2-item":
-      return labels(graphOf(of("ww", "wr", "rw", ordering)).shortestCycle());
+      return graphOf(of("ww", "wr", "rw", ordering)).shortestCycle();
   }
 }
 
@@ -285,7 +283,7 @@ function shortestWithOne(
   for (const one of ones) {
     const length = shortest === undefined ? Infinity : shortest.length - 2;
     const back = graph.way(one.to, one.from, length);
-    if (back !== undefined) shortest = [one, ...back.map(({ label }) => label)];
+    if (back !== undefined) shortest = [one, ...back];
   }
   return shortest;
 }
@@ -303,7 +301,7 @@ function shortestNonadjacent(
       graph.add(one.from, anti.to, [one, anti]);
     }
   }
-  return graph.shortestCycle()?.flatMap(({ label }) => label);
+  return graph.shortestCycle()?.flat();
 }
 
 function problemOf(cycle: readonly Dependency[]): Problem {

@@ -1,12 +1,5 @@
 /** Directed graphs, and a search for cycles. */
 
-/** An edge of a {@linkcode Graph}. */
-export interface Edge<V, L> {
-  from: V;
-  to: V;
-  label: L;
-}
-
 /** A directed graph whose edges have labels. */
 export class Graph<V, L> {
   readonly #edges: Map<V, Map<V, L>> = new Map();
@@ -30,9 +23,9 @@ export class Graph<V, L> {
     return this.way(from, to) !== undefined;
   }
 
-  /** Returns a shortest cycle. */
-  shortestCycle(): Edge<V, L>[] | undefined {
-    let shortest: Edge<V, L>[] | undefined;
+  /** Returns the labels of a shortest cycle. */
+  shortestCycle(): L[] | undefined {
+    let shortest: L[] | undefined;
     for (const vertex of this.components().flat()) {
       const length = shortest?.length ?? Infinity;
       shortest = this.way(vertex, vertex, length - 1) ?? shortest;
@@ -40,9 +33,9 @@ export class Graph<V, L> {
     return shortest;
   }
 
-  /** Returns a shortest path of at least one edge, and at most `length`. */
-  way(from: V, to: V, length = Infinity): Edge<V, L>[] | undefined {
-    const cameBy = new Map<V, Edge<V, L>>();
+  /** Returns the labels of a shortest path of at least one edge, and at most `length`. */
+  way(from: V, to: V, length = Infinity): L[] | undefined {
+    const cameBy = new Map<V, { from: V; label: L }>();
     const queue = [from];
     let far = queue.length; // from here on in the queue it is one edge more
     for (let i = 0; i < queue.length; i++) {
@@ -54,15 +47,12 @@ export class Graph<V, L> {
       const vertex = queue[i]!;
       for (const [next, label] of this.#edges.get(vertex) ?? []) {
         if (cameBy.has(next)) continue;
-        cameBy.set(next, { from: vertex, to: next, label });
-        if (next !== to) {
-          queue.push(next);
-          continue;
-        }
-        const way: Edge<V, L>[] = [];
-        let edge = cameBy.get(to)!;
-        for (way.push(edge); edge.from !== from; way.push(edge)) {
-          edge = cameBy.get(edge.from)!;
+        cameBy.set(next, { from: vertex, label });
+        queue.push(next);
+        if (next !== to) continue;
+        const way = [label];
+        for (let at: V = vertex; at !== from; at = cameBy.get(at)!.from) {
+          way.push(cameBy.get(at)!.label);
         }
         return way.reverse();
       }

@@ -22,8 +22,8 @@ function distances(edges: [number, number][], from: number) {
 
 Deno.test("graph: `way` and `shortestCycle` return shortest paths of existing edges", () => {
   fc.assert(fc.property(edges, fc.nat(9), (edges, most) => {
-    const graph = new Graph<number, undefined>();
-    for (const [from, to] of edges) graph.add(from, to, undefined);
+    const graph = new Graph<number, { from: number; to: number }>();
+    for (const [from, to] of edges) graph.add(from, to, { from, to });
     let shortest = Infinity;
     for (const from of VERTICES) {
       const lengths = distances(edges, from);
