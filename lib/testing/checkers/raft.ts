@@ -5,6 +5,7 @@ import type { PendingRead, Raft } from "../../protocols/raft/raft.ts";
 import { show } from "../../core/rpc/message.ts";
 import { raftOf } from "../../protocols/raft/replica.ts";
 import type { Check } from "./check.ts";
+import { getOrInsert } from "../../util/get_or_insert.ts";
 
 /** The checks: the properties in figure 3 of the Raft paper, and three more. */
 const PROPERTIES = [
@@ -140,22 +141,18 @@ class RaftChecker {
   }
 
   #checkMember(raft: Raft, committed: number): void {
-    let seen = this.#seen.get(raft);
-    if (seen === undefined) {
-      seen = {
-        term: 0,
-        isLeader: false,
-        votedFor: undefined,
-        entries: [],
-        lastTerm: 0,
-        lastIndex: 0,
-        commitIndex: 0,
-        snapshot: undefined,
-        reads: new Map(),
-        answeredReads: [],
-      };
-      this.#seen.set(raft, seen);
-    }
+    const seen = getOrInsert(this.#seen, raft, () => ({
+      term: 0,
+      isLeader: false,
+      votedFor: undefined,
+      entries: [],
+      lastTerm: 0,
+      lastIndex: 0,
+      commitIndex: 0,
+      snapshot: undefined,
+      reads: new Map(),
+      answeredReads: [],
+    }));
     const { currentTerm: term, votedFor, log, id, leader } = raft;
     const isLeader = raft.role === "leader";
     const stillLeads = seen.isLeader && isLeader && seen.term === term;
@@ -299,8 +296,7 @@ class RaftChecker {
   }
 
   #checkState(id: Member, { index, data }: Snapshot): void {
-    const known = this.#states.get(index) ?? data;
-    this.#states.set(index, known);
+    const known = getOrInsert(this.#states, index, () => data);
     if (data === known) return;
     this.#violated(
       "state-machine-safety",
@@ -381,11 +377,7 @@ class RaftChecker {
   }
 
   #textOf(entry: Entry): string {
-    let text = this.#texts.get(entry);
-    if (text === undefined) {
-      this.#texts.set(entry, text = JSON.stringify(entry));
-    }
-    return text;
+    return getOrInsert(this.#texts, entry, () => JSON.stringify(entry));
   }
 
   #violated(property: Property, text: string): void {

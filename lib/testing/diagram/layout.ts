@@ -6,6 +6,7 @@ import type { TraceEvent } from "../trace/event.ts";
 import { describeFault, type Fault } from "../trace/fault.ts";
 import { isDefinite } from "../../util/errors.ts";
 import { OptionError } from "../../util/option_error.ts";
+import { getOrInsert } from "../../util/get_or_insert.ts";
 import {
   baseType,
   COLOURS,
@@ -297,12 +298,8 @@ export class Layout {
   }
 
   #colourOf(kind: string): string {
-    let colour = this.colours.get(kind);
-    if (colour === undefined) {
-      colour = COLOURS[this.colours.size % COLOURS.length]!;
-      this.colours.set(kind, colour);
-    }
-    return colour;
+    const next = COLOURS[this.colours.size % COLOURS.length]!;
+    return getOrInsert(this.colours, kind, () => next);
   }
 
   #layOut(): void {
