@@ -29,6 +29,17 @@ export function problem(
   };
 }
 
+/** Creates a {@linkcode problem} that concerns some values of one key. */
+export function keyProblem(
+  kind: FindingKind,
+  entries: readonly HistoryEntry[],
+  text: string,
+  key: unknown,
+  values: readonly unknown[],
+): Problem {
+  return problem(kind, entries, text, { keys: [key], values });
+}
+
 /** Returns the successful operations whose results have the right shape, and a problem for each of the others. */
 export function byShape(
   history: readonly HistoryEntry[],

@@ -1,9 +1,11 @@
 /** The checker for logs. */
 import { canonical } from "../../util/canonical.ts";
 import { addToGroup, groupBy } from "../../util/group_by.ts";
+import { getOrInsert } from "../../util/get_or_insert.ts";
 import {
   byShape,
   finding,
+  keyProblem,
   type Problem,
   problem,
   undecided,
@@ -22,7 +24,10 @@ type StartOf = (offsets: { requested: number; first: number }) => number;
 type Sends = ReadonlyMap<string, readonly HistoryEntry[]>;
 type Logs = ReadonlyMap<string, ReadonlyMap<number, Seen>>;
 type Offsets = Record<string, number>;
-type Messages = Record<string, [offset: number, msg: unknown][]>;
+type Pairs = [offset: number, msg: unknown][];
+type Messages = Record<string, Pairs>;
+/** The messages that one poll returned for one key. */
+type Batch = [poll: HistoryEntry, key: string, pairs: Pairs];
 
 /**
  * Checks the logs of Maelstrom's workload `kafka`: one log for each key, with a
@@ -64,7 +69,7 @@ export function checkLogsFrom(
   startOf: StartOf,
 ): Finding[] {
   const { ok, malformed } = byShape(history, hasShape, operation);
-  const polls = ok.filter(({ f }) => f === "poll");
+  const batches = ok.flatMap(batchesOf);
   const sends = groupBy(
     history.filter(({ f }) => f === "send"),
     ({ key, value }) => messageId(key, value),
@@ -76,11 +81,15 @@ export function checkLogsFrom(
     unrequested: [...checkRequested(ok)],
     offsets,
     duplicates,
-    unsent: [...checkSent(polls, sends)],
-    order: [...checkOrder(ok)],
-    skipped: [...checkSkipped(polls, logs, startOf)],
+    unsent: [...checkSent(batches, sends)],
+    order: [...checkPollOrder(batches), ...checkSendOrder(ok)],
+    skipped: [...checkSkipped(batches, logs, startOf)],
     lost,
-    committed: [...checkCommitted(ok, history)],
+    committed: [
+      ...checkCommitted(ok, history),
+      ...checkFinallyCommitted(ok),
+      ...checkCommittedBefore(ok),
+    ],
   };
   return Object.entries(problems).flatMap(([check, found]) =>
     check === "lost" && found.length === 0 && !isDecided
@@ -165,22 +174,26 @@ function* checkRequested(ok: readonly HistoryEntry[]): Generator<Problem> {
     if (key === undefined) continue;
     const type = request?.type ?? f;
     const keys = requested.map((key) => `"${key}"`).join(", ") || "none";
-    yield problem(
-      "malformed-result",
-      [entry],
-      `${node}'s reply to operation ${index}, ${type}, has key "${key}", but the requested keys are: ${keys}`,
-      { keys: [key] },
-    );
+    const text =
+      `${node}'s reply to operation ${index}, ${type}, has key "${key}", but the requested keys are: ${keys}`;
+    yield problem("malformed-result", [entry], text, { keys: [key] });
   }
 }
 
-/** Returns the messages of a poll. Maelstrom accepts `null` for an empty list. */
-function messagesOf({ result }: HistoryEntry): Messages {
-  const messages = result as Record<string, Messages[""] | null>;
-  if (!Object.values(messages).includes(null)) return messages as Messages;
-  return Object.fromEntries(
-    Object.entries(messages).map(([key, pairs]) => [key, pairs ?? []]),
-  );
+/** Returns the messages of a key in a poll. Maelstrom accepts `null` for an empty list. */
+function pairsOf({ result }: HistoryEntry, key: string): Pairs {
+  return (result as Messages)[key] ?? [];
+}
+
+/** Splits a poll by its keys. Other operations have no batches. */
+function batchesOf(entry: HistoryEntry): Batch[] {
+  const keys = entry.f === "poll" ? Object.keys(entry.result as Messages) : [];
+  return keys.map((key) => [entry, key, pairsOf(entry, key)]);
+}
+
+/** Returns the offsets that a `commit` has sent, or that a `committed` has returned. */
+function offsetsOf({ f, value, result }: HistoryEntry): Offsets {
+  return (f === "commit" ? value : result) as Offsets;
 }
 
 /** Identifies a message and its log. JSON has no spaces between values. */
@@ -203,151 +216,109 @@ function logsOf(
     msg: unknown,
     entry: HistoryEntry,
   ) => {
-    let log = logs.get(key);
-    if (log === undefined) logs.set(key, log = new Map());
+    const log = getOrInsert(logs, key, () => new Map<number, Seen>());
     const value = canonical(msg);
-    const seen = log.get(offset);
-    if (seen === undefined) log.set(offset, { value, entry });
-    else if (seen.value !== value) {
-      offsets.push(
-        problem(
-          "disagreement",
-          [entry, seen.entry],
-          seen.entry.f === "send" && entry.f === "send"
-            ? `messages ${seen.value} and ${value} of key "${key}" both got offset ${offset}, in operations ${seen.entry.index} and ${entry.index}`
-            : `offset ${offset} of key "${key}" has ${seen.value} in operation ${seen.entry.index}, but ${value} in operation ${entry.index}`,
-          { keys: [key], values: valuesOf(value, seen.value) },
-        ),
-      );
+    const seen = getOrInsert(log, offset, () => ({ value, entry }));
+    if (seen.value !== value) {
+      const text = seen.entry.f === "send" && entry.f === "send"
+        ? `messages ${seen.value} and ${value} of key "${key}" both got offset ${offset}, in operations ${seen.entry.index} and ${entry.index}`
+        : `offset ${offset} of key "${key}" has ${seen.value} in operation ${seen.entry.index}, but ${value} in operation ${entry.index}`;
+      const both = [entry, seen.entry];
+      const values = valuesOf(value, seen.value);
+      offsets.push(keyProblem("disagreement", both, text, key, values));
     }
     const message = messageId(key, msg);
-    const known = places.get(message) ?? new Map<number, HistoryEntry>();
-    places.set(message, known);
+    const known = getOrInsert(places, message, () => new Map());
     if (known.has(offset)) return;
     const [[other, before] = []] = known;
     known.set(offset, entry);
     if (before === undefined) return;
     const possible = sends.get(message)?.filter((one) => one.status !== "fail");
     if (known.size <= (possible?.length ?? 0)) return;
-    duplicates.push(
-      problem(
-        "duplicate",
-        [entry, before],
-        `${value} of key "${key}" has offset ${other} in operation ${before.index}, but ${offset} in operation ${entry.index}`,
-        { keys: [key], values: [msg] },
-      ),
-    );
+    const text =
+      `${value} of key "${key}" has offset ${other} in operation ${before.index}, but ${offset} in operation ${entry.index}`;
+    duplicates.push(keyProblem("duplicate", [entry, before], text, key, [msg]));
   };
   for (const entry of ok) {
     if (entry.f === "send") {
       see(entry.key as string, entry.result as number, entry.value, entry);
     }
-    if (entry.f !== "poll") continue;
-    for (const [key, pairs] of Object.entries(messagesOf(entry))) {
+    for (const [, key, pairs] of batchesOf(entry)) {
       for (const [offset, msg] of pairs) see(key, offset, msg, entry);
     }
   }
   return { logs, offsets, duplicates };
 }
 
-function* checkSent(
-  polls: readonly HistoryEntry[],
-  sends: Sends,
-): Generator<Problem> {
-  for (const poll of polls) {
-    for (const [key, pairs] of Object.entries(messagesOf(poll))) {
-      for (const [, msg] of pairs) {
-        const before = sends.get(messageId(key, msg)) ?? [];
-        const sent = before.filter(({ invokedAt }) =>
-          invokedAt <= poll.completedAt
-        );
-        const what = `${operation(poll)} has ${canonical(msg)} of key "${key}"`;
-        if (sent.length === 0) {
-          const when = before.length === 0 ? "" : " before";
-          yield problem(
-            "unsent-value",
-            [poll],
-            `${what}, which nobody sent${when}`,
-            { keys: [key], values: [msg] },
-          );
-        } else if (sent.every(({ status }) => status === "fail")) {
-          yield problem(
-            "unsent-value",
-            [poll, sent[0]!],
-            `${what}, which operation ${sent[0]!.index} failed to send`,
-            { keys: [key], values: [msg] },
-          );
-        }
-      }
+function* checkSent(batches: Batch[], sends: Sends): Generator<Problem> {
+  for (const [poll, key, pairs] of batches) {
+    for (const [, msg] of pairs) {
+      const all = sends.get(messageId(key, msg)) ?? [];
+      const sent = all.filter(({ invokedAt }) => invokedAt <= poll.completedAt);
+      if (sent.some(({ status }) => status !== "fail")) continue;
+      const failed = sent.slice(0, 1);
+      const why = failed[0]
+        ? `operation ${failed[0].index} failed to send`
+        : `nobody sent${all.length === 0 ? "" : " before"}`;
+      const what = `${operation(poll)} has ${canonical(msg)} of key "${key}"`;
+      const text = `${what}, which ${why}`;
+      yield keyProblem("unsent-value", [poll, ...failed], text, key, [msg]);
     }
   }
 }
 
-function* checkOrder(ok: readonly HistoryEntry[]): Generator<Problem> {
-  for (const entry of ok) {
-    if (entry.f !== "poll") continue;
-    for (const [key, pairs] of Object.entries(messagesOf(entry))) {
-      let least = (entry.value as Offsets)[key] ?? 0;
-      for (const [offset] of pairs) {
-        if (offset < least) {
-          yield problem(
-            "wrong-order",
-            [entry],
-            `${
-              operation(entry)
-            } has offset ${offset} of key "${key}" where it is to be ${least} or more`,
-            { keys: [key], values: [offset] },
-          );
-        }
-        least = offsetAfter(offset) as number;
+function* checkPollOrder(batches: Batch[]): Generator<Problem> {
+  for (const [poll, key, pairs] of batches) {
+    let least = (poll.value as Offsets)[key] ?? 0;
+    for (const [offset] of pairs) {
+      if (offset < least) {
+        const what = `${operation(poll)} has offset ${offset} of key "${key}"`;
+        const text = `${what} where it is to be ${least} or more`;
+        yield keyProblem("wrong-order", [poll], text, key, [offset]);
       }
+      least = offsetAfter(offset) as number;
     }
   }
+}
+
+function* checkSendOrder(ok: readonly HistoryEntry[]): Generator<Problem> {
   const earlier = new Map<string, HistoryEntry[]>();
   for (const send of ok) {
-    if (send.f !== "send" || send.incarnation === undefined) continue;
-    const place = `${processOf(send)} ${canonical(send.key)}`;
+    const { f, key, result: offset, incarnation, invokedAt } = send;
+    if (f !== "send" || incarnation === undefined) continue;
+    const place = `${processOf(send)} ${canonical(key)}`;
     const before = earlier.get(place)?.find(({ completedAt, result }) =>
-      completedAt < send.invokedAt &&
-      (result as number) >= (send.result as number)
+      completedAt < invokedAt && (result as number) >= (offset as number)
     );
     addToGroup(earlier, place, send);
     if (before === undefined) continue;
-    yield problem(
-      "wrong-order",
-      [send, before],
-      `${
-        operation(send)
-      } got offset ${send.result} of key "${send.key}", after operation ${before.index} had got ${before.result} there`,
-      { keys: [send.key], values: [send.result, before.result] },
-    );
+    const what = `${operation(send)} got offset ${offset} of key "${key}"`;
+    const text =
+      `${what}, after operation ${before.index} had got ${before.result} there`;
+    const values = [offset, before.result];
+    yield keyProblem("wrong-order", [send, before], text, key, values);
   }
 }
 
 function* checkSkipped(
-  polls: readonly HistoryEntry[],
+  batches: Batch[],
   logs: Logs,
   startOf: StartOf,
 ): Generator<Problem> {
-  for (const poll of polls) {
-    for (const [key, pairs] of Object.entries(messagesOf(poll))) {
-      const requested = (poll.value as Offsets)[key];
-      if (requested === undefined || pairs.length === 0) continue;
-      const from = startOf({ requested, first: pairs[0]![0] });
-      const to = pairs.at(-1)![0];
-      const has = new Set(pairs.map(([offset]) => offset));
-      for (const [offset, { value, entry }] of logs.get(key) ?? []) {
-        if (offset < from || offset > to || has.has(offset)) continue;
-        yield problem(
-          "missing-values",
-          [poll, entry],
-          `${
-            operation(poll)
-          } skips message ${value} of key "${key}", to which operation ${entry.index} gave offset ${offset}`,
-          { keys: [key], values: valuesOf(value) },
-        );
-        break;
-      }
+  for (const [poll, key, pairs] of batches) {
+    const requested = (poll.value as Offsets)[key];
+    if (requested === undefined || pairs.length === 0) continue;
+    const from = startOf({ requested, first: pairs[0]![0] });
+    const to = pairs.at(-1)![0];
+    const has = new Set(pairs.map(([offset]) => offset));
+    for (const [offset, { value, entry }] of logs.get(key) ?? []) {
+      if (offset < from || offset > to || has.has(offset)) continue;
+      const what = `${operation(poll)} skips message ${value} of key "${key}"`;
+      const text =
+        `${what}, to which operation ${entry.index} gave offset ${offset}`;
+      const values = valuesOf(value);
+      yield keyProblem("missing-values", [poll, entry], text, key, values);
+      break;
     }
   }
 }
@@ -378,30 +349,24 @@ function checkLost(
       const ofKey = byKey.get(key) ?? [];
       const last = ofKey.at(-1);
       if (last === undefined || !answered.has(last)) continue;
-      const messages = messagesOf(last);
-      if (requestedKeys(last).some((key) => messages[key]?.length)) {
+      if (requestedKeys(last).some((key) => pairsOf(last, key).length > 0)) {
         continue; // there may be more
       }
       isDecided = true;
       const from = (ofKey[0]!.value as Offsets)[key]!;
       const polled = new Set(
         ofKey.filter((poll) => answered.has(poll))
-          .flatMap((poll) => messagesOf(poll)[key] ?? [])
+          .flatMap((poll) => pairsOf(poll, key))
           .map(([offset]) => offset),
       );
       for (const send of confirmed) {
         const { value, result, index } = send;
         if ((result as number) < from || polled.has(result as number)) continue;
-        lost.push(
-          problem(
-            "missing-values",
-            [last, send],
-            `${node}'s final polls lack ${
-              canonical(value)
-            }, which operation ${index} sent to offset ${result} of key "${key}"`,
-            { keys: [key], values: [value] },
-          ),
-        );
+        const what = `${node}'s final polls lack ${canonical(value)}`;
+        const text =
+          `${what}, which operation ${index} sent to offset ${result} of key "${key}"`;
+        const both = [last, send];
+        lost.push(keyProblem("missing-values", both, text, key, [value]));
       }
     }
   }
@@ -427,18 +392,11 @@ function* checkCommitted(
       if (offset <= 0) continue; // no offset is known
       const tried = committedAt.get(`${offset} ${key}`) ?? Infinity;
       if (tried <= entry.completedAt) continue;
-      yield problem(
-        "unsent-value",
-        [entry],
-        `${
-          operation(entry)
-        } says ${offset} of key "${key}", which nobody committed`,
-        { keys: [key], values: [offset] },
-      );
+      const what = `${operation(entry)} says ${offset} of key "${key}"`;
+      const text = `${what}, which nobody committed`;
+      yield keyProblem("unsent-value", [entry], text, key, [offset]);
     }
   }
-  yield* checkFinallyCommitted(ok);
-  yield* checkCommittedBefore(ok);
 }
 
 /** Checks that a process never reports a lower offset than it has confirmed or reported before. */
@@ -452,25 +410,21 @@ function* checkCommittedBefore(
     if (f !== "commit" && f !== "committed" || incarnation === undefined) {
       continue;
     }
-    const said = (f === "commit" ? entry.value : entry.result) as Offsets;
     const place = (key: string) => `${processOf(entry)} ${key}`;
-    for (const key of f === "committed" ? entry.value as string[] : []) {
-      const last = said[key];
+    for (const key of f === "committed" ? requestedKeys(entry) : []) {
+      const last = offsetsOf(entry)[key];
       const higher = before.get(place(key))?.find((earlier) =>
         earlier.entry.completedAt < invokedAt && earlier.offset > (last ?? -1)
       );
       if (higher === undefined) continue;
-      yield problem(
-        "stale-read",
-        [entry, higher.entry],
-        `${operation(entry)} says ${
-          last ?? "nothing"
-        } of key "${key}", after operation ${higher.entry.index} had it at ${higher.offset}`,
-        { keys: [key], values: [last ?? null, higher.offset] },
-      );
+      const what = `${operation(entry)} says ${last ?? "nothing"}`;
+      const text =
+        `${what} of key "${key}", after operation ${higher.entry.index} had it at ${higher.offset}`;
+      const values = [last ?? null, higher.offset];
+      yield keyProblem("stale-read", [entry, higher.entry], text, key, values);
       break;
     }
-    for (const [key, offset] of Object.entries(said)) {
+    for (const [key, offset] of Object.entries(offsetsOf(entry))) {
       addToGroup(before, place(key), { offset, entry });
     }
   }
@@ -481,33 +435,26 @@ function* checkFinallyCommitted(
   ok: readonly HistoryEntry[],
 ): Generator<Problem> {
   const least = new Map<string, { offset: number; entry: HistoryEntry }>();
-  const finals = ok.filter(({ f, final }) => f === "committed" && final);
+  const isFinalList = ({ f, final }: HistoryEntry) =>
+    f === "committed" && final;
   for (const entry of ok) {
-    if (entry.f !== "commit" && !(entry.f === "committed" && entry.final)) {
-      continue;
-    }
-    const said = entry.f === "commit" ? entry.value : entry.result;
-    for (const [key, offset] of Object.entries(said as Offsets)) {
+    if (entry.f !== "commit" && !isFinalList(entry)) continue;
+    for (const [key, offset] of Object.entries(offsetsOf(entry))) {
       if (offset > (least.get(key)?.offset ?? -1)) {
         least.set(key, { offset, entry });
       }
     }
   }
-  for (const final of finals) {
-    for (const key of final.value as string[]) {
-      const { offset, entry } = least.get(key) ?? {};
-      const said = (final.result as Offsets)[key];
-      if (offset === undefined || (said ?? -1) >= offset) continue;
-      yield problem(
-        "stale-read",
-        [final, entry!],
-        `${final.node}'s committed offset of key "${key}" is ${
-          said ?? "missing"
-        } at the end, but ${entry!.node} confirmed ${offset} in operation ${
-          entry!.index
-        }`,
-        { keys: [key], values: [said ?? null, offset] },
-      );
+  for (const final of ok.filter(isFinalList)) {
+    for (const key of requestedKeys(final).filter((key) => least.has(key))) {
+      const { offset, entry } = least.get(key)!;
+      const said = offsetsOf(final)[key];
+      if ((said ?? -1) >= offset) continue;
+      const text = `${final.node}'s committed offset of key "${key}" is ${
+        said ?? "missing"
+      } at the end, but ${entry.node} confirmed ${offset} in operation ${entry.index}`;
+      const values = [said ?? null, offset];
+      yield keyProblem("stale-read", [final, entry], text, key, values);
     }
   }
 }

@@ -1,6 +1,7 @@
 /** The checker for transactions over lists. */
 import { canonical } from "../../util/canonical.ts";
 import { addToGroup } from "../../util/group_by.ts";
+import { getOrInsert } from "../../util/get_or_insert.ts";
 import {
   type Anomaly,
   type ConsistencyModel,
@@ -10,8 +11,8 @@ import { Dependencies } from "./dependencies.ts";
 import type { FindingKind } from "./facts.ts";
 import {
   finding,
+  keyProblem,
   type Problem,
-  problem,
   valueOf,
   valuesOf,
 } from "./finding.ts";
@@ -155,13 +156,8 @@ function listsOf(
   done: readonly HistoryEntry[],
 ): Iterable<List> {
   const lists = new Map<string, List>();
-  const listOf = (name: string) => {
-    let list = lists.get(name);
-    if (list === undefined) {
-      lists.set(name, list = { name, appends: new Map(), reads: [] });
-    }
-    return list;
-  };
+  const listOf = (name: string) =>
+    getOrInsert(lists, name, () => ({ name, appends: new Map(), reads: [] }));
   for (const append of history.flatMap(writesOf)) {
     listOf(append.name).appends.set(append.value, append);
   }
@@ -223,10 +219,7 @@ function checkInternal(
       wrong: unknown,
     ) =>
       problems[check]?.push(
-        problem(kind, [entry], `${what}, ${text}`, {
-          keys: [key],
-          values: [wrong],
-        }),
+        keyProblem(kind, [entry], `${what}, ${text}`, key, [wrong]),
       );
     if (!prohibited.has("non-repeatable-read")) {
       const missing = own.find((element) => !read.includes(element));
@@ -267,11 +260,10 @@ function checkRead(
     element: string,
     text: string,
     ...others: HistoryEntry[]
-  ) =>
-    problem(kind, [by, ...others], `${what}, ${text}`, {
-      keys: valuesOf(name),
-      values: valuesOf(element),
-    });
+  ) => {
+    const [key, values] = [valueOf(name), valuesOf(element)];
+    return keyProblem(kind, [by, ...others], `${what}, ${text}`, key, values);
+  };
   const seen = new Set<string>();
   for (const element of elements) {
     if (seen.has(element)) {
@@ -310,20 +302,13 @@ function orderOf(
   const others = reads.filter(({ elements }) =>
     elements.some((element, i) => element !== order[i])
   );
+  const key = valueOf(name);
   for (const { by, elements } of others) {
-    problems.push(
-      problem(
-        "disagreement",
-        [by, longest.by!],
-        `${whatOf(by, elements)} of key ${name}, but ${
-          whatOf(longest.by!, order)
-        }`,
-        {
-          keys: valuesOf(name),
-          values: valuesOf(textOf(elements), textOf(order)),
-        },
-      ),
-    );
+    const what = `${whatOf(by, elements)} of key ${name}`;
+    const text = `${what}, but ${whatOf(longest.by!, order)}`;
+    const both = [by, longest.by!];
+    const values = valuesOf(textOf(elements), textOf(order));
+    problems.push(keyProblem("disagreement", both, text, key, values));
   }
   const places = new Map(order.map((element, i) => [element, i]));
   const last = new Map<HistoryEntry, string>();
@@ -336,16 +321,12 @@ function orderOf(
       continue;
     }
     isOrdered = false;
-    problems.push(
-      problem(
-        "wrong-order",
-        [longest.by!, by],
-        `${
-          whatOf(longest.by!, order)
-        } of key ${name}, to which operation ${by.index} appended ${before} before ${element}`,
-        { keys: valuesOf(name), values: valuesOf(before, element) },
-      ),
-    );
+    const what = `${whatOf(longest.by!, order)} of key ${name}`;
+    const text =
+      `${what}, to which operation ${by.index} appended ${before} before ${element}`;
+    const both = [longest.by!, by];
+    const values = valuesOf(before, element);
+    problems.push(keyProblem("wrong-order", both, text, key, values));
   }
   return isOrdered ? order : undefined;
 }

@@ -1,6 +1,7 @@
 /** The common part of the checkers for transactions over registers and lists. */
 import { canonical } from "../../util/canonical.ts";
-import { byShape, type Problem, problem, valuesOf } from "./finding.ts";
+import { addToGroup } from "../../util/group_by.ts";
+import { byShape, keyProblem, type Problem, valueOf } from "./finding.ts";
 import type { Finding, HistoryEntry } from "./history.ts";
 
 /** An operation of a transaction; the value of a requested read is `null`. */
@@ -127,15 +128,10 @@ function repeatedWrites(
         : `operations ${writer.index} and ${entry.index} both wrote ${
           canonical(value)
         }`;
-      repeated.set(
-        name,
-        problem(
-          "unchecked",
-          [entry, writer],
-          `key ${name} was not checked, as ${who}: write each value only once`,
-          { keys: [key], values: [value] },
-        ),
-      );
+      const text =
+        `key ${name} was not checked, as ${who}: write each value only once`;
+      const both = [entry, writer];
+      repeated.set(name, keyProblem("unchecked", both, text, key, [value]));
     }
   }
   return repeated;
@@ -146,10 +142,8 @@ function repeatedWrites(
  * wrote the key.
  */
 export function lostUpdates(done: readonly HistoryEntry[]): Problem[] {
-  const updates = new Map<
-    string,
-    { name: string; value: string; entries: HistoryEntry[] }
-  >();
+  /** The transactions that overwrote each value, by the key and that value, in two lines of JSON. */
+  const updates = new Map<string, HistoryEntry[]>();
   for (const entry of done) {
     const reads = new Map<string, unknown>();
     const written = new Set<string>();
@@ -164,23 +158,17 @@ export function lostUpdates(done: readonly HistoryEntry[]): Problem[] {
       const read = reads.get(name);
       const isEmpty = Array.isArray(read) && read.length === 0;
       const before = canonical(isEmpty ? null : read);
-      const version = `[${name},${before}]`;
-      const update = updates.get(version) ??
-        { name, value: before, entries: [] };
-      updates.set(version, update);
-      update.entries.push(entry);
+      addToGroup(updates, `${name}\n${before}`, entry);
     }
   }
-  return [...updates.values()].filter(({ entries }) => entries.length > 1).map((
-    { name, value, entries },
-  ) =>
-    problem(
-      "lost-update",
-      entries.toReversed(),
-      `operations ${
-        entries.map(({ index }) => index).join(" and ")
-      } each read ${value} of key ${name} and then overwrote it`,
-      { keys: valuesOf(name), values: valuesOf(value) },
-    )
-  );
+  return [...updates].flatMap(([version, entries]) => {
+    if (entries.length === 1) return [];
+    const [name, value] = version.split("\n") as [string, string];
+    const indices = entries.map(({ index }) => index).join(" and ");
+    const text =
+      `operations ${indices} each read ${value} of key ${name} and then overwrote it`;
+    const key = valueOf(name);
+    const values = [valueOf(value)];
+    return keyProblem("lost-update", entries.toReversed(), text, key, values);
+  });
 }
