@@ -8,7 +8,13 @@ import {
 } from "./consistency.ts";
 import { Dependencies, realTimeOrder } from "./dependencies.ts";
 import type { FindingKind } from "./facts.ts";
-import { finding, type Problem, problem, valuesOf } from "./finding.ts";
+import {
+  finding,
+  keyProblem,
+  type Problem,
+  valueOf,
+  valuesOf,
+} from "./finding.ts";
 import { Graph } from "./graph.ts";
 import type { Finding, HistoryEntry } from "./history.ts";
 import { processOf } from "./incarnations.ts";
@@ -65,6 +71,20 @@ interface Access {
   /** The last value that it wrote. */
   written?: unknown;
 }
+
+/** The facts and options by which reads are judged. */
+interface ReadRules {
+  written: ReadonlyMap<string, Write>;
+  readers: Readers;
+  prohibited: ReadonlySet<Anomaly>;
+  likeElle: boolean | undefined;
+}
+
+/** The latest value of a key in a transaction, and whether the transaction has written the key. */
+type Known = { value: unknown; isOwn: boolean };
+
+/** The problem of a read. `why` continues the sentence that describes the read. */
+type Flaw = [check: string, kind: FindingKind, why: string, ...HistoryEntry[]];
 
 /** The first value of a key that a transaction read or wrote, and the last one. */
 interface Seen {
@@ -133,8 +153,8 @@ export function checkTransactions(
   const accesses = done.flatMap(accessesOf);
   const readers = readersOf(accesses);
   const written = writesByVersion(all);
-  const context = { written, readers, prohibited, likeElle };
-  for (const entry of done) checkReads(entry, context, problems);
+  const rules = { written, readers, prohibited, likeElle };
+  for (const entry of done) checkReads(entry, rules, problems);
   problems["lost-update"]?.push(...lostUpdates(done));
 
   const finals = finalReads(accesses, problems["agreement"] ?? []);
@@ -185,12 +205,10 @@ function version(key: unknown, value: unknown): string {
 
 /** Returns the transaction of each value that is its last write to a key. */
 function writersOf(accesses: readonly Access[]): Writers {
-  const writers = new Map<string, HistoryEntry>();
-  for (const { entry, name, written } of accesses) {
-    if (written === undefined) continue;
-    writers.set(`[${name},${canonical(written)}]`, entry);
-  }
-  return writers;
+  return new Map(
+    accesses.filter(({ written }) => written !== undefined)
+      .map((one) => [`[${one.name},${canonical(one.written)}]`, one.entry]),
+  );
 }
 
 /** Returns the transactions whose first operation on a key read each value. */
@@ -204,68 +222,76 @@ function readersOf(accesses: readonly Access[]): Readers {
 /** Checks that a transaction read only values that it may read. */
 function checkReads(
   entry: HistoryEntry,
-  { written, readers, prohibited, likeElle }: {
-    written: ReadonlyMap<string, Write>;
-    readers: Readers;
-    prohibited: ReadonlySet<Anomaly>;
-    likeElle: boolean | undefined;
-  },
+  rules: ReadRules,
   problems: Problems,
 ): void {
-  const known = new Map<string, { value: unknown; isOwn: boolean }>();
+  const known = new Map<string, Known>();
   for (const [f, key, value] of entry.result as TxnOperation[]) {
     const name = canonical(key);
     const expected = known.get(name);
     known.set(name, { value, isOwn: f === "w" || expected?.isOwn === true });
     if (f === "w") continue;
-    const what = `operation ${entry.index} (${entry.node}) read ${
-      canonical(value)
-    } of key ${name}`;
-    if (canonical(value) === canonical(expected?.value) && expected) continue;
-    const report = (
-      check: string,
-      kind: FindingKind,
-      text: string,
-      ...others: HistoryEntry[]
-    ) =>
-      problems[check]?.push(
-        problem(kind, [entry, ...others], `${what}, ${text}`, {
-          keys: [key],
-          values: [value],
-        }),
-      );
-    // Elle forgets a read of null.
-    const mustRepeat = prohibited.has("non-repeatable-read") &&
-      !(likeElle && expected?.value === null);
-    if (expected && (expected.isOwn || mustRepeat)) {
-      const how = expected.isOwn ? "written" : "read";
-      const text = `after it had ${how} ${canonical(expected.value)} itself`;
-      report("internal", "wrong-value", text);
-      if (!likeElle) continue;
-    }
-    if (value === null) continue;
-    const write = written.get(version(key, value));
-    if (write === undefined || write.by.invokedAt > entry.completedAt) {
-      const when = write === undefined ? "" : " before";
-      report("unwritten", "unsent-value", `which nobody wrote${when}`);
-      if (write === undefined || !likeElle) continue;
-    }
-    const { by, isLast } = write;
-    if (by === entry) {
-      // Elle sees this cycle of one transaction only if the value has another reader.
-      const isCycle = isLast && !expected &&
-        readers.get(version(key, value))!.length > 1;
-      if (likeElle && !isCycle) continue;
-      const text = "which it wrote only after that";
-      report(likeElle ? "G1c" : "internal", "unsent-value", text);
-    } else if (by.status === "fail") {
-      const text = `which operation ${by.index} wrote, and that failed`;
-      report("G1a", "dirty-read", text, by);
-    } else if (!isLast) {
-      const text = `which operation ${by.index} replaced itself`;
-      report("G1b", "dirty-read", text, by);
+    const read = canonical(value);
+    if (expected && canonical(expected.value) === read) continue;
+    const internal = expected && contradiction(expected, rules);
+    const checksSource = value !== null && (!internal || rules.likeElle);
+    const source = checksSource &&
+      wrongSource(entry, version(key, value), !expected, rules);
+    for (const flaw of [internal, source]) {
+      if (!flaw) continue;
+      const [check, kind, why, ...writer] = flaw;
+      const text =
+        `operation ${entry.index} (${entry.node}) read ${read} of key ${name}, ${why}`;
+      const entries = [entry, ...writer];
+      problems[check]?.push(keyProblem(kind, entries, text, key, [value]));
     }
   }
+}
+
+/** Judges a read that differs from the value that its transaction had. */
+function contradiction(
+  { value, isOwn }: Known,
+  { prohibited, likeElle }: ReadRules,
+): Flaw | undefined {
+  // Elle forgets a read of null.
+  const mustRepeat = prohibited.has("non-repeatable-read") &&
+    !(likeElle && value === null);
+  if (!isOwn && !mustRepeat) return undefined;
+  const how = isOwn ? "written" : "read";
+  const why = `after it had ${how} ${canonical(value)} itself`;
+  return ["internal", "wrong-value", why];
+}
+
+/**
+ * Judges the write of a {@linkcode version} that a transaction has read.
+ *
+ * @param isFirst Whether the read is the transaction's first use of the key.
+ */
+function wrongSource(
+  reader: HistoryEntry,
+  read: string,
+  isFirst: boolean,
+  { written, readers, likeElle }: ReadRules,
+): Flaw | undefined {
+  const write = written.get(read);
+  if (!write) return ["unwritten", "unsent-value", "which nobody wrote"];
+  const { by, isLast } = write;
+  if (by.invokedAt > reader.completedAt && !likeElle) {
+    return ["unwritten", "unsent-value", "which nobody wrote before"];
+  }
+  if (by === reader) {
+    const why = "which it wrote only after that";
+    if (!likeElle) return ["internal", "unsent-value", why];
+    // Elle sees this cycle of one transaction only if the value has another reader.
+    const isCycle = isLast && isFirst && readers.get(read)!.length > 1;
+    return isCycle ? ["G1c", "unsent-value", why] : undefined;
+  }
+  const which = `which operation ${by.index}`;
+  if (by.status === "fail") {
+    return ["G1a", "dirty-read", `${which} wrote, and that failed`, by];
+  }
+  if (!isLast) return ["G1b", "dirty-read", `${which} replaced itself`, by];
+  return undefined;
 }
 
 /** Returns the first read and the last write of each key. A transaction without a result has only writes. */
@@ -289,31 +315,27 @@ function finalReads(
   accesses: readonly Access[],
   problems: Problem[],
 ): Map<string, unknown> {
-  const values = new Map<string, { value: unknown; entry: HistoryEntry }>();
-  const differs = new Set<string>();
-  for (const { entry, name, read } of accesses) {
-    if (!entry.final) continue;
-    const first = values.get(name);
+  const firsts = new Map<string, Access>();
+  const agreed = new Map<string, unknown>();
+  for (const access of accesses.filter(({ entry }) => entry.final)) {
+    const { entry, name, read } = access;
+    const first = firsts.get(name);
     if (first === undefined) {
-      values.set(name, { value: read, entry });
-    } else if (canonical(first.value) !== canonical(read)) {
-      differs.add(name);
-      problems.push(
-        problem(
-          "disagreement",
-          [entry, first.entry],
-          `of key ${name}, ${first.entry.node} finally reads ${
-            canonical(first.value)
-          }, but ${entry.node} ${canonical(read)}`,
-          { keys: valuesOf(name), values: [read, first.value] },
-        ),
-      );
+      firsts.set(name, access);
+      agreed.set(name, read);
+      continue;
     }
+    const [is, was] = [canonical(read), canonical(first.read)];
+    if (is === was) continue;
+    agreed.delete(name);
+    const text =
+      `of key ${name}, ${first.entry.node} finally reads ${was}, but ${entry.node} ${is}`;
+    const both = [entry, first.entry];
+    const values = [read, first.read];
+    const key = valueOf(name);
+    problems.push(keyProblem("disagreement", both, text, key, values));
   }
-  return new Map(
-    [...values].filter(([name]) => !differs.has(name))
-      .map(([name, { value }]) => [name, value]),
-  );
+  return agreed;
 }
 
 /** Returns the known order of each key's values. */
@@ -368,14 +390,12 @@ function addSessions(
         );
       if (!hadIt) continue;
       goesBack = true;
-      problems.push(
-        problem(
-          "stale-read",
-          [entry, before.entry],
-          `operation ${entry.index} read ${first} of key ${name} again, after ${entry.node} had ${before.last} in operation ${before.entry.index}`,
-          { keys: valuesOf(name), values: valuesOf(first, before.last) },
-        ),
-      );
+      const text =
+        `operation ${entry.index} read ${first} of key ${name} again, after ${entry.node} had ${before.last} in operation ${before.entry.index}`;
+      const both = [entry, before.entry];
+      const values = valuesOf(first, before.last);
+      const key = valueOf(name);
+      problems.push(keyProblem("stale-read", both, text, key, values));
     }
     if (goesBack) continue;
     for (const [from, to] of changes) order?.add(from, to, undefined);
@@ -478,12 +498,11 @@ function* checkOwnWrites(
       if (own.entry.completedAt >= entry.invokedAt) continue;
       const [is, was] = [canonical(read), canonical(own.written)];
       if (is === was || !versions.get(name)!.reaches(is, was)) continue;
-      yield problem(
-        "stale-read",
-        [entry, own.entry],
-        `operation ${entry.index} read ${is} of key ${name}, after ${entry.node} had confirmed the later ${was} in operation ${own.entry.index}`,
-        { keys: valuesOf(name), values: [read, own.written] },
-      );
+      const text =
+        `operation ${entry.index} read ${is} of key ${name}, after ${entry.node} had confirmed the later ${was} in operation ${own.entry.index}`;
+      const values = [read, own.written];
+      const key = valueOf(name);
+      yield keyProblem("stale-read", [entry, own.entry], text, key, values);
       break;
     }
   }
