@@ -43,7 +43,7 @@ export function checkCounter(
   const sums = possibleSums(adds, incarnations);
   const onlyGrows = adds.every(({ value }) => value as number >= 0);
   const minimum = onlyGrows ? finalMinimum(history, incarnations) : -Infinity;
-  const readBefore = previousReads(history, options);
+  const readsBefore = previousReads(history, options);
   const unknown = adds.filter(({ status }) => status === "info").length;
   const reason = unknown === 0
     ? ""
@@ -68,7 +68,7 @@ export function checkCounter(
       const values = [result, ...expected];
       problems.push(problem(kind, [read, ...others], text, { values }));
     };
-    const last = onlyGrows ? readBefore(read) : undefined;
+    const last = onlyGrows ? readsBefore.get(read) : undefined;
     if (last !== undefined && (result as number) < (last.result as number)) {
       const fact =
         `${read.node} had returned ${last.result} in operation ${last.index}`;
@@ -104,21 +104,14 @@ export function checkCounter(
   }
   const [first, ...others] = finalReads(history);
   if (first === undefined) return noFinalRead("counter");
-  const length = 1 + others.length;
-  return finding(
-    "counter",
-    others.filter(({ result }) => incarnations && result !== first.result).map((
-      read,
-    ) =>
-      problem(
-        "disagreement",
-        [read, first],
-        `${read.node}'s final read returned ${read.result}, but ${first.node}'s ${first.result}`,
-        { values: [read.result, first.result] },
-      )
-    ),
-    plural(length, "final read"),
-  );
+  for (const read of incarnations ? others : []) {
+    if (read.result === first.result) continue;
+    const text =
+      `${read.node}'s final read returned ${read.result}, but ${first.node}'s ${first.result}`;
+    const values = [read.result, first.result];
+    problems.push(problem("disagreement", [read, first], text, { values }));
+  }
+  return finding("counter", problems, plural(1 + others.length, "final read"));
 }
 
 /** Sums of positive and of negative differences. */

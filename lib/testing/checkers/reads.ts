@@ -62,14 +62,11 @@ export function noFinalRead(check: string): Finding[] {
   return [undecided(check, "no final read succeeded", "no-final-read")];
 }
 
-/**
- * Returns a function that finds the last read that the same process had answered
- * before, with `ownWrites`.
- */
+/** With `ownWrites`, maps each read to the last one that the same process had answered before. */
 export function previousReads(
   history: readonly HistoryEntry[],
   options: ReadOptions,
-): (read: HistoryEntry) => HistoryEntry | undefined {
+): ReadonlyMap<HistoryEntry, HistoryEntry | undefined> {
   const incarnations = new Map<string, HistoryEntry[]>();
   const before = new Map<HistoryEntry, HistoryEntry | undefined>();
   for (const read of history) {
@@ -81,7 +78,7 @@ export function previousReads(
     before.set(read, earlier?.findLast((one) => one.completedAt < invokedAt));
     addToGroup(incarnations, key, read);
   }
-  return (read) => before.get(read);
+  return before;
 }
 
 /** Reports a read whose result has the wrong type. */
@@ -90,10 +87,9 @@ export function malformedRead(
   name: string,
   expected: string,
 ): Problem {
-  return problem(
-    "malformed-result",
-    [read],
-    `${name} returned ${canonical(read.result)}, which is not ${expected}`,
-    { values: [read.result] },
-  );
+  const { result } = read;
+  const text = `${name} returned ${
+    canonical(result)
+  }, which is not ${expected}`;
+  return problem("malformed-result", [read], text, { values: [result] });
 }

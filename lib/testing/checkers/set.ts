@@ -1,7 +1,7 @@
 /** The checker for sets. */
 import { canonical } from "../../util/canonical.ts";
+import { groupBy } from "../../util/group_by.ts";
 import { plural } from "../../util/plural.ts";
-import type { FindingKind } from "./facts.ts";
 import {
   finding,
   MAX_LISTED,
@@ -22,7 +22,10 @@ import {
   readsOf,
   refusedAdds,
 } from "./reads.ts";
-import { ShownElementsByNode } from "./shown_elements.ts";
+import { type ShownElements, ShownElementsByNode } from "./shown_elements.ts";
+
+/** The additions that may have happened, by their element as canonical JSON. */
+type Sent = ReadonlyMap<string, readonly HistoryEntry[]>;
 
 /**
  * Checks a grow-only set. A `read` may return only elements that clients have
@@ -37,98 +40,28 @@ export function checkSet(
   options: ReadOptions = {},
 ): Finding[] {
   const adds = addsOf(history);
-  const refused = refusedAdds(history);
-  const triedAt = new Map<string, number>();
-  const times = new Map<string, number>();
-  const added = new Set<string>();
-  for (const { value, status, invokedAt } of adds) {
-    const element = canonical(value);
-    triedAt.set(element, Math.min(invokedAt, triedAt.get(element) ?? Infinity));
-    times.set(element, 1 + (times.get(element) ?? 0));
-    if (status === "ok") added.add(element);
-  }
+  const sent = groupBy(adds, ({ value }) => canonical(value));
+  const ok = adds.filter(({ status }) => status === "ok");
+  const added = new Set(ok.map(({ value }) => canonical(value)));
   if (options.inMemory) removeLost(added, history);
   // With `ownWrites`, a read must include what its process has confirmed before.
   const confirmed = confirmedByProcess(options.ownWrites ? adds : []);
-  const readBefore = previousReads(history, options);
-  const problems: Problem[] = [];
-  const shown = new ShownElementsByNode();
-  /** By node: the completion of its last read, if all elements were sent before. */
-  const soundAt = new Map<string, number>();
-  for (const { read, name } of readsOf(history)) {
-    const { result, final, node, completedAt } = read;
-    if (!Array.isArray(result)) {
-      problems.push(malformedRead(read, name, "a list"));
-      continue;
-    }
-    const report = (
-      kind: FindingKind,
-      fact: string,
-      values: unknown[],
-      ...others: HistoryEntry[]
-    ) => {
-      const text = `${name} ${fact}`;
-      problems.push(problem(kind, [read, ...others], text, { values }));
-    };
-    const { elements: set, added: fresh, removed, previous } = shown.next(read);
-    const repeated = result.length > set.size
-      ? repeatedElement(result.map(canonical), times)
-      : undefined;
-    if (repeated !== undefined) {
-      const fact = `contains ${repeated} more than once`;
-      report("duplicate", fact, valuesOf(repeated));
-    }
-    const isUnsent = (element: string) =>
-      !(triedAt.get(element)! <= completedAt);
-    const isSound = (soundAt.get(node) ?? Infinity) <= completedAt;
-    if ((isSound ? fresh : [...set.keys()]).some(isUnsent)) {
-      soundAt.delete(node);
-      for (const element of new Set(result.map(canonical))) {
-        if (!isUnsent(element)) continue;
-        const refusal = refused.find(({ value }) =>
-          canonical(value) === element
-        );
-        const why = triedAt.has(element)
-          ? "which no client sent before"
-          : refusal === undefined
-          ? "which no client sent"
-          : `which ${refusal.node} had refused with error ${refusal.error}`;
-        const fact = `contains ${element}, ${why}`;
-        report("unsent-value", fact, valuesOf(element));
-      }
-    } else soundAt.set(node, completedAt);
-    const lost = final ? [...added].filter((one) => !set.has(one)) : [];
-    if (lost.length > 0) {
-      const fact = `is missing ${lost.length} of ${
-        plural(added.size, "element")
-      }: ${lost.slice(0, MAX_LISTED).join(", ")}${
-        lost.length > MAX_LISTED ? ", …" : ""
-      }`;
-      report("missing-values", fact, lost.map(valueOf));
-      continue;
-    }
-    const own = confirmed.get(processOf(read))?.find((add) =>
-      add.completedAt < read.invokedAt && !set.has(canonical(add.value))
-    );
-    if (own !== undefined) {
-      const fact = `is missing ${
-        canonical(own.value)
-      }, which ${node} had confirmed in operation ${own.index}`;
-      report("stale-read", fact, [own.value], own);
-      continue;
-    }
-    const before = readBefore(read);
-    if (before === previous && removed.length === 0) continue;
-    const had = before && Array.isArray(before.result) ? before.result : [];
-    const gone = had.map(canonical).find((one) => !set.has(one));
-    if (gone !== undefined) {
-      const fact =
-        `is missing ${gone}, which ${node} had returned in operation ${
-          before!.index
-        }`;
-      report("stale-read", fact, valuesOf(gone), before!);
-    }
-  }
+  const readsBefore = previousReads(history, options);
+  const unsentElements = unsentFinder(sent, refusedAdds(history));
+  const shownByNode = new ShownElementsByNode();
+  const problems = readsOf(history).flatMap(({ read, name }) => {
+    if (!Array.isArray(read.result)) return malformedRead(read, name, "a list");
+    const shown = shownByNode.next(read);
+    const missing = lostElements(read, shown, added) ??
+      missingOwnElement(read, shown, confirmed.get(processOf(read))) ??
+      forgottenElement(read, shown, readsBefore.get(read));
+    // Their texts continue the read's name.
+    return [
+      repeatedElement(read, shown, sent),
+      ...unsentElements(read, shown),
+      missing,
+    ].flatMap((one) => one ? { ...one, text: `${name} ${one.text}` } : []);
+  });
   if (problems.length > 0) return finding("set", problems, "");
   const finals = finalReads(history);
   if (finals.length === 0) return noFinalRead("set");
@@ -136,41 +69,118 @@ export function checkSet(
   return finding("set", options.inMemory ? differences(finals) : [], text);
 }
 
+function elementsOf({ result }: HistoryEntry): string[] {
+  return Array.isArray(result) ? result.map(canonical) : [];
+}
+
 /** Finds an element that occurs more often than clients have sent it. */
 function repeatedElement(
-  elements: readonly string[],
-  times: ReadonlyMap<string, number>,
-): string | undefined {
+  read: HistoryEntry,
+  { elements }: ShownElements,
+  sent: Sent,
+): Problem | undefined {
+  if ((read.result as unknown[]).length === elements.size) return undefined;
   const counts = new Map<string, number>();
-  return elements.find((element) => {
+  const repeated = elementsOf(read).find((element) => {
     const count = 1 + (counts.get(element) ?? 0);
     counts.set(element, count);
-    return count > Math.max(1, times.get(element) ?? 0);
+    return count > (sent.get(element)?.length ?? 1);
   });
+  if (repeated === undefined) return undefined;
+  const text = `contains ${repeated} more than once`;
+  return problem("duplicate", [read], text, { values: valuesOf(repeated) });
+}
+
+/** Returns a function that finds the elements that no client had sent before a read. It must get all reads in turn. */
+function unsentFinder(
+  sent: Sent,
+  refused: readonly HistoryEntry[],
+): (read: HistoryEntry, shown: ShownElements) => Problem[] {
+  /** By node: the completion of its last read, if all elements were sent before. */
+  const soundAt = new Map<string, number>();
+  return (read, { elements, added }) => {
+    const { node, completedAt } = read;
+    const isUnsent = (element: string) =>
+      !sent.get(element)?.some(({ invokedAt }) => invokedAt <= completedAt);
+    const isSound = (soundAt.get(node) ?? Infinity) <= completedAt;
+    if (!(isSound ? added : [...elements]).some(isUnsent)) {
+      soundAt.set(node, completedAt);
+      return [];
+    }
+    soundAt.delete(node);
+    return [...new Set(elementsOf(read))].filter(isUnsent).map((element) => {
+      const refusal = refused.find(({ value }) => canonical(value) === element);
+      const why = sent.has(element)
+        ? "no client sent before"
+        : refusal === undefined
+        ? "no client sent"
+        : `${refusal.node} had refused with error ${refusal.error}`;
+      const text = `contains ${element}, which ${why}`;
+      const values = valuesOf(element);
+      return problem("unsent-value", [read], text, { values });
+    });
+  };
+}
+
+/** Finds the confirmed elements that a final read lacks. */
+function lostElements(
+  read: HistoryEntry,
+  { elements }: ShownElements,
+  added: ReadonlySet<string>,
+): Problem | undefined {
+  const lost = read.final ? [...added].filter((one) => !elements.has(one)) : [];
+  if (lost.length === 0) return undefined;
+  const share = `${lost.length} of ${plural(added.size, "element")}`;
+  const first = lost.slice(0, MAX_LISTED).join(", ");
+  const more = lost.length > MAX_LISTED ? ", …" : "";
+  const text = `is missing ${share}: ${first}${more}`;
+  return problem("missing-values", [read], text, { values: lost.map(valueOf) });
+}
+
+/** Finds an element that a read lacks, although its process had confirmed it. */
+function missingOwnElement(
+  read: HistoryEntry,
+  { elements }: ShownElements,
+  confirmed: readonly HistoryEntry[] = [],
+): Problem | undefined {
+  const own = confirmed.find(({ completedAt, value }) =>
+    completedAt < read.invokedAt && !elements.has(canonical(value))
+  );
+  if (own === undefined) return undefined;
+  const element = canonical(own.value);
+  const text =
+    `is missing ${element}, which ${read.node} had confirmed in operation ${own.index}`;
+  return problem("stale-read", [read, own], text, { values: [own.value] });
+}
+
+/** Finds an element that a read lacks, although its process had returned it. */
+function forgottenElement(
+  read: HistoryEntry,
+  { elements, previous, removed }: ShownElements,
+  before: HistoryEntry | undefined,
+): Problem | undefined {
+  if (!before || before === previous && removed.length === 0) return undefined;
+  const gone = elementsOf(before).find((one) => !elements.has(one));
+  if (gone === undefined) return undefined;
+  const text =
+    `is missing ${gone}, which ${read.node} had returned in operation ${before.index}`;
+  const values = valuesOf(gone);
+  return problem("stale-read", [read, before], text, { values });
 }
 
 /** Compares the final reads with the first one. The first operation of a problem lacks its value. */
 function differences(finals: readonly HistoryEntry[]): Problem[] {
   const lack = (has: HistoryEntry, lacks: HistoryEntry) => {
-    const element = difference(has.result, lacks.result);
+    const others = new Set(elementsOf(lacks));
+    const element = elementsOf(has).find((one) => !others.has(one));
     if (element === undefined) return [];
     const text =
       `${has.node}'s final read contains ${element}, but ${lacks.node}'s doesn't`;
-    return [
-      problem("disagreement", [lacks, has], text, {
-        values: valuesOf(element),
-      }),
-    ];
+    const values = valuesOf(element);
+    return [problem("disagreement", [lacks, has], text, { values })];
   };
-  return finals.flatMap((
-    read,
-  ) => [...lack(read, finals[0]!), ...lack(finals[0]!, read)]);
-}
-
-/** Finds an element of the first set that the second one lacks. */
-function difference(a: unknown, b: unknown): string | undefined {
-  const others = new Set((b as unknown[]).map(canonical));
-  return (a as unknown[]).map(canonical).find((one) => !others.has(one));
+  const first = finals[0]!;
+  return finals.flatMap((read) => [...lack(read, first), ...lack(first, read)]);
 }
 
 /** Removes the elements that no surviving process is known to have received. */
