@@ -1,7 +1,7 @@
 /** The checker for echoes. */
 import { canonical } from "../../util/canonical.ts";
 import { ErrorCode } from "../../util/errors.ts";
-import { finding, problem } from "./finding.ts";
+import { finding, type Problem, problem } from "./finding.ts";
 import type { Finding, HistoryEntry } from "./history.ts";
 
 /** Options of {@linkcode checkEcho}. */
@@ -27,35 +27,23 @@ export function checkEcho(
   f = "echo",
   { refusable = true }: EchoOptions = {},
 ): Finding[] {
-  const echoes = history.filter((entry) =>
-    entry.f === f && entry.status === "ok"
-  );
-  const refused = history.filter((entry) =>
-    !refusable && entry.f === f && entry.status === "fail" &&
-    entry.code !== ErrorCode.malformedRequest
-  );
-  const problems = [
-    ...echoes
-      .filter(({ value, result }) => canonical(value) !== canonical(result))
-      .map((echo) =>
-        problem(
-          "wrong-value",
-          [echo],
-          `operation ${echo.index}: ${canonical(echo.value)} came back as ${
-            canonical(echo.result)
-          }`,
-          { values: [echo.result, echo.value] },
-        )
-      ),
-    ...refused.map((echo) =>
-      problem(
-        "unavailable",
-        [echo],
-        `operation ${echo.index}: ${
-          canonical(echo.value)
-        } was refused with error ${echo.error}`,
-      )
-    ),
-  ];
+  const all = history.filter((entry) => entry.f === f);
+  const echoes = all.filter(({ status }) => status === "ok");
+  const problems: Problem[] = [];
+  for (const echo of echoes) {
+    const { index, value, result } = echo;
+    const [sent, got] = [canonical(value), canonical(result)];
+    if (sent === got) continue;
+    const text = `operation ${index}: ${sent} came back as ${got}`;
+    const values = [result, value];
+    problems.push(problem("wrong-value", [echo], text, { values }));
+  }
+  for (const echo of refusable ? [] : all) {
+    const { index, value, status, code, error } = echo;
+    if (status !== "fail" || code === ErrorCode.malformedRequest) continue;
+    const sent = canonical(value);
+    const text = `operation ${index}: ${sent} was refused with error ${error}`;
+    problems.push(problem("unavailable", [echo], text));
+  }
   return finding("echo", problems, `${echoes.length} echoes`);
 }

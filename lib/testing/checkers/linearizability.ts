@@ -45,20 +45,6 @@ export interface SequentialModel<State> {
   looks?(entry: HistoryEntry): boolean;
 }
 
-function constrainsState<State>(
-  model: SequentialModel<State>,
-  entry: HistoryEntry,
-): boolean {
-  return model.tells?.(entry) ?? model.constrainsState?.(entry) ?? false;
-}
-
-function isReadOnly<State>(
-  model: SequentialModel<State>,
-  entry: HistoryEntry,
-): boolean {
-  return model.looks?.(entry) ?? model.isReadOnly?.(entry) ?? false;
-}
-
 /** The result of a search. */
 export interface LinearizabilityResult {
   /** "unknown" if the search reached its limit. */
@@ -118,7 +104,8 @@ export function isLinearizable<State>(
   maxSteps = 1_000_000,
 ): LinearizabilityResult {
   const relevant = history.filter((entry) =>
-    entry.status !== "fail" || constrainsState(model, entry)
+    entry.status !== "fail" ||
+    (model.tells?.(entry) ?? model.constrainsState?.(entry))
   );
   let steps = 0;
   for (let attempt = 0;; attempt++) {
@@ -222,7 +209,8 @@ function choiceAt<State>(
   }
   // If a read-only operation is possible now, it is the best choice.
   const look = candidates.find(({ entry }) =>
-    isReadOnly(model, entry) && model.step(state, entry) !== undefined
+    (model.looks?.(entry) ?? model.isReadOnly?.(entry)) &&
+    model.step(state, entry) !== undefined
   );
   candidates = look ? [look] : candidates.sort(order);
   const first = moment && moment.time < Infinity ? moment.entry : undefined;

@@ -15,11 +15,9 @@ export function checkUniqueIds(history: readonly HistoryEntry[]): Finding[] {
     const { status, result, index } = entry;
     if (status !== "ok") continue;
     if (result === undefined || result === null) {
-      problems.push(
-        problem("malformed-result", [entry], `operation ${index} got no id`, {
-          values: [null],
-        }),
-      );
+      const text = `operation ${index} got no id`;
+      const values = [null];
+      problems.push(problem("malformed-result", [entry], text, { values }));
       continue;
     }
     const id = canonical(result);
@@ -31,14 +29,8 @@ export function checkUniqueIds(history: readonly HistoryEntry[]): Finding[] {
     const both = owner.completedAt > entry.completedAt
       ? [owner, entry]
       : [entry, owner];
-    problems.push(
-      problem(
-        "duplicate",
-        both,
-        `operations ${owner.index} and ${index} both got ${id}`,
-        { values: [result] },
-      ),
-    );
+    const text = `operations ${owner.index} and ${index} both got ${id}`;
+    problems.push(problem("duplicate", both, text, { values: [result] }));
   }
   return finding("unique-ids", problems, `${owners.size} ids`);
 }
