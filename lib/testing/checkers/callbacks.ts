@@ -46,21 +46,31 @@ interface Count {
 }
 
 /**
- * Checks each node's replies and counts, and names its first mistake.
+ * Checks each node's replies and counts, and names its first mistake. The findings of {@linkcode checkProof} follow.
  *
  * @param seen The RPCs that reached their target, by the index of their operation.
  */
 export function checkCallbacks(
   history: readonly HistoryEntry[],
   seen: ReadonlyMap<unknown, SeenRpc>,
+  nodeIds: readonly string[],
 ): Finding[] {
+  const counts: Count[] = [];
   const byNode = groupBy(history, ({ node }) => node);
-  const problems = [...byNode.values()].flatMap((own) =>
-    failedRequest(own) ??
-      wrongRpc(own.filter(({ f }) => f === "fire"), seen) ??
-      wrongCount(own, rpcsOf(own, seen)) ?? []
-  );
-  return finding("callbacks", problems, `${seen.size} RPCs`);
+  const problems = [...byNode.values()].flatMap((own) => {
+    const fires = own.filter(({ f }) => f === "fire");
+    const rpcs = fires.filter(({ index }) => seen.has(index))
+      .map((fire) => ({ ...seen.get(fire.index)!, fire }));
+    const ownCounts = own.filter(({ status }) => status === "ok")
+      .map((entry) => bound(entry, rpcs));
+    for (const count of ownCounts) counts.push(count);
+    return failedRequest(own) ?? wrongRpc(fires, seen) ??
+      wrongCount(ownCounts, rpcs) ?? [];
+  });
+  return [
+    ...finding("callbacks", problems, `${seen.size} RPCs`),
+    ...checkProof(counts, nodeIds),
+  ];
 }
 
 /**
@@ -68,18 +78,12 @@ export function checkCallbacks(
  * gave a count after the last deadline. Each other case that the run lacks gets a
  * passed finding of the kind "unchecked".
  */
-export function checkProof(
-  history: readonly HistoryEntry[],
-  seen: ReadonlyMap<unknown, SeenRpc>,
-  nodeIds: readonly string[],
-): Finding[] {
+function checkProof(counts: Count[], nodeIds: readonly string[]): Finding[] {
   const check = "proof";
-  const counts = nodeIds.map((node) => {
-    const own = history.filter((entry) => entry.node === node);
-    return countsOf(own, rpcsOf(own, seen));
-  });
-  const unproven = nodeIds.find((_, i) =>
-    !counts[i]!.some(({ entry, expired }) => entry.final && expired.length > 0)
+  const unproven = nodeIds.find((node) =>
+    !counts.some(({ entry, expired }) =>
+      entry.node === node && entry.final && expired.length > 0
+    )
   );
   if (unproven !== undefined) {
     return [undecided(
@@ -87,10 +91,8 @@ export function checkProof(
       `${unproven} lost no RPC, so its reaper was not tested. It needs more requests: raise --time-limit, --rate or --concurrency`,
     )];
   }
-  const all = counts.flat();
-  return Object.entries(CASES).filter(([, shows]) => !all.some(shows)).map((
-    [text],
-  ) => ({ check, outcome: "pass", kind: "unchecked", text }));
+  return Object.entries(CASES).filter(([, shows]) => !counts.some(shows))
+    .map(([text]) => ({ check, outcome: "pass", kind: "unchecked", text }));
 }
 
 /** The cases that a short run may lack, and the counts that show them. */
@@ -117,26 +119,6 @@ function showsRemovalByReply(count: Count): boolean {
     );
 }
 
-function rpcsOf(
-  entries: readonly HistoryEntry[],
-  seen: ReadonlyMap<unknown, SeenRpc>,
-): Rpc[] {
-  return entries.flatMap((fire) =>
-    fire.f === "fire" && seen.has(fire.index)
-      ? { ...seen.get(fire.index)!, fire }
-      : []
-  );
-}
-
-function countsOf(
-  entries: readonly HistoryEntry[],
-  rpcs: readonly Rpc[],
-): Count[] {
-  return entries.filter(({ status }) => status === "ok").map((entry) =>
-    bound(entry, rpcs)
-  );
-}
-
 /** Finds a request that got no reply, or an error. A node with a full table may refuse another RPC. */
 function failedRequest(entries: readonly HistoryEntry[]): Problem | undefined {
   const failed = entries.find(({ f, unanswered, code }) =>
@@ -146,13 +128,10 @@ function failedRequest(entries: readonly HistoryEntry[]): Problem | undefined {
   if (failed === undefined) return undefined;
   const { node, index, request, unanswered, error } = failed;
   const name = `"${request!.type}" in operation ${index}`;
-  return unanswered
-    ? problem("no-progress", [failed], `${node} did not answer ${name} in time`)
-    : problem(
-      "unavailable",
-      [failed],
-      `${node} answered ${name} with error ${error}`,
-    );
+  const text = unanswered
+    ? `${node} did not answer ${name} in time`
+    : `${node} answered ${name} with error ${error}`;
+  return problem(unanswered ? "no-progress" : "unavailable", [failed], text);
 }
 
 /** Finds an RPC that was not sent, or that can't be answered. */
@@ -164,18 +143,14 @@ function wrongRpc(
   for (const fire of fires.filter(({ status }) => status === "ok")) {
     const rpc = seen.get(fire.index);
     if (rpc === undefined) {
-      return problem(
-        "missing-values",
-        [fire],
-        `${fire.node} acknowledged send_fire_forget, but never sent the payload to its target`,
-      );
+      const text =
+        `${fire.node} acknowledged send_fire_forget, but never sent the payload to its target`;
+      return problem("missing-values", [fire], text);
     }
     if (ids.has(rpc.msgId)) {
-      return problem(
-        "wrong-value",
-        [fire],
-        `${fire.node} sent an RPC without a msg_id of its own, so no reply can find its callback`,
-      );
+      const text =
+        `${fire.node} sent an RPC without a msg_id of its own, so no reply can find its callback`;
+      return problem("wrong-value", [fire], text);
     }
     ids.add(rpc.msgId);
   }
@@ -210,10 +185,9 @@ function bound(entry: HistoryEntry, rpcs: readonly Rpc[]): Count {
 }
 
 function wrongCount(
-  entries: readonly HistoryEntry[],
+  counts: readonly Count[],
   rpcs: readonly Rpc[],
 ): Problem | undefined {
-  const counts = countsOf(entries, rpcs);
   const first = counts.find((one) => isTooLow(one) || one.count > one.possible);
   if (first === undefined) return undefined;
   return isTooLow(first)

@@ -17,7 +17,11 @@ const entry = (
 /** Checks one RPC that is sent at 0 ms, and a count at another time. */
 function check(repliedAt: number[], atMs: number, count: number) {
   const history = [entry(0, "fire", 0, 1), entry(1, "pending", atMs, count)];
-  return checkCallbacks(history, new Map([[0, { msgId: 1, repliedAt }]]))[0]!;
+  return checkCallbacks(
+    history,
+    new Map([[0, { msgId: 1, repliedAt }]]),
+    [],
+  )[0]!;
 }
 
 Deno.test("callbacks: a lost RPC counts until 2 s, may count until 3 s, and then doesn't", () => {
@@ -57,7 +61,11 @@ Deno.test("callbacks: a lost RPC is blamed only if an answered one can't explain
   }]]);
   const blamed = (...counts: HistoryEntry[]) => {
     const fires = [entry(0, "fire", 0, 1), entry(1, "fire", 10, 2)];
-    const { outcome, keys } = checkCallbacks([...fires, ...counts], seen)[0]!;
+    const { outcome, keys } = checkCallbacks(
+      [...fires, ...counts],
+      seen,
+      [],
+    )[0]!;
     assertEquals(outcome, "fail");
     return keys;
   };

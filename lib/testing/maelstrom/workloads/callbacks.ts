@@ -1,7 +1,6 @@
 /** The workload `callbacks`: the exercise of the callback reaper. It is Gyre's own, not Maelstrom's. */
 import {
   checkCallbacks,
-  checkProof,
   GONE_MS,
   type SeenRpc,
 } from "../../checkers/callbacks.ts";
@@ -216,10 +215,7 @@ export function callbacksTest(
         }
       },
     },
-    check: (history) => [
-      ...checkCallbacks(history, rpcs),
-      ...checkProof(history, rpcs, nodeIds),
-    ],
+    check: (history) => checkCallbacks(history, rpcs, nodeIds),
     // An RPC that has not reached its target may still come, and counts may include it.
     isProvisional: ({ kind }, history) =>
       kind !== "unavailable" && kind !== "no-progress" &&
