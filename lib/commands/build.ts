@@ -79,7 +79,7 @@ export async function build(
   const buildFor = async (target: Target, reason = ""): Promise<string> => {
     let command = "";
     const path = await keepProgram(async (output) => {
-      command = await compiler.build(source, target, output, isProbed);
+      command = await compiler.build({ source, target, output, isProbed });
     });
     note(`Built ${source.typed} with ${command}${reason}.`);
     return path;

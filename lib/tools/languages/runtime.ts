@@ -116,6 +116,15 @@ export const HOLD_IMPORT = {
   printStack: -2,
 } as const;
 
+export interface BuildOrder {
+  source: Source;
+  target: Target;
+  /** The path to which the program is written. */
+  output: string;
+  /** Whether to add the runtime's probe. */
+  isProbed: boolean;
+}
+
 export interface Compiler {
   /** Matches the names of source files. */
   files: RegExp;
@@ -128,18 +137,10 @@ export interface Compiler {
   /** Whether only the target "debug" has the lines and the callers of a lock. */
   needsDebugForLines?: boolean;
   /**
-   * Writes a program to `output`.
-   *
-   * @param isProbed Whether to add the runtime's probe.
-   * @returns The command that has built it, for people.
+   * @returns The command that has built the program, for people.
    * @throws {BuildFailure | UsageError}
    */
-  build(
-    source: Source,
-    target: Target,
-    output: string,
-    isProbed: boolean,
-  ): Promise<string>;
+  build(order: BuildOrder): Promise<string>;
 }
 
 export interface Scripts {

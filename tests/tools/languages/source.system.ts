@@ -324,7 +324,12 @@ Deno.test("source: a debug build keeps rustflags that are a string", async () =>
     "src/main.rs": `#[cfg(own)] ${rustExit("a")}`,
   });
   const source = sourceAt(project.folder)!;
-  await source.compiler.build(source, "debug", `${project.folder}/a`, false);
+  await source.compiler.build({
+    source,
+    target: "debug",
+    output: `${project.folder}/a`,
+    isProbed: false,
+  });
 });
 
 for (const runner of ["tsx@4.20.6", "ts-node@10.9.2"]) {

@@ -73,7 +73,12 @@ func main() {
   const bin = `${project.dir}/node`;
   const source = sourceOf(go, { dir: `${project.dir}/${app}` });
   await outcome(["go", "mod", "vendor"], { cwd: source.folder });
-  await go.compiler!.build(source, "plain", bin, true);
+  await go.compiler!.build({
+    source,
+    target: "plain",
+    output: bin,
+    isProbed: true,
+  });
   const sites = await sitesOf(withProbe(go, project.dir, bin));
   assertEquals(described(go, sites.filter(({ line }) => line! > 6)), [
     `7 ${name} Node.RPC`,
@@ -146,7 +151,12 @@ Deno.test("Rust's probe names crates, tasks, and the table of maelstrom-node", a
       tokio.path = "../../../../${dirname(tokio)}"`,
   });
   const [bin, source] = [`${project.dir}/node`, sourceOf(rust, project)];
-  await rust.compiler!.build(source, "plain", bin, true);
+  await rust.compiler!.build({
+    source,
+    target: "plain",
+    output: bin,
+    isProbed: true,
+  });
   const sites = await sitesOf(withProbe(rust, project.dir, bin, { source }));
   assertEquals(described(rust, sites), [
     "3 maelstrom-node Runtime::call",
@@ -165,7 +175,12 @@ Deno.test("Rust's probe names crates, tasks, and the table of maelstrom-node", a
     "#[global_allocator] static OWN: std::alloc::System = std::alloc::System; fn main() {}",
   );
   match(
-    await rust.compiler!.build(source, "plain", bin, true),
+    await rust.compiler!.build({
+      source,
+      target: "plain",
+      output: bin,
+      isProbed: true,
+    }),
     /without a probe \(adding it failed: .*global_allocator/,
   );
   // The wrapper for Node.js leaves a compiled program of that name alone.

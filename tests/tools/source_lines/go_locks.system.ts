@@ -19,7 +19,12 @@ const ignore = byForm(true, false);
 async function built(project: Project, target: Target): Promise<string> {
   const { folder } = project;
   const source = { compiler, typed: ".", folder, file: undefined };
-  await compiler.build(source, target, `${folder}/node`, false);
+  await compiler.build({
+    source,
+    target,
+    output: `${folder}/node`,
+    isProbed: false,
+  });
   return `${folder}/node`;
 }
 

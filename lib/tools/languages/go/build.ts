@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join, resolve, sep } from "node:path";
 import { EMBEDDED } from "../../../util/embedded.ts";
-import type { Compiler, Source, Target } from "../runtime.ts";
+import type { BuildOrder, Compiler, Source, Target } from "../runtime.ts";
 import {
   BuildFailure,
   InterruptedBuild,
@@ -37,6 +37,19 @@ const SETTINGS = [
 
 type Settings = Record<typeof SETTINGS[number], string>;
 
+/** An order, and what all attempts to build it share. */
+interface Job extends BuildOrder {
+  settings: Settings;
+  /** The variables for this system, and those for the program's. */
+  host: Record<string, string>;
+  env: Record<string, string>;
+  /** The result of {@linkcode inputsOf}. */
+  choices: readonly string[][];
+  /** The GOROOT to build with, and the new texts of its files. */
+  root: string;
+  library: ReadonlyMap<string, string>;
+}
+
 export const compiler: Compiler = {
   files: /\.go$/,
   main: /^\uFEFF?package main\b[^]*^func\s+main\s*\(/m,
@@ -46,21 +59,14 @@ export const compiler: Compiler = {
 };
 
 /** A program that doesn't build with the probe goes without. */
-async function build(
-  source: Source,
-  target: Target,
-  output: string,
-  isProbed: boolean,
-): Promise<string> {
-  const command = await buildTarget(source, target, output, isProbed).catch(
-    async (error) => {
-      if (!isProbed || !(error instanceof BuildFailure)) throw error;
-      const plain = await buildTarget(source, target, output, false);
-      return `${plain} but without a probe (adding it failed: ${
-        reasonOf(error)
-      })`;
-    },
-  );
+async function build(order: BuildOrder): Promise<string> {
+  const command = await buildTarget(order).catch(async (error) => {
+    if (!order.isProbed || !(error instanceof BuildFailure)) throw error;
+    const plain = await buildTarget({ ...order, isProbed: false });
+    const reason = reasonOf(error);
+    return `${plain} but without a probe (adding it failed: ${reason})`;
+  });
+  const { target, output } = order;
   const missing = target.startsWith("wasm") && missingFunction(output);
   if (!missing) return command;
   throw new BuildFailure(
@@ -74,12 +80,42 @@ function reasonOf({ output }: BuildFailure): string | undefined {
 }
 
 /** The target "race" falls back to "plain", and "wasm-with-switches" to "wasm". An observed one may only count lines. */
-async function buildTarget(
-  source: Source,
-  target: Target,
-  output: string,
-  isProbed: boolean,
-): Promise<string> {
+async function buildTarget(order: BuildOrder): Promise<string> {
+  const { target } = order;
+  const job = await prepare(order);
+  const attempt = (hasExtras: boolean) =>
+    withFirstThatBuilds(job.choices, (one) => compile(job, one, hasExtras));
+  try {
+    await attempt(true);
+    return commandText(target);
+  } catch (error) {
+    const mayFallBack = /race|switches|observed/.test(target);
+    if (!mayFallBack || !(error instanceof BuildFailure)) throw error;
+    await attempt(false);
+    return commandText(target, error);
+  }
+}
+
+/** @param failure The reason for a build without the target's extras. */
+function commandText(target: Target, failure?: BuildFailure): string {
+  const command = target.startsWith("wasm") ? WASM_COMMAND : "go build";
+  const reason = failure && reasonOf(failure);
+  switch (target) {
+    case "debug":
+      return `${command} without optimization`;
+    case "race":
+      return command + (failure ? `, as -race failed (${reason})` : " -race");
+    case "wasm-with-switches":
+      return failure
+        ? `${command} but without switches at locks (adding them failed: ${reason})`
+        : `${command} and switches at locks`;
+    default:
+      return command;
+  }
+}
+
+async function prepare(order: BuildOrder): Promise<Job> {
+  const { source, target } = order;
   const isWasm = target.startsWith("wasm");
   const settings: Settings = JSON.parse(
     await runTool(source, ["go", "env", "-json", ...SETTINGS]),
@@ -95,88 +131,62 @@ async function buildTarget(
     ? replaceableRoot(settings.GOROOT, settings.GOMODCACHE)
     : settings.GOROOT;
   const library = isWasm ? libraryFiles(root) : new Map<string, string>();
+  return { ...order, settings, host, env, choices, root, library };
+}
+
+/** @param hasExtras Whether to add the target's race detector, or its code at locks. */
+async function compile(
+  job: Job,
+  inputs: readonly string[],
+  hasExtras: boolean,
+): Promise<void> {
+  const { source, target, output, isProbed, settings, root } = job;
+  const isList = inputs[0]!.endsWith(".go");
+  const probe = `${isList ? dirname(inputs[0]!) : inputs[0]}/gyre_probe.go`;
+  const files = await changedFiles(job, inputs, hasExtras);
+  if (isProbed) files.set(resolve(source.folder, probe), probeSource(settings));
   // A change of toolchain would reset GOROOT.
   const linked = root !== settings.GOROOT &&
     { GOROOT: root, GOTOOLCHAIN: "local" };
-  const compile = (kind?: Target) =>
-    withFirstThatBuilds(choices, async (inputs) => {
-      const isList = inputs[0]!.endsWith(".go");
-      const folder = isList ? dirname(inputs[0]!) : inputs[0]!;
-      const probe = `${folder}/gyre_probe.go`;
-      const files: Map<string, string> = kind === "wasm-with-switches"
-        // With the same library as the build, Go compiles that only once.
-        ? await withOverlay(
-          library,
-          (flags) =>
-            filesWithSwitches(source, [...flags, ...inputs], {
-              host,
-              target: env,
-            }),
-        )
-        : target.endsWith("observed")
-        ? await filesWithCounters(source, inputs, env)
-        : new Map<string, string>();
-      if (
-        kind?.endsWith("observed") &&
-        [...files.values()].some((text) => LOCK.test(text))
-      ) {
-        const changed: Map<string, string> = await withOverlay(
-          new Map([...files, ...library]),
-          (flags) =>
-            filesWithHeldLocks(source, [...flags, ...inputs], {
-              host,
-              target: env,
-            }),
-        );
-        for (const [path, text] of changed) files.set(path, text);
-      }
-      if (isProbed) {
-        files.set(
-          resolve(source.folder, probe),
-          probeSource(librariesOf(settings)),
-        );
-      }
-      // A build that is killed leaves its temporary files, so they go where Gyre removes them.
-      await withOverlay(
-        new Map([...files, ...library]),
-        (overlay) =>
-          runTool(source, [
-            linked ? join(root, "bin", "go") : "go",
-            "build",
-            ...kind === "race" ? ["-race"] : [],
-            ...target === "debug" ? DEBUG_FLAGS : [],
-            ...overlay,
-            // The probe tells libraries by their paths.
-            ...isProbed ? ["-trimpath=false"] : [],
-            // The state of the repository would change the program, and so its runs.
-            ...["-buildvcs=false", "-o", output, ...inputs],
-            ...isProbed && isList ? [probe] : [],
-          ], { ...env, ...linked, GOTMPDIR: dirname(output) }),
-      );
-    });
-  const command = isWasm ? WASM_COMMAND : "go build";
-  if (target.endsWith("observed")) {
-    await compile(target).catch((error) => {
-      if (!(error instanceof BuildFailure)) throw error;
-      return compile();
-    });
-    return command;
-  }
-  if (target !== "race" && target !== "wasm-with-switches") {
-    await compile();
-    return target === "debug" ? `${command} without optimization` : command;
-  }
-  try {
-    await compile(target);
-    return `${command} ${isWasm ? "and switches at locks" : "-race"}`;
-  } catch (error) {
-    if (!(error instanceof BuildFailure)) throw error;
-    await compile();
-    const reason = reasonOf(error);
-    return isWasm
-      ? `${command} but without switches at locks (adding them failed: ${reason})`
-      : `${command}, as -race failed (${reason})`;
-  }
+  // A build that is killed leaves its temporary files, so they go where Gyre removes them.
+  const env = { ...job.env, ...linked, GOTMPDIR: dirname(output) };
+  await withOverlay(
+    new Map([...files, ...job.library]),
+    (overlay) =>
+      runTool(source, [
+        linked ? join(root, "bin", "go") : "go",
+        "build",
+        ...target === "race" && hasExtras ? ["-race"] : [],
+        ...target === "debug" ? DEBUG_FLAGS : [],
+        ...overlay,
+        // The probe tells libraries by their paths.
+        ...isProbed ? ["-trimpath=false"] : [],
+        // The state of the repository would change the program, and so its runs.
+        ...["-buildvcs=false", "-o", output, ...inputs],
+        ...isProbed && isList ? [probe] : [],
+      ], env),
+  );
+}
+
+/** Returns the new texts of the user's files, with line counters and code at locks. */
+async function changedFiles(
+  { source, target, host, env, library }: Job,
+  inputs: readonly string[],
+  hasExtras: boolean,
+): Promise<Map<string, string>> {
+  const counted = target.endsWith("observed")
+    ? await filesWithCounters(source, inputs, env)
+    : new Map<string, string>();
+  const addsSwitches = target === "wasm-with-switches";
+  const recordsLocks = [...counted.values()].some((text) => LOCK.test(text));
+  if (!hasExtras || !addsSwitches && !recordsLocks) return counted;
+  const rewrite = addsSwitches ? filesWithSwitches : filesWithHeldLocks;
+  // With the same library as the build, Go compiles that only once.
+  const rewritten = await withOverlay(
+    new Map([...counted, ...library]),
+    (flags) => rewrite(source, [...flags, ...inputs], { host, target: env }),
+  );
+  return new Map([...counted, ...rewritten]);
 }
 
 /** Go refuses to build a module below a `go.work` that doesn't list it. */
@@ -197,8 +207,8 @@ function librariesOf({ GOMODCACHE, GOMOD, GOWORK }: Settings): string[] {
     .map((folder) => join(folder, sep).replaceAll(sep, "/"));
 }
 
-function probeSource(libraries: readonly string[]): string {
-  const list = libraries.map((folder) => JSON.stringify(folder)).join();
+function probeSource(settings: Settings): string {
+  const list = librariesOf(settings).map((one) => JSON.stringify(one)).join();
   return EMBEDDED["go/probe/probe.go"].replace("/* LIBRARIES */", () => list);
 }
 

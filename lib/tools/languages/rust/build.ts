@@ -4,7 +4,7 @@ import { basename, dirname, join, sep } from "node:path";
 import process from "node:process";
 import { workFolder } from "../shared/cache.ts";
 import { ancestorsOf, hasAny } from "../shared/folders.ts";
-import type { Compiler, Source, Target } from "../runtime.ts";
+import type { BuildOrder, Compiler, Source } from "../runtime.ts";
 import { BuildFailure, onlyProgram, runTool } from "../shared/toolchain.ts";
 import { type Addition, observerAddition, probeAddition } from "./additions.ts";
 
@@ -61,27 +61,18 @@ export const compiler: Compiler = {
 };
 
 /** A program that can't be built with the probe, such as one with its own allocator, is built without. */
-async function build(
-  source: Source,
-  target: Target,
-  output: string,
-  isProbed: boolean,
-): Promise<string> {
+async function build(order: BuildOrder): Promise<string> {
+  const { source, target, isProbed } = order;
   const compile = isInProject(source.folder) ? buildProject : buildFile;
   if (target === "observed") {
-    return await compile(
-      source,
-      output,
-      target,
-      await observerAddition(source),
-    );
+    return await compile(order, await observerAddition(source));
   }
-  if (!isProbed) return await compile(source, output, target);
+  if (!isProbed) return await compile(order);
   try {
-    return await compile(source, output, target, await probeAddition(source));
+    return await compile(order, await probeAddition(source));
   } catch (error) {
     if (!(error instanceof BuildFailure)) throw error;
-    const command = await compile(source, output, target, { flags: [] });
+    const command = await compile(order, { flags: [] });
     const [, reason = error.output] = /^error.*?: (.*)/m.exec(error.output) ??
       [];
     return `${command} but without a probe (adding it failed: ${reason})`;
@@ -90,9 +81,7 @@ async function build(
 
 /** A program with an addition also gets debug information. */
 async function buildFile(
-  source: Source,
-  output: string,
-  target: Target,
+  { source, target, output }: BuildOrder,
   addition?: Addition,
 ): Promise<string> {
   const level = target === "debug" ? "-g" : "-O";
@@ -111,9 +100,7 @@ async function buildFile(
 }
 
 async function buildProject(
-  source: Source,
-  output: string,
-  target: Target,
+  { source, target, output }: BuildOrder,
   addition?: Addition,
 ): Promise<string> {
   const metadata: Metadata = JSON.parse(
