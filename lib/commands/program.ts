@@ -3,7 +3,10 @@ import { existsSync, realpathSync } from "node:fs";
 import { delimiter, isAbsolute, relative, resolve, sep } from "node:path";
 import process from "node:process";
 import { findProgram, withExtension } from "../tools/process/find_program.ts";
-import { interpreted } from "../tools/process/interpreters.ts";
+import {
+  interpreted,
+  type InterpretedScript,
+} from "../tools/process/interpreters.ts";
 import {
   commandOf,
   problemWithProgram,
@@ -22,6 +25,7 @@ import type {
 import { all } from "../tools/languages/runtimes.ts";
 import { hasAny, isInside } from "../tools/languages/shared/folders.ts";
 import {
+  notInPath,
   ProgramError,
   shownPath,
 } from "../tools/languages/shared/toolchain.ts";
@@ -43,6 +47,14 @@ export interface Program extends NodeCommand, Caveats {
   warning?: string;
   /** A sentence that continues the warning with what Maelstrom would need. */
   forMaelstrom?: string | undefined;
+}
+
+/** The value of `--bin`, its real path, and the user's arguments and variables. */
+interface Invocation {
+  bin: string;
+  path: string;
+  args: readonly string[];
+  given: Variables | undefined;
 }
 
 /** @throws {UsageError} `bin` is not source, and can't be started either. */
@@ -99,74 +111,91 @@ function commandFor(
   // the files next to its real location.
   const named = withExtension(resolve(bin));
   const path = existsSync(named) ? realpathSync(named) : named;
-  const project = all("projects").find((one) =>
-    one.commandOf && hasAny(path, one.manifests)
-  );
-  if (project) {
-    const { file, ...built } = project.commandOf!(path);
-    const found = isAbsolute(built.bin) ? built.bin : findProgram(built.bin);
-    if (found === undefined) throw notInPath(bin, built.bin);
-    return { bin: found, args: [...built.args, ...args], ...starting(file) };
-  }
+  const file = { bin, path, args, given };
+  const ofProject = projectCommand(file);
+  if (ofProject) return ofProject;
   const shown = isInside(".", path) ? `.${sep}${relative(".", path)}` : path;
   const problem = problemWithProgram(shown);
   const built = problem && executableFor(path);
   if (built) return { bin: built, args, ...starting(built) };
   const script = interpreted(path, given);
+  if (script) {
+    return withImportRoot(file, script) ?? scriptCommand(file, script);
+  }
+  if (problem) throw unstartable(bin, problem);
+  return withImportRoot(file) ??
+    { ...commandOf(path, args), ...staleness(path) };
+}
+
+/** Returns the command for the build of a project, if the path is a project's folder. */
+function projectCommand({ bin, path, args }: Invocation): Program | undefined {
+  const project = all("projects").find((one) =>
+    one.commandOf && hasAny(path, one.manifests)
+  );
+  if (!project) return undefined;
+  const { file, ...built } = project.commandOf!(path);
+  const found = isAbsolute(built.bin) ? built.bin : findProgram(built.bin);
+  if (found === undefined) throw notInPath(bin, built.bin);
+  return { bin: found, args: [...built.args, ...args], ...starting(file) };
+}
+
+/** Returns the command for a script that finds its imports only with further settings. */
+function withImportRoot(
+  { bin, path, args, given }: Invocation,
+  script?: InterpretedScript,
+): Program | undefined {
   const root = all("scripts").find(({ files }) => files.test(path))
     ?.importRootOf?.(
       path,
       { ...process.env, ...given },
       script?.args.length === 1 ? script.bin : undefined,
     );
-  if (root && (script?.bin || !problem && !root.args)) {
-    const start = script
-      ? {
-        bin: script.bin!,
-        args: [...script.args.slice(0, -1), ...root.args ?? [path], ...args],
-      }
-      : commandOf(path, args);
-    const settings = [
-      ...Object.entries(root.env).map((pair) => pair.join("=")),
-      ...root.args ?? [],
-    ];
-    return {
-      ...start,
-      env: root.env,
-      warning: `starting ${bin} with ${
-        settings.join(" ")
-      }, so that it finds its imports`,
-      forMaelstrom: "Maelstrom needs that, too",
-    };
-  }
-  if (!problem && !script) {
-    return { ...commandOf(path, args), ...staleness(path) };
-  }
-  if (script) {
-    const { interpreter, forMaelstrom, env, substitute, defaultArgs = [] } =
-      script;
-    if (script.bin === undefined) throw notInPath(bin, interpreter);
-    return {
-      bin: script.bin,
-      args: [...script.args, ...args.length > 0 ? args : defaultArgs],
-      env: env && { ...env, ...given },
-      substitute,
-      ...forMaelstrom &&
-        {
-          warning: `starting ${bin} with ${interpreter}`,
-          forMaelstrom: `Maelstrom needs more: ${forMaelstrom}`,
-        },
-      ...staleness(path, [interpreter, ...script.args.slice(0, -1)]),
-    };
-  }
+  // The root's arguments are for an interpreter, which must be installed.
+  if (!root || (script ? !script.bin : root.args)) return undefined;
+  const start = script
+    ? {
+      bin: script.bin!,
+      args: [...script.args.slice(0, -1), ...root.args ?? [path], ...args],
+    }
+    : commandOf(path, args);
+  const variables = Object.entries(root.env).map((pair) => pair.join("="));
+  const settings = [...variables, ...root.args ?? []].join(" ");
+  return {
+    ...start,
+    env: root.env,
+    warning: `starting ${bin} with ${settings}, so that it finds its imports`,
+    forMaelstrom: "Maelstrom needs that, too",
+  };
+}
+
+function scriptCommand(
+  { bin, path, args, given }: Invocation,
+  script: InterpretedScript,
+): Program {
+  const { interpreter, forMaelstrom, env, substitute, defaultArgs = [] } =
+    script;
+  if (script.bin === undefined) throw notInPath(bin, interpreter);
+  return {
+    bin: script.bin,
+    args: [...script.args, ...args.length > 0 ? args : defaultArgs],
+    env: env && { ...env, ...given },
+    substitute,
+    ...forMaelstrom && {
+      warning: `starting ${bin} with ${interpreter}`,
+      forMaelstrom: `Maelstrom needs more: ${forMaelstrom}`,
+    },
+    ...staleness(path, [interpreter, ...script.args.slice(0, -1)]),
+  };
+}
+
+/** Adds advice if `bin` is a command, such as "python3 node.py". */
+function unstartable(bin: string, problem: string): ProgramError {
   const [, program, file = "SCRIPT"] = /^(\w[\w.-]*)(?: +(?:\.\/)?(\S+))?$/
     .exec(bin) ?? [];
-  if (program !== undefined && findProgram(program) !== undefined) {
-    throw new ProgramError(
-      `${problem}. To test a script, name it instead of ${program}: --bin ./${file}`,
-    );
-  }
-  throw new ProgramError(problem!);
+  const advice = program && findProgram(program)
+    ? `. To test a script, name it instead of ${program}: --bin ./${file}`
+    : "";
+  return new ProgramError(problem + advice);
 }
 
 function starting(file: string): Pick<Program, "warning" | "staleBuild"> {
@@ -198,10 +227,4 @@ export function staleBuildOf(
     Boolean,
   ) ??
     staleExecutable(file);
-}
-
-function notInPath(bin: string, interpreter: string): ProgramError {
-  return new ProgramError(
-    `${bin} needs ${interpreter}, which is not in the PATH`,
-  );
 }

@@ -2,7 +2,7 @@
 import { extname, posix } from "node:path";
 import type { Runtime } from "./runtime.ts";
 import { betweenThreads } from "./shared/blind_spots.ts";
-import { ProgramError, shownPath } from "./shared/toolchain.ts";
+import { notInPath, shownPath } from "./shared/toolchain.ts";
 
 const INTERPRETERS: Readonly<Record<string, string>> = {
   rb: "ruby",
@@ -34,11 +34,7 @@ export const otherInterpreter: Runtime = {
       const [own = INTERPRETERS[extname(path).slice(1)]!, ...args] = named;
       const interpreter = posix.basename(own);
       const bin = locate(interpreter);
-      if (bin === undefined) {
-        throw new ProgramError(
-          `${shownPath(path)} needs ${interpreter}, which is not in the PATH`,
-        );
-      }
+      if (bin === undefined) throw notInPath(shownPath(path), interpreter);
       const firstLine = [interpreter, ...args];
       return { interpreter, bin, args: [...args, path], firstLine };
     },

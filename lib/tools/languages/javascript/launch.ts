@@ -14,6 +14,7 @@ import { IS_SOURCE, LIB } from "../../../util/installation.ts";
 import type { Launch, ScriptFile } from "../runtime.ts";
 import { hasAny, isFile } from "../shared/folders.ts";
 import {
+  notInPath,
   ProgramError,
   shownPath,
   stepOf,
@@ -330,9 +331,7 @@ function withInterpreter(
     };
   }
   throw name === "node"
-    ? new ProgramError(
-      `${shownPath(path)} needs node, which is not in the PATH`,
-    )
+    ? notInPath(shownPath(path), name)
     : new UnreadyProgram(path, name, `npm install --global ${name}`);
 }
 

@@ -35,6 +35,10 @@ export class ProgramError extends UsageError {
   }
 }
 
+export function notInPath(program: string, tool: string): ProgramError {
+  return new ProgramError(`${program} needs ${tool}, which is not in the PATH`);
+}
+
 /** A source has no program, or several. */
 export class NotOneProgram extends ProgramError {}
 
