@@ -1,5 +1,5 @@
 /** Plans the run of a seed: the workload, the cluster and the faults. */
-import { NODE_DEFAULTS } from "../../../core/node/options.ts";
+import { NODE_DEFAULTS, type NodeOptions } from "../../../core/node/options.ts";
 import {
   type BytesOptions,
   decodeLink,
@@ -96,20 +96,30 @@ export interface Planned {
   options: SimulationOptions;
 }
 
+/** A workload with its faults and checks. */
+interface NamedScenario extends Pick<Scenario, "faults" | "checks"> {
+  name: string;
+  workload: NonNullable<SimulationOptions["workload"]>;
+}
+
 /**
- * Returns the workload of a user's module, and its faults.
+ * Returns the workload that the user has named, or else that of the user's module, or else the drawn one.
  *
  * @throws {Error} The module exports no workload, or one that doesn't exist.
  */
-function workloadOfModule(
-  { setUp, workload }: NodeModule,
-): Pick<Scenario, "faults" | "checks"> & {
-  name: string;
-  workload: NonNullable<SimulationOptions["workload"]>;
-} {
-  const names = Object.keys(SCENARIOS);
-  if (typeof workload === "string" && names.includes(workload)) {
-    return { ...SCENARIOS[workload]!, name: workload };
+function scenarioOf(
+  { seed, workload: named }: Choices,
+  node: NodeModule | undefined,
+  drawn: string,
+): NamedScenario {
+  const builtIn = (name: string) => {
+    const { workload, ...scenario } = SCENARIOS[name]!;
+    return { ...scenario, name, workload: withFewerKinds(workload, seed) };
+  };
+  if (named !== undefined || node === undefined) return builtIn(named ?? drawn);
+  const { setUp, workload } = node;
+  if (typeof workload === "string" && Object.hasOwn(SCENARIOS, workload)) {
+    return builtIn(workload);
   }
   if (workload === undefined || typeof workload === "string") {
     const reason = workload === undefined
@@ -124,7 +134,20 @@ function workloadOfModule(
   } catch (error) {
     throw new Error(`Invalid 'workload' export: ${(error as Error).message}`);
   }
+  // A user's workload may have state, so it must not generate operations that are then left out.
   return { name: CUSTOM, workload, faults: WITHOUT_DUPLICATION };
+}
+
+/** The first choices for a seed's run, on which the later ones depend. */
+interface Outline {
+  /** Makes all choices. Another order of draws would change the run of every seed. */
+  random: Random;
+  workload: string;
+  /**
+   * Whether the run has many RPCs at once, whose replies arrive as they expire. Then
+   * the table of pending RPCs has several segments, and the reaper needs many slices.
+   */
+  isCrowded: boolean;
 }
 
 /**
@@ -135,74 +158,42 @@ function workloadOfModule(
  */
 export async function plan(choices: Choices): Promise<Planned> {
   if (choices.replay !== undefined) return await replayed(choices.replay);
-  const random = new Random(choices.seed, "scenario");
-  const chosen = random.pick(Object.keys(SCENARIOS));
-  // Some runs have many RPCs at once, whose replies arrive as they expire. Then the
-  // table of pending RPCs has several segments, and the reaper needs many slices.
-  const many = random.chance(0.02);
   const node = choices.node === undefined
     ? undefined
     : await load(choices.nodeUrl ?? urlOf(choices.node));
-  if (choices.challenge) return planChallenge(choices, node!);
-  const own = node === undefined || choices.workload !== undefined
-    ? undefined
-    : workloadOfModule(node);
-  const workload = choices.workload ?? own?.name ??
-    (many ? "callbacks" : chosen);
-  // A user's workload may have state, so it must not generate operations that are then left out.
-  const scenario = own?.name === CUSTOM ? own : {
-    ...SCENARIOS[workload]!,
-    workload: withFewerKinds(SCENARIOS[workload]!.workload, choices.seed),
-  };
+  return choices.challenge
+    ? planChallenge(choices, node!)
+    : planScenario(choices, node);
+}
+
+function planScenario(choices: Choices, node: NodeModule | undefined): Planned {
+  const { seed, needs } = choices;
+  const random = new Random(seed, "scenario");
+  const chosen = random.pick(Object.keys(SCENARIOS));
+  const isCrowded = random.chance(0.02);
+  const scenario = scenarioOf(choices, node, isCrowded ? "callbacks" : chosen);
+  const workload = scenario.name;
   const isReplicated = REPLICATED.has(workload);
-  const chosenNodes = 1 + random.int(5);
-  const nodes = many
-    ? Math.ceil(chosenNodes / 3)
-    : isReplicated && new Random(choices.seed, "seven").chance(0.1)
-    ? 7
-    : chosenNodes;
-  const few = 20 + random.int(131);
-  const operations = many ? 3000 : random.chance(0.1) ? 1000 : few;
-  const burst = many ? operations : random.pick([1, 1, 1, 30, 200]);
+  const outline = { random, workload, isCrowded };
+
+  const { nodes, operations, burst } = drawSize(outline, seed);
   const latency: Latency = {
     distribution: random.pick(["constant", "uniform", "exponential"]),
-    meanMs: random.pick(many ? [20, 50, 100] : [0, 1, 5, 20, 100]),
+    meanMs: random.pick(isCrowded ? [20, 50, 100] : [0, 1, 5, 20, 100]),
   };
-  const patientMs = random.pick(many ? [100] : [100, 500, 2000, 2000.5]);
-  const reapIntervalMs = random.chance(0.2) ? 500 : undefined;
-  const inputGraceMs = random.pick([2000, 2000, 20]);
-  // With constant latencies and rare reaps, replies arrive exactly at their deadlines.
-  const isExact = random.chance(0.5) && reapIntervalMs !== undefined &&
-    latency.distribution === "constant" && latency.meanMs > 0;
-  // With a shorter timeout, requests that need RPCs might never succeed.
-  const leastMs = workload === "callbacks" ? 0 : 5 * latency.meanMs;
-  const rpcTimeoutMs = isExact
-    ? 2 * latency.meanMs
-    : Math.max(patientMs, leastMs);
-  // Many requests at once that each need an RPC would all be refused.
-  const mayBeFull = !many || workload === "callbacks";
-  const isLow = random.chance(0.2) && !node ||
-    choices.faults?.includes(LOW_LIMIT);
-  const maxPending = isLow && mayBeFull
-    ? LOW_MAX_PENDING
-    : NODE_DEFAULTS.maxPending;
+  const timeouts = drawTimeouts(outline, latency);
+  const maxPending = drawMaxPending(outline, choices);
   // Users' nodes may not detect duplicate requests.
   const kinds = isReplicated && node ? WITHOUT_DUPLICATION : scenario.faults;
   const faults = choices.faults?.filter((kind) => kind !== LOW_LIMIT) ??
-    kinds.filter((kind) => random.chance(0.4) || (many && kind === "busy"));
-  const maxMessageBytes = LONG_MESSAGES[workload] ?? 1024;
-  const { needs } = choices;
-  const bytes: BytesOptions = {
-    maxLineBytes: 70_000,
-    // There must be room for replies to 200 clients at once. Otherwise some might never get one.
-    maxOutputBytes: random.pick([many ? 40_000 : maxMessageBytes * 2, 524_288]),
-  };
+    kinds.filter((kind) => random.chance(0.4) || isCrowded && kind === "busy");
+  const bytes = drawByteLimits(outline);
   // With seven nodes, a seed with bytes would take as long as thirty others.
-  const asBytes = random.chance(many ? 0.6 : 0.25) && nodes < 7;
+  const asBytes = random.chance(isCrowded ? 0.6 : 0.25) && nodes < 7;
   const topology = random.pick(TOPOLOGY_SHAPES);
-  const nodeCount = choices.nodes ?? Math.max(nodes, choices.needs ?? 1);
+
   const linked = {
-    seed: choices.seed,
+    seed,
     operations: choices.operations ?? operations,
     network: { latency },
   };
@@ -215,20 +206,70 @@ export async function plan(choices: Choices): Promise<Planned> {
       ...linked,
       setUp,
       workload: scenario.workload,
-      nodes: nodeCount,
+      nodes: choices.nodes ?? Math.max(nodes, needs ?? 1),
       ...needs === undefined ? {} : { needs },
       burst,
-      ...many ? { clients: 200 } : {},
+      ...isCrowded ? { clients: 200 } : {},
       bytes: choices.bytes ?? asBytes ? bytes : undefined,
       faults,
       crashes,
       checks: scenario.checks,
       topology: choices.topology ?? topology,
-      nodeOptions: { rpcTimeoutMs, reapIntervalMs, inputGraceMs, maxPending },
+      nodeOptions: { ...timeouts, maxPending },
       onlyFaults: choices.onlyFaults,
       onlyOperations: choices.onlyOperations,
     },
   };
+}
+
+function drawSize({ random, workload, isCrowded }: Outline, seed: number) {
+  const nodes = 1 + random.int(5);
+  const few = 20 + random.int(131);
+  if (isCrowded) {
+    return { nodes: Math.ceil(nodes / 3), operations: 3000, burst: 3000 };
+  }
+  const mayHaveSeven = REPLICATED.has(workload);
+  return {
+    nodes: mayHaveSeven && new Random(seed, "seven").chance(0.1) ? 7 : nodes,
+    operations: random.chance(0.1) ? 1000 : few,
+    burst: random.pick([1, 1, 1, 30, 200]),
+  };
+}
+
+function drawTimeouts(
+  { random, workload, isCrowded }: Outline,
+  { distribution, meanMs }: Latency,
+): Pick<NodeOptions, "rpcTimeoutMs" | "reapIntervalMs" | "inputGraceMs"> {
+  const patientMs = random.pick(isCrowded ? [100] : [100, 500, 2000, 2000.5]);
+  const reapIntervalMs = random.chance(0.2) ? 500 : undefined;
+  const inputGraceMs = random.pick([2000, 2000, 20]);
+  // With constant latencies and rare reaps, replies arrive exactly at their deadlines.
+  const isExact = random.chance(0.5) && reapIntervalMs !== undefined &&
+    distribution === "constant" && meanMs > 0;
+  // With a shorter timeout, requests that need RPCs might never succeed.
+  const leastMs = workload === "callbacks" ? 0 : 5 * meanMs;
+  const rpcTimeoutMs = isExact ? 2 * meanMs : Math.max(patientMs, leastMs);
+  return { rpcTimeoutMs, reapIntervalMs, inputGraceMs };
+}
+
+function drawMaxPending(
+  { random, workload, isCrowded }: Outline,
+  { node, faults }: Choices,
+): number {
+  const isLow = random.chance(0.2) && node === undefined ||
+    faults?.includes(LOW_LIMIT);
+  // Many requests at once that each need an RPC would all be refused.
+  const mayBeFull = !isCrowded || workload === "callbacks";
+  return isLow && mayBeFull ? LOW_MAX_PENDING : NODE_DEFAULTS.maxPending;
+}
+
+function drawByteLimits(
+  { random, workload, isCrowded }: Outline,
+): BytesOptions {
+  // There must be room for replies to 200 clients at once. Otherwise some might never get one.
+  const tight = isCrowded ? 40_000 : 2 * (LONG_MESSAGES[workload] ?? 1024);
+  const maxOutputBytes = random.pick([tight, 524_288]);
+  return { maxLineBytes: 70_000, maxOutputBytes };
 }
 
 function planChallenge(choices: Choices, node: NodeModule): Planned {
