@@ -8,6 +8,7 @@ import {
   shown,
 } from "../../testing/explain/phrases.ts";
 import { SERVICES } from "../../core/node/reply_limits.ts";
+import { exitText, type ProcessExit } from "../process/machine.ts";
 import { type Paint, PLAIN } from "../report/terminal/verdict_colour.ts";
 import {
   contentText,
@@ -31,7 +32,12 @@ import {
   type TimedMessage,
 } from "./node_script.ts";
 import { contentOf } from "./pairing.ts";
-import { isRepeatOf, Recurrence, WATCH_MS } from "./recurrence.ts";
+import {
+  isRepeatOf,
+  Recurrence,
+  type ReplayCourse,
+  WATCH_MS,
+} from "./recurrence.ts";
 import type { ReplayEnd, ReplayListener } from "./replay.ts";
 import { WrongLine } from "./wrong_line.ts";
 
@@ -221,74 +227,100 @@ export class ReplayView implements ReplayListener {
    *
    * @param wasWatched Whether the node has run for {@linkcode WATCH_MS} after its last input.
    */
-  conclude(
-    { missing, exit, surplus, early, isCancelled }: ReplayEnd,
-    wasWatched = false,
-  ): boolean {
-    const node = this.#node;
-    const { replies, different, misprinted, ignored } = this.#counts;
-    const how = exit?.signal
-      ? `got ${exit.signal}`
-      : `exited with code ${exit?.code}`;
+  conclude(end: ReplayEnd, wasWatched = false): boolean {
+    const { missing, exit, isCancelled } = end;
+    const { different, misprinted } = this.#counts;
+    const isSame = !exit && !missing && different + misprinted === 0 &&
+      !isCancelled;
+    if (exit) this.#noteExit(exit);
+    this.#noteDepartures(end, isSame);
+    this.#noteReplies();
+    this.#noteOutcome(end, wasWatched);
+    return isSame;
+  }
+
+  #noteExit(exit: ProcessExit): void {
     const lastInput = this.#script.inputs[this.#given - 1];
     const last = lastInput ? ` after message ${lastInput.message.m}` : "";
+    const error = this.#recurrence.errors.ofCrash()?.text;
+    this.#lines.reveal();
+    this.note(`${this.#node} ${exitText(exit)}${last}.`);
+    if (error) this.note(`Its log says: ${error.slice(0, 2 * MAX_LINE)}`);
+  }
+
+  /** Says where the node's messages have left the stored run. */
+  #noteDepartures(
+    { missing, surplus, early }: ReplayEnd,
+    isSame: boolean,
+  ): void {
+    if (missing) {
+      const place = describe(missing);
+      this.note(
+        `${this.#node} has left the stored run at ${place}. This time, it did not.`,
+      );
+    }
+    if (surplus && !isSame) {
+      const reason = early
+        ? `the stored run has that request only later, as message ${early.m}, and a replay keeps the stored order`
+        : "a replay has only those of the stored run";
+      this.note(`${sentText(surplus)}, and got no reply: ${reason}.`);
+    }
+    if (this.#firstReplaced) {
+      this.note(
+        `From message ${this.#firstReplaced.m} on, ${this.#node} got stored replies to requests that had another content.`,
+      );
+    }
+  }
+
+  #noteReplies(): void {
     const silent = [...this.unanswered].filter(([role]) =>
       !this.#stored.has(role)
     );
-    const isSame = !exit && !missing && different + misprinted === 0 &&
-      !isCancelled;
-    const hasLeft = different > 0 ||
-      missing && !exit && (!isCancelled || surplus);
+    if (silent.length > 0) {
+      this.note(
+        `As in the stored run, there was no reply to ${
+          plural(silent.length, "request")
+        }. The first is ${requestLabel(silent[0]![1])}.`,
+      );
+    }
+    const { replies, different } = this.#counts;
+    const same = replies - different;
     const first = this.#firstDifferent
       ? ` The first of these is for ${requestLabel(this.#firstDifferent)}.`
       : "";
+    this.note(
+      `Replies to clients: ${same} as in the stored run, ${different} different.${first}`,
+    );
+  }
+
+  /** Says whether the failure has shown again, and how much that proves. */
+  #noteOutcome(end: ReplayEnd, wasWatched: boolean): void {
+    const { missing, exit, surplus, isCancelled } = end;
+    const hasLeft = this.#counts.different > 0 ||
+      missing && !exit && (!isCancelled || surplus);
     const wasMisled = this.#firstReplaced !== undefined;
-    const hasShown = isCancelled ? undefined : this.#recurrence.hasRecurred({
-      hasExited: exit !== undefined,
-      wasWatched,
-      wasMisled,
-    });
+    const course = { hasExited: exit !== undefined, wasWatched, wasMisled };
+    const hasRecurred = isCancelled ? undefined : this.#hasRecurred(course);
+    const isFaithful = !hasLeft && !wasMisled && this.#counts.ignored === 0;
+    const failure = failureText(this.#script, hasRecurred, isFaithful);
+    if (failure && !isCancelled) this.note(failure);
+    if (hasLeft && !surplus) {
+      this.note(
+        "Differences come from changes to the program, or from its clock, threads and random numbers. A replay skips the pauses between inputs.",
+      );
+    }
+    if (hasLeft || wasMisled || hasRecurred === false) {
+      this.note("Only a new run can check a fix.");
+    }
+    if (isCancelled) this.note("The replay was interrupted.");
+  }
+
+  #hasRecurred(course: ReplayCourse): boolean | undefined {
+    const hasShown = this.#recurrence.hasRecurred(course);
     // A node that has left the run may not have got the input that makes it fail.
-    const lacksInput = !exit && this.#given < this.#script.inputs.length;
-    const hasRecurred = lacksInput ? hasShown || undefined : hasShown;
-    const error = exit && this.#recurrence.errors.ofCrash()?.text;
-    const lines = [
-      exit && `${node} ${how}${last}.`,
-      error && `Its log says: ${error.slice(0, 2 * MAX_LINE)}`,
-      missing &&
-      `${node} has left the stored run at ${
-        describe(missing)
-      }. This time, it did not.`,
-      !isSame && surplus &&
-      `${sentText(surplus)}, and got no reply: ${
-        early
-          ? `the stored run has that request only later, as message ${early.m}, and a replay keeps the stored order`
-          : "a replay has only those of the stored run"
-      }.`,
-      this.#firstReplaced &&
-      `From message ${this.#firstReplaced.m} on, ${node} got stored replies to requests that had another content.`,
-      silent.length > 0 &&
-      `As in the stored run, there was no reply to ${
-        plural(silent.length, "request")
-      }. The first is ${requestLabel(silent[0]![1])}.`,
-      `Replies to clients: ${
-        replies - different
-      } as in the stored run, ${different} different.${first}`,
-      !isCancelled &&
-      failureText(
-        this.#script,
-        hasRecurred,
-        !hasLeft && !wasMisled && ignored === 0,
-      ),
-      hasLeft && !surplus &&
-      "Differences come from changes to the program, or from its clock, threads and random numbers. A replay skips the pauses between inputs.",
-      (hasLeft || wasMisled || hasRecurred === false) &&
-      "Only a new run can check a fix.",
-      isCancelled && "The replay was interrupted.",
-    ];
-    if (exit) this.#lines.reveal();
-    for (const line of lines) if (line) this.note(line);
-    return isSame;
+    const lacksInput = !course.hasExited &&
+      this.#given < this.#script.inputs.length;
+    return lacksInput ? hasShown || undefined : hasShown;
   }
 
   #own(text: string): void {
