@@ -1,6 +1,6 @@
 /** Splits messages into fields, so that each field can be judged by all its values, whatever its name and depth. */
 import { canonical } from "../../../util/canonical.ts";
-import { groupBy } from "../../../util/group_by.ts";
+import { addToGroup, groupBy } from "../../../util/group_by.ts";
 import { labelOf, linkOf, type TracedMessage } from "./message.ts";
 import { HEADER_FIELDS, isCollection } from "./relevance.ts";
 
@@ -24,6 +24,8 @@ export interface Field {
   path: readonly string[];
   cells: Cell[];
 }
+
+type Steps = Map<string, Cell[]>;
 
 /** @param isData Whether a key or a collection is data, such as a node's id, and no structure. */
 export function fieldsOf(
@@ -53,40 +55,55 @@ export function fieldsOf(
 function stepsOf(
   { path, cells }: Field,
   isData: (part: unknown) => boolean,
-): Map<string, Cell[]> {
-  const steps = new Map<string, Cell[]>();
-  const put = (step: string, message: TracedMessage, parts: unknown[]) => {
-    if (parts.length === 0) return;
-    if (!steps.has(step)) steps.set(step, []);
-    const last = steps.get(step)!.at(-1);
-    if (last?.message !== message) steps.get(step)!.push({ message, parts });
-    else for (const part of parts) last.parts.push(part);
-  };
-  const length = lengthOf(cells[0]!.parts[0]);
-  const isTuple = length > 1 && length <= MAX_TUPLE &&
-    cells.every(({ parts }) => parts.every((one) => lengthOf(one) === length));
+): Steps {
+  const steps: Steps = new Map();
+  const isTuple = mayBeTuples(cells);
   const isList = !isTuple || !path.includes("[]") && mayBeBatches(cells);
+  const putItems = (message: TracedMessage, list: unknown[]) => {
+    if (isTuple) list.forEach((one, i) => put(steps, `.${i}`, message, [one]));
+    if (isList) put(steps, "[]", message, list.slice());
+  };
+  const putEntries = (message: TracedMessage, object: object) => {
+    for (const key in object) {
+      if (path.length === 0 && HEADER_FIELDS.includes(key)) continue;
+      const inner = object[key as keyof object];
+      // A number for each node, as in a vector clock, is a field of its own.
+      const isItem = isNumber(key) || isData(key) && !isNumber(inner);
+      const isEntry = !steps.has(`.${key}`) &&
+        (isItem || steps.size > MAX_KEYS);
+      if (isEntry) put(steps, "keys", message, [key]);
+      put(steps, isEntry ? "values" : `.${key}`, message, [inner]);
+    }
+  };
   for (const { message, parts } of cells) {
     for (const part of parts) {
-      if (!isCollection(part) || isData(part)) put("", message, [part]);
-      else if (Array.isArray(part)) {
-        if (isTuple) part.forEach((item, i) => put(`.${i}`, message, [item]));
-        if (isList) put("[]", message, part.slice());
-      } else {
-        for (const key in part) {
-          if (path.length === 0 && HEADER_FIELDS.includes(key)) continue;
-          const inner = part[key as keyof object];
-          // A number for each node, as in a vector clock, is a field of its own.
-          const isItem = isNumber(key) || isData(key) && !isNumber(inner);
-          const isEntry = !steps.has(`.${key}`) &&
-            (isItem || steps.size > MAX_KEYS);
-          if (isEntry) put("keys", message, [key]);
-          put(isEntry ? "values" : `.${key}`, message, [inner]);
-        }
-      }
+      if (!isCollection(part) || isData(part)) put(steps, "", message, [part]);
+      else if (Array.isArray(part)) putItems(message, part);
+      else putEntries(message, part);
     }
   }
   return steps;
+}
+
+/** Adds parts to a message's cell at a step. A new cell keeps the list. */
+function put(
+  steps: Steps,
+  step: string,
+  message: TracedMessage,
+  parts: unknown[],
+): void {
+  if (parts.length === 0) return;
+  const last = steps.get(step)?.at(-1);
+  if (last?.message !== message) addToGroup(steps, step, { message, parts });
+  else for (const part of parts) last.parts.push(part);
+}
+
+/** Whether all parts are short lists of one length. */
+function mayBeTuples(cells: readonly Cell[]): boolean {
+  const lengthOf = (part: unknown) => Array.isArray(part) ? part.length : 0;
+  const length = lengthOf(cells[0]!.parts[0]);
+  return length > 1 && length <= MAX_TUPLE &&
+    cells.every(({ parts }) => parts.every((one) => lengthOf(one) === length));
 }
 
 /** Whether lists of one length are either equal or disjoint on each link. Tuples with a counter or a constant overlap. */
@@ -100,10 +117,6 @@ function mayBeBatches(cells: readonly Cell[]): boolean {
       return batches.get(key) === items.join();
     });
   });
-}
-
-function lengthOf(part: unknown): number {
-  return Array.isArray(part) ? part.length : 0;
 }
 
 /** Numbers may be written as text. Keys of JSON objects must be. */
