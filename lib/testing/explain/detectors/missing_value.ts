@@ -41,50 +41,66 @@ export function missingAddition(subject: Subject): HistoryEntry | undefined {
   );
 }
 
+/** The part of a cause that depends on its kind. It may name another node or time than the read's. */
+type Fate = Pick<ValueCause, "kind" | "messages"> & Partial<ValueCause>;
+
 /** Returns the fate of that value. */
 export function missingValue(subject: Subject): ValueCause | undefined {
-  const { operations: [read], table, isTruncated } = subject;
+  const { operations: [read] } = subject;
   const add = missingAddition(subject);
   if (add === undefined || read === undefined) return undefined;
-  const { node, result, invokedAt: readMs } = read;
+  const { node, invokedAt: atMs } = read;
+  const fate = fateOf(add, read, subject);
+  return fate && { node, value: add.value, operations: [add], atMs, ...fate };
+}
+
+function fateOf(
+  add: HistoryEntry,
+  read: HistoryEntry,
+  subject: Subject,
+): Fate | undefined {
+  const { table, isTruncated } = subject;
   const { value } = add;
-  const common = { node, value, operations: [add], atMs: readMs };
-  if (typeof value === "number" && (result as unknown[]).includes(`${value}`)) {
+  const result = read.result as unknown[];
+  if (typeof value === "number" && result.includes(`${value}`)) {
     const reply = table.replyTo(read);
-    const messages = reply ? [reply] : [];
-    return { ...common, kind: "value-as-string", messages };
+    return { kind: "value-as-string", messages: reply ? [reply] : [] };
   }
   if (isTruncated) return undefined;
-  const all = carriersOf(value, table);
-  const toNode = all.filter(({ dest }) => dest === node);
-  const arrived = firstArrival(all, read, table);
+  const carriers = carriersOf(value, table);
+  const arrived = firstArrival(carriers, read, table);
   if (arrived) {
-    const crash = table.crashOf(node, arrived.arrivedMs, readMs);
+    const crash = table.crashOf(read.node, arrived.arrivedMs, read.invokedAt);
     const kind = crash ? "value-forgotten" : "value-ignored";
-    return {
-      ...common,
-      kind,
-      crash,
-      messages: [arrived],
-      atMs: crash?.fromMs ?? arrived.arrivedMs,
-    };
+    const atMs = crash?.fromMs ?? arrived.arrivedMs;
+    return { kind, crash, messages: [arrived], atMs };
   }
   const { values } = table;
   const isInDoubt = values.messagesWith(value, values.doubtful).some((one) =>
-    one.dest === node && !table.acknowledges(one)
+    one.dest === read.node && !table.acknowledges(one)
   );
   if (!values.isClear || isInDoubt) return undefined;
+  return lossOf(carriers, read, subject) ??
+    fateWithoutLoss(carriers, add, read, subject);
+}
+
+/** Finds a node to which the value was lost, and not sent again in time. */
+function lossOf(
+  carriers: readonly TracedMessage[],
+  read: HistoryEntry,
+  subject: Subject,
+): Fate | undefined {
+  const toNode = carriers.filter(({ dest }) => dest === read.node);
   // If nothing was sent to the node, the value may have been lost on its way there.
-  const sent = toNode.length > 0 ? toNode : all;
+  const sent = toNode.length > 0 ? toNode : carriers;
   for (const [dest, group] of groupBy(sent, ({ dest }) => dest)) {
     const retry = group.find(({ lost }) => lost === undefined);
     const lost = retry ? group.slice(0, group.indexOf(retry)) : group;
     if (isStore(dest) || lost.length === 0) continue;
-    const isLate = retry && read.final && dest === node &&
+    const isLate = retry && read.final && dest === read.node &&
       retry.sentMs - lost.at(-1)!.sentMs >= STOPPED_MS;
     if (retry && !isLate) continue;
     return {
-      ...common,
       kind: "value-lost",
       node: dest,
       messages: lost,
@@ -93,25 +109,38 @@ export function missingValue(subject: Subject): ValueCause | undefined {
       remedy: remedyForLoss(lost, retry, subject),
     };
   }
-  const firsts = all.filter((one) => one === values.firstAt(one.dest, value));
-  const lastMs = firsts.at(-1)?.sentMs ?? -Infinity;
-  const isSpreading = toNode.length > 0 ||
-    lastMs > readMs - SPREADING_MS && lastMs > add.invokedAt + SPREADING_MS;
+  return undefined;
+}
+
+/** The value was still spreading, another node has dropped it, or nobody sent it to the node. */
+function fateWithoutLoss(
+  carriers: readonly TracedMessage[],
+  add: HistoryEntry,
+  read: HistoryEntry,
+  subject: Subject,
+): Fate | undefined {
+  const { table, history } = subject;
+  const lastMs =
+    carriers.findLast((one) =>
+      one === table.values.firstAt(one.dest, add.value)
+    )?.sentMs ?? -Infinity;
+  const isSpreading = carriers.some(({ dest }) => dest === read.node) ||
+    lastMs > read.invokedAt - SPREADING_MS &&
+      lastMs > add.invokedAt + SPREADING_MS;
   // An ordinary read counts only if no final one succeeded. It may well be too early for the value.
   if (isSpreading && !read.final) return undefined;
   // A node can't pass on a value that it has dropped.
-  const dropped = subject.history.find((one) =>
+  const dropped = history.find((one) =>
     one.final && one.node !== add.node && Array.isArray(one.result) &&
-    !contains(one.result, value) && firstArrival(all, one, table)
+    !contains(one.result, add.value) && firstArrival(carriers, one, table)
   );
   if (dropped) return missingValue({ ...subject, operations: [dropped] });
-  if (!isSpreading && mayHide(add, node, table)) return undefined;
+  if (!isSpreading && mayHide(add, read.node, table)) return undefined;
   return {
-    ...common,
     kind: isSpreading ? "value-spreading" : "value-not-sent",
-    messages: all.slice(1),
-    crash: table.crashOf(add.node, 0, readMs),
-    remedy: isSpreading ? remedyForDelay(all, table) : undefined,
+    messages: carriers.slice(1),
+    crash: table.crashOf(add.node, 0, read.invokedAt),
+    remedy: isSpreading ? remedyForDelay(carriers, table) : undefined,
   };
 }
 
