@@ -4,6 +4,7 @@ import { textOf } from "../shared/folders.ts";
 import { asHandler, type Report, type Stack } from "../shared/observer.ts";
 import { type CountedScript, countsOf } from "./counts.ts";
 import { originsOf, type Script } from "./source_map.ts";
+import { getOrInsert } from "../../../util/get_or_insert.ts";
 
 export const FUNCTION_START =
   /\bfunction\b|=>( [{(])?( *\/\/.*)?$|^(?!(if|else|for|while|switch|catch|return|await)\b)(\w+ )*[*#]?\w+(<.*>)? ?\((.*\)(: .*)? ?\{)?$/;
@@ -11,6 +12,7 @@ export const FUNCTION_START =
 const STARTS_WORKER = /\bnew [\w.]*Worker\(|\bfork\)?\(/;
 /** Matches a line that waits for input, or for a limited time. */
 const IDLE_LINE = /\bfor await\b|stdin|sleep|delay|setTimeout|\bwait\(\d/i;
+const AWAIT = /\bawait\b/;
 const OPEN_LOOP = /^\s*(while\b|do\b|for ?\(;;)/;
 
 /** Lines and columns count from 1. An asynchronous caller awaits the result. */
@@ -55,6 +57,11 @@ export function translate(raw: RawReport): Report {
       ? calls.flatMap(placesOf)
       : []
   );
+  const linesUpTo = sourceReader();
+  const waitsAmong = (indices: number[] = []) =>
+    indices.map((index) => stacks[index]!).filter(([first]) =>
+      first && AWAIT.test(linesUpTo(first)[0]!)
+    );
   const isComplete = raw.isFinal &&
     !scripts.some(({ code }) => STARTS_WORKER.test(code));
   return {
@@ -62,8 +69,8 @@ export function translate(raw: RawReport): Report {
     writes: raw.writes,
     stacks,
     counts: isComplete ? counts : undefined,
-    waiting: blocked((raw.waiting ?? []).map((index) => stacks[index]!)),
-    parked: (raw.parked ?? []).map((index) => stacks[index]!).filter(awaits),
+    waiting: blocked(waitsAmong(raw.waiting), linesUpTo),
+    parked: waitsAmong(raw.parked),
     handlers: (raw.handlers ?? []).map((
       [type, index],
     ) => [type, asHandler(stacks[index]!)]),
@@ -72,25 +79,19 @@ export function translate(raw: RawReport): Report {
 }
 
 /** Returns the innermost `await` of each stack. It leaves out the waits that a healthy node has, too. */
-function blocked(stacks: readonly Stack[]): Stack[] {
-  const waits = stacks.filter(awaits);
+function blocked(waits: readonly Stack[], linesUpTo: SourceReader): Stack[] {
   const callers = waits.flatMap((stack) => stack.slice(1));
   return waits.filter((stack) =>
-    !stack.some(isIdle) &&
+    !stack.map(linesUpTo).some(isIdle) &&
     !callers.some(({ file, line }) =>
       file === stack[0]!.file && line === stack[0]!.line
     )
   );
 }
 
-function awaits([first]: Stack): boolean {
-  return !!first && /\bawait\b/.test(linesUpTo(first)[0]!);
-}
-
-/** Whether a line sleeps, or awaits something in a loop that may be meant to last. */
-function isIdle(place: Place): boolean {
-  const lines = linesUpTo(place);
-  if (!/\bawait\b/.test(lines[0]!)) return false;
+/** Whether the first line sleeps, or awaits something in a loop that may be meant to last. */
+function isIdle(lines: readonly string[]): boolean {
+  if (!AWAIT.test(lines[0]!)) return false;
   if (IDLE_LINE.test(lines[0]!)) return true;
   let depth = Infinity;
   for (const text of lines) {
@@ -104,7 +105,13 @@ function isIdle(place: Place): boolean {
 }
 
 /** Returns a line and those above it, the nearest first, without comments. */
-function linesUpTo({ file, line }: Place): string[] {
-  return textOf(file!).replace(/\/\/.*/g, "").split("\n").slice(0, line)
-    .reverse();
+type SourceReader = (place: Place) => string[];
+
+/** Reads each file only once, however many calls wait in it. */
+function sourceReader(): SourceReader {
+  const files = new Map<string, string[]>();
+  return ({ file, line }) => {
+    const read = () => textOf(file!).replace(/\/\/.*/g, "").split("\n");
+    return getOrInsert(files, file!, read).slice(0, line).reverse();
+  };
 }
