@@ -26,7 +26,7 @@ import {
 } from "./conclusion.ts";
 import type { FaultRecord } from "./disruptions.ts";
 import { alwaysMalformed } from "./fail_fast/malformed.ts";
-import { type FailureWatch, failureWatch } from "./fail_fast/watch.ts";
+import { type EarlyChecks, earlyChecks } from "./fail_fast/early_checks.ts";
 import { findFlood, findKnownFlood, tooManyText } from "./flood.ts";
 import { type Lag, watchLag } from "./lag.ts";
 import { Load } from "./load.ts";
@@ -128,7 +128,7 @@ export class TestRun {
   #recoveredUs: number | undefined;
   /** Resolves when the test may stop, because it will fail anyway. */
   readonly #certain = deferred<true>();
-  #watch: FailureWatch | undefined;
+  #earlyChecks: EarlyChecks | undefined;
   #stoppedEarly: true | undefined;
   #samples: SampleResult[] = [];
   readonly #stopped = new AbortController();
@@ -298,7 +298,7 @@ export class TestRun {
   }
 
   async #runNodes(): Promise<TestResult> {
-    if (this.#options.failFast) this.#watch = this.#createWatch();
+    if (this.#options.failFast) this.#earlyChecks = this.#createChecks();
     if (!this.#options.pace) this.#endLag = watchLag(this.#time);
     try {
       await Promise.race([this.#play(), this.#failure.promise]);
@@ -377,7 +377,7 @@ export class TestRun {
     this.#nemesis.start();
     this.#load.start();
     const endLag = this.#options.pace ? undefined : watchLag(this.#time);
-    this.#watch?.untilCertain()
+    this.#earlyChecks?.untilCertain()
       .then(() => this.#time.sleep(AFTERMATH_MS))
       .then(() => this.#certain.resolve(true), this.#failure.reject);
     const allIgnored = nodeIds.map((node) => this.#network.whenIgnored(node));
@@ -409,8 +409,8 @@ export class TestRun {
     throw new NoVerdict(`the program ${action}`);
   }
 
-  #createWatch(): FailureWatch | undefined {
-    return failureWatch(this.#options, {
+  #createChecks(): EarlyChecks | undefined {
+    return earlyChecks(this.#options, {
       time: this.#time,
       workload: this.#workload,
       history: this.#load.history,
@@ -612,7 +612,7 @@ export class TestRun {
 
   async #stop(): Promise<void> {
     this.#stopped.abort();
-    this.#watch?.end();
+    this.#earlyChecks?.end();
     this.#time.stop();
     await this.#processes.stop();
   }

@@ -14,7 +14,7 @@ const INTERVAL_MS = 100;
 const CHECKED_SHARE = 0.75;
 
 /** The parts of a running test that the checks read. */
-export interface WatchedTest {
+export interface RunningTest {
   time: TestTime;
   workload: TestWorkload;
   history: readonly HistoryEntry[];
@@ -23,7 +23,7 @@ export interface WatchedTest {
   messageCount(): number;
 }
 
-export interface FailureWatch {
+export interface EarlyChecks {
   /** Starts the checks, and resolves when the test may stop. */
   untilCertain(): Promise<void>;
   end(): void;
@@ -33,10 +33,10 @@ export interface FailureWatch {
  * Returns `undefined` if a test can't fail early. Call this before the set-up,
  * because the start of a thread would delay the first requests.
  */
-export function failureWatch(
+export function earlyChecks(
   options: TestOptions,
-  test: WatchedTest,
-): FailureWatch | undefined {
+  test: RunningTest,
+): EarlyChecks | undefined {
   const { time, workload, history, rejections } = test;
   const checker = checkerOf(options, test);
   if (!checker && !options.stopsIfMalformed) return;
@@ -53,7 +53,7 @@ export function failureWatch(
 
 function checkerOf(
   options: TestOptions,
-  test: WatchedTest,
+  test: RunningTest,
 ): Checker | undefined {
   const { workload, history } = test;
   if (workload.checksOnlyFinalReads && options.availability !== 1) return;
@@ -70,7 +70,7 @@ function checkerOf(
  */
 function inThisThread(
   { availability, timeLimitMs }: TestOptions,
-  { time, workload, history, messageCount }: WatchedTest,
+  { time, workload, history, messageCount }: RunningTest,
 ): Checker {
   const { checkCost = 1 } = workload;
   let paid = 0;
