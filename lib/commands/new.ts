@@ -1,7 +1,8 @@
 /** `gyre new`: creates a project with a node, its tests and its tasks. */
 import { readdirSync } from "node:fs";
-import { isAbsolute, relative, resolve, sep } from "node:path";
+import { isAbsolute, relative, resolve } from "node:path";
 import process from "node:process";
+import { isInside } from "../tools/languages/shared/folders.ts";
 import { type Files, writeFiles } from "../tools/process/files.ts";
 import {
   type CommandLine,
@@ -122,7 +123,7 @@ function userDirectory(): string {
 
 /** Creates the project, or returns why it can't. */
 function create(dir: string, files: () => Files): string | undefined {
-  if (CHECKOUT !== undefined && contains(CHECKOUT, dir)) {
+  if (CHECKOUT !== undefined && isInside(CHECKOUT, dir)) {
     return `${dir} is inside Gyre's checkout: choose a directory beside it, such as ../my-node`;
   }
   try {
@@ -137,12 +138,6 @@ function create(dir: string, files: () => Files): string | undefined {
       ? `${dir} is not a directory: choose another name`
       : `can't create ${dir}: ${message}`;
   }
-}
-
-/** Whether `other` is `dir` or inside it. */
-function contains(dir: string, other: string): boolean {
-  const path = relative(dir, other);
-  return path.split(sep)[0] !== ".." && !isAbsolute(path);
 }
 
 /** Returns the names in a directory; none if it does not exist. */

@@ -3,12 +3,13 @@ import { readFileSync, statSync } from "node:fs";
 import { basename, dirname, join, parse, relative, sep } from "node:path";
 import process from "node:process";
 import { groupBy } from "../../util/group_by.ts";
+import { hasGyreManifest } from "./shared/own_files.ts";
 import { FOREIGN, hasMain, toolsFor } from "./build_tools.ts";
 import { executablesIn } from "./executables.ts";
 import { OTHER_SCRIPT } from "./other_interpreter.ts";
 import type { Projects } from "./runtime.ts";
 import { all } from "./runtimes.ts";
-import { filesIn, isInside, textOf } from "./shared/folders.ts";
+import { filesIn, isInside } from "./shared/folders.ts";
 
 /** Folders with other people's code, or with output. `demo` has Maelstrom's own nodes. */
 const SKIPPED =
@@ -204,10 +205,7 @@ function isCompiled(path: string): boolean {
 
 /** `gyre new` copies the package into a project, with its templates. */
 function isCopyOfGyre(folder: string): boolean {
-  return basename(folder) === "gyre" &&
-    ["package.json", "deno.json"].some((name) =>
-      textOf(join(folder, name)).includes('"name": "@gyre/node"')
-    );
+  return basename(folder) === "gyre" && hasGyreManifest(folder);
 }
 
 function read(path: string): SourceFile | undefined {

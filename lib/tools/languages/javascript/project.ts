@@ -3,6 +3,7 @@ import { dirname, join, relative } from "node:path";
 import type { Projects } from "../runtime.ts";
 import { ancestorsOf, hasAny, isFile, textOf } from "../shared/folders.ts";
 import { parseCommand } from "./start_script.ts";
+import { orElse } from "../../../util/or_else.ts";
 
 export const DENO_MANIFESTS: readonly string[] = ["deno.json", "deno.jsonc"];
 const MANIFESTS = [...DENO_MANIFESTS, "package.json"];
@@ -115,9 +116,6 @@ export function installed(
 }
 
 export function manifestAt(path: string): Record<string, unknown> {
-  try {
-    return Object(JSON.parse(textOf(path).replace(JSONC, "$1")));
-  } catch {
-    return {}; // the interpreter reports a damaged manifest
-  }
+  const json = textOf(path).replace(JSONC, "$1");
+  return orElse(() => Object(JSON.parse(json)), {}); // the interpreter reports a damaged manifest
 }

@@ -4,6 +4,7 @@ import { statSync } from "node:fs";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { isFile, textOf } from "../shared/folders.ts";
 import { isOwnFile } from "../shared/own_files.ts";
+import { orElse } from "../../../util/or_else.ts";
 
 const BASE_64 =
   "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
@@ -60,11 +61,9 @@ function unmoved({ file, code }: Script): Origin[][] {
 /** Returns the user's files that the source map of a file names. */
 export function mappedFiles(file: string): string[] {
   const [, mapUrl] = /^\/\/# sourceMappingURL=(.+)/m.exec(textOf(file)) ?? [];
-  try {
-    return mapUrl ? readMap(file, mapUrl).files.filter(isOwn) : [];
-  } catch {
-    return []; // the source map is missing or damaged
-  }
+  // The source map may be missing or damaged.
+  const files = mapUrl ? orElse(() => readMap(file, mapUrl).files, []) : [];
+  return files.filter(isOwn);
 }
 
 function readMap(

@@ -2,6 +2,7 @@
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { LIB } from "../../../util/installation.ts";
+import { orElse } from "../../../util/or_else.ts";
 import { ancestorsOf, textOf } from "./folders.ts";
 
 export const GYRE_PACKAGE = "@gyre/node";
@@ -34,21 +35,17 @@ export function isGyreFile(file: string): boolean {
 
 /** Turns a file's URL into its path, and leaves all else as it is. */
 export function pathOf(file: string): string {
-  try {
-    return file.startsWith("file:") ? fileURLToPath(file) : file;
-  } catch {
-    return file; // a log may have any text
-  }
+  if (!file.startsWith("file:")) return file;
+  return orElse(() => fileURLToPath(file), file); // a log may have any text
 }
 
 function isGyreRoot(folder: string): boolean {
-  if (!roots.has(folder)) {
-    roots.set(
-      folder,
-      ["deno.json", "package.json"].some((name) =>
-        textOf(join(folder, name)).includes(`"name": "${GYRE_PACKAGE}"`)
-      ),
-    );
-  }
+  if (!roots.has(folder)) roots.set(folder, hasGyreManifest(folder));
   return roots.get(folder)!;
+}
+
+export function hasGyreManifest(folder: string): boolean {
+  return ["deno.json", "package.json"].some((name) =>
+    textOf(join(folder, name)).includes(`"name": "${GYRE_PACKAGE}"`)
+  );
 }
