@@ -12,19 +12,15 @@ import { txnListAppendTest } from "./workloads/txn_list_append.ts";
 import { txnRwRegisterTest } from "./workloads/txn_rw_register.ts";
 import { uniqueIdsTest } from "./workloads/unique_ids.ts";
 
-/** The flags of `gyre test` that a workload treats in its own way. */
-export interface WorkloadFlags {
-  /** Arguments that replace the defaults. */
-  defaults?: readonly string[];
-  /** The names of flags that it can't be checked with. */
-  refused?: readonly string[];
-}
-
 /** A workload of the registry. */
-export interface WorkloadEntry extends WorkloadFlags {
+export interface WorkloadEntry {
   create(options: WorkloadOptions): TestWorkload;
   /** Whether only Gyre has it. A test then doesn't copy Maelstrom's leniency, and doesn't mention Maelstrom. */
   isOwn?: boolean;
+  /** Arguments of `gyre test` that replace its defaults. */
+  defaults?: readonly string[];
+  /** The names of flags that it can't be checked with. */
+  refused?: readonly string[];
 }
 
 /** The workloads, by name. */
