@@ -10,14 +10,13 @@ import process from "node:process";
 import { parseArgs } from "node:util";
 import type { Finding } from "../lib/testing/checkers/history.ts";
 import { readArguments } from "../lib/commands/test_options.ts";
-import { diagnose, type Diagnosed } from "../lib/tools/diagnosis/diagnose.ts";
 import { maelstromServices } from "../lib/testing/maelstrom/services.ts";
 import {
   createWorkload,
   WORKLOAD_NAMES,
 } from "../lib/testing/maelstrom/workloads.ts";
 import { reportPage } from "../lib/tools/report/pages/report_page.ts";
-import { verdictLines } from "../tests/support/verdict_lines.ts";
+import { endedRun, verdictLines } from "../tests/support/verdict_lines.ts";
 import type { Message } from "../lib/core/rpc/message.ts";
 import {
   checkHistory,
@@ -30,6 +29,8 @@ import { TestNetwork } from "../lib/tools/runner/network.ts";
 import type { TestResult } from "../lib/tools/runner/result.ts";
 import { Random } from "../lib/util/random.ts";
 import { ManualScheduler } from "../tests/tools/runner/manual_scheduler.ts";
+import { diagnose, type Diagnosed } from "../lib/tools/diagnosis/diagnose.ts";
+import { TimedLogs } from "../lib/tools/report/store/timed_logs.ts";
 
 const SEED = 1;
 /** The largest time that a node takes to reply, in µs. */
@@ -231,20 +232,19 @@ async function run(
   });
   steps["checks"] = () => findings = checkHistory(workload, history);
   steps["hints"] = () => hints = findHints(workload, history);
-  const grading = { args: [], challenge: undefined, strict: false };
   let summary: Diagnosed;
   steps["verdict"] = () => {
-    summary = diagnose(result(), options, grading, loadMs);
-    verdict = verdictLines(summary, { result: result(), options });
+    summary = diagnose(endedRun(result(), options, { durationMs: loadMs }));
+    verdict = verdictLines(summary);
   };
   steps["report"] = () =>
-    reportPage(result(), {
-      summary,
+    reportPage(summary, {
+      result: result(),
       options,
       invocation: { gyre: "gyre", program: undefined, startedMs: 0 },
       commands: {},
-      text: verdict,
-      logs: {},
+      logs: new TimedLogs(),
+      logEnds: {},
     });
   const rss = () => Math.round(process.resourceUsage().maxRSS / 1024);
   const before = rss();

@@ -48,6 +48,7 @@ import { eachChallenge } from "./each_challenge.ts";
 import { CHALLENGE_USAGE, TEST } from "./test_flags.ts";
 import { NO_WORDS, randomSeed, testCommandOf } from "./test_options.ts";
 import { typedCommand } from "./typed_command.ts";
+import { statementLines } from "../tools/diagnosis/words/note.ts";
 
 /**
  * The time between progress lines of a real-time run, when stderr is not a
@@ -211,7 +212,7 @@ async function run(
   const { verdict, samples, byLine, errors } = result;
   const isExcused = "needsSilentService" in verdict && !strict;
   const grade = isExcused ? "valid" : LEAK_GRADES[verdict.verdict];
-  const words = verdictLines(result, { ...test, load }, shown);
+  const lines = verdictLines(result, { ...test, load }, shown);
   const stored = {
     kind: "leaks" as const,
     program: invocation.program,
@@ -223,7 +224,7 @@ async function run(
     seed,
     date: date!,
     command: ["gyre", "leaks", ...args].map(quoted).join(" "),
-    text: words.lines,
+    text: statementLines(lines),
     last: samples.at(-1) &&
       { ...samples.at(-1), live: undefined, control: undefined },
   };
@@ -235,16 +236,16 @@ async function run(
       : grade,
     nodeError: grade === "valid" ? undefined : errors && nodeErrorOf(errors),
     summary: stored.text[0]!,
-    ...words,
+    lines,
     json: stored,
     repeat: `add --seed ${seed}${pace ? ` --date ${date}` : ""}`,
   }, async () => {
     const again = withSeed(args, { seed, date: pace && date });
     const repeat = `${invocation.gyre} leaks ${again}`;
     const options = { ...test, load };
-    const run = { stored, result, options, invocation, repeat };
+    const run = { stored, result, options, invocation, shown, repeat };
     await saveLeaks(store.directory, run);
-    return shown;
+    return { directory: shown };
   });
   return { ...outcome, ...reason === "out-of-time" && { retry: experiment } };
 }

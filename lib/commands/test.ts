@@ -1,7 +1,6 @@
 /** `gyre test`: runs Maelstrom's exercises for nodes in any language. */
 import { parse } from "node:path";
 import process from "node:process";
-import { limitsOf } from "../tools/diagnosis/analysis/summary.ts";
 import { CHALLENGES } from "../testing/maelstrom/challenges.ts";
 import { lackOfNative } from "../tools/process/native/open.ts";
 import { isWebAssembly } from "../tools/process/program_file.ts";
@@ -31,6 +30,7 @@ import { record, type Round, ROUND_VARIABLE } from "./watch/round.ts";
 import { wrapConsole } from "./watch/screen.ts";
 import { programsAmong } from "./watch/sources.ts";
 import { watch } from "./watch/watch.ts";
+import { limitsOf } from "../tools/diagnosis/analysis/summary_of.ts";
 
 export const TEST_COMMAND: ChallengeCommand<Flags, GradedTest> = {
   line: TEST,
@@ -145,7 +145,8 @@ async function prepare(
     options: {
       test,
       samples,
-      grading: { args, challenge, strict },
+      args,
+      grading: { challenge, strict },
       sim: simArguments(request, test),
       invocation,
       round,

@@ -1,45 +1,36 @@
-/** Runs one test of `gyre test`, diagnoses it, and stores it. */
+/** Runs one test of `gyre test`. */
 import { join } from "node:path";
 import process from "node:process";
-import {
-  type Grading,
-  limitsOf,
-  shadeOf,
-} from "../tools/diagnosis/analysis/summary.ts";
-import { diagnose } from "../tools/diagnosis/diagnose.ts";
-import { nextStepsOf } from "../tools/debugging/next_steps.ts";
 import type { Sample } from "../testing/maelstrom/test_workload.ts";
 import { staysFree } from "../tools/process/capacity.ts";
 import type { Machine } from "../tools/process/machine.ts";
 import { openMachine } from "../tools/process/open_machine.ts";
 import type { Invocation } from "../tools/report/pages/first_screen.ts";
-import { saveTest, textOf } from "../tools/report/store/save.ts";
 import {
   createStore,
   isDiskFull,
   lastRun,
 } from "../tools/report/store/store.ts";
 import { countFrom, TimedLogs } from "../tools/report/store/timed_logs.ts";
-import { NOT_RUN, withStore } from "../tools/report/terminal/command_result.ts";
+import { NOT_RUN } from "../tools/report/terminal/command_result.ts";
 import { progressText } from "../tools/report/terminal/progress.ts";
-import {
-  shortVerdict,
-  uncheckedLines,
-  verdictFrame,
-} from "../tools/report/text/verdict.ts";
 import type { TestOptions } from "../tools/runner/options.ts";
 import type { TestResult } from "../tools/runner/result.ts";
 import { TestRun } from "../tools/runner/run.ts";
 import { mayBeDelay } from "../tools/search/delays.ts";
-import { failureKind } from "../tools/search/judge.ts";
 import { onAbort } from "../util/on_abort.ts";
 import { withoutSwitch, withSeed } from "./challenges/arguments.ts";
 import type { RunContext, TaskResult } from "./challenges/command.ts";
-import { linesStep } from "./lines_step.ts";
 import { TEST } from "./test_flags.ts";
 import { randomSeed, type TestCommand } from "./test_options.ts";
 import { canShrink } from "./test_to_sim.ts";
 import { record, recordFolders, type Round } from "./watch/round.ts";
+import {
+  type Grading,
+  limitsOf,
+} from "../tools/diagnosis/analysis/summary_of.ts";
+import { quoted } from "../util/shell.ts";
+import { conclude, type ShownRun } from "./conclude.ts";
 
 /** The time between updates of the progress line, in ms. */
 const PROGRESS_MS = 200;
@@ -54,7 +45,9 @@ export interface GradedTest {
   test: TestCommand["options"];
   /** The samples of `--samples`, which replace the workload. */
   samples: readonly Sample[] | undefined;
-  grading: Grading;
+  /** The arguments of `gyre test`. */
+  args: readonly string[];
+  grading: Omit<Grading, "command">;
   /** The arguments of `gyre sim` for the same test. */
   sim: readonly string[];
   invocation: Invocation;
@@ -69,7 +62,7 @@ export async function runTest(
   graded: GradedTest,
   context: RunContext,
 ): Promise<TaskResult<GradedTest>> {
-  const { test, grading, sim, invocation, round } = graded;
+  const { test, grading, round } = graded;
   const start = performance.now();
   const options = { ...test, seed: test.seed ?? randomSeed() };
   const hasLimits = limitsOf(grading.challenge, options) !== undefined;
@@ -77,7 +70,8 @@ export async function runTest(
   const wasFreeBefore = await isFree();
   recordFolders(round); // a row may have a thread of its own
   const machine = await openMachine({ ...options, core: context.core });
-  const { directory, shown } = createStore(options.workload);
+  const store = createStore(options.workload);
+  const { directory } = store;
   record(round, { kind: "began", path: directory });
   const logs = new TimedLogs();
   const result = await play(options, machine, directory, logs, context);
@@ -88,72 +82,63 @@ export async function runTest(
   }
   if (result.messages.length > MANY_MESSAGES) context.blocks?.();
   countFrom(result, logs.lines);
-  const ms = performance.now() - start;
+  const durationMs = performance.now() - start;
   const wasFree = wasFreeBefore && await isFree();
-  const summary = diagnose(result, options, { ...grading, wasFree }, ms);
-  const blindSpots = blindSpotsOf(graded);
-  const frame = verdictFrame(
-    summary,
-    options.nodeIds,
-    lastRun(summary),
-    blindSpots,
-  );
-  const run = { result, options, logs, invocation, frame };
-  const lines = textOf(run, summary);
-  const { program, gyre } = invocation;
-  const stored = { kind: "test" as const, program, ...summary, text: lines };
-  const date = summary.date === undefined ? "" : ` --date ${summary.date}`;
-  const grade = context.signal.aborted
-    ? "interrupted"
-    : summary.diagnosis.grade;
-  const nextSteps = summary.passed || grade === "interrupted" ? undefined : {
-    ...nextStepsOf(result, options, summary, logs),
-    // Name the run's own directory, because running the suggested search
-    // would replace store/latest.
-    ...canShrink(result, options) && { sim, run: directory },
-  };
-  const repeat = `${gyre} test ${withSeed(grading.args, summary)}`;
-  const ended = { ...run, stored, repeat, nextSteps };
-  const verdict = await withStore({
-    grade,
-    shade: shadeOf(summary),
-    summary: shortVerdict(summary),
-    unchecked: uncheckedLines(summary, blindSpots)[0],
-    lines,
-    json: stored,
-    repeat: `add --seed ${options.seed}${date}`,
-    nodeError: summary.diagnosis.nodeError,
-    failureKind: summary.diagnosis.cause?.kind ?? failureKind(result),
-    files: result.files,
-    nextSteps,
-  }, async () => {
-    await saveTest(directory, ended);
-    return context.isRow ? directory : shown();
+  const command = ["gyre", "test", ...graded.args].map(quoted).join(" ");
+  const { workload } = options;
+  const { challenge } = grading;
+  const verdict = await conclude({
+    ...repeatsOf(graded, options, result),
+    result,
+    options,
+    grading: { ...grading, command, wasFree },
+    durationMs,
+    logs,
+    invocation: graded.invocation,
+    last: result.outcome === "valid"
+      ? lastRun({ workload, challenge }, hasLimits)
+      : undefined,
+    blindSpots: blindSpotsOf(graded),
+    openStore: () => store,
+  }, context);
+  record(round, {
+    kind: "stored",
+    name: challenge?.id ?? workload,
+    path: directory,
   });
-  const name = grading.challenge?.id ?? options.workload;
-  record(round, { kind: "stored", name, path: directory });
-  const isDoubtful = !options.pace && grade !== "interrupted" &&
-    (summary.passed
+  const isDoubtful = !options.pace && verdict.grade !== "interrupted" &&
+    (verdict.grade === "valid"
       ? result.history.some(({ unanswered }) => unanswered)
       : mayBeDelay(result, options));
-  const step = await linesStep(directory, ended, {
-    args: `test ${withSeed(grading.args, summary)}`,
-    isWatched: round !== undefined,
-    play(options, machine, watch) {
-      const failFast = result.stoppedEarly ?? false;
-      const repeat = new TestRun({ ...options, failFast }, machine, {
-        print() {},
-      });
-      watch(repeat);
-      return repeat.run();
-    },
-    grade: (repeat) => diagnose(repeat, options, grading, 0),
-    jsonWith: (stored) => stored,
-  }, context);
   return {
     ...verdict,
-    ...step,
     ...isDoubtful && { retry: { ...graded, test: options } },
+  };
+}
+
+/** Returns the ways in which the user or Gyre can run a test again. */
+function repeatsOf(
+  { args, sim, invocation, round }: GradedTest,
+  options: TestOptions,
+  result: TestResult,
+): Pick<ShownRun, "args" | "repeat" | "own" | "sim" | "isWatched" | "play"> {
+  const { seed } = options;
+  const date = options.pace && options.date;
+  const again = `test ${withSeed(args, { seed, date })}`;
+  return {
+    args: again,
+    repeat: `${invocation.gyre} ${again}`,
+    own: { repeat: `add --seed ${seed}${date ? ` --date ${date}` : ""}` },
+    sim: canShrink(result, options) ? sim : undefined,
+    isWatched: round !== undefined,
+    play(options, machine, onStart) {
+      const failFast = result.stoppedEarly ?? false;
+      const test = new TestRun({ ...options, failFast }, machine, {
+        print() {},
+      });
+      onStart(test);
+      return test.run();
+    },
   };
 }
 
@@ -173,14 +158,10 @@ export function inRealTime(
   note(
     `${TEST.name}: virtual time can't run this program, so it runs in real time.`,
   );
-  const { test, grading } = graded;
   return {
     ...graded,
-    test: { ...test, pace: undefined },
-    grading: {
-      ...grading,
-      args: withoutSwitch(grading.args, "--virtual-time"),
-    },
+    test: { ...graded.test, pace: undefined },
+    args: withoutSwitch(graded.args, "--virtual-time"),
     triesVirtualTime: false,
   };
 }

@@ -1,6 +1,6 @@
 /** The rows of a table: which run side by side, which alone, and what the table shows meanwhile. */
-import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { setImmediate } from "node:timers/promises";
+import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import type {
   Needs,
   RunContext,
@@ -17,6 +17,7 @@ import { LiveTable } from "../../lib/commands/challenges/table_view.ts";
 import type { NodeError } from "../../lib/tools/diagnosis/analysis/node_error.ts";
 import type { Grade } from "../../lib/tools/report/terminal/command_result.ts";
 import { paintFor } from "../../lib/tools/report/terminal/verdict_colour.ts";
+import { errorNote } from "../../lib/tools/diagnosis/stacks/errors.ts";
 
 interface Plan {
   needs?: Needs;
@@ -61,7 +62,8 @@ async function play(
     const grade = text.replace("?", "") as Grade;
     const retry = text.endsWith("?") ? `${id} again` : undefined;
     const { nodeError } = plans[id]!;
-    const lines = [grade, ...nodeError ? [`${id}: ${nodeError.text}`] : []];
+    const error = nodeError && errorNote({ node: id, text: nodeError.text });
+    const lines = [grade, ...error ? [error] : []];
     return { grade, summary: grade, lines, retry, nodeError } as TaskResult<
       string
     >;

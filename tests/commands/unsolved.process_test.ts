@@ -1,6 +1,6 @@
 /** A table asks a program for all challenges which of them it solves. */
-import { assert, assertEquals } from "@std/assert";
 import { match } from "node:assert/strict";
+import { assert, assertEquals } from "@std/assert";
 import {
   type EndedRow,
   tableLines,
@@ -8,6 +8,7 @@ import {
 import { examiner } from "../../lib/tools/runner/knowledge.ts";
 import type { Reaction } from "../../lib/tools/runner/reaction.ts";
 import { NO_PROGRAM } from "../../lib/commands/challenges/unsolved.ts";
+import { uncheckedNote } from "../../lib/tools/diagnosis/words/note.ts";
 
 type Handler = (type: string, json: string) => Partial<Reaction>;
 
@@ -159,8 +160,7 @@ Deno.test("a table fits the terminal, with the details of one failure and the li
       result: {
         grade,
         summary: `${grade}\n${"x".repeat(200)}`,
-        lines: [...lines, grade],
-        unchecked: lines[1],
+        lines: [lines[0]!, uncheckedNote("races"), ...lines.slice(2), grade],
       },
     }
   ));

@@ -1,13 +1,14 @@
 /** The verdict of a test in the few rows that a watch has for it. */
+import { join } from "node:path";
+import { stripVTControlCharacters } from "node:util";
 import { assertEquals } from "@std/assert";
 import type { Task, Workshop } from "../../lib/commands/challenges/command.ts";
 import { runAndPrint } from "../../lib/commands/challenges/run_one.ts";
 import { TEST } from "../../lib/commands/test_flags.ts";
 import type { CommandResult } from "../../lib/tools/report/terminal/command_result.ts";
-import { join } from "node:path";
-import { stripVTControlCharacters } from "node:util";
 import { test } from "../support/permissions.ts";
 import { runMain } from "../support/run_script.ts";
+import { uncheckedNote } from "../../lib/tools/diagnosis/words/note.ts";
 
 const FAILED: CommandResult = {
   grade: "invalid",
@@ -50,14 +51,12 @@ test("watch: only a failure of another kind pushes the search's finding off the 
 });
 
 test("watch: a pass with too many hints keeps its limits and its report, but not a long command", async () => {
-  const unchecked = "Not checked: races";
-  const lines = ["valid", "a", "b", "c", unchecked];
+  const lines = ["valid", "a", "b", "c", uncheckedNote("races")];
   const repeat = "x".repeat(1000);
   assertEquals(
     await printed({
       grade: "valid",
       lines,
-      unchecked,
       directory: "run",
       repeat,
     }, 5),
@@ -65,7 +64,7 @@ test("watch: a pass with too many hints keeps its limits and its report, but not
       "valid",
       "a",
       "    … 2 more lines",
-      unchecked,
+      "Not checked: races.",
       `Details: ${join("run", "index.html")}`,
     ],
   );

@@ -1,5 +1,5 @@
 /** Runs an entry's commands, and checks the properties of each run that they store. */
-import { assert, assertEquals } from "@std/assert";
+import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { latestRun } from "../support/latest_run.ts";
@@ -7,6 +7,7 @@ import type { Entry } from "./entry.ts";
 import { falseEvidence } from "./evidence.ts";
 import { wrongFigures } from "./figures.ts";
 import type { Gyre } from "./gyre.ts";
+import type { Rendered } from "./render.ts";
 import { readRun, type StoredRun } from "./stored_run.ts";
 import { folderFor, transcriptOf } from "./transcript.ts";
 
@@ -29,11 +30,40 @@ export async function play(gyre: Gyre, entry: Entry): Promise<Played> {
       continue;
     }
     const shown = await gyre.run(folder, ["show", "--json"]);
-    played.runs.push(
-      readRun(latestRun(folder), outcome.stdout, shown.stdout),
-    );
+    const run = readRun(latestRun(folder), outcome.stdout, shown.stdout);
+    played.runs.push(run);
+    await assertRoundTrip(gyre, folder, run, args.includes("--verbose"));
   }
   return played;
+}
+
+/** The terminal, a table and the report's first screen need nothing but the stored diagnosis and the source. */
+async function assertRoundTrip(
+  gyre: Gyre,
+  folder: string,
+  { printed, page, results }: StoredRun,
+  isVerbose: boolean,
+): Promise<void> {
+  const lines = printed.trimEnd().split("\n");
+  const { stdout, stderr } = await gyre.run(folder, [
+    "render",
+    join(latestRun(folder), "results.json"),
+    isVerbose ? "--verbose" : "--brief",
+    ...lines.slice(
+      lines.findIndex((line) => /^(Kept \d|Details: )/.test(line)),
+    ),
+  ]);
+  assertEquals(stderr, "");
+  const rendered: Rendered = JSON.parse(stdout);
+  // A search's statistics and the warning about an old build come before the verdict.
+  const { terminal } = rendered;
+  assertEquals(terminal, printed.trimEnd().slice(-terminal.length));
+  const firstScreen = (html: string) =>
+    /<div class="first">[^]+?<div class="commands">/.exec(html)![0];
+  assertEquals(firstScreen(rendered.page), firstScreen(page));
+  if (!results.passed) {
+    assertStringIncludes(rendered.table, `\n== 1\n${results.text.join("\n")}`);
+  }
 }
 
 /** Replaces `$TIME.txt` with the name of the latest stored table. */

@@ -12,7 +12,8 @@ process.stdout.write = (text: string, done?: unknown) => {
 };
 for await (const line of createInterface(process.stdin)) {
   const { cwd, args: [name, ...args] } = JSON.parse(line);
-  const { main } = await import(`../../lib/commands/${name}.ts`);
+  const folder = name === "render" ? "." : "../../lib/commands";
+  const { main } = await import(`${folder}/${name}.ts`);
   process.chdir(cwd);
   const outcome = await runMain(main, ...args)
     .catch(({ stack }) => ({ code: -1, stdout: "", stderr: stack }));

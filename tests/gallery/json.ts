@@ -26,7 +26,6 @@ export function readableJson(
 ): string {
   function released(key: string, value: unknown): unknown {
     if (key === "durationMs") return "$N";
-    if (key === "opener") return undefined;
     if (typeof value === "string") return masked(value);
     if (!isObject(value) || Array.isArray(value)) return value;
     const names = Object.keys(value).sort()

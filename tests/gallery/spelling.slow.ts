@@ -1,6 +1,6 @@
 /** The spelling of a node's messages changes neither the cause, nor the fix, nor the marked messages. */
+import { endedRun } from "../support/verdict_lines.ts";
 import { assert, assertEquals } from "@std/assert";
-import { diagnose } from "../../lib/tools/diagnosis/diagnose.ts";
 import type { Machine } from "../../lib/tools/process/machine.ts";
 import type { TestOptions } from "../../lib/tools/runner/options.ts";
 import type { TestResult } from "../../lib/tools/runner/result.ts";
@@ -20,6 +20,7 @@ import {
   OPAQUE,
   type Sending,
 } from "./spellings.ts";
+import { diagnose } from "../../lib/tools/diagnosis/diagnose.ts";
 
 /** The number of random combinations for each entry. */
 const COMBINATIONS = byForm(2, 10);
@@ -64,7 +65,7 @@ async function trialOf({ name, path }: Entry, args: string[], seed: number) {
 
   function claimsOn(result: TestResult, options: TestOptions): Claims {
     const { grade, counts, notes, marks } =
-      diagnose(result, options, { ...command, args }, 0).diagnosis;
+      diagnose(endedRun(result, options, command)).diagnosis;
     return {
       grade: result.failure === "interrupted" ? "never ends" : grade,
       messages: counts.messages,

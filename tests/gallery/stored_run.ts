@@ -2,8 +2,8 @@
 import { join } from "node:path";
 import type { HistoryEntry } from "../../lib/testing/checkers/history.ts";
 import type { SourceLines } from "../../lib/tools/diagnosis/analysis/source_lines.ts";
-import type { Diagnosed } from "../../lib/tools/diagnosis/diagnose.ts";
 import type { Body } from "./spellings.ts";
+import type { Diagnosed } from "../../lib/tools/diagnosis/diagnose.ts";
 
 export interface StoredMessage {
   m: number;
@@ -22,7 +22,12 @@ export interface StoredRun {
   shown: string;
   /** The report's HTML. */
   page: string;
-  results: Diagnosed & { kind: string; program: string; lines?: SourceLines };
+  results: Diagnosed & {
+    kind: string;
+    program: string;
+    text: string[];
+    lines?: SourceLines;
+  };
   history: HistoryEntry[];
   messages: StoredMessage[];
 }

@@ -1,10 +1,11 @@
 /** Imports between folders, and packages imported by the exports. */
-import { assert, assertEquals } from "@std/assert";
 import { readdirSync } from "node:fs";
 import { posix } from "node:path";
+import { assert, assertEquals } from "@std/assert";
 import config from "../../deno.json" with { type: "json" };
 import { root } from "../support/root.ts";
 import { test } from "../support/permissions.ts";
+import { ALL_RULES } from "../../lib/testing/explain/causes/programs.ts";
 
 const STATIC_IMPORTS =
   /^(?:import|export)\b[^;"]*?\bfrom\s*"([^"]+)"|^import\s*"([^"]+)"/gm;
@@ -182,16 +183,50 @@ test("the analysis of a run imports no wording", () => {
   );
 });
 
+/** The files that lay a diagnosis out for the terminal, a table and the first screen of a report. */
+const RENDERERS =
+  /\/report\/(story|diagram|source|text|terminal\/(result_text|command_result)|pages\/(story_screen|first_screen|selection|excerpts|figures_pane))\b|\/challenges\/table\.ts/;
+
+test("the renderers of a diagnosis neither name nor load anything that reads a run", () => {
+  const reading = /\/runner\/|\/diagnosis\/(stacks\/|trail\/|examine|case)/;
+  const renderers = [...importsByFile("lib")].filter(([file]) =>
+    RENDERERS.test(file)
+  );
+  assert(renderers.length > 20, "the renderers have moved");
+  const found = renderers.flatMap(([file, named]) =>
+    [...named, ...loaded(new URL(file, root))].filter((one) =>
+      reading.test(one)
+    )
+      .map((one) => `${file}: ${one}`)
+  );
+  assertEquals(found, []);
+});
+
+test("only its rule and its detector compare the kind of a cause", () => {
+  // Problems, faults and programs have kinds with some of the same names.
+  const shared = ["stale-read", "kept-callback", "slow", "silent"];
+  const names = Object.keys(ALL_RULES).filter((kind) => !shared.includes(kind));
+  const comparison = RegExp(
+    `(kind [!=]==|case) "(${names.join("|")})"|\\bin [A-Z]+_RULES`,
+  );
+  const files = [...importsByFile("lib/tools", "lib/commands").keys()];
+  assertEquals(
+    files.filter((file) => comparison.test(code(new URL(file, root)))),
+    [],
+  );
+});
+
 test("there are no import cycles", () => {
   assertEquals(findCycle(allImports()), []);
 });
 
-/** The files that a file loads with itself, those of its dynamic imports left out. */
+/** The files that a file loads with itself, without those of dynamic imports and of types. */
 function loaded(url: URL, seen = new Set<string>()): Set<string> {
   if (seen.has(url.href)) return seen;
   seen.add(url.href);
-  for (const [, ...names] of code(url).matchAll(STATIC_IMPORTS)) {
+  for (const [statement, ...names] of code(url).matchAll(STATIC_IMPORTS)) {
     const specifier = names.find((name) => name !== undefined)!;
+    if (/^\w+ type /.test(statement)) continue;
     if (specifier.startsWith(".") && specifier.endsWith(".ts")) {
       loaded(new URL(specifier, url), seen);
     }

@@ -7,9 +7,10 @@ import {
   removeRunFolder,
 } from "../../tools/process/run_folder.ts";
 import { system } from "../../tools/system/system.ts";
-import { plainText } from "../../tools/report/text/event_words.ts";
-import type { NodeCommand, StaleBuild } from "../../tools/languages/runtime.ts";
+import { plainText } from "../../tools/diagnosis/words/event_words.ts";
+import type { NodeCommand } from "../../tools/languages/runtime.ts";
 import type { Task, TaskResult } from "./command.ts";
+import type { CommandResult } from "../../tools/report/terminal/command_result.ts";
 
 /** A program that still waits for input after this time has loaded, in ms. */
 const LOAD_MS = 3000;
@@ -17,12 +18,11 @@ const MAX_ERROR_LINES = 8;
 
 export async function withCaveats<Options>(
   result: TaskResult<Options>,
-  { test, staleBuild = test?.staleBuild }: Task<Options>,
+  task: Task<Options>,
 ): Promise<TaskResult<Options>> {
-  if (staleBuild) return withStaleBuild(result, staleBuild);
-  const error = test?.substitute && result.nodeError?.isCrash &&
-    await loadError(test);
-  if (!error) return result;
+  const { test } = task;
+  const error = test && mayNotLoad(result, task) && await loadError(test);
+  if (!error) return withStaleBuild(result, task);
   const { used, wanted, step } = test.substitute!;
   const summary =
     `no verdict: Gyre used ${used} in place of ${wanted}, and ${used} can't load the program`;
@@ -30,39 +30,24 @@ export async function withCaveats<Options>(
     `  ${plainText(line)}`
   );
   const lines = [`${summary}:`, ...quote, ...step.split("\n")];
-  const json = { verdict: "unknown", passed: false, text: lines };
+  const json = { verdict: "unknown", passed: false };
   return { grade: "unknown", summary, lines, json };
 }
 
-function withStaleBuild<Options>(
-  result: TaskResult<Options>,
-  staleBuild: StaleBuild,
-): TaskResult<Options> {
-  const { summary, lines, headline = 0, json, telling } = result;
-  // The words come first, because a table cuts off the end of a row.
-  const marked = (line: string) => `(build older than its source) ${line}`;
-  const inText = (text: readonly string[]) =>
-    text.map((line, i) => i === headline ? marked(line) : line);
-  const inJson = (json: { text?: string[] }) => (
-    { ...json, text: json.text && inText(json.text), staleBuild }
-  );
-  return {
-    ...result,
-    ...result.grade === "valid" && { shade: "unknown" },
-    summary: marked(summary),
-    lines: inText(lines),
-    ...json && { json: inJson(json) },
-    ...telling && {
-      telling: {
-        opening: telling.opening.with(0, marked(telling.opening[0]!)),
-        async finish(context) {
-          const finished = await telling.finish(context);
-          const { json } = finished;
-          return { ...finished, ...json && { json: inJson(json) } };
-        },
-      },
-    },
-  };
+/** Whether a node may have crashed only because Gyre has started it with another runner. */
+export function mayNotLoad(
+  { nodeError }: CommandResult,
+  { test }: Task<unknown>,
+): boolean {
+  return !!test?.substitute && !test.staleBuild && !!nodeError?.isCrash;
+}
+
+export function withStaleBuild<Result extends CommandResult>(
+  result: Result,
+  { test, staleBuild = test?.staleBuild }: Task<unknown>,
+): Result {
+  const isDoubtful = staleBuild && result.grade === "valid";
+  return { ...result, staleBuild, ...isDoubtful && { shade: "unknown" } };
 }
 
 /** Starts a program without sending it anything, so that no handler runs. Returns its stderr if it fails. */

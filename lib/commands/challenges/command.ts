@@ -5,7 +5,6 @@
  * a task for each request, and runs it. The result is printed as a verdict, as
  * a row of a table, or as JSON.
  */
-import type { Story } from "../../tools/report/story/story.ts";
 import type {
   CommandResult,
   Grade,
@@ -55,12 +54,12 @@ export interface RunContext {
    * `store/latest`, because other rows replace that link.
    */
   isRow: boolean;
-  /** Whether its whole verdict is printed at once, with the lines of the user's code. */
-  isPrinted?: boolean;
+  /** Prints the start of a verdict at once. Returns whether its story will follow, with the lines of the user's code. */
+  printOpening?(verdict: CommandResult): boolean;
   /**
    * Call this after the nodes have exited if seconds of synchronous work
    * follow. `signal` can't fire during that work, so Gyre stops intercepting
-   * Ctrl-C.
+   * Ctrl-C until it has printed the verdict.
    */
   blocks?(): void;
   /** The index of the CPU core that is reserved for this task, if any. */
@@ -114,20 +113,6 @@ export interface Task<Options> {
 export interface TaskResult<Options> extends CommandResult {
   /** The options that repeat the run, if a busy machine could be the reason for its failure or its hints. */
   retry?: Options | undefined;
-  /** Tells a failure in two steps, so that its first line doesn't wait for the lines of the user's code. */
-  telling?: Telling;
-}
-
-export interface Telling {
-  /** The lines from the verdict on that are printed at once. */
-  opening: readonly string[];
-  /** Looks for the lines of the user's code, if the failure needs them. */
-  finish(context: RunContext): Promise<Finished>;
-}
-
-/** The story of a failure, and the parts of its result that a repeat has changed. */
-export interface Finished extends Pick<CommandResult, "json" | "nextSteps"> {
-  story: Story;
 }
 
 /** The form in which a verdict is printed. */

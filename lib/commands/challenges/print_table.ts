@@ -4,7 +4,7 @@ import process from "node:process";
 import { storeSizeLines } from "../../tools/report/store/size.ts";
 import { saveTable } from "../../tools/report/store/tables.ts";
 import { paintFor } from "../../tools/report/terminal/verdict_colour.ts";
-import { plainText } from "../../tools/report/text/event_words.ts";
+import { plainText } from "../../tools/diagnosis/words/event_words.ts";
 import type { Flags } from "../../util/command_line.ts";
 import { quoted } from "../../util/shell.ts";
 import { FILE_NAME } from "../saved/file.ts";

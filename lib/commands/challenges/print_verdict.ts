@@ -1,4 +1,4 @@
-/** Prints the verdict of one run. */
+/** Runs one task, and prints its verdict. */
 import process from "node:process";
 import { interruptibly } from "../../tools/system/interrupt.ts";
 import { firstLines } from "../../tools/report/story/fit.ts";
@@ -17,94 +17,148 @@ import { StatusLine } from "../../tools/report/terminal/status_line.ts";
 import { paintFor } from "../../tools/report/terminal/verdict_colour.ts";
 import type { Flags } from "../../util/command_line.ts";
 import { stringifyExact } from "../../util/exact_json.ts";
-import type {
-  ChallengeCommand,
-  Output,
-  RunContext,
-  Task,
-  TaskResult,
-} from "./command.ts";
+import type { ChallengeCommand, Output, Task, TaskResult } from "./command.ts";
+import { attempt } from "./attempt.ts";
+import { mayNotLoad, withStaleBuild } from "./caveats.ts";
+import {
+  isUnchecked,
+  type Statement,
+  statementLines,
+} from "../../tools/diagnosis/words/note.ts";
+import {
+  resultJson,
+  withWarning,
+} from "../../tools/report/terminal/result_text.ts";
 
-/** Runs a step that shows its progress, and that the user can interrupt. */
-export function withContext<Result>(
-  { logMs }: Task<unknown>,
-  step: (context: RunContext) => Promise<Result>,
-): Promise<Result> {
-  const status = new StatusLine(logMs);
-  return interruptibly((signal, stopListening) =>
-    step({
+/** A result that is printed in place of a whole verdict, and the rows that it may take. */
+export type Abridged =
+  & Pick<CommandResult, "lines" | "error">
+  & Pick<Output, "rows">;
+
+/**
+ * Prints the start of the verdict at once, and the story of a failure when the
+ * lines of the user's code are found. The user can interrupt both steps.
+ *
+ * @param abridge Returns `undefined` if the whole verdict is wanted.
+ */
+export async function runWithVerdict<T extends Flags, Options>(
+  command: ChallengeCommand<T, Options>,
+  task: Task<Options>,
+  output: Output,
+  abridge: (result: CommandResult) => Abridged | undefined,
+): Promise<TaskResult<Options>> {
+  const { isRow, label } = output;
+  const status = new StatusLine(task.logMs);
+  let opening: readonly string[] | undefined;
+  const result = await interruptibly((signal, listen) =>
+    attempt(command, task, {
       signal,
-      isRow: false,
-      isPrinted: true,
+      isRow,
       note: (line) => status.note(line),
-      progress: (text) => status.show(text),
+      progress: (text) =>
+        status.show(label && !opening ? `${label}: ${text}` : text),
       started() {},
-      blocks: stopListening,
+      blocks: () => listen(false),
+      printOpening(verdict) {
+        if (abridge(verdict) || mayNotLoad(verdict, task)) return false;
+        // Ctrl-C must only skip the lines, even if it comes right after the verdict.
+        listen(true);
+        status.end();
+        opening = printOpening(withStaleBuild(verdict, task), output);
+        return true;
+      },
     })
   ).finally(() => status.end());
+  const abridged = opening ? undefined : abridge(result);
+  const { grade, shade = grade, summary, staleBuild } = result;
+  const shown = abridged
+    ? { grade, shade, summary, staleBuild, ...abridged }
+    : result;
+  const space = { ...output, rows: abridged?.rows ?? output.rows };
+  printRest(command, shown, space, opening ?? printOpening(shown, space));
+  return result;
 }
 
-/** Prints the verdict at once, and the story of a failure when the lines of the user's code are found. */
-export async function printVerdict<T extends Flags, Options>(
-  { line: { name }, gyre, closingLines }: ChallengeCommand<T, Options>,
-  task: Task<Options>,
-  result: TaskResult<Options>,
-  output: Output,
-): Promise<void> {
-  const { isJson, isVerbose, rows } = output;
+function styleOf({ isVerbose }: Output): Style {
   const { stdout, env } = process;
   const columns = stdout.isTTY && stdout.columns || undefined;
-  const style = { isVerbose, paint: paintFor(stdout, env), columns };
-  const opening = isJson ? [] : openingOf(result, output, style);
-  // Ctrl-C must only skip the lines, even if it comes right after the verdict.
-  const finished = await withContext(task, async (context) => {
-    print(opening);
-    return await result.telling?.finish(context);
-  });
-  const { json, story, error, ...ended } = { ...result, ...finished };
+  return { isVerbose, paint: paintFor(stdout, env), columns };
+}
+
+/** Prints the lines that don't wait for the lines of the user's code, and returns them. */
+function printOpening(
+  result: CommandResult,
+  output: Output,
+): readonly string[] {
+  const lines = output.isJson ? [] : openingRows(result, output);
+  print(lines);
+  return lines;
+}
+
+function openingRows(result: CommandResult, output: Output): readonly string[] {
+  const { grade, shade = grade, preface = [], lines } = result;
+  const { label, rows } = output;
+  const style = styleOf(output);
+  const wrap = (line: string) =>
+    rows === undefined ? [line] : sentenceRows(line, style);
+  const [first, ...rest] = lines;
+  if (first === undefined) return [];
+  const rowsFor = (part: readonly Statement[]) =>
+    statementLines(part).flatMap(wrap);
+  const verdict = withWarning(statementLines([first]).join(), result);
+  const start = [
+    ...preface,
+    ...wrap(label ? `${label}: ${verdict}` : verdict).map((row) =>
+      style.paint(row, shade)
+    ),
+  ];
+  const all = [...start, ...rowsFor(rest)];
+  if (rows === undefined) return all;
+  // A diagnosed run is stored only after its opening.
+  const stored = result.diagnosed
+    ? { directory: "store/latest", ...result }
+    : result;
+  const details = shortDetails(stored, style);
+  const room = rows - rowsOf(details, style);
+  if (rowsOf(all, style) <= room) return all;
+  // However many hints a pass has, it says what it did not check.
+  const limits = rowsFor(rest.filter(isUnchecked));
+  const others = [
+    ...start,
+    ...rowsFor(rest.filter((one) => !isUnchecked(one))),
+  ];
+  return [...firstLines(others, room - limits.length, style), ...limits];
+}
+
+function printRest<T extends Flags, Options>(
+  { line: { name }, gyre, closingLines }: ChallengeCommand<T, Options>,
+  result: CommandResult,
+  output: Output,
+  opening: readonly string[],
+): void {
+  const { diagnosed, error } = result;
+  const { isJson, isVerbose, rows } = output;
+  const style = styleOf(output);
   const details = [
-    ...detailsLines(ended),
-    ...nextStepLines(ended, gyre, isVerbose),
+    ...detailsLines(result),
+    ...nextStepLines(result, gyre, isVerbose),
   ];
   if (isJson) {
+    const json = resultJson(result);
     if (json) console.log(stringifyExact(json));
     for (const line of details) console.error(line);
   } else if (rows !== undefined) {
-    const below = shortDetails(ended, style);
+    const below = shortDetails(result, style);
     const room = rows - rowsOf([...opening, ...below], style);
-    print([...story ? storyWithin(story, room, style) : [], ...below]);
+    print([...diagnosed ? storyWithin(diagnosed, room, style) : [], ...below]);
   } else if (opening.length > 0) {
     const below = [...details, ...closingLines?.(result) ?? []];
-    print([...story ? storyLines(story, { ...style, below }) : [], ...below]);
+    print([
+      ...diagnosed ? storyLines(diagnosed, { ...style, below }) : [],
+      ...below,
+    ]);
   }
   if (error !== undefined) console.error(`${name}: ${error}`);
-}
-
-/** Returns the lines that don't wait for the lines of the user's code. */
-function openingOf(
-  result: TaskResult<unknown>,
-  { label, rows }: Output,
-  style: Style,
-): readonly string[] {
-  const { grade, shade = grade, lines, headline = 0, telling } = result;
-  const [first, ...rest] = telling?.opening ?? lines.slice(headline);
-  if (first === undefined) return [];
-  const wrap = (line: string) =>
-    rows === undefined ? [line] : sentenceRows(line, style);
-  const all = [
-    ...lines.slice(0, headline),
-    ...wrap(label ? `${label}: ${first}` : first).map((row) =>
-      style.paint(row, shade)
-    ),
-    ...rest.flatMap(wrap),
-  ];
-  if (rows === undefined) return all;
-  const room = rows - rowsOf(shortDetails(result, style), style);
-  if (rowsOf(all, style) <= room) return all;
-  // However many hints a pass has, it says what it did not check.
-  const limits = rest.filter((line) => line === result.unchecked).flatMap(wrap);
-  const others = all.filter((row) => !limits.includes(row));
-  return [...firstLines(others, room - limits.length, style), ...limits];
 }
 
 /** Leaves out a command that would take further rows. The report has all commands. */

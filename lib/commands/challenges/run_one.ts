@@ -8,7 +8,6 @@ import type { Arguments, Flags } from "../../util/command_line.ts";
 import { save, savedFlags } from "../saved/requests.ts";
 import { recordResult, unsaid } from "../watch/round.ts";
 import { rowsForVerdict, VERDICT_ROWS } from "../watch/screen.ts";
-import { attempt } from "./attempt.ts";
 import type {
   ChallengeCommand,
   Output,
@@ -17,10 +16,10 @@ import type {
   Workshop,
 } from "./command.ts";
 import { requestOf, type Start, withFlags, withProgram } from "./arguments.ts";
-import { printVerdict, withContext } from "./print_verdict.ts";
 import { withProgramFor } from "./programs.ts";
 import type { Selection } from "./selection.ts";
 import { programText } from "./table.ts";
+import { runWithVerdict } from "./print_verdict.ts";
 
 /** Returns the grade of the last run. */
 export async function runOne<T extends Flags, Options>(
@@ -64,34 +63,22 @@ export async function runAndPrint<T extends Flags, Options>(
 ): Promise<
   { result: TaskResult<Options>; finding: CommandResult | undefined }
 > {
-  const { isRow, rows } = output;
   const { task = prepared, finding } =
     await command.search?.(prepared, workshop, output) ?? {};
-  for (let left = task.count ?? 1;; left--) {
-    const result = await withContext(
-      task,
-      (context) => attempt(command, task, { ...context, isRow }),
-    );
-    recordResult(command.round, "test", task.name ?? "", result);
-    const { grade, failureKind } = result;
-    // Only a failure of another kind may push a finding off the screen.
-    const keepsFinding = finding &&
+  // Only a failure of another kind may push a finding off the screen.
+  const abridge = ({ grade, failureKind, lines }: CommandResult) => {
+    const keepsFinding = finding && output.rows !== undefined &&
       (grade === "valid" || grade === "unknown" ||
         failureKind === finding.failureKind);
-    if (keepsFinding && rows !== undefined) {
-      await printVerdict(command, task, headlineOnly(result), {
-        ...output,
-        rows: VERDICT_ROWS,
-      });
-    } else await printVerdict(command, task, result, output);
-    if (grade !== "valid" || left === 1) return { result, finding };
+    return keepsFinding
+      ? { lines: lines.slice(0, 1), rows: VERDICT_ROWS }
+      : undefined;
+  };
+  for (let left = task.count ?? 1;; left--) {
+    const result = await runWithVerdict(command, task, output, abridge);
+    recordResult(command.round, "test", task.name ?? "", result);
+    if (result.grade !== "valid" || left === 1) return { result, finding };
   }
-}
-
-function headlineOnly(
-  { grade, shade = grade, summary, lines }: CommandResult,
-): CommandResult {
-  return { grade, shade, summary, lines: lines.slice(0, 1) };
 }
 
 async function prepare<T extends Flags, Options>(

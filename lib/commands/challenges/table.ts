@@ -10,7 +10,7 @@ import {
   type Paint,
   PLAIN,
 } from "../../tools/report/terminal/verdict_colour.ts";
-import { plainText } from "../../tools/report/text/event_words.ts";
+import { plainText } from "../../tools/diagnosis/words/event_words.ts";
 import { alignColumns } from "../../util/columns.ts";
 import { stringifyExact } from "../../util/exact_json.ts";
 import { groupBy } from "../../util/group_by.ts";
@@ -19,6 +19,15 @@ import { plural } from "../../util/plural.ts";
 import { quoted } from "../../util/shell.ts";
 import type { Entry } from "../saved/entry.ts";
 import type { Stated } from "./pick_program.ts";
+import {
+  resultJson,
+  resultText,
+  withWarning,
+} from "../../tools/report/terminal/result_text.ts";
+import {
+  isUnchecked,
+  statementLines,
+} from "../../tools/diagnosis/words/note.ts";
 
 /** The number of lines that longer details keep at their start and at their end. */
 const KEPT_LINES = { first: 6, last: 10 };
@@ -126,9 +135,10 @@ export function summaryOfRow(row: EndedRow): string {
   if (row.finding && result.grade === "valid") {
     return "failed the short search, but passed the test";
   }
+  const summary = withWarning(result.summary, result);
   return unconfirmed && result.grade === "valid"
-    ? `${result.summary} (only when repeated alone)`
-    : result.summary;
+    ? `${summary} (only when repeated alone)`
+    : summary;
 }
 
 export function shadeOfRow({ result, finding }: EndedRow): Grade {
@@ -268,11 +278,14 @@ function closingLines(
 
 /** Says what the first pass did not check, and names its row if the others differ. */
 function uncheckedLines(passed: readonly EndedRow[]): string[] {
-  const first = passed.find(({ result }) => result.unchecked);
+  const textOf = ({ result }: EndedRow) =>
+    statementLines(result.lines.filter(isUnchecked)).join();
+  const first = passed.find(textOf);
   if (first === undefined) return [];
-  const { id, result: { unchecked = "" } } = first;
-  const isShared = passed.every(({ result }) => result.unchecked === unchecked);
-  return [isShared ? unchecked : `${id}: ${unchecked}`];
+  const text = textOf(first);
+  return [
+    passed.every((row) => textOf(row) === text) ? text : `${first.id}: ${text}`,
+  ];
 }
 
 /** Failures come first, then rows without a verdict, and then passes. */
@@ -321,11 +334,7 @@ function detailsOf(
   if (sameErrorAs && nodeError!.isCrash) {
     return detailsOf(sameErrorAs as EndedRow, gyre);
   }
-  const lines = result.lines.map((line) =>
-    sameErrorAs
-      ? line.replace(nodeError!.text, `the same as in ${sameErrorAs.id}`)
-      : line
-  );
+  const lines = resultText(result, sameErrorAs?.id);
   return [
     ...grade === "valid"
       ? [...lines.slice(1), ...filesLines(result)]
@@ -344,7 +353,10 @@ function detailsOf(
     ...unconfirmed
       ? [
         "An earlier run beside other challenges did not pass. The cause is a busy machine or a rare bug:",
-        ...[unconfirmed.summary, ...detailsLines(unconfirmed)]
+        ...[
+          withWarning(unconfirmed.summary, unconfirmed),
+          ...detailsLines(unconfirmed),
+        ]
           .map((line) => `  ${line}`),
       ]
       : [],
@@ -354,16 +366,16 @@ function detailsOf(
 /** Returns the JSON of a row's run, with the fields that all rows have. */
 export function jsonOf(row: EndedRow): string {
   const { id, program, result, unconfirmed, candidates } = row;
-  const { grade, summary, lines, error, json } = result;
+  const { grade, summary, error } = result;
   return stringifyExact({
     challenge: { id },
     program,
     stated: row.stated,
     passed: grade === "valid",
-    ...json ?? {
+    ...resultJson(result) ?? {
       verdict: row.verdict ?? "unknown",
       candidates,
-      text: [summary, ...lines, ...error?.split("\n") ?? []],
+      text: [summary, ...resultText(result), ...error?.split("\n") ?? []],
     },
     unconfirmed: unconfirmed?.directory,
   });

@@ -1,6 +1,6 @@
 /** Ends the rows of a table that a program for all challenges doesn't solve yet. */
 import { HOW_TO_PASS } from "../../tools/diagnosis/notes.ts";
-import { plainText } from "../../tools/report/text/event_words.ts";
+import { plainText } from "../../tools/diagnosis/words/event_words.ts";
 import { examiner, type Knowledge } from "../../tools/runner/knowledge.ts";
 import { asker } from "../../tools/runner/reaction.ts";
 import { groupBy } from "../../util/group_by.ts";

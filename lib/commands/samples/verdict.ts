@@ -1,9 +1,6 @@
 /** The verdict of `gyre test --samples`, as text and as JSON. */
-import {
-  type CommandResult,
-  NOT_CHECKED,
-} from "../../tools/report/terminal/command_result.ts";
-import { plainText } from "../../tools/report/text/event_words.ts";
+import type { CommandResult } from "../../tools/report/terminal/command_result.ts";
+import { plainText } from "../../tools/diagnosis/words/event_words.ts";
 import type { TestOptions } from "../../tools/runner/options.ts";
 import type { SampleResult } from "../../tools/runner/samples/check.ts";
 import {
@@ -13,6 +10,7 @@ import {
 } from "../../tools/runner/samples/words.ts";
 import { indentedTable } from "../../util/columns.ts";
 import { plural } from "../../util/plural.ts";
+import { uncheckedNote } from "../../tools/diagnosis/words/note.ts";
 
 const MAX_NAME = 60;
 const EXTRA_LINES =
@@ -44,7 +42,9 @@ export function samplesVerdict(
     ...hints.map((text) => `Hint: ${text}.`),
     ...passed
       ? [
-        `${NOT_CHECKED} any other input${races}. Only these samples ran, and the task may have more tests.`,
+        uncheckedNote(
+          `any other input${races}. Only these samples ran, and the task may have more tests`,
+        ),
       ]
       : [],
   ];
@@ -56,7 +56,6 @@ export function samplesVerdict(
     ...pace && { seed, date },
     samples: results.map(jsonOf),
     hints,
-    text: lines,
   };
   const repeat = pace && `add --seed ${seed} --date ${date}`;
   return { grade, summary, lines, json, repeat };

@@ -1,7 +1,6 @@
 /** Prepares and runs the search of one challenge, for `gyre sim` and for a watch. */
 import { resolve } from "node:path";
 import process from "node:process";
-import { diagnose } from "../../tools/diagnosis/diagnose.ts";
 import {
   type Invocation,
   invocationOf,
@@ -9,11 +8,7 @@ import {
 import { NodeEngine } from "../../tools/search/nodes/engine.ts";
 import { prepareNode } from "../../tools/search/nodes/prepare.ts";
 import type { Task as NodeTask } from "../../tools/search/nodes/tasks.ts";
-import type { ScriptedRun } from "../../tools/search/programs/draw_run.ts";
-import { playRun } from "../../tools/search/programs/play_run.ts";
-import { holdsOf } from "../../tools/search/real_time/runs.ts";
-import { type RunRecord, SHORT_GRADING } from "../../tools/search/record.ts";
-import { Search, type SearchResult } from "../../tools/search/search.ts";
+import { type FoundRun, Search } from "../../tools/search/search.ts";
 import { WorkerError } from "../../tools/search/watched_worker.ts";
 import { realTimeLine } from "../../tools/search/words.ts";
 import { Workers } from "../../tools/search/workers.ts";
@@ -24,12 +19,12 @@ import type {
   RunContext,
   TaskResult,
 } from "../challenges/command.ts";
-import { linesStep, type Repeater } from "../lines_step.ts";
 import { staleBuildOf } from "../program.ts";
 import { argumentsWith, needsBin, SIM, type SimRequest } from "./flags.ts";
 import { nodeSearchOf } from "./node_options.ts";
 import { forProgram, type Prepared } from "./program_search.ts";
-import { USUAL_PACE } from "../test_options.ts";
+import { shownRunOf } from "./shown_run.ts";
+import { conclude } from "../conclude.ts";
 
 /**
  * Overrides for `argumentsWith` that remove flags such as `--seeds` from the
@@ -111,9 +106,9 @@ async function search(
   program: string,
   context: RunContext,
 ): Promise<TaskResult<SimOptions>> {
-  const { signal, isRow } = context;
+  const { signal } = context;
   const cleanUps = [() => workers.end(), onAbort(signal, () => workers.end())];
-  const commandWith = (flags: RunRecord["flags"], start = program) =>
+  const commandWith = (flags: FoundRun["flags"], start = program) =>
     `${start} ${argumentsWith(args, { ...NOT_REPEATED, ...flags })}`;
   try {
     const engine = await start(context, cleanUps);
@@ -128,36 +123,27 @@ async function search(
       const again = argumentsWith(args, { seed, ...seeds });
       console.log(`Seeds from ${seed}: ${program} ${again}`);
     }
-    const search = new Search(plan, {
+    const { found, result } = await new Search(plan, {
       engine,
       width: workers.size,
       forRaces: forRaces && (() => forRaces(context)),
       commandWith,
       searchWith: (flags) => commandWith({ ...NOT_SEARCHED, ...flags }),
-      invocation,
       signal,
       progress: progressOf(context),
-      isRow,
+    }).run();
+    if (found === undefined) return result;
+    const observe = engine.observerOf?.(found.played);
+    // Seeds that are still being played would slow the search for lines.
+    if (observe === undefined) workers.end();
+    const run = shownRunOf(found, result, {
+      challenge: plan.challenge,
+      commandWith,
       directory: process.cwd(),
+      invocation,
+      observe,
     });
-    const result = await search.run();
-    const { record } = search;
-    if (record === undefined) return result;
-    const repeater = {
-      ...repeaterOf(record, result, commandWith(record.flags, "sim")),
-      observed: record.test.stored.diagnosis.needsLines && !signal.aborted
-        ? await engine.observe?.(record.run)
-        : undefined,
-    };
-    return {
-      ...result,
-      ...await linesStep(
-        result.json.run!.directory,
-        record.test,
-        repeater,
-        context,
-      ),
-    };
+    return await conclude(run, context);
   } catch (error) {
     if (!(error instanceof WorkerError)) throw error;
     if (error.kind === "usage") throw new UsageError(error.message);
@@ -177,28 +163,5 @@ function progressOf({ progress, note }: RunContext): (text: string) => void {
     if (performance.now() - loggedMs < LOG_MS) return;
     loggedMs = performance.now();
     note(text);
-  };
-}
-
-function repeaterOf(
-  { test, run: { demands } }: RunRecord,
-  { json, lines, headline = 0 }: SearchResult,
-  args: string,
-): Repeater {
-  return {
-    args,
-    holdMs: holdsOf({ ...test.options as ScriptedRun, pace: USUAL_PACE }),
-    play: async (options, machine, watch) =>
-      (await playRun(options as ScriptedRun, demands, machine, watch)).result,
-    grade: (repeat) => diagnose(repeat, test.options, SHORT_GRADING, 0),
-    jsonWith: (stored) => ({
-      ...json,
-      text: json.text.toSpliced(
-        headline,
-        lines.length - headline,
-        ...stored.text,
-      ),
-      run: { ...json.run, ...stored },
-    }),
   };
 }

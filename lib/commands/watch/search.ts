@@ -5,14 +5,12 @@ import {
   UsageError,
 } from "../../util/command_line.ts";
 import { requestOf, withArguments } from "../challenges/arguments.ts";
-import { attempt } from "../challenges/attempt.ts";
 import type {
   Output,
   Searched,
   Task,
   Workshop,
 } from "../challenges/command.ts";
-import { printVerdict, withContext } from "../challenges/print_verdict.ts";
 import {
   type SimCommand,
   simCommand,
@@ -22,6 +20,8 @@ import { SIM } from "../sim/flags.ts";
 import type { GradedTest } from "../test_run.ts";
 import { isFinding, outcomeOf, record, recordResult } from "./round.ts";
 import { VERDICT_ROWS } from "./screen.ts";
+import type { CommandResult } from "../../tools/report/terminal/command_result.ts";
+import { type Abridged, runWithVerdict } from "../challenges/print_verdict.ts";
 
 /** Four seeds in a row include each style of run. */
 const FLAGS: readonly string[] = ["--seeds", "4", "--shrink-seconds", "0"];
@@ -40,35 +40,28 @@ export async function searchBriefly(
   const command = simCommand(`${workshop.gyre} sim`, workshop.gyre);
   const search = await prepare(command, task.options, workshop);
   if (search === undefined) return { task };
-  const result = await withContext(
-    search,
-    (context) =>
-      attempt(command, search, {
-        ...context,
-        isRow: true, // the test replaces store/latest
-        progress: (text) =>
-          context.progress(`Short search of ${name}: ${text}`),
-      }),
-  );
+  // Without a cause, the test will probably have the same problem, and explain it.
+  const abridge = (result: CommandResult): Abridged | undefined => {
+    const { summary, error } = result;
+    if (isFinding(outcomeOf(result))) return undefined;
+    return output.isRow
+      ? { lines: [] }
+      : { lines: [summary], ...error && { error } };
+  };
+  const result = await runWithVerdict(command, search, {
+    ...output,
+    isRow: true, // the test replaces store/latest
+    rows: output.rows && output.rows - VERDICT_ROWS,
+    label: `Short search of ${name}`,
+  }, abridge);
   record(round, {
     kind: "stored",
     name: `search of ${name}`,
     path: result.directory,
   });
   recordResult(round, "search", name, result);
-  const { grade, shade = grade, summary, error, blindSpots = [] } = result;
+  const { grade, blindSpots = [] } = result;
   const hasFinding = isFinding(outcomeOf(result));
-  // Without a cause, the test will probably have the same problem, and explain it.
-  const shown = hasFinding
-    ? result
-    : { grade, shade, summary, lines: [summary], ...error && { error } };
-  if (hasFinding || !output.isRow) {
-    await printVerdict(command, search, shown, {
-      ...output,
-      rows: output.rows && output.rows - VERDICT_ROWS,
-      label: `Short search of ${name}`,
-    });
-  }
   if (!hasFinding && grade !== "valid") return { task };
   return {
     task: { ...task, options: { ...task.options, blindSpots } },

@@ -36,16 +36,41 @@ export type Role =
   | "evidence"
   | "context";
 
+/** A few words on what is wrong with a message, or on why it matters. */
+export interface Label {
+  kind:
+    | "lost"
+    | "no-reply"
+    | "lacks-value"
+    | "gets-value"
+    | "operation"
+    | "similar"
+    | "same-again"
+    | "same-id"
+    | "kept-callback"
+    | "overwrite"
+    | "ignored-conflict"
+    | "stale-read"
+    | "changed-sum"
+    | "exceeds-sum";
+  text: string;
+}
+
+/** A message that helps to show a failure. */
 export interface Mark {
   /** The message's number in `messages.jsonl`. */
   m: number;
   role: Role;
-  /** A few words on what is wrong with it, or on why it matters. */
-  label?: string | undefined;
+  labels: readonly Label[];
   /** The operation to which it belongs. */
   operation?: number | undefined;
   /** The number of similar messages that it stands for. */
   more?: number | undefined;
+}
+
+/** A mark in `results.json` and `messages.jsonl`. Its `label` joins the texts of its labels. */
+export interface StoredMark extends Omit<Mark, "labels"> {
+  label?: string | undefined;
 }
 
 /** The behaviour that a replay looks for to tell whether a node fails again. */
@@ -62,6 +87,7 @@ export type ReplayCheck =
    */
   | { kind: "withheld"; value: unknown; dest: string };
 
+/** The node and the moment at which to start debugging. */
 export interface Blame {
   node: string;
   /** The time of the mistake. */

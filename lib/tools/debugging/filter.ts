@@ -11,7 +11,7 @@ import type {
   StoredEvent,
   StoredMessage,
 } from "../report/store/messages_file.ts";
-import { logText } from "../report/text/event_words.ts";
+import { logText } from "../diagnosis/words/event_words.ts";
 import { canonical } from "../../util/canonical.ts";
 import { bigintOf } from "../../util/exact_json.ts";
 

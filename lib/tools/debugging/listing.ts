@@ -1,5 +1,4 @@
 /** Turns the events of a run into the lines of `gyre show`. */
-import type { Mark } from "../../testing/explain/pointers.ts";
 import {
   type AddressedBody,
   Linker,
@@ -19,12 +18,13 @@ import {
   plainText,
   rejectionText,
   sentText,
-} from "../report/text/event_words.ts";
-import { placeNamer } from "../report/text/place_lines.ts";
+} from "../diagnosis/words/event_words.ts";
 import type { Fault } from "../../testing/trace/fault.ts";
 import { DeadlineHeap, type HeapEntry } from "../../util/deadline_heap.ts";
 import type { Filter } from "./filter.ts";
 import type { RunOverview } from "./stored_run.ts";
+import type { StoredMark } from "../../testing/explain/pointers.ts";
+import { placeNamer } from "../report/source/place_namer.ts";
 
 /**
  * Tells the user which run was opened. A search that passes stores no run, so
@@ -71,7 +71,7 @@ export class Listing {
 
   /** The place that leads each stack, in words. */
   readonly #places: readonly string[];
-  readonly #marks: readonly Mark[];
+  readonly #marks: readonly StoredMark[];
 
   /** @param print Gets each line, and its time unless it is about a fault. */
   constructor(

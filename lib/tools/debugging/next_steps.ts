@@ -1,6 +1,5 @@
 /** Turns a diagnosis into the arguments of `gyre show` and `gyre replay`. */
 import type { Conditions } from "../../testing/explain/pointers.ts";
-import type { Diagnosed } from "../diagnosis/diagnose.ts";
 import { storedEvents } from "../report/store/messages_file.ts";
 import { TimedLogs } from "../report/store/timed_logs.ts";
 import type { NextSteps } from "../report/terminal/command_result.ts";
@@ -9,6 +8,7 @@ import type { TestResult } from "../runner/result.ts";
 import { tableOf } from "../runner/trace.ts";
 import { Filter } from "./filter.ts";
 import { Listing } from "./listing.ts";
+import type { Diagnosis } from "../diagnosis/diagnose.ts";
 
 /**
  * The number of lines that the suggested `gyre show` should print at most:
@@ -23,7 +23,7 @@ const MAX_LINES = 70;
 export function nextStepsOf(
   result: TestResult,
   { nodeIds, named }: TestOptions,
-  { diagnosis: { blame, filter } }: Pick<Diagnosed, "diagnosis">,
+  { blame, filter }: Pick<Diagnosis, "blame" | "filter">,
   logs: TimedLogs = new TimedLogs(),
 ): NextSteps {
   const centreMs = blame?.atMs ?? 0;

@@ -17,7 +17,7 @@ import {
   plainText,
   repeatsMessage,
   sentText,
-} from "../report/text/event_words.ts";
+} from "../diagnosis/words/event_words.ts";
 import { parseLine } from "../runner/parse_line.ts";
 import type { TracedBody } from "../../testing/trace/event.ts";
 import { canonical } from "../../util/canonical.ts";

@@ -18,7 +18,7 @@ import {
   type StoredEvent,
 } from "../report/store/messages_file.ts";
 import { isLeaks, readResults, storedRuns } from "../report/store/store.ts";
-import { plainText } from "../report/text/event_words.ts";
+import { plainText } from "../diagnosis/words/event_words.ts";
 import { UsageError } from "../../util/command_line.ts";
 import { isPlain, tryParseExact } from "../../util/exact_json.ts";
 import { orElse } from "../../util/or_else.ts";

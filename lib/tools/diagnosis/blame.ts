@@ -2,15 +2,12 @@
 import { CLIENT_TIMEOUT_MS } from "../../core/node/options.ts";
 import type { Rejection } from "../runner/network.ts";
 import type { TestResult } from "../runner/result.ts";
-import { all } from "../languages/runtimes.ts";
 import { exitOf } from "./analysis/node_error.ts";
 import type { Blame, Conditions } from "../../testing/explain/pointers.ts";
 import { problemsOf } from "./analysis/problems.ts";
 import type { Summary } from "./analysis/summary.ts";
 import type { Case } from "./case.ts";
 import { ALL_RULES } from "../../testing/explain/causes/programs.ts";
-import type { Suspect } from "../../testing/explain/causes/rule.ts";
-import { STORE_RULES } from "../../testing/explain/causes/stores.ts";
 import type { AnyCause } from "../../testing/explain/detectors/cause.ts";
 import { clientOf, isClient } from "../../testing/explain/messages/message.ts";
 import {
@@ -18,43 +15,45 @@ import {
   type Subject,
 } from "../../testing/explain/messages/subject.ts";
 import { MAX_OPERATIONS } from "./selection.ts";
+import type { RuleBlame } from "../../testing/explain/causes/rule.ts";
+import { STACK_RULES } from "./stacks/rules.ts";
 
 /** The maximum number of a cause's messages that a replay marks. */
 const MAX_MESSAGES = 20;
 
-type Leads = { blame?: Blame; filter: Conditions };
-type Blamed = Blame & Suspect;
+/** A blame, and the events that show the failure if those are not its operations. */
+type Filtered = Blame & RuleBlame;
 
 /** Returns the node at fault, if anything points to one, and the events that show the failure. */
-export function blameOf(run: Case, summary: Summary): Leads {
-  const { result, problem } = run;
-  const found: Blamed | false | undefined = result.outcome === "valid"
+export function blameOf(
+  run: Case,
+  summary: Summary,
+): { blame?: Blame; filter: Conditions } {
+  const { result } = run;
+  const found: Filtered | false | undefined = result.outcome === "valid"
     ? summary.strict && ofHint(run)
     : ofFailure(run);
   if (!found) return { filter: filterOfLimits(summary) };
   const { filter = filterOf(found, result), ...blame } = found;
-  const isRace = result.threadSwitch !== undefined ||
-    problem.kind === "data-race" ||
-    overlapsWithDataRace(blame, result) ||
-    all("races").some(({ crash }) => crash?.test(exitOf(result)?.text ?? ""));
+  const isRace = STACK_RULES.some((rule) => rule.isRace?.(run, blame));
   return { blame: { ...blame, ...isRace && { isRace } }, filter };
 }
 
-function ofFailure(run: Case): Blamed | undefined {
+function ofFailure(run: Case): Filtered | undefined {
   const { result, main: cause } = run;
-  const { rejections: [fault], threadError: error, startUs = 0 } = result;
+  const { rejections: [rejection], threadError: error, startUs = 0 } = result;
   const exit = exitOf(result);
   if (exit) {
     const symptom = { kind: "crash", text: exit.text! } as const;
     return { ...nodeAt(exit.node!, exit.t - startUs / 1000), symptom };
   }
-  if (fault) return ofOutput(fault, result);
+  if (rejection) return ofOutput(rejection, result);
   const blame = cause ? ofCause(cause, run) : ofLastMessage(result);
-  // A thread's uncaught error comes first, unless the messages prove an independent mistake.
-  if (!error || cause && cause.kind in STORE_RULES) return blame;
+  const outranks = cause && ALL_RULES[cause.kind].outranksError;
+  if (!error || outranks === "always") return blame;
   const { node, atMs } = error;
   if (node === blame?.node) return { ...blame, atMs, filter: { ends: [node] } };
-  return cause?.kind === "value-lost" ? blame : nodeAt(node, atMs);
+  return outranks === "elsewhere" ? blame : nodeAt(node, atMs);
 }
 
 function nodeAt(node: string, atMs: number): Blame {
@@ -73,29 +72,17 @@ function ofHint({ operations: [first], problem }: Subject): Blame | undefined {
   };
 }
 
-/** Whether two of the failed operations ran at once in a node that has a data race. Any other data race may be harmless. */
-function overlapsWithDataRace(
-  { node, operations }: Blame,
-  { races = [], history }: TestResult,
-): boolean {
-  const [first, second] = history.filter((one) =>
-    one.node === node && operations.includes(one.index)
-  );
-  return races.some((race) => race.node === node) && second !== undefined &&
-    second.invokedAt < first!.completedAt;
-}
-
 /** Blames the node whose output Maelstrom doesn't accept. */
-function ofOutput(fault: Rejection, { history }: TestResult): Blame {
-  const { kind, nodes, atUs, goneClient, line } = fault;
+function ofOutput(rejection: Rejection, { history }: TestResult): Blame {
+  const { kind, nodes, atUs, goneClient, line } = rejection;
   const entry = history.findLast((one) =>
-    one.index === fault.operations?.[0] || clientOf(one) === goneClient
+    one.index === rejection.operations?.[0] || clientOf(one) === goneClient
   );
   // A reply to an operation whose client is gone was only late.
   const isMisprint = kind === "misread-output" ||
     kind === "invalid-output" && !(goneClient && entry);
   return {
-    ...nodeAt(nodes![0]!, entry?.invokedAt ?? (atUs ?? 0) / 1000),
+    ...nodeAt(nodes[0], entry?.invokedAt ?? (atUs ?? 0) / 1000),
     operations: entry ? [entry.index] : [],
     symptom: isMisprint
       ? { kind: "misprint", text: line }
@@ -105,7 +92,7 @@ function ofOutput(fault: Rejection, { history }: TestResult): Blame {
   };
 }
 
-function ofCause(cause: AnyCause, subject: Subject): Blamed {
+function ofCause(cause: AnyCause, subject: Subject): Filtered {
   const { kind, node, atMs, messages, operations = [] } = cause;
   const failed = subject.problem.operations ?? [];
   return {
@@ -113,7 +100,7 @@ function ofCause(cause: AnyCause, subject: Subject): Blamed {
     atMs,
     operations: [...new Set(failed.concat(operations.map((one) => one.index)))],
     messages: messages.slice(0, MAX_MESSAGES).map(({ m }) => m),
-    ...ALL_RULES[kind].suspect(cause, subject),
+    ...ALL_RULES[kind].blame(cause, subject),
   };
 }
 

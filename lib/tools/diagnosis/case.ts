@@ -4,23 +4,17 @@ import type { TestResult } from "../runner/result.ts";
 import { tableOf } from "../runner/trace.ts";
 import { exitOf } from "./analysis/node_error.ts";
 import { problemsOf } from "./analysis/problems.ts";
-import { FLOOD_RULES } from "../../testing/explain/causes/floods.ts";
 import { ALL_RULES } from "../../testing/explain/causes/programs.ts";
 import { findCauses } from "../../testing/explain/causes/rules.ts";
 import type { AnyCause } from "../../testing/explain/detectors/cause.ts";
 import { lateInput } from "../../testing/explain/detectors/late_input.ts";
 import { endlessRetry } from "../../testing/explain/detectors/endless_retry.ts";
 import { floodOf } from "../../testing/explain/detectors/programs.ts";
-import {
-  isStore,
-  type TracedMessage,
-} from "../../testing/explain/messages/message.ts";
+import type { TracedMessage } from "../../testing/explain/messages/message.ts";
 import {
   entriesOf,
-  nameIn,
   type Subject,
   subjectOf,
-  valuesOf,
 } from "../../testing/explain/messages/subject.ts";
 import { NO_TRAIL, type Trail, trailOf } from "./trail/trail.ts";
 
@@ -39,19 +33,14 @@ export interface Case extends Subject {
 }
 
 export function caseOf(result: TestResult): Case {
-  const { history, rejections: [fault] } = result;
-  const problems = problemsOf(result);
+  const { history, rejections: [rejection] } = result;
   const subject = subjectIn(result);
   const causes = causesOf(result, subject);
-  const isOutweighed = fault || exitOf(result);
-  const related = causes.filter(({ kind, isUnrelated }) =>
-    !isOutweighed && !isUnrelated && ALL_RULES[kind].label !== "Hint"
-  );
-  // A storm may have nothing to do with the failure.
-  const main = related.find(({ kind }) => kind !== "storm") ?? related[0];
+  const isOutweighed = rejection || exitOf(result);
+  const main = isOutweighed ? undefined : mainOf(causes);
   const problem: Case["problem"] = {
     check: "",
-    ...fault ?? problems[0] ?? result.hints[0],
+    ...rejection ?? problemsOf(result)[0] ?? result.hints[0],
   };
   const numbers = problem.operations?.slice(0, MAX_FAILED);
   const operations = entriesOf(history, numbers);
@@ -62,13 +51,25 @@ export function caseOf(result: TestResult): Case {
   return { ...run, result, causes, main, trail };
 }
 
+function mainOf(causes: readonly AnyCause[]): AnyCause | undefined {
+  const related = causes.filter(({ kind, isUnrelated }) =>
+    !isUnrelated && ALL_RULES[kind].label !== "Hint"
+  );
+  return related.find(({ kind }) => !ALL_RULES[kind].comesLast) ?? related[0];
+}
+
 /** Returns the kind of the cause that a run's messages prove. A smaller run must still show it. */
 export function provenCause(result: TestResult): AnyCause["kind"] | undefined {
-  return causesOf(result, subjectIn(result)).find(isProven)?.kind;
+  return causesOf(result).find(isProven)?.kind;
 }
 
 function isProven({ kind, isFact }: AnyCause): boolean {
   return ALL_RULES[kind].label === "Cause" && !isFact;
+}
+
+/** Whether a cause is one of too many messages. */
+export function isFlood({ kind }: AnyCause): boolean {
+  return ALL_RULES[kind].code === "frequent";
 }
 
 function subjectIn(result: TestResult): Subject {
@@ -76,26 +77,22 @@ function subjectIn(result: TestResult): Subject {
   return subjectOf(tableOf(result), problemsOf(result), isTruncated);
 }
 
-function causesOf(result: TestResult, subject: Subject): AnyCause[] {
+export function causesOf(
+  result: TestResult,
+  subject: Subject = subjectIn(result),
+): AnyCause[] {
+  const { endlessLoop, outcome, rejections, isShort } = result;
   // Wrong output or a proven failure matters more than the loop.
-  if (
-    result.endlessLoop && result.outcome === "unknown" &&
-    result.rejections.length === 0
-  ) {
-    return endlessRetry(result.endlessLoop, subject.table);
+  if (endlessLoop && outcome === "unknown" && rejections.length === 0) {
+    return endlessRetry(endlessLoop, subject.table);
   }
-  const { causes = programCauses(result, subject), isShort, outcome } = result;
+  const { causes = programCauses(result, subject) } = result;
   // Shrinking removes requests but not background messages, so a short run can
   // look like a storm. Report a storm there only if the run has no verdict.
   const hasRatio = !isShort || outcome === "unknown";
   return causes.flatMap((cause) => {
-    if (cause.kind === "storm" && !hasRatio) return [];
-    const isUnrelated = concernsOthers(cause, subject);
-    // Without its values, a storm can't be told from a circle.
-    const isFact = isUnrelated ||
-      cause.kind === "storm" && subject.table.mayEncode(cause.messages[0]!);
-    const remedy = isFact && cause.kind === "storm" ? undefined : cause.remedy;
-    return { ...cause, remedy, isUnrelated, isFact };
+    const { weigh } = ALL_RULES[cause.kind];
+    return weigh ? weigh(cause, subject, hasRatio) ?? [] : cause;
   });
 }
 
@@ -107,7 +104,7 @@ function programCauses(result: TestResult, subject: Subject): AnyCause[] {
   const isRejected = result.rejections.some(({ kind, nodes, operations }) =>
     kind === "invalid-output" ||
     (kind === "misread-output"
-      ? nodes![0] === node
+      ? nodes[0] === node
       : operations?.includes(operation!))
   );
   return isRejected
@@ -127,7 +124,7 @@ function overdueCauses(result: TestResult, whole: Subject): AnyCause[] {
   const parsed = parseLine(line);
   if (!dest || result.outcome === "valid" || "problem" in parsed) return [];
   const before = messages.filter((one) => one.sentUs <= sentUs);
-  const overdue = { sentUs, line, ...parsed.message, src: nodes![0]! };
+  const overdue = { sentUs, line, ...parsed.message, src: nodes[0] };
   const table = tableOf({ ...result, messages: [...before, overdue] });
   const subject = subjectOf(table, [], whole.isTruncated);
   // The rejected line is not among the test's messages, so a cause can't show it.
@@ -136,22 +133,4 @@ function overdueCauses(result: TestResult, whole: Subject): AnyCause[] {
   return [floodOf(subject), lateInput(subject)].flatMap((cause) =>
     cause ? { ...cause, messages: cause.messages.flatMap(stored) } : []
   );
-}
-
-/** Whether a cause is about repeated messages that have no key or value of the failed operations. */
-function concernsOthers(cause: AnyCause, subject: Subject): boolean {
-  const { kind, messages } = cause;
-  const { operations, table } = subject;
-  if (!(kind in FLOOD_RULES) || operations.length === 0) return false;
-  // A circle delays all replies. A storm can delay one, but doesn't show why it is wrong.
-  const isLate = operations[0]!.unanswered;
-  if (kind === "circle" && isLate) return false;
-  if (kind === "storm" && !isLate) return true;
-  const [first] = messages as [TracedMessage];
-  const name = isStore(first.dest) ? nameIn(first) : undefined;
-  return name === undefined
-    ? !valuesOf(subject).some((value) => table.carries(first, value))
-    : !operations.some(({ key, value }) =>
-      `${key}` === name || Object.hasOwn(Object(value), name)
-    );
 }

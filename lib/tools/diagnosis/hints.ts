@@ -1,21 +1,15 @@
 /** The problems of a valid test: real bugs and risks that Maelstrom overlooks. */
-import type { Exercised } from "../runner/exercised.ts";
+import { Exercised } from "../runner/exercised.ts";
 import type { TestResult } from "../runner/result.ts";
 import { exitHints } from "../runner/samples/words.ts";
 import { groupBy } from "../../util/group_by.ts";
 import { listed } from "../../util/listed.ts";
 import type { Case } from "./case.ts";
-import { hangLines } from "./hang_hint.ts";
-import { mutualWaitNotes } from "./mutual_wait.ts";
 import { hintOf } from "./notes.ts";
-import type { Note } from "./words/note.ts";
+import { hint, type Note } from "./words/note.ts";
 import { shown } from "../../testing/explain/phrases.ts";
 import { MAX_SHOWN, rejectionsOf } from "./words/problem_words.ts";
-import { raceLines, threadErrorText, waitLines } from "./words/thread_lines.ts";
-
-/** The note for a search in which no partition dropped a message. */
-export const NOTHING_CUT =
-  "The partitions never cut a message, so they had no effect. They separate nodes from each other, but not from clients or services.";
+import { STACK_RULES } from "./stacks/rules.ts";
 
 /** The lines of a hint: a sentence, and then any evidence, such as a node's output. */
 type Hint = readonly string[];
@@ -29,12 +23,8 @@ export function hintsOf({ result, causes }: Case): Note[] {
     ...causes.map(hintOf),
     ...checkHints(result).slice(0, MAX_SHOWN),
     ...hint("final-read", finalReadHint(result)),
-    ...hint("data-race", unindented(raceLines(result))),
+    ...STACK_RULES.flatMap((rule) => rule.mistakes?.(result) ?? []),
   ];
-}
-
-export function hint(kind: string, [text, ...rows]: Hint): Note[] {
-  return text ? [{ label: "Hint", kind, text, rows }] : [];
 }
 
 /**
@@ -43,15 +33,11 @@ export function hint(kind: string, [text, ...rows]: Hint): Note[] {
  * finds a node.
  */
 export function cautionsOf(result: TestResult): Note[] {
-  const { threadError: error } = result;
-  const hang = hangLines(result);
   return [
     ...hint("exit", exitHints(result.samples ?? [])),
     ...hint("held-back", heldBackHint(result)),
     ...hint("slowed-loop", slowedLoopHint(result)),
-    ...hint("thread-error", error ? [threadErrorText(error)] : []),
-    ...mutualWaitNotes(result, "Hint"),
-    ...hint("stuck", hang.length > 0 ? hang : blockedHint(result)),
+    ...STACK_RULES.flatMap((rule) => rule.cautions?.(result) ?? []),
   ];
 }
 
@@ -67,22 +53,8 @@ export function replicationHints(exercised: Exercised): string[] {
     : [];
 }
 
-/** Shows the blocked threads of a node that left a final request unanswered. */
-function blockedHint({ stacks = [], history }: TestResult): Hint {
-  const blocked = stacks.find(({ node, waits }) =>
-    waits.length > 0 &&
-    history.some((one) => one.node === node && one.final && one.unanswered)
-  );
-  if (blocked === undefined) return [];
-  const [heading, ...rows] = unindented(waitLines(blocked));
-  return [
-    `${blocked.node} may be stuck, as it left a request unanswered. ${heading}`,
-    ...rows,
-  ];
-}
-
-function unindented(lines: readonly string[]): string[] {
-  return lines.map((line) => line.trim());
+export function replicationNotes(result: TestResult): Note[] {
+  return hint("replication", replicationHints(new Exercised().add(result)));
 }
 
 function slowedLoopHint({ slowedLoop }: TestResult): Hint {
@@ -106,7 +78,8 @@ function heldBackHint({ heldBack }: TestResult): Hint {
 /** Returns the first problem found by each check that is stricter than Maelstrom's. */
 export function checkHints({ hints }: TestResult, ending = ""): Note[] {
   return [...groupBy(hints, ({ check }) => check)].flatMap(([check, [first]]) =>
-    hint(check, (first!.text + ending).split("\n"))
+    hint("strict-check", (first!.text + ending).split("\n"))
+      .map((note) => ({ ...note, check }))
   );
 }
 

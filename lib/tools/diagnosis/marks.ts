@@ -1,6 +1,10 @@
 /** Gives the messages that show a run's first problem or hint their roles and labels. */
 import { groupBy } from "../../util/group_by.ts";
-import type { Mark } from "../../testing/explain/pointers.ts";
+import type {
+  Label,
+  Mark,
+  StoredMark,
+} from "../../testing/explain/pointers.ts";
 import { ALL_RULES } from "../../testing/explain/causes/programs.ts";
 import {
   mark,
@@ -15,21 +19,24 @@ import {
 } from "../../testing/explain/messages/message.ts";
 import type { Route } from "../../testing/explain/messages/spread.ts";
 import type { Subject } from "../../testing/explain/messages/subject.ts";
-import { choose, type Failure, lostCopies } from "./selection.ts";
+import { type BlamedCase, choose, lostCopies } from "./selection.ts";
 import { MAX_WORD, shown } from "../../testing/explain/phrases.ts";
 
+const LOST: Label = { kind: "lost", text: "lost" };
+const NO_REPLY: Label = { kind: "no-reply", text: "no reply in time" };
+
 /** Returns the marks, by importance. */
-export function marksOf(failure: Failure): Mark[] {
-  const { cause, table, trail } = failure;
+export function marksOf(run: BlamedCase): Mark[] {
+  const { cause, table, trail } = run;
   const evidence = evidenceMarks(cause?.messages ?? []);
   const isFolded = ({ m, role }: Mark) =>
     role === "lost" && !evidence.some((one) => one.m === m);
   const ofRule = cause
-    ? ALL_RULES[cause.kind].marks(cause, failure)
-    : operationMarks(failure);
+    ? ALL_RULES[cause.kind].marks(cause, run)
+    : operationMarks(run);
   const own = ofRule.filter((one) => !isFolded(one));
   const copies = lostCopies(table);
-  const chosen = choose(failure, own, evidence, copies);
+  const chosen = choose(run, own, evidence, copies);
   const marks = [
     ...trail.marks,
     ...own,
@@ -39,15 +46,30 @@ export function marksOf(failure: Failure): Mark[] {
   return [...groupBy(marks, ({ m }) => m)].map(([m, same]) => {
     const message = table.at(m)!;
     const { role, operation = table.operationOf(message)?.index } = same[0]!;
-    const labels = [
-      defectOf(message, failure),
-      ...new Set(same.map(({ label }) => label)),
-      isLost(message) && "lost",
-    ];
-    const label = labels.filter(Boolean).join(", ") || nameOf(message, failure);
+    const labels = labelsFor(message, same, run);
     const { more = copies(m).length - 1 } = same.find(({ more }) => more) ?? {};
-    return { m, role, label, operation, more: more || undefined };
+    return { m, role, labels, operation, more: more || undefined };
   });
+}
+
+/** Joins the labels of a message's marks with those that any message may get. */
+function labelsFor(
+  message: TracedMessage,
+  marks: readonly Mark[],
+  subject: Subject,
+): Label[] {
+  const own = marks.flatMap(({ labels }) => labels);
+  const labels = [
+    ...defectOf(message, subject),
+    ...new Map(own.map((label) => [label.text, label])).values(),
+    ...isLost(message) ? [LOST] : [],
+  ];
+  return labels.length > 0 ? labels : nameOf(message, subject);
+}
+
+export function storedMark({ m, role, labels, ...rest }: Mark): StoredMark {
+  const label = labels.map(({ text }) => text).join(", ") || undefined;
+  return { m, role, label, ...rest };
 }
 
 /** Marks a cause's messages. One lost message stands for the later ones of its sender. */
@@ -62,27 +84,28 @@ function evidenceMarks(messages: readonly TracedMessage[]): Mark[] {
 }
 
 /** Says what is wrong with a client's request, or with its reply. */
-function defectOf(message: TracedMessage, subject: Subject): string | false {
+function defectOf(message: TracedMessage, subject: Subject): Label[] {
   const entry = subject.table.operationOf(message);
-  if (entry === undefined) return false;
-  if (message.dest === entry.node) {
-    return !!entry.unanswered && "no reply in time";
-  }
+  if (entry === undefined) return [];
+  if (message.dest === entry.node) return entry.unanswered ? [NO_REPLY] : [];
   const add = missingAddition(subject);
-  return !!add && entry === subject.operations[0] &&
-    `lacks the value ${shown(add.value, MAX_WORD)}`;
+  if (!add || entry !== subject.operations[0]) return [];
+  const text = `lacks the value ${shown(add.value, MAX_WORD)}`;
+  return [{ kind: "lacks-value", text }];
 }
 
 /** Names the reply to one of the problem's operations. */
-function nameOf(message: TracedMessage, subject: Subject): string | undefined {
+function nameOf(message: TracedMessage, subject: Subject): Label[] {
   const entry = subject.table.operationOf(message);
   const isFailed = entry && message.src === entry.node &&
     entry !== missingAddition(subject) && subject.operations.includes(entry);
-  return isFailed ? `operation ${entry.index}` : undefined;
+  return isFailed
+    ? [{ kind: "operation", text: `operation ${entry.index}` }]
+    : [];
 }
 
 /** Marks the longest step of a value's route. */
 export function slowestMarks({ hops }: Route): Mark[] {
   return hops.toSorted((a, b) => b.keptMs + b.travelMs - a.keptMs - a.travelMs)
-    .slice(0, 1).map(({ m }) => ({ m, role: "slow" }));
+    .slice(0, 1).map(({ m }) => ({ m, role: "slow", labels: [] }));
 }

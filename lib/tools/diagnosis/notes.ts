@@ -5,53 +5,39 @@ import type { TestResult } from "../runner/result.ts";
 import { allAdvice } from "../languages/runtimes.ts";
 import { exitOf } from "./analysis/node_error.ts";
 import { remedyOf } from "./analysis/remedies.ts";
-import { firstStuck } from "./analysis/stuck.ts";
 import type { Case } from "./case.ts";
 import { ALL_RULES } from "../../testing/explain/causes/programs.ts";
 import type { AnyCause } from "../../testing/explain/detectors/cause.ts";
-import { mutualWaitNotes } from "./mutual_wait.ts";
 import type { Trail } from "./trail/trail.ts";
 import { fixNotes, fixText } from "./words/fix_words.ts";
-import type { Note } from "./words/note.ts";
+import { type Note, notesOf } from "./words/note.ts";
 import {
   preciseSeconds,
   seconds,
   textOf,
   typeText,
 } from "../../testing/explain/phrases.ts";
-import { switchNote } from "./words/switch_lines.ts";
-import {
-  raceLines,
-  stacksLines,
-  threadErrorNotes,
-} from "./words/thread_lines.ts";
+import { STACK_RULES } from "./stacks/rules.ts";
 
 /** The advice for a program that has printed its usage. */
 export const HOW_TO_PASS =
   "To pass arguments or variables, test one challenge at a time: gyre test 1 --bin PROGRAM --env NAME=VALUE -- ARGUMENTS";
 
-const DATA_RACE =
-  "two threads used the same memory, at least one of them wrote it, and no lock or channel ordered them.";
-const OTHER_RACE = "a data race, which may be a separate bug.";
-
 export function failureNotes(run: Case, bin: string): Note[] {
   const { result, causes } = run;
-  const { threadSwitch, looping } = result;
-  const stacks = firstStuck(result);
   const rank = ({ kind }: AnyCause) => Number(ALL_RULES[kind].label === "Hint");
-  return [
+  const notes = [
     ...lossNotes(run.trail),
     ...causes.toSorted((a, b) => rank(a) - rank(b)).flatMap((cause) =>
       causeNotes(cause, result)
     ),
-    ...mutualWaitNotes(result, "Seen"),
-    ...threadSwitch ? [switchNote(threadSwitch)] : [],
-    ...threadErrorNotes(result),
+    ...STACK_RULES.flatMap((rule) => rule.notes?.(run) ?? []),
     ...languageNotes(run, bin),
     ...adviceNotes(run),
-    ...stacks ? [{ text: "", evidence: stacksLines(stacks, looping) }] : [],
-    ...raceNotes(run),
   ];
+  // A separate bug comes after the fix.
+  const isAside = ({ label }: Note) => Number(label === "Also");
+  return notes.sort((a, b) => isAside(a) - isAside(b));
 }
 
 /** Returns the statement of a cause, and its fix. */
@@ -92,16 +78,18 @@ function lossNotes({ losses }: Trail): Note[] {
 /** Names a pitfall of the program's own language. */
 function languageNotes({ result, causes }: Case, bin: string): Note[] {
   const pitfall = result.rejections[0]?.pitfall ??
-    (causes.some(({ kind }) => kind === "rounded-id") && "rounding");
+    causes.map(({ kind }) => ALL_RULES[kind].pitfall).find(Boolean);
   const text = pitfall && runtimeAt(bin)?.advice?.[pitfall];
-  return text ? [{ label: "Hint", text }] : [];
+  return text ? [{ label: "Hint", kind: "pitfall", text }] : [];
 }
 
 /** Returns the fix for a mistake that the problem itself names. */
 function adviceNotes(run: Case): Note[] {
   const { problem: { kind, nodes }, history, result } = run;
   const crash = exitOf(result)?.text ?? "";
-  if (history.length === 0 && USAGE.test(crash)) return [{ text: HOW_TO_PASS }];
+  if (history.length === 0 && USAGE.test(crash)) {
+    return notesOf("usage", HOW_TO_PASS);
+  }
   // A node that never answered "init" may have caught its error, and logged it.
   const error = kind === "no-set-up"
     ? result.warnings[nodes?.[0] ?? ""]
@@ -110,12 +98,4 @@ function adviceNotes(run: Case): Note[] {
   return fix
     ? [{ label: "Fix", kind: "known-error", text: `${fix}.` }]
     : fixNotes(remedyOf(run));
-}
-
-function raceNotes({ result, problem }: Case): Note[] {
-  const race = { kind: "data-race", evidence: raceLines(result) };
-  if (race.evidence.length === 0) return [];
-  return problem.kind === race.kind
-    ? [{ ...race, label: "Cause", text: DATA_RACE }]
-    : [{ ...race, label: "Also", text: OTHER_RACE }];
 }

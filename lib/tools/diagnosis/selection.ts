@@ -3,8 +3,7 @@ import type { HistoryEntry } from "../../testing/checkers/history.ts";
 import { groupBy } from "../../util/group_by.ts";
 import { crashOf } from "./analysis/node_error.ts";
 import type { Blame, Mark } from "../../testing/explain/pointers.ts";
-import type { BlamedMessage } from "./analysis/source_lines.ts";
-import type { Case } from "./case.ts";
+import { type Case, isFlood } from "./case.ts";
 import { ALL_RULES } from "../../testing/explain/causes/programs.ts";
 import { exchangeOf } from "../../testing/explain/causes/rule.ts";
 import type { AnyCause } from "../../testing/explain/detectors/cause.ts";
@@ -18,6 +17,7 @@ import {
 import { exactContentOf } from "../../testing/explain/messages/relevance.ts";
 import type { Subject } from "../../testing/explain/messages/subject.ts";
 import type { MessageTable } from "../../testing/explain/messages/table.ts";
+import type { SentBy } from "./analysis/source_lines.ts";
 
 /** The numbers of messages, and of nodes and services, that fit on a laptop's screen. */
 const MAX_MESSAGES = 14;
@@ -26,14 +26,16 @@ export const MAX_OPERATIONS = 4;
 /** The number of a node's last inputs, and of its last outputs. */
 const MAX_LAST = 3;
 
-/** A failure, and the conclusions about it so far. */
-export interface Failure extends Case {
+/** A case, with the cause, the node and the operations that its marks should show. */
+export interface BlamedCase extends Case {
   cause: AnyCause | undefined;
   blame: Blame | undefined;
   /** The failed operations, and those that the cause affected. */
   involved: readonly HistoryEntry[];
 }
 
+/** The numbers of messages that are shown together or not at all. */
+type Group = readonly number[];
 type Copies = (m: number) => readonly number[];
 
 /** Returns a function that lists a message and, if it was lost, its copies that were lost, too. */
@@ -59,87 +61,119 @@ export function lostCopies(table: MessageTable): Copies {
  * @param ofCause The marks of the cause's own messages.
  */
 export function choose(
-  failure: Failure,
+  run: BlamedCase,
   own: readonly Mark[],
   ofCause: readonly Mark[],
   copies: Copies,
 ): Set<number> {
-  const { result, cause, table, history, blame, trail } = failure;
+  const { result, table, history, problem, blame } = run;
+  const isShrunken = result.isShort && result.outcome !== "valid";
+  // A larger run has lost messages by chance. They explain no wrong output, and no data race.
+  const hasNoise = isShrunken &&
+    (result.rejections.length > 0 || problem.kind === "data-race") &&
+    history.filter(({ final }) => !final).length > MAX_OPERATIONS;
+  const groups = failureGroups(run, own, ofCause);
+  if (hasNoise) return fitting(groups, table, copies);
+  if (isShrunken) groups.push(...shrunkenGroups(run, ofCause.length > 0));
+  const chosen = fitting(groups, table, copies);
+  if (chosen.size > 0) return chosen;
+  return fitting(lastOf(blame, run).map(alone), table, copies);
+}
+
+/** Takes each group that fits beside the earlier ones. One lost message stands for its copies. */
+function fitting(
+  groups: readonly Group[],
+  table: MessageTable,
+  copies: Copies,
+): Set<number> {
   let chosen = new Set<number>();
-  const add = (group: readonly number[]) => {
+  for (const group of groups) {
     const more = new Set(chosen);
     for (const m of group) {
+      if (more.size > MAX_MESSAGES) break;
       if (!copies(m).some((copy) => more.has(copy))) more.add(m);
-      if (more.size > MAX_MESSAGES) return;
     }
     const ends = endsOf([...more].map((m) => table.at(m)!));
-    if (ends.filter((id) => !isClient(id)).length <= MAX_LANES) chosen = more;
-  };
-  const alone = ({ m }: { m: number }) => [m];
-  const withClient = (entry: HistoryEntry) =>
-    [table.requestOf(entry) ?? []].flat().flatMap(exchangeOf);
-  const calls = (entry: HistoryEntry) =>
-    table.callsOf(entry).flatMap(exchangeOf);
-  const racing = racingOperations(failure);
-  const operations = [...racing, ...failure.involved];
-  const isFlood = cause && ALL_RULES[cause.kind].code === "frequent";
-  const isProven = cause && ALL_RULES[cause.kind].label === "Cause";
+    const lanes = ends.filter((id) => !isClient(id));
+    if (more.size <= MAX_MESSAGES && lanes.length <= MAX_LANES) chosen = more;
+  }
+  return chosen;
+}
+
+/** Returns the messages before an error, and then those of the cause or of the trail. */
+function failureGroups(
+  run: BlamedCase,
+  own: readonly Mark[],
+  ofCause: readonly Mark[],
+): Group[] {
+  const { cause, table, trail } = run;
   const exchange = ({ m }: Mark) => exchangeOf(table.at(m)!);
-  const evidence = ofCause.map(isFlood ? alone : exchange);
+  const groupOf = cause && isFlood(cause) ? alone : exchange;
+  const evidence = ofCause.map(groupOf);
+  const operations = [...racingOperations(run), ...run.involved];
+  const start = [
+    ...lastOf(errorOf(run), run).map(alone),
+    ...evidence.slice(0, 2),
+    ...operations.map((entry) => withClient(entry, table)),
+  ];
+  if (trail.marks.length > 0) {
+    const passed = trail.operations.map((entry) => withClient(entry, table));
+    return [...start, ...passed, ...trail.marks.map(exchange)];
+  }
   // Further messages of one role and type probably come from the same line of code.
-  const leading = groupBy(
+  const alike = groupBy(
     own.filter(hasLine),
     ({ m, role }) => `${role} ${table.at(m)!.body.type}`,
   );
-  [
-    ...lastOf(errorOf(failure), failure).map(alone),
-    ...evidence.slice(0, 2),
-  ].forEach(add);
-  const groups = trail.marks.length > 0
-    ? [
-      ...[...operations, ...trail.operations].map(withClient),
-      ...trail.marks.map(exchange),
-    ]
-    : [
-      ...operations.map(withClient),
-      ...[...leading.values()].map(([first]) => exchange(first!)),
-      ...evidence.slice(2),
-      ...isProven ? [] : operations.map(calls),
-      ...own.map(isFlood ? alone : exchange),
-    ];
-  groups.forEach(add);
-  // Unless a proven cause has its messages, any part of a shrunken run may matter.
-  const isExplained = racing.length > 0 || isProven && ofCause.length > 0;
+  return [
+    ...start,
+    ...[...alike.values()].map(([first]) => exchange(first!)),
+    ...evidence.slice(2),
+    ...hasCause(run) ? [] : operations.map((entry) => callsOf(entry, table)),
+    ...own.map(groupOf),
+  ];
+}
+
+/** Any part of a shrunken run may matter, unless a race or the evidence of a cause explains it. */
+function shrunkenGroups(run: BlamedCase, hasEvidence: boolean): Group[] {
+  const { table, history } = run;
+  if (racingOperations(run).length > 0) return [];
   const requests = history.filter(({ final }) => !final);
-  const isShrunken = result.isShort && result.outcome !== "valid";
-  if (
-    isShrunken && racing.length === 0 && requests.length <= MAX_OPERATIONS
-  ) {
-    requests.map(withClient).forEach(add);
-  }
-  // A larger run has lost messages by chance. They explain no wrong output, and no data race.
-  const isLocal = result.rejections.length > 0 ||
-    failure.problem.kind === "data-race";
-  const hasNoise = isShrunken && isLocal && requests.length > MAX_OPERATIONS;
-  if (isShrunken && !isExplained && !hasNoise) {
-    const all = withoutSetUp(table.messages, table);
-    add(all.flatMap(alone));
-    const lost = all.filter(({ lost }) => lost).slice(0, MAX_OPERATIONS);
-    lost.map(alone).forEach(add);
-    for (const entry of history.slice(0, MAX_MESSAGES)) {
-      add([...withClient(entry), ...calls(entry)]);
-    }
-  }
-  if (chosen.size === 0 && !hasNoise) {
-    lastOf(blame, failure).map(alone).forEach(add);
-  }
-  return chosen;
+  const few = requests.length <= MAX_OPERATIONS ? requests : [];
+  const groups = few.map((entry) => withClient(entry, table));
+  if (hasCause(run) && hasEvidence) return groups;
+  const all = withoutSetUp(table.messages, table);
+  return [
+    ...groups,
+    all.flatMap(alone),
+    ...all.filter(({ lost }) => lost).slice(0, MAX_OPERATIONS).map(alone),
+    ...history.slice(0, MAX_MESSAGES).map((entry) =>
+      withClient(entry, table).concat(callsOf(entry, table))
+    ),
+  ];
+}
+
+function hasCause({ cause }: BlamedCase): boolean {
+  return cause !== undefined && ALL_RULES[cause.kind].label === "Cause";
+}
+
+function alone({ m }: { m: number }): Group {
+  return [m];
+}
+
+function withClient(entry: HistoryEntry, table: MessageTable): Group {
+  const request = table.requestOf(entry);
+  return request ? exchangeOf(request) : [];
+}
+
+function callsOf(entry: HistoryEntry, table: MessageTable): Group {
+  return table.callsOf(entry).flatMap(exchangeOf);
 }
 
 /** Whether the line of code that sent a marked message is worth showing. */
 export function hasLine(
   mark: Mark,
-): mark is Mark & Pick<BlamedMessage, "role"> {
+): mark is Mark & Pick<SentBy, "role"> {
   return mark.role !== "evidence" && mark.role !== "context";
 }
 
@@ -150,7 +184,7 @@ export function endsOf(messages: readonly TracedMessage[]): string[] {
 
 /** Returns the operations of a race: the involved ones, or else those that a node was serving while a thread waited. */
 function racingOperations(
-  { result, history, involved }: Failure,
+  { result, history, involved }: BlamedCase,
 ): HistoryEntry[] {
   const { node, waits = [] } = result.threadSwitch?.place ?? {};
   const own = history.filter((one) => one.node === node && !one.final);
@@ -165,11 +199,12 @@ function racingOperations(
 type Moment = Pick<Blame, "node" | "atMs"> | undefined;
 
 /** Returns the moment of a crash, the blamed node's uncaught error, or a rejected output. */
-function errorOf({ result, blame }: Failure): Moment {
-  const { rejections: [{ atUs, nodes } = {}], threadError } = result;
+function errorOf({ result, blame }: BlamedCase): Moment {
+  const { rejections: [rejection], threadError } = result;
   const isBlamed = threadError?.node === (blame ?? threadError)?.node;
-  return crashOf(result) ?? (isBlamed ? threadError : undefined) ??
-    (atUs === undefined ? undefined : { node: nodes![0]!, atMs: atUs / 1000 });
+  const error = crashOf(result) ?? (isBlamed ? threadError : undefined);
+  if (error || rejection?.atUs === undefined) return error;
+  return { node: rejection.nodes[0], atMs: rejection.atUs / 1000 };
 }
 
 /** Returns the last messages that a node got until a moment, the latest first, and then those that it sent. */

@@ -2,14 +2,11 @@
 import type { FindingKind } from "../../testing/checkers/facts.ts";
 import { isNeverAnswered } from "../runner/resend.ts";
 import { SAMPLES_CHECK } from "../runner/samples/workload_samples.ts";
-import { RUNTIMES } from "../languages/runtimes.ts";
-import { exitOf } from "./analysis/node_error.ts";
 import { natureOf, problemsOf, silentNode } from "./analysis/problems.ts";
 import { lockWaitsOf } from "./analysis/stuck.ts";
 import type { Summary } from "./analysis/summary.ts";
 import type { Case } from "./case.ts";
 import { ALL_RULES } from "../../testing/explain/causes/programs.ts";
-import type { AnyCause } from "../../testing/explain/detectors/cause.ts";
 import { STORM_PER_REQUEST } from "../../testing/explain/detectors/storm.ts";
 
 /** The problems in which something has failed to happen. */
@@ -79,11 +76,11 @@ export function symptomsOf(run: Case, summary: Summary): Symptoms | undefined {
   const isOmission = !silent && code !== "senders" &&
     OMISSIONS.includes(problem.kind);
   const stuck = result.history.find((one) => one.final && isNeverAnswered(one));
-  const keyWith = (kind: AnyCause["kind"] | undefined) =>
-    `${problem.kind} ${kind} ${natureOf(result)}`;
+  const unexplainedKey = `${problem.kind} ${natureOf(result)}`;
+  const isUnexplained = cause && ALL_RULES[cause.kind].label === undefined;
   return {
-    key: keyWith(cause?.kind),
-    unexplainedKey: keyWith("operations"),
+    key: isUnexplained ? unexplainedKey : `${cause?.kind} ${unexplainedKey}`,
+    unexplainedKey,
     isOmission,
     keepsCallback: problem.kind === "kept-callback",
     ...stuck && !silent && { silent: stuck.node },
@@ -97,28 +94,4 @@ export function symptomsOf(run: Case, summary: Summary): Symptoms | undefined {
 export function areAlike(one: Symptoms, other: Symptoms): boolean {
   return one.key === other.key || one.key === other.unexplainedKey ||
     other.key === one.unexplainedKey;
-}
-
-/** Whether a verdict already has the lines of a crash, a race, a deadlock or a loop. */
-export function hasLines(
-  { result, problem }: Case,
-  { silent, waitsForLock }: Symptoms,
-): boolean {
-  const { threadSwitch, threadError, looping, stacks = [] } = result;
-  const locked = lockWaitsOf(result, silent);
-  const mayFindHolder = waitsForLock &&
-    RUNTIMES.some(({ stacks, observer }) =>
-      stacks?.unit === locked!.unit && observer?.findsLocks
-    );
-  const isShown = silent === looping
-    ? stacks.some(({ node, threads, running = threads }) =>
-      node === looping && running.length > 0
-    )
-    : locked !== undefined && !mayFindHolder;
-  return isShown || threadSwitch?.place !== undefined ||
-    silent !== undefined && silent === threadError?.node &&
-      !!threadError.stack?.length ||
-    problem.kind === "data-race" ||
-    // Gyre itself ends a node that loops.
-    exitOf(result) !== undefined && looping === undefined;
 }

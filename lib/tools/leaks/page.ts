@@ -4,6 +4,7 @@ import {
   folded,
   type Invocation,
   namesOf,
+  type PageNote,
   pane,
   reportHtml,
   roomBelow,
@@ -11,22 +12,27 @@ import {
 } from "../report/pages/first_screen.ts";
 import { type Content, Html, markup } from "../../util/html.ts";
 import { loadFormatter } from "../report/pages/load_formatter.ts";
-import { errorMarks, type SourceMark } from "../report/evidence/code_marks.ts";
 import { LEAK_GRADES, type StoredLeaks } from "../report/store/store.ts";
-import type { Note } from "../diagnosis/words/note.ts";
 import type { TestOptions } from "../runner/options.ts";
 import { MAX_SITES, siteRows } from "./by_line/site_words.ts";
 import { chartsOf } from "./charts.ts";
 import type { LeakOptions } from "./sample.ts";
 import type { SiteList } from "./statement.ts";
 import type { GrownSite, LeakResult } from "./verdict.ts";
-import { statementsOf } from "./words.ts";
+import { statementsOf, verdictLines } from "./words.ts";
+import type { Site } from "../languages/runtime.ts";
+import { isForeign } from "../report/source/own_source.ts";
+import { statementLines } from "../diagnosis/words/note.ts";
+import type { SourceMark } from "../diagnosis/story/story.ts";
+import { crashMarks, errorMarks } from "../diagnosis/stacks/errors.ts";
 
 export interface EndedExperiment {
   stored: StoredLeaks;
   result: LeakResult;
   options: TestOptions & Pick<LeakOptions, "load">;
   invocation: Invocation;
+  /** Its directory, as the verdict names it. */
+  shown: string;
   /** The command that repeats the run. */
   repeat: string;
 }
@@ -34,7 +40,7 @@ export interface EndedExperiment {
 const FIX_TITLE = "The fix";
 
 export async function leaksPage(run: EndedExperiment): Promise<string> {
-  const { stored, result, options, invocation, repeat } = run;
+  const { stored, result, options, invocation, shown, repeat } = run;
   const { verdict, log, library } = result;
   const [first, ...statements] = statementsOf(
     result,
@@ -42,7 +48,7 @@ export async function leaksPage(run: EndedExperiment): Promise<string> {
     `“${FIX_TITLE}”, below`,
   );
   const sentences: string[] = [];
-  const notes: Note[] = [];
+  const notes: PageNote[] = [];
   const lists: SiteList[] = [];
   const unchecked: string[] = [];
   for (const one of statements) {
@@ -52,7 +58,7 @@ export async function leaksPage(run: EndedExperiment): Promise<string> {
     else unchecked.push(...one.unchecked);
   }
   // Without a verdict, the evidence has tables, which need their line breaks.
-  const evidence: Note = verdict.verdict === "unknown"
+  const evidence: PageNote = verdict.verdict === "unknown"
     ? { text: "", rows: sentences }
     : { text: sentences.join(" ") };
   const top = {
@@ -60,7 +66,11 @@ export async function leaksPage(run: EndedExperiment): Promise<string> {
     headline: first as string,
     notes: sentences.length > 0 ? [...notes, evidence] : notes,
   };
-  const excerpts = new Excerpts({ ...options, ...invocation });
+  const program = { ...options, ...invocation };
+  const excerpts = new Excerpts(program);
+  const isOwn = (site: Site) =>
+    !isInDependency(site) && !isForeign(site, program);
+  const text = statementLines(verdictLines(result, options, shown, isOwn));
   const code = await codeOf(lists, result, excerpts, roomBelow(top));
   const charts = chartsOf(result);
   const growth = charts.length > 0 &&
@@ -84,10 +94,7 @@ export async function leaksPage(run: EndedExperiment): Promise<string> {
           (await loadFormatter()).formatted(library.details),
         )}</div>`,
       "Text and logs": [
-        folded(
-          "The verdict",
-          excerpts.withoutForeignCode(stored.text).join("\n"),
-        ),
+        folded("The verdict", text.join("\n")),
         folded(`The log of ${options.nodeIds[0]}`, log.join("\n")),
       ],
     },
@@ -110,11 +117,11 @@ async function codeOf(
       i,
     ): SourceMark => ({
       ...site,
+      kind: "growth",
       tone: isLeak && i === 0 ? "blamed" : "related",
       label: labelOf(site),
       text: site.variable ? `${site.variable}: ${growth}` : growth,
-      // Without a call from the user's code, the line is the dependency's own.
-      lack: site.dependency && !site.calls ? "foreign" : undefined,
+      lack: isInDependency(site) ? "foreign" : undefined,
     }));
     parts.push(
       markup`${intro && markup`<p>${intro}</p>`}${await excerpts.show(
@@ -124,10 +131,15 @@ async function codeOf(
     );
   }
   // Gyre itself ends a node that it can't simulate, as in an endless loop.
-  const wasEnded = "needsRealTime" in result.verdict;
-  const errors = errorMarks(wasEnded ? undefined : crash, threadError);
+  const own = "needsRealTime" in result.verdict ? undefined : crash;
+  const errors = [...crashMarks(own), ...errorMarks(threadError, own)];
   if (errors.length > 0) parts.push(await excerpts.show(errors, room));
   return parts.length > 0 && markup`<div class="view failure">${parts}</div>`;
+}
+
+/** Without a call from the user's code, a site's line is the dependency's own. */
+function isInDependency({ dependency, calls }: Site): boolean {
+  return !!dependency && !calls;
 }
 
 /** A site is where memory comes from. Other code may be the one that keeps it. */

@@ -1,6 +1,6 @@
 /** The reasons why a run has no verdict, and the facts behind them. */
 import { causeNotes } from "../diagnosis/notes.ts";
-import { noteLines } from "../diagnosis/words/note.ts";
+import { statementLines } from "../diagnosis/words/note.ts";
 import { indentedTable } from "../../util/columns.ts";
 import { listed } from "../../util/listed.ts";
 import { amount, counted, rounded } from "./amounts.ts";
@@ -36,7 +36,7 @@ export function stormLines({ loses, flows, cause }: Storm): string[] {
     ? "all messages between nodes were getting lost"
     : "the network was delivering all messages";
   return [
-    ...cause ? noteLines(causeNotes(cause)) : [],
+    ...cause ? statementLines(causeNotes(cause)) : [],
     `At the end, ${network}. The last ones were:`,
     ...indentedTable(flows.slice(0, MAX_FLOWS).map(flowRow)),
   ];

@@ -1,11 +1,10 @@
 /** The parts of a verdict of `gyre leaks`. The terminal and the report lay them out differently. */
-import type { Note } from "../diagnosis/words/note.ts";
 import type { GrownSite } from "./verdict.ts";
+import type { Statement } from "../diagnosis/words/note.ts";
 
 /** A string is a sentence, or a row of a table. The first statement is always the verdict's sentence. */
-export type Statement =
-  | string
-  | Note
+export type LeakStatement =
+  | Statement
   | SiteList
   | { unchecked: readonly string[] };
 

@@ -1,15 +1,11 @@
 /** The text of a verdict of `gyre leaks`. */
 import { join } from "node:path";
-import { noteText } from "../diagnosis/words/note.ts";
 import {
-  loopLines,
-  stackLines,
-  threadErrorNotes,
-} from "../diagnosis/words/thread_lines.ts";
-import {
-  type CommandResult,
-  NOT_CHECKED,
-} from "../report/terminal/command_result.ts";
+  noteText,
+  type Statement,
+  uncheckedNote,
+} from "../diagnosis/words/note.ts";
+import { loopLines, stackLines } from "../diagnosis/words/thread_lines.ts";
 import { amount, counted, duration } from "./amounts.ts";
 import { isAboutReplies, type LineSample } from "./by_line/samples.ts";
 import { siteTable } from "./by_line/site_words.ts";
@@ -17,8 +13,10 @@ import { lineWords, TOPICS } from "./by_line/words.ts";
 import { sizeWords } from "./by_size/words.ts";
 import { reasonText } from "./reasons.ts";
 import type { LeakOptions, Sample } from "./sample.ts";
-import type { Statement } from "./statement.ts";
+import type { LeakStatement } from "./statement.ts";
 import type { LeakResult } from "./verdict.ts";
+import { threadErrorNotes } from "../diagnosis/stacks/errors.ts";
+import type { Site } from "../languages/runtime.ts";
 
 /** The file in a stored run that explains how to fix a leaky library. */
 export const FIX_FILE = "fix.md";
@@ -27,27 +25,25 @@ export const FIX_FILE = "fix.md";
  * Lays a verdict out for the terminal.
  *
  * @param store The folder of the stored run.
+ * @param mayQuote Whether the text may have the code of a site.
  */
 export function verdictLines(
   result: LeakResult,
   options: Pick<LeakOptions, "nodeIds" | "load">,
   store: string,
-): Pick<CommandResult, "lines" | "unchecked"> {
-  let unchecked: string | undefined;
+  mayQuote?: (site: Site) => boolean,
+): Statement[] {
   const statements = statementsOf(result, options, join(store, FIX_FILE));
-  const lines = statements.flatMap((one) => {
+  return statements.flatMap((one): Statement | Statement[] => {
     if (typeof one === "string") return one;
-    if ("unchecked" in one) {
-      unchecked = `${NOT_CHECKED} ${one.unchecked.join("; ")}.`;
-      return unchecked;
-    }
-    if ("text" in one) return noteText(one);
+    if ("unchecked" in one) return uncheckedNote(one.unchecked.join("; "));
+    // Unlike that of a test, this fix is not indented.
+    if ("text" in one) return one.label === "Fix" ? noteText(one) : one;
     return [
       ...one.intro ? [one.intro] : [],
-      ...siteTable(one.sites, one.after),
+      ...siteTable(one.sites, one.after, mayQuote),
     ];
   });
-  return { lines, unchecked };
 }
 
 /**
@@ -59,7 +55,7 @@ export function statementsOf(
   result: LeakResult,
   { nodeIds: [node], load }: Pick<LeakOptions, "nodeIds" | "load">,
   fixFile: string,
-): Statement[] {
+): LeakStatement[] {
   const { verdict, byLine, library, stacks } = result;
   const lines = [
     ...byLine ? lineWords(result, byLine, load) : sizeWords(result, node!),
@@ -74,9 +70,11 @@ export function statementsOf(
     return [`No verdict: ${reasonText(verdict)}.`, ...lines, ...step];
   }
   if (library === undefined) return lines;
+  const kind = "leaky-library";
   if (byLine === undefined) {
     return [...lines, {
       label: "Seen",
+      kind,
       text:
         `the program contains code that can leak, but its size doesn't show whether that code ran: ${library.cause()}. ${fixFile} has the details.`,
     }];
@@ -86,15 +84,15 @@ export function statementsOf(
   );
   return [
     ...lines,
-    { label: "Cause", text: `${library.cause(call)}.` },
-    { label: "Fix", text: `${library.fix}. The code is in ${fixFile}.` },
+    { label: "Cause", kind, text: `${library.cause(call)}.` },
+    { label: "Fix", kind, text: `${library.fix}. The code is in ${fixFile}.` },
   ];
 }
 
 function errorLines(
   { verdict, errors }: LeakResult,
   load: LeakOptions["load"],
-): Statement[] {
+): LeakStatement[] {
   if (!errors) return [];
   const lines = threadErrorNotes(errors, false);
   const hasReaper = load.leakLoad.goneMs !== undefined &&

@@ -44,6 +44,7 @@ export interface SentMessage {
 
 /** An output of a node that Maelstrom does not accept, or misreads. */
 export interface Rejection extends Facts {
+  nodes: readonly [printer: string];
   /** The problem, and its fix. */
   text: string;
   /** The line that the node printed. */

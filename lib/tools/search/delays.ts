@@ -3,12 +3,12 @@ import type { FindingKind } from "../../testing/checkers/facts.ts";
 import type { HistoryEntry } from "../../testing/checkers/history.ts";
 import { nodeErrorOf } from "../diagnosis/analysis/node_error.ts";
 import { problemsOf } from "../diagnosis/analysis/problems.ts";
-import { caseOf } from "../diagnosis/case.ts";
 import { ALL_RULES } from "../../testing/explain/causes/programs.ts";
 import { disruptionsOf } from "../runner/disruptions.ts";
 import type { TestOptions } from "../runner/options.ts";
 import type { TestResult } from "../runner/result.ts";
 import { ErrorCode } from "../../util/errors.ts";
+import { causesOf } from "../diagnosis/case.ts";
 
 /** Gyre's timers show a busy machine if one is this late, in ms. Nodes rarely have shorter timeouts. */
 const LATE_TIMER_MS = 100;
@@ -79,10 +79,10 @@ function provesMistake(
         name === one.kind || "check" in one && name === one.check
       )
     ) ||
-    caseOf(result).causes.some(({ kind, isUnrelated }) =>
-      isValid
-        ? kind !== "late-input" && kind !== "storm"
-        : !isUnrelated && ALL_RULES[kind].proves === "always" ||
-          hadTime && ALL_RULES[kind].proves === "after-recovery"
-    );
+    causesOf(result).some(({ kind, isUnrelated }) => {
+      const { label, proves } = ALL_RULES[kind];
+      return isValid && label === "Hint" ||
+        proves === "always" && !isUnrelated ||
+        proves === "after-recovery" && hadTime;
+    });
 }

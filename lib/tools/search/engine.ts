@@ -1,6 +1,6 @@
 /** The interface between the search and the two ways to run nodes. */
 import type { ObservedRun } from "../source_lines/observed_run.ts";
-import type { ShortRun } from "../report/text/short_run.ts";
+import type { ShortRun } from "./short_run.ts";
 import type { TestResult } from "../runner/result.ts";
 import type { Demands } from "./judge.ts";
 
@@ -105,8 +105,10 @@ export interface Engine {
     failing: Played,
     signal: AbortSignal,
   ): Promise<Played | undefined>;
-  /** Plays a run of the user's module again, and records the calls behind its messages. A program is repeated later, with an observer. */
-  observe?(run: Played): Promise<ObservedRun | undefined>;
+  /** Returns a function that plays a run of the user's module again, and records the calls behind its messages. A program is repeated with an observer instead. */
+  observerOf?(
+    run: Played,
+  ): (() => Promise<ObservedRun | undefined>) | undefined;
   /** Returns the flags that repeat a trial, besides its seed and demands. `undefined` removes a flag. */
   flagsOf(trial: Trial): Record<string, string | undefined>;
   /** Returns an engine whose runs have only the clients and faults of the challenge, or without one, only partitions. */

@@ -2,8 +2,8 @@
 import { problem } from "../../testing/checkers/finding.ts";
 import type { Finding, HistoryEntry } from "../../testing/checkers/history.ts";
 import { provenCause } from "../diagnosis/case.ts";
-import { raceText } from "../diagnosis/words/thread_lines.ts";
 import type { TestResult } from "../runner/result.ts";
+import { raceText } from "../diagnosis/stacks/data_race.ts";
 
 /** The demands on a short run, besides the workload's checks. */
 export interface Demands {

@@ -1,15 +1,11 @@
-/** The steps of `gyre sim`: search, repeat, shrink, explain and store. */
-import { relative } from "node:path";
+/** The steps of `gyre sim`: search, repeat, shrink and compare. */
 import { provenCause } from "../diagnosis/case.ts";
-import type { Store, StoredResults } from "../report/store/store.ts";
-import {
-  type CommandResult,
-  detailsLines,
-  LateError,
+import type {
+  CommandResult,
+  Grade,
 } from "../report/terminal/command_result.ts";
-import { blindSpotLine } from "../report/text/blind_spots.ts";
-import { briefErrorsText } from "../report/text/pass_caveats.ts";
-import { isSameRun, isWorthShowing } from "../report/text/short_run.ts";
+import { briefErrorsText } from "../diagnosis/words/remarks.ts";
+import { isSameRun, isWorthShowing, problemText } from "./short_run.ts";
 import type { TestResult } from "../runner/result.ts";
 import { plural } from "../../util/plural.ts";
 import {
@@ -24,20 +20,19 @@ import { failureKind, hasOnlyRaces, keepsCause } from "./judge.ts";
 import type { SearchPlan } from "./plan.ts";
 import { CROWDED } from "./programs/draw_run.ts";
 import { MAX_RUNS } from "./real_time/engine.ts";
-import { recordOf, type RunRecord, type SearchFacts } from "./record.ts";
 import { Seeds } from "./seeds.ts";
 import {
-  failureFrame,
-  failureRemarks,
-  noVerdictFrame,
-  noVerdictLine,
+  failureWords,
+  noVerdictWords,
   noWriteText,
-  passLines,
+  passWords,
   progressText,
   realTimeLine,
   stepText,
   uncheckedOf,
 } from "./words.ts";
+import type { Statement } from "../diagnosis/words/note.ts";
+import type { SearchWords } from "../diagnosis/examine.ts";
 
 /** The time in which runs with a race detector start, after a search without one. */
 const RACES_MS = 3000;
@@ -51,26 +46,33 @@ export interface SearchContext extends ComparisonContext {
   forRaces?: (() => Promise<Engine | undefined>) | undefined;
   /** Returns the user's command with other values for some flags. */
   commandWith(flags: Record<string, string | undefined>): string;
-  invocation: SearchFacts["invocation"];
   /** Aborts when the user interrupts. The engine's runs then reject. */
   signal: AbortSignal;
   /** Describes the present step. */
   progress(text: string): void;
-  /** Whether other runs may replace the link `store/latest`. */
-  isRow: boolean;
-  /** The directory that contains `store`. */
-  directory: string;
 }
 
-export interface SearchResult extends CommandResult {
-  json: {
-    verdict: TestResult["outcome"];
-    passed: boolean;
-    seeds: { first: number; passed: number; failed: readonly number[] };
-    text: readonly string[];
-    run: StoredResults & { directory: string; shown: undefined } | undefined;
-  };
+/** The run that a search shows. */
+export interface FoundRun {
+  played: Played;
+  words: SearchWords;
+  /** The flags that select it. */
+  flags: Record<string, string | undefined>;
+  elapsedMs: number;
 }
+
+/** The result of a search, or else its run and the parts of the result that the run doesn't decide. */
+export type SearchResult =
+  | { found?: undefined; result: CommandResult }
+  | { found: FoundRun; result: Partial<CommandResult> };
+
+/** A verdict without a run, or a run to show. */
+type Ending =
+  & { verdict: TestResult["outcome"]; summary?: string }
+  & ({ lines: readonly Statement[]; summary: string } | {
+    run: Played;
+    words: SearchWords;
+  });
 
 /** One use of `gyre sim`. */
 export class Search {
@@ -78,12 +80,10 @@ export class Search {
   #context: SearchContext;
   readonly #seeds: Seeds;
   readonly #startedAt: number = performance.now();
-  /** The lines so far, and the index of the verdict among them. */
-  readonly #text: string[] = [];
-  #headline = 0;
+  /** The lines before the verdict. */
+  readonly #preface: string[] = [];
   #step = "";
-  #unchecked: string[] | undefined;
-  #record: RunRecord | undefined;
+  #blindSpots: string[] | undefined;
 
   constructor(plan: SearchPlan, context: SearchContext) {
     this.#plan = plan;
@@ -91,67 +91,39 @@ export class Search {
     this.#seeds = new Seeds(plan, context.engine);
   }
 
-  /** The run that the verdict shows, if any. */
-  get record(): RunRecord | undefined {
-    return this.#record;
-  }
-
-  /** @throws {LateError} */
   async run(): Promise<SearchResult> {
     const timer = setInterval(() => this.#progress(this.#step), PROGRESS_MS);
-    const verdict = await this.#search().finally(() => clearInterval(timer));
-    try {
-      return this.#result(
-        verdict,
-        await this.#record?.save(this.#context.directory),
-      );
-    } catch (error) {
-      throw new LateError(this.#result(verdict), error);
-    }
-  }
-
-  #result(
-    verdict: TestResult["outcome"],
-    stored?: StoredResults & Store,
-  ): SearchResult {
+    const ending = await this.#search().finally(() => clearInterval(timer));
     const { firstSeed, noVerdictGrade } = this.#plan;
-    const { signal, isRow, directory: parent } = this.#context;
-    const { passed, failed, errorReplies } = this.#seeds;
+    const { signal, engine } = this.#context;
+    const { passed, failed } = this.#seeds;
+    const { verdict, summary } = ending;
     const own = verdict === "unknown" ? noVerdictGrade : verdict;
-    const grade = signal.aborted ? "interrupted" : own;
-    const shown = this.#record?.run.result;
-    const diagnosis = this.#record?.test.stored.diagnosis;
-    const details = {
-      files: shown?.files,
-      directory: stored &&
-        relative(parent, isRow ? stored.directory : stored.shown()),
-      repeat: this.#record?.test.repeat,
-    };
-    const errors = grade === "valid" && errorReplies.length > 0
-      ? ` ${briefErrorsText(errorReplies)}.`
-      : "";
-    return {
+    const grade: Grade = signal.aborted ? "interrupted" : own;
+    const seeds = { first: firstSeed, passed, failed };
+    const result = {
       grade,
-      summary: this.#text[this.#headline]! + errors,
-      lines: this.#text,
-      headline: this.#headline,
-      unchecked: this.#unchecked && blindSpotLine(this.#unchecked),
-      blindSpots: this.#unchecked,
-      failureKind: diagnosis?.cause?.kind ?? (shown && failureKind(shown)),
-      ...details,
-      nextSteps: this.#record?.test.nextSteps,
-      nodeError: diagnosis?.nodeError,
-      json: {
-        verdict,
-        passed: grade === "valid",
-        seeds: { first: firstSeed, passed, failed },
-        text: [...this.#text, ...detailsLines(details)],
-        run: stored && { ...stored, shown: undefined },
-      },
+      shade: grade,
+      preface: this.#preface,
+      blindSpots: this.#blindSpots,
+      search: { verdict, passed: grade === "valid", seeds },
     };
+    if ("lines" in ending) {
+      return {
+        result: { ...result, summary: ending.summary, lines: ending.lines },
+      };
+    }
+    const { run: played, words } = ending;
+    const flags = {
+      seed: String(played.seed),
+      ...engine.flagsOf(played),
+      "must-succeed": played.demands.mustSucceed,
+    };
+    const found = { played, words, flags, elapsedMs: this.#elapsedMs() };
+    return { found, result: { ...result, ...summary && { summary } } };
   }
 
-  async #search(): Promise<TestResult["outcome"]> {
+  async #search(): Promise<Ending> {
     const { engine, width, signal } = this.#context;
     const seeds = this.#seeds;
     const showProgress = () => this.#progress(progressText(seeds, this.#plan));
@@ -161,36 +133,29 @@ export class Search {
       ? await this.#unlessInterrupted(this.#searchRaces(first))
       : first;
     if (found === undefined || engine.isRealTime && signal.aborted) {
-      this.#conclude([
-        `Interrupted after ${plural(seeds.passed, "passed seed")}.`,
-      ]);
-      return "unknown";
+      const summary = `Interrupted after ${
+        plural(seeds.passed, "passed seed")
+      }.`;
+      return { verdict: "unknown", summary, lines: [summary] };
     }
     const statistics = engine.statistics?.(this.#elapsedMs() / 1000);
-    if (statistics) this.#text.push(...statistics.lines);
     const { outcome } = found.result;
-    if (outcome === "valid") {
-      if (seeds.withoutWrites === seeds.passed) {
-        this.#noWrite(found);
-        return "unknown";
-      }
-      if (statistics) return statistics.passes ? "valid" : "invalid";
-      this.#passed(found);
-      return outcome;
+    if (outcome === "valid" && seeds.withoutWrites < seeds.passed) {
+      if (!statistics) return this.#passed(found);
+      const { lines, passes } = statistics;
+      const summary = passes ? this.#withErrors(lines[0]!) : lines[0]!;
+      return { verdict: passes ? "valid" : "invalid", summary, lines };
     }
+    this.#preface.push(...statistics?.lines ?? []);
+    if (outcome === "valid") return this.#noWrite(found);
     const others = seeds.failed.filter((seed) => seed !== found.seed);
     if (this.#plan.playsAll && others.length > 0) {
-      this.#text.push(`Other seeds that did not pass: ${others.join(", ")}`);
+      this.#preface.push(`Other seeds that did not pass: ${others.join(", ")}`);
     }
-    if (statistics) this.#text.push("");
-    if (outcome !== "unknown") await this.#failed(found);
-    else {
-      this.#noVerdict(found);
-      if (this.#plan.offersRealTime) {
-        this.#text.push(realTimeLine(this.#context.commandWith));
-      }
-    }
-    return outcome;
+    if (statistics) this.#preface.push("");
+    return outcome === "unknown"
+      ? this.#noVerdict(found)
+      : await this.#failed(found);
   }
 
   /** Plays crowded runs with a race detector. If one has a race, the search goes on with it and its engine. */
@@ -212,37 +177,41 @@ export class Search {
     return found;
   }
 
-  #passed(last: Played): void {
-    const lines = passLines(last, this.#seeds, this.#plan, this.#elapsedMs());
-    this.#unchecked = uncheckedOf(last, this.#seeds, this.#plan);
-    if (this.#plan.seeds !== 1) return this.#conclude(lines);
-    const unchecked = ["other seeds (use --seeds)", ...this.#unchecked ?? []];
-    this.#show(last, {
-      frameOf: () => ({ opening: lines, isComplete: true }),
-      unchecked,
-    });
+  #passed(run: Played): Ending {
+    const words = passWords(run, this.#seeds, this.#plan, this.#elapsedMs());
+    const line = `${words.verdict}.`;
+    const summary = this.#withErrors(line);
+    this.#blindSpots = uncheckedOf(run, this.#seeds, this.#plan);
+    return this.#plan.seeds === 1
+      ? { verdict: "valid", summary, run, words }
+      : { verdict: "valid", summary, lines: [line, ...words.opening] };
   }
 
-  #noWrite(last: Played): void {
+  #withErrors(line: string): string {
+    const { errorReplies: errors } = this.#seeds;
+    return errors.length > 0 ? `${line} ${briefErrorsText(errors)}.` : line;
+  }
+
+  #noWrite(last: Played): Ending {
     const failure = noWriteText(this.#seeds);
     const run: Played = {
       ...last,
       result: { ...last.result, outcome: "unknown", failure },
     };
-    this.#show(run, { frameOf: noVerdictFrame.bind(null, run) });
+    return { verdict: "unknown", run, words: noVerdictWords(run) };
   }
 
-  #noVerdict(run: Played): void {
-    if (!isWorthShowing(run.result)) this.#conclude([noVerdictLine(run)]);
-    else {
-      const notes = [...run.notes ?? [], ...this.#partitionsHint(run)];
-      this.#show(run, {
-        frameOf: noVerdictFrame.bind(null, { ...run, notes }),
-      });
-    }
+  #noVerdict(run: Played): Ending {
+    const words = noVerdictWords(run, this.#partitionsHint(run));
+    if (isWorthShowing(run.result)) return { verdict: "unknown", run, words };
+    const summary = `${words.verdict}: ${problemText(run.result)}.`;
+    const step = this.#plan.offersRealTime
+      ? [realTimeLine(this.#context.commandWith)]
+      : [];
+    return { verdict: "unknown", summary, lines: [summary, ...step] };
   }
 
-  async #failed(found: Played): Promise<void> {
+  async #failed(found: Played): Promise<Ending> {
     const { cut, shrinkMs } = this.#plan;
     this.#progress(`Seed ${found.seed} fails. Playing it again`);
     const second = await this.#again(found);
@@ -258,13 +227,8 @@ export class Search {
     const beyond = shrinks && await this.#beyondChallenge(small) ||
       { remarks: this.#partitionsHint(small) };
     const failure = { found, small, shown, isCutShort, again, beyond };
-    this.#show(shown, {
-      frameOf: failureFrame.bind(null, failure, this.#seeds, this.#plan),
-      remarks: [
-        ...beyond.opening ?? [],
-        ...failureRemarks(failure, this.#seeds),
-      ],
-    });
+    const words = failureWords(failure, this.#seeds, this.#plan);
+    return { verdict: found.result.outcome, run: shown, words };
   }
 
   /** Plays a run a second time, unless it hangs, is slow, differs anyway, or the user has interrupted. */
@@ -334,40 +298,10 @@ export class Search {
     return this.#plan.drawsAllFaults ? partitionsHint(run, this.#context) : [];
   }
 
-  /** Makes a run the result, which will be stored with the command that repeats it. */
-  #show(
-    run: Played,
-    words: Pick<SearchFacts, "frameOf" | "remarks" | "unchecked">,
-  ): void {
-    const { engine, commandWith, invocation } = this.#context;
-    const flags = {
-      seed: String(run.seed),
-      ...engine.flagsOf(run),
-      "must-succeed": run.demands.mustSucceed,
-    };
-    const { challenge } = this.#plan;
-    const elapsedMs = this.#elapsedMs();
-    this.#record = recordOf(run, {
-      command: commandWith(flags),
-      flags,
-      challenge,
-      elapsedMs,
-      invocation,
-      ...words,
-    });
-    this.#conclude(this.#record.test.stored.text);
-  }
-
   #progress(step: string): void {
     const { engine, progress } = this.#context;
     this.#step = step;
     progress(stepText(step, this.#elapsedMs(), engine.slowRun?.()));
-  }
-
-  /** Adds lines, of which the first is the verdict. */
-  #conclude(lines: readonly string[]): void {
-    this.#headline = this.#text.length;
-    this.#text.push(...lines);
   }
 
   #unlessInterrupted<T>(promise: Promise<T>): Promise<T | undefined> {

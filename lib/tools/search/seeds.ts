@@ -7,8 +7,8 @@ import {
 import { cautionsOf, checkHints } from "../diagnosis/hints.ts";
 import type { Note } from "../diagnosis/words/note.ts";
 import { WORKLOADS } from "../../testing/maelstrom/workloads.ts";
-import { joinCoverage } from "../report/text/blind_spots.ts";
-import { problemText } from "../report/text/short_run.ts";
+import { joinCoverage } from "./blind_spots.ts";
+import { problemText } from "./short_run.ts";
 import { Exercised } from "../runner/exercised.ts";
 import { type Race, raceKey } from "../runner/threads/races.ts";
 import type { Coverage } from "../languages/runtime.ts";
@@ -60,7 +60,8 @@ export class Seeds {
   /** The number of seeds that broke no check, but had a data race. */
   onlyRaced = 0;
   /** For each kind of hint, that of the lowest seed. */
-  readonly hints: Map<string, Note & { seed: number }> = new Map();
+  readonly hints: Map<string, Pick<Note, "text" | "rows"> & { seed: number }> =
+    new Map();
   /** For each pair of places, the data race of the lowest seed. */
   readonly races: Map<string, Required<Race>> = new Map();
   /** The kinds of bugs that the seeds could show. */
@@ -243,7 +244,7 @@ export class Seeds {
     this.exercised.add(result);
     const strict = checkHints(result, ". That fails only with --strict");
     for (const note of [...strict, ...cautionsOf(result)]) {
-      keepLowest(this.hints, note.kind!, { ...note, seed });
+      keepLowest(this.hints, note.check ?? note.kind, { ...note, seed });
     }
     const { history } = result;
     const ok = history.filter(({ status }) => status === "ok").length;

@@ -1,19 +1,10 @@
 /** The text of the verdicts of `gyre sim`. */
 import { problemsOf } from "../diagnosis/analysis/problems.ts";
-import type { Diagnosis } from "../diagnosis/diagnose.ts";
-import { NOTHING_CUT, replicationHints } from "../diagnosis/hints.ts";
-import { noteLines } from "../diagnosis/words/note.ts";
-import { raceLines } from "../diagnosis/words/thread_lines.ts";
+import { replicationHints } from "../diagnosis/hints.ts";
 import { WORKLOADS } from "../../testing/maelstrom/workloads.ts";
-import { blindSpotLine, blindSpotsOf } from "../report/text/blind_spots.ts";
-import type { Frame } from "../report/text/frame.ts";
-import { errorLines, otherSizeText } from "../report/text/pass_caveats.ts";
-import {
-  changeLines,
-  differenceLines,
-  problemText,
-  runFrame,
-} from "../report/text/short_run.ts";
+import { blindSpotsOf } from "./blind_spots.ts";
+import { errorLines, otherSizeText } from "../diagnosis/words/remarks.ts";
+import { changeLines, differenceLines } from "./short_run.ts";
 import type { TestResult } from "../runner/result.ts";
 import { type Race, raceKey } from "../runner/threads/races.ts";
 import { plural } from "../../util/plural.ts";
@@ -22,9 +13,21 @@ import type { Played, RunProgress } from "./engine.ts";
 import { hasOnlyRaces } from "./judge.ts";
 import type { SearchPlan } from "./plan.ts";
 import type { Seeds } from "./seeds.ts";
+import {
+  hint,
+  notesOf,
+  onlyIn,
+  uncheckedNote,
+} from "../diagnosis/words/note.ts";
+import { listed } from "../../util/listed.ts";
+import { raceLines } from "../diagnosis/stacks/data_race.ts";
+import type { SearchWords } from "../diagnosis/examine.ts";
 
 /** A search that passes with fewer seeds says so. */
 const ENOUGH_SEEDS = 100;
+
+const NOTHING_CUT =
+  "The partitions never cut a message, so they had no effect. They separate nodes from each other, but not from clients or services.";
 
 /** Everything that a search has found out about a failing seed. */
 export interface Failure {
@@ -64,12 +67,12 @@ export function stepText(
 }
 
 /** Describes a search in which all seeds passed. */
-export function passLines(
+export function passWords(
   last: Played,
   seeds: Seeds,
   plan: SearchPlan,
   elapsedMs: number,
-): string[] {
+): Required<Pick<SearchWords, "verdict" | "opening">> {
   const { passed, requests, hints, exercised } = seeds;
   const seconds = (elapsedMs / 1000).toFixed(1);
   const { waitMs = 0 } = seeds.warmUp ?? {};
@@ -77,10 +80,10 @@ export function passLines(
   const who = passed === 1 ? `Seed ${last.seed}` : `All ${passed} seeds`;
   const nodeCount = last.options.nodeIds.length;
   const size = otherSizeText({ challenge: plan.challenge, nodeCount });
-  return [
-    `${who} passed${size} in ${seconds} s. ${requests.ok} of ${
-      plural(requests.sent, "request")
-    } succeeded.`,
+  const verdict = `${who} passed${size} in ${seconds} s. ${requests.ok} of ${
+    plural(requests.sent, "request")
+  } succeeded`;
+  const opening = [
     ...errorLines(seeds.errorReplies),
     ...plan.maxMs === Infinity ? [] : fewSeedsLines(passed, elapsedMs),
     ...waitMs > 0
@@ -90,22 +93,18 @@ export function passLines(
         } s before their first request.`,
       ]
       : [],
-    ...noteLines(
-      [...hints.values()].sort((a, b) => a.seed - b.seed).map(
-        ({ seed, text, rows = [] }) => {
-          const end = rows.length > 0 ? "" : ".";
-          return {
-            label: "Hint",
-            text: `in seed ${seed}, ${text}${end}`,
-            rows,
-          };
-        },
-      ),
+    ...[...hints.values()].sort((a, b) => a.seed - b.seed).flatMap(
+      ({ seed, text, rows = [] }) =>
+        hint("search", [
+          `in seed ${seed}, ${text}${rows.length > 0 ? "" : "."}`,
+          ...rows,
+        ]),
     ),
-    ...replicationHints(exercised).map((hint) => `Hint: ${hint}.`),
+    ...replicationHints(exercised).map((text) => `Hint: ${text}.`),
     ...exercised.cutsNothing ? [NOTHING_CUT] : [],
-    ...unchecked ? [blindSpotLine(unchecked)] : [],
+    ...unchecked ? [uncheckedNote(listed(unchecked))] : [],
   ];
+  return { verdict, opening };
 }
 
 /** Lists the kinds of bugs that a search of a program could not find. */
@@ -132,48 +131,46 @@ export function noWriteText({ passed }: Seeds): string {
   return `no write succeeded in it${others}, so there was nothing to check`;
 }
 
-export function noVerdictLine({ seed, result }: Played): string {
-  return `No verdict for seed ${seed}: ${problemText(result)}.`;
+/** @param hints The lines after those that the engine has added. */
+export function noVerdictWords(
+  { seed, notes = [] }: Played,
+  hints: readonly string[] = [],
+): SearchWords {
+  const remarks = onlyIn("terminal", notesOf("search", ...notes, ...hints));
+  return { verdict: `No verdict for seed ${seed}`, title: "The run", remarks };
 }
 
-export function noVerdictFrame(run: Played, diagnosis: Diagnosis): Frame {
-  return { opening: [noVerdictLine(run)], ...runFrame(run, diagnosis) };
-}
-
-export function failureFrame(
+export function failureWords(
   failure: Failure,
   seeds: Seeds,
   plan: SearchPlan,
-  diagnosis: Diagnosis,
-): Frame {
+): SearchWords {
   const { found, small, shown, beyond } = failure;
+  const { opening: comparison = [], condition = "" } = beyond;
   const total = plan.firstSeed === 1 && !small.demands.onlyRaces
     ? ofTotal(plan)
     : "";
-  const title = small.cut === found.cut ? undefined : "Smallest failing run";
-  const verdict = `Seed ${small.seed}${total} fails${beyond.condition ?? ""}`;
-  const opening = [
-    `${verdict}: ${diagnosis.headline}.`,
-    ...beyond.opening ?? [],
-  ];
-  if (plan.precedesTest && plan.challenge) {
-    opening.push(...crowdLines(shown, plan.challenge));
-  }
-  const remarks = failureRemarks(failure, seeds);
-  if (small.hangs) {
-    return { opening: [...opening, ...remarks], isComplete: true };
-  }
-  const frame = runFrame(shown, diagnosis, title);
+  const title = small.cut === found.cut ? "The run" : "Smallest failing run";
+  const crowd = plan.precedesTest && plan.challenge
+    ? crowdLines(shown, plan.challenge)
+    : [];
   const races = raceLines({ races: otherRaces(shown, seeds) });
+  const remarks = failureRemarks(failure, seeds);
   return {
-    ...frame,
-    opening,
-    remarks: [...frame.remarks, ...races, ...remarks],
+    verdict: `Seed ${small.seed}${total} fails${condition}`,
+    // A run that hangs has no story that its remarks could follow.
+    opening: [...comparison, ...crowd, ...small.hangs ? remarks : []],
+    title: small.hangs ? undefined : title,
+    remarks: [
+      ...onlyIn("report", notesOf("search", ...comparison)),
+      ...onlyIn("terminal", notesOf("search", ...shown.notes ?? [], ...races)),
+      ...notesOf("search", ...remarks),
+    ],
   };
 }
 
 /** Returns the facts about a failure that come from the search's other runs. */
-export function failureRemarks(
+function failureRemarks(
   { found, small, isCutShort, again, beyond }: Failure,
   seeds: Seeds,
 ): string[] {

@@ -1,12 +1,13 @@
 /** Finds the lines of the user's code behind a failed run. In virtual time, that takes at most two runs and one build. */
-import type { SourceLines } from "../diagnosis/analysis/source_lines.ts";
+import {
+  hasPlaces,
+  type Lack,
+  type SourceLines,
+} from "../diagnosis/analysis/source_lines.ts";
 import { isBetweenNodes } from "../../testing/explain/messages/message.ts";
 import { hasLine } from "../diagnosis/selection.ts";
 import { lackOfNative } from "../process/native/open.ts";
 import { isWebAssembly } from "../process/program_file.ts";
-import type { FoundLines } from "../report/evidence/told_run.ts";
-import { tableOf } from "../runner/trace.ts";
-import type { Source } from "../languages/runtime.ts";
 import type { Place } from "../languages/shared/place.ts";
 import { type Interests, neverRan } from "./never_ran.ts";
 import { lackOfObserver, needsBuild, runtimesOf } from "./observable.ts";
@@ -15,12 +16,15 @@ import { type Places, placesOf, quoter, type Repeat } from "./places.ts";
 import {
   type FailedRun,
   graded,
+  keepsProof,
   lackAfter,
   NoLines,
   repeat,
   repeatInRealTime,
 } from "./repeat.ts";
 import { matchMessages } from "./same_run.ts";
+import type { FoundLines } from "../diagnosis/story/story_of.ts";
+import type { Failed } from "../diagnosis/examine.ts";
 
 const NO_LINES: SourceLines = {
   sent: [],
@@ -29,88 +33,110 @@ const NO_LINES: SourceLines = {
   stuck: [],
 };
 
-/**
- * Never throws, because nothing here may change the verdict.
- *
- * @param build Builds the source with an observer's additions, and returns the program's path.
- */
+/** A repeat runs in real time, or in virtual time with the same program or with a build that has an observer. */
+type Way = "real-time" | "same-program" | "new-build";
+
+/** Never throws, because nothing here may change the verdict. */
 export async function findLines(
   failed: FailedRun,
-  build: (source: Source) => Promise<string>,
   signal: AbortSignal,
 ): Promise<FoundLines> {
-  const { options, source } = failed;
+  const { first, source } = failed;
   let found: FoundLines = { lines: NO_LINES };
   let isRealTime: true | undefined;
+  let lack: Lack | undefined;
   try {
-    const lack = await lackOfObserver(options.bin, source);
-    if (lack) throw new NoLines(lack);
-    const runtimes = runtimesOf(options.bin, source);
-    const canRun = isWebAssembly(options.bin) || !await lackOfNative();
-    const { waitsForLock } = failed.summary.diagnosis.symptoms!;
-    if (waitsForLock && !source) throw new NoLines({ kind: "source" });
-    const buildsFirst = source &&
-      (!canRun || waitsForLock || runtimes.some(needsBuild));
-    isRealTime = !canRun && !source || undefined;
-    const first = isRealTime
-      ? await repeatInRealTime(failed, signal)
-      : await repeat(
-        failed,
-        { ...options, bin: buildsFirst ? await build(source) : options.bin },
-        signal,
-      );
-    const places = placesOf(first);
-    if (waitsForLock) {
-      // The failed run has shown the lines that wait.
-      const { unreleased } = places.lines;
-      places.lines = { ...NO_LINES, unreleased };
-      return inFailedRun(failed, first, places);
+    const way = await wayToRepeat(failed);
+    isRealTime = way === "real-time" || undefined;
+    const run = await repeatIn(way, failed, signal);
+    const places = placesOf(run);
+    found = inFailedRun(first, run, places);
+    if (!first.symptoms.waitsForLock && mayHaveUnusedCode(run, places)) {
+      const counted = source && way === "same-program"
+        ? await repeatIn("new-build", failed, signal)
+        : run;
+      found = withUnusedCode(failed, counted) ?? found;
     }
-    places.lines.isRealTime = isRealTime;
-    found = inFailedRun(failed, first, places);
-    const { isOmission, keepsCallback } = first.diagnosis.symptoms!;
-    const { blamed, types } = tiesOf(first, places);
-    const isTied = keepsCallback || blamed.length + types.length > 0;
-    if (!isOmission || !isTied) return found;
-
-    const counted = source && !buildsFirst
-      ? await repeat(failed, { ...options, bin: await build(source) }, signal)
-      : first;
-    const all = counted === first ? places : placesOf(counted);
-    const blocks = neverRan(counted, options, {
-      ...tiesOf(counted, all),
-      helperFiles: all.helperFiles,
-      keepsCallback,
-    });
-    if (!blocks) {
-      const reason = counted.processes[0]?.report?.needsTool;
-      if (reason) throw new NoLines({ kind: "tool", reason });
-      if (!source && runtimes.every(({ compiler }) => compiler)) {
-        throw new NoLines({ kind: "source" });
-      }
-    }
-    if (!blocks?.length) return found;
-    const quote = quoter(counted);
-    all.lines.neverRan = blocks.map((block) => ({
-      ...quote(block),
-      opener: block.opener && quote(block.opener),
-    }));
-    // The other build may have run differently, so all lines come from its run.
-    return inFailedRun(failed, counted, all);
   } catch (error) {
-    const lack = lackAfter(error);
-    return { ...found, lines: { ...found.lines, isRealTime, lack } };
+    lack = lackAfter(error);
   }
+  return { ...found, lines: { ...found.lines, isRealTime, lack } };
+}
+
+/** @throws {NoLines} No observer can follow the program on this machine. */
+async function wayToRepeat(
+  { first, options: { bin }, source }: FailedRun,
+): Promise<Way> {
+  const { waitsForLock } = first.symptoms;
+  const lack = await lackOfObserver(bin, source);
+  if (lack) throw new NoLines(lack);
+  if (waitsForLock && !source) throw new NoLines({ kind: "source" });
+  const hasVirtualTime = isWebAssembly(bin) || !await lackOfNative();
+  if (!source) return hasVirtualTime ? "same-program" : "real-time";
+  const needsObserver = waitsForLock ||
+    runtimesOf(bin, source).some(needsBuild);
+  return hasVirtualTime && !needsObserver ? "same-program" : "new-build";
+}
+
+async function repeatIn(
+  way: Way,
+  failed: FailedRun,
+  signal: AbortSignal,
+): Promise<Repeat> {
+  if (way === "real-time") return await repeatInRealTime(failed, signal);
+  const { options, source, build } = failed;
+  const bin = source && way === "new-build" ? await build(source) : options.bin;
+  return await repeat(failed, { ...options, bin }, signal);
+}
+
+/** Whether something has failed to happen, and the story has a place or a message to tie it to. */
+function mayHaveUnusedCode(run: Repeat, places: Places): boolean {
+  const { isOmission = false, keepsCallback } = run.symptoms;
+  const { blamed, types } = tiesOf(run, places);
+  return isOmission && (keepsCallback || blamed.length + types.length > 0);
+}
+
+/**
+ * Returns the blocks that never ran, if there are any. Another build may have
+ * run differently, so all other lines come from the same run.
+ *
+ * @throws {NoLines} The run could not count its lines.
+ */
+function withUnusedCode(
+  { first, options, source }: FailedRun,
+  run: Repeat,
+): FoundLines | undefined {
+  const places = placesOf(run);
+  const blocks = neverRan(run, options, {
+    ...tiesOf(run, places),
+    helperFiles: places.helperFiles,
+    keepsCallback: run.symptoms.keepsCallback,
+  });
+  if (!blocks) {
+    const reason = run.processes[0]?.report?.needsTool;
+    if (reason) throw new NoLines({ kind: "tool", reason });
+    const isCompiled = runtimesOf(options.bin, source).every(({ compiler }) =>
+      compiler
+    );
+    if (!source && isCompiled) throw new NoLines({ kind: "source" });
+  }
+  if (!blocks?.length) return undefined;
+  places.lines.neverRan = blocks
+    .map(({ file, line, lastLine }) => ({ file, line, lastLine })).map(
+      quoter(run),
+    );
+  return inFailedRun(first, run, places);
 }
 
 /** Returns the lines of a simulation, which was observed in a second run of its seed. */
 export function linesIn(
-  failed: Pick<FailedRun, "result" | "summary" | "grade">,
-  run: ObservedRun,
+  failed: Pick<FailedRun, "ended" | "first">,
+  run: ObservedRun | undefined,
 ): FoundLines {
   try {
+    if (run === undefined) throw new NoLines({ kind: "no-report" });
     const repeat = graded(failed, run);
-    return inFailedRun(failed, repeat, placesOf(repeat));
+    return inFailedRun(failed.first, repeat, placesOf(repeat));
   } catch (error) {
     return { lines: { ...NO_LINES, lack: lackAfter(error) } };
   }
@@ -124,7 +150,7 @@ function tiesOf(
   // A sender that still waits explains why a lost message was not repeated.
   const waits = places.lines.stuck.filter(({ sent }) => sent !== undefined)
     .map(({ stack }) => stack[0]!);
-  return waits.length > 0 && !run.diagnosis.symptoms!.silent
+  return waits.length > 0 && !run.symptoms.silent
     ? { blamed: waits, types: [] }
     : { blamed: blamedIn(run, places), types: typesIn(run) };
 }
@@ -143,8 +169,8 @@ function blamedIn({ result }: Repeat, { lines, shared }: Places): Place[] {
 }
 
 /** Returns the types of the blamed messages between nodes. */
-function typesIn({ result, diagnosis }: Repeat): string[] {
-  return diagnosis.marks.filter(hasLine).map(({ m }) => tableOf(result).at(m)!)
+function typesIn({ table, marks }: Repeat): string[] {
+  return marks.filter(hasLine).map(({ m }) => table.at(m)!)
     .filter(isBetweenNodes).map(({ body }) => body.type);
 }
 
@@ -154,28 +180,17 @@ function typesIn({ result, diagnosis }: Repeat): string[] {
  *
  * @throws {NoLines} Only the failed run proves a cause.
  */
-function inFailedRun(
-  failed: Pick<FailedRun, "result" | "summary">,
-  { result, diagnosis }: Repeat,
-  { lines, senders }: Places,
-): FoundLines {
-  const numbers = matchMessages(failed.result, result);
+function inFailedRun(first: Failed, run: Repeat, places: Places): FoundLines {
+  const { senders, lines: { unreleased } } = places;
+  // The failed run has shown the lines that wait for a lock.
+  const lines = first.symptoms.waitsForLock
+    ? { ...NO_LINES, unreleased }
+    : places.lines;
+  const numbers = matchMessages(first.result, run.result);
   if (numbers === undefined) {
-    if (failed.summary.diagnosis.cause && !diagnosis.cause) {
-      throw new NoLines({ kind: "no-cause" });
-    }
-    const { sent, frequent, stuck, neverRan, uncaught, unreleased } = lines;
-    const all = [
-      sent,
-      frequent,
-      stuck,
-      neverRan,
-      uncaught ?? [],
-      unreleased ?? [],
-    ];
-    if (all.flat().length === 0) return { lines };
-    const other = { result, diagnosis };
-    return { lines: { ...lines, fromOtherRun: "all" }, senders, other };
+    if (!keepsProof(first, run)) throw new NoLines({ kind: "no-cause" });
+    if (!hasPlaces(lines) && !lines.uncaught) return { lines };
+    return { lines: { ...lines, fromOtherRun: "all" }, senders, other: run };
   }
   const sent = lines.sent.map((one) =>
     one.m === undefined ? one : { ...one, m: numbers.indexOf(one.m) }

@@ -31,8 +31,13 @@ const TYPE_PARAMETERS = /(?<=\w)[[<].*?[\]>](?=\()/;
 /** Matches the words of code that removes callbacks, or that starts such code. */
 const REAPING = /\b(del|delete|pop|remove|retain|(reap|sweep|expir)\w*)\b/i;
 
+interface OpenedBlock extends Block {
+  /** The line that opens the block, such as a condition. */
+  opener: number | undefined;
+}
+
 interface Located {
-  block: Block;
+  block: OpenedBlock;
   outline: Outline;
 }
 
@@ -108,13 +113,16 @@ function fitting(groups: readonly (readonly Located[])[]): Block[] {
 }
 
 /** @param counts Those of one file, from each process. */
-function blocksIn(outline: Outline, counts: readonly LineCounts[]): Block[] {
+function blocksIn(
+  outline: Outline,
+  counts: readonly LineCounts[],
+): OpenedBlock[] {
   const { file } = counts[0]!;
   const ran = new Set(counts.flatMap((one) => one.ran));
   const missed = [...new Set(counts.flatMap((one) => one.missed))].filter((
     line,
   ) => !ran.has(line) && outline.hasCode(line));
-  const blocks: Block[] = [];
+  const blocks: OpenedBlock[] = [];
   for (const line of missed.sort((a, b) => a - b)) {
     if (line <= (blocks.at(-1)?.lastLine ?? 0)) continue;
     const rest = outline.rest(line);
@@ -124,33 +132,28 @@ function blocksIn(outline: Outline, counts: readonly LineCounts[]): Block[] {
     const isFirst = parent > 0 &&
       !outline.statementsBefore(line).some((one) => ran.has(one));
     const lastLine = missed.findLast((one) => one <= rest.at(-1)!)!;
-    blocks.push({
-      file,
-      line,
-      lastLine,
-      opener: isFirst ? { file, line: parent } : undefined,
-    });
+    blocks.push({ file, line, lastLine, opener: isFirst ? parent : undefined });
   }
   return blocks;
 }
 
 /** Whether a block does more than log, and seems to be part of a reaper. */
-function reaps({ line, opener }: Block, outline: Outline): boolean {
+function reaps({ line, opener }: OpenedBlock, outline: Outline): boolean {
   const code = outline.rest(line).map((one) => outline.text(one))
     .filter((text) => !LOGGING.test(text));
-  const heading = outline.text(opener?.line ?? 0);
+  const heading = outline.text(opener ?? 0);
   return code.length > 0 && REAPING.test(spaced([heading, ...code].join("\n")));
 }
 
 /** Whether a block is an error branch, or only logs. */
 function handlesError(
-  { line, lastLine, opener }: Block,
+  { line, lastLine, opener }: OpenedBlock,
   outline: Outline,
   { errorLine }: Observer,
 ): boolean {
   const isError = (text: string) =>
     errorLine.test(text) || COMPLAINT.test(text);
-  if (opener && isError(outline.text(opener.line!))) return true;
+  if (opener && isError(outline.text(opener))) return true;
   const statements = outline.rest(line)
     .filter((one) =>
       one <= lastLine && outline.parent(one) === outline.parent(line)
@@ -163,7 +166,7 @@ function handlesError(
 }
 
 /** Whether a block follows the main loop. Nodes are killed before that ends. */
-function endsProgram({ line, opener }: Block, outline: Outline): boolean {
+function endsProgram({ line, opener }: OpenedBlock, outline: Outline): boolean {
   const parent = outline.parent(line);
   return opener === undefined &&
     (parent === 0 ||
@@ -185,7 +188,7 @@ function isInBlamed(
 }
 
 function isWholeFunction({ block, outline }: Located): boolean {
-  return block.opener?.line === (outline.functionsAround(block.line)[0] ?? 0);
+  return block.opener === (outline.functionsAround(block.line)[0] ?? 0);
 }
 
 /** Whether a block calls the sender of a blamed message or names its type, as a retry does. */
@@ -220,9 +223,9 @@ function calleesAround(outline: Outline, line: number): string[] {
 }
 
 /** Returns the words that may name a block's request: the strings and constants of its condition, or its function's name. */
-function wordsOf({ line, opener }: Block, outline: Outline): string {
-  const text = outline.text(opener?.line ?? line);
-  const isFunction = opener && opener.line === outline.functionsAround(line)[0];
+function wordsOf({ line, opener }: OpenedBlock, outline: Outline): string {
+  const text = outline.text(opener ?? line);
+  const isFunction = opener && opener === outline.functionsAround(line)[0];
   return spaced(
     isFunction
       ? text

@@ -69,11 +69,11 @@ export function observerOf({ report }: ObservedProcess): Observer {
 /** @param options Without a `pace`, the run is in real time. */
 export async function observedRun(
   options: TestOptions,
-  subject: ObserverOptions,
+  observing: ObserverOptions,
   play: (options: TestOptions, machine: Machine) => Promise<TestResult>,
 ): Promise<ObservedRun> {
-  const { source, runtimes, needsCounts, isStuck } = subject;
-  const { mayWait = isStuck, holdMs, onUnobserved = () => {} } = subject;
+  const { source, runtimes, needsCounts, isStuck } = observing;
+  const { mayWait = isStuck, holdMs, onUnobserved = () => {} } = observing;
   const isRealTime = !options.pace;
   const folder = realpathSync(mkdtempSync(join(tmpdir(), "gyre-observers-")));
   try {

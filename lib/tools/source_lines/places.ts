@@ -7,11 +7,9 @@ import type {
   StuckAt,
   Uncaught,
 } from "../diagnosis/analysis/source_lines.ts";
-import type { Diagnosis } from "../diagnosis/diagnose.ts";
 import { hasLine } from "../diagnosis/selection.ts";
 import { isClient, labelOf } from "../../testing/explain/messages/message.ts";
-import { sourceLine } from "../report/text/source_line.ts";
-import { tableOf } from "../runner/trace.ts";
+import { sourceLine } from "../report/source/source_line.ts";
 import { textOf } from "../languages/shared/folders.ts";
 import type { Stack } from "../languages/shared/observer.ts";
 import type { Place } from "../languages/shared/place.ts";
@@ -19,15 +17,14 @@ import { lastProcess, type ObservedRun } from "./observed_run.ts";
 import { Outline } from "./outline.ts";
 import { handlerOf, keyOf, SenderIndex } from "./senders.ts";
 import { openRequests, waitingSender } from "./waiting_senders.ts";
+import type { Failed } from "../diagnosis/examine.ts";
 
 /** A line with a smaller share of the messages is not worth counting. */
 const MIN_SHARE = 0.02;
 /** The number of unanswered requests whose senders are looked for. */
 const MAX_OPEN = 2;
 
-export interface Repeat extends ObservedRun {
-  diagnosis: Diagnosis;
-}
+export type Repeat = ObservedRun & Failed;
 
 export interface Places {
   lines: SourceLines;
@@ -40,7 +37,7 @@ export interface Places {
 
 export function placesOf(run: Repeat): Places {
   const index = new SenderIndex(run);
-  const { isFlood, isSlow, silent } = run.diagnosis.symptoms!;
+  const { isFlood, isSlow, silent } = run.symptoms;
   const quote = quoter(run);
   const quoted = <T extends { stack: Stack }>(one: T): T => ({
     ...one,
@@ -53,11 +50,11 @@ export function placesOf(run: Repeat): Places {
   const sent: SentBy[] = rejection
     ? [{
       role: "rejected",
-      src: rejection.nodes![0]!,
+      src: rejection.nodes[0],
       stack: index.ofRejection(rejection),
     }]
-    : run.diagnosis.marks.filter(hasLine).map(({ m, role, operation }) => {
-      const { src, dest, body } = tableOf(run.result).at(m)!;
+    : run.marks.filter(hasLine).map(({ m, role, operation }) => {
+      const { src, dest, body } = run.table.at(m)!;
       const stack = index.ofMessage(m);
       return { role, m, src, dest, type: labelOf(body), operation, stack };
     });
@@ -68,7 +65,7 @@ export function placesOf(run: Repeat): Places {
         index.isShared(stack[0]!),
     );
   sent.sort((a, b) => rank(a) - rank(b));
-  const open = isFlood ? [] : openRequests(run.result, run.diagnosis);
+  const open = isFlood ? [] : openRequests(run);
   const stuck = [
     ...open.slice(0, MAX_OPEN).flatMap((request) =>
       waitingSender(run, index, request) ?? []
@@ -139,10 +136,8 @@ function stuckAt(run: ObservedRun, node: string): StuckAt[] {
 
 /** Returns the handler of the story's first request that has arrived and got no reply. */
 function silentHandler(run: Repeat): StuckAt[] {
-  return run.diagnosis.marks.flatMap(({ m }) => {
-    const { src, dest: node, body, reply, arrivals } = tableOf(run.result).at(
-      m,
-    )!;
+  return run.marks.flatMap(({ m }) => {
+    const { src, dest: node, body, reply, arrivals } = run.table.at(m)!;
     const process = lastProcess(run, node);
     const stack = process && isClient(src) && arrivals > 0 &&
       reply === undefined && handlerOf(process, body.type);
@@ -152,7 +147,7 @@ function silentHandler(run: Repeat): StuckAt[] {
 
 /** Returns an uncaught error with a line. One of the blamed node comes first. */
 function uncaughtIn(
-  { result, processes, diagnosis }: Repeat,
+  { result, processes, blame }: Repeat,
 ): Uncaught | undefined {
   const errors = [
     ...[result.threadError ?? []].flat(),
@@ -161,7 +156,7 @@ function uncaughtIn(
     ),
   ].map(({ node, text, stack = [] }) => ({ node, text, stack }))
     .filter(({ stack }) => stack.length > 0);
-  return errors.find(({ node }) => node === diagnosis.blame?.node) ?? errors[0];
+  return errors.find(({ node }) => node === blame?.node) ?? errors[0];
 }
 
 function unreleasedBy(

@@ -1,7 +1,5 @@
 /** Repeats a failed run with observers, in virtual or real time, and checks that it fails in the same way. */
 import type { Lack } from "../diagnosis/analysis/source_lines.ts";
-import { FLOOD_RULES } from "../../testing/explain/causes/floods.ts";
-import type { Diagnosed } from "../diagnosis/diagnose.ts";
 import { areAlike } from "../diagnosis/symptoms.ts";
 import type { Machine } from "../process/machine.ts";
 import { isHeavy } from "../runner/flood.ts";
@@ -20,19 +18,31 @@ import {
 } from "./observed_run.ts";
 import type { Repeat } from "./places.ts";
 import { openRequests } from "./waiting_senders.ts";
+import { type EndedRun, examine, type Failed } from "../diagnosis/examine.ts";
+import { isFlood } from "../diagnosis/case.ts";
 
 /** A repeat may take this many times as long as the failed run, or else this many ms. */
 const TIME_LIMIT = { factor: 5, leastMs: 60_000 };
 /** In real time, a failure may not come again. So a short run gets several attempts within this time, in ms. */
 const ATTEMPTS = { most: 4, withinMs: 12_000 };
 
+/** By its outcome: the reason why a repeat that shows no mistake has no lines. */
+const WITHOUT_SYMPTOMS = {
+  valid: "passed",
+  unknown: "no-verdict",
+  invalid: "other-failure",
+  failed: "other-failure",
+} as const;
+
 export interface FailedRun {
+  ended: EndedRun;
+  first: Failed;
   /** The options of a repeat in virtual time. One in real time leaves out the `pace`. */
   options: TestOptions;
-  result: TestResult;
-  summary: Diagnosed;
   source: Source | undefined;
   holdMs?: ObserverOptions["holdMs"];
+  /** Builds the source with an observer's additions, and returns the program's path. */
+  build(source: Source): Promise<string>;
   /** Called before repeats in real time, with the duration of one in ms, and their largest number. */
   announce?(ms: number, attempts: number): void;
   /** Plays the run again, until it ends or the signal aborts. */
@@ -41,8 +51,6 @@ export interface FailedRun {
     machine: Machine,
     signal: AbortSignal,
   ): Promise<TestResult>;
-  /** Grades a repeat as the failed run was graded. */
-  grade(result: TestResult): Diagnosed;
 }
 
 /** Ends the search for lines. */
@@ -60,7 +68,8 @@ export async function repeatInRealTime(
   failed: FailedRun,
   signal: AbortSignal,
 ): Promise<Repeat> {
-  const { options, result: { elapsedMs }, summary } = failed;
+  const { options, first } = failed;
+  const { elapsedMs } = first.result;
   const attempts = Math.max(
     1,
     Math.min(ATTEMPTS.most, Math.floor(ATTEMPTS.withinMs / elapsedMs)),
@@ -68,13 +77,13 @@ export async function repeatInRealTime(
   const inRealTime = {
     ...options,
     pace: undefined,
-    expectsFlood: hadFlood(summary) && isHeavy(failed.result),
+    expectsFlood: hadFlood(first) && isHeavy(first.result),
   };
   failed.announce?.(elapsedMs, attempts);
   for (let left = attempts - 1;; left--) {
     try {
       const run = await repeat(failed, inRealTime, signal);
-      if (run.diagnosis.cause || !summary.diagnosis.cause) return run;
+      if (keepsProof(first, run)) return run;
       throw new NoLines({ kind: "no-cause" });
     } catch (error) {
       const mayRecur = ["passed", "other-failure", "no-cause"]
@@ -90,21 +99,21 @@ export async function repeat(
   options: TestOptions,
   interruption: AbortSignal,
 ): Promise<Repeat> {
-  const { result, summary, source, holdMs, play } = failed;
+  const { first, source, holdMs, play } = failed;
   const timeout = AbortSignal.timeout(
-    Math.max(TIME_LIMIT.leastMs, TIME_LIMIT.factor * summary.durationMs),
+    Math.max(TIME_LIMIT.leastMs, TIME_LIMIT.factor * first.summary.durationMs),
   );
   const unobserved = new AbortController();
   const signal = AbortSignal.any([interruption, timeout, unobserved.signal]);
-  const { silent, isOmission = false } = summary.diagnosis.symptoms!;
+  const { silent, isOmission = false } = first.symptoms;
   const isStuck = silent !== undefined;
   const run = await observedRun(options, {
     source,
     runtimes: runtimesOf(options.bin, source),
     // In real time, Python tells a loop by the number of lines that run.
-    needsCounts: isOmission || hadFlood(summary) || isStuck && !options.pace,
+    needsCounts: isOmission || hadFlood(first) || isStuck && !options.pace,
     isStuck,
-    mayWait: isStuck || openRequests(result, summary.diagnosis).length > 0,
+    mayWait: isStuck || openRequests(first).length > 0,
     holdMs,
     onUnobserved: () => unobserved.abort(),
   }, (options, machine) => play(options, machine, signal));
@@ -117,33 +126,34 @@ export async function repeat(
 
 /** @throws {NoLines} The repeat did not fail in the same way. */
 export function graded(
-  { summary, grade }: Pick<FailedRun, "summary" | "grade">,
+  { ended, first }: Pick<FailedRun, "ended" | "first">,
   run: ObservedRun,
 ): Repeat {
-  const expected = summary.diagnosis.symptoms!;
-  const { diagnosis } = grade(run.result);
-  const { symptoms } = diagnosis;
-  const isAlike = symptoms &&
-    (areAlike(symptoms, expected) || symptoms.isFlood && hadFlood(summary));
-  if (!isAlike) {
-    const outcome = symptoms ? "invalid" : run.result.outcome;
-    throw new NoLines({
-      kind: outcome === "valid"
-        ? "passed"
-        : outcome === "unknown"
-        ? "no-verdict"
-        : "other-failure",
-    });
+  const grading = { ...ended.grading, wasFree: false };
+  const examined = examine({ ...ended, result: run.result, grading });
+  const { symptoms, result: { outcome } } = examined;
+  if (symptoms === undefined) {
+    throw new NoLines({ kind: WITHOUT_SYMPTOMS[outcome] });
   }
+  const isAlike = areAlike(symptoms, first.symptoms) ||
+    symptoms.isFlood && hadFlood(first);
+  if (!isAlike) throw new NoLines({ kind: "other-failure" });
   if (!run.processes.some(({ report }) => report)) {
     throw new NoLines({ kind: "no-report" });
   }
-  return { ...run, diagnosis };
+  return { ...run, ...examined, symptoms };
 }
 
 /** In real time, a flood ends in all kinds of failures, but its repeat is stopped early. */
-function hadFlood({ diagnosis }: Diagnosed): boolean {
-  return diagnosis.notes.some(({ kind = "" }) => kind in FLOOD_RULES);
+function hadFlood({ causes }: Failed): boolean {
+  return causes.some(isFlood);
+}
+
+/** Whether a repeat proves a cause if the failed run does. */
+export function keepsProof(first: Failed, run: Repeat): boolean {
+  const proves = ({ notes }: Failed) =>
+    notes.some(({ label }) => label === "Cause");
+  return proves(run) || !proves(first);
 }
 
 export function lackAfter(error: unknown): Lack {

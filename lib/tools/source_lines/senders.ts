@@ -164,7 +164,7 @@ export class SenderIndex {
     }
     // An earlier line with the same text may have been accepted.
     return this.#printed.findIndex(({ process, text }, at) =>
-      process.node === nodes?.[0] && text.slice(0, MAX_SHOWN) === line &&
+      process.node === nodes[0] && text.slice(0, MAX_SHOWN) === line &&
       !(isRejected && this.#types[at])
     );
   }

@@ -5,29 +5,25 @@ import {
   labelOf,
   type TracedMessage,
 } from "../../testing/explain/messages/message.ts";
-import type { Diagnosis } from "../diagnosis/diagnose.ts";
-import { lastRequestOf } from "../diagnosis/mutual_wait.ts";
-import type { TestResult } from "../runner/result.ts";
-import { tableOf } from "../runner/trace.ts";
+import { lastRequestOf } from "../diagnosis/stacks/mutual_wait.ts";
 import { textOf } from "../languages/shared/folders.ts";
 import type { Place } from "../languages/shared/place.ts";
 import { groupBy } from "../../util/group_by.ts";
 import { lastProcess, type ObservedRun, observerOf } from "./observed_run.ts";
 import { Outline } from "./outline.ts";
 import { keyOf, type SenderIndex } from "./senders.ts";
+import type { Failed } from "../diagnosis/examine.ts";
+import type { MessageTable } from "../../testing/explain/messages/table.ts";
 
 /** Matches a line whose wait ends by itself. */
 const TIMED = /sleep|delay|tick|time(out|r|\.)|\.C\b|\bwait(_for|\(\d)/i;
 
 /** Returns the requests whose senders may still wait: a stuck node's last one, and the marked ones without a reply. */
-export function openRequests(
-  result: TestResult,
-  diagnosis: Diagnosis,
-): TracedMessage[] {
-  const marked = diagnosis.marks.map(({ m }) => tableOf(result).at(m)!);
+export function openRequests(run: Failed): TracedMessage[] {
+  const marked = run.marks.map(({ m }) => run.table.at(m)!);
   return [
-    ...[lastOfStuck(result, diagnosis) ?? []].flat(),
-    ...marked.filter((one) => isOpen(one, result)),
+    ...[lastOfStuck(run) ?? []].flat(),
+    ...marked.filter((one) => isOpen(one, run.table)),
   ];
 }
 
@@ -38,17 +34,17 @@ export function openRequests(
  * reply that has arrived, as the node may not have read it.
  */
 export function waitingSender(
-  run: ObservedRun & { diagnosis: Diagnosis },
+  run: ObservedRun & Failed,
   index: SenderIndex,
   request: TracedMessage,
 ): StuckAt | undefined {
   const { src: node, m, body } = request;
   const process = lastProcess(run, node);
-  const isLast = request === lastOfStuck(run.result, run.diagnosis);
+  const isLast = request === lastOfStuck(run);
   const { parked: untimed = [], sleeping = [] } = process?.report ?? {};
   const parked = process?.stacks?.parked ??
     untimed.concat(isLast ? sleeping : []);
-  const sent = tableOf(run.result).messages.filter(({ src }) => src === node);
+  const sent = run.table.messages.filter(({ src }) => src === node);
   for (const place of process?.report ? index.wholeOf(m) : []) {
     const through = sent.filter((one) =>
       index.wholeOf(one.m).some((call) => keyOf(call) === keyOf(place))
@@ -56,7 +52,7 @@ export function waitingSender(
     // A shared helper says nothing, and a main loop waits in a healthy node, too.
     if (through.some(({ dest }) => isClient(dest))) continue;
     const { length } = through.filter((one) =>
-      one === request || isOpen(one, run.result)
+      one === request || isOpen(one, run.table)
     );
     const follows = followerOf(place, observerOf(process!).functionStart);
     // The calls inside that function are only helpers, such as one that reads a message.
@@ -74,16 +70,12 @@ export function waitingSender(
 }
 
 function lastOfStuck(
-  result: TestResult,
-  { symptoms }: Diagnosis,
+  { result, symptoms: { silent } }: Failed,
 ): TracedMessage | undefined {
-  return symptoms?.silent === undefined
-    ? undefined
-    : lastRequestOf(result, symptoms.silent);
+  return silent === undefined ? undefined : lastRequestOf(result, silent);
 }
 
-function isOpen(message: TracedMessage, result: TestResult): boolean {
-  const table = tableOf(result);
+function isOpen(message: TracedMessage, table: MessageTable): boolean {
   return !isClient(message.src) && table.isRequest(message) &&
     !table.at(message.reply)?.arrivals;
 }

@@ -27,14 +27,19 @@ export function outlastInterrupts(): void {
 /**
  * Runs a function whose `signal` aborts when the user interrupts.
  *
- * @param run Its second argument lets a signal end the process again, for work that can't watch the first.
+ * @param run While it doesn't `listen`, a signal ends the process. That is for work that can't watch `signal`.
  */
 export function interruptibly<T>(
-  run: (signal: AbortSignal, stopListening: () => void) => Promise<T>,
+  run: (signal: AbortSignal, listen: (isOn: boolean) => void) => Promise<T>,
 ): Promise<T> {
   const controller = new AbortController();
-  const stopListening = onInterrupt(() => controller.abort());
-  const forget = onAbort(everything.signal, () => controller.abort());
-  return run(controller.signal, stopListening).finally(stopListening)
+  const abort = () => controller.abort();
+  let stopListening: (() => void) | undefined = onInterrupt(abort);
+  const listen = (isOn: boolean) => {
+    if (!isOn) stopListening?.();
+    stopListening = isOn ? stopListening ?? onInterrupt(abort) : undefined;
+  };
+  const forget = onAbort(everything.signal, abort);
+  return run(controller.signal, listen).finally(() => listen(false))
     .finally(forget);
 }

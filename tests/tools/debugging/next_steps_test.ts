@@ -31,7 +31,7 @@ const sendsOnce = (deaf?: string): FakeProgram => (node) => {
 async function failure(line: string, program: FakeProgram) {
   const { result, options, ...summary } = await testProgram(line, program);
   assert(!summary.passed);
-  const nextSteps = nextStepsOf(result, options, summary);
+  const nextSteps = nextStepsOf(result, options, summary.diagnosis);
   return {
     nextSteps,
     result,
@@ -80,7 +80,10 @@ Deno.test("nextSteps: a duplicate id shows both operations, and a race gets no r
   assertEquals(show, "--operation 0,1");
   assert(nextSteps.replay);
   const raced = { ...result, threadSwitch: { unit: "thread" } };
-  assertEquals(nextStepsOf(raced, options, diagnosed(raced)).replay, undefined);
+  assertEquals(
+    nextStepsOf(raced, options, diagnosed(raced).diagnosis).replay,
+    undefined,
+  );
 });
 
 Deno.test("nextSteps: a late crash shows only the last two screens of its node", async () => {

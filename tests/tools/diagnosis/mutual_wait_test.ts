@@ -3,7 +3,7 @@ import { doesNotMatch, match } from "node:assert";
 import type { FakeProgram } from "../runner/fake_machine.ts";
 import { testProgram } from "../runner/test_program.ts";
 import { assertEquals } from "@std/assert";
-import { mutualWaitNotes } from "../../../lib/tools/diagnosis/mutual_wait.ts";
+import { MUTUAL_WAIT } from "../../../lib/tools/diagnosis/stacks/mutual_wait.ts";
 
 const TEST = "3b --node-count 3 --time-limit 2 --rate 20 --latency 100";
 const WAIT = /seem to wait for each other's replies: n\d sent "copy" to n\d/;
@@ -26,7 +26,7 @@ Deno.test("mutual wait: nodes that handle one message at a time wait for each ot
   match(text, WAIT);
   // If later messages were not kept, the nodes may have gone on.
   result.messageCount++;
-  assertEquals(mutualWaitNotes(result, "Seen"), []);
+  assertEquals(MUTUAL_WAIT.cautions!(result), []);
 });
 
 Deno.test("mutual wait: stuck nodes whose messages never needed a reply don't wait", async () => {

@@ -9,13 +9,13 @@ import { isClient } from "../../../lib/testing/explain/messages/message.ts";
 import { subjectOf } from "../../../lib/testing/explain/messages/subject.ts";
 import { MessageTable } from "../../../lib/testing/explain/messages/table.ts";
 import { causeNotes } from "../../../lib/tools/diagnosis/notes.ts";
-import { noteLines } from "../../../lib/tools/diagnosis/words/note.ts";
 import type { TestResult } from "../../../lib/tools/runner/result.ts";
 import { eventsOf } from "../../../lib/tools/runner/trace.ts";
 import type {
   TracedBody,
   TraceEvent,
 } from "../../../lib/testing/trace/event.ts";
+import { statementLines } from "../../../lib/tools/diagnosis/words/note.ts";
 
 type Exchange = [dest: string, request: TracedBody, reply: TracedBody];
 /** Returns the exchanges of a node that has the `count`-th request of the run. */
@@ -93,10 +93,11 @@ function withOddity(trace: readonly TraceEvent[], oddity: Oddity) {
 }
 
 export function causeLines(causes: readonly AnyCause[]) {
-  return noteLines(
+  return statementLines(
     causes.flatMap((
       one,
     ) => [...causeNotes(one), {
+      kind: one.kind,
       text: "",
       evidence: one.messages.map(({ src, dest, sentMs }) =>
         `${sentMs} ${src} ${dest}`

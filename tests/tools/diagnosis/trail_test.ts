@@ -1,9 +1,9 @@
 /** The messages that lead to a wrong result, in nodes whose failures have no proven cause. */
 import { doesNotMatch, match } from "node:assert";
+import { diagnosed } from "./diagnosed.ts";
 import { assertEquals } from "@std/assert";
 import type { Mark } from "../../../lib/testing/explain/pointers.ts";
 import { caseOf } from "../../../lib/tools/diagnosis/case.ts";
-import { diagnose } from "../../../lib/tools/diagnosis/diagnose.ts";
 import { holds } from "../../../lib/testing/explain/messages/relevance.ts";
 import { tableOf } from "../../../lib/tools/runner/trace.ts";
 import type { FakeProgram } from "../runner/fake_machine.ts";
@@ -141,8 +141,7 @@ Deno.test("trail: after a deadlock, the story is the request that hangs, and not
     isPartial: false,
   }];
   result.causes = [];
-  const grading = { args: [], challenge: undefined, strict: false };
-  const { stuck, diagnosis } = diagnose(result, options, grading, 0);
+  const { stuck, diagnosis } = diagnosed(result, options);
   assertEquals(stuck?.nodes, ["n0"]);
   assertEquals(diagnosis.marks.map(({ label }) => label), ["no reply in time"]);
 });

@@ -1,6 +1,6 @@
 /** Leaks that need a silent service or an earlier loss, memory that stays for long, and errors that aren't the node's. */
-import { assertEquals } from "@std/assert";
 import { doesNotMatch, match } from "node:assert/strict";
+import { assertEquals } from "@std/assert";
 import { verdictLines } from "../../../lib/tools/leaks/words.ts";
 import type { LeakOptions } from "../../../lib/tools/leaks/sample.ts";
 import { PROBE_MARK } from "../../../lib/tools/languages/shared/probe.ts";
@@ -8,6 +8,7 @@ import { test } from "../../support/permissions.ts";
 import { experiment, type Setting } from "./experiment.ts";
 import type { Host, Program } from "./fake_machine.ts";
 import { PLAIN, programOf } from "./fake_nodes.ts";
+import { statementLines } from "../../../lib/tools/diagnosis/words/note.ts";
 
 const CALLBACK = { file: "node.go", line: 5 };
 const QUEUED = { file: "node.go", line: 6, unit: "goroutine" };
@@ -160,6 +161,6 @@ test("leaks: the library's fix needs a probe that has seen its table grow", asyn
     { verdict, samples, library, log: [] },
     options,
     "store",
-  ).lines;
-  doesNotMatch(bySize.join("\n"), /cause:|Fix:/i);
+  );
+  doesNotMatch(statementLines(bySize).join("\n"), /cause:|Fix:/i);
 });

@@ -9,6 +9,7 @@ import { createWorkload } from "../../../lib/testing/maelstrom/workloads.ts";
 import { deferred } from "../../../lib/util/deferred.ts";
 import { Random } from "../../../lib/util/random.ts";
 import { fakeMachine, Heap, type Program } from "./fake_machine.ts";
+import { statementLines } from "../../../lib/tools/diagnosis/words/note.ts";
 
 export interface Setting {
   workload?: "broadcast" | "kafka" | "callbacks";
@@ -49,6 +50,6 @@ export async function experiment(program: Program, setting: Setting = {}) {
   const result = await findLeaks(options, false, () => {}, abandoned);
   return {
     ...result,
-    text: verdictLines(result, options, "store").lines.join("\n"),
+    text: statementLines(verdictLines(result, options, "store")).join("\n"),
   };
 }

@@ -27,6 +27,7 @@ async function marksCrash(verdict: NoVerdict): Promise<boolean> {
     },
     options: { ...options, load },
     invocation: { gyre: "gyre", program: undefined, startedMs: 0 },
+    shown: "store",
     repeat: "",
   });
   return html.includes("n0 crashed here");

@@ -3,7 +3,6 @@ import { assert, assertEquals } from "@std/assert";
 import { sim } from "../search/fake_sim.ts";
 import { assertSameCausesOfTest } from "../diagnosis/oddities.ts";
 import type { FakeProgram } from "../runner/fake_machine.ts";
-import type { Diagnosed } from "../../../lib/tools/diagnosis/diagnose.ts";
 import { byForm } from "../../support/form.ts";
 import { test } from "../../support/permissions.ts";
 import {
@@ -25,6 +24,7 @@ import {
   synced,
   tellAll,
 } from "./advice_nodes.ts";
+import type { Diagnosed } from "../../../lib/tools/diagnosis/diagnose.ts";
 
 /** The seeds that a corrected node must pass. The mistake must show in them, too. */
 const SEEDS = 24;

@@ -1,20 +1,20 @@
 /** The source that a report quotes, and the files that it must not. */
-import { assertEquals, assertStringIncludes } from "@std/assert";
 import { doesNotMatch, match } from "node:assert/strict";
 import { dirname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import type { SourceMark } from "../../../lib/tools/report/evidence/code_marks.ts";
+import { assertEquals, assertStringIncludes } from "@std/assert";
 import { Excerpts } from "../../../lib/tools/report/pages/excerpts.ts";
 import { formatted } from "../../../lib/tools/report/pages/formatter.ts";
-import {
-  readOwnSource,
-  type RunProgram,
-} from "../../../lib/tools/report/evidence/own_source.ts";
+import { readOwnSource } from "../../../lib/tools/report/source/own_source.ts";
 import { verdictLines } from "../../support/verdict_lines.ts";
 import { leakyLibrary } from "../../../lib/tools/languages/go/leaky_library.ts";
 import { temporaryFolder, test } from "../../support/permissions.ts";
 import { root } from "../../support/root.ts";
-import { lostValue, reportOf, SOURCE } from "./reports.ts";
+import { lostValue, reportOf, SOURCE, withLines } from "./reports.ts";
+import type {
+  RunProgram,
+  SourceMark,
+} from "../../../lib/tools/diagnosis/story/story.ts";
 
 const folder = temporaryFolder();
 const HOUR_MS = 3_600_000;
@@ -37,7 +37,7 @@ function kindOf(file: string, program: Partial<RunProgram> = {}): string {
 
 async function show(file: string, lines: number[], room = 30): Promise<string> {
   const marks = lines.map((line): SourceMark => (
-    { file, line, tone: "blamed", label: "Here" }
+    { file, line, kind: "sent", tone: "blamed", label: "Here" }
   ));
   return (await new Excerpts(SCRIPT).show(marks, room)).text;
 }
@@ -220,15 +220,11 @@ test("a report omits the lines from outside the project that the terminal quotes
   const lines = {
     ...found.lines,
     sent: [{ ...found.lines.sent[0]!, stack: [place] }],
-    neverRan: [{
-      ...place,
-      lastLine: 5,
-      opener: { ...place, code: "if sesame:" },
-    }],
+    neverRan: [{ ...place, lastLine: 5 }],
   };
-  const text = verdictLines(tested.summary, { ...tested, found: { lines } });
+  const text = verdictLines(withLines(tested, { lines }));
   match(text.join("\n"), /a\.py:5 {2}sesame\(\)/);
-  const html = await reportOf(tested, { found: { lines }, text });
+  const html = await reportOf(tested, { found: { lines } });
   match(html, /a\.py:5 {2}…/);
   doesNotMatch(html, /sesame|node\.peers/);
 });

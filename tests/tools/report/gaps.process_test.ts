@@ -1,6 +1,5 @@
 /** Runs that pass, but prove less than their verdict suggests. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import { shortVerdict } from "../../../lib/tools/report/text/verdict.ts";
 import type { Step } from "../../testing/checkers/history.ts";
 import { assertMatch, sim } from "../search/fake_sim.ts";
 import type { FakeProgram } from "../runner/fake_machine.ts";
@@ -72,7 +71,7 @@ Deno.test("gaps: the first line and the row say what a valid run has not shown",
   for (const [workload, steps, gap] of cases) {
     const args = `-w ${workload} --node-count 2`.split(" ");
     const { summary, lines } = testOn(args, steps);
-    const row = shortVerdict(summary);
+    const row = summary.diagnosis.story.headline.row;
     if (gap.includes("answered")) {
       assertStringIncludes(
         row,

@@ -1,12 +1,11 @@
 /** The limits of a challenge, when Gyre itself is late. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import { diagnose } from "../../../lib/tools/diagnosis/diagnose.ts";
 import { gradeOf } from "../../../lib/tools/diagnosis/analysis/summary.ts";
-import { shortVerdict } from "../../../lib/tools/report/text/verdict.ts";
-import { verdictLines } from "../../support/verdict_lines.ts";
+import { endedRun, verdictLines } from "../../support/verdict_lines.ts";
 import { TestRun } from "../../../lib/tools/runner/run.ts";
 import { fakeMachine, type FakeProgram } from "../runner/fake_machine.ts";
 import { testCommand } from "../../support/test_command.ts";
+import { diagnose } from "../../../lib/tools/diagnosis/diagnose.ts";
 
 /** Sends all values to its peer on a ticker. Each copy costs two messages. */
 const ticker = (tickMs: number, copies: number): FakeProgram => (node) => {
@@ -51,10 +50,11 @@ async function play(
   };
   const result = await new TestRun(options, machine, { print() {} }).run();
   return (wasFree: boolean) => {
-    const grading = { ...command, args, wasFree };
-    const summary = diagnose(result, options, grading, 0);
-    const text = verdictLines(summary, { result, options }).join("\n");
-    const row = shortVerdict(summary);
+    const summary = diagnose(
+      endedRun(result, options, { ...command, wasFree }),
+    );
+    const text = verdictLines(summary).join("\n");
+    const { row } = summary.diagnosis.story.headline;
     return { grade: gradeOf(summary), summary, text, row };
   };
 }

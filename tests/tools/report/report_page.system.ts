@@ -1,14 +1,17 @@
 /** The first screen of reports, and the pages of `gyre serve`, in Chromium. */
-import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { doesNotMatch, match } from "node:assert/strict";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
+import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 // deno-lint-ignore no-import-prefix -- not in deno.json, so that only tests with a browser download it
 import axe from "npm:axe-core@4.14.1";
 import { runsPage } from "../../../lib/tools/report/pages/runs_page.ts";
+import { plainFaults } from "../../../lib/tools/runner/trace.ts";
 import { hasBrowser, launch } from "../../support/browser.ts";
 import { temporaryFolder } from "../../support/permissions.ts";
 import { lostValue, reportOf, SOURCE } from "./reports.ts";
+import { TimedLogs } from "../../../lib/tools/report/store/timed_logs.ts";
+import { notesOf } from "../../../lib/tools/diagnosis/words/note.ts";
 
 const LAPTOP = { width: 1366, height: 768 };
 const PHONE = { width: 390, height: 844 };
@@ -197,12 +200,22 @@ Deno.test({
         crash: { ...crash, stack },
       } as const;
       for (const result of [tested.result, crashed]) {
-        const html = await reportOf({ ...tested, result }, {
-          ...{ found, text: [HOSTILE], remarks: [HOSTILE] },
+        // The faults of a search come from its script.
+        const causedFaults = result.causedFaults.map((fault) => (
+          { ...fault, scripted: plainFaults([fault])[0]! }
+        ));
+        const searched = { ...tested, result: { ...result, causedFaults } };
+        const html = await reportOf(searched, {
+          found,
+          search: {
+            verdict: HOSTILE,
+            title: HOSTILE,
+            remarks: notesOf("search", HOSTILE),
+          },
           invocation: { gyre: HOSTILE, program: HOSTILE, startedMs: Infinity },
           commands: { [HOSTILE]: HOSTILE },
-          logs: { n0: HOSTILE },
-          logLines: [{ atMs: 1, node: "n0", text: HOSTILE }],
+          logEnds: { n0: HOSTILE },
+          logs: new TimedLogs([{ atMs: 1, node: "n0", text: HOSTILE }]),
         });
         await using page = await open(html, { viewport: PHONE });
         await page.frameLocator("#player").getByRole("button", { name: "Play" })

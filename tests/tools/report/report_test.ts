@@ -1,11 +1,9 @@
 /** The report page, without its player and without source files. */
-import { assertEquals, assertStringIncludes } from "@std/assert";
 import { doesNotMatch, match } from "node:assert/strict";
-import { arrowsOf } from "../../../lib/tools/report/evidence/arrows.ts";
+import { assertEquals, assertStringIncludes } from "@std/assert";
 import { focusOf } from "../../../lib/tools/report/pages/player.ts";
 import type { CausedFault } from "../../../lib/tools/runner/nemesis.ts";
 import type { SentMessage } from "../../../lib/tools/runner/network.ts";
-import { tableOf } from "../../../lib/tools/runner/trace.ts";
 import { diagnosed } from "../diagnosis/diagnosed.ts";
 import type { FakeProgram } from "../runner/fake_machine.ts";
 import { testProgram } from "../runner/test_program.ts";
@@ -129,7 +127,7 @@ Deno.test("a lost value is drawn on its way from the client to the node that los
     { f: "read", node: "n3", final: true, result: [], invokedAt: 9000 },
   ], { messages, messageCount: messages.length });
   assertEquals(
-    arrowsOf(tableOf(result), diagnosed(result).diagnosis).map(({ m }) => m),
+    diagnosed(result).diagnosis.story.arrows.map(({ m }) => m),
     [0, 3, 4, 5],
   );
 });
@@ -157,7 +155,7 @@ Deno.test("an overdue reply is drawn as rejected output, because it is not among
     unanswered: "timeout",
   }], {
     ...{ messages, messageCount: messages.length },
-    rejections: [{ ...fault, text: "gone", line, atUs }],
+    rejections: [{ ...fault, nodes: ["n0"], text: "gone", line, atUs }],
   });
   const html = await reportOf(tested);
   assertStringIncludes(html, "only when the next one came");
@@ -228,9 +226,7 @@ Deno.test("a race that only a final read reveals shows the requests during the w
     { f: "read", result: 2, final: true, invokedAt: 900, completedAt: 901 },
   ], { messages, isShort: true, threadSwitch: { unit: "thread", place } });
   assertEquals(
-    arrowsOf(tableOf(result), diagnosed(result).diagnosis).map(({ src }) =>
-      src
-    ),
+    diagnosed(result).diagnosis.story.arrows.map(({ src }) => src),
     ["c2", "c3"],
   );
 });

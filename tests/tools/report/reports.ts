@@ -1,6 +1,5 @@
 /** Reports for tests, without processes. */
-import type { FoundLines } from "../../../lib/tools/report/evidence/told_run.ts";
-import type { Diagnosed } from "../../../lib/tools/diagnosis/diagnose.ts";
+import { endedRun } from "../../support/verdict_lines.ts";
 import {
   type ReportContext,
   reportPage,
@@ -9,6 +8,13 @@ import type { TestOptions } from "../../../lib/tools/runner/options.ts";
 import type { TestResult } from "../../../lib/tools/runner/result.ts";
 import { tableOf } from "../../../lib/tools/runner/trace.ts";
 import { testProgram } from "../runner/test_program.ts";
+import {
+  diagnose,
+  type Diagnosed,
+} from "../../../lib/tools/diagnosis/diagnose.ts";
+import type { FoundLines } from "../../../lib/tools/diagnosis/story/story_of.ts";
+import type { EndedRun } from "../../../lib/tools/diagnosis/examine.ts";
+import { TimedLogs } from "../../../lib/tools/report/store/timed_logs.ts";
 
 export interface Tested {
   result: TestResult;
@@ -16,13 +22,39 @@ export interface Tested {
   summary: Diagnosed;
 }
 
-export function reportOf(
+/** Diagnoses a test again, with the result of a repeat. */
+export function withLines(
   { result, options, summary }: Tested,
-  context: Partial<ReportContext> = {},
+  found: FoundLines | undefined,
+  facts: Partial<EndedRun> = {},
+): Diagnosed {
+  const { challenge, strict } = summary;
+  return diagnose(
+    endedRun(result, options, { challenge, strict, ...facts }),
+    found,
+  );
+}
+
+export function reportOf(
+  tested: Tested,
+  { found, ...context }: Partial<ReportContext & EndedRun> & {
+    found?: FoundLines;
+  } = {},
 ): Promise<string> {
-  const invocation = { gyre: "gyre", program: undefined, startedMs: Infinity };
-  return reportPage(result, {
-    ...{ summary, options, invocation, commands: {}, text: [], logs: {} },
+  const { result, options } = tested;
+  const { traffic } = tested.summary;
+  const run = {
+    ...withLines(tested, found, context),
+    ...traffic && { traffic },
+  };
+  return reportPage(run, {
+    result,
+    options,
+    invocation: { gyre: "gyre", program: undefined, startedMs: Infinity },
+    repeat: found?.other?.result,
+    commands: {},
+    logs: new TimedLogs(),
+    logEnds: {},
     ...context,
   });
 }

@@ -1,12 +1,11 @@
 /** The story of a failure in the few rows that a watch has for it. */
-import { assert, assertEquals } from "@std/assert";
 import { doesNotMatch, match } from "node:assert/strict";
+import { assert, assertEquals } from "@std/assert";
 import {
   storyLines,
   storyWithin,
 } from "../../../lib/tools/report/story/story.ts";
 import { BRIEF, rowsOf } from "../../../lib/tools/report/story/style.ts";
-import { verdictFrame } from "../../../lib/tools/report/text/verdict.ts";
 import { testProgram } from "../runner/test_program.ts";
 
 Deno.test("a story fits any number of rows, and loses its timeline before its cause", async () => {
@@ -18,10 +17,8 @@ Deno.test("a story fits any number of rows, and loses its timeline before its ca
       return {};
     };
   });
-  const frame = verdictFrame(run, run.options.nodeIds);
-  const story = { ...run, frame, logs: [], startedMs: 0 };
   const style = { ...BRIEF, columns: 80 };
-  const within = (rows: number) => storyWithin(story, rows, style);
+  const within = (rows: number) => storyWithin(run, rows, style);
   for (let rows = 0; rows < 20; rows++) {
     assert(rowsOf(within(rows), style) <= rows, within(rows).join("\n"));
   }
@@ -29,6 +26,6 @@ Deno.test("a story fits any number of rows, and loses its timeline before its ca
   doesNotMatch(within(2).join("\n"), /→/);
   assertEquals(
     within(50).join("\n"),
-    storyLines(story, style).join("\n").trimEnd(),
+    storyLines(run, style).join("\n").trimEnd(),
   );
 });

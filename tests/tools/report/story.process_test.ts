@@ -1,9 +1,9 @@
 /** The story of a failure in the terminal, beyond the examples of the gallery. */
+import { examined } from "../diagnosis/diagnosed.ts";
 import { doesNotMatch, match } from "node:assert";
 import { join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { assert, assertEquals } from "@std/assert";
-import type { FoundLines } from "../../../lib/tools/report/evidence/told_run.ts";
 import {
   BRIEF,
   type Style,
@@ -12,7 +12,15 @@ import {
 import { paintFor } from "../../../lib/tools/report/terminal/verdict_colour.ts";
 import { temporaryFolder, test } from "../../support/permissions.ts";
 import { verdictLines } from "../../support/verdict_lines.ts";
-import { lostValue, reportOf, rowsOf, SOURCE, type Tested } from "./reports.ts";
+import {
+  lostValue,
+  reportOf,
+  rowsOf,
+  SOURCE,
+  type Tested,
+  withLines,
+} from "./reports.ts";
+import type { FoundLines } from "../../../lib/tools/diagnosis/story/story_of.ts";
 
 function fileWith(source: string): string {
   const file = join(temporaryFolder("gyre-story-"), "node.py");
@@ -24,11 +32,7 @@ const textOf = (
   tested: Tested,
   found: FoundLines,
   style: Partial<Style> = {},
-) =>
-  verdictLines(tested.summary, { ...tested, found, startedMs: Infinity }, {
-    ...BRIEF,
-    ...style,
-  }).join("\n");
+) => verdictLines(withLines(tested, found), { ...BRIEF, ...style }).join("\n");
 
 test("story: without --verbose, it has neither the figures nor unrelated source", async () => {
   const { tested, found } = await lostValue(fileWith(SOURCE));
@@ -54,14 +58,10 @@ test("story: it fits any terminal, and colours change nothing else", async () =>
 test("story: after a repeat with other messages, the terminal and the report have only those", async () => {
   const file = fileWith(SOURCE);
   const first = await lostValue(file, "first");
-  const { tested: { result, summary }, found } = await lostValue(
-    file,
-    "second",
-  );
-  const other = {
-    result,
-    diagnosis: { ...summary.diagnosis, headline: "more" },
-  };
+  const { tested, found } = await lostValue(file, "second");
+  const repeat = examined(tested.result);
+  const problems = { ...repeat.problems, headline: "more" };
+  const other = { ...repeat, problems };
   const text = textOf(first.tested, { ...found, other });
   match(text, /^Challenge 3c.*\n\nThe rest describes a repeat .*:\nMore\.\n/);
   const html = await reportOf(first.tested, { found: { ...found, other } });

@@ -1,6 +1,7 @@
 /** Limits of challenges, `--strict`, and the files of a test. */
-import { assertEquals, assertStringIncludes } from "@std/assert";
 import { join } from "node:path";
+import { endedRun, verdictLines } from "../../support/verdict_lines.ts";
+import { assertEquals, assertStringIncludes } from "@std/assert";
 import { resultsEdn } from "../../../lib/tools/report/store/results_edn.ts";
 import { percentiles } from "../../../lib/tools/diagnosis/analysis/figures.ts";
 import { progressText } from "../../../lib/tools/report/terminal/progress.ts";
@@ -13,9 +14,9 @@ import {
   type Summary,
 } from "../../../lib/tools/diagnosis/analysis/summary.ts";
 import { paintFor } from "../../../lib/tools/report/terminal/verdict_colour.ts";
-import { verdictFrame } from "../../../lib/tools/report/text/verdict.ts";
 import { test } from "../../support/permissions.ts";
 import { testOn } from "./test_on.ts";
+import { diagnose } from "../../../lib/tools/diagnosis/diagnose.ts";
 
 /** A broadcast of four operations, whose value reaches n1 after `latencyMs`. */
 function broadcast(
@@ -67,11 +68,11 @@ Deno.test("one long delay of Gyre's makes a miss doubtful, and is named beside a
 });
 
 Deno.test("a missed limit is shown beside the last run", () => {
-  const { options, summary } = broadcast("3d", 214, 394);
-  const last = broadcast("3d", 244, 1097).summary.limits;
-  const [headline, ...rest] = verdictFrame(summary, options.nodeIds, {
-    limits: last,
-  }).opening;
+  const { result, options, summary: { challenge } } = broadcast("3d", 214, 394);
+  const last = broadcast("3d", 244, 1097).summary;
+  const [headline, ...rest] = verdictLines(
+    diagnose(endedRun(result, options, { challenge, last, durationMs: 1000 })),
+  );
   assertStringIncludes(
     headline!,
     "Challenge 3d, efficient broadcast: failed. All 2 nodes have ",
@@ -162,7 +163,7 @@ test("the last run is the latest one of the same challenge with figures", () => 
   add(3, of("3e", 12));
   add(4, of("3d --nemesis partition", 16));
   Deno.writeTextFileSync(join(add(5, of("3d", 20)), "results.json"), "{}");
-  assertEquals(lastRun(of("3d", 24), store)?.limits, of("3d", 8).limits);
+  assertEquals(lastRun(of("3d", 24), true, store)?.limits, of("3d", 8).limits);
   Deno.removeSync(store, { recursive: true });
 });
 

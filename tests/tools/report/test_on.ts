@@ -1,5 +1,4 @@
 /** The results of `gyre test` for a given history, without processes. */
-import { diagnose } from "../../../lib/tools/diagnosis/diagnose.ts";
 import { createWorkload } from "../../../lib/testing/maelstrom/workloads.ts";
 import {
   checkHistory,
@@ -10,7 +9,8 @@ import type { TestResult } from "../../../lib/tools/runner/result.ts";
 import { historyOf, type Step } from "../../testing/checkers/history.ts";
 import { assertSameCausesOfTest } from "../diagnosis/oddities.ts";
 import { testCommand } from "../../support/test_command.ts";
-import { verdictLines } from "../../support/verdict_lines.ts";
+import { endedRun, verdictLines } from "../../support/verdict_lines.ts";
+import { diagnose } from "../../../lib/tools/diagnosis/diagnose.ts";
 
 /** Checks and grades operations, for a command line without `--bin`. */
 export function testOn(
@@ -43,7 +43,9 @@ export function testOn(
     ...fields,
   };
   assertSameCausesOfTest(result);
-  const summary = diagnose(result, options, { ...command, args }, 1000);
-  const lines = verdictLines(summary, { result, options });
+  const summary = diagnose(
+    endedRun(result, options, { ...command, args, durationMs: 1000 }),
+  );
+  const lines = verdictLines(summary);
   return { result, options, summary, lines };
 }

@@ -1,19 +1,20 @@
 /** The timeline of a whole run of `gyre sim --verbose`, and the notes below it. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import { diagnosed } from "../diagnosis/diagnosed.ts";
-import { changeLines } from "../../../lib/tools/report/text/short_run.ts";
-import { timelineOf } from "../../../lib/tools/report/text/timeline.ts";
+import { examined } from "../diagnosis/diagnosed.ts";
+import { changeLines } from "../../../lib/tools/search/short_run.ts";
 import type { TestResult } from "../../../lib/tools/runner/result.ts";
 import { assertMatch, sim as briefSim } from "../search/fake_sim.ts";
 import type { FakeProgram } from "../runner/fake_machine.ts";
 import { test } from "../../support/permissions.ts";
 import { testOn } from "./test_on.ts";
+import { wholeRunLines } from "../../../lib/tools/diagnosis/story/whole_run.ts";
+import { TimedLogs } from "../../../lib/tools/report/store/timed_logs.ts";
 
 const sim = (line: string, program: FakeProgram) =>
   briefSim(`${line} --verbose`, program);
 
 const timelineIn = (result: TestResult, steps: number) =>
-  timelineOf(result, diagnosed(result).diagnosis, [], steps).join("\n");
+  wholeRunLines(examined(result), new TimedLogs(), steps).join("\n");
 
 /** A counter in lin-kv that reads and then writes: a key of all nodes, or one for each. */
 const racy =
@@ -142,7 +143,7 @@ Deno.test("timeline: a request in real time, which leaves a little late, is show
     messageCount: 1,
   });
   assertStringIncludes(
-    timelineOf(result, diagnosed(result).diagnosis, [], 9)[0]!,
+    wholeRunLines(examined(result), new TimedLogs(), 9)[0]!,
     "operation 0: c1 sent",
   );
 });

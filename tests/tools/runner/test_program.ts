@@ -1,10 +1,9 @@
 /** Runs `gyre test` in virtual time, with nodes that are functions. */
-import { diagnose } from "../../../lib/tools/diagnosis/diagnose.ts";
-import { shortVerdict } from "../../../lib/tools/report/text/verdict.ts";
 import { TestRun } from "../../../lib/tools/runner/run.ts";
 import { testCommand } from "../../support/test_command.ts";
-import { verdictLines } from "../../support/verdict_lines.ts";
+import { endedRun, verdictLines } from "../../support/verdict_lines.ts";
 import { fakeMachine, type FakeProgram } from "./fake_machine.ts";
+import { diagnose } from "../../../lib/tools/diagnosis/diagnose.ts";
 
 /**
  * @param line The arguments, without `--bin`.
@@ -26,9 +25,8 @@ export async function testProgram(
     machine.time.sleep(interruptMs).then(() => run.cutShort("interrupted"));
   }
   const result = await run.run();
-  const grading = { ...command, args };
-  const summary = diagnose(result, options, grading, 0);
-  const text = verdictLines(summary, { result, options }).join("\n");
-  const row = shortVerdict(summary);
+  const summary = diagnose(endedRun(result, options, { ...command, args }));
+  const text = verdictLines(summary).join("\n");
+  const { row } = summary.diagnosis.story.headline;
   return { ...summary, result, options, text, row };
 }

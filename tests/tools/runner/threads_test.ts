@@ -2,12 +2,12 @@
 import { assertEquals } from "@std/assert";
 import { stuckNodes } from "../../../lib/tools/diagnosis/analysis/stuck.ts";
 import {
-  raceLines,
   stacksLines,
   waitLines,
 } from "../../../lib/tools/diagnosis/words/thread_lines.ts";
 import { ThreadEvidence } from "../../../lib/tools/runner/threads/evidence.ts";
 import { testOn } from "../report/test_on.ts";
+import { raceLines } from "../../../lib/tools/diagnosis/stacks/data_race.ts";
 
 const LIBRARY = "github.com/jepsen-io/maelstrom/demo/go.(*Node)";
 const BORDER = "==================";

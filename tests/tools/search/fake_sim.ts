@@ -1,6 +1,7 @@
 /** Runs `gyre sim --bin` with nodes that are functions. */
-import { assert } from "@std/assert";
 import { existsSync } from "node:fs";
+import { relative } from "node:path";
+import { assert } from "@std/assert";
 import { requestOf } from "../../../lib/commands/challenges/arguments.ts";
 import { EXIT_CODES } from "../../../lib/commands/challenges/command.ts";
 import { argumentsWith, SIM } from "../../../lib/commands/sim/flags.ts";
@@ -13,13 +14,19 @@ import { ProgramEngine } from "../../../lib/tools/search/programs/engine.ts";
 import { playRun } from "../../../lib/tools/search/programs/play_run.ts";
 import { RealTimeEngine } from "../../../lib/tools/search/real_time/engine.ts";
 import { Runs } from "../../../lib/tools/search/real_time/runs.ts";
-import { Search } from "../../../lib/tools/search/search.ts";
+import { type FoundRun, Search } from "../../../lib/tools/search/search.ts";
 import { parseFlags } from "../../../lib/util/command_line.ts";
 import { stringifyExact } from "../../../lib/util/exact_json.ts";
 import { quoted } from "../../../lib/util/shell.ts";
 import { fakeMachine, type FakeProgram } from "../runner/fake_machine.ts";
 import { fixFirstSeed } from "../../support/form.ts";
 import { latestRun } from "../../support/latest_run.ts";
+import { conclude } from "../../../lib/commands/conclude.ts";
+import { shownRunOf } from "../../../lib/commands/sim/shown_run.ts";
+import {
+  resultJson,
+  resultText,
+} from "../../../lib/tools/report/terminal/result_text.ts";
 
 const STORED = [
   "index.html",
@@ -98,24 +105,49 @@ export async function sim(
     });
   const directory = Deno.makeTempDirSync();
   try {
-    const result = await new Search(plan, {
-      ...{ engine, width: 2, signal, directory },
-      commandWith: (flags) =>
-        `sim ${argumentsWith(args, { seeds: undefined, ...flags })}`,
+    const commandWith = (flags: FoundRun["flags"]) =>
+      `sim ${argumentsWith(args, { seeds: undefined, ...flags })}`;
+    const searched = await new Search(plan, {
+      engine,
+      width: 2,
+      signal,
+      commandWith,
       searchWith: (flags) => `sim ${argumentsWith(args, flags)}`,
-      invocation: {
-        gyre: "gyre",
-        program: undefined,
-        startedMs: 0,
-        isVerbose: args.includes("--verbose"),
-      },
       progress() {},
-      isRow: false,
     }).run();
+    const isVerbose = args.includes("--verbose");
+    const invocation = {
+      gyre: "gyre",
+      program: undefined,
+      startedMs: 0,
+      isVerbose,
+    };
+    const command = {
+      challenge: plan.challenge,
+      commandWith,
+      directory,
+      invocation,
+    };
+    const context = {
+      signal,
+      isRow: false,
+      note() {},
+      progress() {},
+      started() {},
+    };
+    const result = searched.found
+      ? await conclude(
+        shownRunOf(searched.found, searched.result, command),
+        context,
+      )
+      : searched.result;
+    if (result.directory) {
+      result.directory = relative(directory, result.directory);
+    }
     const code = EXIT_CODES[result.grade];
     const lines = plan.json
-      ? [stringifyExact(result.json)]
-      : [...result.lines, ...detailsLines(result)];
+      ? [stringifyExact(resultJson(result))]
+      : [...resultText(result), ...detailsLines(result)];
     const files = STORED.map((name) => `${latestRun(directory)}/${name}`)
       .filter(existsSync).map((path) => Deno.readTextFileSync(path));
     // Commands for Windows have more quotes, which no shell removes here.

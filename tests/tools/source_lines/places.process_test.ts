@@ -1,6 +1,6 @@
 /** The places at which a node waits, runs or has failed at the end of a repeat. */
-import { assertEquals } from "@std/assert";
 import { join } from "node:path";
+import { assertEquals } from "@std/assert";
 import type {
   Report,
   Stack,
@@ -10,6 +10,8 @@ import {
   type Repeat,
 } from "../../../lib/tools/source_lines/places.ts";
 import { temporaryFolder, test } from "../../support/permissions.ts";
+import type { TestResult } from "../../../lib/tools/runner/result.ts";
+import { tableOf } from "../../../lib/tools/runner/trace.ts";
 
 const file = join(temporaryFolder(), "node.py");
 const SOURCE = `def send(message):
@@ -61,14 +63,14 @@ function linesOf(
     unanswered: true,
     completedAt: 5000,
   }];
+  const result = { messages, rejections: [], history } as unknown as TestResult;
   return placesOf({
     processes: [process],
     printed: messages.map(({ line: text }) => ({ process, text })),
-    result: { messages, rejections: [], history },
-    diagnosis: {
-      marks: [{ m: 1, role: "lost" }],
-      symptoms: isSilent ? { silent: "n0" } : {},
-    },
+    result,
+    table: tableOf(result),
+    marks: [{ m: 1, role: "lost" }],
+    symptoms: isSilent ? { silent: "n0" } : {},
   } as unknown as Repeat).lines;
 }
 

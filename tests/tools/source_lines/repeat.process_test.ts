@@ -1,11 +1,13 @@
 /** Repeats that don't show the lines of a failure, and the reasons that users get. */
-import { assertEquals } from "@std/assert";
 import { join } from "node:path";
+import { testOn } from "../report/test_on.ts";
+import { withLines } from "../report/reports.ts";
+import { endedRun } from "../../support/verdict_lines.ts";
+import { assertEquals } from "@std/assert";
 import {
   InterruptedBuild,
   UnbuiltProgram,
 } from "../../../lib/tools/languages/shared/toolchain.ts";
-import { lineCaveats } from "../../../lib/tools/report/text/place_lines.ts";
 import {
   type FailedRun,
   lackAfter,
@@ -13,20 +15,24 @@ import {
 } from "../../../lib/tools/source_lines/repeat.ts";
 import { inFolder } from "../../commands/folder.ts";
 import { test } from "../../support/permissions.ts";
+import { statementLines } from "../../../lib/tools/diagnosis/words/note.ts";
+import { examine, type Failed } from "../../../lib/tools/diagnosis/examine.ts";
+
+const DUPLICATES = [1, 1].map((result) => ({ f: "generate", result }));
+const failedTest = () => testOn(["2"], DUPLICATES);
 
 const REPEATS = {
-  same: { outcome: "invalid", symptoms: { key: "wrong-sum" } },
-  other: { outcome: "invalid", symptoms: { key: "silence" } },
-  valid: { outcome: "valid" },
-  unknown: { outcome: "unknown" },
-};
+  same: failedTest().result,
+  other: testOn(["1"], [{ f: "echo", value: 1, result: 2 }]).result,
+  valid: testOn(["2"], DUPLICATES.slice(1)).result,
+  unknown: { ...testOn(["2"], []).result, outcome: "unknown", findings: [] },
+} as const;
 
 function assertReason(error: unknown, reason: string): void {
   const none = { sent: [], frequent: [], neverRan: [], stuck: [] };
-  assertEquals(
-    lineCaveats({ ...none, isRealTime: true, lack: lackAfter(error) }, []),
-    [`No lines of your code: ${reason}.`],
-  );
+  const lines = { ...none, isRealTime: true, lack: lackAfter(error) } as const;
+  const { caveats } = withLines(failedTest(), { lines }).diagnosis.story;
+  assertEquals(statementLines(caveats), [`No lines of your code: ${reason}.`]);
 }
 
 const CASES: [
@@ -49,16 +55,16 @@ for (const [elapsedMs, repeats, reason] of CASES) {
   test(`repeat: a run of ${elapsedMs} ms gets no attempt after ${repeats.join(", ")}`, () =>
     inFolder({ node: "" }, async (folder) => {
       let played = 0;
-      const failed = {
-        options: { bin: join(folder, "node"), args: [] },
-        result: { elapsedMs },
-        summary: {
-          durationMs: elapsedMs,
-          diagnosis: { ...REPEATS.same, notes: [], marks: [] },
-        },
+      const { result, options } = failedTest();
+      const ended = endedRun({ ...result, elapsedMs }, options);
+      const failed: FailedRun = {
+        ended,
+        first: examine(ended) as Failed,
+        options: { ...options, bin: join(folder, "node") },
+        source: undefined,
+        build: () => Promise.reject(),
         play: () => Promise.resolve(REPEATS[repeats[played++]!]),
-        grade: (diagnosis: unknown) => ({ diagnosis }),
-      } as unknown as FailedRun;
+      };
       const { signal } = new AbortController();
       assertReason(
         await repeatInRealTime(failed, signal).catch((error) => error),

@@ -1,10 +1,9 @@
 import { assertEquals } from "@std/assert";
 import type { ObservedRun } from "../../../lib/tools/source_lines/observed_run.ts";
 import { SenderIndex } from "../../../lib/tools/source_lines/senders.ts";
-import {
-  placeNamer,
-  shownItems,
-} from "../../../lib/tools/report/text/place_lines.ts";
+import { placeNamer } from "../../../lib/tools/report/source/place_namer.ts";
+import { REPEAT_LINES } from "../../../lib/tools/diagnosis/stacks/repeat_lines.ts";
+import type { StackedRun } from "../../../lib/tools/diagnosis/stacks/rule.ts";
 
 const stackOf = (text: string) =>
   text.split(" ").map((place) => ({
@@ -77,7 +76,7 @@ Deno.test("senders: a failure has at most five places, with unique names", () =>
     type: "x",
     stack: stackOf(stack),
   } as const);
-  const places = shownItems({
+  const lines = {
     sent: [
       lost("/p/a/m.go:1 /p/b/m.go:2 c:3"),
       lost("c:4 c:5"),
@@ -87,11 +86,13 @@ Deno.test("senders: a failure has at most five places, with unique names", () =>
     neverRan: [{ file: "d", line: 8, lastLine: 8 }],
     frequent: [],
     stuck: [],
-  }).flatMap(({ stack }) => stack);
+  };
+  const places = REPEAT_LINES.places!({ lines } as unknown as StackedRun);
   assertEquals(places.map(placeNamer(places)), [
     "a/m.go:1",
     "b/m.go:2",
     "c:4",
     "c:6",
+    "d:8",
   ]);
 });

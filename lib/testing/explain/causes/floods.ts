@@ -1,5 +1,5 @@
 /** The causes of too many messages. */
-import type { Mark } from "../pointers.ts";
+import type { Label, Mark } from "../pointers.ts";
 import type { PlainCause } from "../detectors/cause.ts";
 import { storm } from "../detectors/storm.ts";
 import {
@@ -8,7 +8,7 @@ import {
   linkOf,
   type TracedMessage,
 } from "../messages/message.ts";
-import type { Subject } from "../messages/subject.ts";
+import { nameIn, type Subject, valuesOf } from "../messages/subject.ts";
 import { errorText, typeText } from "../phrases.ts";
 import { mark, MAX_EVIDENCE, type Rule, type Rules } from "./rule.ts";
 
@@ -17,13 +17,15 @@ const SEARCHED = 5000;
 /** The number of earlier additions that are searched for their value. */
 const RECENT = 10;
 
+const SAME_AGAIN: Label = { kind: "same-again", text: "the same again" };
+
 const FLOOD: Omit<Rule<PlainCause>, "words" | "marks" | "proves"> = {
   find: storm,
   // A message that has arrived may still wait in the node's input.
   hides: ["value-ignored", "waiting", "silent"],
   label: "Cause",
   code: "frequent",
-  suspect({ messages }) {
+  blame({ messages }) {
     const { body, sentMs } = messages[0]!;
     return { atMs: sentMs, filter: { types: [labelOf(body)], fromMs: sentMs } };
   },
@@ -33,6 +35,12 @@ export const FLOOD_RULES: Rules<PlainCause, "circle" | "storm"> = {
   circle: {
     ...FLOOD,
     proves: "always",
+    weigh(cause, subject) {
+      // A circle delays all replies.
+      const isLate = subject.operations[0]?.unanswered;
+      const isUnrelated = !isLate && concernsOthers(cause, subject);
+      return { ...cause, isUnrelated, isFact: isUnrelated };
+    },
     words: ({ node, messages }) => [
       messages[0]!.body.type === "error"
         ? "Errors answer errors without end: "
@@ -45,6 +53,19 @@ export const FLOOD_RULES: Rules<PlainCause, "circle" | "storm"> = {
   storm: {
     ...FLOOD,
     proves: "never",
+    // It may have nothing to do with the failure.
+    comesLast: true,
+    weigh(cause, subject, hasRatio) {
+      if (!hasRatio) return undefined;
+      // A storm can delay a reply, but doesn't show why one is wrong.
+      const [failed] = subject.operations;
+      const isUnrelated = failed !== undefined &&
+        (!failed.unanswered || concernsOthers(cause, subject));
+      // Without its values, a storm can't be told from a circle.
+      const isFact = isUnrelated || subject.table.mayEncode(cause.messages[0]!);
+      const remedy = isFact ? undefined : cause.remedy;
+      return { ...cause, remedy, isUnrelated, isFact };
+    },
     words({ node, perRequest, count = 0, messages: [first, reply] }) {
       const same = `the same ${typeText(first)} to ${first!.dest}`;
       const sentences = [
@@ -62,6 +83,19 @@ export const FLOOD_RULES: Rules<PlainCause, "circle" | "storm"> = {
   },
 };
 
+/** Whether the repeated messages have no key or value of the failed operations. */
+function concernsOthers({ messages }: PlainCause, subject: Subject): boolean {
+  const { operations, table } = subject;
+  if (operations.length === 0) return false;
+  const [first] = messages as [TracedMessage];
+  const name = isStore(first.dest) ? nameIn(first) : undefined;
+  return name === undefined
+    ? !valuesOf(subject).some((value) => table.carries(first, value))
+    : !operations.some(({ key, value }) =>
+      `${key}` === name || Object.hasOwn(Object(value), name)
+    );
+}
+
 /** Marks the repeats in a round of messages, `more` later copies that take its links in turn, and the request with their value. */
 function copyMarks(
   round: readonly TracedMessage[],
@@ -78,6 +112,6 @@ function copyMarks(
     !isStore(round[0]!.dest) && f === "add" && invokedAt <= round[0]!.sentMs
   ).slice(-RECENT).find(({ value }) => table.carries(round[0]!, value));
   return copies.slice(1, round.length + more)
-    .flatMap((copy) => mark(copy, "evidence", { label: "the same again" }))
+    .flatMap((copy) => mark(copy, "evidence", { label: SAME_AGAIN }))
     .concat(mark(start && table.requestOf(start), "context"));
 }

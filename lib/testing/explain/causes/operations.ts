@@ -23,6 +23,9 @@ import {
   type Rule,
   type Rules,
 } from "./rule.ts";
+import type { Label } from "../pointers.ts";
+
+const SAME_ID: Label = { kind: "same-id", text: "the same id" };
 
 /** The defaults of a fact: it points to the failed operations. */
 export const FACT: Omit<Rule, "find" | "words"> = {
@@ -31,7 +34,7 @@ export const FACT: Omit<Rule, "find" | "words"> = {
   code: "unused",
   proves: "never",
   marks: (_, subject) => operationMarks(subject).concat(receiptMark(subject)),
-  suspect(_, subject) {
+  blame(_, subject) {
     const [first] = subject.operations;
     const kind = !first || first.unanswered ? "silence" : "messages";
     // If the messages don't show where a value got stuck, start where it came in.
@@ -60,7 +63,7 @@ export const OPERATION_RULES: Rules<PlainCause, Kind> = {
       const sent = `${lost.src} sent ${typeText(lost)} to ${lost.dest}`;
       return say`${sent}, but ${wasLost(lost)}`;
     },
-    suspect: () => ({}),
+    blame: () => ({}),
   },
   "waiting": {
     ...FACT,
@@ -82,7 +85,12 @@ export const OPERATION_RULES: Rules<PlainCause, Kind> = {
       ...crash ? say`. It crashed at ${at(crash.fromMs)}` : [],
     ],
   },
-  "conflict": { ...FACT, find: factsOf, words: aboutConflict },
+  "conflict": {
+    ...FACT,
+    find: factsOf,
+    words: aboutConflict,
+    drawsOperations: true,
+  },
   "same-id": {
     ...FACT,
     find: factsOf,
@@ -95,7 +103,7 @@ export const OPERATION_RULES: Rules<PlainCause, Kind> = {
       }).reduce((later, earlier) => say`${earlier}. ${later}`),
     marks: ({ messages }, subject) => [
       ...operationMarks(subject),
-      ...messages.flatMap((id) => mark(id, "reply", { label: "the same id" })),
+      ...messages.flatMap((id) => mark(id, "reply", { label: SAME_ID })),
     ],
   },
   "operations": {

@@ -40,10 +40,12 @@ const PROGRAM_RULES: Rules<ProgramCause> = {
       `the RPC with the 'msg_id' ${shown(rpc!.body.msg_id)} `,
       reply ? "was answered" : "got no reply",
       `, and ${node} still counted ${callbackText(isCertain)} `,
-      ...say`${at(ms!)} after sending it`,
+      ...say`${at(ms)} after sending it`,
     ],
-    marks: ({ messages: [rpc], isCertain }) =>
-      mark(rpc, "kept", { label: `${callbackText(isCertain)} stays` }),
+    marks: ({ kind, messages: [rpc], isCertain }) =>
+      mark(rpc, "kept", {
+        label: { kind, text: `${callbackText(isCertain)} stays` },
+      }),
   },
   "wrong-id": {
     ...REPLY,
@@ -70,7 +72,7 @@ const PROGRAM_RULES: Rules<ProgramCause> = {
   "no-line-break": {
     ...REPLY,
     words: ({ node, text }) =>
-      say`${node} printed no line break after ${text!.slice(0, MAX_BODY)}`,
+      say`${node} printed no line break after ${text.slice(0, MAX_BODY)}`,
   },
   "buffered": {
     ...REPLY,
@@ -86,8 +88,8 @@ const PROGRAM_RULES: Rules<ProgramCause> = {
     hides: REPLY.hides.filter((kind) => !(kind in FLOOD_RULES)),
     proves: "never",
     words: ({ node, ms, messages: [request] }) =>
-      say`${node} replied to ${typeText(request)} only after ${at(ms!)}`,
-    suspect: () => ({}),
+      say`${node} replied to ${typeText(request)} only after ${at(ms)}`,
+    blame: () => ({}),
   },
   "late-input": {
     ...FACT,
@@ -97,10 +99,10 @@ const PROGRAM_RULES: Rules<ProgramCause> = {
     words: ({ node, atMs, ms, messages: [request] }) => [
       `${node} acted on a line only when the next one came: `,
       ...say`it got ${typeText(request)} at ${at(atMs)}, `,
-      ...say`and replied ${at(ms!)} later, right after its next input`,
+      ...say`and replied ${at(ms)} later, right after its next input`,
     ],
     marks: REPLY.marks,
-    suspect: () => ({}),
+    blame: () => ({}),
   },
   "no-type": {
     ...FACT,
@@ -113,6 +115,7 @@ const PROGRAM_RULES: Rules<ProgramCause> = {
   "rounded-id": {
     ...RISK,
     find: roundedId,
+    pitfall: "rounding",
     words: () =>
       say`The ids above ${Number.MAX_SAFE_INTEGER} have only the digits of a float, so they seem to be rounded`,
   },
@@ -146,6 +149,6 @@ export const ALL_RULES: Readonly<Record<AnyCause["kind"], Rule>> = {
   ...OPERATION_RULES,
 };
 
-function callbackText(isCertain?: boolean): string {
+function callbackText(isCertain: boolean): string {
   return isCertain ? "its callback" : "its callback, or an earlier one,";
 }

@@ -1,6 +1,6 @@
 /** The declaration of a cause. */
 import type { HistoryEntry } from "../../checkers/history.ts";
-import type { Blame, Conditions, Mark, Role } from "../pointers.ts";
+import type { Blame, Conditions, Label, Mark, Role } from "../pointers.ts";
 import type { AnyCause, Remedy } from "../detectors/cause.ts";
 import { missingAddition } from "../detectors/missing_value.ts";
 import type { TracedMessage } from "../messages/message.ts";
@@ -18,6 +18,16 @@ export interface Rule<C = AnyCause> {
   hides: readonly AnyCause["kind"][];
   /** A "Cause" is proven, "Seen" states a fact, and a "Hint" need not concern the problem. Without a label, only the evidence is shown. */
   label: "Cause" | "Seen" | "Hint" | undefined;
+  /** Adjusts the cause to the whole run, or drops it. A short run `hasRatio` only if its number of messages per request means something. */
+  weigh?(cause: C, subject: Subject, hasRatio: boolean): AnyCause | undefined;
+  /** Whether it is the main cause only if there is no other. */
+  comesLast?: true;
+  /** An uncaught error is blamed first, unless the cause is independent of it: always, or if it blames another node. */
+  outranksError?: "always" | "elsewhere";
+  /** The pitfall of a language that may explain it. */
+  pitfall?: "rounding";
+  /** Whether a report draws its operations on a time axis. */
+  drawsOperations?: true;
   /** The fix, if it needs no further condition. Otherwise `find` supplies it. */
   remedy?: Remedy;
   /** One sentence, without a full stop. */
@@ -25,7 +35,7 @@ export interface Rule<C = AnyCause> {
   /** The messages that have a role or a label, by importance. The cause's other messages are marked as plain evidence. */
   marks(cause: C, subject: Subject): Mark[];
   /** The place at which to start debugging. By default, it has the cause's node and time. */
-  suspect(cause: C, subject: Subject): Suspect;
+  blame(cause: C, subject: Subject): RuleBlame;
   /**
    * The code to show: the lines that sent the marked messages; also the code that never ran;
    * also the place at which a silent node is stuck; or the lines that sent the most messages.
@@ -35,21 +45,27 @@ export interface Rule<C = AnyCause> {
   proves: "always" | "after-recovery" | "never";
 }
 
-export type Rules<C extends AnyCause, Kind extends C["kind"] = C["kind"]> =
-  Readonly<Record<Kind, Rule<C>>>;
+export type Rules<C extends AnyCause, Kind extends C["kind"] = C["kind"]> = {
+  readonly [One in Kind]: Rule<C & { kind: One }>;
+};
 
-export interface Suspect extends Partial<Blame> {
+export interface RuleBlame extends Partial<Blame> {
   /** The default selects the failed operations. */
   filter?: Conditions;
+}
+
+interface MarkDetails extends Pick<Mark, "operation" | "more"> {
+  label?: Label | undefined;
 }
 
 /** Marks a message, if there is one. */
 export function mark(
   message: TracedMessage | undefined,
   role: Role,
-  details?: Pick<Mark, "label" | "operation" | "more">,
+  { label, ...details }: MarkDetails = {},
 ): Mark[] {
-  return message ? [{ m: message.m, role, ...details }] : [];
+  const labels = label ? [label] : [];
+  return message ? [{ m: message.m, role, labels, ...details }] : [];
 }
 
 /** Marks the replies to the failed operations, their writes to services, and the first one's reads. */

@@ -18,6 +18,7 @@ import {
   type Rules,
 } from "./rule.ts";
 import { VALUE_RULES } from "./values.ts";
+import type { Label } from "../pointers.ts";
 
 const STORE: Omit<Rule<StoreCause>, "words" | "marks"> = {
   find: (subject) => new Stores(subject).causes(),
@@ -25,7 +26,8 @@ const STORE: Omit<Rule<StoreCause>, "words" | "marks"> = {
   label: "Cause",
   code: "unused",
   proves: "always",
-  suspect({ messages }, { table }) {
+  outranksError: "always",
+  blame({ messages }, { table }) {
     const { key } = messages[0]!.body;
     const times = messages.flatMap(exchangeOf).map((m) => table.at(m)!.sentMs);
     const filter = {
@@ -57,7 +59,9 @@ export const STORE_RULES: Rules<StoreCause> = {
         ? say`${read}, although ${writer} had ${end}`
         : say`${read}, then ${writer} ${end}`;
     },
-    marks: accessMarks((newest) => ({ request: `overwrites ${newest}` })),
+    marks: accessMarks(({ kind }, newest) => ({
+      request: { kind, text: `overwrites ${newest}` },
+    })),
   },
   "ignored-conflict": {
     ...STORE,
@@ -66,7 +70,9 @@ export const STORE_RULES: Rules<StoreCause> = {
       const error = errorText(cause.messages[1]!);
       return say`${cause.node}'s cas of ${key} got ${error} at ${time}, but ${cause.node} acknowledged the addition`;
     },
-    marks: accessMarks(() => ({ reply: "the cas failed" })),
+    marks: accessMarks(({ kind }) => ({
+      reply: { kind, text: "the cas failed" },
+    })),
   },
   "null-stored": {
     ...STORE,
@@ -84,8 +90,8 @@ export const STORE_RULES: Rules<StoreCause> = {
       const { writer } = cause.latest!;
       return say`${read} from ${key} at ${time}, although ${writer} had stored ${newest}`;
     },
-    marks: accessMarks((newest) => ({
-      reply: `stale: the value was ${newest}`,
+    marks: accessMarks(({ kind }, newest) => ({
+      reply: { kind, text: `stale: the value was ${newest}` },
     })),
   },
 };
@@ -102,11 +108,12 @@ function termsOf(
 }
 
 /** @param labelsOf Labels the wrong request or its reply, given the key's newest value. */
-function accessMarks(
-  labelsOf: (newest: string) => { request?: string; reply?: string },
-): Rule<StoreCause>["marks"] {
-  return ({ messages: [access], latest, operations }, subject) => {
-    const { request, reply } = labelsOf(shown(latest?.value, MAX_WORD));
+function accessMarks<C extends StoreCause>(
+  labelsOf: (cause: C, newest: string) => { request?: Label; reply?: Label },
+): Rule<C>["marks"] {
+  return (cause, subject) => {
+    const { messages: [access], latest, operations } = cause;
+    const { request, reply } = labelsOf(cause, shown(latest?.value, MAX_WORD));
     return [
       ...mark(access, "access", { label: request }),
       ...mark(subject.table.at(access!.reply), "evidence", { label: reply }),

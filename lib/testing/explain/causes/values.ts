@@ -1,7 +1,7 @@
 /** The causes of a value that a set lacks. */
 import { listed } from "../../../util/listed.ts";
 import { plural } from "../../../util/plural.ts";
-import type { Conditions, Mark } from "../pointers.ts";
+import type { Conditions, Label, Mark } from "../pointers.ts";
 import type { ValueCause } from "../detectors/cause.ts";
 import { missingValue } from "../detectors/missing_value.ts";
 import { isBetweenNodes, type TracedMessage } from "../messages/message.ts";
@@ -12,8 +12,8 @@ import {
   mark,
   operationMarks,
   receiptMark,
+  type RuleBlame,
   type Rules,
-  type Suspect,
 } from "./rule.ts";
 
 /** The maximum number of nodes that are named as having a value. */
@@ -30,6 +30,7 @@ export const VALUE_RULES: Rules<ValueCause> = {
   "value-lost": {
     ...VALUE,
     proves: "after-recovery",
+    outranksError: "elsewhere",
     words({ node, value, messages, retriedMs }) {
       const [first] = messages as [TracedMessage];
       const later = plural(messages.length - 1, "later message");
@@ -47,7 +48,7 @@ export const VALUE_RULES: Rules<ValueCause> = {
       ...cause.messages.flatMap((one) => mark(one, "lost")),
       ...routeMarks(cause, subject),
     ],
-    suspect: (cause) => ({
+    blame: (cause) => ({
       node: cause.messages[0]!.src,
       symptom: { kind: "withheld", value: cause.value, dest: cause.node },
       filter: filterOf(cause, [cause.messages[0]!.src]),
@@ -59,7 +60,7 @@ export const VALUE_RULES: Rules<ValueCause> = {
     words: (cause) =>
       say`${got(cause)}, but crashed at ${at(cause.atMs)} and forgot it`,
     marks: arrivalMarks,
-    suspect: receiver,
+    blame: receiver,
   },
   "value-ignored": {
     ...VALUE,
@@ -67,7 +68,7 @@ export const VALUE_RULES: Rules<ValueCause> = {
     words: (cause) =>
       say`${got(cause)} at ${at(cause.atMs)}, but its later reply lacks it`,
     marks: arrivalMarks,
-    suspect: receiver,
+    blame: receiver,
   },
   "value-as-string": {
     ...VALUE,
@@ -76,7 +77,7 @@ export const VALUE_RULES: Rules<ValueCause> = {
     words: ({ node, value }) =>
       say`${node} returned ${shown(value)} as a string, "${shown(value)}"`,
     marks: (_, subject) => operationMarks(subject).concat(receiptMark(subject)),
-    suspect: receiver,
+    blame: receiver,
   },
   "value-spreading": {
     ...VALUE,
@@ -86,7 +87,7 @@ export const VALUE_RULES: Rules<ValueCause> = {
         at(atMs)
       }`,
     marks: lastHopMarks,
-    suspect: (...facts) => ({ ...holder(...facts), symptom: undefined }),
+    blame: (...facts) => ({ ...holder(...facts), symptom: undefined }),
   },
   "value-not-sent": {
     ...VALUE,
@@ -107,7 +108,7 @@ export const VALUE_RULES: Rules<ValueCause> = {
       ];
     },
     marks: lastHopMarks,
-    suspect: holder,
+    blame: holder,
   },
 };
 
@@ -134,10 +135,11 @@ function routeMarks(
 
 function arrivalMarks(cause: ValueCause, subject: Subject): Mark[] {
   const { node, messages: [arrival] } = cause;
+  const label: Label = { kind: "gets-value", text: `${node} gets the value` };
   return [
     ...mark(subject.table.at(arrival!.reply), "receipt"),
     ...operationMarks(subject),
-    ...mark(arrival, "carrier", { label: `${node} gets the value` }),
+    ...mark(arrival, "carrier", { label }),
     ...routeMarks(cause, subject),
   ];
 }
@@ -151,13 +153,13 @@ function lastHopMarks({ messages }: ValueCause, subject: Subject): Mark[] {
   ];
 }
 
-function receiver(cause: ValueCause): Suspect {
+function receiver(cause: ValueCause): RuleBlame {
   const filter = filterOf(cause, [cause.node]);
   return { symptom: { kind: "messages" }, filter };
 }
 
-/** Suspects a node that had the value, and sent other messages to the node that lacks it. */
-function holder(cause: ValueCause, { table }: Subject): Suspect {
+/** Blames a node that had the value, and sent other messages to the node that lacks it. */
+function holder(cause: ValueCause, { table }: Subject): RuleBlame {
   const { node: dest, value, operations } = cause;
   const holders = holdersOf(cause);
   const sender = holders.find((id) =>

@@ -1,4 +1,4 @@
-/** The explainer's results. They are plain data: `lib/tools/report/` puts them into words. */
+/** The explainer's results. They are plain data: their rules put them into words. */
 import type { HistoryEntry } from "../../checkers/history.ts";
 import type { TracedFault, TracedMessage } from "../messages/message.ts";
 
@@ -118,24 +118,23 @@ export type Cause = ValueCause | StoreCause | PlainCause;
  * - `rounded-id`: a duplicate id has the digits of a printed float.
  * - `unsynced-read`: a correct final read relied on another node's key in seq-kv.
  */
-export interface ProgramCause extends Evidence {
-  kind:
-    | "wrong-id"
-    | "wrong-address"
-    | "buffered"
-    | "slow"
-    | "no-line-break"
-    | "late-input"
-    | "kept-callback"
-    | "no-type"
-    | "reused-id"
-    | "rounded-id"
-    | "unsynced-read";
-  text?: string;
-  ms?: number;
-  /** Whether this very callback stayed. Otherwise one that was due earlier may have stayed instead. */
-  isCertain?: boolean;
-}
+export type ProgramCause =
+  & Evidence
+  & (
+    | {
+      kind:
+        | "wrong-id"
+        | "wrong-address"
+        | "no-type"
+        | "reused-id"
+        | "rounded-id"
+        | "unsynced-read";
+    }
+    | { kind: "buffered" | "slow" | "late-input"; ms: number }
+    | { kind: "no-line-break"; text: string }
+    /** Unless it `isCertain`, a callback that was due earlier may have stayed instead. */
+    | { kind: "kept-callback"; ms: number; isCertain: boolean }
+  );
 
 /** A cause in a run of either engine. It `isUnrelated` if its messages don't concern the failed operations. */
 export type AnyCause = (Cause | ProgramCause) & {

@@ -4,7 +4,6 @@ import {
   requestsOf,
 } from "../../../testing/checkers/history.ts";
 import { propagationOf } from "../../../testing/checkers/propagation.ts";
-import type { Limits } from "../../../testing/maelstrom/challenges.ts";
 import { isComplete } from "../../runner/load.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { tableOf } from "../../runner/trace.ts";
@@ -90,15 +89,4 @@ export function percentiles(
     point,
     sorted[Math.min(length - 1, Math.floor(length * point))],
   ])) as Percentiles;
-}
-
-/** Returns the figures that a challenge may limit. */
-export function limitedFigures(
-  { messagesPerOperation, stableLatenciesMs }: Figures,
-): Record<keyof Limits, number | undefined> {
-  return {
-    messagesPerOperation,
-    medianLatencyMs: stableLatenciesMs?.[0.5],
-    maximumLatencyMs: stableLatenciesMs?.[1],
-  };
 }

@@ -21,7 +21,13 @@ export interface SourceLines {
   lack?: Lack | undefined;
 }
 
-export interface BlamedMessage {
+/** Whether a repeat has found any place besides that of an error. */
+export function hasPlaces(lines: SourceLines): boolean {
+  const { sent, frequent, neverRan, stuck, unreleased = [] } = lines;
+  return [sent, frequent, neverRan, stuck, unreleased].flat().length > 0;
+}
+
+export interface SentBy {
   role: Exclude<Role, "evidence" | "context">;
   src: string;
   /** Its number among the stored messages, or those of the other run. A rejected line has no number, receiver or type. */
@@ -29,9 +35,6 @@ export interface BlamedMessage {
   dest?: string;
   type?: string;
   operation?: number | undefined;
-}
-
-export interface SentBy extends BlamedMessage {
   stack: Stack;
 }
 
@@ -48,8 +51,6 @@ export interface Block extends Place {
   file: string;
   line: number;
   lastLine: number;
-  /** The line that opens the block, such as a condition. */
-  opener?: Place | undefined;
 }
 
 export interface StuckAt {

@@ -1,20 +1,14 @@
 /** The result of a test as plain data: the contents of `results.json`. */
 import type { Finding } from "../../../testing/checkers/history.ts";
-import {
-  CHALLENGES,
-  type Limits,
-} from "../../../testing/maelstrom/challenges.ts";
-import { type Gap, gapOf } from "../../../testing/maelstrom/gaps.ts";
-import { WORKLOADS } from "../../../testing/maelstrom/workloads.ts";
+import type { Limits } from "../../../testing/maelstrom/challenges.ts";
+import type { Gap } from "../../../testing/maelstrom/gaps.ts";
 import type { Rejection } from "../../runner/network.ts";
-import type { TestOptions } from "../../runner/options.ts";
 import type { TestResult } from "../../runner/result.ts";
-import { quoted } from "../../../util/shell.ts";
-import { type ErrorReplies, errorRepliesOf } from "./error_replies.ts";
-import { type Figures, figuresOf, limitedFigures } from "./figures.ts";
-import { isClearMiss, type LateRun, lateRunOf } from "./lag.ts";
-import { type Stuck, stuckOf } from "./stuck.ts";
-import { type TrafficFigures, trafficOf } from "./traffic_figures.ts";
+import type { ErrorReplies } from "./error_replies.ts";
+import type { Figures } from "./figures.ts";
+import type { LateRun } from "./lag.ts";
+import type { Stuck } from "./stuck.ts";
+import type { TrafficFigures } from "./traffic_figures.ts";
 
 /** The challenge that a command line names. */
 export interface ChosenChallenge {
@@ -22,20 +16,6 @@ export interface ChosenChallenge {
   id: string;
   /** The flags that make the test differ from the official one. */
   changed: readonly string[];
-}
-
-/**
- * The settings that affect how a test is graded and reported, but not how it
- * runs.
- */
-export interface Grading {
-  /** The arguments of `gyre test`. */
-  args: readonly string[];
-  challenge: ChosenChallenge | undefined;
-  /** Whether hints fail the test. */
-  strict: boolean;
-  /** Whether the machine had CPU time to spare before and after the test. */
-  wasFree?: boolean;
 }
 
 /** A figure, compared with the limit of a challenge. */
@@ -102,93 +82,6 @@ export interface Summary {
   virtualMs: number | undefined;
 }
 
-const MAX_REJECTED = 20;
-
-/**
- * Grades a test. The diagnosis adds the hints in words.
- *
- * @param hasMistake Whether a hint shows a mistake.
- */
-export function summaryOf(
-  result: TestResult,
-  options: TestOptions,
-  { args, challenge, strict, wasFree = false }: Grading,
-  durationMs: number,
-  hasMistake: boolean,
-): Summary {
-  const { workload, seed } = options;
-  const tested = WORKLOADS[workload]?.create(options);
-  const isSet = tested?.hasStableLatencies ?? false;
-  const figures = figuresOf(result, isSet);
-  const isValid = result.outcome === "valid";
-  const official = limitsOf(challenge, options);
-  const checked = isValid ? official : undefined;
-  // A short run has too few requests for meaningful figures, so lag doesn't
-  // matter.
-  const late = result.isShort || result.stoppedEarly
-    ? undefined
-    : lateRunOf(result, options, wasFree, isValid && isSet);
-  const limits = checked ? checkLimits(figures, checked, late) : [];
-  const missed = limits.filter(({ met }) => !met);
-  const stuck = stuckOf(result);
-  const passesChecks = isValid && !(strict && (hasMistake || stuck));
-  return {
-    command: ["gyre", "test", ...args].map(quoted).join(" "),
-    seed,
-    date: options.pace && options.date,
-    workload,
-    challenge,
-    nodeCount: options.nodeIds.length,
-    strict,
-    verdict: result.outcome,
-    passed: passesChecks && missed.length === 0,
-    failure: result.failure,
-    stoppedEarly: result.stoppedEarly,
-    findings: result.findings,
-    threadSwitch: result.threadSwitch,
-    rejectedOutput: result.rejections.slice(0, MAX_REJECTED),
-    hints: [],
-    gap: isValid && tested
-      ? gapOf(tested, result.history, options.nodeIds)
-      : undefined,
-    errorReplies: isValid ? errorRepliesOf(result) : undefined,
-    stuck,
-    figures,
-    traffic: trafficOf(result, options.nodeIds, isSet),
-    limits,
-    late,
-    undecided: passesChecks && missed.length > 0 &&
-        missed.every(({ doubtful }) => doubtful) || undefined,
-    durationMs: Math.round(durationMs),
-    virtualMs: options.pace && Math.round(result.elapsedMs),
-  };
-}
-
-/** Returns the limits of a challenge, unless a test has faults. */
-export function limitsOf(
-  challenge: ChosenChallenge | undefined,
-  { nemesis }: Pick<TestOptions, "nemesis">,
-): Limits | undefined {
-  return challenge && nemesis.length === 0
-    ? CHALLENGES.get(challenge.id)!.limits
-    : undefined;
-}
-
-function checkLimits(
-  figures: Figures,
-  limits: Limits,
-  late: LateRun | undefined,
-): CheckedLimit[] {
-  const values = limitedFigures(figures);
-  return (Object.keys(limits) as (keyof Limits)[]).map((figure) => {
-    const [value, limit] = [values[figure], limits[figure]];
-    const met = value !== undefined && value < limit;
-    const doubtful = !met && late &&
-      !isClearMiss(figure, value ?? 0, limit, late);
-    return { figure, value, limit, met, ...doubtful && { doubtful } };
-  });
-}
-
 /** Returns the outcome whose colour a verdict gets. A pass with a stuck node is a warning. */
 export function shadeOf(summary: Summary): TestResult["outcome"] {
   return summary.passed && summary.stuck ? "unknown" : gradeOf(summary);
@@ -200,4 +93,15 @@ export function gradeOf(
 ): TestResult["outcome"] {
   if (verdict !== "valid" || passed) return verdict;
   return undecided ? "unknown" : "invalid";
+}
+
+/** Returns the figures that a challenge may limit. */
+export function limitedFigures(
+  { messagesPerOperation, stableLatenciesMs }: Figures,
+): Record<keyof Limits, number | undefined> {
+  return {
+    messagesPerOperation,
+    medianLatencyMs: stableLatenciesMs?.[0.5],
+    maximumLatencyMs: stableLatenciesMs?.[1],
+  };
 }

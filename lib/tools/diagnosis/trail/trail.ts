@@ -1,6 +1,6 @@
 /** Follows a wrong result one step back through the messages. It only observes, and proves no cause. */
 import type { HistoryEntry } from "../../../testing/checkers/history.ts";
-import type { Mark } from "../../../testing/explain/pointers.ts";
+import type { Label, Mark } from "../../../testing/explain/pointers.ts";
 import { mark } from "../../../testing/explain/causes/rule.ts";
 import { Stores } from "../../../testing/explain/detectors/stores.ts";
 import { writersOf } from "../../../testing/explain/messages/focus.ts";
@@ -26,14 +26,15 @@ export function trailOf(subject: Subject): Trail {
   const first = excess?.read ?? operations[0];
   if (first === undefined || !table.replyTo(first)) return NO_TRAIL;
   const stores = new Stores(subject);
-  const replyOf = (entry: HistoryEntry, label?: string) =>
+  const replyOf = (entry: HistoryEntry, label?: Label) =>
     mark(table.replyTo(entry), "reply", { operation: entry.index, label });
   const callsOf = (entry: HistoryEntry) => callMarks(entry, subject, stores);
   const imbalance = firstImbalance(subject, stores);
   if (imbalance) {
     const { addition, stored } = imbalance;
     const { decisive, others } = callsOf(addition);
-    const reply = replyOf(addition, `it changed the stored sum by ${stored}`);
+    const text = `it changed the stored sum by ${stored}`;
+    const reply = replyOf(addition, { kind: "changed-sum", text });
     return {
       operations: [addition],
       marks: [...decisive, ...reply, ...others],
@@ -56,7 +57,7 @@ export function trailOf(subject: Subject): Trail {
       ...losses?.isFinal ? lost : [],
       ...inputs.withValue,
       ...own.decisive,
-      ...replyOf(first, excess && `only ${excess.most} had been added`),
+      ...replyOf(first, excess && excessLabel(excess.most)),
       ...own.others.slice(0, 1),
       ...theirs.flatMap(({ decisive }) => decisive),
       ...own.others.slice(1),
@@ -67,4 +68,8 @@ export function trailOf(subject: Subject): Trail {
       ...theirs.flatMap(({ others }) => others),
     ],
   };
+}
+
+function excessLabel(most: number): Label {
+  return { kind: "exceeds-sum", text: `only ${most} had been added` };
 }

@@ -1,26 +1,80 @@
 /** The statements below a verdict. The terminal and the report lay them out differently. */
+import type { ClaimKind } from "./claim_kind.ts";
 
 export interface Note {
-  label?: "Cause" | "Seen" | "Hint" | "Fix" | "Error" | "More" | "Also";
-  /** The kind of the cause or remedy that it states, if any. */
-  kind?: string;
+  label?: "Cause" | "Seen" | "Hint" | "Fix" | "Also" | "Not checked";
+  kind: ClaimKind;
   /** It is empty if the note has only evidence. */
   text: string;
   /** A table, or a node's output. */
   rows?: readonly string[];
   /** Stacks, laid out for the terminal. A report shows their source instead. */
   evidence?: readonly string[];
+  /** The check that has found it, if that is stricter than Maelstrom's. */
+  check?: string;
+  /** If the text ends with a node's error: the words before that. */
+  intro?: string;
+  /** The only output that has it. */
+  only?: "terminal" | "report";
 }
 
-export function noteText({ label, text }: Note): string {
+/** A note, or a plain line. */
+export type Statement = string | Note;
+
+/** Returns a note for each sentence that is there. */
+export function notesOf(
+  kind: ClaimKind,
+  ...texts: (string | undefined)[]
+): Note[] {
+  return texts.flatMap((text) => text === undefined ? [] : { kind, text });
+}
+
+/** Returns a hint with a sentence and the rows below it, if there is a sentence. */
+export function hint(
+  kind: ClaimKind,
+  [text, ...rows]: readonly string[],
+): Note[] {
+  return text ? [{ label: "Hint", kind, text, rows }] : [];
+}
+
+export function onlyIn(
+  only: "terminal" | "report",
+  notes: readonly Note[],
+): Note[] {
+  return notes.map((note) => ({ ...note, only }));
+}
+
+/** Returns the note in which a pass names its limits. */
+export function uncheckedNote(limits: string): Note {
+  return { label: "Not checked", kind: "unchecked", text: `${limits}.` };
+}
+
+export function isUnchecked(statement: Statement): boolean {
+  return typeof statement !== "string" && statement.kind === "unchecked";
+}
+
+/** @param sameErrorAs The row of a table that already has the node's error. */
+export function noteText(note: Note, sameErrorAs?: string): string {
+  const { label, intro } = note;
+  const text = intro && sameErrorAs
+    ? `${intro}: the same as in ${sameErrorAs}`
+    : note.text;
   return label ? `${label}: ${text}` : text;
 }
 
-/** Lays notes out for the terminal. A fix is indented below its cause. */
-export function noteLines(notes: readonly Note[]): string[] {
-  return notes.flatMap((note) => [
-    ...note.text ? [(note.label === "Fix" ? "  " : "") + noteText(note)] : [],
-    ...(note.rows ?? []).map((row) => `  ${row}`),
-    ...note.evidence ?? [],
-  ]);
+/** Lays statements out for the terminal. A fix is indented below its cause. */
+export function statementLines(
+  statements: readonly Statement[],
+  sameErrorAs?: string,
+): string[] {
+  return statements.flatMap((one) => {
+    if (typeof one === "string") return one;
+    const { label, text, rows = [], evidence = [] } = one;
+    const indent = label === "Fix" ? "  " : "";
+    return [
+      ...text ? [indent + noteText(one, sameErrorAs)] : [],
+      ...rows.map((row) => `  ${row}`),
+      ...evidence,
+    ];
+  });
 }

@@ -12,17 +12,42 @@ import { plural } from "../../../util/plural.ts";
 import { problemsOf, silentNode } from "../analysis/problems.ts";
 import { entriesOf } from "../../../testing/explain/messages/subject.ts";
 import { MAX_LINE } from "../../../testing/explain/phrases.ts";
+import type { Summary } from "../analysis/summary.ts";
+import type { TestOptions } from "../../runner/options.ts";
+import { WORKLOADS } from "../../../testing/maelstrom/workloads.ts";
+import { shortfallText, shownText } from "./gap_words.ts";
 
 /** The maximum number of problems, and of hints from checks. */
 export const MAX_SHOWN = 5;
 
 export interface ProblemWords {
-  /** The lines of the first problem, and the facts that concern the whole run. */
-  first: string[];
+  /** The first problem, without a full stop. */
+  headline: string;
+  /** The claim that a valid run supports, even if it misses a limit. */
+  claim?: string;
+  /** Its further lines, and the facts that concern the whole run. */
+  details: string[];
   /** The lines of some further problems. */
   others: string[];
   /** The number of all further problems. */
   count: number;
+}
+
+/** Describes a run's problems, or else what it has shown. */
+export function problemsIn(
+  result: TestResult,
+  summary: Summary,
+  options: TestOptions,
+): ProblemWords {
+  if (result.outcome !== "valid") return problemWords(result);
+  // The simulator has workloads that programs don't have.
+  const workload = WORKLOADS[options.workload]?.create(options);
+  const claim = shownText(
+    summary.gap,
+    workload?.summary(result.history) || "no check has failed",
+  );
+  const headline = summary.passed ? claim : shortfallText(summary);
+  return { headline, claim, details: [], others: [], count: 0 };
 }
 
 /** Rejected output comes before the checkers' findings, because it loses replies and so may have caused them. */
@@ -60,8 +85,10 @@ export function problemWords(result: TestResult): ProblemWords {
     lines.push(`The log of ${node}: ${warnings[node]!.slice(0, MAX_LINE)}`);
   }
   const rest = unlisted > 0 ? [`and ${plural(unlisted, "other problem")}`] : [];
+  const [headline = "", ...details] = lines;
   return {
-    first: lines,
+    headline,
+    details,
     others: [...others.flat(), ...rest],
     count: others.length + unlisted,
   };

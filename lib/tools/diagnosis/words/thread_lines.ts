@@ -1,18 +1,11 @@
-/** Data races and blocked threads in words. */
+/** Running and blocked threads in words. */
 import { basename, isAbsolute, relative } from "node:path";
 import { isInside } from "../../languages/shared/folders.ts";
-import type { ThreadError } from "../../runner/log_errors.ts";
-import type { NodeErrors, TestResult } from "../../runner/result.ts";
-import type { Race } from "../../runner/threads/races.ts";
 import type { Stacks } from "../../runner/threads/stacks.ts";
 import type { Frame } from "../../languages/runtime.ts";
 import type { Place } from "../../languages/shared/place.ts";
 import { indentedTable } from "../../../util/columns.ts";
-import { listed } from "../../../util/listed.ts";
 import { plural } from "../../../util/plural.ts";
-import { shortened } from "../analysis/node_error.ts";
-import { seconds } from "../../../testing/explain/phrases.ts";
-import type { Note } from "./note.ts";
 
 /** The maximum number of distinct stacks or blocking calls to show. */
 const MAX_PLACES = 8;
@@ -60,38 +53,6 @@ export function stackLines(
   const rows = [...stacks.values()].slice(0, MAX_PLACES).flat();
   if (rows.length === 0) return [];
   return [heading, ...indentedTable(rows)];
-}
-
-/** Describes each data race of a run. */
-export function raceLines({ races = [] }: Pick<TestResult, "races">): string[] {
-  if (races.length === 0) return [];
-  const logged = races.filter(({ seed }) => seed === undefined);
-  const forLines = logged.find(({ forLines }) => forLines)?.forLines;
-  const nodes = [...new Set(logged.map(({ node }) => node))];
-  const notes = [
-    nodes.length === 1 && `The log of ${nodes[0]} has their stacks.`,
-    nodes.length > 1 && `The logs of ${listed(nodes)} have their stacks.`,
-    forLines && `For files and lines, ${forLines}.`,
-  ].filter(Boolean).join(" ");
-  return races.flatMap((race) => [
-    `Two accesses in ${race.node} are a data race${
-      race.seed === undefined ? "" : `, in seed ${race.seed}`
-    }:`,
-    ...indentedTable(race.accesses.map(({ isWrite, frame }) => [
-      ...frame ? [fileAndLine(frame), shortName(frame)] : ["?", "?"],
-      isWrite ? "write" : "read",
-    ])),
-    ...race === logged.at(-1) && notes ? [`  ${notes}`] : [],
-  ]);
-}
-
-/** Names the node and the places of a data race. */
-export function raceText({ node, accesses }: Race): string {
-  const places = accesses.flatMap(({ frame }) =>
-    frame?.line ? fileAndLine(frame) : []
-  );
-  const where = [...new Set(places)].join(" and ");
-  return `${node} has a data race${where && ` at ${where}`}`;
 }
 
 /** Describes the places at which a node's threads are blocked. */
@@ -145,29 +106,4 @@ export function fileAndLine(
   if (!file || !line) return "?";
   const isLocal = isAbsolute(file) && isInside(".", file);
   return `${isLocal ? relative(".", file) : basename(file)}:${line}`;
-}
-
-/**
- * Describes a thread's uncaught error, unless the same error is reported as a
- * crash.
- *
- * @param hasClock Whether to include the error's time, which helps only if the
- * verdict shows other times.
- */
-export function threadErrorNotes(
-  { threadError: error, pipeEvents }: NodeErrors,
-  hasClock = true,
-): Note[] {
-  if (!error || pipeEvents.some(({ text }) => text === error.text)) return [];
-  return [{ label: "Seen", text: threadErrorText(error, hasClock) }];
-}
-
-export function threadErrorText(
-  { node, text, atMs }: ThreadError,
-  hasClock = true,
-): string {
-  const when = atMs < 0 ? " during the set-up" : ` at ${seconds(atMs)}`;
-  return `a thread or task of ${node} had an uncaught error or a panic${
-    hasClock ? when : ""
-  }: ${shortened(text)}`;
 }

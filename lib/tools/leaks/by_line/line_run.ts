@@ -3,7 +3,6 @@
  * fresh clusters, and then the check of late replies.
  */
 import { nodeErrorOf } from "../../diagnosis/analysis/node_error.ts";
-import { threadErrorText } from "../../diagnosis/words/thread_lines.ts";
 import type { NodeErrors } from "../../runner/result.ts";
 import { SetUpFailure } from "../../runner/set_up.ts";
 import { type Deferred, deferred } from "../../../util/deferred.ts";
@@ -20,6 +19,7 @@ import { Inquiry } from "./inquiry.ts";
 import { checkLateReplies, doubtOf, type Steps } from "./late_replies.ts";
 import { Meter } from "./meter.ts";
 import { type LineSample, type Question, QUESTIONS } from "./samples.ts";
+import { errorNote } from "../../diagnosis/stacks/errors.ts";
 
 type Evidence = Pick<LeakResult, "log" | "errors" | "stacks">;
 
@@ -127,7 +127,7 @@ export class LineRun {
       const { errors } = await this.#play(steps, ended);
       // A node whose reader has died keeps nothing, but that is no pass.
       const error = errors?.threadError;
-      ended.resolve(error && failureOf(threadErrorText(error)));
+      ended.resolve(error && failureOf(errorNote(error, error.atMs).text));
       return await ended.promise;
     });
   }

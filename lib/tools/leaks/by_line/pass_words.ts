@@ -1,7 +1,7 @@
 /** The text of a run with probes that has found no leak. */
 import { amount, counted, rounded } from "../amounts.ts";
 import { reasonText } from "../reasons.ts";
-import type { Statement } from "../statement.ts";
+import type { LeakStatement } from "../statement.ts";
 import type { ByLine, LateReplies, Lingering, NoLeak } from "../verdict.ts";
 import { bytesOf, spanOf } from "./conclusion.ts";
 import { floorOf } from "./rule.ts";
@@ -25,7 +25,7 @@ export function passLines(
   run: ByLine,
   withLoss: readonly LineSample[],
   unchecked: readonly string[],
-): Statement[] {
+): LeakStatement[] {
   const { nodes, leakedWith, lingering } = run;
   const loses = hasLostMessages(withLoss);
   const cluster = counted(nodes, "node");
@@ -75,7 +75,7 @@ export function stayText({ stayMs, sites: [first] }: Lingering): string {
  * Describes the extra run in which services didn't answer, if it lost some
  * requests and found no leak.
  */
-function serviceLines({ withSilentServices }: ByLine): Statement[] {
+function serviceLines({ withSilentServices }: ByLine): LeakStatement[] {
   const { verdict, lost = 0, lingering } = withSilentServices ?? {};
   if (verdict?.verdict !== "no-leak" || lost === 0) return [];
   return lingering
@@ -142,7 +142,7 @@ function replyBlindSpots(run: ByLine, loses: boolean): string[] {
 function dataLines(
   { data = [] }: ByLine,
   samples: readonly LineSample[],
-): Statement[] {
+): LeakStatement[] {
   if (data.length === 0) return [];
   const [from, to] = spanOf(samples);
   return [{

@@ -1,6 +1,6 @@
 /** Formats the growing sites for a verdict. */
 import { basename } from "node:path";
-import { sourceLine } from "../../report/text/source_line.ts";
+import { sourceLine } from "../../report/source/source_line.ts";
 import { ANONYMOUS, type Site } from "../../languages/runtime.ts";
 import { amount, counted, rounded } from "../amounts.ts";
 import type { GrownSite } from "../verdict.ts";
@@ -22,6 +22,7 @@ const MAX_OBJECT_BYTES = 1000;
 export function siteTable(
   sites: readonly GrownSite[],
   after?: string,
+  mayQuote: (site: Site) => boolean = () => true,
 ): string[] {
   const rows = siteRows(sites, after);
   const rest = rows.length - MAX_SITES;
@@ -29,7 +30,7 @@ export function siteTable(
     ...indentedTable(
       rows.slice(0, MAX_SITES).map((
         { site, growth },
-      ) => [siteLocation(site), codeOf(site), growth]),
+      ) => [siteLocation(site), codeOf(site, mayQuote(site)), growth]),
     ),
     ...rest > 0 ? [`  and ${rounded(rest)} more`] : [],
   ];
@@ -93,10 +94,13 @@ export function siteLocation({ file, line, name }: Site): string {
  * Returns the code to show for a site: its variable, its function, or the text
  * of its line.
  */
-function codeOf({ file, line, name, variable }: Site): string {
+function codeOf(
+  { file, line, name, variable }: Site,
+  isQuoted: boolean,
+): string {
   if (variable !== undefined) return variable;
   if (file === undefined) return "";
-  const code = sourceLine(file, line);
+  const code = isQuoted ? sourceLine(file, line) : "…";
   // The first line of a function without a name says more.
   if (name === ANONYMOUS && code) return `in the function of ${code}`;
   return name === undefined ? code ?? "" : `in function ${name}`;

@@ -5,7 +5,7 @@ import { listed } from "../../../util/listed.ts";
 import { amount, counted, rounded } from "../amounts.ts";
 import { effortLines, reasonText, stormLines } from "../reasons.ts";
 import type { LeakOptions } from "../sample.ts";
-import type { SiteList, Statement } from "../statement.ts";
+import type { LeakStatement, SiteList } from "../statement.ts";
 import type {
   ByLine,
   GrownSite,
@@ -57,7 +57,7 @@ export function lineWords(
   result: LeakResult,
   byLine: ByLine,
   workload: LeakOptions["load"],
-): Statement[] {
+): LeakStatement[] {
   const { verdict, library, effort } = result;
   const samples = result.samples as LineSample[];
   const run: Run = {
@@ -119,7 +119,7 @@ function uncheckedIn(
 }
 
 /** Describes the partial findings of a run without a verdict. */
-function openLines({ reason }: NoVerdict, run: Run): Statement[] {
+function openLines({ reason }: NoVerdict, run: Run): LeakStatement[] {
   const { question, sites, cleared, samplesOf } = run;
   if (reason === "like-data") {
     return [{
@@ -136,7 +136,7 @@ function openLines({ reason }: NoVerdict, run: Run): Statement[] {
       }.`,
     ];
   }
-  const lines: Statement[] = [];
+  const lines: LeakStatement[] = [];
   const samples = question ? samplesOf(question) : [];
   const isWaiting = reason === "too-few" || reason === "out-of-time";
   const lack = isWaiting && sites.length === 0 && samples.length > 1 &&
@@ -173,7 +173,7 @@ function openLines({ reason }: NoVerdict, run: Run): Statement[] {
   return lines;
 }
 
-function leakLines(leak: Leak, run: Run): Statement[] {
+function leakLines(leak: Leak, run: Run): LeakStatement[] {
   const { question, entries, stuck = [] } = run;
   const limit = entries === undefined ? [] : [
     `A table with a limit above ${

@@ -5,7 +5,7 @@
 import { probeAdvice } from "../../languages/runtimes.ts";
 import { amount, counted, duration, NOUNS, rounded } from "../amounts.ts";
 import type { Sample } from "../sample.ts";
-import type { Statement } from "../statement.ts";
+import type { LeakStatement } from "../statement.ts";
 import type { Leak, LeakResult } from "../verdict.ts";
 
 /** Memory counts as growing if the second half of the run has added this share. */
@@ -15,7 +15,7 @@ const GROWING = 0.1;
 export function sizeWords(
   { verdict, samples, source, probeFailure }: LeakResult,
   node: string,
-): Statement[] {
+): LeakStatement[] {
   const last = samples.at(-1);
   const forLines = probeFailure
     ? `Gyre measured only the node's size, as its own probe failed. That is no fault of the node: ${probeFailure}`

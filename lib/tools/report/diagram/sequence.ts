@@ -6,41 +6,11 @@ import { isClient } from "../../../testing/explain/messages/message.ts";
 import { preciseSeconds } from "../../../testing/explain/phrases.ts";
 import { SERVICES } from "../../../core/node/reply_limits.ts";
 import { type Content, type Html, markup } from "../../../util/html.ts";
+import type { Arrow, Period } from "../../diagnosis/story/story.ts";
 
 /** With more lanes, all clients share one. */
 const MAX_LANES = 6;
 const CLIENTS = "clients";
-
-export interface Arrow {
-  /** The value of its radio button. */
-  m: number;
-  atMs: number;
-  src: string;
-  dest: string;
-  type: string;
-  fields: string;
-  isReply: boolean;
-  isLost: boolean;
-  /** The operation to which it belongs. */
-  operation: number | undefined;
-  /** Its part in the failure. */
-  label: string | undefined;
-  isBlamed: boolean;
-}
-
-/** A fault, a wait, or a single event such as a crash. */
-export interface Period {
-  kind: "fault" | "wait" | "error";
-  fromMs: number;
-  /** Missing for a single event. */
-  untilMs?: number;
-  text: string;
-  endText?: string;
-  /** The node that it affects. */
-  node?: string | undefined;
-  /** Whether it separates two nodes. */
-  cuts?(a: string, b: string): boolean;
-}
 
 /** A row. `tie` orders rows with the same time. */
 type Row =
@@ -57,7 +27,8 @@ export function sequence(
   const rows = [
     ...arrows.map((arrow): Row => ({ atMs: arrow.atMs, tie: 0, arrow })),
     ...periods.flatMap((period): Row[] => {
-      const { kind, fromMs, untilMs = Infinity } = period;
+      const { kind, fromMs } = period;
+      const untilMs = period.end?.atMs ?? Infinity;
       // A fault affects the messages of its first moment, but a thread has to get one first.
       const tie = kind === "fault" ? -1 : 1;
       const start = { atMs: fromMs, tie, period, isEnd: false };
@@ -78,11 +49,11 @@ export function sequence(
     }</time><span class="track">${behind}`;
     if ("arrow" in row) return arrowRow(row.arrow, start, lanes);
     const { period, isEnd } = row;
-    if (isEnd || period.untilMs === undefined) active.delete(period);
+    if (isEnd || period.isMoment) active.delete(period);
     return markup`<div class="step ${period.kind}">${start}${
       caption(
         period.node === undefined ? 50 : lanes.xOf(period.node),
-        isEnd ? period.endText : period.text,
+        isEnd ? period.end?.text : period.text,
       )
     }</span></div>\n`;
   });
@@ -132,7 +103,7 @@ function edgeOf(period: Period, row: Row): string {
 
 /** Draws a period as a bar on its node's lane, or as a band with a wall between separated lanes. */
 function backgroundOf(
-  { kind, node, cuts }: Period,
+  { kind, node, drops = {} }: Period,
   lanes: Lanes,
   edge: string,
 ): Content {
@@ -141,8 +112,12 @@ function backgroundOf(
       lanes.xOf(node)
     }%"></i>`;
   }
+  const separates = (a: string, b: string) =>
+    Object.entries(drops).some(([dest, from]) =>
+      dest === a && from.includes(b) || dest === b && from.includes(a)
+    );
   const walls = lanes.names.map((name, i) =>
-    i > 0 && cuts?.(lanes.names[i - 1]!, name) &&
+    i > 0 && separates(lanes.names[i - 1]!, name) &&
     markup`<i class="wall" style="left:${lanes.at(i)}%"></i>`
   );
   return markup`<i class="band"></i>${walls}`;
@@ -152,8 +127,10 @@ function arrowRow(arrow: Arrow, start: Html, lanes: Lanes): Html {
   const { m, src, dest, type, fields, isReply, isLost, operation } = arrow;
   // Verdicts name operations by their numbers, so the diagram has those too.
   const isStart = isClient(src) && operation !== undefined;
-  const remark = [isStart && `operation ${operation}`, arrow.label]
-    .filter(Boolean).join(", ");
+  const labels = arrow.labels.map(({ text }) => text);
+  const remark = [...isStart ? [`operation ${operation}`] : [], ...labels].join(
+    ", ",
+  );
   const [from, to] = [lanes.xOf(src), lanes.xOf(dest)];
   // A lost message ends half a lane before its receiver.
   const end = isLost ? to - Math.sign(to - from) * lanes.at(0.5) : to;

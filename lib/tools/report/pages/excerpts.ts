@@ -1,18 +1,16 @@
 /** Shows the source around some lines, with a remark at each of them. */
 import { shortName } from "../../diagnosis/words/thread_lines.ts";
-import type { SourceMark } from "../evidence/code_marks.ts";
 import {
   type NoSource,
   readOwnSource,
-  type RunProgram,
   type SourceFile,
-} from "../evidence/own_source.ts";
-import { type Window, windowsOf } from "../evidence/windows.ts";
-import { plainText } from "../text/event_words.ts";
-import { placeNamer } from "../text/place_lines.ts";
-import { sourceLine } from "../text/source_line.ts";
+} from "../source/own_source.ts";
+import { type Window, windowsOf } from "../source/windows.ts";
+import { plainText } from "../../diagnosis/words/event_words.ts";
 import { type Content, Html, markup } from "../../../util/html.ts";
 import { loadFormatter } from "./load_formatter.ts";
+import type { RunProgram, SourceMark } from "../../diagnosis/story/story.ts";
+import { placeNamer } from "../source/place_namer.ts";
 
 /** The number of characters in a row, on a laptop. */
 const COLUMNS = 78;
@@ -34,8 +32,6 @@ export class Excerpts {
   readonly #program: RunProgram;
   readonly #files = new Map<string, SourceFile | NoSource>();
   readonly #coloured = new Map<SourceFile, string[]>();
-  /** The marks so far whose files must not be quoted. */
-  readonly #foreign: SourceMark[] = [];
 
   constructor(program: RunProgram) {
     this.#program = program;
@@ -47,9 +43,6 @@ export class Excerpts {
    * @param room The number of rows that fit on the screen.
    */
   async show(marks: readonly SourceMark[], room: number): Promise<Html> {
-    this.#foreign.push(
-      ...marks.filter((mark) => this.#sourceOf(mark) === "foreign"),
-    );
     const nameOf = placeNamer(marks);
     const parts: Html[] = [];
     const linesAt = (mark: SourceMark) => {
@@ -90,19 +83,6 @@ export class Excerpts {
       );
     }
     return markup`${parts}`;
-  }
-
-  /** Removes the code of the foreign marks so far from the terminal's text, which quotes any file. */
-  withoutForeignCode(text: readonly string[]): string[] {
-    const quotes = this.#foreign.map(({ file, line, code }) =>
-      code ?? sourceLine(file, line)
-    );
-    return text.map((line) =>
-      quotes.reduce<string>(
-        (rest, quote) => quote ? rest.replace(`  ${quote}`, "  …") : rest,
-        line,
-      )
-    );
   }
 
   #sourceOf({ file, line, lack }: SourceMark): SourceFile | NoSource {

@@ -1,8 +1,8 @@
 /** The figures of a valid test, beside the limits of its challenge. */
-import { limitedFigures } from "../../diagnosis/analysis/figures.ts";
-import type {
-  CheckedLimit,
-  Summary,
+import {
+  type CheckedLimit,
+  limitedFigures,
+  type Summary,
 } from "../../diagnosis/analysis/summary.ts";
 import { FIGURE_NAMES } from "../../diagnosis/words/gap_words.ts";
 import type { Limits } from "../../../testing/maelstrom/challenges.ts";

@@ -4,7 +4,7 @@ import { CHALLENGES } from "../../../testing/maelstrom/challenges.ts";
 import type { NodeCommand } from "../../languages/runtime.ts";
 import { EMBEDDED } from "../../../util/embedded.ts";
 import type { ChosenChallenge } from "../../diagnosis/analysis/summary.ts";
-import { plainText } from "../text/event_words.ts";
+import { plainText } from "../../diagnosis/words/event_words.ts";
 import type { Note } from "../../diagnosis/words/note.ts";
 import { type Content, Html, mapText, markup } from "../../../util/html.ts";
 import { LOGO, page } from "./page.ts";
@@ -40,13 +40,16 @@ export function invocationOf(
   };
 }
 
+/** A note on a page, which may also have a label of the page's own. */
+export type PageNote = Pick<Note, "text" | "rows"> & { label?: string };
+
 export interface Verdict {
   /** The class that gives it its colour. */
   shade: string;
   /** The terminal's word for it, such as "failed", unless the headline has its own. */
   word?: string | undefined;
   headline: string;
-  notes: readonly Note[];
+  notes: readonly PageNote[];
 }
 
 export interface Report extends Verdict {
@@ -139,7 +142,7 @@ ${
   );
 }
 
-function noteHtml({ label, text, rows = [] }: Note): Html {
+function noteHtml({ label, text, rows = [] }: PageNote): Html {
   return markup`<div class="note ${label ? "" : "soft"}"><b>${label}</b><div>${
     plainText(text)
   }${

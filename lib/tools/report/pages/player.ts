@@ -1,6 +1,5 @@
 /** The player in a report: it shows the messages of a test in an animated picture of the network. */
 import { gzipSync } from "node:zlib";
-import type { Diagnosis } from "../../diagnosis/diagnose.ts";
 import { endsOf } from "../../diagnosis/selection.ts";
 import { entriesOf } from "../../../testing/explain/messages/subject.ts";
 import { MAX_LINE } from "../../../testing/explain/phrases.ts";
@@ -9,9 +8,9 @@ import type { SentMessage } from "../../runner/network.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { tableOf } from "../../runner/trace.ts";
 import { thousands } from "../../../util/thousands.ts";
-import { logText } from "../text/event_words.ts";
-import type { LogLine } from "../text/timeline.ts";
+import { type LogLine, logText } from "../../diagnosis/words/event_words.ts";
 import type { Hide } from "./secrets.ts";
+import type { Diagnosis } from "../../diagnosis/diagnose.ts";
 
 /** The largest number of messages in the player, and of log lines. */
 const MAX_MESSAGES = 20_000;

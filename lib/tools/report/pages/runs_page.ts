@@ -1,6 +1,5 @@
 /** The pages of `gyre serve`: the list of stored runs, and the files of one. */
-import { limitedFigures } from "../../diagnosis/analysis/figures.ts";
-import { shadeOf } from "../../diagnosis/analysis/summary.ts";
+import { limitedFigures, shadeOf } from "../../diagnosis/analysis/summary.ts";
 import { FIGURE_NAMES } from "../../diagnosis/words/gap_words.ts";
 import type { Limits } from "../../../testing/maelstrom/challenges.ts";
 import {
@@ -13,7 +12,7 @@ import {
 } from "../store/store.ts";
 import { figureText } from "../text/limits_table.ts";
 import { serviceFaultOf } from "../text/service_fault.ts";
-import { briefVerdict } from "../text/verdict.ts";
+import { briefVerdict } from "../../diagnosis/words/headline.ts";
 import { type Content, Html, markup } from "../../../util/html.ts";
 import { LOGO, page } from "./page.ts";
 

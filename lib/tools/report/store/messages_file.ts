@@ -1,7 +1,7 @@
 /** Writes `messages.jsonl`: the messages, faults and log lines of a run, in the order of time. */
 import { closeSync, openSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Blame, Mark } from "../../../testing/explain/pointers.ts";
+import type { Blame, StoredMark } from "../../../testing/explain/pointers.ts";
 import type { Senders } from "../../diagnosis/analysis/source_lines.ts";
 import type { AddressedBody } from "../../../testing/explain/messages/linker.ts";
 import { isClient } from "../../../testing/explain/messages/message.ts";
@@ -36,7 +36,7 @@ export interface RunHeader {
   /** The node that the failure points to. Runs of earlier versions lack it. */
   blame?: Blame | undefined;
   /** The marks of the diagnosis. Earlier runs lack them, too. */
-  marks?: readonly Mark[] | undefined;
+  marks?: readonly StoredMark[] | undefined;
   /** The calls that sent messages, if Gyre knows them. */
   stacks?: Senders["stacks"] | undefined;
   /**
@@ -177,7 +177,7 @@ function eventsBetween(
   }
   for (const { atUs, nodes, line: text } of rejections) {
     if (atUs === undefined) continue;
-    const node = nodes![0]!;
+    const node = nodes[0];
     events.push([{ t: atUs / 1000, e: "rejected", node, text }, Infinity]);
   }
   return events.sort(([a, aSent], [b, bSent]) => a.t - b.t || aSent - bSent);

@@ -8,71 +8,59 @@ import {
   writeFileSync,
 } from "node:fs";
 import { dirname, join, relative } from "node:path";
-import type { Diagnosed } from "../../diagnosis/diagnose.ts";
 import { FILES_FOLDER } from "../../process/node_files.ts";
-import type { TestOptions } from "../../runner/options.ts";
 import type { TestResult } from "../../runner/result.ts";
-import type { FoundLines } from "../evidence/told_run.ts";
-import { type ReportContext, reportPage } from "../pages/report_page.ts";
-import { type Story, verdictText } from "../story/story.ts";
-import { BRIEF, VERBOSE } from "../story/style.ts";
+import { reportPage } from "../pages/report_page.ts";
+import { verdictText } from "../story/story.ts";
+import { BRIEF } from "../story/style.ts";
 import { nextCommands, type NextSteps } from "../terminal/command_result.ts";
-import type { Frame } from "../text/frame.ts";
 import { REPEAT_FILE, writeMessages } from "./messages_file.ts";
 import { logsOf, type StoredResults, writeResults } from "./store.ts";
 import { TimedLogs } from "./timed_logs.ts";
+import type { Invocation } from "../pages/first_screen.ts";
+import type { Diagnosed } from "../../diagnosis/diagnose.ts";
+import type { FoundLines } from "../../diagnosis/story/story_of.ts";
+import { storedMark } from "../../diagnosis/marks.ts";
+import type { EndedRun } from "../../diagnosis/examine.ts";
 
-export interface EndedTest
-  extends Pick<ReportContext, "invocation" | "remarks" | "unchecked"> {
-  stored: StoredResults & Diagnosed;
-  result: TestResult;
-  options: TestOptions;
+/** A run, with the facts that only its files need. */
+export interface StorableRun extends EndedRun {
+  invocation: Invocation;
   logs: TimedLogs;
-  frame: Frame;
   /** The command that repeats the run. */
   repeat: string;
+}
+
+/** A run's results, and the commands that its report suggests. */
+export interface Conclusion {
+  results: StoredResults & Diagnosed;
   nextSteps: NextSteps | undefined;
 }
 
-type Unstored = Omit<EndedTest, "stored" | "repeat" | "nextSteps">;
-
-export function storyOf(
-  { result, options, frame, logs, invocation: { startedMs } }: Unstored,
-  { diagnosis }: Diagnosed,
-  found?: FoundLines,
-): Story {
-  return {
-    result,
-    diagnosis,
-    found,
-    options,
-    frame,
-    startedMs,
-    logs: logs.lines,
-  };
-}
-
-/** Returns a test's verdict as it is stored: as long as the user has asked for, and without colours. */
-export function textOf(
-  test: Unstored,
-  summary: Diagnosed,
-  found?: FoundLines,
-): string[] {
-  const style = test.invocation.isVerbose ? VERBOSE : BRIEF;
-  return verdictText(storyOf(test, summary, found), style);
+/** Returns the contents of `results.json`. Its verdict is as long as the user has asked for. */
+export function resultsOf(
+  { invocation: { program, isVerbose = false }, search }: StorableRun,
+  diagnosed: Diagnosed,
+): Conclusion["results"] {
+  const text = verdictText(diagnosed, { ...BRIEF, isVerbose });
+  return { kind: search ? "sim" : "test", program, ...diagnosed, text };
 }
 
 /** Writes the results, the history, the messages, the report and the nodes' files. The directory already has the nodes' logs. */
-export async function saveTest(
+export async function saveRun(
   directory: string,
-  test: EndedTest,
+  run: StorableRun,
+  conclusion: Conclusion,
 ): Promise<void> {
-  const { stored, result, options, logs } = test;
-  writeResults(directory, stored, result.history);
-  const facts = { challenge: stored.challenge?.id, ...stored.diagnosis };
+  const { result, options, logs } = run;
+  const { results } = conclusion;
+  writeResults(directory, results, result.history);
+  const facts = { challenge: results.challenge?.id, ...results.diagnosis };
   writeMessages(directory, result, logs, options, facts);
   // This encodes several times as fast as `writeFileSync` does in Deno.
-  const page = new TextEncoder().encode(await pageOf(directory, test));
+  const page = new TextEncoder().encode(
+    await pageOf(directory, run, conclusion),
+  );
   writeFileSync(join(directory, "index.html"), page);
   for (const [name, contents] of result.files?.kept ?? []) {
     const path = join(directory, FILES_FOLDER, name);
@@ -81,28 +69,38 @@ export async function saveTest(
   }
 }
 
-/** Stores a test again, with the lines of the user's code. If that fails, the files stay as they were. */
+/** Stores a run again, with the lines of the user's code. If that fails, the files stay as they were. */
 export async function saveLines(
   directory: string,
-  test: EndedTest,
-  found: FoundLines,
+  run: StorableRun,
+  conclusion: Conclusion,
+  { senders, other }: FoundLines,
 ): Promise<void> {
-  const { senders, other } = found;
-  const { stored, result, options, logs } = test;
-  const page = await pageOf(directory, test, found);
+  const { result, options, logs } = run;
+  const { results } = conclusion;
+  const challenge = results.challenge?.id;
+  const page = await pageOf(directory, run, conclusion, other?.result);
   const draft = mkdtempSync(join(directory, "draft-"));
   try {
-    writeResults(draft, stored, result.history);
-    if (other || senders?.stacks.length) {
+    writeResults(draft, results, result.history);
+    if (other) {
+      const facts = {
+        challenge,
+        blame: other.blame,
+        marks: other.marks.map(storedMark),
+      };
       writeMessages(
         draft,
-        other?.result ?? result,
-        other ? new TimedLogs() : logs,
+        other.result,
+        new TimedLogs(),
         options,
-        { challenge: stored.challenge?.id, ...(other ?? stored).diagnosis },
+        facts,
         senders,
-        other && REPEAT_FILE,
+        REPEAT_FILE,
       );
+    } else if (senders?.stacks.length) {
+      const facts = { challenge, ...results.diagnosis };
+      writeMessages(draft, result, logs, options, facts, senders);
     }
     writeFileSync(join(draft, "index.html"), page);
     for (const name of readdirSync(draft)) {
@@ -115,28 +113,25 @@ export async function saveLines(
 
 function pageOf(
   directory: string,
-  test: EndedTest,
-  found?: FoundLines,
+  run: StorableRun,
+  { results, nextSteps }: Conclusion,
+  repeat?: TestResult,
 ): Promise<string> {
-  const { stored, result, logs, nextSteps, invocation } = test;
   // A report outlives the link store/latest, so its commands name the directory.
   const { sim, show, replay } = nextCommands(
     { show: [], ...nextSteps },
     relative("", directory),
-    invocation.gyre,
+    run.invocation.gyre,
   );
-  return reportPage(result, {
-    ...test,
-    summary: stored,
-    text: verdictText(storyOf(test, stored, found), VERBOSE),
-    found,
+  return reportPage(results, {
+    ...run,
+    logEnds: logsOf(directory),
+    repeat,
     commands: {
-      "Repeat this run": test.repeat,
+      "Repeat this run": run.repeat,
       "Look for a short run": sim,
       "List messages and logs": show,
       [`Debug ${nextSteps?.replay}`]: replay,
     },
-    logs: logsOf(directory),
-    logLines: logs.lines,
   });
 }

@@ -307,11 +307,12 @@ export function isLeaks(
  * for comparison: it was valid, and Gyre didn't lag.
  */
 export function lastRun(
-  { workload, challenge, limits }: Summary,
+  { workload, challenge }: Pick<Summary, "workload" | "challenge">,
+  hasLimits: boolean,
   store = "store",
 ): Summary | undefined {
   const comparesRequests = CHALLENGES.get(challenge?.id ?? "")?.showsRequests;
-  if (limits.length === 0 && !comparesRequests) return undefined;
+  if (!hasLimits && !comparesRequests) return undefined;
   for (const run of storedRuns(store)) {
     const last = run.workload === workload && readResults(store, run);
     if (!last || isLeaks(last) || last.challenge?.id !== challenge?.id) {

@@ -1,7 +1,9 @@
 /** The nodes' log lines with their times, as far as they fit into memory. */
 import type { TestResult } from "../../runner/result.ts";
-import { repeatsMessage } from "../text/event_words.ts";
-import type { LogLine } from "../text/timeline.ts";
+import {
+  type LogLine,
+  repeatsMessage,
+} from "../../diagnosis/words/event_words.ts";
 
 /**
  * Limits on the stored lines and their total length. Lines beyond them are only

@@ -2,12 +2,12 @@
 import { isAbsolute, relative } from "node:path";
 import { shortName } from "../../diagnosis/words/thread_lines.ts";
 import { isInside } from "../../languages/shared/folders.ts";
-import type { SourceMark } from "../evidence/code_marks.ts";
-import { readOwnSource, type RunProgram } from "../evidence/own_source.ts";
-import { type Window, windowsOf } from "../evidence/windows.ts";
-import { plainText } from "../text/event_words.ts";
-import { placeNamer } from "../text/place_lines.ts";
+import { isForeign, readOwnSource } from "../source/own_source.ts";
+import { type Window, windowsOf } from "../source/windows.ts";
+import { plainText } from "../../diagnosis/words/event_words.ts";
 import { type Style, widthOf } from "./style.ts";
+import type { RunProgram, SourceMark } from "../../diagnosis/story/story.ts";
+import { placeNamer } from "../source/place_namer.ts";
 
 /** The first mark keeps this many lines around it before further marks are shown. */
 const MAIN_CONTEXT = 8;
@@ -36,7 +36,11 @@ export function sourceRows(
   room: number,
   style: Style,
 ): string[] {
-  const marks = all.filter(({ file, line }) => file && line);
+  const marks = all.filter(({ file, line }) => file && line).map((mark) =>
+    style.isShared && mark.code && isForeign(mark, program)
+      ? { ...mark, code: "…" }
+      : mark
+  );
   const linesAt = readerOf(program);
   const nameOf = namerOf(marks, style);
   const rowsIn = (window: Window<SourceMark>) =>
@@ -57,7 +61,7 @@ export function sourceRows(
   if (chosen.length === 0) return [];
   const others = marks.filter((one) =>
     !chosen.includes(one) && !one.isShared &&
-    (one.tone === "blamed" || one.isCaller)
+    (one.tone === "blamed" || one.kind === "caller")
   );
   for (const mark of others.slice(0, MAX_PLACES - 1)) {
     if (fitted([...chosen, mark], MAIN_CONTEXT).length <= room) {
@@ -109,7 +113,7 @@ function windowRows(
   const caller = marks[marks.indexOf(first!) + 1];
   const heading = `  ${paint(plainText(nameOf(first!)), "place")}` +
     plainText(name ? `, in ${name}` : "") +
-    (caller?.isCaller && !caller.isShared
+    (caller?.kind === "caller" && !caller.isShared
       ? `, called from ${paint(plainText(nameOf(caller)), "place")}`
       : "");
   const source = linesAt(first!);
@@ -119,7 +123,7 @@ function windowRows(
   }
   const own = marks.filter((mark) =>
     linesAt(mark) === source && mark.line! >= from &&
-    (chosen.includes(mark) || !mark.isCaller)
+    (chosen.includes(mark) || mark.kind !== "caller")
   );
   const markAt = (at: number) =>
     own.find(({ line, firstLine = line, lastLine = line }) =>

@@ -1,25 +1,21 @@
-/** Tells a failure in the terminal: its cause, its messages, the source, and the fix. */
+/** Lays a story out for the terminal: its cause, its messages, the source, and the fix. */
 import { stripVTControlCharacters } from "node:util";
-import { type Note, noteText } from "../../diagnosis/words/note.ts";
-import { raceLines } from "../../diagnosis/words/thread_lines.ts";
-import type { TestOptions } from "../../runner/options.ts";
-import { plural } from "../../../util/plural.ts";
-import { codeMarksOf } from "../evidence/code_marks.ts";
 import {
-  repeatSentences,
-  type ToldRun,
-  toldRun,
-  uncaughtNotes,
-} from "../evidence/told_run.ts";
+  type Note,
+  noteText,
+  statementLines,
+} from "../../diagnosis/words/note.ts";
+import { plural } from "../../../util/plural.ts";
 import type { Tone } from "../terminal/verdict_colour.ts";
-import type { Frame } from "../text/frame.ts";
-import { lineCaveats, lockCaveats } from "../text/place_lines.ts";
-import type { LogLine } from "../text/timeline.ts";
-import { eventsOf, type TimelineEvent } from "./events.ts";
+import { type TimelineEvent, timelineOf } from "./events.ts";
 import { firstLines, shortTimeline } from "./fit.ts";
 import { sourceRows } from "./source_rows.ts";
 import { rowsOf, SCREEN, sentenceRows, type Style } from "./style.ts";
 import { timelineRows } from "./timeline_rows.ts";
+import type { Diagnosed } from "../../diagnosis/diagnose.ts";
+import { openingOf } from "./opening.ts";
+import type { Story } from "../../diagnosis/story/story.ts";
+import { isForeign } from "../source/own_source.ts";
 
 /** Stands for `Details:` and the next step, if they are not known yet. */
 const USUAL_END = ["", ""];
@@ -28,8 +24,6 @@ const USUAL_END = ["", ""];
 const SHARE = { most: 0.4, leastRows: 4 };
 
 const WHOLE_RUN = "--verbose shows the whole run, with the nodes' logs.";
-const FIRST_RUN_RACE =
-  "Also: the first run had a data race, which may be a separate bug.";
 const STOPPED_EARLY =
   "The test stopped early: --no-fail-fast runs it to the end.";
 
@@ -38,29 +32,20 @@ const TONES: Readonly<Partial<Record<NonNullable<Note["label"]>, Tone>>> = {
   Fix: "valid",
 };
 
-/** A run, and the words around its story. */
-export interface Story extends ToldRun {
-  frame: Frame;
-  options: TestOptions;
-  logs: readonly LogLine[];
-  /** The time at which the command started, in ms since 1970. */
-  startedMs: number;
-}
-
 /** Returns a run's whole verdict. */
-export function verdictText(story: Story, style: Style): string[] {
-  return [...story.frame.opening, ...storyLines(story, style)];
+export function verdictText(run: Diagnosed, style: Style): string[] {
+  return [...statementLines(openingOf(run)), ...storyLines(run, style)];
 }
 
 /** Returns the lines after the opening. Blank lines separate their parts. */
-export function storyLines(story: Story, style: Style): string[] {
-  const { frame: { title, opening, isComplete }, found } = story;
-  const { result, diagnosis } = toldRun(story);
-  if (isComplete && !found) return lockCaveats(result, diagnosis, undefined);
-  const parts = partsOf(story, style);
+export function storyLines(run: Diagnosed, style: Style): string[] {
+  const { isComplete, hasLookedForLines, caveats, title, size } =
+    run.diagnosis.story;
+  if (isComplete && !hasLookedForLines) return terminalLines(caveats);
+  const parts = partsOf(run, style);
   const { repeat, details, cause, facts, uncaught, advice, extras } = parts;
   const timeline = [
-    ...title && !isComplete ? [title] : [],
+    ...title ? [`${title}: ${size}`] : [],
     ...timelineRows(parts.events, style),
   ];
   const withSource = (source: readonly string[]) => [
@@ -72,20 +57,22 @@ export function storyLines(story: Story, style: Style): string[] {
   ];
   // The row of this empty source is left for the shell's prompt.
   const { below = USUAL_END } = style;
+  const opening = statementLines(openingOf(run));
   const used = rowsOf([...opening, ...withSource([""]), ...below], style);
   return withSource(parts.source(SCREEN.rows - used));
 }
 
 /** Returns as much of those lines as fits some rows. The parts take their rows in the order of their importance. */
 export function storyWithin(
-  story: Story,
+  run: Diagnosed,
   rows: number,
   style: Style,
 ): string[] {
-  if (story.frame.isComplete && !story.found) {
-    return [...firstLines(storyLines(story, style), rows, style)];
+  const { isComplete, hasLookedForLines } = run.diagnosis.story;
+  if (isComplete && !hasLookedForLines) {
+    return [...firstLines(storyLines(run, style), rows, style)];
   }
-  const parts = partsOf(story, style);
+  const parts = partsOf(run, style);
   let left = rows;
   const take = (lines: readonly string[], most = left) => {
     const all = lines.flatMap((line) =>
@@ -142,55 +129,69 @@ interface Parts {
   remarks: string[];
 }
 
-function partsOf(story: Story, style: Style): Parts {
-  const {
-    frame: { isComplete, extras = [] },
-    found,
-    logs,
-    options,
-    startedMs,
-  } = story;
-  const told = toldRun(story);
-  const { result, diagnosis } = told;
-  const marks = codeMarksOf(result, diagnosis, found?.lines);
-  // A complete opening has the problems and the notes already.
-  const notes = isComplete ? [] : diagnosis.notes;
-  const details = style.isVerbose ? diagnosis.problems : diagnosis.details;
-  const labelled = (...labels: Note["label"][]) =>
-    labels.flatMap((wanted) => notes.filter(({ label }) => label === wanted))
-      .flatMap((note) => noteRows(note, style));
+function partsOf(run: Diagnosed, style: Style): Parts {
+  const { story } = run.diagnosis;
+  const { isComplete, problems, places, program, extras } = story;
+  const rowsFor = (notes: readonly Note[]) =>
+    notes.flatMap((note) => noteRows(shareable(note, story, style), style));
+  const uncaught = story.notes.filter(({ kind }) => kind === "repeat-error");
+  // A complete opening has the other notes already.
+  const notes = isComplete
+    ? []
+    : story.notes.filter((one) => !uncaught.includes(one));
+  const labelled = (label: Note["label"]) =>
+    rowsFor(notes.filter((one) => one.label === label));
   const sentences = (texts: readonly string[]) =>
     texts.flatMap((text) => sentenceRows(text, style));
+  const details = [
+    ...problems.details,
+    ...style.isVerbose ? problems.others : [],
+  ];
+  const cause = labelled("Cause");
   return {
-    repeat: sentences(repeatSentences(story, options)),
+    repeat: sentences(story.aboutRepeat),
     details: isComplete ? [] : details.map((line) => `  ${line}`),
-    cause: labelled(diagnosis.cause ? "Cause" : "Seen"),
-    // A repeat keeps no logs.
-    events: isComplete ? [] : eventsOf(told, found?.other ? [] : logs),
+    cause: cause.length > 0 ? cause : labelled("Seen"),
+    events: isComplete ? [] : timelineOf(story),
     facts: labelled(undefined),
-    uncaught: uncaughtNotes(told).flatMap((note) => noteRows(note, style)),
-    source: (room) => sourceRows(marks, { ...options, startedMs }, room, style),
-    // Beside a proven cause, a fact is only a side note.
-    advice: labelled(
-      "Fix",
-      ...diagnosis.cause ? ["Seen" as const] : [],
-      "Hint",
-      "Also",
-    ),
+    uncaught: rowsFor(uncaught),
+    source: (room) => sourceRows(places, program, room, style),
+    advice: [
+      ...labelled("Fix"),
+      // Beside a proven cause, a fact is only a side note.
+      ...cause.length > 0 ? labelled("Seen") : [],
+      ...labelled("Hint"),
+      ...labelled("Also"),
+    ],
     extras: style.isVerbose && extras.length > 0
-      ? [...found?.other ? ["In the first run:"] : [], ...extras]
+      ? [...story.run === "repeat" ? ["In the first run:"] : [], ...extras]
       : [],
     remarks: sentences([
-      ...lockCaveats(result, diagnosis, found?.lines),
-      ...found ? lineCaveats(found.lines, marks) : [],
-      ...isComplete ? [] : remarksOf(story, style),
+      ...terminalLines(story.caveats),
+      ...isComplete
+        ? []
+        : [...extentLines(run, style), ...terminalLines(story.remarks)],
     ]),
   };
 }
 
+function terminalLines(notes: readonly Note[]): string[] {
+  return statementLines(notes.filter(({ only }) => only !== "report"));
+}
+
+/** A note's evidence may quote the same lines as the places of its kind. */
+function shareable(note: Note, { places, program }: Story, style: Style): Note {
+  const isPrivate = style.isShared &&
+    places.some((one) =>
+      one.kind === note.kind && one.code && isForeign(one, program)
+    );
+  return isPrivate ? { ...note, evidence: [] } : note;
+}
+
 function noteRows(note: Note, style: Style): string[] {
   const { label, text, rows = [], evidence = [] } = note;
-  const [first, ...rest] = text ? sentenceRows(noteText(note), style) : [];
+  const sentence = noteText(note, style.sameErrorAs);
+  const [first, ...rest] = text ? sentenceRows(sentence, style) : [];
   const name = `${label}:`;
   return [
     ...first === undefined ? [] : [
@@ -205,30 +206,17 @@ function noteRows(note: Note, style: Style): string[] {
   ];
 }
 
-/** Returns the facts about the run as a whole. */
-function remarksOf(story: Story, { isVerbose }: Style): string[] {
-  const { frame: { remarks = [] }, result } = story;
-  const told = toldRun(story);
-  const extent = [
-    !isVerbose && leftOutText(told),
-    result.stoppedEarly && !result.failure && STOPPED_EARLY,
+/** Says what `--verbose` and `--no-fail-fast` would add. */
+function extentLines(run: Diagnosed, { isVerbose }: Style): string[] {
+  const text = [
+    !isVerbose && leftOutText(run.diagnosis.story),
+    run.stoppedEarly && !run.failure && STOPPED_EARLY,
   ].filter(Boolean).join(" ");
-  // A repeat has no race detector.
-  const races = told.result.races?.length ? [] : raceLines(result);
-  return [
-    ...races.length > 0 ? [FIRST_RUN_RACE, ...races] : [],
-    ...extent ? [extent] : [],
-    ...remarks,
-  ];
+  return text ? [text] : [];
 }
 
-/** Says what `--verbose` would add. */
-function leftOutText(
-  { result, diagnosis: { otherProblems } }: ToldRun,
-): string {
-  const more = plural(otherProblems, "more problem");
-  if (!result.isShort) {
-    return otherProblems > 0 ? `${more}: see --verbose.` : "";
-  }
-  return otherProblems > 0 ? `${more}. ${WHOLE_RUN}` : WHOLE_RUN;
+function leftOutText({ isSearch, problems: { count } }: Story): string {
+  const more = plural(count, "more problem");
+  if (!isSearch) return count > 0 ? `${more}: see --verbose.` : "";
+  return count > 0 ? `${more}. ${WHOLE_RUN}` : WHOLE_RUN;
 }

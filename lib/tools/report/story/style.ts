@@ -12,10 +12,13 @@ export interface Style {
   columns?: number | undefined;
   /** The lines that are printed after the story. */
   below?: readonly string[];
+  /** Whether the text is for a report, which quotes only the project's own files. */
+  isShared?: boolean;
+  /** The row of a table that already has the node's error. */
+  sameErrorAs?: string | undefined;
 }
 
 export const BRIEF: Style = { isVerbose: false, paint: PLAIN };
-export const VERBOSE: Style = { isVerbose: true, paint: PLAIN };
 
 /** Returns the width of the timeline and of the source. */
 export function widthOf({ columns = SCREEN.columns }: Style): number {

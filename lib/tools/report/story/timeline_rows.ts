@@ -1,9 +1,9 @@
 /** Lays the timeline of a failure out in columns: time, sender and receiver, contents, and origin. */
 import { preciseSeconds } from "../../../testing/explain/phrases.ts";
-import { plainText } from "../text/event_words.ts";
-import { placeNamer } from "../text/place_lines.ts";
+import { plainText } from "../../diagnosis/words/event_words.ts";
 import type { TimelineEvent } from "./events.ts";
 import { type Style, widthOf, wrapped } from "./style.ts";
+import { placeNamer } from "../source/place_namer.ts";
 
 /** The largest number of rows for the text of one event. */
 const MAX_ROWS = 3;

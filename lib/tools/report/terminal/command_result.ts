@@ -6,15 +6,15 @@ import {
   FILES_FOLDER,
   type NodeFiles,
 } from "../../process/node_files.ts";
-import type { TestResult } from "../../runner/result.ts";
 import { plural } from "../../../util/plural.ts";
 import { quoted } from "../../../util/shell.ts";
+import type { Summary } from "../../diagnosis/analysis/summary.ts";
+import type { Statement } from "../../diagnosis/words/note.ts";
+import type { Diagnosed } from "../../diagnosis/diagnose.ts";
+import type { StaleBuild } from "../../languages/runtime.ts";
 
 /** An outcome of a run, or the reason why it had none. "refused" means that an argument proved wrong. */
-export type Grade = TestResult["outcome"] | "refused" | "interrupted";
-
-/** The start of the line in which a pass names its limits. */
-export const NOT_CHECKED = "Not checked:";
+export type Grade = Summary["verdict"] | "refused" | "interrupted";
 
 export interface CommandResult {
   grade: Grade;
@@ -22,22 +22,29 @@ export interface CommandResult {
   shade?: Grade;
   /** The result in one line, for a table. */
   summary: string;
-  /** The verdict and its evidence. */
-  lines: readonly string[];
-  /** The index of the verdict in `lines`. The default is 0. */
-  headline?: number;
-  /** The line of a pass that names its limits. */
-  unchecked?: string | undefined;
+  /** The lines before the verdict, such as the statistics of a search. */
+  preface?: readonly string[];
+  /** The verdict, and its evidence unless a story follows. */
+  lines: readonly Statement[];
+  /** The run whose story follows those lines, and whether the user wants all of it. */
+  diagnosed?: Diagnosed;
+  isVerbose?: boolean;
+  /** The old build that has run. The verdict then starts with a warning. */
+  staleBuild?: StaleBuild | undefined;
+  /** The outcome of a search as a whole. */
+  search?: SearchOutcome;
   /** The kinds of bugs that a search which passed could not find. */
   blindSpots?: readonly string[] | undefined;
   /** A key that failures share if they have the same cause, or else the same symptom. */
   failureKind?: string | undefined;
   /** The files of the nodes, which are stored with the run. */
   files?: NodeFiles | undefined;
-  /** The output of `--json`. It is missing if an error came before the verdict. */
+  /** The fields of `--json`, or those of a search's run. They are missing if an error came before the verdict. */
   json?: object;
   /** The directory of the stored run, as the user should see it. */
   directory?: string | undefined;
+  /** Its own path, which no later run replaces. */
+  path?: string;
   /** The command, or the flags to add, that repeat the run. */
   repeat?: string | undefined;
   /** The commands to suggest for investigating a failed run. */
@@ -51,6 +58,12 @@ export interface CommandResult {
   nodeError?: NodeError | undefined;
   /** An error of Gyre or of the system, for stderr. */
   error?: string;
+}
+
+export interface SearchOutcome {
+  verdict: Summary["verdict"];
+  passed: boolean;
+  seeds: { first: number; passed: number; failed: readonly number[] };
 }
 
 /** The result of a task that was interrupted before it had anything to show. */
@@ -162,17 +175,16 @@ export class LateError extends Error {
 }
 
 /**
- * Stores a run, and returns its result.
+ * Stores a run, and adds the facts that `save` returns to its result.
  *
- * @param save Writes the files, and returns their directory.
  * @throws {LateError}
  */
-export async function withStore(
+export async function withStore<Stored>(
   result: CommandResult,
-  save: () => Promise<string>,
-): Promise<CommandResult> {
+  save: () => Promise<Stored>,
+): Promise<CommandResult & Stored> {
   try {
-    return { ...result, directory: await save() };
+    return { ...result, ...await save() };
   } catch (error) {
     throw new LateError(result, error);
   }

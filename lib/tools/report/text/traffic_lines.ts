@@ -12,7 +12,7 @@ import { alignColumns } from "../../../util/columns.ts";
 import { listed } from "../../../util/listed.ts";
 import { plural } from "../../../util/plural.ts";
 import { thousands } from "../../../util/thousands.ts";
-import { plainText } from "./event_words.ts";
+import { plainText } from "../../diagnosis/words/event_words.ts";
 
 const MAX_NAME = 40;
 /**

@@ -116,16 +116,19 @@ export class NodeEngine implements Engine {
     return { small: fails ? small : found, isCutShort };
   }
 
-  async observe(run: Played): Promise<ObservedRun | undefined> {
+  observerOf(
+    run: Played,
+  ): (() => Promise<ObservedRun | undefined>) | undefined {
     const { failure, endlessLoop } = run.result;
     // A lower limit would end a loop of retries before it counts as endless.
     const floodShare = failure && !endlessLoop ? OBSERVED_FLOOD : undefined;
     const choices = { ...this.#choicesOf(run), twice: false, floodShare };
     if (run.hangs || choices.node === undefined) return undefined;
     // Nothing here may change the verdict.
-    return await this.#workers.use((worker) =>
-      worker.ask<ObservedRun>({ task: "observe", choices })
-    ).catch(() => undefined);
+    return () =>
+      this.#workers.use((worker) =>
+        worker.ask<ObservedRun>({ task: "observe", choices })
+      ).catch(() => undefined);
   }
 
   flagsOf({ cut }: Trial): Record<string, string | undefined> {

@@ -1,5 +1,5 @@
 /** The tasks of the simulator's workers, and their results. */
-import type { ShortRun } from "../../report/text/short_run.ts";
+import type { ShortRun } from "../short_run.ts";
 import type { LogLevel } from "../../../testing/sim/mod.ts";
 import type { Cut } from "../engine.ts";
 import type { ChangedSetting, Choices } from "./plan.ts";

@@ -3,8 +3,6 @@ import { provenCause } from "../../diagnosis/case.ts";
 import type { ObservedRun } from "../../source_lines/observed_run.ts";
 import { LOG_LEVELS } from "../../../core/node/options.ts";
 import { guardConsole } from "../../report/terminal/safe_console.ts";
-import { requestCount, sizeText } from "../../report/text/short_run.ts";
-import type { LogLine } from "../../report/text/timeline.ts";
 import type { ThreadError } from "../../runner/log_errors.ts";
 import {
   type LogEntry,
@@ -36,6 +34,8 @@ import { seedResult } from "./tables.ts";
 import type { Ran, Shrank, Task } from "./tasks.ts";
 import { EMPTY_RESULT, testResultOf } from "./test_result.ts";
 import { TracedRetries } from "./traced_retries.ts";
+import type { LogLine } from "../../diagnosis/words/event_words.ts";
+import { requestCount, sizeText } from "../../diagnosis/words/remarks.ts";
 
 /** The maximum number of lines of the trace, and of the log, that are kept to explain a failure. */
 const MAX_EXPLAINED = 500_000;

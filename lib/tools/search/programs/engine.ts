@@ -1,5 +1,4 @@
 /** The engine for `--bin`: programs in any language, in virtual time. */
-import { sizeText } from "../../report/text/short_run.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { SCRIPT_FAULTS } from "../../runner/script.ts";
 import {
@@ -26,6 +25,7 @@ import { createLiveRun, LIVE, type LiveRun } from "./live_run.ts";
 import type { Play, PlayedRun } from "./play_run.ts";
 import { type ProgramRun, shrinkRun } from "./shrink_run.ts";
 import { warmUp } from "./warm_up.ts";
+import { sizeText } from "../../diagnosis/words/remarks.ts";
 
 /** A run is slow after this much real time, in ms. */
 const SLOW_MS = 10_000;

@@ -2,13 +2,13 @@
 import type { ExperimentRecord } from "../../process/lock_experiment.ts";
 import type { Machine } from "../../process/machine.ts";
 import { countFrom } from "../../report/store/timed_logs.ts";
-import type { LogLine } from "../../report/text/timeline.ts";
 import type { ScriptedRun } from "./draw_run.ts";
 import { LIVE } from "./live_run.ts";
 import { type Demands, judged } from "../judge.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { TestRun } from "../../runner/run.ts";
 import { tooManyText } from "../../runner/flood.ts";
+import type { LogLine } from "../../diagnosis/words/event_words.ts";
 
 /** A run ends without a verdict if each node sends more messages than this, plus the second number per second. */
 const MAX_MESSAGES = 5000;

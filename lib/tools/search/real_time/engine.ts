@@ -1,6 +1,5 @@
 /** The engine for `--bin` in real time, where a run may fail only because the machine is busy. */
 import { system } from "../../system/system.ts";
-import { sizeText } from "../../report/text/short_run.ts";
 import { mayBeDelay } from "../delays.ts";
 import {
   type Engine,
@@ -20,6 +19,7 @@ import type { ProgramRun } from "../programs/shrink_run.ts";
 import { warmUp } from "../programs/warm_up.ts";
 import type { Runs } from "./runs.ts";
 import { shrinkAtOnce } from "./shrink.ts";
+import { sizeText } from "../../diagnosis/words/remarks.ts";
 
 /** The faults that real processes can't get. Windows has no signal that stops one. */
 export const NOT_IN_REAL_TIME: readonly string[] = [

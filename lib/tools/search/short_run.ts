@@ -1,20 +1,13 @@
-/** The text of a run of `gyre sim`, for both engines. */
-import type { HistoryEntry } from "../../../testing/checkers/history.ts";
-import { natureOf } from "../../diagnosis/analysis/problems.ts";
-import { caseOf } from "../../diagnosis/case.ts";
-import { STORM_PER_REQUEST } from "../../../testing/explain/detectors/storm.ts";
-import type { Diagnosis } from "../../diagnosis/diagnose.ts";
-import { MAX_LINE } from "../../../testing/explain/phrases.ts";
-import { problemWords } from "../../diagnosis/words/problem_words.ts";
-import type { TestOptions } from "../../runner/options.ts";
-import type { TestResult } from "../../runner/result.ts";
-import { tableOf } from "../../runner/trace.ts";
-import { plural } from "../../../util/plural.ts";
-import type { Frame } from "./frame.ts";
-import { type LogLine, timelineOf } from "./timeline.ts";
-
-/** The largest number of lines in the timeline of a whole run. */
-const MAX_STEPS = 300;
+/** Describes and compares the runs of `gyre sim`, for both engines. */
+import { natureOf } from "../diagnosis/analysis/problems.ts";
+import { STORM_PER_REQUEST } from "../../testing/explain/detectors/storm.ts";
+import { MAX_LINE } from "../../testing/explain/phrases.ts";
+import { problemWords } from "../diagnosis/words/problem_words.ts";
+import type { TestOptions } from "../runner/options.ts";
+import type { TestResult } from "../runner/result.ts";
+import { tableOf } from "../runner/trace.ts";
+import type { LogLine } from "../diagnosis/words/event_words.ts";
+import { causesOf, isFlood } from "../diagnosis/case.ts";
 
 /** A run of `gyre sim`. */
 export interface ShortRun {
@@ -29,25 +22,7 @@ export interface ShortRun {
 
 /** Describes the first problem of a run that did not pass. */
 export function problemText(result: TestResult): string {
-  return problemWords(result).first[0]!;
-}
-
-/** Describes the size of a run, such as "2 nodes, 3 requests, no faults". */
-export function sizeText(
-  nodes: number,
-  requests: number,
-  faults: number,
-): string {
-  return Object.entries({ node: nodes, request: requests, fault: faults })
-    .map(([what, count]) => count === 0 ? `no ${what}s` : plural(count, what))
-    .join(", ");
-}
-
-/** Counts the requests that shrinking could remove. */
-export function requestCount(history: readonly HistoryEntry[]): number {
-  return history.filter(({ final, probe, follows }) =>
-    !final && !probe && follows === undefined
-  ).length;
+  return problemWords(result).headline;
 }
 
 /**
@@ -58,26 +33,7 @@ export function isWorthShowing(result: TestResult): boolean {
   return result.failure === undefined || result.looping !== undefined ||
     result.endlessLoop !== undefined ||
     tableOf(result).perRequest >= STORM_PER_REQUEST ||
-    caseOf(result).causes.some(({ kind }) => kind === "circle");
-}
-
-/** Returns the size of a run that did not pass, and all its events for `--verbose`. */
-export function runFrame(
-  { result, options, logs, notes = [] }: ShortRun,
-  diagnosis: Diagnosis,
-  title = "The run",
-): Required<Pick<Frame, "title" | "remarks" | "extras">> {
-  const own = logs.filter(({ isDump }) => !isDump);
-  const requests = requestCount(result.history);
-  const { length: faults } = result.causedFaults;
-  return {
-    title: `${title}: ${sizeText(options.nodeIds.length, requests, faults)}`,
-    remarks: notes,
-    extras: [
-      "The whole run:",
-      ...timelineOf(result, diagnosis, own, MAX_STEPS),
-    ],
-  };
+    causesOf(result).some(isFlood);
 }
 
 /** Returns a note if shrinking has changed the way in which the run fails. */

@@ -1,20 +1,20 @@
 /** The hint on requests that a node never answered, although the test is valid. */
-import type { HistoryEntry } from "../../testing/checkers/history.ts";
-import type { TestResult } from "../runner/result.ts";
-import { tableOf } from "../runner/trace.ts";
-import { type Unanswered, unansweredOf } from "../runner/unanswered.ts";
-import { plural } from "../../util/plural.ts";
-import { hasIgnoredNode, lockWaitsOf } from "./analysis/stuck.ts";
-import { missingReply } from "../../testing/explain/detectors/missing_reply.ts";
-import { isInternal } from "../../testing/explain/messages/message.ts";
-import { subjectOf } from "../../testing/explain/messages/subject.ts";
+import type { HistoryEntry } from "../../../testing/checkers/history.ts";
+import type { TestResult } from "../../runner/result.ts";
+import { tableOf } from "../../runner/trace.ts";
+import { type Unanswered, unansweredOf } from "../../runner/unanswered.ts";
+import { plural } from "../../../util/plural.ts";
+import { hasIgnoredNode, lockWaitsOf } from "../analysis/stuck.ts";
+import { missingReply } from "../../../testing/explain/detectors/missing_reply.ts";
+import { isInternal } from "../../../testing/explain/messages/message.ts";
+import { subjectOf } from "../../../testing/explain/messages/subject.ts";
 import {
   bodyText,
   operationText,
   stepLine,
-} from "../../testing/explain/evidence_lines.ts";
-import { shown } from "../../testing/explain/phrases.ts";
-import { stacksLines } from "./words/thread_lines.ts";
+} from "../../../testing/explain/evidence_lines.ts";
+import { shown } from "../../../testing/explain/phrases.ts";
+import { stacksLines } from "../words/thread_lines.ts";
 
 /**
  * Describes the first unanswered request that no fault explains, with its

@@ -1,25 +1,22 @@
 /** The timeline of a run: its faults, requests, messages and log lines, with repetition folded. */
 import type { HistoryEntry } from "../../../testing/checkers/history.ts";
-import { type Silence, silencesOf } from "../../diagnosis/analysis/silences.ts";
-import type { Diagnosis } from "../../diagnosis/diagnose.ts";
+import { type Silence, silencesOf } from "../analysis/silences.ts";
 import { isSentDuring } from "../../../testing/explain/messages/links.ts";
 import {
   isLost,
   type TracedMessage,
 } from "../../../testing/explain/messages/message.ts";
-import { entriesOf } from "../../../testing/explain/messages/subject.ts";
 import {
   bodyText,
   operationText,
   stepLine,
 } from "../../../testing/explain/evidence_lines.ts";
 import { MAX_LINE, preciseSeconds } from "../../../testing/explain/phrases.ts";
-import { waitText } from "../../diagnosis/words/switch_lines.ts";
+import { waitText } from "../stacks/thread_switch.ts";
 import { isSetUpClient } from "../../../testing/maelstrom/clients.ts";
 import type { CausedFault } from "../../runner/nemesis.ts";
 import type { Rejection } from "../../runner/network.ts";
 import type { TestResult } from "../../runner/result.ts";
-import { tableOf } from "../../runner/trace.ts";
 import { groupBy } from "../../../util/group_by.ts";
 import { listed } from "../../../util/listed.ts";
 import { plural } from "../../../util/plural.ts";
@@ -28,27 +25,14 @@ import {
   fateOf,
   faultText,
   isTrouble,
+  type LogLine,
   logText,
   plainText,
   rejectionText,
-  repeatsMessage,
   sentText,
   verbOf,
-} from "./event_words.ts";
-
-/** A line of a node's log. */
-export interface LogLine {
-  atMs: number;
-  node: string;
-  text: string;
-  /**
-   * The number of messages sent before this line. It orders events that have
-   * the same time.
-   */
-  sent?: number;
-  /** Whether it is part of a race report or of stacks, which the timeline leaves out. */
-  isDump?: boolean;
-}
+} from "../words/event_words.ts";
+import type { Examination, Logs } from "../examine.ts";
 
 /** An event of a timeline. */
 interface Step {
@@ -95,20 +79,21 @@ const MAX_WAITS = 6;
  * stack trace.
  */
 const MAX_BURST = 8;
+const MAX_STEPS = 300;
 
 /** Returns at most `most` lines about the events of a run, and one about those that it leaves out. */
-export function timelineOf(
-  result: TestResult,
-  diagnosis: Diagnosis,
-  logs: readonly LogLine[],
-  most: number,
+export function wholeRunLines(
+  run: Examination,
+  { lines, echoes }: Logs,
+  most: number = MAX_STEPS,
 ): string[] {
-  const own = logs.filter(({ text }) => !repeatsMessage(text));
+  const { result } = run;
+  const own = lines.filter(({ isDump }) => !isDump);
   const logged = logSteps(own, result.history[0]?.invokedAt ?? -Infinity);
   const all = [
     ...result.causedFaults.map(faultStep),
     ...result.rejections.flatMap(rejectionStep),
-    ...trafficSteps(result, diagnosis),
+    ...trafficSteps(run),
     ...silencesOf(result).map(silenceStep),
     ...switchSteps(result),
     ...logged,
@@ -126,7 +111,6 @@ export function timelineOf(
   );
   const cut = all.length - kept.size - repeats + result.messageCount -
     result.messages.length + own.length - logged.length;
-  const echoes = logs.length - own.length;
   const leftOut = [
     ...repeats > 0 ? [plural(repeats, "similar line")] : [],
     ...cut > 0 ? [plural(cut, "other line")] : [],
@@ -206,8 +190,9 @@ function silenceStep({ node, fromMs, untilMs }: Silence): Step {
 
 function switchSteps({ threadSwitch }: TestResult): Step[] {
   if (!threadSwitch?.place) return [];
-  const what = waitText(threadSwitch);
-  return threadSwitch.place.waits.map(({ fromMs, untilMs }) => ({
+  const { unit, place: { node, frames, waits } } = threadSwitch;
+  const what = waitText(unit, node, frames);
+  return waits.map(({ fromMs, untilMs }) => ({
     atMs: fromMs,
     order: Infinity,
     text: `until ${preciseSeconds(untilMs)}, ${what}`,
@@ -219,16 +204,14 @@ function switchSteps({ threadSwitch }: TestResult): Step[] {
 
 function rejectionStep({ atUs, nodes, line }: Rejection): Step[] {
   if (atUs === undefined) return [];
-  return [remarkStep(atUs / 1000, rejectionText(nodes![0]!, line), EVIDENCE)];
+  return [remarkStep(atUs / 1000, rejectionText(nodes[0], line), EVIDENCE)];
 }
 
 /** Returns a step for each operation, and for each other message with its reply. */
-function trafficSteps(result: TestResult, diagnosis: Diagnosis): Step[] {
-  const table = tableOf(result);
-  const suspects = entriesOf(result.history, diagnosis.operations);
-  const ended = suspects.filter(({ completedAt }) => completedAt < Infinity);
+function trafficSteps({ result, table, involved, marks }: Examination): Step[] {
+  const ended = involved.filter(({ completedAt }) => completedAt < Infinity);
   const evidence = new Set(
-    diagnosis.marks.filter(({ role }) => role !== "context").map(({ m }) =>
+    marks.filter(({ role }) => role !== "context").map(({ m }) =>
       table.at(m)!.request ?? m
     ),
   );
@@ -243,7 +226,7 @@ function trafficSteps(result: TestResult, diagnosis: Diagnosis): Step[] {
     const { m, src, dest, request } = message;
     const asked = table.operationOf(message);
     if (asked && request === undefined) {
-      return operationStep(asked, message, suspects.includes(asked));
+      return operationStep(asked, message, involved.includes(asked));
     }
     const isSetUp = result.history.length > 0 &&
       (isSetUpClient(src) || isSetUpClient(dest));
@@ -260,7 +243,7 @@ function trafficSteps(result: TestResult, diagnosis: Diagnosis): Step[] {
 function operationStep(
   entry: HistoryEntry,
   message: TracedMessage,
-  isSuspect: boolean,
+  isInvolved: boolean,
 ): Step {
   const { node, request, result, error, status, final, probe } = entry;
   const fate = fateOf(message);
@@ -275,7 +258,7 @@ function operationStep(
       (fate && `; request ${fate}`),
     keys: [`${node} ${values}`, `${node} ${shape}`, shape],
     alike: phase ? 1 : 3,
-    weight: isSuspect ? EVIDENCE : phase ? PLAIN : UNUSUAL,
+    weight: isInvolved ? EVIDENCE : phase ? PLAIN : UNUSUAL,
   };
 }
 

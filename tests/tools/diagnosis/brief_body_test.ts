@@ -2,7 +2,7 @@ import { assertEquals } from "@std/assert";
 import {
   briefFields,
   briefValue,
-} from "../../../lib/tools/report/evidence/brief_body.ts";
+} from "../../../lib/tools/diagnosis/story/brief_body.ts";
 import { Random } from "../../../lib/util/random.ts";
 import { seed } from "../../support/form.ts";
 

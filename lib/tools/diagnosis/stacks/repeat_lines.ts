@@ -1,125 +1,111 @@
-/** The lines of the user's code behind a failure, in words. */
-import type {
-  BlamedMessage,
-  Lack,
-  SentBy,
-  SourceLines,
-  StuckAt,
-} from "../../diagnosis/analysis/source_lines.ts";
-import { lockWaitsOf } from "../../diagnosis/analysis/stuck.ts";
-import type { Diagnosis } from "../../diagnosis/diagnose.ts";
+/** The rule for the lines that a repeat has found: those that sent the marked messages, wait, or never ran. */
+import {
+  type Block,
+  hasPlaces,
+  type Lack,
+  type SentBy,
+  type SourceLines,
+  type StuckAt,
+} from "../analysis/source_lines.ts";
 import { shown } from "../../../testing/explain/phrases.ts";
-import type { TestResult } from "../../runner/result.ts";
 import { RUNTIMES } from "../../languages/runtimes.ts";
 import type { Stack } from "../../languages/shared/observer.ts";
 import type { Place } from "../../languages/shared/place.ts";
 import { listed } from "../../../util/listed.ts";
 import { thousands } from "../../../util/thousands.ts";
+import {
+  MAX_CALLS,
+  type Remark,
+  repeatMarks,
+  unblamed,
+  withAge,
+} from "./places.ts";
+import type { StackRule } from "./rule.ts";
+import { type Note, notesOf } from "../words/note.ts";
+import type { SourceMark } from "../story/story.ts";
 
+/** The largest number of places, including the blocks that never ran. */
 const MAX_PLACES = 5;
-/** The largest number of calls of one stack that are shown. */
-const MAX_CALLS = 3;
 /** A line that sent this share of a flood is blamed, even if another sent more. */
 const MAJOR_SHARE = 0.1;
 
-/** A heading, and the places below it. */
-export interface Item {
-  kind: "sent" | "waits" | "runs" | "handles" | "locks";
-  heading: string;
-  /** The remark beside its line in the terminal, which has the timeline for the rest. */
-  brief?: string;
-  isInTimeline?: boolean;
+const NO_REPEAT =
+  "Gyre has not looked for lines: it skips that in a table, and after Ctrl-C. The command “Repeat this run” looks for them.";
+
+/** A stack, and the words at its innermost call. */
+interface Item extends Remark {
   stack: Stack;
   /** Whether it only accompanies the first item, as the reply that follows a stale read does. */
   isMinor?: boolean;
 }
 
-/** Returns the items that fit beside the blocks that never ran. */
-export function shownItems(lines: SourceLines): Item[] {
-  return fitted(itemsOf(lines), MAX_PLACES - lines.neverRan.length);
-}
-
-/**
- * Says why a repeat has added no lines, or which limits they have.
- *
- * @param places All places of the failure, such as those of a crash or a data race.
- */
-export function lineCaveats(
-  lines: SourceLines,
-  places: readonly Place[],
-): string[] {
-  const { neverRan, lack } = lines;
-  if (shownItems(lines).length + neverRan.length > 0) {
-    return lack
-      ? [`Not checked for code that never ran: ${lackText(lack, lines)}.`]
+export const REPEAT_LINES: StackRule = {
+  places({ lines }) {
+    if (lines === undefined) return [];
+    const items = fitted(itemsOf(lines), MAX_PLACES - lines.neverRan.length);
+    return [...items.flatMap(itemMarks), ...lines.neverRan.map(blockMark)];
+  },
+  caveats({ lines, awaitsLines }, places) {
+    if (lines) return lackNotes(lines, places);
+    return awaitsLines
+      ? [{ kind: "no-lines", text: NO_REPEAT, only: "report" }]
       : [];
+  },
+};
+
+/** Says why a repeat has added no lines, or which limits they have. */
+function lackNotes(lines: SourceLines, places: readonly Place[]): Note[] {
+  const reason = lines.lack && lackText(lines.lack, lines);
+  if (hasPlaces(lines)) {
+    const text = `Not checked for code that never ran: ${reason}.`;
+    return reason ? notesOf("no-counts", text) : [];
   }
   if (places.some(({ line }) => line)) return [];
-  const reason = lack
-    ? lackText(lack, lines)
-    : "a repeat showed none that belongs to this failure";
-  return [`No lines of your code: ${reason}.`];
+  const why = reason ?? "a repeat showed none that belongs to this failure";
+  return notesOf("no-lines", `No lines of your code: ${why}.`);
 }
 
-/** Warns that the lines of a deadlock may be innocent, unless the line that kept the lock is known. */
-export function lockCaveats(
-  result: TestResult,
-  { stacksOf }: Diagnosis,
-  lines: SourceLines | undefined,
-): string[] {
-  return lockWaitsOf(result, stacksOf) && !lines?.unreleased?.length
-    ? [
-      "The lines that wait for a lock may be correct: they only wait. Gyre doesn't know which line took it.",
-    ]
-    : [];
+function itemMarks({ stack, isMinor, ...remark }: Item): SourceMark[] {
+  const marks = repeatMarks(stack, remark)
+    .map((mark) => ({ ...mark, looksAhead: mark.isHandler }));
+  return isMinor ? unblamed(marks) : marks;
 }
 
-/** Returns a function that names a place by its line, and by as much of its path as tells it from the others. */
-export function placeNamer(places: readonly Place[]): (place: Place) => string {
-  const files = [...new Set(places.map(({ file = "" }) => file))];
-  const endOf = (file: string, parts: number) =>
-    file.split(/[/\\]/).slice(-parts).join("/");
-  return ({ file = "", line }) => {
-    let parts = 1;
-    while (
-      parts < file.length &&
-      files.some((other) =>
-        other !== file && endOf(other, parts) === endOf(file, parts)
-      )
-    ) parts++;
-    // The folder that contains all files tells nothing.
-    const folder = file.slice(0, file.length - endOf(file, 1).length);
-    const isAtTop = files.every((other) => other.startsWith(folder));
-    return `${endOf(file, isAtTop ? 1 : parts)}:${line}`;
-  };
+function blockMark(block: Block): SourceMark {
+  return withAge({
+    ...block,
+    kind: "never-ran",
+    tone: "unused",
+    label: "Never ran",
+  });
 }
 
-function itemsOf(lines: SourceLines): Item[] {
-  const { unreleased = [], stuck, sent, frequent } = lines;
-  const hasCause = sent[0]?.role === "access";
+function itemsOf({ stuck, sent, frequent }: SourceLines): Item[] {
   return [
-    ...unreleased.map(({ node, stack }): Item => ({
-      kind: "locks",
-      heading: `${node} never released this lock`,
-      brief: "Took a lock that was never released",
-      stack,
-    })),
     ...stuck.map(stuckItem),
     ...sent.map((one): Item => ({
       kind: "sent",
-      heading: messageText(one),
+      label: "Sent here",
+      text: messageText(one),
       brief: briefOf(one),
       isInTimeline: one.m !== undefined,
-      isMinor: hasCause && one.role !== sent[0]!.role,
+      isMinor: sent[0]?.role === "access" && one.role !== "access",
       stack: one.stack,
     })),
     ...frequent.map(({ type, count, share, stack }, i): Item => {
-      const heading = `${thousands(count)} messages ${shown(type)}, ${
+      const text = `${thousands(count)} messages ${shown(type)}, ${
         Math.round(100 * share)
       } % of the nodes' traffic`;
-      const brief = `Sent ${heading}`;
+      const brief = `Sent ${text}`;
       const isMinor = i > 0 && share < MAJOR_SHARE;
-      return { kind: "sent", isMinor, heading, brief, stack };
+      return {
+        kind: "frequent",
+        label: "Sent here",
+        text,
+        brief,
+        isMinor,
+        stack,
+      };
     }),
   ];
 }
@@ -138,10 +124,10 @@ function briefOf({ type, stack: [place] }: SentBy): string {
 
 function stuckItem({ node, isRunning, stack, sent, handles }: StuckAt): Item {
   if (handles !== undefined) {
-    const heading = `${node} did not reply to ${shown(handles)}`;
     return {
       kind: "handles",
-      heading,
+      label: "Handled here",
+      text: `${node} did not reply to ${shown(handles)}`,
       brief: "This handler sent no reply",
       stack,
     };
@@ -149,7 +135,8 @@ function stuckItem({ node, isRunning, stack, sent, handles }: StuckAt): Item {
   const after = sent === undefined ? "" : `, after sending ${shown(sent)}`;
   return {
     kind: isRunning ? "runs" : "waits",
-    heading: `${node} at the end of the run${after}`,
+    label: isRunning ? "Still runs here" : "Waits here",
+    text: `${node} at the end of the run${after}`,
     ...after && { brief: `Still waits here${after}` },
     stack,
   };
@@ -171,7 +158,7 @@ function fitted(items: readonly Item[], room: number): Item[] {
 }
 
 function messageText(
-  { role, src, dest, type, operation }: BlamedMessage,
+  { role, src, dest, type, operation }: SentBy,
 ): string {
   const message = `${shown(type)} from ${src} to ${dest}`;
   switch (role) {

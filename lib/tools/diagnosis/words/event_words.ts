@@ -35,6 +35,20 @@ const LIBRARY_ECHO =
  */
 const LEVEL = /\blevel\b/i;
 
+/** A line of a node's log. */
+export interface LogLine {
+  atMs: number;
+  node: string;
+  text: string;
+  /**
+   * The number of messages sent before this line. It orders events that have
+   * the same time.
+   */
+  sent?: number;
+  /** Whether it is part of a race report or of stacks, which the timeline leaves out. */
+  isDump?: boolean;
+}
+
 /**
  * Removes control characters, so that a node's output can't manipulate the
  * terminal.

@@ -1,18 +1,24 @@
-/** Finds nodes that have stopped while each needs a reply from the next. */
-import type { TestResult } from "../runner/result.ts";
-import { tableOf } from "../runner/trace.ts";
-import { listed } from "../../util/listed.ts";
-import { hasIgnoredNode } from "./analysis/stuck.ts";
-import { REACTION_MS } from "../../testing/explain/messages/links.ts";
+/** The rule for nodes that have stopped while each needs a reply from the next. */
+import type { TestResult } from "../../runner/result.ts";
+import { tableOf } from "../../runner/trace.ts";
+import { listed } from "../../../util/listed.ts";
+import { hasIgnoredNode } from "../analysis/stuck.ts";
+import { REACTION_MS } from "../../../testing/explain/messages/links.ts";
 import {
   isBetweenNodes,
   type TracedMessage,
-} from "../../testing/explain/messages/message.ts";
-import type { Note } from "./words/note.ts";
-import { typeText } from "../../testing/explain/phrases.ts";
+} from "../../../testing/explain/messages/message.ts";
+import type { Note } from "../words/note.ts";
+import { typeText } from "../../../testing/explain/phrases.ts";
+import type { StackRule } from "./rule.ts";
 
 /** A node has stopped if it has sent nothing for this long at the end of a run, in ms. */
 const SILENT_MS = 4000;
+
+export const MUTUAL_WAIT: StackRule = {
+  notes: ({ result }) => mutualWaitNotes(result, "Seen"),
+  cautions: (result) => mutualWaitNotes(result, "Hint"),
+};
 
 /** Returns a node's last message, if that is a request to a peer or a service, and nothing has followed. */
 export function lastRequestOf(
@@ -31,10 +37,7 @@ export function lastRequestOf(
     : undefined;
 }
 
-export function mutualWaitNotes(
-  result: TestResult,
-  label: "Seen" | "Hint",
-): Note[] {
+function mutualWaitNotes(result: TestResult, label: "Seen" | "Hint"): Note[] {
   if (hasIgnoredNode(result)) return [];
   const silent = result.history.filter(({ unanswered }) => unanswered);
   const nodes = [...new Set(silent.map(({ node }) => node))];

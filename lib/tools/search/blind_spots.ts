@@ -1,11 +1,6 @@
-/**
- * The "Not checked" line of a search that passed, which lists the kinds of bugs
- * that it couldn't have found.
- */
-import { NOT_CHECKED } from "../terminal/command_result.ts";
-import { type Coverage, LOCK_COVERAGES } from "../../languages/runtime.ts";
-import { RUNTIMES } from "../../languages/runtimes.ts";
-import { listed } from "../../../util/listed.ts";
+/** The kinds of bugs that a search which passed couldn't have found. */
+import { type Coverage, LOCK_COVERAGES } from "../languages/runtime.ts";
+import { RUNTIMES } from "../languages/runtimes.ts";
 
 /** Returns the coverage of several runs or nodes together. */
 export function joinCoverage(
@@ -19,11 +14,6 @@ export function joinCoverage(
       known.some(({ locks }) => locks === best)
     )!,
   };
-}
-
-/** Returns the line for the results of {@linkcode blindSpotsOf}. */
-export function blindSpotLine(spots: readonly string[]): string {
-  return `${NOT_CHECKED} ${listed(spots)}.`;
 }
 
 /**

@@ -1,5 +1,4 @@
 /** Shortens a message's fields, but keeps the values that matter and those that changed. */
-import type { Diagnosis } from "../../diagnosis/diagnose.ts";
 import {
   contains,
   HEADER_FIELDS,
@@ -7,6 +6,8 @@ import {
 } from "../../../testing/explain/messages/relevance.ts";
 import { shown } from "../../../testing/explain/phrases.ts";
 import { canonical } from "../../../util/canonical.ts";
+import type { Subject } from "../../../testing/explain/messages/subject.ts";
+import { wrongValuesOf } from "../../../testing/explain/messages/focus.ts";
 
 /** A list or a map with more entries is shortened. */
 const MAX_ENTRIES = 4;
@@ -18,7 +19,22 @@ const MAX_MAP = 50;
 /** The number of characters that a shortened text keeps before its first change. */
 const LEAD = 8;
 
-export type Focus = Pick<Diagnosis, "values" | "key">;
+export interface Focus {
+  /** The keys and values that a problem concerns. */
+  values: readonly unknown[];
+  /** The only key whose data matters in a long message. */
+  key: unknown;
+}
+
+export function focusOn(subject: Subject): Focus {
+  const { kind, values = [], keys = [] } = subject.problem;
+  const wrong = values.some(Array.isArray) ? wrongValuesOf(subject) : values;
+  return {
+    values: [...wrong.slice(0, 3), ...keys.slice(0, 1)],
+    // A value that nobody sent may stem from any key.
+    key: kind === "unsent-value" ? undefined : keys[0],
+  };
+}
 
 /**
  * Formats a body without its type and ids, such as `key "9", to [<14 items>,16]`.

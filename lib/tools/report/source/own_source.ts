@@ -6,7 +6,6 @@ import { readFileSync, realpathSync, statSync } from "node:fs";
 import { extname, isAbsolute, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { firstLine } from "../../process/program_file.ts";
-import type { TestOptions } from "../../runner/options.ts";
 import { all } from "../../languages/runtimes.ts";
 import {
   ancestorsOf,
@@ -16,6 +15,8 @@ import {
 import { isOwnFile } from "../../languages/shared/own_files.ts";
 import { sourceAt } from "../../languages/source.ts";
 import { isInProject } from "./project_folders.ts";
+import type { RunProgram } from "../../diagnosis/story/story.ts";
+import type { Place } from "../../languages/shared/place.ts";
 
 const MAX_BYTES = 1_000_000;
 /** A longer line is cut, in characters. */
@@ -25,13 +26,6 @@ const SOURCE = /\.(go|rs|py|[cm]?[jt]sx?|java|rb|c|cc|cpp|h|hpp)$/;
 const COMPILED = /\.(java|c|cc|cpp|h|hpp)$/;
 /** Control characters but the tab, and those that would reorder the text. */
 const INVISIBLE = /(?!\t)[\p{Cc}\u202a-\u202e\u2066-\u2069]/gu;
-
-/** The program of a run. */
-export interface RunProgram
-  extends Pick<TestOptions, "bin" | "named" | "staleBuild"> {
-  /** The time at which the command started, before any build, in ms since 1970. */
-  startedMs: number;
-}
 
 export interface SourceFile {
   language: string;
@@ -71,6 +65,10 @@ export function readOwnSource(
   } catch {
     return "missing";
   }
+}
+
+export function isForeign({ file }: Place, program: RunProgram): boolean {
+  return file !== undefined && readOwnSource(file, program) === "foreign";
 }
 
 /** Rust names a file by its path in the workspace, which contains the program. */

@@ -12,7 +12,7 @@ const FUNCTION = /^\s*(?!\s|go |defer ).*\b(func|def|fn)\b/;
 interface Span {
   line?: number | undefined;
   lastLine?: number;
-  looksAhead?: boolean;
+  looksAhead?: boolean | undefined;
 }
 
 /** Consecutive lines of a file with their marks, or one mark without source. */

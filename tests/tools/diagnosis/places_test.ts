@@ -1,9 +1,10 @@
 /** The lines that a verdict marks for threads, locks, errors and data races. */
 import { assertEquals } from "@std/assert";
 import type { SourceLines } from "../../../lib/tools/diagnosis/analysis/source_lines.ts";
-import type { Diagnosis } from "../../../lib/tools/diagnosis/diagnose.ts";
-import { codeMarksOf } from "../../../lib/tools/report/evidence/code_marks.ts";
 import { testProgram } from "../runner/test_program.ts";
+import type { TestResult } from "../../../lib/tools/runner/result.ts";
+import type { StackedRun } from "../../../lib/tools/diagnosis/stacks/rule.ts";
+import { STACK_RULES } from "../../../lib/tools/diagnosis/stacks/rules.ts";
 
 const at = (line: number, name = "handle") => ({
   file: "main.go",
@@ -21,13 +22,19 @@ async function marksOf(changes: object, lines?: Partial<SourceLines>) {
     "1 --time-limit 0.5",
     () => ({ echo }) => ({ echo }),
   );
-  return codeMarksOf(
-    { ...result, ...changes },
-    { stacksOf: "n0", blame: { node: "n0" } } as Diagnosis,
-    lines && { sent: [], frequent: [], neverRan: [], stuck: [], ...lines },
-  ).map(({ line, looksAhead, tone, label, text }) =>
-    `${line}${looksAhead ? "…" : ""} ${tone}: ${label}: ${text}`
-  );
+  const changed: TestResult = { ...result, ...changes };
+  const run: StackedRun = {
+    result: changed,
+    first: changed,
+    blame: { node: "n0", atMs: 0, operations: [], messages: [] },
+    stacks: changed.stacks?.[0],
+    lines: lines &&
+      { sent: [], frequent: [], neverRan: [], stuck: [], ...lines },
+    awaitsLines: false,
+  };
+  return STACK_RULES.flatMap((rule) => rule.places?.(run) ?? []).map((
+    { line, looksAhead, tone, label, text },
+  ) => `${line}${looksAhead ? "…" : ""} ${tone}: ${label}: ${text}`);
 }
 
 Deno.test("marks: an unreleased lock comes first, and then the deepest thread that waits for it", async () => {

@@ -1,0 +1,143 @@
+/** The way from a finished run of `gyre test` or `gyre sim` to its verdict and its files. */
+import { join, relative } from "node:path";
+import {
+  type Conclusion,
+  resultsOf,
+  saveLines,
+  saveRun,
+  type StorableRun,
+} from "../tools/report/store/save.ts";
+import { lookForLines, type Repeatable } from "./look_for_lines.ts";
+import type { Store } from "../tools/report/store/store.ts";
+import {
+  type CommandResult,
+  type NextSteps,
+  withStore,
+} from "../tools/report/terminal/command_result.ts";
+import type { RunContext } from "./challenges/command.ts";
+import { diagnose, type Diagnosed } from "../tools/diagnosis/diagnose.ts";
+import { failureKind } from "../tools/search/judge.ts";
+import { nextStepsOf } from "../tools/debugging/next_steps.ts";
+import { lackOfObserver } from "../tools/source_lines/observable.ts";
+import { sourceAt } from "../tools/languages/source.ts";
+import type { FoundLines } from "../tools/diagnosis/story/story_of.ts";
+import { REPEAT_FILE } from "../tools/report/store/messages_file.ts";
+import { diagnosedResult } from "../tools/report/terminal/result_text.ts";
+
+/** A run whose verdict a command shows, with the parts in which the commands differ. */
+export interface ShownRun extends StorableRun, Repeatable {
+  /** Returns its directory, which has the nodes' logs. */
+  openStore(): Store;
+  /** The arguments of `gyre` that repeat the run and show its lines, for a shell. */
+  args: string;
+  /** The arguments with which `gyre sim` can look for a smaller run. */
+  sim?: readonly string[] | undefined;
+  /** The fields of the result that the command decides itself. */
+  own: Partial<CommandResult>;
+}
+
+/**
+ * Returns the result, whose story the caller prints as a verdict, a row or JSON.
+ * The run is stored before the search for lines, which the user may interrupt.
+ *
+ * @throws {LateError} The run can't be stored.
+ */
+export async function conclude(
+  run: ShownRun,
+  context: RunContext,
+): Promise<CommandResult> {
+  const isInterrupted = context.signal.aborted;
+  const diagnosed = diagnose(run);
+  const verdict = resultOf(run, diagnosed, isInterrupted);
+  const isPrinted = context.printOpening?.(verdict);
+  const stored = await withStore(verdict, () => store(run, verdict, context));
+
+  const canRepeat = run.options.named ?? run.observe;
+  if (!diagnosed.diagnosis.needsLines || !canRepeat || isInterrupted) {
+    return stored;
+  }
+  if (!isPrinted) return await withCommandForLines(stored, run);
+
+  const found = await lookForLines(run, context);
+  const results = {
+    ...resultsOf(run, diagnose(run, found)),
+    lines: found.lines,
+  };
+  const nextSteps = await storeAgain(run, stored, results, found, context);
+  return { ...stored, diagnosed: results, json: results, nextSteps };
+}
+
+type Verdict = CommandResult & { json: Conclusion["results"] };
+type Stored = Pick<CommandResult, "directory" | "nextSteps"> & { path: string };
+
+function resultOf(
+  run: ShownRun,
+  diagnosed: Diagnosed,
+  isInterrupted: boolean,
+): Verdict {
+  return {
+    ...diagnosedResult(diagnosed),
+    ...isInterrupted && { grade: "interrupted" },
+    isVerbose: run.invocation.isVerbose ?? false,
+    failureKind: diagnosed.diagnosis.cause?.kind ?? failureKind(run.result),
+    files: run.result.files,
+    repeat: run.repeat,
+    ...run.own,
+    json: resultsOf(run, diagnosed),
+  };
+}
+
+async function store(
+  run: ShownRun,
+  { grade, json: results }: Verdict,
+  { isRow }: RunContext,
+): Promise<Stored> {
+  const { result, options, logs, sim, search } = run;
+  const { directory: path, shown } = run.openStore();
+  // An interrupted search has still found its failure.
+  const hasFailed = !results.passed && (search || grade !== "interrupted");
+  const nextSteps = hasFailed
+    ? {
+      ...nextStepsOf(result, options, results.diagnosis, logs),
+      // The suggested search would replace store/latest.
+      ...sim && { sim, run: path },
+    }
+    : undefined;
+  await saveRun(path, run, { results, nextSteps });
+  return { path, directory: relative("", isRow ? path : shown()), nextSteps };
+}
+
+/** A row of a table only gets the command that looks for its lines. */
+async function withCommandForLines(
+  result: CommandResult,
+  { options: { bin, named }, args }: ShownRun,
+): Promise<CommandResult> {
+  const lack = named && await lackOfObserver(bin, sourceAt(named.bin));
+  return lack ? result : { ...result, forLines: args };
+}
+
+/** Returns the next steps that fit the files. They point to the repeat if the story is about that. */
+async function storeAgain(
+  run: ShownRun,
+  { path, nextSteps: earlier }: Stored,
+  results: Conclusion["results"],
+  found: FoundLines,
+  { signal, note }: RunContext,
+): Promise<NextSteps | undefined> {
+  if (signal.aborted) return earlier;
+  const { other } = found;
+  const nextSteps = earlier && other
+    ? {
+      ...earlier,
+      ...nextStepsOf(other.result, run.options, other),
+      run: relative("", join(path, REPEAT_FILE)),
+    }
+    : earlier;
+  try {
+    await saveLines(path, run, { results, nextSteps }, found);
+    return nextSteps;
+  } catch (error) {
+    note(`The lines can't be stored: ${(error as Error).message}`);
+    return earlier;
+  }
+}

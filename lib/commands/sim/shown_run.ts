@@ -1,0 +1,64 @@
+/** Prepares the run that a search has found for its verdict. It is stored in the same form as a run of `gyre test`. */
+import { join } from "node:path";
+import { writeFileSync } from "node:fs";
+import type { ShownRun } from "../conclude.ts";
+import type { ChosenChallenge } from "../../tools/diagnosis/analysis/summary.ts";
+import type { FoundRun } from "../../tools/search/search.ts";
+import { TimedLogs } from "../../tools/report/store/timed_logs.ts";
+import { holdsOf } from "../../tools/search/real_time/runs.ts";
+import type { ScriptedRun } from "../../tools/search/programs/draw_run.ts";
+import { USUAL_PACE } from "../test_options.ts";
+import { playRun } from "../../tools/search/programs/play_run.ts";
+import { createStore } from "../../tools/report/store/store.ts";
+import type { Played } from "../../tools/search/engine.ts";
+
+/** The facts of the command that has searched. */
+export interface SearchCommand
+  extends Pick<ShownRun, "invocation" | "observe"> {
+  challenge: ChosenChallenge | undefined;
+  /** Returns the user's command with other values for some flags, and optionally with another start. */
+  commandWith(flags: FoundRun["flags"], start?: string): string;
+  /** The directory that contains `store`. */
+  directory: string;
+}
+
+export function shownRunOf(
+  { played, words, flags, elapsedMs }: FoundRun,
+  own: ShownRun["own"],
+  { challenge: chosen, commandWith, directory, invocation, observe }:
+    SearchCommand,
+): ShownRun {
+  const { seed, result, options, logs, demands } = played;
+  const command = commandWith(flags);
+  const challenge = chosen && { id: chosen.id, changed: chosen.changed };
+  return {
+    result,
+    options,
+    grading: { command, seed, challenge, strict: false },
+    durationMs: elapsedMs,
+    logs: new TimedLogs(logs),
+    blindSpots: own.blindSpots,
+    search: words,
+    invocation,
+    repeat: command,
+    args: commandWith(flags, "sim"),
+    own,
+    observe,
+    holdMs: holdsOf({ ...options as ScriptedRun, pace: USUAL_PACE }),
+    play: async (options, machine, onStart) =>
+      (await playRun(options as ScriptedRun, demands, machine, onStart)).result,
+    openStore() {
+      const store = createStore(options.workload, directory);
+      writeLogs(store.directory, played);
+      return store;
+    },
+  };
+}
+
+function writeLogs(directory: string, { options, logs }: Played): void {
+  for (const id of options.nodeIds) {
+    const lines = logs.filter(({ node }) => node === id);
+    const log = lines.map(({ text }) => `${text}\n`).join("");
+    writeFileSync(join(directory, "node-logs", `${id}.log`), log);
+  }
+}

@@ -1,0 +1,109 @@
+/** The rules for a crash, and for an uncaught error that has ended only a thread or a task. */
+import type { ThreadError } from "../../runner/log_errors.ts";
+import type { StackedRun, StackRule } from "./rule.ts";
+import { crashOf, exitOf, shortened } from "../analysis/node_error.ts";
+import { stackMarks, unblamed } from "./places.ts";
+import type { Period, SourceMark } from "../story/story.ts";
+import { fileAndLine } from "../words/thread_lines.ts";
+import type { NodeErrors } from "../../runner/result.ts";
+import type { Note } from "../words/note.ts";
+import { seconds } from "../../../testing/explain/phrases.ts";
+
+type NodeError = Omit<ThreadError, "atMs">;
+
+export const CRASH: StackRule = {
+  periods: (result) => errorPeriods(crashOf(result), "crashes"),
+  places: ({ result }) => crashMarks(crashOf(result)),
+  // Gyre itself ends a node that loops.
+  hasLines: ({ result }) =>
+    exitOf(result) !== undefined && result.looping === undefined,
+};
+
+export const UNCAUGHT_ERROR: StackRule = {
+  notes: ({ result }) => threadErrorNotes(result),
+  cautions: ({ threadError: error }) =>
+    error ? [{ ...errorNote(error, error.atMs), label: "Hint", rows: [] }] : [],
+  periods: (result) =>
+    crashOf(result)
+      ? []
+      : errorPeriods(result.threadError, "has an uncaught error"),
+  places: (run) =>
+    isElsewhere(run)
+      ? []
+      : errorMarks(errorWithLines(run), crashOf(run.result)),
+  hasLines: ({ result: { threadError: error } }, { silent }) =>
+    error?.node === silent && !!error?.stack?.length,
+};
+
+/** The messages may prove a mistake of another node. The error then comes after its lines. */
+export const ERROR_ELSEWHERE: StackRule = {
+  places: (run) =>
+    isElsewhere(run) ? unblamed(errorMarks(errorWithLines(run))) : [],
+};
+
+function errorWithLines({ result, lines }: StackedRun): NodeError | undefined {
+  return result.threadError?.stack?.length
+    ? result.threadError
+    : lines?.uncaught;
+}
+
+function isElsewhere(run: StackedRun): boolean {
+  return run.blame !== undefined &&
+    run.blame.node !== errorWithLines(run)?.node;
+}
+
+function errorPeriods(error: ThreadError | undefined, verb: string): Period[] {
+  if (error === undefined) return [];
+  const { node, atMs: fromMs, stack: [place] = [] } = error;
+  const text = `${node} ${verb}${place ? ` at ${fileAndLine(place)}` : ""}`;
+  return [{ kind: "error", fromMs, node, text, isMoment: true }];
+}
+
+export function crashMarks(crash: NodeError | undefined): SourceMark[] {
+  const label = `${crash?.node} crashed here`;
+  return stackMarks(crash?.stack ?? [], { kind: "crash", label });
+}
+
+/** Marks the stack of an uncaught error, unless it is the error of a crash. */
+export function errorMarks(
+  error: NodeError | undefined,
+  crash?: NodeError,
+): SourceMark[] {
+  if (!error || error.text === crash?.text) return [];
+  return stackMarks(error.stack ?? [], {
+    kind: "thread-error",
+    label: `${error.node} had an uncaught error here`,
+    text: shortened(error.text),
+  });
+}
+
+/**
+ * Describes a thread's uncaught error, unless the same error is reported as a
+ * crash.
+ *
+ * @param hasClock Whether to include the error's time, which helps only if the
+ * verdict shows other times.
+ */
+export function threadErrorNotes(
+  { threadError: error, pipeEvents }: NodeErrors,
+  hasClock = true,
+): Note[] {
+  if (!error || pipeEvents.some(({ text }) => text === error.text)) return [];
+  return [errorNote(error, hasClock ? error.atMs : undefined)];
+}
+
+/** States the error of a task that only the repeat has shown. */
+export function repeatErrorNotes({ result, lines }: StackedRun): Note[] {
+  if (!lines?.uncaught || result.threadError) return [];
+  return [{ ...errorNote(lines.uncaught), kind: "repeat-error" }];
+}
+
+/** @param atMs The time of the error, if the note should have it. */
+export function errorNote({ node, text }: NodeError, atMs?: number): Note {
+  let intro = `a thread or task of ${node} had an uncaught error or a panic`;
+  if (atMs !== undefined) {
+    intro += atMs < 0 ? " during the set-up" : ` at ${seconds(atMs)}`;
+  }
+  const whole = `${intro}: ${shortened(text)}`;
+  return { label: "Seen", kind: "thread-error", text: whole, intro };
+}

@@ -1,0 +1,34 @@
+/** The rule for a lock that a node has taken, and never released. */
+import type { StackRule } from "./rule.ts";
+import { MAX_PLACES, repeatMarks } from "./places.ts";
+import { lockWaitsOf } from "../analysis/stuck.ts";
+import { notesOf } from "../words/note.ts";
+import { RUNTIMES } from "../../languages/runtimes.ts";
+
+const INNOCENT =
+  "The lines that wait for a lock may be correct: they only wait. Gyre doesn't know which line took it.";
+
+export const FORGOTTEN_LOCK: StackRule = {
+  places: ({ lines }) =>
+    (lines?.unreleased ?? []).slice(0, MAX_PLACES).flatMap(({ node, stack }) =>
+      repeatMarks(stack, {
+        kind: "unreleased-lock",
+        label: "Locked here",
+        text: `${node} never released this lock`,
+        brief: "Took a lock that was never released",
+        looksAhead: true,
+      })
+    ),
+  caveats: ({ result, stacks, lines }) =>
+    lockWaitsOf(result, stacks?.node) && !lines?.unreleased?.length
+      ? notesOf("innocent-waits", INNOCENT)
+      : [],
+  hasLines({ result }, { silent, waitsForLock }) {
+    const locked = lockWaitsOf(result, silent);
+    if (!locked || silent === result.looping) return false;
+    const mayFindHolder = RUNTIMES.some(({ stacks, observer }) =>
+      stacks?.unit === locked.unit && observer?.findsLocks
+    );
+    return !(waitsForLock && mayFindHolder);
+  },
+};

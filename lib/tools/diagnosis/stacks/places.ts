@@ -1,0 +1,55 @@
+/** Turns stacks into marked source lines. */
+import type { SourceMark } from "../story/story.ts";
+import type { Place } from "../../languages/shared/place.ts";
+import type { Stack } from "../../languages/shared/observer.ts";
+import { fileAndLine } from "../words/thread_lines.ts";
+
+/** The largest number of calls of a stack that are shown. */
+export const MAX_CALLS = 3;
+/** The largest number of places at which threads wait or run, and of data races. */
+export const MAX_PLACES = 4;
+
+/** The words at the innermost call of a stack. */
+export type Remark = Omit<SourceMark, keyof Place | "tone">;
+
+/** Marks the innermost call of a stack, and its callers. */
+export function stackMarks(stack: Stack, remark: Remark): SourceMark[] {
+  const distinct = new Map(
+    stack.map((place) => [`${place.file}:${place.line ?? place.name}`, place]),
+  );
+  const calls = [...distinct.values()].slice(0, MAX_CALLS);
+  return calls.map((place, i) => {
+    const callee = calls[i - 1];
+    return callee
+      ? callerMark(place, callee)
+      : { ...place, ...remark, tone: "blamed" };
+  });
+}
+
+function callerMark(place: Place, callee: Place): SourceMark {
+  const name = callee.line ? fileAndLine(callee) : callee.name;
+  const target = place.file === callee.file ? `line ${callee.line}` : name;
+  return {
+    ...place,
+    kind: "caller",
+    tone: "related",
+    label: "Leads to",
+    text: name,
+    brief: `Leads to ${target}`,
+  };
+}
+
+/** Marks a stack of a repeat. */
+export function repeatMarks(stack: Stack, remark: Remark): SourceMark[] {
+  return stackMarks(stack, remark).map(withAge);
+}
+
+/** A repeat has the `code` of each line, unless the file is newer than the program. */
+export function withAge(mark: SourceMark): SourceMark {
+  return mark.code === undefined ? { ...mark, lack: "changed" } : mark;
+}
+
+/** Keeps marks from being shown as the mistake. */
+export function unblamed(marks: readonly SourceMark[]): SourceMark[] {
+  return marks.map((mark) => ({ ...mark, tone: "related" }));
+}

@@ -1,0 +1,22 @@
+/** The rules for stacks. Their order is that of their notes and of their source lines. */
+import type { StackRule } from "./rule.ts";
+import { MUTUAL_WAIT } from "./mutual_wait.ts";
+import { THREAD_SWITCH } from "./thread_switch.ts";
+import { CRASH, ERROR_ELSEWHERE, UNCAUGHT_ERROR } from "./errors.ts";
+import { FORGOTTEN_LOCK } from "./forgotten_lock.ts";
+import { STUCK_THREADS } from "./stuck_threads.ts";
+import { REPEAT_LINES } from "./repeat_lines.ts";
+import { DATA_RACE } from "./data_race.ts";
+
+export const STACK_RULES: readonly StackRule[] = [
+  MUTUAL_WAIT,
+  THREAD_SWITCH,
+  CRASH,
+  UNCAUGHT_ERROR,
+  // The line that took a lock matters more than those that wait for it.
+  FORGOTTEN_LOCK,
+  STUCK_THREADS,
+  REPEAT_LINES,
+  ERROR_ELSEWHERE,
+  DATA_RACE,
+];

@@ -1,0 +1,81 @@
+/** The rule for the threads that were blocked or still running when a run ended. */
+import type { StackRule } from "./rule.ts";
+import { firstStuck } from "../analysis/stuck.ts";
+import { stacksLines, waitLines } from "../words/thread_lines.ts";
+import { hangLines } from "./hang_hint.ts";
+import { hint } from "../words/note.ts";
+import type { TestResult } from "../../runner/result.ts";
+import type { Stacks } from "../../runner/threads/stacks.ts";
+import type { SourceMark } from "../story/story.ts";
+import { MAX_PLACES, stackMarks } from "./places.ts";
+import { groupBy } from "../../../util/group_by.ts";
+import { plural } from "../../../util/plural.ts";
+import type { Frame } from "../../languages/runtime.ts";
+
+/** Matches the function that Go's compiler makes of a `go` statement. */
+const GO_STATEMENT = /\.gowrap\d+$/;
+
+export const STUCK_THREADS: StackRule = {
+  notes({ result }) {
+    const stacks = firstStuck(result);
+    if (stacks === undefined) return [];
+    const evidence = stacksLines(stacks, result.looping);
+    return [{ kind: "stacks", text: "", evidence }];
+  },
+  cautions(result) {
+    const hang = hangLines(result);
+    return hint("stuck", hang.length > 0 ? hang : blockedLines(result));
+  },
+  places({ result, stacks }) {
+    if (stacks === undefined) return [];
+    const loops = stacks.node === result.looping ? loopMarks(stacks) : [];
+    return [...loops, ...waitMarks(stacks)];
+  },
+  hasLines: ({ result: { looping, stacks = [] } }, { silent }) =>
+    silent === looping &&
+    stacks.some(({ node, threads, running = threads }) =>
+      node === looping && running.length > 0
+    ),
+};
+
+/** Shows the blocked threads of a node that left a final request unanswered. */
+function blockedLines({ stacks = [], history }: TestResult): string[] {
+  const blocked = stacks.find(({ node, waits }) =>
+    waits.length > 0 &&
+    history.some((one) => one.node === node && one.final && one.unanswered)
+  );
+  if (blocked === undefined) return [];
+  const [heading, ...rows] = waitLines(blocked).map((line) => line.trim());
+  return [
+    `${blocked.node} may be stuck, as it left a request unanswered. ${heading}`,
+    ...rows,
+  ];
+}
+
+function loopMarks({ node, unit, threads, running }: Stacks): SourceMark[] {
+  const label = running ? "Still runs here" : "Was here";
+  return (running ?? threads).slice(0, MAX_PLACES).flatMap((stack) =>
+    stackMarks(stack, { kind: "runs", label, text: `A ${unit} of ${node}` })
+  );
+}
+
+function waitMarks({ node, unit, waits, threads }: Stacks): SourceMark[] {
+  const byLine = groupBy(waits, ({ frame }) => `${frame.file}:${frame.line}`);
+  return [...byLine.values()].slice(0, MAX_PLACES).flatMap((group) => {
+    const { frame, call, isLock } = group[0]!;
+    return stackMarks(isLock ? callsTo(frame, threads) : [frame], {
+      kind: "waits",
+      label: "Waits here",
+      text: `${plural(group.length, unit)} of ${node}, in ${call}`,
+      looksAhead: isLock,
+    });
+  });
+}
+
+/** Of the threads at one lock, the deepest is the most likely to hold it already. */
+function callsTo(lock: Frame, threads: Stacks["threads"]): Frame[] {
+  const [deepest = [lock]] = threads
+    .filter(([first]) => first!.file === lock.file && first!.line === lock.line)
+    .sort((a, b) => b.length - a.length);
+  return deepest.filter(({ name }) => !GO_STATEMENT.test(name)).slice(0, 2);
+}

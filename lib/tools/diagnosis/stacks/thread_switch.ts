@@ -1,0 +1,108 @@
+/** The rule for the thread switch that triggers a failure. */
+import type { ThreadSwitch } from "../../runner/threads/switch.ts";
+import type { Place } from "../../languages/shared/place.ts";
+import { indentedTable } from "../../../util/columns.ts";
+import type { Note } from "../words/note.ts";
+import { fileAndLine } from "../words/thread_lines.ts";
+import type { StackRule } from "./rule.ts";
+import { stackMarks } from "./places.ts";
+import type { TestResult } from "../../runner/result.ts";
+import type { TracedMessage } from "../../../testing/explain/messages/message.ts";
+import type { Period } from "../story/story.ts";
+import type { Stack } from "../../languages/shared/observer.ts";
+
+/**
+ * Matches a source line that takes a lock, or that is truncated and so might.
+ * Not every switch is at a lock: Gyre also delays goroutines before channel and
+ * atomic operations.
+ */
+const LOCK = /(?<![bc])lock|\.(read|write)\(\)|…$/i;
+
+/** The advice for a place without a line. */
+const FOR_SWITCH_LINE =
+  "For the line, Gyre needs both addr2line, from binutils, and debug information, which comes with -g or with the source as --bin.";
+
+/** The largest number of waits in a diagram. */
+const MAX_WAITS = 2;
+/** The recorded end of a wait can be a µs after the message that follows it. */
+const ROUNDING_MS = 0.002;
+
+export const THREAD_SWITCH: StackRule = {
+  notes: ({ result: { threadSwitch } }) =>
+    threadSwitch ? [switchNote(threadSwitch)] : [],
+  periods: waitsOf,
+  places({ result: { threadSwitch } }) {
+    const { unit, place } = threadSwitch ?? {};
+    return stackMarks(place?.frames ?? [], {
+      kind: "thread-switch",
+      label: "Overtaken here",
+      text:
+        `The run fails if a ${unit} of ${place?.node} waits before this line, and passes if none does`,
+    });
+  },
+  caveats: ({ result: { threadSwitch } }) =>
+    threadSwitch?.place && !threadSwitch.place.frames[0]?.line
+      ? [{ kind: "no-lines", text: FOR_SWITCH_LINE, only: "report" }]
+      : [],
+  hasLines: ({ result }) => result.threadSwitch?.place !== undefined,
+  isRace: ({ result }) => result.threadSwitch !== undefined,
+};
+
+function switchNote({ unit, place }: ThreadSwitch): Note {
+  if (place === undefined) {
+    const text = `the failure depends on the order of ${unit}s.`;
+    return { label: "Seen", kind: "thread-switch", text };
+  }
+  const { frames } = place;
+  const code = frames[0]?.code;
+  const step = !code || LOCK.test(code) ? "took a lock" : "used shared state";
+  return {
+    label: "Cause",
+    kind: "thread-switch",
+    text: `a ${unit} of ${place.node} was overtaken just before it ${step}.`,
+    evidence: [
+      ...indentedTable(
+        frames.toReversed().map((frame) => [
+          labelOf(frame),
+          frame.line ? frame.code ?? frame.name ?? "" : "",
+        ]),
+      ),
+      "  The run fails if it waits only there, and passes if it doesn't.",
+      ...frames[0]?.line ? [] : [`  ${FOR_SWITCH_LINE}`],
+    ],
+  };
+}
+
+/** Returns the waits of overtaken threads during which most of the shown messages were sent. */
+function waitsOf(
+  { threadSwitch }: TestResult,
+  messages: readonly TracedMessage[],
+): Period[] {
+  if (!threadSwitch?.place) return [];
+  const { unit, place: { node, frames: [frame], waits } } = threadSwitch;
+  const where = frame?.line ? fileAndLine(frame) : frame?.name ?? "a lock";
+  const times = messages.map(({ sentMs }) => sentMs);
+  const countIn = ({ fromMs, untilMs }: typeof waits[number]) =>
+    times.filter((ms) => fromMs < ms && ms < untilMs - ROUNDING_MS).length;
+  return waits.toSorted((a, b) => countIn(b) - countIn(a))
+    .filter((wait, i) => i === 0 || i < MAX_WAITS && countIn(wait) > 0)
+    .map(({ fromMs, untilMs }) => {
+      const ms = Number((untilMs - fromMs).toPrecision(2));
+      const text = `a ${unit} waits ${ms} ms at ${where}`;
+      const end = {
+        atMs: untilMs - ROUNDING_MS,
+        text: `the wait of ${ms} ms ends`,
+      };
+      return { kind: "wait", fromMs, node, text, end };
+    });
+}
+
+/** Describes where a thread was held up, for the timeline of a whole run. */
+export function waitText(unit: string, node: string, frames: Stack): string {
+  const calls = frames.toReversed().map(labelOf).join(" → ");
+  return `a ${unit} of ${node} was held up at ${calls || "a lock"}`;
+}
+
+function labelOf(frame: Place): string {
+  return frame.line ? fileAndLine(frame) : frame.name ?? "?";
+}

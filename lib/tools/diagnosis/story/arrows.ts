@@ -1,0 +1,105 @@
+/** Describes the marked messages for the timeline and the diagram. */
+import { isReply } from "../../../testing/explain/messages/linker.ts";
+import {
+  isLost,
+  isStore,
+  labelOf,
+  type TracedMessage,
+} from "../../../testing/explain/messages/message.ts";
+import type { MessageTable } from "../../../testing/explain/messages/table.ts";
+import { MAX_WORD, shown } from "../../../testing/explain/phrases.ts";
+import { canonical } from "../../../util/canonical.ts";
+import { fateOf, plainText } from "../words/event_words.ts";
+import { briefFields, briefValue, type Focus, focusOn } from "./brief_body.ts";
+import type { Examination } from "../examine.ts";
+import type { Senders } from "../analysis/source_lines.ts";
+import type { Arrow } from "./story.ts";
+import type { Label } from "../../../testing/explain/pointers.ts";
+import { repeatMarks } from "../stacks/places.ts";
+
+/** The largest length of a body, in characters. */
+const MAX_BODY = 1000;
+/** The fields of a store's messages that have the value of a key. */
+const VALUE_FIELDS = ["value", "from", "to"];
+/** The meanings of a store's errors. Their own texts repeat whole values. */
+const STORE_ERRORS: Readonly<Record<string, string>> = {
+  20: "error 20 (no such key)",
+  22: "error 22 (conflict)",
+};
+
+export function arrowsOf(run: Examination, senders?: Senders): Arrow[] {
+  const { table, marks } = run;
+  const { stacks = [], byMessage = [] } = senders ?? {};
+  const focus = focusOn(run);
+  const messages = marks.map(({ m }) => table.at(m)!);
+  return marks.map(({ m, labels, operation, more }): Arrow => {
+    const message = table.at(m)!;
+    const { src, dest, body, reply, arrivals } = message;
+    const fields = fieldsOf(
+      message,
+      focus,
+      (field) => versionsOf(field, message, messages, table),
+    );
+    const similar: Label = {
+      kind: "similar",
+      text: `and ${more} more like it`,
+    };
+    const stack = stacks[byMessage[m] ?? -1] ?? [];
+    return {
+      m,
+      reply,
+      atMs: message.sentMs,
+      arrivedMs: arrivals > 0 ? message.arrivedMs : undefined,
+      src,
+      dest,
+      type: plainText(labelOf(body)).slice(0, MAX_WORD),
+      fields: plainText(fields),
+      body: plainText(shown(body, MAX_BODY)),
+      meaning: isStore(src) ? STORE_ERRORS[`${body["code"]}`] : undefined,
+      fate: fateOf(message),
+      isReply: isReply(message),
+      isLost: isLost(message),
+      isFromService: table.roleOf(src) === "service",
+      operation,
+      isFinal: !!table.operationOf(message)?.final,
+      labels: more ? [...labels, similar] : labels,
+      isBlamed: labels.length > 0,
+      senders: repeatMarks(stack, { kind: "sent", label: "Sent here" }),
+    };
+  }).sort((a, b) => a.m - b.m);
+}
+
+/** A store's messages need few names, as in `"sum" from 1 to 3`. */
+function fieldsOf(
+  { src, dest, body }: TracedMessage,
+  focus: Focus,
+  versionsOf: (field: string) => unknown[],
+): string {
+  const names = ["key", ...VALUE_FIELDS].filter((name) => name in body);
+  if (![src, dest].some(isStore) || names.length === 0) {
+    return briefFields(body, focus, versionsOf);
+  }
+  return names.map((name) => {
+    const text = briefValue(body[name], focus, versionsOf(name));
+    return name === "key" || isStore(src) ? text : `${name} ${text}`;
+  }).join(" ");
+}
+
+/** Returns the values of a field in the messages of one type, or all values of one key of a store. */
+function versionsOf(
+  field: string,
+  message: TracedMessage,
+  messages: readonly TracedMessage[],
+  table: MessageTable,
+): unknown[] {
+  const topicOf = (one: TracedMessage) => {
+    const { dest, body } = table.at(one.request) ?? one;
+    return isStore(dest) ? canonical([dest, body["key"]]) : one.body.type;
+  };
+  const isStored = VALUE_FIELDS.includes(field) &&
+    [message.src, message.dest].some(isStore);
+  return messages.filter((one) => topicOf(one) === topicOf(message))
+    .flatMap(({ body }) =>
+      (isStored ? VALUE_FIELDS : [field]).map((name) => body[name])
+    );
+}

@@ -1,0 +1,67 @@
+/** Selects the events of a failure's timeline: its marked messages, and the faults and log lines among them. */
+import type { Examination } from "../examine.ts";
+import type { Senders } from "../analysis/source_lines.ts";
+import { isTrouble, type LogLine, logText } from "../words/event_words.ts";
+import type { Aside, Story } from "./story.ts";
+import { arrowsOf } from "./arrows.ts";
+import { periodsOf } from "./periods.ts";
+import { operationText } from "../../../testing/explain/evidence_lines.ts";
+import { MAX_LINE, preciseSeconds } from "../../../testing/explain/phrases.ts";
+
+/** The largest number of log lines. */
+const MAX_LOGS = 3;
+/** Matches the line with which Gyre's and Maelstrom's libraries start a log. */
+const STARTED = /^initialized as |Node \S+ initialized$/;
+
+export function eventsOf(
+  run: Examination,
+  senders: Senders | undefined,
+  logs: readonly LogLine[],
+): Pick<Story, "arrows" | "periods" | "asides"> {
+  const { passed, stuck, limits } = run.summary;
+  // A missed limit is shown by its figures.
+  if (passed && !stuck || limits.some(({ met }) => !met)) {
+    return { arrows: [], periods: [], asides: [] };
+  }
+  const arrows = arrowsOf(run, senders);
+  const messages = arrows.map(({ m }) => run.table.at(m)!);
+  return {
+    arrows,
+    periods: messages.length > 0 ? periodsOf(run.result, messages) : [],
+    asides: [...unstoredOperations(run), ...relatedLogs(run, logs)],
+  };
+}
+
+/** Shows the operations whose messages came too late in a long run to be kept. */
+function unstoredOperations({ involved, table }: Examination): Aside[] {
+  return involved.filter((entry) => !table.requestOf(entry)).map((entry) => (
+    { atMs: entry.invokedAt, text: operationText(entry, preciseSeconds) }
+  ));
+}
+
+/**
+ * Shows the first errors that a node logged while one of the failure's operations failed.
+ * In a shrunken run, any error may matter, and so may the other lines if they are few.
+ */
+function relatedLogs(
+  { result: { isShort }, involved }: Examination,
+  logs: readonly LogLine[],
+): Aside[] {
+  const failed = involved.filter(({ status }) => status !== "ok");
+  const isRelated = ({ atMs, node }: LogLine) =>
+    isShort ||
+    failed.some((one) =>
+      one.node === node && one.invokedAt <= atMs && atMs <= one.completedAt
+    );
+  const own = logs.filter((line) =>
+    !line.isDump && isRelated(line) && !STARTED.test(line.text)
+  );
+  const shown = isShort && own.length <= MAX_LOGS
+    ? own
+    : own.filter(({ text }) => isTrouble(text)).slice(0, MAX_LOGS);
+  return shown.map(({ atMs, node, text, sent }) => ({
+    atMs,
+    sent,
+    text: `${node} logged: ${logText(text).trim().slice(0, MAX_LINE)}`,
+  }));
+}

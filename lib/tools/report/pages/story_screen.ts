@@ -1,0 +1,121 @@
+/** Lays a story out as the first screen of a report. */
+import type { PlaceKind } from "../../diagnosis/words/claim_kind.ts";
+import type { Diagnosed } from "../../diagnosis/diagnose.ts";
+import {
+  type Invocation,
+  namesOf,
+  type PageNote,
+  pane,
+  type Report,
+  roomBelow,
+  uncheckedPane,
+  type Verdict,
+} from "./first_screen.ts";
+import { Excerpts } from "./excerpts.ts";
+import { selectionOf } from "./selection.ts";
+import { figuresPane } from "./figures_pane.ts";
+import { shadeOf } from "../../diagnosis/analysis/summary.ts";
+import { type Note, statementLines } from "../../diagnosis/words/note.ts";
+import { type Html, markup } from "../../../util/html.ts";
+import type { Story } from "../../diagnosis/story/story.ts";
+import { plainText } from "../../diagnosis/words/event_words.ts";
+import { sequence } from "../diagram/sequence.ts";
+
+const NO_LINE = "Gyre knows no line of your code for this run.";
+/** The kinds of places that need not be the mistake itself. */
+const NEAR_MISTAKE: readonly PlaceKind[] = ["sent", "frequent", "never-ran"];
+
+/** Returns the first screen, and the source lines of a pass, which come below it. */
+export async function storyScreen(
+  run: Diagnosed,
+  invocation: Invocation,
+): Promise<Omit<Report, "commands">> {
+  const { challenge, workload, seed, virtualMs, diagnosis: { story } } = run;
+  const { arrows, places, unchecked } = story;
+  const isPass = run.passed && !run.stuck;
+  const verdict = verdictOf(run);
+  const room = roomBelow(verdict);
+  const excerpts = new Excerpts(story.program);
+  const { views, style } = await selectionOf(arrows, excerpts, room);
+  const caveats = reportTexts(story.caveats);
+  if (places.length + caveats.length === 0) caveats.push(NO_LINE);
+  const code = await excerpts.show(places, room - caveats.length);
+  return {
+    ...verdict,
+    invocation,
+    facts: [
+      ...namesOf(challenge, workload, invocation),
+      story.isSearch ? "gyre sim" : "gyre test",
+      virtualMs === undefined ? undefined : "virtual time",
+      `seed ${seed}`,
+      story.size,
+    ],
+    panes: isPass ? [figuresPane(run), uncheckedPane(unchecked)] : [
+      codePane(code, caveats, views, story),
+      arrows.length > 0
+        ? messagesPane(story)
+        : run.verdict === "valid" && figuresPane(run),
+    ],
+    style,
+    sections: { "The lines of the hints": isPass && places.length > 0 && code },
+  };
+}
+
+/** Returns the headline, and then the causes before all else. */
+function verdictOf(run: Diagnosed): Verdict {
+  const { story } = run.diagnosis;
+  const { heading, word, error, rest = "" } = story.headline;
+  const rows = [...story.problems.details, ...story.problems.others];
+  const notes: PageNote[] = [
+    { label: "Error", text: error ?? "" },
+    { text: story.aboutRepeat.join(" ") },
+    ...story.notes,
+    { label: "More", text: "", rows },
+    { text: rest },
+    { text: reportTexts(story.remarks).join(" ") },
+  ];
+  return {
+    shade: story.program.staleBuild && run.passed ? "unknown" : shadeOf(run),
+    word,
+    headline: heading,
+    notes: notes.filter(({ text, rows }) => text !== "" || rows?.length),
+  };
+}
+
+function reportTexts(notes: readonly Note[]): string[] {
+  return statementLines(notes.filter(({ only }) => only !== "terminal"));
+}
+
+/** @param views The views of the messages that the reader can select. */
+function codePane(
+  code: Html,
+  caveats: readonly string[],
+  views: readonly Html[],
+  { places }: Story,
+): Html {
+  return pane(
+    "code",
+    markup`<h2>Your code</h2>${
+      places.some(({ kind }) => NEAR_MISTAKE.includes(kind)) &&
+      markup`<span class="soft failure">The mistake may be before these lines, or in a function that they call.</span>`
+    }${
+      views.length > 0 &&
+      markup`<label class="button small back" for="failure">Back to the failure</label>`
+    }`,
+    markup`<div class="view failure">${code}<p class="soft">${
+      plainText(caveats.join(" "))
+    }</p></div>${views}`,
+  );
+}
+
+function messagesPane({ arrows, periods }: Story): Html {
+  const hasCode = arrows.some(({ senders }) => senders.length > 0);
+  return pane(
+    "messages",
+    markup`<h2>Messages</h2><span class="soft">An excerpt. Select a message to see ${
+      hasCode ? "its code" : "all of it"
+    }.</span>
+<input type="radio" name="shown" id="failure" value="" aria-label="The lines of the failure" checked>`,
+    sequence(arrows, periods),
+  );
+}

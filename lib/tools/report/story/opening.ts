@@ -1,0 +1,59 @@
+/** The lines of a verdict that are printed at once: a failure's first line, or all of a valid test's verdict. */
+import type { Diagnosed } from "../../diagnosis/diagnose.ts";
+import type { Statement } from "../../diagnosis/words/note.ts";
+import {
+  challengeLines,
+  costOf,
+  errorLines,
+  lateLines,
+} from "../../diagnosis/words/remarks.ts";
+import { limitLines } from "../text/limits_table.ts";
+import { CHALLENGES } from "../../../testing/maelstrom/challenges.ts";
+import { lackLines, serviceLines } from "../text/traffic_lines.ts";
+import type { Figures } from "../../diagnosis/analysis/figures.ts";
+
+const PARTIAL_LATENCIES =
+  "These latencies count only successful reads. They don't show that all nodes got the messages.";
+
+export function openingOf(run: Diagnosed): Statement[] {
+  const { headline: { line }, opening, isSearch } = run.diagnosis.story;
+  if (isSearch || run.verdict !== "valid") return [`${line}.`, ...opening];
+  const table = [...figureTable(run), ...lateLines(run)];
+  const end = challengeLines(run);
+  if (run.passed) {
+    return [
+      `${line}. ${costOf(run)}`,
+      ...table,
+      ...errorLines(run.errorReplies),
+      ...opening,
+      ...end,
+    ];
+  }
+  const but = run.undecided ? "but the limits can't be judged" : "but";
+  const reasons = run.limits.every(({ met }) => met)
+    ? [`${line}, but --strict allows no hints:`, ...opening, ...table]
+    : [`${line}, ${but}:`, ...table, ...opening];
+  return [...reasons, costOf(run), ...end];
+}
+
+function figureTable(run: Diagnosed): string[] {
+  const { limits, figures, gap, traffic, challenge } = run;
+  const { last } = run.diagnosis.story;
+  if (limits.length > 0) {
+    const table = limitLines(limits, traffic, last?.limits ?? []);
+    return gap ? [...table, PARTIAL_LATENCIES] : table;
+  }
+  if (traffic && CHALLENGES.get(challenge?.id ?? "")?.showsRequests) {
+    return [...serviceLines(traffic, last?.traffic), ...lackLines(traffic)];
+  }
+  return gap ? [] : latencyLines(figures);
+}
+
+/** Describes the time until all nodes knew a value. */
+function latencyLines({ stableLatenciesMs: ms }: Figures): string[] {
+  return ms === undefined ? [] : [
+    `All nodes had a message ${ms[0.5]} ms (median), ${
+      ms[1]
+    } ms (maximum) after a client knew that it was stored.`,
+  ];
+}
