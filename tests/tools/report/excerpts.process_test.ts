@@ -249,3 +249,18 @@ test("beside the lines of a data race, a report doesn't say that there are none"
     /No lines of your code/,
   );
 });
+
+test("a report omits the line of a thread switch from outside the project", async () => {
+  const { tested } = await lostValue(write("inside/main.py", SOURCE));
+  const reportWith = (file: string) => {
+    const frames = [{ file: write(file, SOURCE), line: 5, code: "sesame()" }];
+    const place = { node: "n0", frames, waits: [] };
+    const result = {
+      ...tested.result,
+      threadSwitch: { unit: "thread", place },
+    };
+    return reportOf({ ...tested, result });
+  };
+  match(await reportWith("inside/b.py"), /sesame/);
+  doesNotMatch(await reportWith("outside/b.py"), /sesame/);
+});
