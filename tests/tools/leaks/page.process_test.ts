@@ -1,4 +1,6 @@
 /** The report of `gyre leaks`. */
+import { doesNotMatch, match } from "node:assert/strict";
+import { join } from "node:path";
 import { assertEquals } from "@std/assert";
 import { NO_WORDS, testCommandOf } from "../../../lib/commands/test_options.ts";
 import {
@@ -6,30 +8,37 @@ import {
   leaksPage,
 } from "../../../lib/tools/leaks/page.ts";
 import type { LeakOptions } from "../../../lib/tools/leaks/sample.ts";
-import { failureOf, type NoVerdict } from "../../../lib/tools/leaks/verdict.ts";
+import { ANONYMOUS } from "../../../lib/tools/languages/runtime.ts";
+import {
+  type ByLine,
+  failureOf,
+  type Leak,
+  type LeakResult,
+  type NoVerdict,
+} from "../../../lib/tools/leaks/verdict.ts";
 import { createWorkload } from "../../../lib/testing/maelstrom/workloads.ts";
-import { test } from "../../support/permissions.ts";
+import { temporaryFolder, test } from "../../support/permissions.ts";
 
-/** Whether the report marks the last error in the log of a node that has ended. */
-async function marksCrash(verdict: NoVerdict): Promise<boolean> {
-  const program = { bin: "fake", args: [] };
+function pageOf(bin: string, result: Omit<LeakResult, "samples" | "log">) {
+  const program = { bin, args: [] };
   const options = { ...testCommandOf({}, NO_WORDS, program).options, seed: 1 };
   const load = createWorkload("echo", options) as LeakOptions["load"];
-  const stack = [{ file: "node.py", line: 4 }];
-  const crash = { node: "n0", atMs: 0, how: "ended", text: "KeyError", stack };
-  const html = await leaksPage({
+  return leaksPage({
     stored: { text: [] } as unknown as EndedExperiment["stored"],
-    result: {
-      verdict,
-      samples: [],
-      log: [],
-      errors: { pipeEvents: [], crash },
-    },
+    result: { ...result, samples: [], log: [] },
     options: { ...options, load },
-    invocation: { gyre: "gyre", program: undefined, startedMs: 0 },
+    invocation: { gyre: "gyre", program: undefined, startedMs: Infinity },
     shown: "store",
     repeat: "",
   });
+}
+
+/** Whether the report marks the last error in the log of a node that has ended. */
+async function marksCrash(verdict: NoVerdict): Promise<boolean> {
+  const stack = [{ file: "node.py", line: 4 }];
+  const crash = { node: "n0", atMs: 0, how: "ended", text: "KeyError", stack };
+  const errors = { pipeEvents: [], crash };
+  const html = await pageOf("fake", { verdict, errors });
   return html.includes("n0 crashed here");
 }
 
@@ -37,4 +46,27 @@ test("leaks: a node that Gyre has ended did not crash at an error that it had lo
   assertEquals(await marksCrash(failureOf("n0 crashed")), true);
   const loop = { ...failureOf("n0 computes for 5 s"), needsRealTime: true };
   assertEquals(await marksCrash(loop), false);
+});
+
+test("leaks: a report has only the code of the program's own project", async () => {
+  const own = join(temporaryFolder(), "node.py");
+  const foreign = join(temporaryFolder(), "secret.py");
+  Deno.writeTextFileSync(own, "own_code\n");
+  Deno.writeTextFileSync(foreign, "foreign_code\n");
+  const growth = { line: 1, objects: 100, bytes: 1000 };
+  const sites = [
+    { ...growth, file: own },
+    { ...growth, file: foreign },
+    { ...growth, file: foreign, name: ANONYMOUS },
+  ];
+  const html = await pageOf(own, {
+    verdict: { verdict: "leak" } as Leak,
+    byLine: {
+      sites,
+      lingering: { sites, stayMs: 60_000 },
+    } as unknown as ByLine,
+  });
+  match(html, /node\.py:1 +own_code/);
+  match(html, /secret\.py:1 +in the function of …/);
+  doesNotMatch(html, /foreign_code/);
 });
