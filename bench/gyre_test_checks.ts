@@ -9,7 +9,7 @@
 import process from "node:process";
 import { parseArgs } from "node:util";
 import type { Finding } from "../lib/testing/checkers/history.ts";
-import { readArguments } from "../lib/commands/test_options.ts";
+import { readArguments } from "../tests/support/test_command.ts";
 import { maelstromServices } from "../lib/testing/maelstrom/services.ts";
 import {
   createWorkload,

@@ -16,12 +16,10 @@ import type { Source } from "../tools/languages/runtime.ts";
 import {
   type Arguments,
   type Flags,
-  givenValues,
-  parseFlags,
   UsageError,
   withTrait,
 } from "../util/command_line.ts";
-import { requestOf, unknownChallenge } from "./challenges/arguments.ts";
+import { unknownChallenge } from "./challenges/arguments.ts";
 import type { Request } from "./challenges/command.ts";
 import { type Program, sourceOrProgramOf } from "./program.ts";
 import { changedFlags, defaultsOf, withDefaults } from "./test_defaults.ts";
@@ -63,18 +61,6 @@ export interface TestCommand {
   ignored: readonly string[];
   /** Lines for stderr, such as on flags that have no effect. */
   warnings: readonly string[];
-}
-
-/**
- * Reads the arguments of `gyre test`.
- *
- * @throws {UsageError} An argument is wrong.
- */
-export function readArguments(args: readonly string[]): TestCommand | "help" {
-  const parsed = parseFlags(TEST, args);
-  return parsed === "help"
-    ? parsed
-    : testCommandOf(givenValues(parsed), requestOf(parsed, args, true));
 }
 
 /**

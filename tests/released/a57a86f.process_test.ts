@@ -4,7 +4,7 @@
  */
 import { assert, assertEquals } from "@std/assert";
 import config from "../../deno.json" with { type: "json" };
-import { readArguments } from "../../lib/commands/test_options.ts";
+import { readArguments } from "../support/test_command.ts";
 import { test } from "../support/permissions.ts";
 
 Deno.test("a57a86f: exports exist", async () => {

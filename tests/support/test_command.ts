@@ -1,4 +1,4 @@
-/** Reads command lines of `gyre test` for tests that start no program. */
+/** Reads command lines of `gyre test`, without running the command. */
 import { assert } from "@std/assert";
 import { requestOf } from "../../lib/commands/challenges/arguments.ts";
 import {
@@ -7,6 +7,18 @@ import {
 } from "../../lib/commands/test_options.ts";
 import { givenValues, parseFlags } from "../../lib/util/command_line.ts";
 import { TEST } from "../../lib/commands/test_flags.ts";
+
+/**
+ * Reads the arguments of `gyre test`.
+ *
+ * @throws {UsageError} An argument is wrong.
+ */
+export function readArguments(args: readonly string[]): TestCommand | "help" {
+  const parsed = parseFlags(TEST, args);
+  return parsed === "help"
+    ? parsed
+    : testCommandOf(givenValues(parsed), requestOf(parsed, args, true));
+}
 
 /** Reads arguments without `--bin`. It doesn't look for the program, so it needs no permission. */
 export function testCommand(args: readonly string[]): TestCommand {

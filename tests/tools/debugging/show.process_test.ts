@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { text } from "node:stream/consumers";
 import { normalize } from "node:path";
 import { fileURLToPath } from "node:url";
-import { readArguments } from "../../../lib/commands/test_options.ts";
+import { readArguments } from "../../support/test_command.ts";
 import type { Conditions } from "../../../lib/testing/explain/pointers.ts";
 import { Filter } from "../../../lib/tools/debugging/filter.ts";
 import { Listing } from "../../../lib/tools/debugging/listing.ts";

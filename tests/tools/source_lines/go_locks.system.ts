@@ -1,6 +1,6 @@
 /** The locks that Go programs leave held. */
 import { assert, assertEquals } from "@std/assert";
-import { readArguments } from "../../../lib/commands/test_options.ts";
+import { readArguments } from "../../support/test_command.ts";
 import { observedRun } from "../../../lib/tools/source_lines/observed_run.ts";
 import { TestRun } from "../../../lib/tools/runner/run.ts";
 import { compiler } from "../../../lib/tools/languages/go/build.ts";

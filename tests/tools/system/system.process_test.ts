@@ -4,7 +4,7 @@ import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
-import { readArguments } from "../../../lib/commands/test_options.ts";
+import { readArguments } from "../../support/test_command.ts";
 import { coverageOf } from "../../../lib/tools/process/stack_signals.ts";
 import { isWindows } from "../../../lib/tools/system/system.ts";
 import { windows } from "../../../lib/tools/system/windows.ts";
