@@ -10,16 +10,16 @@ export type Answer =
   | { left: string }
   /** The task's result. */
   | { done: unknown }
-  /** The library refuses the options. `usage` is set if a flag names something that the seed doesn't have. */
-  | { refused: string; usage: string | undefined }
-  /** The node does something that is impossible in a simulation. */
-  | { forbidden: string }
-  /** Another error. */
-  | { error: string };
+  /** The reason why the task has no result. */
+  | { failed: WorkerError["kind"]; text: string };
 
 /** The error of a task that failed. */
 export class WorkerError extends Error {
-  readonly kind: "usage" | "refused" | "forbidden" | "error" | "stalled";
+  /**
+   * "usage" means that a flag names something that the seed doesn't have, and
+   * "forbidden" that the node does something that is impossible in a simulation.
+   */
+  readonly kind: "usage" | "forbidden" | "error" | "stalled";
 
   constructor(kind: WorkerError["kind"], text: string) {
     super(text);
@@ -90,14 +90,7 @@ export class WatchedWorker<Task> {
           end();
           return resolve(data.done as T);
         }
-        if ("refused" in data) {
-          return fail(
-            data.usage ? "usage" : "refused",
-            data.usage ?? data.refused,
-          );
-        }
-        if ("forbidden" in data) return fail("forbidden", data.forbidden);
-        if ("error" in data) return fail("error", data.error);
+        if ("failed" in data) return fail(data.failed, data.text);
         this.#isUp = true; // it reports this once it is loaded
         wait();
         hear(data);
@@ -110,10 +103,10 @@ export class WatchedWorker<Task> {
     const worker = startThread<Answer>(
       moduleUrl(this.#module),
       (answer) => this.#worker === worker && this.#hear?.(answer),
-      (error) => {
+      (text) => {
         if (this.#worker !== worker) return;
         this.end();
-        this.#hear?.({ error });
+        this.#hear?.({ failed: "error", text });
       },
     );
     return worker;

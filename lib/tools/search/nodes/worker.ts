@@ -12,7 +12,7 @@ import {
 } from "../../../testing/sim/mod.ts";
 import { nextTurn } from "../../../testing/unit/macrotask.ts";
 import { joinParent } from "../../process/worker_thread.ts";
-import type { Answer } from "../watched_worker.ts";
+import { type Answer, WorkerError } from "../watched_worker.ts";
 import { FLOOD, withFloodLimit } from "./flood_limit.ts";
 import { beating, followed } from "./followed_node.ts";
 import {
@@ -48,26 +48,26 @@ const say = joinParent<Task, Answer>(async (task) => {
     say({ done: await answer(task) });
   } catch (error) {
     say(
-      error instanceof RefusedError
-        ? { refused: error.message, usage: usageText(error.cause) }
-        : { error: errorText(error) },
+      error instanceof WorkerError
+        ? { failed: error.kind, text: error.message }
+        : { failed: "error", text: errorText(error) },
     );
   }
 });
 
 const forbidden = forbidProcess((why) => {
-  say({ forbidden: why });
+  say({ failed: "forbidden", text: why });
   throw new Error(`the node ${why}`);
 });
 
-/** The error if an option names a fault or an operation that the seed doesn't have. */
-class RefusedError extends Error {}
-
+/** @throws {WorkerError} The library refuses the options. */
 function check({ options }: Planned): void {
   try {
     new Simulation(options);
   } catch (error) {
-    throw new RefusedError((error as Error).message, { cause: error });
+    const usage = usageText(error);
+    const text = usage ?? (error as Error).message;
+    throw new WorkerError(usage ? "usage" : "error", text);
   }
 }
 

@@ -20,7 +20,7 @@ const say = joinParent<Task, Answer>(async (task) => {
     const played = await playRun(run, demands, machine, showLife, stallMs);
     say({ done: packed({ ...played, record: experiment?.record }) });
   } catch (error) {
-    say({ error: unexpectedText(error) });
+    say({ failed: "error", text: unexpectedText(error) });
   }
 });
 
