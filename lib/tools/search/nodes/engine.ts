@@ -9,7 +9,6 @@ import {
   type LogLevel,
 } from "../../../testing/sim/mod.ts";
 import { UsageError } from "../../../util/command_line.ts";
-import { listed } from "../../../util/listed.ts";
 import {
   Dropped,
   type Engine,
@@ -86,13 +85,11 @@ export class NodeEngine implements Engine {
       const options = optionsOf(0, choices.workload ?? "custom");
       return { seed, cut, demands, result, logs: [], options, hangs: true };
     }
-    const { result, logs, nodes, clientsPerNode, counted, trace } = ran;
+    const { result, logs, notes, nodes, clientsPerNode, counted, trace } = ran;
     this.#tables.add(counted);
     if (isFirst) this.#write(trace);
     const options = optionsOf(nodes, counted.workload);
     if (clientsPerNode) options.concurrency = clientsPerNode * nodes;
-    const notes = settingsLines(ran);
-    if (ran.link !== undefined) notes.push(`Its link: #${ran.link}`);
     return { seed, cut, demands, result, logs, options, notes };
   }
 
@@ -222,15 +219,6 @@ export class NodeEngine implements Engine {
       if (pages.length > 1) this.#pages.push(`Diagram ${i + 1}: ${name}`);
     });
   }
-}
-
-function settingsLines({ settings }: Ran): string[] {
-  const texts = settings.map(({ name, value, usual = "none" }) =>
-    `${name} ${value} (default: ${usual})`
-  );
-  return texts.length > 0
-    ? [`In this run, the nodes had ${listed(texts)}.`]
-    : [];
 }
 
 /** Runs a stalled seed again, and describes the step that hangs. Throws all other errors. */

@@ -28,6 +28,7 @@ import {
   WITHOUT_DUPLICATION,
 } from "../../../testing/sim/scenarios/scenarios.ts";
 import { SERVE_DEFAULTS } from "../../../core/stdio/options.ts";
+import { listed } from "../../../util/listed.ts";
 import type { Demands } from "../judge.ts";
 import { type ChallengeChoices, challengeOptions } from "./challenge.ts";
 import { load, type NodeModule, urlOf } from "./load.ts";
@@ -80,13 +81,6 @@ export interface Choices {
 
 /** The name of a workload that the node's module defines. */
 const CUSTOM = "custom";
-
-/** An option of the nodes, its value in a run, and its default. */
-export interface ChangedSetting {
-  name: string;
-  value: unknown;
-  usual: unknown;
-}
 
 /** A planned simulation. */
 export interface Planned {
@@ -294,17 +288,21 @@ function planChallenge(choices: Choices, node: NodeModule): Planned {
   };
 }
 
-/** Returns the settings of a simulation's nodes that differ from their defaults. */
-export function changedSettings(
+/** Names the settings of a simulation's nodes that differ from their defaults. */
+export function settingsLines(
   { nodeOptions, bytes }: SimulationOptions,
-): ChangedSetting[] {
+): string[] {
   const defaults: Record<string, unknown> = {
     ...NODE_DEFAULTS,
     ...SERVE_DEFAULTS,
   };
-  return Object.entries({ ...nodeOptions, ...bytes })
-    .map(([name, value]) => ({ name, value, usual: defaults[name] }))
-    .filter(({ value, usual }) => typeof value === "number" && value !== usual);
+  const texts = Object.entries({ ...nodeOptions, ...bytes })
+    .map(([name, value]) => ({ name, value, usual: defaults[name] ?? "none" }))
+    .filter(({ value, usual }) => typeof value === "number" && value !== usual)
+    .map(({ name, value, usual }) => `${name} ${value} (default: ${usual})`);
+  return texts.length > 0
+    ? [`In this run, the nodes had ${listed(texts)}.`]
+    : [];
 }
 
 /**

@@ -2,7 +2,7 @@
 import type { ShortRun } from "../short_run.ts";
 import type { LogLevel } from "../../../testing/sim/mod.ts";
 import type { Cut } from "../engine.ts";
-import type { ChangedSetting, Choices } from "./plan.ts";
+import type { Choices } from "./plan.ts";
 import type { SeedResult } from "./tables.ts";
 
 /** A task for a worker. */
@@ -29,15 +29,12 @@ export type Task =
   };
 
 /** The result of `run`. */
-export interface Ran extends Omit<ShortRun, "options"> {
+export interface Ran extends Required<Omit<ShortRun, "options">> {
   seed: number;
   nodes: number;
   /** Set in the runs of a challenge, whose clients each stay with one node. */
   clientsPerNode: number | undefined;
-  settings: ChangedSetting[];
   counted: SeedResult;
-  /** The link for the playground, if the nodes are Gyre's own and the run did not pass. */
-  link: string | undefined;
   /** The lines of the trace, with `inFull`. */
   trace: string[];
 }

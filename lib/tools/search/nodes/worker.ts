@@ -24,11 +24,11 @@ import {
 } from "./load.ts";
 import { SimulationObserver } from "./observer.ts";
 import {
-  changedSettings,
   linkOf,
   plan,
   type Planned,
   runPlanned,
+  settingsLines,
 } from "./plan.ts";
 import { seedResult } from "./tables.ts";
 import type { Ran, Shrank, Task } from "./tasks.ts";
@@ -128,6 +128,8 @@ async function run(
   const isShown = outcome !== "pass" || inFull && !!choices.challenge;
   const hasLink = outcome !== "pass" && choices.node === undefined &&
     choices.replay === undefined;
+  const notes = settingsLines(options);
+  if (hasLink) notes.push(`Its link: #${await linkOf(workload, options)}`);
   return {
     // A challenge's hints need the faults and messages of the runs that pass, too.
     result: isShown || choices.challenge
@@ -141,9 +143,8 @@ async function run(
     seed: options.seed,
     nodes: options.nodes ?? 3,
     clientsPerNode: options.clientsPerNode,
-    settings: changedSettings(options),
+    notes,
     counted: seedResult(planned, result),
-    link: hasLink ? await linkOf(workload, options) : undefined,
     trace: inFull ? trace : [],
   };
 }
