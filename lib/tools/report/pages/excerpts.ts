@@ -120,7 +120,7 @@ function splitLines(html: string): string[] {
 }
 
 function linesOf(
-  { marks, from, to }: Window<SourceMark>,
+  { marks, from, to }: Window,
   file: string[],
 ): Content {
   return file.slice(from - 1, to).map((code, i) => {

@@ -1,5 +1,6 @@
 /** Chooses the lines of source to show around the marked ones. */
 import { groupBy } from "../../../util/group_by.ts";
+import type { SourceMark } from "../../diagnosis/story/story.ts";
 
 /** The most lines around a marked one. Two thirds come before it, because they lead to it. */
 const MAX_CONTEXT = 24;
@@ -9,24 +10,18 @@ const CLOSING = /^\s*([})\]]|end\b)/;
 /** Matches the first line of a method, or of a handler that `main` registers. */
 const FUNCTION = /^\s*(?!\s|go |defer ).*\b(func|def|fn)\b/;
 
-interface Span {
-  line?: number | undefined;
-  lastLine?: number;
-  looksAhead?: boolean | undefined;
-}
-
 /** Consecutive lines of a file with their marks, or one mark without source. */
-export interface Window<Mark> {
-  marks: Mark[];
+export interface Window {
+  marks: SourceMark[];
   from: number;
   to: number;
 }
 
 /** The space for some windows. */
-export interface Space<Mark> {
+export interface Space {
   /** The number of rows that fit. */
   room: number;
-  rowsOf(window: Window<Mark>): number;
+  rowsOf(window: Window): number;
   /** This many marks get the whole context. The others get a third. */
   mainMarks: number;
   /** The fewest lines around those marks, even if they don't fit. */
@@ -36,7 +31,7 @@ export interface Space<Mark> {
 }
 
 /** Returns the last line of a mark that must be shown. */
-function lastOf({ line = 0, lastLine = line }: Span): number {
+function lastOf({ line = 0, lastLine = line }: SourceMark): number {
   return Math.min(lastLine, line + MAX_BLOCK - 1);
 }
 
@@ -46,14 +41,15 @@ function lastOf({ line = 0, lastLine = line }: Span): number {
  *
  * @param linesAt Returns the lines of a mark's file, as the same array each time.
  */
-export function windowsOf<Mark extends Span>(
-  marks: readonly Mark[],
-  linesAt: (mark: Mark) => readonly string[] | undefined,
-  { room, rowsOf, mainMarks, leastContext, maxGap }: Space<Mark>,
-): Window<Mark>[] {
-  const byRank = (a: Mark, b: Mark) => marks.indexOf(a) - marks.indexOf(b);
+export function windowsOf(
+  marks: readonly SourceMark[],
+  linesAt: (mark: SourceMark) => readonly string[] | undefined,
+  { room, rowsOf, mainMarks, leastContext, maxGap }: Space,
+): Window[] {
+  const byRank = (a: SourceMark, b: SourceMark) =>
+    marks.indexOf(a) - marks.indexOf(b);
   for (let context = MAX_CONTEXT;; context--) {
-    const contextOf = (mark: Mark) =>
+    const contextOf = (mark: SourceMark) =>
       marks.indexOf(mark) < mainMarks
         ? context
         : Math.max(2, Math.floor(context / 3));
@@ -69,13 +65,13 @@ export function windowsOf<Mark extends Span>(
   }
 }
 
-function inFile<Mark extends Span>(
-  marks: readonly Mark[],
+function inFile(
+  marks: readonly SourceMark[],
   lines: readonly string[],
-  contextOf: (mark: Mark) => number,
+  contextOf: (mark: SourceMark) => number,
   maxGap: number,
-): Window<Mark>[] {
-  const windows: Window<Mark>[] = [];
+): Window[] {
+  const windows: Window[] = [];
   const spans = marks.map((mark) => ({
     marks: [mark],
     ...around(mark, lines, contextOf(mark)),
@@ -92,7 +88,7 @@ function inFile<Mark extends Span>(
 
 /** Returns the first and the last line to show. They stay inside the mark's function, if it is in one. */
 function around(
-  mark: Span,
+  mark: SourceMark,
   lines: readonly string[],
   context: number,
 ): { from: number; to: number } {

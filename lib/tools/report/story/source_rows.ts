@@ -43,7 +43,7 @@ export function sourceRows(
   );
   const linesAt = readerOf(program);
   const nameOf = namerOf(marks, style);
-  const rowsIn = (window: Window<SourceMark>) =>
+  const rowsIn = (window: Window) =>
     windowRows(window, marks, linesAt, nameOf, style);
   const fitted = (chosen: readonly SourceMark[], leastContext: number) =>
     windowsOf(chosen, linesAt, {
@@ -101,7 +101,7 @@ function readerOf(program: RunProgram): LinesAt {
 
 /** @param marks All marks. Those that fall into the window get their remarks, too. */
 function windowRows(
-  { marks: chosen, from, to }: Window<SourceMark>,
+  { marks: chosen, from, to }: Window,
   marks: readonly SourceMark[],
   linesAt: LinesAt,
   nameOf: (mark: SourceMark) => string,
