@@ -157,7 +157,7 @@ export function parseFlags<T extends Flags>(
 /** Flags as `parseArgs` takes them. */
 type OptionsConfig = NonNullable<ParseArgsConfig["options"]>;
 
-function configOf(flags: Flags): OptionsConfig {
+export function configOf(flags: Flags): OptionsConfig {
   const entries = Object.entries(flags).map(([name, { value, short }]) => [
     name,
     { type: value === undefined ? "boolean" : "string", ...short && { short } },

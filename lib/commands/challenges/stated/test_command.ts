@@ -4,18 +4,14 @@ import {
   CHALLENGES,
   workloadOf,
 } from "../../../testing/maelstrom/challenges.ts";
+import { configOf } from "../../../util/command_line.ts";
 import { TEST } from "../../test_flags.ts";
 import { partsNamedIn } from "../path_clues.ts";
 import { UNKNOWN } from "./lines.ts";
 import type { Step } from "./steps.ts";
 
 const MAELSTROM = RegExp(`(maelstrom[\\w.-]*|lein run|${UNKNOWN})$`, "i");
-const OPTIONS = Object.fromEntries(
-  Object.entries(TEST.flags).map(([name, flag]) => [name, {
-    type: "value" in flag ? "string" as const : "boolean" as const,
-    ..."short" in flag && { short: flag.short },
-  }]),
-);
+const OPTIONS = configOf(TEST.flags);
 
 export interface TestCommand {
   bin: string;
