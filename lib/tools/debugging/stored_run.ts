@@ -17,7 +17,7 @@ import {
   type RunHeader,
   type StoredEvent,
 } from "../report/store/messages_file.ts";
-import { isLeaks, readResults, storedRuns } from "../report/store/store.ts";
+import { readResults, storedRuns } from "../report/store/store.ts";
 import { plainText } from "../diagnosis/words/event_words.ts";
 import { UsageError } from "../../util/command_line.ts";
 import { isPlain, tryParseExact } from "../../util/exact_json.ts";
@@ -134,7 +134,7 @@ function latestRun(): string {
 function latestRunOf(id: string): string {
   const run = storedRuns(STORE).find((one) => {
     const results = one.workload === workloadOf(id) && readResults(STORE, one);
-    return results && !isLeaks(results) && results.challenge?.id === id;
+    return results && results.kind !== "leaks" && results.challenge?.id === id;
   });
   if (run) return join(STORE, run.workload, run.time);
   throw new UnreadableRun(
@@ -154,7 +154,7 @@ function resultsIn(directory: string): ReturnType<typeof readResults> {
 
 function overviewOf(directory: string): RunOverview | undefined {
   const results = resultsIn(directory);
-  if (results === undefined || isLeaks(results)) return undefined;
+  if (results === undefined || results.kind === "leaks") return undefined;
   const path = withoutLinks(directory);
   return { path, passed: results.passed, command: results.command };
 }
@@ -181,7 +181,7 @@ function whyMissing(directory: string): string {
   if (results === undefined) {
     return `${directory} is not a finished run of gyre test or gyre sim: it has no ${MESSAGES_FILE}`;
   }
-  if (isLeaks(results)) {
+  if (results.kind === "leaks") {
     return `${directory} is a run of gyre leaks, which stores no messages`;
   }
   const { command, seed } = results;

@@ -3,7 +3,6 @@ import { limitedFigures, shadeOf } from "../../diagnosis/analysis/summary.ts";
 import { FIGURE_NAMES } from "../../diagnosis/words/gap_words.ts";
 import type { Limits } from "../../../testing/maelstrom/challenges.ts";
 import {
-  isLeaks,
   LEAK_GRADES,
   LEAK_WORDS,
   type StoredLeaks,
@@ -124,7 +123,9 @@ function factsInCommand(command: string): Facts {
 function verdictOf(
   results: StoredResults | StoredLeaks,
 ): [word: string, shade: string] {
-  if (!isLeaks(results)) return [briefVerdict(results), shadeOf(results)];
+  if (results.kind !== "leaks") {
+    return [briefVerdict(results), shadeOf(results)];
+  }
   const { verdict, needsSilentService, question, passed } = results;
   return [
     needsSilentService
@@ -135,7 +136,7 @@ function verdictOf(
 }
 
 function numberCells(results: ListedRun["results"]): Content {
-  const test = results && !isLeaks(results) ? results : undefined;
+  const test = results && results.kind !== "leaks" ? results : undefined;
   const values = test && limitedFigures(test.figures);
   const texts = [
     test?.figures.operations,

@@ -282,7 +282,7 @@ export function readResults(
     const results: StoredResults | StoredLeaks = JSON.parse(
       readFileSync(file, "utf8"),
     );
-    if (isLeaks(results)) {
+    if (results.kind === "leaks") {
       return Array.isArray(results.text) ? results : undefined;
     }
     const { figures, limits, text, traffic } = results;
@@ -294,12 +294,6 @@ export function readResults(
   } catch {
     return undefined;
   }
-}
-
-export function isLeaks(
-  results: StoredResults | StoredLeaks,
-): results is StoredLeaks {
-  return "kind" in results && results.kind === "leaks";
 }
 
 /**
@@ -315,9 +309,8 @@ export function lastRun(
   if (!hasLimits && !comparesRequests) return undefined;
   for (const run of storedRuns(store)) {
     const last = run.workload === workload && readResults(store, run);
-    if (!last || isLeaks(last) || last.challenge?.id !== challenge?.id) {
-      continue;
-    }
+    if (!last || last.kind === "leaks") continue;
+    if (last.challenge?.id !== challenge?.id) continue;
     const hasFigures = comparesRequests
       ? last.verdict === "valid" && last.traffic?.operations
       : last.limits.length > 0;
