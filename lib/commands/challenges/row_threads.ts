@@ -18,22 +18,11 @@ export type Report =
   | { started: true }
   | { result: TaskResult<unknown>; json: string | undefined };
 
-/** Runs a task beside others. */
-export interface RowRunner<Options> {
-  /** @param slot A number that no other running task has. */
-  run(
-    slot: number,
-    task: Task<Options>,
-    context: RunContext,
-  ): Promise<TaskResult<Options>>;
-  end(): void;
-}
-
 /**
  * Keeps one worker thread per slot, and starts it when the slot gets its first
  * task.
  */
-export class RowThreads<Options> implements RowRunner<Options> {
+export class RowThreads<Options> {
   readonly #command: string;
   readonly #threads = new Map<number, Thread>();
   readonly #listeners = new Map<number, (report: Report | Error) => void>();
@@ -43,6 +32,11 @@ export class RowThreads<Options> implements RowRunner<Options> {
     this.#command = command;
   }
 
+  /**
+   * Runs a task beside others.
+   *
+   * @param slot A number that no other running task has.
+   */
   run(
     slot: number,
     task: Task<Options>,

@@ -8,7 +8,7 @@ import type {
   Task,
   TaskResult,
 } from "./command.ts";
-import type { RowRunner } from "./row_threads.ts";
+import type { RowThreads } from "./row_threads.ts";
 import { type Room, sideBySide } from "./side_by_side.ts";
 import type { Row } from "./table.ts";
 import type { TableView } from "./table_view.ts";
@@ -17,7 +17,7 @@ export interface RowsContext<Options> extends Pick<Room, "maxJobs" | "signal"> {
   /** Measures the machine. That needs a permission, so it is called only if rows can share it. */
   machine(): Pick<Room, "capacity" | "cores">;
   command: Pick<ChallengeCommand<Flags, Options>, "run">;
-  threads: RowRunner<Options>;
+  threads: Pick<RowThreads<Options>, "run" | "end">;
   view: Omit<TableView, "close">;
   /** Called after each row. */
   onEnded(): void;
