@@ -7,7 +7,7 @@ import {
 import type { Flags } from "../../util/command_line.ts";
 import type { ChallengeCommand, Request, Task, Workshop } from "./command.ts";
 import type { Row } from "./table.ts";
-import { NO_PROGRAM } from "./unsolved.ts";
+import { NO_PROGRAM, untested } from "./unsolved.ts";
 
 /**
  * Returns a function that builds the programs of some rows. That precedes their
@@ -51,10 +51,7 @@ function notStarted(
     const first = unready.get(error.step);
     if (!first) unready.set(error.step, row);
     const summary = `needs ${first ? `the same as ${first.id}` : error.lack}`;
-    return {
-      verdict,
-      result: { grade: "unknown", summary, lines: [error.step] },
-    };
+    return { verdict, result: untested(summary, [error.step]) };
   }
   const isUnbuilt = error instanceof UnbuiltProgram;
   const summary = isUnbuilt ? "doesn't build" : "can't start";

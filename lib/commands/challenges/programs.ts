@@ -55,8 +55,7 @@ export async function withProgramFor<Task>(
   if (!isChallenge) {
     return await prepare(newest(withoutChallenge(bin, files, warn)));
   }
-  const picked = pickNamed(id, files);
-  const { program, candidates } = picked;
+  const { program, candidates } = pickNamed(id, files);
   // If the matching files are in a language that Gyre doesn't compile, building
   // the folder would ignore them.
   const isOverlooked = candidates.length > 0 && !candidates.some(sourceAt);
@@ -80,7 +79,7 @@ export async function withProgramFor<Task>(
     if (candidates.length === 0) throw noneNamed(bin, [id], files);
     throw new ProgramError(
       `the program for challenge ${id} is unclear: ${
-        adviceOn(picked)
+        adviceOn(candidates)
       }. To record your choice:\n  gyre test ${id} --bin ${
         quoted(candidates[0]!)
       } --save`,
@@ -126,7 +125,7 @@ function withoutChallenge(
   const candidates = runnable.map(({ path }) => path);
   if (path !== undefined || candidates.length === 0) return path ?? bin;
   throw new ProgramError(
-    `the program in ${bin} is unclear: ${adviceOn({ candidates })}`,
+    `the program in ${bin} is unclear: ${adviceOn(candidates)}`,
   );
 }
 
@@ -326,7 +325,7 @@ function noneNamed(
     isRunnable(file) || ids.some((id) => fits(file, id))
   ).map(({ path }) => path);
   const advice = candidates.length > 0
-    ? adviceOn({ candidates })
+    ? adviceOn(candidates)
     : "name the program itself";
   const likely = programsOf(files).find((one) =>
     !one.isTool && !one.ignoresInput && one.numbers.length === 0
@@ -342,9 +341,7 @@ function noneNamed(
 }
 
 /** Tells the user how to run one of the candidates. */
-export function adviceOn(
-  { candidates }: Omit<Picked, "program">,
-): string {
+export function adviceOn(candidates: readonly string[]): string {
   const paths = candidates.map(quoted).join(", ");
   return candidates.length > 1
     ? `name one of ${paths}`

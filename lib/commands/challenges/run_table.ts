@@ -26,7 +26,7 @@ import { outputOf, runAndPrint } from "./run_one.ts";
 import type { Selection, Table } from "./selection.ts";
 import { type EndedRow, folded, jsonOf, type Row } from "./table.ts";
 import { viewOf } from "./table_view.ts";
-import { dropUnsolved, NO_PROGRAM } from "./unsolved.ts";
+import { dropUnsolved, NO_PROGRAM, untested } from "./unsolved.ts";
 
 const STOPPING =
   "Stopping the nodes, and storing their runs. Press Ctrl-C again to skip that.";
@@ -147,10 +147,9 @@ async function rowsOf<T extends Flags>(
  */
 function rowOf(
   id: string,
-  picked: Picked,
+  { program, candidates, stated, isForAll, isGuess }: Picked,
   isNamed: boolean,
 ): Row {
-  const { program, candidates, stated, isForAll, isGuess } = picked;
   const row = {
     id,
     program,
@@ -159,22 +158,11 @@ function rowOf(
     mayBeUnsolved: isForAll && !isNamed,
   };
   if (program !== undefined) return row;
-  const result = { grade: "unknown", lines: [] } as const;
-  return candidates.length > 0
-    ? {
-      ...row,
-      verdict: "ambiguous",
-      candidates,
-      result: {
-        ...result,
-        summary: `unclear: ${adviceOn(picked)}`,
-      },
-    }
-    : {
-      ...row,
-      ...NO_PROGRAM,
-      isOptional: !isNamed,
-    };
+  if (candidates.length === 0) {
+    return { ...row, ...NO_PROGRAM, isOptional: !isNamed };
+  }
+  const result = untested(`unclear: ${adviceOn(candidates)}`);
+  return { ...row, verdict: "ambiguous", candidates, result };
 }
 
 /** Returns a function that prints the rows that have ended since its last call, in the table's order. */

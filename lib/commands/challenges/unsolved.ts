@@ -1,6 +1,7 @@
 /** Ends the rows of a table that a program for all challenges doesn't solve yet. */
 import { HOW_TO_PASS } from "../../tools/diagnosis/notes.ts";
 import { plainText } from "../../tools/diagnosis/words/event_words.ts";
+import type { CommandResult } from "../../tools/report/terminal/command_result.ts";
 import { examiner, type Knowledge } from "../../tools/runner/knowledge.ts";
 import { asker } from "../../tools/runner/reaction.ts";
 import { groupBy } from "../../util/group_by.ts";
@@ -9,11 +10,16 @@ import type { Row } from "./table.ts";
 
 const MAX_USAGE_LINES = 8;
 
+/** Returns the result of a row that has not run, but has not failed either. */
+export function untested(summary: string, lines: string[] = []): CommandResult {
+  return { grade: "unknown", summary, lines };
+}
+
 export const NO_PROGRAM = {
   program: undefined,
   verdict: "no-program",
   isOptional: true,
-  result: { grade: "unknown", summary: "no program", lines: [] },
+  result: untested("no program"),
 } as const satisfies Partial<Row>;
 
 /** Gives those rows their results, and removes their tasks. */
@@ -59,7 +65,6 @@ export async function dropUnsolved(
 }
 
 function endOf(knowledge: Knowledge): Partial<Row> | undefined {
-  const result = { grade: "unknown", lines: [] } as const;
   switch (knowledge.kind) {
     case "known":
     case "no-init":
@@ -68,15 +73,14 @@ function endOf(knowledge: Knowledge): Partial<Row> | undefined {
       return {
         verdict: "not-implemented",
         isOptional: true,
-        result: { ...result, summary: "not implemented" },
+        result: untested("not implemented"),
       };
     case "silent":
       return {
         verdict: "no-reply",
-        result: {
-          ...result,
-          summary: `not implemented, or stuck: no reply to "${knowledge.type}"`,
-        },
+        result: untested(
+          `not implemented, or stuck: no reply to "${knowledge.type}"`,
+        ),
       };
     case "usage": {
       const lines = [
