@@ -157,22 +157,18 @@ function checkChallenge(id: string, given: string | undefined): void {
  */
 function checkProgramArguments(
   { workload, nemesis = [] }: Partial<TestValues>,
-  [first]: readonly string[],
+  [first = ""]: readonly string[],
   id: string | undefined,
 ): void {
   const isOther = first !== TEST.flags.workload.default;
-  if (!id && !workload && isOther && isOneOf(first, WORKLOAD_NAMES)) {
+  if (!id && !workload && isOther && WORKLOAD_NAMES.includes(first)) {
     throw new UsageError(`-w is missing: did you mean -w ${first}?`);
   }
-  if (nemesis.length > 0 && isOneOf(first, NEMESIS_FAULTS)) {
+  if (nemesis.length > 0 && NEMESIS_FAULTS.some((kind) => kind === first)) {
     throw new UsageError(
       `separate faults by commas, without spaces: --nemesis ${nemesis},${first}`,
     );
   }
-}
-
-function isOneOf(word: string | undefined, words: readonly string[]): boolean {
-  return word !== undefined && words.includes(word);
 }
 
 export function hasNoEffect(flag: string): string {
