@@ -86,7 +86,7 @@ const RULES: Record<string, WrongRule> = {
     breaks: "evidence",
     entry: "echo_wrong_field",
     file: "tools/diagnosis/words/problem_words.ts",
-    change: ["type === faults[0]?.type", "false"],
+    change: ["type === rejections[0]?.type", "false"],
   },
   "each language gets the advice of all": {
     breaks: "evidence",
