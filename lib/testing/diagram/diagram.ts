@@ -1,6 +1,6 @@
 /** A space-time diagram of a simulation, drawn from its trace. */
 import { type DiagramOptions, Layout } from "./layout.ts";
-import { Drawing } from "./svg.ts";
+import { drawPages } from "./svg.ts";
 
 export type { Described, DiagramOptions } from "./layout.ts";
 
@@ -57,5 +57,5 @@ export function diagrams(
   options: DiagramOptions = {},
 ): string[] {
   const events = [...trace].map((line) => JSON.parse(line));
-  return new Drawing(new Layout(events, options)).pages();
+  return drawPages(new Layout(events, options));
 }
