@@ -34,10 +34,7 @@ const REAPING = /\b(del|delete|pop|remove|retain|(reap|sweep|expir)\w*)\b/i;
 interface OpenedBlock extends Block {
   /** The line that opens the block, such as a condition. */
   opener: number | undefined;
-}
-
-interface Located {
-  block: OpenedBlock;
+  /** The outline of its file. */
   outline: Outline;
 }
 
@@ -73,27 +70,22 @@ export function neverRan(
     reports.flatMap((one) => one!.counts!),
     ({ file }) => file,
   );
-  const blocks = [...files].flatMap(([file, counts]) => {
-    const outline = outlineOf(file);
-    return blocksIn(outline, counts).map((block) => ({ block, outline }));
-  }).filter(({ block, outline }) => !endsProgram(block, outline));
-  const reaping = blocks.flatMap(({ block, outline }) =>
-    keepsCallback && reaps(block, outline) ? block : []
-  );
+  const blocks = [...files]
+    .flatMap(([file, counts]) => blocksIn(outlineOf(file), counts))
+    .filter((block) => !endsProgram(block));
+  const reaping = keepsCallback ? blocks.filter(reaps) : [];
   if (reaping.length > 0) return reaping.slice(0, MAX_BLOCKS);
-  const ordinary = blocks.filter(({ block, outline }) =>
-    !helperFiles.includes(block.file) &&
-    !handlesError(block, outline, observer) &&
-    !foreign.test(wordsOf(block, outline))
+  const ordinary = blocks.filter((block) =>
+    !helperFiles.includes(block.file) && !handlesError(block, observer) &&
+    !foreign.test(wordsOf(block))
   );
   if (keepsCallback) return fitting([ordinary.filter(isWholeFunction)]);
   const senders = blamed.filter(({ isShared }) => !isShared)
     .map(({ file, line }) => functionNameAt(outlineOf(file!), line!));
-  const ties = [
-    (one: Located) => isInBlamed(one, blamed),
-    (one: Located) => wouldSend(one, senders, types),
-    ({ block, outline }: Located) =>
-      callees.has(functionNameAt(outline, block.line)),
+  const ties: ((block: OpenedBlock) => boolean)[] = [
+    (block) => isInBlamed(block, blamed),
+    (block) => wouldSend(block, senders, types),
+    ({ outline, line }) => callees.has(functionNameAt(outline, line)),
   ];
   const groups = groupBy(
     ordinary,
@@ -103,11 +95,11 @@ export function neverRan(
 }
 
 /** Returns the blocks of the first groups that fit as a whole. */
-function fitting(groups: readonly (readonly Located[])[]): Block[] {
+function fitting(groups: readonly (readonly Block[])[]): Block[] {
   const blocks: Block[] = [];
   for (const group of groups) {
     if (blocks.length + group.length > MAX_BLOCKS) break;
-    blocks.push(...group.map(({ block }) => block));
+    blocks.push(...group);
   }
   return blocks;
 }
@@ -132,13 +124,14 @@ function blocksIn(
     const isFirst = parent > 0 &&
       !outline.statementsBefore(line).some((one) => ran.has(one));
     const lastLine = missed.findLast((one) => one <= rest.at(-1)!)!;
-    blocks.push({ file, line, lastLine, opener: isFirst ? parent : undefined });
+    const opener = isFirst ? parent : undefined;
+    blocks.push({ file, line, lastLine, opener, outline });
   }
   return blocks;
 }
 
 /** Whether a block does more than log, and seems to be part of a reaper. */
-function reaps({ line, opener }: OpenedBlock, outline: Outline): boolean {
+function reaps({ line, opener, outline }: OpenedBlock): boolean {
   const code = outline.rest(line).map((one) => outline.text(one))
     .filter((text) => !LOGGING.test(text));
   const heading = outline.text(opener ?? 0);
@@ -147,8 +140,7 @@ function reaps({ line, opener }: OpenedBlock, outline: Outline): boolean {
 
 /** Whether a block is an error branch, or only logs. */
 function handlesError(
-  { line, lastLine, opener }: OpenedBlock,
-  outline: Outline,
+  { line, lastLine, opener, outline }: OpenedBlock,
   { errorLine }: Observer,
 ): boolean {
   const isError = (text: string) =>
@@ -166,7 +158,7 @@ function handlesError(
 }
 
 /** Whether a block follows the main loop. Nodes are killed before that ends. */
-function endsProgram({ line, opener }: OpenedBlock, outline: Outline): boolean {
+function endsProgram({ line, opener, outline }: OpenedBlock): boolean {
   const parent = outline.parent(line);
   return opener === undefined &&
     (parent === 0 ||
@@ -175,10 +167,8 @@ function endsProgram({ line, opener }: OpenedBlock, outline: Outline): boolean {
       ));
 }
 
-function isInBlamed(
-  { block, outline }: Located,
-  blamed: readonly Place[],
-): boolean {
+function isInBlamed(block: OpenedBlock, blamed: readonly Place[]): boolean {
+  const { outline } = block;
   // 0 stands for the code outside of functions.
   const [start = 0, ...outer] = outline.functionsAround(block.line);
   return blamed.some(({ file, line }) =>
@@ -187,13 +177,13 @@ function isInBlamed(
   );
 }
 
-function isWholeFunction({ block, outline }: Located): boolean {
-  return block.opener === (outline.functionsAround(block.line)[0] ?? 0);
+function isWholeFunction({ line, opener, outline }: OpenedBlock): boolean {
+  return opener === (outline.functionsAround(line)[0] ?? 0);
 }
 
 /** Whether a block calls the sender of a blamed message or names its type, as a retry does. */
 function wouldSend(
-  { block: { line, lastLine }, outline }: Located,
+  { line, lastLine, outline }: OpenedBlock,
   senders: readonly string[],
   types: readonly string[],
 ): boolean {
@@ -223,7 +213,7 @@ function calleesAround(outline: Outline, line: number): string[] {
 }
 
 /** Returns the words that may name a block's request: the strings and constants of its condition, or its function's name. */
-function wordsOf({ line, opener }: OpenedBlock, outline: Outline): string {
+function wordsOf({ line, opener, outline }: OpenedBlock): string {
   const text = outline.text(opener ?? line);
   const isFunction = opener && opener === outline.functionsAround(line)[0];
   return spaced(
