@@ -32,7 +32,6 @@ import { withProgramFor } from "./challenges/programs.ts";
 import { COMMANDS } from "./commands.ts";
 import { onInterrupt } from "../tools/system/interrupt.ts";
 import { programOf } from "./program.ts";
-import { titleLine } from "../tools/debugging/listing.ts";
 
 /**
  * How long to wait after the last input, in ms: briefly in case the node
@@ -92,7 +91,7 @@ async function replay(parsed: Arguments<typeof FLAGS>): Promise<number> {
   if (script.inputs.length === 0) {
     throw new UsageError(`${node} got no input in this run`);
   }
-  if (run.overview) console.error(titleLine(run.overview));
+  if (run.title) console.error(run.title);
   const program = await programFor(run, parsed);
   const command = [program.bin, ...program.args].map(quoted).join(" ");
   if (run.leftOut.messages > 0) {

@@ -2,7 +2,7 @@
 import process from "node:process";
 import { isClient } from "../testing/explain/messages/message.ts";
 import { Filter } from "../tools/debugging/filter.ts";
-import { Listing, titleLine } from "../tools/debugging/listing.ts";
+import { Listing } from "../tools/debugging/listing.ts";
 import {
   checkNode,
   eachEvent,
@@ -112,7 +112,7 @@ async function show(
   for (const id of ends) {
     if (!isClient(id) && !SERVICES.has(id)) checkNode(run, id);
   }
-  if (run.overview) console.error(titleLine(run.overview));
+  if (run.title) console.error(run.title);
   const [fromMs, toMs] = [from, to].map((s) => Math.round(s * 1e6) / 1000);
   const types = values.type.flat();
   const filter = new Filter({

@@ -22,18 +22,8 @@ import {
 import type { Fault } from "../../testing/trace/fault.ts";
 import { DeadlineHeap, type HeapEntry } from "../../util/deadline_heap.ts";
 import type { Filter } from "./filter.ts";
-import type { RunOverview } from "./stored_run.ts";
 import type { StoredMark } from "../../testing/explain/pointers.ts";
 import { placeNamer } from "../report/source/place_namer.ts";
-
-/**
- * Tells the user which run was opened. A search that passes stores no run, so
- * the latest one may be older than the user thinks.
- */
-export function titleLine({ path, passed, command }: RunOverview): string {
-  const outcome = passed ? "passed" : "did not pass";
-  return plainText(`The run ${path} ${outcome}: ${command}`);
-}
 
 /** Formats a line with its time in ms. */
 export function timedLine(t: number, text: string): string {

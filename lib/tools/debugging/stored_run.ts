@@ -42,21 +42,14 @@ const OTHER_FILES = [
   "history.jsonl",
 ];
 
-/** A run can't be read. The message says why. */
-export class UnreadableRun extends UsageError {}
-
-/** The facts by which a user recognizes a run. */
-export interface RunOverview {
-  /** The run's directory, relative to the working directory. */
-  path: string;
-  passed: boolean;
-  command: string;
-}
-
 export interface OpenRun extends RunHeader {
   file: string;
-  /** Undefined if the run has no results, as with a copy of its messages. */
-  overview: RunOverview | undefined;
+  /**
+   * Tells the user which run was opened. A search that passes stores no run, so
+   * the latest one may be older than the user thinks. Undefined if the run has
+   * no results, as with a copy of its messages.
+   */
+  title: string | undefined;
   /** Whether it is in `store/` of the working directory. Someone else may have written any other run. */
   isOwn: boolean;
   /** The file of another run, whose messages have the lines that sent them. */
@@ -66,7 +59,7 @@ export interface OpenRun extends RunHeader {
 /**
  * Opens a run by its directory, one of its files, a copy of its messages, or its challenge; by default the latest one.
  *
- * @throws {UnreadableRun}
+ * @throws {UsageError} The run can't be read.
  */
 export async function openRun(name: string = latestRun()): Promise<OpenRun> {
   // A name such as "3d" may also be the folder of a solution. Read it as a
@@ -75,7 +68,7 @@ export async function openRun(name: string = latestRun()): Promise<OpenRun> {
   const isChallenge = CHALLENGES.has(id) &&
     !existsSync(join(name, MESSAGES_FILE));
   const path = isChallenge ? latestRunOf(id) : name;
-  if (!existsSync(path)) throw new UnreadableRun(`${path} does not exist`);
+  if (!existsSync(path)) throw new UsageError(`${path} does not exist`);
   const folder = statSync(path).isDirectory() ? path : dirname(path);
   // Follow a link only once, because another run may replace `store/latest`.
   const shown = lstatSync(resolve(folder)).isSymbolicLink()
@@ -84,7 +77,7 @@ export async function openRun(name: string = latestRun()): Promise<OpenRun> {
   const isCopy = folder !== path && basename(path) !== MESSAGES_FILE &&
     !OTHER_FILES.includes(basename(path));
   const file = isCopy ? path : join(shown, MESSAGES_FILE);
-  if (!existsSync(file)) throw new UnreadableRun(whyMissing(shown));
+  if (!existsSync(file)) throw new UsageError(whyMissing(shown));
   const isOwn = existsSync(STORE) &&
     realpathSync(file).startsWith(realpathSync(STORE) + sep);
   for await (const [first] of linesOf(file)) {
@@ -92,7 +85,7 @@ export async function openRun(name: string = latestRun()): Promise<OpenRun> {
     const header = tryParseExact(first) as RunHeader | undefined;
     if (header?.e !== "run") break;
     if (header.format !== FORMAT) {
-      throw new UnreadableRun(`${file} is from a later version: update Gyre`);
+      throw new UsageError(`${file} is from a later version: update Gyre`);
     }
     if (!Array.isArray(header.nodes) || !header.leftOut) break;
     const { operations = [], messages = [] } = header.blame ?? {};
@@ -108,11 +101,11 @@ export async function openRun(name: string = latestRun()): Promise<OpenRun> {
       file,
       isOwn,
       repeat: !isCopy && existsSync(repeat) ? repeat : undefined,
-      overview: isCopy ? undefined : overviewOf(shown),
+      title: isCopy ? undefined : titleOf(shown),
     };
   }
   if (!isCopy) throw damaged(file, 1);
-  throw new UnreadableRun(
+  throw new UsageError(
     `${path} has no messages of a run: name the directory of a run, or its ${MESSAGES_FILE}`,
   );
 }
@@ -126,7 +119,7 @@ function latestRun(): string {
   if (existsSync(link)) return link;
   const [run] = storedRuns(STORE);
   if (run) return join(STORE, run.workload, run.time);
-  throw new UnreadableRun(
+  throw new UsageError(
     "there are no runs in this directory: run gyre test or gyre sim first, or name a run",
   );
 }
@@ -137,7 +130,7 @@ function latestRunOf(id: string): string {
     return results && results.kind !== "leaks" && results.challenge?.id === id;
   });
   if (run) return join(STORE, run.workload, run.time);
-  throw new UnreadableRun(
+  throw new UsageError(
     `there is no run of challenge ${id} in this directory: run gyre test ${id} first`,
   );
 }
@@ -152,11 +145,12 @@ function resultsIn(directory: string): ReturnType<typeof readResults> {
   return readResults(dirname(path), { workload: "", time: basename(path) });
 }
 
-function overviewOf(directory: string): RunOverview | undefined {
+function titleOf(directory: string): string | undefined {
   const results = resultsIn(directory);
   if (results === undefined || results.kind === "leaks") return undefined;
   const path = withoutLinks(directory);
-  return { path, passed: results.passed, command: results.command };
+  const outcome = results.passed ? "passed" : "did not pass";
+  return plainText(`The run ${path} ${outcome}: ${results.command}`);
 }
 
 /**
@@ -205,7 +199,7 @@ export function checkNode({ nodes }: OpenRun, node: string): void {
  * Calls a function for each event of a run.
  *
  * @param pause Is awaited after each piece of the file. It may return `false` to end early.
- * @throws {UnreadableRun} A line is damaged or missing.
+ * @throws {UsageError} A line is damaged or missing.
  */
 export async function eachEvent(
   { file, events: total = 0 }: OpenRun,
@@ -265,14 +259,14 @@ function allParsed(lines: readonly string[]): unknown[] {
     : lines.map(tryParseExact);
 }
 
-function damaged(file: string, line: number): UnreadableRun {
+function damaged(file: string, line: number): UsageError {
   return unreadable(file, `line ${line} of ${file} is damaged`);
 }
 
-function unreadable(file: string, problem: string): UnreadableRun {
+function unreadable(file: string, problem: string): UsageError {
   const directory = dirname(file);
   const isCutOff = basename(file) === MESSAGES_FILE && isIncomplete(directory);
-  return new UnreadableRun(
+  return new UsageError(
     isCutOff ? `${problem}: ${incompleteText(directory)}` : problem,
   );
 }
@@ -293,7 +287,7 @@ async function* linesOf(file: string): AsyncGenerator<string[]> {
     }
   } catch (error) {
     const { message } = error as Error;
-    throw new UnreadableRun(`${file} can't be read: ${message}`);
+    throw new UsageError(`${file} can't be read: ${message}`);
   } finally {
     await closed; // Windows can't remove an open file
   }
