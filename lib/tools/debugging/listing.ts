@@ -1,8 +1,5 @@
 /** Turns the events of a run into the lines of `gyre show`. */
-import {
-  type AddressedBody,
-  Linker,
-} from "../../testing/explain/messages/linker.ts";
+import { type Linked, Linker } from "../../testing/explain/messages/linker.ts";
 import { stepLine } from "../../testing/explain/evidence_lines.ts";
 import { preciseSeconds } from "../../testing/explain/phrases.ts";
 import type {
@@ -38,15 +35,13 @@ export class OperationLabels {
    * Adds the prefix of a message's line, such as "operation 5: ". Call it
    * for a request before calling it for the reply.
    */
-  of(message: AddressedBody & { op?: number }): Labelled {
+  of(message: Linked & { op?: number }): Linked & { label: string } {
     const { src, dest, body, op } = message;
     const own = op === undefined ? "" : `operation ${op}: `;
     const request = this.#linker.add(message, own);
     return { src, dest, body, request, label: request ?? own };
   }
 }
-
-type Labelled = AddressedBody & { request: unknown; label: string };
 
 /** Prints the events that pass a filter, in chronological order. */
 export class Listing {

@@ -1,24 +1,21 @@
 /** Pairs replies with their requests, message by message. */
 import type { TracedBody } from "../../trace/event.ts";
-import { isClient } from "./message.ts";
+import { isClient, type TracedMessage } from "./message.ts";
 
-export interface AddressedBody {
-  src: string;
-  dest: string;
-  body: TracedBody;
-}
+export type AddressedBody = Pick<TracedMessage, "src" | "dest" | "body">;
+
+/** A message, and the request that a {@linkcode Linker} has found for it. */
+export type Linked = AddressedBody & { request?: unknown };
 
 /** Whether a message is a reply. Go writes 0 for a missing id, so that counts only with a `request`. */
 export function isReply(
-  { body, request }: { body: TracedBody; request?: unknown },
+  { body, request }: Pick<Linked, "body" | "request">,
 ): boolean {
   return request !== undefined || Boolean(body.in_reply_to);
 }
 
 /** Whether a message has an id, and is no reply. */
-export function asksForReply(
-  message: { body: TracedBody; request?: unknown },
-): boolean {
+export function asksForReply(message: Linked): boolean {
   return message.body.msg_id != null && !isReply(message);
 }
 

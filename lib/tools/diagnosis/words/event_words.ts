@@ -3,6 +3,7 @@ import { stripVTControlCharacters } from "node:util";
 import {
   type AddressedBody,
   isReply,
+  type Linked,
 } from "../../../testing/explain/messages/linker.ts";
 import { bodyText } from "../../../testing/explain/evidence_lines.ts";
 import { MAX_LINE } from "../../../testing/explain/phrases.ts";
@@ -65,9 +66,6 @@ export function contentText(
 ): string {
   return bodyText(content);
 }
-
-/** A message, and the request that a {@linkcode Linker} has found for it. */
-type Linked = AddressedBody & { request?: unknown };
 
 export function verbOf(message: Linked): string {
   return isReply(message) ? "replied" : "sent";
