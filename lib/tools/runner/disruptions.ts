@@ -1,16 +1,15 @@
 /** Tells which faults of a test may have had an effect on its nodes. */
 import type { CausedFault } from "./nemesis.ts";
-import type { SentMessage } from "./network.ts";
+import type { TestResult } from "./result.ts";
 
 /** A pause that is shorter than this, in µs, is only the stall of a busy machine. */
 const MIN_PAUSE_US = 100_000;
 
 /** The part of a test's result that shows its faults and their effects. */
-export interface FaultRecord {
-  causedFaults: readonly CausedFault[];
-  messages: readonly SentMessage[];
-  messageCount: number;
-}
+export type FaultRecord = Pick<
+  TestResult,
+  "causedFaults" | "messages" | "messageCount" | "history" | "answeredAgain"
+>;
 
 /** The period of a fault. */
 export interface Disruption {

@@ -14,6 +14,7 @@ import type { SendBody } from "../../core/node/node.ts";
 import { CLIENT_TIMEOUT_MS } from "../../core/node/options.ts";
 import type { Message } from "../../core/rpc/message.ts";
 import { disruptionsOf, type FaultRecord } from "./disruptions.ts";
+import { isNeverAnswered } from "./resend.ts";
 
 /** A loop runs at full speed for this many failures. */
 const FREE_TRIES = 1000;
@@ -121,12 +122,9 @@ export class RetryLoops {
  * Whether a long loop began during a client's request that has timed out, and
  * no fault can explain that. A lock's holder may need any time to recover from one.
  */
-export function isEndless(
-  loop: RetryLoop,
-  run: FaultRecord & { history: readonly HistoryEntry[] },
-): boolean {
+export function isEndless(loop: RetryLoop, run: FaultRecord): boolean {
   const blocksClient = run.history.some((one) =>
-    one.unanswered && !one.isAnsweredLate && beganDuring(loop, one)
+    isNeverAnswered(one) && beganDuring(loop, one)
   );
   return blocksClient && disruptionsOf(run).length === 0;
 }

@@ -242,7 +242,7 @@ export class TestRun {
     this.cutShort(endlessText(loop));
   }
 
-  #record(): FaultRecord & Pick<TestResult, "history"> {
+  #record(): FaultRecord {
     return {
       history: this.#load.history,
       causedFaults: this.#nemesis.faults,

@@ -17,14 +17,8 @@ export interface Unanswered {
   isExcused: boolean;
 }
 
-/** The part of a test's result that shows which requests were answered. */
-export interface ReplyRecord extends FaultRecord {
-  history: readonly HistoryEntry[];
-  answeredAgain?: readonly number[] | undefined;
-}
-
 /** Groups the requests that never got a reply, except for final ones. Stuck nodes come first, then the earliest request. */
-export function unansweredOf(run: ReplyRecord): Unanswered[] {
+export function unansweredOf(run: FaultRecord): Unanswered[] {
   const { history, answeredAgain = [] } = run;
   if (!history.some(isNeverAnswered)) return [];
   const disruptions = disruptionsOf(run);
