@@ -37,12 +37,6 @@ export function identityOf(message: AddressedBody): string {
   return roleOf(message) + contentOf(message.body);
 }
 
-/**
- * Whether a message may stand in for a stored one although their contents
- * differ.
- */
-type MayReplace = (stored: TimedMessage, body: TracedBody) => boolean;
-
 export class Pairing {
   /** The new body of each stored message that the node has sent again. */
   readonly bodies: Map<TimedMessage, TracedBody> = new Map();
@@ -51,13 +45,8 @@ export class Pairing {
   readonly #candidates = new Map<string, Candidate[]>();
   /** The number of stored messages that are not paired yet, by identity. */
   readonly #unpaired = new Map<string, number>();
-  readonly #mayReplace: MayReplace;
 
-  constructor(
-    awaited: readonly TimedMessage[],
-    mayReplace: MayReplace = () => true,
-  ) {
-    this.#mayReplace = mayReplace;
+  constructor(awaited: readonly TimedMessage[]) {
     for (const message of awaited) {
       this.#candidates.set(roleOf(message), []);
       this.#count(identityOf(message), 1);
@@ -75,15 +64,20 @@ export class Pairing {
    * message with different content is accepted only if it doesn't equal another
    * unpaired stored message, because threads may send two requests in either
    * order.
+   *
+   * @param mayReplace Whether a body with different content may stand in for the stored one.
    */
-  pair(stored: TimedMessage): "equal" | "similar" | undefined {
+  pair(
+    stored: TimedMessage,
+    mayReplace: (body: TracedBody) => boolean = () => true,
+  ): "equal" | "similar" | undefined {
     const candidates = this.#candidates.get(roleOf(stored))!;
     const identity = identityOf(stored);
     const equal = candidates.findIndex((one) => one.identity === identity);
     const at = equal >= 0
       ? equal
       : candidates.findIndex((one) =>
-        !this.#unpaired.get(one.identity) && this.#mayReplace(stored, one.body)
+        !this.#unpaired.get(one.identity) && mayReplace(one.body)
       );
     if (at < 0) return undefined;
     const { body } = candidates.splice(at, 1)[0]!;

@@ -124,10 +124,7 @@ export class Replay {
     this.#program = program;
     this.#listener = listener;
     this.#waits = waits;
-    this.#pairing = new Pairing(
-      script.awaited,
-      (stored, body) => mayReplace(script, stored, body),
-    );
+    this.#pairing = new Pairing(script.awaited);
   }
 
   cancel(): void {
@@ -241,7 +238,10 @@ export class Replay {
 
   async #pairsBy(stored: TimedMessage, untilMs: number): Promise<boolean> {
     for (;;) {
-      const match = this.#pairing.pair(stored);
+      const match = this.#pairing.pair(
+        stored,
+        (body) => mayReplace(this.#script, stored, body),
+      );
       if (match === "similar" && asksForReply(stored)) {
         this.#listener.replaced(stored);
       }
