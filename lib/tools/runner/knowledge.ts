@@ -4,6 +4,7 @@
  */
 import type { SendBody } from "../../core/node/node.ts";
 import { all } from "../languages/runtimes.ts";
+import { getOrInsert } from "../../util/get_or_insert.ts";
 import { stringifyExact } from "../../util/exact_json.ts";
 import { USAGE } from "./log_errors.ts";
 import { type Ask, hasSucceeded, type Reaction } from "./reaction.ts";
@@ -178,8 +179,5 @@ function memoized<Key, Value>(
   compute: (key: Key) => Value,
 ): (key: Key) => Value {
   const values = new Map<Key, Value>();
-  return (key) => {
-    if (!values.has(key)) values.set(key, compute(key));
-    return values.get(key)!;
-  };
+  return (key) => getOrInsert(values, key, () => compute(key));
 }

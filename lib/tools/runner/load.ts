@@ -6,6 +6,7 @@ import type {
 import { clientOf } from "../../testing/explain/messages/message.ts";
 import type { TestWorkload } from "../../testing/maelstrom/test_workload.ts";
 import { Client, type ClientWorld } from "../../testing/sim/cluster/client.ts";
+import { CLIENT_TIMEOUT_MS } from "../../core/node/options.ts";
 import { Random } from "../../util/random.ts";
 import type { Scheduler } from "../../util/scheduler.ts";
 import { LATE_US } from "./lag.ts";
@@ -13,8 +14,6 @@ import type { TestNetwork } from "./network.ts";
 import type { TestOptions } from "./options.ts";
 import type { ScriptedRequest } from "./script.ts";
 
-/** The time that clients wait for a reply by default, in ms, as in Maelstrom. */
-const TIMEOUT_MS = 5000;
 /** The time limit for the final requests, in ms, as in Maelstrom's `kafka`. */
 const FINAL_MS = 10_000;
 /** Timers have whole ms, so a request may leave this early, in µs. */
@@ -98,7 +97,7 @@ export class Load {
     this.#options = options;
     this.#context = context;
     this.#timeoutMs = context.workload.timeoutMs?.(options.latency.meanMs) ??
-      TIMEOUT_MS;
+      CLIENT_TIMEOUT_MS;
   }
 
   /** The number of clients that wait for a reply. */

@@ -1,5 +1,4 @@
 /** Decides whether a key or a value in a message concerns the failed operations. */
-import type { TracedBody } from "../../trace/event.ts";
 import { canonical } from "../../../util/canonical.ts";
 import type { TracedMessage } from "./message.ts";
 
@@ -12,7 +11,9 @@ export const HEADER_FIELDS: readonly string[] = [
 
 /** Returns a body without those fields. */
 export function dataOf(
-  { type: _, msg_id: __, in_reply_to: ___, ...data }: TracedBody,
+  { type: _, msg_id: __, in_reply_to: ___, ...data }: Readonly<
+    Record<string, unknown>
+  >,
 ): Record<string, unknown> {
   return data;
 }

@@ -2,6 +2,7 @@
  * Finds the fields in which nodes pass on the values of a set. Values are small
  * numbers, and so are counters and ids. But a node can only send values that it knows.
  */
+import { getOrInsert } from "../../../util/get_or_insert.ts";
 import { canonical } from "../../../util/canonical.ts";
 import { groupBy } from "../../../util/group_by.ts";
 import { type Cell, type Field, fieldsOf, isNumber } from "./fields.ts";
@@ -88,15 +89,11 @@ export class SetValues {
 
   /** Returns the requests that added a value, and the messages that surely have it. */
   carriersOf(value: unknown): ReadonlySet<TracedMessage> {
-    const rank = this.rankOf(value);
-    if (!this.#carriers.has(rank)) {
-      const fields = [
-        { cells: this.#requests },
-        ...this.isClear ? this.found : [],
-      ];
-      this.#carriers.set(rank, new Set(this.messagesWith(value, fields)));
-    }
-    return this.#carriers.get(rank)!;
+    return getOrInsert(this.#carriers, this.rankOf(value), () => {
+      const found = this.isClear ? this.found : [];
+      const fields = [{ cells: this.#requests }, ...found];
+      return new Set(this.messagesWith(value, fields));
+    });
   }
 
   /** Returns the messages that have a value in one of some fields, in order. */

@@ -1,7 +1,7 @@
 /** Shortens a message's fields, but keeps the values that matter and those that changed. */
 import {
   contains,
-  HEADER_FIELDS,
+  dataOf,
   isCollection,
 } from "../../../testing/explain/messages/relevance.ts";
 import { shown } from "../../../testing/explain/phrases.ts";
@@ -46,9 +46,7 @@ export function briefFields(
   focus: Focus,
   versionsOf: (field: string) => readonly unknown[] = () => [],
 ): string {
-  const fields = Object.entries(body).filter(([name]) =>
-    !HEADER_FIELDS.includes(name)
-  );
+  const fields = Object.entries(dataOf(body));
   const texts = fields.slice(0, MAX_FIELDS).map(([name, part]) => {
     const text = briefValue(part, focus, versionsOf(name));
     // A field such as "txn" only repeats the type.
