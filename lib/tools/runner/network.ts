@@ -12,6 +12,7 @@ import type { Message } from "../../core/rpc/message.ts";
 import type { TracedBody } from "../../testing/trace/event.ts";
 import { type Deferred, deferred } from "../../util/deferred.ts";
 import { isPlain, stringifyExact } from "../../util/exact_json.ts";
+import { getOrInsert } from "../../util/get_or_insert.ts";
 import type { Random } from "../../util/random.ts";
 import type { Scheduler } from "../../util/scheduler.ts";
 import { WholeFloat } from "../../util/whole_float.ts";
@@ -78,7 +79,7 @@ export interface TestNetworkOptions {
   /** A message was sent. */
   onSend(message: SentMessage): void;
   /** A message has arrived. */
-  onArrive(message: SentMessage): void;
+  onArrive?(message: SentMessage): void;
   /** A node printed a line that Maelstrom rejects, or reads only in part. */
   onRejection(rejection: Rejection): void;
 }
@@ -179,8 +180,7 @@ export class TestNetwork {
 
   /** Resolves once the output of a node is ignored. */
   whenIgnored(node: string): Promise<void> {
-    if (!this.#whenIgnored.has(node)) this.#whenIgnored.set(node, deferred());
-    return this.#whenIgnored.get(node)!.promise;
+    return getOrInsert(this.#whenIgnored, node, deferred<void>).promise;
   }
 
   /** Takes a line that a node printed. */
@@ -278,8 +278,7 @@ export class TestNetwork {
     this.#ignored.add(node);
     const atUs = this.#options.time.nowUs();
     this.#report("invalid-output", node, line, problem, { ...facts, atUs });
-    this.whenIgnored(node);
-    this.#whenIgnored.get(node)!.resolve();
+    getOrInsert(this.#whenIgnored, node, deferred<void>).resolve();
   }
 
   #report(
@@ -331,7 +330,7 @@ export class TestNetwork {
     if (sent.arrivedUs === undefined) sent.arrivedUs = time.nowUs();
     else sent.againUs = time.nowUs();
     sent.turn ??= this.#arrivals++;
-    this.#options.onArrive(sent);
+    this.#options.onArrive?.(sent);
     if (write) return write(sent.line, src);
     if (receive) {
       this.delivering = sent;

@@ -99,7 +99,6 @@ async function reactionTo(
         sent.add(labelOf(JSON.parse(message.line).body));
       }
     },
-    onArrive() {},
     onRejection: ({ line }) => void lines.push(line),
   });
   const onExit = () => {

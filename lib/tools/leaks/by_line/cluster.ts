@@ -108,7 +108,6 @@ export class Cluster {
       delaysUs: (message) => this.#route(message),
       onSend: (message) => this.#count(message),
       keepsClients: true,
-      onArrive() {},
       onRejection: ({ kind, text }) =>
         kind === "invalid-output" && failed(text),
     });

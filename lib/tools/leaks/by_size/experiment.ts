@@ -79,7 +79,6 @@ export class Experiment {
       isOwnWorkload: isOwnWorkload(options.workload),
       services,
       onSend: (message) => this.#count(message, message.dest in services),
-      onArrive() {},
       onRejection: ({ kind, text }) =>
         kind === "invalid-output" && failed(text),
     });
