@@ -6,11 +6,8 @@ import { seconds, shown } from "./phrases.ts";
 /** The maximum length of a body or a result. */
 export const MAX_BODY = 160;
 
-/** A line of a timeline. */
-type Step = readonly [atMs: number, text: string];
-
 /** Formats a line of a timeline. */
-export function stepLine([atMs, text]: Step, timeOf = seconds): string {
+export function stepLine(atMs: number, text: string, timeOf = seconds): string {
   return `${timeOf(atMs).padStart(9)}  ${text}`;
 }
 

@@ -24,7 +24,7 @@ import { placeNamer } from "../report/source/place_namer.ts";
 
 /** Formats a line with its time in ms. */
 export function timedLine(t: number, text: string): string {
-  return stepLine([t, plainText(text)], preciseSeconds);
+  return stepLine(t, plainText(text), preciseSeconds);
 }
 
 /** Finds the operations that requests and replies belong to. */

@@ -58,13 +58,13 @@ function messageLines(entry: HistoryEntry, result: TestResult): string[] {
   const subject = { ...subjectOf(tableOf(result)), operations: [entry] };
   const messages = missingReply(subject)?.messages.filter(isInternal) ?? [];
   return [
-    stepLine([entry.invokedAt, operationText(entry)]),
+    stepLine(entry.invokedAt, operationText(entry)),
     ...messages.map(({ sentMs, src, dest, body, lost }) => {
       const fate = lost === undefined ? "" : `; it was lost (${lost})`;
-      return stepLine([
+      return stepLine(
         sentMs,
         `${src} sent ${bodyText(body)} to ${dest}${fate}`,
-      ]);
+      );
     }),
   ];
 }

@@ -161,7 +161,7 @@ function lineOf(step: Step): string {
     return `${steps.length} ${kind}${until}`;
   });
   const more = counts.length === 0 ? "" : ` (${counts.join("; ")})`;
-  return stepLine([atMs, plainText(text) + more], timeOf);
+  return stepLine(atMs, plainText(text) + more, timeOf);
 }
 
 function faultStep({ fromUs, untilUs, nodes, scripted }: CausedFault): Step {
