@@ -1,5 +1,5 @@
 /** The colours of messages in diagrams and in the playground. */
-import { hasReplyType, isReply } from "../explain/messages/linker.ts";
+import { isAnswer } from "../explain/messages/linker.ts";
 import type { TracedBody } from "../trace/event.ts";
 
 /** The colour of an indefinite error, after which the outcome is unknown. */
@@ -28,7 +28,7 @@ export const COLOURS: readonly string[] = [
 
 /** Whether a message is drawn as a reply: to an RPC, or to a message of Raft. Its request may lie outside the picture. */
 export function looksLikeReply(body: TracedBody): boolean {
-  return isReply({ body }) || hasReplyType(body) || body.type.endsWith("Reply");
+  return isAnswer({ body }) || body.type.endsWith("Reply");
 }
 
 /**

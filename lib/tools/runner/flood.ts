@@ -2,10 +2,7 @@
 import { findCircle } from "../../testing/explain/detectors/circle.ts";
 import { findErrorLoop } from "../../testing/explain/detectors/error_loop.ts";
 import { STORM_PER_REQUEST } from "../../testing/explain/detectors/storm.ts";
-import {
-  hasReplyType,
-  isReply,
-} from "../../testing/explain/messages/linker.ts";
+import { isAnswer } from "../../testing/explain/messages/linker.ts";
 import {
   isBetweenNodes,
   isClient,
@@ -115,13 +112,10 @@ function repeatsFast(
   asked: readonly TracedMessage[],
   table: MessageTable,
 ): boolean {
-  const isAnswer = (one: SentMessage) => {
-    const body = bodyOf(one);
-    return isReply({ body }) || hasReplyType(body);
-  };
+  const answers = (one: SentMessage) => isAnswer({ body: bodyOf(one) });
   // Far more replies than requests answer each other.
   const countsReplies = 3 * asked.length < table.internal.length &&
-    3 * all.filter(isAnswer).length > 2 * all.length;
+    3 * all.filter(answers).length > 2 * all.length;
   const messages = countsReplies ? table.internal : asked;
   if (4 * messages.length < table.internal.length) return false;
   const ms = messages.at(-1)!.sentMs - messages[0]!.sentMs;

@@ -20,8 +20,13 @@ export function asksForReply(message: Linked): boolean {
 }
 
 /** Whether a body has a type that Maelstrom reserves for replies. */
-export function hasReplyType({ type }: TracedBody): boolean {
+function hasReplyType({ type }: TracedBody): boolean {
   return /_ok$|^error$/.test(type);
+}
+
+/** Whether a message is a reply, or has the type of one. */
+export function isAnswer(message: Pick<Linked, "body" | "request">): boolean {
+  return isReply(message) || hasReplyType(message.body);
 }
 
 /** Keeps a value for each request. Ids with the same text are equal, such as 1 and "1". */

@@ -3,7 +3,7 @@ import { type HistoryEntry, requestsOf } from "../../checkers/history.ts";
 import { SERVICES } from "../../../core/node/reply_limits.ts";
 import type { TracedBody, TraceEvent } from "../../trace/event.ts";
 import { groupBy } from "../../../util/group_by.ts";
-import { asksForReply, hasReplyType, isReply, Linker } from "./linker.ts";
+import { asksForReply, isAnswer, Linker } from "./linker.ts";
 import {
   byArrival,
   clientOf,
@@ -56,7 +56,7 @@ export class Links {
   );
   readonly #answerTypes = once(() => {
     const asked = this.internal.filter((one) =>
-      isBetweenNodes(one) && !isReply(one) && !hasReplyType(one.body)
+      isBetweenNodes(one) && !isAnswer(one)
     );
     if (asked.every(({ body }) => body.type === asked[0]!.body.type)) {
       return new Set();
@@ -121,8 +121,7 @@ export class Links {
 
   /** Whether a message answers another one. It need not have an `in_reply_to`. */
   acknowledges(message: TracedMessage): boolean {
-    return isReply(message) || hasReplyType(message.body) ||
-      this.#answerTypes().has(message.body.type);
+    return isAnswer(message) || this.#answerTypes().has(message.body.type);
   }
 
   /** Returns the body of a request's reply, if that is an error. */
