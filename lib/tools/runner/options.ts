@@ -6,15 +6,11 @@ import type { Pace } from "../process/machine.ts";
 import type { Caveats, NodeCommand } from "../languages/runtime.ts";
 import type { Script } from "./script.ts";
 
-/** A kind of fault that a test causes. */
-export type NemesisFault = "partition" | "kill" | "pause";
-
 /** All kinds of faults. */
-export const NEMESIS_FAULTS: readonly NemesisFault[] = [
-  "partition",
-  "kill",
-  "pause",
-];
+export const NEMESIS_FAULTS = ["partition", "kill", "pause"] as const;
+
+/** A kind of fault that a test causes. */
+export type NemesisFault = typeof NEMESIS_FAULTS[number];
 
 /** The options of one test. */
 export interface TestOptions extends WorkloadOptions, Caveats {
