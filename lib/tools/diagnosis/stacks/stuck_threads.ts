@@ -45,7 +45,7 @@ function blockedLines({ stacks = [], history }: TestResult): string[] {
     history.some((one) => one.node === node && one.final && one.unanswered)
   );
   if (blocked === undefined) return [];
-  const [heading, ...rows] = waitLines(blocked).map((line) => line.trim());
+  const [heading, ...rows] = waitLines(blocked, "");
   return [
     `${blocked.node} may be stuck, as it left a request unanswered. ${heading}`,
     ...rows,

@@ -4,7 +4,7 @@ import { isInside } from "../../languages/shared/folders.ts";
 import type { Stacks } from "../../runner/threads/stacks.ts";
 import type { Frame } from "../../languages/runtime.ts";
 import type { Place } from "../../languages/shared/place.ts";
-import { indentedTable } from "../../../util/columns.ts";
+import { alignColumns, indentedTable } from "../../../util/columns.ts";
 import { plural } from "../../../util/plural.ts";
 
 /** The maximum number of distinct stacks or blocking calls to show. */
@@ -56,7 +56,10 @@ export function stackLines(
 }
 
 /** Describes the places at which a node's threads are blocked. */
-export function waitLines({ node, unit, waits, isPartial }: Stacks): string[] {
+export function waitLines(
+  { node, unit, waits, isPartial }: Stacks,
+  indent = "  ",
+): string[] {
   const rows = new Map<string, { cells: string[]; count: number }>();
   const sorted = waits.toSorted((a, b) =>
     (a.frame.file ?? "").localeCompare(b.frame.file ?? "") ||
@@ -71,17 +74,17 @@ export function waitLines({ node, unit, waits, isPartial }: Stacks): string[] {
   const [one, many] = waits.every(({ isLock }) => isLock)
     ? ["waits for a lock", "wait for locks"]
     : ["is blocked", "are blocked"];
+  const table = [...rows.values()].slice(0, MAX_PLACES)
+    .map((
+      { cells, count },
+    ) => [...cells, count > 1 ? `(${count} ${unit}s)` : ""]);
   const rest = rows.size - MAX_PLACES;
   return [
     `${isPartial ? `At least ${length}` : NUMBERS[length - 1] ?? length} ${
       length === 1 ? `${unit} of ${node} ${one}` : `${unit}s of ${node} ${many}`
     }:`,
-    ...indentedTable(
-      [...rows.values()].slice(0, MAX_PLACES).map((
-        { cells, count },
-      ) => [...cells, count > 1 ? `(${count} ${unit}s)` : ""]),
-    ),
-    ...rest > 0 ? [`  and at ${plural(rest, "other place")}`] : [],
+    ...alignColumns(table, { indent }),
+    ...rest > 0 ? [`${indent}and at ${plural(rest, "other place")}`] : [],
   ];
 }
 
