@@ -263,6 +263,7 @@ async function watch(
     tableLimit,
     spent: () => (performance.now() - startMs) / maxMs,
     openMachine,
+    onSample: (sample) => progress(progressText(sample)),
     source: source === undefined ? undefined : sourceAt(source),
     load,
   };
@@ -273,12 +274,7 @@ async function watch(
   const stopListening = onAbort(signal, abandon("interrupted"));
   progress("Starting the nodes");
   try {
-    return await findLeaks(
-      options,
-      hasFixedSize,
-      (sample) => progress(progressText(sample)),
-      abandoned,
-    );
+    return await findLeaks(options, hasFixedSize, abandoned);
   } finally {
     clearTimeout(timer);
     stopListening();

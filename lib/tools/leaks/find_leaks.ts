@@ -2,7 +2,7 @@
 import type { Deferred } from "../../util/deferred.ts";
 import { LineRun } from "./by_line/line_run.ts";
 import { SizeRun } from "./by_size/size_run.ts";
-import type { LeakOptions, Sample } from "./sample.ts";
+import type { LeakOptions } from "./sample.ts";
 import type { ByLine, LeakResult, NoVerdict } from "./verdict.ts";
 
 /**
@@ -23,11 +23,10 @@ const FEW_NODES = 3;
 export async function findLeaks(
   options: LeakOptions,
   hasFixedSize: boolean,
-  onSample: (sample: Sample) => void,
   abandoned: Deferred<NoVerdict>,
 ): Promise<LeakResult> {
   const runOf = (nodeIds: readonly string[]) =>
-    new LineRun({ ...options, nodeIds }, onSample, abandoned.promise);
+    new LineRun({ ...options, nodeIds }, abandoned.promise);
   const { nodeIds, pace, source } = options;
   const [few, all] = [runOf(nodeIds.slice(0, FEW_NODES)), runOf(nodeIds)];
   const result = hasFixedSize || nodeIds.length <= FEW_NODES
@@ -36,7 +35,7 @@ export async function findLeaks(
   if (result.verdict.verdict === "no-leak" && callsServices(result)) {
     const ids = nodeIds.slice(0, result.byLine!.nodes);
     const silent = { ...options, nodeIds: ids, silencesServices: true };
-    const other = await new LineRun(silent, onSample, abandoned.promise).run();
+    const other = await new LineRun(silent, abandoned.promise).run();
     return { ...withSilentServices(result, other), source };
   }
   const reason = reasonOf(result);
@@ -46,7 +45,7 @@ export async function findLeaks(
     return { ...result, source };
   }
   const early = { ...options, pace: { ...pace, collectsEarly: true } };
-  const bySize = await new SizeRun(early, onSample, abandoned).run();
+  const bySize = await new SizeRun(early, abandoned).run();
   return cannotStart && reasonOf(bySize) === "failed"
     ? result
     : { ...bySize, source, probeFailure: probeFailureOf(result) };

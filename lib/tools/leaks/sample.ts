@@ -24,6 +24,7 @@ export interface LeakOptions extends TestOptions {
   spent(): number;
   /** Prepares the machine for a cluster with probes. */
   openMachine(options: LeakOptions): Promise<Machine>;
+  onSample(sample: Sample): void;
 }
 
 /** The counters of the nodes since their start. */

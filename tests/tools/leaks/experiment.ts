@@ -46,8 +46,9 @@ export async function experiment(program: Program, setting: Setting = {}) {
     spent: () => done / steps,
     openMachine: () =>
       Promise.resolve(fakeMachine(program, () => new Heap(sampler), onRun)),
+    onSample() {},
   };
-  const result = await findLeaks(options, false, () => {}, abandoned);
+  const result = await findLeaks(options, false, abandoned);
   return {
     ...result,
     text: statementLines(verdictLines(result, options, "store")).join("\n"),

@@ -20,12 +20,8 @@ import { entriesOf, judge, type Judgement } from "./rule.ts";
 import { type LineSample, type Question, siteOf } from "./samples.ts";
 import { deadlineOf, THRESHOLDS } from "./thresholds.ts";
 
-/** The functions that an {@linkcode Inquiry} needs from its caller. */
-export interface InquiryContext {
-  /** Starts a new cluster. */
-  open(): Promise<Cluster>;
-  onSample(sample: LineSample): void;
-}
+/** Starts a new cluster. */
+export type OpenCluster = () => Promise<Cluster>;
 
 export class Inquiry {
   readonly question: Question;
@@ -60,20 +56,20 @@ export class Inquiry {
    * steady growth ends the inquiry.
    */
   async run(
-    context: InquiryContext,
+    open: OpenCluster,
     knownLeaks: readonly string[] = [],
   ): Promise<NoVerdict | undefined> {
     const { question, samples } = this;
-    const { load, nodeIds, spent } = this.#options;
+    const { load, nodeIds, spent, onSample } = this.#options;
     this.#spent.push(spent());
-    const cluster = await context.open();
+    const cluster = await open();
     if (!await cluster.use((one) => one.measure())) {
       return withoutProbe(cluster.probeFailure);
     }
     const usual = roundOf(question, load.leakLoad);
     const { length: controls } = controlsOf(question, usual);
     const clusters = [cluster];
-    for (let i = 0; i < controls; i++) clusters.push(await context.open());
+    for (let i = 0; i < controls; i++) clusters.push(await open());
     if (controls === 0) {
       await cluster.use((one) => one.play(firstRoundOf(question)));
     }
@@ -96,7 +92,7 @@ export class Inquiry {
       };
       samples.push(sample);
       this.#spent.push(spent());
-      context.onSample(sample);
+      onSample(sample);
       const { state, sites } = this.judgement = judge(samples);
       this.hasConfirmed = state === "steady" &&
         sites.some((id) => knownLeaks.includes(id));

@@ -2,12 +2,12 @@
 import type { LeakOptions } from "../sample.ts";
 import type { LateReplies, NoVerdict } from "../verdict.ts";
 import { undecided } from "./conclusion.ts";
-import { Inquiry, type InquiryContext } from "./inquiry.ts";
+import { Inquiry, type OpenCluster } from "./inquiry.ts";
 import { ReplyTrial } from "./reply_trial.ts";
 import { type LineSample, REPLY_QUESTIONS } from "./samples.ts";
 
 /** Works with new clusters. Returns the reason if it can't go on. */
-export type Steps = (context: InquiryContext) => Promise<NoVerdict | undefined>;
+export type Steps = (open: OpenCluster) => Promise<NoVerdict | undefined>;
 
 /**
  * Returns the inquiry that has found a leak, or else the extent of the check.
@@ -22,7 +22,7 @@ export async function checkLateReplies(
 ): Promise<Inquiry | LateReplies> {
   if (withLoss.at(-1)?.answers === 0) return { count: 0 };
   const trial = new ReplyTrial(options, withLoss);
-  const failure = await play(async ({ open }) => {
+  const failure = await play(async (open) => {
     const cluster = await open();
     return await cluster.use((one) => trial.run(one));
   });
@@ -30,7 +30,7 @@ export async function checkLateReplies(
   if (trial.suspects.size === 0) return { count, unchecked: failure };
   for (const question of REPLY_QUESTIONS) {
     const inquiry = new Inquiry(question, options, trial.bounded);
-    const ended = await play((context) => inquiry.run(context));
+    const ended = await play((open) => inquiry.run(open));
     const { state } = inquiry.judgement;
     if (state === "leak") return inquiry;
     if (state !== "clear") {

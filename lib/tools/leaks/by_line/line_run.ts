@@ -18,7 +18,7 @@ import { resultOf } from "./conclusion.ts";
 import { Inquiry } from "./inquiry.ts";
 import { checkLateReplies, doubtOf, type Steps } from "./late_replies.ts";
 import { Meter } from "./meter.ts";
-import { type LineSample, type Question, QUESTIONS } from "./samples.ts";
+import { type Question, QUESTIONS } from "./samples.ts";
 import { errorNote } from "../../diagnosis/stacks/errors.ts";
 
 type Evidence = Pick<LeakResult, "log" | "errors" | "stacks">;
@@ -27,7 +27,6 @@ export class LineRun {
   /** Whether the nodes of a cluster have answered the requests that set them up. */
   hasStarted = false;
   readonly #options: LeakOptions;
-  readonly #onSample: (sample: LineSample) => void;
   readonly #abandoned: Promise<NoVerdict>;
   /** Resolves when the run can't go on, or when a leak makes the other questions needless. */
   readonly #ended: Deferred<NoVerdict | undefined> = deferred();
@@ -38,13 +37,8 @@ export class LineRun {
   #errors: NodeErrors | undefined;
   #stacks: LeakResult["stacks"];
 
-  constructor(
-    options: LeakOptions,
-    onSample: (sample: LineSample) => void,
-    abandoned: Promise<NoVerdict>,
-  ) {
+  constructor(options: LeakOptions, abandoned: Promise<NoVerdict>) {
     this.#options = options;
-    this.#onSample = onSample;
     this.#abandoned = abandoned;
   }
 
@@ -134,7 +128,7 @@ export class LineRun {
 
   async #ask(inquiry: Inquiry, suspects: readonly string[]): Promise<void> {
     const { log, errors, stacks } = await this.#play(
-      (context) => inquiry.run(context, suspects),
+      (open) => inquiry.run(open, suspects),
       this.#ended,
     );
     this.#log = log;
@@ -167,10 +161,7 @@ export class LineRun {
       return cluster;
     };
     try {
-      const ended = await Promise.race([
-        promise,
-        steps({ open, onSample: this.#onSample }),
-      ]);
+      const ended = await Promise.race([promise, steps(open)]);
       if (ended) resolve(ended);
     } catch (error) {
       if (!(error instanceof SetUpFailure)) throw error;

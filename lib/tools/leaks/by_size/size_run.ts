@@ -48,20 +48,14 @@ interface Growing {
 
 export class SizeRun {
   readonly #options: LeakOptions;
-  readonly #onSample: (sample: Sample) => void;
   readonly #abandoned: Deferred<NoVerdict>;
 
   /**
    * @param abandoned Resolving it ends the run early. A leak that was already
    * found is still reported.
    */
-  constructor(
-    options: LeakOptions,
-    onSample: (sample: Sample) => void,
-    abandoned: Deferred<NoVerdict>,
-  ) {
+  constructor(options: LeakOptions, abandoned: Deferred<NoVerdict>) {
     this.#options = options;
-    this.#onSample = onSample;
     this.#abandoned = abandoned;
   }
 
@@ -130,7 +124,7 @@ export class SizeRun {
 
   async #step(node: Experiment, ms?: number): Promise<Sample> {
     const sample = await node.step(ms);
-    this.#onSample(sample);
+    this.#options.onSample(sample);
     if (isTooLarge(sample)) {
       this.#abandoned.resolve({ verdict: "unknown", reason: "too-large" });
     }
