@@ -41,6 +41,7 @@ const COLOURS = ["accent", "mark", "good", "bad", "soft"]
 /** Returns no chart if the run has too few samples. */
 export function chartsOf(result: LeakResult): Html[] {
   const { samples, byLine } = result;
+  if (samples.length < 2) return [];
   const charts = byLine
     ? lineCharts(samples as LineSample[], byLine)
     : sizeCharts(result);
@@ -49,7 +50,6 @@ export function chartsOf(result: LeakResult): Html[] {
 
 function sizeCharts(result: LeakResult): string[] {
   const { verdict, samples } = result;
-  if (samples.length < 2) return [];
   const leaked = verdict.verdict === "leak" ? verdict.resource : "bytes";
   const [across, title, size] = horizontalOf(result);
   return [...new Set([leaked, "bytes"] as const)].map((resource) => {
@@ -75,7 +75,6 @@ function lineCharts(
     points: samples.filter((one) => one.question === of && !one.isQuiet)
       .map((one) => [one.rounds, Math.max(0, bytes(one)) / 1000]),
   });
-  if (samples.length < 2) return [];
   if (sites.length === 0) {
     const curves = Object.entries(TOPICS).map(([of, label]) =>
       curve(label, of, ({ bytes }) => bytes)
