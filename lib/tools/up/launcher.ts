@@ -49,7 +49,6 @@ export class Launcher {
   /** Resolves when the node has answered `init` for the first time. */
   readonly ready: Promise<void>;
   readonly #connection: Connection;
-  readonly #subjects: Subjects;
   readonly #options: LauncherOptions;
   readonly #endpoint: Endpoint;
   #process: LineProcess | undefined;
@@ -77,7 +76,6 @@ export class Launcher {
     options: LauncherOptions,
   ) {
     this.#connection = connection;
-    this.#subjects = subjects;
     this.#options = options;
     this.#endpoint = new Endpoint(
       connection,
@@ -87,11 +85,6 @@ export class Launcher {
       options.nodeIds,
     );
     this.ready = new Promise((resolve) => this.#onReady = resolve);
-  }
-
-  /** The node's id. */
-  get id(): string {
-    return this.#options.id;
   }
 
   /** The state of the node, for its announcements. */
@@ -196,7 +189,7 @@ export class Launcher {
   /** Passes a message on to the node. While there is none, requests get an error. */
   #receive(line: string): void {
     if (this.#process !== undefined) return this.#write(line);
-    this.#endpoint.refuse(line, notRunning(this.id));
+    this.#endpoint.refuse(line, notRunning(this.#options.id));
   }
 
   /** Sends a line of the node's output. */
