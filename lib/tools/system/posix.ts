@@ -1,6 +1,7 @@
 /** Processes on Linux and macOS. Each program leads a process group of its own. */
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import process from "node:process";
+import { orElse } from "../../util/or_else.ts";
 import { guard, release } from "./guard.ts";
 import type { ProcessTree, System } from "./interface.ts";
 import { withPipes } from "./pipes.ts";
@@ -30,11 +31,7 @@ function treeOf(leader: ChildProcess): ProcessTree {
   guard(group);
   return {
     signal(name) {
-      try {
-        process.kill(-group, name);
-      } catch {
-        // All of them have ended.
-      }
+      orElse(() => process.kill(-group, name), false); // all of them may have ended
     },
     programs: () => programsOf(group),
     release: () => release(group),

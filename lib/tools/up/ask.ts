@@ -3,6 +3,7 @@ import { type Body, decode } from "../../core/rpc/message.ts";
 import { deferred } from "../../util/deferred.ts";
 import { UsageError } from "../../util/command_line.ts";
 import type { RpcError } from "../../util/errors.ts";
+import { orElse } from "../../util/or_else.ts";
 import type { Connection } from "../../protocols/nats/connection.ts";
 import { Endpoint } from "../../protocols/nats/endpoint.ts";
 import { notRunning, type Subjects } from "../../protocols/nats/subjects.ts";
@@ -103,11 +104,7 @@ export function readRequest(
     if (Object.hasOwn(body, name)) {
       throw new UsageError(`the field '${name}' is given twice`);
     }
-    try {
-      body[name] = JSON.parse(text);
-    } catch {
-      body[name] = text;
-    }
+    body[name] = orElse(() => JSON.parse(text), text);
   }
   return body;
 }

@@ -1,6 +1,7 @@
 /** Turns the records of embedded/observer.rs into a report. */
 import { Buffer } from "node:buffer";
 import { readFileSync, statSync } from "node:fs";
+import { getOrInsert } from "../../../util/get_or_insert.ts";
 import type { Frame, Observer, ProbedProgram } from "../runtime.ts";
 import { framesAt } from "../shared/native_frames.ts";
 import type { Report, Stack } from "../shared/observer.ts";
@@ -45,8 +46,7 @@ async function translate(
   program: ProbedProgram,
 ): Promise<Report> {
   const entries = entriesIn(readFileSync(`${path}.log`));
-  const known = knownFrames.get(program) ?? new Map<number, Frame[]>();
-  knownFrames.set(program, known);
+  const known = getOrInsert(knownFrames, program, () => new Map());
   const unknown = entries.flatMap(({ addresses }) =>
     addresses.filter((one) => !known.has(one))
   );
@@ -129,10 +129,9 @@ function writesIn(
     parts.push(entry.data);
     if (!entry.data.includes("\n")) continue;
     const key = entry.addresses.join();
-    if (!indices.has(key)) {
-      indices.set(key, stacks.push(senderOf(framesOf(entry))) - 1);
-    }
-    writes.push([indices.get(key)!, Buffer.concat(parts.splice(0)).toString()]);
+    const addStack = () => stacks.push(senderOf(framesOf(entry))) - 1;
+    const index = getOrInsert(indices, key, addStack);
+    writes.push([index, Buffer.concat(parts.splice(0)).toString()]);
   }
   return { stacks, writes };
 }

@@ -1,6 +1,7 @@
 /** The one rule that tells the user's source files from installed packages, and from any copy of Gyre. */
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { getOrInsert } from "../../../util/get_or_insert.ts";
 import { LIB } from "../../../util/installation.ts";
 import { orElse } from "../../../util/or_else.ts";
 import { ancestorsOf, textOf } from "./folders.ts";
@@ -29,7 +30,7 @@ export function isGyreFile(file: string): boolean {
       ["lib/", "dist/npm/"].some((part) =>
         path.startsWith(join(folder, part))
       ) &&
-      isGyreRoot(folder)
+      getOrInsert(roots, folder, () => hasGyreManifest(folder))
     );
 }
 
@@ -37,11 +38,6 @@ export function isGyreFile(file: string): boolean {
 export function pathOf(file: string): string {
   if (!file.startsWith("file:")) return file;
   return orElse(() => fileURLToPath(file), file); // a log may have any text
-}
-
-function isGyreRoot(folder: string): boolean {
-  if (!roots.has(folder)) roots.set(folder, hasGyreManifest(folder));
-  return roots.get(folder)!;
 }
 
 export function hasGyreManifest(folder: string): boolean {
