@@ -29,8 +29,7 @@ export const observer: Observer = {
     }
     return loaderOf(preload);
   },
-  wrap: (folder, program) =>
-    program.source ? undefined : wrapped(program, preloadIn(folder)),
+  wrap: (folder, program) => wrapped(program, preloadIn(folder)),
   translate: (contents) => translate(contents as RawReport),
   functionStart: FUNCTION_START,
   errorLine:

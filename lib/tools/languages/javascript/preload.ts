@@ -2,7 +2,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { basename, delimiter, dirname, join } from "node:path";
 import process from "node:process";
-import type { NodeCommand, Variables } from "../runtime.ts";
+import type { NodeCommand, ProbedProgram, Variables } from "../runtime.ts";
 import { isFile } from "../shared/folders.ts";
 import {
   type Access,
@@ -19,9 +19,10 @@ export interface Preload {
 
 /** Returns the command with a wrapper in place of Deno or Node.js, or on Windows with further permissions. */
 export function wrapped(
-  { bin, args }: NodeCommand,
+  { bin, args, source }: ProbedProgram,
   preload: Preload,
 ): NodeCommand | undefined {
+  if (source) return undefined;
   if (/\\deno\.(exe|cmd)$/i.test(bin)) {
     return { bin, args: withPermissions(args, preload.access) };
   }

@@ -22,8 +22,7 @@ const FILE = "gyre_probe.cjs";
 export const probe: Probe = {
   condition: "in Node.js or Deno",
   reader: () => heapLineOf,
-  wrap: (folder, program) =>
-    program.source ? undefined : wrapped(program, preloadIn(folder)),
+  wrap: (folder, program) => wrapped(program, preloadIn(folder)),
   install(folder) {
     writeFileSync(join(folder, FILE), sourceFor(join(folder, PROBE_FILE)));
     const load = loaderOf(preloadIn(folder));
