@@ -9,7 +9,7 @@ import {
   connectTo,
 } from "../../protocols/nats/connection.ts";
 import { labelJournal } from "./journal_label.ts";
-import { Launcher } from "./launcher.ts";
+import { Launcher, type LauncherOptions } from "./launcher.ts";
 import {
   forgetLogin,
   hasSecret,
@@ -24,19 +24,15 @@ import { SpentValues } from "./spent_values.ts";
 import { Subjects } from "../../protocols/nats/subjects.ts";
 
 /** Options of a {@linkcode Host}. */
-export interface HostOptions extends Settings {
+export interface HostOptions
+  extends Settings, Pick<LauncherOptions, "isNew" | "file" | "args"> {
   login: Login;
   /** The cluster's name. */
   cluster: string;
   /** The nodes to run here. */
   only: readonly string[];
-  /** Whether to start an empty cluster. */
-  isNew: boolean;
   /** The journal to continue from, with `--recover`. It needs `journals`. */
   source: RecoverValue | undefined;
-  /** The program of a node, and its arguments. */
-  file: string;
-  args: readonly string[];
   /** The directory of the nodes' journals, if it is known. */
   journals: string | undefined;
   /** Prints a line of the summary of the start. */

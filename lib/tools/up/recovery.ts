@@ -26,6 +26,7 @@ import {
   isSpent,
   type RecoverValue,
 } from "../../protocols/nats/recover_value.ts";
+import type { SpentValuesOptions } from "./spent_values.ts";
 
 /** The time between two looks at the other nodes, in ms. */
 const POLL_MS = 100;
@@ -33,16 +34,11 @@ const POLL_MS = 100;
 const GRACE_MS = 2000;
 
 /** A node that is about to start, and its surroundings. */
-export interface RecoveryOptions {
-  id: string;
+export interface RecoveryOptions extends SpentValuesOptions {
   source: RecoverValue;
-  /** The directory of the journals. */
-  directory: string;
   nodeIds: readonly string[];
   /** Returns the announcements of all running nodes. */
   running(): readonly Presence[];
-  /** Prints a line about the node. */
-  print(text: string): void;
 }
 
 /** Says what a node with `--recover` waits for. */
