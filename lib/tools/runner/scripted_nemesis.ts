@@ -74,7 +74,8 @@ export class ScriptedNemesis {
   /** Returns the extra delay of each copy of a message that arrives, in µs. */
   delaysUs(src: string, dest: string): number[] {
     const network = this.#network;
-    const copies = network.loses() ? 0 : network.doubles() ? 2 : 1;
+    if (network.happens("loss")) return [];
+    const copies = network.happens("duplication") ? 2 : 1;
     return Array.from(
       { length: copies },
       () => network.latencyUs(src, dest, false, MAX_SLOW_US) - this.#latencyUs,

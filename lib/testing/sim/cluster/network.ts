@@ -58,29 +58,14 @@ export class Network {
     this.#faults.delete(fault);
   }
 
-  /** Decides whether a message is lost. */
-  loses(): boolean {
-    return this.#happens("loss");
-  }
-
-  /** Decides whether a message is duplicated. */
-  doubles(): boolean {
-    return this.#happens("duplication");
-  }
-
-  /** Decides whether a reply also arrives from a wrong sender. */
-  strays(): boolean {
-    return this.#happens("stray");
-  }
-
-  /** Decides whether sending a request fails. */
-  refuses(): boolean {
-    return this.#happens("refusal");
-  }
-
-  /** Decides whether a message is corrupted. */
-  garbles(): boolean {
-    return this.#happens("corruption");
+  /** Decides whether a kind of fault affects a message. Each active fault of that kind has its chance. */
+  happens(kind: MessageFault["kind"]): boolean {
+    for (const fault of this.#faults) {
+      if (fault.kind === kind && this.#random.chance(fault.probability)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Whether a partition separates two ids now. */
@@ -114,7 +99,7 @@ export class Network {
         us = Math.min(us * fault.factor, maxUs);
       }
     }
-    if (!client && this.#happens("reordering")) {
+    if (!client && this.happens("reordering")) {
       const meanUs = Math.max(1000, this.#latency.meanMs * 1000);
       us += this.#random.int(Math.round(meanUs) * REORDERING_FACTOR);
     }
@@ -140,14 +125,5 @@ export class Network {
       }
     }
     return line.slice(0, this.#random.int(line.length));
-  }
-
-  #happens(kind: MessageFault["kind"]): boolean {
-    for (const fault of this.#faults) {
-      if (fault.kind === kind && this.#random.chance(fault.probability)) {
-        return true;
-      }
-    }
-    return false;
   }
 }

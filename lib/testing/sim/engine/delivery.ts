@@ -99,12 +99,12 @@ export class Delivery {
     this.#measure(src, dest);
     if (
       envelope.message?.body.in_reply_to !== undefined &&
-      processes.has(dest) && network.strays()
+      processes.has(dest) && network.happens("stray")
     ) this.#sendStray(envelope.message);
-    if (network.loses()) return this.lose(envelope, "loss");
+    if (network.happens("loss")) return this.lose(envelope, "loss");
     const sender = clients.get(src);
     const isClients = sender !== undefined || clients.has(dest);
-    const isDoubled = network.doubles();
+    const isDoubled = network.happens("duplication");
     if (isDoubled) {
       counts.duplicated++;
       sender?.doubled(envelope.message!.body.msg_id!);
@@ -228,7 +228,7 @@ export class Delivery {
       if (!setUp.isReady(dest)) return this.lose(envelope, "starting");
       client.arrived(messageOf(envelope).body.msg_id!, process.clock.arrivalMs);
     }
-    if (mayGarble && network.garbles()) {
+    if (mayGarble && network.happens("corruption")) {
       counts.garbled++;
       recorder.event("recv", `"m":${number},"garbled":true`);
       const garbled = network.garble(line);

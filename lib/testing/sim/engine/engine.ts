@@ -412,7 +412,7 @@ export class Engine {
       turn: (process) => this.loop.startTurn(process),
       continues: () => this.loop.continueTurn(),
       messages: () => this.counts.messages,
-      refuses: () => network.refuses(),
+      refuses: () => network.happens("refusal"),
       send: (envelope) => {
         if (!this.loop.isInTurn) this.loop.continueTurn(); // sent from a promise
         this.#delivery.send(envelope);
