@@ -1,21 +1,10 @@
 /** Starts and ends faults. */
-import type { Network } from "../cluster/network.ts";
-import type { NodeProcess } from "../cluster/node_process.ts";
 import type { ActingFault } from "../snapshot.ts";
 import type { Fault } from "../../trace/fault.ts";
-import type { Recorder } from "./recorder.ts";
-import type { VirtualScheduler } from "./virtual_scheduler.ts";
+import type { SharedParts } from "./parts.ts";
 
 /** The parts of a simulation that faults act on. */
-export interface FaultyParts {
-  /** The simulation's time. */
-  readonly scheduler: VirtualScheduler;
-  /** Records the start and end of each fault. */
-  readonly recorder: Recorder;
-  /** The network. */
-  readonly network: Network;
-  /** The nodes' processes, by id. */
-  readonly processes: ReadonlyMap<string, NodeProcess>;
+export interface FaultyParts extends SharedParts {
   /** Starts a crashed node. */
   start(node: string): void;
 }

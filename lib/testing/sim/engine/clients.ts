@@ -5,8 +5,7 @@ import type { Problem } from "../../checkers/finding.ts";
 import type { HistoryEntry, Operation } from "../../checkers/history.ts";
 import { Client } from "../cluster/client.ts";
 import { type Envelope, seal } from "../cluster/envelope.ts";
-import { DEFAULT_LATENCY, type Network } from "../cluster/network.ts";
-import type { NodeProcess } from "../cluster/node_process.ts";
+import { DEFAULT_LATENCY } from "../cluster/network.ts";
 import { Recovery } from "../cluster/recovery.ts";
 import type { FullSimulationOptions } from "../options.ts";
 import {
@@ -14,8 +13,7 @@ import {
   type Workload,
   type WorkloadClient,
 } from "../../maelstrom/workload.ts";
-import type { Recorder } from "./recorder.ts";
-import type { VirtualScheduler } from "./virtual_scheduler.ts";
+import type { SharedParts } from "./parts.ts";
 
 /** The number of operations planned at a time. A short event queue is faster. */
 const PLANNED_AT_ONCE = 1000;
@@ -28,27 +26,17 @@ const NO_WORKLOAD: Workload = {
 };
 
 /** The parts of a simulation that clients need. */
-export interface ClientParts {
+export interface ClientParts extends SharedParts {
   /** The simulation's options. */
   readonly options: FullSimulationOptions;
   /** The simulation's workload. */
   readonly workload: Workload | undefined;
-  /** The simulation's time. */
-  readonly scheduler: VirtualScheduler;
-  /** Records operations and violations. */
-  readonly recorder: Recorder;
-  /** The network. */
-  readonly network: Network;
-  /** The nodes' processes, by id. */
-  readonly processes: ReadonlyMap<string, NodeProcess>;
   /** All nodes' ids. */
   readonly nodeIds: readonly string[];
   /** The ids of the nodes that must make progress in the recovery period. */
   readonly healthy: readonly string[];
   /** The length of the recovery period, in ms; 0 if there is none. */
   readonly recoveryMs: number;
-  /** Returns the number of times that a node has started. */
-  incarnation(node: string): number;
   /** Sends a request. */
   send(envelope: Envelope): void;
 }
@@ -187,7 +175,7 @@ export class Clients {
   }
 
   #create(id: string): Client {
-    const { options, scheduler, recorder, incarnation, send } = this.#parts;
+    const { options, scheduler, recorder, processes, send } = this.#parts;
     const { workload = NO_WORKLOAD } = this.#parts;
     const { meanMs } = options.network?.latency ?? DEFAULT_LATENCY;
     const defaultMs = workload.timeoutMs?.(meanMs) ?? CLIENT_TIMEOUT_MS;
@@ -206,7 +194,7 @@ export class Clients {
           if (!final && !probe) this.#unfinished++;
           return this.#nextIndex++;
         },
-        incarnation,
+        incarnation: (node) => processes.get(node)!.incarnation,
         violated: (...violation) => recorder.violated(...violation),
         mayRepeat: true,
       },

@@ -10,14 +10,12 @@ import type { Random } from "../../../util/random.ts";
 import type { MessageCounts } from "../../checkers/metrics.ts";
 import { type Envelope, messageOf, seal } from "../cluster/envelope.ts";
 import { InFlightMessages } from "../cluster/in_flight_messages.ts";
-import type { Network } from "../cluster/network.ts";
 import type { NodeProcess } from "../cluster/node_process.ts";
 import { LAUNCHER } from "../../../protocols/raft/status.ts";
 import type { SetUp } from "../cluster/set_up.ts";
 import type { SimulationCounts } from "../result.ts";
 import type { Clients } from "./clients.ts";
-import type { Recorder } from "./recorder.ts";
-import type { VirtualScheduler } from "./virtual_scheduler.ts";
+import type { SharedParts } from "./parts.ts";
 
 /** The latest time at which a new node gets its `init`, in ms after its start. */
 const INIT_MS = 50;
@@ -25,17 +23,9 @@ const INIT_MS = 50;
 const RESTART_INIT_MS = 1000;
 
 /** The parts of a simulation that send and receive messages. */
-export interface ConnectedParts {
-  /** The simulation's time. */
-  readonly scheduler: VirtualScheduler;
-  /** Records messages and violations. */
-  readonly recorder: Recorder;
-  /** Decides on latencies and faults. */
-  readonly network: Network;
+export interface ConnectedParts extends SharedParts {
   /** Counts messages. */
   readonly counts: SimulationCounts;
-  /** The nodes' processes, by id. */
-  readonly processes: ReadonlyMap<string, NodeProcess>;
   /** The clients. */
   readonly clients: Clients;
   /** The services by id; `null` for a removed one. */

@@ -134,12 +134,6 @@ export class Engine {
     const processes = new Map<string, NodeProcess>();
     this.processes = processes;
     this.recorder = new Recorder(this.scheduler, options.onTrace);
-    this.#checks = new UserChecks(
-      userChecks,
-      processes,
-      this.scheduler,
-      this.recorder,
-    );
     this.loop = new EventLoop({
       scheduler: this.scheduler,
       recorder: this.recorder,
@@ -195,11 +189,11 @@ export class Engine {
       counts: this.counts,
       nodeIds: this.#nodeIds,
     };
+    this.#checks = new UserChecks(userChecks, parts);
     this.clients = new Clients({
       ...parts,
       healthy,
       recoveryMs,
-      incarnation: (node) => processes.get(node)!.incarnation,
       send: (envelope) => this.#delivery.send(envelope),
     });
     this.#delivery = new Delivery({

@@ -2,30 +2,18 @@
 import type { AnyNode } from "../../../core/node/node.ts";
 import { checkProblem } from "../check_options.ts";
 import type { Check } from "../../checkers/check.ts";
-import type { NodeProcess } from "../cluster/node_process.ts";
-import type { Recorder } from "./recorder.ts";
-import type { VirtualScheduler } from "./virtual_scheduler.ts";
+import type { SharedParts } from "./parts.ts";
 
 /** The user's checks. Each problem that they find is a violation. */
 export class UserChecks {
   readonly #checks: readonly Check[];
-  readonly #processes: ReadonlyMap<string, NodeProcess>;
-  readonly #scheduler: VirtualScheduler;
-  readonly #recorder: Recorder;
+  readonly #parts: SharedParts;
   /** The nodes that were running after the last turn. */
   #nodes: ReadonlyMap<string, AnyNode> = new Map();
 
-  /** @param processes The nodes' processes, by id. */
-  constructor(
-    checks: readonly Check[],
-    processes: ReadonlyMap<string, NodeProcess>,
-    scheduler: VirtualScheduler,
-    recorder: Recorder,
-  ) {
+  constructor(checks: readonly Check[], parts: SharedParts) {
     this.#checks = checks;
-    this.#processes = processes;
-    this.#scheduler = scheduler;
-    this.#recorder = recorder;
+    this.#parts = parts;
   }
 
   /** The number of checks. */
@@ -41,7 +29,7 @@ export class UserChecks {
   turnEnded(acted: string): void {
     if (this.#checks.length === 0) return;
     const nodes = this.#runningNodes();
-    const { nowMs } = this.#scheduler;
+    const { nowMs } = this.#parts.scheduler;
     for (const check of this.#checks) {
       this.#report(check, check.check(nodes, nowMs, acted));
     }
@@ -57,21 +45,21 @@ export class UserChecks {
   #report({ name }: Check, text: string | undefined): void {
     if (text === undefined) return;
     checkProblem(text, name);
-    this.#recorder.violated(name, text);
+    this.#parts.recorder.violated(name, text);
   }
 
   /** Returns the running nodes. It creates a new map only if they have changed. */
   #runningNodes(): ReadonlyMap<string, AnyNode> {
     let running = 0;
     let isSame = true;
-    for (const { id, node } of this.#processes.values()) {
+    for (const { id, node } of this.#parts.processes.values()) {
       if (node === undefined) continue;
       running++;
       isSame &&= this.#nodes.get(id) === node;
     }
     if (isSame && running === this.#nodes.size) return this.#nodes;
     const nodes = new Map<string, AnyNode>();
-    for (const { id, node } of this.#processes.values()) {
+    for (const { id, node } of this.#parts.processes.values()) {
       if (node) nodes.set(id, node);
     }
     return this.#nodes = nodes;
