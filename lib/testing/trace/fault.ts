@@ -181,8 +181,7 @@ export const SHAPES: readonly PartitionShape[] = [
  * ```
  */
 export function describeFault(fault: Fault): string {
-  const text = detailsOf(fault);
-  return `${fault.kind}${text ? `: ${text}` : ""}`;
+  return `${fault.kind}: ${detailsOf(fault)}`;
 }
 
 function detailsOf(fault: Fault): string {

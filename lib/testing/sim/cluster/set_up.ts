@@ -20,14 +20,11 @@ export interface SetUpWorld {
   /** Called once all nodes have been initialized. */
   ready(): void;
   /** Called when a node has refused a request. */
-  failed(text: string, node: string, facts: Facts, hint?: string): void;
-  /**
-   * Calls `fn` after `us` µs, and returns a function that cancels the call.
-   * Without it, each request is sent once after each start.
-   */
-  after?(us: number, fn: () => void): () => void;
+  failed(text: string, node: string, facts: Facts): void;
+  /** Calls `fn` after `us` µs, and returns a function that cancels the call. */
+  after(us: number, fn: () => void): () => void;
   /** Whether a node's process has been paused since it last started. */
-  wasPaused?(node: string): boolean;
+  wasPaused(node: string): boolean;
 }
 
 /** The progress of a node. */
@@ -150,10 +147,9 @@ export class SetUp {
       return this.#world.failed(
         `${src} replied to ${JSON.stringify(type)} with error ${
           body["code"] ?? "(no code)"
-        }: ${body["text"] ?? "(no text)"}`,
+        }: ${body["text"] ?? "(no text)"}${hint}`,
         src,
         { kind: isUnsupported ? "unsupported" : "no-set-up", type },
-        hint,
       );
     }
     if (body.type !== `${type}_ok`) {
@@ -195,8 +191,8 @@ export class SetUp {
     progress.silence = undefined;
     const body = { ...request, msg_id: MSG_ID };
     this.#world.request({ src: progress.client, dest: node, body });
-    progress.cancelRetry = this.#world.after?.(INIT_TIMEOUT_US, () => {
-      if (progress.isSetUp || this.#world.wasPaused?.(node)) this.#ask(node);
+    progress.cancelRetry = this.#world.after(INIT_TIMEOUT_US, () => {
+      if (progress.isSetUp || this.#world.wasPaused(node)) this.#ask(node);
     });
   }
 }

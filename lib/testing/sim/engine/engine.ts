@@ -153,8 +153,8 @@ export class Engine {
       {
         request: (message) => this.#delivery.sendSetUp(seal(message)),
         ready: () => this.#start(),
-        failed: (text, node, facts, hint = "") =>
-          this.#violated("set-up", text + hint, node, facts),
+        failed: (text, node, facts) =>
+          this.#violated("set-up", text, node, facts),
         after: (us, fn) => this.scheduler.schedule(this.scheduler.us + us, fn),
         wasPaused: (node) => processes.get(node)!.wasPaused,
       },

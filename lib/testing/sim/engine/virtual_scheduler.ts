@@ -1,20 +1,14 @@
 /** The virtual time of a simulation. */
 import { EventQueue } from "../../../util/event_queue.ts";
-import type { Scheduler } from "../../../util/scheduler.ts";
 
 /** The virtual time of a simulation, and the events to come. All times are in whole µs. */
-export class VirtualScheduler implements Scheduler {
+export class VirtualScheduler {
   /** The events to come. */
   readonly queue: EventQueue = new EventQueue();
   /** The current time. */
   us = 0;
   /** The time at which the simulation ends. It may be moved back while something is unfinished. */
   endUs = 0;
-
-  /** Returns the current time. */
-  nowUs(): number {
-    return this.us;
-  }
 
   /** The current time in ms. */
   get nowMs(): number {
