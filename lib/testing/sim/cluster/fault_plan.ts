@@ -8,6 +8,7 @@ import {
   type PartitionShape,
   SHAPES,
 } from "../../trace/fault.ts";
+import type { SimulationOptions } from "../options.ts";
 
 /** The longest downtime of a quick restart, in ms. */
 const QUICK_RESTART_MS = 50;
@@ -177,17 +178,11 @@ function planFault(
   }
 }
 
-/** The options that the faults of a simulation follow from; see `SimulationOptions`. */
-export interface FaultPlanOptions {
-  /** The seed. */
-  seed: number;
-  /** The faults, or their kinds. */
-  faults?: readonly Fault[] | readonly FaultKind[];
-  /** The number of nodes that are healthy after `durationMs`. */
-  needs?: number;
-  /** The nodes that may crash. */
-  crashes?: "all" | "minority" | undefined;
-}
+/** The options that the faults of a simulation follow from. */
+type FaultPlanOptions = Pick<
+  SimulationOptions,
+  "seed" | "faults" | "needs" | "crashes"
+>;
 
 /** Whether nodes may lose their disks. */
 export function hasWipes(faults: FaultPlanOptions["faults"] = []): boolean {

@@ -11,7 +11,6 @@ import type {
 import { MemoryJournal } from "../../../protocols/raft/journal.ts";
 import { type Clock, MAX_DELAY_MS } from "../../../util/clock.ts";
 import { type Deferred, deferred } from "../../../util/deferred.ts";
-import type { Random } from "../../../util/random.ts";
 import type { Scheduler } from "../../../util/scheduler.ts";
 import type { Invariant } from "../../checkers/invariants.ts";
 import { mayAnswer, type ObservedRpc } from "../../checkers/observed_rpc.ts";
@@ -24,6 +23,7 @@ import { type Ending, ENDINGS, Pipes } from "./pipes.ts";
 import { ProcessClock } from "./process_clock.ts";
 import {
   type ObservedProcess,
+  type ObserverOptions,
   type ObserverWorld,
   ProcessObserver,
 } from "./process_observer.ts";
@@ -42,21 +42,17 @@ export interface ProcessWorld extends ObserverWorld, Scheduler {
 }
 
 /** Options of a {@linkcode NodeProcess}. */
-export interface ProcessOptions {
+export interface ProcessOptions extends ObserverOptions {
   /** The node's id. */
   id: string;
   /** Creates the node. Called at each start. */
   create: (options: NodeOptions, observer: NodeObserver) => AnyNode;
-  /** The node's options. */
-  nodeOptions: NodeOptions;
   /** Present if messages are bytes on stdin and stdout. */
   bytes: FullBytesOptions | undefined;
   /** The time until which the reader of stdout may stop for a while, in µs. */
   haltsUntilUs: number;
   /** Returns the first `msg_id` of a new incarnation. */
   firstMsgId: () => number;
-  /** The source of random choices, such as the order of timers and input after a pause. */
-  random: Random;
 }
 
 /**

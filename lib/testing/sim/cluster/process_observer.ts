@@ -84,7 +84,7 @@ export interface ObserverOptions {
   readonly nodeOptions: NodeOptions;
   /** Present if messages are bytes on stdin and stdout. */
   readonly bytes: object | undefined;
-  /** Chooses the callbacks that throw. */
+  /** The source of random choices, such as the callbacks that throw, and the order of timers and input after a pause. */
   readonly random: Random;
 }
 
