@@ -3,10 +3,7 @@ import type { Message } from "../../../core/rpc/message.ts";
 import type { Operation } from "../../checkers/history.ts";
 import type { Envelope } from "./envelope.ts";
 import type { Fault } from "../../trace/fault.ts";
-import type {
-  InFlightMessage,
-  InFlightMessages,
-} from "./in_flight_messages.ts";
+import type { InFlightMessages } from "./in_flight_messages.ts";
 import type { NodeProcess } from "./node_process.ts";
 import type {
   ClockIntervention,
@@ -198,10 +195,8 @@ export class InterventionRunner {
         return this.#begin({ kind: action.kind, node: action.node });
       case "restart":
         return this.#end("crash", action.node);
-      case "resume": {
-        this.#end("pause", action.node);
-        return;
-      }
+      case "resume":
+        return this.#end("pause", action.node);
       case "slow": {
         const { node, messageMs, callbackMs = 0 } = action;
         this.#end("busy", node);
@@ -232,13 +227,9 @@ export class InterventionRunner {
       case "delay":
         return inFlight.reschedule(found, found.arrivesAtUs + us);
       case "duplicate":
-        return this.#duplicate(found, us);
+        inFlight.duplicate(found, us);
+        return this.#world.doubled(found.envelope);
     }
-  }
-
-  #duplicate(message: InFlightMessage, laterUs: number): void {
-    this.#world.inFlight.duplicate(message, laterUs);
-    this.#world.doubled(message.envelope);
   }
 
   #setClock({ node, rate, wallOffsetMs: byMs }: ClockIntervention): void {
