@@ -71,14 +71,14 @@ export class Streams {
     return true;
   }
 
-  /** Passes on its stdout. Returns whether the pipe may have been full. */
-  drainOutput(): boolean {
-    return drain(this.#stdout, this.#host.output);
-  }
-
-  /** Passes on its stderr. Returns whether the pipe may have been full. */
-  drainLog(): boolean {
-    return drain(this.#stderr, this.#host.log);
+  /** Fills stdin, and empties stdout and stderr. Returns whether that may let a thread go on. */
+  moveBytes(): boolean {
+    const moved = [
+      this.fillInput(),
+      drain(this.#stdout, this.#host.output),
+      drain(this.#stderr, this.#host.log),
+    ];
+    return moved.includes(true);
   }
 
   close(): void {
@@ -86,6 +86,7 @@ export class Streams {
   }
 }
 
+/** Empties a pipe. Returns whether it may have been full. */
 function drain(fd: number, take: (bytes: Uint8Array) => void): boolean {
   let total = 0;
   for (let count = buffer.length; count === buffer.length; total += count) {

@@ -140,7 +140,7 @@ export class TracedProgram implements Guest {
     try {
       return this.#run(calls);
     } catch (error) {
-      this.#moveBytes(); // the next node must not get its output
+      this.#streams.moveBytes(); // the next node must not get its output
       throw error;
     }
   }
@@ -164,12 +164,12 @@ export class TracedProgram implements Guest {
       if (thread !== undefined) {
         this.#step(thread);
         thread.process.goMonitor?.stopped(thread);
-      } else if (!this.#moveBytes()) {
+      } else if (!this.#streams.moveBytes()) {
         noteTakenSignals(this.#node.tasks);
         return this.#scheduler.dueNs;
       }
     }
-    this.#moveBytes();
+    this.#streams.moveBytes();
     if (this.#root.exit !== undefined) this.#host.exited(this.#root.exit);
     return undefined;
   }
@@ -284,17 +284,6 @@ export class TracedProgram implements Guest {
     if (isTrap && eventOf(status) === 0) return true;
     this.#stopped(thread, status);
     return eventOf(status) === INTERRUPTED && !thread.wait;
-  }
-
-  /** Fills stdin, and empties stdout and stderr. Returns whether that may let a thread go on. */
-  #moveBytes(): boolean {
-    const streams = this.#streams;
-    const moved = [
-      streams.fillInput(),
-      streams.drainOutput(),
-      streams.drainLog(),
-    ];
-    return moved.includes(true);
   }
 
   /** Lets a thread run to its next stop, unless its system call has to wait. */
