@@ -60,8 +60,8 @@ async function shortened(script: string): Promise<string> {
   return escaped(
     (await minify(script, {
       ecma: 2020,
-      // `0 === x` compresses less well than `x === 0`.
-      compress: { passes: 3, lhs_constants: false },
+      // `x === 0` and `a(); b()` compress better than `0 === x` and `a(), b()`.
+      compress: { passes: 3, lhs_constants: false, sequences: false },
       mangle: { nth_identifier: { get: nameOf } },
     })).code!,
   );

@@ -1,7 +1,7 @@
 /** Selects the events that `gyre show` prints. */
 import type { Conditions } from "../../testing/explain/pointers.ts";
 import { Linker } from "../../testing/explain/messages/linker.ts";
-import { labelOf } from "../../testing/explain/messages/message.ts";
+import { isClient, labelOf } from "../../testing/explain/messages/message.ts";
 import {
   contains,
   isCollection,
@@ -127,7 +127,7 @@ export class Filter {
     if (value === undefined || event.e === "fault") return true;
     if (event.e !== "send") return this.#value!.test(logText(event.text));
     return this.#forms.some((form) => contains(event.body, form)) &&
-      !this.#table?.values.rulesOut(event.m, value);
+      !(this.#table && isBookkeeping(value, event.m, this.#table));
   }
 
   #hasKey(event: StoredEvent | StoredMessage): boolean {
@@ -135,6 +135,26 @@ export class Filter {
     if (event.e !== "send") return this.#key.test(logText(event.text));
     return keysIn(event.body).some((key) => this.#key!.test(key));
   }
+}
+
+/** Whether the message with the number `m` can have an added value only in its bookkeeping. */
+function isBookkeeping(
+  value: unknown,
+  m: number,
+  table: MessageTable,
+): boolean {
+  const { values } = table;
+  const message = table.at(m);
+  if (!message || values.rankOf(value) === undefined) return false;
+  if (values.carriersOf(value).has(message)) return false;
+  const { dest, body } = message;
+  if (isClient(dest)) {
+    const read = [body["messages"], body["value"]].flat().map(String);
+    return !contains(read, `${value}`);
+  }
+  return values.isClear && values.found.length > 0 &&
+    (table.acknowledges(message) ||
+      !values.doubtful.some(({ field }) => field.type === body.type));
 }
 
 /**

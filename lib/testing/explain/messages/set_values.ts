@@ -14,7 +14,7 @@ import {
   linkOf,
   type TracedMessage,
 } from "./message.ts";
-import { contains, isCollection } from "./relevance.ts";
+import { isCollection } from "./relevance.ts";
 
 /** A field whose numbers are all values. Its cells have their ranks: 0 for the first value that was added. */
 interface Candidate {
@@ -106,23 +106,6 @@ export class SetValues {
       cells.filter(({ parts }) => parts.includes(rank))
     )
       .map(({ message }) => message).sort((a, b) => a.m - b.m);
-  }
-
-  /** Whether the message with the number `m` can have an added value only in its bookkeeping. */
-  rulesOut(m: number, value: unknown): boolean {
-    const message = this.#table.at(m);
-    if (!message || this.rankOf(value) === undefined) return false;
-    if (this.carriersOf(value).has(message)) return false;
-    const { dest, body } = message;
-    if (isClient(dest)) {
-      return !contains(
-        [body["messages"], body["value"]].flat().map(String),
-        `${value}`,
-      );
-    }
-    return this.isClear && this.found.length > 0 &&
-      (this.#table.acknowledges(message) ||
-        !this.doubtful.some(({ field }) => field.type === body.type));
   }
 
   /** Returns the first message that brought a value to a node. */
