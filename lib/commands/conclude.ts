@@ -51,6 +51,7 @@ export async function conclude(
   const verdict = resultOf(run, diagnosed, isInterrupted);
   const isPrinted = context.printOpening?.(verdict);
   const stored = await withStore(verdict, () => store(run, verdict, context));
+  context.stored?.(stored);
 
   const canRepeat = run.options.named ?? run.observe;
   if (!diagnosed.diagnosis.needsLines || !canRepeat || isInterrupted) {

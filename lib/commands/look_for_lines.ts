@@ -41,7 +41,7 @@ export async function lookForLines(
   const { options, observe, play, holdMs, isWatched } = run;
   // A run needs lines only if it has symptoms.
   const first = examine(run) as Failed;
-  if (observe) return linesIn({ ended: run, first }, await observe());
+  if (observe) return linesIn({ ended: run, first }, await observe(), signal);
   let describe = () => "starting";
   const skip = isWatched ? "" : " (Ctrl-C skips this)";
   const timer = setInterval(

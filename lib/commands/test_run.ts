@@ -100,11 +100,13 @@ export async function runTest(
       : undefined,
     blindSpots: blindSpotsOf(graded),
     openStore: () => store,
-  }, context);
-  record(round, {
-    kind: "stored",
-    name: challenge?.id ?? workload,
-    path: directory,
+  }, {
+    ...context,
+    stored(result) {
+      const name = challenge?.id ?? workload;
+      record(round, { kind: "stored", name, path: directory });
+      context.stored?.(result);
+    },
   });
   const isDoubtful = !options.pace && verdict.grade !== "interrupted" &&
     (verdict.grade === "valid"

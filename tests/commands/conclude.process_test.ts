@@ -1,4 +1,5 @@
 /** The order of the steps between a finished run and its result. */
+import { match } from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { assert, assertEquals, assertRejects } from "@std/assert";
@@ -53,6 +54,7 @@ async function stepsOf(
     note() {},
     progress() {},
     started() {},
+    stored: () => step("watch"),
     printOpening() {
       step("first line");
       return onOpening(() => controller.abort());
@@ -66,6 +68,7 @@ test("conclude: the first line comes before the files, and those before the repe
   const { steps, diagnosed } = await stepsOf(() => true);
   assertEquals(steps, [
     "first line: nothing stored",
+    "watch: verdict stored",
     "repeat: verdict stored",
     "end: lines stored",
   ]);
@@ -74,16 +77,17 @@ test("conclude: the first line comes before the files, and those before the repe
 
 test("conclude: a row gets a command in place of the repeat", async () => {
   const { steps, forLines } = await stepsOf(() => false);
-  assertEquals(steps, ["first line: nothing stored", "end: verdict stored"]);
+  assertEquals(steps.filter((step) => /repeat|lines/.test(step)), []);
   assertEquals(forLines, "test 1");
 });
 
 test("conclude: Ctrl-C after the first line keeps the grade and the first files", async () => {
-  const { steps, grade } = await stepsOf((interrupt) => {
+  const { steps, grade, diagnosed } = await stepsOf((interrupt) => {
     interrupt();
     return true;
   });
   assertEquals([grade, steps.at(-1)], ["invalid", "end: verdict stored"]);
+  match(verdictLines(diagnosed!).join("\n"), /the repeat was interrupted/);
 });
 
 test("conclude: a run that can't be stored keeps its story, but a search names no run", async () => {

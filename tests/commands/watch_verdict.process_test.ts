@@ -2,11 +2,16 @@
 import { join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { assertEquals } from "@std/assert";
-import type { Task, Workshop } from "../../lib/commands/challenges/command.ts";
+import type {
+  RunContext,
+  Task,
+  Workshop,
+} from "../../lib/commands/challenges/command.ts";
 import { runAndPrint } from "../../lib/commands/challenges/run_one.ts";
+import { eventsIn } from "../../lib/commands/watch/round.ts";
 import { TEST } from "../../lib/commands/test_flags.ts";
 import type { CommandResult } from "../../lib/tools/report/terminal/command_result.ts";
-import { test } from "../support/permissions.ts";
+import { temporaryFolder, test } from "../support/permissions.ts";
 import { runMain } from "../support/run_script.ts";
 import { uncheckedNote } from "../../lib/tools/diagnosis/words/note.ts";
 
@@ -17,21 +22,20 @@ const FAILED: CommandResult = {
   failureKind: "lost",
 };
 
+const task: Task<null> = { options: null, needs: "core", errorGrade: "failed" };
+
 async function printed(
   changes: Partial<CommandResult>,
   rows: number | undefined,
   finding?: CommandResult,
+  overrides: object = {},
 ): Promise<string[]> {
-  const task: Task<null> = {
-    options: null,
-    needs: "core",
-    errorGrade: "failed",
-  };
   const command = {
     line: TEST,
     prepare: () => Promise.resolve(task),
     search: () => Promise.resolve({ task, finding }),
     run: () => Promise.resolve({ ...FAILED, ...changes }),
+    ...overrides,
   };
   const output = { isJson: false, isVerbose: false, isRow: false, rows };
   const { stdout } = await runMain(() =>
@@ -68,4 +72,25 @@ test("watch: a pass with too many hints keeps its limits and its report, but not
       `Details: ${join("run", "index.html")}`,
     ],
   );
+});
+
+test("watch: it learns of a failure once, and before the search for lines", async () => {
+  const journal = join(temporaryFolder(), "journal");
+  let early: unknown;
+  await printed({}, 9, undefined, {
+    round: { journal },
+    run(_: null, { printOpening, stored }: RunContext) {
+      printOpening!(FAILED);
+      stored!(FAILED);
+      early = eventsIn(journal);
+      return Promise.resolve(FAILED);
+    },
+  });
+  const events = [{
+    kind: "result",
+    step: "test",
+    name: "",
+    outcome: "failed",
+  }];
+  assertEquals<unknown>([early, eventsIn(journal)], [events, events]);
 });

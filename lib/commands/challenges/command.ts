@@ -56,6 +56,8 @@ export interface RunContext {
   isRow: boolean;
   /** Prints the start of a verdict at once. Returns whether its story will follow, with the lines of the user's code. */
   printOpening?(verdict: CommandResult): boolean;
+  /** Gets the result as soon as its run is stored. A watch may kill the process after that. */
+  stored?(result: CommandResult): void;
   /**
    * Call this after the nodes have exited if seconds of synchronous work
    * follow. `signal` can't fire during that work, so Gyre stops intercepting

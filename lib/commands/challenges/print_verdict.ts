@@ -40,16 +40,19 @@ export type Abridged =
  * lines of the user's code are found. The user can interrupt both steps.
  *
  * @param abridge Returns `undefined` if the whole verdict is wanted.
+ * @param onResult Is called once, before any search for lines.
  */
 export async function runWithVerdict<T extends Flags, Options>(
   command: ChallengeCommand<T, Options>,
   task: Task<Options>,
   output: Output,
   abridge: (result: CommandResult) => Abridged | undefined,
+  onResult: (result: CommandResult) => void,
 ): Promise<TaskResult<Options>> {
   const { isRow, label } = output;
   const status = new StatusLine(task.logMs);
   let opening: readonly string[] | undefined;
+  let isReported = false;
   const result = await interruptibly((signal, listen) =>
     attempt(command, task, {
       signal,
@@ -67,8 +70,15 @@ export async function runWithVerdict<T extends Flags, Options>(
         opening = printOpening(withStaleBuild(verdict, task), output);
         return true;
       },
+      stored(result) {
+        // Without an opening, a caveat may still replace the result.
+        if (!opening) return;
+        onResult(withStaleBuild(result, task));
+        isReported = true;
+      },
     })
   ).finally(() => status.end());
+  if (!isReported) onResult(result);
   const abridged = opening ? undefined : abridge(result);
   const { grade, shade = grade, summary, staleBuild } = result;
   const shown = abridged

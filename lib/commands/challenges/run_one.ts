@@ -74,9 +74,10 @@ export async function runAndPrint<T extends Flags, Options>(
       ? { lines: lines.slice(0, 1), rows: VERDICT_ROWS }
       : undefined;
   };
-  for (let left = task.count ?? 1;; left--) {
-    const result = await runWithVerdict(command, task, output, abridge);
+  const report = (result: CommandResult) =>
     recordResult(command.round, "test", task.name ?? "", result);
+  for (let left = task.count ?? 1;; left--) {
+    const result = await runWithVerdict(command, task, output, abridge, report);
     if (result.grade !== "valid" || left === 1) return { result, finding };
   }
 }

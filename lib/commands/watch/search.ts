@@ -48,18 +48,18 @@ export async function searchBriefly(
       ? { lines: [] }
       : { lines: [summary], ...error && { error } };
   };
-  const result = await runWithVerdict(command, search, {
+  const report = (result: CommandResult) => {
+    const path = result.directory;
+    record(round, { kind: "stored", name: `search of ${name}`, path });
+    recordResult(round, "search", name, result);
+  };
+  const space = {
     ...output,
     isRow: true, // the test replaces store/latest
     rows: output.rows && output.rows - VERDICT_ROWS,
     label: `Short search of ${name}`,
-  }, abridge);
-  record(round, {
-    kind: "stored",
-    name: `search of ${name}`,
-    path: result.directory,
-  });
-  recordResult(round, "search", name, result);
+  };
+  const result = await runWithVerdict(command, search, space, abridge, report);
   const { grade, blindSpots = [] } = result;
   const hasFinding = isFinding(outcomeOf(result));
   if (!hasFinding && grade !== "valid") return { task };

@@ -243,7 +243,7 @@ export class Search {
   }
 
   /**
-   * The way to the smallest run may nextSteps through runs that prove no cause. So the cause is demanded
+   * The way to the smallest run may lead through runs that prove no cause. So the cause is demanded
    * only if it got lost, except in real time, where one attempt takes all the time.
    */
   async #shrink(found: Played): Promise<Smallest | undefined> {

@@ -132,8 +132,10 @@ function withUnusedCode(
 export function linesIn(
   failed: Pick<FailedRun, "ended" | "first">,
   run: ObservedRun | undefined,
+  signal: AbortSignal,
 ): FoundLines {
   try {
+    if (signal.aborted) throw new NoLines({ kind: "interrupted" });
     if (run === undefined) throw new NoLines({ kind: "no-report" });
     const repeat = graded(failed, run);
     return inFailedRun(failed.first, repeat, placesOf(repeat));
