@@ -50,7 +50,7 @@ export interface Program extends NodeCommand, Caveats {
 }
 
 /** The value of `--bin`, its real path, and the user's arguments and variables. */
-interface NamedFile {
+interface TypedProgram {
   bin: string;
   path: string;
   args: readonly string[];
@@ -128,7 +128,9 @@ function commandFor(
 }
 
 /** Returns the command for the build of a project, if the path is a project's folder. */
-function projectCommand({ bin, path, args }: NamedFile): Program | undefined {
+function projectCommand(
+  { bin, path, args }: TypedProgram,
+): Program | undefined {
   const project = all("projects").find((one) =>
     one.commandOf && hasAny(path, one.manifests)
   );
@@ -141,7 +143,7 @@ function projectCommand({ bin, path, args }: NamedFile): Program | undefined {
 
 /** Returns the command for a script that finds its imports only with further settings. */
 function withImportRoot(
-  { bin, path, args, given }: NamedFile,
+  { bin, path, args, given }: TypedProgram,
   script?: InterpretedScript,
 ): Program | undefined {
   const root = all("scripts").find(({ files }) => files.test(path))
@@ -169,7 +171,7 @@ function withImportRoot(
 }
 
 function scriptCommand(
-  { bin, path, args, given }: NamedFile,
+  { bin, path, args, given }: TypedProgram,
   script: InterpretedScript,
 ): Program {
   const { interpreter, forMaelstrom, env, substitute, defaultArgs = [] } =
