@@ -16,6 +16,7 @@ import {
 } from "../tools/report/terminal/command_result.ts";
 import type { RunContext } from "./challenges/command.ts";
 import { diagnose, type Diagnosed } from "../tools/diagnosis/diagnose.ts";
+import { examine, type Failed } from "../tools/diagnosis/examine.ts";
 import { failureKind } from "../tools/search/judge.ts";
 import { nextStepsOf } from "../tools/debugging/next_steps.ts";
 import { lackOfObserver } from "../tools/source_lines/observable.ts";
@@ -47,7 +48,8 @@ export async function conclude(
   context: RunContext,
 ): Promise<CommandResult> {
   const isInterrupted = context.signal.aborted;
-  const diagnosed = diagnose(run);
+  const first = examine(run);
+  const diagnosed = diagnose(run, undefined, first);
   const verdict = resultOf(run, diagnosed, isInterrupted);
   const isPrinted = context.printOpening?.(verdict);
   const stored = await withStore(verdict, () => store(run, verdict, context));
@@ -59,9 +61,10 @@ export async function conclude(
   }
   if (!isPrinted) return await withCommandForLines(stored, run);
 
-  const found = await lookForLines(run, context);
+  // A run needs lines only if it has symptoms.
+  const found = await lookForLines(run, first as Failed, context);
   const results = {
-    ...resultsOf(run, diagnose(run, found)),
+    ...resultsOf(run, diagnose(run, found, first)),
     lines: found.lines,
   };
   const nextSteps = await storeAgain(run, stored, results, found, context);

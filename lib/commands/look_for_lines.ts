@@ -7,11 +7,7 @@ import type { TestRun } from "../tools/runner/run.ts";
 import type { TestResult } from "../tools/runner/result.ts";
 import type { RunContext } from "./challenges/command.ts";
 import type { FoundLines } from "../tools/diagnosis/story/story_of.ts";
-import {
-  type EndedRun,
-  examine,
-  type Failed,
-} from "../tools/diagnosis/examine.ts";
+import type { EndedRun, Failed } from "../tools/diagnosis/examine.ts";
 import { findLines, linesIn } from "../tools/source_lines/find_lines.ts";
 import { USUAL_PACE } from "./test_options.ts";
 import { sourceAt } from "../tools/languages/source.ts";
@@ -36,11 +32,10 @@ export interface Repeatable extends Pick<FailedRun, "holdMs"> {
 
 export async function lookForLines(
   run: EndedRun & Repeatable,
+  first: Failed,
   { signal, progress, note }: RunContext,
 ): Promise<FoundLines> {
   const { options, observe, play, holdMs, isWatched } = run;
-  // A run needs lines only if it has symptoms.
-  const first = examine(run) as Failed;
   if (observe) return linesIn({ ended: run, first }, await observe(), signal);
   let describe = () => "starting";
   const skip = isWatched ? "" : " (Ctrl-C skips this)";

@@ -10,7 +10,7 @@ import type {
 import { type NodeError, ownErrorOf } from "./analysis/node_error.ts";
 import type { Story } from "./story/story.ts";
 import { type FoundLines, storyOf } from "./story/story_of.ts";
-import { type EndedRun, examine } from "./examine.ts";
+import { type EndedRun, type Examination, examine } from "./examine.ts";
 import { storedMark } from "./marks.ts";
 import { focusOn } from "./story/brief_body.ts";
 
@@ -50,9 +50,15 @@ type StoredNote = Pick<Note, "label" | "text" | "rows" | "evidence"> & {
   kind: string;
 };
 
-/** @param found The lines that a repeat has shown, if Gyre has looked for them. */
-export function diagnose(ended: EndedRun, found?: FoundLines): Diagnosed {
-  const run = examine(ended);
+/**
+ * @param found The lines that a repeat has shown, if Gyre has looked for them.
+ * @param run The examination of `ended`, which takes long for many messages.
+ */
+export function diagnose(
+  ended: EndedRun,
+  found?: FoundLines,
+  run: Examination = examine(ended),
+): Diagnosed {
   const { result, summary, notes } = run;
   const { headline, details, others } = run.problems;
   const inSetUp = result.setUp?.length ?? 0;
