@@ -56,6 +56,10 @@ const SUITES: Record<string, [string, () => Promise<{ default: Suite }>]> = {
     "the time until an early failure and its lines; needs Python",
     () => import("./early_failures.ts"),
   ],
+  quotes: [
+    "how often a failure quotes the faulty line; needs Go and Python",
+    () => import("./quotes.ts"),
+  ],
   watch: [
     "the time from a save to the results of a watch; needs Go",
     () => import("./watch.ts"),

@@ -27,6 +27,7 @@ jobs:
           - fuzz
           - leaks --jobs 3
           - mutants
+          - quotes
           - seeds
           - soak
           - verdicts

@@ -220,6 +220,13 @@ const SYSTEMS: Checks = {
     isSearch: true,
     reuses: BINARY,
   },
+  "quotes": {
+    does:
+      "whether a failure quotes the changed line of mutants in Python and Go",
+    full: tests("end_to_end/mutants/quotes.system"),
+    isSearch: true,
+    reuses: BINARY,
+  },
   "watch": {
     does: "a watch on a small terminal, with learners' mistakes in Go and Rust",
     full: tests("commands/watch.system"),

@@ -29,7 +29,11 @@ Deno.test("Python passes ruff format, ruff check and mypy --strict", async () =>
   await run("pip install", ...PYTHON_TOOLS);
   await run("ruff format --no-cache --diff");
   await run("ruff check --no-cache");
-  const others = ["tests/end_to_end/exercise", "bench/peers"]
+  const others = [
+    "tests/end_to_end/exercise",
+    "tests/end_to_end/mutants",
+    "bench/peers",
+  ]
     .map((path) => fileURLToPath(new URL(path, root)));
   await run("ruff format --no-cache --diff", ...others);
   await run("ruff check --no-cache", ...others);
@@ -39,6 +43,13 @@ Deno.test("Python passes ruff format, ruff check and mypy --strict", async () =>
 Deno.test("Go passes gofmt and go vet", async () => {
   // hold.go compiles only for WebAssembly, and the other files for any system.
   const run = runnerIn(folderOf("go"), "GOOS=wasip1", "GOARCH=wasm");
+  assertEquals(await run("gofmt -d ."), "");
+  await run("go vet ./...");
+});
+
+Deno.test("the mutated solutions in Go pass gofmt and go vet", async () => {
+  const folder = new URL("tests/end_to_end/mutants/go", root);
+  const run = runnerIn(fileURLToPath(folder));
   assertEquals(await run("gofmt -d ."), "");
   await run("go vet ./...");
 });

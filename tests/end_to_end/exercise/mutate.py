@@ -1,4 +1,8 @@
-"""Prints all mutants of a Python file as JSON. Each differs from it in one line."""
+"""Prints all mutants of a Python file as JSON. Each differs from it in one line.
+
+Usage: mutate.py FILE [--more]
+--more also changes integers, booleans, logical operators and jumps.
+"""
 
 import ast
 import copy
@@ -24,6 +28,8 @@ def changed(node, **fields):
 def other_operators(operator):
     if operator is ast.Eq:
         return [ast.NotEq]
+    if operator is ast.NotEq:
+        return [ast.Eq]
     group = next(group for group in COMPARISONS if operator in group)
     return [other for other in group if other is not operator]
 
@@ -50,12 +56,27 @@ def replacements(node):
         yield node, changed(node, attr="stdout")
 
 
-def mutants(source):
+def more_replacements(node):
+    yield from replacements(node)
+    if isinstance(node, (ast.Break, ast.Continue, ast.Raise)):
+        yield node, "pass"
+    if isinstance(node, ast.BoolOp):
+        other = ast.Or if isinstance(node.op, ast.And) else ast.And
+        yield node, changed(node, op=other())
+    if isinstance(node, ast.Constant) and isinstance(node.value, bool):
+        yield node, str(not node.value)
+    elif isinstance(node, ast.Constant) and isinstance(node.value, int):
+        yield node, str(node.value + 1)
+        yield node, str(node.value - 1)
+
+
+def mutants(source, replacements_of):
     lines = source.split("\n")
     _docstring, *statements = ast.parse(source).body
     for node in (node for statement in statements for node in ast.walk(statement)):
-        for part, text in replacements(node):
-            assert part.lineno == part.end_lineno
+        for part, text in replacements_of(node):
+            if part.lineno != part.end_lineno:
+                continue
             old = lines[part.lineno - 1]
             new = old[: part.col_offset] + text + old[part.end_col_offset :]
             mutant = [*lines[: part.lineno - 1], new, *lines[part.lineno :]]
@@ -66,5 +87,6 @@ def mutants(source):
             }
 
 
-found = mutants(Path(sys.argv[1]).read_text())
+rules = more_replacements if "--more" in sys.argv else replacements
+found = mutants(Path(sys.argv[1]).read_text(), rules)
 print(json.dumps(sorted(found, key=lambda mutant: mutant["line"])))
