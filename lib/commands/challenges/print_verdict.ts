@@ -92,7 +92,12 @@ export async function runWithVerdict<T extends Flags, Options>(
 function styleOf({ isVerbose }: Output): Style {
   const { stdout, env } = process;
   const columns = stdout.isTTY && stdout.columns || undefined;
-  return { isVerbose, paint: paintFor(stdout, env), columns };
+  return {
+    isVerbose,
+    paint: paintFor(stdout, env),
+    columns,
+    rows: stdout.rows,
+  };
 }
 
 /** Prints the lines that don't wait for the lines of the user's code, and returns them. */

@@ -195,8 +195,12 @@ function wrongCount(
     : tooHigh(first, counts);
 }
 
-function wrongValue({ entry, count }: Count, text: string): Problem {
-  return problem("wrong-value", [entry], text, { values: [count] });
+function wrongValue(
+  { entry, count, certain, possible }: Count,
+  text: string,
+): Problem {
+  const values = [count, certain.length, possible];
+  return problem("wrong-value", [entry], text, { values });
 }
 
 /**

@@ -243,7 +243,8 @@ function checkReads(
       const text =
         `operation ${entry.index} (${entry.node}) read ${read} of key ${name}, ${why}`;
       const entries = [entry, ...writer];
-      problems[check]?.push(keyProblem(kind, entries, text, key, [value]));
+      const values = flaw === internal ? [value, expected!.value] : [value];
+      problems[check]?.push(keyProblem(kind, entries, text, key, values));
     }
   }
 }

@@ -97,6 +97,8 @@ function firstLabelled(
   return note && { kind: note.kind, text: note.text };
 }
 
-function storedNote({ check, intro: _, ...note }: Note): StoredNote {
+function storedNote(
+  { check, intro: _, isOptional: __, ...note }: Note,
+): StoredNote {
   return { ...note, kind: check ?? note.kind };
 }

@@ -32,7 +32,7 @@ export interface EndedRun {
   grading: Grading;
   durationMs: number;
   logs: Logs;
-  invocation: Pick<RunProgram, "startedMs">;
+  invocation: Pick<RunProgram, "startedMs"> & { isVerbose?: boolean };
   /** The previous test of the same challenge. */
   last?: Summary | undefined;
   /** The kinds of bugs that virtual time, or a search, could not find. */

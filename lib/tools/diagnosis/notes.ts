@@ -92,7 +92,7 @@ function adviceNotes(run: Case): Note[] {
   }
   // A node that never answered "init" may have caught its error, and logged it.
   const error = kind === "no-set-up"
-    ? result.warnings[nodes?.[0] ?? ""]
+    ? result.warnings[nodes?.[0] ?? ""]?.text
     : crash;
   const [fix] = allAdvice("fixFor").flatMap((find) => find(error ?? "") ?? []);
   return fix

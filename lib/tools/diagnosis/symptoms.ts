@@ -3,7 +3,7 @@ import type { FindingKind } from "../../testing/checkers/facts.ts";
 import { isNeverAnswered } from "../runner/resend.ts";
 import { SAMPLES_CHECK } from "../runner/samples/workload_samples.ts";
 import { natureOf, problemsOf, silentNode } from "./analysis/problems.ts";
-import { lockWaitsOf } from "./analysis/stuck.ts";
+import { firstStuck, lockWaitsOf } from "./analysis/stuck.ts";
 import type { Summary } from "./analysis/summary.ts";
 import type { Case } from "./case.ts";
 import { ALL_RULES } from "../../testing/explain/causes/programs.ts";
@@ -76,6 +76,7 @@ export function symptomsOf(run: Case, summary: Summary): Symptoms | undefined {
   const isOmission = !silent && code !== "senders" &&
     OMISSIONS.includes(problem.kind);
   const stuck = result.history.find((one) => one.final && isNeverAnswered(one));
+  const locked = lockWaitsOf(result, firstStuck(result)?.node);
   const unexplainedKey = `${problem.kind} ${natureOf(result)}`;
   const isUnexplained = cause && ALL_RULES[cause.kind].label === undefined;
   return {
@@ -83,7 +84,8 @@ export function symptomsOf(run: Case, summary: Summary): Symptoms | undefined {
     unexplainedKey,
     isOmission,
     keepsCallback: problem.kind === "kept-callback",
-    ...stuck && !silent && { silent: stuck.node },
+    ...stuck && !silent &&
+      { silent: locked?.node ?? stuck.node, waitsForLock: !!locked },
   };
 }
 

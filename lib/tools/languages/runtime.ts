@@ -385,8 +385,6 @@ export interface Observer extends Pick<Probe, "install" | "wrap"> {
   ): Promise<Report> | Report;
   /** Matches the first line of a function, without its indentation. */
   functionStart: RegExp;
-  /** Matches a line that opens a branch for errors, or that reports one. */
-  errorLine: RegExp;
 }
 
 export interface NodeCommand {

@@ -71,6 +71,7 @@ export class Recorder {
         ...this.#facts,
         stacks: this.#stacks,
         writes: this.#writes,
+        files: this.#reader.files(),
         counts: this.#reader.counts(),
         unreleased: this.#reader.unreleased(),
       };

@@ -99,11 +99,11 @@ export class LogErrors {
   }
 
   /** Returns a recent error, or else the last warning. */
-  warning(): string | undefined {
-    return errorsIn(linesOf(this.#entries.items))[0]?.text ??
-      this.#entries.items.map(({ lines }) => lines[0]!)
-        .findLast((line) => WARNING.test(line) || NAMES_ERROR.test(line))
-        ?.trim();
+  warning(): LoggedError | undefined {
+    const text = this.#entries.items.map(({ lines }) => lines[0]!)
+      .findLast((line) => WARNING.test(line) || NAMES_ERROR.test(line))?.trim();
+    return errorsIn(linesOf(this.#entries.items))[0] ??
+      (text ? { text } : undefined);
   }
 }
 

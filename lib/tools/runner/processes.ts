@@ -12,7 +12,7 @@ import {
 } from "../process/machine.ts";
 import type { Message } from "../../core/rpc/message.ts";
 import type { TraceEvent } from "../../testing/trace/event.ts";
-import { LogErrors, type ThreadError } from "./log_errors.ts";
+import { LogErrors, type LoggedError, type ThreadError } from "./log_errors.ts";
 import type { TestNetwork } from "./network.ts";
 import type { TestOptions } from "./options.ts";
 import type { NodeCrash, NodeErrors } from "./result.ts";
@@ -215,11 +215,11 @@ export class Processes {
   }
 
   /** Returns an error in each node's log, or else its last warning. */
-  warnings(): Record<string, string> {
-    const warnings: Record<string, string> = {};
+  warnings(): Record<string, LoggedError> {
+    const warnings: Record<string, LoggedError> = {};
     for (const [node, errors] of this.#errors) {
-      const line = errors.warning();
-      if (line !== undefined) warnings[node] = line;
+      const warning = errors.warning();
+      if (warning) warnings[node] = warning;
     }
     return warnings;
   }

@@ -7,7 +7,7 @@ import type { Cause } from "../../testing/explain/detectors/cause.ts";
 import type { RetryLoop } from "../../testing/explain/messages/retry_loop.ts";
 import type { TraceEvent } from "../../testing/trace/event.ts";
 import type { Lag } from "./lag.ts";
-import type { ThreadError } from "./log_errors.ts";
+import type { LoggedError, ThreadError } from "./log_errors.ts";
 import type { CausedFault } from "./nemesis.ts";
 import type { Rejection, SentMessage } from "./network.ts";
 import type { SampleResult } from "./samples/check.ts";
@@ -38,7 +38,7 @@ export interface TestResult {
   /** The faults that the nemesis caused. */
   causedFaults: readonly CausedFault[];
   /** By node: an error in its log, or else the last warning. */
-  warnings: Readonly<Record<string, string>>;
+  warnings: Readonly<Record<string, LoggedError>>;
   /** The first uncaught error of a thread. */
   threadError?: ThreadError | undefined;
   /** The first crash of a node. */

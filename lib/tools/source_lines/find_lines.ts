@@ -4,12 +4,11 @@ import {
   type Lack,
   type SourceLines,
 } from "../diagnosis/analysis/source_lines.ts";
-import { isBetweenNodes } from "../../testing/explain/messages/message.ts";
-import { hasLine } from "../diagnosis/selection.ts";
+
 import { lackOfNative } from "../process/native/open.ts";
 import { isWebAssembly } from "../process/program_file.ts";
-import type { Place } from "../languages/shared/place.ts";
-import { type Interests, neverRan } from "./never_ran.ts";
+
+import { neverRan } from "./never_ran.ts";
 import { lackOfObserver, needsBuild, runtimesOf } from "./observable.ts";
 import type { ObservedRun } from "./observed_run.ts";
 import { type Places, placesOf, quoter, type Repeat } from "./places.ts";
@@ -21,6 +20,7 @@ import {
   NoLines,
   repeat,
   repeatInRealTime,
+  wantsUnusedCode,
 } from "./repeat.ts";
 import { matchMessages } from "./same_run.ts";
 import type { FoundLines } from "../diagnosis/story/story_of.ts";
@@ -49,9 +49,8 @@ export async function findLines(
     const way = await wayToRepeat(failed);
     isRealTime = way === "real-time" || undefined;
     const run = await repeatIn(way, failed, signal);
-    const places = placesOf(run);
-    found = inFailedRun(first, run, places);
-    if (!first.symptoms.waitsForLock && mayHaveUnusedCode(run, places)) {
+    found = inFailedRun(first, run, placesOf(run));
+    if (wantsUnusedCode(failed)) {
       const counted = source && way === "same-program"
         ? await repeatIn("new-build", failed, signal)
         : run;
@@ -89,13 +88,6 @@ async function repeatIn(
   return await repeat(failed, { ...options, bin }, signal);
 }
 
-/** Whether something has failed to happen, and the story has a place or a message to tie it to. */
-function mayHaveUnusedCode(run: Repeat, places: Places): boolean {
-  const { isOmission = false, keepsCallback } = run.symptoms;
-  const { blamed, types } = tiesOf(run, places);
-  return isOmission && (keepsCallback || blamed.length + types.length > 0);
-}
-
 /**
  * Returns the blocks that never ran, if there are any. Another build may have
  * run differently, so all other lines come from the same run.
@@ -107,11 +99,11 @@ function withUnusedCode(
   run: Repeat,
 ): FoundLines | undefined {
   const places = placesOf(run);
-  const blocks = neverRan(run, options, {
-    ...tiesOf(run, places),
-    helperFiles: places.helperFiles,
-    keepsCallback: run.symptoms.keepsCallback,
-  });
+  const { functions = [] } = places.lines;
+  const blocks = neverRan(
+    run,
+    run.symptoms.keepsCallback ? "reaper" : functions,
+  );
   if (!blocks) {
     const reason = run.processes[0]?.report?.needsTool;
     if (reason) throw new NoLines({ kind: "tool", reason });
@@ -122,7 +114,7 @@ function withUnusedCode(
   }
   if (!blocks?.length) return undefined;
   places.lines.neverRan = blocks
-    .map(({ file, line, lastLine }) => ({ file, line, lastLine })).map(
+    .map(
       quoter(run),
     );
   return inFailedRun(first, run, places);
@@ -144,38 +136,6 @@ export function linesIn(
   }
 }
 
-/** Returns the places and messages of a repeat's story. A block that never ran must be tied to one. */
-function tiesOf(
-  run: Repeat,
-  places: Places,
-): Pick<Interests, "blamed" | "types"> {
-  // A sender that still waits explains why a lost message was not repeated.
-  const waits = places.lines.stuck.filter(({ sent }) => sent !== undefined)
-    .map(({ stack }) => stack[0]!);
-  return waits.length > 0 && !run.symptoms.silent
-    ? { blamed: waits, types: [] }
-    : { blamed: blamedIn(run, places), types: typesIn(run) };
-}
-
-function blamedIn({ result }: Repeat, { lines, shared }: Places): Place[] {
-  const { sent, stuck, frequent } = lines;
-  return [
-    ...[...sent, ...stuck, ...frequent.slice(0, 1)].flatMap(({ stack }) =>
-      stack
-    ),
-    ...shared,
-    ...(result.stacks ?? []).flatMap(({ waits }) =>
-      waits.map(({ frame }) => frame)
-    ),
-  ];
-}
-
-/** Returns the types of the blamed messages between nodes. */
-function typesIn({ table, marks }: Repeat): string[] {
-  return marks.filter(hasLine).map(({ m }) => table.at(m)!)
-    .filter(isBetweenNodes).map(({ body }) => body.type);
-}
-
 /**
  * Gives the messages of a repeat the numbers that they have in the failed run, if the two are the same.
  * Otherwise, the repeat takes that run's place in the story, if it has more to say.
@@ -190,7 +150,11 @@ function inFailedRun(first: Failed, run: Repeat, places: Places): FoundLines {
     : places.lines;
   const numbers = matchMessages(first.result, run.result);
   if (numbers === undefined) {
-    if (!keepsProof(first, run)) throw new NoLines({ kind: "no-cause" });
+    if (!keepsProof(first, run)) {
+      // A forgotten lock is a fact about the program, whichever run shows it.
+      if (unreleased?.length) return { lines: { ...NO_LINES, unreleased } };
+      throw new NoLines({ kind: "no-cause" });
+    }
     if (!hasPlaces(lines) && !lines.uncaught) return { lines };
     return { lines: { ...lines, fromOtherRun: "all" }, senders, other: run };
   }

@@ -14,10 +14,11 @@ import { textOf } from "../languages/shared/folders.ts";
 import type { Stack } from "../languages/shared/observer.ts";
 import type { Place } from "../languages/shared/place.ts";
 import { lastProcess, type ObservedRun } from "./observed_run.ts";
-import { Outline } from "./outline.ts";
+import { Outline } from "../report/source/outline.ts";
 import { handlerOf, keyOf, SenderIndex } from "./senders.ts";
 import { openRequests, waitingSender } from "./waiting_senders.ts";
 import type { Failed } from "../diagnosis/examine.ts";
+import { FailureCode } from "./failure_code.ts";
 
 /** A line with a smaller share of the messages is not worth counting. */
 const MIN_SHARE = 0.02;
@@ -29,14 +30,11 @@ export type Repeat = ObservedRun & Failed;
 export interface Places {
   lines: SourceLines;
   senders: Senders;
-  /** The calls through which the story's messages were sent, if they have no line of their own. */
-  shared: Stack;
-  /** The files that only pass on messages. */
-  helperFiles: readonly string[];
 }
 
 export function placesOf(run: Repeat): Places {
   const index = new SenderIndex(run);
+  const code = new FailureCode(run, index);
   const { isFlood, isSlow, silent } = run.symptoms;
   const quote = quoter(run);
   const quoted = <T extends { stack: Stack }>(one: T): T => ({
@@ -55,16 +53,10 @@ export function placesOf(run: Repeat): Places {
     }]
     : run.marks.filter(hasLine).map(({ m, role, operation }) => {
       const { src, dest, body } = run.table.at(m)!;
-      const stack = index.ofMessage(m);
+      const stack = code.withoutHelpers(index.ofMessage(m));
       return { role, m, src, dest, type: labelOf(body), operation, stack };
     });
-  // A line that sends all replies says less than any other.
-  const rank = ({ role, stack }: SentBy) =>
-    Number(
-      ["reply", "receipt"].includes(role) && stack.length > 0 &&
-        index.isShared(stack[0]!),
-    );
-  sent.sort((a, b) => rank(a) - rank(b));
+
   const open = isFlood ? [] : openRequests(run);
   const stuck = [
     ...open.slice(0, MAX_OPEN).flatMap((request) =>
@@ -85,12 +77,10 @@ export function placesOf(run: Repeat): Places {
       uncaught: uncaught && quoted(uncaught),
       unreleased: silent ? unreleasedBy(run, silent)?.map(quoted) : undefined,
       neverRan: [],
+      // A file that is newer than the program has no `code`.
+      functions: code.blocks().map(quote).filter(({ code }) => code),
     },
     senders: { stacks: stacks.map((stack) => stack.map(quote)), byMessage },
-    shared: sent.flatMap(({ m, stack }) =>
-      m === undefined || stack.length > 0 ? [] : index.wholeOf(m)
-    ).map((place) => ({ ...place, isShared: true })),
-    helperFiles: index.helperFiles(),
   };
 }
 

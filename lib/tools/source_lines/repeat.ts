@@ -105,13 +105,13 @@ export async function repeat(
   );
   const unobserved = new AbortController();
   const signal = AbortSignal.any([interruption, timeout, unobserved.signal]);
-  const { silent, isOmission = false } = first.symptoms;
+  const { silent } = first.symptoms;
   const isStuck = silent !== undefined;
   const run = await observedRun(options, {
     source,
     runtimes: runtimesOf(options.bin, source),
     // In real time, Python tells a loop by the number of lines that run.
-    needsCounts: isOmission || hadFlood(first) || isStuck && !options.pace,
+    needsCounts: wantsUnusedCode(failed) || isStuck && !options.pace,
     isStuck,
     mayWait: isStuck || openRequests(first).length > 0,
     holdMs,
@@ -142,6 +142,13 @@ export function graded(
     throw new NoLines({ kind: "no-report" });
   }
   return { ...run, ...examined, symptoms };
+}
+
+/** Except in a reaper, most code that never ran is innocent, so only `--verbose` looks for it. */
+export function wantsUnusedCode({ first, ended }: FailedRun): boolean {
+  const { keepsCallback, isOmission, waitsForLock } = first.symptoms;
+  const isAsked = ended.invocation.isVerbose && (isOmission || hadFlood(first));
+  return !waitsForLock && Boolean(keepsCallback || isAsked);
 }
 
 /** In real time, a flood ends in all kinds of failures, but its repeat is stopped early. */

@@ -111,6 +111,12 @@ export class SenderIndex {
     return this.#typesOf(place).size > 1;
   }
 
+  /** Whether the replies to several types of requests were sent through a place. */
+  isDispatcher(place: Place): boolean {
+    return [...this.#typesOf(place)].filter((type) => type?.endsWith("_ok"))
+      .length > 1;
+  }
+
   /** Returns the files that only pass on the messages of other files, as a copied library does. */
   helperFiles(): string[] {
     const leading = this.#later.map((stack) => this.#trim(stack))

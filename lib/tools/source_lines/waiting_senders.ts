@@ -2,6 +2,7 @@
 import type { StuckAt } from "../diagnosis/analysis/source_lines.ts";
 import {
   isClient,
+  isLost,
   labelOf,
   type TracedMessage,
 } from "../../testing/explain/messages/message.ts";
@@ -10,7 +11,7 @@ import { textOf } from "../languages/shared/folders.ts";
 import type { Place } from "../languages/shared/place.ts";
 import { groupBy } from "../../util/group_by.ts";
 import { lastProcess, type ObservedRun, observerOf } from "./observed_run.ts";
-import { Outline } from "./outline.ts";
+import { Outline } from "../report/source/outline.ts";
 import { keyOf, type SenderIndex } from "./senders.ts";
 import type { Failed } from "../diagnosis/examine.ts";
 import type { MessageTable } from "../../testing/explain/messages/table.ts";
@@ -75,9 +76,11 @@ function lastOfStuck(
   return silent === undefined ? undefined : lastRequestOf(result, silent);
 }
 
+/** A request or a reply that is still in flight at the end keeps nobody waiting for good. */
 function isOpen(message: TracedMessage, table: MessageTable): boolean {
-  return !isClient(message.src) && table.isRequest(message) &&
-    !table.at(message.reply)?.arrivals;
+  if (isClient(message.src) || !table.isRequest(message)) return false;
+  const reply = table.at(message.reply);
+  return reply ? isLost(reply) : isLost(message) || message.arrivals > 0;
 }
 
 /** Returns a test for the lines from a place to the end of its function. */

@@ -2,6 +2,7 @@
 import type { Finding } from "../../../testing/checkers/history.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { exitOf } from "./node_error.ts";
+import type { LoggedError } from "../../runner/log_errors.ts";
 
 /** Returns the findings behind a test's outcome. Those that may have caused others come first. */
 export function problemsOf({ findings, outcome }: TestResult): Finding[] {
@@ -19,6 +20,21 @@ export function silentNode(result: TestResult): string | undefined {
   return result.history.find(({ index, final, unanswered }) =>
     unanswered && (kind === "no-final-read" ? final : index === operations?.[0])
   )?.node;
+}
+
+/** Returns an error that a node has caught and logged, if a reply is missing. */
+export function loggedErrorOf(
+  result: TestResult,
+): LoggedError & { node: string } | undefined {
+  const { warnings, threadError } = result;
+  const [{ kind, nodes = [] } = {}] = problemsOf(result);
+  if (threadError || kind !== "no-final-read" && !silentNode(result)) {
+    return undefined;
+  }
+  const node = [...nodes.slice(0, 1), ...Object.keys(warnings)].find((id) =>
+    id in warnings
+  );
+  return node === undefined ? undefined : { ...warnings[node]!, node };
 }
 
 /**

@@ -7,7 +7,10 @@ export interface SourceLines {
   sent: SentBy[];
   /** The lines that sent the most messages, if there were too many. */
   frequent: FrequentLine[];
+  /** The blocks that ran in no node. */
   neverRan: Block[];
+  /** The handlers of the failure's messages, and the functions that they call, by importance. */
+  functions?: Block[];
   stuck: StuckAt[];
   /** An error that has ended a task, if only the repeat shows it or its line. */
   uncaught?: Uncaught | undefined;
@@ -23,8 +26,10 @@ export interface SourceLines {
 
 /** Whether a repeat has found any place besides that of an error. */
 export function hasPlaces(lines: SourceLines): boolean {
-  const { sent, frequent, neverRan, stuck, unreleased = [] } = lines;
-  return [sent, frequent, neverRan, stuck, unreleased].flat().length > 0;
+  const { sent, frequent, neverRan, stuck, unreleased = [], functions = [] } =
+    lines;
+  return [sent, frequent, neverRan, stuck, unreleased, functions].flat()
+    .length > 0;
 }
 
 export interface SentBy {
@@ -46,7 +51,7 @@ export interface FrequentLine {
   share: number;
 }
 
-/** Consecutive lines that never ran in any node. */
+/** Consecutive lines of a file. */
 export interface Block extends Place {
   file: string;
   line: number;

@@ -1,4 +1,4 @@
-/** The rules for a crash, and for an uncaught error that has ended only a thread or a task. */
+/** The rules for a crash, an uncaught error that has ended only a thread or a task, and a logged error. */
 import type { ThreadError } from "../../runner/log_errors.ts";
 import type { StackedRun, StackRule } from "./rule.ts";
 import { crashOf, exitOf, shortened } from "../analysis/node_error.ts";
@@ -6,14 +6,22 @@ import { stackMarks, unblamed } from "./places.ts";
 import type { Period, SourceMark } from "../story/story.ts";
 import { fileAndLine } from "../words/thread_lines.ts";
 import type { NodeErrors } from "../../runner/result.ts";
-import type { Note } from "../words/note.ts";
+import { type Note, notesOf } from "../words/note.ts";
 import { seconds } from "../../../testing/explain/phrases.ts";
+import { loggedErrorOf } from "../analysis/problems.ts";
 
 type NodeError = Omit<ThreadError, "atMs">;
 
 export const CRASH: StackRule = {
   periods: (result) => errorPeriods(crashOf(result), "crashes"),
   places: ({ result }) => crashMarks(crashOf(result)),
+  caveats: ({ result }, places) =>
+    crashOf(result) && places.length === 0
+      ? notesOf(
+        "no-lines",
+        "No lines of your code: Gyre found no stack with them in the node's log.",
+      )
+      : [],
   // Gyre itself ends a node that loops.
   hasLines: ({ result }) =>
     exitOf(result) !== undefined && result.looping === undefined,
@@ -33,6 +41,16 @@ export const UNCAUGHT_ERROR: StackRule = {
       : errorMarks(errorWithLines(run), crashOf(run.result)),
   hasLines: ({ result: { threadError: error } }, { silent }) =>
     error?.node === silent && !!error?.stack?.length,
+};
+
+export const LOGGED_ERROR: StackRule = {
+  places({ result }) {
+    const { node, stack = [] } = loggedErrorOf(result) ?? {};
+    return stackMarks(crashOf(result) ? [] : stack, {
+      kind: "logged-error",
+      label: `${node} logged an error from here`,
+    });
+  },
 };
 
 /** The messages may prove a mistake of another node. The error then comes after its lines. */

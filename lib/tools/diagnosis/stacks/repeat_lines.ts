@@ -24,7 +24,7 @@ import type { StackRule } from "./rule.ts";
 import { type Note, notesOf } from "../words/note.ts";
 import type { SourceMark } from "../story/story.ts";
 
-/** The largest number of places, including the blocks that never ran. */
+/** The largest number of places, besides the blocks that never ran. */
 const MAX_PLACES = 5;
 /** A line that sent this share of a flood is blamed, even if another sent more. */
 const MAJOR_SHARE = 0.1;
@@ -42,7 +42,7 @@ interface Item extends Remark {
 export const REPEAT_LINES: StackRule = {
   places({ lines }) {
     if (lines === undefined) return [];
-    const items = fitted(itemsOf(lines), MAX_PLACES - lines.neverRan.length);
+    const items = fitted(itemsOf(lines), MAX_PLACES);
     return [...items.flatMap(itemMarks), ...lines.neverRan.map(blockMark)];
   },
   caveats({ lines, awaitsLines }, places) {
@@ -54,20 +54,30 @@ export const REPEAT_LINES: StackRule = {
 };
 
 /** Says why a repeat has added no lines, or which limits they have. */
-function lackNotes(lines: SourceLines, places: readonly Place[]): Note[] {
+function lackNotes(
+  lines: SourceLines,
+  places: readonly Place[],
+): Note[] {
   const reason = lines.lack && lackText(lines.lack, lines);
   if (hasPlaces(lines)) {
     const text = `Not checked for code that never ran: ${reason}.`;
     return reason ? notesOf("no-counts", text) : [];
   }
-  if (places.some(({ line }) => line)) return [];
-  const why = reason ?? "a repeat showed none that belongs to this failure";
+  if (places.some(({ line }) => line)) {
+    return notesOf("no-lines", reason && `No further lines: ${reason}.`);
+  }
+  const why = reason ??
+    "a repeat showed no handler or sender of these messages";
   return notesOf("no-lines", `No lines of your code: ${why}.`);
 }
 
 function itemMarks({ stack, isMinor, ...remark }: Item): SourceMark[] {
   const marks = repeatMarks(stack, remark)
-    .map((mark) => ({ ...mark, looksAhead: mark.isHandler }));
+    .map((mark) => ({
+      ...mark,
+      looksAhead: mark.isHandler,
+      isInTimeline: remark.isInTimeline,
+    }));
   return isMinor ? unblamed(marks) : marks;
 }
 

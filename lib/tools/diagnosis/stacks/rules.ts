@@ -2,7 +2,12 @@
 import type { StackRule } from "./rule.ts";
 import { MUTUAL_WAIT } from "./mutual_wait.ts";
 import { THREAD_SWITCH } from "./thread_switch.ts";
-import { CRASH, ERROR_ELSEWHERE, UNCAUGHT_ERROR } from "./errors.ts";
+import {
+  CRASH,
+  ERROR_ELSEWHERE,
+  LOGGED_ERROR,
+  UNCAUGHT_ERROR,
+} from "./errors.ts";
 import { FORGOTTEN_LOCK } from "./forgotten_lock.ts";
 import { STUCK_THREADS } from "./stuck_threads.ts";
 import { REPEAT_LINES } from "./repeat_lines.ts";
@@ -13,6 +18,7 @@ export const STACK_RULES: readonly StackRule[] = [
   THREAD_SWITCH,
   CRASH,
   UNCAUGHT_ERROR,
+  LOGGED_ERROR,
   // The line that took a lock matters more than those that wait for it.
   FORGOTTEN_LOCK,
   STUCK_THREADS,

@@ -20,7 +20,10 @@ export const STUCK_THREADS: StackRule = {
     const stacks = firstStuck(result);
     if (stacks === undefined) return [];
     const evidence = stacksLines(stacks, result.looping);
-    return [{ kind: "stacks", text: "", evidence }];
+    // Without a wait or a loop, the note only points to the log.
+    const isOptional = stacks.waits.length === 0 &&
+      stacks.node !== result.looping;
+    return [{ kind: "stacks", text: "", evidence, isOptional }];
   },
   cautions(result) {
     const hang = hangLines(result);

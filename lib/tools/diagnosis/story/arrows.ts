@@ -31,6 +31,11 @@ export function arrowsOf(run: Examination, senders?: Senders): Arrow[] {
   const { table, marks } = run;
   const { stacks = [], byMessage = [] } = senders ?? {};
   const focus = focusOn(run);
+  // Of replies that only contradict each other, none is blamed.
+  const suspects =
+    run.problems.contrast?.found.map(({ operation }) => operation) ??
+      run.problem.operations;
+  const wrong = suspects?.length === 1 ? suspects[0] : undefined;
   const messages = marks.map(({ m }) => table.at(m)!);
   return marks.map(({ m, labels, operation, more }): Arrow => {
     const message = table.at(m)!;
@@ -63,7 +68,9 @@ export function arrowsOf(run: Examination, senders?: Senders): Arrow[] {
       operation,
       isFinal: !!table.operationOf(message)?.final,
       labels: more ? [...labels, similar] : labels,
-      isBlamed: labels.length > 0,
+      isBlamed: labels.some(({ kind }) =>
+        kind !== "operation" || operation === wrong
+      ),
       senders: repeatMarks(stack, { kind: "sent", label: "Sent here" }),
     };
   }).sort((a, b) => a.m - b.m);

@@ -6,6 +6,7 @@ import type { Place } from "../../languages/shared/place.ts";
 import type { PlaceKind } from "../words/claim_kind.ts";
 import type { NodeCommand, StaleBuild } from "../../languages/runtime.ts";
 import type { ProblemWords } from "../words/problem_words.ts";
+import type { Block } from "../analysis/source_lines.ts";
 
 export interface Story {
   /** Whether the run is one of a search. */
@@ -34,6 +35,8 @@ export interface Story {
   /** The source lines, by importance, and their limits. */
   places: readonly SourceMark[];
   caveats: readonly Note[];
+  /** The functions to quote, by importance. */
+  functions: readonly Block[];
   hasLookedForLines: boolean;
   /** The facts about the run as a whole. */
   remarks: readonly Note[];
@@ -125,7 +128,8 @@ export interface SourceMark extends Place {
   /** The terminal's remark, if the label says too little. */
   brief?: string | undefined;
   /** Whether the timeline already says what it did. */
-  isInTimeline?: boolean;
+  isInTimeline?: boolean | undefined;
+
   /** The reason why its file must not be quoted, if the run knows one. */
   lack?: "foreign" | "changed" | undefined;
 }

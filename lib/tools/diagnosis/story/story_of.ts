@@ -72,6 +72,7 @@ export function storyOf(
     caveats: STACK_RULES.flatMap((rule) =>
       rule.caveats?.(stacked, places) ?? []
     ),
+    functions: found?.lines.functions ?? [],
     hasLookedForLines: found !== undefined,
     remarks: remarksOf(summary, ended),
     extras: extrasOf(first, ended),

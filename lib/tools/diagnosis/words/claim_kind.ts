@@ -19,6 +19,7 @@ export type PlaceKind =
   | "data-race"
   | "crash"
   | "thread-error"
+  | "logged-error"
   | "unreleased-lock"
   | "waits"
   | "runs"

@@ -16,6 +16,8 @@ export interface Note {
   intro?: string;
   /** The only output that has it. */
   only?: "terminal" | "report";
+  /** Whether it helps too rarely to be shown without `--verbose`. */
+  isOptional?: boolean;
 }
 
 /** A note, or a plain line. */

@@ -9,15 +9,16 @@ import type { TestResult } from "../../runner/result.ts";
 import { canonical } from "../../../util/canonical.ts";
 import { groupBy } from "../../../util/group_by.ts";
 import { plural } from "../../../util/plural.ts";
-import { problemsOf, silentNode } from "../analysis/problems.ts";
+import { loggedErrorOf, problemsOf } from "../analysis/problems.ts";
 import { entriesOf } from "../../../testing/explain/messages/subject.ts";
 import { MAX_LINE } from "../../../testing/explain/phrases.ts";
 import type { Summary } from "../analysis/summary.ts";
 import type { TestOptions } from "../../runner/options.ts";
 import { WORKLOADS } from "../../../testing/maelstrom/workloads.ts";
 import { shortfallText, shownText } from "./gap_words.ts";
+import { type Contrast, contrastOf } from "../expected/contrast.ts";
 
-/** The maximum number of problems, and of hints from checks. */
+/** The maximum number of hints from checks. */
 export const MAX_SHOWN = 5;
 
 export interface ProblemWords {
@@ -27,9 +28,10 @@ export interface ProblemWords {
   claim?: string;
   /** Its further lines, and the facts that concern the whole run. */
   details: string[];
-  /** The lines of some further problems. */
+  /** The expected and the found part of its reply. */
+  contrast?: Contrast | undefined;
+  /** The lines of the first problem of each other kind, and the number of those kinds. */
   others: string[];
-  /** The number of all further problems. */
   count: number;
 }
 
@@ -39,7 +41,11 @@ export function problemsIn(
   summary: Summary,
   options: TestOptions,
 ): ProblemWords {
-  if (result.outcome !== "valid") return problemWords(result);
+  if (result.outcome !== "valid") {
+    const words = problemWords(result);
+    // The verdict leads with a stuck node, which matters more than an earlier reply.
+    return summary.stuck ? { ...words, contrast: undefined } : words;
+  }
   // The simulator has workloads that programs don't have.
   const workload = WORKLOADS[options.workload]?.create(options);
   const claim = shownText(
@@ -52,7 +58,7 @@ export function problemsIn(
 
 /** Rejected output comes before the checkers' findings, because it loses replies and so may have caused them. */
 export function problemWords(result: TestResult): ProblemWords {
-  const { failure, rejections, history, warnings } = result;
+  const { failure, rejections, history } = result;
   const problems = problemsOf(result);
   const [first] = problems;
   const isCrash = failure !== undefined && first === undefined;
@@ -60,10 +66,12 @@ export function problemWords(result: TestResult): ProblemWords {
   const isRepeat = ({ check, kind, type }: Finding) =>
     check === OUTPUT_CHECK ||
     kind === "none-succeeded" && type === rejections[0]?.type;
-  const { listed, unlisted } = first?.check === "set" &&
-      first.kind === "missing-values"
-    ? { listed: [[describeMissing(first, history)]], unlisted: 0 }
+  const listed = first?.check === "set" && first.kind === "missing-values"
+    ? [[describeMissing(first, history)]]
     : listOf(problems.filter((one) => !isRepeat(one)));
+  const contrast = first && rejections.length === 0
+    ? contrastOf(first, history)
+    : undefined;
   const [lines = [], ...others] = [
     ...isCrash ? [[failure]] : [],
     ...rejectionsOf(rejections),
@@ -77,35 +85,30 @@ export function problemWords(result: TestResult): ProblemWords {
   if (result.stoppedEarly && first?.outcome === "unknown" && isRepeat(first)) {
     lines.push(`So far, ${first.text}.`);
   }
-  const isUnanswered = first?.kind === "no-final-read" || silentNode(result);
-  const node = [first?.nodes?.[0] ?? "", ...Object.keys(warnings)].find((id) =>
-    id in warnings
-  );
-  if (isUnanswered && node !== undefined && !result.threadError) {
-    lines.push(`The log of ${node}: ${warnings[node]!.slice(0, MAX_LINE)}`);
+  const logged = loggedErrorOf(result);
+  if (logged) {
+    lines.push(`The log of ${logged.node}: ${logged.text.slice(0, MAX_LINE)}`);
   }
-  const rest = unlisted > 0 ? [`and ${plural(unlisted, "other problem")}`] : [];
-  const [headline = "", ...details] = lines;
+  const [text = "", ...details] = lines;
   return {
-    headline,
+    headline: contrast?.headline ?? text,
     details,
-    others: [...others.flat(), ...rest],
-    count: others.length + unlisted,
+    contrast,
+    others: others.flat(),
+    count: others.length,
   };
 }
 
-/** Returns the lines of each of the first problems, and the number of the others. */
-function listOf(
-  problems: readonly Finding[],
-): { listed: string[][]; unlisted: number } {
-  const own = problems.filter(({ unlisted }) => unlisted === undefined);
-  const texts = [...new Set(own.map(({ text }) => text))];
-  const shown = texts.slice(0, MAX_SHOWN);
-  const unlisted = texts.length - shown.length +
-    problems.reduce((sum, { unlisted = 0 }) => sum + unlisted, 0);
+/** Returns the lines of the first problem of each kind. A user's own check may name no kinds. */
+function listOf(problems: readonly Finding[]): string[][] {
+  const kinds = groupBy(
+    problems.filter(({ unlisted }) => unlisted === undefined),
+    ({ check, kind, type }) => `${check} ${kind} ${type}`,
+  );
+  const texts = new Set([...kinds.values()].map(([first]) => first!.text));
   // A text can have several lines: it may list a cycle, or come from a user's
   // own check. Drop trailing colons, as callers end the first line with a period.
-  return { listed: shown.map((text) => text.split(/:?\n/)), unlisted };
+  return [...texts].map((text) => text.split(/:?\n/));
 }
 
 function describeMissing(

@@ -109,6 +109,13 @@ export class LineTable {
     }
   }
 
+  /** Returns the start of each function. */
+  entries(): GoFrame[] {
+    return Array.from({ length: this.#count }, (_, i) => this.#record(i))
+      .filter((record) => this.#int(record + FUNCTION.files) !== 0)
+      .map((record) => this.#frame(record, 0, record + FUNCTION.name));
+  }
+
   #frame(record: number, offset: number, nameField: number): GoFrame {
     const file = this.#int(record + FUNCTION.unit) +
       this.#value(record + FUNCTION.files, offset);

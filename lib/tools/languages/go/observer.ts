@@ -13,8 +13,6 @@ export const observer: Observer = {
   reader,
   findsLocks: true,
   functionStart: /\bfunc\b/,
-  errorLine:
-    /\w*err\w* != nil|\bif\b.*!ok\b|\brecover\(\)|\berrors\.|\b(panic|Fatal\w*|Panic\w*|Exit|Errorf|NewRPCError)\(|^return\b.*\berr/i,
 };
 
 function reader(memory: Memory): MemoryReader | undefined {
@@ -47,6 +45,11 @@ function reader(memory: Memory): MemoryReader | undefined {
       table.framesAt(address).filter(({ isOwn }) => isOwn).map((
         { file, line, name },
       ) => ({ file, line, name })),
+    files: () => [
+      ...new Set(
+        table.entries().flatMap(({ isOwn, file }) => isOwn && file || []),
+      ),
+    ],
     counts: () => readCounters(memory),
     unreleased: () => readUnreleased(memory),
   };

@@ -32,8 +32,6 @@ export const observer: Observer = {
   wrap: (folder, program) => wrapped(program, preloadIn(folder)),
   translate: (contents) => translate(contents as RawReport),
   functionStart: FUNCTION_START,
-  errorLine:
-    /\b(catch|throw)\b|\breject\(|\.exit\(|Error\(|\bif \((e|err|error)\b|^default:|\.(on|once)\(["'](close|end|exit|SIG|uncaught)/,
 };
 
 function preloadIn(folder: string): Preload {

@@ -68,6 +68,7 @@ export function translate(raw: RawReport): Report {
     runtime: raw.runtime,
     writes: raw.writes,
     stacks,
+    files: counts.map(({ file }) => file),
     counts: isComplete ? counts : undefined,
     waiting: blocked(waitsAmong(raw.waiting), linesUpTo),
     parked: waitsAmong(raw.parked),

@@ -70,8 +70,6 @@ export const python: Runtime = {
     signal: "SIGQUIT",
     isPortable: true,
     functionStart: /^(async )?def /,
-    errorLine:
-      /^(except|finally|raise|assert False)\b|\bexit\(|\.(error|exception)\(|^if not (line|raw)\b/,
   },
   advice: {
     fixFor: (crash) =>

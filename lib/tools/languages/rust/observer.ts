@@ -36,8 +36,6 @@ export const observer: Observer = {
   signal: "SIGURG",
   translate,
   functionStart: FUNCTION_START,
-  errorLine:
-    /\bErr\(|\.(is_err|map_err|with_context|ok_or_else)\(|^let\b.*\belse \{|::Error\b.*=>|\bfn fmt\(|\b(panic|unreachable|unimplemented|bail|anyhow|error)!|\bexit\(/,
 };
 
 async function translate(

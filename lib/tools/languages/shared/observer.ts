@@ -28,6 +28,8 @@ export interface Report {
   stacks: readonly Stack[];
   /** The writes to stdout in order, each with the index of its stack. */
   writes: readonly (readonly [stack: number, text: string])[];
+  /** The user's files that are part of the program, if the observer can list them. */
+  files?: readonly string[];
   /** The counts of the user's files. They are missing if they may be incomplete. */
   counts?: readonly LineCounts[] | undefined;
   /** The advice if the counts are missing because a tool is. */
@@ -84,6 +86,8 @@ export interface MemoryReader {
   unwind(writer: Writer): number[];
   /** Returns the user's calls at an address. Inlining can make them several. */
   placesAt(address: number): Stack;
+  /** Returns the user's source files. */
+  files(): string[];
   /** Returns `undefined` if the program has no counters. */
   counts(): LineCounts[] | undefined;
   /** Returns the calls that left a lock held for which a thread waits. */

@@ -1,11 +1,16 @@
-/** Shows the source around some lines, with a remark at each of them. */
-import { shortName } from "../../diagnosis/words/thread_lines.ts";
+/** Shows the functions around some lines, with a remark at each of them. */
+import type { Block } from "../../diagnosis/analysis/source_lines.ts";
 import {
   type NoSource,
   readOwnSource,
   type SourceFile,
 } from "../source/own_source.ts";
-import { type Window, windowsOf } from "../source/windows.ts";
+import {
+  markAt,
+  type Quotable,
+  type Quote,
+  quotesOf,
+} from "../source/quotes.ts";
 import { plainText } from "../../diagnosis/words/event_words.ts";
 import { type Content, Html, markup } from "../../../util/html.ts";
 import { loadFormatter } from "./load_formatter.ts";
@@ -38,34 +43,34 @@ export class Excerpts {
   }
 
   /**
-   * Shows marks in the order of their importance. Those that are close share an excerpt.
+   * Shows marks in the order of their importance. Those of one function share an excerpt.
    *
    * @param room The number of rows that fit on the screen.
    */
-  async show(marks: readonly SourceMark[], room: number): Promise<Html> {
-    const nameOf = placeNamer(marks);
+  async show(
+    marks: readonly SourceMark[],
+    room: number,
+    functions: readonly Block[] = [],
+  ): Promise<Html> {
+    const nameOf = placeNamer([...marks, ...functions]);
     const parts: Html[] = [];
-    const linesAt = (mark: SourceMark) => {
+    const linesAt = (mark: Quotable) => {
       const source = this.#sourceOf(mark);
       return typeof source === "string" ? undefined : source.lines;
     };
-    const windows = windowsOf(marks, linesAt, {
-      room,
-      rowsOf: ({ marks, from, to }) =>
-        (linesAt(marks[0]!)?.slice(from - 1, to) ?? [""]).reduce(
-          (sum, { length }) => sum + Math.ceil((length + 1) / COLUMNS),
-          FRAME_ROWS + marks.length,
-        ),
-      mainMarks: 2,
-      leastContext: 3,
-      maxGap: FRAME_ROWS,
-    });
-    for (const excerpt of windows) {
-      const [first] = excerpt.marks as [SourceMark];
+    const rowsOf = ({ marks, lines }: Quote) =>
+      lines.reduce(
+        (sum, { text }) => sum + Math.ceil((text.length + 1) / COLUMNS),
+        FRAME_ROWS + marks.length,
+      );
+    for (
+      const excerpt of quotesOf(marks, functions, { room, rowsOf, linesAt })
+    ) {
+      const { place: first, title } = excerpt;
       const source = this.#sourceOf(first);
       const name = first.file && first.line ? nameOf(first) : first.name ?? "?";
       const lines = typeof source === "string"
-        ? markup`${remarkOf(first)}${
+        ? markup`${excerpt.marks.map(remarkOf)}${
           source !== "foreign" && first.code &&
           markup`<div class="line"><code>${first.code}</code></div>`
         }<p class="soft">${
@@ -78,14 +83,14 @@ export class Excerpts {
         markup`<figure class="excerpt"><figcaption><b>${
           plainText(name)
         }</b> <span class="soft">${
-          first.line && first.name ? `in ${plainText(shortName(first))} ` : ""
+          first.line && title ? `in ${plainText(title)} ` : ""
         }</span></figcaption>${doubt}${lines}</figure>`,
       );
     }
     return markup`${parts}`;
   }
 
-  #sourceOf({ file, line, lack }: SourceMark): SourceFile | NoSource {
+  #sourceOf({ file, line, lack }: Quotable): SourceFile | NoSource {
     if (!file || !line) return "missing";
     if (!this.#files.has(file)) {
       this.#files.set(file, readOwnSource(file, this.#program));
@@ -120,24 +125,21 @@ function splitLines(html: string): string[] {
 }
 
 function linesOf(
-  { marks, from, to }: Window,
+  { marks, lines }: Quote,
   file: string[],
 ): Content {
-  return file.slice(from - 1, to).map((code, i) => {
-    const number = from + i;
-    const { tone = "" } =
-      marks.find(({ line = 0, firstLine = line, lastLine = line }) =>
-        firstLine <= number && number <= lastLine
-      ) ?? {};
+  const endOf = (mark: SourceMark) =>
+    lines.findLast(({ at }) => markAt([mark], at))?.at;
+  return lines.map(({ at: number, fold }) => {
+    const code = file[number - 1]! + fold;
+    const { tone = "" } = markAt(marks, number) ?? {};
     // A long line wraps below its start.
     const [, spaces] = /^(?:<[^>]*>)*([ \t]*)/.exec(code)!;
     const indent = spaces!.replaceAll("\t", "  ").length;
     return markup`<div class="line ${tone}" data-line="${number}"><code style="--indent:${indent}">${new Html(
       code,
     )}</code></div>${
-      marks.filter(({ line, lastLine = line }) =>
-        Math.min(lastLine!, to) === number
-      ).map(remarkOf)
+      marks.filter((mark) => endOf(mark) === number).map(remarkOf)
     }`;
   });
 }

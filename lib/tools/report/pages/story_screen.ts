@@ -1,5 +1,5 @@
 /** Lays a story out as the first screen of a report. */
-import type { PlaceKind } from "../../diagnosis/words/claim_kind.ts";
+
 import type { Diagnosed } from "../../diagnosis/diagnose.ts";
 import {
   type Invocation,
@@ -20,10 +20,12 @@ import { type Html, markup } from "../../../util/html.ts";
 import type { Story } from "../../diagnosis/story/story.ts";
 import { plainText } from "../../diagnosis/words/event_words.ts";
 import { sequence } from "../diagram/sequence.ts";
+import { contrastRows } from "../story/contrast_rows.ts";
+import { BRIEF } from "../story/style.ts";
 
 const NO_LINE = "Gyre knows no line of your code for this run.";
-/** The kinds of places that need not be the mistake itself. */
-const NEAR_MISTAKE: readonly PlaceKind[] = ["sent", "frequent", "never-ran"];
+/** The pane scrolls, so whole functions may take this many rows. */
+const SCROLLED_ROWS = 200;
 
 /** Returns the first screen, and the source lines of a pass, which come below it. */
 export async function storyScreen(
@@ -31,15 +33,21 @@ export async function storyScreen(
   invocation: Invocation,
 ): Promise<Omit<Report, "commands">> {
   const { challenge, workload, seed, virtualMs, diagnosis: { story } } = run;
-  const { arrows, places, unchecked } = story;
+  const { arrows, places, functions, unchecked } = story;
   const isPass = run.passed && !run.stuck;
   const verdict = verdictOf(run);
   const room = roomBelow(verdict);
   const excerpts = new Excerpts(story.program);
   const { views, style } = await selectionOf(arrows, excerpts, room);
   const caveats = reportTexts(story.caveats);
-  if (places.length + caveats.length === 0) caveats.push(NO_LINE);
-  const code = await excerpts.show(places, room - caveats.length);
+  if (places.length + functions.length + caveats.length === 0) {
+    caveats.push(NO_LINE);
+  }
+  const code = await excerpts.show(
+    places,
+    functions.length > 0 ? SCROLLED_ROWS : room - caveats.length,
+    functions,
+  );
   return {
     ...verdict,
     invocation,
@@ -69,6 +77,13 @@ function verdictOf(run: Diagnosed): Verdict {
   const notes: PageNote[] = [
     { label: "Error", text: error ?? "" },
     { text: story.aboutRepeat.join(" ") },
+    {
+      label: "Reply",
+      text: "",
+      rows: contrastRows(story.problems.contrast, BRIEF).map((row) =>
+        row.trim()
+      ),
+    },
     ...story.notes,
     { label: "More", text: "", rows },
     { text: rest },
@@ -83,7 +98,9 @@ function verdictOf(run: Diagnosed): Verdict {
 }
 
 function reportTexts(notes: readonly Note[]): string[] {
-  return statementLines(notes.filter(({ only }) => only !== "terminal"));
+  return statementLines(
+    notes.filter(({ only }) => only !== "terminal"),
+  );
 }
 
 /** @param views The views of the messages that the reader can select. */
@@ -91,13 +108,13 @@ function codePane(
   code: Html,
   caveats: readonly string[],
   views: readonly Html[],
-  { places }: Story,
+  { functions }: Story,
 ): Html {
   return pane(
     "code",
     markup`<h2>Your code</h2>${
-      places.some(({ kind }) => NEAR_MISTAKE.includes(kind)) &&
-      markup`<span class="soft failure">The mistake may be before these lines, or in a function that they call.</span>`
+      functions.length > 0 &&
+      markup`<span class="soft failure">The mistake need not be at a marked line.</span>`
     }${
       views.length > 0 &&
       markup`<label class="button small back" for="failure">Back to the failure</label>`

@@ -10,6 +10,7 @@ export interface TimelineEvent {
   order: number;
   /** A message's sender and receiver. Other events have none. */
   ends?: string;
+  hasClient?: boolean;
   text: string;
   /** The part that it plays in the failure. */
   remark?: string | undefined;
@@ -52,6 +53,7 @@ function exchangeEvents(arrows: readonly Arrow[]): TimelineEvent[] {
       atMs: moment.atMs,
       order: moment.m,
       ends: `${src} → ${dest}`,
+      hasClient: isClient(src) || isClient(dest),
       text: contentOf(arrow) + (reply ? `: ${answerText(reply)}` : ""),
       remark: labels.map(({ text }) => text).join(", "),
       isBlamed: arrow.isBlamed || reply?.isBlamed,

@@ -20,26 +20,29 @@ export function firstLines(
   ];
 }
 
-/** Returns as much of a timeline as fits some rows. Marked events stay longest, and then those just before them. */
+/** Returns as much of a timeline as fits some rows. The nodes' own messages stay longest, as other rows describe the wrong reply. Of those, the blamed ones come first, and then those just before them. */
 export function shortTimeline(
   events: readonly TimelineEvent[],
   rows: number,
   style: Style,
+  countsRest = true,
 ): string[] {
-  const isMarked = ({ isBlamed, remark }: TimelineEvent) =>
-    isBlamed || !!remark;
-  const distanceOf = (event: TimelineEvent) => {
-    const next = events.slice(events.indexOf(event)).findIndex(isMarked);
-    return event.isBlamed ? -1 : next === -1 ? events.length : next;
-  };
-  const kept = events.toSorted((a, b) => distanceOf(a) - distanceOf(b));
+  const blamed = events.findIndex(({ isBlamed }) => isBlamed);
+  const anchor = blamed === -1 ? events.length : blamed;
+  const rankOf = ({ isBlamed, hasClient, ends }: TimelineEvent) =>
+    hasClient || !ends ? (isBlamed ? 2 : 3) : (isBlamed ? 0 : 1);
+  const distanceOf = (event: TimelineEvent) =>
+    (anchor - events.indexOf(event) + events.length) % events.length;
+  const kept = events.toSorted((a, b) =>
+    rankOf(a) - rankOf(b) || distanceOf(a) - distanceOf(b)
+  );
   for (; kept.length > 0; kept.pop()) {
     const lines = timelineRows(
       events.filter((one) => kept.includes(one)),
       style,
     );
     const more = events.length - kept.length;
-    if (more > 0) lines.push(gapRow(more, "event", style));
+    if (more > 0 && countsRest) lines.push(gapRow(more, "event", style));
     if (rowsOf(lines, style) <= rows) return lines;
   }
   return [];

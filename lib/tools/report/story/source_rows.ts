@@ -1,74 +1,53 @@
-/** The source around the lines of a failure, for the terminal. */
+/** The functions of a failure, for the terminal. */
 import { isAbsolute, relative } from "node:path";
-import { shortName } from "../../diagnosis/words/thread_lines.ts";
-import { isInside } from "../../languages/shared/folders.ts";
-import { isForeign, readOwnSource } from "../source/own_source.ts";
-import { type Window, windowsOf } from "../source/windows.ts";
+import { getOrInsert } from "../../../util/get_or_insert.ts";
+import type {
+  RunProgram,
+  SourceMark,
+  Story,
+} from "../../diagnosis/story/story.ts";
 import { plainText } from "../../diagnosis/words/event_words.ts";
-import { type Style, widthOf } from "./style.ts";
-import type { RunProgram, SourceMark } from "../../diagnosis/story/story.ts";
+import { isForeign, readOwnSource } from "../source/own_source.ts";
 import { placeNamer } from "../source/place_namer.ts";
+import {
+  markAt,
+  type Quotable,
+  type Quote,
+  quotesOf,
+  type Space,
+} from "../source/quotes.ts";
+import { type Style, widthOf, wrapped } from "./style.ts";
+import { isInside } from "../../languages/shared/folders.ts";
 
-/** The first mark keeps this many lines around it before further marks are shown. */
-const MAIN_CONTEXT = 8;
-/** It gets this many even if the screen is full. */
-const LEAST_CONTEXT = 3;
-/** Without `--verbose`, up to this many places are shown. */
-const MAX_PLACES = 3;
+/** These match the first and the last line of a block that may share one row of at most this length. */
+const CONDITION = /^\s*(if|elif|else|except)\b.*[{:]$/;
+const LIST = /([([]|\S\{|[=,] \{)$/;
+const CLOSING = /^\s*[)\]}]+[;,]?$/;
+const MAX_JOINED = 86;
 
-/** Matches the first line of an `if` with braces. Its block shares that row if the two fit this many characters. */
-const SHORT_IF = /^\s*if\b.*\{$/;
-const MAX_JOINED = 80;
-
-/** Matches a name such as "main.func1.2", whose end only numbers a closure. */
-const GO_CLOSURE = /^(.+?)(?:\.(?:func|gowrap|deferwrap)?\d+)+$/;
-
-type LinesAt = (mark: SourceMark) => readonly string[] | undefined;
-
-/**
- * Shows the first mark, the blocks that never ran, and as many others as fit.
- *
- * @param room The number of rows that are left on the screen.
- */
+/** @param space The number of rows that are left on the screen, and whether to save them. */
 export function sourceRows(
-  all: readonly SourceMark[],
-  program: RunProgram,
-  room: number,
+  { places, functions, program }: Pick<
+    Story,
+    "places" | "functions" | "program"
+  >,
+  space: Pick<Space, "room" | "isTight">,
   style: Style,
 ): string[] {
-  const marks = all.filter(({ file, line }) => file && line).map((mark) =>
-    style.isShared && mark.code && isForeign(mark, program)
-      ? { ...mark, code: "…" }
-      : mark
-  );
-  const linesAt = readerOf(program);
-  const nameOf = namerOf(marks, style);
-  const rowsIn = (window: Window) =>
-    windowRows(window, marks, linesAt, nameOf, style);
-  const fitted = (chosen: readonly SourceMark[], leastContext: number) =>
-    windowsOf(chosen, linesAt, {
-      room,
-      rowsOf: (window) => rowsIn(window).length,
-      mainMarks: 1,
-      leastContext,
-      maxGap: 1,
-    }).flatMap(rowsIn);
-  if (style.isVerbose) return fitted(marks, 2 * MAIN_CONTEXT);
-  const chosen = [
-    ...marks.filter(({ tone }) => tone === "blamed").slice(0, 1),
-    ...marks.filter(({ tone }) => tone === "unused"),
-  ];
-  if (chosen.length === 0) return [];
-  const others = marks.filter((one) =>
-    !chosen.includes(one) && !one.isShared &&
-    (one.tone === "blamed" || one.kind === "caller")
-  );
-  for (const mark of others.slice(0, MAX_PLACES - 1)) {
-    if (fitted([...chosen, mark], MAIN_CONTEXT).length <= room) {
-      chosen.push(mark);
-    }
-  }
-  return fitted(chosen, LEAST_CONTEXT);
+  const marks = places
+    .filter(({ file, line }) => file && line)
+    .map((mark) =>
+      style.isShared && mark.code && isForeign(mark, program)
+        ? { ...mark, code: "…" }
+        : mark
+    );
+  const nameOf = namerOf([...marks, ...functions], style);
+  const rowsIn = (quote: Quote) => quoteRows(quote, nameOf(quote.place), style);
+  return quotesOf(marks, functions, {
+    ...space,
+    rowsOf: (quote) => rowsIn(quote).length,
+    linesAt: readerOf(program),
+  }).flatMap(rowsIn);
 }
 
 /**
@@ -76,112 +55,107 @@ export function sourceRows(
  * outside the working directory gets only a short name.
  */
 function namerOf(
-  marks: readonly SourceMark[],
+  places: readonly Quotable[],
   { columns }: Style,
-): (mark: SourceMark) => string {
-  const shortNameOf = placeNamer(marks);
-  return (mark) => {
-    const { file = "", line } = mark;
+): (place: Quotable) => string {
+  const shortNameOf = placeNamer(places);
+  return (place) => {
+    const { file = "", line } = place;
     const getsPath = isAbsolute(file) &&
       (columns !== undefined || isInside(".", file));
-    return getsPath ? `${relative(".", file)}:${line}` : shortNameOf(mark);
+    return getsPath ? `${relative(".", file)}:${line}` : shortNameOf(place);
   };
 }
 
-function readerOf(program: RunProgram): LinesAt {
+function readerOf(program: RunProgram): Space["linesAt"] {
   const files = new Map<string, ReturnType<typeof readOwnSource>>();
-  return ({ file, line, lack, code }) => {
-    if (!files.has(file!)) files.set(file!, readOwnSource(file!, program));
-    const source = files.get(file!)!;
+  return ({ file = "", line = 0, lack, code }) => {
+    const source = getOrInsert(files, file, () => readOwnSource(file, program));
     if (lack || typeof source === "string") return undefined;
     const isSure = !source.mayDiffer || code !== undefined;
-    return isSure && line! <= source.lines.length ? source.lines : undefined;
+    return isSure && line <= source.lines.length ? source.lines : undefined;
   };
 }
 
-/** @param marks All marks. Those that fall into the window get their remarks, too. */
-function windowRows(
-  { marks: chosen, from, to }: Window,
-  marks: readonly SourceMark[],
-  linesAt: LinesAt,
-  nameOf: (mark: SourceMark) => string,
+function quoteRows(
+  quote: Quote,
+  name: string,
   style: Style,
 ): string[] {
   const { paint } = style;
-  const [first] = chosen;
-  const name = shortName(first!).replace(GO_CLOSURE, "a closure of $1");
-  const caller = marks[marks.indexOf(first!) + 1];
-  const heading = `  ${paint(plainText(nameOf(first!)), "place")}` +
-    plainText(name ? `, in ${name}` : "") +
-    (caller?.kind === "caller" && !caller.isShared
-      ? `, called from ${paint(plainText(nameOf(caller)), "place")}`
-      : "");
-  const source = linesAt(first!);
-  if (source === undefined) {
-    const code = first!.code ? `  ${plainText(first!.code)}` : "";
-    return [`${heading}${code}  ${remarkOf([first!], style)}`];
+  const { place, title, marks } = quote;
+  const lines = condensed(quote);
+  const heading = `  ${paint(plainText(name), "place")}` +
+    plainText(title && `, in ${title}`);
+  if (lines.length === 0) {
+    const code = place.code ? `  ${plainText(place.code)}` : "";
+    return [`${heading}${code}  ${remarkOf(marks, style)}`];
   }
-  const own = marks.filter((mark) =>
-    linesAt(mark) === source && mark.line! >= from &&
-    (chosen.includes(mark) || mark.kind !== "caller")
-  );
-  const markAt = (at: number) =>
-    own.find(({ line, firstLine = line, lastLine = line }) =>
-      firstLine! <= at && at <= lastLine!
-    );
-  const lines = condensed(source, from, to, markAt);
-  const indent = Math.min(...lines.map(({ text }) => text.search(/\S/)));
-  const digits = String(to).length;
+  const indent = Math.min(...lines.map(({ text }) => depthOf(text)));
+  const digits = String(lines.at(-1)!.at).length;
   const width = widthOf(style) - digits - 7;
-  return [
-    heading,
-    ...lines.flatMap(({ at, text }) => {
-      const covering = markAt(at);
-      const here = own.filter(({ line }) => line === at);
-      const code = text.length - indent > width
-        ? `${text.slice(indent, indent + width - 1)}…`
-        : text.slice(indent);
-      const number = `${String(at).padStart(digits)} |`;
-      if (!covering) return `    ${paint(number, "soft")} ${code}`;
-      const row = `  ${paint(`> ${number}`, toneOf(covering))} ${code}`;
-      if (here.length === 0) return row;
-      const remark = remarkOf(here, style);
-      if (code.length + wordsOf(here).length + 4 <= width) {
-        return `${row}  ${remark}`;
-      }
-      if (here.every(({ isInTimeline }) => isInTimeline)) return row;
-      const under = " ".repeat(code.search(/\S/));
-      return [
-        row,
-        `    ${paint(`${" ".repeat(digits)} |`, "soft")} ${under}${
-          remarkOf(here, style, "^")
-        }`,
-      ];
-    }),
-  ];
+  const margin = `    ${paint(`${" ".repeat(digits)} |`, "soft")} `;
+  const rows = lines.flatMap(({ at, text }) => {
+    const code = codeRows(text.slice(indent), width);
+    const here = marks.filter(({ line }) => line === at);
+    if (
+      here.length > 0 && code.at(-1)!.length + wordsOf(here).length + 4 <= width
+    ) {
+      code.push(`${code.pop()}  ${remarkOf(here, style)}`);
+    } else if (here.some(({ isInTimeline }) => !isInTimeline)) {
+      code.push(
+        " ".repeat(depthOf(code[0]!)) + remarkOf(here, style, "^"),
+      );
+    }
+    const number = `${String(at).padStart(digits)} |`;
+    const covering = markAt(marks, at);
+    const start = covering
+      ? `  ${paint(`> ${number}`, toneOf(covering))} `
+      : `    ${paint(number, "soft")} `;
+    return code.map((text, row) => (row === 0 ? start : margin) + text);
+  });
+  return [heading, ...rows];
 }
 
-/** Leaves out blank lines, and puts an `if` with one short statement into one row. */
-function condensed(
-  source: readonly string[],
-  from: number,
-  to: number,
-  markAt: (at: number) => SourceMark | undefined,
-): { at: number; text: string }[] {
-  const textAt = (at: number) =>
-    source[at - 1]!.replaceAll("\t", "  ").trimEnd();
-  const lines = [];
-  for (let at = from; at <= to; at++) {
-    const text = textAt(at);
-    const block = at + 2 <= to && !markAt(at + 1) &&
-      [text, textAt(at + 1).trim(), textAt(at + 2).trim()].join(" ");
-    const isShort = block && SHORT_IF.test(text) &&
-      textAt(at + 2).trim() === "}" &&
-      block.trim().length <= MAX_JOINED && !/\/\/|#/.test(block);
-    if (text !== "") lines.push({ at, text: isShort ? block : text });
-    if (isShort) at += 2;
+/** Puts a short `if` with one statement, or a short list, into one row. */
+function condensed({ lines, marks }: Quote): { at: number; text: string }[] {
+  const left = lines.map(({ at, text, fold }) => ({
+    at,
+    text: text.replaceAll("\t", "  ").trimEnd() + fold,
+  }));
+  const rows = [];
+  while (left.length > 0) {
+    const { at, text } = left.shift()!;
+    const end = left.findIndex((one) => depthOf(one.text) <= depthOf(text));
+    const inner = end === -1 ? left.length : end;
+    const block = left.slice(
+      0,
+      CLOSING.test(left[inner]?.text ?? "") &&
+        depthOf(left[inner]!.text) === depthOf(text)
+        ? inner + 1
+        : inner,
+    );
+    const joined = [text, ...block.map((one) => one.text.trim())].join(" ");
+    const isShort = (CONDITION.test(text) ? inner === 1 : LIST.test(text)) &&
+      joined.trim().length <= MAX_JOINED && !/\/\/|#/.test(joined) &&
+      block.every((one, i) => one.at === at + i + 1 && !markAt(marks, one.at));
+    if (isShort) left.splice(0, block.length);
+    rows.push({ at, text: isShort ? joined : text });
   }
-  return lines;
+  return rows;
+}
+
+function depthOf(text: string): number {
+  return text.search(/\S|$/);
+}
+
+/** Wraps a long line, and indents the rest of it. */
+function codeRows(code: string, width: number): string[] {
+  if (code.length <= width) return [code];
+  const [first = ""] = wrapped(code, width);
+  const indent = " ".repeat(Math.min(depthOf(code) + 4, width / 2));
+  const rest = wrapped(code.slice(first.length).trim(), width - indent.length);
+  return [first, ...rest.map((text) => indent + text)];
 }
 
 function wordsOf(marks: readonly SourceMark[]): string {

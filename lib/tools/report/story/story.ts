@@ -16,6 +16,7 @@ import type { Diagnosed } from "../../diagnosis/diagnose.ts";
 import { openingOf } from "./opening.ts";
 import type { Story } from "../../diagnosis/story/story.ts";
 import { isForeign } from "../source/own_source.ts";
+import { contrastRows } from "./contrast_rows.ts";
 
 /** Stands for `Details:` and the next step, if they are not known yet. */
 const USUAL_END = ["", ""];
@@ -23,7 +24,12 @@ const USUAL_END = ["", ""];
 /** The share of a small screen that one part may take. It has room for a whole sentence. */
 const SHARE = { most: 0.4, leastRows: 4 };
 
-const WHOLE_RUN = "--verbose shows the whole run, with the nodes' logs.";
+/** The rows that the timeline keeps, however long the functions are. A shrunken run has few events that don't matter. */
+const LEAST_TIMELINE = { test: 3, search: 8 };
+/** The largest number of rows of source. */
+const VERBOSE_ROWS = 200;
+
+const WHOLE_RUN = "the whole run, with the nodes' logs";
 const STOPPED_EARLY =
   "The test stopped early: --no-fail-fast runs it to the end.";
 
@@ -39,27 +45,63 @@ export function verdictText(run: Diagnosed, style: Style): string[] {
 
 /** Returns the lines after the opening. Blank lines separate their parts. */
 export function storyLines(run: Diagnosed, style: Style): string[] {
-  const { isComplete, hasLookedForLines, caveats, title, size } =
-    run.diagnosis.story;
+  const {
+    isComplete,
+    hasLookedForLines,
+    caveats,
+    title,
+    size,
+    problems: { contrast },
+  } = run.diagnosis.story;
   if (isComplete && !hasLookedForLines) return terminalLines(caveats);
   const parts = partsOf(run, style);
-  const { repeat, details, cause, facts, uncaught, advice, extras } = parts;
-  const timeline = [
-    ...title ? [`${title}: ${size}`] : [],
-    ...timelineRows(parts.events, style),
-  ];
-  const withSource = (source: readonly string[]) => [
+  const { repeat, details, cause, events, facts, uncaught, advice, extras } =
+    parts;
+  const heading = title ? [`${title}: ${size}`] : [];
+  const laidOut = (
+    rows: readonly string[],
+    source: readonly string[],
+    isFolded: boolean,
+  ) => [
     ...spaced([repeat]),
     ...details,
-    ...spaced([cause, timeline, facts, uncaught, source, advice, extras]),
+    ...spaced([
+      cause,
+      [...heading, ...rows],
+      facts,
+      uncaught,
+      source,
+      advice,
+      extras,
+    ]),
     "",
-    ...parts.remarks,
+    ...parts.remarks(isFolded),
   ];
-  // The row of this empty source is left for the shell's prompt.
-  const { below = USUAL_END } = style;
+  const { below = USUAL_END, rows: height = 0 } = style;
   const opening = statementLines(openingOf(run));
-  const used = rowsOf([...opening, ...withSource([""]), ...below], style);
-  return withSource(parts.source(SCREEN.rows - used));
+  // The row of this empty source is left for the shell's prompt.
+  const roomBeside = (rows: readonly string[], isFolded: boolean) =>
+    Math.max(SCREEN.rows, height) -
+    rowsOf([...opening, ...laidOut(rows, [""], isFolded), ...below], style);
+  const whole = timelineRows(events, style);
+  const { length: needed } = parts.source(VERBOSE_ROWS, true);
+  const room = style.isVerbose ? VERBOSE_ROWS : roomBeside(whole, false);
+  if (needed <= room || needed === 0) {
+    return laidOut(whole, parts.source(room), false);
+  }
+
+  // The essential lines of the functions matter more than most of the timeline.
+  const isRepetition = !title && contrast &&
+    events.every(({ hasClient, ends }) => hasClient || !ends);
+  const least = isRepetition ? 0 : LEAST_TIMELINE[title ? "search" : "test"];
+  const rest = roomBeside(whole, true) + whole.length - needed;
+  const rows = shortTimeline(
+    events,
+    rest < LEAST_TIMELINE.test ? least : Math.max(least, rest),
+    style,
+    false,
+  );
+  return laidOut(rows, parts.source(roomBeside(rows, true)), true);
 }
 
 /** Returns as much of those lines as fits some rows. The parts take their rows in the order of their importance. */
@@ -101,7 +143,7 @@ export function storyWithin(
     uncaught,
     source,
     advice,
-    take(parts.remarks),
+    take(parts.remarks(false)),
   ];
   const { length: blanks } = all.filter((part) => part.length > 0);
   return [...details, ...blanks <= left ? spaced(all) : all.flat()];
@@ -123,22 +165,24 @@ interface Parts {
   /** The notes without a label. */
   facts: string[];
   uncaught: string[];
-  source(room: number): string[];
+  source(room: number, isTight?: boolean): string[];
   advice: string[];
   extras: string[];
-  remarks: string[];
+  /** @param isFolded Whether events or functions are left out. */
+  remarks(isFolded: boolean): string[];
 }
 
 function partsOf(run: Diagnosed, style: Style): Parts {
   const { story } = run.diagnosis;
-  const { isComplete, problems, places, program, extras } = story;
+  const { isComplete, problems, extras } = story;
   const rowsFor = (notes: readonly Note[]) =>
     notes.flatMap((note) => noteRows(shareable(note, story, style), style));
+  const isWanted = ({ isOptional }: Note) => style.isVerbose || !isOptional;
   const uncaught = story.notes.filter(({ kind }) => kind === "repeat-error");
   // A complete opening has the other notes already.
   const notes = isComplete
     ? []
-    : story.notes.filter((one) => !uncaught.includes(one));
+    : story.notes.filter((one) => isWanted(one) && !uncaught.includes(one));
   const labelled = (label: Note["label"]) =>
     rowsFor(notes.filter((one) => one.label === label));
   const sentences = (texts: readonly string[]) =>
@@ -150,28 +194,37 @@ function partsOf(run: Diagnosed, style: Style): Parts {
   const cause = labelled("Cause");
   return {
     repeat: sentences(story.aboutRepeat),
-    details: isComplete ? [] : details.map((line) => `  ${line}`),
+    details: isComplete ? [] : [
+      ...contrastRows(problems.contrast, style),
+      ...details.map((line) => `  ${line}`),
+    ],
     cause: cause.length > 0 ? cause : labelled("Seen"),
     events: isComplete ? [] : timelineOf(story),
     facts: labelled(undefined),
     uncaught: rowsFor(uncaught),
-    source: (room) => sourceRows(places, program, room, style),
+    source: (room, isTight = false) =>
+      sourceRows(story, { room, isTight }, style),
     advice: [
-      ...labelled("Fix"),
-      // Beside a proven cause, a fact is only a side note.
-      ...cause.length > 0 ? labelled("Seen") : [],
+      // Beside a proven cause, a fact is only a side note. Each fix follows the note that it belongs to.
+      ...rowsFor(
+        notes.filter(({ label }) =>
+          label === "Fix" || label === "Seen" && cause.length > 0
+        ),
+      ),
       ...labelled("Hint"),
       ...labelled("Also"),
     ],
     extras: style.isVerbose && extras.length > 0
       ? [...story.run === "repeat" ? ["In the first run:"] : [], ...extras]
       : [],
-    remarks: sentences([
-      ...terminalLines(story.caveats),
-      ...isComplete
-        ? []
-        : [...extentLines(run, style), ...terminalLines(story.remarks)],
-    ]),
+    remarks: (isFolded) =>
+      sentences([
+        ...terminalLines(story.caveats),
+        ...isComplete ? [] : [
+          ...extentLines(run, isFolded, style),
+          ...terminalLines(story.remarks),
+        ],
+      ]),
   };
 }
 
@@ -207,16 +260,25 @@ function noteRows(note: Note, style: Style): string[] {
 }
 
 /** Says what `--verbose` and `--no-fail-fast` would add. */
-function extentLines(run: Diagnosed, { isVerbose }: Style): string[] {
+function extentLines(
+  run: Diagnosed,
+  isFolded: boolean,
+  { isVerbose }: Style,
+): string[] {
   const text = [
-    !isVerbose && leftOutText(run.diagnosis.story),
+    !isVerbose && leftOutText(run.diagnosis.story, isFolded),
     run.stoppedEarly && !run.failure && STOPPED_EARLY,
   ].filter(Boolean).join(" ");
   return text ? [text] : [];
 }
 
-function leftOutText({ isSearch, problems: { count } }: Story): string {
-  const more = plural(count, "more problem");
-  if (!isSearch) return count > 0 ? `${more}: see --verbose.` : "";
-  return count > 0 ? `${more}. ${WHOLE_RUN}` : WHOLE_RUN;
+function leftOutText(
+  { isSearch, problems: { count } }: Story,
+  isFolded: boolean,
+): string {
+  const parts = [
+    isSearch ? WHOLE_RUN : isFolded && "what did not fit",
+    count > 0 && `${plural(count, "other kind")} of problem`,
+  ].filter(Boolean);
+  return parts.length > 0 ? `--verbose shows ${parts.join(", and ")}.` : "";
 }

@@ -10,6 +10,8 @@ export interface Style {
   paint: Paint;
   /** The width of the terminal. In a file or a pipe, sentences are not wrapped. */
   columns?: number | undefined;
+  /** Its height. A story uses the rows that it has beyond those of {@linkcode SCREEN}. */
+  rows?: number | undefined;
   /** The lines that are printed after the story. */
   below?: readonly string[];
   /** Whether the text is for a report, which quotes only the project's own files. */

@@ -36,6 +36,7 @@ def write_report(
         "runtime": "Python",
         "stacks": [places_of(stack) for stack in list(stacks)],
         "writes": writes,
+        "files": own_files(),
         "waiting": [places_of(stack_of(frames)) for frames in handlers],
         "parked": [],
         "sleeping": [],
@@ -50,6 +51,11 @@ def write_report(
         report["counts"] = [counts_of(module) for module in modules]
     with open(f"{folder}/python-{os.getpid()}.json", "w") as file:
         file.write(json.dumps(report))
+
+
+def own_files() -> list[str]:
+    files = [str(getattr(one, "__file__", "")) for one in list(sys.modules.values())]
+    return [os.path.abspath(one) for one in files if one[-3:] == ".py" and is_own(one)]
 
 
 def dead_tasks() -> list[Any]:

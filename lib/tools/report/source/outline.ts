@@ -3,6 +3,8 @@
 /** Labels count as comments, because their indentation says nothing. */
 const COMMENT =
   /^(\/\/|\/\*|\*( |\/|$)|#(?![a-z]\w*\()|(?!(else|try|except|finally|default):)\w+:$)/;
+/** Matches the end of a block or of a long signature. */
+const CONTINUES = /^([)\]{]|\}(?! else)|(end|where)$)/;
 const ONLY_BRACKETS = /^[\s()[\]{};,]*$/;
 
 export class Outline {
@@ -36,6 +38,19 @@ export class Outline {
     return line;
   }
 
+  /** Returns the last line of the block that a line opens, including its closing bracket. */
+  end(opener: number): number {
+    let last = opener;
+    for (let line = opener + 1; line < this.#lines.length; line++) {
+      const text = this.text(line);
+      if (text === "" || COMMENT.test(text)) continue;
+      const deeper = this.#depth(line) - this.#depth(opener);
+      if (deeper < 0 || deeper === 0 && !CONTINUES.test(text)) break;
+      last = line;
+    }
+    return last;
+  }
+
   /** Returns the first line of the chain of calls that a line such as `.await` continues. */
   chainStart(line: number): number {
     let start = line;
@@ -66,17 +81,6 @@ export class Outline {
       if (this.#functionStart?.test(this.text(line))) starts.push(line);
     }
     return starts;
-  }
-
-  /** Returns the first lines of the earlier statements in a line's block. */
-  statementsBefore(line: number): number[] {
-    const lines: number[] = [];
-    for (let above = line - 1; above > 0; above--) {
-      if (this.text(above) === "" || COMMENT.test(this.text(above))) continue;
-      if (this.#depth(above) < this.#depth(line)) break;
-      if (this.#depth(above) === this.#depth(line)) lines.unshift(above);
-    }
-    return lines;
   }
 
   #depth(line: number): number {

@@ -1,0 +1,77 @@
+/** Says what a run's first problem expected of a reply, and what it found there. */
+import type {
+  Finding,
+  HistoryEntry,
+} from "../../../testing/checkers/history.ts";
+import { entriesOf } from "../../../testing/explain/messages/subject.ts";
+import { briefFields } from "../story/brief_body.ts";
+import { CALLBACKS, COUNTER, ECHO, IDS, REGISTER, SET } from "./simple.ts";
+import type { Expectation, Expectations } from "./expectation.ts";
+import { LOGS } from "./logs.ts";
+import { TRANSACTIONS } from "./transactions.ts";
+
+/** The rules of the workloads that have one check, by its name. */
+const BY_CHECK = new Map<string, Expectations>([
+  ["echo", ECHO],
+  ["unique-ids", IDS],
+  ["set", SET],
+  ["counter", COUNTER],
+  ["callbacks", CALLBACKS],
+  ["linearizable", REGISTER],
+]);
+
+/** The rules of the other workloads, by the name of the workload's operation. */
+const BY_OPERATION = new Map<string, Expectations>([
+  ["send", LOGS],
+  ["poll", LOGS],
+  ["committed", LOGS],
+  ["txn", TRANSACTIONS],
+]);
+
+export interface Contrast extends Omit<Expectation, "found"> {
+  /** `origin` names the reply that has this `part`. */
+  found: readonly { operation: number; part: string; origin: string }[];
+}
+
+/** Returns `undefined` if the problem is no matter of one or two replies. */
+export function contrastOf(
+  { check, kind, operations, keys: [key] = [], values }: Finding,
+  history: readonly HistoryEntry[],
+): Contrast | undefined {
+  const [first, other = first] = entriesOf(history, operations?.slice(0, 2));
+
+  if (!first || !other || !kind) return undefined;
+  const rules = BY_CHECK.get(check) ?? BY_OPERATION.get(first.f);
+  const isRefused = first.status !== "ok" && rules !== REGISTER;
+  // A user's own checker may leave out the values.
+  const expectation = isRefused
+    ? success(first)
+    : values && rules?.[kind]?.({ check, first, other, key, values });
+  return expectation && {
+    ...expectation,
+    found: expectation.found.map(([entry, part]) => (
+      { operation: entry.index, part, origin: originOf(entry, key) }
+    )),
+  };
+}
+
+function success(entry: HistoryEntry): Expectation | undefined {
+  const { request, code, unanswered } = entry;
+  if (!request || code === undefined && !unanswered) return undefined;
+  return {
+    expected: `${request.type}_ok`,
+    rule: "a node must serve its clients",
+    found: [[entry, unanswered ? "no reply in time" : `error ${code}`]],
+  };
+}
+
+function originOf(
+  { index, node, final, f, request = { type: f } }: HistoryEntry,
+  key: unknown,
+): string {
+  const fields = key === undefined
+    ? ""
+    : briefFields(request, { key, values: [key] });
+  const name = `${final ? "final " : ""}${request.type} ${fields}`.trimEnd();
+  return `operation ${index}, ${name} at ${node}`;
+}

@@ -1,0 +1,121 @@
+/** The rules for echoes, ids, sets, counters and registers. */
+import { canonical } from "../../../util/canonical.ts";
+import { plural } from "../../../util/plural.ts";
+import { registerOperationText } from "../../../testing/explain/phrases.ts";
+import { briefValue } from "../story/brief_body.ts";
+import {
+  type Breach,
+  brief,
+  type Expectation,
+  type Expectations,
+} from "./expectation.ts";
+
+export const ECHO: Expectations = {
+  "wrong-value": ({ first }) => ({
+    expected: brief(first.value),
+    rule: "a reply repeats the text of its request",
+    found: [[
+      first,
+      briefValue(first.result, { values: [], key: undefined }, [first.value]),
+    ]],
+  }),
+};
+
+export const IDS: Expectations = {
+  "duplicate": ({ first, other }) => ({
+    expected: "different ids",
+    rule: "each id is unique among all nodes",
+    found: [other, first].map((one) => [one, brief(one.result)]),
+  }),
+};
+
+export const SET: Expectations = {
+  "missing-values": (breach) =>
+    lacking(breach, "every message must reach every node"),
+  "stale-read": (breach) =>
+    lacking(breach, "a node keeps what it has acknowledged or returned"),
+  "disagreement": (breach) =>
+    lacking(breach, "in the end, all nodes have the same messages"),
+  "unsent-value": ({ first, values: [value] }) => ({
+    expected: `a list without ${brief(value)}`,
+    rule: "a read returns only what clients have added",
+    found: [[first, `a list with ${brief(value)}`]],
+  }),
+  "duplicate"({ first, values: [value] }) {
+    const text = canonical(value);
+    const copies = [first.result].flat().filter((one) =>
+      canonical(one) === text
+    );
+    return {
+      expected: `${brief(value)} once`,
+      rule: "a read returns each message once",
+      found: [[first, `${copies.length} copies of ${brief(value)}`]],
+    };
+  },
+};
+
+export const COUNTER: Expectations = {
+  "wrong-sum"({ first, values: [result, least, most] }) {
+    const isInGap = Number(least) < Number(result) &&
+      Number(result) < Number(most);
+    return {
+      expected: isInGap ? "another sum" : rangeText(least, most),
+      rule: "a read returns the sum of the additions at all nodes",
+      found: [[first, brief(result)]],
+    };
+  },
+  "stale-read": ({ first, values: [result, before] }) => ({
+    expected: `${before} or more`,
+    rule: "the counter only grows",
+    found: [[first, brief(result)]],
+  }),
+  "disagreement": ({ first, other }) => ({
+    expected: "the same sum",
+    rule: "in the end, all nodes agree",
+    found: [other, first].map((one) => [one, brief(one.result)]),
+  }),
+};
+
+export const CALLBACKS: Expectations = {
+  "wrong-value": wrongCount,
+  "kept-callback": wrongCount,
+};
+
+export const REGISTER: Expectations = {
+  "not-linearizable": ({ first, other }) => ({
+    expected: "the latest value",
+    rule: "each operation takes effect at one moment, for all nodes",
+    found: [...new Set([other, first])].map((one) => [
+      one,
+      one.code === undefined ? registerOperationText(one) : `error ${one.code}`,
+    ]),
+  }),
+};
+
+function lacking(
+  { first, values: [value] }: Breach,
+  rule: string,
+): Expectation {
+  const { length } = [first.result ?? []].flat();
+  const found = length === 0 ? "[]" : plural(length, "other value");
+  return {
+    expected: `a list with ${brief(value)}`,
+    rule,
+    found: [[first, found]],
+  };
+}
+
+function wrongCount(
+  { first, values: [count, least, most] }: Breach,
+): Expectation | undefined {
+  if (count === undefined) return undefined;
+  return {
+    expected: rangeText(least, most),
+    rule: "a callback is pending until its reply or its timeout",
+    found: [[first, brief(count)]],
+  };
+}
+
+function rangeText(least: unknown, most: unknown): string {
+  return least === most ? `${least}` : `${least} to ${most}`;
+}

@@ -1,0 +1,248 @@
+/** Chooses the source lines to show: whole functions, folded as far as the room demands. */
+import { getOrInsert } from "../../../util/get_or_insert.ts";
+import type { Block } from "../../diagnosis/analysis/source_lines.ts";
+import type { SourceMark } from "../../diagnosis/story/story.ts";
+import { shortName } from "../../diagnosis/words/thread_lines.ts";
+import {
+  type Definition,
+  Functions,
+  isWithin,
+  type Span,
+} from "./functions.ts";
+import { essentialLines } from "./routine.ts";
+
+/** A function is left out unless this many of its lines fit. The first one gets them even on a full screen. */
+const LEAST_LINES = 3;
+/** Matches a name such as "main.func1.2", whose end only numbers a closure. */
+const GO_CLOSURE = /^(.+?)(?:\.(?:func|gowrap|deferwrap)?\d+)+$/;
+
+export type Quotable = Pick<
+  SourceMark,
+  "file" | "line" | "name" | "code" | "lack"
+>;
+
+/** A function with its marks, or one mark whose source can't be shown. */
+export interface Quote {
+  /** Its first mark, or else its first line. */
+  place: Quotable;
+  /** Such as "append", or "the poll handler". */
+  title: string;
+  marks: readonly SourceMark[];
+  lines: QuotedLine[];
+}
+
+export interface QuotedLine {
+  at: number;
+  text: string;
+  /** Stands for the next lines, if those are left out. */
+  fold: string;
+}
+
+export interface Space {
+  /** The number of rows that fit. */
+  room: number;
+  rowsOf(quote: Quote): number;
+  /** Returns the lines of a place's file, as the same array each time. */
+  linesAt(place: Quotable): readonly string[] | undefined;
+  /** Whether to fold routine lines even if they fit. */
+  isTight?: boolean;
+}
+
+/** A function, and those of its lines that have got room so far. */
+interface Draft {
+  place: Quotable;
+  source: readonly string[];
+  functions: Functions;
+  definition: Definition;
+  marks: readonly SourceMark[];
+  chosen: Set<number>;
+}
+
+/**
+ * Gives the room to the marked lines, then to the essential lines of one function after
+ * the other, and then to their remaining lines. Both lists are ordered by importance.
+ *
+ * @param blocks The functions and branches to quote, besides those around the marks.
+ */
+export function quotesOf(
+  marks: readonly SourceMark[],
+  blocks: readonly Block[],
+  space: Space,
+): Quote[] {
+  const sheet = new Sheet(marks, space);
+  // The timeline has the lines that sent messages, so those only annotate the blocks.
+  const leading = marks.filter(({ isInTimeline }) =>
+    !isInTimeline || blocks.length === 0
+  );
+  for (const mark of leading) {
+    if (mark.tone !== "related" || !space.linesAt(mark)) sheet.pin(mark);
+  }
+  for (const mark of leading) if (!mark.isShared) sheet.fill(mark);
+  for (const block of blocks) {
+    sheet.fill(block, { from: block.line, to: block.lastLine });
+  }
+  if (!space.isTight) sheet.unfold();
+  return sheet.quotes();
+}
+
+export function markAt(
+  marks: readonly SourceMark[],
+  at: number,
+): SourceMark | undefined {
+  return marks.find(({ line = 0, firstLine = line, lastLine = line }) =>
+    firstLine <= at && at <= lastLine
+  );
+}
+
+class Sheet {
+  readonly #marks: readonly SourceMark[];
+  readonly #space: Space;
+  readonly #files = new Map<readonly string[], Functions>();
+  readonly #drafts = new Map<string, Draft>();
+  readonly #withoutSource: Quote[] = [];
+
+  constructor(marks: readonly SourceMark[], space: Space) {
+    this.#marks = marks;
+    this.#space = space;
+  }
+
+  /** Shows a marked line, whether it fits or not. */
+  pin(mark: SourceMark): void {
+    const draft = this.#draftAt(mark);
+    if (draft) draft.chosen.add(mark.line!);
+    else {this.#withoutSource.push({
+        place: mark,
+        title: titleOf(mark),
+        marks: [mark],
+        lines: [],
+      });}
+  }
+
+  /** Adds the essential lines of a place's function, or of a part of it. Those near a mark come first. */
+  fill(place: Quotable, part?: Span): void {
+    const draft = this.#draftAt(place);
+    if (draft === undefined) return;
+    const { functions, definition, marks, chosen } = draft;
+    const span = part ?? definition;
+    const own = marks.filter(({ line }) => isWithin(line!, span));
+    const essential = essentialLines(functions, span);
+    const lines = [...new Set([...own.map(({ line }) => line!), ...essential])]
+      .sort((a, b) => distanceOf(a, own[0]) - distanceOf(b, own[0]));
+    const least = lines.splice(0, LEAST_LINES);
+    const [first] = this.#drafts.values();
+    if (draft === first && chosen.size < LEAST_LINES) {
+      least.forEach((at) => chosen.add(at));
+    }
+    if (this.#take(draft, least)) lines.every((at) => this.#take(draft, [at]));
+  }
+
+  /** Adds the first line of each function, and then completes those that fit. */
+  unfold(): void {
+    const shown = this.#shown();
+    for (const draft of shown) this.#take(draft, [draft.definition.from]);
+    for (const draft of shown) {
+      const { functions, definition } = draft;
+      this.#take(
+        draft,
+        functions.ownLines(definition).filter((at) =>
+          functions.outline.text(at)
+        ),
+      );
+    }
+  }
+
+  quotes(): Quote[] {
+    const shown = this.#shown();
+    const visible = shown.flatMap(({ marks, chosen }) =>
+      marks.filter(({ line }) => chosen.has(line!))
+    );
+    // The mark of a caller names the line of the mark before it.
+    const marks = this.#marks.filter((mark, i, all) =>
+      visible.includes(mark) &&
+      (mark.kind !== "caller" || visible.includes(all[i - 1]!))
+    );
+    return [
+      ...this.#withoutSource,
+      ...shown.map((draft) => quoteOf(draft, marks)),
+    ];
+  }
+
+  #shown(): Draft[] {
+    return [...this.#drafts.values()].filter(({ chosen }) => chosen.size > 0);
+  }
+
+  /** Adds some lines if all of them fit. */
+  #take(draft: Draft, lines: readonly number[]): boolean {
+    const { room, rowsOf } = this.#space;
+    const before = draft.chosen;
+    draft.chosen = new Set([...before, ...lines]);
+    const fits =
+      this.quotes().reduce((sum, one) => sum + rowsOf(one), 0) <= room;
+    if (!fits) draft.chosen = before;
+    return fits;
+  }
+
+  #draftAt(place: Quotable): Draft | undefined {
+    const { file = "", line = 0 } = place;
+    const source = this.#space.linesAt(place);
+    if (source === undefined) return undefined;
+    const functions = getOrInsert(
+      this.#files,
+      source,
+      () => new Functions(file, source),
+    );
+    const definition = functions.around(line);
+    return getOrInsert(this.#drafts, `${file}:${definition.from}`, () => {
+      const marks = this.#marks.filter((mark) =>
+        this.#space.linesAt(mark) === source &&
+        functions.around(mark.line!).from === definition.from
+      );
+      return { place, source, functions, definition, marks, chosen: new Set() };
+    });
+  }
+}
+
+/** The lines before a mark count as nearer than those after it, because they lead to it. */
+function distanceOf(
+  at: number,
+  { line = 0, looksAhead = false }: Partial<SourceMark> = {},
+): number {
+  return Math.abs(at - line) * ((at > line) === looksAhead ? 1 : 2);
+}
+
+function quoteOf(draft: Draft, visible: readonly SourceMark[]): Quote {
+  const marks = draft.marks.filter((mark) => visible.includes(mark));
+  const place = marks[0] ?? draft.place;
+  const lines = [...draft.chosen].sort((a, b) => a - b).map((at) => (
+    { at, text: draft.source[at - 1]!, fold: foldAfter(at, draft) }
+  ));
+  return { place, title: titleOf(place, draft.definition), marks, lines };
+}
+
+/** Returns the sign for the code that is left out after a line, or else the brackets that are. */
+function foldAfter(
+  at: number,
+  { functions: { outline }, definition: { from, to }, chosen }: Draft,
+): string {
+  const hasComment = / (\/\/|#) /.test(outline.text(at));
+  let brackets = "";
+  for (let next = at + 1; next <= to && !chosen.has(next); next++) {
+    if (outline.hasCode(next)) return `${brackets} ⋯`;
+    const closesShown = /^[)\]}]/.test(outline.text(next)) &&
+      (next < to || chosen.has(from));
+    if (closesShown && !hasComment) brackets += ` ${outline.text(next)}`;
+  }
+  return brackets;
+}
+
+function titleOf(
+  place: Quotable,
+  { name, handles }: Partial<Definition> = {},
+): string {
+  if (name) return name;
+  if (handles) return `the ${handles} handler`;
+  return shortName(place).replace(GO_CLOSURE, "a closure of $1").replace(
+    "<module>",
+    "",
+  );
+}

@@ -1,0 +1,169 @@
+/** Finds the functions behind a failure: the handlers of its requests, and the user's functions that they call. */
+import {
+  isClient,
+  labelOf,
+  type TracedMessage,
+} from "../../testing/explain/messages/message.ts";
+import type { Block } from "../diagnosis/analysis/source_lines.ts";
+import type { Failed } from "../diagnosis/examine.ts";
+import type { Stack } from "../languages/shared/observer.ts";
+import { isOwnFile } from "../languages/shared/own_files.ts";
+import { type Lead, leadsOf } from "./leads.ts";
+import type { ObservedRun } from "./observed_run.ts";
+import { type Part, ProgramText } from "./program_text.ts";
+import { keyOf, type SenderIndex } from "./senders.ts";
+
+const MAX_FUNCTIONS = 12;
+/** The largest number of types whose branches are looked for. A faulty node may invent one for each message. */
+const MAX_TYPES = 50;
+
+export class FailureCode {
+  readonly #run: Failed;
+  readonly #index: SenderIndex;
+  readonly #text: ProgramText;
+  /** The calls that only send or dispatch messages, and their functions. */
+  readonly #helperCalls = new Set<string>();
+  readonly #helpers = new Set<string>();
+  readonly #helperFiles: readonly string[];
+
+  constructor(run: ObservedRun & Failed, index: SenderIndex) {
+    const { table, processes } = run;
+    const reports = processes.flatMap(({ report }) => report ?? []);
+    const files = reports.flatMap(({ files = [], stacks, counts = [] }) =>
+      files.concat(
+        [...stacks.flat(), ...counts].flatMap(({ file }) => file ?? []),
+      )
+    );
+    const types = table.messages
+      .filter(({ src, dest }) =>
+        table.roleOf(dest) === "node" && table.roleOf(src) !== "service"
+      )
+      .map(({ body }) => labelOf(body));
+    this.#run = run;
+    this.#index = index;
+    this.#text = new ProgramText(
+      [...new Set(files)].filter(isOwnFile),
+      [...new Set(types)].slice(0, MAX_TYPES),
+    );
+    this.#helperFiles = index.helperFiles();
+    const examples = new Map(
+      table.messages.map((one) => [index.wholeOf(one.m), one]),
+    );
+    for (const [stack, message] of examples) this.#findHelpers(stack, message);
+  }
+
+  /** Returns the functions and branches, by importance. */
+  blocks(): Block[] {
+    const found = new Map<string, Part>();
+    const add = (parts: readonly Part[]) => {
+      for (const part of parts) {
+        if (!found.has(idOf(part))) found.set(idOf(part), part);
+      }
+    };
+    for (const lead of leadsOf(this.#run)) {
+      const parts = this.#partsOf(lead);
+      // A function that decides something is more likely to be wrong.
+      const rankOf = (part: Part) => Number(this.#text.isPlain(part));
+      add([
+        ...parts,
+        ...this.#calleesOf(parts).sort((a, b) => rankOf(a) - rankOf(b)),
+      ]);
+    }
+    // The code around a branch may parse the request, or build the reply.
+    const around = [...found.values()].flatMap(({ file, from: line }) =>
+      this.#text.functionAt({ file, line }) ?? []
+    );
+    add(around);
+    return [...found.values()].slice(0, MAX_FUNCTIONS).map((
+      { file, from, to },
+    ) => ({
+      file,
+      line: from,
+      lastLine: to,
+    }));
+  }
+
+  /** Removes the calls in helpers. */
+  withoutHelpers(stack: Stack): Stack {
+    return stack.filter((place) => !this.#helperCalls.has(keyOf(place)));
+  }
+
+  /** A helper is called for several types of messages, or does nothing but call a service. */
+  #findHelpers(stack: Stack, { dest }: TracedMessage): void {
+    const isToService = this.#run.table.roleOf(dest) === "service";
+    let isInner = true;
+    for (const [i, place] of stack.entries()) {
+      const part = this.#text.partAt(place);
+      if (!part || part.handles) break;
+      const caller = stack[i + 1];
+      isInner &&= caller !== undefined && (this.#index.isShared(place) ||
+        isToService && this.#text.isPlain(part) &&
+          !this.#index.isDispatcher(caller));
+      if (isInner || this.#index.isDispatcher(place)) {
+        this.#helperCalls.add(keyOf(place));
+        this.#helpers.add(idOf(part));
+      }
+    }
+  }
+
+  /** Returns the functions that some code calls, and then those that these call. */
+  #calleesOf(parts: readonly Part[]): Part[] {
+    const reached = new Set(parts);
+    for (const part of reached) {
+      if (reached.size > MAX_FUNCTIONS) break;
+      for (const callee of this.#text.calleesOf(part)) {
+        if (!this.#isHelper(callee)) reached.add(callee);
+      }
+    }
+    return [...reached].slice(parts.length);
+  }
+
+  #isHelper(part: Part): boolean {
+    return this.#helpers.has(idOf(part)) ||
+      this.#helperFiles.includes(part.file);
+  }
+
+  #partsOf(lead: Lead): Part[] {
+    if (lead === "loop") return this.#text.loops();
+    if (lead === "background") {
+      return this.#text.background().filter((one) => !this.#isHelper(one));
+    }
+    return lead.verb === "sent"
+      ? this.#sendersOf(lead.message.m)
+      : this.#handlersOf(lead.message);
+  }
+
+  #sendersOf(m: number | undefined): Part[] {
+    return this.withoutHelpers(this.#index.ofMessage(m ?? -1)).flatMap((
+      place,
+    ) => this.#text.partAt(place) ?? []).filter(({ file }) =>
+      !this.#helperFiles.includes(file)
+    );
+  }
+
+  /** The stack of a reply shows a handler for certain. A client's request without any handler has reached the main loop. */
+  #handlersOf({ src, body }: TracedMessage): Part[] {
+    const { table } = this.#run;
+    const answered = table.messages.filter(({ reply }) =>
+      this.#index.wholeOf(reply ?? -1).length > 0
+    );
+    const alike = answered.find((one) =>
+      one.body.type === body.type && isClient(one.src) === isClient(src)
+    );
+    const stack = this.#index.wholeOf((alike ?? answered.at(-1))?.reply ?? -1);
+    const replying = this.#sendersOf(alike?.reply);
+    const near = replying[0]?.file ?? stack.at(-1)?.file ?? "";
+    const named = this.#text.handlersOf(labelOf(body), near);
+    const found = replying.length > 0 && named.length > 1
+      ? replying
+      : [...named, ...replying];
+    if (
+      found.length > 0 || !isClient(src) || alike && !table.operationOf(alike)
+    ) return found;
+    return this.#text.loops();
+  }
+}
+
+function idOf({ file, from }: Part): string {
+  return `${file}:${from}`;
+}

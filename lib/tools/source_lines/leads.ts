@@ -1,0 +1,130 @@
+/** Orders the steps of a failure whose code is worth reading. */
+import type { HistoryEntry } from "../../testing/checkers/history.ts";
+import {
+  isBetweenNodes,
+  isClient,
+  type TracedMessage,
+} from "../../testing/explain/messages/message.ts";
+import {
+  contains,
+  dataOf,
+  isCollection,
+} from "../../testing/explain/messages/relevance.ts";
+import { entriesOf } from "../../testing/explain/messages/subject.ts";
+import type { Mark } from "../../testing/explain/pointers.ts";
+import { groupBy } from "../../util/group_by.ts";
+import type { Failed } from "../diagnosis/examine.ts";
+import { unansweredRequest } from "../../testing/explain/detectors/missing_reply.ts";
+
+/** The code that has sent or handled a message, that runs in the background, or that reads the input. */
+export type Lead =
+  | { verb: "sent" | "handled"; message: TracedMessage }
+  | "background"
+  | "loop";
+
+/** The operations that write what another one reads, by the name of that one. */
+const WRITERS: Readonly<Record<string, string>> = {
+  read: "add",
+  poll: "send",
+  committed: "commit",
+};
+
+export function leadsOf(run: Failed): Lead[] {
+  const { table, history, marks, involved, symptoms, problems: { contrast } } =
+    run;
+  const handling = (entry: HistoryEntry | undefined) =>
+    leadTo("handled", entry && table.requestOf(entry));
+  const wrong = entriesOf(
+    history,
+    contrast?.found.map(({ operation }) => operation),
+  );
+  const failed = wrong.length > 0 ? wrong : involved.slice(0, 1);
+  const writers = failed.flatMap(({ f }) =>
+    handling(history.find((one) => one.f === WRITERS[f]))
+  );
+  const readers = failed.flatMap(handling);
+  const isRelayed = failed.some((entry) => repeatsInput(entry, run));
+  const leadsFor = (mark: Mark) => ofMark(mark, run);
+  const blamed = marks.filter(({ role }) =>
+    ["lost", "carrier", "access", "missed"].includes(role)
+  );
+  // A request of the set-up is no operation.
+  const unanswered = leadTo("handled", unansweredRequest(run));
+  // The messages prove a wrong use of a store, so no other code matters.
+  if (blamed[0]?.role === "access") return blamed.flatMap(leadsFor);
+  return [
+    ...unanswered,
+    ...symptoms.keepsCallback ? ["background" as const] : [],
+    ...blamed.flatMap(leadsFor),
+    ...isRelayed ? [...writers, ...replication(run)] : [],
+    ...readers,
+    ...marks.flatMap(leadsFor),
+    ...unanswered.length > 0
+      ? ["loop" as const]
+      : [...writers, ...replication(run)],
+  ];
+}
+
+function leadTo(
+  verb: "sent" | "handled",
+  message: TracedMessage | undefined,
+): Lead[] {
+  return message ? [{ verb, message }] : [];
+}
+
+function ofMark({ m, labels }: Mark, { table }: Failed): Lead[] {
+  const message = table.at(m)!;
+  const sent = leadTo("sent", message);
+  const isHandled = message.arrivals > 0 &&
+    (isBetweenNodes(message) || isClient(message.src));
+  const handled = isHandled ? leadTo("handled", message) : [];
+  return labels.some(({ kind }) => kind === "gets-value")
+    ? handled
+    : [...sent, ...handled];
+}
+
+/** Returns the code that spreads a write: that of each type between nodes, and the set-up, which names the peers. */
+function replication(
+  { table, symptoms, operations: [first], result: { setUp = [] } }: Failed,
+): Lead[] {
+  const byType = groupBy(
+    table.internal.filter(isBetweenNodes),
+    ({ body }) => body.type,
+  );
+  const exchanges = [...byType.values()].flatMap(([message]) => [
+    ...leadTo("sent", message),
+    ...leadTo("handled", message),
+  ]);
+  if (!symptoms.isOmission || first?.status !== "ok") return exchanges;
+  const last = table.messages.slice(0, setUp.length).findLast(({ src }) =>
+    isClient(src)
+  );
+  return [...exchanges, "background", ...leadTo("handled", last)];
+}
+
+/** Whether a reply agrees with what stores and peers gave its node, as far as the wrong value goes. */
+function repeatsInput(
+  entry: HistoryEntry,
+  { table, problem, marks }: Failed,
+): boolean {
+  const { kind, check, values: [value] = [] } = problem;
+  const reply = table.replyTo(entry);
+  if (entry.status !== "ok" || !reply || kind === "wrong-order") return false;
+  if (check === "set") {
+    return !marks.some(({ labels }) =>
+      labels.some(({ kind }) => kind === "gets-value")
+    );
+  }
+  const inputs = table.internal
+    .filter(({ m, dest }) =>
+      reply.request! < m && m < reply.m && dest === entry.node
+    )
+    .map(({ body }) => dataOf(body));
+  const sum = inputs.reduce((sum, { value = 0 }) => sum + Number(value), 0);
+  if (kind === "missing-values") {
+    return inputs.some((data) => Object.values(data).some(isCollection)) &&
+      !contains(inputs, value);
+  }
+  return inputs.length > 0 &&
+    (contains(inputs, value) || kind === "wrong-sum" && sum === value);
+}
