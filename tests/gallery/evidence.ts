@@ -2,6 +2,7 @@
 import { extname } from "node:path";
 import {
   falseClaims,
+  hasClient,
   isRounded,
   type StoredMessage,
   type StoredRun,
@@ -38,6 +39,32 @@ function carries({ body }: StoredMessage, value: unknown): boolean {
   return VALUE_FIELDS.flatMap((name) => body[name]).includes(value);
 }
 
+/** Whether an operation was the only open request of a call's node, and no idle node has sent that type. */
+function isCertain(
+  call: StoredMessage,
+  operation: number,
+  messages: readonly StoredMessage[],
+): boolean {
+  let open: StoredMessage[] = [];
+  for (const message of messages) {
+    const { src, dest, body, arrived } = message;
+    if (body.in_reply_to) {
+      open = open.filter((one) =>
+        one.dest !== src || one.src !== dest ||
+        one.body.msg_id !== body.in_reply_to
+      );
+      continue;
+    }
+    if (body.type === call.body.type && !hasClient(message)) {
+      const [request, other] = open.filter((one) => one.dest === src);
+      if (request === undefined) return false;
+      if (message === call && (other || request.op !== operation)) return false;
+    }
+    if (body.msg_id && arrived.length > 0) open.push(message);
+  }
+  return true;
+}
+
 function falseMarks(
   { results: { diagnosis, lines }, messages, history }: StoredRun,
 ): string[] {
@@ -59,6 +86,8 @@ function falseMarks(
       [`is outside operation ${operation}`]: entry &&
         (t < entry.invokedAt - PRECISION_MS ||
           t > entry.completedAt + PRECISION_MS),
+      [`may not belong to operation ${operation}`]: entry &&
+        !hasClient(message) && !isCertain(message, entry.index, messages),
       [`is not at the node of operation ${operation}`]: entry &&
         src !== entry.node && dest !== entry.node,
     };

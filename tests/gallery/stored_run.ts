@@ -10,6 +10,7 @@ export interface StoredMessage {
   t: number;
   arrived: number[];
   lost?: string;
+  op?: number;
   src: string;
   dest: string;
   body: Body;

@@ -73,14 +73,11 @@ const RULES: Record<string, WrongRule> = {
     file: "testing/explain/detectors/missing_value.ts",
     change: ["arrived.find(", "arrived.findLast("],
   },
-  "a node's later calls belong to an operation": {
+  "a call belongs to its node's oldest request": {
     breaks: "evidence",
-    entry: "kafka_overwrites",
-    file: "testing/explain/messages/table.ts",
-    change: [
-      "if (one.m < first || one.m > last) return false;",
-      "return one.src === entry.node && one.m > last;",
-    ],
+    entry: "kafka_",
+    file: "testing/explain/messages/calls.ts",
+    change: ["!other && origin === request && isPrompt", "true"],
   },
   "a malformed reply is also listed as a failed request": {
     breaks: "evidence",

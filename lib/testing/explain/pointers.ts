@@ -11,7 +11,7 @@
  * - `input`: a peer sent it to the node before the wrong reply.
  * - `missed`: a peer sent it to that node, but it was lost.
  * - `access`: it is the request to a service that the cause names.
- * - `last`: it was the node's last step for a request that got no reply.
+ * - `last`: the node sent it while a request waited in vain for its reply.
  * - `kept`: it is an RPC whose callback stayed.
  * - `slow`: it was the longest step of the value that spread most slowly.
  * - `rejected`: Maelstrom doesn't accept it.
@@ -62,7 +62,7 @@ export interface Mark {
   m: number;
   role: Role;
   labels: readonly Label[];
-  /** The operation to which it belongs. */
+  /** The operation to which it belongs, if that is certain. */
   operation?: number | undefined;
   /** The number of similar messages that it stands for. */
   more?: number | undefined;

@@ -45,10 +45,17 @@ export function marksOf(run: BlamedCase): Mark[] {
   ].filter(({ m }) => chosen.has(m));
   return [...groupBy(marks, ({ m }) => m)].map(([m, same]) => {
     const message = table.at(m)!;
-    const { role, operation = table.operationOf(message)?.index } = same[0]!;
+    const { role } = same[0]!;
+    const entry = table.operationOf(message) ?? table.ownerOf(message);
     const labels = labelsFor(message, same, run);
     const { more = copies(m).length - 1 } = same.find(({ more }) => more) ?? {};
-    return { m, role, labels, operation, more: more || undefined };
+    return {
+      m,
+      role,
+      labels,
+      operation: entry?.index,
+      more: more || undefined,
+    };
   });
 }
 

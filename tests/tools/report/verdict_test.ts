@@ -419,7 +419,7 @@ Deno.test("a missing reply is explained by what the node sent instead", () => {
     [[sent(1, "n0", "c0", reply)], "the 'src' n0 and the 'dest' c0"],
     [
       kv(1, "n0", { type: "read" }, error),
-      "got error 20 (no key), and never answered",
+      "and got error 20 (no key)",
     ],
   ];
   for (const [messages, text] of cases) {
@@ -580,7 +580,7 @@ Deno.test("a loop of retries names the request that fails, its error, and its co
   );
   assertStringIncludes(
     reasons(unanswered(loop(12).slice(0, -1)))[0]!,
-    `sent "cas" to seq-kv, got error 22 ([1] is not nil)`,
+    `sent "cas" to seq-kv, and got error 22 ([1] is not nil)`,
   );
 });
 

@@ -70,7 +70,8 @@ export const OPERATION_RULES: Rules<PlainCause, Kind> = {
     find: missingReply,
     code: "stuck",
     words: ({ node, atMs, messages: [request, rpc, reply] }) => [
-      ...say`${node} got ${typeText(request)} at ${at(atMs)}, `,
+      ...say`${node} got ${typeText(request)} at ${at(atMs)}`,
+      ", and never answered. Meanwhile, the node ",
       ...say`sent ${typeText(rpc)} to ${rpc!.dest}, ${outcomeOf(rpc!, reply)}`,
     ],
     marks: ({ messages: [, rpc] }) => mark(rpc, "last"),
@@ -127,7 +128,7 @@ function outcomeOf(
   if (request.lost !== undefined) return say`and ${wasLost(request)}`;
   if (!reply?.arrivals) return say`and got no reply`;
   const got = reply.body.type === "error" ? errorText(reply) : "the reply";
-  return say`got ${got}, and never answered its client`;
+  return say`and got ${got}`;
 }
 
 /** Describes an operation on a register, and the earlier one that it contradicts. */

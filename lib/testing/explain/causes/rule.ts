@@ -54,7 +54,7 @@ export interface RuleBlame extends Partial<Blame> {
   filter?: Conditions;
 }
 
-interface MarkDetails extends Pick<Mark, "operation" | "more"> {
+interface MarkDetails extends Pick<Mark, "more"> {
   label?: Label | undefined;
 }
 
@@ -76,10 +76,10 @@ export function operationMarks({ operations, table }: Subject): Mark[] {
         ["write", "cas"].includes(body.type) === (role === "write")
       )
       .reverse() // the last one has decided
-      .flatMap((call) => mark(call, role, { operation: entry.index }));
+      .flatMap((call) => mark(call, role));
   return [
     ...operations.flatMap((entry) => [
-      ...mark(table.replyTo(entry), "reply", { operation: entry.index }),
+      ...mark(table.replyTo(entry), "reply"),
       ...calls(entry, "write"),
     ]),
     ...operations.slice(0, 1).flatMap((entry) => calls(entry, "read")),
@@ -89,9 +89,7 @@ export function operationMarks({ operations, table }: Subject): Mark[] {
 /** Marks the reply to the client that added a missing value. */
 export function receiptMark(subject: Subject): Mark[] {
   const add = missingAddition(subject);
-  return mark(add && subject.table.replyTo(add), "receipt", {
-    operation: add?.index,
-  });
+  return mark(add && subject.table.replyTo(add), "receipt");
 }
 
 /** Returns the numbers of a message, its request and its reply. */

@@ -74,7 +74,7 @@ export interface StoreCause extends Evidence {
  *
  * Causes of a missing reply. The first message is the client's request:
  * - `undelivered`: the last message, the request or its reply, was lost.
- * - `waiting`: the node sent the second message, and then never answered. A third one is its reply.
+ * - `waiting`: the node never answered. It sent the second message, possibly for another request. A third one is its reply.
  * - `silent`: the node sent nothing after the request.
  *
  * Facts, if the trace shows no more:

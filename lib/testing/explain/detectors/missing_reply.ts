@@ -51,7 +51,7 @@ export function missingReply(subject: Subject): PlainCause | undefined {
   return isSilent ? { ...common, kind: "silent", crash } : undefined;
 }
 
-/** Follows the RPCs that a request has caused. Returns one that fails again and again, the first unanswered one, or the last one. */
+/** Follows the RPCs that came right after a request, and may be another's. Returns one that keeps failing, the first unanswered one, or the last one. */
 function lastStep(
   request: TracedMessage,
   table: MessageTable,

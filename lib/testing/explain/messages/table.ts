@@ -2,7 +2,8 @@
 import type { HistoryEntry } from "../../checkers/history.ts";
 import { SERVICES } from "../../../core/node/reply_limits.ts";
 import { canonical } from "../../../util/canonical.ts";
-import { isSentDuring, Links, once } from "./links.ts";
+import { callsIn } from "./calls.ts";
+import { Links, once } from "./links.ts";
 import {
   isBetweenNodes,
   isClient,
@@ -23,6 +24,7 @@ const STORE_FIELDS = new Map([
 
 export class MessageTable extends Links {
   readonly #values = once(() => new SetValues(this));
+  readonly #calls = once(() => callsIn(this));
   readonly #payloads = once(() => payloadsOf(this, this.values));
 
   /** The values of a set, and the fields that carry them. Other workloads have none. */
@@ -30,21 +32,23 @@ export class MessageTable extends Links {
     return this.#values();
   }
 
-  /** Returns a node's requests to services during an operation, if it had no other operation then, or if they have its value. */
+  /** Whether nodes send a call's type even when they serve no request. */
+  mayBeBackground(call: TracedMessage): boolean {
+    return this.#calls().backgroundTypes.has(call.body.type);
+  }
+
+  /** Returns the operation for which a node has sent a call, if that is certain. */
+  ownerOf(call: TracedMessage): HistoryEntry | undefined {
+    const request = this.#calls().origins.get(call);
+    if (!request || this.mayBeBackground(call)) return undefined;
+    return this.operationOf(request);
+  }
+
+  /** Returns the requests to services that certainly belong to an operation. */
   callsOf(entry: HistoryEntry): TracedMessage[] {
-    const first = this.requestOf(entry)?.m ?? Infinity;
-    const last = this.replyTo(entry)?.m ?? Infinity;
-    return this.internal.filter((one) => {
-      if (one.m < first || one.m > last) return false;
-      if (!SERVICES.has(one.dest) || !isSentDuring(one, entry)) return false;
-      const hasValueOf = ({ value }: HistoryEntry) =>
-        value != null && this.carries(one, value);
-      const others = this.history.filter((other) =>
-        other !== entry && isSentDuring(one, other)
-      );
-      return others.length === 0 ||
-        hasValueOf(entry) && !others.some(hasValueOf);
-    });
+    return this.internal.filter((one) =>
+      SERVICES.has(one.dest) && this.ownerOf(one) === entry
+    );
   }
 
   /** Returns a message's fields without its bookkeeping. */

@@ -48,10 +48,7 @@ export function callMarks(
   ).filter(({ dest }) => isStore(dest));
   const calls = folded([...direct, ...forwarded], subject);
   const marksOf = ([call, more]: [TracedMessage, number]) => [
-    ...mark(call, roleOf(call), {
-      operation: own.includes(call) ? entry.index : undefined,
-      more,
-    }),
+    ...mark(call, roleOf(call), { more }),
     ...answerMarks(call, subject),
   ];
   const groups = groupBy(
@@ -118,7 +115,7 @@ function callsDuring(
   }
   return sent.filter((one) =>
     isStore(one.dest)
-      ? own.length === 0 || own.includes(one)
+      ? own.length === 0 || !table.mayBeBackground(one)
       : key === undefined
   );
 }

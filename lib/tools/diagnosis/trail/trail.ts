@@ -27,7 +27,7 @@ export function trailOf(subject: Subject): Trail {
   if (first === undefined || !table.replyTo(first)) return NO_TRAIL;
   const stores = new Stores(subject);
   const replyOf = (entry: HistoryEntry, label?: Label) =>
-    mark(table.replyTo(entry), "reply", { operation: entry.index, label });
+    mark(table.replyTo(entry), "reply", { label });
   const callsOf = (entry: HistoryEntry) => callMarks(entry, subject, stores);
   const imbalance = firstImbalance(subject, stores);
   if (imbalance) {
