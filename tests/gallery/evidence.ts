@@ -175,11 +175,6 @@ function falseSentences(run: StoredRun): string[] {
           ).length,
     ],
     [
-      /add_ok +← it changed the stored sum by #/,
-      (amount) =>
-        messages.some(({ body }) => +body.to! - +body.from! === +amount),
-    ],
-    [
       /read_ok value # +← only # had been added/,
       (result, most) =>
         history.some((read) =>

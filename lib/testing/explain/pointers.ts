@@ -51,7 +51,6 @@ export interface Label {
     | "overwrite"
     | "ignored-conflict"
     | "stale-read"
-    | "changed-sum"
     | "exceeds-sum";
   text: string;
 }

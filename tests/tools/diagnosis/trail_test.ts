@@ -41,7 +41,7 @@ Deno.test("trail: losses are not shown beside a sum that is too large", async ()
   doesNotMatch(text, /lost/);
 });
 
-Deno.test("trail: a sum that is stored in the background blames no addition", async () => {
+Deno.test("trail: a wrong sum shows the calls of its read, and a write from the background", async () => {
   const { text } = await testProgram(COUNTER, (node) => {
     let own = 0;
     (async () => {
@@ -64,7 +64,7 @@ Deno.test("trail: a sum that is stored in the background blames no addition", as
     };
   });
   match(text, /→ lin-kv +read "n2": \d+/);
-  doesNotMatch(text, /the stored sum/);
+  match(text, /n2 → lin-kv +write "n2"/);
 });
 
 Deno.test("trail: many similar calls are folded, and those for other keys are left out", async () => {
@@ -188,7 +188,7 @@ Deno.test("trail: before the final reads, a lost message may still be sent again
   assertEquals(caseOf(result).trail.losses?.isFinal, false);
 });
 
-Deno.test("trail: an addition is blamed for a change of the store only if no other one overlaps it", async () => {
+Deno.test("trail: a sum that is too large shows the write that it read", async () => {
   const storesDouble: FakeProgram = (node) => async ({ type, delta }) => {
     for (;;) {
       const { value = 0 } = await node.call("lin-kv", {
@@ -208,13 +208,7 @@ Deno.test("trail: an addition is blamed for a change of the store only if no oth
     }
   };
   const line = "4 --node-count 1 --time-limit 1 --latency 10 --recovery-time 1";
-  const alone = await testProgram(`${line} --concurrency 1`, storesDouble);
-  const [, delta, stored] =
-    /add delta (\d)[^]*it changed the stored sum by (\d+)/.exec(alone.text)!;
-  assertEquals(Number(stored), 2 * Number(delta));
-  const crowded = await testProgram(
-    `${line} --concurrency 9 --rate 1000`,
-    storesDouble,
-  );
-  doesNotMatch(crowded.text, /the stored sum/);
+  const { text } = await testProgram(line, storesDouble);
+  match(text, /cas "sum" from \d+ to (\d+): ok[^]*read "sum": \1\b/);
+  doesNotMatch(text, /Cause/);
 });

@@ -112,11 +112,12 @@ function accessMarks<C extends StoreCause>(
   labelsOf: (cause: C, newest: string) => { request?: Label; reply?: Label },
 ): Rule<C>["marks"] {
   return (cause, subject) => {
-    const { messages: [access], latest, operations } = cause;
+    const { messages: [access, other], latest, operations } = cause;
     const { request, reply } = labelsOf(cause, shown(latest?.value, MAX_WORD));
     return [
       ...mark(access, "access", { label: request }),
       ...mark(subject.table.at(access!.reply), "evidence", { label: reply }),
+      ...cause.kind === "overwrite" ? mark(other, "write") : [],
       ...operationMarks({
         ...subject,
         operations: operations ?? subject.operations,

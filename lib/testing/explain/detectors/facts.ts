@@ -5,7 +5,7 @@ import { contains } from "../messages/relevance.ts";
 import type { Subject } from "../messages/subject.ts";
 import type { Cause } from "./cause.ts";
 import { isRounded } from "./rounding.ts";
-import { amountOf, Stores } from "./stores.ts";
+import { Stores } from "./stores.ts";
 
 /** Finds a wrong sum that has only the additions of its node, and doesn't stem from a store. */
 export function ownSum(subject: Subject): Cause | undefined {
@@ -15,14 +15,15 @@ export function ownSum(subject: Subject): Cause | undefined {
   const adds = history.filter((one) =>
     one.value && one.invokedAt < completedAt
   );
-  const own = adds.filter((one) => one.node === node).map(({ value }) => value);
+  const own = adds.filter((one) => one.node === node);
+  const sum = own.reduce((sum, { value }) => sum + Number(value), 0);
   const wasTold = table.internal.some((one) =>
     one.dest === node && one.arrivals > 0 &&
     one.sentMs >= (adds.at(-1)?.invokedAt ?? 0) &&
     one.body.type !== "error" && table.carries(one, problem.values?.[1])
   );
-  const isOwn = result === amountOf(own) && own.length < adds.length;
-  const isStored = new Stores(subject).sumKeys(read).length > 0;
+  const isOwn = result === sum && own.length < adds.length;
+  const isStored = new Stores(subject).ofCounter(read).length > 0;
   if (!isOwn || wasTold || isStored) return undefined;
   // Any later message comes from a timer or a read.
   const quietMs = adds.at(-1)!.invokedAt + REACTION_MS;

@@ -134,7 +134,7 @@ export function unsyncedRead(subject: Subject): Found {
       one.reply.src === "seq-kv" && isDuring(one, entry)
     );
     if (accesses.some(({ request }) => request.body.type !== "read")) continue;
-    const found = stores.sumKeys(entry).flat().find((one) =>
+    const found = stores.ofCounter(entry).find((one) =>
       accesses.includes(one) && one.latest &&
       one.latest.request.src !== entry.node
     );

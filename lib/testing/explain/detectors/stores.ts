@@ -1,4 +1,4 @@
-/** Replays the requests to key-value stores, and finds the wrong uses. */
+/** Replays the requests to key-value stores, and finds the wrong uses by comparing the versions of each key. */
 import type { HistoryEntry } from "../../checkers/history.ts";
 import { canonical } from "../../../util/canonical.ts";
 import { ErrorCode } from "../../../util/errors.ts";
@@ -15,6 +15,8 @@ import type { Remedy, StoreCause } from "./cause.ts";
 const MAX_CONFLICTS = 1000;
 /** A write that follows a read later than this may have nothing to do with it, in ms. */
 const BASIS_MS = 1000;
+/** Matches a version with a zero or an empty collection. */
+const EMPTY = /\b0\b|\[\]|\{\}/;
 /** Only these errors say something about a key's value. */
 const { keyDoesNotExist, preconditionFailed } = ErrorCode;
 
@@ -83,55 +85,65 @@ export class Stores {
 
   /** Returns the wrong uses of the keys that concern the problem. */
   causes(): StoreCause[] {
-    const { problem, operations } = this.#subject;
+    const { problem, operations, history } = this.#subject;
     const [first] = operations;
     if (first?.status !== "ok") return [];
     const isSum = problem.check === "counter";
-    const groups = this.sumKeys(first);
+    // An old or lost version doesn't make a growing counter too large.
+    const isTooLarge = Number(first.result) > Number(problem.values?.at(-1)) &&
+      !history.some(({ value }) => Number(value) < 0);
+    const counted = isTooLarge ? [] : this.ofCounter(first);
     // Of two operations that overlap, the one that shows the problem may end first.
     const last = operations.filter(({ status }) => status === "ok")
       .reduce((a, b) => a.completedAt < b.completedAt ? b : a);
-    const accesses = isSum ? groups.flat() : this.#until(last);
-    const empty = groups.flat().find((one) =>
-      one.isStored && one.value == null
-    );
+    const accesses = isSum ? counted : this.#until(last);
+    const empty = counted.find((one) => one.isStored && one.value == null);
     return [
-      this.#overwrite(accesses, isSum, groups.length > 1),
+      this.#overwrite(accesses, isSum),
       this.#staleRead(first, isSum, accesses) ?? this.#staleBasis(),
       empty && causeOf("null-stored", empty),
-      this.#ignoredConflict(groups.flat()),
+      this.#ignoredConflict(counted),
     ].filter((cause) => cause !== undefined);
   }
 
-  /**
-   * Returns the accesses to each family of keys whose values, as a node knew them, add up
-   * to its result. Of several families, only those count that are nearest to the true sum.
-   */
-  sumKeys(read: HistoryEntry | undefined): Access[][] {
-    if (read?.f !== "read" || typeof read.result !== "number") return [];
-    const { history, table, problem: { values = [] } } = this.#subject;
-    const most = amountOf(
-      history.map(({ value }) => Math.abs(amountOf(value))),
+  /** Returns the accesses to the keys from which a node may have computed a counter's value. */
+  ofCounter(read: HistoryEntry): Access[] {
+    const { f, node, result } = read;
+    if (f !== "read" || typeof result !== "number") return [];
+    const additions = this.#subject.history.filter(({ f }) => f === "add");
+    const accesses = this.#until(read);
+    const changes = groupBy(accesses.filter(isChange), ({ place }) => place);
+    const changesOf = ({ place }: Access) => changes.get(place) ?? [];
+    // A spare key or a lock changes even if nothing is added.
+    const isSpare = (access: Access) =>
+      changesOf(access).length > additions.length + 1 ||
+      read.final && changesOf(access).some((one) => isDuring(one, read));
+    const own = accesses.filter(({ request, reply }) =>
+      request.src === node && reply.body["code"] !== preconditionFailed
     );
-    // Keys that differ only in numbers or ids are a family, such as one key for each node.
-    const ids = table.facts.nodes ?? [];
-    const familyOf = ({ place }: Access) =>
-      ids.reduce((key, id) => key.replaceAll(id, "n"), place).replace(
-        /\d+/g,
-        "",
-      );
-    const families = groupBy(this.#until(read), familyOf);
-    const groups = [...families.values()].filter((group) => {
-      const known = group.filter(({ request, reply }) =>
-        request.src === read.node && reply.body["code"] !== preconditionFailed
-      );
-      return known.some(({ isStored }) => !isStored) &&
-        totalOf(known) === read.result && storedIn(group) <= most;
-    });
-    const errors = groups.map((group) =>
-      Math.abs(storedIn(group) - Number(values[1] ?? read.result))
+    const reads = own.filter(({ isStored }) => !isStored);
+    const fresh = reads.filter((one) => isDuring(one, read));
+    const asked = byPlace(fresh.length > 0 ? fresh : reads);
+    const known = [...byPlace(own).values()].filter((one) =>
+      asked.has(one.place) && !isSpare(one)
     );
-    return groups.filter((_, i) => errors[i] === Math.min(...errors));
+    // A node that got one number and returned another has a different mistake.
+    const [only, other] = known.flatMap(({ value }) => numbersIn(value ?? 0));
+    if (other === undefined && only !== result) return [];
+    // If several nodes change a key that has the result, no other key has a part of it.
+    const shared = known.filter((one) =>
+      numbersIn(one.value).includes(result) &&
+      groupBy(changesOf(one), ({ request }) => request.src).size > 1
+    );
+    const keys = byPlace(shared.length > 0 ? shared : known);
+    return accesses.filter(({ place }) => keys.has(place));
+  }
+
+  /** Whether two versions say the same. Of a counter's, only the numbers matter, and not a name beside them. */
+  #agree(a: unknown, b: unknown): boolean {
+    return this.#subject.problem.check === "counter"
+      ? isSame(numbersIn(a), numbersIn(b))
+      : isSame(a, b);
   }
 
   #until({ completedAt }: HistoryEntry): Access[] {
@@ -146,32 +158,33 @@ export class Stores {
     const isNamed = keys.some((key) => `${key}` === name);
     if (name !== undefined && keys.length > 0 && !isNamed) return false;
     const hasLost = valuesOf(this.#subject).some((value) =>
-      contains(lost, value) && !contains(got, value)
+      contains(entriesIn(lost), value) && !contains(entriesIn(got), value)
     );
-    if (isCollection(lost)) return hasLost;
+    if (Array.isArray(entriesIn(lost))) return hasLost;
+    if (hasLost && isCollection(entriesIn(lost))) return true;
     // Two operations that got the same number may have taken it from a counter.
     if (result !== undefined && result === other?.result) {
       const isNear = (one: unknown) =>
-        Math.abs(amountOf(one) - Number(result)) <= 1;
+        numbersIn(one ?? 0).some((n) => Math.abs(n - Number(result)) <= 1);
       return isNear(lost) && isNear(got);
     }
     return isNamed &&
       (got === undefined
         ? hasLost
-        : kind !== "missing-values" && contains(result, got));
+        : kind !== "missing-values" && contains(result, decoded(got)));
   }
 
   /** Finds a change that replaced a value unknown to its node. */
   #overwrite(
     accesses: readonly Access[],
     isSum: boolean,
-    isAmbiguous: boolean,
   ): StoreCause | undefined {
     const { history, operations, problem } = this.#subject;
     // Clients of registers ask for overwrites.
     if (history.some(({ f }) => f === "write")) return undefined;
     const isSuspect = (access: Access) =>
       operations.some((entry) => isDuring(access, entry));
+    const isAmbiguous = isSum && byPlace(accesses).size > 1;
     /** By node and place: the last read. */
     const reads = new Map<string, Access>();
     for (const access of accesses) {
@@ -179,7 +192,7 @@ export class Stores {
       const reader = `${request.src} ${place}`;
       if (request.body.type === "read") reads.set(reader, access);
       if (!isStored || !latest) continue;
-      const isList = !isSum && isCollection(latest.value);
+      const isList = !isSum && isCollection(entriesIn(latest.value));
       const isNear = isSuspect(access) || isSuspect(latest) ||
         isList && problem.kind === "missing-values";
       if (!isSum && !(isNear && this.#explains(request, latest.value, value))) {
@@ -219,7 +232,7 @@ export class Stores {
       crash,
     };
     if (body.type === "cas") { // lww-kv may compare with an old value
-      return isSame(body["from"], latest.value)
+      return this.#agree(body["from"], latest.value)
         ? undefined
         : { ...cause, seen: body["from"] };
     }
@@ -237,15 +250,18 @@ export class Stores {
     if (asked?.body.type === "read" && storeAndKey(asked) === access.place) {
       // Nodes that find no value may all store the same empty one.
       const seen = received!.body["value"];
-      const isEmpty = ["0", "[]", "{}"].includes(canonical(value));
-      return isSame(seen ?? (isEmpty ? value : null), latest.value)
+      const isEmpty = EMPTY.test(canonical(value));
+      return this.#agree(seen ?? (isEmpty ? value : null), latest.value)
         ? undefined
         : { ...cause, seen, messages: [...cause.messages, received!] };
     }
-    const isBasis = read && !crash && this.#adds(read, access) &&
-      history.every((one) => one.f === "add" || !isDuring(read, one)) &&
-      history.some((one) => isDuring(read, one) && isDuring(access, one));
-    if (isBasis && !this.#adds(latest, access)) {
+    const isBasis = read && !crash && read.reply.arrivedMs <= sentMs &&
+      !table.mayBeBackground(read.request) &&
+      !this.#agree(read.value, latest.value) &&
+      this.#additionsAround(read).some((add) => isDuring(access, add));
+    // A request may write twice after one read.
+    const isOther = writer !== node || !table.ownerOf(latest.request);
+    if (isBasis && isOther) {
       const messages = [...cause.messages, read.reply];
       return { ...cause, seen: read.value, messages };
     }
@@ -253,17 +269,15 @@ export class Stores {
     const hasRead = read?.latest === latest &&
       read.reply.sentMs > (crash?.fromMs ?? -1);
     const isAsked = history[0]?.f === "txn"; // a transaction may only write
-    return isOwn || hasRead || isAsked || isSame(value, latest.value)
+    return isOwn || hasRead || isAsked || this.#agree(value, latest.value)
       ? undefined
       : cause;
   }
 
-  /** Whether a change stored an earlier value plus the amount of an addition in progress. */
-  #adds({ value = 0 }: Access, change: Access): boolean {
-    const amount = amountOf(change.value) - amountOf(value);
-    return this.#subject.history.some((add) =>
-      add.f === "add" && add.value === amount && isDuring(change, add)
-    );
+  /** Returns the operations that a node was serving during an access, if all are additions. */
+  #additionsAround(access: Access): HistoryEntry[] {
+    const open = this.#subject.history.filter((one) => isDuring(access, one));
+    return open.every(({ f }) => f === "add") ? open : [];
   }
 
   /** Finds an old value among the last ones that a node got before its reply. A node may keep a sum from earlier reads. */
@@ -279,12 +293,12 @@ export class Stores {
       : accesses.filter(({ reply }) =>
         reply.dest === entry.node && reply.arrivedMs <= entry.invokedAt
       );
-    const stale = [...new Map(earlier.map((one) => [one.place, one])).values()]
+    const stale = [...byPlace(earlier).values()]
       .find(({ request, reply, isStored, value, latest }) =>
         (request.body.type === "read" ||
           !isStored && reply.body.type === "cas_ok") &&
         latest &&
-        !isSame(value, latest.value) &&
+        !this.#agree(value, latest.value) &&
         (isSum || explains(request, latest.value, value))
       );
     return stale && {
@@ -307,7 +321,8 @@ export class Stores {
         writer,
         false,
         this.accesses,
-        (_, lost, got) => holds(lost, key, other) && !holds(got, key, other),
+        (_, lost, got) =>
+          holds(decoded(lost), key, other) && !holds(decoded(got), key, other),
       );
       if (cause) return { ...cause, operations: [writer] };
     }
@@ -324,24 +339,21 @@ export class Stores {
     const preparations = isDuring(stale, entry)
       ? own.filter((one) => isDuring(one, entry))
       : own.slice(own.findLastIndex(({ place }) => place === stale.place) + 1);
-    return preparations.some(storesNewValue) ? undefined : { kind: "sync" };
+    const isSynced = preparations.some((one) => one.isStored && !sourceOf(one));
+    return isSynced ? undefined : { kind: "sync" };
   }
 
-  /** Finds an acknowledged addition during which a `cas` for its amount failed, and its node stored nothing after that. */
+  /** Finds an acknowledged addition during which a `cas` failed, and its node stored nothing after that. */
   #ignoredConflict(accesses: readonly Access[]): StoreCause | undefined {
-    const adds = this.#subject.history.filter(({ f, value }) =>
-      f === "add" && value !== 0
-    );
-    const failed = accesses.filter(({ reply }) =>
-      reply.body["code"] === preconditionFailed
+    const failed = accesses.filter(({ request, reply }) =>
+      reply.body["code"] === preconditionFailed &&
+      !this.#agree(request.body["from"], request.body["to"]) &&
+      !this.#subject.table.mayBeBackground(request)
     );
     for (const access of failed.slice(0, MAX_CONFLICTS)) {
-      const { from, to } = access.request.body;
-      const operations = adds.filter((add) =>
-        isDuring(access, add) && add.value === amountOf(to) - amountOf(from)
-      );
+      const operations = this.#additionsAround(access);
       const isIgnored = (add: HistoryEntry) =>
-        add.status === "ok" &&
+        add.status === "ok" && add.value !== 0 &&
         !accesses.some((one) =>
           one.isStored && one.reply.m > access.reply.m && isDuring(one, add)
         );
@@ -361,32 +373,45 @@ function remedyForOverwrite(cause: StoreCause): Remedy | undefined {
     : undefined;
 }
 
-/** Whether an access stored a value that its key never had. */
-function storesNewValue({ isStored, value, latest }: Access): boolean {
+/** Returns the last earlier change that stored an access's value in its key. */
+export function sourceOf({ value, latest }: Access): Access | undefined {
   let earlier = latest;
   while (earlier && !isSame(earlier.value, value)) earlier = earlier.latest;
-  return isStored && earlier === undefined;
+  return earlier;
+}
+
+function isChange({ isStored, value, latest }: Access): boolean {
+  return isStored && !isSame(value, latest?.value);
 }
 
 function storeAndKey({ dest, body }: TracedMessage): string {
   return `${dest} ${canonical(body["key"])}`;
 }
 
-/** Adds up the numbers in a value. A missing value is 0, and other text is `NaN`. */
-export function amountOf(value: unknown): number {
-  return isCollection(value)
-    ? Object.values(value).reduce((sum, one) => sum + amountOf(one), 0)
-    : Number(value ?? 0);
+/** Returns the last access to each key. */
+function byPlace(accesses: readonly Access[]): Map<string, Access> {
+  return new Map(accesses.map((one) => [one.place, one]));
 }
 
-/** Adds up the last value of each key. */
-function totalOf(accesses: readonly Access[]): number {
-  const last = new Map(accesses.map(({ place, value }) => [place, value]));
-  return amountOf([...last.values()]);
+/** A node may store JSON as text. */
+function decoded(version: unknown): unknown {
+  try {
+    return typeof version === "string" ? JSON.parse(version) : version;
+  } catch {
+    return version;
+  }
 }
 
-function storedIn(accesses: readonly Access[]): number {
-  return totalOf(accesses.filter(({ isStored }) => isStored));
+/** Returns a version without the plain fields beside its collections, such as a length. */
+function entriesIn(version: unknown): unknown {
+  const value = decoded(version);
+  if (!isCollection(value) || Array.isArray(value)) return value;
+  const inner = Object.entries(value).filter(([, part]) => isCollection(part));
+  return inner.length > 0 ? [Object.fromEntries(inner)] : value;
+}
+
+function numbersIn(version: unknown): number[] {
+  return canonical(version).match(/-?\b\d+\b/g)?.map(Number) ?? [];
 }
 
 export function isDuring(access: Access, entry: HistoryEntry): boolean {

@@ -38,9 +38,9 @@ export function entriesOf(
   return numbers.flatMap((n) => history.find(({ index }) => index === n) ?? []);
 }
 
-/** Returns the log or register that a store's key is named after: "7" for "log/7/0". A node's id is none. */
+/** Returns the log or register that a store's key is named after: "7" for "log/7/0". A node's id is none, nor is a version such as "v2". */
 export function nameIn({ body }: TracedMessage): string | undefined {
-  return /(?<![n\d])\d+/.exec(canonical(body["key"]))?.[0];
+  return /(?<![nv\d])\d+/.exec(canonical(body["key"]))?.[0];
 }
 
 /** Returns the values of a problem, and those that its operations have sent. */

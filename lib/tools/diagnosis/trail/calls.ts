@@ -4,7 +4,10 @@ import { canonical } from "../../../util/canonical.ts";
 import { groupBy } from "../../../util/group_by.ts";
 import type { Mark, Role } from "../../../testing/explain/pointers.ts";
 import { mark } from "../../../testing/explain/causes/rule.ts";
-import type { Stores } from "../../../testing/explain/detectors/stores.ts";
+import {
+  sourceOf,
+  type Stores,
+} from "../../../testing/explain/detectors/stores.ts";
 import { wrongValuesOf } from "../../../testing/explain/messages/focus.ts";
 import {
   isStore,
@@ -29,7 +32,7 @@ export interface CallMarks {
   /** The requests to peers, then the writes and the calls that failed. The latest come first. */
   decisive: Mark[];
   others: Mark[];
-  /** The write whose value the operation read last. */
+  /** The write whose value the node read last. If it found none: the last write of that key, in any store. */
   earlier: Mark[];
 }
 
@@ -58,12 +61,18 @@ export function callMarks(
   const read = stores.accesses.findLast(({ request, isStored }) =>
     !isStored && calls.has(request)
   );
+  const hasItsKey = ({ body }: TracedMessage) =>
+    canonical(body["key"]) === canonical(read?.request.body["key"]);
+  const write = read && (sourceOf(read) ??
+    stores.accesses.findLast(({ request, reply, isStored }) =>
+      isStored && reply.m < read.reply.m && hasItsKey(request)
+    ));
   return {
     decisive: (groups.get(true) ?? [])
       .sort(([a], [b]) => Number(isStore(a.dest)) - Number(isStore(b.dest)))
       .flatMap(marksOf),
     others: groups.get(false)?.flatMap(marksOf) ?? [],
-    earlier: mark(read?.latest?.request, "write"),
+    earlier: mark(write?.request, "write"),
   };
 }
 

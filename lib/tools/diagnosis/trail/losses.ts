@@ -2,7 +2,6 @@
 import type { FindingKind } from "../../../testing/checkers/facts.ts";
 import type { HistoryEntry } from "../../../testing/checkers/history.ts";
 import { groupBy } from "../../../util/group_by.ts";
-import { amountOf } from "../../../testing/explain/detectors/stores.ts";
 import { wrongValuesOf } from "../../../testing/explain/messages/focus.ts";
 import {
   isBetweenNodes,
@@ -10,7 +9,11 @@ import {
   isLost,
   type TracedMessage,
 } from "../../../testing/explain/messages/message.ts";
-import { hasData, holds } from "../../../testing/explain/messages/relevance.ts";
+import {
+  hasData,
+  holds,
+  isCollection,
+} from "../../../testing/explain/messages/relevance.ts";
 import type { Subject } from "../../../testing/explain/messages/subject.ts";
 import type { MessageTable } from "../../../testing/explain/messages/table.ts";
 
@@ -146,4 +149,11 @@ function passesOnAdditions(
 function runningTotals(values: readonly unknown[]): number[] {
   let total = 0;
   return [0, ...values.map((value) => total += amountOf(value))];
+}
+
+/** Adds up the numbers in a field. A missing one is 0, and other text is `NaN`. */
+function amountOf(value: unknown): number {
+  return isCollection(value)
+    ? Object.values(value).reduce((sum, one) => sum + amountOf(one), 0)
+    : Number(value ?? 0);
 }

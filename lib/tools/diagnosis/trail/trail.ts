@@ -8,7 +8,7 @@ import type { Subject } from "../../../testing/explain/messages/subject.ts";
 import { callMarks } from "./calls.ts";
 import { inputMarks } from "./inputs.ts";
 import { type Losses, lossesOf } from "./losses.ts";
-import { firstExcess, firstImbalance } from "./sums.ts";
+import { firstExcess } from "./sums.ts";
 
 export interface Trail {
   /** The operations that it passes, beyond those of the problem. */
@@ -29,18 +29,6 @@ export function trailOf(subject: Subject): Trail {
   const replyOf = (entry: HistoryEntry, label?: Label) =>
     mark(table.replyTo(entry), "reply", { label });
   const callsOf = (entry: HistoryEntry) => callMarks(entry, subject, stores);
-  const imbalance = firstImbalance(subject, stores);
-  if (imbalance) {
-    const { addition, stored } = imbalance;
-    const { decisive, others } = callsOf(addition);
-    const text = `it changed the stored sum by ${stored}`;
-    const reply = replyOf(addition, { kind: "changed-sum", text });
-    return {
-      operations: [addition],
-      marks: [...decisive, ...reply, ...others],
-    };
-  }
-
   const writers = writersOf(subject).filter((one) => !operations.includes(one));
   const losses = excess ? undefined : lossesOf(first, subject);
   const lost = losses
