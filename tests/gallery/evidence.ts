@@ -39,6 +39,12 @@ function carries({ body }: StoredMessage, value: unknown): boolean {
   return VALUE_FIELDS.flatMap((name) => body[name]).includes(value);
 }
 
+function isCopy(a: StoredMessage, b: StoredMessage): boolean {
+  const textOf = ({ src, dest, body }: StoredMessage) =>
+    JSON.stringify([src, dest, { ...body, msg_id: undefined }]);
+  return textOf(a) === textOf(b);
+}
+
 /** Whether an operation was the only open request of a call's node, and no idle node has sent that type. */
 function isCertain(
   call: StoredMessage,
@@ -80,6 +86,10 @@ function falseMarks(
         one.m === m
       ),
       "was not lost": (role === "lost" || role === "missed") && !lost,
+      "arrived later": role === "missed" &&
+        messages.some((one) =>
+          one.m > m && one.arrived.length > 0 && isCopy(one, message)
+        ) && !diagnosis.notes.some(({ text }) => /the missing \d/.test(text)),
       "never arrived": role === "carrier" && arrived.length === 0,
       "lacks the value": (role === "lost" || role === "carrier") &&
         !carries(message, diagnosis.values[0]),
@@ -167,7 +177,7 @@ function falseSentences(run: StoredRun): string[] {
         ),
     ],
     [
-      /Seen: # "(\w+)" messages to (\w+) were lost, and never sent again/,
+      /Seen: # "(\w+)" messages to (\w+) were lost/,
       (count, type, dest) =>
         +count <=
           messages.filter((one) =>

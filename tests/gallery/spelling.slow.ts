@@ -35,7 +35,7 @@ const CLEAR = [RENAMED, ...Object.keys({ ...FORMS, ...ADDITIONS, ...LAYOUTS })];
 /** In a run with few values of a set, these counters may look like the values. */
 const LIKE_VALUES = ["vector clock", "counter for each link"];
 /** In a run with few additions, a counter may equal their amounts. */
-const AMOUNTS = / (Its amount is|Their amounts add up to) the missing \d+\./;
+const AMOUNTS = /(?<= lost)(, and no copy arrived|\. .* the missing \d+)\./;
 
 /** By entry: a seed with which the spelling "counter" is most misleading. */
 const HARD_SEEDS: Record<string, number> = {

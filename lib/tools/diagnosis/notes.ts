@@ -70,8 +70,8 @@ function lossNotes({ losses }: Trail): Note[] {
   const [lost, whose] = length === 1
     ? [`a ${what} to ${first!.dest} was`, "Its amount is"]
     : [`${length} ${what}s to ${first!.dest} were`, "Their amounts add up to"];
-  const amount = sum ? ` ${whose} the missing ${sum}.` : "";
-  const text = `${lost} lost, and never sent again.${amount}`;
+  const end = sum ? `. ${whose} the missing ${sum}` : ", and no copy arrived";
+  const text = `${lost} lost${end}.`;
   return [{ label: "Seen", kind: "lost-inputs", text }];
 }
 

@@ -29,10 +29,10 @@ const sendsDeltas = (times: number, factor = 1): FakeProgram => (node) => {
   };
 };
 
-Deno.test("trail: lost messages that have a copy don't count as never sent again", async () => {
+Deno.test("trail: lost messages are shown if their copies were lost, too", async () => {
   const twice = await testProgram(COUNTER, sendsDeltas(2));
   match(twice.text, /bump .*\s+← lost, and \d+ more like it/);
-  doesNotMatch(twice.text, /never sent again/);
+  match(twice.text, /were lost, and no copy arrived/);
 });
 
 Deno.test("trail: losses are not shown beside a sum that is too large", async () => {

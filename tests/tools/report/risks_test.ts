@@ -39,3 +39,12 @@ Deno.test("a valid test shows a storm from 100 messages per request on", () => {
   assertEquals(risksOf(Array(300).fill(tell)), ["storm"]);
   assertEquals(risksOf(Array(297).fill(tell)), []);
 });
+
+Deno.test("an acknowledgement that repeats its peer's id reuses none", () => {
+  const messages = [
+    sent("n0", "n1", { type: "tell", msg_id: 1, value: 1 }),
+    sent("n1", "n0", { type: "tell", msg_id: 1, value: 2 }),
+    sent("n0", "n1", { type: "told", msg_id: 1 }),
+  ];
+  assertEquals(risksOf(messages), []);
+});

@@ -99,9 +99,13 @@ export function roundedId({ problem, operations, history }: Subject): Found {
 /** Finds different requests with the same `msg_id`. A retry may keep its id, and a restarted node may count from the start. */
 export function reusedId({ table }: Subject): Found {
   const earlier = new Linker<TracedMessage>();
+  const used = new Set<string>();
   for (const message of table.internal) {
     if (!table.isRequest(message)) continue;
-    const { src: node, body, sentMs: atMs } = message;
+    const { src: node, dest, body, reply, sentMs: atMs } = message;
+    used.add(`${node} ${dest} ${body.msg_id}`);
+    // An acknowledgement may repeat its peer's id as `msg_id`.
+    if (!reply && used.has(`${dest} ${node} ${body.msg_id}`)) continue;
     const before = earlier.get(message);
     earlier.set(message, message);
     if (

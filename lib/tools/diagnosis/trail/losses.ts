@@ -5,7 +5,6 @@ import { groupBy } from "../../../util/group_by.ts";
 import { wrongValuesOf } from "../../../testing/explain/messages/focus.ts";
 import {
   isBetweenNodes,
-  isClient,
   isLost,
   type TracedMessage,
 } from "../../../testing/explain/messages/message.ts";
@@ -27,7 +26,7 @@ const LACKS: readonly (FindingKind | undefined)[] = [
 export interface Losses {
   /** They have one type and one receiver. */
   messages: readonly TracedMessage[];
-  /** Whether none was sent again, and no later message can have replaced them. */
+  /** Whether no later message can have replaced them. */
   isFinal: boolean;
   /** The amount that a counter lacks, if one of their fields adds up to it. */
   sum?: number | undefined;
@@ -67,16 +66,21 @@ function lossesAmong(
   { final }: HistoryEntry,
   subject: Subject,
 ): Losses | undefined {
-  const all = sent.filter(isLost);
-  if (all.length === 0) return undefined;
+  const { table } = subject;
+  if (!sent.some(isLost)) return undefined;
   const sum = sumOf(sent, subject);
+  const keyOf = (one: TracedMessage) => `${one.src} ${table.contentOf(one)}`;
+  const known = new Set(sent.filter(({ arrivals }) => arrivals > 0).map(keyOf));
+  const isKnown = (one: TracedMessage) => known.has(keyOf(one));
+  // If the sum lacks all lost amounts, an equal message had another addition.
+  const all = sent.filter((one) => isLost(one) && (sum || !isKnown(one)))
+    .sort((a, b) => Number(isKnown(a)) - Number(isKnown(b)));
   const arrived = groupBy(sent.filter((one) => !isLost(one)), ({ src }) => src);
   const lastTwoAfter = ({ src, m }: TracedMessage) =>
     (arrived.get(src) ?? []).slice(-2).filter((later) => later.m > m);
   // A peer that keeps repeating one message sends its whole state.
   const isMadeUpFor = (one: TracedMessage) => {
     const [before, last] = lastTwoAfter(one);
-    const { table } = subject;
     return last && table.contentOf(before!) === table.contentOf(last);
   };
   // Any later message may have the whole state, unless the sum shows otherwise.
@@ -86,31 +90,10 @@ function lossesAmong(
     : all.filter((one) => lastTwoAfter(one).length === 0);
   if (lost.length === 0) return undefined;
   // Before the final read, a node may still be about to repeat them.
-  const isFinal = final && lasting.length > 0 &&
-    !lasting.some(repeatedLike(lost[0]!, subject));
+  const isFinal = final && lasting.length > 0;
   return isFinal
     ? { messages: lasting, sum, isFinal }
     : { messages: lost, isFinal };
-}
-
-/** Returns a test for whether a message like this one has a copy. The first reaction to a client's request is none. */
-function repeatedLike(
-  { dest, body: { type } }: TracedMessage,
-  { table }: Subject,
-): (message: TracedMessage) => boolean {
-  const sent = table.internal.filter((one) =>
-    one.dest === dest && one.body.type === type
-  );
-  const keyOf = (one: TracedMessage) => `${one.src} ${table.contentOf(one)}`;
-  const repeated = new Set<string>();
-  for (const [key, same] of groupBy(sent, keyOf)) {
-    const requests = same.map(({ after }) => table.at(after))
-      .filter((one) =>
-        one && isClient(one.src) && !table.operationOf(one)?.final
-      );
-    if (same.length > Math.max(1, new Set(requests).size)) repeated.add(key);
-  }
-  return (message) => repeated.has(keyOf(message));
 }
 
 /** Returns the amount that a counter lacks, if the lost ones among these messages carried it. */
