@@ -63,7 +63,7 @@ export function marksOf(run: BlamedCase): Mark[] {
 function labelsFor(
   message: TracedMessage,
   marks: readonly Mark[],
-  subject: Subject,
+  subject: BlamedCase,
 ): Label[] {
   const own = marks.flatMap(({ labels }) => labels);
   const labels = [
@@ -91,12 +91,15 @@ function evidenceMarks(messages: readonly TracedMessage[]): Mark[] {
 }
 
 /** Says what is wrong with a client's request, or with its reply. */
-function defectOf(message: TracedMessage, subject: Subject): Label[] {
+function defectOf(message: TracedMessage, subject: BlamedCase): Label[] {
   const entry = subject.table.operationOf(message);
   if (entry === undefined) return [];
   if (message.dest === entry.node) return entry.unanswered ? [NO_REPLY] : [];
   const add = missingAddition(subject);
-  if (!add || entry !== subject.operations[0]) return [];
+  const isFailed = entry === subject.operations[0] ||
+    entry === subject.cause?.operations?.[1] &&
+      !subject.operations.includes(entry);
+  if (!add || !isFailed) return [];
   const text = `lacks the value ${shown(add.value, MAX_WORD)}`;
   return [{ kind: "lacks-value", text }];
 }

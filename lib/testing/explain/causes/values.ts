@@ -134,10 +134,11 @@ function routeMarks(
 }
 
 function arrivalMarks(cause: ValueCause, subject: Subject): Mark[] {
-  const { node, messages: [arrival] } = cause;
+  const { node, messages: [arrival], operations = [] } = cause;
   const label: Label = { kind: "gets-value", text: `${node} gets the value` };
   return [
     ...mark(subject.table.at(arrival!.reply), "receipt"),
+    ...operationMarks({ ...subject, operations: operations.slice(1) }),
     ...operationMarks(subject),
     ...mark(arrival, "carrier", { label }),
     ...routeMarks(cause, subject),

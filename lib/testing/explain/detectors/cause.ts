@@ -19,8 +19,8 @@ export interface Evidence {
 }
 
 /**
- * The fate of a `value` that `node` lacks. The only operation added it, and the
- * messages contain it.
+ * The fate of a `value` that `node` lacks. The first operation added it, and the
+ * messages contain it. A second one is that node's read, if the finding has another's.
  * - `value-lost`: all messages to the node were lost, or came too late after a loss.
  * - `value-forgotten`: the last message arrived, and the node crashed later.
  * - `value-ignored`: the last message arrived before the node's read.

@@ -129,17 +129,23 @@ function fateWithoutLoss(
       lastMs > add.invokedAt + SPREADING_MS;
   // An ordinary read counts only if no final one succeeded. It may well be too early for the value.
   if (isSpreading && !read.final) return undefined;
+  const crash = table.crashOf(add.node, 0, read.invokedAt);
+  const mustKeep = add.status === "ok" && !crash && carriers.length === 1;
   // A node can't pass on a value that it has dropped.
   const dropped = history.find((one) =>
-    one.final && one.node !== add.node && Array.isArray(one.result) &&
+    one.final && (one.node !== add.node || mustKeep) &&
+    Array.isArray(one.result) &&
     !contains(one.result, add.value) && firstArrival(carriers, one, table)
   );
-  if (dropped) return missingValue({ ...subject, operations: [dropped] });
+  if (dropped) {
+    const cause = missingValue({ ...subject, operations: [dropped] });
+    return cause && { ...cause, operations: [add, dropped] };
+  }
   if (!isSpreading && mayHide(add, read.node, table)) return undefined;
   return {
     kind: isSpreading ? "value-spreading" : "value-not-sent",
     messages: carriers.slice(1),
-    crash: table.crashOf(add.node, 0, read.invokedAt),
+    crash,
     remedy: isSpreading ? remedyForDelay(carriers, table) : undefined,
   };
 }
