@@ -185,6 +185,20 @@ function falseSentences(run: StoredRun): string[] {
           ).length,
     ],
     [
+      /(\w+) sent nothing to any node or service/,
+      (node) => messages.every((one) => one.src !== node || hasClient(one)),
+    ],
+    [
+      /(\w+) answered other requests, but none of its # "(\w+)" requests/,
+      (node, count, type) => {
+        const own = history.filter((one) => one.node === node);
+        const alike = own.filter(({ request }) => request?.type === type);
+        return alike.length === +count &&
+          alike.every((one) => one.unanswered) &&
+          own.some((one) => !one.unanswered);
+      },
+    ],
+    [
       /read_ok value # +← only # had been added/,
       (result, most) =>
         history.some((read) =>

@@ -7,7 +7,7 @@
  * - `receipt`: it answered a message with the missing value, or another input.
  * - `reply`: it answered a failed operation, or one that this contradicts.
  * - `write`, `read`: it went to a service during such an operation, or stored the value that this read.
- * - `call`: it went to a peer during such an operation.
+ * - `call`: it went to a peer during such an operation, or was the last one of a node that kept a value to itself.
  * - `input`: a peer sent it to the node before the wrong reply.
  * - `missed`: a peer sent it to that node, but it was lost.
  * - `access`: it is the request to a service that the cause names.
@@ -44,6 +44,7 @@ export interface Label {
     | "lacks-value"
     | "gets-value"
     | "operation"
+    | "node-call"
     | "similar"
     | "same-again"
     | "same-id"

@@ -63,7 +63,7 @@ export function provenCause(result: TestResult): AnyCause["kind"] | undefined {
   return causesOf(result).find(isProven)?.kind;
 }
 
-function isProven({ kind, isFact }: AnyCause): boolean {
+export function isProven({ kind, isFact }: AnyCause): boolean {
   return ALL_RULES[kind].label === "Cause" && !isFact;
 }
 

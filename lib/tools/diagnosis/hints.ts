@@ -22,6 +22,7 @@ export function hintsOf({ result, causes }: Case): Note[] {
     ),
     ...causes.map(hintOf),
     ...checkHints(result).slice(0, MAX_SHOWN),
+    ...hint("null-reads", nullReadsHint(result)),
     ...hint("final-read", finalReadHint(result)),
     ...STACK_RULES.flatMap((rule) => rule.mistakes?.(result) ?? []),
   ];
@@ -81,6 +82,19 @@ export function checkHints({ hints }: TestResult, ending = ""): Note[] {
     hint("strict-check", (first!.text + ending).split("\n"))
       .map((note) => ({ ...note, check }))
   );
+}
+
+/** A short run may read only empty keys, so this needs the hint of a check. */
+function nullReadsHint({ history, hints }: TestResult): Hint {
+  const reads = history.filter(({ f, status }) =>
+    f === "txn" && status === "ok"
+  )
+    .flatMap(({ result }) => result as unknown[][])
+    .filter(([f]) => f === "r");
+  const areNull = reads.every(([, , value]) => value === null);
+  return hints.length > 0 && reads.length > 1 && areNull
+    ? [`all ${reads.length} reads in transactions returned null`]
+    : [];
 }
 
 function finalReadHint({ history }: TestResult): Hint {

@@ -19,6 +19,7 @@ import {
 } from "../../testing/explain/messages/message.ts";
 import type { Route } from "../../testing/explain/messages/spread.ts";
 import type { Subject } from "../../testing/explain/messages/subject.ts";
+import { waitingMarks } from "./node_facts.ts";
 import { type BlamedCase, choose, lostCopies } from "./selection.ts";
 import { MAX_WORD, shown } from "../../testing/explain/phrases.ts";
 
@@ -34,7 +35,7 @@ export function marksOf(run: BlamedCase): Mark[] {
   const ofRule = cause
     ? ALL_RULES[cause.kind].marks(cause, run)
     : operationMarks(run);
-  const own = ofRule.filter((one) => !isFolded(one));
+  const own = [...waitingMarks(run), ...ofRule].filter((one) => !isFolded(one));
   const copies = lostCopies(table);
   const chosen = choose(run, own, evidence, copies);
   const marks = [

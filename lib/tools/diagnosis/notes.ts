@@ -8,6 +8,7 @@ import { remedyOf } from "./analysis/remedies.ts";
 import type { Case } from "./case.ts";
 import { ALL_RULES } from "../../testing/explain/causes/programs.ts";
 import type { AnyCause } from "../../testing/explain/detectors/cause.ts";
+import { nodeNotes } from "./node_facts.ts";
 import type { Trail } from "./trail/trail.ts";
 import { fixNotes, fixText } from "./words/fix_words.ts";
 import { type Note, notesOf } from "./words/note.ts";
@@ -31,6 +32,7 @@ export function failureNotes(run: Case, bin: string): Note[] {
     ...causes.toSorted((a, b) => rank(a) - rank(b)).flatMap((cause) =>
       causeNotes(cause, result)
     ),
+    ...nodeNotes(run),
     ...STACK_RULES.flatMap((rule) => rule.notes?.(run) ?? []),
     ...languageNotes(run, bin),
     ...adviceNotes(run),

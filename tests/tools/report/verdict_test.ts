@@ -370,7 +370,7 @@ Deno.test("a history that is not linearizable shows the operations that conflict
     result: 4,
   }, write(2));
   assertEquals(
-    lines.slice(2, -1).map((line) => /operation \d/.exec(line)![0]),
+    lines.slice(2, -1).flatMap((line) => /operation \d/.exec(line) ?? []),
     [
       "operation 1",
       "operation 2",

@@ -145,10 +145,15 @@ function arrivalMarks(cause: ValueCause, subject: Subject): Mark[] {
   ];
 }
 
-function lastHopMarks({ messages }: ValueCause, subject: Subject): Mark[] {
+function lastHopMarks(cause: ValueCause, subject: Subject): Mark[] {
+  const { messages, operations } = cause;
+  const instead = subject.table.internal.findLast((one) =>
+    one.src === operations![0]!.node && one.arrivals > 0 &&
+    !subject.table.acknowledges(one)
+  );
   const last = messages.findLast(({ arrivals }) => arrivals > 0);
   return [
-    ...mark(last, "carrier"),
+    ...last ? mark(last, "carrier") : mark(instead, "call"),
     ...mark(subject.table.at(last?.reply), "receipt"),
     ...receiptMark(subject),
   ];

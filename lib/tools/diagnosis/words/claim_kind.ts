@@ -33,6 +33,9 @@ export type PlaceKind =
 /** The notes that no rule for messages makes. */
 type NoteKind =
   | "lost-inputs"
+  | "never-sent"
+  | "never-answered"
+  | "null-reads"
   | "mutual-wait"
   | "stacks"
   | "stuck"

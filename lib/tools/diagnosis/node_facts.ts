@@ -1,0 +1,63 @@
+/** Facts about a node that only the whole run shows. They claim no cause. */
+import { missingAddition } from "../../testing/explain/detectors/missing_value.ts";
+import { mark } from "../../testing/explain/causes/rule.ts";
+import { missingReply } from "../../testing/explain/detectors/missing_reply.ts";
+import { isSentDuring } from "../../testing/explain/messages/links.ts";
+import { typeText } from "../../testing/explain/phrases.ts";
+import type { Mark } from "../../testing/explain/pointers.ts";
+import { type Case, isProven } from "./case.ts";
+import type { Note } from "./words/note.ts";
+
+export function nodeNotes(run: Case): Note[] {
+  // After a crash or wrong output, a missing message proves nothing.
+  if (run.isTruncated || !run.main || run.operations.length === 0) return [];
+  const facts = [
+    ["never-sent", neverSent(run)],
+    ["never-answered", isProven(run.main) ? undefined : neverAnswered(run)],
+  ] as const;
+  return facts.flatMap(([kind, text]) =>
+    text ? { label: "Seen", kind, text } : []
+  );
+}
+
+/** Finds a node that has told nobody about an operation which another node contradicts. */
+function neverSent(run: Case): string | undefined {
+  const { table, problem, operations: [failed, other] } = run;
+  const node = (missingAddition(run) ?? other)?.node;
+  const needsMessage = node && node !== failed?.node &&
+    failed?.status === "ok" && problem.check !== "unique-ids";
+  return needsMessage && !table.internal.some(({ src }) => src === node)
+    ? `${node} sent nothing to any node or service during the whole run.`
+    : undefined;
+}
+
+function neverAnswered({ table, operations }: Case): string | undefined {
+  const request = table.requestOf(operations[0]!);
+  if (request === undefined) return undefined;
+  const got = table.messages.filter((one) =>
+    one.dest === request.dest && one.arrivals > 0 && table.operationOf(one)
+  );
+  const alike = got.filter(({ body }) => body.type === request.body.type);
+  const goesOn = got.some(({ m, reply }) => m > request.m && reply);
+  const all = `${alike.length} ${typeText(request)} requests`;
+  return goesOn && alike.length > 1 && !alike.some(({ reply }) => reply)
+    ? `${request.dest} answered other requests, but none of its ${all}.`
+    : undefined;
+}
+
+/** Marks the call that followed an unanswered request, and a node's last call before the timeout, if that failed. */
+export function waitingMarks(run: Case): Mark[] {
+  const { table, main, operations: [entry] } = run;
+  const step = main && !isProven(main) && missingReply(run)?.messages[1];
+  if (!step || !entry) return [];
+  const last = table.internal.findLast((one) => isSentDuring(one, entry));
+  const wentOn = step.reply && !table.errorOf(step);
+  const calls = wentOn && last && table.errorOf(last) ? [step, last] : [step];
+  const label = {
+    kind: "node-call",
+    text: "may serve another request",
+  } as const;
+  return calls.flatMap((call) =>
+    mark(call, "last", table.ownerOf(call) ? {} : { label })
+  );
+}

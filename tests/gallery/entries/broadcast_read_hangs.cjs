@@ -1,0 +1,10 @@
+#!/usr/bin/env node
+// $ gyre test 3a --time-limit 1
+const node = require("./node.cjs");
+
+const messages = [];
+
+node.on("topology", () => {});
+node.on("broadcast", ({ message }) => void messages.push(message));
+// Bug (not named): nothing resolves this promise.
+node.on("read", () => new Promise(() => ({ messages })));
