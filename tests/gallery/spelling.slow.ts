@@ -20,6 +20,7 @@ import {
   OPAQUE,
   type Sending,
 } from "./spellings.ts";
+import { inStores, STORE_SPELLINGS } from "./store_spellings.ts";
 import { diagnose } from "../../lib/tools/diagnosis/diagnose.ts";
 
 /** The number of random combinations for each entry. */
@@ -125,7 +126,16 @@ async function trialOf({ name, path }: Entry, args: string[], seed: number) {
   const mayHideValues = (spelling: string) =>
     spelling in OPAQUE || mayCoincide && LIKE_VALUES.includes(spelling);
 
+  /** Sentences quote keys and values, so this has only their kinds, and the blamed call. */
+  function causeWith(spell: ReturnType<typeof inStores>): string {
+    const { notes, marks } = claimsOn(respeltResult(plain, spell), usual);
+    const kinds = notes.map((text) => text.split(":")[0]);
+    return [...kinds, marks.match(/\d+ access/)].join();
+  }
+
   return {
+    causeWith,
+    isDecided: plain.outcome !== "unknown",
     messages: plain.messagesBetweenNodes,
     changesBy: async (names: readonly string[]) =>
       changes(
@@ -200,6 +210,19 @@ for (const entry of entriesIn("entries")) {
     }
     assert(failed.length === 0, [`GYRE_SEED=${seed}`, ...report].join("\n"));
   });
+
+  if (entry.source.includes("node.key(")) {
+    test(`a store's spelling doesn't matter: ${entry.name}`, async () => {
+      const { causeWith, isDecided } = await trialOf(entry, args, seed);
+      // The runner has recorded an endless loop with its original key.
+      if (!isDecided) return;
+      const expected = causeWith(inStores({}));
+      const changed = Object.entries(STORE_SPELLINGS)
+        .filter(([, spelling]) => causeWith(inStores(spelling)) !== expected)
+        .map(([name]) => name);
+      assertEquals(changed, [], `GYRE_SEED=${seed}, ${expected}: ${changed}`);
+    });
+  }
 
   const hardSeed = HARD_SEEDS[entry.name];
   if (hardSeed === undefined) continue;
