@@ -75,9 +75,9 @@ const RULES: Record<string, WrongRule> = {
   },
   "a call belongs to its node's oldest request": {
     breaks: "evidence",
-    entry: "kafka_",
-    file: "testing/explain/messages/calls.ts",
-    change: ["!other && origin === request && isPrompt", "true"],
+    entry: "^kafka_",
+    file: "tools/diagnosis/owners.ts",
+    change: ["!other && ", ""],
   },
   "a malformed reply is also listed as a failed request": {
     breaks: "evidence",

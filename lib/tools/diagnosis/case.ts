@@ -16,6 +16,7 @@ import {
   type Subject,
   subjectOf,
 } from "../../testing/explain/messages/subject.ts";
+import { type Owners, ownersOf } from "./owners.ts";
 import { NO_TRAIL, type Trail, trailOf } from "./trail/trail.ts";
 
 /** The largest number of a problem's operations that are examined. */
@@ -30,6 +31,7 @@ export interface Case extends Subject {
   main: AnyCause | undefined;
   /** The messages that led to a wrong result. It is empty if a cause explains that. */
   trail: Trail;
+  owners: Owners;
 }
 
 export function caseOf(result: TestResult): Case {
@@ -47,8 +49,9 @@ export function caseOf(result: TestResult): Case {
   const run = { ...subject, problem, operations };
   const isExplained = result.outcome === "valid" || isOutweighed ||
     main && isProven(main);
-  const trail = isExplained ? NO_TRAIL : trailOf(run);
-  return { ...run, result, causes, main, trail };
+  const owners = ownersOf(subject.table);
+  const trail = isExplained ? NO_TRAIL : trailOf(run, owners);
+  return { ...run, result, causes, main, trail, owners };
 }
 
 function mainOf(causes: readonly AnyCause[]): AnyCause | undefined {

@@ -20,6 +20,8 @@ import {
 import type { Route } from "../../testing/explain/messages/spread.ts";
 import type { Subject } from "../../testing/explain/messages/subject.ts";
 import { waitingMarks } from "./node_facts.ts";
+import { callsOf } from "./owners.ts";
+import { roleOf } from "./trail/calls.ts";
 import { type BlamedCase, choose, lostCopies } from "./selection.ts";
 import { MAX_WORD, shown } from "../../testing/explain/phrases.ts";
 
@@ -35,7 +37,13 @@ export function marksOf(run: BlamedCase): Mark[] {
   const ofRule = cause
     ? ALL_RULES[cause.kind].marks(cause, run)
     : operationMarks(run);
-  const own = [...waitingMarks(run), ...ofRule].filter((one) => !isFolded(one));
+  // The last call has decided.
+  const calls = run.involved.flatMap((entry) => callsOf(entry, run.owners))
+    .filter(({ dest }) => table.roleOf(dest) === "service").reverse()
+    .flatMap((call) => mark(call, roleOf(call)));
+  const own = [...waitingMarks(run), ...ofRule, ...calls].filter((one) =>
+    !isFolded(one)
+  );
   const copies = lostCopies(table);
   const chosen = choose(run, own, evidence, copies);
   const marks = [
@@ -47,7 +55,7 @@ export function marksOf(run: BlamedCase): Mark[] {
   return [...groupBy(marks, ({ m }) => m)].map(([m, same]) => {
     const message = table.at(m)!;
     const { role } = same[0]!;
-    const entry = table.operationOf(message) ?? table.ownerOf(message);
+    const entry = table.operationOf(message) ?? run.owners.get(message);
     const labels = labelsFor(message, same, run);
     const { more = copies(m).length - 1 } = same.find(({ more }) => more) ?? {};
     return {

@@ -58,6 +58,6 @@ export function waitingMarks(run: Case): Mark[] {
     text: "may serve another request",
   } as const;
   return calls.flatMap((call) =>
-    mark(call, "last", table.ownerOf(call) ? {} : { label })
+    mark(call, "last", run.owners.has(call) ? {} : { label })
   );
 }

@@ -4,6 +4,7 @@ import { groupBy } from "../../util/group_by.ts";
 import { crashOf } from "./analysis/node_error.ts";
 import type { Blame, Mark } from "../../testing/explain/pointers.ts";
 import { type Case, isFlood } from "./case.ts";
+import { callsOf } from "./owners.ts";
 import { ALL_RULES } from "../../testing/explain/causes/programs.ts";
 import { exchangeOf } from "../../testing/explain/causes/rule.ts";
 import type { AnyCause } from "../../testing/explain/detectors/cause.ts";
@@ -129,7 +130,6 @@ function failureGroups(
     ...start,
     ...[...alike.values()].map(([first]) => exchange(first!)),
     ...evidence.slice(2),
-    ...hasCause(run) ? [] : operations.map((entry) => callsOf(entry, table)),
     ...own.map(groupOf),
   ];
 }
@@ -148,7 +148,9 @@ function shrunkenGroups(run: BlamedCase, hasEvidence: boolean): Group[] {
     all.flatMap(alone),
     ...all.filter(({ lost }) => lost).slice(0, MAX_OPERATIONS).map(alone),
     ...history.slice(0, MAX_MESSAGES).map((entry) =>
-      withClient(entry, table).concat(callsOf(entry, table))
+      withClient(entry, table).concat(
+        callsOf(entry, run.owners).flatMap(exchangeOf),
+      )
     ),
   ];
 }
@@ -164,10 +166,6 @@ function alone({ m }: { m: number }): Group {
 function withClient(entry: HistoryEntry, table: MessageTable): Group {
   const request = table.requestOf(entry);
   return request ? exchangeOf(request) : [];
-}
-
-function callsOf(entry: HistoryEntry, table: MessageTable): Group {
-  return table.callsOf(entry).flatMap(exchangeOf);
 }
 
 /** Whether the line of code that sent a marked message is worth showing. */

@@ -1,5 +1,4 @@
 /** The declaration of a cause. */
-import type { HistoryEntry } from "../../checkers/history.ts";
 import type { Blame, Conditions, Label, Mark, Role } from "../pointers.ts";
 import type { AnyCause, Remedy } from "../detectors/cause.ts";
 import { missingAddition } from "../detectors/missing_value.ts";
@@ -68,22 +67,9 @@ export function mark(
   return message ? [{ m: message.m, role, labels, ...details }] : [];
 }
 
-/** Marks the replies to the failed operations, their writes to services, and the first one's reads. */
+/** Marks the replies to the failed operations. */
 export function operationMarks({ operations, table }: Subject): Mark[] {
-  const calls = (entry: HistoryEntry, role: "write" | "read") =>
-    table.callsOf(entry)
-      .filter(({ body }) =>
-        ["write", "cas"].includes(body.type) === (role === "write")
-      )
-      .reverse() // the last one has decided
-      .flatMap((call) => mark(call, role));
-  return [
-    ...operations.flatMap((entry) => [
-      ...mark(table.replyTo(entry), "reply"),
-      ...calls(entry, "write"),
-    ]),
-    ...operations.slice(0, 1).flatMap((entry) => calls(entry, "read")),
-  ];
+  return operations.flatMap((entry) => mark(table.replyTo(entry), "reply"));
 }
 
 /** Marks the reply to the client that added a missing value. */

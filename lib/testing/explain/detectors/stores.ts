@@ -256,12 +256,10 @@ export class Stores {
         : { ...cause, seen, messages: [...cause.messages, received!] };
     }
     const isBasis = read && !crash && read.reply.arrivedMs <= sentMs &&
-      !table.mayBeBackground(read.request) &&
+      writer !== node &&
       !this.#agree(read.value, latest.value) &&
       this.#additionsAround(read).some((add) => isDuring(access, add));
-    // A request may write twice after one read.
-    const isOther = writer !== node || !table.ownerOf(latest.request);
-    if (isBasis && isOther) {
+    if (isBasis) {
       const messages = [...cause.messages, read.reply];
       return { ...cause, seen: read.value, messages };
     }
@@ -347,10 +345,13 @@ export class Stores {
   #ignoredConflict(accesses: readonly Access[]): StoreCause | undefined {
     const failed = accesses.filter(({ request, reply }) =>
       reply.body["code"] === preconditionFailed &&
-      !this.#agree(request.body["from"], request.body["to"]) &&
-      !this.#subject.table.mayBeBackground(request)
-    );
-    for (const access of failed.slice(0, MAX_CONFLICTS)) {
+      !this.#agree(request.body["from"], request.body["to"])
+    ).slice(0, MAX_CONFLICTS);
+    // A node that stores its sum in the background may try again later.
+    const isAsked = (access: Access) =>
+      this.#subject.history.some((one) => isDuring(access, one));
+    if (!failed.every(isAsked)) return undefined;
+    for (const access of failed) {
       const operations = this.#additionsAround(access);
       const isIgnored = (add: HistoryEntry) =>
         add.status === "ok" && add.value !== 0 &&

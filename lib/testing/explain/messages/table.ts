@@ -1,8 +1,5 @@
 /** The table of a run's messages: their links, and the meaning of their fields. */
-import type { HistoryEntry } from "../../checkers/history.ts";
-import { SERVICES } from "../../../core/node/reply_limits.ts";
 import { canonical } from "../../../util/canonical.ts";
-import { callsIn } from "./calls.ts";
 import { Links, once } from "./links.ts";
 import {
   isBetweenNodes,
@@ -24,31 +21,11 @@ const STORE_FIELDS = new Map([
 
 export class MessageTable extends Links {
   readonly #values = once(() => new SetValues(this));
-  readonly #calls = once(() => callsIn(this));
   readonly #payloads = once(() => payloadsOf(this, this.values));
 
   /** The values of a set, and the fields that carry them. Other workloads have none. */
   get values(): SetValues {
     return this.#values();
-  }
-
-  /** Whether nodes send a call's type even when they serve no request. */
-  mayBeBackground(call: TracedMessage): boolean {
-    return this.#calls().backgroundTypes.has(call.body.type);
-  }
-
-  /** Returns the operation for which a node has sent a call, if that is certain. */
-  ownerOf(call: TracedMessage): HistoryEntry | undefined {
-    const request = this.#calls().origins.get(call);
-    if (!request || this.mayBeBackground(call)) return undefined;
-    return this.operationOf(request);
-  }
-
-  /** Returns the requests to services that certainly belong to an operation. */
-  callsOf(entry: HistoryEntry): TracedMessage[] {
-    return this.internal.filter((one) =>
-      SERVICES.has(one.dest) && this.ownerOf(one) === entry
-    );
   }
 
   /** Returns a message's fields without its bookkeeping. */

@@ -38,12 +38,12 @@ export interface CallMarks {
 
 export function callMarks(
   entry: HistoryEntry,
+  own: readonly TracedMessage[],
   subject: Subject,
   stores: Stores,
 ): CallMarks {
   const { table } = subject;
   const request = table.requestOf(entry);
-  const own = table.callsOf(entry);
   const direct = request ? callsDuring(request, own, subject) : [];
   // A node may forward the operation to the owner of its key.
   const forwarded = direct.flatMap((call) =>
@@ -76,7 +76,7 @@ export function callMarks(
   };
 }
 
-function roleOf({ dest, body }: TracedMessage): Role {
+export function roleOf({ dest, body }: TracedMessage): Role {
   if (!isStore(dest)) return "call";
   return body.type === "read" ? "read" : "write";
 }
@@ -122,11 +122,7 @@ function callsDuring(
       hasKey(one) || own.includes(one) && nameIn(one) === undefined
     );
   }
-  return sent.filter((one) =>
-    isStore(one.dest)
-      ? own.length === 0 || !table.mayBeBackground(one)
-      : key === undefined
-  );
+  return sent.filter((one) => isStore(one.dest) || key === undefined);
 }
 
 /** Returns the values that a request to a store has stored or read. */

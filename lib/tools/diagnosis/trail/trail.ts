@@ -5,6 +5,7 @@ import { mark } from "../../../testing/explain/causes/rule.ts";
 import { Stores } from "../../../testing/explain/detectors/stores.ts";
 import { writersOf } from "../../../testing/explain/messages/focus.ts";
 import type { Subject } from "../../../testing/explain/messages/subject.ts";
+import { callsOf, type Owners } from "../owners.ts";
 import { callMarks } from "./calls.ts";
 import { inputMarks } from "./inputs.ts";
 import { type Losses, lossesOf } from "./losses.ts";
@@ -20,7 +21,7 @@ export interface Trail {
 
 export const NO_TRAIL: Trail = { operations: [], marks: [] };
 
-export function trailOf(subject: Subject): Trail {
+export function trailOf(subject: Subject, owners: Owners): Trail {
   const { table, operations } = subject;
   const excess = firstExcess(subject);
   const first = excess?.read ?? operations[0];
@@ -28,16 +29,17 @@ export function trailOf(subject: Subject): Trail {
   const stores = new Stores(subject);
   const replyOf = (entry: HistoryEntry, label?: Label) =>
     mark(table.replyTo(entry), "reply", { label });
-  const callsOf = (entry: HistoryEntry) => callMarks(entry, subject, stores);
+  const marksOf = (entry: HistoryEntry) =>
+    callMarks(entry, callsOf(entry, owners), subject, stores);
   const writers = writersOf(subject).filter((one) => !operations.includes(one));
   const losses = excess ? undefined : lossesOf(first, subject);
   const lost = losses
     ? mark(losses.messages[0], "missed", { more: losses.messages.length - 1 })
     : [];
   const inputs = inputMarks(first, subject);
-  const own = callsOf(first);
+  const own = marksOf(first);
   const others = [...operations.slice(1), ...writers];
-  const theirs = others.map(callsOf);
+  const theirs = others.map(marksOf);
   return {
     operations: excess ? [first] : writers,
     losses,
