@@ -256,9 +256,11 @@ export class Stores {
         : { ...cause, seen, messages: [...cause.messages, received!] };
     }
     const isBasis = read && !crash && read.reply.arrivedMs <= sentMs &&
-      writer !== node &&
       !this.#agree(read.value, latest.value) &&
-      this.#additionsAround(read).some((add) => isDuring(access, add));
+      this.#additionsAround(read).some((add) => isDuring(access, add)) &&
+      this.#areInForeground(
+        this.accesses.filter(({ place }) => place === read.place),
+      );
     if (isBasis) {
       const messages = [...cause.messages, read.reply];
       return { ...cause, seen: read.value, messages };
@@ -270,6 +272,11 @@ export class Stores {
     return isOwn || hasRead || isAsked || this.#agree(value, latest.value)
       ? undefined
       : cause;
+  }
+
+  #areInForeground(accesses: readonly Access[]): boolean {
+    const { history } = this.#subject;
+    return accesses.every((one) => history.some((op) => isDuring(one, op)));
   }
 
   /** Returns the operations that a node was serving during an access, if all are additions. */
@@ -348,9 +355,7 @@ export class Stores {
       !this.#agree(request.body["from"], request.body["to"])
     ).slice(0, MAX_CONFLICTS);
     // A node that stores its sum in the background may try again later.
-    const isAsked = (access: Access) =>
-      this.#subject.history.some((one) => isDuring(access, one));
-    if (!failed.every(isAsked)) return undefined;
+    if (!this.#areInForeground(failed)) return undefined;
     for (const access of failed) {
       const operations = this.#additionsAround(access);
       const isIgnored = (add: HistoryEntry) =>
