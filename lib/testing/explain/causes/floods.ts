@@ -17,6 +17,8 @@ const SEARCHED = 5000;
 /** The number of earlier additions that are searched for their value. */
 const RECENT = 10;
 
+type Weigh = Required<Rule<PlainCause>>["weigh"];
+
 const SAME_AGAIN: Label = { kind: "same-again", text: "the same again" };
 
 const FLOOD: Omit<Rule<PlainCause>, "words" | "marks" | "proves"> = {
@@ -35,12 +37,6 @@ export const FLOOD_RULES: Rules<PlainCause, "circle" | "storm"> = {
   circle: {
     ...FLOOD,
     proves: "always",
-    weigh(cause, subject) {
-      // A circle delays all replies.
-      const isLate = subject.operations[0]?.unanswered;
-      const isUnrelated = !isLate && concernsOthers(cause, subject);
-      return { ...cause, isUnrelated, isFact: isUnrelated };
-    },
     words: ({ node, messages }) => [
       messages[0]!.body.type === "error"
         ? "Errors answer errors without end: "
@@ -55,17 +51,6 @@ export const FLOOD_RULES: Rules<PlainCause, "circle" | "storm"> = {
     proves: "never",
     // It may have nothing to do with the failure.
     comesLast: true,
-    weigh(cause, subject, hasRatio) {
-      if (!hasRatio) return undefined;
-      // A storm can delay a reply, but doesn't show why one is wrong.
-      const [failed] = subject.operations;
-      const isUnrelated = failed !== undefined &&
-        (!failed.unanswered || concernsOthers(cause, subject));
-      // Without its values, a storm can't be told from a circle.
-      const isFact = isUnrelated || subject.table.mayEncode(cause.messages[0]!);
-      const remedy = isFact ? undefined : cause.remedy;
-      return { ...cause, remedy, isUnrelated, isFact };
-    },
     words({ node, perRequest, count = 0, messages: [first, reply] }) {
       const same = `the same ${typeText(first)} to ${first!.dest}`;
       const sentences = [
@@ -80,6 +65,27 @@ export const FLOOD_RULES: Rules<PlainCause, "circle" | "storm"> = {
       ];
     },
     marks: ({ messages }, subject) => copyMarks([messages[0]!], 2, subject),
+  },
+};
+
+/** Only a diagnosis weighs causes, so the playground leaves these out. */
+export const WEIGH: Record<"circle" | "storm", Weigh> = {
+  circle(cause, subject) {
+    // A circle delays all replies.
+    const isLate = subject.operations[0]?.unanswered;
+    const isUnrelated = !isLate && concernsOthers(cause, subject);
+    return { ...cause, isUnrelated, isFact: isUnrelated };
+  },
+  storm(cause, subject, hasRatio) {
+    if (!hasRatio) return undefined;
+    // A storm can delay a reply, but doesn't show why one is wrong.
+    const [failed] = subject.operations;
+    const isUnrelated = failed !== undefined &&
+      (!failed.unanswered || concernsOthers(cause, subject));
+    // Without its values, a storm can't be told from a circle.
+    const isFact = isUnrelated || subject.table.mayEncode(cause.messages[0]!);
+    const remedy = isFact ? undefined : cause.remedy;
+    return { ...cause, remedy, isUnrelated, isFact };
   },
 };
 

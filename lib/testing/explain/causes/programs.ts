@@ -12,7 +12,7 @@ import {
 } from "../detectors/programs.ts";
 import { MAX_BODY } from "../evidence_lines.ts";
 import { at, say, shown, typeText } from "../phrases.ts";
-import { FLOOD_RULES } from "./floods.ts";
+import { FLOOD_RULES, WEIGH } from "./floods.ts";
 import { FACT, OPERATION_RULES } from "./operations.ts";
 import { mark, type Rule, type Rules } from "./rule.ts";
 import { RULES } from "./rules.ts";
@@ -141,8 +141,8 @@ const PROGRAM_RULES: Rules<ProgramCause> = {
 
 /** The rules for programs, which need their own search for circles. */
 export const ALL_RULES: Readonly<Record<AnyCause["kind"], Rule>> = {
-  circle: { ...FLOOD_RULES.circle, find: floodOf },
-  storm: { ...FLOOD_RULES.storm, find: floodOf },
+  circle: { ...FLOOD_RULES.circle, find: floodOf, weigh: WEIGH.circle },
+  storm: { ...FLOOD_RULES.storm, find: floodOf, weigh: WEIGH.storm },
   ...PROGRAM_RULES,
   ...STORE_RULES,
   ...VALUE_RULES,
