@@ -184,7 +184,6 @@ export class Stores {
     if (history.some(({ f }) => f === "write")) return undefined;
     const isSuspect = (access: Access) =>
       operations.some((entry) => isDuring(access, entry));
-    const isAmbiguous = isSum && byPlace(accesses).size > 1;
     /** By node and place: the last read. */
     const reads = new Map<string, Access>();
     for (const access of accesses) {
@@ -202,7 +201,7 @@ export class Stores {
       const isTied = !isSum && !!read && isSuspect(read);
       const cause = this.#unaware(access, latest, read, isTied);
       // A spare key may mirror the values, but its changes rest on no read.
-      const mayBeSpare = (isList || isAmbiguous) && !cause?.crash;
+      const mayBeSpare = isList && !cause?.crash;
       if (cause && (!mayBeSpare || "seen" in cause)) {
         return { ...cause, remedy: remedyForOverwrite(cause) };
       }
