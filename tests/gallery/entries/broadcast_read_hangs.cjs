@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-// $ gyre test 3a --time-limit 1
+// $ gyre test 3a
 const node = require("./node.cjs");
 
 const messages = [];

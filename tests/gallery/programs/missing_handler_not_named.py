@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-# $ gyre test 3a --time-limit 1
+# $ gyre test 3a
 import json, sys
 
 for line in sys.stdin:
