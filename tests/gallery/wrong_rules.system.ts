@@ -75,9 +75,12 @@ const RULES: Record<string, WrongRule> = {
   },
   "a call belongs to its node's oldest request": {
     breaks: "evidence",
-    entry: "^kafka_",
-    file: "tools/diagnosis/owners.ts",
-    change: ["!other && ", ""],
+    entry: "kafka_counter_goes_back",
+    file: "tools/diagnosis/marks.ts",
+    change: [
+      "run.owners.get(message)",
+      "run.history.find((one) => one.node === message.src && one.completedAt >= message.sentMs)",
+    ],
   },
   "a malformed reply is also listed as a failed request": {
     breaks: "evidence",
