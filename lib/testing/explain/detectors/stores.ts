@@ -416,7 +416,10 @@ function entriesIn(version: unknown): unknown {
 }
 
 function numbersIn(version: unknown): number[] {
-  return canonical(version).match(/-?\b\d+\b/g)?.map(Number) ?? [];
+  const value = decoded(version);
+  if (!isCollection(value)) return typeof value === "number" ? [value] : [];
+  const names = Object.keys(value).sort() as (keyof object)[];
+  return names.flatMap((name) => numbersIn(value[name]));
 }
 
 export function isDuring(access: Access, entry: HistoryEntry): boolean {
