@@ -201,7 +201,8 @@ export class Stores {
       const isTied = !isSum && !!read && isSuspect(read);
       const cause = this.#unaware(access, latest, read, isTied);
       // A spare key may mirror the values, but its changes rest on no read.
-      const mayBeSpare = isList && !cause?.crash;
+      const isRecord = read && !Array.isArray(entriesIn(value));
+      const mayBeSpare = isList && !isRecord && !cause?.crash;
       if (cause && (!mayBeSpare || "seen" in cause)) {
         return { ...cause, remedy: remedyForOverwrite(cause) };
       }
