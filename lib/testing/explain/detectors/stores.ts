@@ -3,6 +3,7 @@ import type { HistoryEntry } from "../../checkers/history.ts";
 import { canonical } from "../../../util/canonical.ts";
 import { ErrorCode } from "../../../util/errors.ts";
 import { groupBy } from "../../../util/group_by.ts";
+import { isNumber } from "../messages/fields.ts";
 import { writersOf, wrongValuesOf } from "../messages/focus.ts";
 import { isSentDuring } from "../messages/links.ts";
 import { isStore, type TracedMessage } from "../messages/message.ts";
@@ -161,13 +162,13 @@ export class Stores {
       contains(entriesIn(lost), value) && !contains(entriesIn(got), value)
     );
     if (Array.isArray(entriesIn(lost))) return hasLost;
-    if (hasLost && isCollection(entriesIn(lost))) return true;
     // Two operations that got the same number may have taken it from a counter.
     if (result !== undefined && result === other?.result) {
       const isNear = (one: unknown) =>
         numbersIn(one ?? 0).some((n) => Math.abs(n - Number(result)) <= 1);
       return isNear(lost) && isNear(got);
     }
+    if (isCollection(decoded(lost))) return hasLost;
     return isNamed &&
       (got === undefined
         ? hasLost
@@ -408,11 +409,13 @@ function decoded(version: unknown): unknown {
   }
 }
 
-/** Returns a version without the plain fields beside its collections, such as a length. */
+/** Returns a version's collections and numbered entries in a list, without fields such as a length. A plain value or record stays as it is. */
 function entriesIn(version: unknown): unknown {
   const value = decoded(version);
   if (!isCollection(value) || Array.isArray(value)) return value;
-  const inner = Object.entries(value).filter(([, part]) => isCollection(part));
+  const inner = Object.entries(value).filter(([name, part]) =>
+    isCollection(part) || isNumber(name)
+  );
   return inner.length > 0 ? [Object.fromEntries(inner)] : value;
 }
 
