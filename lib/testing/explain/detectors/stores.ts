@@ -164,9 +164,13 @@ export class Stores {
     if (Array.isArray(entriesIn(lost))) return hasLost;
     // Two operations that got the same number may have taken it from a counter.
     if (result !== undefined && result === other?.result) {
-      const isNear = (one: unknown) =>
-        numbersIn(one ?? 0).some((n) => Math.abs(n - Number(result)) <= 1);
-      return isNear(lost) && isNear(got);
+      const isNear = (one = 0) => Math.abs(one - Number(result)) <= 1;
+      const others = numbersIn(got);
+      const areSame = isSame(numbersIn(lost), others);
+      // If the versions differ, a field that they share is no counter.
+      return numbersIn(lost).some((one, i) =>
+        isNear(one) && isNear(others[i]) && (one !== others[i] || areSame)
+      );
     }
     if (isCollection(decoded(lost))) return hasLost;
     return isNamed &&
