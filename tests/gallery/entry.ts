@@ -22,6 +22,8 @@ export interface Bug {
   line: number;
   /** Whether the output is expected to name that line. */
   isNamed: boolean;
+  /** Whether it is expected to name that line, or at least to quote it. */
+  isShown: boolean;
   /** The source after the repair, if the entry has one. */
   repaired: string | undefined;
 }
@@ -71,13 +73,14 @@ function argumentsOf(line: string, name: string): string[] {
 function bugIn(source: string): Bug | undefined {
   const lines = source.split("\n");
   const at = lines.findIndex((line) =>
-    /(\/\/|#) Bug( \(not named\))?: /.test(line)
+    /(\/\/|#) Bug( \((quoted|not named)\))?: /.test(line)
   );
   if (at === -1) return undefined;
   const repair = /^(\s*)(?:\/\/|#) Repair: (.*)/.exec(lines[at + 1]!);
   return {
     line: at + (repair ? 3 : 2),
-    isNamed: !lines[at]!.includes("(not named)"),
+    isNamed: lines[at]!.includes("Bug: "),
+    isShown: !lines[at]!.includes("(not named)"),
     repaired: repair
       ? lines.with(at + 2, repair[1]! + repair[2]).join("\n")
       : undefined,

@@ -110,11 +110,13 @@ function falseMarks(
 /** The timeline and the report's diagram show exactly the marked messages. */
 function falseRows({ results, messages, printed, page }: StoredRun): string[] {
   const rows = [
-    ...printed.matchAll(/^ {2}[ >] .{6,9} (\S+) → (\S+) +(\S+?):?(?: |$)/gm),
+    ...printed.matchAll(/^ {2}[ >?] .{6,9} (\S+) → (\S+) +(\S+?):?(?: |$)/gm),
   ]
     .map(([, ...row]) => row.join(" "));
   if (rows.length === 0) return [];
-  const wide = printed.match(/^ {2}[ >] .{6,9} \S+ → .*|^ {2}[ >] +\d+ \|.*/gm)!
+  const wide = printed.match(
+    /^ {2}[ >?] .{6,9} \S+ → .*|^ {2}[ >] +\d+ \|.*/gm,
+  )!
     .filter(({ length }) => length > 100);
   const marked = results.diagnosis.marks.map(({ m }) => m).sort((a, b) =>
     a - b
@@ -128,7 +130,10 @@ function falseRows({ results, messages, printed, page }: StoredRun): string[] {
   const countIn = (texts: string[], text: string) =>
     texts.filter((one) => one === text).length;
   // A reply may share the row of its request.
-  const requests = own.filter(({ body }) => !body.in_reply_to).map(textOf);
+  const isFolded = /--verbose shows what did not fit/.test(printed);
+  const requests = own.filter(({ body }) => !isFolded && !body.in_reply_to).map(
+    textOf,
+  );
   return [
     ...wide.map((row) => `the row "${row}" is too wide`),
     ...`${drawn}` === `${marked}`

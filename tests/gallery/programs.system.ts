@@ -10,7 +10,7 @@ const AMOUNTS = /[\d,]+(?= (bytes|entries|requests)\b)/g;
 /** Removes the parts that depend on the version of a runtime. */
 function portable(transcript: string): string {
   return transcript
-    .replace(/^ {2}([ >]) +(\d+\.\d+ s)? +(?=\S+ → |until )/gm, "  $1 ")
+    .replace(/^ {2}([ >?]) +(\d+\.\d+ s)? +(?=\S+ → |until )/gm, "  $1 ")
     .replace(/ +\d+(\.\d+)? s\b/g, " $N s")
     .replace(/--(from|to) [\d.]+/g, "--$1 $N")
     .replace(/^\$ gyre leaks [^]*/m, (text) => text.replace(AMOUNTS, "$N"));

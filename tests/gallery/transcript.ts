@@ -7,6 +7,7 @@ import type { Outcome } from "../support/outcome.ts";
 import { temporaryFolder, variable } from "../support/permissions.ts";
 import type { Entry } from "./entry.ts";
 import { readableJson } from "./json.ts";
+import { isQuoted } from "../end_to_end/mutants/quoted.ts";
 
 /** The parts of the output that depend on the real clock, or on the length of the temporary folder's path. */
 const VARYING: readonly [RegExp, string][] = [
@@ -75,18 +76,25 @@ export function assertExpected({ path }: Entry, transcript: string): void {
 }
 
 /** `GYRE_UPDATE` has no effect here, so that no line is lost by accident. */
-export function assertBugNamed({ name, bug }: Entry, transcript: string): void {
+export function assertBugNamed(
+  { name, source, bug }: Entry,
+  transcript: string,
+): void {
   if (bug === undefined) return;
   const excerpts = transcript.match(
     RegExp(`^  ${name}:.*(\\n  [ >] +\\d* \\|.*)*`, "gm"),
   );
-  const isNamed = RegExp(`${name}:${bug.line}\\b`).test(transcript) ||
+  const isMarked = RegExp(`${name}:${bug.line}\\b`).test(transcript) ||
     RegExp(`^  > +${bug.line} \\|`, "m").test(excerpts?.join("\n") ?? "");
+  const isShown = excerpts?.some((text) =>
+    isQuoted(text, { source, line: bug.line })
+  );
+  const commentFor = (isNamed: boolean, isShown = false) =>
+    isNamed ? "Bug" : isShown ? "Bug (quoted)" : "Bug (not named)";
+  const found = commentFor(isMarked, isShown);
   assertEquals(
-    isNamed,
-    bug.isNamed,
-    isNamed
-      ? `the output now names ${name}:${bug.line}: remove "(not named)"`
-      : `the output doesn't name ${name}:${bug.line}`,
+    found,
+    commentFor(bug.isNamed, bug.isShown),
+    `the output fits "${found}" at ${name}:${bug.line}`,
   );
 }

@@ -24,8 +24,13 @@ import { callsOf } from "./owners.ts";
 import { roleOf } from "./trail/calls.ts";
 import { type BlamedCase, choose, lostCopies } from "./selection.ts";
 import { MAX_WORD, shown } from "../../testing/explain/phrases.ts";
+import { isSentDuring } from "../../testing/explain/messages/links.ts";
 
 const LOST: Label = { kind: "lost", text: "lost" };
+const NODE_CALL: Label = {
+  kind: "node-call",
+  text: "may serve another request",
+};
 const NO_REPLY: Label = { kind: "no-reply", text: "no reply in time" };
 
 /** Returns the marks, by importance. */
@@ -79,8 +84,22 @@ function labelsFor(
     ...defectOf(message, subject),
     ...new Map(own.map((label) => [label.text, label])).values(),
     ...isLost(message) ? [LOST] : [],
+    ...hasOtherRequest(message, marks[0]!, subject) ? [NODE_CALL] : [],
   ];
   return labels.length > 0 ? labels : nameOf(message, subject);
+}
+
+/** Whether a call seems to belong to one of the failure's operations, although its node was also serving another one. */
+function hasOtherRequest(
+  call: TracedMessage,
+  { role }: Mark,
+  { history, involved, owners }: BlamedCase,
+): boolean {
+  if (!["read", "write", "call", "last"].includes(role) || owners.has(call)) {
+    return false;
+  }
+  const open = history.filter((entry) => isSentDuring(call, entry));
+  return open.length > 1 && open.some((entry) => involved.includes(entry));
 }
 
 export function storedMark({ m, role, labels, ...rest }: Mark): StoredMark {

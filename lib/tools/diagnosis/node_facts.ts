@@ -53,11 +53,5 @@ export function waitingMarks(run: Case): Mark[] {
   const last = table.internal.findLast((one) => isSentDuring(one, entry));
   const wentOn = step.reply && !table.errorOf(step);
   const calls = wentOn && last && table.errorOf(last) ? [step, last] : [step];
-  const label = {
-    kind: "node-call",
-    text: "may serve another request",
-  } as const;
-  return calls.flatMap((call) =>
-    mark(call, "last", run.owners.has(call) ? {} : { label })
-  );
+  return calls.flatMap((call) => mark(call, "last"));
 }

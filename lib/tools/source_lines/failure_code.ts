@@ -74,7 +74,9 @@ export class FailureCode {
       this.#text.functionAt({ file, line }) ?? []
     );
     add(around);
-    return [...found.values()].slice(0, MAX_FUNCTIONS).map((
+    return [...found.values()].slice(0, MAX_FUNCTIONS).flatMap((part) =>
+      this.#text.withoutBranches(part)
+    ).map((
       { file, from, to },
     ) => ({
       file,
@@ -144,8 +146,8 @@ export class FailureCode {
   /** The stack of a reply shows a handler for certain. A client's request without any handler has reached the main loop. */
   #handlersOf({ src, body }: TracedMessage): Part[] {
     const { table } = this.#run;
-    const answered = table.messages.filter(({ reply }) =>
-      this.#index.wholeOf(reply ?? -1).length > 0
+    const answered = table.messages.filter((one) =>
+      !table.errorOf(one) && this.#index.wholeOf(one.reply ?? -1).length > 0
     );
     const alike = answered.find((one) =>
       one.body.type === body.type && isClient(one.src) === isClient(src)

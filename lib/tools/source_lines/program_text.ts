@@ -132,6 +132,19 @@ export class ProgramText {
       .flatMap((place) => this.functionAt(place)!);
   }
 
+  /** Cuts the branches of a dispatcher out of a part, but keeps their conditions. */
+  withoutBranches(part: Part): Part[] {
+    const pieces = [part];
+    for (const { file, from, to } of this.#branches) {
+      const rest = pieces.at(-1)!;
+      if (
+        part.handles || file !== part.file || from < rest.from || rest.to < to
+      ) continue;
+      pieces.splice(-1, 1, { ...rest, to: from }, { ...rest, from: to + 1 });
+    }
+    return pieces.filter(({ from, to }) => from <= to);
+  }
+
   /** Whether a named function is short, and decides nothing. */
   isPlain(part: Part): boolean {
     const code = this.#codeOf(part);

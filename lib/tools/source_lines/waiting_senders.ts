@@ -71,16 +71,20 @@ export function waitingSender(
 }
 
 function lastOfStuck(
-  { result, symptoms: { silent } }: Failed,
+  { result, table, symptoms: { silent } }: Failed,
 ): TracedMessage | undefined {
-  return silent === undefined ? undefined : lastRequestOf(result, silent);
+  const last = silent === undefined ? undefined : lastRequestOf(result, silent);
+  return last && (isOpen(last, table) || table.at(last.reply)?.arrivals)
+    ? last
+    : undefined;
 }
 
 /** A request or a reply that is still in flight at the end keeps nobody waiting for good. */
 function isOpen(message: TracedMessage, table: MessageTable): boolean {
   if (isClient(message.src) || !table.isRequest(message)) return false;
   const reply = table.at(message.reply);
-  return reply ? isLost(reply) : isLost(message) || message.arrivals > 0;
+  return reply ? isLost(reply) : isLost(message) ||
+    message.arrivals > 0 && table.roleOf(message.dest) !== "service";
 }
 
 /** Returns a test for the lines from a place to the end of its function. */

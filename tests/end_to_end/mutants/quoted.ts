@@ -25,7 +25,10 @@ export function isQuoted(
   { source, line }: { source: string; line: number },
 ): boolean {
   const lines = source.split("\n").map(withoutSpaces);
-  return firstScreen(stdout).some((row) => {
+  // The rest of a wrapped line has no number.
+  const rows = firstScreen(stdout).join("\n").replace(/\n +\| +(?![ ^])/g, " ")
+    .split("\n");
+  return rows.some((row) => {
     const [, number, code] = EXCERPT_ROW.exec(row) ?? [];
     const first = Number(number);
     if (code === undefined || first > line) return false;

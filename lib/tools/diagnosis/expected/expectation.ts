@@ -14,6 +14,8 @@ export interface Expectation {
   rule: string;
   /** The wrong part of a reply. Two replies only contradict each other, so either may be right. */
   found: readonly (readonly [reply: HistoryEntry, part: string])[];
+  /** The offsets that prove the problem, which a shortened reply must keep. */
+  proof?: readonly number[];
 }
 
 /** The facts of a checker's finding. */

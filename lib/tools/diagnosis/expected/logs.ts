@@ -59,6 +59,7 @@ function wrongPoll({ first, other, key }: Breach): Expectation | undefined {
         expected: `offset ${from} or more`,
         rule: "a poll starts at the requested offset",
         found: [[poll, brief(pairs[0])]],
+        proof: [pairs[0][0]],
       };
     }
     const at = pairs.findIndex(([offset], i) =>
@@ -71,6 +72,7 @@ function wrongPoll({ first, other, key }: Breach): Expectation | undefined {
       expected: "rising offsets",
       rule: "a poll returns the messages in the order of their log",
       found: [[poll, `${brief(before)},${brief(after)}`]],
+      proof: [before[0], after[0]],
     };
   }
   return undefined;
@@ -145,5 +147,6 @@ function missingMessage(
       pair[0]
     }, in operation ${source.index}`,
     found: [[poll, before ? `${next} after ${brief(before)}` : next]],
+    proof: [before, after].flatMap((one) => one?.[0] ?? []),
   };
 }

@@ -12,6 +12,7 @@ import type { Symptoms } from "../symptoms.ts";
 /** A run, with all that is known about its stacks. */
 export interface StackedRun {
   result: TestResult;
+  causes: Case["causes"];
   blame: Blame | undefined;
   /** The stacks of the node that seems to be stuck. */
   stacks: Stacks | undefined;

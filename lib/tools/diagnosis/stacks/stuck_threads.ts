@@ -11,17 +11,18 @@ import { MAX_PLACES, stackMarks } from "./places.ts";
 import { groupBy } from "../../../util/group_by.ts";
 import { plural } from "../../../util/plural.ts";
 import type { Frame } from "../../languages/runtime.ts";
+import { type Case, isFlood } from "../case.ts";
 
 /** Matches the function that Go's compiler makes of a `go` statement. */
 const GO_STATEMENT = /\.gowrap\d+$/;
 
 export const STUCK_THREADS: StackRule = {
-  notes({ result }) {
+  notes({ result, causes }) {
     const stacks = firstStuck(result);
     if (stacks === undefined) return [];
     const evidence = stacksLines(stacks, result.looping);
     // Without a wait or a loop, the note only points to the log.
-    const isOptional = stacks.waits.length === 0 &&
+    const isOptional = !showsWaits(stacks, causes) &&
       stacks.node !== result.looping;
     return [{ kind: "stacks", text: "", evidence, isOptional }];
   },
@@ -29,10 +30,10 @@ export const STUCK_THREADS: StackRule = {
     const hang = hangLines(result);
     return hint("stuck", hang.length > 0 ? hang : blockedLines(result));
   },
-  places({ result, stacks }) {
+  places({ result, stacks, causes }) {
     if (stacks === undefined) return [];
     const loops = stacks.node === result.looping ? loopMarks(stacks) : [];
-    return [...loops, ...waitMarks(stacks)];
+    return [...loops, ...showsWaits(stacks, causes) ? waitMarks(stacks) : []];
   },
   hasLines: ({ result: { looping, stacks = [] } }, { silent }) =>
     silent === looping &&
@@ -40,6 +41,11 @@ export const STUCK_THREADS: StackRule = {
       node === looping && running.length > 0
     ),
 };
+
+/** In a loop of retries, a thread waits for each reply only briefly. */
+function showsWaits({ waits }: Stacks, causes: Case["causes"]): boolean {
+  return waits.some(({ isLock }) => isLock || !causes.some(isFlood));
+}
 
 /** Shows the blocked threads of a node that left a final request unanswered. */
 function blockedLines({ stacks = [], history }: TestResult): string[] {

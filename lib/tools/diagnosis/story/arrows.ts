@@ -1,6 +1,7 @@
 /** Describes the marked messages for the timeline and the diagram. */
 import { isReply } from "../../../testing/explain/messages/linker.ts";
 import {
+  isClient,
   isLost,
   isStore,
   labelOf,
@@ -30,19 +31,20 @@ const STORE_ERRORS: Readonly<Record<string, string>> = {
 export function arrowsOf(run: Examination, senders?: Senders): Arrow[] {
   const { table, marks } = run;
   const { stacks = [], byMessage = [] } = senders ?? {};
+  const { contrast } = run.problems;
   const focus = focusOn(run);
   // Of replies that only contradict each other, none is blamed.
-  const suspects =
-    run.problems.contrast?.found.map(({ operation }) => operation) ??
-      run.problem.operations;
+  const suspects = contrast?.found.map(({ operation }) => operation) ??
+    run.problem.operations;
   const wrong = suspects?.length === 1 ? suspects[0] : undefined;
+  const proof = { ...focus, values: contrast?.proof ?? focus.values };
   const messages = marks.map(({ m }) => table.at(m)!);
   return marks.map(({ m, labels, operation, more }): Arrow => {
     const message = table.at(m)!;
     const { src, dest, body, reply, arrivals } = message;
     const fields = fieldsOf(
       message,
-      focus,
+      operation === wrong && isClient(dest) ? proof : focus,
       (field) => versionsOf(field, message, messages, table),
     );
     const similar: Label = {
@@ -69,7 +71,7 @@ export function arrowsOf(run: Examination, senders?: Senders): Arrow[] {
       isFinal: !!table.operationOf(message)?.final,
       labels: more ? [...labels, similar] : labels,
       isBlamed: labels.some(({ kind }) =>
-        kind !== "operation" || operation === wrong
+        kind === "operation" ? operation === wrong : kind !== "node-call"
       ),
       senders: repeatMarks(stack, { kind: "sent", label: "Sent here" }),
     };

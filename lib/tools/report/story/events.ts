@@ -11,6 +11,8 @@ export interface TimelineEvent {
   /** A message's sender and receiver. Other events have none. */
   ends?: string;
   hasClient?: boolean;
+  /** Whether it is a call that may belong to any of several requests. */
+  isUnowned?: boolean;
   text: string;
   /** The part that it plays in the failure. */
   remark?: string | undefined;
@@ -48,12 +50,13 @@ function exchangeEvents(arrows: readonly Arrow[]): TimelineEvent[] {
     const moment = reply?.isFromService ? reply : arrow;
     // The row of the request has the operation's number.
     const labels = [...arrow.labels, ...reply?.labels ?? []]
-      .filter(({ kind }) => kind !== "operation");
+      .filter(({ kind }) => kind !== "operation" && kind !== "node-call");
     return {
       atMs: moment.atMs,
       order: moment.m,
       ends: `${src} → ${dest}`,
       hasClient: isClient(src) || isClient(dest),
+      isUnowned: arrow.labels.some(({ kind }) => kind === "node-call"),
       text: contentOf(arrow) + (reply ? `: ${answerText(reply)}` : ""),
       remark: labels.map(({ text }) => text).join(", "),
       isBlamed: arrow.isBlamed || reply?.isBlamed,

@@ -23,7 +23,7 @@ import { isInside } from "../../languages/shared/folders.ts";
 const CONDITION = /^\s*(if|elif|else|except)\b.*[{:]$/;
 const LIST = /([([]|\S\{|[=,] \{)$/;
 const CLOSING = /^\s*[)\]}]+[;,]?$/;
-const MAX_JOINED = 86;
+const MAX_JOINED = 90;
 
 /** @param space The number of rows that are left on the screen, and whether to save them. */
 export function sourceRows(
@@ -137,7 +137,7 @@ function condensed({ lines, marks }: Quote): { at: number; text: string }[] {
     );
     const joined = [text, ...block.map((one) => one.text.trim())].join(" ");
     const isShort = (CONDITION.test(text) ? inner === 1 : LIST.test(text)) &&
-      joined.trim().length <= MAX_JOINED && !/\/\/|#/.test(joined) &&
+      joined.length <= MAX_JOINED && !/\/\/|#|[{:] ⋯/.test(joined) &&
       block.every((one, i) => one.at === at + i + 1 && !markAt(marks, one.at));
     if (isShort) left.splice(0, block.length);
     rows.push({ at, text: isShort ? joined : text });

@@ -17,6 +17,7 @@ import { openingOf } from "./opening.ts";
 import type { Story } from "../../diagnosis/story/story.ts";
 import { isForeign } from "../source/own_source.ts";
 import { contrastRows } from "./contrast_rows.ts";
+import { listed } from "../../../util/listed.ts";
 
 /** Stands for `Details:` and the next step, if they are not known yet. */
 const USUAL_END = ["", ""];
@@ -29,7 +30,7 @@ const LEAST_TIMELINE = { test: 3, search: 8 };
 /** The largest number of rows of source. */
 const VERBOSE_ROWS = 200;
 
-const WHOLE_RUN = "the whole run, with the nodes' logs";
+const WHOLE_RUN = "the whole run with the nodes' logs";
 const STOPPED_EARLY =
   "The test stopped early: --no-fail-fast runs it to the end.";
 
@@ -277,8 +278,9 @@ function leftOutText(
   isFolded: boolean,
 ): string {
   const parts = [
-    isSearch ? WHOLE_RUN : isFolded && "what did not fit",
+    isFolded && "what did not fit",
+    isSearch && WHOLE_RUN,
     count > 0 && `${plural(count, "other kind")} of problem`,
-  ].filter(Boolean);
-  return parts.length > 0 ? `--verbose shows ${parts.join(", and ")}.` : "";
+  ].flatMap((part) => part || []);
+  return parts.length > 0 ? `--verbose shows ${listed(parts)}.` : "";
 }

@@ -13,6 +13,7 @@ const GAP = "  ";
 const MIN_WIDTH = 20;
 /** A longer place is named by its line alone, if all places are in one file. */
 const MAX_PLACE = 18;
+const UNOWNED = "  ? marks calls that may serve another request of that node.";
 
 export function timelineRows(
   events: readonly TimelineEvent[],
@@ -40,7 +41,7 @@ export function timelineRows(
     ),
     room - endsWidth - widest(origins) - GAP.length,
   );
-  return events.flatMap(({ ends, isBlamed, origin }, i) => {
+  const rows = events.flatMap(({ ends, isBlamed, isUnowned, origin }, i) => {
     const margin = ends === undefined ? 0 : endsWidth;
     const [first, ...rest] = cells[i]!.map(([text, remark]) =>
       (ends === undefined ? paint(text, "unknown") : text) +
@@ -50,7 +51,9 @@ export function timelineRows(
     const { length } = cells[i]![0]!.join("");
     return [
       [
-        isBlamed ? paint("  > ", "invalid") : " ".repeat(INDENT),
+        isBlamed
+          ? paint("  > ", "invalid")
+          : (isUnowned ? "  ?" : "").padEnd(INDENT),
         paint(time.padStart(timeWidth), "soft") + GAP,
         plainText(ends ?? "").padEnd(margin) + first,
         origin && " ".repeat(Math.max(0, column - length)) + GAP,
@@ -62,6 +65,10 @@ export function timelineRows(
       ),
     ];
   });
+  const needsKey = events.some(({ isBlamed, isUnowned }) =>
+    isUnowned && !isBlamed
+  );
+  return needsKey ? [...rows, paint(UNOWNED, "soft")] : rows;
 }
 
 function widest(texts: readonly string[]): number {
