@@ -109,6 +109,33 @@ func Release(l interface{ Unlock() }, done chan bool) { <-done; l.Unlock() }`,
   },
 );
 
+Deno.test("Go: a lock behind a private field is reported, in any package", async () => {
+  const more = `package main
+import ("example/lib"; "sync")
+type inner struct{ sync.Mutex }
+var own struct{ inner; Mutex int }
+var values, nested = lib.Values{}, lib.NewNested()
+func init() {
+\tcases["private"] = func(int) { values.Lock() } // left private
+\tcases["pointer"] = func(int) { nested.Lock() } // left pointer
+\tcases["shadowed"] = func(int) { own.Lock() } // left shadowed
+}`;
+  using project = new Project({
+    "go.mod": "module example\ngo 1.21",
+    "main.go": NODE,
+    "more.go": more,
+    "lib/lib.go": `package lib
+import "sync"
+type guarded struct{ sync.Mutex }
+type Values struct{ guarded }
+type outer struct{ Values }
+type Nested struct{ *outer }
+func NewNested() Nested { return Nested{&outer{}} }`,
+  });
+  const bin = await built(project, "observed");
+  await assertCases(bin, `${project.folder}/more.go`, more, namesIn(more));
+});
+
 Deno.test("Go: a program whose locks can't be recorded still counts lines", {
   ignore,
 }, async () => {

@@ -108,7 +108,11 @@ func mutexOf(method *ast.SelectorExpr, info *types.Info) (before, after, name st
 			of = pointer.Elem()
 		}
 		variable = of.Underlying().(*types.Struct).Field(index)
-		after, of = after+"."+variable.Name(), variable.Type()
+		of = variable.Type()
+		// Another package's private field can't be named, but Go promotes the fields behind it.
+		if variable.Exported() || variable.Pkg().Scope().Innermost(method.Pos()) != nil {
+			after += "." + variable.Name()
+		}
 	}
 	if _, ok := of.Underlying().(*types.Struct); !ok {
 		return "", after, ""
