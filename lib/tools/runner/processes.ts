@@ -28,6 +28,7 @@ const POLL_MS = 5;
 const MAX_SHOWN = 200;
 /** The exit code of a program that its race detector has ended. */
 const RACE_EXIT_CODE = 66;
+const EARLY_END = 'ended by itself, with code 0, without answering "init"';
 
 /** The environment of {@linkcode Processes}. */
 export interface ProcessesContext {
@@ -122,7 +123,7 @@ export class Processes {
       },
       onLogError: (error) => this.#context.onLogError?.(node, error),
       onLongLine: (start) => network.lineTooLong(node, start),
-      onExit: (exit) => this.#exited(node, exit),
+      onExit: (exit) => this.#exited(node, exit, errors),
       onUnsupported: (action) => unsupported(`${node} ${action}`),
       onLoop: () => {
         this.threads.expectStacks(node);
@@ -252,7 +253,7 @@ export class Processes {
     return !this.#isOver && !this.#ended.has(node);
   }
 
-  #exited(node: string, exit: ProcessExit): void {
+  #exited(node: string, exit: ProcessExit, errors: LogErrors): void {
     if (!this.#counts(node)) return;
     const runtime = this.threads.deadlockOf(node);
     if (runtime !== undefined) {
@@ -262,13 +263,14 @@ export class Processes {
         }s could run`,
       );
     }
-    const how = exitText(exit);
+    const isEarlyEnd = exit.code === 0 && errors.sentMs === -Infinity;
+    const how = isEarlyEnd ? EARLY_END : `crashed: it ${exitText(exit)}`;
     const { log } = this.#processes.get(node)!;
     const isHalted = exit.code === RACE_EXIT_CODE &&
       log.at(-1) === REPORT_BORDER;
     const { text: error, stack = [] } = isHalted
       ? { text: "its race detector ended it" }
-      : this.#errors.get(node)!.ofCrash() ?? {};
+      : errors.ofCrash() ?? {};
     const text = error ??
       (log.length > 0
         ? "its log shows no reason"
@@ -276,8 +278,8 @@ export class Processes {
     const t = this.#context.machine.time.nowUs() / 1000;
     this.#events.push({ t, e: "exit", node, text: error ?? "" });
     const last = this.#lastInputs.get(node)?.slice(0, MAX_SHOWN);
-    const input = last === undefined ? "" : `. Its last input was ${last}`;
-    this.#crash ??= { node, atMs: t, how, text, stack };
-    this.#context.failed(`${node} crashed: it ${how}: ${text}${input}`);
+    const input = last && !isEarlyEnd ? `. Its last input was ${last}` : "";
+    this.#crash ??= { node, atMs: t, how, text, stack, isEarlyEnd };
+    this.#context.failed(`${node} ${how}: ${text}${input}`);
   }
 }

@@ -93,8 +93,10 @@ export interface TestResult {
 
 /** The unexpected end of a process. Its `text` is the error in its log, or says that there is none. */
 export interface NodeCrash extends ThreadError {
-  /** The way in which it ended, such as "exited with code 2". */
+  /** The way in which it ended, such as "crashed: it exited with code 2". */
   how: string;
+  /** Whether it exited with code 0 before it had printed a line. */
+  isEarlyEnd?: boolean;
 }
 
 /** The part of a result with the errors of its nodes. */

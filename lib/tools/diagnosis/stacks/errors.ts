@@ -13,7 +13,8 @@ import { loggedErrorOf } from "../analysis/problems.ts";
 type NodeError = Omit<ThreadError, "atMs">;
 
 export const CRASH: StackRule = {
-  periods: (result) => errorPeriods(crashOf(result), "crashes"),
+  periods: (run) =>
+    errorPeriods(crashOf(run), run.crash?.isEarlyEnd ? "ends" : "crashes"),
   places: ({ result }) => crashMarks(crashOf(result)),
   caveats: ({ result }, places) =>
     crashOf(result) && places.length === 0

@@ -34,7 +34,7 @@ export function headlineOf(
   // The error of a crash is too long for a heading.
   const crash = isValid ? undefined : crashOf(result);
   const text = crash && verdict === "failed"
-    ? `${crash.node} crashed: it ${crash.how}`
+    ? `${crash.node} ${crash.how}`
     : problem;
   const sentence = `${capitalized(text, options.nodeIds)}.`;
   // A gap is in the sentence already.
