@@ -277,7 +277,11 @@ export class Processes {
         : "it wrote nothing to stderr");
     const t = this.#context.machine.time.nowUs() / 1000;
     this.#events.push({ t, e: "exit", node, text: error ?? "" });
-    const last = this.#lastInputs.get(node)?.slice(0, MAX_SHOWN);
+    const line = this.#lastInputs.get(node) ?? "";
+    const bytes = new TextEncoder().encode(line).length;
+    const last = text.includes("Scanner: token too long") && bytes >= 64 * 1024
+      ? `a line of ${bytes} bytes, and by default bufio.Scanner reads at most 64 KB of a line`
+      : line.slice(0, MAX_SHOWN);
     const input = last && !isEarlyEnd ? `. Its last input was ${last}` : "";
     this.#crash ??= { node, atMs: t, how, text, stack, isEarlyEnd };
     this.#context.failed(`${node} ${how}: ${text}${input}`);
