@@ -12,7 +12,7 @@ import type { Story } from "./story/story.ts";
 import { type FoundLines, storyOf } from "./story/story_of.ts";
 import { type EndedRun, type Examination, examine } from "./examine.ts";
 import { storedMark } from "./marks.ts";
-import { focusOn } from "./story/brief_body.ts";
+import { focusOn, withoutHuge } from "./story/brief_body.ts";
 
 export interface Diagnosed extends Summary {
   diagnosis: Diagnosis;
@@ -62,7 +62,7 @@ export function diagnose(
   const { result, summary, notes } = run;
   const { headline, details, others } = run.problems;
   const inSetUp = result.setUp?.length ?? 0;
-  return {
+  const diagnosed: Diagnosed = {
     ...summary,
     diagnosis: {
       grade: gradeOf(summary),
@@ -87,6 +87,7 @@ export function diagnose(
       story: storyOf(ended, run, found),
     },
   };
+  return withoutHuge(diagnosed) as Diagnosed;
 }
 
 function firstLabelled(

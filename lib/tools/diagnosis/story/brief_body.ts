@@ -8,6 +8,8 @@ import { shown } from "../../../testing/explain/phrases.ts";
 import { canonical } from "../../../util/canonical.ts";
 import type { Subject } from "../../../testing/explain/messages/subject.ts";
 import { wrongValuesOf } from "../../../testing/explain/messages/focus.ts";
+import type { Finding } from "../../../testing/checkers/history.ts";
+import { shortened } from "../analysis/node_error.ts";
 
 /** A list or a map with more entries is shortened. */
 const MAX_ENTRIES = 4;
@@ -18,6 +20,8 @@ const MAX_SCALAR = 40;
 const MAX_MAP = 50;
 /** The number of characters that a shortened text keeps before its first change. */
 const LEAD = 8;
+/** A text or a value is huge if its JSON is longer. */
+const MAX_TEXT = 2000;
 
 export interface Focus {
   /** The keys and values that a problem concerns. */
@@ -107,7 +111,8 @@ function keptOf(
   const wanted = all.filter((i) => {
     const [name, part] = entries[i]!;
     return values.some((value) =>
-      contains([part], value) || !isList && name === `${value}`
+      (isCollection(part) ? contains([part], value) : part === value) ||
+      !isList && name === `${value}`
     );
   });
   const changed = all.filter((i) => {
@@ -152,4 +157,31 @@ function stringText(text: string, versions: readonly unknown[]): string {
 /** Nodes often store JSON as a text, which is easier to read in single quotes. */
 function quoted(text: string): string {
   return /^[^'\\]*"[^'\\]*$/.test(text) ? `'${text}'` : JSON.stringify(text);
+}
+
+/** Returns the text of a problem. Its huge values keep the parts in which they differ. */
+export function briefText({ text, values = [] }: Finding): string {
+  for (const value of values.filter(isHuge)) {
+    const brief = briefValue(value, { values: [], key: undefined }, values);
+    text = text.replaceAll(canonical(value), () => brief);
+  }
+  return withoutHuge(text) as string;
+}
+
+/** Copies a diagnosis without huge texts and values. The fields that repeat a run stay whole. */
+export function withoutHuge(data: unknown, field = ""): unknown {
+  if (["command", "program", "blame"].includes(field)) return data;
+  if (typeof data === "string") return isHuge(data) ? shortened(data) : data;
+  if (["keys", "values"].includes(field) && Array.isArray(data)) {
+    return data.map((value) => isHuge(value) ? shown(value) : value);
+  }
+  if (Array.isArray(data)) return data.map((item) => withoutHuge(item));
+  if (data?.constructor !== Object) return data;
+  return Object.fromEntries(
+    Object.entries(data).map(([name, part]) => [name, withoutHuge(part, name)]),
+  );
+}
+
+function isHuge(value: unknown): boolean {
+  return shown(value, MAX_TEXT).length > MAX_TEXT;
 }

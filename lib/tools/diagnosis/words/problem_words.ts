@@ -13,6 +13,7 @@ import { loggedErrorOf, problemsOf } from "../analysis/problems.ts";
 import { entriesOf } from "../../../testing/explain/messages/subject.ts";
 import { MAX_LINE } from "../../../testing/explain/phrases.ts";
 import type { Summary } from "../analysis/summary.ts";
+import { briefText } from "../story/brief_body.ts";
 import type { TestOptions } from "../../runner/options.ts";
 import { WORKLOADS } from "../../../testing/maelstrom/workloads.ts";
 import { shortfallText, shownText } from "./gap_words.ts";
@@ -105,7 +106,10 @@ function listOf(problems: readonly Finding[]): string[][] {
     problems.filter(({ unlisted }) => unlisted === undefined),
     ({ check, kind, type }) => `${check} ${kind} ${type}`,
   );
-  const texts = new Set([...kinds.values()].map(([first]) => first!.text));
+  const texts = new Set(
+    [...kinds.values()].map(([first]) => briefText(first!)),
+  );
+
   // A text can have several lines: it may list a cycle, or come from a user's
   // own check. Drop trailing colons, as callers end the first line with a period.
   return [...texts].map((text) => text.split(/:?\n/));

@@ -2,6 +2,7 @@
 import type { HistoryEntry } from "../../../testing/checkers/history.ts";
 import { clientOf } from "../../../testing/explain/messages/message.ts";
 import { registerOperationText } from "../../../testing/explain/phrases.ts";
+import { shortened } from "../../diagnosis/analysis/node_error.ts";
 import { escape } from "../../../util/html.ts";
 
 /** Sizes, in px. */
@@ -62,6 +63,6 @@ function barOf(
     status === "info" ? 0.4 : 1
   }"/>
 <text x="${x}" y="${y - 6}" text-anchor="${anchor}" fill="${colour}">${
-    escape(label)
+    escape(shortened(label))
   }</text>`;
 }

@@ -1,6 +1,7 @@
 /** The charts of a test's latencies and throughput. */
 import type { OperationStatus } from "../../../testing/checkers/history.ts";
 import type { TestResult } from "../../runner/result.ts";
+import { shortened } from "../../diagnosis/analysis/node_error.ts";
 import { escape, Html } from "../../../util/html.ts";
 
 /** Size of the charts, in px. */
@@ -86,7 +87,7 @@ function latencyChart(result: TestResult): string {
     const { invokedAt, completedAt, status, index, node, request } = entry;
     const ms = completedAt === Infinity ? 10_000 : completedAt - invokedAt;
     const title = status === "info"
-      ? entry.error ?? "no reply"
+      ? shortened(entry.error ?? "no reply")
       : `${ms.toFixed(1)} ms`;
     return `<circle cx="${timeX(result, invokedAt)}" cy="${
       y(ms)
