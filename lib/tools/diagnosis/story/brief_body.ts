@@ -73,19 +73,20 @@ export function briefValue(
   const isList = Array.isArray(part);
   if (depth > MAX_DEPTH) return isList ? "[…]" : "{…}";
   const others = versions.filter(isCollection) as Record<string, unknown>[];
-  const entries = Object.entries(part);
+  const items = Object.values(part);
+  const names = isList ? [] : Object.keys(part);
   const kept = keptOf(part, focus, others);
   const texts = kept.flatMap((at, i) => {
-    const [key, inner] = entries[at]!;
+    const key = names[at] ?? `${at}`;
     const inOthers = others.map((other) => other[key]);
-    const text = briefValue(inner, focus, inOthers, depth + 1);
+    const text = briefValue(items[at], focus, inOthers, depth + 1);
     return isList
       ? [...gapOf(at - (kept[i - 1] ?? -1) - 1), text]
       : `${key.slice(0, MAX_SCALAR)}:${text}`;
   });
   return isList
-    ? `[${[...texts, ...gapOf(entries.length - (kept.at(-1) ?? -1) - 1)]}]`
-    : `{${[...texts, ...kept.length < entries.length ? ["…"] : []]}}`;
+    ? `[${[...texts, ...gapOf(items.length - (kept.at(-1) ?? -1) - 1)]}]`
+    : `{${[...texts, ...kept.length < items.length ? ["…"] : []]}}`;
 }
 
 /** Says how many items of a list are left out, so that the positions of the others are clear. */
@@ -100,23 +101,23 @@ function keptOf(
   others: readonly Record<string, unknown>[],
 ): number[] {
   const isList = Array.isArray(collection);
-  const entries = Object.entries(collection);
-  const all = [...entries.keys()];
-  const named = isList || key === undefined
-    ? -1
-    : entries.findIndex(([name]) => name === `${key}`);
+  // For a huge list, `Object.entries` would need many times its memory.
+  const items = Object.values(collection);
+  const names = isList ? [] : Object.keys(collection);
+  const all = [...items.keys()];
+  const named = key === undefined ? -1 : names.indexOf(`${key}`);
   const isLong = named >= 0 && shown(collection).length > MAX_MAP;
   if (all.length <= MAX_ENTRIES && !isLong) return all;
   if (named >= 0) return [named];
   const wanted = all.filter((i) => {
-    const [name, part] = entries[i]!;
+    const part = items[i];
     return values.some((value) =>
       (isCollection(part) ? contains([part], value) : part === value) ||
-      !isList && name === `${value}`
+      !isList && names[i] === `${value}`
     );
   });
   const changed = all.filter((i) => {
-    const [key, part] = entries[i]!;
+    const [key, part] = [names[i] ?? i, items[i]];
     return others.some((other) => canonical(other[key]) !== canonical(part));
   });
   const kept = new Set([
