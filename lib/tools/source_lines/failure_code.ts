@@ -46,6 +46,7 @@ export class FailureCode {
       [...new Set(types)].slice(0, MAX_TYPES),
     );
     this.#helperFiles = index.helperFiles();
+    for (const loop of this.#text.loops()) this.#helpers.add(idOf(loop));
     const examples = new Map(
       table.messages.map((one) => [index.wholeOf(one.m), one]),
     );
@@ -85,9 +86,14 @@ export class FailureCode {
     }));
   }
 
-  /** Removes the calls in helpers. */
+  /** Removes the calls in helpers, and the callers that only dispatch. */
   withoutHelpers(stack: Stack): Stack {
-    return stack.filter((place) => !this.#helperCalls.has(keyOf(place)));
+    return stack.filter((place) => !this.#helperCalls.has(keyOf(place))).filter(
+      (place, i) => {
+        const part = this.#text.functionAt(place);
+        return i === 0 || !part || !this.#helpers.has(idOf(part));
+      },
+    );
   }
 
   /** A helper is called for several types of messages, or does nothing but call a service. */
@@ -126,7 +132,7 @@ export class FailureCode {
   }
 
   #partsOf(lead: Lead): Part[] {
-    if (lead === "loop") return this.#text.loops();
+    if (lead === "loop") return this.#loops();
     if (lead === "background") {
       return this.#text.background().filter((one) => !this.#isHelper(one));
     }
@@ -143,7 +149,7 @@ export class FailureCode {
     );
   }
 
-  /** The stack of a reply shows a handler for certain. A client's request without any handler has reached the main loop. */
+  /** The stack of a reply shows a handler for certain. Without any handler, the main loop has answered. */
   #handlersOf({ src, body }: TracedMessage): Part[] {
     const { table } = this.#run;
     const answered = table.messages.filter((one) =>
@@ -159,10 +165,15 @@ export class FailureCode {
     const found = replying.length > 0 && named.length > 1
       ? replying
       : [...named, ...replying];
-    if (
-      found.length > 0 || !isClient(src) || alike && !table.operationOf(alike)
-    ) return found;
-    return this.#text.loops();
+    return found.length === 0 && alike && table.operationOf(alike)
+      ? this.#loops()
+      : found;
+  }
+
+  #loops(): Part[] {
+    return this.#text.loops().filter(({ file, from, to }) =>
+      from < to && !this.#helperFiles.includes(file)
+    );
   }
 }
 

@@ -71,7 +71,14 @@ export function placesOf(run: Repeat): Places {
     lines: {
       sent: isFlood ? [] : distinct(sent).map(quoted),
       frequent: isFlood
-        ? index.frequent().filter(({ share }) => share >= MIN_SHARE).map(quoted)
+        ? index.frequent().filter(({ share }) => share >= MIN_SHARE).map((
+          one,
+        ) =>
+          quoted({
+            ...one,
+            stack: [one.stack[0]!, ...code.withoutHelpers(one.stack).slice(1)],
+          })
+        )
         : [],
       stuck: distinct(stuck).map(quoted),
       uncaught: uncaught && quoted(uncaught),

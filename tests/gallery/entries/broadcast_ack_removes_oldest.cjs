@@ -7,7 +7,7 @@ const queues = {};
 
 async function tell(peer, message) {
   await node.rpc(peer, { type: "tell", message });
-  // Bug (not named): the acknowledgement may be for a later value.
+  // Bug (quoted): the acknowledgement may be for a later value.
   // Repair: queues[peer] = queues[peer].filter((one) => one !== message);
   queues[peer].shift();
 }

@@ -11,7 +11,7 @@ async function tell(peer, message) {
 
 node.on("broadcast", async ({ message }) => {
   seen.add(message);
-  // Bug (not named): the client waits until the partition heals.
+  // Bug (quoted): the client waits until the partition heals.
   // Repair: for (const peer of node.peers) tell(peer, message);
   await Promise.all(node.peers.map((peer) => tell(peer, message)));
 });

@@ -6,7 +6,7 @@ const node = require("./node.cjs");
 const seen = new Set();
 
 async function tell(peer, message) {
-  // Bug (not named): a partition outlasts two tries.
+  // Bug (quoted): a partition outlasts two tries.
   // Repair: for (;;) {
   for (let tries = 0; tries < 2; tries++) {
     if (await node.rpc(peer, { type: "tell", message }, 200)) return;

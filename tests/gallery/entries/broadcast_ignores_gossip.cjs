@@ -14,7 +14,7 @@ node.on("broadcast", ({ message }) => {
   seen.add(message);
 });
 node.on("gossip", ({ values }) => {
-  // Bug (not named): the first value is skipped.
+  // Bug (quoted): the first value is skipped.
   // Repair: for (const value of values) seen.add(value);
   for (const value of values.slice(1)) seen.add(value);
 });

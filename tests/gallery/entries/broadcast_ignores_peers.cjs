@@ -9,7 +9,7 @@ node.on("broadcast", ({ message }) => {
   for (const peer of node.peers) node.rpc(peer, { type: "tell", message });
 });
 node.on("tell", ({ message }) => {
-  // Bug (not named): the condition is reversed.
+  // Bug (quoted): the condition is reversed.
   // Repair: if (!seen.has(message)) {
   if (seen.has(message)) {
     seen.add(message);

@@ -6,5 +6,5 @@ const messages = [];
 
 node.on("topology", () => {});
 node.on("broadcast", ({ message }) => void messages.push(message));
-// Bug (not named): nothing resolves this promise.
+// Bug: nothing resolves this promise.
 node.on("read", () => new Promise(() => ({ messages })));

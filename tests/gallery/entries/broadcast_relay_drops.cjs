@@ -11,7 +11,7 @@ function spread({ message }) {
 }
 
 node.on("broadcast", spread);
-// Bug (not named): the function is never called.
+// Bug: the function is never called.
 // Repair: node.on("tell", spread);
 node.on("tell", () => spread);
 node.on("read", () => ({ messages: [...seen] }));

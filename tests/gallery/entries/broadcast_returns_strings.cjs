@@ -5,6 +5,6 @@ const node = require("./node.cjs");
 const seen = {};
 
 node.on("broadcast", ({ message }) => void (seen[message] = message));
-// Bug (not named): the keys of an object are strings.
+// Bug: the keys of an object are strings.
 // Repair: node.on("read", () => ({ messages: Object.values(seen) }));
 node.on("read", () => ({ messages: Object.keys(seen) }));

@@ -6,7 +6,7 @@ const seen = new Set();
 
 node.on("broadcast", ({ message }) => {
   seen.add(message);
-  // Bug (not named): the first peer is left out.
+  // Bug (quoted): the first peer is left out.
   // Repair: for (const peer of node.peers) {
   for (const peer of node.peers.slice(1)) {
     node.rpc(peer, { type: "tell", message });

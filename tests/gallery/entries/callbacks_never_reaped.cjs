@@ -7,7 +7,7 @@ let nextId = 0;
 
 setInterval(() => {
   for (const [id, ms] of sentAt) {
-    // Bug (not named): the age is negative.
+    // Bug (quoted): the age is negative.
     // Repair: if (Date.now() - ms > 2000) {
     if (ms - Date.now() > 2000) {
       sentAt.delete(id);

@@ -9,7 +9,7 @@ node.on("add", async ({ delta }) => {
   while ((await lock.cas("free", "held")).code);
   const { value = 0 } = await sum.read();
   await sum.write(value + delta);
-  // Bug (not named): the next cas expects "free".
+  // Bug (quoted): the next cas expects "free".
   // Repair: await lock.write("free");
   await lock.write("open");
 });

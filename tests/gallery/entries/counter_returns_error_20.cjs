@@ -7,7 +7,7 @@ const sum = node.key("lin-kv", "sum");
 node.on("add", async ({ delta }) => {
   for (;;) {
     const { code, text, value = 0 } = await sum.read();
-    // Bug (not named): the key is missing until the first addition.
+    // Bug (quoted): the key is missing until the first addition.
     // Repair: if (code && code !== 20) return { type: "error", code, text };
     if (code) return { type: "error", code, text };
     if (!(await sum.cas(value, value + delta)).code) return;

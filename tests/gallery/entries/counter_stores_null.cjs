@@ -5,7 +5,7 @@ const node = require("./node.cjs");
 const sum = node.key("lin-kv", "sum");
 
 node.on("add", async ({ delta }) => {
-  // Bug (not named): a missing key makes the sum NaN, which JSON prints as null.
+  // Bug (quoted): a missing key makes the sum NaN, which JSON prints as null.
   const { value } = await sum.read();
   await sum.write(value + delta);
 });

@@ -8,7 +8,7 @@ let other = 0;
 setInterval(() => node.send(node.next, { type: "total", own }), 400);
 
 node.on("add", ({ delta }) => void (own += delta));
-// Bug (not named): a total is added as if it were a delta.
+// Bug: a total is added as if it were a delta.
 // Repair: node.on("total", (body) => void (other = body.own));
 node.on("total", (body) => void (other += body.own));
 node.on("read", () => ({ value: own + other }));

@@ -7,7 +7,7 @@ const sum = node.key("lin-kv", "sum");
 node.on("add", async ({ delta }) => {
   for (;;) {
     const { value = 0 } = await sum.read();
-    // Bug (not named): nothing creates the key.
+    // Bug (quoted): nothing creates the key.
     // Repair: const { code, text } = await sum.cas(value, value + delta, true);
     const { code, text } = await sum.cas(value, value + delta, false);
     if (code === 20) throw new Error(text);

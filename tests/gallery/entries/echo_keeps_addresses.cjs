@@ -6,7 +6,7 @@ input.on("line", (line) => {
   const { src, dest, body } = JSON.parse(line);
   const reply = { type: `${body.type}_ok`, echo: body.echo };
   reply.in_reply_to = body.msg_id;
-  // Bug (not named): the reply has the addresses of the request.
+  // Bug (quoted): the reply has the addresses of the request.
   // Repair: const text = JSON.stringify({ src: dest, dest: src, body: reply });
   const text = JSON.stringify({ src, dest, body: reply });
   if (!body.in_reply_to) console.log(text);

@@ -5,7 +5,7 @@ const input = require("node:readline").createInterface(process.stdin);
 input.on("line", (line) => {
   const { src, dest, body } = JSON.parse(line);
   const reply = { type: `${body.type}_ok`, echo: body.echo };
-  // Bug (not named): this is not the id of the request.
+  // Bug (quoted): this is not the id of the request.
   // Repair: reply.in_reply_to = body.msg_id;
   reply.in_reply_to = body.msg_id + 1;
   const text = JSON.stringify({ src: dest, dest: src, body: reply });

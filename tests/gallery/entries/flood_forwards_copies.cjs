@@ -5,7 +5,7 @@ const node = require("./node.cjs");
 const seen = new Set();
 
 function learn({ message }, src) {
-  // Bug (not named): known values are passed on, too.
+  // Bug (quoted): known values are passed on, too.
   // Repair: if (seen.has(message)) return; else seen.add(message);
   seen.add(message);
   for (const peer of node.peers) {

@@ -5,7 +5,7 @@ const node = require("./node.cjs");
 const seen = new Set();
 
 function learn({ message }, src) {
-  // Bug (not named): known values are passed on, too.
+  // Bug (quoted): known values are passed on, too.
   seen.add(message);
   for (const peer of node.peers.filter((one) => one !== src)) {
     node.rpc(peer, { type: "tell", message, from: node.id, in_reply_to: 0 });

@@ -5,7 +5,7 @@ const node = require("./node.cjs");
 let count = 0;
 
 node.on("echo", async ({ echo }) => {
-  // Bug (not named): all requests after the third wait forever.
+  // Bug (quoted): all requests after the third wait forever.
   // Repair: ;
   if (++count > 3) await new Promise(() => {});
   return { echo };

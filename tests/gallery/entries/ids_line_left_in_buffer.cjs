@@ -8,7 +8,7 @@ let readBuffer;
 node.on("generate", async () => {
   const id = count++;
   readBuffer?.();
-  // Bug (not named): as after select() on a buffered stdin, a line waits for the next one.
+  // Bug (quoted): as after select() on a buffered stdin, a line waits for the next one.
   // Repair: ;
   if (id === 1) await new Promise((resolve) => readBuffer = resolve);
   return { id };

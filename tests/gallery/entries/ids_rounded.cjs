@@ -4,6 +4,6 @@ const node = require("./node.cjs");
 
 let count = 2n ** 60n;
 
-// Bug (not named): a float has only 53 bits.
+// Bug: a float has only 53 bits.
 // Repair: node.on("generate", () => ({ id: String(count++) }));
 node.on("generate", () => ({ id: Number(count++) }));

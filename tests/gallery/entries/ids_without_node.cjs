@@ -4,6 +4,6 @@ const node = require("./node.cjs");
 
 let count = 0;
 
-// Bug (not named): all nodes count from 0.
+// Bug: all nodes count from 0.
 // Repair: node.on("generate", () => ({ id: `${node.id}-${count++}` }));
 node.on("generate", () => ({ id: count++ }));

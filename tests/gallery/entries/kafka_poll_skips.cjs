@@ -16,7 +16,7 @@ node.on("poll", async ({ offsets }) => {
   const msgs = {};
   for (const [key, from] of Object.entries(offsets)) {
     const { value = [] } = await logOf(key).read();
-    // Bug (not named): the requested offset is skipped.
+    // Bug (quoted): the requested offset is skipped.
     msgs[key] = value.map((msg, at) => [at, msg]).slice(from + 1);
   }
   return { msgs };

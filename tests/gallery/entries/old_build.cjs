@@ -12,5 +12,5 @@ const node = require("./node.cjs");
 let count = 0;
 
 node.on("echo", ({ echo }) => ({ echo }));
-// Bug (not named): all nodes count alike.
+// Bug: all nodes count alike.
 node.on("generate", () => ({ id: count++ }));

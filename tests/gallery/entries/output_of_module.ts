@@ -7,7 +7,7 @@ export function setUp(node: Node): void {
   const seen = new Set<number>();
   node.on("topology", () => ({}));
   node.on<{ message: number }>("broadcast", ({ body: { message } }) => {
-    // Bug (not named): no peer hears of the value.
+    // Bug (quoted): no peer hears of the value.
     seen.add(message);
     return {};
   });

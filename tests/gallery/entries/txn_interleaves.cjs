@@ -9,7 +9,7 @@ node.on("txn", async ({ txn }) => {
     const [f, key, value] = step;
     if (f === "r") step[2] = values[key] ?? null;
     else values[key] = value;
-    // Bug (not named): other transactions run between the steps.
+    // Bug (quoted): other transactions run between the steps.
     // Repair: ;
     await node.sleep(2);
   }

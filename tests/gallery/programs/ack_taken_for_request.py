@@ -35,7 +35,7 @@ for line in sys.stdin:
             send(peer, type="share", msg_id=serial, amount=body["delta"])
         send(source, type="add_ok", in_reply_to=body["msg_id"])
     elif kind == "share":
-        # Bug (not named): two peers use the same numbers.
+        # Bug (quoted): two peers use the same numbers.
         if body["msg_id"] not in applied:
             applied.add(body["msg_id"])
             total += body["amount"]

@@ -30,7 +30,7 @@ def handle(src, body):
     value = (yield dict(type="read", key="k1")).get("value", 0)
     if body["type"] == "read":
         return send(src, type="read_ok", in_reply_to=body["msg_id"], value=value)
-    # Bug (not named): another node may have written since the read.
+    # Bug (quoted): another node may have written since the read.
     yield dict(type="write", key="k1", value=value + body["delta"])
     send(src, type="add_ok", in_reply_to=body["msg_id"])
 

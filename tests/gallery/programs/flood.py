@@ -7,7 +7,7 @@ seen = set()
 
 def is_new(value):
     if value in seen:
-        # Bug: only known values are added.
+        # Bug (quoted): only known values are added.
         seen.add(value)
         return False
     return True

@@ -30,7 +30,7 @@ def take(key):
 
 
 def run(client, body):
-    # Bug (not named): the locks are not taken in one order.
+    # Bug (quoted): the locks are not taken in one order.
     keys = list(dict.fromkeys(key for _, key, _ in body["txn"]))
     if not all(take(key) for key in keys):
         return send(client, type="error", in_reply_to=body["msg_id"], code=13, text="gave up")

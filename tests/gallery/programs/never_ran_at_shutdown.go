@@ -39,7 +39,7 @@ func main() {
 			continue
 		case "broadcast":
 			for _, node := range nodes {
-				// Bug: a lost message is never sent again.
+				// Bug (quoted): a lost message is never sent again.
 				outbox <- object{"src": me, "dest": node, "body": object{"type": "tell", "message": body["message"]}}
 			}
 		case "read":

@@ -8,7 +8,7 @@ seen = set()
 
 def remember(value):
     if value in seen:
-        # Bug: only known values are added.
+        # Bug (quoted): only known values are added.
         seen.add(value)
 
 

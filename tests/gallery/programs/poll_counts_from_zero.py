@@ -35,7 +35,7 @@ def on_poll(request, body):
     found = {}
     for key, start in body["offsets"].items():
         pairs = []
-        # Bug: the offsets start at 0 again.
+        # Bug (quoted): the offsets start at 0 again.
         for offset, value in enumerate(logs.get(key, [])[start:]):
             pairs.append([offset, value])
         if len(pairs) > 50:

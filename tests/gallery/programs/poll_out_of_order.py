@@ -28,7 +28,7 @@ logs, commits = {}, {}
 def on_send(request, body):
     log = logs.setdefault(body["key"], [])
     entry = [100 + len(log), body["msg"]]
-    # Bug: one entry goes before the last.
+    # Bug (quoted): one entry goes before the last.
     log.insert(len(log) - 1 if len(log) == 7 else len(log), entry)
     reply(request, offset=entry[0])
 

@@ -29,7 +29,7 @@ def on_send(request, body):
     key = body["key"]
     while True:
         old = (yield call("lin-kv", type="read", key=key)).get("value")
-        # Bug: the first message is stored twice.
+        # Bug (quoted): the first message is stored twice.
         new = (old or [body["msg"]]) + [body["msg"]]
         change = {"from": old, "to": new, "create_if_not_exists": True}
         if (yield call("lin-kv", type="cas", key=key, **change))["type"] == "cas_ok":

@@ -14,7 +14,7 @@ def drain():
     while True:
         peer, value = outbox.get()
         send(peer, type="copy", value=value)
-        # Bug (not named): values come faster than this.
+        # Bug (quoted): values come faster than this.
         time.sleep(2)
 
 

@@ -17,7 +17,7 @@ for line in sys.stdin:
     elif b["type"] == "read":
         more = {"messages": list(seen)}
     elif b["type"] == "broadcast":
-        # Bug (not named): each value becomes 0.
+        # Bug (quoted): each value becomes 0.
         value = b.get("mesage", 0)
         if value not in seen:
             seen.add(value)

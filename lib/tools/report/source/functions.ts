@@ -13,7 +13,7 @@ const NAMES = [
 ];
 /** Captures the type in a call such as `n.Handle("poll", …)`, or in such a decorator. */
 export const REGISTRATION =
-  /(?:\bon|handler?|register|route)\w*(?:<.*>)?\(["'`]([\w-]+)["'`]/i;
+  /(?:\bon|handler?|register|route)\w*(?:<.*>)?\(["'`](?!line|data)([\w-]+)["'`]/i;
 
 /** Some consecutive lines. */
 export interface Span {

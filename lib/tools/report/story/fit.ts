@@ -3,6 +3,7 @@ import { plural } from "../../../util/plural.ts";
 import type { TimelineEvent } from "./events.ts";
 import { rowsOf, type Style } from "./style.ts";
 import { timelineRows } from "./timeline_rows.ts";
+import { groupBy } from "../../../util/group_by.ts";
 
 /** Returns the first lines that fit some rows, and counts the others. */
 export function firstLines(
@@ -33,9 +34,17 @@ export function shortTimeline(
     hasClient || !ends ? (isBlamed ? 2 : 3) : (isBlamed ? 0 : 1);
   const distanceOf = (event: TimelineEvent) =>
     (anchor - events.indexOf(event) + events.length) % events.length;
-  const kept = events.toSorted((a, b) =>
+  const ranked = events.toSorted((a, b) =>
     rankOf(a) - rankOf(b) || distanceOf(a) - distanceOf(b)
   );
+  // A second message of one type on one link says less than any other of the nodes' own.
+  const alike = groupBy(
+    ranked.filter((event) => rankOf(event) < 2),
+    ({ ends, text }) => ends + text.split(" ")[0]!,
+  );
+  const kept = [
+    ...new Set([...[...alike.values()].map(([first]) => first!), ...ranked]),
+  ];
   for (; kept.length > 0; kept.pop()) {
     const lines = timelineRows(
       events.filter((one) => kept.includes(one)),

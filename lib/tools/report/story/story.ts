@@ -17,7 +17,6 @@ import { openingOf } from "./opening.ts";
 import type { Story } from "../../diagnosis/story/story.ts";
 import { isForeign } from "../source/own_source.ts";
 import { contrastRows } from "./contrast_rows.ts";
-import { listed } from "../../../util/listed.ts";
 
 /** Stands for `Details:` and the next step, if they are not known yet. */
 const USUAL_END = ["", ""];
@@ -281,6 +280,6 @@ function leftOutText(
     isFolded && "what did not fit",
     isSearch && WHOLE_RUN,
     count > 0 && `${plural(count, "other kind")} of problem`,
-  ].flatMap((part) => part || []);
-  return parts.length > 0 ? `--verbose shows ${listed(parts)}.` : "";
+  ].filter(Boolean);
+  return parts.length > 0 ? `--verbose shows ${parts.join(", and ")}.` : "";
 }
