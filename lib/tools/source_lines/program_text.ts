@@ -53,9 +53,15 @@ export class ProgramText {
         const text = outline.text(line);
         this.#lines.push({ file, line, text });
         const test = BRANCH.exec(text)?.slice(1).join("");
-        for (
-          const handles of types.filter((type) => test && namesType(test, type))
-        ) {
+        if (!test) continue;
+        const named = types.filter((type) => namesType(test, type));
+        // The next branch of a dispatcher may be for a type that the run doesn't have.
+        const isNext = !text.startsWith("if") &&
+          this.#branches.some((one) =>
+            one.file === file &&
+            outline.parent(one.from) === outline.parent(line)
+          );
+        for (const handles of named.length === 0 && isNext ? [test] : named) {
           this.#branches.push({
             file,
             from: line,

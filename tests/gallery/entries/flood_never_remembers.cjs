@@ -6,7 +6,7 @@ const seen = new Set();
 
 function isNew(value) {
   if (seen.has(value)) {
-    // Bug (not named): only known values are added.
+    // Bug (quoted): only known values are added.
     seen.add(value);
     return false;
   }

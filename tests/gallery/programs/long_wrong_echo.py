@@ -8,7 +8,7 @@ for line in sys.stdin:
     reply = {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"]}
     if body["type"] == "echo":
         is_first = body["msg_id"] == 1
-        # Bug (not named): the first reply has a million wrong characters.
+        # Bug (quoted): the first reply has a million wrong characters.
         # Repair: reply["echo"] = body["echo"]
         reply["echo"] = "x" * 10**6 if is_first else body["echo"]
     print(json.dumps({"src": message["dest"], "dest": message["src"], "body": reply}), flush=True)

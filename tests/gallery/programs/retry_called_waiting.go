@@ -43,7 +43,7 @@ func handle(m message) {
 		<-send(m.Dest, "lin-kv", object{"type": "write", "key": "sum", "value": 0})
 	}
 	for kind == "add" {
-		// Bug (not named): "from" is never the stored value.
+		// Bug (quoted): "from" is never the stored value.
 		change := object{"type": "cas", "key": "sum", "from": -1, "to": m.Body["delta"]}
 		if answer := <-send(m.Dest, "lin-kv", change); answer["type"] == "cas_ok" {
 			break
