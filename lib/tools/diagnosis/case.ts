@@ -75,6 +75,10 @@ export function isFlood({ kind }: AnyCause): boolean {
   return ALL_RULES[kind].code === "frequent";
 }
 
+export function hadFlood({ causes }: Pick<Case, "causes">): boolean {
+  return causes.some(isFlood);
+}
+
 function subjectIn(result: TestResult): Subject {
   const isTruncated = result.messages.length < result.messageCount;
   return subjectOf(tableOf(result), problemsOf(result), isTruncated);

@@ -96,10 +96,14 @@ function replication(
     ...leadTo("handled", message),
   ]);
   if (!symptoms.isOmission || first?.status !== "ok") return exchanges;
-  const last = table.messages.slice(0, setUp.length).findLast(({ src }) =>
-    isClient(src)
-  );
-  return [...exchanges, "background", ...leadTo("handled", last)];
+  const requests = table.messages.slice(0, setUp.length).filter((
+    { src, dest },
+  ) => isClient(src) && dest === first.node);
+  return [
+    ...exchanges,
+    "background",
+    ...requests.reverse().flatMap((one) => leadTo("handled", one)),
+  ];
 }
 
 /** Whether a reply agrees with what stores and peers gave its node, as far as the wrong value goes. */

@@ -19,6 +19,7 @@ import { handlerOf, keyOf, SenderIndex } from "./senders.ts";
 import { openRequests, waitingSender } from "./waiting_senders.ts";
 import type { Failed } from "../diagnosis/examine.ts";
 import { FailureCode } from "./failure_code.ts";
+import { hadFlood } from "../diagnosis/case.ts";
 
 /** A line with a smaller share of the messages is not worth counting. */
 const MIN_SHARE = 0.02;
@@ -62,7 +63,8 @@ export function placesOf(run: Repeat): Places {
     ...open.slice(0, MAX_OPEN).flatMap((request) =>
       waitingSender(run, index, request) ?? []
     ),
-    ...silent ? stuckAt(run, silent) : [],
+    // In a loop of retries, a thread waits for each reply only briefly.
+    ...silent && !hadFlood(run) ? stuckAt(run, silent) : [],
     ...silentHandler(run),
   ];
   const uncaught = uncaughtIn(run);

@@ -23,6 +23,7 @@ const BRANCH =
 const AFFIX = /^(on|handle|process|(msg|message)?type)|(handler|type)$/;
 /** Matches a line that starts a thread, a task or a timer. */
 const STARTS = /^go |\b(Thread|Timer|create_task|spawn|setInterval|every)\(/;
+const SLEEPS = /\b(sleep|tick|NewTicker)\(/i;
 const DECIDES = /\b(if|for|while|loop|switch|select|match|try|except|catch)\b/;
 /** A function that only sends has at most this many statements. */
 const MAX_HELPER_STATEMENTS = 3;
@@ -98,7 +99,7 @@ export class ProgramText {
           place.text.slice(place.text.indexOf(type)),
           place.file,
         );
-        return named.length === 0 && around.handles === type ? around : named;
+        return /=>|\blambda\b/.test(place.text) ? around : named;
       });
     const named = this.#definitions.filter(({ file, from, name = "" }) =>
       namesType(name, type) &&
@@ -121,13 +122,17 @@ export class ProgramText {
       .flatMap((text) => this.#namedIn(text, part.file));
   }
 
-  /** Returns the functions that run in threads, tasks and timers. */
+  /** Returns the functions that run in threads, tasks and timers, or that sleep. */
   background(): Part[] {
-    return this.#lines.filter(({ text }) => STARTS.test(text)).flatMap(
+    return this.#lines.filter(({ text }) =>
+      STARTS.test(text) || SLEEPS.test(text)
+    ).flatMap(
       (place) => {
         const around = this.functionAt(place)!;
         const isClosure = around.from === place.line && around.to > place.line;
-        return isClosure ? around : this.#namedIn(place.text, place.file);
+        return isClosure || SLEEPS.test(place.text)
+          ? around
+          : this.#namedIn(place.text, place.file);
       },
     );
   }
@@ -146,7 +151,13 @@ export class ProgramText {
       if (
         part.handles || file !== part.file || from < rest.from || rest.to < to
       ) continue;
-      pieces.splice(-1, 1, { ...rest, to: from }, { ...rest, from: to + 1 });
+      const next = this.#lines.find((one) =>
+        one.file === file && one.line > to
+      );
+      pieces.splice(-1, 1, { ...rest, to: from }, {
+        ...rest,
+        from: next?.line ?? Infinity,
+      });
     }
     return pieces.filter(({ from, to }) => from <= to);
   }

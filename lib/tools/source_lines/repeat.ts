@@ -19,7 +19,7 @@ import {
 import type { Repeat } from "./places.ts";
 import { openRequests } from "./waiting_senders.ts";
 import { type EndedRun, examine, type Failed } from "../diagnosis/examine.ts";
-import { isFlood } from "../diagnosis/case.ts";
+import { hadFlood } from "../diagnosis/case.ts";
 
 /** A repeat may take this many times as long as the failed run, or else this many ms. */
 const TIME_LIMIT = { factor: 5, leastMs: 60_000 };
@@ -135,6 +135,7 @@ export function graded(
   if (symptoms === undefined) {
     throw new NoLines({ kind: WITHOUT_SYMPTOMS[outcome] });
   }
+  // In real time, a flood ends in all kinds of failures, but its repeat is stopped early.
   const isAlike = areAlike(symptoms, first.symptoms) ||
     symptoms.isFlood && hadFlood(first);
   if (!isAlike) throw new NoLines({ kind: "other-failure" });
@@ -149,11 +150,6 @@ export function wantsUnusedCode({ first, ended }: FailedRun): boolean {
   const { keepsCallback, isOmission, waitsForLock } = first.symptoms;
   const isAsked = ended.invocation.isVerbose && (isOmission || hadFlood(first));
   return !waitsForLock && Boolean(keepsCallback || isAsked);
-}
-
-/** In real time, a flood ends in all kinds of failures, but its repeat is stopped early. */
-function hadFlood({ causes }: Failed): boolean {
-  return causes.some(isFlood);
 }
 
 /** Whether a repeat proves a cause if the failed run does. */

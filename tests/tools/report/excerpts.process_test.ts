@@ -121,11 +121,11 @@ test("Rust's relative paths start at the workspace", () => {
   assertEquals(kindOf("other/src/main.rs", { bin }), "missing");
 });
 
-test("an excerpt stays inside its function, and close lines share one", async () => {
+test("an excerpt has one function, with all its marks", async () => {
   const file = write("windows.py", SOURCE);
   assertEquals(rangesOf(await show(file, [16, 5])), ["15-16", "1-6"]);
-  assertEquals(rangesOf(await show(file, [5, 10])), ["1-11"]);
-  assertEquals(rangesOf(await show(file, [5], 4)), ["3-6"]);
+  assertEquals(rangesOf(await show(file, [5, 10, 6])), ["1-6", "8-11"]);
+  assertEquals(rangesOf(await show(file, [5], 4)), ["3-5"]);
   match(await show(file, [17]), /lines may have moved/);
 });
 

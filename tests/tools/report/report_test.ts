@@ -346,7 +346,7 @@ Deno.test("a crash shows the error, and the node's last messages", async () => {
   const rows = rowsOf(html);
   match(rows.at(-2)!, /^echo ".*" operation 2/);
   assertEquals(rows.at(-1), "n0 crashes");
-  assertStringIncludes(html, "Gyre knows no line of your code for this run.");
+  assertStringIncludes(html, "No lines of your code: Gyre found no stack");
 });
 
 Deno.test("a flood shows the request, and the message that comes again and again", async () => {

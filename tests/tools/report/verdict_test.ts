@@ -140,6 +140,8 @@ Deno.test("a missing value has its cause, a timeline, a fix and the number of me
   });
   assertEquals(lines, [
     "Invalid: n1 is missing 1 of 1 acknowledged message, for example 8.",
+    "  expected  a list with 8  every message must reach every node",
+    "  found     []             operation 1, final read at n1",
     "Cause: n0 sent the value 8 to n1, but that message was lost in a partition, like 1 later message with that value. No node tried again.",
     "     0.500 s  until 3.000 s, partition: n1 hears nothing from n0, n2",
     "     1.000 s  c1 → n0  broadcast message 8  operation 0",
@@ -337,7 +339,11 @@ Deno.test("kafka: a message that no poll returned comes with the last poll of it
   ]);
   assertStringIncludes(
     headline!,
-    "at offset 1. The last poll of that key, operation 1, asked n0 for offset 0 and got nothing.",
+    'no poll returned message 5 of key "1".',
+  );
+  assertStringIncludes(
+    steps[1]!,
+    "nothing  operation 1, final poll offsets {1:0} at n0",
   );
   assertStringIncludes(steps.join(), 'sent poll {"offsets":{"1":0}} to n0');
 });
@@ -362,7 +368,9 @@ Deno.test("a cycle of transactions has one line for each step", () => {
 
 Deno.test("a history that is not linearizable shows the operations that conflict", () => {
   const said = (...steps: Step[]) =>
-    verdictOn("lin-kv", steps.map((step) => ({ key: 0, ...step })));
+    verdictOn("lin-kv", steps.map((step) => ({ key: 0, ...step }))).filter((
+      line,
+    ) => !/^ +(expected|found) /.test(line));
   const write = (value: number): Step => ({ f: "write", value });
   const lines = said(write(3), write(4), write(1), {
     f: "read",

@@ -50,7 +50,10 @@ test("hang: gyre sim fails, shrinks, and its command repeats the failure", async
     /^Seed \d of 9 fails: n0 never answered operation \d, "add"/,
   );
   assertStringIncludes(text, "run: 1 node, 2 requests, no faults");
-  assertMatch(text, /\nSeen: n0 got "add" .* "cas" to lin-kv, got error 22/);
+  assertMatch(
+    text,
+    /\nSeen: n0 got "add" .* "cas" to lin-kv, and got error 22/,
+  );
   const again = await sim(text.split("Repeat: sim ")[1]!, keepsLock);
   assertStringIncludes(again.text, "fails: n0 never answered");
   assertEquals([code, again.code], [1, 1]);

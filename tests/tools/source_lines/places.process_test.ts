@@ -31,7 +31,7 @@ const at = (...lines: number[]): Stack => lines.map((line) => ({ file, line }));
 /** n0 answers a client in line 10, and then sends requests in line 6 that get no reply. */
 function linesOf(
   report: Partial<Report>,
-  { requests = 1, isSilent = false } = {},
+  { requests = 1, isSilent = false, isInFlight = false } = {},
 ) {
   Deno.writeTextFileSync(file, SOURCE);
   const messages = [
@@ -44,6 +44,7 @@ function linesOf(
     ...one,
     src: "n0",
     sentUs: 0,
+    lost: isInFlight ? undefined : "partition",
     printed,
     line: JSON.stringify(one),
   }));
@@ -69,7 +70,13 @@ function linesOf(
     printed: messages.map(({ line: text }) => ({ process, text })),
     result,
     table: tableOf(result),
-    marks: [{ m: 1, role: "lost" }],
+    history,
+    problem: {},
+    problems: {},
+    operations: [],
+    involved: [],
+    causes: [],
+    marks: [{ m: 1, role: "lost", labels: [] }],
     symptoms: isSilent ? { silent: "n0" } : {},
   } as unknown as Repeat).lines;
 }
@@ -133,4 +140,10 @@ test("places: an uncaught error needs a line, and an unreleased lock a silent no
   assertEquals(uncaught, { node: "n0", text: "KeyError", stack });
   assertEquals(unreleased, [{ node: "n0", stack }]);
   assertEquals(linesOf(report).unreleased, undefined);
+});
+
+test("places: nobody still waits for a request that is in flight", () => {
+  const report = { parked: [at(7)] };
+  assertEquals(stuckAt(report, { isSilent: true }), ["waits at 7 after copy"]);
+  assertEquals(stuckAt(report, { isSilent: true, isInFlight: true }), []);
 });

@@ -66,7 +66,7 @@ Deno.test("senders: the line that empties a buffer has not sent its messages", (
   ]);
 });
 
-Deno.test("senders: a failure has at most five places, with unique names", () => {
+Deno.test("senders: a failure has at most five senders, with unique names", () => {
   const lost = (
     stack: string,
   ) => ({
@@ -92,6 +92,7 @@ Deno.test("senders: a failure has at most five places, with unique names", () =>
     "a/m.go:1",
     "b/m.go:2",
     "c:4",
+    "c:5",
     "c:6",
     "d:8",
   ]);

@@ -6,9 +6,9 @@ import { assert, assertEquals } from "@std/assert";
 import type { SourceLines } from "../../../lib/tools/diagnosis/analysis/source_lines.ts";
 import type { Project } from "../../support/source_project.ts";
 
-/** A short test in which a partition loses values. */
+/** A short test in which a partition loses values. Only `--verbose` looks for code that never ran. */
 export const LOSSY =
-  "test 3c --virtual-time --seed 1 --time-limit 2 --recovery-time 1 --node-count 3";
+  "test 3c --virtual-time --seed 1 --time-limit 2 --recovery-time 1 --node-count 3 --verbose";
 
 export function nodeFile(name: string): string {
   return Deno.readTextFileSync(new URL(`nodes/${name}`, import.meta.url));

@@ -20,13 +20,11 @@ const BY_CHECK = new Map<string, Expectations>([
   ["linearizable", REGISTER],
 ]);
 
-/** The rules of the other workloads, by the name of the workload's operation. */
-const BY_OPERATION = new Map<string, Expectations>([
-  ["send", LOGS],
-  ["poll", LOGS],
-  ["committed", LOGS],
-  ["txn", TRANSACTIONS],
-]);
+/** The checks of logs and of transactions. A user's own check may mean something else by the same kind. */
+const LOG_CHECKS =
+  /^(offsets|duplicates|unsent|order|skipped|lost|unseen|committed)$/;
+const TRANSACTION_CHECKS =
+  /^(shape|internal|unwritten|G1[abc]|duplicates|lost-update|agreement|monotonic|own-writes|incompatible-order)$/;
 
 export interface Contrast extends Omit<Expectation, "found"> {
   /** `origin` names the reply that has this `part`. */
@@ -41,7 +39,7 @@ export function contrastOf(
   const [first, other = first] = entriesOf(history, operations?.slice(0, 2));
 
   if (!first || !other || !kind) return undefined;
-  const rules = BY_CHECK.get(check) ?? BY_OPERATION.get(first.f);
+  const rules = rulesOf(check, first);
   const isRefused = first.status !== "ok" && rules !== REGISTER;
   // A user's own checker may leave out the values.
   const expectation = isRefused
@@ -53,6 +51,15 @@ export function contrastOf(
       { operation: entry.index, part, origin: originOf(entry, key) }
     )),
   };
+}
+
+function rulesOf(check: string, { f }: HistoryEntry): Expectations | undefined {
+  if (f === "txn") {
+    return TRANSACTION_CHECKS.test(check) ? TRANSACTIONS : undefined;
+  }
+  const isOfLog = ["send", "poll", "committed"].includes(f) &&
+    LOG_CHECKS.test(check);
+  return isOfLog ? LOGS : BY_CHECK.get(check);
 }
 
 function success(entry: HistoryEntry): Expectation | undefined {

@@ -11,7 +11,7 @@ import { MAX_PLACES, stackMarks } from "./places.ts";
 import { groupBy } from "../../../util/group_by.ts";
 import { plural } from "../../../util/plural.ts";
 import type { Frame } from "../../languages/runtime.ts";
-import { type Case, isFlood } from "../case.ts";
+import { type Case, hadFlood } from "../case.ts";
 
 /** Matches the function that Go's compiler makes of a `go` statement. */
 const GO_STATEMENT = /\.gowrap\d+$/;
@@ -44,7 +44,7 @@ export const STUCK_THREADS: StackRule = {
 
 /** In a loop of retries, a thread waits for each reply only briefly. */
 function showsWaits({ waits }: Stacks, causes: Case["causes"]): boolean {
-  return waits.some(({ isLock }) => isLock || !causes.some(isFlood));
+  return waits.some(({ isLock }) => isLock || !hadFlood({ causes }));
 }
 
 /** Shows the blocked threads of a node that left a final request unanswered. */

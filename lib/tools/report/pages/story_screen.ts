@@ -21,7 +21,6 @@ import type { Story } from "../../diagnosis/story/story.ts";
 import { plainText } from "../../diagnosis/words/event_words.ts";
 import { sequence } from "../diagram/sequence.ts";
 import { contrastRows } from "../story/contrast_rows.ts";
-import { BRIEF } from "../story/style.ts";
 
 const NO_LINE = "Gyre knows no line of your code for this run.";
 /** The pane scrolls, so whole functions may take this many rows. */
@@ -80,9 +79,7 @@ function verdictOf(run: Diagnosed): Verdict {
     {
       label: "Reply",
       text: "",
-      rows: contrastRows(story.problems.contrast, BRIEF).map((row) =>
-        row.trim()
-      ),
+      rows: contrastRows(story.problems.contrast).map((row) => row.trim()),
     },
     ...story.notes,
     { label: "More", text: "", rows },

@@ -2,21 +2,19 @@
 import { indentedTable } from "../../../util/columns.ts";
 import type { Contrast } from "../../diagnosis/expected/contrast.ts";
 import { plainText } from "../../diagnosis/words/event_words.ts";
-import type { Style } from "./style.ts";
+import { sentenceRows, type Style } from "./style.ts";
 
 export function contrastRows(
   contrast: Contrast | undefined,
-  { paint }: Style,
+  style: Pick<Style, "columns"> = {},
 ): string[] {
   if (contrast === undefined) return [];
   const { expected, rule, found } = contrast;
-  const rowOf = (
-    label: string,
-    value: string,
-    remark: string,
-  ) => [label, plainText(value), paint(plainText(remark), "soft")];
-  return indentedTable([
-    rowOf("expected", expected, rule),
-    ...found.map(({ part, origin }) => rowOf("found", part, origin)),
-  ]);
+  const cells = [
+    ["expected", expected, rule],
+    ...found.map(({ part, origin }) => ["found", part, origin]),
+  ];
+  return indentedTable(cells.map((row) => row.map(plainText))).flatMap((row) =>
+    sentenceRows(row, style)
+  );
 }

@@ -85,8 +85,9 @@ function quoteRows(
   const { paint } = style;
   const { place, title, marks } = quote;
   const lines = condensed(quote);
+  const hasTitle = title && `  ${name}, in ${title}`.length <= widthOf(style);
   const heading = `  ${paint(plainText(name), "place")}` +
-    plainText(title && `, in ${title}`);
+    (hasTitle ? `, in ${plainText(title)}` : "");
   if (lines.length === 0) {
     const code = place.code ? `  ${plainText(place.code)}` : "";
     return [`${heading}${code}  ${remarkOf(marks, style)}`];

@@ -187,16 +187,15 @@ function partsOf(run: Diagnosed, style: Style): Parts {
     rowsFor(notes.filter((one) => one.label === label));
   const sentences = (texts: readonly string[]) =>
     texts.flatMap((text) => sentenceRows(text, style));
-  const details = [
-    ...problems.details,
-    ...style.isVerbose ? problems.others : [],
-  ];
+  const indented = (lines: readonly string[]) =>
+    lines.map((line) => `  ${line}`);
   const cause = labelled("Cause");
   return {
     repeat: sentences(story.aboutRepeat),
     details: isComplete ? [] : [
+      ...indented(problems.details),
       ...contrastRows(problems.contrast, style),
-      ...details.map((line) => `  ${line}`),
+      ...indented(style.isVerbose ? problems.others : []),
     ],
     cause: cause.length > 0 ? cause : labelled("Seen"),
     events: isComplete ? [] : timelineOf(story),
