@@ -78,9 +78,9 @@ export function quotesOf(
     if (mark.tone !== "related" || !space.linesAt(mark)) sheet.pin(mark);
   }
   for (const mark of leading) if (!mark.isShared) sheet.fill(mark);
-  for (const block of blocks) {
-    sheet.fill(block, { from: block.line, to: block.lastLine });
-  }
+  blocks.every((block) =>
+    sheet.fill(block, { from: block.line, to: block.lastLine })
+  );
   if (!space.isTight) sheet.unfold();
   return sheet.quotes();
 }
@@ -118,10 +118,10 @@ class Sheet {
       });}
   }
 
-  /** Adds the essential lines of a place's function, or of a part of it. Those near a mark come first. */
-  fill(place: Quotable, part?: Span): void {
+  /** Adds the essential lines of a place's function, or of a part of it. Those near a mark come first. Returns whether room is left. */
+  fill(place: Quotable, part?: Span): boolean {
     const draft = this.#draftAt(place);
-    if (draft === undefined) return;
+    if (draft === undefined) return true;
     const { functions, definition, marks, chosen } = draft;
     const span = part ?? definition;
     const own = marks.filter(({ line }) => isWithin(line!, span));
@@ -133,7 +133,8 @@ class Sheet {
     if (draft === first && chosen.size < LEAST_LINES) {
       least.forEach((at) => chosen.add(at));
     }
-    if (this.#take(draft, least)) lines.every((at) => this.#take(draft, [at]));
+    return this.#take(draft, least) &&
+      lines.every((at) => this.#take(draft, [at]));
   }
 
   /** Adds the first line of each function, and then completes those that fit. */

@@ -4,6 +4,21 @@ import type { TimelineEvent } from "./events.ts";
 import { rowsOf, type Style } from "./style.ts";
 import { timelineRows } from "./timeline_rows.ts";
 import { groupBy } from "../../../util/group_by.ts";
+import type { Story } from "../../diagnosis/story/story.ts";
+
+/** The rows that a timeline keeps, however long the functions are. In a shrunken run, nearly all events matter. */
+export const LEAST_TIMELINE = { shrunken: 8, blamed: 4, other: 3 };
+
+export function leastRowsOf(
+  events: readonly TimelineEvent[],
+  { title, problems }: Story,
+): number {
+  if (title) return LEAST_TIMELINE.shrunken;
+  const internal = events.filter(({ ends, hasClient }) => ends && !hasClient);
+  if (internal.some(({ isBlamed }) => isBlamed)) return LEAST_TIMELINE.blamed;
+  // The rows "expected" and "found" already tell what the clients saw.
+  return problems.contrast && internal.length === 0 ? 0 : LEAST_TIMELINE.other;
+}
 
 /** Returns the first lines that fit some rows, and counts the others. */
 export function firstLines(
@@ -30,8 +45,7 @@ export function shortTimeline(
 ): string[] {
   const blamed = events.findIndex(({ isBlamed }) => isBlamed);
   const anchor = blamed === -1 ? events.length : blamed;
-  const rankOf = ({ isBlamed, hasClient, ends }: TimelineEvent) =>
-    hasClient || !ends ? (isBlamed ? 2 : 3) : (isBlamed ? 0 : 1);
+
   const distanceOf = (event: TimelineEvent) =>
     (anchor - events.indexOf(event) + events.length) % events.length;
   const ranked = events.toSorted((a, b) =>
@@ -55,6 +69,13 @@ export function shortTimeline(
     if (rowsOf(lines, style) <= rows) return lines;
   }
   return [];
+}
+
+function rankOf({ isBlamed, hasClient, origin }: TimelineEvent): number {
+  if (!hasClient) return isBlamed ? 0 : 1;
+  if (isBlamed) return 2;
+  const isRequest = typeof origin === "string";
+  return isRequest ? 3 : 4;
 }
 
 function gapRow(count: number, noun: string, { paint }: Style): string {

@@ -8,7 +8,12 @@ import {
 import { plural } from "../../../util/plural.ts";
 import type { Tone } from "../terminal/verdict_colour.ts";
 import { type TimelineEvent, timelineOf } from "./events.ts";
-import { firstLines, shortTimeline } from "./fit.ts";
+import {
+  firstLines,
+  LEAST_TIMELINE,
+  leastRowsOf,
+  shortTimeline,
+} from "./fit.ts";
 import { sourceRows } from "./source_rows.ts";
 import { rowsOf, SCREEN, sentenceRows, type Style } from "./style.ts";
 import { timelineRows } from "./timeline_rows.ts";
@@ -24,8 +29,6 @@ const USUAL_END = ["", ""];
 /** The share of a small screen that one part may take. It has room for a whole sentence. */
 const SHARE = { most: 0.4, leastRows: 4 };
 
-/** The rows that the timeline keeps, however long the functions are. A shrunken run has few events that don't matter. */
-const LEAST_TIMELINE = { test: 3, search: 8 };
 /** The largest number of rows of source. */
 const VERBOSE_ROWS = 200;
 
@@ -91,13 +94,11 @@ export function storyLines(run: Diagnosed, style: Style): string[] {
   }
 
   // The essential lines of the functions matter more than most of the timeline.
-  const isRepetition = !title && contrast &&
-    events.every(({ hasClient, ends }) => hasClient || !ends);
-  const least = isRepetition ? 0 : LEAST_TIMELINE[title ? "search" : "test"];
+  const least = leastRowsOf(events, run.diagnosis.story);
   const rest = roomBeside(whole, true) + whole.length - needed;
   const rows = shortTimeline(
     events,
-    rest < LEAST_TIMELINE.test ? least : Math.max(least, rest),
+    rest < LEAST_TIMELINE.other ? least : Math.max(least, rest),
     style,
     false,
   );
