@@ -110,3 +110,13 @@ Deno.test("Go: a log line on stdout, a malformed reply and a flood get their lin
   assert(linesOf(project).frequent[0]!.count > 5000);
   await assertTrueSenders(project, 2);
 });
+
+Deno.test("Go: an inlined function in another file is quoted", async () => {
+  using project = new Project({
+    "main.go": SOURCE.replace(/\/\/ forward$/gm, "; count()"),
+    "count.go":
+      "package main\n\nvar total int\n\nfunc count() {\n\ttotal++\n}\n",
+  });
+  const { stdout, stderr } = await project.gyre(`${LOSSY} --bin .`);
+  match(stdout + stderr, /count\.go:5, in count\n.*\n +6 \| +total\+\+/);
+});

@@ -23,7 +23,11 @@ C}
  func (s *server) append() {
  }
  func other() {
- }`,
+ }
+ /*
+ func (s *server) load() {
+ }
+ */`,
   "method.go": `
  func main() {
    n.Handle("read", s.sum)

@@ -5,6 +5,7 @@
 import { Buffer } from "node:buffer";
 import type { Memory } from "../shared/observer.ts";
 import { frameOf, type GoFrame } from "./stacks.ts";
+import { dirname } from "node:path";
 
 /** The start of the tables' header, for 64-bit pointers and instructions of any length. */
 const MAGIC = Buffer.from("f1ffffff00000108", "hex");
@@ -109,11 +110,27 @@ export class LineTable {
     }
   }
 
-  /** Returns the start of each function. */
-  entries(): GoFrame[] {
-    return Array.from({ length: this.#count }, (_, i) => this.#record(i))
+  /** Returns the files of the user's packages. One whose functions are all inlined is only in the table of files. */
+  ownFiles(): string[] {
+    const frames = Array.from(
+      { length: this.#count },
+      (_, i) => this.#record(i),
+    )
       .filter((record) => this.#int(record + FUNCTION.files) !== 0)
       .map((record) => this.#frame(record, 0, record + FUNCTION.name));
+    const foreign = new Set(
+      frames.flatMap(({ isOwn, file }) => isOwn ? [] : file),
+    );
+    const folders = new Set(
+      frames.flatMap(({ file = "" }) => foreign.has(file) ? [] : dirname(file)),
+    );
+    const start = this.#table(MODULE.files);
+    return this.#image.toString(
+      "utf8",
+      start,
+      start + this.#module[MODULE.files + 1]!,
+    ).split("\0")
+      .filter((file) => folders.has(dirname(file)) && !foreign.has(file));
   }
 
   #frame(record: number, offset: number, nameField: number): GoFrame {

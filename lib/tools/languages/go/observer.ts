@@ -45,11 +45,7 @@ function reader(memory: Memory): MemoryReader | undefined {
       table.framesAt(address).filter(({ isOwn }) => isOwn).map((
         { file, line, name },
       ) => ({ file, line, name })),
-    files: () => [
-      ...new Set(
-        table.entries().flatMap(({ isOwn, file }) => isOwn && file || []),
-      ),
-    ],
+    files: () => table.ownFiles(),
     counts: () => readCounters(memory),
     unreleased: () => readUnreleased(memory),
   };

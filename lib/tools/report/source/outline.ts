@@ -5,6 +5,8 @@ const COMMENT =
   /^(\/\/|\/\*|\*( |\/|$)|#(?![a-z]\w*\()|(?!(else|try|except|finally|default):)\w+:$)/;
 /** Matches the end of a block or of a long signature. */
 const CONTINUES = /^([)\]{]|\}(?! else)|(end|where)$)/;
+/** Matches a block comment or a docstring. Its further lines may look like code. */
+const LONG_TEXT = /^[ \t]*\/\*[^]*?\*\/|"""[^]*?"""/gm;
 const ONLY_BRACKETS = /^[\s()[\]{};,]*$/;
 
 export class Outline {
@@ -13,7 +15,8 @@ export class Outline {
 
   /** @param functionStart Matches the first line of a function. */
   constructor(text: string, functionStart?: RegExp) {
-    this.#lines = ["", ...text.split("\n")];
+    const code = text.replace(LONG_TEXT, (all) => all.replace(/\n.*/g, "\n//"));
+    this.#lines = ["", ...code.split("\n")];
     this.#functionStart = functionStart;
   }
 

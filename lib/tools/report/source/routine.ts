@@ -4,7 +4,7 @@ import type { Outline } from "./outline.ts";
 
 /** Matches a statement that only logs, declares, documents, or parses a request. */
 const INERT =
-  /^((\w+\.)?(s?log|logger|logging)\.(print|debug|info|warn|error)|console\.error|(eprintln|debug|info)!|.*(file=sys\.stderr|\(os\.Stderr)|(global|nonlocal) |"""|(var|type) \w+ [^=]*$|defer cancel|.*\bUnmarshal\(\w+\.Body, &\w+\)$|\w+ +\S+ +`json:)/i;
+  /^((\w+\.)?(s?log|logger|logging)\.(print|debug|info|warn|error)|(await )?((node|self)\.)?log\(|console\.error|(eprintln|debug|info)!|.*(file=sys\.stderr|\(os\.Stderr)|(global|nonlocal) |"""|(var|type) \w+ [^=]*$|defer cancel|.*\bUnmarshal\(\w+\.Body, &\w+\)$|\w+ +\S+ +`json:)/i;
 /** Matches Go's test of an error, alone or with the parsing of a request. */
 const ERROR_TEST = /^if (.*\bUnmarshal\(.*; )?err != nil \{$/;
 const OPENS_BODY = /([{:]|=> ?\(?)( +(\/\/|#).*)?$/;

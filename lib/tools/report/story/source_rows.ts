@@ -137,9 +137,13 @@ function condensed({ lines, marks }: Quote): { at: number; text: string }[] {
         : inner,
     );
     const joined = [text, ...block.map((one) => one.text.trim())].join(" ");
-    const isShort = (CONDITION.test(text) ? inner === 1 : LIST.test(text)) &&
+    const isShort = (CONDITION.test(text)
+      ? inner === 1 && !left[1]?.text.includes("} else")
+      : LIST.test(text)) &&
       joined.length <= MAX_JOINED && !/\/\/|#|[{:] ⋯/.test(joined) &&
-      block.every((one, i) => one.at === at + i + 1 && !markAt(marks, one.at));
+      block.every((one, i) =>
+        one.at === at + i + 1 && !markAt(marks, one.at)
+      );
     if (isShort) left.splice(0, block.length);
     rows.push({ at, text: isShort ? joined : text });
   }

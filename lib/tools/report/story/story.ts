@@ -54,7 +54,6 @@ export function storyLines(run: Diagnosed, style: Style): string[] {
     caveats,
     title,
     size,
-    problems: { contrast },
   } = run.diagnosis.story;
   if (isComplete && !hasLookedForLines) return terminalLines(caveats);
   const parts = partsOf(run, style);
