@@ -35,7 +35,7 @@ export interface StackRule {
   periods?(result: TestResult, messages: readonly TracedMessage[]): Period[];
   /** Its source lines, by importance. */
   places?(run: StackedRun): SourceMark[];
-  /** The limits of those lines, given the places of all rules. */
+  /** The limits of those lines, given the places of all rules and of the timeline. */
   caveats?(run: StackedRun, places: readonly SourceMark[]): Note[];
   /** Whether it explains the failure's lines, so that no repeat is needed. */
   hasLines?(run: Case, symptoms: Symptoms): boolean;

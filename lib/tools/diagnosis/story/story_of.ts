@@ -46,6 +46,9 @@ export function storyOf(
     first: first.result,
   };
   const places = STACK_RULES.flatMap((rule) => rule.places?.(stacked) ?? []);
+  const logs = found?.other ? [] : ended.logs.lines; // a repeat keeps none
+  const events = eventsOf(run, found?.senders, logs);
+  const all = [...places, ...events.arrows.flatMap(({ senders }) => senders)];
   const isValid = summary.verdict === "valid";
   const hints = isValid
     ? [...first.notes, ...summary.passed ? uncheckedNotes(ended) : []]
@@ -62,16 +65,13 @@ export function storyOf(
     notes: [...run.notes, ...repeatErrorNotes(stacked)],
     size: sizeText(options.nodeIds.length, requests, causedFaults.length),
     title: search?.title,
-    // A repeat keeps no logs.
-    ...eventsOf(run, found?.senders, found?.other ? [] : ended.logs.lines),
+    ...events,
     drawnOperations:
       run.causes.some(({ kind }) => ALL_RULES[kind].drawsOperations)
         ? run.involved.map(({ index }) => index)
         : [],
     places,
-    caveats: STACK_RULES.flatMap((rule) =>
-      rule.caveats?.(stacked, places) ?? []
-    ),
+    caveats: STACK_RULES.flatMap((rule) => rule.caveats?.(stacked, all) ?? []),
     functions: found?.lines.functions ?? [],
     hasLookedForLines: found !== undefined,
     remarks: remarksOf(summary, ended),
