@@ -64,7 +64,7 @@ export function hintOf(cause: AnyCause): Note {
   return { label: "Hint", kind, text: `${sentence}.${fix}` };
 }
 
-/** States that messages to the node were lost for good. */
+/** States that messages to the node were lost, and not replaced before its reply. */
 function lossNotes({ losses }: Trail): Note[] {
   if (!losses?.isFinal) return [];
   const { messages: { 0: first, length }, sum } = losses;
@@ -72,8 +72,8 @@ function lossNotes({ losses }: Trail): Note[] {
   const [lost, whose] = length === 1
     ? [`a ${what} to ${first!.dest} was`, "Its amount is"]
     : [`${length} ${what}s to ${first!.dest} were`, "Their amounts add up to"];
-  const end = sum ? `. ${whose} the missing ${sum}` : ", and no copy arrived";
-  const text = `${lost} lost${end}.`;
+  const amount = sum && `. ${whose} the missing ${sum}`;
+  const text = `${lost} lost${amount || ", and no copy arrived in time"}.`;
   return [{ label: "Seen", kind: "lost-inputs", text }];
 }
 
