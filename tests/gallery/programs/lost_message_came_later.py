@@ -14,12 +14,11 @@ def repeat():
     while True:
         time.sleep(1)
         for (peer, number), amount in list(unconfirmed.items()):
-            # Bug (not named): every third share is never repeated.
+            # Bug (quoted): every third share is never repeated.
             if number % 3 != 2:
                 send(peer, type="share", number=number, amount=amount)
 
 
-threading.Thread(target=repeat, daemon=True).start()
 applied = set()
 for line in sys.stdin:
     message = json.loads(line)
@@ -30,6 +29,8 @@ for line in sys.stdin:
         peers = [node for node in body["node_ids"] if node != me]
         send(source, type="init_ok", in_reply_to=body["msg_id"])
     elif kind == "add":
+        if serial == 0:  # An earlier timer would depend on how long Python takes to start.
+            threading.Thread(target=repeat, daemon=True).start()
         total += body["delta"]
         for peer in peers:
             unconfirmed[peer, serial] = body["delta"]
