@@ -3,6 +3,8 @@ import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { latestRun } from "../support/latest_run.ts";
+import { auditClaims } from "./claims/audit.ts";
+import { runsIn } from "./claims/run.ts";
 import type { Entry } from "./entry.ts";
 import { falseEvidence } from "./evidence.ts";
 import { wrongFigures } from "./figures.ts";
@@ -75,9 +77,13 @@ function withLatestTable(args: readonly string[], folder: string): string[] {
 
 export function assertProperties({ runs }: Played): void {
   for (const run of runs) {
+    const claimed = runsIn(run.directory);
     const errors = new Set([
+      ...claimed.flatMap(auditClaims),
       ...wrongFigures(run).map((text) => `Wrong figure: ${text}`),
-      ...falseEvidence(run).map((text) => `False evidence: ${text}`),
+      ...falseEvidence(run, claimed[0]).map((text) =>
+        `False evidence: ${text}`
+      ),
     ]);
     assert(
       errors.size === 0,

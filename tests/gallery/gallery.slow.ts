@@ -1,10 +1,11 @@
 /** Checks all that users read about the gallery's nodes. */
 import { assert, assertEquals } from "@std/assert";
-import { ALL_RULES } from "../../lib/testing/explain/causes/programs.ts";
 import { WORKLOAD_NAMES } from "../../lib/testing/maelstrom/workloads.ts";
 import { seed } from "../support/form.ts";
 import { test, variable } from "../support/permissions.ts";
 import { assertProperties, assertRepaired, play } from "./check_entry.ts";
+import { reached } from "./claims/audit.ts";
+import { KINDS_OF_ENTRIES } from "./claims/coverage.ts";
 import { entriesIn, withSeed } from "./entry.ts";
 import { startGyre } from "./gyre.ts";
 import { hasMatched } from "./stored_run.ts";
@@ -20,27 +21,18 @@ function heightOf(text: string): number {
 
 test("gallery", async (t) => {
   await using gyre = startGyre();
-  const missing = new Set<unknown>([
-    ...Object.entries(ALL_RULES).flatMap(([kind, { label }]) =>
-      label ? kind : []
-    ),
-    "lost-inputs",
-    ...WORKLOAD_NAMES,
-  ]);
+  const missing = new Set<unknown>(WORKLOAD_NAMES);
   const heights: number[] = [];
   for (const entry of entriesIn("entries")) {
     await t.step(entry.name, async (t) => {
       const played = await play(gyre, entry);
-      for (const { results: { workload, diagnosis } } of played.runs) {
-        missing.delete(workload);
-        for (const { kind } of diagnosis.notes) missing.delete(kind);
-      }
+      for (const { results } of played.runs) missing.delete(results.workload);
       heights.push(
         ...played.runs.flatMap(({ printed, results }) =>
           results.passed ? [] : heightOf(printed)
         ),
       );
-      await t.step("figures and evidence", async () => {
+      await t.step("claims, figures and evidence", async () => {
         assertProperties(played);
         if (seed !== 1) {
           assertProperties(await play(gyre, withSeed(entry, seed)));
@@ -63,11 +55,12 @@ test("gallery", async (t) => {
     },
   });
   await t.step({
-    name: "each kind of cause, workload and checked sentence has an entry",
+    name: "each kind of claim, workload and checked sentence has an entry",
     ignore: variable("GYRE_ENTRY") !== undefined,
     fn: () =>
       assertEquals([
         ...missing,
+        ...KINDS_OF_ENTRIES.filter((kind) => !reached.has(kind)),
         ...[...hasMatched.keys()].filter((one) => !hasMatched.get(one)),
       ], []),
   });

@@ -1,5 +1,8 @@
 /** Checks the gallery's entries that need a real Python, Go or Node.js. */
+import { assertEquals } from "@std/assert";
 import { assertProperties, assertRepaired, play } from "./check_entry.ts";
+import { reached } from "./claims/audit.ts";
+import { KINDS_OF_PROGRAMS } from "./claims/coverage.ts";
 import { entriesIn } from "./entry.ts";
 import { startGyre } from "./gyre.ts";
 import { assertBugNamed, assertExpected } from "./transcript.ts";
@@ -21,10 +24,16 @@ Deno.test("gallery of real programs", async (t) => {
   for (const entry of entriesIn("programs")) {
     await t.step(entry.name, async () => {
       const played = await play(gyre, entry);
+      assertProperties(played);
       assertExpected(entry, portable(played.transcripts.join("\n")));
       assertBugNamed(entry, played.transcripts[0]!);
-      assertProperties(played);
       await assertRepaired(gyre, entry);
     });
   }
+  await t.step({
+    name: "each kind of claim that needs a real program has an entry",
+    ignore: Deno.env.has("GYRE_ENTRY"),
+    fn: () =>
+      assertEquals(KINDS_OF_PROGRAMS.filter((kind) => !reached.has(kind)), []),
+  });
 });

@@ -9,8 +9,16 @@ import { Random } from "../../lib/util/random.ts";
 import { byForm, seed } from "../support/form.ts";
 import { test } from "../support/permissions.ts";
 import { testCommand } from "../support/test_command.ts";
+import { failedClaims } from "./claims/check.ts";
 import { entriesIn, type Entry } from "./entry.ts";
-import { renamed, respellingMachine, respeltResult } from "./respelt_run.ts";
+import {
+  claimedRun,
+  type Originals,
+  recording,
+  renamed,
+  respellingMachine,
+  respeltResult,
+} from "./respelt_run.ts";
 import { scriptMachine } from "./script_machine.ts";
 import {
   ADDITIONS,
@@ -36,7 +44,8 @@ const CLEAR = [RENAMED, ...Object.keys({ ...FORMS, ...ADDITIONS, ...LAYOUTS })];
 /** In a run with few values of a set, these counters may look like the values. */
 const LIKE_VALUES = ["vector clock", "counter for each link"];
 /** In a run with few additions, a counter may equal their amounts. */
-const AMOUNTS = /(?<= lost)(, and no copy arrived|\. .* the missing \d+)\./;
+const AMOUNTS =
+  /(?<= lost)(, and no copy arrived in time|\. .* the missing \d+)\./;
 
 /** By entry: a seed with which the spelling "counter" is most misleading. */
 const HARD_SEEDS: Record<string, number> = {
@@ -51,6 +60,8 @@ interface Claims {
   messages: number;
   notes: string[];
   marks: string;
+  /** The claims that the messages don't support. */
+  failed: string[];
 }
 
 /** Plays an entry, and returns a function that says what a spelling changes. */
@@ -64,10 +75,17 @@ async function trialOf({ name, path }: Entry, args: string[], seed: number) {
   const start = (options: TestOptions, machine: Machine) =>
     new TestRun(options, machine, { print() {} });
 
-  function claimsOn(result: TestResult, options: TestOptions): Claims {
-    const { grade, counts, notes, marks } =
-      diagnose(endedRun(result, options, command)).diagnosis;
+  function claimsOn(
+    result: TestResult,
+    options: TestOptions,
+    originals?: Originals,
+  ): Claims {
+    const results = diagnose(endedRun(result, options, { ...command, args }));
+    const { grade, counts, notes, marks } = results.diagnosis;
     return {
+      failed: failedClaims(
+        claimedRun(result, results, options.nodeIds, originals),
+      ),
       grade: result.failure === "interrupted" ? "never ends" : grade,
       messages: counts.messages,
       notes: notes.filter(({ label }) => label).map(({ label, kind, text }) =>
@@ -98,15 +116,14 @@ async function trialOf({ name, path }: Entry, args: string[], seed: number) {
     const isRenamed = names.includes(RENAMED);
     const nodeIds = usual.nodeIds.map((id, i) => isRenamed ? NAMES[i]! : id);
     const options = { ...usual, nodeIds };
-    const spell = composed(names, {
-      random: new Random(seed, name),
-      value,
-      bodies,
-    }, nodeIds);
+    const setting = { random: new Random(seed, name), value, bodies };
+    const originals: Originals = new Map();
+    const spell = recording(composed(names, setting, nodeIds), originals);
     if (plain.outcome !== "unknown") {
       return claimsOn(
         respeltResult(isRenamed ? renamed(plain, nodeIds) : plain, spell),
         options,
+        originals,
       );
     }
     let left = MAX_FLOOD;
@@ -118,7 +135,7 @@ async function trialOf({ name, path }: Entry, args: string[], seed: number) {
         return spell(sending);
       }),
     );
-    return claimsOn(await run.run(), options);
+    return claimsOn(await run.run(), options, originals);
   }
 
   const mayCoincide = !isVetted &&
@@ -128,7 +145,11 @@ async function trialOf({ name, path }: Entry, args: string[], seed: number) {
 
   /** Sentences quote keys and values, so this has only their kinds, and the blamed call. */
   function causeWith(spell: ReturnType<typeof inStores>): string {
-    const { notes, marks } = claimsOn(respeltResult(plain, spell), usual);
+    const { notes, marks, failed } = claimsOn(
+      respeltResult(plain, spell),
+      usual,
+    );
+    assertEquals(failed, [], `False claims: ${failed.join("\n")}`);
     const kinds = notes.map((text) => text.split(":")[0]);
     return [...kinds, marks.match(/\d+ access/)].join();
   }
@@ -155,6 +176,9 @@ function changes(
   actual: Claims,
   isOpaque: boolean,
 ): string[] {
+  if (actual.failed.length > 0) {
+    return actual.failed.map((text) => `  False claim: ${text}`);
+  }
   const linesOf = (
     { grade, messages, notes, marks }: Claims,
   ) => [

@@ -17,6 +17,7 @@ export interface StoredMessage {
 }
 
 export interface StoredRun {
+  directory: string;
   /** The output of the command. */
   printed: string;
   /** The output of `gyre show --json`. */
@@ -50,6 +51,7 @@ export function readRun(
 ): StoredRun {
   const read = (name: string) => Deno.readTextFileSync(join(directory, name));
   return {
+    directory: Deno.realPathSync(directory),
     printed,
     shown,
     page: read("index.html"),

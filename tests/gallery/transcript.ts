@@ -17,7 +17,10 @@ const VARYING: readonly [RegExp, string][] = [
 ];
 
 /** Copies a node and its library to a new folder, and returns that. */
-export function folderFor(entry: Entry, source: string): string {
+export function folderFor(
+  entry: Pick<Entry, "name" | "path" | "isOldBuild">,
+  source: string,
+): string {
   const { name, path } = entry;
   const folder = temporaryFolder("gyre-gallery-");
   Deno.writeTextFileSync(join(folder, name), source, { mode: 0o755 });

@@ -10,6 +10,7 @@ import { root } from "../support/root.ts";
 const PROPERTIES = {
   spelling: ["spelling", ".cjs with "],
   figures: ["gallery", "Wrong figure: "],
+  claims: ["gallery", "False claim: "],
   evidence: ["gallery", "False evidence: "],
 } as const;
 
@@ -68,19 +69,37 @@ const RULES: Record<string, WrongRule> = {
     change: ["sentMs - gotMs(src)", "sentMs - Math.min(...nodes.map(gotMs))"],
   },
   "a node got a value from its last sender": {
-    breaks: "evidence",
+    breaks: "claims",
     entry: "broadcast_ignores_gossip",
     file: "testing/explain/detectors/missing_value.ts",
     change: ["arrived.find(", "arrived.findLast("],
   },
   "a call belongs to its node's oldest request": {
-    breaks: "evidence",
+    breaks: "claims",
     entry: "kafka_counter_goes_back",
     file: "tools/diagnosis/marks.ts",
     change: [
       "run.owners.get(message)",
       "run.history.find((one) => one.node === message.src && one.completedAt >= message.sentMs)",
     ],
+  },
+  "the first of two contradicting replies is blamed": {
+    breaks: "claims",
+    entry: "kafka_overwrites",
+    file: "tools/diagnosis/story/arrows.ts",
+    change: ["suspects?.length === 1", "suspects?.length"],
+  },
+  "each failing cas rests on an old read": {
+    breaks: "claims",
+    entry: "counter_never_unlocks",
+    file: "testing/explain/detectors/repeats.ts",
+    change: ["isStaleCas(copies, table) ?", "true ?"],
+  },
+  "a counter's read is found to have the expected sum": {
+    breaks: "claims",
+    entry: "counter_never_shares",
+    file: "tools/diagnosis/expected/simple.ts",
+    change: ["[[first, brief(result)]]", "[[first, brief(least)]]"],
   },
   "a malformed reply is also listed as a failed request": {
     breaks: "evidence",
@@ -103,6 +122,7 @@ for (
     "lib",
     "playground",
     "scripts",
+    "tests/end_to_end/mutants",
     "tests/gallery",
     "tests/support",
     "vendor",

@@ -1,8 +1,10 @@
-/** A failure's first screen quotes the faulty line. `deno task bench quotes` prints the shares. */
+/** A failure's first screen quotes the faulty line, and claims nothing false. `deno task bench quotes` prints the shares. */
 import { assert, assertEquals } from "@std/assert";
+import { failedClaims } from "../../gallery/claims/check.ts";
+import { runsIn } from "../../gallery/claims/run.ts";
 import { isFull } from "../../support/form.ts";
 import { isQuoted } from "./quoted.ts";
-import { failingMutants, runSolution } from "./runs.ts";
+import { failingMutants, type Run, runSolution } from "./runs.ts";
 import { SOLUTIONS } from "./solutions.ts";
 
 /** These mutants must be quoted. Their changes reveal whether an edit has moved their lines. */
@@ -17,6 +19,12 @@ const LEAST_SHARE = 4 / 5;
 
 const checkout = Deno.env.get("GYRE_CHECKOUT");
 
+function falseClaimsOf({ stored }: Run): string[] {
+  return runsIn(stored).flatMap(failedClaims).map((text) =>
+    `${stored}: ${text}`
+  );
+}
+
 for (const [name, change] of Object.entries(QUOTED)) {
   Deno.test(`the changed line of ${name} is quoted`, async () => {
     const [run] = await Array.fromAsync(
@@ -24,6 +32,7 @@ for (const [name, change] of Object.entries(QUOTED)) {
     );
     assert(run, "the mutant doesn't exist, or doesn't fail");
     assertEquals(run.mutant.change, change);
+    assertEquals(falseClaimsOf(run), []);
     assert(isQuoted(run.stdout, run.mutant), run.stdout);
   });
 }
@@ -38,8 +47,11 @@ if (isFull) {
     });
   }
 
-  Deno.test("four in five failing mutants have their changed line quoted", async () => {
+  Deno.test("four in five failing mutants have their changed line quoted", async (t) => {
     const runs = await Array.fromAsync(failingMutants({ checkout }));
+    await t.step("none gets a false claim", () => {
+      assertEquals(runs.flatMap(falseClaimsOf), []);
+    });
     const misses = runs.filter(({ stdout, mutant }) =>
       !isQuoted(stdout, mutant)
     )

@@ -1,0 +1,50 @@
+/** Says which test reaches each kind of claim. Each test fails if it misses one of its kinds. */
+import { FACTS } from "./table.ts";
+
+/** These need the stacks or the library of a real program, or only `programs/` has such a node. */
+export const KINDS_OF_PROGRAMS = [
+  "logged-error",
+  "mutual-wait",
+  "node-call",
+  "null-reads",
+  "pitfall",
+  "repeat-error",
+  "stacks",
+  "unreleased-lock",
+  "waits",
+] as const;
+
+/** `mistakes.slow.ts` reaches these. */
+export const KINDS_OF_MISTAKES = [
+  "error-replies",
+  "held-back",
+  "slowed-loop",
+  "usage",
+] as const;
+
+/** No run of the gallery reaches these. Their checks see only the made-up runs of `made_up_test.ts`. */
+export const UNREACHED = [
+  "data-race",
+  "exit",
+  "growth",
+  "handles",
+  "innocent-waits",
+  "lag",
+  "leaky-library",
+  "no-counts",
+  "operations",
+  "role:rejected",
+  "runs",
+  "substitute",
+  "thread-switch",
+] as const;
+
+const elsewhere: string[] = [
+  ...KINDS_OF_PROGRAMS,
+  ...KINDS_OF_MISTAKES,
+  ...UNREACHED,
+];
+
+export const KINDS_OF_ENTRIES = [...FACTS.keys()].filter((kind) =>
+  !elsewhere.includes(kind)
+);

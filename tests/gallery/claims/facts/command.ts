@@ -1,0 +1,328 @@
+/** Facts about the command, the program, and the limits of a verdict. */
+import { existsSync, readdirSync, statSync } from "node:fs";
+import { dirname, join } from "node:path";
+import type { Lack } from "../../../../lib/tools/diagnosis/analysis/source_lines.ts";
+import { type Facts, parse, says } from "../fact.ts";
+import {
+  allLogs,
+  asked,
+  isOk,
+  logOf,
+  operations,
+  rejectedLines,
+  sent,
+} from "../queries.ts";
+import type { Run } from "../run.ts";
+import { itemsOf } from "../texts.ts";
+import { hasRoundedIds } from "./results.ts";
+
+/** The words for each reason why a repeat has found no lines. */
+const LACKS: Readonly<Record<Exclude<Lack["kind"], "tool">, RegExp>> = {
+  "language": /^Gyre finds them only in /,
+  "source": /--bin must name the source$/,
+  "virtual-time": /^they need a repeat in virtual time/,
+  "build": /^the build for a repeat failed/,
+  "error": /^Gyre could not repeat the run/,
+  "passed": / time passed, /,
+  "other-failure": /failed in another way$/,
+  "no-cause": /failed without this cause/,
+  "no-verdict": /had no verdict$/,
+  "slow": /took too long$/,
+  "interrupted": /was interrupted$/,
+  "no-report": /^Gyre could not observe this program/,
+};
+
+function isLack(run: Run, reason: string): boolean {
+  const { lines, failure } = run.results;
+  if (reason === "Gyre found no stack with them in the node's log") {
+    return failure !== undefined &&
+      !allLogs(run).includes(run.story.program.bin);
+  }
+  if (!lines) return false;
+  const { lack } = lines;
+  if (!lack) {
+    return reason === "a repeat showed no handler or sender of these messages";
+  }
+  return lack.kind === "tool"
+    ? lack.reason === reason
+    : LACKS[lack.kind].test(reason);
+}
+
+function hasLines({ story }: Run): boolean {
+  const senders = story.arrows.flatMap((arrow) => arrow.senders);
+  return [...story.places, ...story.functions, ...senders].some(({ line }) =>
+    line
+  );
+}
+
+function hasFlag({ results }: Run, flag: string): boolean {
+  return results.command.replace("--nodes", "--node-count").split(/[ =]/)
+    .includes(flag);
+}
+
+function hasFault({ events }: Run, kind: string): boolean {
+  return events.some((one) => one.e === "fault" && one.kind === kind);
+}
+
+function isGo(run: Run): boolean {
+  const { named, bin } = run.story.program;
+  return !!named?.bin.endsWith(".go") ||
+    run.stacks.flat().some(({ file }) => file?.endsWith(".go")) ||
+    run.read(bin).includes("Go buildinf:");
+}
+
+function hasNewerNeighbour(file: string): boolean {
+  if (!existsSync(file)) return false;
+  const folder = dirname(file);
+  return readdirSync(folder).map((name) => statSync(join(folder, name))).some((
+    one,
+  ) => one.isFile() && one.mtimeMs > statSync(file).mtimeMs);
+}
+
+const UNOFFICIAL = says(
+  "This run differs from the official challenge in {flags}[. The limits don't apply with {faults}]",
+  (run, { flags, faults }) =>
+    run.results.challenge && itemsOf(flags).every((flag) =>
+      hasFlag(run, flag)
+    ) && (!faults || hasFlag(run, "--nemesis")),
+);
+
+export const COMMAND = {
+  "unofficial": {
+    fact: "The command names a challenge, and has each of these options.",
+    except: "that their values differ from the challenge's",
+    checks: [UNOFFICIAL],
+  },
+  "unchecked": {
+    fact:
+      "The run passed, with the clock or the workload that has these limits.",
+    except: "the list of the limits",
+    checks: [
+      says(
+        "races, which virtual time can hide (use gyre sim)",
+        (run) => run.results.passed && hasFlag(run, "--virtual-time"),
+      ),
+      says(
+        "{duties}; races between threads (use gyre sim -w {workload}); memory that the counts leave out, such as old timestamps (use gyre leaks -w {workload})",
+        ({ results }, { workload }) =>
+          results.passed && results.workload === workload,
+      ),
+      says(
+        "[{others} ]leaks (use gyre leaks)",
+        (run) =>
+          run.results.passed &&
+          (hasFlag(run, "sim") || hasFlag(run, "--watch")),
+      ),
+    ],
+  },
+  "search": {
+    fact:
+      "The command is a search, and its stored run has the named faults, clients or options.",
+    except:
+      "the results of other seeds and the nodes' settings, which are not stored",
+    checks: [
+      UNOFFICIAL,
+      says(
+        "This run has {extras}. Challenge {id} has {usual}, and {count} seeds passed that way",
+        (run, { extras, id }) =>
+          run.results.challenge?.id === id &&
+          itemsOf(extras).every((extra) =>
+            extra.endsWith(" clients on one node")
+              ? run.nodes.some((node) =>
+                new Set(
+                  run.operations.filter(({ dest }) => dest === node).map((
+                    { src },
+                  ) => src),
+                ).size >= parseInt(extra)
+              )
+              : hasFault(run, extra.replace("the fault ", ""))
+          ),
+      ),
+      says(
+        "The partitions never cut a message, so they had no effect. {advice}",
+        (run) =>
+          hasFlag(run, "sim") &&
+          run.messages.every(({ lost }) => lost !== "partition"),
+      ),
+      says(
+        "To search without added faults: {command}",
+        (run, { command }) =>
+          hasFlag(run, "--faults") && !command.includes("--faults"),
+      ),
+      says(
+        "<With only partitions, {count} seeds passed|The node also fails with only partitions|Seeds choose among all kinds of faults. Maelstrom's challenges have only partitions>: {command}",
+        (run, { command }) =>
+          hasFlag(run, "sim") && !run.results.challenge &&
+          command.includes("--faults partition"),
+      ),
+      says(
+        "In this run, the nodes had {settings}",
+        (run, { settings }) =>
+          hasFlag(run, "--node") && itemsOf(settings).every((text) => {
+            const setting = parse("{name} {value} (default: {usual})", text);
+            return setting && setting.value !== setting.usual;
+          }),
+      ),
+      says(
+        "Before shrinking, this seed failed in another way, which may be a second bug: {problem}",
+        (run, { problem }) =>
+          hasFlag(run, "sim") && problem !== run.story.problems.headline,
+      ),
+      says(
+        "Gyre also asked for {time} s on a healthy network, in case the nodes need time to start. None succeeded",
+        (run) =>
+          hasFlag(run, "sim") &&
+          run.operations.some(({ body }) =>
+            !operations(run, `${body.type}`).some(isOk)
+          ),
+      ),
+    ],
+  },
+  "no-lines": {
+    fact:
+      "The story has no source lines, or none from a repeat, for the recorded reason.",
+    except: "the outcome of a repeat that is not stored",
+    checks: [
+      says(
+        "No lines of your code: {reason}",
+        (run, { reason }) => !hasLines(run) && isLack(run, reason),
+      ),
+      says(
+        "No further lines: {reason}",
+        (run, { reason }) => hasLines(run) && isLack(run, reason),
+      ),
+      says(
+        "Gyre has not looked for lines: {advice}",
+        ({ results, stacks }) =>
+          results.diagnosis.needsLines && !results.lines && stacks.length === 0,
+      ),
+      says(
+        "For the <line|files and lines of a data race>, {advice}",
+        ({ story }) => story.places.some(({ line }) => !line),
+      ),
+    ],
+  },
+  "no-counts": {
+    fact: "No block is marked as unused, for the recorded reason.",
+    except: "the reason itself",
+    checks: [
+      says(
+        "Not checked for code that never ran: {reason}",
+        (run, { reason }) =>
+          isLack(run, reason) &&
+          run.story.places.every(({ kind }) => kind !== "never-ran"),
+      ),
+    ],
+  },
+  "old-build": {
+    fact: "A file beside the program is newer than the program.",
+    checks: [
+      says(
+        "The build is older than its source. {advice}",
+        ({ story }) => hasNewerNeighbour(story.program.bin),
+      ),
+    ],
+  },
+  "substitute": {
+    fact: "The program that ran is the substitute, and not the wanted one.",
+    checks: [
+      says(
+        "Gyre used {used} in place of {wanted}",
+        ({ story }, { used, wanted }) =>
+          used !== wanted &&
+          story.program.bin.toLowerCase().includes(
+            used.toLowerCase().replace(/\W.*/, ""),
+          ),
+      ),
+    ],
+  },
+  "lag": {
+    fact:
+      "The run was in real time, and has recorded this delay and these requests.",
+    except: "the measurement of the delay",
+    checks: [
+      says(
+        "Gyre lacked CPU time: [it sent only {some} of {all} requests, and ]its timers were up to {delay} ms late. That changes the figures",
+        (run, { some, delay }) =>
+          !hasFlag(run, "--virtual-time") &&
+          Number(some.replaceAll(",", "")) <= run.operations.length &&
+          Number(delay.replaceAll(",", "")) ===
+            Math.round(run.results.late?.longestMs ?? NaN),
+      ),
+      says(
+        "For figures that don't depend on the machine, add --virtual-time",
+        (run) => run.results.late && !hasFlag(run, "--virtual-time"),
+      ),
+    ],
+  },
+  "usage": {
+    fact: "A node logged its usage, and no operation began.",
+    checks: [
+      says(
+        "To pass arguments or variables, test one challenge at a time: gyre test 1 --bin PROGRAM --env NAME=VALUE -- ARGUMENTS",
+        (run) => run.operations.length === 0 && /\busage\b/i.test(allLogs(run)),
+      ),
+    ],
+  },
+  "pitfall": {
+    fact: "The program is in Go, and its messages show the pitfall.",
+    except: "that it uses Maelstrom's library",
+    checks: [
+      says(
+        "Reply in Maelstrom's Go library rounds large numbers",
+        (run) => isGo(run) && hasRoundedIds(run),
+      ),
+      says(
+        `Maelstrom's Go library answers "init" by itself, so a handler for it must not reply`,
+        (run) =>
+          isGo(run) &&
+          run.nodes.some((node) =>
+            asked(run, node, "init").some(isOk) &&
+            rejectedLines(run, node).some((line) => line.includes("init_ok"))
+          ),
+      ),
+    ],
+  },
+  "known-error": {
+    fact: "A node has logged the error that this advice is for.",
+    checks: [
+      says(
+        `the reply to a message without a 'msg_id' goes to a handler: add one for "{type}" that does nothing`,
+        (run, parts) =>
+          sent(run, parts).some(({ dest, body }) =>
+            !body.in_reply_to && logOf(run, dest).includes("No handler for")
+          ),
+      ),
+      says(
+        "that class is not on the class path. {advice}",
+        (run) => allLogs(run).includes("ClassNotFoundException"),
+      ),
+      says(
+        "on Windows, select() takes only sockets: {advice}",
+        (run) => allLogs(run).includes("WinError 10038"),
+      ),
+    ],
+  },
+  "exit": {
+    fact: "The run is a valid test of the workload that has samples.",
+    except: "the sample's output and exit, which are not stored",
+    checks: [
+      says(
+        "the program printed the right lines for sample {count}, but {ending}. Gyre doesn't know whether the task's site accepts that",
+        ({ results }) =>
+          results.workload === "callbacks" && results.verdict === "valid",
+      ),
+    ],
+  },
+  "leaky-library": {
+    fact:
+      "The command looks for leaks, and the named file with the fix exists.",
+    except: "the leak, because `gyre leaks` stores no story and no messages",
+    checks: [
+      says(
+        "{advice}. The code is in {file}",
+        (run, { file }) => hasFlag(run, "leaks") && run.read(file) !== "",
+      ),
+    ],
+  },
+} satisfies Facts;

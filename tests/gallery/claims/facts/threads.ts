@@ -1,0 +1,329 @@
+/** Facts about errors, waits and races, which logs and stacks show. */
+import { basename } from "node:path";
+import type { Place } from "../../../../lib/tools/languages/shared/place.ts";
+import { isRounded } from "../../stored_run.ts";
+import {
+  type Check,
+  type Claim,
+  codeAt,
+  type Facts,
+  marksLine,
+  says,
+} from "../fact.ts";
+import { asked, hasArrived, isUnanswered, logOf, sent } from "../queries.ts";
+import type { Run } from "../run.ts";
+import { isAt } from "../texts.ts";
+
+const STACKS = /^goroutine \d+|most recent call first|^\s+at /m;
+
+export function hasLine(
+  stack: readonly Place[] | undefined,
+  { file, line }: Place,
+): boolean {
+  return !!stack?.some((one) => one.file === file && one.line === line);
+}
+
+export function isInLog(
+  { file = "", line }: Place,
+  run: Run,
+  node: string,
+): boolean {
+  return RegExp(`${basename(file)}(:|", line )${line}\\b`).test(
+    logOf(run, node),
+  );
+}
+
+function hasLogged(run: Run, node: string, error: string): boolean {
+  const log = logOf(run, node);
+  const [place = "", file, line] = / \((\S+):(\d+)\)$/.exec(error) ?? [];
+  if (place && !isInLog({ file, line: Number(line) }, run, node)) return false;
+  return error.replace(place, "").split(/…|: /).every((piece) =>
+    log.includes(piece.trim())
+  );
+}
+
+function isUncaughtInRepeat(
+  { results }: Run,
+  node: string,
+  error: string,
+): boolean {
+  const { uncaught } = results.lines ?? {};
+  return uncaught?.node === node &&
+    error.split("…").every((piece) => uncaught.text.includes(piece));
+}
+
+function leftRequest(run: Run, node: string): boolean {
+  return sent(run, { dest: node }).some((one) =>
+    one.body.msg_id && !one.request && isUnanswered(one)
+  );
+}
+
+function isStuckAt(
+  place: Place,
+  run: Run,
+  node: string,
+  isRunning: boolean,
+): boolean {
+  return leftRequest(run, node) &&
+    !!run.results.lines?.stuck.some((one) =>
+      one.node === node && one.isRunning === isRunning &&
+      hasLine(one.stack, place)
+    );
+}
+
+function hasRace(run: Run, node: string): boolean {
+  return /data race/i.test(logOf(run, node));
+}
+
+/** The rows below a note: operations, messages and stacks. */
+const ROWS: readonly Check[] = [
+  says(
+    "{time} s  operation {op}: {client} sent {type}[ {fields}] to {node}, result: no reply",
+    (run, { time, op, client, type, node }) =>
+      sent(run, { src: client, dest: node, type }).some((one) =>
+        one.op === +op && isAt(time, one) && isUnanswered(one)
+      ),
+  ),
+  says(
+    "{time} s  {src} sent {type}[ {fields}] to {dest}[; it was lost ({reason})]",
+    (run, parts) =>
+      sent(run, parts).some((one) =>
+        isAt(parts.time, one) && (one.lost ?? "") === parts.reason
+      ),
+  ),
+  says(
+    "The log of {node} <ends with the stacks of its {unit}|has their stacks>",
+    (run, { node }) => STACKS.test(logOf(run, node)) || hasRace(run, node),
+  ),
+  says(
+    "{threads} of {node} <waits for a lock|wait for locks>:",
+    (run, { node }) => leftRequest(run, node) && STACKS.test(logOf(run, node)),
+  ),
+  says(
+    "<{threads} of |>{node} <is blocked|are blocked|were|was still running>:",
+    (run, { node }) => STACKS.test(logOf(run, node)),
+  ),
+  says(
+    "Two accesses in {node} are a data race:",
+    (run, { node }) => hasRace(run, node),
+  ),
+  says(
+    "[at |from ]{file}:{count}[ {call}]",
+    (run, { file, count }) =>
+      run.nodes.some((node) =>
+        isInLog({ file: file.trim(), line: +count }, run, node)
+      ),
+  ),
+];
+
+function hasTrueRows(run: Run, { kind, rows = [] }: Claim): boolean {
+  return rows.length > 0 &&
+    rows.every((row) =>
+      ROWS.some((check) => check(run, { kind, text: row.trim() }))
+    );
+}
+
+export const THREADS = {
+  "crash": {
+    fact:
+      "The run ended because of this node, whose log has the line in a stack.",
+    checks: [
+      marksLine(
+        "{node} crashed here",
+        (place, run, { node }) =>
+          run.results.failure?.includes(node) && isInLog(place, run, node),
+      ),
+    ],
+  },
+  "logged-error": {
+    fact: "The node's log has this line in a stack.",
+    checks: [
+      marksLine(
+        "{node} logged an error from here",
+        (place, run, { node }) => isInLog(place, run, node),
+      ),
+    ],
+  },
+  "thread-error": {
+    fact:
+      "The node's log, or the repeat's observer, has this error, at this time or line.",
+    checks: [
+      says(
+        "a thread or task of {node} had an uncaught error or a panic[ during the set-up| at {time} s]: {error}",
+        (run, { node, time, error }) => {
+          // A repeat stores no log lines.
+          const isOnTime = !time || run.story.run === "repeat" ||
+            run.events.some((one) =>
+              one.e === "log" && one.node === node &&
+              isRounded(time, one.t / 1000)
+            );
+          return isOnTime && hasLogged(run, node, error);
+        },
+      ),
+      marksLine(
+        "{node} had an uncaught error here: {error}",
+        (place, run, { node, error }) =>
+          hasLogged(run, node, error) && isInLog(place, run, node) ||
+          isUncaughtInRepeat(run, node, error) &&
+            hasLine(run.results.lines?.uncaught?.stack, place),
+      ),
+    ],
+  },
+  "repeat-error": {
+    fact: "The repeat's observer has reported this error of the node.",
+    except: "the observer's report",
+    checks: [
+      says(
+        "a thread or task of {node} had an uncaught error or a panic: {error}",
+        (run, { node, error }) => isUncaughtInRepeat(run, node, error),
+      ),
+    ],
+  },
+  "waits": {
+    fact:
+      "The node left a request open, and a stack has this line; the named call has no delivered reply.",
+    except: "the observer's report, and the number of threads",
+    checks: [
+      marksLine(
+        'Waits here: {node} at the end of the run[, after sending "{type}" (Still waits here, after sending "{type}")]',
+        (place, run, { node, type }) =>
+          isStuckAt(place, run, node, false) &&
+          (!type || sent(run, { src: node, type }).some(({ reply }) =>
+            !hasArrived(reply)
+          )),
+      ),
+      marksLine(
+        "Waits here: {count} {unit} of {node}, in {call}",
+        (place, run, { node }) =>
+          leftRequest(run, node) && isInLog(place, run, node),
+      ),
+    ],
+  },
+  "runs": {
+    fact:
+      "The node left a request open, and a stack of its log or of the observer has this line.",
+    except: "the observer's report",
+    checks: [
+      marksLine(
+        "Still runs here: {node} at the end of the run",
+        (place, run, { node }) => isStuckAt(place, run, node, true),
+      ),
+      marksLine(
+        "<Still runs|Was> here: A {unit} of {node}",
+        (place, run, { node }) =>
+          leftRequest(run, node) && isInLog(place, run, node),
+      ),
+    ],
+  },
+  "unreleased-lock": {
+    fact: "This line takes a lock, and its node left a request open.",
+    except: "the observer's report that no release followed",
+    checks: [
+      marksLine(
+        "Locked here: {node} never released this lock (Took a lock that was never released)",
+        (place, run, { node }) =>
+          /(?<!un)lock|acquire/i.test(codeAt(place, run)) &&
+          leftRequest(run, node),
+      ),
+    ],
+  },
+  "innocent-waits": {
+    fact: "A marked line waits for a lock, and none is marked as its holder.",
+    checks: [
+      says(
+        "The lines that wait for a lock may be correct: they only wait. Gyre doesn't know which line took it",
+        (run) =>
+          run.story.places.some((place) =>
+            place.kind === "waits" &&
+            /lock|acquire|with /i.test(codeAt(place, run))
+          ) &&
+          run.story.places.every(({ kind }) => kind !== "unreleased-lock"),
+      ),
+    ],
+  },
+  "stacks": {
+    fact: "The node's log has stacks, with each listed line.",
+    except: "the number of threads",
+    checks: [says("", (run, _, claim) => hasTrueRows(run, claim))],
+  },
+  "stuck": {
+    fact:
+      "The node left these requests unanswered, and the rows are in the messages or its log.",
+    except: "that no fault disturbed it",
+    checks: [
+      says(
+        '{node} may be stuck, as it left its last [{count} ]"{type}" request[s], [from ]operation {op}[ on], unanswered:',
+        (run, { node, count, type, op }, claim) => {
+          const last = asked(run, node, type).filter((one) =>
+            Number(one.op) >= +op
+          );
+          return last[0]?.op === +op && last.length === Number(count || 1) &&
+            last.every(isUnanswered) && hasTrueRows(run, claim);
+        },
+      ),
+      says(
+        "{node} left a request[ and {count} later one[s]] unanswered, although no fault disturbed it:",
+        (run, { node, count }, claim) =>
+          asked(run, node).filter(isUnanswered).length > +count &&
+          hasTrueRows(run, claim),
+      ),
+      says(
+        "{node} may be stuck, as it left a request unanswered. {heading}",
+        (run, { node, heading }, claim) =>
+          asked(run, node).some(isUnanswered) &&
+          hasTrueRows(run, { ...claim, rows: [heading, ...claim.rows ?? []] }),
+      ),
+    ],
+  },
+  "data-race": {
+    fact: "The node's log has a detector's report with these lines.",
+    except: "the order and the kinds of the accesses",
+    checks: [
+      says(
+        "two threads used the same memory, at least one of them wrote it, and no lock or channel ordered them",
+        (run, _, claim) => hasTrueRows(run, claim),
+      ),
+      says(
+        "[the first run had ]a data race, which may be a separate bug",
+        (run, _, claim) => hasTrueRows(run, claim),
+      ),
+      says(
+        "Two accesses in {node} are a data race:",
+        (run, { node }, claim) => hasRace(run, node) && hasTrueRows(run, claim),
+      ),
+      marksLine(
+        "Data race[ {count} of {count2}]: The <earlier|later> access in {node}: {access} (Data race: {access})",
+        (place, run, { node }) =>
+          hasRace(run, node) && isInLog(place, run, node),
+      ),
+    ],
+  },
+  "thread-switch": {
+    fact:
+      "The run failed, and the search has recorded a wait of that node at this line.",
+    except: "that the run passes without the wait",
+    checks: [
+      says(
+        "the failure depends on the order of {unit}s",
+        ({ results }, { unit }) =>
+          !results.passed && results.threadSwitch?.unit === unit,
+      ),
+      says(
+        "a {unit} of {node} was overtaken just before it <took a lock|used shared state>",
+        ({ results }, { node }) => {
+          const { place } = results.threadSwitch ?? {};
+          return !results.passed && place?.node === node &&
+            place.waits.length > 0;
+        },
+      ),
+      marksLine(
+        "Overtaken here: The run fails if a {unit} of {node} waits before this line, and passes if none does",
+        (mark, { results }, { node }) => {
+          const { place } = results.threadSwitch ?? {};
+          return !results.passed && place?.node === node &&
+            hasLine(place.frames, mark);
+        },
+      ),
+    ],
+  },
+} satisfies Facts;
