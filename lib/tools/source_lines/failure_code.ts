@@ -12,6 +12,7 @@ import { type Lead, leadsOf } from "./leads.ts";
 import type { ObservedRun } from "./observed_run.ts";
 import { type Part, ProgramText } from "./program_text.ts";
 import { keyOf, type SenderIndex } from "./senders.ts";
+import type { Place } from "../languages/shared/place.ts";
 
 const MAX_FUNCTIONS = 12;
 /** The largest number of types whose branches are looked for. A faulty node may invent one for each message. */
@@ -50,7 +51,14 @@ export class FailureCode {
     const examples = new Map(
       table.messages.map((one) => [index.wholeOf(one.m), one]),
     );
-    for (const [stack, message] of examples) this.#findHelpers(stack, message);
+    const dispatching = [...examples.keys()].flat().filter((place) =>
+      index.isDispatcher(place)
+    );
+    for (const place of dispatching) this.#addHelper(place);
+    const dispatchers = new Set(this.#helpers);
+    for (const [stack, message] of examples) {
+      this.#findHelpers(stack, message, dispatchers);
+    }
   }
 
   /** Returns the functions and branches, by importance. */
@@ -75,15 +83,9 @@ export class FailureCode {
       this.#text.functionAt({ file, line }) ?? []
     );
     add(around);
-    return [...found.values()].slice(0, MAX_FUNCTIONS).flatMap((part) =>
-      this.#text.withoutBranches(part)
-    ).map((
-      { file, from, to },
-    ) => ({
-      file,
-      line: from,
-      lastLine: to,
-    }));
+    return [...found.values()].slice(0, MAX_FUNCTIONS)
+      .flatMap((part) => this.#text.withoutBranches(part))
+      .map(({ file, from, to }) => ({ file, line: from, lastLine: to }));
   }
 
   /** Removes the calls in helpers, and the callers that only dispatch. */
@@ -96,22 +98,29 @@ export class FailureCode {
     );
   }
 
-  /** A helper is called for several types of messages, or does nothing but call a service. */
-  #findHelpers(stack: Stack, { dest }: TracedMessage): void {
+  /** A helper sends several types of messages, or does nothing but call a service. A function that a dispatcher calls is a handler. */
+  #findHelpers(
+    stack: Stack,
+    { dest }: TracedMessage,
+    dispatchers: ReadonlySet<string>,
+  ): void {
     const isToService = this.#run.table.roleOf(dest) === "service";
-    let isInner = true;
+    const parts = stack.map((place) => this.#text.partAt(place));
     for (const [i, place] of stack.entries()) {
-      const part = this.#text.partAt(place);
-      if (!part || part.handles) break;
-      const caller = stack[i + 1];
-      isInner &&= caller !== undefined && (this.#index.isShared(place) ||
-        isToService && this.#text.isPlain(part) &&
-          !this.#index.isDispatcher(caller));
-      if (isInner || this.#index.isDispatcher(place)) {
-        this.#helperCalls.add(keyOf(place));
-        this.#helpers.add(idOf(part));
-      }
+      const [part, caller] = parts.slice(i);
+      if (!part || !caller || part.handles) return;
+      const isWrapper = isToService && this.#text.isPlain(part) &&
+        !dispatchers.has(idOf(caller));
+      if (!isWrapper && !this.#index.isShared(place)) return;
+      this.#addHelper(place);
     }
+  }
+
+  #addHelper(place: Place): void {
+    const part = this.#text.partAt(place);
+    if (!part || part.handles) return;
+    this.#helperCalls.add(keyOf(place));
+    this.#helpers.add(idOf(part));
   }
 
   /** Returns the functions that some code calls, and then those that these call. */
@@ -142,11 +151,9 @@ export class FailureCode {
   }
 
   #sendersOf(m: number | undefined): Part[] {
-    return this.withoutHelpers(this.#index.ofMessage(m ?? -1)).flatMap((
-      place,
-    ) => this.#text.partAt(place) ?? []).filter(({ file }) =>
-      !this.#helperFiles.includes(file)
-    );
+    return this.withoutHelpers(this.#index.ofMessage(m ?? -1))
+      .flatMap((place) => this.#text.partAt(place) ?? [])
+      .filter(({ file }) => !this.#helperFiles.includes(file));
   }
 
   /** The stack of a reply shows a handler for certain. Without any handler, the main loop has answered. */

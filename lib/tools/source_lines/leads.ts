@@ -15,6 +15,7 @@ import type { Mark } from "../../testing/explain/pointers.ts";
 import { groupBy } from "../../util/group_by.ts";
 import type { Failed } from "../diagnosis/examine.ts";
 import { unansweredRequest } from "../../testing/explain/detectors/missing_reply.ts";
+import { isSentDuring } from "../../testing/explain/messages/links.ts";
 
 /** The code that has sent or handled a message, that runs in the background, or that reads the input. */
 export type Lead =
@@ -30,8 +31,15 @@ const WRITERS: Readonly<Record<string, string>> = {
 };
 
 export function leadsOf(run: Failed): Lead[] {
-  const { table, history, marks, involved, symptoms, problems: { contrast } } =
-    run;
+  const {
+    table,
+    history,
+    marks,
+    involved,
+    owners,
+    symptoms,
+    problems: { contrast },
+  } = run;
   const handling = (entry: HistoryEntry | undefined) =>
     leadTo("handled", entry && table.requestOf(entry));
   const wrong = entriesOf(
@@ -51,7 +59,12 @@ export function leadsOf(run: Failed): Lead[] {
   // A request of the set-up is no operation.
   const unanswered = leadTo("handled", unansweredRequest(run));
   // The messages prove a wrong use of a store, so no other code matters.
-  if (blamed[0]?.role === "access") return blamed.flatMap(leadsFor);
+  if (blamed[0]?.role === "access") {
+    const access = table.at(blamed[0].m)!;
+    const served = owners.get(access) ??
+      [...involved, ...history].find((entry) => isSentDuring(access, entry));
+    return [...blamed.flatMap(leadsFor), ...handling(served)];
+  }
   return [
     ...unanswered,
     ...symptoms.keepsCallback ? ["background" as const] : [],

@@ -26,7 +26,7 @@ const STARTS = /^go |\b(Thread|Timer|create_task|spawn|setInterval|every)\(/;
 const SLEEPS = /\b(sleep|tick|NewTicker)\(/i;
 const DECIDES = /\b(if|for|while|loop|switch|select|match|try|except|catch)\b/;
 /** A function that only sends has at most this many statements. */
-const MAX_HELPER_STATEMENTS = 3;
+const MAX_HELPER_STATEMENTS = 2;
 /** A name with more definitions than this says nothing. */
 const MAX_NAMESAKES = 2;
 

@@ -38,7 +38,7 @@ def handle(src, body):
     result = {}
     if body["type"] == "send":
         log = yield from load(body["key"])
-        # Bug (not named): another request may have appended since the read.
+        # Bug (quoted): another request may have appended since the read.
         yield dict(type="write", key=name(body["key"]), value=pack(log + [body["msg"]]))
         result = {"offset": len(log)}
     elif body["type"] == "poll":

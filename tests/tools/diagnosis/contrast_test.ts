@@ -48,7 +48,7 @@ const CASES: Record<string, [Check, Step[], string | undefined]> = {
     send(7, 0),
     send(8, 1),
     poll(0, [0, 8]),
-  ], "different offsets; 0: offset 0; 2: [0,8]"],
+  ], "one message; 0: offset 0; 2: [0,8]"],
   "a poll has a gap": [checkLogs, [
     send(7, 0),
     send(8, 1),

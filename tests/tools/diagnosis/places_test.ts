@@ -24,6 +24,7 @@ async function marksOf(changes: object, lines?: Partial<SourceLines>) {
   );
   const changed: TestResult = { ...result, ...changes };
   const run: StackedRun = {
+    causes: [],
     result: changed,
     first: changed,
     blame: { node: "n0", atMs: 0, operations: [], messages: [] },

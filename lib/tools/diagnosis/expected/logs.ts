@@ -85,11 +85,23 @@ function sharedOffset(
   for (const pair of withMessage(first, key, values[0])) {
     const rival = earlier.find(([offset]) => offset === pair[0]);
     if (rival === undefined) continue;
-    const both = `messages ${brief(rival[1])} and ${brief(pair[1])}`;
+    const offset = `offset ${pair[0]}`;
+    const name = `key ${brief(key)}`;
+    const words = first.f === "send" && other.f === "send"
+      ? {
+        headline: `messages ${brief(rival[1])} and ${
+          brief(pair[1])
+        } of ${name} both got ${offset}`,
+        expected: "different offsets",
+        rule: "each offset of a log has one message",
+      }
+      : {
+        headline: `two replies disagree on the message at ${offset} of ${name}`,
+        expected: "one message",
+        rule: "a poll returns each [offset,message] as send_ok gave it",
+      };
     return {
-      headline: `${both} of key ${brief(key)} both got offset ${pair[0]}`,
-      expected: "different offsets",
-      rule: "each offset of a log has one message",
+      ...words,
       found: [[other, partOf(other, rival)], [first, partOf(first, pair)]],
     };
   }

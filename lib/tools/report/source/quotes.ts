@@ -125,7 +125,13 @@ class Sheet {
     const { functions, definition, marks, chosen } = draft;
     const span = part ?? definition;
     const own = marks.filter(({ line }) => isWithin(line!, span));
-    const essential = essentialLines(functions, span);
+    // The reaction to the error of the most important call is no routine.
+    const { outline } = functions;
+    const next = own[0] === this.#marks[0] ? (own[0]?.line ?? -1) + 1 : 0;
+    const reaction = /^if err\b/.test(outline.text(next))
+      ? [next, next + 1]
+      : [];
+    const essential = [...essentialLines(functions, span), ...reaction];
     const lines = [...new Set([...own.map(({ line }) => line!), ...essential])]
       .sort((a, b) => distanceOf(a, own[0]) - distanceOf(b, own[0]));
     const least = lines.splice(0, LEAST_LINES);
@@ -162,10 +168,10 @@ class Sheet {
       visible.includes(mark) &&
       (mark.kind !== "caller" || visible.includes(all[i - 1]!))
     );
-    return [
-      ...this.#withoutSource,
-      ...shown.map((draft) => quoteOf(draft, marks)),
-    ];
+    const quotes = shown.map((draft) => quoteOf(draft, marks));
+    return this.#withoutSource[0]?.place === this.#marks[0]
+      ? [...this.#withoutSource, ...quotes]
+      : [...quotes, ...this.#withoutSource];
   }
 
   #shown(): Draft[] {

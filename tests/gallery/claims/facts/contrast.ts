@@ -302,6 +302,16 @@ function logChecks(): Check[] {
         one !== other && offsetOf(first, key, one) === +offset &&
         offsetOf(second, key, other) === +offset,
     ),
+    both(
+      'a poll returns each [offset,message] as send_ok gave it; expected one message; two replies disagree on the message at offset {offset} of key "{key}"',
+      (first, second, { key, offset }) => {
+        const [one, other] = [first, second].map(({ body, part }) =>
+          json(body.type === "send" ? body.msg : JSON.parse(part)[1])
+        );
+        return one !== other && offsetOf(first, key, one!) === +offset &&
+          offsetOf(second, key, other!) === +offset;
+      },
+    ),
     says(twoOffsets, (run, { message, key }) => {
       const offsets = foundIn(run).flatMap((found) =>
         found?.part.split(" and ").map((part) =>
