@@ -125,14 +125,14 @@ test("an excerpt has one function, with all its marks", async () => {
   const file = write("windows.py", SOURCE);
   assertEquals(rangesOf(await show(file, [16, 5])), ["15-16", "1-6"]);
   assertEquals(rangesOf(await show(file, [5, 10, 6])), ["1-6", "8-11"]);
-  assertEquals(rangesOf(await show(file, [5], 4)), ["3-5"]);
+  assertEquals(rangesOf(await show(file, [5], 4)), ["4-6"]);
   match(await show(file, [17]), /lines may have moved/);
 });
 
 test("a string keeps its colour if it starts before the excerpt", async () => {
   const html = await show(
     write("colours.py", SOURCE.replaceAll("\n", "\r\n")),
-    [5],
+    [3],
     4,
   );
   match(html, /data-line="3">.*<span class="hljs-string"> +but only once\./);

@@ -98,7 +98,8 @@ function sharedOffset(
       : {
         headline: `two replies disagree on the message at ${offset} of ${name}`,
         expected: "one message",
-        rule: "a poll returns each [offset,message] as send_ok gave it",
+        rule:
+          "a poll returns pairs of offset and message, as send_ok gave them",
       };
     return {
       ...words,

@@ -303,7 +303,7 @@ function logChecks(): Check[] {
         offsetOf(second, key, other) === +offset,
     ),
     both(
-      'a poll returns each [offset,message] as send_ok gave it; expected one message; two replies disagree on the message at offset {offset} of key "{key}"',
+      'a poll returns pairs of offset and message, as send_ok gave them; expected one message; two replies disagree on the message at offset {offset} of key "{key}"',
       (first, second, { key, offset }) => {
         const [one, other] = [first, second].map(({ body, part }) =>
           json(body.type === "send" ? body.msg : JSON.parse(part)[1])
