@@ -31,15 +31,8 @@ const WRITERS: Readonly<Record<string, string>> = {
 };
 
 export function leadsOf(run: Failed): Lead[] {
-  const {
-    table,
-    history,
-    marks,
-    involved,
-    owners,
-    symptoms,
-    problems: { contrast },
-  } = run;
+  const { table, history, marks, involved, owners, symptoms } = run;
+  const { contrast } = run.problems;
   const handling = (entry: HistoryEntry | undefined) =>
     leadTo("handled", entry && table.requestOf(entry));
   const wrong = entriesOf(

@@ -10,6 +10,7 @@ import {
   REGISTRATION,
 } from "../report/source/functions.ts";
 import { essentialLines } from "../report/source/routine.ts";
+import { MAX_BYTES, visible } from "../report/source/own_source.ts";
 
 /** Matches a name that is called or passed on, and a dot before it. */
 const REFERENCE =
@@ -44,7 +45,9 @@ export class ProgramText {
   /** @param types The types of the messages that the nodes have handled. */
   constructor(files: Iterable<string>, types: readonly string[]) {
     for (const file of files) {
-      const source = textOf(file).split("\n");
+      const contents = textOf(file);
+      if (contents.length > MAX_BYTES) continue;
+      const source = contents.split(/\r?\n/).map(visible);
       const functions = new Functions(file, source);
       const { outline, all } = functions;
       this.#files.set(file, functions);

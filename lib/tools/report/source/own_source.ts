@@ -18,7 +18,7 @@ import { isInProject } from "./project_folders.ts";
 import type { RunProgram } from "../../diagnosis/story/story.ts";
 import type { Place } from "../../languages/shared/place.ts";
 
-const MAX_BYTES = 1_000_000;
+export const MAX_BYTES = 1_000_000;
 /** A longer line is cut, in characters. */
 const MAX_LINE = 240;
 const SOURCE = /\.(go|rs|py|[cm]?[jt]sx?|java|rb|c|cc|cpp|h|hpp)$/;
@@ -92,7 +92,7 @@ function builtMsOf(
   return firstLine(file).startsWith("#!") ? undefined : changedMs(file);
 }
 
-function visible(line: string): string {
+export function visible(line: string): string {
   const start = line.length > MAX_LINE ? `${line.slice(0, MAX_LINE)}…` : line;
   return start.replace(INVISIBLE, "\ufffd");
 }

@@ -70,17 +70,20 @@ export function quotesOf(
   space: Space,
 ): Quote[] {
   const sheet = new Sheet(marks, space);
+  const quotable = blocks.filter((block) => space.linesAt(block));
   // The timeline has the lines that sent messages, so those only annotate the blocks.
   const leading = marks.filter(({ isInTimeline }) =>
-    !isInTimeline || blocks.length === 0
+    !isInTimeline || quotable.length === 0
   );
   for (const mark of leading) {
-    if (mark.tone !== "related" || !space.linesAt(mark)) sheet.pin(mark);
+    const isMinor = mark.tone === "related" &&
+      ["caller", "sent", "frequent"].includes(mark.kind);
+    if (!isMinor || !space.linesAt(mark)) sheet.pin(mark);
   }
   for (const mark of leading) if (!mark.isShared) sheet.fill(mark);
-  blocks.every((block) =>
-    sheet.fill(block, { from: block.line, to: block.lastLine })
-  );
+  for (const block of quotable) {
+    if (!sheet.fill(block, { from: block.line, to: block.lastLine })) break;
+  }
   if (!space.isTight) sheet.unfold();
   return sheet.quotes();
 }
@@ -109,13 +112,14 @@ class Sheet {
   /** Shows a marked line, whether it fits or not. */
   pin(mark: SourceMark): void {
     const draft = this.#draftAt(mark);
+    const bare = {
+      place: mark,
+      title: titleOf(mark),
+      marks: [mark],
+      lines: [],
+    };
     if (draft) draft.chosen.add(mark.line!);
-    else {this.#withoutSource.push({
-        place: mark,
-        title: titleOf(mark),
-        marks: [mark],
-        lines: [],
-      });}
+    else this.#withoutSource.push(bare);
   }
 
   /** Adds the essential lines of a place's function, or of a part of it. Those near a mark come first. Returns whether room is left. */
@@ -125,13 +129,8 @@ class Sheet {
     const { functions, definition, marks, chosen } = draft;
     const span = part ?? definition;
     const own = marks.filter(({ line }) => isWithin(line!, span));
-    // The reaction to the error of the most important call is no routine.
-    const { outline } = functions;
-    const next = own[0] === this.#marks[0] ? (own[0]?.line ?? -1) + 1 : 0;
-    const reaction = /^if err\b/.test(outline.text(next))
-      ? [next, next + 1]
-      : [];
-    const essential = [...essentialLines(functions, span), ...reaction];
+    const main = own.find((mark) => mark === this.#marks[0]);
+    const essential = essentialLines(functions, span, main?.line);
     const lines = [...new Set([...own.map(({ line }) => line!), ...essential])]
       .sort((a, b) => distanceOf(a, own[0]) - distanceOf(b, own[0]));
     const least = lines.splice(0, LEAST_LINES);
@@ -248,8 +247,6 @@ function titleOf(
 ): string {
   if (name) return name;
   if (handles) return `the ${handles} handler`;
-  return shortName(place).replace(GO_CLOSURE, "a closure of $1").replace(
-    "<module>",
-    "",
-  );
+  if (place.name === "<module>") return "";
+  return shortName(place).replace(GO_CLOSURE, "a closure of $1");
 }

@@ -10,14 +10,23 @@ const ERROR_TEST = /^if (.*\bUnmarshal\(.*; )?err != nil \{$/;
 const OPENS_BODY = /([{:]|=> ?\(?)( +(\/\/|#).*)?$/;
 const PASSES_ERROR = /^(return\b.*\berr\)?$|log\.(Fatal|Panic)|panic\(err)/;
 
-/** Returns the lines of a span without its signature, comments, brackets, logging and the passing on of errors. */
-export function essentialLines(functions: Functions, span: Span): number[] {
+/**
+ * Returns the lines of a span without its signature, comments, brackets, logging and the passing on of errors.
+ *
+ * @param blamed The line of a call whose error matters.
+ */
+export function essentialLines(
+  functions: Functions,
+  span: Span,
+  blamed?: number,
+): number[] {
   const { outline } = functions;
+  const passesOn = (opener: number) =>
+    opener - 1 !== blamed && outline.text(opener).endsWith("err != nil {") &&
+    onlyPassesError(outline, opener);
   const isRoutine = (line: number) =>
-    isInert(outline, line) ||
-    ERROR_TEST.test(outline.text(line)) && onlyPassesError(outline, line) ||
-    outline.text(outline.parent(line)).endsWith("err != nil {") &&
-      onlyPassesError(outline, outline.parent(line));
+    isInert(outline, line) || passesOn(outline.parent(line)) ||
+    ERROR_TEST.test(outline.text(line)) && passesOn(line);
   const isFunction = span.from < span.to &&
     functions.all.some(({ from }) => from === span.from);
   const lines = functions.ownLines(span);

@@ -36,7 +36,12 @@ export function firstLines(
   ];
 }
 
-/** Returns as much of a timeline as fits some rows. The nodes' own messages stay longest, as other rows describe the wrong reply. Of those, the blamed ones come first, and then those just before them. */
+/**
+ * Returns as much of a timeline as fits some rows. The nodes' own messages stay longest, as other
+ * rows describe the wrong reply. Of those, the blamed ones come first, and then those just before them.
+ *
+ * @param countsRest Whether a last row counts the events that are left out.
+ */
 export function shortTimeline(
   events: readonly TimelineEvent[],
   rows: number,
@@ -45,7 +50,6 @@ export function shortTimeline(
 ): string[] {
   const blamed = events.findIndex(({ isBlamed }) => isBlamed);
   const anchor = blamed === -1 ? events.length : blamed;
-
   const distanceOf = (event: TimelineEvent) =>
     (anchor - events.indexOf(event) + events.length) % events.length;
   const ranked = events.toSorted((a, b) =>

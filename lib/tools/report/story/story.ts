@@ -48,13 +48,8 @@ export function verdictText(run: Diagnosed, style: Style): string[] {
 
 /** Returns the lines after the opening. Blank lines separate their parts. */
 export function storyLines(run: Diagnosed, style: Style): string[] {
-  const {
-    isComplete,
-    hasLookedForLines,
-    caveats,
-    title,
-    size,
-  } = run.diagnosis.story;
+  const { story } = run.diagnosis;
+  const { isComplete, hasLookedForLines, caveats, title, size } = story;
   if (isComplete && !hasLookedForLines) return terminalLines(caveats);
   const parts = partsOf(run, style);
   const { repeat, details, cause, events, facts, uncaught, advice, extras } =
@@ -93,7 +88,7 @@ export function storyLines(run: Diagnosed, style: Style): string[] {
   }
 
   // The essential lines of the functions matter more than most of the timeline.
-  const least = leastRowsOf(events, run.diagnosis.story);
+  const least = leastRowsOf(events, story);
   const rest = roomBeside(whole, true) + whole.length - needed;
   const rows = shortTimeline(
     events,
