@@ -12,6 +12,8 @@ const SHORT = /^(task_dies|kafka_forwards_wrongly)\./;
 
 /** In real time, the nodes keep up with this flood. Maelstrom accepts the run, and a pass has no lines. */
 const PASSES = "flood_of_errors.cjs";
+/** Whether seq-kv gives a final read an old value is chance, unless virtual time fixes the order. */
+const NEEDS_SEED = /^(stale_read_of_object|counter_with_format)\./;
 /** These run one by one at the end. On a busy machine, Gyre judges no latencies, and a very short test has too few requests. */
 const ALONE = /^(broadcast_misses_limit|kafka_)/;
 
@@ -28,6 +30,7 @@ const entries = [...entriesIn("programs"), ...entriesIn("entries")].filter((
   { name, bug, commands },
 ) =>
   bug?.isNamed && commands[0]![0] !== "leaks" && name !== PASSES &&
+  !NEEDS_SEED.test(name) &&
   /\.(py|cjs)$/.test(name) &&
   byForm(SHORT, /./).test(name)
 );
