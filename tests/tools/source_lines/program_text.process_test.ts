@@ -78,8 +78,10 @@ H        pass
 Cconst load = () => {
 C  return 1;
 C};
-Hnode.on("read", () => ({ value: load() }));
- node.on("add", () => {});`,
+ function setUp(node) {
+H  node.on("read", () => ({ value: load() }));
+   node.on("add", () => {});
+ }`,
   "match.rs": `
  impl Node {
      fn step(&mut self) {

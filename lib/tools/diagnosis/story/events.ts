@@ -13,6 +13,9 @@ const MAX_LOGS = 3;
 /** Matches the line with which Gyre's and Maelstrom's libraries start a log. */
 const STARTED = /^initialized as |Node \S+ initialized$/;
 
+/** Matches the lines of a traceback in Python that only mention an error. */
+const TRACEBACK = /^\s+raise |^During handling /;
+
 export function eventsOf(
   run: Examination,
   senders: Senders | undefined,
@@ -58,7 +61,10 @@ function relatedLogs(
   );
   const shown = isShort && own.length <= MAX_LOGS
     ? own
-    : own.filter(({ text }) => isTrouble(text)).slice(0, MAX_LOGS);
+    : own.filter(({ text }) => isTrouble(text) && !TRACEBACK.test(text)).slice(
+      0,
+      MAX_LOGS,
+    );
   return shown.map(({ atMs, node, text, sent }) => ({
     atMs,
     sent,

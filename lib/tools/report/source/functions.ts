@@ -47,10 +47,11 @@ export class Functions {
         (compiler ?? scripts)?.files.test(file)
       )?.observer ?? {};
     const outline = this.outline = new Outline(lines.join("\n"));
+    const isStart = (text: string) =>
+      functionStart.test(text) ||
+      REGISTRATION.test(text) && text.includes("=>");
     const found = linesOf({ from: 1, to: lines.length })
-      .filter((line) =>
-        outline.hasCode(line) && functionStart.test(outline.text(line))
-      )
+      .filter((line) => outline.hasCode(line) && isStart(outline.text(line)))
       .map((line) => this.#definitionAt(line));
     const handlers = found.filter(({ handles }) => handles);
     let end = 0;
