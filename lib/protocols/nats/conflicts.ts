@@ -37,7 +37,7 @@ export function collides(own: Presence, other: Presence): boolean {
 /**
  * Decides whether a node goes on beside another one, refuses clients, or stops.
  * The rule is that at most one of two clusters answers clients, and that Gyre
- * leaves the choice to the operator if both may have acknowledged writes.
+ * leaves the choice to the operator if both are established.
  *
  * If a node runs twice in one cluster, one of its processes stops. Between two
  * clusters, the first match applies:

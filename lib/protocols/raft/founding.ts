@@ -1,4 +1,4 @@
-/** Nodes that start independently agree on their cluster. `docs/clusters/membership.md` explains why that is safe. */
+/** Nodes that start independently agree on their cluster. `README.md` explains why that is safe. */
 import type { AnyNode } from "../../core/node/node.ts";
 import { listed } from "../../util/listed.ts";
 import { clusterIdOf, firstMemberOf } from "./identity.ts";
