@@ -1,5 +1,5 @@
 /** Checks the gallery's entries that need a real Python, Go or Node.js. */
-import { assertEquals } from "@std/assert";
+import { assert, assertEquals } from "@std/assert";
 import { assertProperties, assertRepaired, play } from "./check_entry.ts";
 import { reached } from "./claims/audit.ts";
 import { KINDS_OF_PROGRAMS } from "./claims/coverage.ts";
@@ -25,6 +25,10 @@ Deno.test("gallery of real programs", async (t) => {
     await t.step(entry.name, async () => {
       const played = await play(gyre, entry);
       assertProperties(played);
+      assert(
+        !played.transcripts.join().includes("that differed"),
+        "the observer has changed this run, so another interpreter may, too",
+      );
       assertExpected(entry, portable(played.transcripts.join("\n")));
       assertBugNamed(entry, played.transcripts[0]!);
       await assertRepaired(gyre, entry);

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-# $ gyre test 4 --time-limit 2 --rate 20
+# $ gyre test 4 --time-limit 0.8 --rate 20 --seed 3
 import json, sys, threading, time
 
 me, peers, total, serial, unconfirmed, output = None, [], 0, 0, {}, threading.Lock()
