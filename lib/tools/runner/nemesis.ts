@@ -41,7 +41,11 @@ export interface NemesisTarget {
  */
 export const MAX_PAUSE_MS = 4000;
 
-/** Returns one of Maelstrom's partitions of the nodes, among those that cut something. */
+/**
+ * Returns one of Maelstrom's partitions of the nodes, among those that cut
+ * something. If a majority is an even number of nodes, as in a cluster of 3, 6
+ * or 7, the ring cuts some links in only one direction.
+ */
 export function drawPartition(
   nodes: readonly string[],
   random: Random,

@@ -31,7 +31,12 @@ export interface Figures {
   latenciesMs: Percentiles | undefined;
   /** The time until all reads contained a value, in whole ms. */
   stableLatenciesMs: Percentiles | undefined;
-  /** Maelstrom's counts of a set's values. A stale value is a stable one whose latency isn't 0. */
+  /**
+   * Maelstrom's counts of a set's values. A stale value is a stable one whose
+   * latency isn't 0. Only the last read decides whether a value is stable or
+   * lost. The verdict checks all final reads, so it can name more missing
+   * values.
+   */
   values?: { stable: number; stale: number; lost: number };
 }
 

@@ -1,4 +1,10 @@
-/** The result of a test as plain data: the contents of `results.json`. */
+/**
+ * The result of a test as plain data: the contents of `results.json`.
+ * `Diagnosed` in ../diagnose.ts and `StoredResults` in
+ * ../../report/store/store.ts add the file's other fields. Texts and values of
+ * more than 2,000 characters are shortened, but `messages.jsonl` has the whole
+ * messages.
+ */
 import type { Finding } from "../../../testing/checkers/history.ts";
 import type { Limits } from "../../../testing/maelstrom/challenges.ts";
 import type { Gap } from "../../../testing/maelstrom/gaps.ts";

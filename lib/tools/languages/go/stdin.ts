@@ -1,6 +1,8 @@
 /**
- * Decides whether a Go program works with a non-blocking stdin. `os.Stdin` hides the difference:
- * it waits in Go's poller. Any other reader of descriptor 0 would get the error EAGAIN.
+ * Decides whether a Go program works with a non-blocking stdin. `os.Stdin`
+ * hides the difference: it waits in Go's poller. Any other reader of descriptor
+ * 0 would get the error EAGAIN. A read in the user's own assembly code goes
+ * unnoticed. Such a program needs a wrapper script, which keeps stdin blocking.
  */
 import type { Elf, Section, Span } from "../shared/elf.ts";
 import { scan, startsOf, targetOf } from "../shared/machine_code.ts";

@@ -18,7 +18,11 @@ const REWRITER = [
   EMBEDDED["go/rewriter/held.go"],
 ];
 
-/** Adds a chance to switch goroutines before each lock. In WebAssembly, nothing else preempts them. */
+/**
+ * Adds a chance to switch goroutines before each lock. In WebAssembly, nothing
+ * else preempts them. The chance comes before the whole statement, so a race
+ * within `n.Store(n.Load() + 1)` is missed. Downloaded modules get no switches.
+ */
 export const filesWithSwitches = rewrite.bind(null, "hold");
 /** Records the locks that calls leave held. */
 export const filesWithHeldLocks = rewrite.bind(null, "held");

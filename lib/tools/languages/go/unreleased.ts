@@ -1,4 +1,8 @@
-/** Reads the locks that calls have left held. embedded/held/held.go records them. */
+/**
+ * Reads the locks that calls have left held. embedded/held/held.go records
+ * them. It misses a lock that is taken through `sync.Locker`, or left held by a
+ * panic.
+ */
 import { Buffer } from "node:buffer";
 import type { Memory } from "../shared/observer.ts";
 import type { Place } from "../shared/place.ts";

@@ -1,4 +1,10 @@
-/** The observer for Node.js and Deno. The part that runs inside the program is in `embedded/observer/`. */
+/**
+ * The observer for Node.js and Deno. The part that runs inside the program is
+ * in `embedded/observer/`. It can't tell which source line sent output through
+ * `pipeTo`. It notices an endless loop, but not a node that is stuck in
+ * recursion or in a regular expression. `deno task` without permissions keeps
+ * it out.
+ */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { EMBEDDED } from "../../../util/embedded.ts";

@@ -1,6 +1,8 @@
 /**
- * Removes old `.pyc` files. Python compares only the size of the source and the whole
- * seconds of its time, so it can miss an edit. Turning its cache off would slow down each start.
+ * Removes old `.pyc` files. Python compares only the size of the source and the
+ * whole seconds of its time, so it can miss an edit. Turning its cache off
+ * would slow down each start. Files under a `sys.pycache_prefix` are not
+ * removed.
  */
 import { readFileSync, realpathSync, rmSync, statSync } from "node:fs";
 import { basename, delimiter, dirname, join, resolve } from "node:path";

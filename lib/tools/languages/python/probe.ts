@@ -1,4 +1,7 @@
-/** Installs the probe for Python, whose code is in `embedded/`. */
+/**
+ * Installs the probe for Python, whose code is in `embedded/`. The probe only
+ * estimates sizes, and doesn't see memory that greenlets hold.
+ */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
 import { EMBEDDED } from "../../../util/embedded.ts";

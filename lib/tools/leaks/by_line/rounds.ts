@@ -29,7 +29,11 @@ export interface Phase {
   pauseMs?: number;
   /** The number of requests with new data. */
   writes?: number;
-  /** Whether all nodes get each new value at the same moment. */
+  /**
+   * Whether all nodes get each new value at the same moment. Counters, Kafka
+   * and lists don't allow that. Their lost values can therefore hide a leak in
+   * the source line that stores them.
+   */
   writesToAll?: boolean;
   /** The number of requests that add no data. */
   reads?: number;

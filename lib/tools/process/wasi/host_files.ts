@@ -1,4 +1,8 @@
-/** The files that a native program would find: copies of the machine's, and devices. */
+/**
+ * The files that a native program would find: copies of the machine's, and
+ * devices. A folder's listing has only the files that the program has named so
+ * far. Paths with a drive letter don't work.
+ */
 import { readFileSync, statSync } from "node:fs";
 import type { Random } from "../../../util/random.ts";
 import { Directory, type Fd, File, type Inode, wasi } from "./shim.ts";

@@ -1,6 +1,7 @@
 /**
  * Formats `results.edn`. It has the keys that users' scripts read from
- * Maelstrom's file, with the same nesting and line breaks.
+ * Maelstrom's file, with the same nesting and line breaks. Unlike in Maelstrom,
+ * `:net :all` doesn't count `init` and `topology`.
  */
 import { POINTS } from "../../diagnosis/analysis/figures.ts";
 import type { Summary } from "../../diagnosis/analysis/summary.ts";
