@@ -23,6 +23,7 @@ interface Drawn {
 interface ShownTimer {
   leftMs: number;
   ofMs: number;
+  /** Whether the ring is blue, like that of a request, instead of orange. */
   isRequest?: unknown;
 }
 

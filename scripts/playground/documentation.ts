@@ -4,16 +4,11 @@ import { Marked } from "npm:marked@18.2.1";
 
 const root = new URL("../../", import.meta.url);
 
-/** Returns `docs/nodes/node-api.md` and the start of `docs/nodes/services.md` as HTML. Links to other documents become plain text. */
+/** Returns the API's page as HTML. Links to other documents become plain text. */
 export function documentation(): string {
-  const read = (name: string) =>
-    Deno.readTextFileSync(new URL(`docs/nodes/${name}`, root));
-  const [services] = /^#[^]*?(?=^#)/m.exec(read("services.md"))!;
-  // People come here to solve the challenges themselves.
-  const solution = /This node solves challenge[^]*?```\n\n/;
-  const markdown = `${read("node-api.md")}\n#${
-    services.replace(solution, "\n")
-  }`;
+  const markdown = Deno.readTextFileSync(
+    new URL("docs/reference/node-api.md", root),
+  );
   const marked = new Marked({
     renderer: {
       link({ tokens }) {

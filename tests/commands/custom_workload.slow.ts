@@ -1,5 +1,6 @@
-/** `deno task sim --node` with a module that defines its workload: the example of docs/nodes/custom-workloads.md. */
+/** `deno task sim --node` with a module that defines its workload: the example of docs/nodes/recipes.md. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import { documented } from "../support/documented.ts";
 import { root } from "../support/root.ts";
 import { runScriptIn } from "../support/run_script.ts";
 import { temporaryFolder, test } from "../support/permissions.ts";
@@ -9,10 +10,7 @@ const directory = temporaryFolder();
 
 /** Returns the documented module. */
 function locks(): string {
-  const docs = Deno.readTextFileSync(
-    new URL("docs/nodes/custom-workloads.md", root),
-  );
-  return /^```ts\n(\/\/ locks\.ts\n.*?)^```$/ms.exec(docs)![1]!;
+  return documented("docs/nodes/recipes.md", "// locks.ts\n");
 }
 
 function sim(name: string, text: string, ...args: string[]) {

@@ -32,8 +32,8 @@ test("the npm package has the docs, with the links between them and no dead ones
     "](docs/nodes/first-node.md)",
   );
   assertStringIncludes(
-    String(files.get("docs/nodes/simulating-a-node.md")),
-    "](unit-tests.md)",
+    String(files.get("docs/nodes/testing.md")),
+    "](first-node.md)",
   );
   assertEquals(deadLinks(files), []);
 });

@@ -1,17 +1,7 @@
 /** A project in a temporary directory, without access to JSR. */
-import { assert } from "@std/assert";
+import { documented } from "./documented.ts";
 import { type Outcome, outcome } from "./outcome.ts";
 import { root } from "./root.ts";
-
-/** Returns the code block of a documentation page that begins with `start`. */
-function documented(path: string, start: string): string {
-  const text = Deno.readTextFileSync(new URL(path, root));
-  const blocks = text.matchAll(/^```ts(?: ignore)?\n(.*?)^```$/gms);
-  const block = Array.from(blocks, ([, code]) => code!)
-    .find((code) => code.startsWith(start));
-  assert(block !== undefined, `${path} has no ${start}`);
-  return block;
-}
 
 /** A temporary directory in which Deno runs. */
 export class Project implements AsyncDisposable {
@@ -67,7 +57,7 @@ export class Project implements AsyncDisposable {
   addCounter(below: string): void {
     this.write(
       `${below}/counter.ts`,
-      documented("docs/nodes/services.md", "// counter.ts\n"),
+      documented("docs/nodes/recipes.md", "// counter.ts\n"),
     );
     this.write(
       `${below}/main.ts`,
@@ -82,7 +72,7 @@ export class Project implements AsyncDisposable {
   addGettingStarted(below: string): string[] {
     const page = new URL("docs/nodes/first-node.md", root);
     const blocks = Deno.readTextFileSync(page)
-      .matchAll(/^```ts ignore\n\/\/ (\S+\.ts)\n(.*?)^```$/gms);
+      .matchAll(/^```ts(?: ignore)?\n\/\/ (\S+\.ts)\n(.*?)^```$/gms);
     const names = Array.from(blocks, ([, name, code]) => {
       this.write(`${below}/${name}`, code!);
       return name!;

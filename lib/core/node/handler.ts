@@ -40,6 +40,7 @@ export type HandlerResult = ReplyBody | void;
  * `limits` are options for the handler's own RPCs. They have a `deadline` if the
  * request has a `deadline_ms`. The handler must pass them on itself, because
  * browsers have no `AsyncLocalStorage`.
+ * The deadline doesn't account for the time that the request spent in transit.
  */
 export type Handler<B = Body> = (
   request: Message<B & Body>,

@@ -33,7 +33,7 @@ export type Key = string | number;
  * - `lww-kv` loses writes. Each request goes to one of two replicas, which don't
  *   exchange their values. Its compare-and-set can't create keys.
  *
- * A value of `null` counts as none. `docs/nodes/services.md` has a counter with one key
+ * A value of `null` counts as none. `docs/nodes/recipes.md` has a counter with one key
  * per node, for many changes at once.
  *
  * @example A counter for few clients: if several nodes `update` a key at once, one succeeds and the others retry

@@ -106,7 +106,9 @@ function isMsgId(value: unknown): value is number {
  *
  * JavaScript numbers can't represent all integers above 2^53. Such an integer is
  * accepted if a number equals it, or is written with the same digits, so a node reads
- * all that a node writes. A message with any other integer is rejected.
+ * all that a node writes. A message with any other integer is rejected. An accepted
+ * integer may be sent on with other digits: 1152921504606846976 becomes
+ * 1152921504606847000.
  *
  * @example
  * ```ts

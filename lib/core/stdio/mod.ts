@@ -46,7 +46,9 @@ export type { RunOptions, ServeOptions };
  * ```
  *
  * @param options Input, output, limits and log.
- * @returns The exit code: 0, or 1 if stdout was closed.
+ * @returns The exit code: 0, or 1 if stdin or stdout failed. A stdout that was closed
+ * before the start doesn't fail, because the runtime replaces it with `/dev/null`. In
+ * Deno, a stdout that another process has made non-blocking fails when it is full.
  * @throws {RangeError} `logLevel` is unknown.
  * @throws {TypeError} An option is unknown.
  */

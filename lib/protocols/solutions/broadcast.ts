@@ -41,7 +41,11 @@ export interface BroadcastOptions {
  * message to its set and replies at once. `Gossip` sends it to the other nodes.
  *
  * The node ignores Maelstrom's topology and uses a star. With one node in the
- * middle, a message needs at most two hops.
+ * middle, a message needs at most two hops. If that hub fails, messages stop
+ * spreading for about 4 s, and 4 s more for each successor that doesn't reply.
+ *
+ * A node that crashes loses the messages that it has not sent yet. It gets all
+ * others back within 0.4 s of its first request, or 10 s after its `init`.
  */
 export function broadcast(node: AnyNode, options: BroadcastOptions = {}): void {
   messagesOf(node, options);

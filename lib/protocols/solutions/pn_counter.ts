@@ -21,7 +21,8 @@ const DELAY_MS = 300;
  * all increases minus that of all decreases.
  *
  * A restarted node has lost its sums and begins new ones. The `add` requests of
- * the last 0.3 s before a crash may be lost.
+ * the last 0.3 s before a crash may be lost. Each restart adds two numbers to the
+ * state. A `delta` that is not an integer gets error 12.
  */
 export function pnCounter(node: AnyNode): void {
   counter(node);

@@ -5,7 +5,8 @@ import type { AnyNode } from "../../core/node/node.ts";
  * Registers the handler of `generate`. An id consists of the node's id, a random
  * number of this process, and a counter. Nodes need no messages to agree on ids,
  * so partitions have no effect. A restarted node has a new random number and
- * repeats no ids.
+ * repeats no ids. That number has 64 bits, so a collision becomes likely only after
+ * about four billion restarts. Ids are in no order, and can be guessed.
  */
 export function uniqueIds(node: AnyNode): void {
   const incarnation = [node.random(), node.random()]

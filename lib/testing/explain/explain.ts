@@ -30,6 +30,9 @@ export interface ExplainedRun {
  * show. If the trace shows no cause, the result has the problem's operations. A
  * message storm is reported even if all checks have passed.
  *
+ * It follows values and keys that appear in messages as JSON, but not ranges or bit
+ * sets. A finding of your own checker needs a `kind` and `operations`.
+ *
  * @example
  * ```ts
  * import type { Node } from "@gyre/node";

@@ -81,8 +81,9 @@ interface Reached {
 /**
  * Tries all schedules of one action, then of two, and so on, until one leads to a
  * problem or a limit is reached. States are compared by a hash of 53 bits. With a
- * million states, the probability of a collision is about 0.00006. See
- * `docs/nodes/cluster-tests.md`.
+ * million states, the probability of a collision is about 0.00006. A
+ * counterexample is always a shortest one. A lost message needs no action of its
+ * own: it is a message that is never delivered.
  *
  * @example Find an order of two actions that leads to a problem
  * ```ts

@@ -12,7 +12,7 @@ export interface TracedBody {
   [field: string]: unknown;
 }
 
-/** A parsed line of a trace. `docs/nodes/cluster-tests.md` lists the fields of each event. */
+/** A parsed line of a trace. `docs/nodes/testing.md` lists the fields of each event. */
 export interface TraceEvent {
   /** The time, in ms. */
   t: number;

@@ -162,7 +162,7 @@ if (import.meta.main) {
       trace: {
         value: "NAME",
         help:
-          'print the events of docs/runs/NAME.svg instead, one per line: see "Trace" in docs/nodes/cluster-tests.md',
+          'print the events of docs/runs/NAME.svg instead, one per line: see "Trace" in docs/nodes/testing.md',
         parse: oneOf(Object.keys(RUNS)),
       },
     },
