@@ -29,7 +29,11 @@ export function quotedForSh(text: string): string {
     : `'${text.replaceAll("'", `'"'"'`)}'`;
 }
 
-/** Quotes an argument for cmd and PowerShell if necessary. If they can't agree, it is right for PowerShell 7, and stays text in cmd. */
+/**
+ * Quotes an argument for cmd and PowerShell if necessary. If they can't agree, it is right for
+ * PowerShell 7, and stays text in cmd. PowerShell doubles the last backslash of a quoted folder,
+ * and version 5.1 drops inner quotes and empty arguments.
+ */
 export function quotedForWindows(text: string): string {
   if (PLAIN_WORD.test(text) && !OPTION.test(text)) return text;
   // A quote between the sign and the name hides a variable, as in a"$"b.

@@ -5,11 +5,11 @@
 import { assert, assertEquals } from "@std/assert";
 import { TextLineStream } from "@std/streams/text-line-stream";
 import { fileURLToPath } from "node:url";
-import { readFiles } from "../../lib/tools/process/files.ts";
 import { TestNode } from "../../lib/testing/unit/mod.ts";
 import { NPX_DENO, succeedTyped } from "../support/ordinary_shell.ts";
 import { root } from "../support/root.ts";
 import { test, variable } from "../support/permissions.ts";
+import { filesLike } from "../support/files.ts";
 
 const NPX = NPX_DENO.join(" ");
 const binary = variable("GYRE_BIN");
@@ -105,7 +105,7 @@ test({
 test("the README's first 55 lines show the reaper, and a tour that starts there and has the stated length", () => {
   const start = read("README.md").split("\n").slice(0, 55).join("\n");
   assert(start.includes("reaped 1 expired callback"));
-  const [tour, stated] = /This tour has about (\d+) lines.*/s.exec(start)!;
+  const [tour, stated] = /The code has about (\d+) lines.*/s.exec(start)!;
   const links = [...tour.matchAll(/\[(?:`(\w+)`|.*?)\]\((.*?)\)/g)];
   assertEquals(links[0]![2], "lib/core/rpc/reaper.ts");
   const texts = links.map(([, name, path]) =>
@@ -124,8 +124,8 @@ function functionIn(source: string, name: string): string {
     found[0];
 }
 
-test("the README's node answers null when its RPC times out, and keeps no callback", async () => {
-  const [, source] = /^```ts\n(.*?)^```/ms.exec(read("README.md"))!;
+test("the node of docs/reaper.md answers null when its RPC times out, and keeps no callback", async () => {
+  const [, source] = /^```ts\n(.*?)^```/ms.exec(read("docs/reaper.md"))!;
   const { setUp } = await import(
     `data:text/typescript,${encodeURIComponent(source!)}`
   );
@@ -138,14 +138,19 @@ test("the README's node answers null when its RPC times out, and keeps no callba
   assertEquals([type, value, tested.node.pendingCount], ["ask_ok", null, 0]);
 });
 
-test("README.md has at most 145 lines", () => {
-  assert(read("README.md").trimEnd().split("\n").length <= 145);
+test("README.md has at most 125 lines", () => {
+  assert(read("README.md").trimEnd().split("\n").length <= 125);
+});
+
+test("the manual has at most 25,000 words", () => {
+  const text = filesLike(/\.md$/, "docs/").map(read).join("\n");
+  const { length } = text.trim().split(/\s+/);
+  assert(length <= 25_000, `it has ${length} words: leave out a topic`);
 });
 
 test("the index lists every page, except those that keep printed links working", () => {
   const index = read("docs/README.md");
-  const pages = [...readFiles(fileURLToPath(root), ["docs"]).keys()]
-    .filter((path) => path.endsWith(".md"))
+  const pages = filesLike(/\.md$/, "docs/")
     .map((path) => path.slice("docs/".length));
   assertEquals(
     pages.filter((path) => !index.includes(`](${path})`)).sort(),

@@ -1,4 +1,4 @@
-/** Follows docs/guide.md: runs its commands, applies its changes, and compares the output. */
+/** Follows the pages that use the guide's node: runs their commands, applies their changes, and compares the output. */
 import { assert, assertEquals } from "@std/assert";
 import { cpSync } from "node:fs";
 import { fileURLToPath } from "node:url";
@@ -6,7 +6,8 @@ import { isFull } from "../support/form.ts";
 import { root } from "../support/root.ts";
 import { Project } from "../support/source_project.ts";
 
-const GUIDE = Deno.readTextFileSync(new URL("docs/guide.md", root));
+const read = (path: string) => Deno.readTextFileSync(new URL(path, root));
+const GUIDE = read("docs/guide.md");
 const BLOCKS = /^```(console|diff)\n([^]*?)\n```$/gm;
 
 /** Hides the width of columns, and the figures that depend on the machine or on Go's version. Line numbers stay. */
@@ -19,7 +20,7 @@ function steady(command: string, text: string) {
     .replace(/ +/g, " ").replace(figures, "N");
 }
 
-/** In the guide, "…" stands for the rest of a line, or alone for any number of lines. */
+/** In the manual, "…" stands for the rest of a line, or alone for any number of lines. */
 function patternOf(shown: string) {
   const lines = shown.split("\n").map((line) =>
     line === "…"
@@ -42,7 +43,8 @@ function applyDiff(project: Project, lines: string[]) {
   });
 }
 
-async function follow(env: Record<string, string>) {
+/** Returns the exit codes of the commands. */
+async function follow(text: string, env: Record<string, string> = {}) {
   using project = new Project({});
   // `deno task verify smoke` checks the installation.
   const [, example] = /^cp -r (\S+)/m.exec(GUIDE)!;
@@ -50,7 +52,7 @@ async function follow(env: Record<string, string>) {
     recursive: true,
   });
   const codes = [];
-  for (const [, kind, block] of GUIDE.matchAll(BLOCKS)) {
+  for (const [, kind, block] of text.matchAll(BLOCKS)) {
     const lines = block!.split("\n");
     if (kind === "diff") {
       applyDiff(project, lines);
@@ -61,15 +63,46 @@ async function follow(env: Record<string, string>) {
     const shown = patternOf(steady(command, lines.join("\n")));
     assert(
       shown.test(`${steady(command, stdout)}\n`),
-      `The guide shows:\n${block}\nGyre printed:\n${stdout}${stderr}`,
+      `The page shows:\n${block}\nGyre printed:\n${stdout}${stderr}`,
     );
     codes.push(code);
   }
-  assertEquals(codes, [0, 1, 0, 0, 1, 0, 1, 0]);
+  return codes;
 }
 
-Deno.test("the guide's commands print what it shows", () => follow({}));
+const GUIDE_CODES = [0, 1, 0, 0, 1, 0, 1, 0];
+
+Deno.test("the guide's commands print what it shows", async () => {
+  assertEquals(await follow(GUIDE), GUIDE_CODES);
+});
 
 Deno.test("they do so with WebAssembly too, as on macOS and Windows", {
   ignore: !isFull,
-}, () => follow({ GYRE_NATIVE: "off" }));
+}, async () => {
+  assertEquals(await follow(GUIDE, { GYRE_NATIVE: "off" }), GUIDE_CODES);
+});
+
+Deno.test("the README shows a real failure", async () => {
+  assertEquals(await follow(read("README.md")), [1]);
+});
+
+/** The exit codes on each page. "debugging" uses the run that "gyre-sim" has stored. */
+const PAGES = {
+  "gyre-test": [0, 1, 1],
+  "virtual-time": [0],
+  "failures": [1],
+  "gyre-sim": [1],
+  "debugging": [0, 0],
+  "gyre-leaks": [1],
+};
+
+Deno.test(
+  "the other guides show real output",
+  { ignore: !isFull },
+  async () => {
+    const pages = Object.keys(PAGES).map((name) =>
+      read(`docs/solutions/${name}.md`)
+    );
+    assertEquals(await follow(pages.join("\n")), Object.values(PAGES).flat());
+  },
+);

@@ -1,4 +1,5 @@
 import { assert, assertEquals } from "@std/assert";
+import { existsSync } from "node:fs";
 import { filesLike } from "../support/files.ts";
 import { test } from "../support/permissions.ts";
 import { root } from "../support/root.ts";
@@ -11,4 +12,13 @@ test("users' pages don't link to the READMEs in lib/, which the package omits", 
     const text = Deno.readTextFileSync(new URL(page, root));
     assertEquals(text.match(/\blib\/\S*README\.md/g), null, page);
   }
+});
+
+test("each page exists that Gyre's code, its templates or released runs name", () => {
+  const named = ["lib/", "templates/", "examples/", "tests/released/runs/"]
+    .flatMap((folder) => filesLike(/\.(ts|go|md|json|html)$/, folder))
+    .map((path) => Deno.readTextFileSync(new URL(path, root)))
+    .flatMap((text) => text.match(/\bdocs\/[\w/-]+\.md/g) ?? []);
+  assert(named.includes("docs/leaks.md"));
+  assertEquals(named.filter((page) => !existsSync(new URL(page, root))), []);
 });

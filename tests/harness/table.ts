@@ -232,7 +232,7 @@ const SYSTEMS: Checks = {
     full: tests("commands/watch.system"),
   },
   "guide": {
-    does: "the commands and the output of docs/guide.md; needs Go",
+    does: "the commands and the output of the README and the guides; needs Go",
     full: tests("docs/guide.system"),
   },
   "release": {
