@@ -1,14 +1,25 @@
 /** `gyre ask`: sends a request to a node of `gyre up`. */
 import { ask, readRequest, showReply } from "../tools/up/ask.ts";
 import { checkToken } from "../protocols/nats/subjects.ts";
-import { runCommand, UsageError } from "../util/command_line.ts";
+import {
+  type CommandLine,
+  runCommand,
+  UsageError,
+} from "../util/command_line.ts";
 import { CLUSTER_FLAGS, ENVIRONMENT, withCluster } from "./cluster_flags.ts";
 
-const LINE = {
+export const ASK: CommandLine<typeof CLUSTER_FLAGS> = {
   name: "gyre ask",
   does: "sends a request to a node of gyre up",
-  usage: ["NODE TYPE FIELD=VALUE … [options]", "n1 write key=x value=1"],
+  usage: ["NODE TYPE FIELD=VALUE … [options]"],
   flags: CLUSTER_FLAGS,
+  examples: {
+    "write through one node": "n1 write key=x value=1",
+    "read through another node": "n2 read key=x",
+  },
+  groups: {
+    "Connection": Object.keys(CLUSTER_FLAGS),
+  },
   positionals: true,
   notes: [
     ENVIRONMENT,
@@ -18,7 +29,7 @@ const LINE = {
 
 /** Runs `gyre ask`, and returns the exit code. */
 export function main(args: readonly string[]): Promise<number> {
-  return runCommand(LINE, args, ({ values, positionals, rest }) => {
+  return runCommand(ASK, args, ({ values, positionals, rest }) => {
     const [node, type, ...fields] = [...positionals, ...rest];
     if (node === undefined || type === undefined) {
       throw new UsageError(
@@ -27,7 +38,7 @@ export function main(args: readonly string[]): Promise<number> {
     }
     checkToken("the node", node);
     const body = readRequest(type, fields);
-    return withCluster(LINE.name, values, async (connection, subjects) => {
+    return withCluster(ASK.name, values, async (connection, subjects) => {
       const reply = await ask(connection, subjects, node, body);
       console.log(showReply(reply));
       return reply.type !== "error";

@@ -19,7 +19,8 @@ export function token(text: string, name: string): string {
 export const CLUSTER_FLAGS = {
   nats: {
     value: "HOST:PORT",
-    help: `the NATS server, or several with commas (default ${DEFAULT_SERVER})`,
+    help:
+      `the NATS server, or several separated by commas (default: NATS_URL, or else ${DEFAULT_SERVER})`,
   },
   cluster: {
     value: "NAME",

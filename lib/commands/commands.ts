@@ -6,11 +6,11 @@
 /** The description of each command, by name. */
 export const COMMANDS = {
   test: "tests nodes in any language with Maelstrom's exercises",
-  serve: "lists the stored runs in your browser",
   sim: "finds bugs in many short runs with faults",
-  show: "prints the messages and logs of a run on one clock",
-  replay: "gives one node its input of a run again, for a debugger",
   leaks: "finds leaked callbacks in nodes in any language",
+  show: "prints the messages and logs of a run, in time order",
+  replay: "replays one node's input from a run, for a debugger",
+  serve: "lists the stored runs in your browser",
   new: "creates a project with a node, its tests and types",
   playground: "shows a simulated cluster in your browser",
   up: "runs a cluster over NATS, on one or several machines",

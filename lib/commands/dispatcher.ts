@@ -62,6 +62,11 @@ export async function runNode(
     name: "gyre",
     does: "Maelstrom nodes whose RPC callbacks never leak",
     version: BUILD_COMMIT ? `${host.version} (${BUILD_COMMIT})` : host.version,
+    examples: {
+      "run the node, which reaps expired callbacks": "< input.jsonl",
+      "test your own solutions in this folder": "test",
+      "test one program with challenge 3c": "test 3c --bin node.py",
+    },
     commands: COMMANDS,
     args,
   }, connect);

@@ -70,34 +70,37 @@ const CHECKABLE = WORKLOAD_NAMES.filter((workload) => {
 const { workload: { default: _, ...workload }, bin, topology, date } =
   TEST.flags;
 const FLAGS = {
-  workload: { ...workload, help: CHECKABLE.join(", ") },
+  workload: {
+    ...workload,
+    help: `the workload, instead of a challenge: ${CHECKABLE.join(", ")}`,
+  },
   bin,
   env: TEST.flags.env,
   "node-count": {
     ...TEST.flags["node-count"],
     help:
-      "number of nodes (default: 3; a leak is then confirmed with all nodes of the challenge)",
+      "number of nodes (default: at most 3; a leak is then confirmed with all nodes of the challenge)",
   },
   topology,
   "max-seconds": {
     value: "S",
     help:
-      `the longest real time; then there is no verdict (default: ${MAX_SECONDS.virtual}, or ${MAX_SECONDS.real} in real time)`,
+      `give up with no verdict after S real seconds (default: ${MAX_SECONDS.virtual}, or ${MAX_SECONDS.real} in real time)`,
     parse: numberIn({ min: 0.001, max: 86_400, whole: false }),
   },
   "table-limit": {
     value: "N",
     help:
-      "if time allows, run until a growing table has N entries, in case it has a limit",
+      "if time allows, run until a growing collection has N entries, in case its size is capped",
     default: THRESHOLDS.tableLimit,
     parse: numberIn({ min: 1 }),
   },
   "real-time": {
-    help: "run in real time, as where virtual time can't run the program",
+    help: "use real time instead of virtual time",
   },
   strict: {
     help:
-      "also fail for a leak that needs a service that doesn't answer, or answers late or twice",
+      "also fail if memory leaks only when a service answers late, twice or never",
   },
   seed: { ...TEST.flags.seed, help: "repeat an earlier run" },
   date,
@@ -106,13 +109,38 @@ const FLAGS = {
   verbose: TEST.flags.verbose,
 } as const satisfies Flags;
 
-const LEAKS: CommandLine<typeof FLAGS> = {
+export const LEAKS: CommandLine<typeof FLAGS> = {
   name: "gyre leaks",
   does: COMMANDS.leaks,
   about:
-    "Runs a cluster with lost messages, in good health, in a long outage, with late and repeated replies, and with services that don't answer, and names the lines whose memory keeps growing. A program that can't take a probe, such as a built binary, is judged by the size of one node.",
+    "Runs a cluster with lost messages, in good health, in a long outage, with late and repeated replies, and with services that don't answer, and names the source lines whose memory keeps growing. If Gyre can't instrument the program, as with a built binary, it measures the total memory of one node.",
   usage: CHALLENGE_USAGE,
   flags: FLAGS,
+  examples: {
+    "check all solutions in this folder": "",
+    "check one program with challenge 3c": "3c --bin node.py",
+    "check the callback exercise": "-w callbacks --bin node.py",
+  },
+  groups: {
+    "What to check": [
+      "bin",
+      "workload",
+      "env",
+      "node-count",
+      "topology",
+      "strict",
+    ],
+    "How to run": [
+      "max-seconds",
+      "table-limit",
+      "real-time",
+      "seed",
+      "date",
+      "jobs",
+    ],
+    "Output": ["verbose", "json"],
+  },
+  common: ["bin", "max-seconds", "strict", "seed", "verbose"],
   notes: [
     "CHALLENGE is a number such as 3c: gyre test --help lists them.",
     "Exit code: 0 no leak, or one that only --strict counts, 1 a leak, 2 wrong arguments, 3 no verdict, 130 interrupted.",

@@ -33,13 +33,17 @@ const FLAGS = {
   },
 } as const satisfies Flags;
 
-const NEW: CommandLine<typeof FLAGS> = {
+export const NEW: CommandLine<typeof FLAGS> = {
   name: "gyre new",
   does: COMMANDS.new,
   about:
     "DIR must be new or empty. The project gets a copy of Gyre in DIR/gyre, so it works wherever it is cloned. The exception is a project for Deno that a checkout creates: it links to that checkout, unless you add --copy.",
   usage: ["DIR [options]"],
   flags: FLAGS,
+  examples: {
+    "create a project in my-node/": "my-node",
+    "create a project for Node.js": "my-node --runtime node",
+  },
   notes: [
     "Exit code: 0 if the project was created, 1 if not, 2 for a wrong argument.",
   ],

@@ -32,12 +32,20 @@ const FLAGS = {
   },
 } as const satisfies Flags;
 
-const PLAYGROUND: CommandLine<typeof FLAGS> = {
+export const PLAYGROUND: CommandLine<typeof FLAGS> = {
   name: "gyre playground",
   does: COMMANDS.playground,
   about:
     "The playground is one page that needs no network. It also opens from a file.",
   flags: FLAGS,
+  examples: {
+    "serve the playground": "",
+    "save the playground as one file": "--output page.html",
+  },
+  groups: {
+    "Serving the page": ["port"],
+    "Saving the page": ["build", "output"],
+  },
   notes: [
     "Exit code: 1 if it can't write or serve the page, 2 for a wrong option.",
   ],

@@ -44,14 +44,14 @@ const FLAGS = {
   bin: {
     value: "PROGRAM",
     help:
-      "the program or its source (default: that of the run, if the run is in store/)",
+      "the program or its source (default: the run's program, if the run is in store/)",
     parse: nonEmpty,
   },
   wait: {
     help:
-      "build without optimization, print the process id, and wait for Enter, so that you can attach a debugger",
+      "build without optimisation, print the process id, and wait for Enter, so that you can attach a debugger",
   },
-  all: { help: "print all lines, also those that are far from the failure" },
+  all: { help: "print everything, not only the events near the failure" },
   timeout: {
     value: "SECONDS",
     help:
@@ -60,13 +60,22 @@ const FLAGS = {
   },
 } as const satisfies Flags;
 
-const REPLAY: CommandLine<typeof FLAGS> = {
+export const REPLAY: CommandLine<typeof FLAGS> = {
   name: "gyre replay",
   does: COMMANDS.replay,
   about:
     "Starts one process, and marks the failing operation, and each reply to a client that differs from the stored one. Each input waits for the messages that the node had sent before it, and the replay ends if one of them never comes. Use --wait for breakpoints. RUN is a directory, or a challenge such as 3c for its latest run. The default is store/latest.",
-  usage: ["NODE [RUN] [options] [-- ARGUMENTS]", "n1 --wait"],
+  usage: ["NODE [RUN] [options] [-- ARGUMENTS]"],
   flags: FLAGS,
+  examples: {
+    "replay n1's input from the latest run": "n1",
+    "wait for a debugger first": "n1 --wait",
+    "try a fix on the latest run of 3c": "n0 3c --bin fixed.py",
+  },
+  groups: {
+    "The program": ["bin", "wait", "timeout"],
+    "Output": ["all"],
+  },
   positionals: true,
   notes: [
     "Exit code: 0 the same replies as in the run; 1 a reply differs, or the node has ended or left the run; 2 a wrong option, or a run that can't be read; 130 Ctrl-C.",

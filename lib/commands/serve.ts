@@ -24,12 +24,16 @@ const FLAGS = {
   },
 } as const satisfies Flags;
 
-const SERVE: CommandLine<typeof FLAGS> = {
+export const SERVE: CommandLine<typeof FLAGS> = {
   name: "gyre serve",
   does: COMMANDS.serve,
   about:
     "Start it in the directory that contains store/. A report also opens without a server: store/latest/index.html.",
   flags: FLAGS,
+  examples: {
+    "serve the reports in store/": "",
+    "use any free port": "--port 0",
+  },
   notes: [
     "Exit code: 1 if there are no runs or the port is taken, 2 for a wrong option.",
   ],

@@ -67,16 +67,25 @@ const FLAGS = {
     parse: SECONDS,
   },
   to: { value: "SECONDS", help: "only up to this time", parse: SECONDS },
-  json: { help: "print the whole events as JSON, one per line, for jq" },
+  json: { help: "print each event in full, as one line of JSON" },
 } as const satisfies Flags;
 
-const SHOW: CommandLine<typeof FLAGS> = {
+export const SHOW: CommandLine<typeof FLAGS> = {
   name: "gyre show",
   does: COMMANDS.show,
   about:
     "RUN is the directory of a run of gyre test or gyre sim, a copy of its messages.jsonl, or a challenge such as 3d for its latest run. The default is store/latest. For a file in store/tables, it prints that table with all its details.",
-  usage: ["[RUN] [options]", "--node n1 --from 2.5 --to 3"],
+  usage: ["[RUN] [options]"],
   flags: FLAGS,
+  examples: {
+    "print the latest run": "",
+    "print half a second of one node": "--node n1 --from 2.5 --to 3",
+    "follow a value through a run of 3c": "3c --value 17",
+  },
+  groups: {
+    "Filters": ["node", "operation", "type", "value", "key", "from", "to"],
+    "Output": ["json"],
+  },
   positionals: true,
   notes: [
     "Exit code: 1 if nothing matches, 2 for a wrong option or a run that can't be read.",

@@ -5,15 +5,25 @@ import {
   type NodeStatus,
   statusOf,
 } from "../tools/up/status.ts";
-import { runCommand } from "../util/command_line.ts";
+import { type CommandLine, runCommand } from "../util/command_line.ts";
 import { listed } from "../util/listed.ts";
 import { CLUSTER_FLAGS, ENVIRONMENT, withCluster } from "./cluster_flags.ts";
 import { alignColumns } from "../util/columns.ts";
 
-const LINE = {
+const FLAGS = { json: { help: "print the status as JSON" }, ...CLUSTER_FLAGS };
+
+export const STATUS: CommandLine<typeof FLAGS> = {
   name: "gyre status",
   does: "shows the nodes of gyre up, and whether they can serve requests",
-  flags: { json: { help: "print the same as JSON" }, ...CLUSTER_FLAGS },
+  flags: FLAGS,
+  examples: {
+    "show the default cluster": "",
+    "show another cluster, as JSON": "--cluster shop --json",
+  },
+  groups: {
+    "Connection": Object.keys(CLUSTER_FLAGS),
+    "Output": ["json"],
+  },
   notes: [
     ENVIRONMENT,
     "Exit code: 0 the cluster can serve requests, 1 it can't, 2 wrong arguments. With Raft, a majority must follow a leader and accept clients. Otherwise all nodes must run.",
@@ -53,10 +63,10 @@ const OBSTACLES: Record<Exclude<Vote, "able">, string> = {
 /** Runs `gyre status`, and returns the exit code. */
 export function main(args: readonly string[]): Promise<number> {
   return runCommand(
-    LINE,
+    STATUS,
     args,
     ({ values }) =>
-      withCluster(LINE.name, values, async (connection, subjects) => {
+      withCluster(STATUS.name, values, async (connection, subjects) => {
         const status = await statusOf(connection, subjects);
         const { json, cluster } = values;
         console.log(json ? JSON.stringify(status) : show(status, cluster));

@@ -14,11 +14,12 @@ import {
   numberIn,
   oneOf,
   UsageError,
+  withTrait,
 } from "../util/command_line.ts";
 import { COMMANDS } from "./commands.ts";
 import { compiledLanguages } from "../tools/languages/runtimes.ts";
 import { NEMESIS_FAULTS } from "../tools/runner/options.ts";
-import { WORKLOAD_NAMES } from "../testing/maelstrom/workloads.ts";
+import { WORKLOAD_NAMES, WORKLOADS } from "../testing/maelstrom/workloads.ts";
 
 const COUNT = numberIn({ min: 1 });
 const AMOUNT = numberIn({ min: 0, whole: false });
@@ -55,14 +56,14 @@ const FLAGS = {
   workload: {
     short: "w",
     value: "NAME",
-    help: WORKLOAD_NAMES.join(", "),
+    help: `the workload, instead of a challenge: ${WORKLOAD_NAMES.join(", ")}`,
     default: "lin-kv",
     parse: oneOf(WORKLOAD_NAMES),
   },
   bin: {
     value: "PROGRAM",
     help:
-      `the program that runs a node, its source in ${compiledLanguages()}, or the folder of a project or of several solutions; it gets ARGUMENTS (default: the program in gyre.json, or else .)`,
+      `the program that runs a node, its source in ${compiledLanguages()}, or the folder of a project or of several solutions (default: the program in gyre.json, or else this folder)`,
     traits: ["neutral"],
   },
   samples: {
@@ -73,7 +74,7 @@ const FLAGS = {
   },
   env: {
     value: "NAME=VALUE",
-    help: "a variable for the program; repeat it for more",
+    help: "an environment variable for the program; can be repeated",
     parse: variable,
     repeat: "all",
     traits: ["neutral", "needs-bin"],
@@ -90,13 +91,14 @@ const FLAGS = {
   },
   "node-count": {
     value: "N",
-    help: "number of nodes, n0, n1, … (default: n1 to n5)",
+    help:
+      "number of nodes, named n0, n1, … (default: five nodes, named n1 to n5)",
     parse: numberIn({ min: 1, max: 1000 }),
     traits: ["names-nodes", "in-link"],
   },
   nodes: {
     value: "LIST",
-    help: "ids of the nodes instead, separated by commas",
+    help: "ids of the nodes, separated by commas",
     traits: ["names-nodes"],
   },
   node: {
@@ -107,7 +109,11 @@ const FLAGS = {
     repeat: "all",
     traits: ["names-nodes"],
   },
-  "nodes-file": { value: "FILE", traits: ["names-nodes", "needs-bin"] },
+  "nodes-file": {
+    value: "FILE",
+    help: "a file with one node id per line",
+    traits: ["names-nodes", "needs-bin"],
+  },
   "time-limit": {
     value: "S",
     help: "how long clients send requests, in seconds",
@@ -117,8 +123,7 @@ const FLAGS = {
   },
   "recovery-time": {
     value: "S",
-    help:
-      "wait before the final reads, in seconds; Maelstrom always waits for 10",
+    help: "how long to wait before the final reads, in seconds",
     default: 10,
     parse: AMOUNT,
     traits: ["needs-challenge"],
@@ -145,29 +150,30 @@ const FLAGS = {
   },
   "latency-dist": {
     value: "NAME",
-    help: DISTRIBUTIONS.join(", "),
+    help: `distribution of the latency: ${DISTRIBUTIONS.join(", ")}`,
     default: "constant",
     parse: oneOf(DISTRIBUTIONS),
     traits: ["needs-challenge"],
   },
   nemesis: {
     value: "LIST",
-    help: `faults: ${NEMESIS_FAULTS.join(", ")}`,
+    help: `faults to inject: ${NEMESIS_FAULTS.join(", ")}`,
     default: "",
     parse: listOf(oneOf(NEMESIS_FAULTS)),
     traits: ["needs-challenge"],
   },
   "nemesis-interval": {
     value: "S",
-    help:
-      "mean time between the start and the end of a fault, and until the next one, in seconds",
+    help: "mean length of a fault, and of the gap between faults, in seconds",
     default: 10,
     parse: SECONDS,
     traits: ["needs-challenge"],
   },
   topology: {
     value: "NAME",
-    help: TOPOLOGY_SHAPES.join(", "),
+    help: `the neighbours that broadcast nodes are given: ${
+      TOPOLOGY_SHAPES.join(", ")
+    }`,
     default: "grid",
     parse: oneOf(TOPOLOGY_SHAPES),
     traits: ["in-link"],
@@ -220,7 +226,7 @@ const FLAGS = {
   },
   "test-count": {
     value: "N",
-    help: "repeat the test, until one is not valid",
+    help: "run the test N times, or until it doesn't pass",
     default: 1,
     parse: COUNT,
     traits: ["neutral", "only-test"],
@@ -233,7 +239,7 @@ const FLAGS = {
   },
   "virtual-time": {
     help:
-      "run the same test in simulated time: it skips idle waits, and a seed repeats it exactly",
+      "simulate time, so that the test skips idle waits and a seed repeats it exactly",
     traits: ["neutral", "needs-bin", "ignored-by-sim"],
   },
   "real-time": {
@@ -262,19 +268,18 @@ const FLAGS = {
     traits: ["neutral", "only-test"],
   },
   json: {
-    help: "print results.json in one line, instead of the verdict",
+    help: "print results.json on one line, instead of the verdict",
     traits: ["neutral"],
   },
   jobs: {
     value: "N",
     help:
-      "the most challenges that run at once; 1 runs them in turn (default: as many as the machine can take)",
+      "maximum number of challenges that run at once (default: as many as the machine can take)",
     parse: COUNT,
     traits: ["neutral"],
   },
   verbose: {
-    help:
-      "print more problems, source and commands for a failure; below a table, the details of all challenges",
+    help: "print more details of a failure, and the details of every challenge",
     traits: ["neutral"],
   },
   username: { ...IGNORED, value: "NAME" },
@@ -287,6 +292,11 @@ const FLAGS = {
 } as const satisfies Flags<TestTrait>;
 
 export type TestValues = FlagValues<typeof FLAGS>;
+
+/** Lists flags that the help names without describing them. */
+export function flagList(names: readonly string[]): string {
+  return names.map((name) => `--${name}`).join(", ");
+}
 
 /** Lists the challenges for the help. */
 function challengesHelp(): string {
@@ -320,10 +330,54 @@ export const TEST: CommandLine<typeof FLAGS> = {
     "--samples PATH [--bin PROGRAM] [options] [-- ARGUMENTS]",
   ],
   flags: FLAGS,
+  examples: {
+    "test all solutions in this folder": "",
+    "test one program with challenge 3c": "3c --bin node.py",
+    "test again after each change": "3c --watch",
+  },
+  groups: {
+    "What to test": ["bin", "workload", "samples", "env", "save"],
+    "How to run": [
+      "watch",
+      "virtual-time",
+      "real-time",
+      "seed",
+      "date",
+      "test-count",
+      "fail-fast",
+      "no-fail-fast",
+      "jobs",
+    ],
+    "The cluster": ["node-count", "nodes", "nodes-file", "node", "topology"],
+    "Requests": [
+      "time-limit",
+      "rate",
+      "concurrency",
+      "key-count",
+      "max-txn-length",
+      "max-writes-per-key",
+    ],
+    "Network and faults": [
+      "latency",
+      "latency-dist",
+      "nemesis",
+      "nemesis-interval",
+      "recovery-time",
+    ],
+    "Checks": ["availability", "consistency-models", "strict"],
+    "Output": ["verbose", "json", "log-stderr", "log-net-send", "log-net-recv"],
+  },
+  common: ["bin", "watch", "virtual-time", "seed", "verbose"],
   notes: [
+    `The default workload applies only with --bin and without a challenge. A challenge has its own defaults, and so does the workload callbacks: ${
+      WORKLOADS["callbacks"]!.defaults!.join(" ")
+    }. ARGUMENTS go to the program.`,
+    `These options of Maelstrom have no effect: ${
+      flagList(withTrait(FLAGS, "ignored"))
+    }.`,
     challengesHelp(),
     "Without --bin and without a challenge, Gyre tests all challenges of gyre.json, or else all that it finds in this folder. The command line overrides that file. A single program that answers pending_count gets the callback exercise.",
-    "Several challenges, or all, run side by side, and the worst result counts. Exit code: 0 valid, 1 invalid or over a challenge's limit, 2 unknown, 254 wrong arguments, 255 the test could not go on, for example because a node crashed.",
+    "Several challenges, or all, run side by side, and the worst result counts. Exit code: 0 valid, 1 invalid or over a challenge's limit, 2 no verdict, 254 wrong arguments, 255 the test could not go on, for example because a node crashed.",
   ],
   positionals: true,
   repeats: true,

@@ -48,12 +48,12 @@ const FLAGS = {
   },
   new: {
     help:
-      "start an empty cluster, and set old journals aside. Stop all nodes first, and use it once, on all machines or a majority",
+      "start an empty cluster, and set old journals aside. Stop all nodes first, and use this option once, on at least a majority of the nodes",
   },
   recover: {
     value: "NODE@CLUSTER",
     help:
-      "continue from this node's journal if the running nodes can't elect a leader with theirs; writes may be lost. gyre status prints the value, which is for one failure. Restart all nodes with it",
+      "continue from this node's journal if the running nodes can't elect a leader with theirs; writes may be lost. gyre status prints the value, which is valid for one recovery. Restart all nodes with that value",
     parse: parseSource,
   },
   journals: {
@@ -63,19 +63,30 @@ const FLAGS = {
   ...CLUSTER_FLAGS,
 } as const satisfies Flags;
 
-const LINE: CommandLine<typeof FLAGS> = {
+export const UP: CommandLine<typeof FLAGS> = {
   name: "gyre up",
   does: "runs a cluster of Maelstrom nodes over NATS",
   usage: [
-    "WORKLOAD [options]          a workload of gyre, such as lin-kv",
-    "[options] -- PROGRAM ARGS   any program that runs a node",
+    "WORKLOAD [options] [-- ARGUMENTS]",
+    "[options] -- PROGRAM [ARGUMENTS]",
   ],
   flags: FLAGS,
+  examples: {
+    "run a key-value store on three nodes": "lin-kv",
+    "keep its data on disk": "lin-kv -- --journal data",
+    "run your own program on two nodes": "--nodes a,b -- ./node",
+  },
+  groups: {
+    "Nodes": ["nodes", "only"],
+    "Recovery": ["new", "recover", "journals"],
+    "Connection": Object.keys(CLUSTER_FLAGS),
+  },
+  common: ["nodes", "only", "nats", "cluster"],
   positionals: true,
   notes: [
-    "Data is lost when all nodes stop, unless they have a journal: gyre up lin-kv -- --journal data",
+    "Data is lost when all nodes stop, unless they have a journal.",
     ENVIRONMENT,
-    "If there is no server at an address of this machine, it starts one there, unless --only or a login is given.",
+    "If there is no server at an address of this machine, Gyre starts one there, unless --only or a login is given.",
     "Exit code: 0 stopped, 1 can't start or go on, 2 wrong arguments.",
   ],
   hint: ({ unknownOption }, [first = ""]) =>
@@ -86,7 +97,7 @@ const LINE: CommandLine<typeof FLAGS> = {
 
 /** Runs `gyre up` until a signal ends it, and returns the exit code. */
 export function main(args: readonly string[], self: Self): Promise<number> {
-  return runCommand(LINE, args, async (parsed) => {
+  return runCommand(UP, args, async (parsed) => {
     const { nodes: nodeIds, only = nodeIds, cluster, nats, user, recover } =
       parsed.values;
     const stranger = only.find((id) => !nodeIds.includes(id));

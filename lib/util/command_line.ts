@@ -5,10 +5,11 @@
 import { parseArgs, type ParseArgsConfig } from "node:util";
 import { didYouMean } from "./suggest.ts";
 import {
+  type Flag,
   type Flags,
-  flagsHelp,
   type FlagValues,
   HELP_FLAG,
+  helpEntry,
   isOption,
   UsageError,
   valuesOf,
@@ -21,14 +22,24 @@ export * from "./usage.ts";
 export interface CommandLine<T extends Flags = Flags> {
   /** The name in the help and in errors, such as "gyre test". */
   name: string;
+  /** The version, for the help's first line. */
+  version?: string | undefined;
   /** The rest of the help's first line, such as "runs a cluster". */
   does: string;
-  /** A paragraph below the first line. */
+  /** Two or three typical uses: the arguments, by their purpose. */
+  examples?: Readonly<Record<string, string>>;
+  /** A paragraph below the examples. */
   about?: string;
   /** The forms of the command, each without `name`. The default is "[options]". */
   usage?: readonly string[];
   /** The flags, without `--help`. */
   flags: T;
+  /** Lists above the flags, by heading. Each has descriptions by name. `-h` shows only the first list. */
+  lists?: Readonly<Record<string, Readonly<Record<string, string>>>>;
+  /** The names of the flags, by heading. The remaining flags follow them. */
+  groups?: Readonly<Record<string, readonly string[]>>;
+  /** The flags that `-h` shows, if one screen can't hold all. */
+  common?: readonly string[];
   /** Paragraphs below the flags. Those with line breaks are not wrapped. */
   notes?: readonly string[];
   /** Whether it takes arguments that are not flags. */
@@ -79,7 +90,7 @@ export async function runCommand<T extends Flags>(
   try {
     const parsed = parseFlags(line, args);
     if (parsed !== "help") return await run(parsed);
-    console.log(helpOf(line));
+    console.log(helpOf(line, args));
     return 0;
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
@@ -92,17 +103,72 @@ export async function runCommand<T extends Flags>(
   }
 }
 
-/** Returns the text of `--help`. */
-export function helpOf(line: CommandLine): string {
-  const { name, does, about, usage = ["[options]"], flags, notes = [] } = line;
-  const paragraph = (text: string) => wrap(text, 80).join("\n");
+/** Returns the whole help, or one screen of it if `args` ask with `-h`. */
+export function helpOf(
+  line: CommandLine,
+  args: readonly string[] = ["--help"],
+): string {
+  const { name, does, about, usage = ["[options]"], notes = [] } = line;
+  const flags: Flags = { ...line.flags, ...HELP_FLAG };
+  const forms = usage.map((form) => `${name} ${form}`);
+  const lists = Object.entries(line.lists ?? {}).map(([heading, list]) =>
+    section(heading, Object.entries(list))
+  ).filter(Boolean);
+  const options = (heading: string, names: readonly string[]) =>
+    section(heading, names.map((name) => describeFlag(name, flags[name]!)));
+  const body = args.includes("--help")
+    ? [
+      about,
+      `Usage: ${forms.join("\n       ")}`,
+      ...lists,
+      ...groupsOf({ ...line, flags }).map((group) => options(...group)),
+      ...notes,
+    ]
+    : [
+      `Usage: ${forms[0]}`,
+      lists[0],
+      options("Options", line.common ?? Object.keys(line.flags)),
+      `Run '${name} --help' for all options and details.`,
+    ];
+  const title = [[name, line.version].join(" ").trim(), does].filter(Boolean);
+  return [title.join(": "), examplesOf(line), ...body]
+    .flatMap((text) => text || [])
+    .map((text) => text.includes("\n") ? text : wrap(text, 80).join("\n"))
+    .join("\n\n");
+}
+
+function examplesOf({ name, examples = {} }: CommandLine): string {
+  const width = Math.max(...Object.values(examples).map((one) => one.length));
+  const lines = Object.entries(examples)
+    .map(([purpose, args]) => `  ${name} ${args.padEnd(width)}  # ${purpose}`);
+  return lines.length === 0 ? "" : ["Examples:", ...lines].join("\n");
+}
+
+function section(heading: string, entries: [string, string][]): string {
+  const lines = entries.map((entry) => helpEntry(...entry));
+  return lines.length === 0 ? "" : [`${heading}:`, ...lines].join("\n");
+}
+
+/** Returns the headings of the help, each with the names of its flags. */
+export function groupsOf(
+  { flags, groups = {} }: CommandLine,
+): [heading: string, names: readonly string[]][] {
+  const grouped = Object.values(groups).flat();
+  const rest = Object.keys(flags)
+    .filter((name) => flags[name]!.help && !grouped.includes(name));
+  const heading = grouped.length > 0 ? "Other options" : "Options";
+  return [...Object.entries(groups), [heading, rest]];
+}
+
+/** Returns a flag's syntax, and its description with the default. */
+export function describeFlag(
+  name: string,
+  { value = "", short, help = "", default: byDefault = "" }: Flag,
+): [syntax: string, text: string] {
   return [
-    paragraph(`${name}: ${does}`),
-    ...about === undefined ? [] : [paragraph(about)],
-    `Usage: ${usage.map((form) => `${name} ${form}`).join("\n       ")}`,
-    flagsHelp({ ...flags, ...HELP_FLAG }),
-    ...notes.map((note) => note.includes("\n") ? note : paragraph(note)),
-  ].join("\n\n");
+    `${short ? `-${short}, ` : ""}--${name} ${value}`.trimEnd(),
+    byDefault === "" ? help : `${help} (default ${byDefault})`,
+  ];
 }
 
 /**

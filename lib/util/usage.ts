@@ -18,8 +18,6 @@ export interface Flag<Trait extends string = string> {
   parse?: Parser<unknown>;
   /** Repeats are errors, unless the last one counts or all are collected in a list. */
   repeat?: "last" | "all";
-  /** A heading that the help prints above this flag. */
-  section?: string;
   /** Labels for the command's own rules, such as which flags exclude each other. */
   traits?: readonly Trait[];
 }
@@ -173,19 +171,7 @@ export function helpEntry(name: string, help: string): string {
   ).join("\n");
 }
 
-/** Formats a table of flags for a help text. */
-export function flagsHelp(flags: Flags): string {
-  return Object.entries(flags).flatMap(([name, flag]) => {
-    const { value, short, help, section, default: byDefault = "" } = flag;
-    if (help === undefined) return [];
-    const syntax = `${short ? `-${short}, ` : ""}--${name} ${value ?? ""}`;
-    const text = byDefault === "" ? help : `${help} (default ${byDefault})`;
-    const heading = section === undefined ? "" : `\n${section}:\n`;
-    return heading + helpEntry(syntax.trimEnd(), text);
-  }).join("\n").replace(/^\n/, "");
-}
-
 /** The flag that every command has. */
 export const HELP_FLAG = {
-  help: { short: "h", help: "show this help" },
+  help: { short: "h", help: "show a summary (-h), or all options (--help)" },
 } as const satisfies Flags;

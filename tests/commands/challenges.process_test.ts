@@ -17,24 +17,23 @@ function read(line: string) {
 }
 
 test("each challenge has the options and limits of the docs and the help", () => {
-  const docs = Deno.readTextFileSync(
-    new URL("docs/solutions/gyre-test.md", root),
-  );
-  const rows = [...docs.matchAll(/^\| `(\d[a-e]?)` +\|(.*)\|$/gm)].map((
-    [, id, cells],
-  ) => [id, ...cells!.split("|").map((cell) => cell.trim())]);
-  const all = [...CHALLENGES];
-  assertEquals(rows, [
-    ...all.map(([id, { title, options }]) => [id, title, `\`${options}\``]),
-    ...all.filter(([, { limits }]) => limits).map(([id, { limits }]) => [
-      id,
-      `${limits!.messagesPerOperation}`,
-      `${limits!.medianLatencyMs} ms`,
-      `${limits!.maximumLatencyMs} ms`,
-    ]),
-  ]);
+  const docs = Deno.readTextFileSync(new URL("docs/reference/options.md", root))
+    .replaceAll("\n  ", " ").split("\n");
   const help = helpOf(TEST).replaceAll(/\n {24}/g, " ");
-  for (const [id, { title, options }] of all) {
+  for (const [id, { title, options, limits }] of CHALLENGES) {
+    const start = `- \`${id}\`, ${title}: \`${options}\``;
+    const rest = docs.find((line) => line.startsWith(start))!.slice(
+      start.length,
+    );
+    assertEquals(
+      rest.match(/\d+/g)?.map(Number),
+      limits &&
+        [
+          limits.messagesPerOperation,
+          limits.medianLatencyMs,
+          limits.maximumLatencyMs,
+        ],
+    );
     assertStringIncludes(help, `\n  ${id.padEnd(22)}${title} ${options}`);
     assertEquals(read(id).options, read(options).options);
     assertEquals(read(`${id} ${options}`).challenge, { id, changed: [] });

@@ -41,7 +41,7 @@ test("a node's modules include no command, not even as a dynamic import", async 
 
 test("the help of gyre leaks lists only the workloads that it can check", async () => {
   const { stdout } = await gyre("leaks", "--help");
-  assertStringIncludes(stdout, "broadcast, callbacks");
+  assertStringIncludes(stdout.replaceAll(/\s+/g, " "), "broadcast, callbacks");
   assertEquals(stdout.includes("unique-ids"), false);
 });
 

@@ -19,7 +19,6 @@ const flags = {
     parse: numberIn({ min: -5, max: 9 }, { all: 9 }),
   },
   colours: {
-    section: "Looks",
     value: "LIST",
     help: "a description that is long enough to need a second line of the help",
     parse: listOf(oneOf(["red", "green"])),
@@ -83,20 +82,27 @@ Deno.test("flags: errors name the flag, the value and the fix", () => {
 Deno.test("flags: the help has each described flag with its default, and wins over wrong values", () => {
   assertEquals(parseFlags({ flags }, ["--size", "x", "-h"]), "help");
   assertEquals(
-    helpOf({ name: "paint", does: "paints", flags, notes: ["The end."] }),
+    helpOf({
+      name: "paint",
+      does: "paints",
+      flags,
+      groups: { Looks: ["colours", "a-name-that-is-long"] },
+      notes: ["The end."],
+    }),
     `paint: paints
 
 Usage: paint [options]
-
-  -s, --size N          the size (default 3)
 
 Looks:
   --colours LIST        a description that is long enough to need a second line
                         of the help
   --a-name-that-is-long TEXT
                         a name
+
+Other options:
+  -s, --size N          the size (default 3)
   --quiet               say nothing
-  -h, --help            show this help
+  -h, --help            show a summary (-h), or all options (--help)
 
 The end.`,
   );

@@ -21,7 +21,7 @@ import { endOfOptions, isChallengeWord } from "../challenges/arguments.ts";
 import type { Request } from "../challenges/command.ts";
 import { COMMANDS } from "../commands.ts";
 import { savedPathFor } from "../saved/file.ts";
-import { TEST, type TestTrait } from "../test_flags.ts";
+import { flagList, TEST, type TestTrait } from "../test_flags.ts";
 
 /** The limits of a search, unless the user sets one. */
 const DEFAULT_SEEDS = 500;
@@ -66,7 +66,7 @@ const IN_DIAGRAM = ["not-with-bin", "needs-diagram", "not-repeated"] as const;
  * here.
  */
 const OWN_FLAGS = {
-  bin: { ...TEST.flags.bin, section: "What to run" },
+  bin: TEST.flags.bin,
   env: TEST.flags.env,
   node: {
     value: "FILE",
@@ -78,11 +78,10 @@ const OWN_FLAGS = {
   workload: {
     short: "w",
     value: "NAME",
-    help:
-      `the clients' requests: ${TEST.flags.workload.help}. Without --bin also ${
-        Object.keys(SCENARIOS).filter((name) => /-(raft|proxy)$/.test(name))
-          .join(", ")
-      }`,
+    help: `${TEST.flags.workload.help}. Without --bin also ${
+      Object.keys(SCENARIOS).filter((name) => /-(raft|proxy)$/.test(name))
+        .join(", ")
+    }`,
     traits: ["in-link"],
   },
   nodes: {
@@ -108,18 +107,18 @@ const OWN_FLAGS = {
     traits: ["in-link"],
   },
   seed: {
-    section: "How long to search",
     value: "N",
-    help: "the first seed (default: 1)",
+    help:
+      "the first seed (default: 1 for a challenge or a program, otherwise random)",
     parse: numberIn({ min: 0, max: 2 ** 52 }),
     traits: ["in-link"],
   },
   seeds: {
     value: "N",
     help:
-      `number of seeds (default: 1 with --seed, else ${DEFAULT_SEEDS}, of which none starts after ${
+      `number of seeds (default: 1 with --seed; otherwise up to ${DEFAULT_SEEDS} in ${
         DEFAULT_MS / 1000
-      } s)`,
+      } s for a challenge or a program, or else 100)`,
     parse: numberIn({ min: 1, max: 1e9 }),
     traits: ["in-link", "not-repeated"],
   },
@@ -143,8 +142,7 @@ const OWN_FLAGS = {
     parse: numberIn({ min: 0.1, max: 1e6, whole: false }),
   },
   "real-time": {
-    help:
-      "with --bin, run in real time, as where virtual time can't run the program",
+    help: "with --bin, use real time instead of virtual time",
     traits: ["needs-bin"],
   },
   date: { ...TEST.flags.date, help: `with --bin, ${TEST.flags.date.help}` },
@@ -154,7 +152,6 @@ const OWN_FLAGS = {
     traits: ["not-repeated"],
   },
   "only-ops": {
-    section: "To repeat a smaller run, with --seed",
     value: "I,…",
     help: "only the requests with these numbers, like 1,4-7, or none",
     parse: NUMBERS,
@@ -169,12 +166,13 @@ const OWN_FLAGS = {
   "only-nodes": {
     value: "I,…",
     help:
-      "with --bin, only the nodes with these numbers. Otherwise the lanes of --diagram, like n0,c1",
+      "with --bin, only the nodes with these numbers. Otherwise the nodes and clients that --diagram shows, like n0,c1",
     traits: ["needs-diagram"],
   },
   wait: {
     value: "MS",
-    help: "with --bin, the wait before the first request, for an election",
+    help:
+      "with --bin, how long to wait for an election before the first request",
     parse: TIME,
     traits: ["needs-bin"],
   },
@@ -192,7 +190,8 @@ const OWN_FLAGS = {
   },
   timing: {
     value: "N",
-    help: "with --bin, other latencies, thread switches and random numbers",
+    help:
+      "with --bin, a separate seed for latencies, thread switches and random numbers",
     parse: numberIn({ min: 0 }),
     traits: ["needs-bin"],
   },
@@ -202,7 +201,6 @@ const OWN_FLAGS = {
     traits: ["needs-challenge"],
   },
   replay: {
-    section: "Only without --bin",
     value: "LINK",
     help:
       "run a link of the playground or of a failed seed: the whole URL, or the part from # on",
@@ -288,8 +286,64 @@ export const SIM: CommandLine<typeof FLAGS> = {
     "[options]",
   ],
   flags: FLAGS,
+  examples: {
+    "search for a failure in challenge 3c": "3c --bin node.py",
+    "search longer, with more faults": "3c --faults all --minutes 5",
+    "repeat one run": "3c --seed 7",
+  },
+  groups: {
+    "What to run": [
+      "bin",
+      "env",
+      "node",
+      "workload",
+      "nodes",
+      "ops",
+      "faults",
+      "real-time",
+      "date",
+    ],
+    "How long to search": [
+      "seed",
+      "seeds",
+      "minutes",
+      "shrink-seconds",
+      "stall-seconds",
+    ],
+    "Output": ["verbose", "json"],
+    "To repeat a smaller run, with --seed": [
+      "only-ops",
+      "only-faults",
+      "only-nodes",
+      "wait",
+      "max-gap",
+      "max-fault",
+      "timing",
+      "must-succeed",
+    ],
+    "Only for --node and Gyre's own nodes": [
+      "replay",
+      "bytes",
+      "needs",
+      "twice",
+      "sometimes",
+      "log-level",
+      "trace",
+      "diagram",
+      "from",
+      "to",
+    ],
+  },
+  common: ["bin", "seed", "seeds", "minutes", "verbose"],
   notes: [
-    "The challenges and the other options are those of gyre test. The seed chooses --concurrency, unless you do. Only with --bin, you can also set --key-count, and --time-limit as an upper limit; --rate has no effect.",
+    `gyre test --help describes the challenges, and these further options: ${
+      flagList(
+        Object.keys(TEST_FLAGS).filter((name) =>
+          !withTrait(FLAGS, "only-test").includes(name)
+        ),
+      )
+    }.`,
+    "The seed chooses --concurrency, unless you do. Only with --bin, you can also set --key-count, and --time-limit as an upper limit; --rate has no effect.",
     "Without --bin and without a challenge, the seed also chooses the nodes, the latencies and faults of all kinds, and --faults replaces its choice. Then 100 seeds run, from a random one, and a failure doesn't stop them.",
     "Exit code: 0 all seeds passed, 1 one failed, 2 wrong arguments, 3 no verdict, 130 interrupted. Without --bin and without a challenge, no verdict is 1.",
   ],

@@ -1,5 +1,6 @@
-/** Reads the command line of a program that runs a node, and writes its help. */
+/** Reads the command line of a program that runs a node, and describes it for the help. */
 import { MAX_DELAY_MS } from "../../util/clock.ts";
+import type { CommandLine } from "../../util/command_line.ts";
 import { ErrorCode, RpcError } from "../../util/errors.ts";
 import type { AnyNode } from "../node/node.ts";
 import {
@@ -16,10 +17,8 @@ import { closestName, didYouMean } from "../../util/suggest.ts";
 import {
   type Flag,
   type Flags,
-  flagsHelp,
   type FlagValues,
   HELP_FLAG,
-  helpEntry,
   isOption,
   nonEmpty,
   numberIn,
@@ -118,7 +117,7 @@ export type ParsedCommand =
 type Log = (level: LogLevel, text: string) => unknown;
 
 /** A program and its selected workload. */
-interface Program extends ProgramOptions {
+interface Program extends ProgramOptions, Pick<CommandLine, "examples"> {
   name: string;
   /** Its workloads; `undefined` if it runs a single node. */
   workloads: Readonly<Record<string, Subcommand>> | undefined;
@@ -168,7 +167,7 @@ const NODE_FLAGS = {
   "first-msg-id": {
     value: "N",
     help:
-      "msg_id of the first message, a number or 'random'. A random one keeps a restarted node from accepting replies to its previous process",
+      "msg_id of the first message, a number or 'random'. A random msg_id keeps a restarted node from accepting replies to its previous process",
     default: "random",
     parse: (text, name) =>
       numberIn({ min: 0, max: MAX_FIRST_MSG_ID }, {
@@ -198,7 +197,10 @@ export async function readCommandLine(
 ): Promise<ParsedCommand> {
   const workloads = typeof node === "function" ? undefined : node;
   if (args[0] === "help" && !Object.hasOwn(workloads ?? {}, "help")) {
-    args = [...args.slice(1).filter((arg) => !isHelp(arg)), "--help"];
+    args = [
+      ...args.slice(1).filter((arg) => !isHelp(arg)),
+      args.find(isHelp) ?? "--help",
+    ];
   }
   const [first] = args;
   const named = workloads && first !== undefined && !isOption(first)
@@ -222,7 +224,10 @@ export async function readCommandLine(
   }
   const program: Program = { ...about, workloads, named, workload };
   const values = await parse(program, args.slice(named === undefined ? 0 : 1));
-  if (values === "help") return { text: help(program) };
+  if (values === "help") {
+    const { helpOf } = await import("../../util/command_line.ts");
+    return { text: helpOf(commandLineOf(program), args) };
+  }
   if (about.version !== undefined && values.version) {
     return { text: `${about.name} ${about.version}` };
   }
@@ -369,40 +374,49 @@ function misused(reason: string): UsageError {
   return new UsageError(`${reason} (try --help)`);
 }
 
-/** The text of `--help`. */
-function help(program: Program): string {
-  const { name, does, version, workloads, named, workload } = program;
-  const title = named === undefined
-    ? [version === undefined ? name : `${name} ${version}`, does]
-    : [`${name} ${named}`, workload.does];
-  const selector = workloads === undefined ? "" : ` ${named ?? "[WORKLOAD]"}`;
-  const withCommand = program.commands && named === undefined
-    ? `\n       ${name} COMMAND [options]`
-    : "";
-  return [
-    title.filter((part) => part !== undefined).join(": "),
-    "Reads messages from stdin and writes messages to stdout, one JSON object per\nline. Logs to stderr.",
-    `Usage: ${name}${selector} [options]${withCommand}`,
-    ...workloads === undefined || named !== undefined
-      ? [flagsHelp(flagsOf(program))]
-      : overview(program),
-  ].join("\n\n");
+/** Describes a program, or its named workload, for the help. */
+export function commandLineOf(program: Program): CommandLine {
+  const { name, does = "", version, workloads, named, workload } = program;
+  const own = Object.keys(workload.options ?? {});
+  const line: CommandLine = {
+    name,
+    does,
+    examples: {
+      "answer the messages in a file": "< input.jsonl",
+      "give up on an RPC after 500 ms": "--rpc-timeout 500",
+      "log every message": "--log-level debug",
+    },
+    about:
+      "A node reads messages from stdin and writes messages to stdout, one JSON object per line. It logs to stderr.",
+    flags: flagsOf(program),
+    groups: {
+      "Options of the workload": own,
+      "The node's RPCs": ["rpc-timeout", "reap-interval", "first-msg-id"],
+      "The node's limits": ["max-pending", "max-running", "max-line-bytes"],
+    },
+    common: [...own.slice(0, 2), "rpc-timeout", "log-level"],
+  };
+  return named === undefined
+    ? { ...line, version, ...workloads && overview(program) }
+    : { ...line, name: `${name} ${named}`, does: workload.does };
 }
 
-/** The paragraphs of the help if no workload is named. */
-function overview(program: Program): string[] {
-  const { name, commands = {}, workloads = {} } = program;
+/** The parts of the help that differ if none of the workloads is named. */
+function overview(program: Program): Partial<CommandLine> {
+  const { name, commands, examples, workloads = {} } = program;
   const all = Object.entries(workloads);
-  const others = Object.entries(commands)
-    .map(([name, does]) => helpEntry(name, does));
   const exceptions = all.flatMap(([name, { firstMsgId }]) =>
     firstMsgId === undefined ? [] : `${name}: ${firstMsgId}`
   );
-  return [
-    ...others.length === 0 ? [] : ["Commands:", others.join("\n")],
-    "Workloads:",
-    all.map(([name, { does }]) => helpEntry(name, does)).join("\n"),
-    `Run '${name} WORKLOAD --help' to see the workload's own options. All workloads\nhave these options:`,
-    flagsHelp(flagsOf(program, ["random", ...exceptions].join("; "))),
-  ];
+  return {
+    ...examples && { examples },
+    ...commands && { common: [] }, // the commands fill the screen
+    usage: [`[WORKLOAD${commands ? " | COMMAND" : ""}] [options]`],
+    lists: {
+      Commands: commands ?? {},
+      Workloads: Object.fromEntries(all.map(([key, { does }]) => [key, does])),
+    },
+    flags: flagsOf(program, ["random", ...exceptions].join("; ")),
+    notes: [`Run '${name} WORKLOAD --help' to see the workload's own options.`],
+  };
 }

@@ -1,6 +1,7 @@
 /** Runs a program: creates the node that its command line asks for, and serves it. */
 import { idOf } from "../node/hooks.ts";
 import { Node } from "../node/node.ts";
+import type { CommandLine } from "../../util/command_line.ts";
 import { UsageError } from "../../util/usage.ts";
 import { consoleToStderr } from "./console.ts";
 import { currentProcess } from "./current_process.ts";
@@ -43,7 +44,7 @@ export const RUN_OPTIONS: Record<keyof RunOptions, true> = {
 /** See `run` in `mod.ts`. `connect` must write to `options.output`. */
 export async function runProgram(
   node: SetUp | Readonly<Record<string, Subcommand>>,
-  options: Omit<RunOptions, "input" | "lines">,
+  options: Omit<RunOptions, "input" | "lines"> & Pick<CommandLine, "examples">,
   connect: Connect,
 ): Promise<number> {
   const process = await currentProcess();

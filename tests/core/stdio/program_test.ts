@@ -245,7 +245,10 @@ Deno.test("run: --help and --version print their text and return 0", async () =>
   const about = { name: "mine", does: "counts", output };
   assertEquals(await run(setUp, { ...about, args: ["-h"] }), 0);
   assertStringIncludes(output.text, "mine: counts\n\n");
-  assertStringIncludes(output.text, "Usage: mine [options]\n\n  --rpc-timeout");
+  assertStringIncludes(
+    output.text,
+    "Usage: mine [options]\n\nOptions:\n  --rpc-timeout",
+  );
   assertEquals(output.text.includes("--version"), false);
   const version = new Written();
   const args = ["--version"];

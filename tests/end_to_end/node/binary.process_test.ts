@@ -300,7 +300,7 @@ test("--help and --version print to stdout, also with other options", async () =
     `gyre ${config.version}\n`,
   );
   const help = await say("--help", "--max-pending", "7");
-  assertEquals(await say("-h"), help);
+  assertStringIncludes(await say("-h"), "Run 'gyre --help' for all options");
   assertEquals(await say("help"), help);
   for (const option of OPTIONS) {
     assert(

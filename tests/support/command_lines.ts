@@ -1,0 +1,41 @@
+/** The tables of all commands and nodes of `gyre`. */
+import { ASK } from "../../lib/commands/ask.ts";
+import type { COMMANDS } from "../../lib/commands/commands.ts";
+import { LEAKS } from "../../lib/commands/leaks.ts";
+import { NEW } from "../../lib/commands/new.ts";
+import { SUBCOMMANDS } from "../../lib/commands/nodes.ts";
+import { PLAYGROUND } from "../../lib/commands/playground.ts";
+import { REPLAY } from "../../lib/commands/replay.ts";
+import { SERVE } from "../../lib/commands/serve.ts";
+import { SHOW } from "../../lib/commands/show.ts";
+import { SIM } from "../../lib/commands/sim/flags.ts";
+import { STATUS } from "../../lib/commands/status.ts";
+import { TEST } from "../../lib/commands/test_flags.ts";
+import { UP } from "../../lib/commands/up.ts";
+import { commandLineOf } from "../../lib/core/stdio/program.ts";
+import type { CommandLine } from "../../lib/util/command_line.ts";
+
+export const COMMAND_LINES: Readonly<Record<string, CommandLine>> = {
+  test: TEST,
+  sim: SIM,
+  leaks: LEAKS,
+  show: SHOW,
+  replay: REPLAY,
+  serve: SERVE,
+  new: NEW,
+  playground: PLAYGROUND,
+  up: UP,
+  ask: ASK,
+  status: STATUS,
+} satisfies Record<keyof typeof COMMANDS, CommandLine>;
+
+/** Returns the table of a workload's node, or of `gyre` itself. */
+export function nodeLine(named?: string): CommandLine {
+  return commandLineOf({
+    name: "gyre",
+    version: "0",
+    workloads: SUBCOMMANDS,
+    named,
+    workload: SUBCOMMANDS[named ?? "callbacks"]!,
+  });
+}
