@@ -10,8 +10,8 @@ import { checkToken, Subjects } from "../protocols/nats/subjects.ts";
 import type { Flags, FlagValues } from "../util/command_line.ts";
 
 /** Parses a flag whose value must be valid as part of a NATS subject. */
-export function token(text: string, name: string): string {
-  checkToken(`--${name}`, text);
+export function token(text: string, label: string): string {
+  checkToken(label, text);
   return text;
 }
 

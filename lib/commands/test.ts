@@ -135,7 +135,7 @@ async function prepare(
   const canPause = system.hasSignals || test.pace || isWebAssembly(test.bin);
   if (test.nemesis.includes("pause") && !canPause) {
     throw new UsageError(
-      "Windows can't pause a process: remove pause from --nemesis",
+      "Windows can't pause a process: leave out the fault pause",
     );
   }
   test.failFast = failsFast(request);

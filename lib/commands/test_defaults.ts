@@ -39,7 +39,7 @@ export function withDefaults(
   const wrong = given.find((name) => refused.includes(name));
   if (wrong === undefined) return all;
   throw new UsageError(
-    `-w ${all.workload} can't be checked with --${wrong}: leave it out`,
+    `the workload ${all.workload} can't be checked with --${wrong}: leave it out`,
   );
 }
 

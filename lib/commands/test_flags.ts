@@ -384,15 +384,15 @@ export const TEST: CommandLine<typeof FLAGS> = {
   usageExitCode: 254,
 };
 
-function pastDate(text: string, name: string): string {
+function pastDate(text: string, label: string): string {
   const date = new Date(text);
   if (!(date.getTime() >= 0) || date.toISOString().split("T")[0] !== text) {
     throw new UsageError(
-      `--${name} must be a day since 1970, such as ${firstOfMonth()}, not '${text}'`,
+      `${label} must be a day since 1970, such as ${firstOfMonth()}, not '${text}'`,
     );
   }
   if (date.getTime() <= Date.now()) return text;
   throw new UsageError(
-    `--${name} ${text} is in the future, where programs that clean their caches would delete your files: choose an earlier day`,
+    `${label} ${text} is in the future, where programs that clean their caches would delete your files: choose an earlier day`,
   );
 }

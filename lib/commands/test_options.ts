@@ -84,7 +84,7 @@ export function testCommandOf(
   const nodeIds = nodeIdsOf(values);
   if (id !== undefined && /^\d+$/.test(values.nodes ?? "")) {
     throw new UsageError(
-      `--nodes takes ids: did you mean --node-count ${values.nodes}?`,
+      `'${values.nodes}' is not a list of node ids: did you mean --node-count ${values.nodes}?`,
     );
   }
   const env = values.env.length > 0
@@ -147,7 +147,7 @@ function checkChallenge(id: string, given: string | undefined): void {
   if (workload === undefined) throw unknownChallenge(id);
   if (given === undefined || given === workload) return;
   throw new UsageError(
-    `challenge ${id} has the workload ${workload}: leave out -w ${given}`,
+    `challenge ${id} has the workload ${workload}, not ${given}: leave out the challenge or the workload`,
   );
 }
 
@@ -162,7 +162,9 @@ function checkProgramArguments(
 ): void {
   const isOther = first !== TEST.flags.workload.default;
   if (!id && !workload && isOther && WORKLOAD_NAMES.includes(first)) {
-    throw new UsageError(`-w is missing: did you mean -w ${first}?`);
+    throw new UsageError(
+      `'${first}' would be an argument for the program: did you mean -w ${first}?`,
+    );
   }
   if (nemesis.length > 0 && NEMESIS_FAULTS.some((kind) => kind === first)) {
     throw new UsageError(
@@ -206,11 +208,15 @@ function readLines(file: string): string[] {
 }
 
 /** @throws {UsageError} The text is no value of `--concurrency`. */
-export function concurrencyOf(text: string, nodes: number): number {
+export function concurrencyOf(
+  text: string,
+  nodes: number,
+  label = "--concurrency",
+): number {
   const [, count, perNode] = /^(\d+)(n?)$/.exec(text) ?? [];
   const clients = Number(count) * (perNode === "n" ? nodes : 1);
   if (clients >= 1 && clients <= 100_000) return clients;
   throw new UsageError(
-    `--concurrency must be a number of clients, such as 10, or 2n for two per node, not '${text}'`,
+    `${label} must be a number of clients, such as 10, or 2n for two per node, not '${text}'`,
   );
 }

@@ -170,10 +170,10 @@ function summaryOf(
   return [...lines, ["stop", "Ctrl-C"]];
 }
 
-function ids(text: string, name: string): string[] {
-  const ids = text.split(",").map((id) => token(id.trim(), name));
+function ids(text: string, label: string): string[] {
+  const ids = text.split(",").map((id) => token(id.trim(), label));
   if (new Set(ids).size === ids.length) return ids;
-  throw new UsageError(`--${name} names a node twice: ${text}`);
+  throw new UsageError(`${label} names a node twice: ${text}`);
 }
 
 function parseSource(text: string): RecoverValue {

@@ -57,6 +57,8 @@ export interface Arguments<T extends Flags> {
   values: FlagValues<T>;
   /** The names of the flags that were given. */
   given: (keyof T & string)[];
+  /** The spelling of each flag on the command line, such as "-w", for errors. */
+  labels: Readonly<Record<string, string>>;
   /** The other arguments before `--`. */
   positionals: string[];
   /** The arguments after `--`. */
@@ -191,6 +193,7 @@ export function parseFlags<T extends Flags>(
     tokens: true,
   });
   const texts = new Map<string, string[]>();
+  const labels: Record<string, string> = {};
   const positionals: string[] = [];
   let rest: string[] | undefined;
   for (const token of tokens) {
@@ -204,20 +207,27 @@ export function parseFlags<T extends Flags>(
       }
       (rest ?? positionals).push(value);
     } else {
-      const { name, value = "", index } = token;
+      const { name, rawName, value = "", index } = token;
       if (!Object.hasOwn(flags, name)) {
         throw unknownOption(args[index]!, options);
       }
       checkValue(token, options[name]!);
       if (texts.has(name) && !syntax.repeats && !flags[name]!.repeat) {
-        throw new UsageError(`Option '--${name}' is given twice`);
+        throw new UsageError(`Option '${rawName}' is given twice`);
       }
+      labels[name] = rawName;
       texts.set(name, [...texts.get(name) ?? [], value]);
     }
   }
   if (texts.has("help")) return "help";
-  const values = valuesOf(syntax.flags, texts);
-  return { values, given: [...texts.keys()], positionals, rest: rest ?? [] };
+  const values = valuesOf(syntax.flags, texts, labels);
+  return {
+    values,
+    given: [...texts.keys()],
+    labels,
+    positionals,
+    rest: rest ?? [],
+  };
 }
 
 /** Flags as `parseArgs` takes them. */
@@ -250,24 +260,24 @@ function suggest(arg: string, options: OptionsConfig): string {
 
 /** Throws if an option lacks its value, or has one that it doesn't take. */
 function checkValue(
-  { name, value, inlineValue }: {
+  { name, rawName, value, inlineValue }: {
     name: string;
+    rawName: string;
     value: string | undefined;
     inlineValue: boolean | undefined;
   },
-  { type, short }: OptionsConfig[string],
+  { type }: OptionsConfig[string],
 ): void {
-  const names = short === undefined ? `--${name}` : `-${short}, --${name}`;
   if (type === "boolean") {
     if (value === undefined) return;
-    throw new UsageError(`Option '${names}' takes no value`);
+    throw new UsageError(`Option '${rawName}' takes no value`);
   }
   if (value === undefined) {
-    throw new UsageError(`Option '${names}' needs a value`);
+    throw new UsageError(`Option '${rawName}' needs a value`);
   }
   if (!inlineValue && OPTION.test(value)) {
     throw new UsageError(
-      `Option '${names}' needs a value: write --${name}=${value} if that is '${value}'`,
+      `Option '${rawName}' needs a value: write --${name}=${value} if that is '${value}'`,
     );
   }
 }

@@ -1,8 +1,12 @@
 /** Tables of flags, with their values, errors and help. It loads quickly, because every node needs it. */
 import { didYouMean } from "./suggest.ts";
 
-/** Checks the text of the flag `name` and converts it. Throws a {@linkcode UsageError}. */
-export type Parser<T> = (text: string, name: string) => T;
+/**
+ * Checks the text of a flag and converts it. Throws a {@linkcode UsageError}.
+ *
+ * @param label The flag as the user wrote it, such as "-w", for the error.
+ */
+export type Parser<T> = (text: string, label: string) => T;
 
 /** A command-line flag. Its key in a table of {@linkcode Flags} is its name, without dashes. */
 export interface Flag<Trait extends string = string> {
@@ -64,19 +68,27 @@ export function isOption(arg: string): boolean {
  * Checks and converts the texts of flags, and fills in the defaults.
  *
  * @param texts The texts of each flag that was given, in order.
+ * @param labels The spelling of each flag that was given.
  * @throws {UsageError} A value is invalid.
  */
 export function valuesOf<T extends Flags>(
   flags: T,
   texts: ReadonlyMap<string, readonly string[]>,
+  labels: Readonly<Record<string, string>> = {},
 ): FlagValues<T> {
   const values = Object.entries(flags).map(([name, flag]) => {
     const { value, repeat, parse = (text) => text } = flag;
     if (value === undefined) return [name, texts.has(name)];
+    const label = labels[name] ?? `--${name}`;
     const given = texts.get(name) ?? [];
-    if (repeat === "all") return [name, given.map((text) => parse(text, name))];
+    if (repeat === "all") {
+      return [
+        name,
+        given.map((text) => parse(text, label)),
+      ];
+    }
     const text = given.at(-1) ?? flag.default;
-    return [name, text === undefined ? undefined : parse(String(text), name)];
+    return [name, text === undefined ? undefined : parse(String(text), label)];
   });
   return Object.fromEntries(values);
 }
@@ -108,7 +120,7 @@ export function numberIn(
   { min, max = 2 ** 31 - 1, whole = true }: NumberRange,
   words: Readonly<Record<string, number>> = {},
 ): Parser<number> {
-  return (text, name) => {
+  return (text, label) => {
     if (Object.hasOwn(words, text)) return words[text]!;
     const value = text.trim() === "" ? NaN : Number(text);
     if (value >= min && value <= max && (!whole || Number.isInteger(value))) {
@@ -117,33 +129,33 @@ export function numberIn(
     const others = Object.keys(words).map((word) => `'${word}' or `).join("");
     const kind = whole ? "whole number" : "number";
     throw new UsageError(
-      `--${name} must be ${others}a ${kind} from ${min} to ${max}, not '${text}'`,
+      `${label} must be ${others}a ${kind} from ${min} to ${max}, not '${text}'`,
     );
   };
 }
 
 /** Accepts one of some words. */
 export function oneOf<const T extends string>(words: readonly T[]): Parser<T> {
-  return (text, name) => {
+  return (text, label) => {
     if (words.includes(text as T)) return text as T;
     const hint = didYouMean(text, words);
     throw new UsageError(
-      `--${name} must be one of ${words.join(", ")}, not '${text}'${hint}`,
+      `${label} must be one of ${words.join(", ")}, not '${text}'${hint}`,
     );
   };
 }
 
 /** Accepts a comma-separated list, and ignores empty items. */
 export function listOf<T>(parse: Parser<T>): Parser<T[]> {
-  return (text, name) =>
+  return (text, label) =>
     text.split(",").map((item) => item.trim()).filter((item) => item !== "")
-      .map((item) => parse(item, name));
+      .map((item) => parse(item, label));
 }
 
 /** Accepts any text except the empty one. */
-export function nonEmpty(text: string, name: string): string {
+export function nonEmpty(text: string, label: string): string {
   if (text !== "") return text;
-  throw new UsageError(`Option '--${name}' has an empty value`);
+  throw new UsageError(`Option '${label}' has an empty value`);
 }
 
 /** Width of the names in a help text with 80 columns. */

@@ -76,5 +76,5 @@ Deno.test("virtual time starts on a day that is not in the future", () => {
 
 Deno.test("an unknown challenge, or one with another workload, is an error", () => {
   assertThrows(() => read("3"), UsageError, "choose one of 1, 2, 3a, ");
-  assertThrows(() => read("3d -w kafka"), UsageError, "leave out -w kafka");
+  assertThrows(() => read("3d -w kafka"), UsageError, "broadcast, not kafka");
 });

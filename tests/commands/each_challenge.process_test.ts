@@ -124,7 +124,7 @@ test("a repository has a row for each challenge, then the details of failures", 
         .map((line) => line.replaceAll('"', "")), // Windows quotes a temporary folder
       [
         "12 of 14 challenges were not tested.",
-        ...["== 2", "--bin: it can't be built", "undefined: x"],
+        ...["== 2", "it can't be built", "undefined: x"],
         ...["== 3c", "invalid", "about 3c", "== 1", "about 1"],
         "First record the rows that ran in gyre.json:",
         " gyre test all --bin DIR --save",

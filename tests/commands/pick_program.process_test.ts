@@ -127,9 +127,9 @@ test("all starts a folder's only program, unless it looks like a tool", async ()
   for (const named of ["all", "1 3b", "3b"]) {
     match(await choices(named, nodesInC), /(^|=)broadcast\.c/);
   }
-  match(await choices("4", nodesInC), /^--bin: no program .*run_tests/);
+  match(await choices("4", nodesInC), /^no program .*run_tests/);
   const module = { "go.mod": "", "cmd/helper/main.go": GO };
-  match(await choices("all", { "helper.py": PYTHON }), /^--bin: no program /);
+  match(await choices("all", { "helper.py": PYTHON }), /^no program /);
   assertEquals(await choices("all", module), EVERY("cmd/helper"));
   assertEquals(await choices("1 2", module), "1=. 2=.");
   assertEquals(await choices("3b", { "helper.py": PYTHON }), "helper.py");
@@ -168,7 +168,10 @@ test("a file that is named after a challenge is run or listed", async () => {
     "1=echo.py 4?counter.py 5a=kafka.cpp +broadcast +scripts/ids.py +txn/txn.go",
   );
   for (const id of ["2", "3b", "4", "6a"]) {
-    match(await choices(id, others), /^--bin: /);
+    match(
+      await choices(id, others),
+      /^(no program in|the program for .* is unclear)/,
+    );
   }
 });
 

@@ -28,7 +28,7 @@ test("gyre.json: the printed commands decide a row, and a missing program or han
       stdout,
       /^1 +echo.js .*can't start\n2 +unique-ids-a.js .*failed.*\n\n/,
     );
-    match(stdout, /--bin: \..echo.js does not exist/);
+    match(stdout, /\n\..echo.js does not exist/);
     match(stdout, /gyre.json:\n.* test 1 --bin PROGRAM --save\n/);
     match(stderr, /^Not in gyre.json: 3a, 3b, .*6c\. To add one: /m);
   }));

@@ -310,7 +310,7 @@ test("sim: an invalid option prints one line that names it and exits with 2", as
     [["3c", "--node", "x.ts", "-w", "echo"], "has the workload broadcast"],
     [
       ["4", "--node", "x.ts", "-w", "echo"],
-      "challenge 4 has the workload g-counter: leave out -w echo",
+      "challenge 4 has the workload g-counter, not echo",
     ],
     [["--ops", "x"], "--ops must be"],
     [["--faults", "loss,fire"], "not 'fire'"],
@@ -342,7 +342,7 @@ test("sim: an invalid option prints one line that names it and exits with 2", as
     [["--seeds", "5", "--minutes", "1"], "use --minutes or --seeds, not both"],
     [
       ["--needs", "9", "--nodes", "3"],
-      "--needs must be at most --nodes (3), not 9",
+      "--needs must be at most the number of nodes (3), not 9",
     ],
     [
       ["--from", "100", "--to", "50", "--diagram", "x", "--seed", "1"],

@@ -38,7 +38,7 @@ test("sim: a node that reads stdin or exits the process is refused", async () =>
       // A node that is served may log the same before its worker is ended.
       const said = stderr.replace(/^node error: .*\n/m, "");
       assert(
-        /^gyre sim: --node: .* (reads stdin|calls Deno.exit\(0\)), which is impossible in a simulation: start the node under 'if \(import.meta.main\) { … }', or name the file that exports 'setUp'\n$/
+        /^gyre sim: .* (reads stdin|calls Deno.exit\(0\)), which is impossible in a simulation: start the node under 'if \(import.meta.main\) { … }', or name the file that exports 'setUp'\n$/
           .test(said),
         stderr,
       );
@@ -67,7 +67,7 @@ test("sim: an error in the module of --node is printed with its file and line", 
   assertEquals([loading.code, parsing.code], [2, 2]);
   const missing = await sim("--node", "x.ts");
   assertEquals(missing.code, 2);
-  assertStringIncludes(missing.stderr, "sim: --node: x.ts: Module not found");
+  assertStringIncludes(missing.stderr, "sim: x.ts: Module not found");
   assert(
     /\/loading.ts: TypeError: .*\n +at .*\/loading.ts:2:3\n$/.test(
       loading.stderr,
@@ -75,7 +75,7 @@ test("sim: an error in the module of --node is printed with its file and line", 
     loading.stderr,
   );
   assert(
-    /^gyre sim: --node: .*\/parsing.ts: SyntaxError: Unexpected token /
+    /^gyre sim: .*\/parsing.ts: SyntaxError: Unexpected token /
       .test(parsing.stderr),
     parsing.stderr,
   );

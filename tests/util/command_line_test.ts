@@ -56,6 +56,13 @@ Deno.test("flags: one entry gives a flag's default, its conversion and its repea
         quiet: true,
       },
       given: ["size", "colours", "tag", "a-name-that-is-long", "quiet"],
+      labels: {
+        size: "-s",
+        colours: "--colours",
+        tag: "--tag",
+        "a-name-that-is-long": "--a-name-that-is-long",
+        quiet: "--quiet",
+      },
       positionals: ["x"],
       rest: ["--y"],
     },
@@ -69,10 +76,10 @@ Deno.test("flags: errors name the flag, the value and the fix", () => {
       "--size must be 'all' or a whole number from -5 to 9, not '10'",
     "--size toString": "not 'toString'",
     "--colours gren": "one of red, green, not 'gren': did you mean green?",
-    "--size 1 -s 2": "Option '--size' is given twice",
+    "--size 1 -s 2": "Option '-s' is given twice",
     "--sise 1": "Unknown option '--sise': did you mean --size?",
     "--quiet=yes": "Option '--quiet' takes no value",
-    "--size --quiet": "Option '-s, --size' needs a value",
+    "--size --quiet": "Option '--size' needs a value",
   };
   for (const [line, text] of Object.entries(errors)) {
     assertThrows(() => parse(line), UsageError, text);

@@ -15,7 +15,7 @@ import { endOfOptions } from "./arguments.ts";
  * @throws {UsageError} The file is missing, or the arguments name two programs.
  */
 export function withNodeAsBin<T extends Flags>(
-  { values, given }: Arguments<T>,
+  { values, given, labels }: Arguments<T>,
   args: readonly string[],
 ): readonly string[] {
   const names: unknown = values["node"];
@@ -28,13 +28,14 @@ export function withNodeAsBin<T extends Flags>(
     hasSourceName(name) || isAlone && (/[./\\]/.test(name) || isFile(name))
   );
   if (file === undefined) return args;
+  const node = labels["node"];
   if (hasBin || second !== undefined) {
-    const other = hasBin ? "--bin" : `--node ${second}`;
-    throw new UsageError(`use ${other} or --node ${file}, not both`);
+    const other = hasBin ? "--bin" : `${node} ${second}`;
+    throw new UsageError(`use ${other} or ${node} ${file}, not both`);
   }
   if (!existsSync(file)) {
     throw new UsageError(
-      `--node: ${file} does not exist. If it is a node's id, use --nodes`,
+      `${node}: ${file} does not exist. If it is a node's id, use --nodes`,
     );
   }
   const end = endOfOptions(args);

@@ -43,14 +43,14 @@ const FLAGS: readonly string[] = [
  * @throws {UsageError} They can't be read, or the request asks for something else, too.
  */
 export function samplesOf(
-  { challenge, parsed: { given, values } }: Request<typeof TEST.flags>,
+  { challenge, parsed: { given, labels, values } }: Request<typeof TEST.flags>,
 ): Sample[] | undefined {
   if (values.samples === undefined) return undefined;
   const flag = given.find((name) => !FLAGS.includes(name));
   if (!flag && !challenge) return readSamples(values.samples);
   throw new UsageError(
     `--samples runs only the samples: leave out ${
-      flag ? `--${flag}` : "the challenge"
+      challenge ? "the challenge" : labels[flag!]
     }`,
   );
 }

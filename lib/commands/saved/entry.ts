@@ -101,8 +101,8 @@ function checkOptions(keys: readonly string[], value: unknown): void {
       throw wrongType([...keys, name], kind, value);
     }
     try {
-      parse?.(String(value), name);
-      if (name === "concurrency") concurrencyOf(String(value), 1);
+      parse?.(String(value), "the value");
+      if (name === "concurrency") concurrencyOf(String(value), 1, "the value");
     } catch (error) {
       if (!(error instanceof UsageError)) throw error;
       throw new Mistake([...keys, name], `is wrong: ${error.message}`);

@@ -95,7 +95,7 @@ async function forNodes(request: SimRequest): Promise<Prepared> {
       const choices = await prepareNode(first, workers, cleanUps);
       return new NodeEngine({ ...settings, choices }, workers);
     } catch (error) {
-      return { refusal: `--node: ${(error as Error).message}` };
+      return { refusal: (error as Error).message };
     }
   };
   return { plan, workers, start };

@@ -31,18 +31,18 @@ export const NODE_COUNT: Parser<number> = numberIn({ min: 1, max: 100 });
 
 /** Accepts a comma-separated list, or "none" for the empty one. */
 export function listOrNone<T>(parse: Parser<T | T[]>): Parser<T[]> {
-  return (text, name) =>
+  return (text, label) =>
     text === "none"
       ? []
-      : text.replace(/,$/, "").split(",").flatMap((item) => parse(item, name));
+      : text.replace(/,$/, "").split(",").flatMap((item) => parse(item, label));
 }
 
 /** Accepts a number, or a range such as 4-7. */
-function range(text: string, name: string): number[] {
+function range(text: string, label: string): number[] {
   const [, from, to = from] = /^(\d{1,6})(?:-(\d{1,6}))?$/.exec(text) ?? [];
   const length = Number(to) - Number(from) + 1;
   if (length > 0) return Array.from({ length }, (_, i) => Number(from) + i);
-  throw new UsageError(`--${name} must be like 1,4-7 or none, not '${text}'`);
+  throw new UsageError(`${label} must be like 1,4-7 or none, not '${text}'`);
 }
 
 /** Accepts a list of numbers and ranges, or "none". */
@@ -210,7 +210,7 @@ const OWN_FLAGS = {
     value: "yes|no",
     help:
       "whether messages pass through the code that reads stdin and writes stdout",
-    parse: (text, name) => oneOf(["yes", "no"])(text, name) === "yes",
+    parse: (text, label) => oneOf(["yes", "no"])(text, label) === "yes",
     traits: ["not-with-bin", "in-link"],
   },
   needs: {

@@ -42,7 +42,7 @@ const FAULTS = [...FAULT_KINDS, "wipe", LOW_LIMIT] as const;
 export async function nodeSearchOf(
   { parsed, challenge: first, args }: SimRequest,
 ): Promise<{ plan: SearchPlan; settings: NodeSettings }> {
-  const { values, given } = parsed;
+  const { values, given, labels } = parsed;
   const { replay, "only-faults": onlyFaults, "only-ops": requests } = values;
   // These nodes take no arguments, so a challenge may also follow -w.
   const late = parsed.positionals.find((word) => CHALLENGE.test(word));
@@ -54,7 +54,9 @@ export async function nodeSearchOf(
   }
   if (id === undefined) parseFlags({ ...SIM, repeats: false }, args);
   const count = values.nodes ?? values["node-count"]?.toString();
-  const nodes = count === undefined ? undefined : NODE_COUNT(count, "nodes");
+  const nodes = count === undefined
+    ? undefined
+    : NODE_COUNT(count, labels["nodes"] ?? "--node-count");
   const seeds = seedsFor(parsed, id !== undefined);
   checkCombination(parsed, id, seeds.seeds === 1, nodes);
   for (const name of ["trace", "diagram"] as const) {
@@ -63,7 +65,7 @@ export async function nodeSearchOf(
   if (replay !== undefined) await checkReplay(replay, values.node);
   const workload = values.workload === undefined
     ? undefined
-    : oneOf(WORKLOADS)(values.workload, "workload");
+    : oneOf(WORKLOADS)(values.workload, labels["workload"]!);
   const ofTest = id === undefined ? { ...parsed, given: [] } : parsed;
   const words = { ...NO_WORDS, challenge: id };
   const command = testOf(ofTest, words, { bin: "", args: [] });
@@ -112,7 +114,7 @@ export async function nodeSearchOf(
         toMs: values.to,
         lanes: lanes === undefined
           ? undefined
-          : listOrNone<string>((id) => id)(lanes, "only-nodes"),
+          : listOrNone<string>((id) => id)(lanes, "--only-nodes"),
       },
       countsRareEvents: values.sometimes,
     },
@@ -148,7 +150,9 @@ function checkCombination(
   const [defined] = withTrait(SIM.flags, "in-link", given);
   if (replay !== undefined && defined !== undefined) {
     throw new UsageError(
-      `--replay can't be combined with --${defined}: the link defines the run`,
+      `--replay can't be combined with ${
+        parsed.labels[defined]
+      }: the link defines the run`,
     );
   }
   if (!isSingle) {
@@ -164,7 +168,7 @@ function checkCombination(
   }
   if (needs! > nodes!) {
     throw new UsageError(
-      `--needs must be at most --nodes (${nodes}), not ${needs}`,
+      `--needs must be at most the number of nodes (${nodes}), not ${needs}`,
     );
   }
 }

@@ -55,7 +55,11 @@ export function programSearchOf(
   if (given.includes("node")) {
     throw new UsageError("use --bin or --node, not both");
   }
-  refuse(parsed, "not-with-bin", "can't be used with --bin");
+  refuse(
+    parsed,
+    "not-with-bin",
+    "can't be used with a program: leave it out, or name a module with --node",
+  );
   refuse(parsed, "only-test", "is only for gyre test");
   const seeds = seedsOf(parsed);
   const cutBy = Object.values(CUT_FLAGS).find((name) => given.includes(name));
@@ -130,14 +134,14 @@ function spaceOf(
   const { refused = [] } = WORKLOADS[test.workload]!;
   if (added.length > 0 && refused.includes("nemesis")) {
     throw new UsageError(
-      `-w ${test.workload} can't be checked with --faults: leave it out`,
+      `the workload ${test.workload} can't be checked with --faults: leave it out`,
     );
   }
   return {
     test,
     faults: faultsOf(test, added),
     fixed: {
-      requests: ops === undefined ? undefined : REQUESTS(String(ops), "ops"),
+      requests: ops === undefined ? undefined : REQUESTS(String(ops), "--ops"),
       concurrency: given.includes("concurrency") ? test.concurrency : undefined,
       keyCount: given.includes("key-count") ? test.keyCount : undefined,
     },
@@ -148,7 +152,10 @@ function cutOf({ values }: Parsed, space: RunSpace): Cut | undefined {
   const entries = Object.entries(CUT_FLAGS).flatMap(([field, flag]) => {
     const value = values[flag];
     if (value === undefined) return [];
-    return [[field, typeof value === "string" ? NUMBERS(value, flag) : value]];
+    return [[
+      field,
+      typeof value === "string" ? NUMBERS(value, `--${flag}`) : value,
+    ]];
   });
   if (entries.length === 0) return undefined;
   const cut: Cut = Object.fromEntries(entries);

@@ -25,11 +25,12 @@ export function testOf(
   const { workload: name, "node-count": count } = TEST.flags;
   const flags = {
     ...shared,
-    ...workload !== undefined && { workload: name.parse(workload, "workload") },
+    ...workload !== undefined &&
+      { workload: name.parse(workload, parsed.labels["workload"]!) },
     // Maelstrom reads `--nodes 3` as one node with the id "3". In gyre sim, it
     // means three nodes.
     ...nodes && /^\d+$/.test(nodes)
-      ? { "node-count": count.parse(nodes, "nodes") }
+      ? { "node-count": count.parse(nodes, "--nodes") }
       : nodes !== undefined && { nodes },
   };
   return testCommandOf(flags, words, program);
@@ -42,7 +43,7 @@ export function addedFaults<Kind extends string>(
   all: readonly Kind[],
 ): readonly Kind[] | undefined {
   if (faults === undefined) return undefined;
-  return faults === "all" ? all : listOrNone(oneOf(known))(faults, "faults");
+  return faults === "all" ? all : listOrNone(oneOf(known))(faults, "--faults");
 }
 
 /** Returns the challenge that a command line names. */

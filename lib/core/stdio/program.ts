@@ -169,10 +169,10 @@ const NODE_FLAGS = {
     help:
       "msg_id of the first message, a number or 'random'. A random msg_id keeps a restarted node from accepting replies to its previous process",
     default: "random",
-    parse: (text, name) =>
+    parse: (text, label) =>
       numberIn({ min: 0, max: MAX_FIRST_MSG_ID }, {
         random: Math.floor(Math.random() * MAX_FIRST_MSG_ID),
-      })(text, name),
+      })(text, label),
   },
   "log-level": {
     value: "LEVEL",

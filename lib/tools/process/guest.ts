@@ -93,7 +93,7 @@ export class EndlessLoop extends Unsupported {}
 
 /** The next step for most programs that virtual time can't run. */
 export const IN_REAL_TIME =
-  "Test it in real time: use gyre test without --virtual-time";
+  "Test it in real time, which is the default of gyre test";
 
 /** A guest that computes this long without a system call is ended, in ms of real time. */
 export const MAX_COMPUTE_MS = 5000;

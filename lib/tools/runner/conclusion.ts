@@ -126,11 +126,12 @@ function checkAvailability(
     return { check, outcome: "pass", text: count };
   }
   const limit = availability === 1
-    ? "total allows no failures"
-    : `${availability} allows ${Math.floor((1 - availability) * requests)}`;
+    ? "total availability allows no failures"
+    : `an availability of ${availability} allows ${
+      Math.floor((1 - availability) * requests)
+    }`;
   const { index, error = "no reply" } = failed[0]!;
-  const text =
-    `${count}, but --availability ${limit}: operation ${index} got "${error}"`;
+  const text = `${count}, but ${limit}: operation ${index} got "${error}"`;
   return {
     check,
     outcome: "fail",

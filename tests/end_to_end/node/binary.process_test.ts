@@ -424,7 +424,7 @@ for (
     [["--aims=speed"], ["did you mean gyre broadcast --aim? (try --help)"]],
     [["broadcast", "--aims=speed"], ["did you mean --aim? (try --help)"]],
     [["broadcast", "–-aim"], ["did you mean --aim? (try --help)"]],
-    [["--help=yes"], ["'-h, --help'"]],
+    [["--help=yes"], ["'--help' takes no value"]],
     [["--rpc-timeout"], ["'--rpc-timeout' needs a value"]],
     [["--log-level=loud"], [
       "--log-level must be one of error, warn, info, debug, not 'loud'",

@@ -88,6 +88,6 @@ Deno.test("callbacks: the test has defaults of its own, and refuses faults", () 
   assertThrows(
     () => read("--nemesis", "kill"),
     Error,
-    "-w callbacks can't be checked with --nemesis",
+    "the workload callbacks can't be checked with --nemesis",
   );
 });

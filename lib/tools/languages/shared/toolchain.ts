@@ -28,12 +28,8 @@ export class BuildFailure extends Error {
 /** A signal has ended a tool. The command must end, too. */
 export class InterruptedBuild extends Error {}
 
-/** The program that `--bin` names can't be used. */
-export class ProgramError extends UsageError {
-  constructor(problem: string) {
-    super(`--bin: ${problem}`);
-  }
-}
+/** A program can't be used. The message names no flag, because Gyre or `gyre.json` may have chosen the program. */
+export class ProgramError extends UsageError {}
 
 export function notInPath(program: string, tool: string): ProgramError {
   return new ProgramError(`${program} needs ${tool}, which is not in the PATH`);
