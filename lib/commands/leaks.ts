@@ -85,7 +85,7 @@ const FLAGS = {
   "max-seconds": {
     value: "S",
     help:
-      `give up with no verdict after S real seconds (default: ${MAX_SECONDS.virtual}, or ${MAX_SECONDS.real} in real time)`,
+      `stop after S real seconds, even if there is no verdict yet (default: ${MAX_SECONDS.virtual}, or ${MAX_SECONDS.real} in real time)`,
     parse: numberIn({ min: 0.001, max: 86_400, whole: false }),
   },
   "table-limit": {

@@ -27,7 +27,7 @@ const FLAGS = {
   output: {
     value: "FILE",
     help:
-      "write the page to FILE (default with --build: playground.html, which a checkout keeps in dist/)",
+      "write the page to FILE (default with --build: playground.html, or dist/playground.html if you run Gyre from a clone)",
     parse: nonEmpty,
   },
 } as const satisfies Flags;

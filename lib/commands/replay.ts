@@ -55,7 +55,7 @@ const FLAGS = {
   timeout: {
     value: "SECONDS",
     help:
-      "give up if a message of the node is this late (default: 3 to 30, to allow for its timers; no limit with --wait)",
+      "give up after waiting this long for a message that the node is expected to send (default: 3 to 30, to allow for its timers; no limit with --wait)",
     parse: numberIn({ min: 0, whole: false }),
   },
 } as const satisfies Flags;
@@ -70,7 +70,7 @@ export const REPLAY: CommandLine<typeof FLAGS> = {
   examples: {
     "replay n1's input from the latest run": "n1",
     "wait for a debugger first": "n1 --wait",
-    "try a fix on the latest run of 3c": "n0 3c --bin fixed.py",
+    "replay n0 from the latest run of 3c": "n0 3c",
   },
   groups: {
     "The program": ["bin", "wait", "timeout"],

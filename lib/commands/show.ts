@@ -42,7 +42,7 @@ const FLAGS = {
   operation: {
     value: "N",
     help:
-      "only an operation, with all events of its node until the reply; separate several by commas",
+      "only client request N, and everything that happened on the receiving node until it replied; separate several by commas",
     parse: listOf(numberIn({ min: 0 })),
   },
   type: {

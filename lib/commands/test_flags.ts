@@ -92,7 +92,7 @@ const FLAGS = {
   "node-count": {
     value: "N",
     help:
-      "number of nodes, named n0, n1, … (default: five nodes, named n1 to n5)",
+      "number of nodes, named n0, n1 and so on. Without this option, there are five nodes, named n1 to n5",
     parse: numberIn({ min: 1, max: 1000 }),
     traits: ["names-nodes", "in-link"],
   },
@@ -255,7 +255,7 @@ const FLAGS = {
   },
   strict: {
     help:
-      "let hints and stuck nodes fail the test, although Maelstrom accepts them",
+      "let stuck nodes and hints about mistakes fail the test, although Maelstrom accepts them",
     traits: ["neutral", "needs-challenge"],
   },
   "fail-fast": {

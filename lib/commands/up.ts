@@ -53,7 +53,7 @@ const FLAGS = {
   recover: {
     value: "NODE@CLUSTER",
     help:
-      "continue from this node's journal if the running nodes can't elect a leader with theirs; writes may be lost. gyre status prints the value, which is valid for one recovery. Restart all nodes with that value",
+      "continue from this node's journal if the running nodes can't elect a leader using their own journals; writes may be lost. gyre status prints the value, which is valid for one recovery. Restart all nodes with that value",
     parse: parseSource,
   },
   journals: {

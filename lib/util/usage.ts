@@ -82,10 +82,7 @@ export function valuesOf<T extends Flags>(
     const label = labels[name] ?? `--${name}`;
     const given = texts.get(name) ?? [];
     if (repeat === "all") {
-      return [
-        name,
-        given.map((text) => parse(text, label)),
-      ];
+      return [name, given.map((text) => parse(text, label))];
     }
     const text = given.at(-1) ?? flag.default;
     return [name, text === undefined ? undefined : parse(String(text), label)];

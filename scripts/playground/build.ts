@@ -28,7 +28,9 @@ export async function build(): Promise<Playground> {
       Deno.readTextFile(new URL("playground/index.html", root)),
       bundle("playground/style.css"),
       bundle("playground/main.tsx").then(shortened),
-      bundle("playground/worker/worker.ts").then(shortened),
+      bundle("playground/worker/worker.ts").then((script) =>
+        shortened(script, true)
+      ),
       bundle("playground/painter.ts").then(shortened),
       bundle("playground/editor/editor.ts"),
       readApi(),
@@ -55,13 +57,25 @@ export async function build(): Promise<Playground> {
   };
 }
 
-/** Minifies a script again. After gzip, Terser saves 6 kB more than the bundler. */
-async function shortened(script: string): Promise<string> {
+/**
+ * Minifies a script again. After gzip, Terser saves 6 kB more than the bundler.
+ *
+ * @param hasPureGetters Whether unused reads of properties may go. In the page, reading a signal subscribes to it.
+ */
+async function shortened(
+  script: string,
+  hasPureGetters: boolean = false,
+): Promise<string> {
   return escaped(
     (await minify(script, {
       ecma: 2020,
       // `x === 0` and `a(); b()` compress better than `0 === x` and `a(), b()`.
-      compress: { passes: 3, lhs_constants: false, sequences: false },
+      compress: {
+        passes: 3,
+        lhs_constants: false,
+        sequences: false,
+        pure_getters: hasPureGetters || "strict",
+      },
       mangle: { nth_identifier: { get: nameOf } },
     })).code!,
   );

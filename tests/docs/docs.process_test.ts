@@ -105,7 +105,7 @@ test({
 test("the README's first 55 lines show the reaper, and a tour that starts there and has the stated length", () => {
   const start = read("README.md").split("\n").slice(0, 55).join("\n");
   assert(start.includes("reaped 1 expired callback"));
-  const [tour, stated] = /The code has about (\d+) lines.*/s.exec(start)!;
+  const [tour, stated] = /about (\d+) lines in all.*/s.exec(start)!;
   const links = [...tour.matchAll(/\[(?:`(\w+)`|.*?)\]\((.*?)\)/g)];
   assertEquals(links[0]![2], "lib/core/rpc/reaper.ts");
   const texts = links.map(([, name, path]) =>

@@ -71,7 +71,7 @@ const OWN_FLAGS = {
   node: {
     value: "FILE",
     help:
-      'a node of Gyre\'s library: FILE exports a function "setUp", and may export "workload". Without a challenge, --bin, --node and gyre.json, Gyre\'s own nodes run',
+      'a node of Gyre\'s library: FILE exports a function "setUp", and may export "workload". If you name no challenge or program, and have no gyre.json, Gyre tests its own nodes',
     // Lets the user override the --node that a project's sim task passes.
     repeat: "last",
   },
@@ -115,10 +115,9 @@ const OWN_FLAGS = {
   },
   seeds: {
     value: "N",
-    help:
-      `number of seeds (default: 1 with --seed; otherwise up to ${DEFAULT_SEEDS} in ${
-        DEFAULT_MS / 1000
-      } s for a challenge or a program, or else 100)`,
+    help: `number of seeds (default: as many as fit into ${
+      DEFAULT_MS / 1000
+    } s, up to ${DEFAULT_SEEDS}; 1 with --seed; 100 without a challenge or a program)`,
     parse: numberIn({ min: 1, max: 1e9 }),
     traits: ["in-link", "not-repeated"],
   },
@@ -166,7 +165,7 @@ const OWN_FLAGS = {
   "only-nodes": {
     value: "I,…",
     help:
-      "with --bin, only the nodes with these numbers. Otherwise the nodes and clients that --diagram shows, like n0,c1",
+      "with --bin, only the nodes with these numbers. Without --bin, this option instead selects the nodes and clients that --diagram shows, such as n0,c1",
     traits: ["needs-diagram"],
   },
   wait: {
@@ -203,7 +202,7 @@ const OWN_FLAGS = {
   replay: {
     value: "LINK",
     help:
-      "run a link of the playground or of a failed seed: the whole URL, or the part from # on",
+      "repeat the run in a link that the playground created, or that Gyre printed for a failed seed. Give the whole URL, or the part from # on",
     traits: ["not-with-bin", "not-with-challenge"],
   },
   bytes: {
@@ -225,7 +224,8 @@ const OWN_FLAGS = {
     traits: ["not-with-bin"],
   },
   sometimes: {
-    help: "count rare events, and fail if one never happened",
+    help:
+      "count rare situations in the runs, and fail if one of them never occurred",
     traits: ["not-with-bin", "not-repeated"],
   },
   "log-level": {

@@ -406,7 +406,7 @@ function overview(program: Program): Partial<CommandLine> {
   const { name, commands, examples, workloads = {} } = program;
   const all = Object.entries(workloads);
   const exceptions = all.flatMap(([name, { firstMsgId }]) =>
-    firstMsgId === undefined ? [] : `${name}: ${firstMsgId}`
+    firstMsgId === undefined ? [] : `${firstMsgId} for the workload ${name}`
   );
   return {
     ...examples && { examples },

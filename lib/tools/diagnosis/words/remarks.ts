@@ -69,7 +69,7 @@ export function lateLines({ late }: Summary): string[] {
   return late
     ? [
       `${lagText(late)}. That changes the figures.`,
-      "For figures that don't depend on the machine, add --virtual-time.",
+      "For figures that don't depend on the machine, add --virtual-time if your platform supports it.",
     ]
     : [];
 }

@@ -250,7 +250,7 @@ export const COMMAND = {
             Math.round(run.results.late?.longestMs ?? NaN),
       ),
       says(
-        "For figures that don't depend on the machine, add --virtual-time",
+        "For figures that don't depend on the machine, add --virtual-time if your platform supports it",
         (run) => run.results.late && !hasFlag(run, "--virtual-time"),
       ),
     ],
