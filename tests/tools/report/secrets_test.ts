@@ -13,3 +13,11 @@ Deno.test("secrets: empty values, and names that each report has, are not secret
   const env = { A: "", B: "broadcast", C: "lin-kv", D: "node.py" };
   assertEquals(hiderOf({ env, program: "node.py" }), undefined);
 });
+
+Deno.test("a secret is hidden in the JSON of Python and of Go", () => {
+  const hide = hiderOf({ env: { KEY: "pä&wort" } })!;
+  for (const text of ["p\\u00e4&wort", "pä\\u0026wort"]) {
+    assertEquals(hide(text), "[hidden]");
+    assertEquals(hide(JSON.stringify(text)), '"[hidden]"');
+  }
+});

@@ -13,6 +13,8 @@ export const HIDDEN = "[hidden]";
 const MIN_LENGTH = 6;
 /** A part of this length is hidden, too, because reports shorten long texts. */
 const PART_LENGTH = 12;
+/** The further characters that Python and Go escape in JSON. */
+const ESCAPED = [/[^ -~]/g, /[<>&]/g];
 
 /** Replaces the secret parts of a text. */
 export type Hide = (text: string) => string;
@@ -33,7 +35,7 @@ export function hiderOf(
   if (secrets.length === 0) return undefined;
   const parts = new Set(
     secrets.filter(({ value }) => value.length >= MIN_LENGTH)
-      .flatMap(({ value }) => [value, inJson(value), inJson(inJson(value))])
+      .flatMap(({ value }) => spellingsOf(value))
       .flatMap(partsOf),
   );
   return (text) => {
@@ -46,6 +48,15 @@ export function hiderOf(
     }
     return withoutParts(text, parts);
   };
+}
+
+/** A node may log a value as JSON, and the report's data is JSON again. */
+function spellingsOf(value: string): string[] {
+  const json = inJson(value);
+  const escape = (char: string) =>
+    `\\u${char.charCodeAt(0).toString(16).padStart(4, "0")}`;
+  const logged = [json, ...ESCAPED.map((chars) => json.replace(chars, escape))];
+  return [value, ...logged, ...logged.map(inJson)];
 }
 
 function inJson(text: string): string {
