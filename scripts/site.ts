@@ -28,6 +28,7 @@ const CONTENTS = [
   "lib/tools/diagnosis/README.md",
   "lib/tools/process/README.md",
   "lib/protocols/raft/README.md",
+  "lib/tools/runner/README.md",
   "lib/tools/search/README.md",
   "playground/README.md",
   "bench/README.md",

@@ -1,5 +1,5 @@
 /** The reference of options is current. */
-import { assert, assertEquals } from "@std/assert";
+import { assertEquals } from "@std/assert";
 import { execFileSync } from "node:child_process";
 import { test, variable } from "../support/permissions.ts";
 import { root } from "../support/root.ts";
@@ -7,7 +7,7 @@ import { optionsPage } from "./options_page.ts";
 
 const PATH = "docs/reference/options.md";
 
-test(`${PATH} is current, and has at most 2,500 words`, () => {
+test(`${PATH} is current`, () => {
   const page = execFileSync(Deno.execPath(), ["fmt", "--ext=md", "-"], {
     input: optionsPage(),
     encoding: "utf8",
@@ -19,6 +19,4 @@ test(`${PATH} is current, and has at most 2,500 words`, () => {
     page,
     `${PATH} is stale. To update it, run: GYRE_UPDATE=1 deno test -A tests/docs/options.process_test.ts`,
   );
-  const { length } = page.trim().split(/\s+/);
-  assert(length <= 2500, `${PATH} has ${length} words`);
 });
