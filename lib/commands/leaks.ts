@@ -109,7 +109,7 @@ const FLAGS = {
   verbose: TEST.flags.verbose,
 } as const satisfies Flags;
 
-export const LEAKS: CommandLine<typeof FLAGS> = {
+const LEAKS: CommandLine<typeof FLAGS> = {
   name: "gyre leaks",
   does: COMMANDS.leaks,
   about:
@@ -148,6 +148,9 @@ export const LEAKS: CommandLine<typeof FLAGS> = {
   positionals: true,
   repeats: true,
 };
+
+/** For the reference of options. An entry point can't export inferred types. */
+export const HELP: CommandLine = LEAKS;
 
 /** An experiment whose program is built. */
 interface Experiment {

@@ -33,7 +33,7 @@ const FLAGS = {
   },
 } as const satisfies Flags;
 
-export const NEW: CommandLine<typeof FLAGS> = {
+const NEW: CommandLine<typeof FLAGS> = {
   name: "gyre new",
   does: COMMANDS.new,
   about:
@@ -49,6 +49,9 @@ export const NEW: CommandLine<typeof FLAGS> = {
   ],
   positionals: true,
 };
+
+/** For the reference of options. An entry point can't export inferred types. */
+export const HELP: CommandLine = NEW;
 
 /** The commands and notes to print after a project has been created. */
 const NEXT: Readonly<Record<Template, { steps: string[]; notes: string }>> = {

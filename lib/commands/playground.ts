@@ -32,7 +32,7 @@ const FLAGS = {
   },
 } as const satisfies Flags;
 
-export const PLAYGROUND: CommandLine<typeof FLAGS> = {
+const PLAYGROUND: CommandLine<typeof FLAGS> = {
   name: "gyre playground",
   does: COMMANDS.playground,
   about:
@@ -50,6 +50,9 @@ export const PLAYGROUND: CommandLine<typeof FLAGS> = {
     "Exit code: 1 if it can't write or serve the page, 2 for a wrong option.",
   ],
 };
+
+/** For the reference of options. An entry point can't export inferred types. */
+export const HELP: CommandLine = PLAYGROUND;
 
 /** Runs `gyre playground`, and returns its exit code. */
 export function main(args: readonly string[]): Promise<number> {

@@ -60,7 +60,7 @@ const FLAGS = {
   },
 } as const satisfies Flags;
 
-export const REPLAY: CommandLine<typeof FLAGS> = {
+const REPLAY: CommandLine<typeof FLAGS> = {
   name: "gyre replay",
   does: COMMANDS.replay,
   about:
@@ -81,6 +81,9 @@ export const REPLAY: CommandLine<typeof FLAGS> = {
     "Exit code: 0 the same replies as in the run; 1 a reply differs, or the node has ended or left the run; 2 a wrong option, or a run that can't be read; 130 Ctrl-C.",
   ],
 };
+
+/** For the reference of options. An entry point can't export inferred types. */
+export const HELP: CommandLine = REPLAY;
 
 /** Runs `gyre replay`, and returns its exit code. */
 export function main(args: readonly string[]): Promise<number> {

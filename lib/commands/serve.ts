@@ -24,7 +24,7 @@ const FLAGS = {
   },
 } as const satisfies Flags;
 
-export const SERVE: CommandLine<typeof FLAGS> = {
+const SERVE: CommandLine<typeof FLAGS> = {
   name: "gyre serve",
   does: COMMANDS.serve,
   about:
@@ -38,6 +38,9 @@ export const SERVE: CommandLine<typeof FLAGS> = {
     "Exit code: 1 if there are no runs or the port is taken, 2 for a wrong option.",
   ],
 };
+
+/** For the reference of options. An entry point can't export inferred types. */
+export const HELP: CommandLine = SERVE;
 
 /** Runs `gyre serve` until a signal ends the process, and returns its exit code. */
 export function main(args: readonly string[]): Promise<number> {

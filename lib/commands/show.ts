@@ -70,7 +70,7 @@ const FLAGS = {
   json: { help: "print each event in full, as one line of JSON" },
 } as const satisfies Flags;
 
-export const SHOW: CommandLine<typeof FLAGS> = {
+const SHOW: CommandLine<typeof FLAGS> = {
   name: "gyre show",
   does: COMMANDS.show,
   about:
@@ -91,6 +91,9 @@ export const SHOW: CommandLine<typeof FLAGS> = {
     "Exit code: 1 if nothing matches, 2 for a wrong option or a run that can't be read.",
   ],
 };
+
+/** For the reference of options. An entry point can't export inferred types. */
+export const HELP: CommandLine = SHOW;
 
 /** Runs `gyre show`, and returns its exit code. */
 export function main(args: readonly string[]): Promise<number> {

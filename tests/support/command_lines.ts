@@ -1,13 +1,13 @@
 /** The tables of all commands and nodes of `gyre`. */
 import { ASK } from "../../lib/commands/ask.ts";
 import type { COMMANDS } from "../../lib/commands/commands.ts";
-import { LEAKS } from "../../lib/commands/leaks.ts";
-import { NEW } from "../../lib/commands/new.ts";
+import { HELP as LEAKS } from "../../lib/commands/leaks.ts";
+import { HELP as NEW } from "../../lib/commands/new.ts";
 import { SUBCOMMANDS } from "../../lib/commands/nodes.ts";
-import { PLAYGROUND } from "../../lib/commands/playground.ts";
-import { REPLAY } from "../../lib/commands/replay.ts";
-import { SERVE } from "../../lib/commands/serve.ts";
-import { SHOW } from "../../lib/commands/show.ts";
+import { HELP as PLAYGROUND } from "../../lib/commands/playground.ts";
+import { HELP as REPLAY } from "../../lib/commands/replay.ts";
+import { HELP as SERVE } from "../../lib/commands/serve.ts";
+import { HELP as SHOW } from "../../lib/commands/show.ts";
 import { SIM } from "../../lib/commands/sim/flags.ts";
 import { STATUS } from "../../lib/commands/status.ts";
 import { TEST } from "../../lib/commands/test_flags.ts";
