@@ -5,31 +5,49 @@ import type { Clock } from "./clock.ts";
 const SLICE_MS = 2;
 
 /**
- * After so many steps, code that waits for promises settled by these steps runs. It
- * counts as part of the slice.
+ * A step may settle a promise. After this many steps, the code that waits for
+ * such promises runs, so that its time counts as part of the slice.
  */
 const STEPS_AT_ONCE = 8;
 
-/**
- * Works step by step until {@linkcode SLICE_MS} have passed. The first steps
- * run synchronously.
- *
- * @param step Does one step, given the time in ms. Returns whether there may be more.
- * @param then Called at the end, with whether there may be more steps.
- */
-export async function slice(
-  clock: Clock,
-  step: (now: number) => boolean,
-  then: (more: boolean) => void,
-): Promise<void> {
-  let now = clock.now();
-  const end = now + SLICE_MS;
-  for (let steps = 1; step(now); steps++) {
-    if (steps % STEPS_AT_ONCE === 0) await undefined;
-    now = clock.now();
-    if (now >= end) return then(true);
+/** A time budget of {@linkcode SLICE_MS}, which starts at its creation. */
+export class TimeSlice {
+  readonly #clock: Clock;
+  readonly #end: number;
+  #now: number;
+  /** The number of steps since the start, or since the last pause. */
+  #steps = 0;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+    this.#now = clock.now();
+    this.#end = this.#now + SLICE_MS;
   }
-  then(false);
+
+  /** The time at which the current step started, in ms. */
+  get now(): number {
+    return this.#now;
+  }
+
+  /** Returns whether another step may start at once. If not, call `pause`. */
+  takeStep(): boolean {
+    if (this.#steps === STEPS_AT_ONCE) return false;
+    if (this.#steps > 0 && this.#isOver()) return false;
+    this.#steps++;
+    return true;
+  }
+
+  /** Calls `resume` once further steps may start, or `end` if the time is up. */
+  pause(resume: () => void, end: () => void): void {
+    if (this.#steps < STEPS_AT_ONCE) return end();
+    this.#steps = 0;
+    Promise.resolve().then(() => this.#isOver() ? end() : resume());
+  }
+
+  #isOver(): boolean {
+    this.#now = this.#clock.now();
+    return this.#now >= this.#end;
+  }
 }
 
 /**
@@ -44,8 +62,15 @@ export function runInTimeSlices(
   step: () => boolean,
   done: () => void = () => {},
 ): void {
-  slice(clock, step, (more) => {
-    if (more) clock.setTimer(() => runInTimeSlices(clock, step, done), 0);
-    else done();
-  });
+  const slice = new TimeSlice(clock);
+  function work(): void {
+    while (slice.takeStep()) {
+      if (!step()) return done();
+    }
+    slice.pause(work, scheduleNextSlice);
+  }
+  function scheduleNextSlice(): void {
+    clock.setTimer(() => runInTimeSlices(clock, step, done), 0);
+  }
+  work();
 }

@@ -4,16 +4,17 @@
  * time out RPCs that were answered. But input may never stop, so the wait ends
  * after a grace period: `graceMs`, by default 2 s on top of the timeout.
  *
- *     idle ──▶ waiting ──▶ reaping ──▶ idle
- *                 ▲            │ 2 ms have passed, and more RPCs are due
- *                 └─ yielding ◀┘
+ *     graceStart        wokeAt                  graceStart + graceMs
+ *     ────┬───────────────┬───────────────────────────────┬────▶ time
+ *         │               └─ the wait begins              └─ it gives up
+ *         └─ usually equal to `wokeAt`: see `startOfGrace`
+ *
+ * Once the input is read, the RPCs with deadlines up to `wokeAt` expire. If the
+ * wait gives up, only those up to `graceStart` do, as they had their full grace.
  */
 import type { Clock } from "../../util/clock.ts";
-import { slice } from "../../util/time_slices.ts";
-import type { PendingRpc, PendingRpcs } from "./pending_rpcs.ts";
 
 export interface InputWaitOptions {
-  pending: PendingRpcs;
   clock: Clock;
   graceMs: number;
   /**
@@ -23,109 +24,76 @@ export interface InputWaitOptions {
   afterInput: (lateMs: number, then: () => void) => void;
 }
 
-interface ReapSteps {
-  expire: (rpc: PendingRpc, overdueMs: number) => void;
-  finish: () => void;
-}
-
-interface Reap extends ReapSteps {
-  /** The latest deadline that this reap covers. */
-  due: number;
-  /** The start of the grace period. Invariant: `graceFrom <= due`. */
-  readonly graceFrom: number;
-}
-
-interface State {
-  readonly name: "idle" | "waiting" | "reaping" | "yielding" | "stopped";
-  readonly reap?: Reap;
-  /** A timer that belongs to this state, and ends with it. */
-  cancelTimer?: () => void;
+/** The times that a reap starts with, in ms. */
+interface ReapTimes {
+  wokeAt: number;
+  firstDeadline: number;
+  lastReapEndedAt: number;
 }
 
 /** A reap whose grace period is used up still gets the time to read a full pipe. */
 const MIN_WAIT_MS = 20;
 
+/** Returns the time from which the grace counts. It is never after `wokeAt`. */
+function startOfGrace(times: ReapTimes, graceMs: number): number {
+  const { wokeAt, firstDeadline, lastReapEndedAt } = times;
+  if (firstDeadline > lastReapEndedAt) return wokeAt;
+  // The first RPC fell due during the last reap, so it has been waiting since
+  // its deadline. A new grace period would add to that wait.
+  const startForMinWait = Math.min(wokeAt, wokeAt + MIN_WAIT_MS - graceMs);
+  return Math.max(firstDeadline, startForMinWait);
+}
+
+/** The waits of one reap: there is one before each of its time slices. */
 export class InputWait {
   readonly #options: InputWaitOptions;
-  #state: State = { name: "idle" };
-  #lastReapEndedAt = -Infinity;
+  readonly #graceStart: number;
+  #cutoff: number;
+  /** The current wait. Only the first of its callbacks to run has an effect. */
+  #current: { cancelTimer?: () => void } | undefined;
 
-  constructor(options: InputWaitOptions) {
+  constructor(options: InputWaitOptions, times: ReapTimes) {
     this.#options = options;
+    this.#graceStart = startOfGrace(times, options.graceMs);
+    this.#cutoff = times.wokeAt;
   }
 
-  get isIdle(): boolean {
-    return this.#state.name === "idle";
+  /** The latest deadline that may expire after the wait. */
+  get cutoff(): number {
+    return this.#cutoff;
   }
 
-  /** Expires the RPCs that are due `now`, unless the unread input answers them. */
-  run(now: number, lateMs: number, { expire, finish }: ReapSteps): void {
-    const { pending: { firstDeadline }, graceMs } = this.#options;
-    let graceFrom = now;
-    if (firstDeadline <= this.#lastReapEndedAt) {
-      // This RPC fell due during the last reap. So that waits don't add up, its
-      // grace counts from its deadline, but `MIN_WAIT_MS` of it must remain.
-      const earliest = Math.min(now, now + MIN_WAIT_MS - graceMs);
-      graceFrom = Math.max(firstDeadline, earliest);
-    }
-    this.#wait({ expire, finish, due: now, graceFrom }, lateMs);
-  }
-
-  #wait(reap: Reap, lateMs: number): void {
+  /** Calls `then` once the input is read, or the grace period is over. */
+  wait(lateMs: number, then: () => void): void {
     const { clock, graceMs, afterInput } = this.#options;
+    const wait = this.#current = {};
+    const end = () => {
+      if (this.#current !== wait) return;
+      this.cancel();
+      then();
+    };
     const giveUp = () => {
-      reap.due = reap.graceFrom; // later RPCs wait on, for the next reap
-      this.#reapSlice(reap);
+      this.#cutoff = this.#graceStart;
+      end();
     };
-    const leftMs = Math.ceil(reap.graceFrom + graceMs - clock.now());
+    const leftMs = Math.ceil(this.#graceStart + graceMs - clock.now());
     if (leftMs <= 0) return giveUp();
-    const waiting = this.#enter({ name: "waiting", reap });
-    afterInput(lateMs, () => {
-      if (this.#state === waiting) this.#reapSlice(reap);
-    });
-    if (this.#state !== waiting) return; // there was no unread input
-    waiting.cancelTimer = clock.setTimer(giveUp, leftMs);
+    afterInput(lateMs, end);
+    if (this.#current !== wait) return; // there was no unread input
+    this.#current.cancelTimer = clock.setTimer(giveUp, leftMs);
   }
 
-  #reapSlice(reap: Reap): void {
-    const { pending, clock } = this.#options;
-    this.#enter({ name: "reaping", reap });
-    const isStopped = () => this.#state.name === "stopped";
-    const isDue = () => !isStopped() && pending.firstDeadline <= reap.due;
-    const step = (now: number) => {
-      if (isDue()) reap.expire(pending.first!, now - pending.firstDeadline);
-      return isDue();
-    };
-    slice(clock, step, (hasMore) => {
-      if (isStopped()) return;
-      if (hasMore) this.#yield(reap);
-      else this.#finish("idle");
-    });
-  }
-
-  /** Lets the event loop run, so that a long reap doesn't stall the node. */
-  #yield(reap: Reap): void {
+  /** Lets the event loop run first, so that new input can arrive. */
+  waitAfterTurn(then: () => void): void {
     const { clock } = this.#options;
     const since = clock.now();
-    const resume = () => this.#wait(reap, clock.now() - since);
-    const cancelTimer = clock.setTimer(resume, 0);
-    this.#enter({ name: "yielding", reap, cancelTimer });
+    const resume = () => this.wait(clock.now() - since, then);
+    this.#current = { cancelTimer: clock.setTimer(resume, 0) };
   }
 
-  stop(): void {
-    this.#finish("stopped");
-  }
-
-  #finish(name: "idle" | "stopped"): void {
-    const { reap } = this.#state;
-    this.#enter({ name });
-    this.#lastReapEndedAt = this.#options.clock.now();
-    reap?.finish();
-  }
-
-  #enter(state: State): State {
-    this.#state.cancelTimer?.();
-    this.#state = state;
-    return state;
+  /** Ends the current wait without calling its function. */
+  cancel(): void {
+    this.#current?.cancelTimer?.();
+    this.#current = undefined;
   }
 }
