@@ -1,6 +1,7 @@
 /** The members of `Node` for Raft, launchers and the simulator. An ordinary node needs none of them. */
 import { type Identity, SET_UP_MS } from "./init.ts";
 import type { LogFacts } from "./log_facts.ts";
+import type { RpcSender } from "./rpc_sender.ts";
 import type { Rpcs } from "./rpcs.ts";
 import type { Sender } from "./sender.ts";
 
@@ -8,6 +9,7 @@ import type { Sender } from "./sender.ts";
 interface Parts {
   identity: Identity;
   sender: Sender;
+  rpcSender: RpcSender;
   rpcs: Rpcs;
   /** Returns the number of messages received. */
   received(): number;
@@ -109,4 +111,9 @@ export abstract class NodeHooks {
 export function idOf(node: { readonly nodeId: string }): string | undefined {
   // A node of another copy of this module has no entry.
   return (partsByNode.get(node)?.identity ?? node).nodeId || undefined;
+}
+
+/** Returns the id of a node's latest RPC, which its promise doesn't show. */
+export function latestRpcIdOf(node: NodeHooks): number | undefined {
+  return partsOf(node).rpcSender.latestId;
 }

@@ -42,6 +42,7 @@ import {
 import type { BodyIds, HandledType, Untyped } from "./protocol.ts";
 import { Replier } from "./replier.ts";
 import { type Origin, originOf } from "./replies.ts";
+import { RpcSender } from "./rpc_sender.ts";
 import { Rpcs } from "./rpcs.ts";
 import { Sender } from "./sender.ts";
 import type { NodeStats } from "./stats.ts";
@@ -100,6 +101,7 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
   readonly #handlers: Handlers;
   readonly #replier: Replier;
   readonly #sender: Sender;
+  readonly #rpcSender: RpcSender;
   readonly #rpcs: Rpcs;
   readonly #timers: Timers;
   readonly #log: NodeLog;
@@ -137,13 +139,17 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
       options.replyLimitMs,
     );
     this.#handlers = new Handlers(this.#replier, options.maxRunning);
-    this.#rpcs = new Rpcs(parts, options);
+    const isSendOverridden = () => overridesSend(this);
+    const rpcSender = new RpcSender({ ...parts, isSendOverridden });
+    this.#rpcSender = rpcSender;
+    this.#rpcs = new Rpcs({ ...parts, rpcSender }, options);
     this.#timers = new Timers(clock, log);
     reportToWatcher(this.#handlers, this.#rpcs, this.#timers);
     this.#startedAt = clock.now();
     connectHooks(this, {
       identity,
       sender,
+      rpcSender,
       rpcs: this.#rpcs,
       received: () => this.#received,
       uptimeMs: () => this.#uptimeMs,
@@ -313,8 +319,12 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
    * Sends a message that expects no reply. It has no `msg_id`, because a node
    * replies to every message that has one.
    *
+   * An override of this method also gets the request of each RPC. If it passes on
+   * that body or a spread copy, even later or twice, the RPC's `msg_id` is added.
+   * If it drops the request, the RPC times out.
+   *
    * @param body The body. A `msg_id` in it is ignored.
-   * @returns A number that is unique among this node's messages.
+   * @returns A number that is unique among this node's messages. It is negative for an overdue reply to a client, which is dropped.
    * @throws {Error} The node has no transport, or has not been initialized.
    * @throws {TypeError} `dest`, or the body's `type` or `in_reply_to`, is invalid.
    * @throws {RangeError} The message is nested deeper than {@linkcode MAX_DEPTH}, or has more than {@linkcode MAX_PARTS}.
@@ -325,8 +335,10 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
     body: CheckedBody<Asked, T> | CheckedBody<Asked, string>,
   ): number;
   send(dest: string, body: SendBody): number {
+    const rpcId = this.#rpcSender.sendPassedOn(dest, body);
+    if (rpcId !== undefined) return rpcId;
     const expiresAt = this.#replier.expiryOfSent(dest, body);
-    if (expiresAt === "overdue") return this.#sender.nextMsgId;
+    if (expiresAt === "overdue") return -this.#replier.limits.dropped;
     const src = this.#identity.nodeId ?? "";
     return this.#sender.send(src, dest, body, expiresAt);
   }
@@ -623,6 +635,13 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
       );
     }
   }
+}
+
+const ownSend: unknown = Node.prototype.send;
+
+/** Whether a subclass or an assignment has replaced a node's `send`. */
+export function overridesSend(node: { send: unknown }): boolean {
+  return node.send !== ownSend;
 }
 
 /**

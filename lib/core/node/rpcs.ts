@@ -13,9 +13,11 @@ import type { SendBody } from "./handler.ts";
 import { createReaper, type ReaperParts } from "./node_reaper.ts";
 import { MAX_PENDING, NODE_DEFAULTS, type NodeOptions } from "./options.ts";
 import { RpcPlanner } from "./rpc_planner.ts";
+import type { RpcSender } from "./rpc_sender.ts";
 
 interface RpcsParts extends ReaperParts {
-  node: { now(): number; send(dest: string, body: SendBody): void };
+  node: { now(): number };
+  rpcSender: RpcSender;
 }
 
 export class Rpcs {
@@ -52,26 +54,31 @@ export class Rpcs {
     options: RpcOptions,
     callback: RpcCallback,
   ): number {
-    const { node, sender, log } = this.#parts;
+    const { sender, rpcSender, log } = this.#parts;
     const { request, now, timeoutMs } = this.#planner.plan(dest, body, options);
     const { signal, mayForward } = options;
     if (this.#isClosed) throw shuttingDown("RPC");
     if (signal?.aborted) throw aborted(signal);
-    const id = sender.nextMsgId;
+    const id = sender.takeMsgId();
     if (signal) callback = this.#aborts.leaveOnCall(signal, id, callback);
-    // Before sending, because a transport may deliver the reply at once.
-    this.#pending.register(id, dest, now, timeoutMs, callback, mayForward);
     try {
       if (signal) this.#aborts.join(signal, id);
-      sender.expectReplyTo(id); // only such a message gets a `msg_id`
-      node.send(dest, request); // subclasses may override `send`
+      // Before sending, because a transport may deliver the reply at once.
+      this.#pending.register(id, dest, now, timeoutMs, callback, mayForward);
     } catch (error) {
-      sender.expectNoReply();
+      if (signal) this.#aborts.leave(signal, id);
+      sender.release(id);
+      throw error;
+    }
+    try {
+      rpcSender.send(id, dest, request, mayForward);
+    } catch (error) {
       if (signal) this.#aborts.leave(signal, id);
       if (this.#pending.withdraw(id)) throw error;
       log.failed("the transport", error); // the callback has already run
+    } finally {
+      this.#reaper.update();
     }
-    this.#reaper.update();
     return id;
   }
 

@@ -11,8 +11,6 @@ export class Sender {
   /** Undefined until the node is connected. */
   transport: Transport | undefined;
   #nextMsgId: number;
-  /** The number of the latest RPC. */
-  #rpcMsgId: number | undefined;
   #sent = 0;
 
   constructor(firstMsgId: number = NODE_DEFAULTS.firstMsgId) {
@@ -33,20 +31,12 @@ export class Sender {
     return this.#nextMsgId++;
   }
 
-  /**
-   * Marks a message as an RPC, so that `send` gives it a `msg_id`. No argument
-   * can say that: an RPC passes through `Node.send`, which programs may replace.
-   */
-  expectReplyTo(msgId: number): void {
-    this.#rpcMsgId = msgId;
+  /** Frees the number of a message that wasn't sent, unless a later one is taken. */
+  release(number: number): void {
+    if (this.#nextMsgId === number + 1) this.#nextMsgId = number;
   }
 
-  /** Removes the mark of an RPC that could not be sent. */
-  expectNoReply(): void {
-    this.#rpcMsgId = undefined;
-  }
-
-  /** Sends a body of `Node.send`, and returns its number. Only an RPC gets a `msg_id`. */
+  /** Sends a message without a `msg_id`, and returns its number. */
   send(
     src: string,
     dest: string,
@@ -54,47 +44,59 @@ export class Sender {
     expiresAt: number | undefined,
   ): number {
     const number = this.takeMsgId();
-    const sent = copyOf(body);
-    if (number === this.#rpcMsgId) sent["msg_id"] = number;
-    else if (sent["msg_id"] !== undefined) sent["msg_id"] = undefined;
-    dropNullIds(sent);
-    this.transmit(src, dest, sent, number, expiresAt);
+    this.transmit(src, dest, withId(body, undefined), number, expiresAt);
     return number;
   }
 
   /**
-   * Sends a message with the most specific method that the transport has.
+   * Writes a message, and releases its number if that fails.
    *
-   * @param number The result of `takeMsgId`. It becomes free again if sending fails.
-   * @param expiresAt The time after which a reply to a client must not be sent.
+   * @param number The result of `takeMsgId`.
    */
   transmit(
     src: string,
     dest: string,
     body: SendBody,
     number: number,
-    expiresAt: number | undefined,
+    expiresAt?: number,
   ): void {
     try {
-      const { transport } = this;
-      if (transport === undefined) {
-        throw new NotConnectedError("Cannot send as the node is not connected");
-      }
-      if (src === "") {
-        throw new Error("Cannot send as the node has not been initialized");
-      }
-      const line = encode({ src, dest, body });
-      if (expiresAt !== undefined && transport.sendReply !== undefined) {
-        transport.sendReply(line, expiresAt);
-      } else if (transport.sendTo !== undefined) {
-        const { in_reply_to, msg_id }: Body = body;
-        const isReply = in_reply_to !== undefined;
-        transport.sendTo(line, dest, isReply ? undefined : msg_id);
-      } else transport.send(line);
-      this.#sent++;
+      this.write(src, dest, body, expiresAt);
     } catch (error) {
-      if (this.#nextMsgId === number + 1) this.#nextMsgId = number;
+      this.release(number);
       throw error;
     }
   }
+
+  /**
+   * Sends a message with the most specific method that the transport has.
+   *
+   * @param expiresAt The time after which a reply to a client must not be sent.
+   */
+  write(src: string, dest: string, body: SendBody, expiresAt?: number): void {
+    const { transport } = this;
+    if (transport === undefined) {
+      throw new NotConnectedError("Cannot send as the node is not connected");
+    }
+    if (src === "") {
+      throw new Error("Cannot send as the node has not been initialized");
+    }
+    const line = encode({ src, dest, body });
+    if (expiresAt !== undefined && transport.sendReply !== undefined) {
+      transport.sendReply(line, expiresAt);
+    } else if (transport.sendTo !== undefined) {
+      const { in_reply_to, msg_id }: Body = body;
+      const isReply = in_reply_to !== undefined;
+      transport.sendTo(line, dest, isReply ? undefined : msg_id);
+    } else transport.send(line);
+    this.#sent++;
+  }
+}
+
+/** Copies a body, and replaces or removes its `msg_id`. */
+export function withId(body: SendBody, msgId: number | undefined): SendBody {
+  const copy = copyOf(body);
+  if (copy["msg_id"] !== msgId) copy["msg_id"] = msgId;
+  dropNullIds(copy);
+  return copy;
 }

@@ -70,7 +70,7 @@ export class PendingRpcs {
     return { pending: this.size, ...this.#counts, pending_max };
   }
 
-  /** Registers a callback. `id` must be greater than those of all pending RPCs. */
+  /** Registers a callback. It refuses an id that is pending, which would lose one. */
   register(
     id: number,
     dest: string,
@@ -79,6 +79,7 @@ export class PendingRpcs {
     callback: RpcCallback,
     mayForward = false,
   ): void {
+    if (this.#table.has(id)) throw new Error(`RPC ${id} is already pending`);
     if (this.size >= this.#maxPending) {
       throw tooManyPending(this.size, "the limit 'maxPending' is reached");
     }

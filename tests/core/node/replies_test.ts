@@ -324,3 +324,12 @@ Deno.test("a reply starts with its type and ends with its ids, whatever order it
     ]);
   }
 });
+
+Deno.test("send returns a unique number, which is negative for an overdue reply", async () => {
+  const test = new TestNode((node) => node.on("ask", () => {}));
+  await test.deliver({ src: "c1", body: { type: "ask", msg_id: 1 } });
+  await test.advance(5001);
+  const late = () => test.node.send("c1", { type: "ask_ok", in_reply_to: 1 });
+  const tell = () => test.node.send("n2", { type: "tell" });
+  assertEquals([late(), late(), tell(), tell()], [-1, -2, 1, 2]);
+});

@@ -440,3 +440,15 @@ Deno.test("property: thousands of callbacks run exactly once and in order", () =
     { numRuns: 20 },
   );
 });
+
+Deno.test("an id that is pending is refused, and its callback stays", () => {
+  const pending = new PendingRpcs(10, rethrow);
+  const called: string[] = [];
+  pending.register(5, "n2", 0, 100, () => called.push("first"));
+  assertThrows(
+    () => pending.register(5, "n3", 0, 50, () => called.push("second")),
+    Error,
+    "RPC 5 is already pending",
+  );
+  assertEquals([reap(pending, 100), called], [1, ["first"]]);
+});

@@ -37,6 +37,7 @@ export class Opener {
   readonly #src: string;
   readonly #start: string;
   #nextId: number;
+  #checksIds = true;
 
   /**
    * Creates an opener for a node that has sent nothing yet.
@@ -50,9 +51,9 @@ export class Opener {
     this.#start = `{"src":${JSON.stringify(src)},"dest":"`;
   }
 
-  /** The number of the last line, which is also its `msg_id` if it has one. Before the first line, one less than the first number. */
-  get lastId(): number {
-    return this.#nextId - 1;
+  /** Stops checking ids. An override of `send` may drop, delay or repeat a request. */
+  acceptAnyId(): void {
+    this.#checksIds = false;
   }
 
   /**
@@ -101,7 +102,7 @@ export class Opener {
       const { type, msg_id } = body;
       const isNext = msg_id === undefined || msg_id === this.#nextId;
       return src === this.#src && typeof dest === "string" &&
-          typeof type === "string" && isNext
+          typeof type === "string" && (isNext || !this.#checksIds)
         ? message
         : undefined;
     } catch {

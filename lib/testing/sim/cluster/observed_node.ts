@@ -12,6 +12,8 @@ import type {
   RpcOptions,
   SendBody,
 } from "../../../core/node/node.ts";
+import { overridesSend } from "../../../core/node/node.ts";
+import { latestRpcIdOf } from "../../../core/node/hooks.ts";
 import type { RpcCallback } from "../../../core/rpc/pending_rpcs.ts";
 import type { LogFacts } from "../../../core/node/log_facts.ts";
 import type { BodyIds } from "../../../core/node/protocol.ts";
@@ -23,8 +25,8 @@ export interface NodeObserver {
   readonly incarnation: number;
   /** The facts of the node's next log line. The node sets them. */
   logFacts: LogFacts | undefined;
-  /** Returns the number of the last message that the node has sent. */
-  lastId(): number;
+  /** Called before an RPC passes through the program's own `send`. */
+  sendsThroughOverride(): void;
   /**
    * Called when the node has sent an RPC.
    *
@@ -244,6 +246,7 @@ export function observed(
       third: RpcOptions | RpcCallback<R & Body> = {},
       options: RpcOptions = {},
     ): Promise<R & Body> | number {
+      if (overridesSend(this)) this.#observer.sendsThroughOverride();
       return typeof third === "function"
         ? this.#calledBack(dest, body, third as RpcCallback, options)
         : this.#promised<R>(dest, body, third);
@@ -255,19 +258,16 @@ export function observed(
       options: RpcOptions,
     ): Promise<R & Body> {
       const observer = this.#observer;
-      const before = observer.lastId();
+      const before = latestRpcIdOf(this);
       const promise = watching(
         options.signal,
         () => super.rpc<R>(dest, body, options),
       );
       observer.goesOn();
-      if (observer.lastId() === before) return promise; // refused: it is rejected
-      const ended = observer.registered(
-        observer.lastId(),
-        dest,
-        options,
-        false,
-      );
+      const id = latestRpcIdOf(this);
+      const wasRefused = id === undefined || id === before;
+      if (wasRefused) return promise;
+      const ended = observer.registered(id, dest, options, false);
       return promise.then((reply) => {
         observer.goesOn();
         ended(undefined, reply);

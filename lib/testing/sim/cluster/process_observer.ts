@@ -241,8 +241,8 @@ export class ProcessObserver implements NodeObserver {
     return this.#process.incarnation;
   }
 
-  lastId(): number {
-    return this.#opener.lastId;
+  sendsThroughOverride(): void {
+    this.#opener.acceptAnyId();
   }
 
   registered(
