@@ -1,4 +1,5 @@
 /** Maelstrom's error codes, and errors with such a code. */
+import { CallForm, type Kind, OPTIONS, STRING } from "./call_form.ts";
 
 /**
  * The error codes of Maelstrom's protocol (`doc/protocol.md`). After a definite
@@ -81,6 +82,15 @@ const RESERVED: ReadonlySet<string> = new Set([
 ]);
 const NO_DETAILS: Readonly<Record<string, unknown>> = Object.freeze({});
 
+const CODE: Kind = { name: "an integer", accepts: Number.isSafeInteger };
+
+const FORM = new CallForm(
+  "new RpcError",
+  ["code", CODE, "essential"],
+  ["text", STRING, "optional"],
+  ["options", OPTIONS, "optional"],
+);
+
 /**
  * An error with one of Maelstrom's codes. If a handler throws it, it becomes the
  * reply. A failed RPC rejects with it.
@@ -124,11 +134,7 @@ export class RpcError extends Error {
    */
   constructor(code: number, text: string, options?: RpcErrorOptions) {
     super(text, options);
-    if (!Number.isSafeInteger(code)) {
-      throw new TypeError(
-        `An RpcError's 'code' must be an integer, got ${String(code)}`,
-      );
-    }
+    FORM.check(arguments);
     this.code = code;
     this.details = options?.details ? ownFields(options.details) : NO_DETAILS;
   }

@@ -1,5 +1,6 @@
 /** Options of functions that send RPCs, and the part of a node that these functions use. */
 import { checkNames } from "../../util/check_names.ts";
+import { mistakesOf } from "../../util/mistakes.ts";
 import { didYouMean } from "../../util/suggest.ts";
 import type { Body } from "../rpc/message.ts";
 
@@ -197,25 +198,18 @@ export function checkCallOptions(options: object, subject: string): void {
   checkNames(options, CALL_OPTIONS, subject);
 }
 
-/** The maximum number of unknown names that a node warns of. */
-const MAX_WARNINGS = 10;
-
 /**
- * Returns a check of the options of `node.rpc` that warns once of each unknown
- * name. It doesn't throw, because working programs pass such options.
+ * Warns once of each unknown option of `node.rpc`. It doesn't throw, because
+ * working programs pass such options.
  */
-export function warnOfUnknownOptions(
-  warn: (text: string) => void,
-): (options: RpcOptions) => void {
-  const warned = new Set<string>();
-  return (options) => {
-    for (const name in options) {
-      if (Object.hasOwn(CALL_OPTIONS, name) || warned.has(name)) continue;
-      if (warned.size === MAX_WARNINGS) return;
-      warned.add(name);
-      const known = ["timeoutMs", "deadline", "signal", "mayForward"];
-      const advice = didYouMean(name, known) || `: use ${known.join(", ")}`;
-      warn(`node.rpc ignores the unknown option '${name}'${advice}`);
-    }
-  };
+export function warnOfUnknownOptions(node: object, options: RpcOptions): void {
+  for (const name in options) {
+    if (Object.hasOwn(CALL_OPTIONS, name)) continue;
+    const problem = `node.rpc ignores the unknown option '${name}'`;
+    const mistakes = mistakesOf(node);
+    if (!mistakes.isNew(problem)) continue;
+    const known = ["timeoutMs", "deadline", "signal", "mayForward"];
+    const advice = didYouMean(name, known) || `: use ${known.join(", ")}`;
+    mistakes.warn(problem, problem + advice);
+  }
 }

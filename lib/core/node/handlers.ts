@@ -1,5 +1,5 @@
 /** A node's handlers, and the requests that they are working on. */
-import { type Message, show } from "../rpc/message.ts";
+import type { Message } from "../rpc/message.ts";
 import { checkNames } from "../../util/check_names.ts";
 import { checkLimit } from "../../util/clock.ts";
 import { ErrorCode } from "../../util/errors.ts";
@@ -40,16 +40,6 @@ export class Handlers {
 
   /** See `Node.on`. */
   set(type: string, handler: Handler, options: HandlerOptions): void {
-    if (typeof type !== "string") {
-      throw new TypeError(
-        `A handler's 'type' must be a string, got ${show(type)}`,
-      );
-    }
-    if (typeof handler !== "function") {
-      throw new TypeError(
-        `The handler for '${type}' must be a function, got ${show(handler)}`,
-      );
-    }
     if (this.#byType.has(type)) {
       throw new Error(`Cannot set a second handler for '${type}'`);
     }

@@ -1,4 +1,5 @@
 /** A client for Maelstrom's key-value stores. */
+import { orNoOptions } from "../../util/call_form.ts";
 import { canonical } from "../../util/canonical.ts";
 import { ErrorCode, RpcError } from "../../util/errors.ts";
 import type {
@@ -7,6 +8,7 @@ import type {
   RpcCaller,
   RpcOptions,
 } from "./call_options.ts";
+import { KV_FORMS } from "./kv_forms.ts";
 import { retry } from "./retry.ts";
 import { startedHere } from "./watcher.ts";
 
@@ -71,6 +73,7 @@ export class Kv<V = unknown> {
    * @param service The store's id.
    */
   constructor(node: RpcCaller, service: KvService) {
+    KV_FORMS.create.check(arguments, node);
     this.#node = node;
     this.#service = service;
   }
@@ -82,7 +85,8 @@ export class Kv<V = unknown> {
    * @throws {RpcError} The key does not exist (code 20), or the read failed.
    */
   async read(key: Key, options: ReadOptions = {}): Promise<V> {
-    const { sync = false, ...limits } = startedHere(options);
+    KV_FORMS.read.check(arguments, this.#node);
+    const { sync = false, ...limits } = startedHere(orNoOptions(options));
     if (sync) await this.#catchUp(limits);
     const { value } = await this.#ask<{ value: V }>(
       { type: "read", key },
@@ -103,8 +107,9 @@ export class Kv<V = unknown> {
     fallback: F,
     options?: ReadOptions,
   ): Promise<V | F> {
+    KV_FORMS.readOr.check(arguments, this.#node);
     try {
-      return await this.read(key, options) ?? fallback;
+      return await this.read(key, orNoOptions(options)) ?? fallback;
     } catch (error) {
       if (isCode(error, ErrorCode.keyDoesNotExist)) return fallback;
       throw error;
@@ -118,6 +123,7 @@ export class Kv<V = unknown> {
    * @throws {RpcError} The write failed. Unless the error is definite, it may have happened.
    */
   async write(key: Key, value: V, options?: RpcOptions): Promise<void> {
+    KV_FORMS.write.check(arguments, this.#node);
     await this.#ask({ type: "write", key, value }, options);
   }
 
@@ -130,6 +136,7 @@ export class Kv<V = unknown> {
    * @throws {RpcError} The key has another value (code 22) or none (20), or the request failed. Unless the error is definite, it may have happened.
    */
   async cas(key: Key, from: V, to: V, options?: RpcOptions): Promise<void> {
+    KV_FORMS.cas.check(arguments, this.#node);
     await this.#ask({ type: "cas", key, from, to }, options);
   }
 
@@ -145,6 +152,7 @@ export class Kv<V = unknown> {
     value: V,
     options?: RpcOptions,
   ): Promise<boolean> {
+    KV_FORMS.createIfNotExists.check(arguments, this.#node);
     try {
       await this.#create(key, value, value, options);
       return true;
@@ -175,6 +183,8 @@ export class Kv<V = unknown> {
     fn: (value: V | undefined) => V,
     options: RetryOptions = {},
   ): Promise<V> {
+    KV_FORMS.update.check(arguments, this.#node);
+    options = orNoOptions(options);
     let thrown: { error: unknown } | undefined;
     const { retryIf = (_, byDefault) => byDefault } = options;
     return await retry(this.#node, async (limits) => {
@@ -244,7 +254,8 @@ export class Kv<V = unknown> {
     body: { type: string; key: Key; [field: string]: unknown },
     limits?: RpcOptions,
   ): Promise<R> {
-    return this.#node.rpc(this.#service, body, limits) as Promise<R>;
+    const options = orNoOptions(limits);
+    return this.#node.rpc(this.#service, body, options) as Promise<R>;
   }
 }
 

@@ -5,6 +5,7 @@ export interface LogFacts {
   /**
    * - `no-reply`: a handler returned nothing.
    * - `early-read`: the node's ids were read before `init`.
+   * - `mistake`: the program has used the library in a wrong way that is no error.
    * - `timeouts`: `count` RPCs timed out.
    * - `failure`: code threw an error.
    * - `rejection`: nobody has handled a rejected promise.
@@ -13,6 +14,7 @@ export interface LogFacts {
   kind:
     | "no-reply"
     | "early-read"
+    | "mistake"
     | "timeouts"
     | "failure"
     | "rejection"

@@ -11,11 +11,18 @@ import {
   show,
 } from "../rpc/message.ts";
 import type { RpcCallback } from "../rpc/pending_rpcs.ts";
+import { orNoOptions } from "../../util/call_form.ts";
 import { checkNames } from "../../util/check_names.ts";
 import { type Clock, isFrom, MAX_DELAY_MS, shown } from "../../util/clock.ts";
 import { deferred } from "../../util/deferred.ts";
 import { ErrorCode } from "../../util/errors.ts";
+import {
+  CONSOLE_MISTAKES,
+  Mistakes,
+  setMistakes,
+} from "../../util/mistakes.ts";
 import { isShutDown, own } from "../../util/shut_down.ts";
+import { FORMS } from "./call_forms.ts";
 import type { RpcOptions } from "./call_options.ts";
 import type { CheckedBody, RpcReply } from "./call_types.ts";
 import type {
@@ -42,12 +49,12 @@ import {
 import type { BodyIds, HandledType, Untyped } from "./protocol.ts";
 import { Replier } from "./replier.ts";
 import { type Origin, originOf } from "./replies.ts";
+import { hasRpcForm, repairRpc } from "./rpc_forms.ts";
 import { RpcSender } from "./rpc_sender.ts";
 import { Rpcs } from "./rpcs.ts";
 import { Sender } from "./sender.ts";
 import type { NodeStats } from "./stats.ts";
 import { Timers } from "./timers.ts";
-import { setWarningLog } from "./wall_clock.ts";
 import { reportToWatcher } from "./watcher.ts";
 
 /**
@@ -119,6 +126,8 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
    */
   constructor(options: NodeOptions = {}) {
     super();
+    FORMS.create.check(arguments);
+    options = orNoOptions(options);
     checkNames(options, NODE_OPTIONS, "a Node");
     const {
       clock = NODE_DEFAULTS.clock,
@@ -126,7 +135,12 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
       log: output = (...line) => this.#sender.transport?.log?.(...line),
     } = options;
     const log = new NodeLog(output, (facts) => this.beforeLog(facts));
-    const sender = new Sender(options.firstMsgId);
+    const mistakes = new Mistakes((text) => {
+      const hasLog = options.log ?? this.#sender.transport?.log;
+      if (hasLog) log.mistake(text);
+      else CONSOLE_MISTAKES.warn(text, text);
+    });
+    const sender = new Sender(mistakes, options.firstMsgId);
     const identity = this.#identity;
     const parts = { node: this as AnyNode, clock, identity, log, sender };
     this.random = random;
@@ -154,7 +168,7 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
       received: () => this.#received,
       uptimeMs: () => this.#uptimeMs,
     });
-    setWarningLog(this, (text) => log.write("warn", text));
+    setMistakes(this, mistakes);
   }
 
   // Receive
@@ -170,12 +184,13 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
    * @param readableAt The time at which the line became readable, in ms on the node's clock ({@linkcode Node.now}); by default now. The time limit for the reply starts then.
    */
   receive(line: string, readableAt?: number): void {
+    FORMS.receive.check(arguments, this);
     if (line === "") return;
     let message;
     try {
       message = decode(line);
     } catch (error) {
-      this.reject(line, error as InvalidMessageError, readableAt);
+      this.reject(String(line), error as InvalidMessageError, readableAt);
       return;
     }
     this.#received++;
@@ -238,7 +253,12 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
     handler: CheckedHandler<Handled, T, B, F>,
     options: HandlerOptions = {},
   ): void {
-    this.#handlers.set(type, handler as unknown as Handler, options);
+    FORMS.on.check(arguments, this);
+    this.#handlers.set(
+      type,
+      handler as unknown as Handler,
+      orNoOptions(options),
+    );
   }
 
   /** Gives a request to its handler, whose result becomes the reply. */
@@ -310,6 +330,7 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
    * @throws {RangeError} The message is nested deeper than {@linkcode MAX_DEPTH}, or has more than {@linkcode MAX_PARTS}.
    */
   reply(request: Message<{ type: string } & BodyIds>, body: ReplyBody): void {
+    FORMS.reply.check(arguments, this);
     this.#replier.replyTo(request, body);
   }
 
@@ -335,6 +356,7 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
     body: CheckedBody<Asked, T> | CheckedBody<Asked, string>,
   ): number;
   send(dest: string, body: SendBody): number {
+    FORMS.send.check(arguments, this);
     const rpcId = this.#rpcSender.sendPassedOn(dest, body);
     if (rpcId !== undefined) return rpcId;
     const expiresAt = this.#replier.expiryOfSent(dest, body);
@@ -391,6 +413,9 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
     options: RpcOptions = {},
     // deno-lint-ignore no-explicit-any -- as above
   ): any {
+    if (!hasRpcForm(arguments)) {
+      return repairRpc(this, Node.prototype.rpc, arguments);
+    }
     if (typeof third === "function") {
       return this.#rpcs.start(dest, body, options, third);
     }
@@ -451,6 +476,7 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
    * @typeParam V The type of the values.
    */
   kv<V = unknown>(service: KvService): Kv<V> {
+    FORMS.kv.check(arguments, this);
     return new Kv<V>(this as AnyNode, service);
   }
 
@@ -461,14 +487,16 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
    * @param options Timeout, deadline and signal.
    */
   async tso(options?: RpcOptions): Promise<number> {
+    FORMS.tso.check(arguments, this);
     const body = { type: "ts" };
     const { ts } = await (this as AnyNode)
-      .rpc<{ ts: number }>("lin-tso", body, options);
+      .rpc<{ ts: number }>("lin-tso", body, orNoOptions(options));
     return ts;
   }
 
   /** The time on the node's monotonic clock, in ms. Deadlines refer to it. */
   now(): number {
+    FORMS.now.check(arguments, this);
     return this.#clock.now();
   }
 
@@ -482,6 +510,7 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
    * @throws {RangeError} `ms` is out of range.
    */
   every(ms: number, fn: () => unknown): () => void {
+    FORMS.every.check(arguments, this);
     return this.#timers.every(ms, fn);
   }
 
@@ -495,6 +524,7 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
    * @throws {RangeError} `ms` is out of range.
    */
   after(ms: number, fn: () => unknown): () => void {
+    FORMS.after.check(arguments, this);
     return this.#timers.after(ms, fn);
   }
 
@@ -511,9 +541,14 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
     ms: number,
     options: { signal?: AbortSignal | undefined } = {},
   ): Promise<void> {
+    try {
+      FORMS.sleep.check(arguments, this);
+    } catch (error) {
+      return Promise.reject(error);
+    }
     return this.#timers.sleep(
       ms,
-      options.signal,
+      orNoOptions(options).signal,
       (ms, fn) => this.after(ms, fn),
     );
   }
@@ -530,6 +565,7 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
 
   /** Returns the node's counters. */
   stats(): NodeStats {
+    FORMS.stats.check(arguments, this);
     return {
       ...this.#rpcs.stats(),
       invalid_lines: this.#invalidLines,
@@ -551,6 +587,7 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
 
   /** Sets the node's transport. */
   connect(transport: Transport): void {
+    FORMS.connect.check(arguments, this);
     this.#sender.transport = transport;
     this.#log.connected();
   }
@@ -563,6 +600,7 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
    * @param readableAt The time at which the line became readable: see {@linkcode Node.receive}.
    */
   reject(line: string, error: Error, readableAt?: number): void {
+    FORMS.reject.check(arguments, this);
     this.#invalidLines++;
     const start = JSON.stringify(line.slice(0, 100));
     const { nodeId, nodeIds } = this.#identity;
@@ -588,6 +626,7 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
    * of the process. Rejections caused by the node's closing are ignored.
    */
   unhandled(reason: unknown): void {
+    FORMS.unhandled.check(arguments, this);
     if (isShutDown(reason)) return;
     this.#log.failed("a promise that nobody handles", reason);
   }
@@ -601,6 +640,7 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
    * @throws {RangeError} `graceMs` is out of range. The node stays open.
    */
   async close(graceMs = 1000): Promise<void> {
+    FORMS.close.check(arguments, this);
     if (!isFrom(0, graceMs, MAX_DELAY_MS) && graceMs !== Infinity) {
       throw new RangeError(
         `'graceMs' must be from 0 to ${MAX_DELAY_MS} ms (24 days), or Infinity, got ${

@@ -1,5 +1,6 @@
 /** A node's log, and its count of failures. */
 import { describe, errorLocation, guard, stackOf } from "../../util/guard.ts";
+import { MISTAKE_PREFIX } from "../../util/mistakes.ts";
 import type { LogFacts } from "./log_facts.ts";
 import type { LogLevel } from "./options.ts";
 
@@ -54,6 +55,11 @@ export class NodeLog {
     else this.writeWithFacts(facts, "error", text);
     const stack = stackOf(error);
     if (stack) this.write("debug", stack);
+  }
+
+  /** Logs a warning of `Mistakes`. */
+  mistake(text: string): void {
+    this.writeWithFacts({ kind: "mistake" }, "warn", MISTAKE_PREFIX + text);
   }
 
   /** Calls a function, and logs and counts the error that it throws. */

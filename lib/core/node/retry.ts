@@ -5,11 +5,25 @@ import {
   type RpcCaller,
   type RpcOptions,
 } from "./call_options.ts";
+import {
+  CallForm,
+  FUNCTION,
+  OPTIONS,
+  orNoOptions,
+} from "../../util/call_form.ts";
 import { isFrom, MAX_DELAY_MS, shown } from "../../util/clock.ts";
 import { ErrorCode, RpcError } from "../../util/errors.ts";
+import { NODE } from "./call_forms.ts";
 import { warnOfWallClock } from "./wall_clock.ts";
 
 export type { RetryOptions };
+
+const FORM = new CallForm(
+  "retry",
+  ["node", NODE, "essential"],
+  ["attempt", FUNCTION, "essential"],
+  ["options", OPTIONS, "optional"],
+);
 
 /** Default values of {@linkcode RetryOptions}. */
 const RETRY_DEFAULTS = {
@@ -69,6 +83,8 @@ export async function retry<T>(
   attempt: (options: RpcOptions) => Promise<T>,
   options: RetryOptions = {},
 ): Promise<T> {
+  FORM.check(arguments, node);
+  options = orNoOptions(options);
   checkCallOptions(options, "retry");
   const {
     totalMs = defaultTotalMs(node),

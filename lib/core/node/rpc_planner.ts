@@ -3,7 +3,6 @@ import { checkDuration, type Clock, isFrom, shown } from "../../util/clock.ts";
 import { ErrorCode, RpcError } from "../../util/errors.ts";
 import { type RpcOptions, warnOfUnknownOptions } from "./call_options.ts";
 import type { SendBody } from "./handler.ts";
-import type { NodeLog } from "./node_log.ts";
 import { NODE_DEFAULTS } from "./options.ts";
 import { checkNoReply } from "./replies.ts";
 import { warnOfWallClock } from "./wall_clock.ts";
@@ -11,7 +10,6 @@ import { warnOfWallClock } from "./wall_clock.ts";
 interface PlannerParts {
   node: { now(): number };
   clock: Clock;
-  log: NodeLog;
 }
 
 /** An RPC that is ready to be sent. It expires at `now + timeoutMs`. */
@@ -25,7 +23,6 @@ interface Plan {
 export class RpcPlanner {
   readonly defaultTimeoutMs: number;
   readonly #parts: PlannerParts;
-  readonly #checkNames: (options: RpcOptions) => void;
 
   constructor(
     parts: PlannerParts,
@@ -34,9 +31,6 @@ export class RpcPlanner {
     checkDuration(rpcTimeoutMs, "rpcTimeoutMs");
     this.defaultTimeoutMs = rpcTimeoutMs;
     this.#parts = parts;
-    this.#checkNames = warnOfUnknownOptions((text) =>
-      parts.log.write("warn", text)
-    );
   }
 
   /** Throws if an argument is invalid, or no time is left: see `Node.rpc`. */
@@ -44,7 +38,7 @@ export class RpcPlanner {
     const { node, clock } = this.#parts;
     checkNoReply(body);
     warnOfWallClock(node, options.deadline);
-    this.#checkNames(options);
+    warnOfUnknownOptions(node, options);
     const { deadline = Infinity, timeoutMs = this.defaultTimeoutMs } = options;
     checkDuration(timeoutMs, "timeoutMs");
     const now = clock.now();

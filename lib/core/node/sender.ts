@@ -1,8 +1,10 @@
 /** Hands a node's messages to its transport. */
 import { type Body, dropNullIds, encode } from "../rpc/message.ts";
 import { checkLimit } from "../../util/clock.ts";
+import type { Mistakes } from "../../util/mistakes.ts";
 import type { SendBody } from "./handler.ts";
 import { NotConnectedError } from "./log_facts.ts";
+import { warnOfLostContents } from "./lost_contents.ts";
 import { MAX_FIRST_MSG_ID, NODE_DEFAULTS, type Transport } from "./options.ts";
 import { copyOf } from "./replies.ts";
 
@@ -10,11 +12,16 @@ import { copyOf } from "./replies.ts";
 export class Sender {
   /** Undefined until the node is connected. */
   transport: Transport | undefined;
+  readonly #mistakes: Mistakes;
   #nextMsgId: number;
   #sent = 0;
 
-  constructor(firstMsgId: number = NODE_DEFAULTS.firstMsgId) {
+  constructor(
+    mistakes: Mistakes,
+    firstMsgId: number = NODE_DEFAULTS.firstMsgId,
+  ) {
     checkLimit(firstMsgId, "firstMsgId", 0, MAX_FIRST_MSG_ID);
+    this.#mistakes = mistakes;
     this.#nextMsgId = firstMsgId;
   }
 
@@ -82,6 +89,7 @@ export class Sender {
       throw new Error("Cannot send as the node has not been initialized");
     }
     const line = encode({ src, dest, body });
+    warnOfLostContents(body, line, this.#mistakes);
     if (expiresAt !== undefined && transport.sendReply !== undefined) {
       transport.sendReply(line, expiresAt);
     } else if (transport.sendTo !== undefined) {

@@ -1,4 +1,5 @@
 /** Warns of deadlines that come from `Date.now()` instead of the node's clock. */
+import { mistakesOf } from "../../util/mistakes.ts";
 
 /**
  * The range of `Date.now()` from 2001 to 2286, in ms. A deadline that is further
@@ -6,34 +7,18 @@
  */
 const [MIN_DATE_MS, MAX_DATE_MS] = [1e12, 1e13];
 
-interface HasClock {
-  now(): number;
-}
-
-/** The log of each node that has not warned yet. `retry` has no other access to it. */
-const logs = new WeakMap<HasClock, (text: string) => void>();
-
-/** Tells {@linkcode warnOfWallClock} how a node logs a warning. */
-export function setWarningLog(
-  node: HasClock,
-  warn: (text: string) => void,
-): void {
-  logs.set(node, warn);
-}
-
 /**
  * Logs a warning, once for each node, if a deadline looks like a date. It doesn't
  * throw, because such programs work: their other time limits apply.
  */
 export function warnOfWallClock(
-  node: HasClock,
+  node: { now(): number },
   deadline: number | undefined,
 ): void {
   if (typeof deadline !== "number" || !(deadline < MAX_DATE_MS)) return;
   if (deadline < MIN_DATE_MS || deadline - node.now() < MIN_DATE_MS) return;
-  const warn = logs.get(node);
-  logs.delete(node);
-  warn?.(
+  mistakesOf(node).warn(
+    "wall clock",
     `the deadline ${deadline} has no effect, as it is decades away on the node's clock: use node.now() + 500, not Date.now() + 500`,
   );
 }

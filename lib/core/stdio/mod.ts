@@ -4,7 +4,9 @@
  * @module
  */
 import type { AnyNode } from "../node/node.ts";
+import { orNoOptions } from "../../util/call_form.ts";
 import { checkNames } from "../../util/check_names.ts";
+import { FORMS } from "./call_forms.ts";
 import { SERVE_OPTIONS, type ServeOptions } from "./options.ts";
 import type { SetUp, Subcommand } from "./program.ts";
 import { RUN_OPTIONS, type RunOptions, runProgram } from "./run.ts";
@@ -56,6 +58,8 @@ export async function serve(
   node: AnyNode,
   options: ServeOptions = {},
 ): Promise<number> {
+  FORMS.serve.check(arguments);
+  options = orNoOptions(options);
   checkNames(options, SERVE_OPTIONS, "serve");
   return await serveNode(node, options, connectTo(options));
 }
@@ -102,6 +106,8 @@ export async function run(
   node: SetUp | Readonly<Record<string, Subcommand>>,
   options: RunOptions = {},
 ): Promise<number> {
+  FORMS.run.check(arguments);
+  options = orNoOptions(options);
   checkNames(options, RUN_OPTIONS, "run");
   return await runProgram(node, options, connectTo(options));
 }

@@ -7,6 +7,7 @@ import {
   type QuorumOptions,
   type RpcOptions,
 } from "../../core/node/call_options.ts";
+import { orNoOptions } from "../../util/call_form.ts";
 import { checkDuration } from "../../util/clock.ts";
 import { ErrorCode, isDefinite, RpcError } from "../../util/errors.ts";
 import { onAbort } from "../../util/on_abort.ts";
@@ -18,6 +19,7 @@ import type {
   RequestType,
   Untyped,
 } from "../../core/node/protocol.ts";
+import { FORMS } from "./call_forms.ts";
 
 /**
  * Sends a request to several nodes, and resolves with all replies, in the order of
@@ -76,6 +78,8 @@ export async function rpcAll(
   body: SendBody,
   options: RpcOptions = {},
 ): Promise<Answer[]> {
+  FORMS.rpcAll.check(arguments, node);
+  options = orNoOptions(options);
   const answers = await fanOut(node, dests, body, dests.length, options);
   return dests.map((dest) => {
     const index = answers.findIndex(({ from }) => from === dest);
@@ -154,6 +158,7 @@ export async function rpcQuorum(
   n: number,
   options: QuorumOptions = {},
 ): Promise<Answer[]> {
+  FORMS.rpcQuorum.check(arguments, node);
   if (!(Number.isInteger(n) && n >= 0 && n <= dests.length)) {
     throw new RangeError(
       `'n' must be a whole number from 0 to ${dests.length}, the number of nodes in 'dests', got ${n}`,
@@ -165,7 +170,7 @@ export async function rpcQuorum(
       `'dests' must be different nodes, got "${twice}" twice`,
     );
   }
-  return await fanOut(node, dests, body, n, options);
+  return await fanOut(node, dests, body, n, orNoOptions(options));
 }
 
 /**
@@ -229,7 +234,8 @@ export async function rpcHedged(
   body: SendBody,
   options: HedgeOptions = {},
 ): Promise<Answer> {
-  const { hedgeMs = 100, ...others } = options;
+  FORMS.rpcHedged.check(arguments, node);
+  const { hedgeMs = 100, ...others } = orNoOptions(options);
   checkDuration(hedgeMs, "hedgeMs");
   if (dests.length === 0) {
     throw new RangeError("'dests' must contain at least one node, got none");

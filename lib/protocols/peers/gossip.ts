@@ -3,6 +3,7 @@ import type { Message } from "../../core/rpc/message.ts";
 import type { AnyNode } from "../../core/node/node.ts";
 import { checkDuration } from "../../util/clock.ts";
 import { ErrorCode, RpcError } from "../../util/errors.ts";
+import { FORMS } from "./call_forms.ts";
 import { type GossipBody, GossipLink } from "./gossip_link.ts";
 import { star, type Topology } from "./topology.ts";
 
@@ -90,6 +91,7 @@ export interface GossipOptions<D> {
  * @param max Maximum length of a piece.
  */
 export function chunks<T>(list: readonly T[], max: number): T[][] {
+  FORMS.chunks.check(arguments);
   return Array.from(
     { length: Math.ceil(list.length / max) },
     (_, i) => list.slice(i * max, (i + 1) * max),
@@ -168,6 +170,7 @@ export class Gossip<D> {
    * @throws {Error} The message type already has a handler.
    */
   constructor(node: AnyNode, options: GossipOptions<D>) {
+    FORMS.gossip.check(arguments, node);
     const {
       topology = star(),
       type = "gossip",
@@ -203,6 +206,7 @@ export class Gossip<D> {
    * other nodes.
    */
   add(delta: D): void {
+    FORMS.add.check(arguments, this.#node);
     this.#merge(delta, undefined);
   }
 

@@ -1,4 +1,6 @@
 /** Topologies: which nodes gossip with each other. */
+import { orNoOptions } from "../../util/call_form.ts";
+import { FORMS } from "./call_forms.ts";
 
 /** The peers that a node gossips with, and its delay. */
 export interface GossipPeers {
@@ -69,7 +71,8 @@ export interface StarOptions {
  * @param options The number of hubs, and the delays.
  */
 export function star(options: StarOptions = {}): Topology {
-  const { hubs = 1, hubDelayMs = 200, leafDelayMs = 1 } = options;
+  FORMS.star.check(arguments);
+  const { hubs = 1, hubDelayMs = 200, leafDelayMs = 1 } = orNoOptions(options);
   return (nodeId, nodeIds) => {
     const isHub = nodeIds.indexOf(nodeId) < hubs;
     const peers = isHub ? nodeIds : nodeIds.slice(0, hubs);

@@ -1,6 +1,8 @@
 /** Replicates a state machine on all nodes of a cluster with Raft. */
 import type { Message } from "../../core/rpc/message.ts";
 import type { AnyNode, RpcOptions } from "../../core/node/node.ts";
+import { orNoOptions } from "../../util/call_form.ts";
+import { FORMS } from "./call_forms.ts";
 import { notApplied, report } from "./errors.ts";
 import { Founding } from "./founding.ts";
 import { clusterIdOf, uniqueName } from "./identity.ts";
@@ -115,7 +117,8 @@ export class Replica<Command, Query> {
     machine: StateMachine<Command, Query>,
     options: ReplicaOptions = {},
   ) {
-    const settings = replicaSettings(options);
+    FORMS.create.check(arguments, node);
+    const settings = replicaSettings(orNoOptions(options));
     this.#node = node;
     this.#machine = machine;
     this.#settings = settings;
@@ -164,6 +167,7 @@ export class Replica<Command, Query> {
    * @throws {RpcError} The state machine's error. Or a definite error, such as code 11 when there is no leader, if the command was not applied and never will be. Or an indefinite error if it may have been applied.
    */
   command(command: Command, limits: RpcOptions = {}): Promise<unknown> {
+    FORMS.command.check(arguments, this.#node);
     const number = this.#nextNumber++;
     this.#unsettled.add(number);
     return this.#requests.send(
@@ -182,7 +186,7 @@ export class Replica<Command, Query> {
           { process: this.#process ??= uniqueName(random) };
         return { command: { session, ...numbers, ...sender, command } };
       },
-      { ...limits, idempotent: true },
+      { ...orNoOptions(limits), idempotent: true },
     ).finally(() => this.#unsettled.delete(number));
   }
 
@@ -196,9 +200,10 @@ export class Replica<Command, Query> {
    * @throws {RpcError} The state machine's error, or the last attempt's if no leader answered in time.
    */
   read(query: Query, limits: RpcOptions = {}): Promise<unknown> {
+    FORMS.read.check(arguments, this.#node);
     return this.#requests.send(
       () => ({ query }),
-      { ...limits, readOnly: true },
+      { ...orNoOptions(limits), readOnly: true },
     );
   }
 

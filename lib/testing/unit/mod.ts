@@ -19,7 +19,9 @@
  *
  * @module
  */
+import { orNoOptions } from "../../util/call_form.ts";
 import { checkNames } from "../../util/check_names.ts";
+import { MISTAKE_PREFIX } from "../../util/mistakes.ts";
 import { MemoryJournal } from "../../protocols/raft/journal.ts";
 import {
   type Body,
@@ -36,6 +38,7 @@ import {
   type NodeOptions,
 } from "../../core/node/node.ts";
 import { CLIENT_TIMEOUT_MS } from "../../core/node/options.ts";
+import { FORMS } from "./call_forms.ts";
 import { checkServices, NODE_OPTIONS } from "./check_options.ts";
 import { nextMacrotask } from "./macrotask.ts";
 import { SetUpProcess, type SimulatedProcess } from "./simulated_process.ts";
@@ -111,7 +114,7 @@ export class TestNode {
   readonly node: Node;
   /** The node's clock. {@linkcode TestNode.advance} advances it. */
   readonly clock: VirtualClock = new VirtualClock();
-  /** The node's log lines, unless the option `log` is set. */
+  /** The node's log lines, unless the option `log` is set. Warnings about a wrong use of the library are also printed. */
   readonly logged: [level: LogLevel, text: string][] = [];
   readonly #services: Map<string, Service> = new Map();
   readonly #realTimers: RealTimers = new RealTimers();
@@ -136,13 +139,8 @@ export class TestNode {
     setUp: (node: AnyNode, process: SimulatedProcess) => void,
     options: TestNodeOptions = {},
   ) {
-    if (typeof setUp !== "function") {
-      throw new TypeError(
-        `'setUp' must be a function that adds the node's handlers, such as (node) => node.on("ping", () => ({})), got ${
-          show(setUp)
-        }`,
-      );
-    }
+    FORMS.create.check(arguments);
+    options = orNoOptions(options);
     checkNames(options, OPTIONS, "a TestNode");
     const { nodeId = "n1" } = options;
     const {
@@ -150,7 +148,7 @@ export class TestNode {
       init = true,
       services,
       seed = 0,
-      log = (level, text) => this.logged.push([level, text]),
+      log = (level, text) => this.#log(level, text),
       nodeId: _,
       ...nodeOptions
     } = options;
@@ -222,6 +220,7 @@ export class TestNode {
    * @throws {TypeError} The message is invalid, for example without `src`, or is for another node.
    */
   deliver(message: Delivery | string): Promise<void> {
+    FORMS.deliver.check(arguments);
     const line = typeof message === "string" ? message : this.#toLine(message);
     const receive = () => {
       this.#receive(line);
@@ -237,6 +236,7 @@ export class TestNode {
    * @throws {Error} There are none because a handler waits for a real timer.
    */
   sent(): Message[] {
+    FORMS.sent.check(arguments);
     const sent = this.#messages.slice(this.#taken);
     this.#taken = this.#messages.length;
     const messages = sent.filter((message) => message !== this.#initOk);
@@ -252,11 +252,17 @@ export class TestNode {
    * @throws {Error} A handler waits for a real timer, which doesn't fire.
    */
   async advance(ms: number): Promise<void> {
+    FORMS.advance.check(arguments);
     await this.#initialized;
     await this.#realTimers.run(() =>
       this.clock.advanceSettled(ms, () => this.#settle())
     );
     this.#checkTimers();
+  }
+
+  #log(level: LogLevel, text: string): void {
+    this.logged.push([level, text]);
+    if (text.startsWith(MISTAKE_PREFIX)) console.warn(`${level}: ${text}`);
   }
 
   #receive(line: string): void {

@@ -3,7 +3,7 @@ import { runtimeAt } from "../process/stack_signals.ts";
 import { USAGE } from "../runner/log_errors.ts";
 import type { TestResult } from "../runner/result.ts";
 import { allAdvice } from "../languages/runtimes.ts";
-import { exitOf } from "./analysis/node_error.ts";
+import { exitOf, shortened } from "./analysis/node_error.ts";
 import { remedyOf } from "./analysis/remedies.ts";
 import type { Case } from "./case.ts";
 import { ALL_RULES } from "../../testing/explain/causes/programs.ts";
@@ -28,6 +28,7 @@ export function failureNotes(run: Case, bin: string): Note[] {
   const { result, causes } = run;
   const rank = ({ kind }: AnyCause) => Number(ALL_RULES[kind].label === "Hint");
   const notes = [
+    ...mistakeNotes(result),
     ...lossNotes(run.trail),
     ...causes.toSorted((a, b) => rank(a) - rank(b)).flatMap((cause) =>
       causeNotes(cause, result)
@@ -62,6 +63,15 @@ export function hintOf(cause: AnyCause): Note {
   const sentence = textOf(ALL_RULES[kind].words(cause), seconds);
   const fix = remedy ? ` Fix: ${fixText(remedy)}.` : "";
   return { label: "Hint", kind, text: `${sentence}.${fix}` };
+}
+
+/** Quotes the library's warnings. The run doesn't prove that they explain its failure. */
+function mistakeNotes({ mistakes = [] }: TestResult): Note[] {
+  return mistakes.map(({ node, text }) => ({
+    label: "Seen",
+    kind: "library-warning",
+    text: `${node} logged a warning: ${shortened(text)}`,
+  }));
 }
 
 /** States that messages to the node were lost, and not replaced before its reply. */

@@ -13,6 +13,7 @@ import {
 import type { Message } from "../../core/rpc/message.ts";
 import type { TraceEvent } from "../../testing/trace/event.ts";
 import { LogErrors, type LoggedError, type ThreadError } from "./log_errors.ts";
+import { LoggedMistakes } from "./logged_mistakes.ts";
 import type { TestNetwork } from "./network.ts";
 import type { TestOptions } from "./options.ts";
 import type { NodeCrash, NodeErrors } from "./result.ts";
@@ -52,6 +53,7 @@ export interface ProcessesContext {
 /** Runs a program once for each node, and connects it to the network. */
 export class Processes {
   readonly threads: ThreadEvidence = new ThreadEvidence();
+  readonly mistakes: LoggedMistakes = new LoggedMistakes();
   readonly #options: TestOptions;
   readonly #context: ProcessesContext;
   readonly #processes = new Map<string, NodeProcess>();
@@ -138,6 +140,7 @@ export class Processes {
         if (!isDump && errors.add(line, atMs) && this.#counts(node)) {
           this.#withThreadError ??= { node, atMs, errors };
         }
+        this.mistakes.add(node, line);
         onLog?.(node, line, isDump);
       },
     }).catch((error) => failed(`${bin} can't be started: ${error.message}`));

@@ -8,6 +8,7 @@ import type { RetryLoop } from "../../testing/explain/messages/retry_loop.ts";
 import type { TraceEvent } from "../../testing/trace/event.ts";
 import type { Lag } from "./lag.ts";
 import type { LoggedError, ThreadError } from "./log_errors.ts";
+import type { LoggedMistake } from "./logged_mistakes.ts";
 import type { CausedFault } from "./nemesis.ts";
 import type { Rejection, SentMessage } from "./network.ts";
 import type { SampleResult } from "./samples/check.ts";
@@ -39,6 +40,8 @@ export interface TestResult {
   causedFaults: readonly CausedFault[];
   /** By node: an error in its log, or else the last warning. */
   warnings: Readonly<Record<string, LoggedError>>;
+  /** The first warnings of Gyre's library about its wrong use. */
+  mistakes?: readonly LoggedMistake[];
   /** The first uncaught error of a thread. */
   threadError?: ThreadError | undefined;
   /** The first crash of a node. */

@@ -562,6 +562,7 @@ export class TestRun {
       rejections: this.#rejections,
       causedFaults: this.#nemesis.faults,
       warnings: this.#processes.warnings(),
+      mistakes: this.#processes.mistakes.first,
       threadError: threadError &&
         { ...threadError, atMs: threadError.atMs - startMs },
       crash: crash && { ...crash, atMs: crash.atMs - startMs },

@@ -327,7 +327,7 @@ Deno.test("send, rpc and replies reject an invalid message with an error that na
   for (
     const [dest, body, text] of [
       ["", { type: "x" }, "'dest' is not a non-empty string"],
-      [undefined, { type: "x" }, "'dest' is not a non-empty string"],
+      [undefined, { type: "x" }, `'dest' must be one id, such as "n2"`],
       ["n2", {}, "'body.type' is not a string"],
       ["n2", new Map(), "'body.type' is not a string"],
       ["n2", { type: "x", in_reply_to: -1 }, "in_reply_to'"],
@@ -627,7 +627,9 @@ Deno.test("a body with an unresolved promise as a field is not sent", () => {
 
 Deno.test("RpcError rejects a code that isn't an integer", () => {
   for (const code of [NaN, 1.5, Infinity, "22", 22n, undefined] as Json[]) {
-    const text = `An RpcError's 'code' must be an integer, got ${code}`;
+    const text = `'code' must be an integer, got ${
+      code === "22" ? '"22"' : code
+    }: use new RpcError(`;
     assertThrows(() => new RpcError(code, "no"), TypeError, text);
   }
 });
@@ -883,13 +885,13 @@ Deno.test("`on` rejects a handler that isn't a function and a type that isn't a 
     assertThrows(
       () => node.on("x", handler as Json),
       TypeError,
-      "The handler for 'x' must be a function, got",
+      "'handler' must be a function, got",
     );
   }
   assertThrows(
     () => node.on(undefined as Json, () => {}),
     TypeError,
-    "A handler's 'type' must be a string, got undefined",
+    "'type' must be a string, got undefined: use node.on(",
   );
   node.on("x", () => {}); // still free
 });

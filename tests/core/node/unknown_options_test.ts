@@ -37,8 +37,8 @@ Deno.test("node.rpc warns once of each unknown option, and names the likely one"
   for (const options of all) node.rpc("n2", { type: "x" }, () => {}, options);
   assertEquals([node.pendingCount, ...warnings], [
     3,
-    "node.rpc ignores the unknown option 'timeout': did you mean timeoutMs?",
-    "node.rpc ignores the unknown option 'colour': use timeoutMs, deadline, signal, mayForward",
+    "mistake: node.rpc ignores the unknown option 'timeout': did you mean timeoutMs?",
+    "mistake: node.rpc ignores the unknown option 'colour': use timeoutMs, deadline, signal, mayForward",
   ]);
   return node.close();
 });

@@ -20,15 +20,16 @@ async function warningsOf(
   call: typeof CALLS[string],
   deadlines: number[],
 ): Promise<string[]> {
-  const test = new TestNode(() => {});
+  const warnings: string[] = [];
+  const test = new TestNode(() => {}, {
+    log: (level, text) => level === "warn" && warnings.push(text),
+  });
   const settled = Promise.allSettled(
     deadlines.map((deadline) => call(test.node, deadline)),
   );
   await test.advance(60_000);
   await settled;
-  return test.logged.filter(([level]) => level === "warn").map(([, text]) =>
-    text
-  );
+  return warnings;
 }
 
 for (const [name, call] of Object.entries(CALLS)) {

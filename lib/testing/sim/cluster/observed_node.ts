@@ -13,6 +13,8 @@ import type {
   SendBody,
 } from "../../../core/node/node.ts";
 import { overridesSend } from "../../../core/node/node.ts";
+import { FORMS } from "../../../core/node/call_forms.ts";
+import { hasRpcForm, repairRpc } from "../../../core/node/rpc_forms.ts";
 import { latestRpcIdOf } from "../../../core/node/hooks.ts";
 import type { RpcCallback } from "../../../core/rpc/pending_rpcs.ts";
 import type { LogFacts } from "../../../core/node/log_facts.ts";
@@ -112,7 +114,8 @@ class PlannedError extends Error {
 }
 
 /**
- * Creates a subclass whose nodes report their actions to an observer.
+ * Creates a subclass whose nodes report their actions to an observer. Its methods
+ * check the form of a call themselves, because they pass on other arguments.
  *
  * @param Base The class of the nodes to observe.
  */
@@ -140,6 +143,7 @@ export function observed(
       handler: Handler<B>,
       options?: HandlerOptions,
     ): void {
+      FORMS.on.check(arguments, this);
       super.on<B>(type, (request: Message<B & Body>, limits) => {
         const asked = handled(request); // before the handler may change it
         const result = handler(request, limits);
@@ -161,11 +165,13 @@ export function observed(
       request: Message<{ type: string } & BodyIds>,
       body: ReplyBody,
     ): void {
+      FORMS.reply.check(arguments, this);
       super.reply(request, body);
       this.#observer.handled(handled(request), true);
     }
 
     override every(ms: number, fn: () => unknown): () => void {
+      FORMS.every.check(arguments, this);
       const stop = super.every(ms, () => {
         if (!this.#observer.ticks()) return;
         const result = fn();
@@ -185,6 +191,7 @@ export function observed(
     }
 
     override after(ms: number, fn: () => unknown): () => void {
+      FORMS.after.check(arguments, this);
       const cancel = super.after(ms, () => {
         end();
         if (!this.#observer.elapses()) return;
@@ -218,10 +225,10 @@ export function observed(
       this.#hasThrown = false;
     }
 
-    override close(graceMs?: number): Promise<void> {
+    override close(...args: Parameters<Node["close"]>): Promise<void> {
       this.#observer.closing();
       this.#observer.goesOn();
-      return super.close(graceMs);
+      return super.close(...args);
     }
 
     /** The network corrupts a line by its bytes, so another order would change the runs of seeds and links that users have kept. */
@@ -246,6 +253,10 @@ export function observed(
       third: RpcOptions | RpcCallback<R & Body> = {},
       options: RpcOptions = {},
     ): Promise<R & Body> | number {
+      if (!hasRpcForm(arguments)) {
+        const { rpc } = ObservedNode.prototype;
+        return repairRpc(this, rpc, arguments) as Promise<R & Body> | number;
+      }
       if (overridesSend(this)) this.#observer.sendsThroughOverride();
       return typeof third === "function"
         ? this.#calledBack(dest, body, third as RpcCallback, options)

@@ -2,6 +2,7 @@
 import type { Examination } from "../examine.ts";
 import type { Senders } from "../analysis/source_lines.ts";
 import { isTrouble, type LogLine, logText } from "../words/event_words.ts";
+import { isMistake } from "../../runner/logged_mistakes.ts";
 import type { Aside, Story } from "./story.ts";
 import { arrowsOf } from "./arrows.ts";
 import { periodsOf } from "./periods.ts";
@@ -57,7 +58,8 @@ function relatedLogs(
       one.node === node && one.invokedAt <= atMs && atMs <= one.completedAt
     );
   const own = logs.filter((line) =>
-    !line.isDump && isRelated(line) && !STARTED.test(line.text)
+    !line.isDump && isRelated(line) && !STARTED.test(line.text) &&
+    !isMistake(line.text) // a note has it
   );
   const shown = isShort && own.length <= MAX_LOGS
     ? own

@@ -32,6 +32,7 @@ export type PlaceKind =
 
 /** The notes that no rule for messages makes. */
 type NoteKind =
+  | "library-warning"
   | "lost-inputs"
   | "never-sent"
   | "never-answered"

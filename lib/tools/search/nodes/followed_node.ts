@@ -14,6 +14,13 @@ import { ownCalls } from "./load.ts";
 /** The number of messages and delayed functions between two reports. */
 const BEAT = 1000;
 
+/** Prints no warnings in the runs whose logs nobody reads, such as those of shrinking. */
+class QuietNode extends Node {
+  constructor(options: NodeOptions = {}) {
+    super({ log() {}, ...options });
+  }
+}
+
 /**
  * Creates a class of nodes that report regularly that they make progress.
  *
@@ -23,7 +30,7 @@ export function beating(
   alive: () => void,
 ): new (options?: NodeOptions) => AnyNode {
   let beats = 0;
-  return class BeatingNode extends Node {
+  return class BeatingNode extends QuietNode {
     override receive(line: string, readableAt?: number): void {
       if (++beats % BEAT === 0) alive();
       super.receive(line, readableAt);
@@ -49,7 +56,7 @@ export function followed(
 ): new (options?: NodeOptions) => AnyNode {
   /** The message that caused the current step. */
   const origin = new AsyncLocalStorage<string>();
-  return class FollowedNode extends Node {
+  return class FollowedNode extends QuietNode {
     /** The causes of the messages that the node has sent, by `msg_id`. */
     readonly #origins: Map<number, string | undefined> = new Map();
     /** The description of its latest input. */

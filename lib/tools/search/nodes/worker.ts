@@ -4,6 +4,7 @@ import type { ObservedRun } from "../../source_lines/observed_run.ts";
 import { LOG_LEVELS } from "../../../core/node/options.ts";
 import { guardConsole } from "../../report/terminal/safe_console.ts";
 import type { ThreadError } from "../../runner/log_errors.ts";
+import { LoggedMistakes } from "../../runner/logged_mistakes.ts";
 import {
   type LogEntry,
   shrink,
@@ -96,6 +97,7 @@ async function run(
   check(planned);
   const trace: string[] = [];
   const logs: LogLine[] = [];
+  const mistakes = new LoggedMistakes();
   let sent = 0;
   let threadError: ThreadError | undefined;
   const simulated = await runPlanned(planned, choices, {
@@ -104,6 +106,7 @@ async function run(
       if (LOG_LEVELS.indexOf(level) <= LOG_LEVELS.indexOf(logLevel!)) {
         console.error(`${atMs} ms ${node} ${level}: ${text}`);
       }
+      mistakes.add(node, `${level}: ${text}`);
       threadError ??= threadErrorOf(entry);
       if (logs.length < MAX_EXPLAINED) logs.push(...logLines(entry, sent));
     },
@@ -135,6 +138,7 @@ async function run(
     result: isShown || choices.challenge
       ? {
         ...testResultOf(result, options, trace.slice(0, MAX_EXPLAINED)),
+        mistakes: mistakes.first,
         threadError,
         endlessLoop: retries.endless,
       }

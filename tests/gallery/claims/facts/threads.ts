@@ -144,6 +144,15 @@ export const THREADS = {
       ),
     ],
   },
+  "library-warning": {
+    fact: "The node's log has this text as a mistake.",
+    checks: [
+      says(
+        "{node} logged a warning: {text}",
+        (run, { node, text }) => hasLogged(run, node, `mistake: ${text}`),
+      ),
+    ],
+  },
   "thread-error": {
     fact:
       "The node's log, or the repeat's observer, has this error, at this time or line.",

@@ -1,0 +1,76 @@
+/** The two forms of `node.rpc`, and the repair of other calls, so that no callback is lost. */
+import { CallForm, FUNCTION } from "../../util/call_form.ts";
+import { isFrom, MAX_DELAY_MS } from "../../util/clock.ts";
+import type { RpcError } from "../../util/errors.ts";
+import type { Body } from "../rpc/message.ts";
+import type { RpcCallback } from "../rpc/pending_rpcs.ts";
+import { BODY, DEST, OPTIONAL_RPC_OPTIONS, RPC_OPTIONS } from "./call_forms.ts";
+import type { RpcOptions } from "./call_options.ts";
+
+const WITH_PROMISE = new CallForm(
+  "node.rpc",
+  ["dest", DEST, "essential"],
+  ["body", BODY, "essential"],
+  OPTIONAL_RPC_OPTIONS,
+);
+
+const WITH_CALLBACK = new CallForm(
+  "node.rpc",
+  ["dest", DEST, "essential"],
+  ["body", BODY, "essential"],
+  ["callback", FUNCTION, "expected"],
+  OPTIONAL_RPC_OPTIONS,
+);
+
+interface Caller {
+  unhandled(reason: unknown): void;
+}
+
+export function hasRpcForm(args: ArrayLike<unknown>): boolean {
+  const form = isCallback(args[2]) ? WITH_CALLBACK : WITH_PROMISE;
+  return form.accepts(args);
+}
+
+/**
+ * Warns of a call in another form, and makes the call that it most likely means.
+ * As in a right call, the third argument decides whether the result is a promise.
+ *
+ * @param rpc The method that was called.
+ */
+export function repairRpc(
+  node: Caller,
+  rpc: (...args: never[]) => unknown,
+  args: ArrayLike<unknown>,
+): unknown {
+  const [dest, body, third, ...others] = Array.from(args);
+  const call = (...rest: unknown[]) =>
+    Reflect.apply(rpc, node, [dest, body, ...rest]);
+  if (isCallback(third)) {
+    WITH_CALLBACK.check(args, node);
+    return call(third, toOptions(others[0]));
+  }
+  const callback = others.find(isCallback);
+  try {
+    (callback ? WITH_CALLBACK : WITH_PROMISE).check(args, node);
+  } catch (error) {
+    return Promise.reject(error);
+  }
+  const promise: Promise<Body> = call(toOptions(third));
+  if (callback) {
+    promise.then(
+      (reply) => callback(undefined, reply),
+      (error: RpcError) => callback(error, undefined),
+    ).catch((error) => node.unhandled(error));
+  }
+  return promise;
+}
+
+/** Takes a number for the timeout, and ignores any other value that isn't options. */
+function toOptions(value: unknown): RpcOptions {
+  if (RPC_OPTIONS.accepts(value)) return value as RpcOptions;
+  return isFrom(1, value, MAX_DELAY_MS) ? { timeoutMs: Number(value) } : {};
+}
+
+function isCallback(value: unknown): value is RpcCallback {
+  return typeof value === "function";
+}

@@ -1,0 +1,29 @@
+/** The right forms of the calls of `Replica`. */
+import { NODE, RPC_OPTIONS } from "../../core/node/call_forms.ts";
+import {
+  CallForm,
+  JSON_VALUE,
+  OPTIONS,
+  type Parameter,
+  withMethods,
+} from "../../util/call_form.ts";
+
+const MACHINE = withMethods("an object with a method apply", "apply");
+
+const LIMITS: Parameter = ["limits", RPC_OPTIONS, "optional"];
+
+export const FORMS = {
+  create: new CallForm(
+    "new Replica",
+    ["node", NODE, "essential"],
+    ["machine", MACHINE, "expected"],
+    ["options", OPTIONS, "optional"],
+  ),
+  command: new CallForm(
+    "replica.command",
+    ["command", JSON_VALUE, "expected"],
+    LIMITS,
+  ),
+  // A machine with only one query needs none.
+  read: new CallForm("replica.read", ["query", JSON_VALUE, "optional"], LIMITS),
+} as const;

@@ -1,0 +1,36 @@
+/** Finds the warnings about a wrong use of Gyre's library in the nodes' logs. */
+import { MISTAKE_PREFIX } from "../../util/mistakes.ts";
+
+/** The number of different warnings that a verdict shows. */
+const MAX_KEPT = 3;
+
+/** Matches such a warning on stderr, where it follows the name and the level. */
+const WARNING = RegExp(`\\bwarn: ${MISTAKE_PREFIX}(.+)`);
+
+export interface LoggedMistake {
+  node: string;
+  text: string;
+}
+
+/** Whether a log line of a process or of a simulation is such a warning. */
+export function isMistake(line: string): boolean {
+  return line.startsWith(MISTAKE_PREFIX) || WARNING.test(line);
+}
+
+/** Keeps the first few different warnings of a run. */
+export class LoggedMistakes {
+  readonly #byKind = new Map<string, LoggedMistake>();
+
+  get first(): LoggedMistake[] {
+    return [...this.#byKind.values()];
+  }
+
+  /** Takes any line of a node's stderr. */
+  add(node: string, line: string): void {
+    const text = WARNING.exec(line)?.[1];
+    if (text === undefined || this.#byKind.size === MAX_KEPT) return;
+    // Each node warns of the same mistake, but possibly with other numbers.
+    const kind = text.replace(/\d+/g, "0");
+    if (!this.#byKind.has(kind)) this.#byKind.set(kind, { node, text });
+  }
+}

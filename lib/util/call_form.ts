@@ -1,0 +1,171 @@
+/**
+ * Checks the arguments of public functions, because JavaScript and the playground
+ * check no types. A call that can't work throws, and any other wrong call gets a
+ * warning. Both show the right form.
+ */
+import { isThenable } from "./guard.ts";
+import { mistakesOf } from "./mistakes.ts";
+
+/** The values that a parameter takes. */
+export interface Kind {
+  /** Completes "'dest' must be …". */
+  name: string;
+  accepts(value: unknown): boolean;
+  /** The class of the error for another value; `TypeError` by default. */
+  error?: ErrorConstructor;
+}
+
+/**
+ * A wrong value gets an error if no call can work with it, and otherwise a warning.
+ *
+ * | need               | if it is missing | if it is wrong |
+ * | ------------------ | ---------------- | -------------- |
+ * | essential          | error            | error          |
+ * | essential if given |                  | error          |
+ * | expected           | warning          | warning        |
+ * | optional           |                  | warning        |
+ */
+type Need = "essential" | "essential if given" | "expected" | "optional";
+
+export type Parameter = readonly [name: string, kind: Kind, need: Need];
+
+export const ANYTHING: Kind = { name: "a value", accepts: () => true };
+
+export const STRING: Kind = {
+  name: "a string",
+  accepts: (value) => typeof value === "string",
+};
+
+export const NUMBER: Kind = {
+  name: "a number",
+  accepts: (value) => typeof value === "number",
+  error: RangeError,
+};
+
+export const FUNCTION: Kind = {
+  name: "a function",
+  accepts: (value) => typeof value === "function",
+};
+
+export const ARRAY: Kind = { name: "an array", accepts: Array.isArray };
+
+export const JSON_VALUE: Kind = {
+  name: "a JSON value",
+  accepts: (value) => typeof value !== "function",
+};
+
+export const OPTIONS: Kind = {
+  name: "an object with options",
+  // A signal belongs inside the options.
+  accepts: (value) => isObject(value) && !("aborted" in value),
+};
+
+/** Returns the kind of the objects that have these methods. */
+export function withMethods(name: string, ...methods: string[]): Kind {
+  return {
+    name,
+    accepts: (value) =>
+      isObject(value) &&
+      methods.every((method) => typeof value[method] === "function"),
+  };
+}
+
+export function isObject(value: unknown): value is Record<string, unknown> {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}
+
+/** Replaces `null`, a number or a string in the place of options by no options. */
+export function orNoOptions<T extends object>(
+  options: T | undefined,
+): Partial<T> {
+  const isPrimitive = Object(options) !== options;
+  return isPrimitive ? {} : options as T;
+}
+
+interface Rule {
+  name: string;
+  kind: Kind;
+  isEssential: boolean;
+  mayBeMissing: boolean;
+}
+
+/** The right form of a function's calls. */
+export class CallForm {
+  readonly #rules: readonly Rule[];
+  /** Such as "node.send(dest, body)". */
+  readonly #text: string;
+
+  /** @param callee The function as users write it, such as "node.send". */
+  constructor(callee: string, ...parameters: Parameter[]) {
+    this.#rules = parameters.map(([name, kind, need]) => ({
+      name,
+      kind,
+      isEssential: need === "essential" || need === "essential if given",
+      mayBeMissing: need === "optional" || need === "essential if given",
+    }));
+    const names = this.#rules.map(({ name, mayBeMissing }) =>
+      mayBeMissing ? `${name}?` : name
+    );
+    this.#text = `${callee}(${names.join(", ")})`;
+  }
+
+  accepts(args: ArrayLike<unknown>): boolean {
+    const count = Math.max(args.length, this.#rules.length);
+    for (let index = 0; index < count; index++) {
+      if (!this.#isRight(args, index)) return false;
+    }
+    return true;
+  }
+
+  /**
+   * Warns once of the first wrong argument.
+   *
+   * @param node The node whose log gets the warning.
+   * @throws {TypeError | RangeError} An essential argument is wrong.
+   */
+  check(args: ArrayLike<unknown>, node?: unknown): void {
+    if (!this.accepts(args)) this.#report(args, node);
+  }
+
+  #report(args: ArrayLike<unknown>, node: unknown): void {
+    let firstWrong = 0;
+    while (this.#isRight(args, firstWrong)) firstWrong++;
+    const text = this.#describeMistake(args, firstWrong);
+    const broken = this.#rules.find(({ isEssential }, index) =>
+      isEssential && !this.#isRight(args, index)
+    );
+    if (broken) throw new (broken.kind.error ?? TypeError)(text);
+    mistakesOf(node).warn(`${this.#text} ${firstWrong}`, text);
+  }
+
+  #isRight(args: ArrayLike<unknown>, index: number): boolean {
+    const rule = this.#rules[index];
+    if (rule === undefined) return args[index] === undefined;
+    if (index >= args.length) return rule.mayBeMissing;
+    const value = args[index];
+    if (value === undefined && rule.mayBeMissing) return true;
+    return rule.kind.accepts(value);
+  }
+
+  #describeMistake(args: ArrayLike<unknown>, index: number): string {
+    const value = index < args.length ? describeValue(args[index]) : "nothing";
+    const rule = this.#rules[index];
+    const problem = rule === undefined
+      ? `argument ${index + 1}, ${value}, is one too many`
+      : `'${rule.name}' must be ${rule.kind.name}, got ${value}`;
+    return `${problem}: use ${this.#text}`;
+  }
+}
+
+/** The number of a string's characters that a message shows. */
+const SHOWN = 40;
+
+function describeValue(value: unknown): string {
+  if (typeof value === "string") return JSON.stringify(value.slice(0, SHOWN));
+  if (typeof value === "function") return "a function";
+  if (Array.isArray(value)) return "an array";
+  if (isThenable(value)) return "a promise";
+  if (!isObject(value)) return String(value);
+  const tag: unknown = Reflect.get(value, Symbol.toStringTag);
+  return typeof tag === "string" ? `an object of type ${tag}` : "an object";
+}
