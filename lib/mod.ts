@@ -14,6 +14,7 @@
  * @module
  */
 export type { NodeHooks } from "./core/node/hooks.ts";
+export type { NodePeers } from "./core/node/peers.ts";
 export type { LogFacts } from "./core/node/log_facts.ts";
 export { type Clock, MAX_DELAY_MS, systemClock } from "./util/clock.ts";
 export {

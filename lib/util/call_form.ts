@@ -56,8 +56,7 @@ export const JSON_VALUE: Kind = {
 
 export const OPTIONS: Kind = {
   name: "an object with options",
-  // A signal belongs inside the options.
-  accepts: (value) => isObject(value) && !("aborted" in value),
+  accepts: isOptions,
 };
 
 /** Returns the kind of the objects that have these methods. */
@@ -72,6 +71,11 @@ export function withMethods(name: string, ...methods: string[]): Kind {
 
 export function isObject(value: unknown): value is Record<string, unknown> {
   return typeof value === "object" && value !== null && !Array.isArray(value);
+}
+
+/** An `AbortSignal` doesn't count, because it belongs inside the options. */
+export function isOptions(value: unknown): value is object {
+  return isObject(value) && !("aborted" in value);
 }
 
 /** Replaces `null`, a number or a string in the place of options by no options. */
@@ -109,14 +113,6 @@ export class CallForm {
     this.#text = `${callee}(${names.join(", ")})`;
   }
 
-  accepts(args: ArrayLike<unknown>): boolean {
-    const count = Math.max(args.length, this.#rules.length);
-    for (let index = 0; index < count; index++) {
-      if (!this.#isRight(args, index)) return false;
-    }
-    return true;
-  }
-
   /**
    * Warns once of the first wrong argument.
    *
@@ -124,12 +120,13 @@ export class CallForm {
    * @throws {TypeError | RangeError} An essential argument is wrong.
    */
   check(args: ArrayLike<unknown>, node?: unknown): void {
-    if (!this.accepts(args)) this.#report(args, node);
+    const count = Math.max(args.length, this.#rules.length);
+    for (let index = 0; index < count; index++) {
+      if (!this.#isRight(args, index)) return this.#report(args, index, node);
+    }
   }
 
-  #report(args: ArrayLike<unknown>, node: unknown): void {
-    let firstWrong = 0;
-    while (this.#isRight(args, firstWrong)) firstWrong++;
+  #report(args: ArrayLike<unknown>, firstWrong: number, node: unknown): void {
     const text = this.#describeMistake(args, firstWrong);
     const broken = this.#rules.find(({ isEssential }, index) =>
       isEssential && !this.#isRight(args, index)

@@ -7,6 +7,7 @@ const root = new URL("../../", import.meta.url);
 const OBJECTS: Readonly<Record<string, string>> = {
   Node: "node",
   NodeHooks: "node",
+  NodePeers: "node",
   Kv: "kv",
 };
 /** Members for the code that runs a node, not for the node's own code. */

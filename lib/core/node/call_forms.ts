@@ -104,3 +104,22 @@ export const FORMS = {
   unhandled: new CallForm("node.unhandled", ["reason", ANYTHING, "expected"]),
   close: new CallForm("node.close", ["graceMs", NUMBER, "essential if given"]),
 } as const;
+
+// `check` would add a twentieth to the cost of a message, so usual calls skip it.
+
+export function isUsualReceive(
+  count: number,
+  line: unknown,
+  readableAt: unknown,
+): boolean {
+  if (typeof line !== "string") return false;
+  return count === 1 || (count === 2 && typeof readableAt === "number");
+}
+
+export function isUsualSend(
+  count: number,
+  dest: unknown,
+  body: unknown,
+): boolean {
+  return count === 2 && typeof dest === "string" && isObject(body);
+}

@@ -14,17 +14,8 @@ const SET: Loss = { name: "a Set", fix: "send [...set]" };
 const ITERATOR: Loss = { name: "an iterator", fix: "send [...iterator]" };
 const PROMISE: Loss = { name: "a promise", fix: "await it" };
 
-/**
- * Warns once for each type of message and field.
- *
- * @param line The message as JSON.
- */
-export function warnOfLostContents(
-  body: Body,
-  line: string,
-  mistakes: Mistakes,
-): void {
-  if (!hasObjects(body) || !line.includes("{}")) return; // nearly all messages
+/** Warns once for each type of message and field. */
+export function warnOfLostContents(body: Body, mistakes: Mistakes): void {
   for (const [field, value] of Object.entries(body)) {
     const place = `the field ${show(field)} of ${show(body.type)}`;
     if (typeof value !== "object" || !mistakes.isNew(place)) continue;
@@ -33,13 +24,6 @@ export function warnOfLostContents(
     const text = `${place} holds ${loss.name}, which JSON turns into {}`;
     mistakes.warn(place, `${text}: ${loss.fix}`);
   }
-}
-
-function hasObjects(body: Body): boolean {
-  for (const field in body) {
-    if (typeof body[field] === "object") return true;
-  }
-  return false;
 }
 
 /** Searches a value that has no cycles. It may be too deep for recursion. */

@@ -22,7 +22,7 @@ import {
   setMistakes,
 } from "../../util/mistakes.ts";
 import { isShutDown, own } from "../../util/shut_down.ts";
-import { FORMS } from "./call_forms.ts";
+import { FORMS, isUsualReceive, isUsualSend } from "./call_forms.ts";
 import type { RpcOptions } from "./call_options.ts";
 import type { CheckedBody, RpcReply } from "./call_types.ts";
 import type {
@@ -46,10 +46,11 @@ import {
   type NodeOptions,
   type Transport,
 } from "./options.ts";
+import { definePeers, type NodePeers } from "./peers.ts";
 import type { BodyIds, HandledType, Untyped } from "./protocol.ts";
 import { Replier } from "./replier.ts";
 import { type Origin, originOf } from "./replies.ts";
-import { hasRpcForm, repairRpc } from "./rpc_forms.ts";
+import { isRightRpc, repairRpc } from "./rpc_forms.ts";
 import { RpcSender } from "./rpc_sender.ts";
 import { Rpcs } from "./rpcs.ts";
 import { Sender } from "./sender.ts";
@@ -184,7 +185,9 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
    * @param readableAt The time at which the line became readable, in ms on the node's clock ({@linkcode Node.now}); by default now. The time limit for the reply starts then.
    */
   receive(line: string, readableAt?: number): void {
-    FORMS.receive.check(arguments, this);
+    if (!isUsualReceive(arguments.length, line, readableAt)) {
+      FORMS.receive.check(arguments, this);
+    }
     if (line === "") return;
     let message;
     try {
@@ -356,7 +359,9 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
     body: CheckedBody<Asked, T> | CheckedBody<Asked, string>,
   ): number;
   send(dest: string, body: SendBody): number {
-    FORMS.send.check(arguments, this);
+    if (!isUsualSend(arguments.length, dest, body)) {
+      FORMS.send.check(arguments, this);
+    }
     const rpcId = this.#rpcSender.sendPassedOn(dest, body);
     if (rpcId !== undefined) return rpcId;
     const expiresAt = this.#replier.expiryOfSent(dest, body);
@@ -409,15 +414,15 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
     dest: string,
     body: SendBody,
     // deno-lint-ignore no-explicit-any -- the overloads have the types
-    third: RpcOptions | RpcCallback<any> = {},
-    options: RpcOptions = {},
+    third?: RpcOptions | RpcCallback<any>,
+    fourth?: RpcOptions,
     // deno-lint-ignore no-explicit-any -- as above
   ): any {
-    if (!hasRpcForm(arguments)) {
+    if (!isRightRpc(arguments.length, dest, body, third, fourth)) {
       return repairRpc(this, Node.prototype.rpc, arguments);
     }
     if (typeof third === "function") {
-      return this.#rpcs.start(dest, body, options, third);
+      return this.#rpcs.start(dest, body, fourth ?? {}, third);
     }
     // An executor function would keep the body in memory until the RPC ends.
     const { promise, resolve, reject } = deferred<Body>();
@@ -425,7 +430,7 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
       this.#rpcs.start(
         dest,
         body,
-        third,
+        third ?? {},
         (error, reply) => error ? reject(own(error)) : resolve(reply!),
       );
     } catch (error) {
@@ -453,19 +458,10 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
     return this.#identity.nodeIds;
   }
 
-  /** The ids of the other nodes. Empty before `init`; reading them then logs a warning. */
-  get peers(): readonly string[] {
-    if (this.#identity.nodeId === undefined) this.#log.readEarly("peers");
-    return this.#identity.peers;
-  }
-
-  /** A program may keep a list of its own under this name. Gyre doesn't use that list. */
-  set peers(value: readonly string[]) {
-    Object.defineProperty(this, "peers", {
-      value,
-      writable: true,
-      enumerable: true,
-      configurable: true,
+  static {
+    definePeers(Node.prototype, (node) => {
+      if (node.#identity.nodeId === undefined) node.#log.readEarly("peers");
+      return node.#identity.peers;
     });
   }
 
@@ -496,7 +492,7 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
 
   /** The time on the node's monotonic clock, in ms. Deadlines refer to it. */
   now(): number {
-    FORMS.now.check(arguments, this);
+    if (arguments.length > 0) FORMS.now.check(arguments, this);
     return this.#clock.now();
   }
 
@@ -676,6 +672,11 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
     }
   }
 }
+
+/** A node has the property of {@linkcode NodePeers}. */
+// After `Pick`, the class needn't implement it, but subclasses still see it as abstract.
+export interface Node<Handled = Untyped, Asked = Handled>
+  extends Pick<NodePeers, "peers"> {}
 
 const ownSend: unknown = Node.prototype.send;
 

@@ -1,10 +1,15 @@
 /** The two forms of `node.rpc`, and the repair of other calls, so that no callback is lost. */
-import { CallForm, FUNCTION } from "../../util/call_form.ts";
+import {
+  CallForm,
+  FUNCTION,
+  isObject,
+  isOptions,
+} from "../../util/call_form.ts";
 import { isFrom, MAX_DELAY_MS } from "../../util/clock.ts";
 import type { RpcError } from "../../util/errors.ts";
 import type { Body } from "../rpc/message.ts";
 import type { RpcCallback } from "../rpc/pending_rpcs.ts";
-import { BODY, DEST, OPTIONAL_RPC_OPTIONS, RPC_OPTIONS } from "./call_forms.ts";
+import { BODY, DEST, OPTIONAL_RPC_OPTIONS } from "./call_forms.ts";
 import type { RpcOptions } from "./call_options.ts";
 
 const WITH_PROMISE = new CallForm(
@@ -26,9 +31,17 @@ interface Caller {
   unhandled(reason: unknown): void;
 }
 
-export function hasRpcForm(args: ArrayLike<unknown>): boolean {
-  const form = isCallback(args[2]) ? WITH_CALLBACK : WITH_PROMISE;
-  return form.accepts(args);
+/** Whether a call has one of these forms. It is faster than their own check. */
+export function isRightRpc(
+  count: number,
+  dest: unknown,
+  body: unknown,
+  third: unknown,
+  fourth: unknown,
+): boolean {
+  if (count > 4 || typeof dest !== "string" || !isObject(body)) return false;
+  if (isCallback(third)) return fourth === undefined || isOptions(fourth);
+  return fourth === undefined && (third === undefined || isOptions(third));
 }
 
 /**
@@ -67,7 +80,7 @@ export function repairRpc(
 
 /** Takes a number for the timeout, and ignores any other value that isn't options. */
 function toOptions(value: unknown): RpcOptions {
-  if (RPC_OPTIONS.accepts(value)) return value as RpcOptions;
+  if (isOptions(value)) return value;
   return isFrom(1, value, MAX_DELAY_MS) ? { timeoutMs: Number(value) } : {};
 }
 

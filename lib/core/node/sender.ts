@@ -12,7 +12,7 @@ import { copyOf } from "./replies.ts";
 export class Sender {
   /** Undefined until the node is connected. */
   transport: Transport | undefined;
-  readonly #mistakes: Mistakes;
+  readonly #warnOfLostContents: (body: Body) => void;
   #nextMsgId: number;
   #sent = 0;
 
@@ -21,7 +21,7 @@ export class Sender {
     firstMsgId: number = NODE_DEFAULTS.firstMsgId,
   ) {
     checkLimit(firstMsgId, "firstMsgId", 0, MAX_FIRST_MSG_ID);
-    this.#mistakes = mistakes;
+    this.#warnOfLostContents = (body) => warnOfLostContents(body, mistakes);
     this.#nextMsgId = firstMsgId;
   }
 
@@ -88,8 +88,7 @@ export class Sender {
     if (src === "") {
       throw new Error("Cannot send as the node has not been initialized");
     }
-    const line = encode({ src, dest, body });
-    warnOfLostContents(body, line, this.#mistakes);
+    const line = encode({ src, dest, body }, this.#warnOfLostContents);
     if (expiresAt !== undefined && transport.sendReply !== undefined) {
       transport.sendReply(line, expiresAt);
     } else if (transport.sendTo !== undefined) {

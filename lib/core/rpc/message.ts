@@ -142,23 +142,32 @@ export function decode(line: string): Message {
 /**
  * Converts a message to a line that {@linkcode decode} accepts.
  *
+ * @param onEmptyObject Called if a value may have become `{}`, as a `Map` does.
  * @throws {TypeError} The message is invalid, or JSON can't represent it, for example because of a promise.
  * @throws {RangeError} The message exceeds {@linkcode MAX_DEPTH} or {@linkcode MAX_PARTS}.
  */
-export function encode(message: Message): string {
+export function encode(
+  message: Message,
+  onEmptyObject?: (body: Body) => void,
+): string {
   const problem = problemOf(message);
   if (problem !== undefined) throw new TypeError(`Cannot send as ${problem}`);
   const { toJSON } = message.body;
   if (typeof toJSON === "function") { // its result may not be a valid body
     throw new TypeError("Cannot send as 'body.toJSON' is a function");
   }
-  for (const key in message.body) { // a promise would be sent as {}
-    if (!isThenable(message.body[key])) continue;
+  let hasObjects = false;
+  for (const key in message.body) {
+    const value = message.body[key];
+    if (typeof value !== "object" && typeof value !== "function") continue;
+    hasObjects = true;
+    if (!isThenable(value)) continue;
     throw new TypeError(`Cannot send as 'body.${key}' is a promise: await it`);
   }
   const line = JSON.stringify(message);
   const excess = excessOf(line);
   if (excess !== undefined) throw new RangeError(`Cannot send as ${excess}`);
+  if (hasObjects && line.includes("{}")) onEmptyObject?.(message.body);
   return line;
 }
 

@@ -1,4 +1,5 @@
 import { assert, assertEquals } from "@std/assert";
+import { Node } from "../../../lib/mod.ts";
 import { TestNode } from "../../../lib/testing/unit/mod.ts";
 
 const nodeIn = (nodeIds: string[]) =>
@@ -20,4 +21,32 @@ Deno.test("a program that assigns to node.peers keeps its own list, also after i
   assertEquals(node.peers, ["n3"]);
   node.peers = ["n2"];
   assertEquals(node.peers, ["n2"]);
+});
+
+Deno.test("a subclass may declare its own peers, with or without `override`", () => {
+  const own = ["n9"];
+  const classes = [
+    class extends Node {
+      peers: string[] = own;
+    },
+    class extends Node {
+      override readonly peers = own;
+    },
+    class extends Node {
+      constructor(readonly peers: string[] = own) {
+        super();
+      }
+    },
+    class extends Node {
+      get peers() {
+        return own;
+      }
+    },
+    class extends Node {
+      override get peers() {
+        return [...super.peers, ...own];
+      }
+    },
+  ];
+  for (const Subclass of classes) assertEquals(new Subclass().peers, own);
 });

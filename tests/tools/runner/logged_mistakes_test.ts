@@ -1,8 +1,9 @@
-import { assertEquals } from "@std/assert";
+import { assertEquals, assertStringIncludes } from "@std/assert";
 import {
   isMistake,
   LoggedMistakes,
 } from "../../../lib/tools/runner/logged_mistakes.ts";
+import { testProgram } from "./test_program.ts";
 
 Deno.test("a run keeps its first three warnings that differ in more than numbers", () => {
   const mistakes = new LoggedMistakes();
@@ -23,4 +24,12 @@ Deno.test("a run keeps its first three warnings that differ in more than numbers
 Deno.test("a warning is recognized in the log of a process and of a simulation", () => {
   const lines = ["n0 warn: mistake: a", "mistake: a", "my mistake: a"];
   assertEquals(lines.map(isMistake), [true, true, false]);
+});
+
+Deno.test("a failing test quotes the warning that a node has logged", async () => {
+  const { text } = await testProgram("1 --time-limit 1", (node) => () => {
+    node.options.onLog?.(`gyre ${node.id} warn: mistake: that is a Map`);
+    return { echo: {} };
+  });
+  assertStringIncludes(text, "Seen: n0 logged a warning: that is a Map");
 });

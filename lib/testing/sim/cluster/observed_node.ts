@@ -14,7 +14,7 @@ import type {
 } from "../../../core/node/node.ts";
 import { overridesSend } from "../../../core/node/node.ts";
 import { FORMS } from "../../../core/node/call_forms.ts";
-import { hasRpcForm, repairRpc } from "../../../core/node/rpc_forms.ts";
+import { isRightRpc, repairRpc } from "../../../core/node/rpc_forms.ts";
 import { latestRpcIdOf } from "../../../core/node/hooks.ts";
 import type { RpcCallback } from "../../../core/rpc/pending_rpcs.ts";
 import type { LogFacts } from "../../../core/node/log_facts.ts";
@@ -250,17 +250,17 @@ export function observed(
     override rpc<R = Body>(
       dest: string,
       body: SendBody,
-      third: RpcOptions | RpcCallback<R & Body> = {},
-      options: RpcOptions = {},
+      third?: RpcOptions | RpcCallback<R & Body>,
+      fourth?: RpcOptions,
     ): Promise<R & Body> | number {
-      if (!hasRpcForm(arguments)) {
+      if (!isRightRpc(arguments.length, dest, body, third, fourth)) {
         const { rpc } = ObservedNode.prototype;
         return repairRpc(this, rpc, arguments) as Promise<R & Body> | number;
       }
       if (overridesSend(this)) this.#observer.sendsThroughOverride();
       return typeof third === "function"
-        ? this.#calledBack(dest, body, third as RpcCallback, options)
-        : this.#promised<R>(dest, body, third);
+        ? this.#calledBack(dest, body, third as RpcCallback, fourth ?? {})
+        : this.#promised<R>(dest, body, third ?? {});
     }
 
     #promised<R>(
