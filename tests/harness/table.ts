@@ -272,8 +272,8 @@ const SYSTEMS: Checks = {
   },
   "projects": {
     does: "types, tests and binaries of projects that use Gyre",
-    full: tests("end_to_end/projects.system"),
-    shortTests: ["strictest", "binary"],
+    full: tests("end_to_end/projects.system", "end_to_end/npm_script.system"),
+    shortTests: ["strictest", "binary", "npm test"],
     isPortable: true,
   },
   "projects-2.7": {
