@@ -13,6 +13,16 @@ const MESSAGES = `
 {"src":"c1","dest":"n1","body":{"type":"echo","msg_id":2,"echo":"hi"}}
 `;
 
+/** Copies the files that `gyre new` needs. */
+function copyCheckout(to: string): void {
+  const folders = ["lib", "scripts", "templates"];
+  for (
+    const name of [...folders, "main.ts", "deno.json", "playground/deno.json"]
+  ) {
+    cpSync(new URL(name, root), `${to}/${name}`, { recursive: true });
+  }
+}
+
 test("new: the tasks of a new project work, also with the documented second node", async () => {
   await using project = new Project();
   // A name with characters that are special in a shell.
@@ -71,18 +81,7 @@ test("new: the tasks of a new project work, also with the documented second node
 test("new: works from a checkout with special characters in its path", async () => {
   await using project = new Project();
   const checkout = `${project.dir}/it's $HOME & all`;
-  for (
-    const name of [
-      "lib",
-      "scripts",
-      "templates",
-      "main.ts",
-      "deno.json",
-      "playground/deno.json",
-    ]
-  ) {
-    cpSync(new URL(name, root), `${checkout}/${name}`, { recursive: true });
-  }
+  copyCheckout(checkout);
   const script = `${checkout}/main.ts`;
   const run = ["run", "--quiet", "-A", script, "new", "node"];
   assertEquals((await project.deno(run)).code, 0);
@@ -91,6 +90,25 @@ test("new: works from a checkout with special characters in its path", async () 
   assertEquals(setup.code, 0);
   const { links } = JSON.parse(project.read("node/deno.json"));
   assertEquals(links, [`../it's $HOME & all`]);
+});
+
+test("new: a linked project needs no registry after the checkout's version changes", async () => {
+  await using project = new Project();
+  copyCheckout(`${project.dir}/gyre`);
+  await project.deno(["run", "--quiet", "-A", "gyre/main.ts", "new", "node"]);
+  // No range matches this version, not even `*`.
+  const config = JSON.parse(project.read("gyre/deno.json"));
+  project.write(
+    "gyre/deno.json",
+    JSON.stringify({ ...config, version: "2.0.0-rc.1" }),
+  );
+
+  const { code, stdout, stderr } = await project.deno(
+    ["run", "--cached-only", "main.ts"],
+    { below: "node", input: MESSAGES },
+  );
+  assertEquals(code, 0, stderr);
+  assertStringIncludes(stdout, '"type":"echo_ok"');
 });
 
 test("new: invalid directories and options cause an error and change no files", async () => {

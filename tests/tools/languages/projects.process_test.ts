@@ -4,6 +4,8 @@ import { match } from "node:assert/strict";
 import { basename, join } from "node:path";
 import { programOf } from "../../../lib/commands/program.ts";
 import { launch } from "../../../lib/tools/languages/javascript/launch.ts";
+import { stdioOf } from "../../../lib/tools/languages/javascript/node_module.ts";
+import { projectOf } from "../../../lib/tools/languages/javascript/project.ts";
 import type { UsageError } from "../../../lib/util/command_line.ts";
 import { inFolder } from "../../commands/folder.ts";
 import { test } from "../../support/permissions.ts";
@@ -38,6 +40,16 @@ function interpreterOf(
     return launch({ path, named, isStartable: false, locate })!.interpreter;
   });
 }
+
+test("a project has Gyre if it links to a checkout, but not to another package", async () => {
+  const stdioWithLinkTo = (name: string) =>
+    described({
+      "node/deno.json": '{ "links": ["../linked"] }',
+      "linked/deno.json": `{ "name": "${name}" }`,
+    }, (folder) => stdioOf(projectOf(join(folder, "node/node.ts"))) ?? "none");
+  assertEquals(await stdioWithLinkTo("@gyre/node"), "@gyre/node/stdio");
+  assertEquals(await stdioWithLinkTo("@my/helpers"), "none");
+});
 
 test("a script gets the interpreter of its project", async () => {
   const bun = { "a.ts": "", "bun.lock": "" };

@@ -1,11 +1,16 @@
 /** Makes a program of a module that only exports its node, as `node.ts` of `gyre new` does. */
 import { realpathSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { Launch } from "../runtime.ts";
 import { textOf } from "../shared/folders.ts";
-import { GYRE_PACKAGE } from "../shared/own_files.ts";
-import { DENO_MANIFESTS, installed, type Project } from "./project.ts";
+import { GYRE_PACKAGE, hasGyreManifest, pathOf } from "../shared/own_files.ts";
+import {
+  DENO_MANIFESTS,
+  installed,
+  manifestAt,
+  type Project,
+} from "./project.ts";
 
 /** Matches a script that starts its node itself. */
 export const STARTS_NODE: RegExp =
@@ -22,12 +27,20 @@ export function isNodeModule(path: string): boolean {
 
 /** Returns the specifier of `@gyre/node/stdio` in a project's own copy of Gyre, if it has one. */
 export function stdioOf(project: Project): string | undefined {
-  const isMapped = DENO_MANIFESTS.some((name) =>
-    textOf(join(project.folder, name)).includes(GYRE_PACKAGE)
-  );
-  if (isMapped) return STDIO;
+  const manifests = DENO_MANIFESTS.map((name) => join(project.folder, name));
+  if (manifests.some(providesGyre)) return STDIO;
   const path = installed(project, `${GYRE_PACKAGE}/dist/npm/stdio.js`);
   return path && pathToFileURL(realpathSync(path)).href;
+}
+
+/** Whether a `deno.json` names Gyre's package, or links to a checkout. */
+function providesGyre(manifest: string): boolean {
+  if (textOf(manifest).includes(GYRE_PACKAGE)) return true;
+  const { links } = manifestAt(manifest);
+  if (!Array.isArray(links)) return false;
+  return links.some((link) =>
+    hasGyreManifest(resolve(dirname(manifest), pathOf(String(link))))
+  );
 }
 
 /**
