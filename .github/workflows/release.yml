@@ -1,4 +1,5 @@
-# Publishes binaries of a version: push a tag such as v0.1.0.
+# Publishes binaries of a version: push a tag such as v0.1.1. The checks fail unless
+# the version is 0.1.x, which users' projects need: see tests/released/linked_test.ts.
 name: release
 on:
   push:
