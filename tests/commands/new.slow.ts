@@ -111,6 +111,49 @@ test("new: a linked project needs no registry after the checkout's version chang
   assertStringIncludes(stdout, '"type":"echo_ok"');
 });
 
+/** Replaces `scripts/assets.ts`. Its package has only the templates. */
+const QUICK_BUILD = `
+import { pack, readFiles } from "../lib/tools/process/files.ts";
+Deno.mkdirSync("gyre/dist/npm", { recursive: true });
+if (Deno.args[0] === "package.json.gz") Deno.writeTextFileSync("gyre/dist/npm/gyre.js", "");
+Deno.writeFileSync("gyre/dist/" + Deno.args[0], pack(readFiles("gyre", ["templates"])));
+`;
+
+test("new: a checkout announces each step of building a copy on stderr, before the step", async () => {
+  await using project = new Project();
+  copyCheckout(`${project.dir}/gyre`);
+  project.write("gyre/scripts/assets.ts", QUICK_BUILD);
+  const create = (...args: string[]) =>
+    project.deno(["run", "--quiet", "-A", "gyre/main.ts", "new", ...args]);
+  const heading =
+    "Building a copy of Gyre, which takes about a minute. Later projects reuse it.";
+
+  const first = await create("first", "--copy");
+  assertEquals(first.stderr.trimEnd().split("\n"), [
+    heading,
+    "[1/3] Bundling the player for reports …",
+    "[2/3] Bundling the playground …",
+    "[3/3] Compiling the library and the commands …",
+  ]);
+  assert(first.stdout.startsWith("Created "), first.stdout);
+
+  const second = await create("second", "--runtime=node");
+  assertEquals([second.code, second.stderr], [0, ""]);
+
+  // Only the package is outdated now, and its build fails.
+  Deno.removeSync(`${project.dir}/gyre/dist/npm/gyre.js`);
+  Deno.removeSync(`${project.dir}/gyre/scripts/assets.ts`);
+  Deno.utimeSync(`${project.dir}/gyre/scripts`, 0, 0);
+  const third = await create("third", "--runtime=node");
+  const [firstLine, step, error] = third.stderr.split("\n");
+  assertEquals([firstLine, step], [
+    heading,
+    "[1/1] Compiling the library and the commands …",
+  ]);
+  assertStringIncludes(String(error), "can't build dist/package.json.gz");
+  assertEquals(third.code, 1);
+});
+
 test("new: invalid directories and options cause an error and change no files", async () => {
   await using project = new Project();
   project.write("file", "mine");

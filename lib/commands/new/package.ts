@@ -3,20 +3,21 @@ import { Buffer } from "node:buffer";
 import { readFileSync } from "node:fs";
 import { join, posix } from "node:path";
 import { fileURLToPath } from "node:url";
-import { readAsset } from "../../tools/process/assets.ts";
+import {
+  type Asset,
+  type BuildStep,
+  PACKAGE_CONTENTS,
+  readAsset,
+} from "../../tools/process/assets.ts";
 import { type Files, readFiles, unpack } from "../../tools/process/files.ts";
 import { IS_PACKAGE, LIB } from "../../util/installation.ts";
 
-/**
- * The paths that the package contains. The list `files` in a checkout's
- * `package.json` is longer: when npm installs from a git URL, the docs keep
- * their links to source files, so those files are needed too.
- */
-export const CONTENTS: readonly string[] = [
-  ...["dist/npm", "docs", "templates"],
-  ...["README.md", "CONTRIBUTING.md", "LICENSE"],
-  ...["bench/README.md", "bench/results", "tests/fixtures/verdicts/README.md"],
-];
+/** The name of each step of a checkout's build. */
+const STEP_NAMES: Readonly<Record<Asset, string>> = {
+  "player.txt": "Bundling the player for reports",
+  "playground.html": "Bundling the playground",
+  "package.json.gz": "Compiling the library and the commands",
+};
 
 /** Matches a link to a relative path, with its text and its path. */
 const LINK = /\[([^[\]]*)\]\((?![a-z]+:)([^)#]+)[^)]*\)/g;
@@ -28,9 +29,9 @@ export function readPackage(root: string, version: string): Files {
   // manifest can't have a version, because Deno before 2.9 would then mistake a
   // link to the checkout for an npm package.
   const { scripts: _, name, ...others } = JSON.parse(text);
-  const fields = { name, version, ...others, files: CONTENTS };
+  const fields = { name, version, ...others, files: PACKAGE_CONTENTS };
   const manifest = JSON.stringify(fields, null, 2);
-  const files = readFiles(root, CONTENTS);
+  const files = readFiles(root, PACKAGE_CONTENTS);
   unlinkMissing(files);
   return files.set("package.json", Buffer.from(`${manifest}\n`));
 }
@@ -55,5 +56,15 @@ function unlinkMissing(files: Files): void {
 export function ownPackage(version: string): Files {
   return IS_PACKAGE
     ? readPackage(fileURLToPath(new URL("../../../", LIB)), version)
-    : unpack(readAsset("package.json.gz"));
+    : unpack(readAsset("package.json.gz", printProgress));
+}
+
+/** Prints whole lines, which suit both a terminal and a log. */
+function printProgress({ asset, number, total }: BuildStep): void {
+  if (number === 1) {
+    console.error(
+      "Building a copy of Gyre, which takes about a minute. Later projects reuse it.",
+    );
+  }
+  console.error(`[${number}/${total}] ${STEP_NAMES[asset]} …`);
 }

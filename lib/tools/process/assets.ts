@@ -1,7 +1,7 @@
 /** Files that a build creates. The binary and the npm package contain them, and a checkout builds them on demand. */
 import type { Buffer } from "node:buffer";
 import { spawnSync } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
 import { IS_PACKAGE, IS_SOURCE, LIB } from "../../util/installation.ts";
@@ -10,10 +10,40 @@ import { unpack } from "./files.ts";
 /** The player of reports, the playground's page, and the npm package's files for `gyre new`. */
 export type Asset = "player.txt" | "playground.html" | "package.json.gz";
 
+/** One of the builds that bring an asset up to date. */
+export interface BuildStep {
+  asset: Asset;
+  /** Its position, from 1 to `total`. */
+  number: number;
+  total: number;
+}
+
+/**
+ * The paths that the npm package contains. The list `files` in a checkout's
+ * `package.json` is longer: when npm installs from a git URL, the docs keep
+ * their links to source files, so those files are needed too.
+ */
+export const PACKAGE_CONTENTS: readonly string[] = [
+  ...["dist/npm", "docs", "templates"],
+  ...["README.md", "CONTRIBUTING.md", "LICENSE"],
+  ...["bench/README.md", "bench/results", "tests/fixtures/verdicts/README.md"],
+];
+
+/** The other assets that the npm package contains. */
+export const PACKAGE_ASSETS: readonly Asset[] = [
+  "player.txt",
+  "playground.html",
+];
+
 /** The time limit of a build, which downloads packages the first time. */
 const BUILD_MS = 300_000;
-/** The files and folders of a checkout from which every asset is built. */
 const CODE = ["deno.json", "lib", "playground", "scripts"];
+/** The files and folders of a checkout from which each asset is built. */
+const INPUTS: Readonly<Record<Asset, readonly string[]>> = {
+  "player.txt": CODE,
+  "playground.html": [...CODE, "docs"],
+  "package.json.gz": [...CODE, "package.json", ...PACKAGE_CONTENTS],
+};
 
 /** Returns the path of an asset. In a checkout, it may not exist yet. */
 export function assetPath(name: Asset): string {
@@ -21,19 +51,20 @@ export function assetPath(name: Asset): string {
   return fileURLToPath(new URL(`${folder}/${name}`, LIB));
 }
 
-/**
- * Whether a checkout has built an asset since its code last changed.
- *
- * @param others Further inputs of the asset, relative to the checkout.
- */
-export function isCurrent(
-  name: Asset,
-  others: readonly string[] = [],
-): boolean {
+/** Whether a checkout has built an asset since its inputs last changed. */
+export function isCurrent(name: Asset): boolean {
+  // The package's asset also stands for `dist/npm/`, which is built with it.
+  if (
+    name === "package.json.gz" && !existsSync(inCheckout("dist/npm/gyre.js"))
+  ) {
+    return false;
+  }
   const builtAt = changedAt(assetPath(name));
-  return [...CODE, ...others].every((path) =>
-    changedAt(fileURLToPath(new URL(`../${path}`, LIB))) <= builtAt
-  );
+  return INPUTS[name].every((path) => changedAt(inCheckout(path)) <= builtAt);
+}
+
+function inCheckout(path: string): string {
+  return fileURLToPath(new URL(`../${path}`, LIB));
 }
 
 /**
@@ -55,12 +86,19 @@ function changedAt(path: string): number {
 /**
  * Reads an asset. A checkout first builds it, if it is missing or outdated.
  *
+ * @param announce Is called before each step of the build.
  * @throws {Error} The build failed.
  */
-export function readAsset(name: Asset): Buffer {
-  // Every test needs the player, so it saves the start of the build script,
-  // which knows the further inputs of the other assets.
-  if (IS_SOURCE && !(name === "player.txt" && isCurrent(name))) build(name);
+export function readAsset(
+  name: Asset,
+  announce: (step: BuildStep) => void = announceOnTerminal,
+): Buffer {
+  if (IS_SOURCE && !isCurrent(name)) {
+    for (const step of planBuild(name)) {
+      announce(step);
+      build(step.asset);
+    }
+  }
   if (IS_SOURCE || IS_PACKAGE || name !== "playground.html") {
     return readFileSync(assetPath(name));
   }
@@ -69,13 +107,25 @@ export function readAsset(name: Asset): Buffer {
   return files.get(`dist/npm/lib/assets/${name}`)!;
 }
 
+function announceOnTerminal({ asset }: BuildStep): void {
+  if (process.stderr.isTTY) console.error(`Building dist/${asset} …`);
+}
+
+/** Returns the steps that build an asset, after the outdated ones that it contains. */
+function planBuild(name: Asset): BuildStep[] {
+  const parts = name === "package.json.gz" ? PACKAGE_ASSETS : [];
+  const assets = [...parts.filter((part) => !isCurrent(part)), name];
+  const total = assets.length;
+  return assets.map((asset, index) => ({ asset, number: index + 1, total }));
+}
+
 function build(name: Asset): void {
-  const script = fileURLToPath(new URL("../scripts/assets.ts", LIB));
+  const script = inCheckout("scripts/assets.ts");
   const { status, stderr, error } = spawnSync(
     process.execPath,
     ["run", "--quiet", "-A", script, name],
     {
-      stdio: ["ignore", process.stderr.isTTY ? 2 : "ignore", "pipe"],
+      stdio: ["ignore", "ignore", "pipe"],
       encoding: "utf8",
       env: { ...process.env, NO_COLOR: "1" },
       timeout: BUILD_MS,
