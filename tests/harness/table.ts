@@ -447,8 +447,8 @@ export const ON_REQUEST: Checks = {
       "run --allow-read --allow-write=docs/runs tests/docs/pictures/main.ts",
   },
   picture: {
-    does: "takes the README's picture of a report",
-    full: "run -A tests/docs/pictures/report_picture.ts",
+    does: "takes the screenshots of the reaper and of a report",
+    full: "run -A tests/docs/pictures/screenshots.ts",
   },
   clean: {
     does: "tests that a run of all checks notices changes to the checkout",

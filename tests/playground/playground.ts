@@ -19,6 +19,8 @@ export interface Look {
   hash?: string;
   width?: number;
   height?: number;
+  /** The pixels of a screenshot for each pixel of the page. */
+  deviceScaleFactor?: number;
   colorScheme?: "light" | "dark";
   /** Most tests start the run themselves. */
   reducedMotion?: "reduce" | "no-preference";

@@ -1,21 +1,16 @@
-/** Makes the README's picture: the report on the guide's first failure. */
+/** The manual's picture of a failure: the report on the guide's first failure. */
 import { assertEquals } from "@std/assert";
 import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-// deno-lint-ignore no-import-prefix -- not in deno.json, so that only this task downloads it
-import UPNG from "npm:upng-js@2.1.0";
-import { readTask } from "../../../scripts/options.ts";
-import { hasBrowser, launch } from "../../support/browser.ts";
+// deno-lint-ignore no-import-prefix -- not in deno.json, so that only tasks with a browser download it
+import type { Browser } from "npm:playwright-core@1.64.1";
 import { outcome } from "../../support/outcome.ts";
 import { root } from "../../support/root.ts";
-import { Project } from "../../support/project.ts";
 
-const PICTURE = "docs/report.png";
 /** The guide's first failure. The seed and the date make the run repeat. */
 const RUN = "test 3c --bin . --virtual-time --seed 1 --date 2026-12-01";
 const LAPTOP = { width: 1366, height: 768 };
-const COLOURS = 128;
 
 const inCheckout = (path: string) => fileURLToPath(new URL(path, root));
 
@@ -34,34 +29,13 @@ async function storeReport(dir: string): Promise<string> {
   return join(cwd, "store/latest/index.html");
 }
 
-/** Reduces a PNG to a few colours, which makes the file much smaller. */
-function withPalette(png: Uint8Array): Uint8Array {
-  const image = UPNG.decode(png);
-  const { width, height } = image;
-  return new Uint8Array(
-    UPNG.encode(UPNG.toRGBA8(image), width, height, COLOURS),
-  );
+/** Returns a PNG of the report's first screen. Stores the run in `dir`. */
+export async function photographReport(
+  browser: Browser,
+  dir: string,
+): Promise<Uint8Array> {
+  const report = await storeReport(dir);
+  const page = await browser.newPage({ viewport: LAPTOP });
+  await page.goto(pathToFileURL(report).href);
+  return await page.screenshot();
 }
-
-/** Saves a picture of a report's first screen. */
-async function photograph(report: string, path: string): Promise<void> {
-  const browser = await launch();
-  try {
-    const page = await browser.newPage({ viewport: LAPTOP });
-    await page.goto(pathToFileURL(report).href);
-    Deno.writeFileSync(path, withPalette(await page.screenshot()));
-  } finally {
-    await browser.close();
-  }
-}
-
-readTask({
-  name: "deno task verify picture",
-  does: `makes ${PICTURE} again; needs Go and Chromium`,
-  flags: {},
-});
-if (!hasBrowser) Deno.exit(1);
-await using project = new Project();
-const report = await storeReport(project.dir);
-await photograph(report, inCheckout(PICTURE));
-console.log(`${PICTURE}: ${Deno.statSync(inCheckout(PICTURE)).size} bytes`);
