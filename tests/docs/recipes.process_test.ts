@@ -1,8 +1,9 @@
-/** Runs the nodes of docs/nodes/recipes.md. The counter and the locks run in tests/commands/. */
+/** Runs the nodes of docs/nodes/recipes.md. The counter for many clients and the locks run in tests/commands/. */
 import { assert, assertEquals } from "@std/assert";
 import type { Node } from "../../lib/mod.ts";
 import {
   broadcastWorkload,
+  gCounterWorkload,
   pnCounterWorkload,
   raftChecks,
   Simulation,
@@ -27,6 +28,30 @@ test("recipes: the relay retries until the request's deadline", async () => {
   const sent = tested.sent();
   assert(sent.filter(({ dest }) => dest === "n2").length > 2);
   assertEquals(sent.at(-1)?.body.code, 0);
+});
+
+test("recipes: only a granted vote counts towards the quorum", async () => {
+  const tested = new TestNode((await recipe("vote.ts")).setUp);
+  await tested.deliver({ src: "c1", body: { type: "campaign", msg_id: 1 } });
+  const answers = [];
+  for (const { dest, body } of tested.sent()) {
+    const vote = { type: "vote_ok", granted: dest === "n3" };
+    const reply = { ...vote, in_reply_to: Number(body.msg_id) };
+    await tested.deliver({ src: dest, body: reply });
+    answers.push(tested.sent()[0]?.body.type);
+  }
+  assertEquals(answers, [undefined, "campaign_ok"]);
+});
+
+test("recipes: the counter in a service solves challenge 4", async () => {
+  const { outcome } = await new Simulation({
+    ...await recipe("sum.ts"),
+    seed: 1,
+    nodes: 3,
+    workload: gCounterWorkload,
+    faults: ["partition"],
+  }).run();
+  assertEquals(outcome, "pass");
 });
 
 test("recipes: gossip survives faults, with fewer messages than forwarding", async () => {

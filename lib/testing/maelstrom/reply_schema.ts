@@ -193,7 +193,8 @@ function describe(schema: Schema): string {
   return brief(schema);
 }
 
-function brief(schema: Schema): string {
+/** Returns a schema in few words, such as "list of integer". */
+export function brief(schema: Schema): string {
   if (typeof schema === "string") return schema;
   if ("literal" in schema) return JSON.stringify(schema.literal);
   if ("listOf" in schema) return `list of ${brief(schema.listOf)}`;
