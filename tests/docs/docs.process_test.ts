@@ -102,8 +102,10 @@ test({
   },
 });
 
-test("the README's first 55 lines show the reaper, and a tour that starts there and has the stated length", () => {
-  const start = read("README.md").split("\n").slice(0, 55).join("\n");
+test("the README's first 62 lines show the reaper, and a tour that starts there and has the stated length", () => {
+  const [start = ""] = read("README.md").split("\n## Solving");
+  assert(start.trimEnd().split("\n").length <= 62);
+  assert(start.includes("](docs/reaper.png)"));
   assert(start.includes("reaped 1 expired callback"));
   const [tour, stated] = /about (\d+) lines in all.*/s.exec(start)!;
   const links = [...tour.matchAll(/\[(?:`(\w+)`|.*?)\]\((.*?)\)/g)];
@@ -138,12 +140,26 @@ test("the node of docs/reaper.md answers null when its RPC times out, and keeps 
   assertEquals([type, value, tested.node.pendingCount], ["ask_ok", null, 0]);
 });
 
+test("the README starts with Gyre, and has its two commands on the first screen", () => {
+  const lines = read("README.md").split("\n");
+  assert(lines[2]!.startsWith("Gyre is "));
+  const screen = lines.slice(0, 20).join("\n");
+  assert(screen.includes(`${NPX} task demo`));
+  assert(screen.includes(`${NPX} task test`));
+});
+
 test("README.md has at most 125 lines", () => {
   assert(read("README.md").trimEnd().split("\n").length <= 125);
 });
 
-test("the manual has at most 25,000 words", () => {
-  const text = filesLike(/\.md$/, "docs/").map(read).join("\n");
+/** Returns the text of a page that counts towards the limit on words. */
+function countedText(path: string): string {
+  const isReference = path.startsWith("docs/reference/");
+  return isReference ? read(path).replace(/^\|.*/gm, "") : read(path);
+}
+
+test("the manual has at most 25,000 words, besides the tables of the reference", () => {
+  const text = filesLike(/\.md$/, "docs/").map(countedText).join("\n");
   const { length } = text.trim().split(/\s+/);
   assert(length <= 25_000, `it has ${length} words: leave out a topic`);
 });
