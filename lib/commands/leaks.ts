@@ -79,7 +79,7 @@ const FLAGS = {
   "node-count": {
     ...TEST.flags["node-count"],
     help:
-      "number of nodes (default: at most 3; a leak is then confirmed with all nodes of the challenge)",
+      "number of nodes. By default, Gyre starts at most 3. If they leak, it runs again with as many nodes as the challenge has, to confirm the leak",
   },
   topology,
   "max-seconds": {

@@ -29,7 +29,7 @@ const FLAGS = {
     parse: oneOf(RUNTIMES),
   },
   copy: {
-    help: "give the project a copy of Gyre instead of a link to the checkout",
+    help: "give the project a copy of Gyre instead of a link to your clone",
   },
 } as const satisfies Flags;
 

@@ -69,7 +69,7 @@ const FLAGS = {
   samples: {
     value: "PATH",
     help:
-      "pipe a task's samples into the program, and compare its output. PATH is the task's page as text, or a folder with pairs such as input-1.jsonl and expected-1.txt",
+      "pipe an exercise's samples into the program, and compare its output. PATH is the exercise's page as text, or a folder with pairs such as input-1.jsonl and expected-1.txt",
     traits: ["neutral", "only-test"],
   },
   env: {

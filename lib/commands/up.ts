@@ -53,7 +53,7 @@ const FLAGS = {
   recover: {
     value: "NODE@CLUSTER",
     help:
-      "continue from this node's journal if the running nodes can't elect a leader using their own journals; writes may be lost. gyre status prints the value, which is valid for one recovery. Restart all nodes with that value",
+      "rebuild the cluster from one node's journal, if too many journals are lost to elect a leader. Writes that this journal lacks are lost. Restart all nodes with the value that gyre status prints. Each value works for only one recovery",
     parse: parseSource,
   },
   journals: {

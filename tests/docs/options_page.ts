@@ -36,7 +36,7 @@ export function optionsPage(): string {
       return [`### \`${name}\``, ...optionsOf(line, owners)];
     }),
     "## Challenges",
-    "Each challenge sets these options. Your own options override them.",
+    "Each challenge sets these options. Your own options override them. [Requests and replies](requests.md) says what the nodes must do.",
     challenges(),
     `The callback exercise, \`-w callbacks\`, sets \`${
       WORKLOADS["callbacks"]!.defaults!.join(" ")
@@ -92,7 +92,7 @@ function challenges(): string {
   return [...CHALLENGES].map(([id, { title, options, limits }]) => {
     const item = `- \`${id}\`, ${title}: \`${options}\``;
     return limits
-      ? `${item}. The limits are ${limits.messagesPerOperation} messages per operation, a median latency of ${limits.medianLatencyMs} ms, and a maximum latency of ${limits.maximumLatencyMs} ms.`
+      ? `${item}. The limits are ${limits.messagesPerOperation} messages per operation, a median stable latency of ${limits.medianLatencyMs} ms, and a maximum stable latency of ${limits.maximumLatencyMs} ms.`
       : item;
   }).join("\n");
 }

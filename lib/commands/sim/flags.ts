@@ -60,6 +60,10 @@ type Trait =
 const SHOWS_RUN = ["not-with-bin", "needs-one-seed", "not-repeated"] as const;
 const IN_DIAGRAM = ["not-with-bin", "needs-diagram", "not-repeated"] as const;
 
+/** The scenarios that run a workload against another of Gyre's nodes. */
+const NODE_VARIANTS: readonly string[] = Object.keys(SCENARIOS)
+  .filter((name) => /-(raft|proxy)$/.test(name));
+
 /**
  * The flags that `gyre sim` adds to those of `gyre test`, or redefines. A flag
  * whose meaning depends on the engine is parsed later, so it has no parser
@@ -78,10 +82,10 @@ const OWN_FLAGS = {
   workload: {
     short: "w",
     value: "NAME",
-    help: `${TEST.flags.workload.help}. Without --bin also ${
-      Object.keys(SCENARIOS).filter((name) => /-(raft|proxy)$/.test(name))
-        .join(", ")
-    }`,
+    help:
+      `${TEST.flags.workload.help}. Without --bin, these names select Gyre's nodes that use Raft, or that keep their data in the lin-kv service: ${
+        NODE_VARIANTS.join(", ")
+      }`,
     traits: ["in-link"],
   },
   nodes: {
@@ -165,7 +169,7 @@ const OWN_FLAGS = {
   "only-nodes": {
     value: "I,…",
     help:
-      "with --bin, only the nodes with these numbers. Without --bin, this option instead selects the nodes and clients that --diagram shows, such as n0,c1",
+      "with --bin, run only the nodes with these numbers, like 0,2. With --diagram, run all nodes, but draw only these nodes and clients, like n0,c1",
     traits: ["needs-diagram"],
   },
   wait: {
@@ -177,13 +181,15 @@ const OWN_FLAGS = {
   },
   "max-gap": {
     value: "MS",
-    help: "with --bin, the longest wait for the next request or fault",
+    help:
+      "with --bin, shorten each pause before a request or a fault to at most MS ms",
     parse: TIME,
     traits: ["needs-bin"],
   },
   "max-fault": {
     value: "MS",
-    help: "with --bin, the longest wait for the end of a fault",
+    help:
+      "with --bin, shorten each pause before the end of a fault to at most MS ms",
     parse: TIME,
     traits: ["needs-bin"],
   },
@@ -208,7 +214,7 @@ const OWN_FLAGS = {
   bytes: {
     value: "yes|no",
     help:
-      "whether messages pass through the code that reads stdin and writes stdout",
+      "yes: send messages as bytes through simulated pipes, which also tests the library's code for stdin and stdout. no: hand them to the nodes directly (default: chosen by the seed)",
     parse: (text, label) => oneOf(["yes", "no"])(text, label) === "yes",
     traits: ["not-with-bin", "in-link"],
   },
@@ -225,7 +231,7 @@ const OWN_FLAGS = {
   },
   sometimes: {
     help:
-      "count rare situations in the runs, and fail if one of them never occurred",
+      "count how often the runs reach rare situations, such as a reply that arrives after its timeout. Fail if some situation never occurs, because the runs then haven't tested it",
     traits: ["not-with-bin", "not-repeated"],
   },
   "log-level": {
