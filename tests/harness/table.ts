@@ -24,7 +24,7 @@ export interface Check {
   needsVariable?: string;
   /** Whether the workflow also runs it on macOS and Windows. */
   isPortable?: true;
-  /** A search's full form is too long for `--all`. The weekly workflow runs it. */
+  /** Marks a long check, whose full form is too slow for `--all`. The weekly workflow runs it. */
   isSearch?: true;
 }
 

@@ -13,7 +13,7 @@ const TASK = { name: "deno task verify" };
 const OPTIONS = {
   "--short":
     "run the short form, with fixed seeds; without NAME, of every check",
-  "--all": "run the full form of every check, except for the searches",
+  "--all": "run the full form of every check, except for the long checks",
   "--resume":
     "skip the checks that passed in the previous run, unless a file has changed",
   "--portable": "only the checks that also work on macOS and Windows",
@@ -37,7 +37,7 @@ ${STAGES.map(({ title, checks }) => section(title, checks)).join("\n\n")}
 
 ${section("Only by name", ON_REQUEST)}
 
-* A search. Its full form runs only by name, and in the weekly workflow.
+* A long check. Its full form runs only by name, and in the weekly workflow.
 
 Run '${TASK.name} NAME --help' to see a check's options.`;
 
