@@ -6,7 +6,7 @@ import { gyreAt, nodes } from "./nodes.ts";
 import { oneAtATime, pump } from "./pipe_echoes.ts";
 import { answered, reapedSoon } from "./pipe_rpcs.ts";
 
-const BASE = "674ccfe";
+const BASE = "29bdb28";
 
 function cpuOf(
   what: string,

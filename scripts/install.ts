@@ -20,7 +20,7 @@ const { values } = readTask({
   name: "deno task install",
   does: "puts gyre on the PATH",
   about:
-    "It writes one small script, which starts this checkout. So keep the checkout; git pull updates the command.",
+    "It writes one small script, which starts this clone. So keep the clone; git pull updates the command.",
   flags: {
     dir: {
       value: "DIR",
@@ -70,7 +70,7 @@ function scriptFor(deno: string): string {
     "--v8-flags=--max-semi-space-size=8,--expose-gc",
     join(root, "main.ts"),
   ];
-  const gone = "gyre: its checkout has moved or was cleaned. Install it again";
+  const gone = "gyre: its clone has moved or was cleaned. Install it again";
   const lines = isWindows
     ? [
       "@echo off",
@@ -134,7 +134,7 @@ function install(): void {
   const deno = keepDeno();
   prepare(deno);
   Deno.writeTextFileSync(script, scriptFor(deno), { mode: 0o755 });
-  console.log(`Installed ${script}. It runs this checkout, so keep that.`);
+  console.log(`Installed ${script}. It runs this clone, so keep that.`);
   const first = path.find((other) => existsSync(join(other, name)));
   if (!path.includes(folder)) {
     console.log(

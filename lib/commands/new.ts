@@ -37,7 +37,7 @@ const NEW: CommandLine<typeof FLAGS> = {
   name: "gyre new",
   does: COMMANDS.new,
   about:
-    "DIR must be new or empty. The project gets a copy of Gyre in DIR/gyre, so it works wherever it is cloned. The exception is a project for Deno that a checkout creates: it links to that checkout, unless you add --copy.",
+    "DIR must be new or empty. The project gets a copy of Gyre in DIR/gyre, so it works wherever it is cloned. The exception is a project for Deno that you create from a clone of Gyre: it links to that clone, unless you add --copy.",
   usage: ["DIR [options]"],
   flags: FLAGS,
   examples: {
@@ -109,7 +109,7 @@ ${kindText(link)}`);
 /** Says where a project takes Gyre from: a linked checkout, or else its copy. */
 function kindText(link: string | undefined): string {
   return link
-    ? `The project links to the checkout ${
+    ? `The project links to the clone ${
       resolve(link)
     }, and doesn't work without it.
 For a project that works wherever it is cloned, create one with --copy.`
@@ -131,7 +131,7 @@ function userDirectory(): string {
 /** Creates the project, or returns why it can't. */
 function create(dir: string, files: () => Files): string | undefined {
   if (CHECKOUT !== undefined && isInside(CHECKOUT, dir)) {
-    return `${dir} is inside Gyre's checkout: choose a directory beside it, such as ../my-node`;
+    return `${dir} is inside Gyre's clone: choose a directory beside it, such as ../my-node`;
   }
   try {
     if (contents(dir).length > 0) {

@@ -30,7 +30,7 @@ test("new: the tasks of a new project work, also with the documented second node
   const { code, stdout, stderr } = await project.create(name);
   assertEquals([code, stderr], [0, ""]);
   assertStringIncludes(stdout, "deno task test");
-  assertStringIncludes(stdout, "The project links to the checkout ");
+  assertStringIncludes(stdout, "The project links to the clone ");
   assertStringIncludes(stdout, "--copy");
   const files = readdirSync(new URL("templates/deno/", root));
   assertEquals(
@@ -171,8 +171,8 @@ test("new: invalid directories and options cause an error and change no files", 
     [1, "file is not a directory", at("file")],
     [1, "below", at("file/below")],
     [1, "can't create ", at("x".repeat(300))],
-    [1, "is inside Gyre's checkout", gyre],
-    [1, "is inside Gyre's checkout", `${gyre}/lib/new`],
+    [1, "is inside Gyre's clone", gyre],
+    [1, "is inside Gyre's clone", `${gyre}/lib/new`],
   ];
   await Promise.all(cases.map(async ([code, reason, ...args]) => {
     const said = await runMain(main, ...args);

@@ -119,7 +119,7 @@ test("the README's first 62 lines show the reaper, and a tour that starts there 
 
 /** Returns a function or method with its doc comment. */
 function functionIn(source: string, name: string): string {
-  const pattern = `^( *)(export async function )?${name}\\(.*?^\\1}\n`;
+  const pattern = `^( *)${name}\\(.*?^\\1}\n`;
   const found = new RegExp(pattern, "ms").exec(source);
   assert(found, `there is no function ${name}`);
   return source.slice(source.lastIndexOf("/**", found.index), found.index) +

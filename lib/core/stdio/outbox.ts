@@ -136,7 +136,7 @@ export class Outbox {
    * Writes the lines that the current input causes as soon as it has been
    * handled, in the same turn of the event loop. Call this before handling it.
    */
-  gather(): void {
+  batchWrites(): void {
     if (!this.#scheduled) {
       this.#schedule((write) => this.#loop.settled(write));
     }
@@ -144,7 +144,7 @@ export class Outbox {
 
   /**
    * Calls a function, and writes the lines that it sends at once. Lines that it
-   * sends later, such as those of an async handler, are gathered.
+   * sends later, such as those of an async handler, are batched.
    *
    * @param fn The function. It must not throw.
    */
@@ -153,7 +153,7 @@ export class Outbox {
     fn();
     this.#scheduled = false;
     if (this.#lines.length > 0) this.flush();
-    else this.gather();
+    else this.batchWrites();
   }
 
   #schedule(at: (write: () => void) => void): void {

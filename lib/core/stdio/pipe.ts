@@ -32,25 +32,26 @@ export function pipe(
 }
 
 async function stdinToLines(
-  { inbox, outbox, runtime }: PipeParts,
+  parts: PipeParts,
   lines: WritableStreamDefaultWriter<string>,
 ): Promise<void> {
+  const { inbox, outbox, runtime } = parts;
   for (;;) {
     while (outbox.isBackedUp) await outbox.flush();
     const text = await inbox.read();
     if (text === undefined) return lines.close();
-    // The replies to several lines leave together. A single reply need not wait.
-    if (!(inbox.isSingleLine && runtime.repliesAtOnce)) outbox.gather();
+    if (!skipsBatch(parts)) outbox.batchWrites();
     if (text.length > 0) await lines.write(text);
-    runtime.usedMemory?.(); // collects garbage once the node is idle
+    runtime.collectGarbageWhenIdle?.();
   }
 }
 
 async function linesToNode(
-  { inbox, node, outbox, runtime, debug }: PipeParts,
+  parts: PipeParts,
   lines: ReadableStreamDefaultReader<string>,
   shutdown: Shutdown,
 ): Promise<void> {
+  const { inbox, node, outbox, debug } = parts;
   // Inside the loop, this closure would cost 10 % more CPU time.
   const answerAtOnce = (line: string) =>
     outbox.writeAfter(() => node.receive(line, inbox.readableAt));
@@ -58,9 +59,14 @@ async function linesToNode(
     const { done, value: line } = await lines.read();
     if (done || shutdown.hasBegun) return;
     debug?.(`received ${line}`);
-    if (inbox.isSingleLine && runtime.repliesAtOnce) answerAtOnce(line);
+    if (skipsBatch(parts)) answerAtOnce(line);
     else node.receive(line, inbox.readableAt);
   }
+}
+
+/** The replies to several lines leave together, but the reply to one need not wait. */
+function skipsBatch({ inbox, runtime }: PipeParts): boolean {
+  return inbox.isSingleLine && runtime.writesLoneReplyAtOnce === true;
 }
 
 function nodeToStdout(parts: PipeParts, { log }: Settings): void {
@@ -73,7 +79,7 @@ function nodeToStdout(parts: PipeParts, { log }: Settings): void {
     send: (line) => send(line),
     sendReply: send, // a reply expires when its client has timed out
     caughtUp(lateMs) { // the reaper's `afterInput` waits for this
-      runtime.usedMemory?.();
+      runtime.collectGarbageWhenIdle?.();
       return inbox.caughtUp(lateMs);
     },
     get droppedReplies() {

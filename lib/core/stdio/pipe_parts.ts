@@ -25,9 +25,9 @@ export interface PipeHost {
    *
    * @default {false}
    */
-  repliesAtOnce?: boolean;
-  /** Called after each read and before each reap, which may use or free memory. */
-  usedMemory?: () => void;
+  writesLoneReplyAtOnce?: boolean;
+  /** Called after each read and before each reap, which may leave garbage. */
+  collectGarbageWhenIdle?: () => void;
   /** Advice on invalid lines, for a person who types them. */
   hintFor?: Transport["hintFor"];
   /** Whether the process and its pipes are simulated: see {@linkcode InboxOptions}. */

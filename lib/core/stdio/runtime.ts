@@ -6,7 +6,7 @@ import type { Output } from "./outbox.ts";
 import type { PipeHost } from "./pipe_parts.ts";
 
 /** The functions that differ between runtimes. */
-export interface Process extends Omit<PipeHost, "usedMemory"> {
+export interface Process extends Omit<PipeHost, "collectGarbageWhenIdle"> {
   /** The command-line arguments, without the program's name. */
   args: readonly string[];
   /** The default log output. */

@@ -73,9 +73,9 @@ async function serveIn(
   try {
     const runtime = {
       ...process,
-      repliesAtOnce: true,
+      writesLoneReplyAtOnce: true,
       hintFor: inputHint,
-      usedMemory: () => memory.used(),
+      collectGarbageWhenIdle: () => memory.used(),
     };
     return await connect(node, { ...options, log, runtime });
   } finally {

@@ -33,7 +33,7 @@ export function playerPart(
   if (messages.length === 0) return "<p>No messages were sent.</p>";
   const page = readPlayer();
   if (page === undefined) {
-    return "<p>The player could not be built. In a checkout, the first build needs access to an npm registry.</p>";
+    return "<p>The player could not be built. In a clone, the first build needs access to an npm registry.</p>";
   }
   const { startMs, lanes } = focusOf(result, diagnosis);
   const part = partOf(messages, startMs * 1000);
