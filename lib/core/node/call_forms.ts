@@ -112,8 +112,8 @@ export function isUsualReceive(
   line: unknown,
   readableAt: unknown,
 ): boolean {
-  if (typeof line !== "string") return false;
-  return count === 1 || (count === 2 && typeof readableAt === "number");
+  if (count > 2 || typeof line !== "string") return false;
+  return readableAt === undefined || typeof readableAt === "number";
 }
 
 export function isUsualSend(
