@@ -95,9 +95,9 @@ interface Rule {
 
 /** The right form of a function's calls. */
 export class CallForm {
-  readonly #rules: readonly Rule[];
   /** Such as "node.send(dest, body)". */
-  readonly #text: string;
+  readonly text: string;
+  readonly #rules: readonly Rule[];
 
   /** @param callee The function as users write it, such as "node.send". */
   constructor(callee: string, ...parameters: Parameter[]) {
@@ -110,7 +110,7 @@ export class CallForm {
     const names = this.#rules.map(({ name, mayBeMissing }) =>
       mayBeMissing ? `${name}?` : name
     );
-    this.#text = `${callee}(${names.join(", ")})`;
+    this.text = `${callee}(${names.join(", ")})`;
   }
 
   /**
@@ -132,7 +132,7 @@ export class CallForm {
       isEssential && !this.#isRight(args, index)
     );
     if (broken) throw new (broken.kind.error ?? TypeError)(text);
-    mistakesOf(node).warn(`${this.#text} ${firstWrong}`, text);
+    mistakesOf(node).warn(`${this.text} ${firstWrong}`, text);
   }
 
   #isRight(args: ArrayLike<unknown>, index: number): boolean {
@@ -145,12 +145,14 @@ export class CallForm {
   }
 
   #describeMistake(args: ArrayLike<unknown>, index: number): string {
+    const fix = `use ${this.text}`;
     const value = index < args.length ? describeValue(args[index]) : "nothing";
     const rule = this.#rules[index];
-    const problem = rule === undefined
-      ? `argument ${index + 1}, ${value}, is one too many`
-      : `'${rule.name}' must be ${rule.kind.name}, got ${value}`;
-    return `${problem}: use ${this.#text}`;
+    if (rule === undefined) {
+      return `argument ${index + 1}, ${value}, is one too many: ${fix}`;
+    }
+    if (rule.kind === ANYTHING) return `'${rule.name}' is missing: ${fix}`;
+    return `'${rule.name}' must be ${rule.kind.name}, got ${value}: ${fix}`;
   }
 }
 

@@ -74,6 +74,7 @@ export const FORMS = {
   kv: new CallForm("node.kv", ["service", SERVICE, "expected"]),
   tso: new CallForm("node.tso", OPTIONAL_RPC_OPTIONS),
   now: new CallForm("node.now"),
+  random: new CallForm("node.random"),
   every: new CallForm(
     "node.every",
     ["ms", NUMBER, "essential"],

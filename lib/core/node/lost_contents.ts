@@ -12,13 +12,14 @@ interface Loss {
 const MAP: Loss = { name: "a Map", fix: "send Object.fromEntries(map)" };
 const SET: Loss = { name: "a Set", fix: "send [...set]" };
 const ITERATOR: Loss = { name: "an iterator", fix: "send [...iterator]" };
+const ERROR: Loss = { name: "an Error", fix: "send String(error)" };
 const PROMISE: Loss = { name: "a promise", fix: "await it" };
 
 /** Warns once for each type of message and field. */
 export function warnOfLostContents(body: Body, mistakes: Mistakes): void {
   for (const [field, value] of Object.entries(body)) {
     const place = `the field ${show(field)} of ${show(body.type)}`;
-    if (typeof value !== "object" || !mistakes.isNew(place)) continue;
+    if (!mistakes.isNew(place)) continue; // saves the search
     const loss = findLoss(value);
     if (loss === undefined) continue;
     const text = `${place} holds ${loss.name}, which JSON turns into {}`;
@@ -44,6 +45,7 @@ function findLoss(root: unknown): Loss | undefined {
 function lossOf(value: object): Loss | undefined {
   if (value instanceof Map) return MAP;
   if (value instanceof Set) return SET;
+  if (value instanceof Error) return ERROR;
   if (isThenable(value)) return PROMISE;
   return Symbol.iterator in value && "next" in value ? ITERATOR : undefined;
 }

@@ -144,7 +144,11 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
     const sender = new Sender(mistakes, options.firstMsgId);
     const identity = this.#identity;
     const parts = { node: this as AnyNode, clock, identity, log, sender };
-    this.random = random;
+    this.random = (...args: unknown[]) => {
+      // As the function of `Array.from`, it rightly gets `undefined` and an index.
+      if (args[0] !== undefined) FORMS.random.check(args, this);
+      return random();
+    };
     this.#clock = clock;
     this.#log = log;
     this.#sender = sender;
@@ -345,7 +349,8 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
    *
    * An override of this method also gets the request of each RPC. If it passes on
    * that body or a spread copy, even later or twice, the RPC's `msg_id` is added.
-   * If it drops the request, the RPC times out.
+   * If it drops the request, the RPC times out. A new body counts as the request
+   * if it is the override's first message to that node during the call.
    *
    * @param body The body. A `msg_id` in it is ignored.
    * @returns A number that is unique among this node's messages. It is negative for an overdue reply to a client, which is dropped.

@@ -7,6 +7,7 @@ import {
 } from "../../util/call_form.ts";
 import { isFrom, MAX_DELAY_MS } from "../../util/clock.ts";
 import type { RpcError } from "../../util/errors.ts";
+import { mistakesOf } from "../../util/mistakes.ts";
 import type { Body } from "../rpc/message.ts";
 import type { RpcCallback } from "../rpc/pending_rpcs.ts";
 import { BODY, DEST, OPTIONAL_RPC_OPTIONS } from "./call_forms.ts";
@@ -26,6 +27,9 @@ const WITH_CALLBACK = new CallForm(
   ["callback", FUNCTION, "expected"],
   OPTIONAL_RPC_OPTIONS,
 );
+
+const LATE_CALLBACK =
+  `the callback must be the third argument: use ${WITH_CALLBACK.text}`;
 
 interface Caller {
   unhandled(reason: unknown): void;
@@ -64,12 +68,13 @@ export function repairRpc(
   }
   const callback = others.find(isCallback);
   try {
-    (callback ? WITH_CALLBACK : WITH_PROMISE).check(args, node);
+    WITH_PROMISE.check(callback ? [dest, body] : args, node);
   } catch (error) {
     return Promise.reject(error);
   }
   const promise: Promise<Body> = call(toOptions(third));
   if (callback) {
+    mistakesOf(node).warn(LATE_CALLBACK, LATE_CALLBACK);
     promise.then(
       (reply) => callback(undefined, reply),
       (error: RpcError) => callback(error, undefined),

@@ -3,6 +3,7 @@
  * messages, and may then drop, delay, repeat or change a request. So the request
  * carries its id through the override, on a ticket.
  */
+import { mistakesOf } from "../../util/mistakes.ts";
 import type { SendBody } from "./handler.ts";
 import type { Identity } from "./init.ts";
 import { type Sender, withId } from "./sender.ts";
@@ -20,9 +21,14 @@ interface Ticket {
   readonly replier: string | undefined;
   /** A void ticket's RPC has failed, and another message may have its id. */
   state: "unused" | "used" | "void";
+  /** Whether a body without the ticket was taken for the request. */
+  wasGuessed?: true;
 }
 
 type Ticketed = SendBody & { [key: symbol]: Ticket | undefined };
+
+const WRONG_GUESS =
+  "an override of send has sent another message ahead of an RPC's request, so the RPC may get the reply to that message: pass the request on first";
 
 export class RpcSender {
   readonly #parts: RpcSenderParts;
@@ -76,8 +82,12 @@ export class RpcSender {
    * @returns The RPC's id; `undefined` for any other body.
    */
   sendPassedOn(dest: string, body: SendBody): number | undefined {
-    const ticket = (body as Ticketed)[this.#key] ?? this.#lostTicketFor(dest);
+    const carried = (body as Ticketed)[this.#key];
+    const ticket = carried ?? this.#guessTicket(dest);
     if (ticket === undefined || ticket.state === "void") return undefined;
+    if (carried?.wasGuessed) {
+      mistakesOf(this.#parts.node).warn(WRONG_GUESS, WRONG_GUESS);
+    }
     const { identity, sender } = this.#parts;
     const { id, state } = ticket;
     ticket.state = "used"; // first, because a transport may deliver at once
@@ -94,9 +104,13 @@ export class RpcSender {
    * An override that builds a new body loses the ticket. Its first message to the
    * RPC's destination then counts as the request, if it sends that at once.
    */
-  #lostTicketFor(dest: string): Ticket | undefined {
+  #guessTicket(dest: string): Ticket | undefined {
     const ticket = this.#current;
     if (ticket?.state !== "unused") return undefined;
-    return (ticket.replier ?? dest) === dest ? ticket : undefined;
+    if (ticket.replier !== undefined && ticket.replier !== dest) {
+      return undefined;
+    }
+    ticket.wasGuessed = true;
+    return ticket;
   }
 }

@@ -22,8 +22,5 @@ export const FORMS = {
   ),
   deliver: new CallForm("test.deliver", ["message", ANYTHING, "essential"]),
   sent: new CallForm("test.sent"),
-  advance: new CallForm("test.advance", ["ms", {
-    ...ANYTHING,
-    error: RangeError,
-  }, "essential"]),
+  advance: new CallForm("test.advance", ["ms", ANYTHING, "expected"]),
 } as const;

@@ -32,6 +32,10 @@ Deno.test("replies, RPCs and stored values get that warning, too", async () => {
   await test.deliver({ src: "c1", body: { type: "read", msg_id: 1 } });
   node.rpc("n2", { type: "ask", all: [Promise.resolve(1)] }, () => {});
   node.kv("lin-kv").write("k", set);
+  node.send("n2", {
+    type: "failed",
+    why: { toJSON: 1, error: new Error("no") },
+  });
   await test.advance(0);
   assertEquals(
     warnings.map((text) => text.replace("mistake: the field ", "")),
@@ -39,6 +43,7 @@ Deno.test("replies, RPCs and stored values get that warning, too", async () => {
       '"messages" of "read_ok" holds an iterator, which JSON turns into {}: send [...iterator]',
       '"all" of "ask" holds a promise, which JSON turns into {}: await it',
       '"value" of "write" holds a Set, which JSON turns into {}: send [...set]',
+      '"why" of "failed" holds an Error, which JSON turns into {}: send String(error)',
     ],
   );
 });
@@ -68,6 +73,13 @@ Deno.test("a value with toJSON gets no warning, whatever it holds", () => {
   cycle.self = cycle;
   const { node, warnings } = setUp();
   node.send("n2", { type: "x", empty: {}, sums: new Sums(), cycle });
+  assertEquals(warnings, []);
+});
+
+Deno.test("an object that JSON doesn't empty gets no warning", () => {
+  const { node, warnings } = setUp();
+  const error = Object.assign(new Error("no"), { code: 1 });
+  node.send("n2", { type: "x", list: [], empty: {}, error });
   assertEquals(warnings, []);
 });
 

@@ -53,7 +53,7 @@ Deno.test("with the callback last, both the callback and the promise get the rep
   await reply();
   assertEquals(calls, [[undefined, await promise]]);
   assertEquals(logged, [
-    "mistake: 'callback' must be a function, got an object: use node.rpc(dest, body, callback, options?)",
+    "mistake: the callback must be the third argument: use node.rpc(dest, body, callback, options?)",
   ]);
 });
 

@@ -1,4 +1,9 @@
-import { assert, assertEquals, assertThrows } from "@std/assert";
+import {
+  assert,
+  assertEquals,
+  assertStringIncludes,
+  assertThrows,
+} from "@std/assert";
 import fc from "../../support/fast_check.ts";
 import { Node, type SendBody } from "../../../lib/mod.ts";
 import { VirtualClock } from "../../../lib/testing/unit/virtual_clock.ts";
@@ -15,7 +20,11 @@ function setUp(override: Override) {
     }
   }
   const clock = new VirtualClock();
-  const node = new Overriding({ clock, log() {} });
+  const warnings: string[] = [];
+  const node = new Overriding({
+    clock,
+    log: (level, text) => level === "warn" && warnings.push(text),
+  });
   const sent: { dest: string; body: SendBody }[] = [];
   node.connect({ send: (line) => sent.push(JSON.parse(line)) });
   const init = { type: "init", node_id: "n1", node_ids: ["n1", "n2"] };
@@ -29,7 +38,7 @@ function setUp(override: Override) {
     }
   }
   const ids = () => sent.map(({ body }) => body.msg_id);
-  return { node, clock, sent, answer, ids };
+  return { node, clock, sent, answer, ids, warnings };
 }
 
 Deno.test("RPCs that an override drops have different ids, and each times out", () => {
@@ -96,13 +105,26 @@ Deno.test("whatever an override drops, delays, repeats or throws, each callback 
 });
 
 Deno.test("an override that builds a new body keeps the id, but only for its first message to that node", () => {
-  const { node, ids } = setUp((send, dest, body) => {
+  const { node, ids, warnings } = setUp((send, dest, body) => {
     send("n3", { type: "audit" });
     send(dest, structuredClone(body));
     send(dest, { type: "flush" });
   });
   const id = node.rpc("n2", { type: "ask" }, () => {});
-  assertEquals(ids(), [undefined, id, undefined]);
+  assertEquals([ids(), warnings], [[undefined, id, undefined], []]);
+});
+
+Deno.test("an override gets a warning if a message ahead of the request was taken for it", () => {
+  const { node, ids, warnings } = setUp((send, dest, body) => {
+    if (body.type === "second") send(dest, { type: "note" });
+    send(dest, body);
+    send(dest, body);
+  });
+  node.rpc("n2", { type: "first" }, () => {});
+  assertEquals(warnings, []);
+  node.rpc("n2", { type: "second" }, () => {});
+  assertEquals([ids(), warnings.length], [[0, 0, 1, 1, 1], 1]);
+  assertStringIncludes(warnings[0]!, "pass the request on first");
 });
 
 Deno.test("with `mayForward`, a new body keeps the id on its way to another node", () => {

@@ -48,6 +48,7 @@ const CALLS: Record<string, Call> = {
   "node.kv": call(ofNode("kv"), ["lin-kv"]),
   "node.tso": call(ofNode("tso"), [], {}),
   "node.now": call(ofNode("now"), []),
+  "node.random": call(ofNode("random"), []),
   "node.every": call(ofNode("every"), [100, fn]),
   "node.after": call(ofNode("after"), [100, fn]),
   "node.sleep": call(ofNode("sleep"), [100], {}),
@@ -217,6 +218,51 @@ Deno.test("a message names the first wrong argument, its value, and the form", a
       "mistake: argument 3, a function, is one too many: use node.send(dest, body)",
     ],
     [
+      "node.send",
+      ["n2", [GET]],
+      `TypeError: 'body' must be an object, such as { type: "read" }, got an array: use node.send(dest, body)`,
+    ],
+    [
+      "node.rpc",
+      [{}, GET, fn],
+      `TypeError: 'dest' must be one id, such as "n2", got an object: use node.rpc(dest, body, callback, options?)`,
+    ],
+    [
+      "node.reply",
+      [REQUEST],
+      "TypeError: 'body' is missing: use node.reply(request, body)",
+    ],
+    [
+      "node.reply",
+      [undefined, {}],
+      "TypeError: 'request' must be the whole message that the handler got, got undefined: use node.reply(request, body)",
+    ],
+    [
+      "node.connect",
+      [{ write: fn }],
+      "mistake: 'transport' must be an object with a method send, got an object: use node.connect(transport)",
+    ],
+    [
+      "node.connect",
+      [null],
+      "mistake: 'transport' must be an object with a method send, got null: use node.connect(transport)",
+    ],
+    [
+      "node.close",
+      ["500"],
+      `RangeError: 'graceMs' must be a number, got "500": use node.close(graceMs?)`,
+    ],
+    [
+      "node.receive",
+      [LINE, "now"],
+      `mistake: 'readableAt' must be a number, got "now": use node.receive(line, readableAt?)`,
+    ],
+    [
+      "retry",
+      [undefined, fn],
+      "TypeError: 'node' must be a Node, got undefined: use retry(node, attempt, options?)",
+    ],
+    [
       "node.on",
       ["get"],
       "TypeError: 'handler' must be a function, got nothing: use node.on(type, handler, options?)",
@@ -272,4 +318,10 @@ Deno.test("receive counts a message that isn't a string as an invalid line", () 
     TypeError,
     "whole",
   );
+});
+
+Deno.test("node.random as a callback, and a transport with only sendTo, get no warning", async () => {
+  const asCallback = await attempt(ofNode("random"), [undefined, 0]);
+  const connected = await attempt(ofNode("connect"), [{ sendTo: fn }]);
+  assertEquals([...asCallback.warnings, ...connected.warnings], []);
 });

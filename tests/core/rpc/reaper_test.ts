@@ -496,3 +496,45 @@ Deno.test("up to 10,000 timeout errors are kept during a reap", () => {
   errors.get("one more", 5);
   assert(errors.get("n1", 5) !== first);
 });
+
+Deno.test("a new RPC starts no second reap while one waits for input", () => {
+  let waits = 0;
+  const { clock, register } = setUp({
+    caughtUp: () => new Promise(() => waits++),
+  });
+  register(100);
+  clock.advance(100);
+  register(10);
+  clock.advance(50);
+  assertEquals(waits, 1);
+});
+
+Deno.test("input that is read after its reap has given up doesn't end the next reap's wait", async () => {
+  const reads: (() => void)[] = [];
+  const { advance, register, timedOut } = setUp({
+    caughtUp: () => new Promise((resolve) => reads.push(resolve)),
+  });
+  register(100);
+  register(3000);
+  await advance(3000);
+  reads[0]!();
+  await advance(1);
+  assertEquals([reads.length, timedOut.length], [2, 1]);
+  reads[1]!();
+  await advance(0);
+  assertEquals(timedOut.length, 2);
+});
+
+Deno.test("a reaper that is stopped while its slice runs out leaves no timer", async () => {
+  const { clock, reaper, register } = setUp();
+  const stopSoon = () =>
+    Promise.resolve().then(() => {
+      clock.busy(5);
+      reaper.stop();
+    });
+  register(100, stopSoon);
+  for (let count = 0; count < 20; count++) register(100);
+  clock.advance(100);
+  await nextMacrotask();
+  assertEquals(clock.timers, 0);
+});
