@@ -1,9 +1,9 @@
 /**
  * Checks the arguments of public functions, because JavaScript and the playground
- * check no types. A call that can't work throws, and any other wrong call gets a
- * warning. Both show the right form.
+ * check no types. A wrong call gets an error or a warning, which shows the right form.
  */
 import { isThenable } from "./guard.ts";
+import { isObject } from "./is_object.ts";
 import { mistakesOf } from "./mistakes.ts";
 
 /** The values that a parameter takes. */
@@ -69,13 +69,9 @@ export function withMethods(name: string, ...methods: string[]): Kind {
   };
 }
 
-export function isObject(value: unknown): value is Record<string, unknown> {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
-}
-
 /** An `AbortSignal` doesn't count, because it belongs inside the options. */
 export function isOptions(value: unknown): value is object {
-  return isObject(value) && !("aborted" in value);
+  return isObject(value) && !("throwIfAborted" in value);
 }
 
 /** Replaces `null`, a number or a string in the place of options by no options. */

@@ -3,7 +3,6 @@ import {
   ANYTHING,
   CallForm,
   FUNCTION,
-  isObject,
   type Kind,
   NUMBER,
   OPTIONS,
@@ -11,6 +10,7 @@ import {
   STRING,
   withMethods,
 } from "../../util/call_form.ts";
+import { isObject } from "../../util/is_object.ts";
 
 export const NODE: Kind = withMethods("a Node", "now");
 

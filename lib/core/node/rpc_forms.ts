@@ -1,12 +1,8 @@
 /** The two forms of `node.rpc`, and the repair of other calls, so that no callback is lost. */
-import {
-  CallForm,
-  FUNCTION,
-  isObject,
-  isOptions,
-} from "../../util/call_form.ts";
+import { CallForm, FUNCTION, isOptions } from "../../util/call_form.ts";
 import { isFrom, MAX_DELAY_MS } from "../../util/clock.ts";
 import type { RpcError } from "../../util/errors.ts";
+import { isObject } from "../../util/is_object.ts";
 import { mistakesOf } from "../../util/mistakes.ts";
 import type { Body } from "../rpc/message.ts";
 import type { RpcCallback } from "../rpc/pending_rpcs.ts";

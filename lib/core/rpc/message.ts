@@ -1,5 +1,6 @@
 /** Messages as JSON: types, decoding and encoding with checks. */
 import { isThenable } from "../../util/guard.ts";
+import { isObject } from "../../util/is_object.ts";
 
 /** The body of a message. */
 export interface Body {
@@ -85,10 +86,6 @@ const NINE = "9".charCodeAt(0);
 const LONG_INTEGER = 16;
 /** A JSON number without its sign. */
 const NUMBER = /[\d.eE+-]+/y;
-
-function isObject(value: unknown): value is Record<string, unknown> {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
-}
 
 function isId(value: unknown): value is string {
   return typeof value === "string" && value !== "";

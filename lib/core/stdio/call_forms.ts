@@ -1,10 +1,6 @@
 /** The right forms of the calls of `serve` and `run`. */
-import {
-  CallForm,
-  isObject,
-  type Kind,
-  OPTIONS,
-} from "../../util/call_form.ts";
+import { CallForm, type Kind, OPTIONS } from "../../util/call_form.ts";
+import { isObject } from "../../util/is_object.ts";
 import { NODE } from "../node/call_forms.ts";
 
 const SET_UP: Kind = {

@@ -39,7 +39,7 @@ export const FORMS = {
   rpcHedged: new CallForm(
     "rpcHedged",
     ["node", NODE, "essential"],
-    ["dests", ARRAY, "expected"], // it only needs indices, which a string has too
+    ["dests", ARRAY, "expected"], // a string runs, as a list of its characters
     ["body", BODY, "expected"],
     OPTIONAL_RPC_OPTIONS,
   ),
