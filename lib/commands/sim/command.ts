@@ -123,7 +123,7 @@ async function search(
       const again = argumentsWith(args, { seed, ...seeds });
       console.log(`Seeds from ${seed}: ${program} ${again}`);
     }
-    const { found, result } = await new Search(plan, {
+    const searched = await new Search(plan, {
       engine,
       width: workers.size,
       forRaces: forRaces && (() => forRaces(context)),
@@ -132,7 +132,8 @@ async function search(
       signal,
       progress: progressOf(context),
     }).run();
-    if (found === undefined) return result;
+    if (!("found" in searched)) return searched.result;
+    const { found, result } = searched;
     const observe = engine.observerOf?.(found.played);
     // Seeds that are still being played would slow the search for lines.
     if (observe === undefined) workers.end();

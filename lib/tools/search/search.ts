@@ -63,7 +63,7 @@ export interface FoundRun {
 
 /** The result of a search, or else its run and the parts of the result that the run doesn't decide. */
 export type SearchResult =
-  | { found?: undefined; result: CommandResult }
+  | { result: CommandResult }
   | { found: FoundRun; result: Partial<CommandResult> };
 
 /** A verdict without a run, or a run to show. */

@@ -135,7 +135,7 @@ export async function sim(
       progress() {},
       started() {},
     };
-    const result = searched.found
+    const result = "found" in searched
       ? await conclude(
         shownRunOf(searched.found, searched.result, command),
         context,

@@ -182,7 +182,7 @@ async function changedFiles(
   if (!hasExtras || !addsSwitches && !recordsLocks) return counted;
   const rewrite = addsSwitches ? filesWithSwitches : filesWithHeldLocks;
   // With the same library as the build, Go compiles that only once.
-  const rewritten = await withOverlay(
+  const rewritten = await withOverlay<Map<string, string>>(
     new Map([...counted, ...library]),
     (flags) => rewrite(source, [...flags, ...inputs], { host, target: env }),
   );
