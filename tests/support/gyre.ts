@@ -1,9 +1,10 @@
 /** Starts Gyre for tests of native programs. With `GYRE_BIN`, that is the binary. */
 import { fileURLToPath } from "node:url";
 import { outcome } from "./outcome.ts";
+import { variable } from "./permissions.ts";
 import { root } from "./root.ts";
 
-const binary = Deno.env.get("GYRE_BIN");
+const binary = variable("GYRE_BIN");
 export const GYRE: [string, ...string[]] = binary === undefined
   ? [Deno.execPath(), "run", "-A", fileURLToPath(new URL("main.ts", root))]
   : [binary];

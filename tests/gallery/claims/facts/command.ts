@@ -72,7 +72,7 @@ function isGo(run: Run): boolean {
 }
 
 function hasNewerNeighbour(file: string): boolean {
-  if (!existsSync(file)) return false;
+  if (file === "" || !existsSync(file)) return false; // Deno 2.7 throws for ""
   const folder = dirname(file);
   return readdirSync(folder).map((name) => statSync(join(folder, name))).some((
     one,
