@@ -98,6 +98,11 @@ const CASES: Record<string, [Check, Step[], string | undefined]> = {
     [send(1, 1)],
     undefined,
   ],
+  "a user's check of transactions doesn't get the built-in rules": [
+    ownCheck({ kind: "duplicate", operations: [0], values: [5] }),
+    [txn(["w", 1, 5])],
+    undefined,
+  ],
 };
 
 for (const [name, [check, steps, wanted]] of Object.entries(CASES)) {

@@ -141,3 +141,13 @@ Deno.test("retries: polling, lost races and a lock that changes hands are not sl
   assertEquals(isSlowed(100, (turn) => turn, true), false);
   assertEquals(isSlowed(100, () => 0, true), false);
 });
+
+Deno.test("retries: requests from before a loop don't excuse its failures", () => {
+  const loops = new RetryLoops(() => {});
+  for (let i = 0; i < 500; i++) loops.requested("n0");
+  const read = { src: "n0", dest: "lin-kv", body: { type: "read", key: "k" } };
+  for (let turn = 0; turn < 2000; turn++) {
+    loops.add(read, { type: "error" }, turn * 100);
+  }
+  assertEquals(loops.slowed?.node, "n0");
+});

@@ -1,0 +1,21 @@
+/** The end of an input or an output that has no code fence. */
+import { assertEquals } from "@std/assert";
+import { samplesOnPage } from "../../../lib/commands/samples/page.ts";
+
+Deno.test("samples: a blank line ends a block before prose, but not before more JSON", () => {
+  const page = [
+    "Input",
+    '{"type":"init"}',
+    "",
+    '{"type":"echo"}',
+    "Expected Output",
+    '{"type":"init_ok"}',
+    "",
+    '{"type":"echo_ok"}',
+    "",
+    "The node answers both requests.",
+  ];
+  const [sample] = samplesOnPage(page, "task");
+  assertEquals(sample?.input, ['{"type":"init"}', '{"type":"echo"}']);
+  assertEquals(sample?.expected, ['{"type":"init_ok"}', '{"type":"echo_ok"}']);
+});
