@@ -60,7 +60,7 @@ interface Claims {
   messages: number;
   notes: string[];
   marks: string;
-  /** The claims that the messages don't support. */
+  /** The reports of the claims that are false, or have no check. */
   failed: string[];
 }
 
@@ -149,7 +149,7 @@ async function trialOf({ name, path }: Entry, args: string[], seed: number) {
       respeltResult(plain, spell),
       usual,
     );
-    assertEquals(failed, [], `False claims: ${failed.join("\n")}`);
+    assertEquals(failed, [], failed.join("\n"));
     const kinds = notes.map((text) => text.split(":")[0]);
     return [...kinds, marks.match(/\d+ access/)].join();
   }
@@ -177,7 +177,7 @@ function changes(
   isOpaque: boolean,
 ): string[] {
   if (actual.failed.length > 0) {
-    return actual.failed.map((text) => `  False claim: ${text}`);
+    return actual.failed.map((text) => `  ${text}`);
   }
   const linesOf = (
     { grade, messages, notes, marks }: Claims,

@@ -62,7 +62,7 @@ export function auditClaims(run: Run): string[] {
   const claims = claimsOf(run);
   for (const { kind } of claims) reached.add(kind);
   return [
-    ...failedClaims(run).map((text) => `False claim: ${text}`),
+    ...failedClaims(run),
     ...claims.flatMap((claim) => weaknessesOf(claim, run)).map((text) =>
       `Weak check: ${text}`
     ),

@@ -6,7 +6,10 @@ import type {
 import type { Statement } from "../../../lib/tools/diagnosis/words/note.ts";
 import type { Claim } from "./fact.ts";
 import type { Run } from "./run.ts";
-import { FACTS } from "./table.ts";
+import { FACTS, locateFact } from "./table.ts";
+
+/** The kind of a hint's advice that no check knows. */
+const UNKNOWN_FIX = "fix";
 
 function noteClaims(note: Statement, run: Run): Claim[] {
   // Only a search opens with plain lines.
@@ -16,7 +19,7 @@ function noteClaims(note: Statement, run: Run): Claim[] {
   const claim = { kind: note.kind, text, rows };
   if (fix === undefined) return [claim];
   // The fix at the end of a hint has no kind, so its words decide.
-  const unknown = { kind: "fix", text: fix };
+  const unknown = { kind: UNKNOWN_FIX, text: fix };
   const [kind = unknown.kind] =
     FACTS.entries().find(([, { checks }]) =>
       checks.some((check) => check(run, unknown) !== undefined)
@@ -91,12 +94,25 @@ export function failedClaims(run: Run): string[] {
     const verdict = verdictOn(claim, run);
     if (verdict === "true") return [];
     const { kind, text, rows = [], mark, place } = claim;
+    const isFalse = verdict === "false";
     return [
-      `${kind} (${verdict}): ${text}`,
+      `${isFalse ? "False" : "Unchecked"} claim: ${kind}: ${text}`,
       ...rows,
       mark && `at message ${mark.m}`,
       place && `at ${place.file}:${place.line}`,
-      verdict === "false" && `needs: ${FACTS.get(kind)?.fact}`,
+      isFalse ? `needs: ${FACTS.get(kind)?.fact}` : describeMissingCheck(kind),
     ].filter(Boolean).join("\n    ");
   });
+}
+
+/** Says which check is missing, and where to add it. */
+function describeMissingCheck(kind: string): string {
+  const path = locateFact(kind);
+  if (FACTS.has(kind)) {
+    return `No check knows this sentence. Add one to the checks of "${kind}" in ${path}.`;
+  }
+  if (kind === UNKNOWN_FIX) {
+    return `No check knows this advice. Add one to the fact of its Remedy in ${path}.`;
+  }
+  return `No check knows this kind. Add a fact for "${kind}" to a file in ${path}.`;
 }

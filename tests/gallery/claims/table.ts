@@ -1,6 +1,6 @@
 /** The fact behind each kind of claim. A kind without an entry fails the type check. */
 import type { ClaimKind } from "../../../lib/tools/diagnosis/words/claim_kind.ts";
-import type { Fact } from "./fact.ts";
+import type { Fact, Facts } from "./fact.ts";
 import { COMMAND } from "./facts/command.ts";
 import { CONTRASTS } from "./facts/contrast.ts";
 import { FLOODS } from "./facts/floods.ts";
@@ -27,3 +27,23 @@ const KINDS: Readonly<Record<ClaimKind, Fact>> = {
 export const FACTS: ReadonlyMap<string, Fact> = new Map(
   Object.entries({ ...KINDS, ...ROLES, ...ARROWS, ...CONTRASTS }),
 );
+
+const FACTS_BY_FILE: Readonly<Record<string, Facts>> = {
+  "command.ts": COMMAND,
+  "contrast.ts": CONTRASTS,
+  "floods.ts": FLOODS,
+  "lines.ts": LINES,
+  "marks.ts": { ...ARROWS, ...LABELS, ...ROLES },
+  "replies.ts": REPLIES,
+  "results.ts": RESULTS,
+  "stores.ts": STORES,
+  "threads.ts": THREADS,
+  "values.ts": VALUES,
+};
+
+/** Returns the path of the file that has a kind's fact, or else that of the folder for facts. */
+export function locateFact(kind: string): string {
+  const [file = ""] =
+    Object.entries(FACTS_BY_FILE).find(([, facts]) => kind in facts) ?? [];
+  return `tests/gallery/claims/facts/${file}`;
+}
