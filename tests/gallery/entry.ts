@@ -1,9 +1,8 @@
 /** Reads the gallery's entries. The README describes their comments. */
 import { assert } from "@std/assert";
-import { readdirSync } from "node:fs";
-import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { hasPermissions, variable } from "../support/permissions.ts";
+import { hasPermissions } from "../support/permissions.ts";
+import { type Folder, pickNamesIn, readNames, WANTED } from "./selection.ts";
 
 export interface Entry {
   /** The name of its file. */
@@ -28,24 +27,27 @@ export interface Bug {
   repaired: string | undefined;
 }
 
-/** Returns the entries of a folder whose names match `GYRE_ENTRY`. */
-export function entriesIn(folder: "entries" | "programs"): Entry[] {
+/**
+ * Returns the entries of a folder that `GYRE_ENTRY` picks.
+ *
+ * @throws {Error} It picks none.
+ */
+export function entriesIn(folder: Folder): Entry[] {
   if (!hasPermissions) return [];
-  const directory = fileURLToPath(new URL(folder, import.meta.url));
-  return readdirSync(directory).sort()
-    .filter((name) => !/^node\.|\.out$/.test(name))
-    .filter((name) => RegExp(variable("GYRE_ENTRY") ?? "").test(name))
-    .map((name) => {
-      const path = join(directory, name);
-      const source = Deno.readTextFileSync(path);
-      const commands = [...source.matchAll(/^(?:\/\/|#) \$ gyre (.*)/gm)]
-        .map(([, line]) => argumentsOf(line!, name));
-      assert(commands.length > 0, `${name} has no command`);
-      const bug = bugIn(source);
-      assert(bug || name.startsWith("correct_"), `${name} marks no bug`);
-      const isOldBuild = name.includes("old_build");
-      return { name, path, source, commands, bug, isOldBuild };
-    });
+  const names = pickNamesIn(folder, readNames(), WANTED);
+  return names.map((name) => readEntry(folder, name));
+}
+
+export function readEntry(folder: Folder, name: string): Entry {
+  const path = fileURLToPath(new URL(`${folder}/${name}`, import.meta.url));
+  const source = Deno.readTextFileSync(path);
+  const commands = [...source.matchAll(/^(?:\/\/|#) \$ gyre (.*)/gm)]
+    .map(([, line]) => argumentsOf(line!, name));
+  assert(commands.length > 0, `${name} has no command`);
+  const bug = bugIn(source);
+  assert(bug || name.startsWith("correct_"), `${name} marks no bug`);
+  const isOldBuild = name.includes("old_build");
+  return { name, path, source, commands, bug, isOldBuild };
 }
 
 export function withSeed(entry: Entry, seed: number): Entry {

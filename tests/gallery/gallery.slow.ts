@@ -2,12 +2,13 @@
 import { assert, assertEquals } from "@std/assert";
 import { WORKLOAD_NAMES } from "../../lib/testing/maelstrom/workloads.ts";
 import { seed } from "../support/form.ts";
-import { test, variable } from "../support/permissions.ts";
+import { test } from "../support/permissions.ts";
 import { assertProperties, assertRepaired, play } from "./check_entry.ts";
 import { reached } from "./claims/audit.ts";
 import { KINDS_OF_ENTRIES } from "./claims/coverage.ts";
 import { entriesIn, withSeed } from "./entry.ts";
 import { startGyre } from "./gyre.ts";
+import { WANTED } from "./selection.ts";
 import { hasMatched } from "./stored_run.ts";
 import { assertBugNamed, assertExpected } from "./transcript.ts";
 
@@ -45,7 +46,7 @@ test("gallery", async (t) => {
   }
   await t.step({
     name: "nine of ten failures fit a screen of 100 × 30",
-    ignore: variable("GYRE_ENTRY") !== undefined,
+    ignore: WANTED !== undefined,
     fn() {
       const tall = heights.filter((rows) => rows > 30);
       assert(
@@ -56,7 +57,7 @@ test("gallery", async (t) => {
   });
   await t.step({
     name: "each kind of claim, workload and checked sentence has an entry",
-    ignore: variable("GYRE_ENTRY") !== undefined,
+    ignore: WANTED !== undefined,
     fn: () =>
       assertEquals([
         ...missing,

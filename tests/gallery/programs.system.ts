@@ -5,6 +5,7 @@ import { reached } from "./claims/audit.ts";
 import { KINDS_OF_PROGRAMS } from "./claims/coverage.ts";
 import { entriesIn } from "./entry.ts";
 import { startGyre } from "./gyre.ts";
+import { WANTED } from "./selection.ts";
 import { assertBugNamed, assertExpected } from "./transcript.ts";
 
 /** The figures of `gyre leaks`, which depend on the sizes of a runtime's objects. */
@@ -36,7 +37,7 @@ Deno.test("gallery of real programs", async (t) => {
   }
   await t.step({
     name: "each kind of claim that needs a real program has an entry",
-    ignore: Deno.env.has("GYRE_ENTRY"),
+    ignore: WANTED !== undefined,
     fn: () =>
       assertEquals(KINDS_OF_PROGRAMS.filter((kind) => !reached.has(kind)), []),
   });

@@ -1,8 +1,10 @@
 /** Without the tracer, the gallery's nodes in Python and JavaScript name their marked lines, too. */
+import { assert } from "@std/assert";
 import { byForm } from "../support/form.ts";
 import { outcome } from "../support/outcome.ts";
 import { GYRE } from "../support/gyre.ts";
-import { entriesIn, type Entry } from "./entry.ts";
+import { type Entry, readEntry } from "./entry.ts";
+import { pickNames, readNames, WANTED } from "./selection.ts";
 import { assertBugNamed, folderFor } from "./transcript.ts";
 
 /** The runs mostly wait, so several share the machine. */
@@ -26,13 +28,17 @@ const OPTIONS: Record<string, string[]> = {
   ],
 };
 
-const entries = [...entriesIn("programs"), ...entriesIn("entries")].filter((
+const picked = pickNames(readNames(), WANTED);
+const entries = [
+  ...picked.programs.map((name) => readEntry("programs", name)),
+  ...picked.entries.map((name) => readEntry("entries", name)),
+].filter((
   { name, bug, commands },
 ) =>
   bug?.isNamed && commands[0]![0] !== "leaks" && name !== PASSES &&
   !NEEDS_SEED.test(name) &&
   /\.(py|cjs)$/.test(name) &&
-  byForm(SHORT, /./).test(name)
+  (WANTED !== undefined || byForm(SHORT, /./).test(name))
 );
 
 async function check(entry: Entry): Promise<void> {
@@ -52,6 +58,10 @@ async function check(entry: Entry): Promise<void> {
 }
 
 Deno.test("gallery in real time", async (t) => {
+  assert(
+    entries.length > 0,
+    `GYRE_ENTRY=${WANTED} picks no entry that runs in real time. Pick a node in Python or JavaScript whose bug Gyre names.`,
+  );
   const step = (entry: Entry) =>
     t.step({
       name: entry.name,

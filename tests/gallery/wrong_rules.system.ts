@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { outcome } from "../support/outcome.ts";
 import { temporaryFolder } from "../support/permissions.ts";
 import { root } from "../support/root.ts";
+import { WANTED } from "./selection.ts";
 
 /** The test of each property, and a part of its failures. */
 const PROPERTIES = {
@@ -132,7 +133,8 @@ for (
 }
 
 for (const [name, { breaks, entry, file, change }] of Object.entries(RULES)) {
-  Deno.test(`the property "${breaks}" fails if ${name}`, async () => {
+  const title = `the property "${breaks}" fails if ${name}`;
+  Deno.test(title, { ignore: WANTED !== undefined }, async () => {
     const [test, failure] = PROPERTIES[breaks];
     const path = join(copy, "lib", file);
     const source = Deno.readTextFileSync(path);

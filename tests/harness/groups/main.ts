@@ -1,8 +1,16 @@
 /**
  * `deno task test`: runs the named files and folders, or else all groups. A folder or
- * a filter includes the slow tests. Other arguments go to `deno test`.
+ * a filter includes the slow tests. With `GYRE_ENTRY`, the gallery's folder stands for
+ * the tests of that entry. Other arguments go to `deno test`.
  */
 import { existsSync, statSync } from "node:fs";
+import { relative } from "node:path";
+import {
+  ENTRY_TESTS,
+  pickNamesIn,
+  readNames,
+  WANTED,
+} from "../../gallery/selection.ts";
 import { filesLike } from "../../support/files.ts";
 import { GROUPS } from "./load.ts";
 
@@ -15,13 +23,16 @@ const PERMISSIONS = [
   "sys=homedir",
 ];
 
-const isPath = (arg: string, at: number) =>
-  Deno.args[at - 1] !== "--filter" && existsSync(arg);
+const isPath = (arg: string, at: number, all: readonly string[]) =>
+  all[at - 1] !== "--filter" && existsSync(arg);
 const groups = [...Object.keys(GROUPS), "examples"].map((name) =>
   `tests/harness/groups/${name}.ts`
 );
 
-const paths = Deno.args.filter(isPath);
+const args = Deno.args.flatMap((arg, at, all) =>
+  isPath(arg, at, all) ? narrowToEntry(arg) : arg
+);
+const paths = args.filter(isPath);
 const hasFilter = Deno.args.some((arg) => arg.startsWith("--filter"));
 
 /** Deno doesn't find these files by their names. */
@@ -31,6 +42,19 @@ function slowTestsIn(path: string): string[] {
     : [];
 }
 
+/** Replaces the gallery's folder with the tests of single entries. Exits if `GYRE_ENTRY` picks none. */
+function narrowToEntry(path: string): readonly string[] {
+  const isGallery = relative("tests/gallery", path) === "";
+  if (WANTED === undefined || !isGallery) return [path];
+  try {
+    pickNamesIn("entries", readNames(), WANTED);
+  } catch (error) {
+    console.error(error instanceof Error ? error.message : error);
+    Deno.exit(1);
+  }
+  return ENTRY_TESTS;
+}
+
 const { code } = await new Deno.Command(Deno.execPath(), {
   args: [
     ...["test", "--no-check", "--parallel"],
@@ -38,7 +62,7 @@ const { code } = await new Deno.Command(Deno.execPath(), {
     ...paths.length > 0
       ? ["--doc", ...paths.flatMap(slowTestsIn)]
       : [...groups, ...hasFilter ? slowTestsIn("tests") : []],
-    ...Deno.args,
+    ...args,
   ],
   // Many tests wait for processes, so all groups run at once.
   env: { DENO_JOBS: Deno.env.get("DENO_JOBS") ?? String(groups.length) },
