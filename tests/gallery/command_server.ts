@@ -1,6 +1,7 @@
 /** Runs Gyre's commands one after the other, so that it is loaded only once. Requests and outcomes are lines of JSON. */
 import process from "node:process";
 import { createInterface } from "node:readline";
+import { forgetProbes } from "../support/forget_probes.ts";
 import { runMain } from "../support/run_script.ts";
 
 const home = Deno.cwd();
@@ -14,6 +15,7 @@ for await (const line of createInterface(process.stdin)) {
   const { cwd, args: [name, ...args] } = JSON.parse(line);
   const folder = name === "render" ? "." : "../../lib/commands";
   const { main } = await import(`${folder}/${name}.ts`);
+  forgetProbes();
   process.chdir(cwd);
   const outcome = await runMain(main, ...args)
     .catch(({ stack }) => ({ code: -1, stdout: "", stderr: stack }));

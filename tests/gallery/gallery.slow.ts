@@ -1,13 +1,19 @@
 /** Checks all that users read about the gallery's nodes. */
 import { assert, assertEquals } from "@std/assert";
 import { WORKLOAD_NAMES } from "../../lib/testing/maelstrom/workloads.ts";
+import { getOrInsert } from "../../lib/util/get_or_insert.ts";
 import { seed } from "../support/form.ts";
 import { test } from "../support/permissions.ts";
-import { assertProperties, assertRepaired, play } from "./check_entry.ts";
+import {
+  assertProperties,
+  assertRepaired,
+  play,
+  type Played,
+} from "./check_entry.ts";
 import { reached } from "./claims/audit.ts";
 import { KINDS_OF_ENTRIES } from "./claims/coverage.ts";
-import { entriesIn, withSeed } from "./entry.ts";
-import { startGyre } from "./gyre.ts";
+import { entriesIn, type Entry, withSeed } from "./entry.ts";
+import { type Gyre, startGyre } from "./gyre.ts";
 import { WANTED } from "./selection.ts";
 import { hasMatched } from "./stored_run.ts";
 import { assertBugNamed, assertExpected } from "./transcript.ts";
@@ -20,49 +26,75 @@ function heightOf(text: string): number {
     );
 }
 
-test("gallery", async (t) => {
-  await using gyre = startGyre();
-  const missing = new Set<unknown>(WORKLOAD_NAMES);
-  const heights: number[] = [];
-  for (const entry of entriesIn("entries")) {
-    await t.step(entry.name, async (t) => {
-      const played = await play(gyre, entry);
-      for (const { results } of played.runs) missing.delete(results.workload);
-      heights.push(
-        ...played.runs.flatMap(({ printed, results }) =>
-          results.passed ? [] : heightOf(printed)
-        ),
-      );
-      await t.step("claims, figures and evidence", async () => {
-        assertProperties(played);
-        if (seed !== 1) {
-          assertProperties(await play(gyre, withSeed(entry, seed)));
-        }
-      });
-      assertExpected(entry, played.transcripts.join("\n"));
-      assertBugNamed(entry, played.transcripts[0]!);
-      await assertRepaired(gyre, entry);
+/** All tests share one process of Gyre, which outlives each of them. */
+const SHARES_GYRE = { sanitizeOps: false, sanitizeResources: false };
+let sharedGyre: Gyre | undefined;
+const gyre = () => sharedGyre ??= startGyre();
+Deno.test.afterAll(async () => await sharedGyre?.[Symbol.asyncDispose]());
+
+const entries = entriesIn("entries");
+const plays = new Map<Entry, Promise<Played>>();
+/** The plays whose properties a test has checked. */
+const checked = new Set<Played>();
+
+/** Runs an entry's commands once, for all tests that need them. */
+function playOnce(entry: Entry): Promise<Played> {
+  return getOrInsert(plays, entry, () => play(gyre(), entry));
+}
+
+async function playAll(): Promise<Played[]> {
+  const all: Played[] = [];
+  for (const entry of entries) all.push(await playOnce(entry));
+  return all;
+}
+
+for (const entry of entries) {
+  test(`gallery: ${entry.name}`, SHARES_GYRE, async (t) => {
+    const played = await playOnce(entry);
+    await t.step("claims, figures and evidence", async () => {
+      checked.add(played);
+      assertProperties(played);
+      if (seed !== 1) {
+        assertProperties(await play(gyre(), withSeed(entry, seed)));
+      }
     });
-  }
-  await t.step({
-    name: "nine of ten failures fit a screen of 100 × 30",
-    ignore: WANTED !== undefined,
-    fn() {
-      const tall = heights.filter((rows) => rows > 30);
-      assert(
-        tall.length <= heights.length / 10,
-        `${tall} of ${heights.length}`,
-      );
-    },
+    assertExpected(entry, played.transcripts.join("\n"));
+    assertBugNamed(entry, played.transcripts[0]!);
+    await assertRepaired(gyre(), entry);
   });
-  await t.step({
-    name: "each kind of claim, workload and checked sentence has an entry",
-    ignore: WANTED !== undefined,
-    fn: () =>
-      assertEquals([
-        ...missing,
-        ...KINDS_OF_ENTRIES.filter((kind) => !reached.has(kind)),
-        ...[...hasMatched.keys()].filter((one) => !hasMatched.get(one)),
-      ], []),
-  });
+}
+
+test({
+  name: "gallery: nine of ten failures fit a screen of 100 × 30",
+  ...SHARES_GYRE,
+  ignore: WANTED !== undefined,
+  async fn() {
+    const runs = (await playAll()).flatMap((played) => played.runs);
+    const failures = runs.filter(({ results }) => !results.passed);
+    const tall = failures.filter(({ printed }) => heightOf(printed) > 30);
+    assert(
+      tall.length <= failures.length / 10,
+      `${tall.length} of ${failures.length}`,
+    );
+  },
+});
+
+test({
+  name:
+    "gallery: each kind of claim, workload and checked sentence has an entry",
+  ...SHARES_GYRE,
+  ignore: WANTED !== undefined,
+  async fn() {
+    const missing = new Set<unknown>(WORKLOAD_NAMES);
+    for (const played of await playAll()) {
+      // This records the kinds and the sentences that it has checked.
+      if (!checked.has(played)) assertProperties(played);
+      for (const { results } of played.runs) missing.delete(results.workload);
+    }
+    assertEquals([
+      ...missing,
+      ...KINDS_OF_ENTRIES.filter((kind) => !reached.has(kind)),
+      ...[...hasMatched.keys()].filter((pattern) => !hasMatched.get(pattern)),
+    ], []);
+  },
 });
