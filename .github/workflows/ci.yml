@@ -1,5 +1,5 @@
 # Runs the checks in tests/harness/table.ts. Pushes and pull requests get the short
-# form, with fixed seeds. The weekly run and releases get the full one, with fresh seeds.
+# form of most, with fixed seeds. The weekly run and releases get all, with fresh seeds.
 name: ci
 on:
   push:

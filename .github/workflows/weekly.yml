@@ -1,4 +1,4 @@
-# Runs the full checks with the latest Go, and the searches, which are too long for them.
+# Runs the full checks with the latest Go, and the long checks, which don't fit among them.
 name: weekly
 on:
   schedule:

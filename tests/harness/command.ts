@@ -1,6 +1,6 @@
 /** Turns a row of the table into a command. */
 import { npmProgram } from "../support/npm_program.ts";
-import type { Check } from "./table.ts";
+import type { Check } from "./check.ts";
 
 export type Form = "short" | "full";
 

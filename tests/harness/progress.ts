@@ -1,26 +1,24 @@
-/** Stores the checks that have passed, so that an interrupted run can go on. */
+/** Stores the results of a long run, so that it can go on after an interruption. */
 import { dirname } from "node:path";
 
-export class Progress {
-  /** The number of tests in each check that has passed. */
-  passed: Map<string, number> = new Map();
+export class Progress<Result> {
+  /** The result of each step that is done, by its name. */
+  done: Map<string, Result> = new Map();
   readonly #path: string;
-  readonly #snapshot: string;
+  readonly #inputs: string;
 
-  /** @param snapshot The hash of the checkout's files. The results hold only for these. */
-  constructor(path: string, snapshot: string) {
+  /** @param inputs Identifies what the results depend on, such as the checkout's files. */
+  constructor(path: string, inputs: string) {
     this.#path = path;
-    this.#snapshot = snapshot;
+    this.#inputs = inputs;
   }
 
-  /** Takes over the stored results. Returns false if there are none for this snapshot. */
+  /** Takes over the stored results. Returns false if there are none for these inputs. */
   resume(): boolean {
     try {
-      const { snapshot, passed } = JSON.parse(
-        Deno.readTextFileSync(this.#path),
-      );
-      if (snapshot !== this.#snapshot) return false;
-      this.passed = new Map(passed);
+      const { inputs, done } = JSON.parse(Deno.readTextFileSync(this.#path));
+      if (inputs !== this.#inputs) return false;
+      this.done = new Map(done);
       return true;
     } catch { // the file is missing or damaged
       return false;
@@ -28,10 +26,7 @@ export class Progress {
   }
 
   save(): void {
-    const text = JSON.stringify({
-      snapshot: this.#snapshot,
-      passed: [...this.passed],
-    });
+    const text = JSON.stringify({ inputs: this.#inputs, done: [...this.done] });
     Deno.mkdirSync(dirname(this.#path), { recursive: true });
     Deno.writeTextFileSync(`${this.#path}.new`, text);
     Deno.renameSync(`${this.#path}.new`, this.#path);

@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { stripVTControlCharacters } from "node:util";
 import { commandOf, type Form } from "./command.ts";
 import { type Result, resultOf } from "./result.ts";
-import type { Check } from "./table.ts";
+import type { Check } from "./check.ts";
 
 /** A check that hangs is ended after this time. Deno has then said which tests still run. */
 const LIMIT_MINUTES = { short: 10, full: 40 };

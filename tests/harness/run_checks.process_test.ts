@@ -4,7 +4,7 @@ import { temporaryFolder, test } from "../support/permissions.ts";
 import { runMain } from "../support/run_script.ts";
 import { succeed } from "../support/succeed.ts";
 import { runChecks, type RunOptions } from "./run_checks.ts";
-import type { Check, Checks } from "./table.ts";
+import type { Check, Checks } from "./check.ts";
 
 function running(code: string): Check {
   return { does: "", full: `eval --no-config eval(atob("${btoa(code)}"))` };
@@ -87,7 +87,7 @@ test("a run of all checks ends at the first failure among the basics", async () 
   assertEquals([code, ran], [1, ["lint"]]);
 });
 
-test("a full run keeps the searches short, and a portable one skips the other checks", async () => {
+test("a full run keeps the long checks short, and a portable one skips the other checks", async () => {
   const { run } = await newCheckout();
   const expecting = (form: string): Check => ({
     ...running(`Deno.exit(Deno.env.get("GYRE_FORM") === "${form}" ? 0 : 1)`),
@@ -95,10 +95,28 @@ test("a full run keeps the searches short, and a portable one skips the other ch
   });
   const { code, last } = await run({}, {
     tests: expecting("full"),
-    fuzz: { ...expecting("short"), isSearch: true },
+    fuzz: { ...expecting("short"), isLong: true },
     linux: FAILS,
   }, { isPortableOnly: true });
   assertEquals([code, last], [0, "2 passed, 0 failed"]);
+});
+
+test("a short run leaves out the checks that others cover, and names them", async () => {
+  const { run } = await newCheckout();
+  const checks = {
+    lint: PASSES,
+    smoke: { ...PASSES, coveredBy: "lint", isPortable: true },
+  } as const;
+  const short = await run({}, checks, { form: "short" });
+  assertEquals(short.ran, ["lint"]);
+  assertStringIncludes(short.stdout, "== not checked: smoke\n");
+  const full = await run({}, checks);
+  assertEquals(full.ran, ["lint", "smoke"]);
+  const portable = await run({}, checks, {
+    form: "short",
+    isPortableOnly: true,
+  });
+  assertEquals(portable.ran, ["smoke"]);
 });
 
 test("a resumed run skips only the checks that had passed at the interruption", async () => {

@@ -5,7 +5,7 @@ import { Progress } from "./progress.ts";
 import { excerptOf, type Result, resultOf } from "./result.ts";
 import { runCheck } from "./run_check.ts";
 import { changesSince, snapshotOf } from "./snapshot.ts";
-import type { Check, Stage } from "./table.ts";
+import type { Check, Stage } from "./check.ts";
 
 /** The number of lines in which the end repeats the failures. */
 const SUMMARY_LINES = 38;
@@ -13,7 +13,7 @@ const SUMMARY_LINES = 38;
 export interface RunOptions {
   /** The path of the checkout. */
   cwd: string;
-  /** The form of all checks except the searches, which are always short. */
+  /** The form of all checks except the long ones, which are always short. */
   form: Form;
   /** Whether to skip the checks that the previous run passed with the same files. */
   resumes: boolean;
@@ -23,10 +23,11 @@ export interface RunOptions {
 /** Runs the checks, and returns the exit code. The last line is "N passed, N failed". */
 export async function runChecks(
   stages: readonly Stage[],
-  { cwd, form, resumes, isPortableOnly }: RunOptions,
+  options: RunOptions,
 ): Promise<number> {
+  const { cwd, form, resumes } = options;
   const snapshot = await snapshotOf(cwd);
-  const progress = new Progress(
+  const progress = new Progress<number>(
     join(cwd, `dist/checks-${form}.json`),
     snapshot,
   );
@@ -41,7 +42,7 @@ export async function runChecks(
 
   const results: Result[] = [];
   const run = async (name: string, check: Check): Promise<void> => {
-    const passed = progress.passed.get(name);
+    const passed = progress.done.get(name);
     if (passed !== undefined) {
       console.log(`== ${name}: passed in the previous run`);
       results.push({ name, output: "", passed, failed: 0 });
@@ -53,11 +54,11 @@ export async function runChecks(
       const result = await runCheck(
         name,
         check,
-        check.isSearch ? "short" : form,
+        check.isLong ? "short" : form,
         cwd,
       );
       results.push(result);
-      if (result.failed === 0) progress.passed.set(name, result.passed);
+      if (result.failed === 0) progress.done.set(name, result.passed);
       progress.save();
     }
   };
@@ -66,7 +67,7 @@ export async function runChecks(
     const mustStop = () =>
       isRequired && results.some(({ failed }) => failed > 0);
     const queue = Object.entries(checks)
-      .filter(([, { isPortable }]) => isPortable || !isPortableOnly).values();
+      .filter(([, check]) => isChosen(check, options)).values();
     await Promise.all(Array.from({ length: jobs }, async () => {
       for (const [name, check] of queue) {
         if (!mustStop()) await run(name, check);
@@ -78,14 +79,23 @@ export async function runChecks(
     }
   }
 
+  const leftOut = stages.flatMap(({ checks }) => Object.entries(checks))
+    .filter(([, check]) => !isChosen(check, options)).map(([name]) => name);
+  if (leftOut.length > 0) console.log(`== not checked: ${leftOut.join(", ")}`);
+
   const changes = await changesSince(snapshot, cwd);
   if (changes !== "") {
     results.push(resultOf("files changed during the run", false, changes));
     // Some checks have seen other files than those of the snapshot.
-    progress.passed.clear();
+    progress.done.clear();
     progress.save();
   }
   return summarize(results);
+}
+
+function isChosen(check: Check, { form, isPortableOnly }: RunOptions): boolean {
+  if (isPortableOnly) return check.isPortable === true;
+  return form === "full" || check.coveredBy === undefined;
 }
 
 function summarize(results: readonly Result[]): number {

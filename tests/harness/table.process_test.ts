@@ -74,12 +74,22 @@ test("a plain deno test has no test that it would ignore", () => {
   assertEquals(files.filter((file) => mayIgnore.test(read(file))), []);
 });
 
-test("the weekly workflow runs every search", () => {
+test("the weekly workflow runs every long check", () => {
   const [, matrix] = read(".github/workflows/weekly.yml").split(
     /search:\n|steps:\n/,
   );
   assertEquals(
     Array.from(matrix!.matchAll(/^ +- (\S+)/gm), ([, name]) => name).sort(),
-    Object.keys(CHECKS).filter((name) => CHECKS[name]!.isSearch).sort(),
+    Object.keys(CHECKS).filter((name) => CHECKS[name]!.isLong).sort(),
   );
+});
+
+test("a plain .ci/run has no long check, and the tests that it relies on instead exist", () => {
+  const files = filesLike(/./, "tests/");
+  for (const [name, { isLong, coveredBy }] of Object.entries(CHECKS)) {
+    assert(!isLong || coveredBy, `${name} must name the tests that cover it`);
+    for (const path of coveredBy?.match(/tests\/[\w./]+/g) ?? []) {
+      assert(files.some((file) => file.startsWith(path)), `${name}: ${path}`);
+    }
+  }
 });

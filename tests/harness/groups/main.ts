@@ -13,15 +13,7 @@ import {
 } from "../../gallery/selection.ts";
 import { filesLike } from "../../support/files.ts";
 import { GROUPS } from "./load.ts";
-
-const PERMISSIONS = [
-  "run",
-  "read",
-  "write",
-  "env",
-  "net=127.0.0.1",
-  "sys=homedir",
-];
+import { TEST_PERMISSIONS } from "./permissions.ts";
 
 const isPath = (arg: string, at: number, all: readonly string[]) =>
   all[at - 1] !== "--filter" && existsSync(arg);
@@ -58,7 +50,7 @@ function narrowToEntry(path: string): readonly string[] {
 const { code } = await new Deno.Command(Deno.execPath(), {
   args: [
     ...["test", "--no-check", "--parallel"],
-    ...PERMISSIONS.map((name) => `--allow-${name}`),
+    ...TEST_PERMISSIONS,
     ...paths.length > 0
       ? ["--doc", ...paths.flatMap(slowTestsIn)]
       : [...groups, ...hasFilter ? slowTestsIn("tests") : []],

@@ -1,0 +1,78 @@
+/** The type of the table's rows, and helpers to write them. */
+import { fileURLToPath } from "node:url";
+import config from "../../deno.json" with { type: "json" };
+import { root } from "../support/root.ts";
+
+/** A command of Deno, in a full and a short form. */
+export interface Check {
+  does: string;
+  /** A paragraph for `deno task verify NAME --help`. */
+  details?: string;
+  /** Deno's arguments for the full form. */
+  full: string;
+  /** Those for the short form, if it differs by more than `GYRE_FORM`. */
+  short?: string;
+  /** Only the tests whose names match one of these run in the short form. */
+  shortTests?: readonly string[];
+  /** Whether it is a script with a `--help` of its own. */
+  hasOptions?: true;
+  /** The npm package of another Deno that runs it. */
+  deno?: string;
+  /** The npm package of the runtime for its nodes, which becomes `GYRE_NODE`. */
+  node?: string;
+  env?: Record<string, string>;
+  /** Variables for builds of earlier stages. They are set only if all checks run, and the build exists. */
+  reuses?: Record<string, string>;
+  /** A run of all checks skips it unless this variable is set. */
+  needsVariable?: string;
+  /** Whether the workflow also runs it on macOS and Windows. There, it runs for each change. */
+  isPortable?: true;
+  /** Leaves it to `--all`. The value names the tests that cover its code for each change. */
+  coveredBy?: string;
+  /** Marks a long check. `--all` runs its short form, and the weekly workflow its full form. */
+  isLong?: true;
+}
+
+export type Checks = Readonly<Record<string, Check>>;
+
+/** Checks that may run at the same time. */
+export interface Stage {
+  title: string;
+  checks: Checks;
+  /** The number of checks that run at once. */
+  jobs: number;
+  /** Whether a failure ends the whole run. */
+  isRequired?: true;
+}
+
+function inDist(name: string): string {
+  return fileURLToPath(new URL(`dist/${name}`, root));
+}
+
+export const BINARY = {
+  GYRE_BIN: inDist(Deno.build.os === "windows" ? "gyre.exe" : "gyre"),
+};
+export const PACKAGE = {
+  GYRE_PACKAGE: inDist(`gyre-node-${config.version}.tgz`),
+};
+
+/** Runs the rest of the line on a terminal, without the variables of CI. */
+export const AS_TYPED = "run -A tests/harness/as_typed.ts";
+
+/** Returns the arguments that run test files. Their paths are relative to `tests/`, and may have wildcards. */
+export function tests(...paths: string[]): string {
+  const files = paths.map((path) => `tests/${path}.ts`);
+  return `test --no-check --parallel -A ${files.join(" ")}`;
+}
+
+/** Returns the forms of a script, given the options of the short one. */
+export function script(
+  command: string,
+  shortOptions: string,
+): Pick<Check, "full" | "short" | "hasOptions"> {
+  return {
+    full: `run ${command}`,
+    short: `run ${command} ${shortOptions}`,
+    hasOptions: true,
+  };
+}

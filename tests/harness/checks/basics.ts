@@ -1,0 +1,75 @@
+/** The checks that need only Deno and npm. */
+import { OLD_DENO } from "../../support/npm_program.ts";
+import { AS_TYPED, type Checks, tests } from "../check.ts";
+
+const ORDINARY_SHELL =
+  "On Linux, it runs on a terminal, with only HOME, PATH, TERM and the settings for registries and certificates. It fails if Deno asks for a permission.";
+
+/** Each of these keeps one core busy. Later stages need the two builds. */
+export const BASICS: Checks = {
+  "format": {
+    does: "the format of all files",
+    full: "fmt --check",
+    isPortable: true,
+  },
+  "lint": {
+    does: "the lint rules, for code and doc comments",
+    full: "task lint",
+    isPortable: true,
+  },
+  "types": {
+    does: "the types of code and examples",
+    full: "task check",
+    isPortable: true,
+  },
+  "binary": {
+    does: "deno task compile; it builds dist/gyre",
+    details: ORDINARY_SHELL,
+    full: tests("scripts/binary.system"),
+    isPortable: true,
+  },
+  "unit": {
+    does: "a plain deno test, which runs the core's tests",
+    details: ORDINARY_SHELL,
+    full: `${AS_TYPED} deno test`,
+    isPortable: true,
+  },
+  "package": {
+    does: "deno task npm; it builds the package, and dist/node",
+    full: tests("scripts/package.system"),
+  },
+};
+
+/** These use all cores themselves. */
+export const TESTS: Checks = {
+  "tests": {
+    does: "deno task test; the full form has more seeds, and fresh ones",
+    details: ORDINARY_SHELL,
+    full: `${AS_TYPED} npx task test`,
+    isPortable: true,
+  },
+  "slow": {
+    does: "the tests that need only Deno, but many processes or long runs",
+    details:
+      `It includes the gallery's entries/, and the tests that use the tracer. ${ORDINARY_SHELL}`,
+    full: `${AS_TYPED} deno ${tests("**/*.slow")}`,
+    env: { DENO_JOBS: "4" },
+    isPortable: true,
+  },
+  "tests-2.7": {
+    does: "both with Deno 2.7",
+    // With a filter, the task includes the slow tests.
+    full: "task test --filter=/./",
+    short: tests(
+      "core/stdio/idle_test",
+      "core/stdio/stdio_test",
+      "tools/languages/probes.process_test",
+      "protocols/raft/file_journal.process_test",
+      "protocols/raft/journal_option.process_test",
+      "testing/unit/testing_test",
+    ),
+    deno: OLD_DENO,
+    env: { GYRE_FORM: "short" },
+    isPortable: true,
+  },
+};

@@ -1,0 +1,123 @@
+/** The checks that try many seeds or mutants. Their short forms only show that they still work. */
+import config from "../../../deno.json" with { type: "json" };
+import { BINARY, type Checks, script, tests } from "../check.ts";
+
+/** The reaper, its table and its heap. */
+const CORE_FILES = [
+  "lib/util/deadline_heap.ts",
+  ...["pending_rpcs", "ended_rpcs", "timeout_errors", "input_wait", "reaper"]
+    .map((name) => `lib/core/rpc/${name}.ts`),
+];
+const PLAIN_DENO_TEST = config.test.include.join(",");
+
+export const LONG: Checks = {
+  "exercise": {
+    does:
+      "whether gyre test or gyre leaks fails each mutant of four reapers in Python",
+    details:
+      "It changes one statement, comparison or duration at a time. A mutant that passes must be listed in tests/end_to_end/exercise/survivors.ts.",
+    full: tests("end_to_end/exercise/mutants.system"),
+    isLong: true,
+    reuses: BINARY,
+    coveredBy: "tests/end_to_end/exercise/verdicts_test.ts",
+  },
+  "exercise-cases": {
+    does:
+      "reapers in Go and Python that lose their last replies, or keep late ones",
+    full: tests("end_to_end/exercise/cases.system"),
+    isLong: true,
+    reuses: BINARY,
+    coveredBy: "tests/tools/leaks/late_replies.process_test.ts",
+  },
+  "leaks": {
+    does: "the verdicts of gyre leaks on leaking and correct nodes",
+    details:
+      "With ten seeds for each node, it takes hours. If you change how gyre leaks sends requests or measures memory, record the measurements for the fast tests again with --seeds 1 --record.",
+    ...script(
+      "-A tests/tools/leaks/verdicts.ts",
+      "--only go/table,python/ticks,gyre/callbacks --seeds 1",
+    ),
+    isLong: true,
+    reuses: BINARY,
+    coveredBy:
+      "tests/tools/leaks/rule.process_test.ts, which replays its measurements",
+  },
+  "mutants": {
+    does: "whether simulation finds faults planted in Raft",
+    details: "The faults are bugs that published implementations have had.",
+    ...script("-A tests/harness/mutants/main.ts", "--limit 1"),
+    isLong: true,
+    coveredBy: "the tests in tests/protocols/raft/",
+  },
+  "seeds": {
+    does:
+      "simulations of each workload in both versions of Deno, and leaks of generated nodes",
+    details:
+      "To check that every rare event happens, and that each seed repeats exactly, run deno task sim --seeds 2000 --twice --sometimes.",
+    full: tests(
+      "testing/sim/seeds.system",
+      "end_to_end/generated_leaks.system",
+    ),
+    short: tests("testing/sim/seeds.system"),
+    isLong: true,
+    coveredBy: "the tests in tests/testing/sim/",
+  },
+  "bugs": {
+    does: "whether gyre sim --bin finds and shrinks learners' bugs",
+    details:
+      "The bugs are in tests/fixtures/bugs/. Their corrected versions must pass.",
+    ...script(
+      "-A tests/tools/search/find_bugs.ts",
+      "--only retry-gives-up,first-write-races --seeds 10",
+    ),
+    isLong: true,
+    coveredBy: "tests/tools/search/sim_programs.process_test.ts",
+  },
+  "quotes": {
+    does:
+      "whether a failure quotes the changed line of mutants in Python and Go",
+    details:
+      "The first screen must quote that line for four in five failing mutants. deno task bench quotes prints the percentages, and the mutants whose line wasn't quoted.",
+    full: tests("end_to_end/mutants/quotes.system"),
+    isLong: true,
+    reuses: BINARY,
+    coveredBy: "the gallery's Bug comments",
+  },
+  "core-mutants": {
+    does:
+      "whether a plain deno test catches each fault in the reaper, its table and its heap",
+    details: "It is the check faults, for those files and tests.",
+    ...script(
+      `-A tests/harness/faults/main.ts ${
+        CORE_FILES.join(" ")
+      } --tests=${PLAIN_DENO_TEST}`,
+      "--file heap --only firstDeadline: --nearest",
+    ),
+    isLong: true,
+    coveredBy: "tests/harness/faults/faults.slow.ts",
+  },
+  "coverage": {
+    does: "how much of lib/ the tests cover",
+    ...script("-A tests/harness/coverage.ts", "--folder rpc"),
+    isLong: true,
+    env: { GYRE_FORM: "short" },
+    coveredBy: "tests/scripts/tasks.process_test.ts, which starts it",
+  },
+  "explore": {
+    does: "every order of events in small systems",
+    details:
+      "The models in tests/testing/sim/explore/ are RPCs between real nodes, and elections among three members. A failure prints a shortest sequence of actions for --replay. It finds planted bugs that take up to six actions. For bugs that take several elections, use gyre sim -w lin-kv.",
+    ...script("--allow-env tests/testing/sim/explore/main.ts", "--depth 3"),
+    isLong: true,
+    coveredBy: "tests/testing/sim/explore/elections_test.ts",
+  },
+  "fuzz": {
+    does: "a node with mutated conversations",
+    ...script(
+      "-A --v8-flags=--expose-gc tests/end_to_end/node/fuzz.ts",
+      "--lines 20000 --seed 1",
+    ),
+    isLong: true,
+    coveredBy: "tests/end_to_end/node/fuzz.process_test.ts",
+  },
+};

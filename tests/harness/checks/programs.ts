@@ -1,0 +1,108 @@
+/** The checks of Gyre's tools with compilers, interpreters and browsers. The longest come first. */
+import { BINARY, type Checks, PACKAGE, tests } from "../check.ts";
+
+export const PROGRAMS: Checks = {
+  "gallery": {
+    does:
+      "all that Gyre prints about faulty nodes in Python, Go and JavaScript",
+    details:
+      "tests/gallery/README.md explains the entries, GYRE_ENTRY and GYRE_UPDATE.",
+    full: tests("gallery/programs.system", "gallery/wrong_rules.system"),
+    short: tests("gallery/programs.system"),
+  },
+  "languages": {
+    does: "format, lint and types of the Python, Go, Rust and Java in lib/",
+    details:
+      "It needs Python's venv, Go, rustfmt, Clippy, JDK 17 or later, and Maven. It installs the other tools in dist/linters/.",
+    full: tests("repository/embedded.system"),
+  },
+  "lines": {
+    does:
+      "the source lines behind failures, in each language; needs their compilers",
+    full: tests("tools/source_lines/*.system"),
+    // One case for each observer. The gallery and the fast tests have the rules that use their findings.
+    shortTests: [
+      "each message has its true line(?!.*GYRE_NATIVE=off)",
+      "only forgotten Unlocks .* build observed",
+    ],
+    reuses: BINARY,
+  },
+  "virtual": {
+    does:
+      "programs in many languages, mostly in virtual time; needs their compilers",
+    full: tests(
+      "commands/tables.system",
+      "tools/languages/*.system",
+      "tools/leaks/*.system",
+      "tools/process/**/*.system",
+      "tools/search/*.system",
+    ),
+    short: tests(
+      "tools/process/native/calls.system",
+      "tools/process/native/forks.system",
+      "tools/process/native/go_stdin.system",
+      "tools/process/native/isolation.system",
+      "tools/process/run_folder.system",
+      "tools/process/wasi/wasi.system",
+      "tools/leaks/python_probe.system",
+    ),
+    reuses: BINARY,
+  },
+  "playground": {
+    does: "the playground in Chromium and Firefox",
+    details:
+      "Afterwards, look at its pictures, which playground/README.md lists.",
+    full: tests(
+      "playground/groups/*",
+      "playground/firefox.system",
+      "tools/report/player.system",
+      "tools/report/report_page.system",
+    ),
+    short: tests(
+      "playground/page/start.system",
+      "tools/report/player.system",
+      "tools/report/report_page.system",
+    ),
+    // Each page works. The fast tests have the playground's model, and the full form its layout.
+    shortTests: [
+      "gzipped",
+      "five nodes elect",
+      "plays all messages",
+      "reports in a browser",
+    ],
+  },
+  "guide": {
+    does: "the commands and the output of the README and the guides; needs Go",
+    details:
+      "It applies the changes of docs/guide.md to examples/broadcast/, runs the guide's commands, and compares their output.",
+    full: tests("docs/guide.system"),
+  },
+  "smoke": {
+    does: "a learner's steps on this system; needs Go, Python and Node.js",
+    details:
+      "It installs Gyre for Deno and for Node.js, and runs its commands on nodes in Go, Python and JavaScript.",
+    full: tests("end_to_end/smoke/deno.system", "end_to_end/smoke/node.system"),
+    shortTests: [
+      "it installs",
+      "Deno: test and sim .* Python",
+      "Node.js: a wrong reply",
+      "test all",
+      "wrapper",
+      "no process is left",
+    ],
+    reuses: PACKAGE,
+    isPortable: true,
+    coveredBy: "the checks card, npm and guide",
+  },
+  "watch": {
+    does: "a watch on a small terminal, with learners' mistakes in Go and Rust",
+    full: tests("commands/watch.system"),
+    coveredBy: "the other tests/commands/watch* files",
+  },
+  "site": {
+    does:
+      "the static site: its links, titles and colours, and its width on a phone",
+    full: tests("playground/site.system"),
+    coveredBy: "tests/docs/links.process_test.ts",
+  },
+};

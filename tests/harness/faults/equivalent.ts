@@ -1,0 +1,25 @@
+/**
+ * The faults that no test can catch, by file and by the name that
+ * `deno task verify faults` prints. Each has the reason why it neither changes
+ * behaviour nor keeps memory.
+ */
+export const EQUIVALENT: Readonly<Record<string, Record<string, string>>> = {
+  "lib/util/deadline_heap.ts": {
+    "#place: position > 0 → true":
+      "The root has no parent to precede, so the loop ends at its `break`.",
+    "#place: position > 0 → position >= 0":
+      "The root has no parent to precede, so the loop ends at its `break`.",
+    "#precedes: entry.id < this.#entries[position]!.id → entry.id <= this.#entries[position]!.id":
+      "No two entries have the same id.",
+  },
+  "lib/core/rpc/pending_rpcs.ts": {
+    "#end: isThenable(result) → true":
+      "A promise of any other result never rejects. It only costs time.",
+  },
+  "lib/core/rpc/ended_rpcs.ts": {
+    "classify: ended > 0 → ended >= 0":
+      "An empty slot, which is 0, has returned earlier.",
+    "hash: i < name.length → i <= name.length":
+      "This multiplies each hash by an odd number, so the same names collide.",
+  },
+};

@@ -1,0 +1,135 @@
+/** `deno task verify faults` in a small project. */
+import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import { cpSync, mkdirSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { outcome } from "../../support/outcome.ts";
+import { temporaryFolder, test } from "../../support/permissions.ts";
+import { root } from "../../support/root.ts";
+import { succeed } from "../../support/succeed.ts";
+
+const MAIN = fileURLToPath(new URL("main.ts", import.meta.url));
+
+const FILES = {
+  ".gitignore": "dist",
+  "deno.json": "{}",
+  "lib/names.ts": 'export const NAME = "constant";\n',
+  "lib/words.ts": `import { NAME } from "./names.ts";
+export const name = () => NAME;
+export const tested = () => "tested";
+export const called = () => "called";
+export const unused = () => "unused";
+export const inChild = () => "in a child";
+export const byBrokenTest = () => "by a broken test";
+`,
+  "lib/print.ts":
+    'import { inChild } from "./words.ts";\nconsole.log(inChild());\n',
+  "tests/words_test.ts": `import { equal } from "node:assert/strict";
+import * as words from "../lib/words.ts";
+Deno.test("slow", async () => {
+  await new Deno.Command(Deno.execPath(), { args: ["eval", "1"] }).output();
+  equal(words.tested(), "tested");
+});
+Deno.test("fast", () => equal(words.tested(), "tested"));
+Deno.test({ name: "calls", fn: () => void words.called() });
+Deno.test("name", () => equal(words.name(), "constant"));
+Deno.test("broken", () => equal(words.byBrokenTest(), 1));
+Deno.test("child without permissions", async () => {
+  const args = ["run", "lib/print.ts"];
+  const { stdout } = await new Deno.Command(Deno.execPath(), { args }).output();
+  equal(new TextDecoder().decode(stdout), "in a child\\n");
+});
+`,
+};
+
+async function newProject() {
+  const cwd = temporaryFolder();
+  function write(path: string, text: string) {
+    mkdirSync(dirname(join(cwd, path)), { recursive: true });
+    Deno.writeTextFileSync(join(cwd, path), text);
+  }
+  for (const [path, text] of Object.entries(FILES)) write(path, text);
+  for (const path of ["harness/faults/run_tests", "support/forget_probes"]) {
+    cpSync(new URL(`tests/${path}.ts`, root), join(cwd, `tests/${path}.ts`));
+  }
+  const author = ["-c", "user.name=a", "-c", "user.email=a@example.com"];
+  await succeed(["git", "init"], cwd);
+  await succeed(["git", "add", "."], cwd);
+  await succeed(["git", ...author, "commit", "--no-gpg-sign", "-m", "a"], cwd);
+  const faults = (...args: string[]) =>
+    outcome([Deno.execPath(), "run", "-A", MAIN, ...args], { cwd });
+  return { cwd, write, faults };
+}
+
+/** Returns the verdicts in an output, each with the name of the test that has failed. */
+function verdictsIn(stdout: string): string[] {
+  const pattern = /^\d+\/\d+ ([a-z ]+): (\S+) .*(?:\n {4}in \S+ (.*))?/gm;
+  return Array.from(
+    stdout.matchAll(pattern),
+    ([, kind, place, test]) => `${place} ${kind}${test ? ` by ${test}` : ""}`,
+  ).sort();
+}
+
+test("faults: each gets the tests that reach it, the fastest first, and a run can resume", async () => {
+  const { cwd, write, faults } = await newProject();
+  const args = ["./lib/", "--only", '" → ""', "--jobs", "1"];
+  const { code, stdout, stderr } = await faults(...args);
+  assertEquals(verdictsIn(stdout), [
+    "lib/names.ts:1 caught by name",
+    "lib/words.ts:3 caught by fast",
+    "lib/words.ts:4 survived",
+    "lib/words.ts:5 not reached",
+    "lib/words.ts:6 caught by child without permissions",
+    "lib/words.ts:7 survived",
+  ], stdout + stderr);
+  assertStringIncludes(stdout, "lib/words.ts:4 (1 test)\n");
+  assertStringIncludes(stdout, "a fault, too: tests/words_test.ts: broken\n");
+  const share = "lib: 3 of 6 faults caught (50 %); 2 survived, 1 not reached\n";
+  assert(stdout.endsWith(share), stdout);
+  assertEquals(code, 1);
+  assertEquals(await succeed(["git", "status", "--short"], cwd), "");
+
+  // This is what an interruption before the last fault would leave.
+  const path = "dist/faults-verdicts.json";
+  const stored = JSON.parse(Deno.readTextFileSync(join(cwd, path)));
+  write(path, JSON.stringify({ ...stored, done: stored.done.slice(0, -1) }));
+  const resumed = await faults(...args, "--resume");
+  assertEquals(verdictsIn(resumed.stdout), ["lib/words.ts:7 survived"]);
+  assert(resumed.stdout.endsWith(share), resumed.stdout);
+});
+
+test("faults: --since takes changed lines and new files, and a stuck test is ended", async () => {
+  const { write, faults } = await newProject();
+  const words = FILES["lib/words.ts"];
+  write(
+    "lib/words.ts",
+    words.replace('"tested"', '{ if (isBusy()) hang(); return "tested"; }') +
+      'import { hang, isBusy } from "./is busy.ts";\n',
+  );
+  write(
+    "lib/is busy.ts",
+    `export function isBusy() { return false; }
+export const hang = () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
+`,
+  );
+  const { code, stdout } = await faults("--since", "HEAD", "--only", "→ true");
+  assertStringIncludes(stdout, "1/1 timed out: lib/is busy.ts:1 ");
+  assertEquals(code, 0);
+  const changed = await faults("--since", "HEAD", "--only", '" → ""');
+  assertEquals(verdictsIn(changed.stdout), ["lib/words.ts:3 caught by fast"]);
+});
+
+test("faults: a wrong path or commit, and tests that can't load, give no share", async () => {
+  const { write, faults } = await newProject();
+  write("tests/a_test.ts", 'throw new Error("no such fixture");');
+  const cases = [
+    [["tests"], "'tests' is no TypeScript file or folder in lib/"],
+    [["--since", "nope"], "there is no commit 'nope'"],
+    [["lib", "--sample", "1"], "no such fixture"],
+  ] as const;
+  for (const [args, message] of cases) {
+    const { code, stderr } = await faults(...args);
+    assertStringIncludes(stderr, message);
+    assertEquals(code, 2);
+  }
+});

@@ -1,0 +1,63 @@
+/** The help of `deno task verify`, and that of each check. */
+import { helpEntry, wrap } from "../../lib/util/usage.ts";
+import type { Check, Checks } from "./check.ts";
+import { ON_REQUEST, STAGES } from "./table.ts";
+
+export const TASK_NAME = "deno task verify";
+const COLUMNS = 80;
+
+const OPTIONS = {
+  "--short":
+    "run the short form, with fixed seeds; without NAME, of all checks that have no mark below",
+  "--all":
+    "run every check: the long ones in their short form, and the others in full",
+  "--resume":
+    "skip the checks that passed in the previous run, unless a file has changed",
+  "--portable": "only the checks that also work on macOS and Windows",
+};
+
+function markOf(check: Check): string {
+  if (check.isLong) return " **";
+  return check.coveredBy ? " *" : "";
+}
+
+function section(title: string, checks: Checks): string {
+  const entries = Object.entries(checks).map(([name, check]) =>
+    helpEntry(name + markOf(check), check.does)
+  );
+  return [`${title}:`, ...entries].join("\n");
+}
+
+export const HELP = `${TASK_NAME}: runs one check, or all of them
+
+Usage: ${TASK_NAME} NAME [--short] [options]
+       ${TASK_NAME} --short | --all [--resume] [--portable]
+
+${Object.entries(OPTIONS).map((entry) => helpEntry(...entry)).join("\n")}
+
+${STAGES.map(({ title, checks }) => section(title, checks)).join("\n\n")}
+
+${section("Only by name", ON_REQUEST)}
+
+*  It runs with --all, and not for each change.
+** So does a long check. Its full form runs only by name, and every week.
+
+Run '${TASK_NAME} NAME --help' to read more about a check.`;
+
+/** Describes a check. A script prints its first line and its options itself. */
+export function helpFor(name: string, check: Check): string {
+  const paragraphs: string[] = [];
+  if (!check.hasOptions) paragraphs.push(`${TASK_NAME} ${name}: ${check.does}`);
+  if (check.details) paragraphs.push(check.details);
+  if (check.coveredBy) {
+    paragraphs.push(
+      `A plain .ci/run leaves it out, and relies on ${check.coveredBy}.`,
+    );
+  }
+  if (check.full.startsWith("test ")) {
+    paragraphs.push(
+      "--short runs the short form. Other options go to deno test, such as --filter TEXT.",
+    );
+  }
+  return paragraphs.map((text) => wrap(text, COLUMNS).join("\n")).join("\n\n");
+}
