@@ -8,6 +8,7 @@ import {
   nodeJs,
   NodeProcess,
 } from "../../support/node_process.ts";
+import { outcome } from "../../support/outcome.ts";
 import { root } from "../../support/root.ts";
 import { nextMacrotask } from "../../../lib/testing/unit/macrotask.ts";
 import { VirtualClock } from "../../../lib/testing/unit/virtual_clock.ts";
@@ -28,18 +29,20 @@ test("RPCs expire while stdout is blocked, and sent messages arrive once it is r
     payload: { type: "x" },
   };
   const text = "x".repeat(100_000);
+  // Replies to a peer have no time limit, so they may wait for stdout for any time.
+  const request = (body: Json) => node.request(body, "n2");
   const writing = Promise.all([
-    node.request(rpc),
+    request(rpc),
     ...Array.from(
       { length: 20 },
-      (_, i) => node.request({ type: "echo", msg_id: i + 1, echo: text }),
+      (_, i) => request({ type: "echo", msg_id: i + 1, echo: text }),
     ),
   ]);
   // While stdin and stdout wait, Bun may have no thread left to write the log.
   const isBun = nodeJs !== undefined && /bun[^/]*$/.test(nodeJs);
   const reaped = node.logged("reaped 1 expired callback");
   if (!isBun) await reaped;
-  const messages = await node.until("c1", 20);
+  const messages = await node.until("n2", 20);
   assertEquals(
     messages.slice(1).map(({ body }) => body.in_reply_to), // after the RPC
     Array.from({ length: 21 }, (_, i) => i),
@@ -65,8 +68,9 @@ test("a node that frees memory when it is idle logs no error", async () => {
   const node = new NodeProcess("--rpc-timeout", "1500");
   await node.init("n1", "n2");
   const long = "x".repeat(15 * 1024 * 1024);
-  await node.request({ type: "echo", msg_id: 2, echo: long });
-  await node.until("c1", 2);
+  // The reply to a peer has no time limit.
+  await node.request({ type: "echo", msg_id: 2, echo: long }, "n2");
+  await node.until("n2", 2);
   // It checks its memory within a second, and so before it reaps this RPC.
   await node.request({
     type: "send_fire_forget",
@@ -88,7 +92,13 @@ test({
     const node = new NodeProcess(FAULTY);
     await node.init("n1", "n2");
     const timeouts = [900, 600, 750, 600, 3_600_000];
-    await node.request({ type: "rpcs", msg_id: 2, timeouts, stops: true });
+    await node.request({
+      type: "rpcs",
+      msg_id: 2,
+      timeouts,
+      stops: true,
+      expectsReply: true,
+    });
     await stoppedBeyond(node.child.pid, 900);
     // The node may have stopped before it wrote its RPCs.
     await node.request({ type: "x_ok", in_reply_to: 3 }, "n2");
@@ -165,11 +175,11 @@ test({
   fn: async () => {
     const node = new NodeProcess(FAULTY);
     await node.init("n1", "n2");
-    await node.request({ type: "hang", msg_id: 2 });
+    await node.request({ type: "hang", msg_id: 2, graceMs: 60_000 });
     await node.request({ type: "rpcs", msg_id: 3, timeouts: [60_000] });
     await node.until("c1", 3);
     node.child.kill("SIGTERM");
-    // The node now waits for the handler for 1 s.
+    // The node now waits for the handler.
     assertEquals((await node.next()).body.code, ErrorCode.crash);
     node.child.kill("SIGTERM");
     assertEquals((await node.child.status).signal, "SIGTERM");
@@ -188,34 +198,18 @@ test({
       file,
       [
         message({ type: "init", msg_id: 1, node_id: "n1", node_ids: ["n1"] }),
-        message({
-          type: "send_fire_forget",
-          msg_id: 2,
-          target: "n2",
-          payload: { type: "x" },
-        }),
+        message({ type: "rpcs", msg_id: 2, timeouts: [1], expectsReply: true }),
         message({ type: "echo", msg_id: 3 }).repeat(20_000),
         message({ type: "x_ok", in_reply_to: 1 }, "n2"),
       ].join(""),
     );
     try {
-      // The system schedules the threads. On an overloaded machine, the one that
-      // reads may be too late. A node that doesn't wait for it fails every time.
-      for (let attempt = 1;; attempt++) {
-        const { stderr } = await new Deno.Command("sh", {
-          args: [
-            "-c",
-            'input=$1; shift; exec "$@" <"$input"',
-            "sh",
-            file,
-            ...command("--rpc-timeout", "1"),
-          ],
-          cwd: root,
-        }).output();
-        const said = new TextDecoder().decode(stderr);
-        if (said.includes("1 RPC: 1 answered, 0 reaped")) break;
-        assert(attempt < 10, said);
-      }
+      const script = 'input=$1; shift; exec "$@" <"$input"';
+      const { stderr } = await outcome(
+        ["sh", "-c", script, "sh", file, ...command(FAULTY)],
+        { cwd: root },
+      );
+      assertStringIncludes(stderr, "1 RPC: 1 answered, 0 reaped");
     } finally {
       await Deno.remove(file);
     }
@@ -340,9 +334,9 @@ Deno.test("a change of the wall clock by a year doesn't affect timeouts", async 
   try {
     for (const shiftMs of [-yearMs, yearMs]) {
       const startedAt = performance.now();
-      const outcome = node.rpc("n2", { type: "x" }, { timeoutMs: 30 });
+      const reply = node.rpc("n2", { type: "x" }, { timeoutMs: 30 });
       Date.now = () => now() + shiftMs;
-      const error = await outcome.catch((error) => error);
+      const error = await reply.catch((error) => error);
       const afterMs = performance.now() - startedAt;
       assert(error instanceof RpcError && error.code === 0);
       assert(afterMs >= 30, `${afterMs} ms`);
@@ -352,22 +346,29 @@ Deno.test("a change of the wall clock by a year doesn't affect timeouts", async 
   }
 });
 
+/** Repeats a request after temporary errors: a busy machine may not elect a leader, or write to the disk, in time. */
+async function askUntilDecided(
+  node: NodeProcess,
+  request: Json,
+): Promise<Json> {
+  for (;;) {
+    await node.request({ ...request, msg_id: 2 });
+    const { body } = (await node.until("c1", 2)).at(-1);
+    const isTemporary = body.code === ErrorCode.timeout ||
+      body.code === ErrorCode.temporarilyUnavailable;
+    if (!isTemporary) return body;
+  }
+}
+
 test("a node with a journal keeps its state when it is killed", async () => {
   const dir = await Deno.makeTempDir();
   for (let value = 0; value < 3; value++) {
     const node = new NodeProcess("tests/end_to_end/node/journal_node.ts", dir);
     await node.init("n1");
-    let body: Json;
-    do { // on a busy machine, there may be no leader in time
-      await node.request({ type: "read", msg_id: 2, key: "x" });
-      body = (await node.until("c1", 2)).at(-1).body;
-    } while (
-      body.code !== undefined && body.code !== ErrorCode.keyDoesNotExist
-    );
+    const body = await askUntilDecided(node, { type: "read", key: "x" });
     if (value === 0) assertEquals(body.code, ErrorCode.keyDoesNotExist);
     else assertEquals(body.value, value - 1);
-    await node.request({ type: "write", msg_id: 3, key: "x", value });
-    await node.until("c1", 3);
+    await askUntilDecided(node, { type: "write", key: "x", value });
     node.child.kill("SIGKILL");
     await node.finished();
   }
