@@ -16,6 +16,8 @@ import { messagesIn, SAMPLES } from "../../support/samples.ts";
 import { test } from "../../support/permissions.ts";
 
 const posix = Deno.build.os !== "windows";
+/** Keeps an unanswered RPC pending, however slow the machine is. */
+const RPCS_STAY_PENDING = ["--rpc-timeout", "86400000"];
 
 for (const { name, input, expected } of SAMPLES) {
   test(name, async () => {
@@ -77,7 +79,7 @@ for (const signal of ["SIGTERM", "SIGINT"] as const) {
     name: `${signal} cancels pending RPCs and ends the node with exit code 0`,
     ignore: !posix,
     fn: async () => {
-      const node = new NodeProcess();
+      const node = new NodeProcess(...RPCS_STAY_PENDING);
       await node.init("n1", "n2");
       await node.request({
         type: "send_fire_forget",
@@ -123,7 +125,7 @@ test("a closed stdout ends the node with one error line and exit code 1", async 
 });
 
 test("at the end of the input, all requests are answered and pending RPCs are cancelled", async () => {
-  const node = new NodeProcess();
+  const node = new NodeProcess(...RPCS_STAY_PENDING);
   await node.init("n1", "n2");
   await node.request({
     type: "send_fire_forget",
@@ -452,7 +454,11 @@ for (
 
 test("an RPC beyond --max-pending is refused and not sent", async () => {
   for (const limit of [0, 2]) {
-    const node = new NodeProcess("--max-pending", String(limit));
+    const node = new NodeProcess(
+      "--max-pending",
+      String(limit),
+      ...RPCS_STAY_PENDING,
+    );
     await node.init("n1", "n2");
     for (let i = 0; i <= limit; i++) {
       await node.request({
