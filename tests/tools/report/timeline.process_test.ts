@@ -6,6 +6,7 @@ import type { TestResult } from "../../../lib/tools/runner/result.ts";
 import { assertMatch, sim as briefSim } from "../search/fake_sim.ts";
 import type { FakeProgram } from "../runner/fake_machine.ts";
 import { test } from "../../support/permissions.ts";
+import { stopClock } from "../../support/stopped_clock.ts";
 import { testOn } from "./test_on.ts";
 import { wholeRunLines } from "../../../lib/tools/diagnosis/story/whole_run.ts";
 import { TimedLogs } from "../../../lib/tools/report/store/timed_logs.ts";
@@ -234,6 +235,7 @@ Deno.test("the same rejected output is no other failure, even if it loses no val
 });
 
 test("a failure that needs more clients than the challenge has says so, and no other does", async () => {
+  using _clock = stopClock();
   const [own, shared] = [
     await sim("4 --bin BIN", racy(false)),
     await sim("4 --bin BIN", racy(true)),
@@ -252,6 +254,7 @@ test("a failure that needs more clients than the challenge has says so, and no o
 });
 
 test("a failure that needs an added fault says so before its cause", async () => {
+  using _clock = stopClock();
   const { text } = await sim("3a --bin BIN --faults crash", () => {
     const messages: unknown[] = [];
     return ({ type, message }) =>

@@ -6,6 +6,7 @@ import { outcome } from "../../support/outcome.ts";
 import { root } from "../../support/root.ts";
 import type { FakeProgram } from "../runner/fake_machine.ts";
 import { test } from "../../support/permissions.ts";
+import { stopClock } from "../../support/stopped_clock.ts";
 import { assertMatch, racing, read, sim } from "./fake_sim.ts";
 
 /** A counter in lin-kv. Without `cas`, it loses additions. */
@@ -187,6 +188,7 @@ test("sim --bin: a data race hides no failed check, and fails on its own", async
 });
 
 test("sim --bin: within the challenge, too, a seed with a data race has not passed", async () => {
+  using _clock = stopClock();
   const { text } = await sim(
     "1 --bin BIN --seed 2 --ops 8",
     racing((node) => {

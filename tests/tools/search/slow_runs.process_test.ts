@@ -13,21 +13,11 @@ import { stepText } from "../../../lib/tools/search/words.ts";
 import { nextTurn } from "../../../lib/testing/unit/macrotask.ts";
 import { fakeMachine, type FakeProgram } from "../runner/fake_machine.ts";
 import { test } from "../../support/permissions.ts";
+import { stopClock } from "../../support/stopped_clock.ts";
 import { assertMatch, read, sim } from "./fake_sim.ts";
 
 const demands = { strict: false };
 const wrongEcho: FakeProgram = () => () => ({ echo: "wrong" });
-
-/** Lets a test pretend that real time has passed. */
-function fastClock(): { skip(ms: number): void } & Disposable {
-  const { now } = performance;
-  let skippedMs = 0;
-  performance.now = () => now.call(performance) + skippedMs;
-  return {
-    skip: (ms) => void (skippedMs += ms),
-    [Symbol.dispose]: () => void (performance.now = now),
-  };
-}
 
 /** Returns an engine in which some runs start only once they are dropped, and the reasons why those ended. */
 function withEndlessRuns(isEndless: (run: ScriptedRun) => boolean) {
@@ -54,7 +44,7 @@ test("a failure drops the higher seeds that are running", async () => {
 });
 
 test("shrinking drops its attempts when its time is over", async () => {
-  using clock = fastClock();
+  using clock = stopClock();
   const { engine } = withEndlessRuns(({ skipsStacks }) => skipsStacks!);
   const found = await engine.play({ seed: 2, cut: {}, demands });
   const { signal } = new AbortController();
@@ -75,7 +65,7 @@ test("shrinking drops its attempts when its time is over", async () => {
 });
 
 test("a slow run is shrunk without being played again", async () => {
-  using clock = fastClock();
+  using clock = stopClock();
   const { text, failed } = await sim(
     "1 --bin BIN --seed 1 --ops 20",
     () => () => (clock.skip(600), { echo: "wrong" }),
@@ -85,7 +75,7 @@ test("a slow run is shrunk without being played again", async () => {
 });
 
 test("a run in which virtual time only creeps on counts as stalled, and ends without a verdict", async () => {
-  using clock = fastClock();
+  using clock = stopClock();
   const run = cutRun(drawRun(read("1 --bin BIN --ops 1").space, 1), {});
   const stalls = new Set<boolean>();
   const machine = fakeMachine((node) => async () => {
