@@ -32,6 +32,14 @@ function blocksOf(path: string) {
 /** Hides the figures that differ between runs. */
 const steady = (line: string) => line.replace(/\d+(?= ms old)/g, "N");
 
+/** Separates messages from log lines. Different threads may write stdout and stderr, in either order. */
+function byStream(lines: string[]) {
+  return Object.groupBy(
+    lines,
+    (line) => line.startsWith("{") ? "stdout" : "stderr",
+  );
+}
+
 /** Runs a conversation with a node. Instead of sleeping, it waits for the reaper. */
 async function converse(script: string): Promise<string[]> {
   const command = script.replace(NPX, `"${Deno.execPath()}"`).replace(
@@ -72,7 +80,7 @@ for (
       assertEquals(blocks.length, count);
       await Promise.all(blocks.map(async ({ script, output }) => {
         const expected = output.map(steady);
-        assertEquals(await converse(script), expected);
+        assertEquals(byStream(await converse(script)), byStream(expected));
       }));
     },
   });
