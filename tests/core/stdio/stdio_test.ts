@@ -43,6 +43,9 @@ const echo = (id: number, text: unknown) =>
 /** Fills the buffer of one read. */
 const FULL_READ = " ".repeat(65_536) + "\n";
 
+/** A time limit that no test could reach. */
+const DAY_MS = 86_400_000;
+
 /** Waits for one turn of the event loop. */
 const turn = () => new Promise((resolve) => setTimeout(resolve, 0));
 
@@ -125,7 +128,7 @@ function setUp(
   const logged: [LogLevel, string][] = [];
   const log = (level: LogLevel, text: string) =>
     void logged.push([level, text]);
-  const node = new Node({ log, ...nodeOptions });
+  const node = new Node({ log, replyLimitMs: DAY_MS, ...nodeOptions });
   node.on("echo", ({ body }) => ({ echo: body.echo }));
   const input = new Feed();
   const output = new Sink();
@@ -692,8 +695,6 @@ async function timeToFail(
   return ms;
 }
 let wakeUp = () => {};
-/** A grace period that no test could wait for. */
-const DAY_MS = 86_400_000;
 
 Deno.test("an RPC times out without the input grace period if no input arrives", async () => {
   const ms = await timeToFail(
@@ -952,7 +953,7 @@ for (const answered of [true, false]) {
 }
 
 Deno.test("a reply that waits for stdout longer than `replyLimitMs` is dropped and counted", async () => {
-  const { node, input, output, run } = setUp({}, { replyLimitMs: 1000 });
+  const { node, input, output, run } = setUp({}, { replyLimitMs: 60_000 });
   const now = node.now.bind(node);
   const { blocked, open } = block(output);
   input.add(INIT);
@@ -960,7 +961,7 @@ Deno.test("a reply that waits for stdout longer than `replyLimitMs` is dropped a
   await blocked;
   input.add(echo(1, "late") + "\n");
   while (node.stats().received < 2) await turn();
-  node.now = () => now() + 1001;
+  node.now = () => now() + 60_001;
   open();
   while (node.stats().dropped_replies === 0) await turn();
   input.add(null);

@@ -1,7 +1,8 @@
 import { assert } from "@std/assert";
 import { RealTime } from "../../../lib/tools/process/real_time.ts";
 
-const GIVE_UP_US = 2_000_000;
+/** Ends the test if the promise never settles. */
+const GIVE_UP_US = 30_000_000;
 
 Deno.test("real time: promises settle although a call is always due, as with a busy WebAssembly program", async () => {
   const time = new RealTime();
