@@ -84,6 +84,7 @@ export const PACKAGES: Checks = {
   "in-node-20": {
     does: "the end-to-end tests in Node.js 20; after package",
     full: tests(...END_TO_END, ...STREAMS),
+    shortTests: MAIN_CASES,
     node: "node@20",
   },
   "in-node-24": {
