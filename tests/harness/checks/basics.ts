@@ -5,6 +5,18 @@ import { AS_TYPED, type Checks, tests } from "../check.ts";
 const ORDINARY_SHELL =
   "On Linux, it runs on a terminal, with only HOME, PATH, TERM and the settings for registries and certificates. It fails if Deno asks for a permission.";
 
+const SLOW = `${AS_TYPED} deno ${tests("**/*.slow")}`;
+/** For each change, the `.process_test.ts` file of the same name covers the rules of these slow tests. */
+const ONLY_IN_FULL = [
+  "commands/fail_fast",
+  "commands/no_stack",
+  "commands/saved",
+  "commands/sim",
+  "commands/unsolved",
+  "end_to_end/exercise/samples",
+  "tools/leaks/late_replies",
+].map((name) => `tests/${name}.slow.ts`);
+
 /** Each of these keeps one core busy. Later stages need the two builds. */
 export const BASICS: Checks = {
   "format": {
@@ -52,7 +64,8 @@ export const TESTS: Checks = {
     does: "the tests that need only Deno, but many processes or long runs",
     details:
       `It includes the gallery's entries/, and the tests that use the tracer. ${ORDINARY_SHELL}`,
-    full: `${AS_TYPED} deno ${tests("**/*.slow")}`,
+    full: SLOW,
+    short: `${SLOW} --ignore=${ONLY_IN_FULL.join(",")}`,
     env: { DENO_JOBS: "4" },
     isPortable: true,
   },

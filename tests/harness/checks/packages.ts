@@ -49,7 +49,7 @@ export const PACKAGES: Checks = {
     shortTests: ["first project", "embedded files"],
     deno: OLD_DENO,
     isPortable: true,
-    coveredBy: "the checks projects and types-2.7",
+    coveredBy: "the checks projects and tests-2.7",
   },
   "release": {
     does: "a release's archives, and its trial of dist/gyre; after binary",
@@ -63,6 +63,7 @@ export const PACKAGES: Checks = {
     short: "check main.ts lib/",
     deno: OLD_DENO,
     isPortable: true,
+    coveredBy: "the checks types and tests-2.7",
   },
   "no-permissions": {
     does: "the other unit tests, on a terminal and without permissions",

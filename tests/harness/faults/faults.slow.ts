@@ -112,7 +112,12 @@ test("faults: --since takes changed lines and new files, and a stuck test is end
 export const hang = () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
 `,
   );
-  const { code, stdout } = await faults("--since", "HEAD", "--only", "→ true");
+  const { code, stdout } = await faults(
+    "--since",
+    "HEAD",
+    "--only",
+    "false → true",
+  );
   assertStringIncludes(stdout, "1/1 timed out: lib/is busy.ts:1 ");
   assertEquals(code, 0);
   const changed = await faults("--since", "HEAD", "--only", '" → ""');
