@@ -8,7 +8,7 @@ const COLUMNS = 80;
 
 const OPTIONS = {
   "--short":
-    "run the short form, with fixed seeds; without NAME, of all checks that have no mark below",
+    "run the short form, with fixed seeds; without NAME, of all checks that have no * below",
   "--all":
     "run every check: the long ones in their short form, and the others in full",
   "--resume":
@@ -39,8 +39,9 @@ ${STAGES.map(({ title, checks }) => section(title, checks)).join("\n\n")}
 
 ${section("Only by name", ON_REQUEST)}
 
-*  It runs with --all, and not for each change.
-** So does a long check. Its full form runs only by name, and every week.
+*  It runs with --all, but not with --short alone.
+** A long check: --all runs its short form. Its full form runs by name, and in
+   the weekly workflow.
 
 Run '${TASK_NAME} NAME --help' to read more about a check.`;
 

@@ -70,7 +70,7 @@ export const TESTS: Checks = {
     isPortable: true,
   },
   "tests-2.7": {
-    does: "both with Deno 2.7",
+    does: "the fast and the slow tests, with Deno 2.7",
     // With a filter, the task includes the slow tests.
     full: "task test --filter=/./",
     short: tests(

@@ -86,7 +86,10 @@ export const LONG: Checks = {
   "core-mutants": {
     does:
       "whether a plain deno test catches each fault in the reaper, its table and its heap",
-    details: "It is the check faults, for those files and tests.",
+    details:
+      `core-mutants runs that command with the tests of a plain deno test, for the reaper, its table and its heap: ${
+        CORE_FILES.join(", ")
+      }.`,
     ...script(
       `-A tests/harness/faults/main.ts ${
         CORE_FILES.join(" ")

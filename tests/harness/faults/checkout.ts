@@ -42,16 +42,13 @@ export class Checkout {
     cpSync(this.#folder, folder, { recursive: true });
   }
 
-  /** Returns the hash of a commit, or nothing if there is no such commit. */
-  async resolve(commit: string): Promise<string | undefined> {
+  /**
+   * Returns the hash of the commit at which HEAD has left the history of another, or
+   * nothing if there is none. Later commits on `main` are no part of a branch's change.
+   */
+  async baseOf(commit: string): Promise<string | undefined> {
     const { code, stdout } = await outcome(
-      [
-        "git",
-        "rev-parse",
-        "--verify",
-        "--end-of-options",
-        `${commit}^{commit}`,
-      ],
+      ["git", "merge-base", "--end-of-options", commit, "HEAD"],
       { cwd: this.#original },
     );
     return code === 0 ? stdout.trim() : undefined;

@@ -53,12 +53,13 @@ async function newProject() {
     cpSync(new URL(`tests/${path}.ts`, root), join(cwd, `tests/${path}.ts`));
   }
   const author = ["-c", "user.name=a", "-c", "user.email=a@example.com"];
-  await succeed(["git", "init"], cwd);
-  await succeed(["git", "add", "."], cwd);
-  await succeed(["git", ...author, "commit", "--no-gpg-sign", "-m", "a"], cwd);
+  const git = (...args: string[]) => succeed(["git", ...author, ...args], cwd);
+  await git("init", "--initial-branch=main");
+  await git("add", ".");
+  await git("commit", "--no-gpg-sign", "-m", "first");
   const faults = (...args: string[]) =>
     outcome([Deno.execPath(), "run", "-A", MAIN, ...args], { cwd });
-  return { cwd, write, faults };
+  return { cwd, write, git, faults };
 }
 
 /** Returns the verdicts in an output, each with the name of the test that has failed. */
@@ -71,7 +72,7 @@ function verdictsIn(stdout: string): string[] {
 }
 
 test("faults: each gets the tests that reach it, the fastest first, and a run can resume", async () => {
-  const { cwd, write, faults } = await newProject();
+  const { cwd, write, git, faults } = await newProject();
   const args = ["./lib/", "--only", '" → ""', "--jobs", "1"];
   const { code, stdout, stderr } = await faults(...args);
   assertEquals(verdictsIn(stdout), [
@@ -80,31 +81,38 @@ test("faults: each gets the tests that reach it, the fastest first, and a run ca
     "lib/words.ts:4 survived",
     "lib/words.ts:5 not reached",
     "lib/words.ts:6 caught by child without permissions",
-    "lib/words.ts:7 survived",
+    "lib/words.ts:7 undecided by broken",
   ], stdout + stderr);
   assertStringIncludes(stdout, "lib/words.ts:4 (1 test)\n");
-  assertStringIncludes(stdout, "a fault, too: tests/words_test.ts: broken\n");
-  const share = "lib: 3 of 6 faults caught (50 %); 2 survived, 1 not reached\n";
+  assertStringIncludes(stdout, "the fault, too: tests/words_test.ts: broken\n");
+  const share =
+    "lib: 3 of 5 faults caught (60 %); 1 survived, 1 not reached; 1 undecided\n";
   assert(stdout.endsWith(share), stdout);
-  assertEquals(code, 1);
-  assertEquals(await succeed(["git", "status", "--short"], cwd), "");
+  assertEquals(code, 2);
+  assertEquals(await git("status", "--short"), "");
 
   // This is what an interruption before the last fault would leave.
   const path = "dist/faults-verdicts.json";
   const stored = JSON.parse(Deno.readTextFileSync(join(cwd, path)));
   write(path, JSON.stringify({ ...stored, done: stored.done.slice(0, -1) }));
   const resumed = await faults(...args, "--resume");
-  assertEquals(verdictsIn(resumed.stdout), ["lib/words.ts:7 survived"]);
+  assertEquals(verdictsIn(resumed.stdout), [
+    "lib/words.ts:7 undecided by broken",
+  ]);
   assert(resumed.stdout.endsWith(share), resumed.stdout);
 });
 
 test("faults: --since takes changed lines and new files, and a stuck test is ended", async () => {
-  const { write, faults } = await newProject();
+  const { write, git, faults } = await newProject();
+  // Later commits on main are no part of the change.
+  write("lib/names.ts", 'export const NAME = "later";\n');
+  await git("commit", "--no-gpg-sign", "-am", "second");
+  await git("switch", "-c", "change", "HEAD~");
   const words = FILES["lib/words.ts"];
   write(
     "lib/words.ts",
     words.replace('"tested"', '{ if (isBusy()) hang(); return "tested"; }') +
-      'import { hang, isBusy } from "./is busy.ts";\n',
+      'import { hang, isBusy } from "./is busy.ts";\nexport const added = () => "added";\n',
   );
   write(
     "lib/is busy.ts",
@@ -114,14 +122,18 @@ export const hang = () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)),
   );
   const { code, stdout } = await faults(
     "--since",
-    "HEAD",
+    "main",
     "--only",
     "false → true",
   );
   assertStringIncludes(stdout, "1/1 timed out: lib/is busy.ts:1 ");
   assertEquals(code, 0);
-  const changed = await faults("--since", "HEAD", "--only", '" → ""');
-  assertEquals(verdictsIn(changed.stdout), ["lib/words.ts:3 caught by fast"]);
+  const changed = await faults("--since", "main", "--only", '" → ""');
+  assertEquals(verdictsIn(changed.stdout), [
+    "lib/words.ts:3 caught by fast",
+    "lib/words.ts:9 not reached",
+  ]);
+  assertEquals(changed.code, 1);
 });
 
 test("faults: a wrong path or commit, and tests that can't load, give no share", async () => {
@@ -130,6 +142,7 @@ test("faults: a wrong path or commit, and tests that can't load, give no share",
   const cases = [
     [["tests"], "'tests' is no TypeScript file or folder in lib/"],
     [["--since", "nope"], "there is no commit 'nope'"],
+    [["--since", "main", "--only", "typo"], "no fault matches"],
     [["lib", "--sample", "1"], "no such fixture"],
   ] as const;
   for (const [args, message] of cases) {

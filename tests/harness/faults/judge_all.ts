@@ -61,9 +61,6 @@ export async function judgeAll(
       judged[index] = { fault, verdict, source, reason };
     },
   );
-  for (const { file, name } of trials.unsoundTests) {
-    console.log(`Ignored, as it fails without a fault, too: ${file}: ${name}`);
-  }
   return judged;
 }
 
@@ -75,7 +72,9 @@ function openStored(inputs: string, resumes: boolean): Stored {
   } else if (reaches.resume()) {
     verdicts.resume();
   } else {
-    console.log("== starting anew: there is no run of these files and faults");
+    console.log(
+      "== starting anew: the previous run had other files, faults or tests",
+    );
   }
   verdicts.save();
   return { reaches, verdicts };

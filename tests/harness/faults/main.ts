@@ -21,6 +21,7 @@ import {
   describeSurvivors,
   isCaught,
   isSurvivor,
+  isUndecided,
   type Judged,
 } from "./report.ts";
 import { canHideProcesses, PROCESS_CODE } from "./sandbox.ts";
@@ -30,7 +31,10 @@ if (positionals.length === 0 && values.since === undefined) {
   usageError(TASK, "name a file or folder in lib/, or give --since COMMIT");
 }
 // An exit removes the copies and ends their tests, and a signal alone would not.
-Deno.addSignalListener("SIGINT", () => Deno.exit(130));
+Deno.addSignalListener("SIGINT", () => {
+  console.error("\nInterrupted. To go on, repeat this command with --resume.");
+  Deno.exit(130);
+});
 if (Deno.build.os !== "windows") {
   Deno.addSignalListener("SIGTERM", () => Deno.exit(143));
   Deno.addSignalListener("SIGHUP", () => Deno.exit(129));
@@ -54,8 +58,15 @@ async function main(): Promise<number> {
   );
   const faults = [...byId.values()];
   if (faults.length === 0) {
-    if (values.since === undefined) usageError(TASK, "no fault matches");
-    console.log(`No line that can have a fault is new since ${values.since}.`);
+    if (values.only !== undefined || values.file !== undefined) {
+      usageError(TASK, "no fault matches --file and --only");
+    }
+    const code = values.since === undefined
+      ? "this code"
+      : `the change since ${values.since}`;
+    console.log(
+      `Not checked: ${code} has no line in lib/ in which to plant a fault.`,
+    );
     return 0;
   }
 
@@ -75,6 +86,7 @@ async function main(): Promise<number> {
     console.log(`\n${paragraph}`);
   }
   console.log(`\n${shares.join("\n")}`);
+  if (judged.some(isUndecided)) return 2;
   return judged.some(isSurvivor) || outdated.length > 0 ? 1 : 0;
 }
 
@@ -102,7 +114,7 @@ async function chooseForPaths(paths: string[]): Promise<Map<string, Fault[]>> {
 }
 
 async function changedLines(commit: string): Promise<Choice["lines"]> {
-  const hash = await checkout.resolve(commit) ??
+  const hash = await checkout.baseOf(commit) ??
     usageError(TASK, `there is no commit '${commit}'`);
   return await checkout.linesChangedSince(hash);
 }

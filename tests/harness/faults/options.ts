@@ -20,7 +20,8 @@ export const TASK = {
   flags: {
     since: {
       value: "COMMIT",
-      help: "only the lines that have changed since this commit",
+      help:
+        "only the lines that have changed since this commit, or since your branch has left it",
       parse: nonEmpty,
     },
     sample: {
@@ -35,7 +36,11 @@ export const TASK = {
       parse: numberIn({ min: 0 }),
     },
     file: { value: "TEXT", help: "only files whose paths contain this" },
-    only: { value: "TEXT", help: "only faults whose names contain this" },
+    only: {
+      value: "TEXT",
+      help:
+        "only faults whose names, such as 'push: a < b → a <= b', contain this",
+    },
     tests: {
       value: "PATH,...",
       help: "run only the tests in these files and folders",
@@ -43,7 +48,7 @@ export const TASK = {
     },
     nearest: {
       help:
-        "run only the tests in the folders of the same name; more faults may survive",
+        "run only the tests of the faults' folders, such as tests/util for lib/util; it is quicker, but more faults may survive",
     },
     jobs: {
       value: "N",
@@ -58,7 +63,7 @@ export const TASK = {
   },
   notes: [
     "Give each survivor a test. If no input can show a fault, delete the needless code, or add the fault to tests/harness/faults/equivalent.ts with the reason.",
-    "The other slow tests, the system tests and the type checker don't run. Code that only they check, such as the tracer, is listed as not reached.",
-    "Exits with 0 if no fault survives, with 1 if one does or the list of equivalent faults is out of date, and with 2 if it can't tell.",
+    "Of the slow tests, only the gallery runs. Neither the system tests nor the type checker do. Code that only those check, such as the tracer, is listed as not reached.",
+    "Exits with 0 if all faults are caught, and with 1 if one survives or is not reached, or if the list of equivalent faults is out of date. Exits with 2 if it can't tell, as when a test fails without a fault. The results for --resume are in dist/.",
   ],
 } as const;

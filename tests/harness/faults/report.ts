@@ -19,9 +19,17 @@ export function isCaught({ verdict }: Judged): boolean {
   return verdict.kind === "caught" || verdict.kind === "timed out";
 }
 
+export function isUndecided({ verdict }: Judged): boolean {
+  return verdict.kind === "undecided";
+}
+
+function hasEscaped({ verdict }: Judged): boolean {
+  return verdict.kind === "survived" || verdict.kind === "not reached";
+}
+
 /** Whether a fault has escaped the tests, although it is not listed as equivalent. */
 export function isSurvivor(judged: Judged): boolean {
-  return !isCaught(judged) && judged.reason === undefined;
+  return hasEscaped(judged) && judged.reason === undefined;
 }
 
 export function describeVerdict(fault: Fault, verdict: Verdict): string {
@@ -42,8 +50,9 @@ export function describeSurvivors(all: readonly Judged[]): string[] {
     ],
     [
       "Listed as equivalent, and not counted",
-      all.filter((judged) => !isCaught(judged) && !isSurvivor(judged)),
+      all.filter((judged) => hasEscaped(judged) && !isSurvivor(judged)),
     ],
+    ["Undecided, and not counted", all.filter(isUndecided)],
   ];
   return lists.filter(([, items]) => items.length > 0).map(([title, items]) =>
     [`== ${title}: ${items.length}`, ...items.map(describeFault)].join("\n\n")
@@ -55,16 +64,25 @@ export function describeShare(path: string, all: readonly Judged[]): string {
   const caught = all.filter(isCaught).length;
   const survivors = all.filter(isSurvivor);
   const total = caught + survivors.length;
-  if (total === 0) return `${path}: no faults to count`;
+  const parts = [
+    total === 0 ? "no faults to count" : describeCaught(caught, total),
+  ];
+  if (survivors.length > 0) {
+    const unreached = survivors
+      .filter(({ verdict }) => verdict.kind === "not reached").length;
+    parts.push(
+      `${survivors.length - unreached} survived, ${unreached} not reached`,
+    );
+  }
+  const undecided = all.filter(isUndecided).length;
+  if (undecided > 0) parts.push(`${undecided} undecided`);
+  return `${path}: ${parts.join("; ")}`;
+}
+
+function describeCaught(caught: number, total: number): string {
   // Rounding up could make 100 % of a share with a survivor.
   const percent = Math.floor(100 * caught / total);
-  const faults = plural(total, "fault");
-  const share = `${path}: ${caught} of ${faults} caught (${percent} %)`;
-  if (survivors.length === 0) return share;
-  const unreached = survivors
-    .filter(({ verdict }) => verdict.kind === "not reached").length;
-  const survived = survivors.length - unreached;
-  return `${share}; ${survived} survived, ${unreached} not reached`;
+  return `${caught} of ${plural(total, "fault")} caught (${percent} %)`;
 }
 
 function describeFault({ fault, verdict, source, reason }: Judged): string {
@@ -73,7 +91,10 @@ function describeFault({ fault, verdict, source, reason }: Judged): string {
     ? `${place} (${plural(verdict.tests, "test")})`
     : place;
   const lines = [heading, ...diff(fault, source)];
-  if (reason) lines.push(reason);
+  if (verdict.kind === "undecided") {
+    const { file, name } = verdict.by;
+    lines.push(`This test fails without the fault, too: ${file}: ${name}`);
+  } else if (reason) lines.push(reason);
   return lines.join("\n");
 }
 

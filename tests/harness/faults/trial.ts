@@ -11,7 +11,9 @@ const EXTRA_MS = 10_000;
 export type Verdict =
   | { kind: "caught" | "timed out"; by: Test }
   | { kind: "survived"; tests: number }
-  | { kind: "not reached" };
+  | { kind: "not reached" }
+  /** Only a test that fails anyway might have caught it. */
+  | { kind: "undecided"; by: Test };
 
 export class Trials {
   readonly #checkout: Checkout;
@@ -20,11 +22,6 @@ export class Trials {
 
   constructor(checkout: Checkout) {
     this.#checkout = checkout;
-  }
-
-  /** The tests that have failed without a fault, too. */
-  get unsoundTests(): Test[] {
-    return [...this.#isSound.keys()].filter((test) => !this.#isSound.get(test));
   }
 
   /** Runs tests with a fault, in their order, until one fails. */
@@ -36,7 +33,8 @@ export class Trials {
     if (tests.length === 0) return { kind: "not reached" };
     const source = plant(fault, this.#checkout.read(fault.file));
     const sources = new Map([[fault.file, source]]);
-    let left = tests.filter((test) => this.#isSound.get(test) !== false);
+    const isUnsound = (test: Test) => this.#isSound.get(test) === false;
+    let left = tests.filter((test) => !isUnsound(test));
     while (left.length > 0) {
       const { ending, lastIndex } = await runTests(copy, left, sources);
       if (ending === "passed") break;
@@ -46,6 +44,8 @@ export class Trials {
       }
       left = later;
     }
+    const unsound = tests.find(isUnsound);
+    if (unsound) return { kind: "undecided", by: unsound };
     return { kind: "survived", tests: tests.length };
   }
 
