@@ -371,7 +371,7 @@ test("sim: an invalid option prints one line that names it and exits with 2", as
     const { code, stdout, stderr } = await sim(...args);
     assertEquals([code, stdout], [2, ""]);
     assertStringIncludes(stderr, text);
-    assertEquals(stderr.trimEnd().split("\n").length, 1);
+    assertEquals(stderr.trimEnd().split("\n").length, 1, stderr);
     assert(stderr.endsWith(" (try --help)\n"), stderr);
   }));
 });

@@ -1,4 +1,5 @@
 /** Runs scripts in the test's own process, which is much cheaper than starting Deno. */
+import type { EventEmitter } from "node:events";
 import process from "node:process";
 import { format } from "node:util";
 import type { Command } from "../../lib/commands/commands.ts";
@@ -7,6 +8,8 @@ import { fixFirstSeed } from "./form.ts";
 
 /** Ends a script in place of `Deno.exit()`. */
 class Exit extends Error {}
+
+const KEEP_ALIVE_MS = 60_000;
 
 /** Properties of messages that answer a request, after which a worker can go on. */
 const ANSWERS = ["done", "error", "refused"];
@@ -157,16 +160,32 @@ async function runNow(
     replace(Deno, { args, exit }),
     replace(globalThis, { Worker: ReusedWorker }),
     fixFirstSeed(),
+    keepListeners("uncaughtException"),
+    keepListeners("unhandledRejection"),
   ];
+  // Without a pending timer, Deno takes a series of scripts for a stalled module.
+  const keepAlive = setTimeout(() => {}, KEEP_ALIVE_MS);
   try {
     await start();
   } catch (error) {
     if (!hasEnded) throw error;
   } finally {
     for (const undo of restore) undo();
+    clearTimeout(keepAlive);
     for (const worker of workers) worker.terminate();
   }
   return outcome;
+}
+
+/** Returns a function that removes the process's listeners for an event that were added meanwhile. */
+function keepListeners(event: string): () => void {
+  const events: EventEmitter = process;
+  const kept = new Set(events.listeners(event));
+  return () => {
+    for (const listener of events.listeners(event)) {
+      if (!kept.has(listener)) events.off(event, listener as () => void);
+    }
+  };
 }
 
 /** Replaces properties of a global object. Returns a function that restores them. */
