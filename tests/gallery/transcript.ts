@@ -4,8 +4,9 @@ import { existsSync, readdirSync } from "node:fs";
 import { dirname, extname, join, parse } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { Outcome } from "../support/outcome.ts";
-import { temporaryFolder, variable } from "../support/permissions.ts";
+import { variable } from "../support/permissions.ts";
 import type { Entry } from "./entry.ts";
+import { newFolder } from "./folder.ts";
 import { readableJson } from "./json.ts";
 import { isQuoted } from "../end_to_end/mutants/quoted.ts";
 
@@ -22,7 +23,7 @@ export function folderFor(
   source: string,
 ): string {
   const { name, path } = entry;
-  const folder = temporaryFolder("gyre-gallery-");
+  const folder = newFolder();
   Deno.writeTextFileSync(join(folder, name), source, { mode: 0o755 });
   const library = `node${extname(name)}`;
   const from = join(dirname(path), library);
