@@ -594,7 +594,13 @@ Deno.test("an RPC that doesn't fit into a Map or a Set gets error 11, and leaves
       throw new RangeError("maximum size exceeded");
     });
     try {
-      assertEquals(assertThrows(send, RpcError, "1 RPC is pending").code, 11);
+      const { code, message } = assertThrows(
+        send,
+        RpcError,
+        "1 RPC is pending",
+      );
+      assertEquals(code, 11);
+      if (name === "set") assertStringIncludes(message, "the table is full");
     } finally {
       Reflect.set(prototype, name, original);
     }

@@ -5,14 +5,15 @@
  */
 export const EQUIVALENT: Readonly<Record<string, Record<string, string>>> = {
   "lib/util/deadline_heap.ts": {
-    "#place: position > 0 → true":
-      "The root has no parent to precede, so the loop ends at its `break`.",
+    '#deadlines: [] → ["Stryker was here"]':
+      "Only the deadlines of entries are read, and the first entry overwrites this one.",
     "#place: position > 0 → position >= 0":
       "The root has no parent to precede, so the loop ends at its `break`.",
     "#precedes: entry.id < this.#entries[position]!.id → entry.id <= this.#entries[position]!.id":
       "No two entries have the same id.",
   },
   "lib/core/rpc/pending_rpcs.ts": {
+    "register: -1 → +1": "The heap sets the position before anything reads it.",
     "#end: isThenable(result) → true":
       "A promise of any other result never rejects. It only costs time.",
   },

@@ -4,8 +4,9 @@
  * nodes could end other programs.
  */
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
-import { closeSync, mkdirSync, openSync } from "node:fs";
-import { join } from "node:path";
+import { closeSync, mkdirSync, mkdtempSync, openSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, sep } from "node:path";
 import process from "node:process";
 import { orElse } from "../../../lib/util/or_else.ts";
 
@@ -25,11 +26,16 @@ export const PROCESS_CODE = "lib/tools/system/";
 const running = new Set<ChildProcess>();
 addEventListener("unload", () => running.forEach(killTree));
 
-/** Returns the variables that put the home folder and temporary files into a folder. Deno keeps its cache. */
+/** Returns the variables for a new home inside a folder, and a new folder for temporary files. Deno keeps its cache. */
 export function privateFolders(folder: string): Record<string, string> {
   const home = join(folder, "home");
-  const temporary = join(folder, "tmp");
-  for (const path of [home, temporary]) mkdirSync(path);
+  mkdirSync(home);
+  // A long path would break the lines of outputs that tests compare.
+  const temporary = mkdtempSync(tmpdir() + sep);
+  addEventListener(
+    "unload",
+    () => rmSync(temporary, { recursive: true, force: true }),
+  );
   const info = spawnSync(Deno.execPath(), ["info", "--json", "--no-config"]);
   return {
     DENO_DIR: JSON.parse(info.stdout.toString()).denoDir,
