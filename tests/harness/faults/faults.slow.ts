@@ -26,14 +26,21 @@ export const byBrokenTest = () => "by a broken test";
     'import { inChild } from "./words.ts";\nconsole.log(inChild());\n',
   "tests/words_test.ts": `import { equal } from "node:assert/strict";
 import * as words from "../lib/words.ts";
+const startDeno = () => new Deno.Command(Deno.execPath(), { args: ["eval", "1"] }).output();
 Deno.test("slow", async () => {
-  await new Deno.Command(Deno.execPath(), { args: ["eval", "1"] }).output();
+  await startDeno();
   equal(words.tested(), "tested");
 });
 Deno.test("fast", () => equal(words.tested(), "tested"));
 Deno.test({ name: "calls", fn: () => void words.called() });
 Deno.test("name", () => equal(words.name(), "constant"));
-Deno.test("broken", () => equal(words.byBrokenTest(), 1));
+let isSpoilt = false;
+Deno.test("spoils the next", () => void (isSpoilt = words.byBrokenTest() !== undefined));
+Deno.test("broken", async () => {
+  words.byBrokenTest();
+  await startDeno();
+  equal(isSpoilt, false);
+});
 Deno.test("child without permissions", async () => {
   const args = ["run", "lib/print.ts"];
   const { stdout } = await new Deno.Command(Deno.execPath(), { args }).output();

@@ -15,7 +15,7 @@ export const TASK = {
     "a quick look at one file": "lib/util/deadline_heap.ts --nearest",
   },
   about:
-    "It works on copies of the checkout. First, it runs the fast tests and the gallery once, to see which of them reach each fault. Then it plants one fault at a time, and runs those tests, the fastest first, until one fails.",
+    "It works on copies of your clone. First, it runs the fast tests and the gallery once, to see which of them reach each fault. Then it plants one fault at a time, and runs those tests, the fastest first, until one fails.",
   positionals: true,
   flags: {
     since: {

@@ -1,6 +1,6 @@
 /** Plants faults, and runs the tests that reach them. */
 import type { Checkout } from "./checkout.ts";
-import type { Copy, TestRun } from "./copy.ts";
+import type { Copy } from "./copy.ts";
 import { type Fault, plant } from "./fault.ts";
 import type { Test } from "./reach.ts";
 
@@ -8,8 +8,13 @@ import type { Test } from "./reach.ts";
 const TIME_FACTOR = 5;
 const EXTRA_MS = 10_000;
 
+interface Failure {
+  kind: "caught" | "timed out";
+  by: Test;
+}
+
 export type Verdict =
-  | { kind: "caught" | "timed out"; by: Test }
+  | Failure
   | { kind: "survived"; tests: number }
   | { kind: "not reached" }
   /** Only a test that fails anyway might have caught it. */
@@ -17,8 +22,8 @@ export type Verdict =
 
 export class Trials {
   readonly #checkout: Checkout;
-  /** Whether a test passes alone, and without a fault. Only then does its failure count. */
-  readonly #isSound: Map<Test, boolean> = new Map();
+  /** The tests that have failed without a fault. They don't run again. */
+  readonly #unsound: Set<Test> = new Set();
 
   constructor(checkout: Checkout) {
     this.#checkout = checkout;
@@ -33,37 +38,33 @@ export class Trials {
     if (tests.length === 0) return { kind: "not reached" };
     const source = plant(fault, this.#checkout.read(fault.file));
     const sources = new Map([[fault.file, source]]);
-    const isUnsound = (test: Test) => this.#isSound.get(test) === false;
-    let left = tests.filter((test) => !isUnsound(test));
-    while (left.length > 0) {
-      const { ending, lastIndex } = await runTests(copy, left, sources);
-      if (ending === "passed") break;
-      const [test, ...later] = left.slice(lastIndex);
-      if (test && await this.#passesWithoutFault(copy, test)) {
-        return { kind: ending === "failed" ? "caught" : ending, by: test };
-      }
-      left = later;
+    for (;;) {
+      const sound = tests.filter((test) => !this.#unsound.has(test));
+      const failure = await firstFailure(copy, sound, sources);
+      if (!failure) break;
+      // It counts only if the same tests pass without the fault, in the same order.
+      const ran = sound.slice(0, sound.indexOf(failure.by) + 1);
+      const control = await firstFailure(copy, ran, new Map());
+      if (!control) return failure;
+      this.#unsound.add(control.by);
     }
-    const unsound = tests.find(isUnsound);
+    const unsound = tests.find((test) => this.#unsound.has(test));
     if (unsound) return { kind: "undecided", by: unsound };
     return { kind: "survived", tests: tests.length };
   }
-
-  async #passesWithoutFault(copy: Copy, test: Test): Promise<boolean> {
-    if (!this.#isSound.has(test)) {
-      const { ending } = await runTests(copy, [test], new Map());
-      this.#isSound.set(test, ending === "passed");
-    }
-    return this.#isSound.get(test) === true;
-  }
 }
 
-function runTests(
+async function firstFailure(
   copy: Copy,
   tests: readonly Test[],
   sources: ReadonlyMap<string, string>,
-): Promise<TestRun> {
+): Promise<Failure | undefined> {
+  if (tests.length === 0) return undefined;
   const limitMs = (index: number) =>
     TIME_FACTOR * (tests[index]?.ms ?? 0) + EXTRA_MS;
-  return copy.run({ tests, stopsAtFailure: true }, sources, limitMs);
+  const plan = { tests, stopsAtFailure: true };
+  const { ending, lastIndex } = await copy.run(plan, sources, limitMs);
+  const by = tests[lastIndex];
+  if (ending === "passed" || !by) return undefined;
+  return { kind: ending === "failed" ? "caught" : ending, by };
 }
