@@ -45,10 +45,16 @@ function ownReadsBefore(call: Message, run: Run): Message[] {
   );
 }
 
+/** seq-kv may accept such a cas for an old value, without undoing later writes. It may also create the key. */
+function keepsValue({ body }: Message): boolean {
+  return body.type === "cas" && json(body.from) === json(body.to);
+}
+
 /** Returns the last write before a call, if the call replaced its value or read another one. */
 function missedBy(call: Message | undefined, run: Run): Message | undefined {
   if (!call?.reply) return undefined;
-  const last = before(call, run).findLast(isWrite);
+  const writes = before(call, run).filter(isWrite);
+  const last = writes.findLast((write) => !keepsValue(write)) ?? writes.at(-1);
   if (call.body.type !== "read") return isWrite(call) ? last : undefined;
   return last && json(written(last)) !== json(call.reply.body.value)
     ? last
