@@ -14,10 +14,13 @@ const ONLY_IN_FULL = [
   "commands/sim",
   "commands/unsolved",
   "end_to_end/exercise/samples",
+  "tools/debugging/replay",
+  "tools/languages/projects",
+  "tools/languages/starting",
   "tools/leaks/late_replies",
 ].map((name) => `tests/${name}.slow.ts`);
 
-/** Each of these keeps one core busy. Later stages need the two builds. */
+/** Each of these uses one core, or waits for downloads. Later stages need the two builds. */
 export const BASICS: Checks = {
   "format": {
     does: "the format of all files",

@@ -22,7 +22,8 @@ export const PROGRAMS: Checks = {
     full: tests("tools/source_lines/*.system"),
     // One case for each observer. The gallery and the fast tests have the rules that use their findings.
     shortTests: [
-      "each message has its true line(?!.*GYRE_NATIVE=off)",
+      "(Python|JavaScript|Rust): each message has its true line",
+      "Go: each message has its true line.*GYRE_NATIVE=on",
       "only forgotten Unlocks .* build observed",
     ],
     reuses: BINARY,

@@ -32,6 +32,7 @@ export const REAL_TIME: Checks = {
   "figures": {
     does: "deno task bench check, which fails only on counts",
     full: "task bench check",
+    coveredBy: "tests/scripts/bench.process_test.ts",
   },
   // Its last tests need a quiet machine, so only short checks that mostly wait follow.
   "real-time-lines": {
