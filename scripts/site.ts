@@ -35,6 +35,8 @@ const CONTENTS = [
   "bench/results",
   "tests/README.md",
   "tests/gallery/README.md",
+  "tests/harness/faults/README.md",
+  "scripts/README.md",
   "tests/fixtures/verdicts/README.md",
 ];
 /** Matches the documents that become the index of their folder. */
