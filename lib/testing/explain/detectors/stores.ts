@@ -255,8 +255,8 @@ export class Stores {
     if (asked?.body.type === "read" && storeAndKey(asked) === access.place) {
       // Nodes that find no value may all store the same empty one.
       const seen = received!.body["value"];
-      const isEmpty = EMPTY.test(canonical(value));
-      return this.#agree(seen ?? (isEmpty ? value : null), latest.value)
+      const isFirst = seen === undefined && EMPTY.test(canonical(value));
+      return this.#agree(isFirst ? value : seen ?? null, latest.value)
         ? undefined
         : { ...cause, seen, messages: [...cause.messages, received!] };
     }
