@@ -1,8 +1,8 @@
 /** The files around a script in Python. These tests need no interpreter. */
 import { assertEquals } from "@std/assert";
 import { Buffer } from "node:buffer";
-import { readdirSync } from "node:fs";
-import { delimiter, join } from "node:path";
+import { existsSync, readdirSync, realpathSync } from "node:fs";
+import { delimiter, join, parse } from "node:path";
 import { removeStaleCaches } from "../../../lib/tools/languages/python/bytecode.ts";
 import { interpreterOf } from "../../../lib/tools/languages/python/environment.ts";
 import { importRootOf } from "../../../lib/tools/languages/python/imports.ts";
@@ -61,4 +61,26 @@ test("Python: bytecode is removed only if it may hide an edit", () =>
       "node.current.pyc",
       "node.outdated.pyc",
     ]);
+  }));
+
+test("Python: old bytecode is also removed under a prefix, and under that of Apple's Python", () =>
+  inFolder({ "app/node.py": "", "app/lib/helper.py": "" }, (folder) => {
+    const app = realpathSync(join(folder, "app"));
+    Deno.utimeSync(join(app, "lib/helper.py"), 1000, 1000);
+    const prefixes = ["cache", "Library/Caches/com.apple.python", "unknown"];
+    const files = prefixes.map((prefix) => {
+      const mirror = join(folder, prefix, app.slice(parse(app).root.length));
+      const file = join(mirror, "lib/helper.cpython-39.pyc");
+      const header = Buffer.alloc(16);
+      header.writeUInt32LE(1000, 8);
+      Deno.mkdirSync(join(mirror, "lib"), { recursive: true });
+      Deno.writeFileSync(file, header);
+      Deno.utimeSync(file, 1000, 1000);
+      return file;
+    });
+    removeStaleCaches(join(app, "node.py"), {
+      HOME: folder,
+      PYTHONPYCACHEPREFIX: join(folder, "cache"),
+    });
+    assertEquals(files.map((file) => existsSync(file)), [false, false, true]);
   }));

@@ -1,11 +1,19 @@
 /**
  * Removes old `.pyc` files. Python compares only the size of the source and the
  * whole seconds of its time, so it can miss an edit. Turning its cache off
- * would slow down each start. Files under a `sys.pycache_prefix` are not
- * removed.
+ * would slow down each start.
  */
 import { readFileSync, realpathSync, rmSync, statSync } from "node:fs";
-import { basename, delimiter, dirname, join, resolve } from "node:path";
+import { homedir } from "node:os";
+import {
+  basename,
+  delimiter,
+  dirname,
+  join,
+  parse,
+  relative,
+  resolve,
+} from "node:path";
 import { orElse } from "../../../util/or_else.ts";
 import type { Variables } from "../runtime.ts";
 import { filesIn, isFile, pathsIn } from "../shared/folders.ts";
@@ -20,20 +28,52 @@ const COMPILE_MS = 1000;
 /** The offset of the source's time in a `.pyc` file: see PEP 552. */
 const TIME_OFFSET = 8;
 
+/** Apple's Python has this `sys.pycache_prefix`, below the user's home. */
+const APPLE_PREFIX = "Library/Caches/com.apple.python";
+
+/** A `.pyc` file, and the folder of its source. */
+interface Bytecode {
+  file: string;
+  sourceFolder: string;
+}
+
 /** @param program A script in Python, or a wrapper that may start one. */
 export function removeStaleCaches(program: string, env: Variables): void {
   if (!isFile(program) || !PYTHON_OR_WRAPPER.test(basename(program))) return;
   const imported = env["PYTHONPATH"]?.split(delimiter) ?? [];
   const roots = [dirname(realpathSync(program)), ".", ...imported];
-  for (const root of new Set(roots.map((one) => resolve(one)))) {
-    for (const file of bytecodeIn(root).filter(isOwnFile)) {
-      orElse(() => mayHideEdit(file) && rmSync(file), undefined);
+  const prefixes = prefixesOf(env);
+  for (const root of new Set(roots.map((path) => resolve(path)))) {
+    const found = [
+      ...bytecodeIn(root),
+      ...prefixes.flatMap((prefix) => bytecodeUnder(prefix, root)),
+    ];
+    for (const bytecode of found.filter(({ file }) => isOwnFile(file))) {
+      orElse(() => mayHideEdit(bytecode) && rmSync(bytecode.file), undefined);
     }
   }
 }
 
+/** Returns the folders that may take the place of `__pycache__`. A wrapper may start any Python, so both count. */
+function prefixesOf(env: Variables): string[] {
+  const apple = join(env["HOME"] ?? homedir(), APPLE_PREFIX);
+  const chosen = env["PYTHONPYCACHEPREFIX"];
+  return chosen ? [chosen, apple] : [apple];
+}
+
+/** Under a prefix, Python repeats the absolute path of each source, without its drive. */
+function bytecodeUnder(prefix: string, root: string): Bytecode[] {
+  const mirror = join(prefix, root.slice(parse(root).root.length));
+  return filesIn(mirror, MAX_DEPTH, (folder) => SKIPPED.test(basename(folder)))
+    .filter((file) => file.endsWith(".pyc"))
+    .map((file) => {
+      const sourceFolder = join(root, relative(mirror, dirname(file)));
+      return { file, sourceFolder };
+    });
+}
+
 /** A root may be as large as the user's home. So below its subfolders, the search follows only Python's files. */
-function bytecodeIn(root: string): string[] {
+function bytecodeIn(root: string): Bytecode[] {
   const skips = (folder: string) =>
     SKIPPED.test(basename(folder)) ||
     dirname(folder) !== root &&
@@ -41,14 +81,15 @@ function bytecodeIn(root: string): string[] {
   return filesIn(root, MAX_DEPTH, skips)
     .filter((file) =>
       file.endsWith(".pyc") && basename(dirname(file)) === CACHE
-    );
+    )
+    .map((file) => ({ file, sourceFolder: dirname(dirname(file)) }));
 }
 
 /** Whether Python would accept the file's time, although the source may have changed since. */
-function mayHideEdit(bytecode: string): boolean {
-  const [module] = basename(bytecode).split(".");
-  const source = statSync(join(dirname(bytecode), "..", `${module}.py`));
-  return source.ctimeMs > statSync(bytecode).mtimeMs - COMPILE_MS &&
-    readFileSync(bytecode).readUInt32LE(TIME_OFFSET) ===
+function mayHideEdit({ file, sourceFolder }: Bytecode): boolean {
+  const [module] = basename(file).split(".");
+  const source = statSync(join(sourceFolder, `${module}.py`));
+  return source.ctimeMs > statSync(file).mtimeMs - COMPILE_MS &&
+    readFileSync(file).readUInt32LE(TIME_OFFSET) ===
       Math.floor(source.mtimeMs / 1000);
 }
