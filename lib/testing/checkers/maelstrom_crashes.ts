@@ -72,3 +72,31 @@ export function checkOffsetsSmall(history: readonly HistoryEntry[]): Finding[] {
   ];
   return finding(CHECK, problems, "the offsets are small");
 }
+
+/** Checks that each log which a poll returns has a message in some poll. */
+export function checkLogsFilled(history: readonly HistoryEntry[]): Finding[] {
+  /** By log: the first poll that returned it without a message. */
+  const empty = new Map<string, HistoryEntry>();
+  const filled = new Set<string>();
+  for (const poll of history) {
+    if (poll.f !== "poll" || poll.status !== "ok") continue;
+    const logs = Object.entries(
+      poll.result as Record<string, unknown[] | null>,
+    );
+    for (const [key, messages] of logs) {
+      if (messages?.length) filled.add(key);
+      else if (!empty.has(key)) empty.set(key, poll);
+    }
+  }
+  const problems = [...empty].filter(([key]) => !filled.has(key)).slice(0, 1)
+    .map(([key, poll]) =>
+      problem(
+        "malformed-result",
+        [poll],
+        `Maelstrom's checker crashes because polls returned the key ${
+          canonical(key)
+        }, but never with a message: leave out keys without messages`,
+      )
+    );
+  return finding(CHECK, problems, "each polled log has a message");
+}

@@ -237,6 +237,24 @@ Deno.test("ids that Maelstrom can't compare are valid, but get a hint", async ()
   }
 });
 
+Deno.test("a log that polls return only without messages gets a hint, as Maelstrom crashes on it", async () => {
+  const textWith = async (extra: (body: Fields) => Fields) => {
+    const { verdict, text } = await test("-w kafka", () => {
+      const handle = handlerOf();
+      return (body) =>
+        body.type === "poll"
+          ? { msgs: { ...extra(body), ...handle(body).msgs } }
+          : handle(body);
+    });
+    assertEquals(verdict, "valid", text);
+    return text;
+  };
+  const hint = /checker crashes because polls returned the key "999"/;
+  assert(hint.test(await textWith(() => ({ 999: [] }))));
+  const filledLater = await textWith(() => ({ 9: [] }));
+  assert(!filledLater.includes("checker crashes"), filledLater);
+});
+
 Deno.test("huge offsets are valid, but get a hint", async () => {
   for (const start of [1000n, 2n ** 40n, 2n ** 62n]) {
     const { verdict, text } = await test("-w kafka", () =>

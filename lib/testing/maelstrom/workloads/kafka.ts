@@ -6,7 +6,10 @@ import {
   pollsBehind,
 } from "../../checkers/kafka.ts";
 import type { HistoryEntry, Operation } from "../../checkers/history.ts";
-import { checkOffsetsSmall } from "../../checkers/maelstrom_crashes.ts";
+import {
+  checkLogsFilled,
+  checkOffsetsSmall,
+} from "../../checkers/maelstrom_crashes.ts";
 import { checkPolls } from "../../checkers/polls.ts";
 import type { KafkaProtocol } from "../../../core/node/protocols.ts";
 import { canonical } from "../../../util/canonical.ts";
@@ -185,9 +188,12 @@ export function kafkaTest(options: WorkloadOptions): TestWorkload {
       ...checkPolls(history),
     ],
     isProvisional: ({ check }) => check === "unseen",
-    checkMore: (
-      history,
-    ) => [...checkOffsetsSmall(history), ...checkLogs(history)],
+    checkMore: (history) => [
+      ...checkOffsetsSmall(history),
+      // Unlike Maelstrom's tests, a short run often polls a log that nobody writes to.
+      ...options.isShort ? [] : checkLogsFilled(history),
+      ...checkLogs(history),
+    ],
     missingEvidence: (history) =>
       acknowledged(history, "send") === 0 ? "no-write" : undefined,
     summary: (history) =>
