@@ -4,18 +4,22 @@ import {
   type Conclusion,
   resultsOf,
   saveLines,
+  saveNodeFiles,
   saveRun,
   type StorableRun,
 } from "../tools/report/store/save.ts";
 import { lookForLines, type Repeatable } from "./look_for_lines.ts";
 import type { Store } from "../tools/report/store/store.ts";
 import {
-  type CommandResult,
   type NextSteps,
+  type RunResult,
+  type SearchFacts,
+  type StoredRun,
   withStore,
 } from "../tools/report/terminal/command_result.ts";
 import type { RunContext } from "./challenges/command.ts";
-import { diagnose, type Diagnosed } from "../tools/diagnosis/diagnose.ts";
+import type { Grade } from "../tools/diagnosis/analysis/ending.ts";
+import { diagnose } from "../tools/diagnosis/diagnose.ts";
 import { examine, type Failed } from "../tools/diagnosis/examine.ts";
 import { failureKind } from "../tools/search/judge.ts";
 import { nextStepsOf } from "../tools/debugging/next_steps.ts";
@@ -33,8 +37,10 @@ export interface ShownRun extends StorableRun, Repeatable {
   args: string;
   /** The arguments with which `gyre sim` can look for a smaller run. */
   sim?: readonly string[] | undefined;
-  /** The fields of the result that the command decides itself. */
-  own: Partial<CommandResult>;
+  /** The flags to add for the same run, if the terminal shows those instead of the whole command. */
+  shortRepeat?: string;
+  /** The search that has found the run. It decides the grade. */
+  searched?: { facts: SearchFacts; grade: Grade };
 }
 
 /**
@@ -46,20 +52,23 @@ export interface ShownRun extends StorableRun, Repeatable {
 export async function conclude(
   run: ShownRun,
   context: RunContext,
-): Promise<CommandResult> {
+): Promise<RunResult> {
   const isInterrupted = context.signal.aborted;
   const first = examine(run);
-  const diagnosed = diagnose(run, undefined, first);
-  const verdict = resultOf(run, diagnosed, isInterrupted);
+  const firstResults = resultsOf(run, diagnose(run, undefined, first));
+  const verdict = resultOf(run, firstResults, isInterrupted);
   const isPrinted = context.printOpening?.(verdict);
-  const stored = await withStore(verdict, () => store(run, verdict, context));
-  context.stored?.(stored);
+  const result = await withStore(
+    verdict,
+    () => store(run, firstResults, verdict.ending.grade, context),
+  );
+  context.stored?.(result);
 
   const canRepeat = run.options.named ?? run.observe;
-  if (!diagnosed.diagnosis.needsLines || !canRepeat || isInterrupted) {
-    return stored;
+  if (!firstResults.diagnosis.needsLines || !canRepeat || isInterrupted) {
+    return result;
   }
-  if (!isPrinted) return await withCommandForLines(stored, run);
+  if (!isPrinted) return await withCommandForLines(result, run);
 
   // A run needs lines only if it has symptoms.
   const found = await lookForLines(run, first as Failed, context);
@@ -67,35 +76,38 @@ export async function conclude(
     ...resultsOf(run, diagnose(run, found, first)),
     lines: found.lines,
   };
+  const { stored } = result;
   const nextSteps = await storeAgain(run, stored, results, found, context);
-  return { ...stored, diagnosed: results, json: results, nextSteps };
+  return { ...result, json: results, stored: { ...stored, nextSteps } };
 }
-
-type Verdict = CommandResult & { json: Conclusion["results"] };
-type Stored = Pick<CommandResult, "directory" | "nextSteps"> & { path: string };
 
 function resultOf(
   run: ShownRun,
-  diagnosed: Diagnosed,
+  results: Conclusion["results"],
   isInterrupted: boolean,
-): Verdict {
+): RunResult {
+  const { searched, shortRepeat = run.repeat } = run;
+  const result = diagnosedResult(results);
+  const ownGrade = isInterrupted ? "interrupted" : result.ending.grade;
   return {
-    ...diagnosedResult(diagnosed),
-    ...isInterrupted && { grade: "interrupted" },
+    ...result,
+    ending: {
+      ...result.ending,
+      grade: searched?.grade ?? ownGrade,
+      failureKind: results.diagnosis.cause?.kind ?? failureKind(run.result),
+    },
     isVerbose: run.invocation.isVerbose ?? false,
-    failureKind: diagnosed.diagnosis.cause?.kind ?? failureKind(run.result),
-    files: run.result.files,
-    repeat: run.repeat,
-    ...run.own,
-    json: resultsOf(run, diagnosed),
+    repeat: shortRepeat,
+    search: searched?.facts,
   };
 }
 
 async function store(
   run: ShownRun,
-  { grade, json: results }: Verdict,
+  results: Conclusion["results"],
+  grade: Grade,
   { isRow }: RunContext,
-): Promise<Stored> {
+): Promise<StoredRun> {
   const { result, options, logs, sim, search } = run;
   const { directory: path, shown } = run.openStore();
   // An interrupted search has still found its failure.
@@ -108,14 +120,16 @@ async function store(
     }
     : undefined;
   await saveRun(path, run, { results, nextSteps });
-  return { path, directory: relative("", isRow ? path : shown()), nextSteps };
+  const files = result.files && saveNodeFiles(path, result.files);
+  const directory = relative("", isRow ? path : shown());
+  return { path, directory, files, nextSteps };
 }
 
 /** A row of a table only gets the command that looks for its lines. */
 async function withCommandForLines(
-  result: CommandResult,
+  result: RunResult,
   { options: { bin, named }, args }: ShownRun,
-): Promise<CommandResult> {
+): Promise<RunResult> {
   const lack = named && await lackOfObserver(bin, sourceAt(named.bin));
   return lack ? result : { ...result, forLines: args };
 }
@@ -123,7 +137,7 @@ async function withCommandForLines(
 /** Returns the next steps that fit the files. They point to the repeat if the story is about that. */
 async function storeAgain(
   run: ShownRun,
-  { path, nextSteps: earlier }: Stored,
+  { path, nextSteps: earlier }: StoredRun,
   results: Conclusion["results"],
   found: FoundLines,
   { signal, note }: RunContext,

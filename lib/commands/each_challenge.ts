@@ -1,5 +1,5 @@
 /** Runs `gyre test`, `gyre sim` or `gyre leaks` for the challenges of a command line. */
-import type { Grade } from "../tools/report/terminal/command_result.ts";
+import type { Grade } from "../tools/diagnosis/analysis/ending.ts";
 import { type Flags, runCommand } from "../util/command_line.ts";
 import { unlessInterrupted } from "./build.ts";
 import {

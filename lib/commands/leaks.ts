@@ -1,5 +1,6 @@
 /** `gyre leaks`: finds leaked callbacks in any program. */
 import process from "node:process";
+import { checkEnding } from "../tools/diagnosis/analysis/ending.ts";
 import { nodeErrorOf } from "../tools/diagnosis/analysis/node_error.ts";
 import type { ChosenChallenge } from "../tools/diagnosis/analysis/summary.ts";
 import { THRESHOLDS } from "../tools/leaks/by_line/thresholds.ts";
@@ -21,7 +22,10 @@ import {
   invocationOf,
 } from "../tools/report/pages/first_screen.ts";
 import { createStore, LEAK_GRADES } from "../tools/report/store/store.ts";
-import { withStore } from "../tools/report/terminal/command_result.ts";
+import {
+  type CheckResult,
+  withStore,
+} from "../tools/report/terminal/command_result.ts";
 import type { TestOptions } from "../tools/runner/options.ts";
 import { sourceAt } from "../tools/languages/source.ts";
 import {
@@ -178,7 +182,7 @@ export const LEAKS_COMMAND: ChallengeCommand<Flags, Experiment> = {
 /** Runs `gyre leaks`, and returns its exit code. */
 export function main(args: readonly string[], self: Self): Promise<number> {
   const gyre = typedCommand(self.typed, process);
-  return eachChallenge({ ...LEAKS_COMMAND, gyre }, args);
+  return eachChallenge({ ...LEAKS_COMMAND, gyre, findsExercise: true }, args);
 }
 
 /** Reads the flags as `gyre test --virtual-time` does, and builds a source. */
@@ -243,6 +247,8 @@ async function run(
   const { verdict, samples, byLine, errors } = result;
   const isExcused = "needsSilentService" in verdict && !strict;
   const grade = isExcused ? "valid" : LEAK_GRADES[verdict.verdict];
+  const own = isExcused ? [{ kind: "service-leak" } as const] : [];
+  const ending = checkEnding(grade, test, own);
   const lines = verdictLines(result, { ...test, load }, shown);
   const stored = {
     kind: "leaks" as const,
@@ -250,6 +256,7 @@ async function run(
     ...verdict,
     ...byLine,
     passed: grade === "valid",
+    reservations: ending.reservations,
     workload,
     challenge,
     seed,
@@ -260,11 +267,12 @@ async function run(
       { ...samples.at(-1), live: undefined, control: undefined },
   };
   const reason = "reason" in verdict && verdict.reason;
-  const outcome = await withStore({
-    // A leak that was found before the interruption is still reported.
-    grade: context.signal.aborted && verdict.verdict !== "leak"
-      ? "interrupted"
-      : grade,
+  // A leak that was found before the interruption is still reported.
+  const isInterrupted = context.signal.aborted && verdict.verdict !== "leak";
+  const outcome = await withStore<CheckResult>({
+    kind: "check",
+    ending: isInterrupted ? checkEnding("interrupted", test) : ending,
+    stored: undefined,
     nodeError: grade === "valid" ? undefined : errors && nodeErrorOf(errors),
     summary: stored.text[0]!,
     lines,
@@ -276,7 +284,12 @@ async function run(
     const options = { ...test, load };
     const run = { stored, result, options, invocation, shown, repeat };
     await saveLeaks(store.directory, run);
-    return { directory: shown };
+    return {
+      directory: shown,
+      path: store.directory,
+      files: undefined,
+      nextSteps: undefined,
+    };
   });
   return { ...outcome, ...reason === "out-of-time" && { retry: experiment } };
 }

@@ -1,7 +1,10 @@
 /** The command line of `gyre test`: Maelstrom's options, with the same defaults. */
 import { firstOfMonth } from "../tools/process/node_clock.ts";
 import { MODEL_NAMES } from "../testing/maelstrom/consistency_names.ts";
-import { CHALLENGES } from "../testing/maelstrom/challenges.ts";
+import {
+  CHALLENGES,
+  RECOVERY_SECONDS,
+} from "../testing/maelstrom/challenges.ts";
 import { DISTRIBUTIONS } from "../testing/maelstrom/latency.ts";
 import { TOPOLOGY_SHAPES } from "../testing/maelstrom/topology.ts";
 import { HIDDEN } from "../tools/report/pages/secrets.ts";
@@ -124,7 +127,7 @@ const FLAGS = {
   "recovery-time": {
     value: "S",
     help: "how long to wait before the final reads, in seconds",
-    default: 10,
+    default: RECOVERY_SECONDS,
     parse: AMOUNT,
     traits: ["needs-challenge"],
   },

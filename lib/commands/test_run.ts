@@ -17,6 +17,7 @@ import { progressText } from "../tools/report/terminal/progress.ts";
 import type { TestOptions } from "../tools/runner/options.ts";
 import type { TestResult } from "../tools/runner/result.ts";
 import { TestRun } from "../tools/runner/run.ts";
+import { hasBlindSpot, joinCoverage } from "../tools/search/blind_spots.ts";
 import { mayBeDelay } from "../tools/search/delays.ts";
 import { onAbort } from "../util/on_abort.ts";
 import { withoutSwitch, withSeed } from "./challenges/arguments.ts";
@@ -98,7 +99,7 @@ export async function runTest(
     last: result.outcome === "valid"
       ? lastRun({ workload, challenge }, hasLimits)
       : undefined,
-    blindSpots: blindSpotsOf(graded),
+    blindSpots: blindSpotsOf(graded, result),
     openStore: () => store,
   }, {
     ...context,
@@ -108,8 +109,9 @@ export async function runTest(
       context.stored?.(result);
     },
   });
-  const isDoubtful = !options.pace && verdict.grade !== "interrupted" &&
-    (verdict.grade === "valid"
+  const { grade } = verdict.ending;
+  const isDoubtful = !options.pace && grade !== "interrupted" &&
+    (grade === "valid"
       ? result.history.some(({ unanswered }) => unanswered)
       : mayBeDelay(result, options));
   return {
@@ -123,14 +125,17 @@ function repeatsOf(
   { args, sim, invocation, round }: GradedTest,
   options: TestOptions,
   result: TestResult,
-): Pick<ShownRun, "args" | "repeat" | "own" | "sim" | "isWatched" | "play"> {
+): Pick<
+  ShownRun,
+  "args" | "repeat" | "shortRepeat" | "sim" | "isWatched" | "play"
+> {
   const { seed } = options;
   const date = options.pace && options.date;
   const again = `test ${withSeed(args, { seed, date })}`;
   return {
     args: again,
     repeat: `${invocation.gyre} ${again}`,
-    own: { repeat: `add --seed ${seed}${date ? ` --date ${date}` : ""}` },
+    shortRepeat: `add --seed ${seed}${date ? ` --date ${date}` : ""}`,
     sim: canShrink(result, options) ? sim : undefined,
     isWatched: round !== undefined,
     play(options, machine, onStart) {
@@ -145,10 +150,18 @@ function repeatsOf(
 }
 
 /** Virtual time runs one thread at a time, so a test in it rarely shows a race. */
-function blindSpotsOf({ test, blindSpots }: GradedTest): string[] {
+function blindSpotsOf(
+  { test, blindSpots }: GradedTest,
+  { coverage = [] }: TestResult,
+): string[] {
   if (!test.pace) return [];
-  return blindSpots
-    ? ["rare races (use gyre sim)", ...blindSpots]
+  if (blindSpots) return ["other seeds (use gyre sim)", ...blindSpots];
+  // A search is no help with the races that it can't find either.
+  return hasBlindSpot(joinCoverage(coverage), "thread-races")
+    ? [
+      "races around RPCs and sleeps (use gyre sim)",
+      "other races between threads",
+    ]
     : ["races, which virtual time can hide (use gyre sim)"];
 }
 

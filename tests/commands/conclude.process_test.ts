@@ -43,7 +43,6 @@ async function stepsOf(
     invocation: { gyre: "gyre", program: undefined, startedMs: 0 },
     repeat: "gyre test 1",
     args: "test 1",
-    own: {},
     openStore: () => store,
     observe: () => Promise.resolve(void step("repeat")),
     play: () => Promise.reject(),
@@ -65,14 +64,14 @@ async function stepsOf(
 }
 
 test("conclude: the first line comes before the files, and those before the repeat", async () => {
-  const { steps, diagnosed } = await stepsOf(() => true);
+  const { steps, json } = await stepsOf(() => true);
   assertEquals(steps, [
     "first line: nothing stored",
     "watch: verdict stored",
     "repeat: verdict stored",
     "end: lines stored",
   ]);
-  assert(diagnosed!.diagnosis.story.hasLookedForLines);
+  assert(json.diagnosis.story.hasLookedForLines);
 });
 
 test("conclude: a row gets a command in place of the repeat", async () => {
@@ -82,27 +81,34 @@ test("conclude: a row gets a command in place of the repeat", async () => {
 });
 
 test("conclude: Ctrl-C after the first line keeps the grade and the first files", async () => {
-  const { steps, grade, diagnosed } = await stepsOf((interrupt) => {
+  const { steps, ending: { grade }, json } = await stepsOf((interrupt) => {
     interrupt();
     return true;
   });
   assertEquals([grade, steps.at(-1)], ["invalid", "end: verdict stored"]);
-  match(verdictLines(diagnosed!).join("\n"), /the repeat was interrupted/);
+  match(verdictLines(json).join("\n"), /the repeat was interrupted/);
 });
 
 test("conclude: a run that can't be stored keeps its story, but a search names no run", async () => {
   const seeds = { first: 1, passed: 0, failed: [1] };
-  const own = { search: { verdict: "invalid", passed: false, seeds } } as const;
+  const facts = {
+    verdict: "invalid",
+    seeds,
+    preface: [],
+    blindSpots: [],
+  } as const;
+  const searched = { facts, grade: "invalid" } as const;
   const openStore = () => {
     throw new Error("no space");
   };
   const { result } = await assertRejects(
-    () => stepsOf(() => true, { own, openStore }),
+    () => stepsOf(() => true, { searched, openStore }),
     LateError,
   );
+  assert(result.kind === "run");
   const { text, run } = resultJson(result) as { text: string[]; run?: object };
   assertEquals(text, [
-    ...verdictLines(result.diagnosed!, { isVerbose: false }),
+    ...verdictLines(result.json, { isVerbose: false }),
     "Repeat: gyre test 1",
   ]);
   assertEquals(run, undefined);

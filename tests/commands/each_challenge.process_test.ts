@@ -5,7 +5,8 @@ import { fileURLToPath } from "node:url";
 import { eachChallenge } from "../../lib/commands/each_challenge.ts";
 import { TEST_COMMAND } from "../../lib/commands/test.ts";
 import { CHALLENGES } from "../../lib/testing/maelstrom/challenges.ts";
-import type { Grade } from "../../lib/tools/report/terminal/command_result.ts";
+import type { Grade } from "../../lib/tools/diagnosis/analysis/ending.ts";
+import { resultWith } from "../support/results.ts";
 import {
   NotOneProgram,
   ProgramError,
@@ -62,12 +63,7 @@ async function runs(
       run(id) {
         const grade = results[id] as Grade ?? "valid";
         const lines = [grade, `about ${id}`];
-        return Promise.resolve({
-          grade,
-          summary: grade,
-          lines,
-          json: { seed: 1 },
-        });
+        return Promise.resolve(resultWith(grade, { lines, json: { seed: 1 } }));
       },
     }, line.split(" ").map((arg) => arg.replace("DIR", () => folder)));
     return { code, calls, stdout, stderr: stderr.join("\n") };

@@ -2,6 +2,7 @@
  * Shows the requests that command lines lead to, without building or running
  * anything. Run as a script, it prints them for the working directory.
  */
+import { plainResult } from "../../lib/tools/report/terminal/command_result.ts";
 import { fileURLToPath } from "node:url";
 import type { ChallengeCommand } from "../../lib/commands/challenges/command.ts";
 import { eachChallenge } from "../../lib/commands/each_challenge.ts";
@@ -47,7 +48,7 @@ async function requestsOf(line: string): Promise<string[]> {
       const task = { options: undefined, errorGrade: "failed" } as const;
       return Promise.resolve({ ...task, needs: "machine" });
     },
-    run: () => Promise.resolve({ grade: "valid", summary: "", lines: [] }),
+    run: () => Promise.resolve(plainResult("valid", "")),
   }, args);
   return requests;
 }

@@ -5,7 +5,6 @@ import type {
   Needs,
   RunContext,
   Task,
-  TaskResult,
 } from "../../lib/commands/challenges/command.ts";
 import { runRows } from "../../lib/commands/challenges/rows.ts";
 import {
@@ -15,7 +14,8 @@ import {
 } from "../../lib/commands/challenges/table.ts";
 import { LiveTable } from "../../lib/commands/challenges/table_view.ts";
 import type { NodeError } from "../../lib/tools/diagnosis/analysis/node_error.ts";
-import type { Grade } from "../../lib/tools/report/terminal/command_result.ts";
+import type { Grade } from "../../lib/tools/diagnosis/analysis/ending.ts";
+import { resultWith } from "../support/results.ts";
 import { paintFor } from "../../lib/tools/report/terminal/verdict_colour.ts";
 import { errorNote } from "../../lib/tools/diagnosis/stacks/errors.ts";
 
@@ -64,9 +64,7 @@ async function play(
     const { nodeError } = plans[id]!;
     const error = nodeError && errorNote({ node: id, text: nodeError.text });
     const lines = [grade, ...error ? [error] : []];
-    return { grade, summary: grade, lines, retry, nodeError } as TaskResult<
-      string
-    >;
+    return { ...resultWith(grade, { lines, nodeError }), retry };
   };
   const tasks = new Map(
     Object.entries(plans).map(([id, plan]): [Row, Task<string>] => [
@@ -159,7 +157,10 @@ Deno.test("a pass with unanswered requests is not repeated, but says that other 
 Deno.test("a failure is not repeated if its row had the machine to itself", async () => {
   const plans = { a: { grades: ["invalid?" as const] }, b: {} };
   const { peaks, rows } = await play(plans, { freeUpTo: 0 });
-  assertEquals([peaks, rows[0]!.result.grade], [["a: 1", "b: 1"], "invalid"]);
+  assertEquals([peaks, rows[0]!.result.ending.grade], [
+    ["a: 1", "b: 1"],
+    "invalid",
+  ]);
 });
 
 Deno.test("--test-count goes on after a repeat, until a run fails", async () => {
@@ -168,14 +169,17 @@ Deno.test("--test-count goes on after a repeat, until a run fails", async () => 
     b: { count: 3, grades: ["invalid"] },
   });
   assertEquals(runs.map(({ name }) => name), ["a", "b", "a", "a again", "a"]);
-  assertEquals(rows.map(({ result }) => result.grade), ["valid", "invalid"]);
+  assertEquals(rows.map(({ result }) => result.ending.grade), [
+    "valid",
+    "invalid",
+  ]);
 });
 
 Deno.test("after an interruption, the running rows end and no other starts", async () => {
   const plans = { a: {}, b: {}, c: {}, d: { needs: "machine" } } as const;
   const { rows } = await play(plans, { interruptAt: "b" });
   assertEquals(
-    rows.map(({ result }) => result?.grade),
+    rows.map(({ result }) => result?.ending.grade),
     ["interrupted", "interrupted", undefined, undefined],
   );
 });
@@ -197,11 +201,11 @@ Deno.test("on a terminal, the table fills in, fits the screen, and leaves only n
   table.began(rows[0]!);
   assertEquals(screen, ["1   x   starting", "2   x   waiting"]);
   const summary = "failed:\n\x1b[2Jand much more";
-  rows[1]!.result = { grade: "invalid", summary, lines: [] };
+  rows[1]!.result = resultWith("invalid", { summary });
   table.ended(rows[1]!);
   table.print(() => screen.push("a note"));
   assertEquals(screen, ["a note", "1   x   starting", "2   x   failed:??[2J"]);
-  rows[0]!.result = { grade: "valid", summary: "passed", lines: [] };
+  rows[0]!.result = resultWith("valid", { summary: "passed" });
   table.ended(rows[0]!);
   assertStringIncludes(screen.at(-1)!, "4   x   waiting");
   assert(screen.length === 3);

@@ -29,7 +29,7 @@ async function request(port: string, path: string, host = "localhost") {
 async function checkPages(port: string): Promise<void> {
   const { body: list } = await request(port, "/");
   assert(
-    /deno[^<]*<\/td><td[^>]*>test<\/td><td[^>]*>1 echo<\/td><td class="valid"[^]*>4711<[^]*no results/
+    /deno[^<]*<\/td><td[^>]*>test<\/td><td[^>]*>1 echo<\/td><td class="unknown"[^]*>4711<[^]*no results/
       .test(list),
     list,
   );
@@ -37,7 +37,7 @@ async function checkPages(port: string): Promise<void> {
     .map(([, href]) => href!);
   const report = await request(port, own!);
   assertStringIncludes(report.body, "Challenge 1, echo ·");
-  assertStringIncludes(report.body, '<span class="word">passed<');
+  assertStringIncludes(report.body, '<span class="word">passed, with ');
   assertStringIncludes(report.type!, "text/html");
   assertStringIncludes((await request(port, other!)).body, "&lt;b>.txt");
   const files = await request(port, `${own}?files`);

@@ -53,7 +53,7 @@ Deno.test("tables: the folder's own program gets the open challenges that it kno
   });
   match(
     (await project.gyre(ALL)).stdout,
-    /^1 +main\.go +passed\n2 +ids\.py +passed.*\n3a +no program/,
+    /^1 +main\.go +passed.*\n2 +ids\.py +passed.*\n3a +no program/,
   );
   for (const body of ['println("hello")', "broken"]) {
     project.write({ "main.go": `package main\nfunc main() { ${body} }` });

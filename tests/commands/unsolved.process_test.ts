@@ -8,6 +8,7 @@ import {
 import { examiner } from "../../lib/tools/runner/knowledge.ts";
 import type { Reaction } from "../../lib/tools/runner/reaction.ts";
 import { NO_PROGRAM } from "../../lib/commands/challenges/unsolved.ts";
+import { resultWith } from "../support/results.ts";
 import { uncheckedNote } from "../../lib/tools/diagnosis/words/note.ts";
 
 type Handler = (type: string, json: string) => Partial<Reaction>;
@@ -157,11 +158,10 @@ Deno.test("a table fits the terminal, with the details of one failure and the li
     {
       id: `${i}`,
       program: "p".repeat(90),
-      result: {
-        grade,
+      result: resultWith(grade, {
         summary: `${grade}\n${"x".repeat(200)}`,
         lines: [lines[0]!, uncheckedNote("races"), ...lines.slice(2), grade],
-      },
+      }),
     }
   ));
   const text = tableLines(rows, {
@@ -187,7 +187,7 @@ Deno.test("on a terminal, a table comes last, with folded rows and its totals", 
   const ran = (id: string, grade: "valid" | "invalid" | "unknown") => ({
     id,
     program: "p",
-    result: { grade, summary: grade, lines: [grade] },
+    result: resultWith(grade),
   });
   const rows: EndedRow[] = [
     ran("1", "valid"),

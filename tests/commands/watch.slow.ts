@@ -211,7 +211,10 @@ test({
 
       save(join(cwd, "echo.js"), ECHO);
       const text = await watch.until(LAST_LINE);
-      match(text, /Not checked: rare races[^]*search: passed\. Test: passed/);
+      match(
+        text,
+        /Not checked: other seeds[^]*search: passed, with --time-limit changed\. Test: passed, with /,
+      );
       doesNotMatch(text, /running in virtual time|the program for/);
       assertEquals(storedRuns(join(cwd, "store")).length, 1);
     }),

@@ -41,7 +41,7 @@ for (const size of [{ columns: 80, rows: 24 }, { columns: 100, rows: 30 }]) {
       );
       match(
         await watch.screen(),
-        /^Short search of 6b: .*data race at\s+6b\/main.go[^]*← Data race[^]*^Challenge 6b[^]*search: failed\. Test: passed\.\n$/m,
+        /^Short search of 6b: .*data race at\s+6b\/main.go[^]*← Data race[^]*^Challenge 6b[^]*search: failed\. Test: passed, with [^]*\.\n$/m,
       );
       for (const [source, part] of MISTAKES) {
         save(join(cwd, MAIN), source);
@@ -95,7 +95,10 @@ Deno.test("a finding fails its row, and a changed row runs before it", () =>
     );
     save(join(cwd, "6a/main.go"), `${CORRECT}\n`);
     doesNotMatch(await watch.until(/Challenge 6a.*passed/), /6b/);
-    match(await watch.until(LAST_LINE), /search: 1 failed, 1 passed\./);
+    match(
+      await watch.until(LAST_LINE),
+      /search: 1 failed, 1 passed with a reservation /,
+    );
   }));
 
 Deno.test("a closed terminal leaves no temporary folder", () =>

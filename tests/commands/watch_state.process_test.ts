@@ -3,7 +3,11 @@ import { assertEquals } from "@std/assert";
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { Memory } from "../../lib/commands/watch/memory.ts";
-import type { Outcome, StepResult } from "../../lib/commands/watch/round.ts";
+import {
+  type Ending,
+  plainEnding,
+} from "../../lib/tools/diagnosis/analysis/ending.ts";
+import type { StepResult } from "../../lib/commands/watch/round.ts";
 import { Sources } from "../../lib/commands/watch/sources.ts";
 import { test } from "../support/permissions.ts";
 import { inFolder } from "./folder.ts";
@@ -21,22 +25,29 @@ test("watch: a round waits until files have stopped changing", () =>
 
 test("watch: a challenge counts as failed until both its search and its test have passed", () => {
   const memory = new Memory();
-  const steps: [StepResult["step"], Outcome, hasPassed: boolean][] = [
-    ["search", "failed", false],
-    ["test", "passed", false],
-    ["search", "not-run", false],
-    ["search", "passed", true],
-    ["search", "mistake", false],
-    ["search", "no-verdict", true],
-    ["test", "doubtful", false],
-  ];
-  for (const [step, outcome, hasPassed] of steps) {
-    memory.learn([{ kind: "result", name: "2", step, outcome }], true);
+  const stuck = { nodes: ["n0"], waitsForLock: true };
+  const steps: [StepResult["step"], Ending | undefined, hasPassed: boolean][] =
+    [
+      ["search", plainEnding("invalid"), false],
+      ["test", plainEnding("valid"), false],
+      ["search", undefined, false],
+      ["search", plainEnding("valid"), true],
+      ["search", { ...plainEnding("unknown"), failureKind: "a cause" }, false],
+      ["search", plainEnding("unknown"), true],
+      [
+        "test",
+        { grade: "valid", reservations: [{ kind: "stuck", stuck }] },
+        false,
+      ],
+      ["test", { grade: "valid", reservations: [{ kind: "no-split" }] }, true],
+    ];
+  for (const [step, ending, hasPassed] of steps) {
+    memory.learn([{ kind: "result", name: "2", step, ending }], true);
     const { passed, failed } = memory.facts;
     assertEquals(
       [passed, failed],
       hasPassed ? [["2"], []] : [[], ["2"]],
-      `${step} ${outcome}`,
+      `${step} ${JSON.stringify(ending)}`,
     );
   }
 });

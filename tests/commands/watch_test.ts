@@ -3,7 +3,13 @@ import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { resolve } from "node:path";
 import { orderOf } from "../../lib/commands/watch/order.ts";
-import { outcomeOf } from "../../lib/commands/watch/round.ts";
+import { lastLine } from "../../lib/commands/watch/last_line.ts";
+import {
+  type CommandResult,
+  errorResult,
+} from "../../lib/tools/report/terminal/command_result.ts";
+import { resultWith } from "../support/results.ts";
+import { endingOfProgram } from "../../lib/commands/watch/round.ts";
 import { wordRows } from "../../lib/commands/watch/screen.ts";
 import { firstLines, shortTimeline } from "../../lib/tools/report/story/fit.ts";
 import { BRIEF, rowsOf } from "../../lib/tools/report/story/style.ts";
@@ -65,13 +71,29 @@ Deno.test("watch: shortened parts fit their rows, and a timeline keeps the blame
 });
 
 Deno.test("watch: a proven cause counts without a verdict, and an error of Gyre doesn't count", () => {
-  const result = { grade: "unknown", summary: "", lines: ["verdict"] } as const;
-  assertEquals(outcomeOf(result), "no-verdict");
-  assertEquals(outcomeOf({ ...result, failureKind: "a cause" }), "mistake");
-  assertEquals(outcomeOf({ ...result, grade: "failed" }), "failed");
+  const wordsOf = (result: CommandResult) => {
+    const ending = endingOfProgram(result);
+    const step = { kind: "result", step: "test", name: "1", ending } as const;
+    return lastLine([step], (text) => text).replace(/.*Test: /, "");
+  };
+  const unknown = resultWith("unknown");
+  const ending = { ...unknown.ending, failureKind: "a cause" };
+  const error = errorResult("failed", "", "the disk is full");
   assertEquals(
-    outcomeOf({ ...result, grade: "failed", lines: [] }),
-    "no-verdict",
+    [
+      unknown,
+      { ...unknown, ending },
+      resultWith("failed"),
+      error,
+      { ...error, verdict: resultWith("valid") },
+    ].map(wordsOf),
+    [
+      "without a verdict.",
+      "found a mistake.",
+      "failed.",
+      "without a verdict.",
+      "passed.",
+    ],
   );
 });
 

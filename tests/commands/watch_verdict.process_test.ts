@@ -10,22 +10,25 @@ import type {
 import { runAndPrint } from "../../lib/commands/challenges/run_one.ts";
 import { eventsIn } from "../../lib/commands/watch/round.ts";
 import { TEST } from "../../lib/commands/test_flags.ts";
-import type { CommandResult } from "../../lib/tools/report/terminal/command_result.ts";
+import { resultWith, storedIn } from "../support/results.ts";
+import { plainEnding } from "../../lib/tools/diagnosis/analysis/ending.ts";
+import type {
+  CheckResult,
+  CommandResult,
+} from "../../lib/tools/report/terminal/command_result.ts";
 import { temporaryFolder, test } from "../support/permissions.ts";
 import { runMain } from "../support/run_script.ts";
 import { uncheckedNote } from "../../lib/tools/diagnosis/words/note.ts";
 
-const FAILED: CommandResult = {
-  grade: "invalid",
-  summary: "",
+const FAILED = resultWith("invalid", {
+  ending: { ...plainEnding("invalid"), failureKind: "lost" },
   lines: ["verdict", "details"],
-  failureKind: "lost",
-};
+});
 
 const task: Task<null> = { options: null, needs: "core", errorGrade: "failed" };
 
 async function printed(
-  changes: Partial<CommandResult>,
+  changes: Partial<CheckResult>,
   rows: number | undefined,
   finding?: CommandResult,
   overrides: object = {},
@@ -45,12 +48,14 @@ async function printed(
 }
 
 test("watch: only a failure of another kind pushes the search's finding off the screen", async () => {
-  const other = { failureKind: "other" };
+  const other = { ...FAILED.ending, failureKind: "other" };
   assertEquals(await printed({}, 9, FAILED), ["verdict"]);
   for (const grade of ["valid", "unknown"] as const) {
-    assertEquals(await printed({ ...other, grade }, 9, FAILED), ["verdict"]);
+    assertEquals(await printed({ ending: { ...other, grade } }, 9, FAILED), [
+      "verdict",
+    ]);
   }
-  assertEquals(await printed(other, 9, FAILED), FAILED.lines);
+  assertEquals(await printed({ ending: other }, 9, FAILED), FAILED.lines);
   assertEquals(await printed({}, undefined, FAILED), FAILED.lines);
 });
 
@@ -59,9 +64,9 @@ test("watch: a pass with too many hints keeps its limits and its report, but not
   const repeat = "x".repeat(1000);
   assertEquals(
     await printed({
-      grade: "valid",
+      ending: plainEnding("valid"),
       lines,
-      directory: "run",
+      stored: storedIn("run"),
       repeat,
     }, 5),
     [
@@ -90,7 +95,7 @@ test("watch: it learns of a failure once, and before the search for lines", asyn
     kind: "result",
     step: "test",
     name: "",
-    outcome: "failed",
+    ending: FAILED.ending,
   }];
   assertEquals<unknown>([early, eventsIn(journal)], [events, events]);
 });

@@ -9,6 +9,7 @@ import type { Entry } from "./entry.ts";
 import { falseEvidence } from "./evidence.ts";
 import { wrongFigures } from "./figures.ts";
 import type { Gyre } from "./gyre.ts";
+import { unclearPasses, unclearSearches } from "./passes.ts";
 import type { Rendered } from "./render.ts";
 import { readRun, type StoredRun } from "./stored_run.ts";
 import { folderFor, transcriptOf } from "./transcript.ts";
@@ -25,6 +26,7 @@ export async function play(gyre: Gyre, entry: Entry): Promise<Played> {
   for (const args of entry.commands) {
     const outcome = await gyre.run(folder, withLatestTable(args, folder));
     played.transcripts.push(transcriptOf(args, outcome, folder));
+    assertEquals(unclearSearches(args.join(" "), outcome.stdout), []);
     // A run of `gyre leaks` stores no messages.
     if (args[0] === "leaks") continue;
     // A table, a listing and a search without a failure have no run of their own.
@@ -43,9 +45,10 @@ export async function play(gyre: Gyre, entry: Entry): Promise<Played> {
 async function assertRoundTrip(
   gyre: Gyre,
   folder: string,
-  { printed, page, results }: StoredRun,
+  run: StoredRun,
   isVerbose: boolean,
 ): Promise<void> {
+  const { printed, page, results } = run;
   const lines = printed.trimEnd().split("\n");
   const { stdout, stderr } = await gyre.run(folder, [
     "render",
@@ -63,6 +66,7 @@ async function assertRoundTrip(
   const firstScreen = (html: string) =>
     /<div class="first">[^]+?<div class="commands">/.exec(html)![0];
   assertEquals(firstScreen(rendered.page), firstScreen(page));
+  assertEquals(unclearPasses(run, rendered.others), []);
   if (!results.passed) {
     assertStringIncludes(rendered.table, `\n== 1\n${results.text.join("\n")}`);
   }

@@ -6,11 +6,14 @@ import { storyScreen } from "../../lib/tools/report/pages/story_screen.ts";
 import { storyLines } from "../../lib/tools/report/story/story.ts";
 import { BRIEF } from "../../lib/tools/report/story/style.ts";
 import { diagnosedResult } from "../../lib/tools/report/terminal/result_text.ts";
+import { otherOutputs, type Shown } from "../support/outputs.ts";
 
 export interface Rendered {
   terminal: string;
   table: string;
   page: string;
+  /** The outputs that name a pass in a few words. */
+  others: Record<string, Shown>;
 }
 
 /** Prints the outputs as JSON. The arguments are the file, a flag, and the lines that followed the story. */
@@ -27,6 +30,7 @@ export async function main([file, flag, ...below]: string[]): Promise<number> {
     ].join("\n"),
     table: tableLines([{ id: "1", program: "node", result }]).join("\n"),
     page: reportHtml({ ...await storyScreen(run, invocation), commands: {} }),
+    others: run.passed ? otherOutputs(run).outputs : {},
   };
   console.log(JSON.stringify(rendered));
   return 0;

@@ -13,7 +13,7 @@ import { isQuoted } from "../end_to_end/mutants/quoted.ts";
 /** The parts of the output that depend on the real clock, or on the length of the temporary folder's path. */
 const VARYING: readonly [RegExp, string][] = [
   [/\d{8}T\d{6}\.\d{3}Z/g, "$TIME"],
-  [/(?<=(\d s|passed) in )[\d.]+ s/g, "$N s"],
+  [/(?<=(\d s|passed|instead of \d+) in )[\d.]+ s/g, "$N s"],
   [/(?<=logged: at file:\S*)\n +(?=\S*:\d+$)/gm, ""],
 ];
 

@@ -16,7 +16,7 @@ test("gyre serve lists released runs with their verdicts", () => {
     })),
   );
   match(page, />3c broadcast<\/td><td class="invalid"[^>]*>leak</);
-  match(page, />3a broadcast[^<]*<\/td><td class="valid"/);
+  match(page, />3a broadcast[^<]*<\/td><td class="unknown"[^>]*>passed, with /);
   match(page, />2 unique-ids[^<]*<\/td><td class="invalid"[^>]*>failed</);
 });
 

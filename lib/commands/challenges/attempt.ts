@@ -1,9 +1,13 @@
 /** Runs a task once, and turns an error into a result. */
-import { LateError } from "../../tools/report/terminal/command_result.ts";
+import {
+  type ErrorResult,
+  errorResult,
+  LateError,
+} from "../../tools/report/terminal/command_result.ts";
 import { isDiskFull } from "../../tools/report/store/store.ts";
 import { type Flags, UsageError } from "../../util/command_line.ts";
 import { unexpectedText } from "../../tools/report/terminal/unexpected_error.ts";
-import { withCaveats } from "./caveats.ts";
+import { unlessUnloadable } from "./substitute.ts";
 import type {
   ChallengeCommand,
   RunContext,
@@ -18,21 +22,25 @@ export async function attempt<Options>(
   context: RunContext,
 ): Promise<TaskResult<Options>> {
   try {
-    return await withCaveats(await run(task.options, context), task);
+    return await unlessUnloadable(await run(task.options, context), task);
   } catch (error) {
     if (error instanceof UsageError) throw error;
     return resultOfError(task, error);
   }
 }
 
-export function resultOfError<Options>(
-  { errorGrade: grade }: Task<Options>,
+export function resultOfError(
+  { errorGrade }: Task<unknown>,
   thrown: unknown,
-): TaskResult<Options> {
-  const isLate = thrown instanceof LateError;
-  const error = textOf(isLate ? thrown.cause : thrown);
+): ErrorResult {
+  if (thrown instanceof LateError) {
+    const { result: verdict, cause } = thrown;
+    const result = errorResult(errorGrade, verdict.summary, textOf(cause));
+    return { ...result, verdict };
+  }
+  const error = textOf(thrown);
   const summary = `no verdict: ${error.split("\n", 1)[0]}`;
-  return { summary, lines: [], ...isLate && thrown.result, grade, error };
+  return errorResult(errorGrade, summary, error);
 }
 
 function textOf(error: unknown): string {

@@ -5,10 +5,8 @@
  * a task for each request, and runs it. The result is printed as a verdict, as
  * a row of a table, or as JSON.
  */
-import type {
-  CommandResult,
-  Grade,
-} from "../../tools/report/terminal/command_result.ts";
+import type { Grade } from "../../tools/diagnosis/analysis/ending.ts";
+import type { CommandResult } from "../../tools/report/terminal/command_result.ts";
 import type { TestOptions } from "../../tools/runner/options.ts";
 import type { Arguments, CommandLine, Flags } from "../../util/command_line.ts";
 import type { Build } from "../build.ts";
@@ -85,8 +83,6 @@ export interface Task<Options> {
   options: Options;
   /** The program and its workload, unless the nodes run in the simulator. */
   test?: Omit<TestOptions, "seed"> | undefined;
-  /** An old build that the nodes in the simulator load. */
-  staleBuild?: TestOptions["staleBuild"];
   /** Its name in a watch: a challenge, a workload or "samples". */
   name?: string;
   needs: Needs;
@@ -112,10 +108,10 @@ export interface Task<Options> {
   logMs?: number | undefined;
 }
 
-export interface TaskResult<Options> extends CommandResult {
+export type TaskResult<Options> = CommandResult & {
   /** The options that repeat the run, if a busy machine could be the reason for its failure or its hints. */
   retry?: Options | undefined;
-}
+};
 
 /** The form in which a verdict is printed. */
 export interface Output {

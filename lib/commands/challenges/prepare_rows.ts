@@ -4,6 +4,7 @@ import {
   UnbuiltProgram,
   UnreadyProgram,
 } from "../../tools/languages/shared/toolchain.ts";
+import { plainResult } from "../../tools/report/terminal/command_result.ts";
 import type { Flags } from "../../util/command_line.ts";
 import type { ChallengeCommand, Request, Task, Workshop } from "./command.ts";
 import type { Row } from "./table.ts";
@@ -57,5 +58,5 @@ function notStarted(
   const summary = isUnbuilt ? "doesn't build" : "can't start";
   const lines = [error.message, ...isUnbuilt ? error.output.split("\n") : []];
   const lacks = isUnbuilt ? undefined : "program";
-  return { verdict, lacks, result: { grade: "failed", summary, lines } };
+  return { verdict, lacks, result: plainResult("failed", summary, lines) };
 }

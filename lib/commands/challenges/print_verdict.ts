@@ -8,32 +8,39 @@ import {
   sentenceRows,
   type Style,
 } from "../../tools/report/story/style.ts";
+import { shadeOf } from "../../tools/diagnosis/analysis/ending.ts";
+import { withWarning } from "../../tools/diagnosis/words/ending_words.ts";
 import {
   type CommandResult,
+  runOf,
+  searchOf,
+  verdictOf,
+} from "../../tools/report/terminal/command_result.ts";
+import {
   detailsLines,
   nextStepLines,
-} from "../../tools/report/terminal/command_result.ts";
+  placeLines,
+} from "../../tools/report/terminal/details.ts";
 import { StatusLine } from "../../tools/report/terminal/status_line.ts";
 import { paintFor } from "../../tools/report/terminal/verdict_colour.ts";
 import type { Flags } from "../../util/command_line.ts";
 import { stringifyExact } from "../../util/exact_json.ts";
 import type { ChallengeCommand, Output, Task, TaskResult } from "./command.ts";
 import { attempt } from "./attempt.ts";
-import { mayNotLoad, withStaleBuild } from "./caveats.ts";
+import { mayNotLoad } from "./substitute.ts";
 import {
   isUnchecked,
   type Statement,
   statementLines,
 } from "../../tools/diagnosis/words/note.ts";
-import {
-  resultJson,
-  withWarning,
-} from "../../tools/report/terminal/result_text.ts";
+import { resultJson } from "../../tools/report/terminal/result_text.ts";
+
+const LATEST = { directory: "store/latest", files: undefined };
 
 /** A result that is printed in place of a whole verdict, and the rows that it may take. */
-export type Abridged =
-  & Pick<CommandResult, "lines" | "error">
-  & Pick<Output, "rows">;
+export interface Abridged extends Pick<Output, "rows"> {
+  result: CommandResult;
+}
 
 /**
  * Prints the start of the verdict at once, and the story of a failure when the
@@ -67,23 +74,20 @@ export async function runWithVerdict<T extends Flags, Options>(
         // Ctrl-C must only skip the lines, even if it comes right after the verdict.
         listen(true);
         status.end();
-        opening = printOpening(withStaleBuild(verdict, task), output);
+        opening = printOpening(verdict, output);
         return true;
       },
       stored(result) {
-        // Without an opening, a caveat may still replace the result.
+        // Without an opening, a failed check of the runner may still replace the result.
         if (!opening) return;
-        onResult(withStaleBuild(result, task));
+        onResult(result);
         isReported = true;
       },
     })
   ).finally(() => status.end());
   if (!isReported) onResult(result);
   const abridged = opening ? undefined : abridge(result);
-  const { grade, shade = grade, summary, staleBuild } = result;
-  const shown = abridged
-    ? { grade, shade, summary, staleBuild, ...abridged }
-    : result;
+  const shown = abridged?.result ?? result;
   const space = { ...output, rows: abridged?.rows ?? output.rows };
   printRest(command, shown, space, opening ?? printOpening(shown, space));
   return result;
@@ -105,13 +109,14 @@ function printOpening(
   result: CommandResult,
   output: Output,
 ): readonly string[] {
-  const lines = output.isJson ? [] : openingRows(result, output);
+  const lines = output.isJson ? [] : openingRows(verdictOf(result), output);
   print(lines);
   return lines;
 }
 
 function openingRows(result: CommandResult, output: Output): readonly string[] {
-  const { grade, shade = grade, preface = [], lines } = result;
+  const { ending, lines } = result;
+  const { preface = [] } = searchOf(result) ?? {};
   const { label, rows } = output;
   const style = styleOf(output);
   const wrap = (line: string) =>
@@ -120,20 +125,16 @@ function openingRows(result: CommandResult, output: Output): readonly string[] {
   if (first === undefined) return [];
   const rowsFor = (part: readonly Statement[]) =>
     statementLines(part).flatMap(wrap);
-  const verdict = withWarning(statementLines([first]).join(), result);
+  const verdict = withWarning(statementLines([first]).join(), ending);
   const start = [
     ...preface,
     ...wrap(label ? `${label}: ${verdict}` : verdict).map((row) =>
-      style.paint(row, shade)
+      style.paint(row, shadeOf(ending))
     ),
   ];
   const all = [...start, ...rowsFor(rest)];
   if (rows === undefined) return all;
-  // A diagnosed run is stored only after its opening.
-  const stored = result.diagnosed
-    ? { directory: "store/latest", ...result }
-    : result;
-  const details = shortDetails(stored, style);
+  const details = shortDetails(result, style);
   const room = rows - rowsOf(details, style);
   if (rowsOf(all, style) <= room) return all;
   // However many hints a pass has, it says what it did not check.
@@ -151,7 +152,8 @@ function printRest<T extends Flags, Options>(
   output: Output,
   opening: readonly string[],
 ): void {
-  const { diagnosed, error } = result;
+  const run = runOf(result);
+  const diagnosed = run?.kind === "run" ? run.json : undefined;
   const { isJson, isVerbose, rows } = output;
   const style = styleOf(output);
   const details = [
@@ -173,14 +175,17 @@ function printRest<T extends Flags, Options>(
       ...below,
     ]);
   }
-  if (error !== undefined) console.error(`${name}: ${error}`);
+  if (result.kind === "error") console.error(`${name}: ${result.error}`);
 }
 
 /** Leaves out a command that would take further rows. The report has all commands. */
 function shortDetails(result: CommandResult, style: Style): string[] {
-  const lines = detailsLines(result);
-  return rowsOf(lines, style) > lines.length && result.directory
-    ? detailsLines({ ...result, repeat: undefined })
+  // A test is stored only after its opening, which must leave room for these lines.
+  const expected = result.kind === "run" ? LATEST : undefined;
+  const { stored = expected, repeat } = runOf(result) ?? {};
+  const lines = placeLines(stored, repeat);
+  return rowsOf(lines, style) > lines.length && stored
+    ? placeLines(stored, undefined)
     : lines;
 }
 

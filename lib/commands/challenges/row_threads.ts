@@ -1,5 +1,6 @@
 /** Runs tasks in threads of their own, so that one task's checks don't delay another's messages. */
 import { startThread, type Thread } from "../../tools/process/worker_thread.ts";
+import { runOf } from "../../tools/report/terminal/command_result.ts";
 import { parseExact } from "../../util/exact_json.ts";
 import { moduleUrl } from "../../util/installation.ts";
 import { onAbort } from "../../util/on_abort.ts";
@@ -11,7 +12,7 @@ export type Order =
   | { command: string; task: Task<unknown>; core: number | undefined }
   | "interrupt";
 
-/** A message from a thread. The result's JSON is text, as a structured clone would lose numbers such as `1.0`. */
+/** A message from a thread. The JSON of a result's run comes as text, as a structured clone would lose numbers such as `1.0`. */
 export type Report =
   | { note: string }
   | { progress: string }
@@ -54,8 +55,10 @@ export class RowThreads<Options> {
         else if ("progress" in report) context.progress(report.progress);
         else if ("started" in report) context.started();
         else {
-          const json = report.json && { json: parseExact(report.json) };
-          resolve({ ...report.result, ...json } as TaskResult<Options>);
+          const { result, json } = report;
+          const run = runOf(result);
+          if (run && json) run.json = parseExact(json) as object;
+          resolve(result as TaskResult<Options>);
         }
       })
     ).finally(stopListening);

@@ -1,5 +1,9 @@
 /** Runs the rows of a table: first those that can share the machine, then the others alone. */
-import type { CommandResult } from "../../tools/report/terminal/command_result.ts";
+import type { NodeError } from "../../tools/diagnosis/analysis/node_error.ts";
+import {
+  type CommandResult,
+  runOf,
+} from "../../tools/report/terminal/command_result.ts";
 import type { Flags } from "../../util/command_line.ts";
 import { attempt } from "./attempt.ts";
 import type {
@@ -96,11 +100,13 @@ async function play<Options>(
   };
   view.began(row, task.logMs);
   let result: TaskResult<Options>;
+  let hasPassed: boolean;
   do {
     const options = work.retry ?? task.options;
     result = await run({ ...task, options }, context);
-    work.retry = result.grade === "valid" ? undefined : result.retry;
-  } while (result.grade === "valid" && --work.left > 0 && !signal.aborted);
+    hasPassed = result.ending.grade === "valid";
+    work.retry = hasPassed ? undefined : result.retry;
+  } while (hasPassed && --work.left > 0 && !signal.aborted);
   row.mayBeDelayed = work.hasShared && result.retry !== undefined;
   if (work.hasShared && work.retry) row.unconfirmed = result;
   else settle(row, result, rows);
@@ -109,19 +115,20 @@ async function play<Options>(
 }
 
 /** A row without a verdict keeps its own reason, because Gyre may have ended its node. */
-function comparedError(result?: CommandResult): CommandResult["nodeError"] {
-  return result?.grade === "unknown" ? undefined : result?.nodeError;
+function comparedError(result?: CommandResult): NodeError | undefined {
+  if (!result || result.ending.grade === "unknown") return undefined;
+  return runOf(result)?.nodeError;
 }
 
 function settle(row: Row, result: CommandResult, rows: readonly Row[]): void {
   const nodeError = comparedError(result);
-  row.sameErrorAs = nodeError &&
-    rows.find((one) =>
-      !one.sameErrorAs && comparedError(one.result)?.text === nodeError.text &&
-      one.result?.nodeError?.isCrash === nodeError.isCrash
-    );
+  row.sameErrorAs = nodeError && rows.find((other) => {
+    const error = other.sameErrorAs ? undefined : comparedError(other.result);
+    return error?.text === nodeError.text &&
+      error.isCrash === nodeError.isCrash;
+  });
   row.result = result;
-  const isConfirmed = result.grade !== "valid" &&
-    result.grade !== "interrupted";
+  const { grade } = result.ending;
+  const isConfirmed = grade !== "valid" && grade !== "interrupted";
   if (isConfirmed) row.unconfirmed = undefined;
 }

@@ -1,8 +1,9 @@
 /** Runs a command for one challenge or workload, and prints its verdict. */
 import { storeSizeLines } from "../../tools/report/store/size.ts";
-import type {
-  CommandResult,
-  Grade,
+import type { Grade } from "../../tools/diagnosis/analysis/ending.ts";
+import {
+  type CommandResult,
+  verdictOf,
 } from "../../tools/report/terminal/command_result.ts";
 import type { Arguments, Flags } from "../../util/command_line.ts";
 import { save, savedFlags } from "../saved/requests.ts";
@@ -19,7 +20,7 @@ import { requestOf, type Start, withFlags, withProgram } from "./arguments.ts";
 import { withProgramFor } from "./programs.ts";
 import type { Selection } from "./selection.ts";
 import { programText } from "./table.ts";
-import { runWithVerdict } from "./print_verdict.ts";
+import { type Abridged, runWithVerdict } from "./print_verdict.ts";
 
 /** Returns the grade of the last run. */
 export async function runOne<T extends Flags, Options>(
@@ -33,7 +34,7 @@ export async function runOne<T extends Flags, Options>(
   for (const line of unsaid(command.round, storeSizeLines())) {
     console.error(line);
   }
-  return result.grade;
+  return result.ending.grade;
 }
 
 /** @param tableRows The height of the table that follows, if one does. */
@@ -66,19 +67,25 @@ export async function runAndPrint<T extends Flags, Options>(
   const { task = prepared, finding } =
     await command.search?.(prepared, workshop, output) ?? {};
   // Only a failure of another kind may push a finding off the screen.
-  const abridge = ({ grade, failureKind, lines }: CommandResult) => {
+  const abridge = (result: CommandResult): Abridged | undefined => {
+    const { ending, ending: { grade }, summary } = result;
     const keepsFinding = finding && output.rows !== undefined &&
       (grade === "valid" || grade === "unknown" ||
-        failureKind === finding.failureKind);
-    return keepsFinding
-      ? { lines: lines.slice(0, 1), rows: VERDICT_ROWS }
-      : undefined;
+        ending.failureKind === finding.ending.failureKind);
+    if (!keepsFinding) return undefined;
+    const lines = verdictOf(result).lines.slice(0, 1);
+    return {
+      result: { kind: "plain", ending, summary, lines },
+      rows: VERDICT_ROWS,
+    };
   };
   const report = (result: CommandResult) =>
     recordResult(command.round, "test", task.name ?? "", result);
   for (let left = task.count ?? 1;; left--) {
     const result = await runWithVerdict(command, task, output, abridge, report);
-    if (result.grade !== "valid" || left === 1) return { result, finding };
+    if (result.ending.grade !== "valid" || left === 1) {
+      return { result, finding };
+    }
   }
 }
 

@@ -4,10 +4,8 @@ import {
   usableCores,
 } from "../../tools/process/capacity.ts";
 import { interruptibly } from "../../tools/system/interrupt.ts";
-import {
-  type Grade,
-  NOT_RUN,
-} from "../../tools/report/terminal/command_result.ts";
+import type { Grade } from "../../tools/diagnosis/analysis/ending.ts";
+import { NOT_RUN } from "../../tools/report/terminal/command_result.ts";
 import type { CommandLine, Flags } from "../../util/command_line.ts";
 import { onAbort } from "../../util/on_abort.ts";
 import { isWorthSaving, save, savedFlags } from "../saved/requests.ts";
@@ -111,7 +109,9 @@ export async function runTable<T extends Flags, Options>(
     !rows.some(({ program }) => program === path)
   );
   printTable(command, selection, table, ended, unused);
-  const grades = ended.flatMap((row) => row.isOptional ? [] : row.result.grade);
+  const grades = ended.flatMap((row) =>
+    row.isOptional ? [] : row.result.ending.grade
+  );
   return worstOf(grades) ?? "valid";
 }
 

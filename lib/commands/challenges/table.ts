@@ -1,11 +1,26 @@
 /** The results of several challenges: a table, or a line of JSON for each. */
 import {
+  type Ending,
+  type Grade,
+  isReservedPass,
+  shadeOf,
+} from "../../tools/diagnosis/analysis/ending.ts";
+import { byImportance } from "../../tools/diagnosis/analysis/reservations.ts";
+import {
+  reservationText,
+  reservedPassesText,
+  withWarning,
+} from "../../tools/diagnosis/words/ending_words.ts";
+import {
   type CommandResult,
+  runOf,
+  verdictOf,
+} from "../../tools/report/terminal/command_result.ts";
+import {
   detailsLines,
   filesLines,
-  type Grade,
   nextStepLines,
-} from "../../tools/report/terminal/command_result.ts";
+} from "../../tools/report/terminal/details.ts";
 import {
   type Paint,
   PLAIN,
@@ -22,7 +37,6 @@ import type { Stated } from "./pick_program.ts";
 import {
   resultJson,
   resultText,
-  withWarning,
 } from "../../tools/report/terminal/result_text.ts";
 import {
   isUnchecked,
@@ -31,6 +45,8 @@ import {
 
 /** The number of lines that longer details keep at their start and at their end. */
 const KEPT_LINES = { first: 6, last: 10 };
+
+const UNCONFIRMED = { kind: "unconfirmed" } as const;
 
 /** A challenge, and its result. */
 export interface Row {
@@ -127,22 +143,46 @@ export function folded<R extends Row>(rows: readonly R[]): R[] {
   return merged;
 }
 
+/** Returns the ending of a row's test, with the reservation that only its table knows of. */
+export function endingOfTest(
+  { result: { ending }, unconfirmed }: EndedRow,
+): Ending {
+  if (!unconfirmed || ending.grade !== "valid") return ending;
+  const reservations = [...ending.reservations, UNCONFIRMED].sort(byImportance);
+  return { ...ending, reservations };
+}
+
+/** A finding of the short search outweighs the test. */
+function endingOfRow(row: EndedRow): Ending {
+  return row.finding?.ending ?? endingOfTest(row);
+}
+
 export function summaryOfRow(row: EndedRow): string {
-  const { result, unconfirmed, sameErrorAs } = row;
-  if (sameErrorAs && result.nodeError!.isCrash) {
-    return `failed: a node crashed with the same error as in ${sameErrorAs.id}`;
+  const { result, unconfirmed } = row;
+  const hasPassed = result.ending.grade === "valid";
+  const first = sameCrashAs(row);
+  if (first) {
+    return `failed: a node crashed with the same error as in ${first.id}`;
   }
-  if (row.finding && result.grade === "valid") {
+  if (row.finding && hasPassed) {
     return "failed the short search, but passed the test";
   }
-  const summary = withWarning(result.summary, result);
-  return unconfirmed && result.grade === "valid"
-    ? `${summary} (only when repeated alone)`
+  const summary = summaryOf(result);
+  return unconfirmed && hasPassed
+    ? `${summary} (${reservationText(UNCONFIRMED)})`
     : summary;
 }
 
-export function shadeOfRow({ result, finding }: EndedRow): Grade {
-  return finding?.grade ?? result.shade ?? result.grade;
+function summaryOf(result: CommandResult): string {
+  return withWarning(result.summary, verdictOf(result).ending);
+}
+
+function sameCrashAs({ result, sameErrorAs }: EndedRow): Row | undefined {
+  return runOf(result)?.nodeError?.isCrash ? sameErrorAs : undefined;
+}
+
+export function shadeOfRow(row: EndedRow): Grade {
+  return shadeOf(endingOfRow(row));
 }
 
 export interface TableLayout {
@@ -205,7 +245,9 @@ function detailLines(
   const sections = [...details].map(([text, rows]) => ({ text, rows }));
   const complete = { lines: sections.map(sectionText), isShort: false };
   if (storeDetails === undefined) return complete;
-  const first = sections.find(({ rows }) => rows[0]!.result.grade !== "valid");
+  const first = sections.find(({ rows }) =>
+    rows[0]!.result.ending.grade !== "valid"
+  );
   // The command that a program needs before it can start is short, and nothing else shows it.
   const shown = sections.filter((one) =>
     one === first || isUnready(one.rows[0]!)
@@ -236,16 +278,34 @@ export function sectionOf(row: EndedRow, gyre: string | undefined): string {
   return sectionText({ text: detailsOf(row, gyre).join("\n"), rows: [row] });
 }
 
+/** The groups that a table's total counts, in its order. */
+const TOTALS = [
+  "passed",
+  "reserved",
+  "failed",
+  "without a verdict",
+  "not tested",
+] as const;
+
 function totalsLine(rows: readonly EndedRow[]): string {
-  const kinds = ["passed", "failed", "without a verdict", "not tested"];
-  const groups = groupBy(rows, (row) => {
-    const rank = rankOf(row);
-    if (rank !== 1) return rank === 0 ? "failed" : "passed";
-    return row.verdict === undefined ? "without a verdict" : "not tested";
-  }) as Map<string, EndedRow[]>;
-  const counts = kinds.filter((kind) => groups.has(kind))
-    .map((kind) => `${groups.get(kind)!.length} ${kind}`);
+  const groups = groupBy(rows, totalOf);
+  const counts = TOTALS.flatMap((total) => {
+    const group = groups.get(total);
+    if (group === undefined) return [];
+    if (total !== "reserved") return `${group.length} ${total}`;
+    return reservedPassesText(
+      group.map((row) => ({ name: row.id, ending: endingOfRow(row) })),
+    );
+  });
   return `${plural(rows.length, "challenge")}: ${counts.join(", ")}.`;
+}
+
+function totalOf(row: EndedRow): typeof TOTALS[number] {
+  const ending = endingOfRow(row);
+  if (isReservedPass(ending)) return "reserved";
+  if (ending.grade === "valid") return "passed";
+  if (rankOf(row) === 0) return "failed";
+  return row.verdict === undefined ? "without a verdict" : "not tested";
 }
 
 function untestedLines(rows: readonly Row[]): string[] {
@@ -262,7 +322,7 @@ function closingLines(
   hidden: readonly EndedRow[],
   command: string,
 ): string[] {
-  const passed = hidden.filter(({ result }) => result.grade === "valid");
+  const passed = hidden.filter(({ result }) => result.ending.grade === "valid");
   const others = hidden.filter((row) => !passed.includes(row)).map(({ id }) =>
     id
   );
@@ -289,8 +349,8 @@ function uncheckedLines(passed: readonly EndedRow[]): string[] {
 }
 
 /** Failures come first, then rows without a verdict, and then passes. */
-function rankOf({ result, finding }: EndedRow): number {
-  const { grade } = finding ?? result;
+function rankOf(row: EndedRow): number {
+  const { grade } = endingOfRow(row);
   return grade === "valid"
     ? 2
     : grade === "unknown" || grade === "interrupted"
@@ -299,7 +359,7 @@ function rankOf({ result, finding }: EndedRow): number {
 }
 
 function isUnready({ verdict, result }: EndedRow): boolean {
-  return verdict === "not-started" && result.grade === "unknown";
+  return verdict === "not-started" && result.ending.grade === "unknown";
 }
 
 function sectionText(
@@ -326,25 +386,23 @@ function cut(text: string, width: number): string {
     : text;
 }
 
-function detailsOf(
-  { result, unconfirmed, mayBeDelayed, sameErrorAs }: EndedRow,
-  gyre: string | undefined,
-): string[] {
-  const { grade, nodeError, error } = result;
-  if (sameErrorAs && nodeError!.isCrash) {
-    return detailsOf(sameErrorAs as EndedRow, gyre);
-  }
+function detailsOf(row: EndedRow, gyre: string | undefined): string[] {
+  const { result, unconfirmed, mayBeDelayed, sameErrorAs } = row;
+  const { grade } = result.ending;
+  const first = sameCrashAs(row);
+  if (first) return detailsOf(first as EndedRow, gyre);
   const lines = resultText(result, sameErrorAs?.id);
+  const forLines = result.kind === "run" && result.forLines;
   return [
     ...grade === "valid"
-      ? [...lines.slice(1), ...filesLines(result)]
+      ? [...lines.slice(1), ...filesLines(runOf(result)?.stored)]
       : [...lines, ...detailsLines(result), ...nextStepLines(result, gyre)],
-    ...gyre && result.forLines
+    ...gyre && forLines
       ? [
-        `To run it again, and look for the lines of your code: ${gyre} ${result.forLines}`,
+        `To run it again, and look for the lines of your code: ${gyre} ${forLines}`,
       ]
       : [],
-    ...error === undefined ? [] : [error],
+    ...result.kind === "error" ? [result.error] : [],
     ...grade === "valid" && mayBeDelayed
       ? [
         "Other challenges ran at the same time, so a busy machine may be the reason for the unanswered requests. To be sure, run this challenge alone.",
@@ -354,7 +412,7 @@ function detailsOf(
       ? [
         "An earlier run beside other challenges did not pass. The cause is a busy machine or a rare bug:",
         ...[
-          withWarning(unconfirmed.summary, unconfirmed),
+          summaryOf(unconfirmed),
           ...detailsLines(unconfirmed),
         ]
           .map((line) => `  ${line}`),
@@ -366,7 +424,8 @@ function detailsOf(
 /** Returns the JSON of a row's run, with the fields that all rows have. */
 export function jsonOf(row: EndedRow): string {
   const { id, program, result, unconfirmed, candidates } = row;
-  const { grade, summary, error } = result;
+  const { grade, reservations } = endingOfTest(row);
+  const errorLines = result.kind === "error" ? result.error.split("\n") : [];
   return stringifyExact({
     challenge: { id },
     program,
@@ -375,8 +434,9 @@ export function jsonOf(row: EndedRow): string {
     ...resultJson(result) ?? {
       verdict: row.verdict ?? "unknown",
       candidates,
-      text: [summary, ...resultText(result), ...error?.split("\n") ?? []],
+      text: [result.summary, ...resultText(result), ...errorLines],
     },
-    unconfirmed: unconfirmed?.directory,
+    reservations,
+    unconfirmed: unconfirmed && runOf(unconfirmed)?.stored?.directory,
   });
 }

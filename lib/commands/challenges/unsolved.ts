@@ -1,7 +1,10 @@
 /** Ends the rows of a table that a program for all challenges doesn't solve yet. */
 import { HOW_TO_PASS } from "../../tools/diagnosis/notes.ts";
 import { plainText } from "../../tools/diagnosis/words/event_words.ts";
-import type { CommandResult } from "../../tools/report/terminal/command_result.ts";
+import {
+  type PlainResult,
+  plainResult,
+} from "../../tools/report/terminal/command_result.ts";
 import { examiner, type Knowledge } from "../../tools/runner/knowledge.ts";
 import { asker } from "../../tools/runner/reaction.ts";
 import { groupBy } from "../../util/group_by.ts";
@@ -11,8 +14,8 @@ import type { Row } from "./table.ts";
 const MAX_USAGE_LINES = 8;
 
 /** Returns the result of a row that has not run, but has not failed either. */
-export function untested(summary: string, lines: string[] = []): CommandResult {
-  return { grade: "unknown", summary, lines };
+export function untested(summary: string, lines: string[] = []): PlainResult {
+  return plainResult("unknown", summary, lines);
 }
 
 export const NO_PROGRAM = {
@@ -93,7 +96,7 @@ function endOf(knowledge: Knowledge): Partial<Row> | undefined {
       return {
         verdict: "not-started",
         lacks: "arguments",
-        result: { grade: "failed", summary: "needs arguments", lines },
+        result: plainResult("failed", "needs arguments", lines),
       };
     }
   }

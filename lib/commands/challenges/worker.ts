@@ -2,6 +2,7 @@
  * The entry point of a worker thread that runs rows of a table, one at a time.
  */
 import { joinParent } from "../../tools/process/worker_thread.ts";
+import { runOf } from "../../tools/report/terminal/command_result.ts";
 import type { Flags } from "../../util/command_line.ts";
 import { stringifyExact } from "../../util/exact_json.ts";
 import { LEAKS_COMMAND } from "../leaks.ts";
@@ -20,7 +21,7 @@ const interruption = new AbortController();
 const say = joinParent<Order, Report>(async (order) => {
   if (order === "interrupt") return interruption.abort();
   const command = COMMANDS.find(({ line }) => line.name === order.command)!;
-  const { json, ...result } = await attempt(command, order.task, {
+  const result = await attempt(command, order.task, {
     signal: interruption.signal,
     isRow: true,
     core: order.core,
@@ -28,5 +29,8 @@ const say = joinParent<Order, Report>(async (order) => {
     progress: (progress) => say({ progress }),
     started: () => say({ started: true }),
   });
-  say({ result, json: json && stringifyExact(json) });
+  const run = runOf(result);
+  const json = run && stringifyExact(run.json);
+  if (run) run.json = {};
+  say({ result, json });
 });

@@ -1,5 +1,7 @@
 /** The verdict of `gyre test --samples`, as text and as JSON. */
-import type { CommandResult } from "../../tools/report/terminal/command_result.ts";
+import { checkEnding } from "../../tools/diagnosis/analysis/ending.ts";
+import { mainQualifier } from "../../tools/diagnosis/words/ending_words.ts";
+import type { CheckResult } from "../../tools/report/terminal/command_result.ts";
 import { plainText } from "../../tools/diagnosis/words/event_words.ts";
 import type { TestOptions } from "../../tools/runner/options.ts";
 import type { SampleResult } from "../../tools/runner/samples/check.ts";
@@ -18,20 +20,23 @@ const EXTRA_LINES =
 
 export function samplesVerdict(
   results: readonly SampleResult[],
-  { pace, seed, date }: TestOptions,
+  options: TestOptions,
   program: string | undefined,
-): CommandResult {
+): CheckResult {
+  const { pace, seed, date } = options;
   const differences = results.flatMap(({ difference }) => difference ?? []);
   const passed = differences.length === 0;
   const grade = passed ? "valid" : "invalid";
-  const all = plural(results.length, "sample");
-  const summary = passed
-    ? `Valid: ${all} passed.`
-    : `Invalid: ${differences.length} of ${all} failed.`;
   const hints = exitHints(results);
   if (differences.some(({ expected }) => expected === undefined)) {
     hints.push(EXTRA_LINES);
   }
+  const risk = { kind: "risk", hints: hints.length } as const;
+  const ending = checkEnding(grade, options, hints.length > 0 ? [risk] : []);
+  const all = plural(results.length, "sample");
+  const summary = passed
+    ? `Valid: ${all} passed${mainQualifier(ending.reservations)}.`
+    : `Invalid: ${differences.length} of ${all} failed.`;
   const races = pace
     ? "; races that change the order of lines (they need real time)"
     : "";
@@ -58,7 +63,16 @@ export function samplesVerdict(
     hints,
   };
   const repeat = pace && `add --seed ${seed} --date ${date}`;
-  return { grade, summary, lines, json, repeat };
+  return {
+    kind: "check",
+    ending,
+    summary,
+    lines,
+    json,
+    repeat,
+    stored: undefined,
+    nodeError: undefined,
+  };
 }
 
 function rowOf({ sample, difference }: SampleResult, index: number): string[] {

@@ -5,6 +5,7 @@ import {
   type Invocation,
   invocationOf,
 } from "../../tools/report/pages/first_screen.ts";
+import { errorResult } from "../../tools/report/terminal/command_result.ts";
 import { NodeEngine } from "../../tools/search/nodes/engine.ts";
 import { prepareNode } from "../../tools/search/nodes/prepare.ts";
 import type { Task as NodeTask } from "../../tools/search/nodes/tasks.ts";
@@ -71,9 +72,6 @@ export function simCommand(program: string, gyre?: string): SimCommand {
       return {
         options: { ...prepared, args: request.args, invocation },
         test: prepared.test,
-        staleBuild: values.node
-          ? staleBuildOf(resolve(values.node))
-          : undefined,
         needs: "machine",
         errorGrade: prepared.plan.noVerdictGrade,
       };
@@ -84,7 +82,9 @@ export function simCommand(program: string, gyre?: string): SimCommand {
 
 async function forNodes(request: SimRequest): Promise<Prepared> {
   const { plan, settings } = await nodeSearchOf(request);
-  const stallSeconds = request.parsed.values["stall-seconds"];
+  const { node, "stall-seconds": stallSeconds } = request.parsed.values;
+  const staleBuild = node ? staleBuildOf(resolve(node)) : undefined;
+  const test = { ...settings.test, staleBuild };
   const workers = new Workers<NodeTask>(
     "tools/search/nodes/worker",
     stallSeconds,
@@ -93,7 +93,7 @@ async function forNodes(request: SimRequest): Promise<Prepared> {
     const first = { ...settings.choices, seed: plan.firstSeed };
     try {
       const choices = await prepareNode(first, workers, cleanUps);
-      return new NodeEngine({ ...settings, choices }, workers);
+      return new NodeEngine({ ...settings, test, choices }, workers);
     } catch (error) {
       return { refusal: (error as Error).message };
     }
@@ -102,10 +102,11 @@ async function forNodes(request: SimRequest): Promise<Prepared> {
 }
 
 async function search(
-  { plan, workers, start, forRaces, args, invocation }: SimOptions,
+  options: SimOptions,
   program: string,
   context: RunContext,
 ): Promise<TaskResult<SimOptions>> {
+  const { plan, workers, start, forRaces, args, invocation } = options;
   const { signal } = context;
   const cleanUps = [() => workers.end(), onAbort(signal, () => workers.end())];
   const commandWith = (flags: FoundRun["flags"], start = program) =>
@@ -113,8 +114,7 @@ async function search(
   try {
     const engine = await start(context, cleanUps);
     if ("refusal" in engine) {
-      const { refusal: error } = engine;
-      return { grade: "refused", summary: "can't start", lines: [], error };
+      return errorResult("refused", "can't start", engine.refusal);
     }
     if (plan.playsAll && plan.seeds > 1 && !plan.json) {
       // The first seed is random, so say at once how to get the same ones again.
@@ -123,21 +123,21 @@ async function search(
       const again = argumentsWith(args, { seed, ...seeds });
       console.log(`Seeds from ${seed}: ${program} ${again}`);
     }
-    const searched = await new Search(plan, {
+    const found = await new Search(plan, {
       engine,
       width: workers.size,
       forRaces: forRaces && (() => forRaces(context)),
+      adviseOnRaces: options.adviseOnRaces,
       commandWith,
       searchWith: (flags) => commandWith({ ...NOT_SEARCHED, ...flags }),
       signal,
       progress: progressOf(context),
     }).run();
-    if (!("found" in searched)) return searched.result;
-    const { found, result } = searched;
+    if (!("played" in found)) return found;
     const observe = engine.observerOf?.(found.played);
     // Seeds that are still being played would slow the search for lines.
     if (observe === undefined) workers.end();
-    const run = shownRunOf(found, result, {
+    const run = shownRunOf(found, {
       challenge: plan.challenge,
       commandWith,
       directory: process.cwd(),

@@ -45,6 +45,8 @@ export interface Prepared {
    * can't.
    */
   forRaces?(context: RunContext): Promise<Engine | undefined>;
+  /** Says how to get the race detector, if Gyre tries to build the program with it. */
+  adviseOnRaces?: (() => Promise<string>) | undefined;
 }
 
 export async function forProgram(
@@ -65,12 +67,17 @@ export async function forProgram(
   const { test } = space;
   if (built) test.bin = built;
   for (const line of warnings) workshop.warn(line);
+  // A single seed in WebAssembly gets no second build.
+  const triesDetector = !isWebAssembly(test.bin) || plan.seeds > 1;
+  const advise = triesDetector && source?.compiler.adviseOnRaces;
+  const adviseOnRaces = advise ? () => advise(source) : undefined;
   if (isRealTime) {
     const workers = { size: MAX_RUNS, end() {} };
     return {
       plan,
       test,
       workers,
+      adviseOnRaces,
       start: ({ signal }) => inRealTime(space, signal),
     };
   }
@@ -98,7 +105,7 @@ export async function forProgram(
       // If this build fails, the verdict names functions instead of lines.
       return await build(source, "debugger", note).catch(() => undefined);
     });
-  return { plan, test, workers, start, forRaces };
+  return { plan, test, workers, start, forRaces, adviseOnRaces };
 }
 
 function inRealTime(space: RunSpace, signal: AbortSignal): Engine {

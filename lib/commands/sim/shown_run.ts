@@ -23,8 +23,7 @@ export interface SearchCommand
 }
 
 export function shownRunOf(
-  { played, words, flags, elapsedMs }: FoundRun,
-  own: ShownRun["own"],
+  { played, words, flags, elapsedMs, searched }: FoundRun,
   { challenge: chosen, commandWith, directory, invocation, observe }:
     SearchCommand,
 ): ShownRun {
@@ -37,12 +36,12 @@ export function shownRunOf(
     grading: { command, seed, challenge, strict: false },
     durationMs: elapsedMs,
     logs: new TimedLogs(logs),
-    blindSpots: own.blindSpots,
+    blindSpots: searched.facts.blindSpots,
     search: words,
     invocation,
     repeat: command,
     args: commandWith(flags, "sim"),
-    own,
+    searched,
     observe,
     holdMs: holdsOf({ ...options as ScriptedRun, pace: USUAL_PACE }),
     play: async (options, machine, onStart) =>

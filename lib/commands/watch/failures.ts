@@ -16,7 +16,7 @@ export function failurePrinter(
     console.log(`${sectionOf(row as EndedRow, gyre)}\n`);
   };
   const hasFailed = ({ result }: Row) =>
-    result?.grade === "invalid" || result?.grade === "failed";
+    result?.ending.grade === "invalid" || result?.ending.grade === "failed";
   const unstarted = rows.filter((row) => row.verdict && hasFailed(row));
   unstarted.slice(0, 1).forEach(print);
   const others = rows.filter((row) =>

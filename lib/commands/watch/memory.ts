@@ -1,4 +1,6 @@
 /** The facts that a watch keeps from one round to the next. */
+import type { Ending } from "../../tools/diagnosis/analysis/ending.ts";
+import { findReservation } from "../../tools/diagnosis/analysis/reservations.ts";
 import { removeStored } from "../../tools/report/store/store.ts";
 import {
   isFinding,
@@ -64,10 +66,15 @@ export class Memory {
     for (const path of stored) removeStored(path);
   }
 
-  #noteResult({ step, name, outcome }: StepResult): void {
-    if (outcome === "not-run") return;
-    if (step === "test") this.#tests.set(name, outcome === "passed");
-    else if (isFinding(outcome)) this.#findings.add(name);
+  #noteResult({ step, name, ending }: StepResult): void {
+    if (ending === undefined) return;
+    if (step === "test") this.#tests.set(name, isSettled(ending));
+    else if (isFinding(ending)) this.#findings.add(name);
     else this.#findings.delete(name);
   }
+}
+
+/** A stuck node needs its seed again, as a failure does. Most other reservations would keep that seed forever. */
+function isSettled({ grade, reservations }: Ending): boolean {
+  return grade === "valid" && !findReservation(reservations, "stuck");
 }

@@ -4,6 +4,10 @@
  */
 import { appendFileSync } from "node:fs";
 import { onRunFolder } from "../../tools/process/run_folder.ts";
+import {
+  type Ending,
+  plainEnding,
+} from "../../tools/diagnosis/analysis/ending.ts";
 import type { CommandResult } from "../../tools/report/terminal/command_result.ts";
 import { textOf } from "../../tools/languages/shared/folders.ts";
 
@@ -24,21 +28,13 @@ export interface Round {
   said: readonly string[];
 }
 
-/** A "doubtful" pass has a warning in its first line. A "mistake" has a proven cause, but no verdict. */
-export type Outcome =
-  | "passed"
-  | "doubtful"
-  | "no-verdict"
-  | "mistake"
-  | "not-run"
-  | "failed";
-
 export interface StepResult {
   kind: "result";
   step: "search" | "test";
   /** A challenge, a workload or "samples". */
   name: string;
-  outcome: Outcome;
+  /** It is missing if the program could not be started. */
+  ending: Ending | undefined;
 }
 
 export type RoundEvent =
@@ -66,22 +62,25 @@ export function recordResult(
   name: string,
   result: CommandResult,
 ): void {
-  if (result.grade === "interrupted") return;
-  record(round, { kind: "result", step, name, outcome: outcomeOf(result) });
+  if (result.ending.grade === "interrupted") return;
+  record(round, {
+    kind: "result",
+    step,
+    name,
+    ending: endingOfProgram(result),
+  });
 }
 
 /** An error of Gyre or of the system says nothing about the program. */
-export function outcomeOf(
-  { grade, shade = grade, lines, failureKind }: CommandResult,
-): Outcome {
-  if (grade === "valid") return shade === "valid" ? "passed" : "doubtful";
-  if (grade === "unknown" && failureKind !== undefined) return "mistake";
-  const hasFailed = grade === "invalid" || grade === "failed";
-  return hasFailed && lines.length > 0 ? "failed" : "no-verdict";
+export function endingOfProgram(result: CommandResult): Ending {
+  if (result.kind !== "error") return result.ending;
+  return result.verdict?.ending ?? plainEnding("unknown");
 }
 
-export function isFinding(outcome: Outcome): boolean {
-  return outcome === "failed" || outcome === "mistake";
+/** Whether a run has failed, or has no verdict but a proven cause. */
+export function isFinding({ grade, failureKind }: Ending): boolean {
+  return grade === "invalid" || grade === "failed" ||
+    grade === "unknown" && failureKind !== undefined;
 }
 
 /** Returns the notes that no earlier round has printed. The caller must print them. */

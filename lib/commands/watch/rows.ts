@@ -1,6 +1,6 @@
 /** Searches the rows of a watch's table, and reports their results to the watch. */
 import type { Searched, Task } from "../challenges/command.ts";
-import type { Row } from "../challenges/table.ts";
+import { endingOfTest, type Row } from "../challenges/table.ts";
 import { record, recordResult, type Round } from "./round.ts";
 
 /** Searches rows in turn. It stops at the first finding, because the screen has room for only one. */
@@ -25,12 +25,14 @@ export function recordRows(
   round: Round | undefined,
   rows: readonly Row[],
 ): void {
-  for (const { id: name, result, verdict, isOptional } of rows) {
+  for (const row of rows) {
+    const { id: name, result, verdict, isOptional } = row;
     if (result === undefined || isOptional) continue;
     if (verdict === undefined) {
-      recordResult(round, "test", name, result);
+      const ending = endingOfTest({ ...row, result });
+      recordResult(round, "test", name, { ...result, ending });
     } else {
-      record(round, { kind: "result", step: "test", name, outcome: "not-run" });
+      record(round, { kind: "result", step: "test", name, ending: undefined });
     }
   }
 }

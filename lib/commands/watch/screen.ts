@@ -7,8 +7,8 @@ interface Screen {
   rows: number;
 }
 
-/** The rows of a round's two last lines, and of the cursor. */
-const END_ROWS = 3;
+/** The rows of a round's two last lines, and of the cursor. With a reservation, the last line may wrap. */
+const END_ROWS = 4;
 /** A verdict gets this many rows, even above a long table. */
 const LEAST_ROWS = 12;
 /** The rows that a finding of the search leaves for the verdict of the test. */

@@ -18,9 +18,14 @@ import {
 } from "../sim/command.ts";
 import { SIM } from "../sim/flags.ts";
 import type { GradedTest } from "../test_run.ts";
-import { isFinding, outcomeOf, record, recordResult } from "./round.ts";
+import { endingOfProgram, isFinding, record, recordResult } from "./round.ts";
 import { VERDICT_ROWS } from "./screen.ts";
-import type { CommandResult } from "../../tools/report/terminal/command_result.ts";
+import {
+  type CommandResult,
+  runOf,
+  searchOf,
+} from "../../tools/report/terminal/command_result.ts";
+import { isHint, noteText } from "../../tools/diagnosis/words/note.ts";
 import { type Abridged, runWithVerdict } from "../challenges/print_verdict.ts";
 
 /** Four seeds in a row include each style of run. */
@@ -40,16 +45,12 @@ export async function searchBriefly(
   const command = simCommand(`${workshop.gyre} sim`, workshop.gyre);
   const search = await prepare(command, task.options, workshop);
   if (search === undefined) return { task };
-  // Without a cause, the test will probably have the same problem, and explain it.
-  const abridge = (result: CommandResult): Abridged | undefined => {
-    const { summary, error } = result;
-    if (isFinding(outcomeOf(result))) return undefined;
-    return output.isRow
-      ? { lines: [] }
-      : { lines: [summary], ...error && { error } };
-  };
+  const abridge = (result: CommandResult): Abridged | undefined =>
+    isFinding(endingOfProgram(result))
+      ? undefined
+      : { result: briefly(result, output.isRow) };
   const report = (result: CommandResult) => {
-    const path = result.directory;
+    const path = runOf(result)?.stored?.directory;
     record(round, { kind: "stored", name: `search of ${name}`, path });
     recordResult(round, "search", name, result);
   };
@@ -60,13 +61,28 @@ export async function searchBriefly(
     label: `Short search of ${name}`,
   };
   const result = await runWithVerdict(command, search, space, abridge, report);
-  const { grade, blindSpots = [] } = result;
-  const hasFinding = isFinding(outcomeOf(result));
-  if (!hasFinding && grade !== "valid") return { task };
+  const hasFinding = isFinding(endingOfProgram(result));
+  if (!hasFinding && result.ending.grade !== "valid") return { task };
+  const { blindSpots = [] } = searchOf(result) ?? {};
   return {
     task: { ...task, options: { ...task.options, blindSpots } },
     finding: hasFinding ? result : undefined,
   };
+}
+
+/**
+ * Shortens a result without a finding. The test will probably have the same problem, and
+ * explain it. But it may lack the search's hints, so the first of those stays.
+ */
+function briefly(result: CommandResult, isRow: boolean): CommandResult {
+  const { ending, summary } = result;
+  if (isRow) return { kind: "plain", ending, summary, lines: [] };
+  if (result.kind === "error") {
+    return { ...result, lines: [summary], verdict: undefined };
+  }
+  const [hint] = result.lines.filter(isHint);
+  const lines = hint ? [summary, noteText(hint)] : [summary];
+  return { kind: "plain", ending, summary, lines };
 }
 
 async function prepare(

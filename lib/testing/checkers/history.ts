@@ -45,7 +45,7 @@ export interface HistoryEntry extends Operation {
   details?: Readonly<Record<string, unknown>>;
   /** Whether it is a final operation, sent after the quiet period. */
   final: boolean;
-  /** Whether it is a probe, repeated after the faults until it succeeds. */
+  /** Whether it is a probe, repeated after the faults until it succeeds. A final one repeats a refused request. */
   probe?: boolean;
   /** The number of the operation that it follows: see the workload's `followUp`. */
   follows?: number;

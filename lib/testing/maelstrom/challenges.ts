@@ -18,6 +18,9 @@ export interface Challenge {
   showsRequests?: boolean;
 }
 
+/** Maelstrom's wait before the final requests. */
+export const RECOVERY_SECONDS = 10;
+
 const BROADCAST = "-w broadcast --node-count 5 --time-limit 20 --rate 10";
 const EFFICIENT =
   "-w broadcast --node-count 25 --time-limit 20 --rate 100 --latency 100";
@@ -94,9 +97,11 @@ export function workloadOf(id: string): string | undefined {
   return /^-w (\S+)/.exec(CHALLENGES.get(id)?.options ?? "")?.[1];
 }
 
-/** Returns the number of nodes in a challenge. */
-export function nodeCountOf(id: string): number {
-  return Number(
-    /--node-count (\d+)/.exec(CHALLENGES.get(id)?.options ?? "")?.[1],
-  );
+/** Returns the value of one of a challenge's options; `NaN` if it doesn't set that. */
+export function officialValue(
+  id: string,
+  flag: "node-count" | "time-limit" | "rate",
+): number {
+  const words = CHALLENGES.get(id)?.options.split(" ") ?? [];
+  return Number(words.find((_, i) => words[i - 1] === `--${flag}`));
 }

@@ -106,6 +106,13 @@ export interface Workload {
    */
   final?(history?: readonly HistoryEntry[]): Operation[];
   /**
+   * Whether a final operation that gets an error is sent again as a probe, up to
+   * four times within 30 s. The errors 20, 21, 22 and 30 count as answers.
+   *
+   * @default {false}
+   */
+  repeatsFinal?: boolean;
+  /**
    * Returns further measurements by name, in ms, besides the latency of operations.
    *
    * @param history All operations, in the order in which they were invoked.

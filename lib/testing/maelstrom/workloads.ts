@@ -1,4 +1,5 @@
 /** The registry of the workloads that `gyre test` runs. Each has a file in `workloads/`. */
+import { ErrorCode } from "../../util/errors.ts";
 import type { TestWorkload, WorkloadOptions } from "./test_workload.ts";
 import { broadcastTest } from "./workloads/broadcast.ts";
 import { CALLBACKS_FLAGS, callbacksTest } from "./workloads/callbacks.ts";
@@ -21,6 +22,8 @@ export interface WorkloadEntry {
   defaults?: readonly string[];
   /** The names of flags that it can't be checked with. */
   refused?: readonly string[];
+  /** The codes of the errors that are the right answer to some of its requests. */
+  expectedErrors?: readonly number[];
 }
 
 /** The workloads, by name. */
@@ -31,7 +34,10 @@ export const WORKLOADS: Readonly<Record<string, WorkloadEntry>> = {
   "g-counter": { create: gCounterTest },
   "g-set": { create: gSetTest },
   "kafka": { create: kafkaTest },
-  "lin-kv": { create: linKvTest },
+  "lin-kv": {
+    create: linKvTest,
+    expectedErrors: [ErrorCode.keyDoesNotExist, ErrorCode.preconditionFailed],
+  },
   "pn-counter": { create: pnCounterTest },
   "txn-list-append": { create: txnListAppendTest },
   "txn-rw-register": { create: txnRwRegisterTest },

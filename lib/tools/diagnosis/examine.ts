@@ -13,6 +13,11 @@ import { type Case, caseOf } from "./case.ts";
 import { cautionsOf, hintsOf, replicationNotes } from "./hints.ts";
 import { failureNotes } from "./notes.ts";
 import { type Grading, summaryOf } from "./analysis/summary_of.ts";
+import {
+  type Reservation,
+  reservationsOf,
+  warningsOf,
+} from "./analysis/reservations.ts";
 import { blameOf } from "./blame.ts";
 import { marksOf, slowestMarks } from "./marks.ts";
 import { firstStuck } from "./analysis/stuck.ts";
@@ -49,6 +54,8 @@ export interface SearchWords {
   /** The heading of the timeline. A run that has passed or hung has none. */
   title?: string | undefined;
   remarks?: readonly Note[];
+  /** The reservations of a search that has passed. They replace those of its run. */
+  reservations?: readonly Reservation[];
 }
 
 /** The nodes' log lines, and the number of those that were left out because they only repeat a message. */
@@ -84,12 +91,16 @@ export function examine(ended: EndedRun): Examination {
   const notes = isValid
     ? [...mistakes, ...cautionsOf(result), ...replicationNotes(result)]
     : failureNotes(run, options.bin);
-  const summary = {
-    ...summaryOf(result, options, grading, durationMs, hasMistake),
-    hints: isValid
-      ? notes.map(({ text, rows = [] }) => [text, ...rows].join("\n"))
-      : [],
-  };
+  const graded = summaryOf(result, options, grading, durationMs, hasMistake);
+  const hints = isValid
+    ? notes.map(({ text, rows = [] }) => [text, ...rows].join("\n"))
+    : [];
+  const { staleBuild } = options;
+  const ownReservations = graded.passed
+    ? reservationsOf({ ...graded, hints: hints.length, hasMistake, staleBuild })
+    : warningsOf(options);
+  const reservations = ended.search?.reservations ?? ownReservations;
+  const summary = { ...graded, hints, reservations };
   const { blame, filter } = blameOf(run, summary);
   const symptoms = symptomsOf(run, summary);
   // The first request that a stuck node has left unanswered.

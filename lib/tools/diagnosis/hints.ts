@@ -5,7 +5,7 @@ import { exitHints } from "../runner/samples/words.ts";
 import { groupBy } from "../../util/group_by.ts";
 import { listed } from "../../util/listed.ts";
 import type { Case } from "./case.ts";
-import { hintOf } from "./notes.ts";
+import { hintOf, mistakeNotes } from "./notes.ts";
 import { hint, type Note } from "./words/note.ts";
 import { shown } from "../../testing/explain/phrases.ts";
 import { MAX_SHOWN, rejectionsOf } from "./words/problem_words.ts";
@@ -35,6 +35,7 @@ export function hintsOf({ result, causes }: Case): Note[] {
  */
 export function cautionsOf(result: TestResult): Note[] {
   return [
+    ...mistakeNotes(result).flatMap(({ kind, text }) => hint(kind, [text])),
     ...hint("exit", exitHints(result.samples ?? [])),
     ...hint("held-back", heldBackHint(result)),
     ...hint("slowed-loop", slowedLoopHint(result)),

@@ -66,7 +66,7 @@ export function hintOf(cause: AnyCause): Note {
 }
 
 /** Quotes the library's warnings. The run doesn't prove that they explain its failure. */
-function mistakeNotes({ mistakes = [] }: TestResult): Note[] {
+export function mistakeNotes({ mistakes = [] }: TestResult): Note[] {
   return mistakes.map(({ node, text }) => ({
     label: "Seen",
     kind: "library-warning",

@@ -1,4 +1,5 @@
 /** Chooses the few messages that show a run's first problem or hint. */
+import { isRefused } from "../../testing/checkers/final_errors.ts";
 import type { HistoryEntry } from "../../testing/checkers/history.ts";
 import { groupBy } from "../../util/group_by.ts";
 import { crashOf } from "./analysis/node_error.ts";
@@ -69,9 +70,13 @@ export function choose(
 ): Set<number> {
   const { result, table, history, problem, blame } = run;
   const isShrunken = result.isShort && result.outcome !== "valid";
-  // A larger run has lost messages by chance. They explain no wrong output, and no data race.
+  // A larger run has lost messages by chance. They explain no wrong output, no data race, and no error long after the faults.
+  const isRefusedLate = run.operations.some((entry) =>
+    entry.probe && isRefused(entry)
+  );
   const hasNoise = isShrunken &&
-    (result.rejections.length > 0 || problem.kind === "data-race") &&
+    (result.rejections.length > 0 || problem.kind === "data-race" ||
+      isRefusedLate) &&
     history.filter(({ final }) => !final).length > MAX_OPERATIONS;
   const groups = failureGroups(run, own, ofCause);
   if (hasNoise) return fitting(groups, table, copies);

@@ -12,7 +12,11 @@ export const c: Runtime = {
   recognizes: ({ has }) => has("\x7fELF"),
   blindSpots: (search) => [
     ...search.hasThreads && !search.detectsRaces
-      ? [{ bugs: "data races", step: "build with -g -fsanitize=thread" }]
+      ? [{
+        kind: "data-races" as const,
+        bugs: "data races",
+        step: "build with -g -fsanitize=thread",
+      }]
       : [],
     ...atLocks(search),
   ],

@@ -75,6 +75,8 @@ export type LockCoverage = typeof LOCK_COVERAGES[number];
 
 /** A kind of bug that a search can't show. */
 export interface BlindSpot {
+  /** "data-races" need a race detector. No search finds "thread-races" that lack a system call. */
+  kind?: "data-races" | "thread-races";
   bugs: string;
   /** The way to check for them, or else the reason. */
   step: string;
@@ -136,6 +138,8 @@ export interface Compiler {
   wasmCommand?: string;
   /** Whether only the target "debug" has the lines and the callers of a lock. */
   needsDebugForLines?: boolean;
+  /** Says what to do after a build for the target "race" has ended without the race detector. */
+  adviseOnRaces?(source: Source): Promise<string>;
   /**
    * @returns The command that has built the program, for people.
    * @throws {BuildFailure | UsageError}

@@ -12,7 +12,9 @@ import {
 } from "../report/pages/first_screen.ts";
 import { type Content, Html, markup } from "../../util/html.ts";
 import { loadFormatter } from "../report/pages/load_formatter.ts";
-import { LEAK_GRADES, type StoredLeaks } from "../report/store/store.ts";
+import { shadeOf } from "../diagnosis/analysis/ending.ts";
+import { withWarning } from "../diagnosis/words/ending_words.ts";
+import { leakEnding, type StoredLeaks } from "../report/store/store.ts";
 import type { TestOptions } from "../runner/options.ts";
 import { MAX_SITES, siteRows } from "./by_line/site_words.ts";
 import { chartsOf } from "./charts.ts";
@@ -61,9 +63,10 @@ export async function leaksPage(run: EndedExperiment): Promise<string> {
   const evidence: PageNote = verdict.verdict === "unknown"
     ? { text: "", rows: sentences }
     : { text: sentences.join(" ") };
+  const ending = leakEnding(stored);
   const top = {
-    shade: LEAK_GRADES[verdict.verdict],
-    headline: first as string,
+    shade: shadeOf(ending),
+    headline: withWarning(first as string, ending),
     notes: sentences.length > 0 ? [...notes, evidence] : notes,
   };
   const program = { ...options, ...invocation };

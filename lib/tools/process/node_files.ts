@@ -17,6 +17,13 @@ export interface NodeFiles {
   dropped: number;
 }
 
+/** The fate of those files once their run is stored. */
+export interface FileCounts extends Pick<NodeFiles, "dropped"> {
+  kept: number;
+  /** The number of files that the store's file system has refused, for example because of their names. */
+  uncopied: number;
+}
+
 /** Reads the regular files below a folder, if it has any. Small files come first, so that one huge file displaces no others. */
 export function readNodeFiles(folder: string): NodeFiles | undefined {
   const files = filesIn(folder, Infinity, () => false).flatMap((path) => {

@@ -1,4 +1,9 @@
 /** The clients of a test, and the rate at which they send requests. */
+import {
+  FINAL_PATIENCE_MS,
+  FINAL_REPEATS,
+  isRefused,
+} from "../../testing/checkers/final_errors.ts";
 import type {
   HistoryEntry,
   Operation,
@@ -161,21 +166,37 @@ export class Load {
   ): Promise<void> {
     const { time, random, workload } = this.#context;
     const { node } = worker;
-    const ask = (operation: Operation) => {
+    const { resends, patienceMs = FINAL_PATIENCE_MS } = this.#options;
+    const pauseUs = Math.round(patienceMs / FINAL_REPEATS * 1000);
+    const ask = (operation: Operation, probe = false) => {
       const client = this.#clientOf(worker);
-      client.ask({ index: this.#operations++, operation, node, final: true });
-      return this.#until(() => !client.busy);
+      const index = this.#operations++;
+      client.ask({ index, operation, node, final: true, probe });
+      const entry = client.current;
+      return this.#until(() => !client.busy).then(() => entry);
     };
-    for (const operation of operations) await ask(operation);
+    for (const operation of operations) {
+      let entry = await ask(operation);
+      for (let left = FINAL_REPEATS; left > 0; left--) {
+        if (!resends || !entry || !isRefused(entry)) break;
+        await this.#sleepUntil(time.nowUs() + pauseUs);
+        untilUs += pauseUs;
+        entry = await ask(operation, true);
+      }
+    }
     // A new client would not know where to continue.
     while (worker.fatal === undefined) {
       const next = workload.finalAgain?.(worker.client.id);
       if (next === undefined) return;
       const us = time.nowUs() + random.int(2 * FINAL_PAUSE_MS * 1000);
       if (us > untilUs) return;
-      await new Promise<void>((resolve) => time.schedule(us, resolve));
+      await this.#sleepUntil(us);
       await ask(next);
     }
+  }
+
+  #sleepUntil(us: number): Promise<void> {
+    return new Promise((resolve) => this.#context.time.schedule(us, resolve));
   }
 
   /** Resolves when a condition holds, which may change whenever a request ends. */

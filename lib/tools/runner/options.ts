@@ -38,7 +38,7 @@ export interface TestOptions extends WorkloadOptions, Caveats {
   expectsFlood?: boolean;
   /** Whether stuck nodes are ended without being asked for their stacks, which takes time. */
   skipsStacks?: boolean;
-  /** Whether requests that never got a reply are sent again at the end. The test fails if one hangs again. */
+  /** Whether requests that never got a reply, and final ones that were refused, are sent again at the end. The test fails if one hangs again. */
   resends?: boolean;
   /** The wait for a reply to such a request, in ms. By default it is long enough for nodes that back off. */
   patienceMs?: number;

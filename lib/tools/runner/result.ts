@@ -60,7 +60,7 @@ export interface TestResult {
   slowedLoop?: RetryLoop | undefined;
   /** The loop of retries that has ended the test. */
   endlessLoop?: RetryLoop | undefined;
-  /** For each node of a short run, the kinds of bugs that it could show. */
+  /** For each node of a short run, or of one in virtual time, the kinds of bugs that it could show. */
   coverage?: readonly (Coverage | undefined)[];
   /** The files that the nodes have left in their working directory. */
   files?: NodeFiles | undefined;

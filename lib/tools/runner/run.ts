@@ -9,6 +9,7 @@ import {
   createWorkload,
   isOwnWorkload,
 } from "../../testing/maelstrom/workloads.ts";
+import type { Coverage } from "../languages/runtime.ts";
 import {
   type Machine,
   MachineError,
@@ -304,8 +305,7 @@ export class TestRun {
       await Promise.race([this.#play(), this.#failure.promise]);
       this.#isPlayed = true;
       const { history } = this.#load;
-      const coverage = this.#options.nodeIds.filter(() => this.#options.script)
-        .map((node) => this.#processes.get(node)?.coverage?.());
+      const coverage = this.#coverage();
       const resent = await this.#resend();
       await this.#dumpStacks(this.#suspects(resent));
       await this.#stop(); // checks take time, in which no node may crash or send
@@ -331,6 +331,13 @@ export class TestRun {
     } finally {
       await this.#stop();
     }
+  }
+
+  /** In real time, this reads the nodes' programs, so only a search asks for it. */
+  #coverage(): (Coverage | undefined)[] {
+    const { nodeIds, script, pace } = this.#options;
+    if (!script && !pace) return [];
+    return nodeIds.map((node) => this.#processes.get(node)?.coverage?.());
   }
 
   #check(): Finding[] {

@@ -1,5 +1,9 @@
 /** The kinds of bugs that a search which passed couldn't have found. */
-import { type Coverage, LOCK_COVERAGES } from "../languages/runtime.ts";
+import {
+  type BlindSpot,
+  type Coverage,
+  LOCK_COVERAGES,
+} from "../languages/runtime.ts";
 import { RUNTIMES } from "../languages/runtimes.ts";
 
 /** Returns the coverage of several runs or nodes together. */
@@ -16,20 +20,38 @@ export function joinCoverage(
   };
 }
 
+export function hasBlindSpot(
+  search: Coverage | undefined,
+  kind: BlindSpot["kind"],
+): boolean {
+  return search !== undefined &&
+    spotsOfRuntime(search).some((spot) => spot.kind === kind);
+}
+
+function spotsOfRuntime(search: Coverage): readonly BlindSpot[] {
+  const runtime = RUNTIMES.find(({ name }) => name === search.runtime);
+  return runtime?.blindSpots(search) ?? [];
+}
+
+/** The steps that this machine needs before a search can find more. */
+export interface Advice {
+  /** The way to make native programs run in virtual time, if they can't. */
+  forNative?: string | undefined;
+  /** The way to get the race detector, if Gyre's own build has failed to add it. */
+  forDetector?: string | undefined;
+}
+
 /**
  * Lists each kind of bug that the search couldn't find, and how to check for
  * it. Leaks are always listed, because short runs can't reveal them.
  *
- * @param forNative Advice on how to make native programs run in virtual time,
- * if they can't on this machine.
  * @param unchecked The bugs that this workload can't reveal.
  */
 export function blindSpotsOf(
   search: Coverage,
-  forNative?: string,
+  { forNative, forDetector }: Advice = {},
   unchecked: readonly string[] = [],
 ): string[] {
-  const runtime = RUNTIMES.find(({ name }) => name === search.runtime);
   const how = forNative ? `: ${forNative}` : "";
   const native = `search with a native build${how}`;
   const spots = [
@@ -47,7 +69,11 @@ export function blindSpotsOf(
         step: `search in virtual time${how}`,
       }]
       : [],
-    ...runtime?.blindSpots(search) ?? [],
+    ...spotsOfRuntime(search).map((spot) =>
+      spot.kind === "data-races" && forDetector
+        ? { ...spot, step: forDetector }
+        : spot
+    ),
     { bugs: "leaks", step: "use gyre leaks" },
   ];
   return [...unchecked, ...spots.map(({ bugs, step }) => `${bugs} (${step})`)];

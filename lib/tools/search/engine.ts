@@ -89,6 +89,12 @@ export interface RunProgress {
   messages: number;
 }
 
+export interface Statistics {
+  lines: string[];
+  /** It is false if the lines reveal a failure. */
+  passes: boolean;
+}
+
 /** Runs nodes: programs in virtual or real time, or Gyre's nodes in the simulator. */
 export interface Engine {
   /** Whether two runs of one trial differ. */
@@ -113,10 +119,8 @@ export interface Engine {
   flagsOf(trial: Trial): Record<string, string | undefined>;
   /** Returns an engine whose runs have only the clients and faults of the challenge, or without one, only partitions. */
   withinChallenge?(): Engine;
-  /** Describes the seeds so far, in place of the usual line. `passes` is false if that reveals a failure. */
-  statistics?(
-    seconds: number,
-  ): { lines: string[]; passes: boolean } | undefined;
+  /** Describes the seeds so far, in place of the usual line. */
+  statistics?(seconds: number): Statistics | undefined;
 }
 
 /** Formats numbers for a flag, with ranges such as 3-7. */

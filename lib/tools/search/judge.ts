@@ -1,4 +1,5 @@
 /** Judges short runs. Some of Maelstrom's checks need a long one, and some bugs need a long one to fail them. */
+import { checkFinalErrors } from "../../testing/checkers/final_errors.ts";
 import { problem } from "../../testing/checkers/finding.ts";
 import type { Finding, HistoryEntry } from "../../testing/checkers/history.ts";
 import { provenCause } from "../diagnosis/case.ts";
@@ -18,7 +19,8 @@ export interface Demands {
 /**
  * Returns the result with the findings that hold for a run of any length. It is no
  * failure if there was nothing to check, or no request of some type succeeded. It is
- * one if a node has a data race, is stuck at the end, or prints a line that Maelstrom rejects.
+ * one if a node has a data race, is stuck at the end, keeps refusing a final request,
+ * or prints a line that Maelstrom rejects.
  */
 export function judged(result: TestResult, demands: Demands): TestResult {
   if (demands.onlyRaces) {
@@ -57,6 +59,7 @@ export function judgedFindings(
 ): Finding[] {
   return [
     ...stuckNodes(result.history),
+    ...checkFinalErrors(result.history),
     ...result.findings,
     ...demands.strict ? result.hints : [],
   ].filter((finding) => counts(finding, demands));

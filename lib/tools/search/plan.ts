@@ -1,5 +1,5 @@
 /** The settings of a search. */
-import type { Grade } from "../report/terminal/command_result.ts";
+import type { Grade } from "../diagnosis/analysis/ending.ts";
 import type { SearchedChallenge } from "./beyond_challenge.ts";
 import type { SeedPlan } from "./seeds.ts";
 

@@ -1,10 +1,16 @@
 /** The steps of `gyre sim`: search, repeat, shrink and compare. */
 import { provenCause } from "../diagnosis/case.ts";
 import type {
-  CommandResult,
-  Grade,
+  SearchFacts,
+  SearchResult,
 } from "../report/terminal/command_result.ts";
-import { briefErrorsText } from "../diagnosis/words/remarks.ts";
+import type { Grade } from "../diagnosis/analysis/ending.ts";
+import {
+  type Reservation,
+  warningsOf,
+} from "../diagnosis/analysis/reservations.ts";
+import { hasBlindSpot } from "./blind_spots.ts";
+import { type Pass, passOf } from "./pass.ts";
 import { isSameRun, isWorthShowing, problemText } from "./short_run.ts";
 import type { TestResult } from "../runner/result.ts";
 import { plural } from "../../util/plural.ts";
@@ -15,7 +21,7 @@ import {
   type ComparisonContext,
   partitionsHint,
 } from "./beyond_challenge.ts";
-import type { Engine, Played, Smallest } from "./engine.ts";
+import type { Engine, Played, Smallest, Statistics } from "./engine.ts";
 import { failureKind, hasOnlyRaces, keepsCause } from "./judge.ts";
 import type { SearchPlan } from "./plan.ts";
 import { CROWDED } from "./programs/draw_run.ts";
@@ -25,13 +31,11 @@ import {
   failureWords,
   noVerdictWords,
   noWriteText,
-  passWords,
   progressText,
   realTimeLine,
   stepText,
-  uncheckedOf,
 } from "./words.ts";
-import type { Statement } from "../diagnosis/words/note.ts";
+import { type Statement, statementLines } from "../diagnosis/words/note.ts";
 import type { SearchWords } from "../diagnosis/examine.ts";
 
 /** The time in which runs with a race detector start, after a search without one. */
@@ -44,6 +48,8 @@ const PROGRESS_MS = 500;
 export interface SearchContext extends ComparisonContext {
   /** Returns an engine that detects data races, if `engine` can't. */
   forRaces?: (() => Promise<Engine | undefined>) | undefined;
+  /** Says how to get the race detector, if Gyre has tried to build the program with it. */
+  adviseOnRaces?: (() => Promise<string>) | undefined;
   /** Returns the user's command with other values for some flags. */
   commandWith(flags: Record<string, string | undefined>): string;
   /** Aborts when the user interrupts. The engine's runs then reject. */
@@ -59,20 +65,23 @@ export interface FoundRun {
   /** The flags that select it. */
   flags: Record<string, string | undefined>;
   elapsedMs: number;
+  /** The parts of the result that the search as a whole decides. */
+  searched: { facts: SearchFacts; grade: Grade };
 }
 
-/** The result of a search, or else its run and the parts of the result that the run doesn't decide. */
-export type SearchResult =
-  | { result: CommandResult }
-  | { found: FoundRun; result: Partial<CommandResult> };
+/** The end of a search that has no run to show. */
+interface Told {
+  verdict: TestResult["outcome"];
+  lines: readonly Statement[];
+  reservations: readonly Reservation[];
+}
 
-/** A verdict without a run, or a run to show. */
-type Ending =
-  & { verdict: TestResult["outcome"]; summary?: string }
-  & ({ lines: readonly Statement[]; summary: string } | {
-    run: Played;
-    words: SearchWords;
-  });
+/** The end of a search that shows a run. */
+interface Shown {
+  verdict: TestResult["outcome"];
+  run: Played;
+  words: SearchWords;
+}
 
 /** One use of `gyre sim`. */
 export class Search {
@@ -83,7 +92,7 @@ export class Search {
   /** The lines before the verdict. */
   readonly #preface: string[] = [];
   #step = "";
-  #blindSpots: string[] | undefined;
+  #blindSpots: readonly string[] = [];
 
   constructor(plan: SearchPlan, context: SearchContext) {
     this.#plan = plan;
@@ -91,39 +100,38 @@ export class Search {
     this.#seeds = new Seeds(plan, context.engine);
   }
 
-  async run(): Promise<SearchResult> {
+  async run(): Promise<SearchResult | FoundRun> {
     const timer = setInterval(() => this.#progress(this.#step), PROGRESS_MS);
-    const ending = await this.#search().finally(() => clearInterval(timer));
+    const end = await this.#search().finally(() => clearInterval(timer));
     const { firstSeed, noVerdictGrade } = this.#plan;
     const { signal, engine } = this.#context;
     const { passed, failed } = this.#seeds;
-    const { verdict, summary } = ending;
+    const { verdict } = end;
     const own = verdict === "unknown" ? noVerdictGrade : verdict;
     const grade: Grade = signal.aborted ? "interrupted" : own;
-    const seeds = { first: firstSeed, passed, failed };
-    const result = {
-      grade,
-      shade: grade,
+    const facts: SearchFacts = {
       preface: this.#preface,
       blindSpots: this.#blindSpots,
-      search: { verdict, passed: grade === "valid", seeds },
+      verdict,
+      seeds: { first: firstSeed, passed, failed },
     };
-    if ("lines" in ending) {
-      return {
-        result: { ...result, summary: ending.summary, lines: ending.lines },
-      };
+    if ("lines" in end) {
+      const { lines, reservations } = end;
+      const [summary = ""] = statementLines(lines);
+      const ending = { grade, reservations };
+      return { kind: "search", ending, summary, lines, search: facts };
     }
-    const { run: played, words } = ending;
+    const { run: played, words } = end;
     const flags = {
       seed: String(played.seed),
       ...engine.flagsOf(played),
       "must-succeed": played.demands.mustSucceed,
     };
-    const found = { played, words, flags, elapsedMs: this.#elapsedMs() };
-    return { found, result: { ...result, ...summary && { summary } } };
+    const elapsedMs = this.#elapsedMs();
+    return { played, words, flags, elapsedMs, searched: { facts, grade } };
   }
 
-  async #search(): Promise<Ending> {
+  async #search(): Promise<Told | Shown> {
     const { engine, width, signal } = this.#context;
     const seeds = this.#seeds;
     const showProgress = () => this.#progress(progressText(seeds, this.#plan));
@@ -136,15 +144,15 @@ export class Search {
       const summary = `Interrupted after ${
         plural(seeds.passed, "passed seed")
       }.`;
-      return { verdict: "unknown", summary, lines: [summary] };
+      return { verdict: "unknown", lines: [summary], reservations: [] };
     }
     const statistics = engine.statistics?.(this.#elapsedMs() / 1000);
     const { outcome } = found.result;
     if (outcome === "valid" && seeds.withoutWrites < seeds.passed) {
-      if (!statistics) return this.#passed(found);
-      const { lines, passes } = statistics;
-      const summary = passes ? this.#withErrors(lines[0]!) : lines[0]!;
-      return { verdict: passes ? "valid" : "invalid", summary, lines };
+      const pass = await this.#passOf(found);
+      return statistics
+        ? withStatistics(statistics, pass, found)
+        : this.#passed(found, pass);
     }
     this.#preface.push(...statistics?.lines ?? []);
     if (outcome === "valid") return this.#noWrite(found);
@@ -177,22 +185,27 @@ export class Search {
     return found;
   }
 
-  #passed(run: Played): Ending {
-    const words = passWords(run, this.#seeds, this.#plan, this.#elapsedMs());
-    const line = `${words.verdict}.`;
-    const summary = this.#withErrors(line);
-    this.#blindSpots = uncheckedOf(run, this.#seeds, this.#plan);
-    return this.#plan.seeds === 1
-      ? { verdict: "valid", summary, run, words }
-      : { verdict: "valid", summary, lines: [line, ...words.opening] };
+  async #passOf(last: Played): Promise<Pass> {
+    const [seeds, plan] = [this.#seeds, this.#plan];
+    const elapsedMs = this.#elapsedMs();
+    const forDetector = hasBlindSpot(seeds.coverage, "data-races")
+      ? await this.#context.adviseOnRaces?.()
+      : undefined;
+    return passOf({ last, seeds, plan, elapsedMs, forDetector });
   }
 
-  #withErrors(line: string): string {
-    const { errorReplies: errors } = this.#seeds;
-    return errors.length > 0 ? `${line} ${briefErrorsText(errors)}.` : line;
+  #passed(run: Played, { blindSpots, ...words }: Pass): Told | Shown {
+    this.#blindSpots = blindSpots;
+    if (this.#plan.seeds === 1) return { verdict: "valid", run, words };
+    const { verdict, opening, reservations } = words;
+    return {
+      verdict: "valid",
+      lines: [`${verdict}.`, ...opening],
+      reservations,
+    };
   }
 
-  #noWrite(last: Played): Ending {
+  #noWrite(last: Played): Shown {
     const failure = noWriteText(this.#seeds);
     const run: Played = {
       ...last,
@@ -201,17 +214,18 @@ export class Search {
     return { verdict: "unknown", run, words: noVerdictWords(run) };
   }
 
-  #noVerdict(run: Played): Ending {
+  #noVerdict(run: Played): Told | Shown {
     const words = noVerdictWords(run, this.#partitionsHint(run));
     if (isWorthShowing(run.result)) return { verdict: "unknown", run, words };
     const summary = `${words.verdict}: ${problemText(run.result)}.`;
     const step = this.#plan.offersRealTime
       ? [realTimeLine(this.#context.commandWith)]
       : [];
-    return { verdict: "unknown", summary, lines: [summary, ...step] };
+    const reservations = warningsOf(run.options);
+    return { verdict: "unknown", lines: [summary, ...step], reservations };
   }
 
-  async #failed(found: Played): Promise<Ending> {
+  async #failed(found: Played): Promise<Shown> {
     const { cut, shrinkMs } = this.#plan;
     this.#progress(`Seed ${found.seed} fails. Playing it again`);
     const second = await this.#again(found);
@@ -314,4 +328,22 @@ export class Search {
   #elapsedMs(): number {
     return performance.now() - this.#startedAt;
   }
+}
+
+/** The simulator's statistics replace the usual verdict, unless that has something to add. */
+function withStatistics(
+  { lines, passes }: Statistics,
+  { verdict, opening, reservations }: Pass,
+  { options }: Played,
+): Told {
+  const warnings = warningsOf(options);
+  if (!passes) return { verdict: "invalid", lines, reservations: warnings };
+  if (reservations.length === warnings.length) {
+    return { verdict: "valid", lines, reservations };
+  }
+  return {
+    verdict: "valid",
+    lines: [`${verdict}.`, ...opening, ...lines],
+    reservations,
+  };
 }

@@ -1,5 +1,11 @@
 /** Tries seeds on all cores. */
 import {
+  joinReplyCounts,
+  type MissingReplies,
+  replyCountsOf,
+} from "../diagnosis/analysis/missing_replies.ts";
+import { type Split, splitOf } from "../runner/splits.ts";
+import {
   type ErrorReplies,
   errorRepliesOf,
   joinErrorReplies,
@@ -55,6 +61,12 @@ export class Seeds {
   readonly requests = { sent: 0, ok: 0 };
   /** The errors that clients got in those seeds. */
   errorReplies: readonly ErrorReplies[] = [];
+  /** The requests of those seeds by type, and how many got no reply. */
+  replyCounts: readonly MissingReplies[] = [];
+  /** The effects that their partitions had. */
+  readonly splits: Set<Split> = new Set();
+  /** Whether one of their hints shows a mistake. */
+  hasMistake = false;
   /** The number of those seeds in which no write succeeded. */
   withoutWrites = 0;
   /** The number of seeds that broke no check, but had a data race. */
@@ -243,6 +255,7 @@ export class Seeds {
     this.coverage = joinCoverage([this.coverage, ...result.coverage ?? []]);
     this.exercised.add(result);
     const strict = checkHints(result, ". That fails only with --strict");
+    this.hasMistake ||= strict.length > 0;
     for (const note of [...strict, ...cautionsOf(result)]) {
       keepLowest(this.hints, note.check ?? note.kind, { ...note, seed });
     }
@@ -254,6 +267,11 @@ export class Seeds {
       ...this.errorReplies,
       ...errorRepliesOf(result),
     ]);
+    this.replyCounts = joinReplyCounts([
+      ...this.replyCounts,
+      ...replyCountsOf(result),
+    ]);
+    this.splits.add(splitOf(result, options));
     // Without a challenge, the simulator makes this check itself, and returns no history.
     if (history.length === 0 || !needsSuccesses(this.#plan)) return;
     const gap = WORKLOADS[options.workload]?.create(options).missingEvidence?.(

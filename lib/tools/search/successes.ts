@@ -2,10 +2,11 @@
  * Makes Maelstrom's check that each type of request succeeds. One short run proves
  * nothing, so fixed control seeds decide, however many seeds the user has asked for.
  */
+import { isServed } from "../../testing/checkers/final_errors.ts";
 import type { HistoryEntry } from "../../testing/checkers/history.ts";
 import { WORKLOADS } from "../../testing/maelstrom/workloads.ts";
 import { type IsWanted, type Played, unlessDropped } from "./engine.ts";
-import { isServed, typeOf } from "./programs/warm_up.ts";
+import { typeOf } from "./programs/warm_up.ts";
 
 /** The control ends after this many seeds, or this many requests of the type. */
 const CONTROL = { seeds: 40, requests: 300 };

@@ -1,9 +1,5 @@
-/** The text of the verdicts of `gyre sim`. */
+/** The text of the progress of `gyre sim`, and of its verdicts other than a pass. */
 import { problemsOf } from "../diagnosis/analysis/problems.ts";
-import { replicationHints } from "../diagnosis/hints.ts";
-import { WORKLOADS } from "../../testing/maelstrom/workloads.ts";
-import { blindSpotsOf } from "./blind_spots.ts";
-import { errorLines, otherSizeText } from "../diagnosis/words/remarks.ts";
 import { changeLines, differenceLines } from "./short_run.ts";
 import type { TestResult } from "../runner/result.ts";
 import { type Race, raceKey } from "../runner/threads/races.ts";
@@ -13,21 +9,9 @@ import type { Played, RunProgress } from "./engine.ts";
 import { hasOnlyRaces } from "./judge.ts";
 import type { SearchPlan } from "./plan.ts";
 import type { Seeds } from "./seeds.ts";
-import {
-  hint,
-  notesOf,
-  onlyIn,
-  uncheckedNote,
-} from "../diagnosis/words/note.ts";
-import { listed } from "../../util/listed.ts";
+import { notesOf, onlyIn } from "../diagnosis/words/note.ts";
 import { raceLines } from "../diagnosis/stacks/data_race.ts";
 import type { SearchWords } from "../diagnosis/examine.ts";
-
-/** A search that passes with fewer seeds says so. */
-const ENOUGH_SEEDS = 100;
-
-const NOTHING_CUT =
-  "The partitions never cut a message, so they had no effect. They separate nodes from each other, but not from clients or services.";
 
 /** Everything that a search has found out about a failing seed. */
 export interface Failure {
@@ -64,66 +48,6 @@ export function stepText(
       (slow.nowMs / 1000).toFixed(1)
     } s, ${plural(slow.messages, "message")})`
     : `${step} (${seconds})`;
-}
-
-/** Describes a search in which all seeds passed. */
-export function passWords(
-  last: Played,
-  seeds: Seeds,
-  plan: SearchPlan,
-  elapsedMs: number,
-): Required<Pick<SearchWords, "verdict" | "opening">> {
-  const { passed, requests, hints, exercised } = seeds;
-  const seconds = (elapsedMs / 1000).toFixed(1);
-  const { waitMs = 0 } = seeds.warmUp ?? {};
-  const unchecked = uncheckedOf(last, seeds, plan);
-  const who = passed === 1 ? `Seed ${last.seed}` : `All ${passed} seeds`;
-  const nodeCount = last.options.nodeIds.length;
-  const size = otherSizeText({ challenge: plan.challenge, nodeCount });
-  const verdict = `${who} passed${size} in ${seconds} s. ${requests.ok} of ${
-    plural(requests.sent, "request")
-  } succeeded`;
-  const opening = [
-    ...errorLines(seeds.errorReplies),
-    ...plan.maxMs === Infinity ? [] : fewSeedsLines(passed, elapsedMs),
-    ...waitMs > 0
-      ? [
-        `The nodes don't serve at once, so most seeds wait ${
-          waitMs / 1000
-        } s before their first request.`,
-      ]
-      : [],
-    ...[...hints.values()].sort((a, b) => a.seed - b.seed).flatMap(
-      ({ seed, text, rows = [] }) =>
-        hint("search", [
-          `in seed ${seed}, ${text}${rows.length > 0 ? "" : "."}`,
-          ...rows,
-        ]),
-    ),
-    ...replicationHints(exercised).map((text) => `Hint: ${text}.`),
-    ...exercised.cutsNothing ? [NOTHING_CUT] : [],
-    ...unchecked ? [uncheckedNote(listed(unchecked))] : [],
-  ];
-  return { verdict, opening };
-}
-
-/** Lists the kinds of bugs that a search of a program could not find. */
-export function uncheckedOf(
-  { options }: Played,
-  { coverage }: Seeds,
-  { forNative }: SearchPlan,
-): string[] | undefined {
-  const { unchecked } = WORKLOADS[options.workload]?.create(options) ?? {};
-  return coverage && blindSpotsOf(coverage, forNative, unchecked);
-}
-
-/** Warns if time has ended the search after few seeds. */
-function fewSeedsLines(passed: number, elapsedMs: number): string[] {
-  if (passed >= ENOUGH_SEEDS) return [];
-  const minutes = Math.ceil(elapsedMs / passed * ENOUGH_SEEDS / 60e3);
-  return [
-    `That is little for rare bugs, which can need ${ENOUGH_SEEDS} seeds or more. For ${ENOUGH_SEEDS}, add --minutes ${minutes}.`,
-  ];
 }
 
 export function noWriteText({ passed }: Seeds): string {

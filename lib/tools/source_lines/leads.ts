@@ -1,4 +1,5 @@
 /** Orders the steps of a failure whose code is worth reading. */
+import { isRefused } from "../../testing/checkers/final_errors.ts";
 import type { HistoryEntry } from "../../testing/checkers/history.ts";
 import {
   isBetweenNodes,
@@ -44,6 +45,10 @@ export function leadsOf(run: Failed): Lead[] {
     handling(history.find((one) => one.f === WRITERS[f]))
   );
   const readers = failed.flatMap(handling);
+  // A node may refuse a request before its handler gets it.
+  const refusals = failed.filter(isRefused).flatMap((entry) =>
+    leadTo("sent", table.replyTo(entry))
+  );
   const isRelayed = failed.some((entry) => repeatsInput(entry, run));
   const leadsFor = (mark: Mark) => ofMark(mark, run);
   const blamed = marks.filter(({ role }) =>
@@ -63,6 +68,7 @@ export function leadsOf(run: Failed): Lead[] {
     ...symptoms.keepsCallback ? ["background" as const] : [],
     ...blamed.flatMap(leadsFor),
     ...isRelayed ? [...writers, ...replication(run)] : [],
+    ...refusals,
     ...readers,
     ...marks.flatMap(leadsFor),
     ...unanswered.length > 0

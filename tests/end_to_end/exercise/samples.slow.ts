@@ -90,4 +90,6 @@ test("exercise: with only --bin, it replaces the test unless the program solves 
     equal(hasExercised(), false);
     match((await run("only.js")).stderr, /so Gyre tests the callback exercise/);
     equal(hasExercised(), true);
+    const leaks = await gyreIn(cwd, "leaks --max-seconds 0.1 --bin only.js");
+    match(leaks.stderr, /^gyre leaks: .*so Gyre tests the callback exercise/m);
   }));

@@ -107,16 +107,19 @@ Deno.test("callbacks: a line after the expected ones fails a sample until its ti
     await printing(4900),
     /^Invalid: .*line 3 .* not expected[^]*found +bye/,
   );
-  match(await printing(5100), /^Valid: /);
+  match(await printing(5100), /^Valid, with 1 hint/);
 });
 
 Deno.test("callbacks: a node that doesn't exit, or exits with an error, gets only a hint", async () => {
   const strict = async (onEnd: (node: FakeNode) => unknown) =>
     (await testProgram("-w callbacks --strict", ending(onEnd))).text;
-  match(await strict(() => {}), /^Valid: .*\nHint: .*did not exit within 5 s/);
+  match(
+    await strict(() => {}),
+    /^Valid, with 1 hint.*\nHint: .*did not exit within 5 s/,
+  );
   match(
     await strict((node) => exitAfter(node, 10, 3)),
-    /^Valid: .*\nHint: .*exited with code 3/,
+    /^Valid, with 1 hint.*\nHint: .*exited with code 3/,
   );
 });
 
@@ -189,7 +192,7 @@ Deno.test("callbacks: a node with a full table may refuse RPCs", async () => {
         ? { type: "error", code: 11 }
         : handle(body, src);
   });
-  match(text, /^Valid: /);
+  match(text, /^Valid, but \d+ requests got error 11/);
 });
 
 Deno.test("callbacks: a run has no verdict unless each node has lost an RPC", async () => {

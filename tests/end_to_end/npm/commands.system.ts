@@ -227,7 +227,7 @@ for (const [name, gyre] of Object.entries({ checkout: CHECKOUT, ...BUILT })) {
     const table = await outcome([...gyre, "test", "1", "2", ...echo], {
       cwd: project.dir,
     });
-    assert(/^1 .* passed\n2 .* failed: /.test(table.stdout), table.stdout);
+    assert(/^1 .* passed.*\n2 .* failed: /.test(table.stdout), table.stdout);
   });
 
   Deno.test(`${name}: leaks has the embedded files`, async () => {

@@ -5,7 +5,8 @@ import { requestOf } from "../../../lib/commands/challenges/arguments.ts";
 import { TEST } from "../../../lib/commands/test_flags.ts";
 import { canShrink, simArguments } from "../../../lib/commands/test_to_sim.ts";
 import { nextStepsOf } from "../../../lib/tools/debugging/next_steps.ts";
-import { nextStepLines } from "../../../lib/tools/report/terminal/command_result.ts";
+import { nextStepLines } from "../../../lib/tools/report/terminal/details.ts";
+import { resultWith, storedIn } from "../../support/results.ts";
 import type { TestResult } from "../../../lib/tools/runner/result.ts";
 import { parseFlags } from "../../../lib/util/command_line.ts";
 import { diagnosed } from "../diagnosis/diagnosed.ts";
@@ -64,7 +65,12 @@ Deno.test("nextSteps: a value that has arrived leads to its receiver", async () 
   const { nextSteps } = await failure("3b", sendsOnce("n2"));
   match(
     nextStepLines(
-      { nextSteps: { ...nextSteps, sim: ["3b"] }, directory: "store/a/1" },
+      resultWith("invalid", {
+        stored: {
+          ...storedIn("store/a/1"),
+          nextSteps: { ...nextSteps, sim: ["3b"] },
+        },
+      }),
       "gyre",
       true,
     ).join("\n"),
@@ -104,7 +110,7 @@ Deno.test("nextSteps: a late crash shows only the last two screens of its node",
 
 Deno.test("nextSteps: a missed limit gets neither a search nor a replay", async () => {
   const { nextSteps, show, result, options } = await failure(
-    "3e --node-count 60 --time-limit 2",
+    "3e --node-count 45",
     sendsOnce(),
   );
   match(show, /^--type tell /);

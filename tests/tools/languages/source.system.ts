@@ -215,7 +215,7 @@ Deno.test("source: all tests a module for each challenge, and each row keeps its
     "test all --bin . --virtual-time --time-limit 1 --verbose",
   );
   assertEquals(code, 255);
-  match(stdout, /^1 +1-echo +passed\n2 +2-ids +failed: .*\n3a +no program\n/);
+  match(stdout, /^1 +1-echo +passed.*\n2 +2-ids +failed: .*\n3a +no program\n/);
   match(stdout, /\n4 +4 +doesn't build\n5a +kafka-a.py +failed: /);
   match(stdout, /\n== 4\n[^=]*undefined: missing/);
   const [, report] = /\n== 2\n[^]*?Details: (\S+)/.exec(stdout)!;

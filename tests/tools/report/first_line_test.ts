@@ -3,10 +3,8 @@ import { assert, assertEquals } from "@std/assert";
 import { doesNotMatch, match } from "node:assert/strict";
 import { tableLines } from "../../../lib/commands/challenges/table.ts";
 import { stuckOf } from "../../../lib/tools/diagnosis/analysis/stuck.ts";
-import {
-  gradeOf,
-  shadeOf,
-} from "../../../lib/tools/diagnosis/analysis/summary.ts";
+import { gradeOf } from "../../../lib/tools/diagnosis/analysis/summary.ts";
+import { diagnosedResult } from "../../../lib/tools/report/terminal/result_text.ts";
 import { diagnosed } from "../diagnosis/diagnosed.ts";
 import type { FakeProgram } from "../runner/fake_machine.ts";
 import { testProgram } from "../runner/test_program.ts";
@@ -26,12 +24,7 @@ Deno.test("a stuck node leads the verdict and its row, as a warning, although th
   const lead =
     "n1 seems to be stuck, although Maelstrom accepts the run on 2 nodes instead of 1";
   assert(run.text.startsWith(`Challenge 1, echo: ${lead}. `), run.text);
-  const result = {
-    grade: gradeOf(run),
-    shade: shadeOf(run),
-    summary: run.row,
-    lines: [],
-  };
+  const result = { ...diagnosedResult(run), lines: [] };
   assertEquals(
     tableLines(
       [{ id: "1", program: "x", result }],
@@ -52,7 +45,10 @@ Deno.test("--strict fails for a stuck node, but not for one that drops a request
     `${ECHO} --strict`,
     hanging((count) => count === 3),
   );
-  match(dropping.text, /^Challenge 1, echo: passed on 2 nodes instead of 1\./);
+  match(
+    dropping.text,
+    /^Challenge 1, echo: passed on 2 nodes instead of 1, but 1 request got no reply\./,
+  );
 });
 
 Deno.test("a node is stuck after its last two requests without a reply, but not after one", async () => {

@@ -82,7 +82,7 @@ Deno.test("gaps: the first line and the row say what a valid run has not shown",
         `${row.toLowerCase()}. ${gap}, `,
       );
     } else {
-      assertStringIncludes(lines[0]!, `Valid: ${gap}, `);
+      assertStringIncludes(lines[0]!, `Valid, but ${gap}, `);
       assertEquals(row, `passed, but ${gap}`);
     }
     assert(!/all nodes|\d of 2 nodes have/i.test(lines.join()), lines.join());

@@ -49,9 +49,11 @@ async function play(
     return schedule(us + Math.max(0, stall.ms * 1000 - sinceUs), fn);
   };
   const result = await new TestRun(options, machine, { print() {} }).run();
+  // The limit on messages applies only to a test of the official length.
+  const graded = { ...options, timeLimitMs: 20_000 };
   return (wasFree: boolean) => {
     const summary = diagnose(
-      endedRun(result, options, { ...command, wasFree }),
+      endedRun(result, graded, { ...command, wasFree }),
     );
     const text = verdictLines(summary).join("\n");
     const { row } = summary.diagnosis.story.headline;
@@ -69,7 +71,7 @@ Deno.test("a limit that Gyre's own delays can explain gives no verdict", async (
   for (const { grade, summary, text, row } of [busy(false), busy(true)]) {
     assertEquals([grade, summary.passed], ["unknown", false]);
     assertStringIncludes(text.split("\n")[0]!, ": no verdict. ");
-    assert(/it sent only 1\d\d of 300 requests/.test(text), text);
+    assert(/it sent only 1\d\d of 2,000 requests/.test(text), text);
     assertStringIncludes(text, "--virtual-time");
     assert(!text.includes("too many"));
     assertStringIncludes(row, "no verdict");

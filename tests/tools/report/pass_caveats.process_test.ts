@@ -31,10 +31,13 @@ Deno.test("a row names the cluster's size only if it differs, and the errors", a
     const line = `2 --time-limit 0.1 --availability 0.5 ${nodes}`;
     return (await testProgram(line, startingWith(BUSY))).row;
   };
-  assertEquals(await rowOf("--nodes a,b,d"), "passed; 3 requests got error 11");
+  assertEquals(
+    await rowOf("--nodes a,b,d"),
+    "passed, but 3 requests got error 11",
+  );
   assertEquals(
     await rowOf("--node n1"),
-    "passed on 1 node instead of 3; 1 request got error 11",
+    "passed on 1 node instead of 3, but 1 request got error 11",
   );
 });
 

@@ -366,8 +366,10 @@ Deno.test("a flood shows the request, and the message that comes again and again
 Deno.test("a pass has its figures beside the limits, and says what it did not check", async () => {
   const tested = testOn(["3d"], [
     { f: "add", value: 7 },
-    { f: "read", result: [7], final: true },
-  ], { messagesBetweenNodes: 24 });
+    ...Array.from({ length: 25 }, (_, i) => (
+      { f: "read", result: [7], final: true, node: `n${i}` }
+    )),
+  ], { messagesBetweenNodes: 12 * 26 });
   const html = await reportOf(tested);
   match(html, /class="card verdict valid"[^]*>passed</);
   const [figures, unchecked] = textsOf(html, "section", "card pane");

@@ -99,7 +99,9 @@ Deno.test("the list has the terminal's words for verdicts", () => {
     "no results.json": { stuck: "damaged" },
   };
   assertEquals(
-    Object.values(words).map((fields) => cellsOf(fields)[3]),
+    Object.values(words).map((fields) =>
+      cellsOf({ reservations: undefined, ...fields })[3]
+    ),
     Object.keys(words),
   );
   assertEquals(cellsOf({ kind: "leaks", verdict: "unknown" })[3], "no verdict");

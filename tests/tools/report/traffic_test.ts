@@ -1,4 +1,6 @@
 /** The figures that explain a test's messages and latencies. */
+import { diagnose } from "../../../lib/tools/diagnosis/diagnose.ts";
+import { endedRun, verdictLines } from "../../support/verdict_lines.ts";
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { match } from "node:assert/strict";
 import { trafficOf } from "../../../lib/tools/diagnosis/analysis/traffic_figures.ts";
@@ -77,10 +79,11 @@ Deno.test("a latency that the messages don't explain is not blamed on them", asy
 });
 
 Deno.test("too many messages are shown by type, with the share that brought nothing new", async () => {
-  const { text, traffic, figures } = await testProgram(
-    "3e --node-count 25 --time-limit 1 --rate 60 --recovery-time 1",
-    star({ ...PLAIN, returns: true }),
-  );
+  const { text, traffic, figures, result, options, challenge } =
+    await testProgram(
+      "3e --node-count 25 --time-limit 1 --rate 60 --recovery-time 1",
+      star({ ...PLAIN, returns: true }),
+    );
   const [gossip, reply] = traffic!.types;
   assertEquals(gossip!.count + reply!.count, figures.serverMessages);
   // Each value reaches 24 nodes, and each further message is a returned one.
@@ -88,7 +91,13 @@ Deno.test("too many messages are shown by type, with the share that brought noth
   assertEquals(gossip!.count - gossip!.nothingNew!, 24 * Number(values));
   match(
     text,
-    /too many\n {4}gossip +1\d\.\d, with 1 value each; 4 % brought nothing new\n {4}gossip_ok +1\d\.\d\n/,
+    /no requests come\.\n {4}gossip +1\d\.\d, with 1 value each; 4 % brought nothing new\n {4}gossip_ok +1\d\.\d\n/,
+  );
+  const official = { ...options, timeLimitMs: 20_000, rate: 100 };
+  const missed = diagnose(endedRun(result, official, { challenge }));
+  match(
+    verdictLines(missed).join("\n"),
+    /too many\n {4}gossip +1\d\.\d, with /,
   );
 });
 

@@ -640,7 +640,7 @@ Deno.test("a challenge's verdict starts with a capital, but a node's id keeps it
       { f: "add", value: 1, node: "alpha" },
       { f: "read", result, final: true, node: "alpha" },
     ]).lines[0]!;
-  assertStringIncludes(headline([1]), "passed. The node has");
+  assertStringIncludes(headline([1]), " changed. The node has");
   assertStringIncludes(headline([]), "failed. alpha is missing");
 });
 

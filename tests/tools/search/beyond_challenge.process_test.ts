@@ -37,6 +37,7 @@ function played(trial: Trial, result: Partial<TestResult>): Played {
   const options = {
     nodeIds: ["n0"],
     concurrency: 2,
+    nemesis: [],
   } as unknown as Played["options"];
   return {
     ...trial,

@@ -8,7 +8,7 @@ import { argumentsWith, SIM } from "../../../lib/commands/sim/flags.ts";
 import { programSearchOf } from "../../../lib/commands/sim/program_options.ts";
 import type { Capacity } from "../../../lib/tools/process/capacity.ts";
 import type { Lack } from "../../../lib/tools/process/native/open.ts";
-import { detailsLines } from "../../../lib/tools/report/terminal/command_result.ts";
+import { detailsLines } from "../../../lib/tools/report/terminal/details.ts";
 import type { TestResult } from "../../../lib/tools/runner/result.ts";
 import { ProgramEngine } from "../../../lib/tools/search/programs/engine.ts";
 import { playRun } from "../../../lib/tools/search/programs/play_run.ts";
@@ -135,16 +135,13 @@ export async function sim(
       progress() {},
       started() {},
     };
-    const result = "found" in searched
-      ? await conclude(
-        shownRunOf(searched.found, searched.result, command),
-        context,
-      )
-      : searched.result;
-    if (result.directory) {
-      result.directory = relative(directory, result.directory);
+    const result = "played" in searched
+      ? await conclude(shownRunOf(searched, command), context)
+      : searched;
+    if (result.kind === "run" && result.stored) {
+      result.stored.directory = relative(directory, result.stored.directory);
     }
-    const code = EXIT_CODES[result.grade];
+    const code = EXIT_CODES[result.ending.grade];
     const lines = plan.json
       ? [stringifyExact(resultJson(result))]
       : [...resultText(result), ...detailsLines(result)];

@@ -232,7 +232,10 @@ test("sim --bin: a search that time has ended after few seeds says so", async ()
     "4 --bin BIN --minutes 0.01 --ops 1000",
     counter("cas"),
   );
-  assertMatch(text, /passed.*\nThat is little .* add --minutes \d+\./);
+  assertMatch(
+    text,
+    /passed.*, but rare bugs need more seeds.*\nRare bugs .* add --minutes \d+\./,
+  );
   assertEquals(code, 0);
 });
 

@@ -181,6 +181,7 @@ export function callbacksTest(
       "when a callback goes between 2 and 3 s",
       "whether the node also reaps while it is idle",
       "the reaper's CPU time",
+      "a wall clock that jumps",
       "unknown or malformed requests",
     ],
     samples: samples(),

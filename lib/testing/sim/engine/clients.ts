@@ -1,6 +1,13 @@
 /** The clients of a simulation, and the operations that they send. */
 import { Random } from "../../../util/random.ts";
 import { CLIENT_TIMEOUT_MS } from "../../../core/node/options.ts";
+import { canonical } from "../../../util/canonical.ts";
+import {
+  FINAL_PATIENCE_MS,
+  FINAL_REPEATS,
+  isRefused,
+} from "../../checkers/final_errors.ts";
+import { clientOf } from "../../explain/messages/message.ts";
 import type { Problem } from "../../checkers/finding.ts";
 import type { HistoryEntry, Operation } from "../../checkers/history.ts";
 import { Client } from "../cluster/client.ts";
@@ -56,6 +63,8 @@ export class Clients {
   /** Operations that have not ended, except probes and final ones. */
   #unfinished = 0;
   #recovery: Recovery | undefined;
+  /** By node and request: how often a final operation has been repeated. */
+  readonly #repeats: Map<string, number> = new Map();
 
   constructor(parts: ClientParts) {
     this.#parts = parts;
@@ -214,9 +223,30 @@ export class Clients {
       return recorder.event("invoke", invocation(entry));
     }
     recorder.event("complete", completion(entry));
-    if (entry.probe && entry.follows === undefined) {
-      this.#recovery?.ended(entry);
-    } else if (!entry.probe && !entry.final) this.#unfinished--;
+    if (entry.final) this.#repeatIfRefused(entry);
+    else if (!entry.probe) this.#unfinished--;
+    else if (entry.follows === undefined) this.#recovery?.ended(entry);
+  }
+
+  /** Plans a final operation again after a pause. The simulation's end moves back by that pause. */
+  #repeatIfRefused(entry: HistoryEntry): void {
+    const { workload, scheduler, options } = this.#parts;
+    const { f, key, value, node, request, follows } = entry;
+    if (!workload?.repeatsFinal || follows !== undefined) return;
+    const id = `${node} ${canonical(request)}`;
+    const repeats = this.#repeats.get(id) ?? 0;
+    if (!isRefused(entry) || repeats === FINAL_REPEATS) return;
+    this.#repeats.set(id, repeats + 1);
+    const client = this.getOrCreate(clientOf(entry));
+    const atUs = scheduler.us + FINAL_PATIENCE_MS / FINAL_REPEATS * 1000;
+    const endUs = atUs + options.quietMs * 1000;
+    scheduler.endUs = Math.max(scheduler.endUs, endUs);
+    scheduler.at(atUs, () => {
+      const index = this.#nextIndex++;
+      const operation = { f, key, value };
+      client.ask({ index, operation, node, final: true, probe: true });
+    });
+    this.#onceIdle([client], endUs, () => {});
   }
 
   /** Plans probes of the healthy nodes after the faults, until they make progress. */

@@ -46,6 +46,14 @@ export function joinErrorReplies(all: readonly ErrorReplies[]): ErrorReplies[] {
     .sort((a, b) => b.count - a.count);
 }
 
-export function totalOf(errors: readonly ErrorReplies[]): number {
-  return errors.reduce((sum, { count }) => sum + count, 0);
+export function totalOf(counts: readonly { count: number }[]): number {
+  return counts.reduce((sum, { count }) => sum + count, 0);
+}
+
+/** Returns the code of some errors, if they all have the same one. */
+export function commonCode(
+  errors: readonly ErrorReplies[],
+): number | undefined {
+  const [code, ...others] = new Set(errors.map(({ code }) => code));
+  return others.length === 0 ? code : undefined;
 }

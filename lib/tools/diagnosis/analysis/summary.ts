@@ -13,6 +13,8 @@ import type { TestResult } from "../../runner/result.ts";
 import type { ErrorReplies } from "./error_replies.ts";
 import type { Figures } from "./figures.ts";
 import type { LateRun } from "./lag.ts";
+import type { MissingReplies } from "./missing_replies.ts";
+import type { Reservation } from "./reservations.ts";
 import type { Stuck } from "./stuck.ts";
 import type { TrafficFigures } from "./traffic_figures.ts";
 
@@ -51,6 +53,8 @@ export interface Summary {
   verdict: TestResult["outcome"];
   /** Whether the run is valid, meets all limits, and, if it is strict, has no stuck node and no hint that shows a mistake. */
   passed: boolean;
+  /** The facts below that qualify a pass, by importance. Runs stored by earlier versions lack it. */
+  reservations?: readonly Reservation[];
   /** The reason why the test ended early. */
   failure: string | undefined;
   /** Whether the test left out requests, because its failure was certain. */
@@ -66,6 +70,10 @@ export interface Summary {
   gap?: Gap | undefined;
   /** The errors that clients got in a valid run. */
   errorReplies?: readonly ErrorReplies[] | undefined;
+  /** The requests of a valid run that got no reply in time. */
+  missingReplies?: readonly MissingReplies[] | undefined;
+  /** Set if the partitions of a valid run always left a path between all nodes. */
+  lacksSplit?: true | undefined;
   /** The nodes that have stopped answering. */
   stuck?: Stuck | undefined;
   figures: Figures;
@@ -75,6 +83,8 @@ export interface Summary {
    */
   traffic?: TrafficFigures;
   limits: readonly CheckedLimit[];
+  /** A missed limit that is not among those, because the test's options inflate its figure. */
+  inflated?: CheckedLimit | undefined;
   /** Gyre's own delays, if they were long enough to change the figures. */
   late?: LateRun | undefined;
   /**
@@ -86,11 +96,6 @@ export interface Summary {
   durationMs: number;
   /** The test's duration on the virtual clock; undefined in real time. */
   virtualMs: number | undefined;
-}
-
-/** Returns the outcome whose colour a verdict gets. A pass with a stuck node is a warning. */
-export function shadeOf(summary: Summary): TestResult["outcome"] {
-  return summary.passed && summary.stuck ? "unknown" : gradeOf(summary);
 }
 
 /** Returns the outcome that the exit code shows. A missed limit or a strict hint counts as invalid. */

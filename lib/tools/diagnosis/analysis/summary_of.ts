@@ -13,10 +13,14 @@ import { isClearMiss, type LateRun, lateRunOf } from "./lag.ts";
 import { stuckOf } from "./stuck.ts";
 import { gapOf } from "../../../testing/maelstrom/gaps.ts";
 import { errorRepliesOf } from "./error_replies.ts";
+import { onlyMissing, replyCountsOf } from "./missing_replies.ts";
+import { splitOf } from "../../runner/splits.ts";
 import { trafficOf } from "./traffic_figures.ts";
 import {
   CHALLENGES,
   type Limits,
+  officialValue,
+  RECOVERY_SECONDS,
 } from "../../../testing/maelstrom/challenges.ts";
 
 /**
@@ -38,7 +42,7 @@ export interface Grading {
 const MAX_REJECTED = 20;
 
 /**
- * Grades a test. The diagnosis adds the hints in words.
+ * Grades a test. The diagnosis adds the hints in words, and the reservations.
  *
  * @param hasMistake Whether a hint shows a mistake.
  */
@@ -61,7 +65,12 @@ export function summaryOf(
   const late = result.isShort || result.stoppedEarly
     ? undefined
     : lateRunOf(result, options, !!grading.wasFree, isValid && isSet);
-  const limits = checked ? checkLimits(figures, checked, late) : [];
+  const compared = checked ? checkLimits(figures, checked, late) : [];
+  const inflated = compared.find(({ figure, met }) =>
+    figure === "messagesPerOperation" && !met &&
+    inflatesMessages(options, challenge)
+  );
+  const limits = compared.filter((limit) => limit !== inflated);
   const missed = limits.filter(({ met }) => !met);
   const stuck = stuckOf(result);
   const passesChecks = isValid && !(strict && (hasMistake || stuck));
@@ -85,10 +94,13 @@ export function summaryOf(
       ? gapOf(tested, result.history, options.nodeIds)
       : undefined,
     errorReplies: isValid ? errorRepliesOf(result) : undefined,
+    missingReplies: isValid ? onlyMissing(replyCountsOf(result)) : undefined,
+    lacksSplit: isValid && splitOf(result, options) === "unsplit" || undefined,
     stuck,
     figures,
     traffic: trafficOf(result, options.nodeIds, isSet),
     limits,
+    inflated,
     late,
     undecided: passesChecks && missed.length > 0 &&
         missed.every(({ doubtful }) => doubtful) || undefined,
@@ -105,6 +117,17 @@ export function limitsOf(
   return challenge && nemesis.length === 0
     ? CHALLENGES.get(challenge.id)!.limits
     : undefined;
+}
+
+/** The nodes' timers keep sending between requests and during the recovery, so fewer requests mean more messages for each. */
+function inflatesMessages(
+  { timeLimitMs, rate, recoveryMs }: TestOptions,
+  challenge: ChosenChallenge | undefined,
+): boolean {
+  if (challenge === undefined) return false;
+  return timeLimitMs < officialValue(challenge.id, "time-limit") * 1000 ||
+    rate < officialValue(challenge.id, "rate") ||
+    recoveryMs > RECOVERY_SECONDS * 1000;
 }
 
 function checkLimits(

@@ -8,9 +8,10 @@ import { capitalized, headlineOf } from "../words/headline.ts";
 import {
   challengeLines,
   costOf,
-  errorLines,
+  inflatedNotes,
   lateLines,
   requestCount,
+  shortfallNotes,
   sizeText,
 } from "../words/remarks.ts";
 import { repeatErrorNotes } from "../stacks/errors.ts";
@@ -110,7 +111,8 @@ function remarksOf(summary: Summary, { options, search }: EndedRun): Note[] {
   const { staleBuild, substitute } = options;
   // The terminal has these in its opening, or before the run starts.
   const ofProgram = onlyIn("report", [
-    ...notesOf("error-replies", ...errorLines(summary.errorReplies)),
+    ...shortfallNotes(summary, search !== undefined),
+    ...inflatedNotes(summary.inflated),
     ...notesOf(
       "old-build",
       staleBuild && `The build is older than its source. ${staleBuild.step}.`,

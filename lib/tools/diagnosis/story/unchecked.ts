@@ -12,7 +12,8 @@ export function uncheckedOf(ended: EndedRun): string[] {
   const { leakLoad } = WORKLOADS[options.workload]?.create(options) ?? {};
   return [
     ...dutiesOf(ended),
-    "rare orders of messages and threads, as a test tries only one (use gyre sim)",
+    "rare orders of messages, as a test tries only one (use gyre sim)",
+    "most races between threads",
     ...missingConditions(ended),
     options.named && leakLoad ? "leaks (use gyre leaks)" : "leaks",
   ];
@@ -27,7 +28,8 @@ export function uncheckedNotes(ended: EndedRun): Note[] {
   }
   const all = [
     ...duties,
-    `races between threads (use gyre sim -w ${workload})`,
+    `races around messages and sleeps (use gyre sim -w ${workload})`,
+    "other races between threads",
     `memory that the counts leave out, such as old timestamps (use gyre leaks -w ${workload})`,
   ];
   return [uncheckedNote(all.join("; "))];

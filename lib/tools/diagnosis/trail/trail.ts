@@ -1,4 +1,5 @@
 /** Follows a wrong result one step back through the messages. It only observes, and proves no cause. */
+import { isRefused } from "../../../testing/checkers/final_errors.ts";
 import type { HistoryEntry } from "../../../testing/checkers/history.ts";
 import type { Label, Mark } from "../../../testing/explain/pointers.ts";
 import { mark } from "../../../testing/explain/causes/rule.ts";
@@ -36,7 +37,10 @@ export function trailOf(subject: Subject, owners: Owners): Trail {
   const lost = losses
     ? mark(losses.messages[0], "missed", { more: losses.messages.length - 1 })
     : [];
-  const inputs = inputMarks(first, subject);
+  // A node's inputs shape its results, but don't show why it has refused a request.
+  const inputs = isRefused(first)
+    ? { withValue: [], latest: [] }
+    : inputMarks(first, subject);
   const own = marksOf(first);
   const others = [...operations.slice(1), ...writers];
   const theirs = others.map(marksOf);

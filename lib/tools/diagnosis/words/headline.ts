@@ -1,12 +1,11 @@
 /** The verdict of a run in words, for each output. */
-import type { Stuck } from "../analysis/stuck.ts";
+import { endingOf } from "../analysis/ending.ts";
+import type { Reservation } from "../analysis/reservations.ts";
 import { gradeOf, type Summary } from "../analysis/summary.ts";
-import { gapText } from "./gap_words.ts";
 import { CHALLENGES } from "../../../testing/maelstrom/challenges.ts";
 import type { TestResult } from "../../runner/result.ts";
-import { listed } from "../../../util/listed.ts";
 import { plural } from "../../../util/plural.ts";
-import { briefErrorsText, otherSizeText } from "./remarks.ts";
+import { passText, sizeQualifier, stuckText } from "./ending_words.ts";
 import type { EndedRun, Examination } from "../examine.ts";
 import type { Headline } from "../story/story.ts";
 import { crashOf, shortened } from "../analysis/node_error.ts";
@@ -18,68 +17,93 @@ const HEADINGS: Readonly<Record<TestResult["outcome"], string>> = {
   failed: "Failed",
 };
 
-/** The maximum number of stuck nodes that are named. */
-const MAX_STUCK = 5;
-
 export function headlineOf(
   run: Examination,
-  { options, search }: EndedRun,
+  { options: { nodeIds }, search }: EndedRun,
 ): Headline {
   const { summary, result, problems: { headline: problem, claim } } = run;
-  const { verdict, passed, stuck, gap } = summary;
+  const { verdict } = summary;
   const isValid = verdict === "valid";
   const line = search
     ? search.verdict + (isValid ? "" : `: ${problem}`)
-    : testLine(summary, claim ?? problem, options.nodeIds);
+    : testLine(summary, claim ?? problem, nodeIds);
   // The error of a crash is too long for a heading.
   const crash = isValid ? undefined : crashOf(result);
   const text = crash && verdict === "failed"
     ? `${crash.node} ${crash.how}`
     : problem;
-  const sentence = `${capitalized(text, options.nodeIds)}.`;
-  // A gap is in the sentence already.
-  const word = passed && !gap ? briefVerdict(summary) : gradeText(summary);
   return {
     line,
-    row: search ? `${line}.` : testRow(run),
-    heading: stuck ? `${stuckText(stuck, summary)}.` : sentence,
-    word: stuck ? undefined : word,
+    row: search ? `${line}.` : testRow(summary, problem),
     error: crash && shortened(crash.text),
-    rest: stuck && sentence,
+    ...headingOf(summary, text, nodeIds),
   };
 }
 
-/** Returns the verdict in a few words. */
-function gradeText(summary: Summary): string {
-  if (gradeOf(summary) === "unknown") return "no verdict";
-  return summary.passed ? `passed${otherSizeText(summary)}` : "failed";
+/** Returns the top of a report. */
+function headingOf(
+  summary: Summary,
+  text: string,
+  nodeIds: readonly string[],
+): Pick<Headline, "word" | "heading" | "rest"> {
+  const sentence = `${capitalized(text, nodeIds)}.`;
+  if (leadsWithStuck(summary)) {
+    const heading = `${briefVerdict(summary)}.`;
+    return { word: undefined, heading, rest: sentence };
+  }
+  if (leadsWithGap(summary)) {
+    const heading = `${gapLine("Passed", summary, text)}.`;
+    return { word: undefined, heading, rest: undefined };
+  }
+  return { word: verdictWords(summary), heading: sentence, rest: undefined };
 }
 
-function testRow({ summary, notes, problems }: Examination): string {
-  const { verdict, passed, stuck, gap, errorReplies = [] } = summary;
+function leadsWithStuck(summary: Summary): boolean {
+  return summary.passed ? isReserved(summary, "stuck") : !!summary.stuck;
+}
+
+function leadsWithGap(summary: Summary): boolean {
+  return isReserved(summary, "proves-little") && !leadsWithStuck(summary);
+}
+
+function isReserved(summary: Summary, kind: Reservation["kind"]): boolean {
+  return endingOf(summary).reservations.some((found) => found.kind === kind);
+}
+
+/** @param claim It starts with the words of the gap, so the verdict must not repeat them. */
+function gapLine(word: string, summary: Summary, claim: string): string {
+  return `${word}${
+    sizeQualifier(endingOf(summary).reservations)
+  }, but ${claim}`;
+}
+
+/** Returns the verdict in a few words, without the reason for a failure. */
+function verdictWords(summary: Summary): string {
+  const { grade, reservations } = endingOf(summary);
+  if (grade === "valid") return passText(reservations);
+  const isUnknown = grade === "unknown";
+  if (!summary.stuck) return isUnknown ? "no verdict" : "failed";
+  const outcome = isUnknown ? "has no verdict" : "failed";
+  return `${stuckText(summary.stuck)}, and the test ${outcome}`;
+}
+
+function testRow(summary: Summary, problem: string): string {
   const text = briefVerdict(summary);
-  const errors = passed && errorReplies.length > 0
-    ? `; ${briefErrorsText(errorReplies)}`
-    : "";
-  if (stuck || gap) return text + errors;
-  if (verdict !== "valid") return `${text}: ${problems.headline}`;
-  return passed && notes.some(({ kind }) => kind === "stuck")
-    ? `${text}: a request got no reply${errors}`
-    : text + errors;
+  const needsProblem = summary.verdict !== "valid" && !summary.stuck;
+  return needsProblem ? `${text}: ${problem}` : text;
 }
 
 /** Returns the start of a row, which needs only the stored results. */
 export function briefVerdict(summary: Summary): string {
-  const { verdict, passed, hints, limits, stuck, gap } = summary;
-  const count = plural(hints.length, "hint");
-  if (stuck) return stuckText(stuck, summary);
-  if (passed && gap) return `${gradeText(summary)}, but ${gapText(gap)}`;
-  if (passed && hints.length > 0) return `${gradeText(summary)}, with ${count}`;
-  if (summary.undecided) {
+  const { verdict, passed, hints, limits, stuck } = summary;
+  if (passed || stuck || verdict !== "valid") return verdictWords(summary);
+  if (gradeOf(summary) === "unknown") {
     return "no verdict on the limits: Gyre lacked CPU time";
   }
-  if (passed || verdict !== "valid") return gradeText(summary);
-  return `failed: ${limits.every(({ met }) => met) ? count : "over a limit"}`;
+  const meetsLimits = limits.every(({ met }) => met);
+  return `failed: ${
+    meetsLimits ? plural(hints.length, "hint") : "over a limit"
+  }`;
 }
 
 /** Puts the challenge and the verdict before the headline. */
@@ -89,36 +113,22 @@ function testLine(
   nodeIds: readonly string[],
 ): string {
   const { challenge, verdict, passed, stuck } = summary;
+  const { reservations } = endingOf(summary);
   const sentence = capitalized(text, nodeIds);
-  const name = challenge
-    ? `Challenge ${challenge.id}, ${CHALLENGES.get(challenge.id)!.title}: `
-    : "";
-  if (stuck) return `${name}${stuckText(stuck, summary)}. ${sentence}`;
-  if (challenge === undefined) {
-    const isStrict = verdict === "valid" && !passed;
-    return `${isStrict ? "Invalid" : HEADINGS[verdict]}: ${text}`;
+  if (challenge !== undefined) {
+    const { title } = CHALLENGES.get(challenge.id)!;
+    const rest = leadsWithGap(summary)
+      ? gapLine("passed", summary, text)
+      : `${verdictWords(summary)}. ${sentence}`;
+    return `Challenge ${challenge.id}, ${title}: ${rest}`;
   }
-  return `${name}${gradeText(summary)}. ${sentence}`;
-}
-
-/** Returns the verdict of a run with stuck nodes. */
-function stuckText(
-  { nodes, waitsForLock }: Stuck,
-  summary: Summary,
-): string {
-  const grade = gradeOf(summary);
-  const who = nodes.length > MAX_STUCK
-    ? `${nodes[0]} and ${nodes.length - 1} other nodes`
-    : listed(nodes);
-  const [one, many] = waitsForLock
-    ? ["is", "are"]
-    : ["seems to be", "seem to be"];
-  const verdict = grade === "valid"
-    ? `although Maelstrom accepts the run${otherSizeText(summary)}`
-    : grade === "unknown"
-    ? "and the test has no verdict"
-    : "and the test failed";
-  return `${who} ${nodes.length === 1 ? one : many} stuck, ${verdict}`;
+  if (stuck) return `${verdictWords(summary)}. ${sentence}`;
+  if (!passed) {
+    return `${verdict === "valid" ? "Invalid" : HEADINGS[verdict]}: ${text}`;
+  }
+  if (leadsWithGap(summary)) return gapLine("Valid", summary, text);
+  const words = passText(reservations, "Valid");
+  return words === "Valid" ? `Valid: ${text}` : `${words}. ${sentence}`;
 }
 
 /** Capitalizes a text, unless its first word is one of the case-sensitive `ids`. */

@@ -51,6 +51,10 @@ export function uncheckedNote(limits: string): Note {
   return { label: "Not checked", kind: "unchecked", text: `${limits}.` };
 }
 
+export function isHint(statement: Statement): statement is Note {
+  return typeof statement !== "string" && statement.label === "Hint";
+}
+
 export function isUnchecked(statement: Statement): boolean {
   return typeof statement !== "string" && statement.kind === "unchecked";
 }

@@ -1,11 +1,17 @@
-/** The facts about a run as a whole: its size, its cost, its error replies, and Gyre's own delays. */
-import { type ErrorReplies, totalOf } from "../analysis/error_replies.ts";
-import type { Summary } from "../analysis/summary.ts";
-import { shown } from "../../../testing/explain/phrases.ts";
+/** The facts about a run as a whole: its size, its cost, its shortfalls, and Gyre's own delays. */
 import {
-  CHALLENGES,
-  nodeCountOf,
-} from "../../../testing/maelstrom/challenges.ts";
+  commonCode,
+  type ErrorReplies,
+  totalOf,
+} from "../analysis/error_replies.ts";
+import {
+  type MissingReplies,
+  totalMissing,
+} from "../analysis/missing_replies.ts";
+import { type Note, notesOf } from "./note.ts";
+import type { CheckedLimit, Summary } from "../analysis/summary.ts";
+import { shown } from "../../../testing/explain/phrases.ts";
+import { CHALLENGES } from "../../../testing/maelstrom/challenges.ts";
 import { plural } from "../../../util/plural.ts";
 import type { HistoryEntry } from "../../../testing/checkers/history.ts";
 import { type LateRun, TOLERATED } from "../analysis/lag.ts";
@@ -15,35 +21,72 @@ import { listed } from "../../../util/listed.ts";
 /** The maximum number of kinds of errors that are named. */
 const MAX_KINDS = 3;
 
-/** Returns the words after "passed" if the challenge has another number of nodes. */
-export function otherSizeText(
-  { challenge, nodeCount }: Pick<Summary, "challenge" | "nodeCount">,
-): string {
-  if (challenge === undefined || nodeCount === undefined) return "";
-  const official = nodeCountOf(challenge.id);
-  return nodeCount === official
-    ? ""
-    : ` on ${plural(nodeCount, "node")} instead of ${official}`;
-}
-
 /** Counts error replies in a few words, such as "34 requests got error 22". */
-export function briefErrorsText(errors: readonly ErrorReplies[]): string {
-  const [code, ...others] = new Set(errors.map(({ code }) => code));
-  const name = code === undefined || others.length > 0
-    ? "an error"
-    : `error ${code}`;
-  return `${plural(totalOf(errors), "request")} got ${name}`;
+export function briefErrorsText(
+  { count, code }: Pick<ErrorReplies, "count" | "code">,
+): string {
+  const name = code === undefined ? "an error" : `error ${code}`;
+  return `${plural(count, "request")} got ${name}`;
 }
 
-/** Returns a line with the most frequent error replies, if there are any. */
-export function errorLines(errors: readonly ErrorReplies[] = []): string[] {
-  if (errors.length === 0) return [];
+/** Counts missing replies in a few words, such as "15 requests got no reply". */
+export function briefMissingText(
+  { count, late }: Pick<MissingReplies, "count" | "late">,
+): string {
+  return `${plural(count, "request")} got no reply${
+    late > 0 ? " in time" : ""
+  }`;
+}
+
+/** Describes the errors and the missing replies of a valid test or search, and partitions that were too mild. */
+export function shortfallNotes(
+  facts: Pick<Summary, "errorReplies" | "missingReplies" | "lacksSplit">,
+  isSearch: boolean,
+): Note[] {
+  const { errorReplies = [], missingReplies = [], lacksSplit } = facts;
+  return [
+    ...notesOf("error-replies", errorsText(errorReplies)),
+    ...notesOf("missing-replies", missingText(missingReplies)),
+    ...notesOf("no-split", lacksSplit && noSplitText(isSearch)),
+  ];
+}
+
+/** Names the most frequent error replies, if there are any. */
+function errorsText(errors: readonly ErrorReplies[]): string | undefined {
+  if (errors.length === 0) return undefined;
   const kinds = errors.slice(0, MAX_KINDS).map(({ count, type, example }) =>
     `${count} "${type}" (${count > 1 ? "such as " : ""}${shown(example)})`
   );
   const rest = totalOf(errors.slice(MAX_KINDS));
   if (rest > 0) kinds.push(`and ${rest} more`);
-  return [`${briefErrorsText(errors)}: ${kinds.join(", ")}.`];
+  const all = { count: totalOf(errors), code: commonCode(errors) };
+  return `${briefErrorsText(all)}: ${kinds.join(", ")}.`;
+}
+
+function missingText(missing: readonly MissingReplies[]): string | undefined {
+  if (missing.length === 0) return undefined;
+  const kinds = missing.map(({ count, of, type }) =>
+    `${count} of ${of} "${type}"`
+  );
+  return `${briefMissingText(totalMissing(missing))}: ${kinds.join(", ")}.`;
+}
+
+/** Says why a limit was not applied, if one wasn't. */
+export function inflatedNotes(inflated: CheckedLimit | undefined): Note[] {
+  if (inflated === undefined) return [];
+  const { value = 0, limit } = inflated;
+  const figure = `${value.toFixed(1)} messages per operation`;
+  return notesOf(
+    "inflated",
+    `This run had ${figure}, but the limit of ${limit} doesn't apply. A shorter or slower test inflates that figure, because timers keep sending while no requests come.`,
+  );
+}
+
+function noSplitText(isSearch: boolean): string {
+  const step = isSearch
+    ? "Try more seeds"
+    : "To try more partitions, use gyre sim";
+  return `A path always remained between all nodes, so they may not have needed retries. ${step}.`;
 }
 
 /** Describes the size of a run, such as "2 nodes, 3 requests, no faults". */

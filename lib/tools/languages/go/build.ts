@@ -11,6 +11,7 @@ import {
 } from "../shared/toolchain.ts";
 import { filesWithCounters } from "./counters.ts";
 import { withOverlay } from "./overlay.ts";
+import { adviseOnRaces } from "./race_advice.ts";
 import { filesWithHeldLocks, filesWithSwitches } from "./switches.ts";
 import {
   libraryFiles,
@@ -55,6 +56,7 @@ export const compiler: Compiler = {
   main: /^\uFEFF?package main\b[^]*^func\s+main\s*\(/m,
   manifests: ["go.mod", "go.work"],
   wasmCommand: WASM_COMMAND,
+  adviseOnRaces,
   build,
 };
 

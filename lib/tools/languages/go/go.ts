@@ -14,6 +14,7 @@ export const go: Runtime = {
   recognizes: ({ has }) => has("\xff Go buildinf:") || has("go:buildid"),
   blindSpots: (search) => [
     ...search.detectsRaces ? [] : [{
+      kind: "data-races" as const,
       bugs: "data races",
       step: search.machine !== "wasm"
         ? "build with go build -race"

@@ -25,6 +25,7 @@ export function betweenThreads(
 ): BlindSpot[] {
   if (!hasThreads) return [];
   return [{
+    kind: "thread-races",
     bugs: "races between threads",
     step: `${
       machine === "real" ? "" : "Gyre switches them only at system calls: "

@@ -1,10 +1,12 @@
 /** The pages of `gyre serve`: the list of stored runs, and the files of one. */
-import { limitedFigures, shadeOf } from "../../diagnosis/analysis/summary.ts";
+import { endingOf, shadeOf } from "../../diagnosis/analysis/ending.ts";
+import { limitedFigures } from "../../diagnosis/analysis/summary.ts";
+import { withWarning } from "../../diagnosis/words/ending_words.ts";
 import { FIGURE_NAMES } from "../../diagnosis/words/gap_words.ts";
 import type { Limits } from "../../../testing/maelstrom/challenges.ts";
 import {
-  LEAK_GRADES,
   LEAK_WORDS,
+  leakEnding,
   type StoredLeaks,
   type StoredResults,
   type StoredRun,
@@ -123,16 +125,18 @@ function factsInCommand(command: string): Facts {
 function verdictOf(
   results: StoredResults | StoredLeaks,
 ): [word: string, shade: string] {
-  if (results.kind !== "leaks") {
-    return [briefVerdict(results), shadeOf(results)];
-  }
-  const { verdict, needsSilentService, question, passed } = results;
-  return [
-    needsSilentService
-      ? `leak, but only if a service ${serviceFaultOf(question)}`
-      : LEAK_WORDS[verdict],
-    passed ? "valid" : LEAK_GRADES[verdict],
-  ];
+  const [words, ending] = results.kind === "leaks"
+    ? [leakWords(results), leakEnding(results)]
+    : [briefVerdict(results), endingOf(results)];
+  return [withWarning(words, ending), shadeOf(ending)];
+}
+
+function leakWords(
+  { verdict, needsSilentService, question }: StoredLeaks,
+): string {
+  return needsSilentService
+    ? `leak, but only if a service ${serviceFaultOf(question)}`
+    : LEAK_WORDS[verdict];
 }
 
 function numberCells(results: ListedRun["results"]): Content {

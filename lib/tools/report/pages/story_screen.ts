@@ -14,7 +14,8 @@ import {
 import { Excerpts } from "./excerpts.ts";
 import { selectionOf } from "./selection.ts";
 import { figuresPane } from "./figures_pane.ts";
-import { shadeOf } from "../../diagnosis/analysis/summary.ts";
+import { endingOf, shadeOf } from "../../diagnosis/analysis/ending.ts";
+import { withWarning } from "../../diagnosis/words/ending_words.ts";
 import { type Note, statementLines } from "../../diagnosis/words/note.ts";
 import { type Html, markup } from "../../../util/html.ts";
 import type { Story } from "../../diagnosis/story/story.ts";
@@ -86,10 +87,11 @@ function verdictOf(run: Diagnosed): Verdict {
     { text: rest },
     { text: reportTexts(story.remarks).join(" ") },
   ];
+  const ending = endingOf(run);
   return {
-    shade: story.program.staleBuild && run.passed ? "unknown" : shadeOf(run),
-    word,
-    headline: heading,
+    shade: shadeOf(ending),
+    word: word && withWarning(word, ending),
+    headline: word ? heading : withWarning(heading, ending),
     notes: notes.filter(({ text, rows }) => text !== "" || rows?.length),
   };
 }

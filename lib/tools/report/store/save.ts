@@ -8,14 +8,24 @@ import {
   writeFileSync,
 } from "node:fs";
 import { dirname, join, relative } from "node:path";
-import { FILES_FOLDER } from "../../process/node_files.ts";
+import {
+  type FileCounts,
+  FILES_FOLDER,
+  type NodeFiles,
+} from "../../process/node_files.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { reportPage } from "../pages/report_page.ts";
 import { verdictText } from "../story/story.ts";
 import { BRIEF } from "../story/style.ts";
-import { nextCommands, type NextSteps } from "../terminal/command_result.ts";
+import type { NextSteps } from "../terminal/command_result.ts";
+import { nextCommands } from "../terminal/details.ts";
 import { REPEAT_FILE, writeMessages } from "./messages_file.ts";
-import { logsOf, type StoredResults, writeResults } from "./store.ts";
+import {
+  isDiskFull,
+  logsOf,
+  type StoredResults,
+  writeResults,
+} from "./store.ts";
 import { TimedLogs } from "./timed_logs.ts";
 import type { Invocation } from "../pages/first_screen.ts";
 import type { Diagnosed } from "../../diagnosis/diagnose.ts";
@@ -46,7 +56,7 @@ export function resultsOf(
   return { kind: search ? "sim" : "test", program, ...diagnosed, text };
 }
 
-/** Writes the results, the history, the messages, the report and the nodes' files. The directory already has the nodes' logs. */
+/** Writes the results, the history, the messages and the report. The directory already has the nodes' logs. */
 export async function saveRun(
   directory: string,
   run: StorableRun,
@@ -62,11 +72,25 @@ export async function saveRun(
     await pageOf(directory, run, conclusion),
   );
   writeFileSync(join(directory, "index.html"), page);
-  for (const [name, contents] of result.files?.kept ?? []) {
+}
+
+/** Writes the files of a run's nodes. One that can't be written is only counted, unless the disk is full. */
+export function saveNodeFiles(
+  directory: string,
+  { kept, dropped }: NodeFiles,
+): FileCounts {
+  let uncopied = 0;
+  for (const [name, contents] of kept) {
     const path = join(directory, FILES_FOLDER, name);
-    mkdirSync(dirname(path), { recursive: true });
-    writeFileSync(path, contents);
+    try {
+      mkdirSync(dirname(path), { recursive: true });
+      writeFileSync(path, contents);
+    } catch (error) {
+      if (isDiskFull(error)) throw error;
+      uncopied++;
+    }
   }
+  return { kept: kept.size - uncopied, dropped, uncopied };
 }
 
 /** Stores a run again, with the lines of the user's code. If that fails, the files stay as they were. */

@@ -22,6 +22,8 @@ import {
 } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import type { HistoryEntry } from "../../../testing/checkers/history.ts";
+import type { Ending } from "../../diagnosis/analysis/ending.ts";
+import type { Reservation } from "../../diagnosis/analysis/reservations.ts";
 import type { SourceLines } from "../../diagnosis/analysis/source_lines.ts";
 import type { Summary } from "../../diagnosis/analysis/summary.ts";
 import { CHALLENGES } from "../../../testing/maelstrom/challenges.ts";
@@ -80,9 +82,17 @@ export interface StoredLeaks
   kind: "leaks";
   verdict: keyof typeof LEAK_GRADES;
   passed?: boolean;
+  reservations?: readonly Reservation[];
   needsSilentService?: true;
   question?: string;
   date: string;
+}
+
+/** Runs stored by earlier versions lack `reservations`, and some lack `passed`. */
+export function leakEnding(
+  { verdict, passed, reservations = [] }: StoredLeaks,
+): Ending {
+  return { grade: passed ? "valid" : LEAK_GRADES[verdict], reservations };
 }
 
 /** The directory `store/WORKLOAD/TIME` of an earlier test. Maelstrom's have the same names. */

@@ -4,12 +4,13 @@ import type { Statement } from "../../diagnosis/words/note.ts";
 import {
   challengeLines,
   costOf,
-  errorLines,
+  inflatedNotes,
   lateLines,
+  shortfallNotes,
 } from "../../diagnosis/words/remarks.ts";
 import { limitLines } from "../text/limits_table.ts";
 import { CHALLENGES } from "../../../testing/maelstrom/challenges.ts";
-import { lackLines, serviceLines } from "../text/traffic_lines.ts";
+import { figureLines, lackLines, serviceLines } from "../text/traffic_lines.ts";
 import type { Figures } from "../../diagnosis/analysis/figures.ts";
 
 const PARTIAL_LATENCIES =
@@ -24,7 +25,8 @@ export function openingOf(run: Diagnosed): Statement[] {
     return [
       `${line}. ${costOf(run)}`,
       ...table,
-      ...errorLines(run.errorReplies),
+      ...shortfallNotes(run, false),
+      ...inflatedLines(run),
       ...opening,
       ...end,
     ];
@@ -33,7 +35,14 @@ export function openingOf(run: Diagnosed): Statement[] {
   const reasons = run.limits.every(({ met }) => met)
     ? [`${line}, but --strict allows no hints:`, ...opening, ...table]
     : [`${line}, ${but}:`, ...table, ...opening];
-  return [...reasons, costOf(run), ...end];
+  return [...reasons, ...inflatedLines(run), costOf(run), ...end];
+}
+
+/** The limit doesn't apply, but the kinds of messages may still show what to improve. */
+function inflatedLines({ inflated, traffic }: Diagnosed): Statement[] {
+  if (inflated === undefined) return [];
+  const kinds = traffic ? figureLines(inflated.figure, traffic) : [];
+  return [...inflatedNotes(inflated), ...kinds.map((line) => `    ${line}`)];
 }
 
 function figureTable(run: Diagnosed): string[] {

@@ -5,6 +5,8 @@ import {
   noteText,
   statementLines,
 } from "../../diagnosis/words/note.ts";
+import { endingOf } from "../../diagnosis/analysis/ending.ts";
+import { withWarning } from "../../diagnosis/words/ending_words.ts";
 import { plural } from "../../../util/plural.ts";
 import type { Tone } from "../terminal/verdict_colour.ts";
 import { type TimelineEvent, timelineOf } from "./events.ts";
@@ -43,7 +45,12 @@ const TONES: Readonly<Partial<Record<NonNullable<Note["label"]>, Tone>>> = {
 
 /** Returns a run's whole verdict. */
 export function verdictText(run: Diagnosed, style: Style): string[] {
-  return [...statementLines(openingOf(run)), ...storyLines(run, style)];
+  const [first = "", ...rest] = statementLines(openingOf(run));
+  return [
+    withWarning(first, endingOf(run)),
+    ...rest,
+    ...storyLines(run, style),
+  ];
 }
 
 /** Returns the lines after the opening. Blank lines separate their parts. */

@@ -1,81 +1,100 @@
 /** The result of `gyre test`, `gyre sim` or `gyre leaks` for one program. */
-import { basename, join } from "node:path";
-import type { NodeError } from "../../diagnosis/analysis/node_error.ts";
 import {
-  FILE_LIMITS,
-  FILES_FOLDER,
-  type NodeFiles,
-} from "../../process/node_files.ts";
-import { plural } from "../../../util/plural.ts";
-import { quoted } from "../../../util/shell.ts";
+  type Ending,
+  type Grade,
+  plainEnding,
+} from "../../diagnosis/analysis/ending.ts";
+import type { NodeError } from "../../diagnosis/analysis/node_error.ts";
 import type { Summary } from "../../diagnosis/analysis/summary.ts";
-import type { Statement } from "../../diagnosis/words/note.ts";
 import type { Diagnosed } from "../../diagnosis/diagnose.ts";
-import type { StaleBuild } from "../../languages/runtime.ts";
+import type { Statement } from "../../diagnosis/words/note.ts";
+import type { FileCounts } from "../../process/node_files.ts";
 
-/** An outcome of a run, or the reason why it had none. "refused" means that an argument proved wrong. */
-export type Grade = Summary["verdict"] | "refused" | "interrupted";
+export type CommandResult =
+  | PlainResult
+  | RunResult
+  | SearchResult
+  | CheckResult
+  | ErrorResult;
 
-export interface CommandResult {
-  grade: Grade;
-  /** The grade whose colour the verdict gets. The default is `grade`. */
-  shade?: Grade;
+interface Verdict {
+  ending: Ending;
   /** The result in one line, for a table. */
   summary: string;
-  /** The lines before the verdict, such as the statistics of a search. */
-  preface?: readonly string[];
   /** The verdict, and its evidence unless a story follows. */
   lines: readonly Statement[];
-  /** The run whose story follows those lines, and whether the user wants all of it. */
-  diagnosed?: Diagnosed;
-  isVerbose?: boolean;
-  /** The old build that has run. The verdict then starts with a warning. */
-  staleBuild?: StaleBuild | undefined;
-  /** The outcome of a search as a whole. */
-  search?: SearchOutcome;
-  /** The kinds of bugs that a search which passed could not find. */
-  blindSpots?: readonly string[] | undefined;
-  /** A key that failures share if they have the same cause, or else the same symptom. */
-  failureKind?: string | undefined;
-  /** The files of the nodes, which are stored with the run. */
-  files?: NodeFiles | undefined;
-  /** The fields of `--json`, or those of a search's run. They are missing if an error came before the verdict. */
-  json?: object;
-  /** The directory of the stored run, as the user should see it. */
-  directory?: string | undefined;
-  /** Its own path, which no later run replaces. */
-  path?: string;
-  /** The command, or the flags to add, that repeat the run. */
-  repeat?: string | undefined;
-  /** The commands to suggest for investigating a failed run. */
-  nextSteps?: NextSteps | undefined;
-  /** In a table: the arguments of `gyre` that show the lines of the user's code, for a shell. */
-  forLines?: string;
-  /**
-   * The crash or uncaught error of a node. A table prints it only once if
-   * several rows have the same one.
-   */
-  nodeError?: NodeError | undefined;
-  /** An error of Gyre or of the system, for stderr. */
-  error?: string;
 }
 
-export interface SearchOutcome {
+/** A verdict without details, as for a program that doesn't build. */
+export interface PlainResult extends Verdict {
+  kind: "plain";
+}
+
+interface Played extends Verdict {
+  /** The command, or the flags to add, that repeat the run. */
+  repeat: string | undefined;
+  /** It is missing until the run is stored. Samples store nothing. */
+  stored: StoredRun | undefined;
+  /** The crash or uncaught error of a node. A table prints it only once if several rows have the same one. */
+  nodeError: NodeError | undefined;
+}
+
+/** A test, or the run that a search shows. Its story follows the lines. */
+export interface RunResult extends Played {
+  kind: "run";
+  /** The contents of `results.json`. */
+  json: Diagnosed;
+  /** Whether the user wants the whole story. */
+  isVerbose: boolean;
+  search: SearchFacts | undefined;
+  /** In a table: the arguments of `gyre` that show the lines of the user's code, for a shell. */
+  forLines: string | undefined;
+}
+
+/** A search that has no run to show. */
+export interface SearchResult extends Verdict {
+  kind: "search";
+  search: SearchFacts;
+}
+
+/** The verdict on samples or on leaks. */
+export interface CheckResult extends Played {
+  kind: "check";
+  /** The fields of `--json`. */
+  json: object;
+}
+
+/** An error of Gyre or of the system. It says nothing about the program. */
+export interface ErrorResult extends Verdict {
+  kind: "error";
+  /** The message for stderr. */
+  error: string;
+  /** The result that was ready when its run could not be stored. */
+  verdict: RunResult | CheckResult | undefined;
+}
+
+export interface SearchFacts {
+  /** The lines before the verdict, such as statistics. */
+  preface: readonly string[];
+  /** The kinds of bugs that a search which passed could not find. */
+  blindSpots: readonly string[];
+  /** These two are fields of `--json`. */
   verdict: Summary["verdict"];
-  passed: boolean;
   seeds: { first: number; passed: number; failed: readonly number[] };
 }
 
-/** The result of a task that was interrupted before it had anything to show. */
-export const NOT_RUN: CommandResult = {
-  grade: "interrupted",
-  summary: "no verdict: interrupted",
-  lines: [],
-};
+export interface StoredRun {
+  /** Its directory, as the user should see it. */
+  directory: string;
+  /** Its own path, which no later run replaces. */
+  path: string;
+  /** The files that its nodes have written, if there are any. */
+  files: FileCounts | undefined;
+  /** The commands to suggest for investigating a failure. */
+  nextSteps: NextSteps | undefined;
+}
 
-/**
- * The arguments of the commands that Gyre suggests for investigating a failure.
- */
+/** The arguments of the commands that Gyre suggests for investigating a failure. */
 export interface NextSteps {
   /** The arguments with which `gyre sim` looks for a smaller run, if it can. */
   sim?: readonly string[] | undefined;
@@ -87,78 +106,49 @@ export interface NextSteps {
   replay?: string | undefined;
 }
 
-/**
- * Returns the commands that look into a failed run, for a shell.
- *
- * @param gyre The command that starts Gyre.
- */
-export function nextCommands(
-  nextSteps: NextSteps,
-  directory: string,
-  gyre: string,
-): { sim: string | undefined; show: string; replay: string | undefined } {
-  const { sim, show, replay, run: path = directory } = nextSteps;
-  const run = basename(path) === "latest" ? [] : [path];
-  const command = (...words: string[]) =>
-    [gyre, ...words.map(quoted)].join(" ");
+export function plainResult(
+  grade: Grade,
+  summary: string,
+  lines: readonly Statement[] = [],
+): PlainResult {
+  return { kind: "plain", ending: plainEnding(grade), summary, lines };
+}
+
+export function errorResult(
+  grade: Grade,
+  summary: string,
+  error: string,
+): ErrorResult {
   return {
-    sim: sim && command("sim", ...sim),
-    show: command("show", ...run, ...show),
-    replay: replay && command("replay", replay, ...run),
+    ...plainResult(grade, summary),
+    kind: "error",
+    error,
+    verdict: undefined,
   };
 }
 
-/** Returns the next step, or with `isVerbose` all of those commands. */
-export function nextStepLines(
-  { nextSteps, directory }: Pick<CommandResult, "nextSteps" | "directory">,
-  gyre: string | undefined,
-  isVerbose = false,
-): string[] {
-  if (!nextSteps || !directory || !gyre) return [];
-  const { sim, show, replay } = nextCommands(nextSteps, directory, gyre);
-  return [
-    ...sim ? [`Look for a short run: ${sim}`] : [],
-    `Messages and logs: ${show}${replay ? `    Debug: ${replay}` : ""}`,
-  ].slice(0, isVerbose ? undefined : 1);
+/** The result of a task that was interrupted before it had anything to show. */
+export const NOT_RUN: PlainResult = plainResult(
+  "interrupted",
+  "no verdict: interrupted",
+);
+
+/** Returns the result to show: the given one, or the verdict that came before its error. */
+export function verdictOf(result: CommandResult): CommandResult {
+  return result.kind === "error" ? result.verdict ?? result : result;
 }
 
-/** Returns the lines that name the nodes' files, the report and the way to repeat the run, if there is a run. */
-export function detailsLines(
-  result: Pick<CommandResult, "directory" | "repeat" | "files">,
-): string[] {
-  const { directory, repeat } = result;
-  const parts = [
-    ...directory ? [`Details: ${join(directory, "index.html")}`] : [],
-    ...repeat ? [`Repeat: ${repeat}`] : [],
-  ];
-  return parts.length > 0 ? [...filesLines(result), parts.join("    ")] : [];
+/** Returns the part of a result that describes a run, if it has one. */
+export function runOf(
+  result: CommandResult,
+): RunResult | CheckResult | undefined {
+  const shown = verdictOf(result);
+  return shown.kind === "run" || shown.kind === "check" ? shown : undefined;
 }
 
-/** Says what has become of the files that the nodes wrote. */
-export function filesLines(
-  { directory, files }: Pick<CommandResult, "directory" | "files">,
-): string[] {
-  if (!directory || !files) return [];
-  const { kept: { size }, dropped } = files;
-  const limits = `${FILE_LIMITS.files} readable files and ${
-    FILE_LIMITS.bytes / 1e6
-  } MB`;
-  return [
-    ...size > 0
-      ? [
-        `Kept ${plural(size, "file")} of the nodes in ${
-          join(directory, FILES_FOLDER)
-        }`,
-      ]
-      : [],
-    ...dropped > 0
-      ? [
-        `Deleted ${
-          plural(dropped, "file")
-        } of the nodes: a run keeps up to ${limits}.`,
-      ]
-      : [],
-  ];
+export function searchOf(result: CommandResult): SearchFacts | undefined {
+  const shown = verdictOf(result);
+  return "search" in shown ? shown.search : undefined;
 }
 
 /**
@@ -166,25 +156,25 @@ export function filesLines(
  * so that the verdict can still be printed.
  */
 export class LateError extends Error {
-  readonly result: CommandResult;
+  readonly result: RunResult | CheckResult;
 
-  constructor(result: CommandResult, cause: unknown) {
+  constructor(result: RunResult | CheckResult, cause: unknown) {
     super("the run can't be stored", { cause });
     this.result = result;
   }
 }
 
 /**
- * Stores a run, and adds the facts that `save` returns to its result.
+ * Stores a run, and returns its result with the place.
  *
  * @throws {LateError}
  */
-export async function withStore<Stored>(
-  result: CommandResult,
-  save: () => Promise<Stored>,
-): Promise<CommandResult & Stored> {
+export async function withStore<Result extends RunResult | CheckResult>(
+  result: Result,
+  save: () => Promise<StoredRun>,
+): Promise<Result & { stored: StoredRun }> {
   try {
-    return { ...result, ...await save() };
+    return { ...result, stored: await save() };
   } catch (error) {
     throw new LateError(result, error);
   }

@@ -1,7 +1,8 @@
 /** The lines that scripts look for at the end of Maelstrom's output. */
 import { realpathSync } from "node:fs";
 import { join } from "node:path";
-import type { CommandResult, Grade } from "./command_result.ts";
+import type { Grade } from "../../diagnosis/analysis/ending.ts";
+import { type CommandResult, runOf } from "./command_result.ts";
 
 const UNKNOWN = "Errors occurred during analysis, but no anomalies found. ಠ~ಠ";
 const INVALID = "Analysis invalid! (ﾉಥ益ಥ）ﾉ ┻━┻";
@@ -28,8 +29,9 @@ function timeNow(): string {
   return new Date().toISOString().replace(/T(.*)\.(.*)Z/, " $1,$2");
 }
 
-export function maelstromLines({ grade, directory }: CommandResult): string[] {
-  const last = LAST_LINES[grade];
+export function maelstromLines(result: CommandResult): string[] {
+  const last = LAST_LINES[result.ending.grade];
+  const directory = runOf(result)?.stored?.directory;
   if (directory === undefined || last === undefined) return [];
   const results = join(realpathSync(directory), "results.edn");
   return [

@@ -1,33 +1,37 @@
 /** Renders a command's result without colours: for a table, and for `--json`. */
-import { type CommandResult, detailsLines } from "./command_result.ts";
+import {
+  type CommandResult,
+  runOf,
+  type RunResult,
+  searchOf,
+  verdictOf,
+} from "./command_result.ts";
+import { detailsLines } from "./details.ts";
 import { statementLines } from "../../diagnosis/words/note.ts";
 import { BRIEF } from "../story/style.ts";
 import { storyLines } from "../story/story.ts";
 import type { Diagnosed } from "../../diagnosis/diagnose.ts";
 import { openingOf } from "../story/opening.ts";
-import { shadeOf } from "../../diagnosis/analysis/summary.ts";
+import { endingOf } from "../../diagnosis/analysis/ending.ts";
+import { findReservation } from "../../diagnosis/analysis/reservations.ts";
+import { withWarning } from "../../diagnosis/words/ending_words.ts";
 
-/** Returns the parts of a result that its diagnosis decides. */
-export function diagnosedResult(diagnosed: Diagnosed): CommandResult {
-  const { grade, story, nodeError } = diagnosed.diagnosis;
-  const { row: summary } = story.headline;
-  const lines = openingOf(diagnosed);
+/** Returns the result of a test, as far as its diagnosis decides that. */
+export function diagnosedResult(json: Diagnosed): RunResult {
+  const { story, nodeError } = json.diagnosis;
   return {
-    grade,
-    shade: shadeOf(diagnosed),
-    summary,
-    lines,
-    diagnosed,
+    kind: "run",
+    ending: endingOf(json),
+    summary: story.headline.row,
+    lines: openingOf(json),
+    json,
     nodeError,
+    isVerbose: false,
+    repeat: undefined,
+    stored: undefined,
+    search: undefined,
+    forLines: undefined,
   };
-}
-
-/** Returns the verdict, or its summary, after the warning about an old build. That comes first, because a table cuts off the end of a row. */
-export function withWarning(
-  verdict: string,
-  { staleBuild }: CommandResult,
-): string {
-  return staleBuild ? `(build older than its source) ${verdict}` : verdict;
 }
 
 /** @param sameErrorAs The row of a table that already has the node's error. */
@@ -35,19 +39,36 @@ export function resultText(
   result: CommandResult,
   sameErrorAs?: string,
 ): string[] {
-  const { preface = [], lines, diagnosed, isVerbose = false } = result;
-  const [verdict, ...rest] = statementLines(lines, sameErrorAs);
+  const shown = verdictOf(result);
+  const [verdict, ...rest] = statementLines(shown.lines, sameErrorAs);
   if (verdict === undefined) return [];
-  const style = { ...BRIEF, isVerbose, sameErrorAs };
-  const story = diagnosed ? storyLines(diagnosed, style) : [];
-  return [...preface, withWarning(verdict, result), ...rest, ...story];
+  const story = shown.kind === "run"
+    ? storyLines(shown.json, {
+      ...BRIEF,
+      isVerbose: shown.isVerbose,
+      sameErrorAs,
+    })
+    : [];
+  const { preface = [] } = searchOf(shown) ?? {};
+  return [...preface, withWarning(verdict, shown.ending), ...rest, ...story];
 }
 
-/** Returns the output of `--json`, unless an error came before the verdict. */
+/** Returns the output of `--json`, unless the task has neither run nor searched. */
 export function resultJson(result: CommandResult): object | undefined {
-  const { json, search, path, staleBuild } = result;
-  if (!search) return json && { ...json, text: resultText(result), staleBuild };
-  const text = [...resultText(result), ...detailsLines(result)];
-  const run = path && { ...json, directory: path };
-  return { ...search, text, run, staleBuild };
+  const { grade, reservations } = verdictOf(result).ending;
+  const staleBuild = findReservation(reservations, "old-build")?.build;
+  const common = { reservations, staleBuild };
+  const run = runOf(result);
+  const search = searchOf(result);
+  if (!search) {
+    return run && { ...run.json, text: resultText(result), ...common };
+  }
+  return {
+    verdict: search.verdict,
+    passed: grade === "valid",
+    seeds: search.seeds,
+    text: [...resultText(result), ...detailsLines(result)],
+    run: run?.stored && { ...run.json, directory: run.stored.path },
+    ...common,
+  };
 }

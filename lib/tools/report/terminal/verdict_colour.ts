@@ -1,5 +1,5 @@
 /** The colours of a verdict on a terminal. */
-import type { Grade } from "./command_result.ts";
+import type { Grade } from "../../diagnosis/analysis/ending.ts";
 import { coloured } from "./safe_console.ts";
 
 /** A text has the colour of a grade, is of minor importance, or names a place in the source. */

@@ -72,5 +72,10 @@ function workloadOf(test: TestOptions, demands: Demands): Workload {
     const hints = demands.strict ? findHints(workload, history) : [];
     return judgedFindings({ history, findings, hints }, demands);
   };
-  return { ...requests, ...hasFinal && final && { final }, check };
+  return {
+    ...requests,
+    ...hasFinal && final && { final },
+    repeatsFinal: true,
+    check,
+  };
 }

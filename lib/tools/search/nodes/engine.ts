@@ -17,6 +17,7 @@ import {
   rangesText,
   type ShrinkLimits,
   type Smallest,
+  type Statistics,
   type Trial,
 } from "../engine.ts";
 import type { WatchedWorker, WorkerError } from "../watched_worker.ts";
@@ -155,9 +156,7 @@ export class NodeEngine implements Engine {
     }, this.#workers);
   }
 
-  statistics(
-    seconds: number,
-  ): { lines: string[]; passes: boolean } | undefined {
+  statistics(seconds: number): Statistics | undefined {
     const { choices, countsRareEvents, isSingle } = this.#settings;
     if (choices.challenge && !countsRareEvents) return undefined;
     const tables = this.#tables;

@@ -1,6 +1,6 @@
 /** Finds out how long nodes need before they serve, as when they must elect a leader. */
 import type { HistoryEntry } from "../../../testing/checkers/history.ts";
-import { ErrorCode } from "../../../util/errors.ts";
+import { isServed } from "../../../testing/checkers/final_errors.ts";
 import { groupBy } from "../../../util/group_by.ts";
 import type { WarmUp } from "../engine.ts";
 import type { RunSpace, ScriptedRun } from "./draw_run.ts";
@@ -16,13 +16,6 @@ const ATTEMPTS = [
 const CLIENTS_PER_NODE = 8;
 /** Runs wait this many times as long as the measured time, which varies with the seed. */
 const MARGIN = 2;
-/** These errors answer a request, unlike those that refuse it. */
-const ANSWERS: readonly (number | undefined)[] = [
-  ErrorCode.keyDoesNotExist,
-  ErrorCode.keyAlreadyExists,
-  ErrorCode.preconditionFailed,
-  ErrorCode.txnConflict,
-];
 
 /** Whether the first request of some type was refused, or got no reply. */
 export function mayBeTooEarly(history: readonly HistoryEntry[]): boolean {
@@ -87,9 +80,4 @@ function byType(history: readonly HistoryEntry[]): HistoryEntry[][] {
 
 export function typeOf({ request }: HistoryEntry): string {
   return request!.type;
-}
-
-/** Whether a request succeeded, or got an error that is its right answer. */
-export function isServed({ status, code }: HistoryEntry): boolean {
-  return status === "ok" || ANSWERS.includes(code);
 }

@@ -7,6 +7,7 @@ import {
   allLogs,
   asked,
   isOk,
+  isUnanswered,
   logOf,
   operations,
   rejectedLines,
@@ -64,6 +65,19 @@ function hasFault({ events }: Run, kind: string): boolean {
   return events.some((one) => one.e === "fault" && one.kind === kind);
 }
 
+function reachedFrom(
+  start: string,
+  nodes: readonly string[],
+  drops: Record<string, readonly string[]>,
+): number {
+  const reached = new Set([start]);
+  for (const src of reached) {
+    nodes.filter((dest) => !drops[dest]?.includes(src))
+      .forEach((dest) => reached.add(dest));
+  }
+  return reached.size;
+}
+
 function isGo(run: Run): boolean {
   const { named, bin } = run.story.program;
   return !!named?.bin.endsWith(".go") ||
@@ -103,7 +117,11 @@ export const COMMAND = {
         (run) => run.results.passed && hasFlag(run, "--virtual-time"),
       ),
       says(
-        "{duties}; races between threads (use gyre sim -w {workload}); memory that the counts leave out, such as old timestamps (use gyre leaks -w {workload})",
+        "races around RPCs and sleeps (use gyre sim) and other races between threads",
+        (run) => run.results.passed && hasFlag(run, "--virtual-time"),
+      ),
+      says(
+        "{duties}; races around messages and sleeps (use gyre sim -w {workload}); other races between threads; memory that the counts leave out, such as old timestamps (use gyre leaks -w {workload})",
         ({ results }, { workload }) =>
           results.passed && results.workload === workload,
       ),
@@ -112,6 +130,61 @@ export const COMMAND = {
         (run) =>
           run.results.passed &&
           (hasFlag(run, "sim") || hasFlag(run, "--watch")),
+      ),
+    ],
+  },
+  "missing-replies": {
+    fact:
+      "So many operations got no reply in time, in all and of each named type.",
+    checks: [
+      says(
+        "{count} request[s] got no reply[ in time]: {types}",
+        (run, { count, types }) =>
+          run.operations.filter(isUnanswered).length === +count &&
+          [...types.matchAll(/(\d+) of (\d+) "(\w+)"/g)].every((
+            [, part, whole, type],
+          ) => {
+            const all = operations(run, type!);
+            return all.length === +whole! &&
+              all.filter(isUnanswered).length === +part!;
+          }),
+      ),
+    ],
+  },
+  "inflated": {
+    fact:
+      "The run has this many messages between nodes per operation, and the command changes its length or its rate.",
+    except: "the limit, and the direction of that change",
+    checks: [
+      says(
+        "This run had {figure} messages per operation, but the limit of {limit} doesn't apply. {reason}",
+        (run, { figure, limit }) =>
+          +figure >= +limit &&
+          ["--time-limit", "--rate", "--recovery-time"].some((flag) =>
+            hasFlag(run, flag)
+          ) &&
+          (run.messages.filter(({ src, dest }) =>
+              !/^c\d/.test(src) && !/^c\d/.test(dest)
+            )
+              .length / run.operations.length).toFixed(1) === figure,
+      ),
+    ],
+  },
+  "no-split": {
+    fact:
+      "During each partition, all nodes can reach each other through others.",
+    checks: [
+      says(
+        "A path always remained between all nodes, so they may not have needed retries. {advice}",
+        ({ events, nodes }) =>
+          nodes.length > 1 &&
+          (events as readonly { drops?: Record<string, string[]> }[]).every((
+            { drops = {} },
+          ) =>
+            nodes.every((node) =>
+              reachedFrom(node, nodes, drops) === nodes.length
+            )
+          ),
       ),
     ],
   },

@@ -12,7 +12,7 @@ Deno.test("--virtual-time: a seed gives the same history, byte for byte", async 
   const [first, again, other] = await Promise.all(
     [1, 1, 2].map((seed) => run(`3c --seed ${seed}`, [bin, ...args])),
   );
-  match(first!.stdout, /^Challenge 3c.*: passed\..* 30 s in [\d.]+ s\./);
+  match(first!.stdout, /^Challenge 3c.*: passed\b.* 30 s in [\d.]+ s\./);
   assert(first!.history === again!.history);
   notEqual(first!.history, other!.history);
 });

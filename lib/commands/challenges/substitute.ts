@@ -1,4 +1,4 @@
-/** Corrects a result if Gyre has started an old build, or a runner that isn't the project's. */
+/** Withdraws a verdict if Gyre has used a runner that isn't the project's, and that can't load the program. */
 import { execFile } from "node:child_process";
 import process from "node:process";
 import {
@@ -10,19 +10,23 @@ import { system } from "../../tools/system/system.ts";
 import { plainText } from "../../tools/diagnosis/words/event_words.ts";
 import type { NodeCommand } from "../../tools/languages/runtime.ts";
 import type { Task, TaskResult } from "./command.ts";
-import type { CommandResult } from "../../tools/report/terminal/command_result.ts";
+import {
+  type CommandResult,
+  plainResult,
+  runOf,
+} from "../../tools/report/terminal/command_result.ts";
 
 /** A program that still waits for input after this time has loaded, in ms. */
 const LOAD_MS = 3000;
 const MAX_ERROR_LINES = 8;
 
-export async function withCaveats<Options>(
+export async function unlessUnloadable<Options>(
   result: TaskResult<Options>,
   task: Task<Options>,
 ): Promise<TaskResult<Options>> {
   const { test } = task;
   const error = test && mayNotLoad(result, task) && await loadError(test);
-  if (!error) return withStaleBuild(result, task);
+  if (!error) return result;
   const { used, wanted, step } = test.substitute!;
   const summary =
     `no verdict: Gyre used ${used} in place of ${wanted}, and ${used} can't load the program`;
@@ -30,24 +34,23 @@ export async function withCaveats<Options>(
     `  ${plainText(line)}`
   );
   const lines = [`${summary}:`, ...quote, ...step.split("\n")];
-  const json = { verdict: "unknown", passed: false };
-  return { grade: "unknown", summary, lines, json };
+  return {
+    ...plainResult("unknown", summary, lines),
+    kind: "check",
+    json: { verdict: "unknown", passed: false },
+    repeat: undefined,
+    stored: undefined,
+    nodeError: undefined,
+  };
 }
 
 /** Whether a node may have crashed only because Gyre has started it with another runner. */
 export function mayNotLoad(
-  { nodeError }: CommandResult,
+  result: CommandResult,
   { test }: Task<unknown>,
 ): boolean {
+  const { nodeError } = runOf(result) ?? {};
   return !!test?.substitute && !test.staleBuild && !!nodeError?.isCrash;
-}
-
-export function withStaleBuild<Result extends CommandResult>(
-  result: Result,
-  { test, staleBuild = test?.staleBuild }: Task<unknown>,
-): Result {
-  const isDoubtful = staleBuild && result.grade === "valid";
-  return { ...result, staleBuild, ...isDoubtful && { shade: "unknown" } };
 }
 
 /** Starts a program without sending it anything, so that no handler runs. Returns its stderr if it fails. */

@@ -1,0 +1,52 @@
+/** Counts the requests whose clients timed out. Maelstrom allows those in a valid run. */
+import type { TestResult } from "../../runner/result.ts";
+import { groupBy } from "../../../util/group_by.ts";
+
+/** The requests of one type. */
+export interface MissingReplies {
+  type: string;
+  /** The number of requests that got no reply in time, and of those among them that got one later. */
+  count: number;
+  late: number;
+  /** The number of all requests of that type. */
+  of: number;
+}
+
+/** Returns an entry for each type of request, even if all of them were answered. */
+export function replyCountsOf({ history }: TestResult): MissingReplies[] {
+  return joinReplyCounts(
+    history.map(({ request, f, unanswered, isAnsweredLate }) => ({
+      type: request?.type ?? f,
+      count: unanswered ? 1 : 0,
+      late: isAnsweredLate ? 1 : 0,
+      of: 1,
+    })),
+  );
+}
+
+/** Adds up the counts of each type, and puts the largest first, whatever the input's order. */
+export function joinReplyCounts(
+  all: readonly MissingReplies[],
+): MissingReplies[] {
+  const joined = [...groupBy(all, ({ type }) => type)].map(([type, group]) => (
+    { type, ...totalMissing(group), of: sumOf(group, "of") }
+  ));
+  return joined.sort((a, b) => b.count - a.count || (a.type < b.type ? -1 : 1));
+}
+
+export function onlyMissing(all: readonly MissingReplies[]): MissingReplies[] {
+  return all.filter(({ count }) => count > 0);
+}
+
+export function totalMissing(
+  all: readonly MissingReplies[],
+): Pick<MissingReplies, "count" | "late"> {
+  return { count: sumOf(all, "count"), late: sumOf(all, "late") };
+}
+
+function sumOf(
+  all: readonly MissingReplies[],
+  field: "count" | "late" | "of",
+): number {
+  return all.reduce((sum, counts) => sum + counts[field], 0);
+}

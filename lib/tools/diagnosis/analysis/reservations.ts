@@ -1,0 +1,138 @@
+/** Decides what keeps a pass from being a plain one, for tests and searches alike. */
+import { officialValue } from "../../../testing/maelstrom/challenges.ts";
+import type { Gap } from "../../../testing/maelstrom/gaps.ts";
+import { WORKLOADS } from "../../../testing/maelstrom/workloads.ts";
+import type { Caveats, StaleBuild } from "../../languages/runtime.ts";
+import { commonCode, type ErrorReplies, totalOf } from "./error_replies.ts";
+import { type MissingReplies, totalMissing } from "./missing_replies.ts";
+import type { Stuck } from "./stuck.ts";
+
+/** Users' scripts read these in `--json`. */
+export type Reservation =
+  | { kind: "old-build"; build: StaleBuild }
+  | { kind: "stuck"; stuck: Stuck }
+  | { kind: "proves-little"; gap: Gap }
+  /** Memory leaks, but only if a service fails. */
+  | { kind: "service-leak" }
+  /** At least one of the hints shows a mistake. */
+  | { kind: "mistake"; hints: number }
+  /** A row of a table failed beside others, and passed alone. */
+  | { kind: "unconfirmed" }
+  | { kind: "missing-replies"; count: number; late: number }
+  | { kind: "errors"; count: number; code: number | undefined }
+  /** The hints only warn of risks. */
+  | { kind: "risk"; hints: number }
+  | { kind: "unjudged-limit" }
+  | { kind: "no-race-detector" }
+  | { kind: "no-split" }
+  | { kind: "few-seeds" }
+  | { kind: "other-size"; nodes: number; official: number }
+  | { kind: "changed-options"; flags: readonly string[] };
+
+/** Signs of a bug come before the things that a run has not tried. */
+const RANKS: Readonly<Record<Reservation["kind"], number>> = {
+  "old-build": 0,
+  "stuck": 1,
+  "proves-little": 2,
+  "service-leak": 3,
+  "mistake": 4,
+  "unconfirmed": 5,
+  "missing-replies": 6,
+  "errors": 7,
+  "risk": 8,
+  "unjudged-limit": 9,
+  "no-race-detector": 10,
+  "no-split": 11,
+  "few-seeds": 12,
+  "other-size": 13,
+  "changed-options": 14,
+};
+
+/** The facts of a test that has passed, as its `Summary` has them, or the sums of a search. */
+export interface PassFacts extends Pick<Caveats, "staleBuild"> {
+  workload: string;
+  challenge: { id: string; changed: readonly string[] } | undefined;
+  nodeCount?: number;
+  stuck?: Stuck | undefined;
+  gap?: Gap | undefined;
+  errorReplies?: readonly ErrorReplies[] | undefined;
+  missingReplies?: readonly MissingReplies[] | undefined;
+  inflated?: object | undefined;
+  lacksSplit?: true | undefined;
+  hints: number;
+  /** Whether one of the hints shows a mistake. */
+  hasMistake: boolean;
+  lacksRaceDetector?: boolean;
+  hasFewSeeds?: boolean;
+}
+
+/** Sorts the most important reservation to the front. */
+export function byImportance(a: Reservation, b: Reservation): number {
+  return RANKS[a.kind] - RANKS[b.kind];
+}
+
+/** Returns the reservations that hold however a run has ended. */
+export function warningsOf(
+  { staleBuild: build }: Pick<Caveats, "staleBuild">,
+): Reservation[] {
+  return build ? [{ kind: "old-build", build }] : [];
+}
+
+export function reservationsOf(facts: PassFacts): Reservation[] {
+  const { stuck, gap, hints, hasMistake } = facts;
+  const found = [
+    ...warningsOf(facts),
+    ...forMissingReplies(facts.missingReplies),
+    ...forErrors(facts.workload, facts.errorReplies),
+    ...forChallenge(facts),
+  ];
+  if (stuck) found.push({ kind: "stuck", stuck });
+  if (gap) found.push({ kind: "proves-little", gap });
+  if (hints > 0) found.push({ kind: hasMistake ? "mistake" : "risk", hints });
+  if (facts.inflated) found.push({ kind: "unjudged-limit" });
+  if (facts.lacksRaceDetector) found.push({ kind: "no-race-detector" });
+  if (facts.lacksSplit) found.push({ kind: "no-split" });
+  if (facts.hasFewSeeds) found.push({ kind: "few-seeds" });
+  return found.sort(byImportance);
+}
+
+export function findReservation<Kind extends Reservation["kind"]>(
+  reservations: readonly Reservation[],
+  kind: Kind,
+): Extract<Reservation, { kind: Kind }> | undefined {
+  type Wanted = Extract<Reservation, { kind: Kind }>;
+  return reservations.find((found): found is Wanted => found.kind === kind);
+}
+
+function forMissingReplies(
+  missing: readonly MissingReplies[] = [],
+): Reservation[] {
+  if (missing.length === 0) return [];
+  return [{ kind: "missing-replies", ...totalMissing(missing) }];
+}
+
+/** Leaves out the errors with which a correct node must answer some requests. */
+function forErrors(
+  workload: string,
+  replies: readonly ErrorReplies[] = [],
+): Reservation[] {
+  const { expectedErrors = [] } = WORKLOADS[workload] ?? {};
+  const errors = replies.filter(({ code }) =>
+    code === undefined || !expectedErrors.includes(code)
+  );
+  if (errors.length === 0) return [];
+  return [{ kind: "errors", count: totalOf(errors), code: commonCode(errors) }];
+}
+
+function forChallenge({ challenge, nodeCount }: PassFacts): Reservation[] {
+  if (challenge === undefined) return [];
+  const found: Reservation[] = [];
+  const official = officialValue(challenge.id, "node-count");
+  if (nodeCount !== undefined && nodeCount !== official) {
+    found.push({ kind: "other-size", nodes: nodeCount, official });
+  }
+  if (challenge.changed.length > 0) {
+    found.push({ kind: "changed-options", flags: challenge.changed });
+  }
+  return found;
+}

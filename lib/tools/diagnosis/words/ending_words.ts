@@ -1,0 +1,124 @@
+/** The few words with which every output qualifies a pass. */
+import { listed } from "../../../util/listed.ts";
+import { plural } from "../../../util/plural.ts";
+import type { Ending } from "../analysis/ending.ts";
+import {
+  byImportance,
+  findReservation,
+  type Reservation,
+} from "../analysis/reservations.ts";
+import type { Stuck } from "../analysis/stuck.ts";
+import { gapText } from "./gap_words.ts";
+import { briefErrorsText, briefMissingText } from "./remarks.ts";
+
+/** The maximum number of stuck nodes that are named. */
+const MAX_STUCK = 5;
+
+/** A reservation's words, and those that join them to "passed". */
+type Phrase = [joint: "but" | "with" | "on", words: string];
+
+function phraseOf(reservation: Reservation): Phrase {
+  switch (reservation.kind) {
+    case "old-build":
+      return ["with", "build older than its source"];
+    case "stuck":
+      return ["but", stuckText(reservation.stuck)];
+    case "proves-little":
+      return ["but", gapText(reservation.gap)];
+    case "service-leak":
+      return ["but", "memory leaks if a service fails"];
+    case "mistake":
+    case "risk":
+      return ["with", plural(reservation.hints, "hint")];
+    case "unconfirmed":
+      return ["but", "only when repeated alone"];
+    case "missing-replies":
+      return ["but", briefMissingText(reservation)];
+    case "errors":
+      return ["but", briefErrorsText(reservation)];
+    case "unjudged-limit":
+      return ["but", "the limit on messages was not applied"];
+    case "no-race-detector":
+      return ["with", "no race detector"];
+    case "no-split":
+      return ["but", "no partition cut the cluster in two"];
+    case "few-seeds":
+      return ["but", "rare bugs need more seeds"];
+    case "other-size": {
+      const { nodes, official } = reservation;
+      return ["on", `${plural(nodes, "node")} instead of ${official}`];
+    }
+    case "changed-options": {
+      const { flags } = reservation;
+      const names = flags.length === 1
+        ? `--${flags[0]}`
+        : plural(flags.length, "option");
+      return ["with", `${names} changed`];
+    }
+  }
+}
+
+export function reservationText(reservation: Reservation): string {
+  const [, words] = phraseOf(reservation);
+  return words;
+}
+
+/** Puts the warning about an old build before a verdict. It comes first, because a table cuts off the end of a row. */
+export function withWarning(verdict: string, { reservations }: Ending): string {
+  const build = findReservation(reservations, "old-build");
+  return build ? `(${reservationText(build)}) ${verdict}` : verdict;
+}
+
+/** Returns the words right after "passed" if the challenge has another number of nodes. */
+export function sizeQualifier(reservations: readonly Reservation[]): string {
+  const size = findReservation(reservations, "other-size");
+  return size ? ` on ${reservationText(size)}` : "";
+}
+
+/** Returns the clause for the most important reservation, unless {@linkcode withWarning} or {@linkcode sizeQualifier} names that. */
+export function mainQualifier(reservations: readonly Reservation[]): string {
+  const main = reservations.find(({ kind }) => kind !== "old-build");
+  if (main === undefined || main.kind === "other-size") return "";
+  const [joint, words] = phraseOf(main);
+  return `, ${joint} ${words}`;
+}
+
+/** Returns the verdict of a pass, such as "passed, with 1 hint". A stuck node matters more than that word. */
+export function passText(
+  reservations: readonly Reservation[],
+  word = "passed",
+): string {
+  const size = sizeQualifier(reservations);
+  const stuck = findReservation(reservations, "stuck");
+  return stuck
+    ? `${reservationText(stuck)}, although Maelstrom accepts the run${size}`
+    : word + size + mainQualifier(reservations);
+}
+
+/** The ending of a challenge among others. */
+export interface NamedEnding {
+  name: string;
+  ending: Ending;
+}
+
+/** Counts passes that have reservations, and names the most important one of all. */
+export function reservedPassesText(passes: readonly NamedEnding[]): string {
+  const [main] = passes
+    .flatMap(({ name, ending }) =>
+      ending.reservations.map((reservation) => ({ name, reservation }))
+    )
+    .sort((a, b) => byImportance(a.reservation, b.reservation));
+  const example = main &&
+    ` (${main.name}: ${reservationText(main.reservation)})`;
+  return `${passes.length} passed with a reservation${example ?? ""}`;
+}
+
+export function stuckText({ nodes, waitsForLock }: Stuck): string {
+  const who = nodes.length > MAX_STUCK
+    ? `${nodes[0]} and ${nodes.length - 1} other nodes`
+    : listed(nodes);
+  const [singular, several] = waitsForLock
+    ? ["is", "are"]
+    : ["seems to be", "seem to be"];
+  return `${who} ${nodes.length === 1 ? singular : several} stuck`;
+}

@@ -1,0 +1,129 @@
+/** The verdict of a search in which all seeds passed. */
+import { WORKLOADS } from "../../testing/maelstrom/workloads.ts";
+import { listed } from "../../util/listed.ts";
+import { plural } from "../../util/plural.ts";
+import { onlyMissing } from "../diagnosis/analysis/missing_replies.ts";
+import {
+  type PassFacts,
+  reservationsOf,
+} from "../diagnosis/analysis/reservations.ts";
+import type { SearchWords } from "../diagnosis/examine.ts";
+import { replicationHints } from "../diagnosis/hints.ts";
+import {
+  mainQualifier,
+  sizeQualifier,
+} from "../diagnosis/words/ending_words.ts";
+import {
+  hint,
+  type Note,
+  type Statement,
+  uncheckedNote,
+} from "../diagnosis/words/note.ts";
+import { shortfallNotes } from "../diagnosis/words/remarks.ts";
+import { blindSpotsOf, hasBlindSpot } from "./blind_spots.ts";
+import type { Played } from "./engine.ts";
+import type { SearchPlan } from "./plan.ts";
+import type { Seeds } from "./seeds.ts";
+
+/** A search that runs out of time with fewer seeds says so. */
+const ENOUGH_SEEDS = 100;
+
+const NOTHING_CUT =
+  "The partitions never cut a message, so they had no effect. They separate nodes from each other, but not from clients or services.";
+
+export interface PassedSearch {
+  /** The run of its last seed. */
+  last: Played;
+  seeds: Seeds;
+  plan: SearchPlan;
+  elapsedMs: number;
+  /** The way to get the race detector, if Gyre's own build has failed to add it. */
+  forDetector: string | undefined;
+}
+
+export interface Pass
+  extends Required<Pick<SearchWords, "verdict" | "opening" | "reservations">> {
+  /** The kinds of bugs that a search of a program could not find. */
+  blindSpots: readonly string[];
+}
+
+export function passOf(search: PassedSearch): Pass {
+  const { last, seeds, elapsedMs } = search;
+  const { passed, requests, exercised } = seeds;
+  const hints = hintsOf(seeds);
+  const facts = factsOf(search, hints.length);
+  const reservations = reservationsOf(facts);
+  const blindSpots = uncheckedOf(search);
+
+  const who = passed === 1 ? `Seed ${last.seed}` : `All ${passed} seeds`;
+  const size = sizeQualifier(reservations);
+  const time = `${(elapsedMs / 1000).toFixed(1)} s`;
+  const share = `${requests.ok} of ${plural(requests.sent, "request")}`;
+  const verdict = `${who} passed${size} in ${time}${
+    mainQualifier(reservations)
+  }. ${share} succeeded`;
+
+  const opening: Statement[] = shortfallNotes(facts, true).map(({ text }) =>
+    text
+  );
+  if (facts.hasFewSeeds) opening.push(fewSeedsText(passed, elapsedMs));
+  const waitMs = seeds.warmUp?.waitMs;
+  if (waitMs) opening.push(waitText(waitMs));
+  opening.push(...hints);
+  if (exercised.cutsNothing) opening.push(NOTHING_CUT);
+  if (blindSpots.length > 0) opening.push(uncheckedNote(listed(blindSpots)));
+  return { verdict, opening, reservations, blindSpots };
+}
+
+function factsOf(
+  { last: { options }, seeds, plan }: PassedSearch,
+  hints: number,
+): PassFacts {
+  const { splits, passed } = seeds;
+  // The user of a watch knows that its search is short.
+  const isTimed = plan.maxMs !== Infinity && !plan.precedesTest;
+  return {
+    workload: options.workload,
+    challenge: plan.challenge,
+    nodeCount: options.nodeIds.length,
+    staleBuild: options.staleBuild,
+    errorReplies: seeds.errorReplies,
+    missingReplies: onlyMissing(seeds.replyCounts),
+    hints,
+    hasMistake: seeds.hasMistake,
+    lacksSplit: splits.has("unsplit") && !splits.has("split") || undefined,
+    lacksRaceDetector: hasBlindSpot(seeds.coverage, "data-races"),
+    hasFewSeeds: isTimed && passed < ENOUGH_SEEDS,
+  };
+}
+
+function hintsOf({ hints, exercised }: Seeds): Note[] {
+  const ofSeeds = [...hints.values()].sort((a, b) => a.seed - b.seed).map((
+    { seed, text, rows = [] },
+  ) => [`in seed ${seed}, ${text}${rows.length > 0 ? "" : "."}`, ...rows]);
+  return [
+    ...ofSeeds.flatMap((lines) => hint("search", lines)),
+    ...replicationHints(exercised).flatMap((text) =>
+      hint("replication", [`${text}.`])
+    ),
+  ];
+}
+
+function uncheckedOf(
+  { last: { options }, seeds: { coverage }, plan, forDetector }: PassedSearch,
+): string[] {
+  if (coverage === undefined) return [];
+  const { unchecked } = WORKLOADS[options.workload]?.create(options) ?? {};
+  const advice = { forNative: plan.forNative, forDetector };
+  return blindSpotsOf(coverage, advice, unchecked);
+}
+
+function fewSeedsText(passed: number, elapsedMs: number): string {
+  const minutes = Math.ceil(elapsedMs / passed * ENOUGH_SEEDS / 60e3);
+  return `Rare bugs can need ${ENOUGH_SEEDS} seeds or more. For ${ENOUGH_SEEDS}, add --minutes ${minutes}.`;
+}
+
+function waitText(waitMs: number): string {
+  const seconds = waitMs / 1000;
+  return `The nodes don't serve at once, so most seeds wait ${seconds} s before their first request.`;
+}

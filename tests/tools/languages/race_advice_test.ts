@@ -1,0 +1,62 @@
+/** Advice on races must be possible to follow. */
+import { assertEquals } from "@std/assert";
+import { match } from "node:assert/strict";
+import { raceAdvice } from "../../../lib/tools/languages/go/race_advice.ts";
+import type { Coverage } from "../../../lib/tools/languages/runtime.ts";
+import {
+  blindSpotsOf,
+  hasBlindSpot,
+} from "../../../lib/tools/search/blind_spots.ts";
+
+const coverage = (
+  runtime: string,
+  changes: Partial<Coverage> = {},
+): Coverage => ({
+  runtime,
+  machine: "traced",
+  detectsRaces: false,
+  hasThreads: true,
+  locks: "stopped",
+  ...changes,
+});
+
+Deno.test("Go: the advice after a failed -race names only what is missing", () => {
+  const advice = (
+    hasCompiler: boolean,
+    CGO_ENABLED: string,
+    GOHOSTOS = "linux",
+  ) => raceAdvice({ CGO_ENABLED, GOHOSTOS }, hasCompiler);
+  match(advice(false, "0"), /install a C compiler/);
+  match(advice(false, "1"), /install a C compiler/);
+  match(advice(true, "0"), /cgo: set CGO_ENABLED=1$/);
+  match(advice(true, "1"), /doesn't build on this machine/);
+  match(advice(false, "0", "darwin"), /doesn't build/);
+});
+
+Deno.test("that advice replaces the command that has failed, and no other step", () => {
+  const go = coverage("Go", { locks: "none-found" });
+  match(blindSpotsOf(go)[0]!, /go build -race/);
+  assertEquals(blindSpotsOf(go, { forDetector: "install gcc" }).slice(0, 2), [
+    "data races (install gcc)",
+    "thread switches at locks (Gyre has found no lock in your code)",
+  ]);
+});
+
+Deno.test("a search lacks a detector in Go and C, and can't find races between Python's threads", () => {
+  const kindsOf = (search: Coverage) =>
+    (["data-races", "thread-races"] as const).filter((kind) =>
+      hasBlindSpot(search, kind)
+    ).join();
+  assertEquals(
+    [
+      coverage("Go"),
+      coverage("Go", { detectsRaces: true }),
+      coverage("C and C++"),
+      coverage("Rust"),
+      coverage("Python"),
+      coverage("Python", { hasThreads: false }),
+      coverage("Haskell"),
+    ].map(kindsOf),
+    ["data-races", "", "data-races", "", "thread-races", "", "thread-races"],
+  );
+});
