@@ -25,6 +25,8 @@ interface Plan {
   /** The grades of its runs. After "?", a delay could explain the failure. */
   grades?: (Grade | `${Grade}?`)[];
   nodeError?: NodeError;
+  /** The reservation of each run. */
+  kinds?: ("no-split" | "few-seeds" | undefined)[];
 }
 
 /**
@@ -64,7 +66,9 @@ async function play(
     const { nodeError } = plans[id]!;
     const error = nodeError && errorNote({ node: id, text: nodeError.text });
     const lines = [grade, ...error ? [error] : []];
-    return { ...resultWith(grade, { lines, nodeError }), retry };
+    const kind = plans[id]!.kinds?.shift();
+    const ending = { grade, reservations: kind ? [{ kind }] : [] };
+    return { ...resultWith(grade, { ending, lines, nodeError }), retry };
   };
   const tasks = new Map(
     Object.entries(plans).map(([id, plan]): [Row, Task<string>] => [
@@ -173,6 +177,20 @@ Deno.test("--test-count goes on after a repeat, until a run fails", async () => 
     "valid",
     "invalid",
   ]);
+});
+
+Deno.test("with --test-count, a row shows the pass with the most important reservation", async () => {
+  const { rows } = await play({
+    a: { count: 3, kinds: ["no-split", "few-seeds", undefined] },
+    b: { count: 3, kinds: [undefined, "few-seeds", "no-split"] },
+    c: { count: 2, kinds: ["no-split"], grades: ["valid", "invalid"] },
+  });
+  assertEquals(
+    rows.map(({ result: { ending } }) =>
+      ending.reservations[0]?.kind ?? ending.grade
+    ),
+    ["no-split", "no-split", "invalid"],
+  );
 });
 
 Deno.test("after an interruption, the running rows end and no other starts", async () => {

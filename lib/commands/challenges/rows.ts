@@ -1,4 +1,5 @@
 /** Runs the rows of a table: first those that can share the machine, then the others alone. */
+import { weakerPass } from "../../tools/diagnosis/analysis/ending.ts";
 import type { NodeError } from "../../tools/diagnosis/analysis/node_error.ts";
 import {
   type CommandResult,
@@ -35,6 +36,8 @@ interface Work<Options> {
   left: number;
   /** The options of the next run, if it repeats a failure. */
   retry?: Options | undefined;
+  /** The pass with the most important reservation so far. It stands for all runs of the row. */
+  weakest?: TaskResult<Options>;
   /** Whether another row ran at the same time. */
   hasShared?: boolean;
 }
@@ -106,6 +109,7 @@ async function play<Options>(
     result = await run({ ...task, options }, context);
     hasPassed = result.ending.grade === "valid";
     work.retry = hasPassed ? undefined : result.retry;
+    if (hasPassed) result = work.weakest = weakerPass(work.weakest, result);
   } while (hasPassed && --work.left > 0 && !signal.aborted);
   row.mayBeDelayed = work.hasShared && result.retry !== undefined;
   if (work.hasShared && work.retry) row.unconfirmed = result;

@@ -1,6 +1,7 @@
 /** The one value that says how a run or a search ended. Every output renders it, and none decides for itself what a pass is. */
 import type { Caveats } from "../../languages/runtime.ts";
 import {
+  byImportance,
   type Reservation,
   reservationsOf,
   warningsOf,
@@ -45,6 +46,17 @@ export function checkEnding(
 
 export function isReservedPass({ grade, reservations }: Ending): boolean {
   return grade === "valid" && reservations.length > 0;
+}
+
+/** Returns the later of two passes, unless the earlier one has a more important reservation. */
+export function weakerPass<Pass extends { ending: Ending }>(
+  earlier: Pass | undefined,
+  later: Pass,
+): Pass {
+  const [old] = earlier?.ending.reservations ?? [];
+  const [fresh] = later.ending.reservations;
+  if (!earlier || !old) return later;
+  return !fresh || byImportance(old, fresh) < 0 ? earlier : later;
 }
 
 /** Returns the grade whose colour an ending gets. */
