@@ -53,6 +53,8 @@ const HARD_SEEDS: Record<string, number> = {
   "counter_shares_once.cjs": 10,
   // Two reads of a store differ only in their counters.
   "kafka_poll_skips.cjs": 11,
+  // A node adds 0 to the null that it has read, which is no lost update.
+  "counter_stores_null.cjs": 1410509334,
 };
 
 interface Claims {

@@ -153,7 +153,7 @@ async function project(learner: Learner): Promise<void> {
   learner.write(`mine/${file}`, source.replace("({ echo })", "({ echo: 0 })"));
   match(
     await learner.expect(1, `${command} ${SHORT}`, "mine"),
-    RegExp(`\n  ${file}:\\d+\n[^]*> +\\d+ \\|.*echo: 0`),
+    RegExp(`\n  ${file}:\\d+\\b[^]*> +\\d+ \\|.*echo: 0`),
   );
 }
 
