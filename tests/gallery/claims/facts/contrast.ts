@@ -234,7 +234,8 @@ function setChecks(): Check[] {
       (read, { value }, run) =>
         read.part === `a list with ${value}` && confirms(read, value) &&
         !run.operations.some((one) =>
-          one.t <= arrival(read.reply) && carries(one, value)
+          one.t <= arrival(read.reply) && carries(one, value) &&
+          !hadNoEffect(one)
         ),
     ),
     single(
@@ -245,6 +246,12 @@ function setChecks(): Check[] {
       },
     ),
   ];
+}
+
+/** Of Maelstrom's errors, only a timeout and a crash leave the outcome open. */
+function hadNoEffect({ reply }: Message): boolean {
+  const { type, code } = reply?.body ?? {};
+  return type === "error" && code !== 0 && code !== 13;
 }
 
 function counterChecks(): Check[] {
