@@ -29,7 +29,7 @@ function factsOf({ results, history, printed }: StoredRun) {
     "missing-replies": history.some(({ unanswered }) => unanswered),
     "errors": history.some(({ code }) => code !== undefined && !isAnswer(code)),
     "unjudged-limit": /limit of \d+ doesn't apply/.test(printed),
-    "no-split": printed.includes("A path always remained"),
+    "no-split": printed.includes("always left a path"),
     "changed-options": printed.includes("differs from the official challenge"),
   };
 }
@@ -71,7 +71,9 @@ export function unclearSearches(command: string, printed: string): string[] {
   const [verdict] = /^.*seeds passed.*? in .*/m.exec(printed) ?? [];
   if (!verdict || !/^\(|^All/.test(verdict)) return [];
   const hasReservation =
-    /^Hint: |^\d+ requests? got |^A path always|^Rare bugs/m.test(printed) ||
+    /^Hint: |^\d+ requests? got |^The partitions always|^Rare bugs/m.test(
+      printed,
+    ) ||
     /--(nodes|time-limit|latency) |old_build/.test(command);
   const isQualified = /^\(| instead of | s, (but|with) /.test(verdict);
   return hasReservation === isQualified ? [] : [verdict];

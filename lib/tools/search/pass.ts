@@ -66,6 +66,7 @@ export function passOf(search: PassedSearch): Pass {
   const opening: Statement[] = shortfallNotes(facts, true).map(({ text }) =>
     text
   );
+  if (seeds.unread) opening.push(unreadText(seeds.unread));
   if (facts.hasFewSeeds) opening.push(fewSeedsText(passed, elapsedMs));
   const waitMs = seeds.warmUp?.waitMs;
   if (waitMs) opening.push(waitText(waitMs));
@@ -87,6 +88,7 @@ function factsOf(
     challenge: plan.challenge,
     nodeCount: options.nodeIds.length,
     staleBuild: options.staleBuild,
+    gap: seeds.unread?.gap,
     errorReplies: seeds.errorReplies,
     missingReplies: onlyMissing(seeds.replyCounts),
     hints,
@@ -116,6 +118,12 @@ function uncheckedOf(
   const { unchecked } = WORKLOADS[options.workload]?.create(options) ?? {};
   const advice = { forNative: plan.forNative, forDetector };
   return blindSpotsOf(coverage, advice, unchecked);
+}
+
+function unreadText({ seed, gap }: NonNullable<Seeds["unread"]>): string {
+  return `In seed ${seed}, the final state of ${
+    listed(gap.nodes)
+  } was not checked.`;
 }
 
 function fewSeedsText(passed: number, elapsedMs: number): string {

@@ -12,6 +12,7 @@ import {
 } from "../diagnosis/analysis/error_replies.ts";
 import { cautionsOf, checkHints } from "../diagnosis/hints.ts";
 import type { Note } from "../diagnosis/words/note.ts";
+import { type FinalGap, gapOf } from "../../testing/maelstrom/gaps.ts";
 import { WORKLOADS } from "../../testing/maelstrom/workloads.ts";
 import { joinCoverage } from "./blind_spots.ts";
 import { problemText } from "./short_run.ts";
@@ -65,6 +66,8 @@ export class Seeds {
   replyCounts: readonly MissingReplies[] = [];
   /** The effects that their partitions had. */
   readonly splits: Set<Split> = new Set();
+  /** The lowest of those seeds in which a node had no successful final request. */
+  unread: { seed: number; gap: FinalGap } | undefined;
   /** Whether one of their hints shows a mistake. */
   hasMistake = false;
   /** The number of those seeds in which no write succeeded. */
@@ -273,11 +276,14 @@ export class Seeds {
     ]);
     this.splits.add(splitOf(result, options));
     // Without a challenge, the simulator makes this check itself, and returns no history.
-    if (history.length === 0 || !needsSuccesses(this.#plan)) return;
-    const gap = WORKLOADS[options.workload]?.create(options).missingEvidence?.(
-      history,
-    );
-    if (ok === 0 || gap === "no-write") this.withoutWrites++;
+    if (history.length === 0) return;
+    const workload = WORKLOADS[options.workload]?.create(options);
+    const gap = workload && gapOf(workload, history, options.nodeIds);
+    const isLowest = seed < (this.unread?.seed ?? Infinity);
+    if (gap?.kind === "no-final-read" && isLowest) this.unread = { seed, gap };
+    if (!needsSuccesses(this.#plan)) return;
+    const missing = workload?.missingEvidence?.(history);
+    if (ok === 0 || missing === "no-write") this.withoutWrites++;
   }
 }
 

@@ -99,7 +99,7 @@ Deno.test("--strict fails a valid test only if it has hints", () => {
   assertEquals(run(["--strict"]).summary.passed, true);
   const { summary, lines } = run(["--strict"], "hello");
   assertEquals([summary.verdict, gradeOf(summary)], ["valid", "invalid"]);
-  assertStringIncludes(lines[0]!, ", but --strict allows no hints:");
+  assertStringIncludes(lines[0]!, ", but --strict allows no such hints:");
   assertEquals(lines.slice(1, 3), ["Hint: no JSON", "  hello"]);
 });
 

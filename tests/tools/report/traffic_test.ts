@@ -91,7 +91,7 @@ Deno.test("too many messages are shown by type, with the share that brought noth
   assertEquals(gossip!.count - gossip!.nothingNew!, 24 * Number(values));
   match(
     text,
-    /no requests come\.\n {4}gossip +1\d\.\d, with 1 value each; 4 % brought nothing new\n {4}gossip_ok +1\d\.\d\n/,
+    /the official options\.\n {4}gossip +1\d\.\d, with 1 value each; 4 % brought nothing new\n {4}gossip_ok +1\d\.\d\n/,
   );
   const official = { ...options, timeLimitMs: 20_000, rate: 100 };
   const missed = diagnose(endedRun(result, official, { challenge }));

@@ -46,10 +46,13 @@ test("a search passes if a repeat succeeds within 30 s, and checks that result",
   match(wrong.text, /fails: n0's final read returned/);
 });
 
-test("a missing key is an answer, and a test never asks again", async () => {
+test("a missing key is an answer that leaves a node unchecked, and a test never asks again", async () => {
   const { code, text } = await sim(SEARCH, refusing(FOREVER, 20));
   assertEquals(code, 0);
-  match(text, /but 3 requests got error 20/);
+  match(
+    text,
+    /^All 3 seeds .*, but no final read succeeded\..*\n3 requests got error 20.*\nIn seed 1, the final state of n0 was not checked/,
+  );
   const line = "-w g-counter --node-count 1 --time-limit 2";
   const { passed, result } = await testProgram(line, refusing(FOREVER));
   assertEquals([passed, result.history.filter(({ final }) => final).length], [

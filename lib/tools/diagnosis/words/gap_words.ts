@@ -67,5 +67,5 @@ export function shortfallText({ undecided, limits }: Summary): string {
     .map(({ figure }) => FIGURE_NAMES[figure]);
   return misses.length > 0
     ? `the run is valid, but misses the limit on ${listed(misses)}`
-    : "the run is valid, but --strict allows no hints";
+    : "the run is valid, but --strict allows no such hints";
 }

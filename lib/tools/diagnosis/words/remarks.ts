@@ -78,7 +78,7 @@ export function inflatedNotes(inflated: CheckedLimit | undefined): Note[] {
   const figure = `${value.toFixed(1)} messages per operation`;
   return notesOf(
     "inflated",
-    `This run had ${figure}, but the limit of ${limit} doesn't apply. A shorter or slower test inflates that figure, because timers keep sending while no requests come.`,
+    `This run had ${figure}, but the limit of ${limit} doesn't apply. A shorter or slower test can inflate that figure, so check it with the official options.`,
   );
 }
 
@@ -86,7 +86,7 @@ function noSplitText(isSearch: boolean): string {
   const step = isSearch
     ? "Try more seeds"
     : "To try more partitions, use gyre sim";
-  return `A path always remained between all nodes, so they may not have needed retries. ${step}.`;
+  return `The partitions always left a path between all nodes, so they may not have needed retries. ${step}.`;
 }
 
 /** Describes the size of a run, such as "2 nodes, 3 requests, no faults". */

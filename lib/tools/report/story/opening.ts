@@ -33,7 +33,7 @@ export function openingOf(run: Diagnosed): Statement[] {
   }
   const but = run.undecided ? "but the limits can't be judged" : "but";
   const reasons = run.limits.every(({ met }) => met)
-    ? [`${line}, but --strict allows no hints:`, ...opening, ...table]
+    ? [`${line}, but --strict allows no such hints:`, ...opening, ...table]
     : [`${line}, ${but}:`, ...table, ...opening];
   return [...reasons, ...inflatedLines(run), costOf(run), ...end];
 }

@@ -175,7 +175,7 @@ export const COMMAND = {
       "During each partition, all nodes can reach each other through others.",
     checks: [
       says(
-        "A path always remained between all nodes, so they may not have needed retries. {advice}",
+        "The partitions always left a path between all nodes, so they may not have needed retries. {advice}",
         ({ events, nodes }) =>
           nodes.length > 1 &&
           (events as readonly { drops?: Record<string, string[]> }[]).every((
