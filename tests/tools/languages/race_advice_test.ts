@@ -34,6 +34,10 @@ Deno.test("Go: the advice after a failed -race names only what is missing", () =
 });
 
 Deno.test("that advice replaces the command that has failed, and no other step", () => {
+  match(
+    blindSpotsOf(coverage("C and C++"))[0]!,
+    /^data races .*-fsanitize=thread/,
+  );
   const go = coverage("Go", { locks: "none-found" });
   match(blindSpotsOf(go)[0]!, /go build -race/);
   assertEquals(blindSpotsOf(go, { forDetector: "install gcc" }).slice(0, 2), [

@@ -5,7 +5,13 @@ import fc from "fast-check";
 import { jsonOf, tableLines } from "../../../lib/commands/challenges/table.ts";
 import { lastLine } from "../../../lib/commands/watch/last_line.ts";
 import { partitionDrops } from "../../../lib/testing/sim/cluster/fault_plan.ts";
-import { plainEnding } from "../../../lib/tools/diagnosis/analysis/ending.ts";
+import { samplesVerdict } from "../../../lib/commands/samples/verdict.ts";
+import { joinReplyCounts } from "../../../lib/tools/diagnosis/analysis/missing_replies.ts";
+import { stuckText } from "../../../lib/tools/diagnosis/words/ending_words.ts";
+import {
+  checkEnding,
+  plainEnding,
+} from "../../../lib/tools/diagnosis/analysis/ending.ts";
 import {
   byImportance,
   type Reservation,
@@ -243,4 +249,45 @@ Deno.test("a pass says that no partition has split its cluster, if its nodes tal
     [true, undefined, undefined, undefined],
   );
   doesNotMatch((await testProgram("3b", gossip(1000))).text, /retries/);
+});
+
+Deno.test("the types without a reply come by their counts, and then by their names", () => {
+  const counts = Object.entries({ b: 1, c: 2, a: 1 }).map(([type, count]) => (
+    { type, count, late: 0, of: 2 }
+  ));
+  for (const given of [counts, counts.toReversed()]) {
+    assertEquals(joinReplyCounts(given).map(({ type }) => type), [
+      "c",
+      "a",
+      "b",
+    ]);
+  }
+});
+
+Deno.test("several stuck nodes share one verdict", () => {
+  const nodes = ["n0", "n1"];
+  assertEquals(
+    [true, false].map((waitsForLock) => stuckText({ nodes, waitsForLock })),
+    ["n0 and n1 are stuck", "n0 and n1 seem to be stuck"],
+  );
+});
+
+Deno.test("samples that pass have reservations, too, and only an old build qualifies their failure", () => {
+  const { options } = testOn(["1"], ECHOED);
+  const staleBuild = { file: "a", step: "b" };
+  const sample = { name: "", input: [], expected: [], timeoutMs: 1000 };
+  const verdictWith = (facts: object) =>
+    samplesVerdict(
+      [{ sample, lines: [], log: [], exit: { code: 0 }, ...facts } as never],
+      { ...options, staleBuild },
+      "node",
+    );
+  assertEquals(kindsOf(verdictWith({}).ending), ["old-build"]);
+  const hinted = verdictWith({ exit: undefined });
+  assertEquals(kindsOf(hinted.ending), ["old-build", "risk"]);
+  assertEquals(hinted.summary, "Valid: 1 sample passed, with 1 hint.");
+  const risk = { kind: "risk", hints: 1 } as const;
+  assertEquals(kindsOf(checkEnding("invalid", { staleBuild }, [risk])), [
+    "old-build",
+  ]);
 });

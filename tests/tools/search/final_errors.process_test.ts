@@ -129,3 +129,12 @@ test("a search says if none of its seeds has split the cluster", async () => {
   );
   doesNotMatch((await sim("2 --bin BIN --seeds 6", chatty)).text, /in two/);
 });
+
+test("a hint of a strict check is a search's reservation about a mistake", async () => {
+  const forgetful: FakeProgram = () => ({ txn }) => ({ txn });
+  const { text } = await sim("6a --bin BIN --seeds 2 --json", forgetful);
+  const { reservations: [first], text: lines } = JSON.parse(text);
+  assertEquals(first.kind, "mistake");
+  match(lines[0], /, with \d hints?\./);
+  match(lines[1], /^Hint: in seed 1, .* only with --strict\.$/);
+});

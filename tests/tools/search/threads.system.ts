@@ -247,3 +247,31 @@ Deno.test("threads: a loop that reads the clock gets its line, and ends a long t
   const long = await project.gyre("test 1 --seed 1 --virtual-time --bin .");
   match(long.stdout, /n0 runs for 6 s [^]*at +loop.go:[78] +retry\n/);
 });
+
+Deno.test("threads: advice on races can be followed", async () => {
+  using project = withGo("race.go");
+  const { stdout } = await project.gyre("sim 2 --bin . --seeds 2 --ops 1", {
+    CC: "no-such-compiler",
+    CGO_ENABLED: "0",
+  });
+  match(stdout, /^All 2 seeds passed .*, with no race detector\./);
+  match(stdout, /\nNot checked: data races \([^)]*install a C compiler/);
+
+  const start =
+    "import threading, time\nthreading.Thread(target=time.sleep, args=(99,), daemon=True).start()";
+  project.write({
+    "two.py": echoInPython(start, ""),
+    "one.py": echoInPython("", ""),
+  });
+  const tested = async (file: string) =>
+    (await project.gyre(`test 1 --virtual-time --time-limit 0.1 --bin ${file}`))
+      .stdout;
+  match(
+    await tested("two.py"),
+    /\(use gyre sim\) and other races between threads\./,
+  );
+  match(
+    await tested("one.py"),
+    /races, which virtual time can hide \(use gyre sim\)\./,
+  );
+});
