@@ -1,7 +1,11 @@
 /** Unusual paths and entries of `gyre.json`. */
 import { assertEquals, assertThrows } from "@std/assert";
 import { join } from "node:path";
-import { readSaved, writeSaved } from "../../lib/commands/saved/file.ts";
+import {
+  findMisnamed,
+  readSaved,
+  writeSaved,
+} from "../../lib/commands/saved/file.ts";
 import { UsageError } from "../../lib/util/command_line.ts";
 import { test } from "../support/permissions.ts";
 import { inFolder } from "./folder.ts";
@@ -30,4 +34,56 @@ test("gyre.json: the example for a wrong entry is a valid one", () =>
   inFolder({ "gyre.json": '{"challenges": {"1": 7}}' }, (folder) => {
     const read = () => readSaved(join(folder, "gyre.json"));
     assertThrows(read, UsageError, 'such as {"bin": "cmd/echo"}');
+  }));
+
+test("gyre.json: a copy from a page is read, or its character is named", () =>
+  inFolder({ "a\u00a0b": "" }, (folder) => {
+    const path = join(folder, "gyre.json");
+    const read = (entry: string) => {
+      Deno.writeTextFileSync(path, `{"challenges": {"1":\n${entry}}}`);
+      return readSaved(path).entries.get("1");
+    };
+    assertEquals(read("{“bin”:\u00a0“a b”,\u200b“args”: []}"), {
+      bin: join(folder, "a b"),
+    });
+    assertEquals(read('{"bin": "a\u00a0b"}'), {
+      bin: join(folder, "a\u00a0b"),
+    });
+    const mistakes = [
+      [
+        '{"bin":\u00a0"a",\n"args": ["a\u00a0b"]}',
+        "has a non-breaking space (U+00A0) inside a string in line 3. The file",
+      ],
+      ['{"bin": "\ufffd"}', "line 2. Save the file as UTF-8"],
+      [
+        '{"bin": "a\u200b"}',
+        "challenges.1.bin has a zero-width space (U+200B)",
+      ],
+      ['{"bin\u200b": "a"}', "challenges.1.bin\\u200b is unknown"],
+      [
+        "{‘bin’: 1}",
+        "not valid JSON in line 2: column 2 has a curly quote (U+2018)",
+      ],
+      ['{"bin": "a"} // b', "there. JSON has no comments"],
+    ];
+    for (const [entry = "", message] of mistakes) {
+      assertThrows(() => read(entry), UsageError, message);
+    }
+  }));
+
+test("gyre.json: a similar name is reported, unless the right file is there, too", () =>
+  inFolder({
+    "a/gyre.json.txt": "",
+    "b/gyre.json.txt": "",
+    "b/gyre.json": "",
+    "c/gyre.js": "",
+  }, (folder) => {
+    const misnamed = ["a", "b", "c"].map((name) =>
+      findMisnamed(join(folder, name))
+    );
+    assertEquals(misnamed, [
+      join(folder, "a/gyre.json.txt"),
+      undefined,
+      undefined,
+    ]);
   }));

@@ -11,7 +11,12 @@ import {
 import { orElse } from "../../util/or_else.ts";
 import { quoted } from "../../util/shell.ts";
 import type { Entry } from "../saved/entry.ts";
-import { readSaved, type SavedFile, savedPathFor } from "../saved/file.ts";
+import {
+  findMisnamed,
+  readSaved,
+  type SavedFile,
+  savedPathFor,
+} from "../saved/file.ts";
 import {
   defaultFolder,
   savedPrograms,
@@ -37,7 +42,9 @@ export interface Selection<T extends Flags> {
   /** The rows, if the command prints a table. */
   table?: Table | undefined;
   saved: SavedFile;
-  /** The entries of that file whose programs the command line doesn't override. */
+  /** A file that is ignored, although the user probably means it as `gyre.json`. */
+  misnamed: string | undefined;
+  /** The entries of `gyre.json` whose programs the command line doesn't override. */
   programs: ReadonlyMap<string, Entry>;
 }
 
@@ -75,7 +82,9 @@ export function selectionOf<T extends Flags, Options>(
     );
   }
   const bin = parsed.values["bin"] as string | undefined;
-  const saved = bin && hasChallenge ? readSaved(savedPathFor(bin)) : NO_FILE;
+  const readsFile = bin && hasChallenge;
+  const saved = readsFile ? readSaved(savedPathFor(bin)) : NO_FILE;
+  const misnamed = readsFile ? findMisnamed(bin) : undefined;
   const hasBin = given.given.includes("bin");
   const folder = hasBin ? bin! : defaultFolder(saved);
   const programs = savedPrograms(
@@ -89,7 +98,7 @@ export function selectionOf<T extends Flags, Options>(
   const table = isTable
     ? tableOf(named, known, isForOthers ? NO_FILE : saved, folder)
     : undefined;
-  return { parsed, args, table, saved, programs };
+  return { parsed, args, table, saved, misnamed, programs };
 }
 
 /** Without `--bin`, the program is `.`. Without a challenge or workload either, the challenges are `all`. */

@@ -1,20 +1,37 @@
 /** Finds, reads and writes `gyre.json`, which has the program for each challenge. */
 import { existsSync, readFileSync, realpathSync, statSync } from "node:fs";
-import { dirname, isAbsolute, join, relative, resolve, sep } from "node:path";
+import {
+  basename,
+  dirname,
+  isAbsolute,
+  join,
+  relative,
+  resolve,
+  sep,
+} from "node:path";
 import process from "node:process";
 import { CHALLENGES } from "../../testing/maelstrom/challenges.ts";
 import {
   ancestorsOf,
   hasAny,
   isInside,
+  pathsIn,
 } from "../../tools/languages/shared/folders.ts";
+import {
+  describeCharacter,
+  oddCharacters,
+  visible,
+} from "../../util/characters.ts";
 import { UsageError } from "../../util/command_line.ts";
-import { harmless } from "../../util/harmless.ts";
 import { orElse } from "../../util/or_else.ts";
+import { decodeText } from "../copied/decode.ts";
 import { entriesIn, type Entry, Mistake } from "./entry.ts";
+import { repairJson } from "./repair.ts";
 import { updateFile } from "./update_file.ts";
 
 export const FILE_NAME = "gyre.json";
+/** Matches the names that an editor or a user may give the file by mistake. */
+const SIMILAR_NAME = /^\.?gyre\.json[c5]?(\.txt|\.json)?$/i;
 const MAX_BYTES = 1_000_000;
 
 /** Stands for the file's folder in arguments and variables. Nodes start elsewhere, so a relative path won't do. */
@@ -32,12 +49,30 @@ export interface SavedFile {
  * to the repository's root. Without a file, it returns the path for a new one.
  */
 export function savedPathFor(bin: string): string {
-  const has = (name: string) => (folder: string) =>
-    orElse(() => hasAny(folder, [name]), false);
+  return join(foldersFor(bin).find(has(FILE_NAME)) ?? ".", FILE_NAME);
+}
+
+/** Returns a file that Gyre would read if it had the right name, such as `Gyre.json`. */
+export function findMisnamed(bin: string): string | undefined {
+  for (const folder of foldersFor(bin)) {
+    if (has(FILE_NAME)(folder)) return undefined;
+    const similar = pathsIn(folder).find((path) =>
+      SIMILAR_NAME.test(basename(path))
+    );
+    if (similar !== undefined) return similar;
+  }
+  return undefined;
+}
+
+function foldersFor(bin: string): string[] {
   const ancestors = orElse(() => ancestorsOf("."), []);
   const parents = ancestors.slice(1, ancestors.findIndex(has(".git")) + 1)
     .map((folder) => relative(".", folder));
-  return join([bin, ".", ...parents].find(has(FILE_NAME)) ?? ".", FILE_NAME);
+  return [bin, ".", ...parents];
+}
+
+function has(name: string): (folder: string) => boolean {
+  return (folder) => orElse(() => hasAny(folder, [name]), false);
 }
 
 /** @throws {UsageError} The file has a mistake. */
@@ -45,7 +80,16 @@ export function readSaved(path: string): SavedFile {
   const folder = dirname(path);
   const entries = [...parse(path, textAt(path))].map(([id, entry]) => {
     const { bin, ...rest } = relocated(entry, ROOT, resolve(folder));
-    return [id, { bin: programPath(folder, bin), ...rest }] as const;
+    const program = programPath(folder, bin);
+    const [odd] = oddCharacters(entry.bin);
+    // "node.py does not exist" would puzzle a user who can't see the character.
+    if (odd && !orElse(() => existsSync(program), false)) {
+      const name = describeCharacter(odd.character);
+      throw new UsageError(
+        `${path}: challenges.${id}.bin has ${name}, and no such program exists. Retype the path`,
+      );
+    }
+    return [id, { bin: program, ...rest }] as const;
   });
   return { path, entries: new Map(entries) };
 }
@@ -122,29 +166,20 @@ function textAt(path: string): string | undefined {
   if (!orElse(() => existsSync(path), false)) return undefined;
   try {
     if (statSync(path).size > MAX_BYTES) throw new Error("it is over 1 MB");
-    const bytes = readFileSync(path);
-    // Windows PowerShell writes UTF-16.
-    return new TextDecoder(bytes[0] === 0xff ? "utf-16le" : "utf-8")
-      .decode(bytes);
+    return decodeText(readFileSync(path));
   } catch (error) {
     throw new UsageError(`${path} can't be read: ${(error as Error).message}`);
   }
 }
 
 function parse(path: string, text = ""): Map<string, Entry> {
+  const json = text.trim() === "" ? "{}" : repairJson(path, text);
   try {
-    const contents = JSON.parse(text.trim() === "" ? "{}" : text);
-    checkRepeats(text);
-    return entriesIn(contents);
+    checkRepeats(json);
+    return entriesIn(JSON.parse(json));
   } catch (error) {
-    if (error instanceof Mistake) {
-      throw new UsageError(`${path}: ${harmless(error.message)}`);
-    }
-    if (!(error instanceof SyntaxError)) throw error;
-    const reason = harmless(error.message.replaceAll(/\s+/g, " "));
-    throw new UsageError(
-      `${path} is not valid JSON: ${reason}. JSON has no comments, and no comma before } or ]`,
-    );
+    if (!(error instanceof Mistake)) throw error;
+    throw new UsageError(`${path}: ${visible(error.message)}`);
   }
 }
 
