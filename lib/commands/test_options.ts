@@ -156,12 +156,13 @@ function checkChallenge(id: string, given: string | undefined): void {
  * workload without `-w`, and faults separated by spaces.
  */
 function checkProgramArguments(
-  { workload, nemesis = [] }: Partial<TestValues>,
+  { workload, samples, nemesis = [] }: Partial<TestValues>,
   [first = ""]: readonly string[],
   id: string | undefined,
 ): void {
   const isOther = first !== TEST.flags.workload.default;
-  if (!id && !workload && isOther && WORKLOAD_NAMES.includes(first)) {
+  const isNamed = id || workload || samples;
+  if (!isNamed && isOther && WORKLOAD_NAMES.includes(first)) {
     throw new UsageError(
       `'${first}' would be an argument for the program: did you mean -w ${first}?`,
     );

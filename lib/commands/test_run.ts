@@ -1,7 +1,6 @@
 /** Runs one test of `gyre test`. */
 import { join } from "node:path";
 import process from "node:process";
-import type { Sample } from "../testing/maelstrom/test_workload.ts";
 import { staysFree } from "../tools/process/capacity.ts";
 import type { Machine } from "../tools/process/machine.ts";
 import { openMachine } from "../tools/process/open_machine.ts";
@@ -22,6 +21,7 @@ import { mayBeDelay } from "../tools/search/delays.ts";
 import { onAbort } from "../util/on_abort.ts";
 import { withoutSwitch, withSeed } from "./challenges/arguments.ts";
 import type { RunContext, TaskResult } from "./challenges/command.ts";
+import type { SampleSet } from "./samples/sample.ts";
 import { TEST } from "./test_flags.ts";
 import { randomSeed, type TestCommand } from "./test_options.ts";
 import { canShrink } from "./test_to_sim.ts";
@@ -45,7 +45,7 @@ const MANY_MESSAGES = 50_000;
 export interface GradedTest {
   test: TestCommand["options"];
   /** The samples of `--samples`, which replace the workload. */
-  samples: readonly Sample[] | undefined;
+  samples: SampleSet | undefined;
   /** The arguments of `gyre test`. */
   args: readonly string[];
   grading: Omit<Grading, "command">;

@@ -1,5 +1,4 @@
 /** `gyre test --samples`: pipes a task's samples into a program. */
-import type { Sample } from "../../testing/maelstrom/test_workload.ts";
 import { MachineError } from "../../tools/process/machine.ts";
 import { openMachine } from "../../tools/process/open_machine.ts";
 import {
@@ -20,6 +19,7 @@ import type { TEST } from "../test_flags.ts";
 import { randomSeed } from "../test_options.ts";
 import { type GradedTest, inRealTime } from "../test_run.ts";
 import { readSamples } from "./files.ts";
+import type { SampleSet } from "./sample.ts";
 import { samplesVerdict } from "./verdict.ts";
 
 /** All other flags concern a cluster, or several challenges. */
@@ -44,7 +44,7 @@ const FLAGS: readonly string[] = [
  */
 export function samplesOf(
   { challenge, parsed: { given, labels, values } }: Request<typeof TEST.flags>,
-): Sample[] | undefined {
+): SampleSet | undefined {
   if (values.samples === undefined) return undefined;
   const flag = given.find((name) => !FLAGS.includes(name));
   if (!flag && !challenge) return readSamples(values.samples);
@@ -56,42 +56,47 @@ export function samplesOf(
 }
 
 export async function runSamples(
-  samples: readonly Sample[],
+  set: SampleSet,
   graded: GradedTest,
   context: RunContext,
 ): Promise<CommandResult> {
   const { signal, progress } = context;
+  const { samples } = set;
   const test = { ...graded.test, seed: graded.test.seed ?? randomSeed() };
   const pipe = pipeFor(test, signal);
+  const { args } = test;
   const mode = test.pace ? "virtual-time" : "real-time";
   const results: SampleResult[] = [];
   try {
     for (const sample of samples) {
       progress(`Sample ${results.length + 1} of ${samples.length}`);
-      results.push(await checkSample(sample, pipe, mode));
+      results.push(await checkSample(sample, pipe, { mode, args }));
     }
     progress("Looking for a cause");
-    await explainEarlyExit(results, pipe);
+    await explainEarlyExit(results, pipe, args);
   } catch (error) {
-    if (signal.aborted) return NOT_RUN;
-    if (!(error instanceof MachineError && graded.triesVirtualTime)) {
-      throw error;
+    if (!signal.aborted) {
+      const needsRealTime = error instanceof MachineError;
+      if (!(needsRealTime && graded.triesVirtualTime)) throw error;
+      return await runSamples(set, inRealTime(graded, context), context);
     }
-    return await runSamples(samples, inRealTime(graded, context), context);
+    // A watch cancels a round only to start the next one, or to end.
+    if (graded.round) return NOT_RUN;
   }
-  return samplesVerdict(results, test, graded.invocation.program);
+  const run = { ...set, results, isInterrupted: signal.aborted };
+  return samplesVerdict(run, test, graded.invocation);
 }
 
 /** Each run gets a machine of its own, so that it finds no files of earlier runs. */
 function pipeFor(test: TestOptions, signal: AbortSignal): Pipe {
-  const { bin: file, args, env } = test;
+  const { bin: file, env } = test;
   let { seed } = test;
   return async (piping) => {
     const machine = await openMachine({ ...test, seed: seed++ });
     try {
       const output = await pipeSample(
         piping,
-        { file, args, env },
+        { file, env },
         machine,
         signal,
       );

@@ -1,38 +1,50 @@
 /** Reads the samples that `--samples` names: a page, or a folder with pairs of files. */
 import { readFileSync, statSync } from "node:fs";
 import { basename } from "node:path";
-import {
-  type Sample,
-  SAMPLE_TIMEOUT_MS,
-} from "../../testing/maelstrom/test_workload.ts";
-import { withoutBlankEnd } from "../../tools/runner/samples/pipe.ts";
+import { SAMPLE_TIMEOUT_MS } from "../../testing/maelstrom/test_workload.ts";
 import { isFile, pathsIn } from "../../tools/languages/shared/folders.ts";
+import { visible } from "../../util/characters.ts";
 import { UsageError } from "../../util/command_line.ts";
 import { groupBy } from "../../util/group_by.ts";
+import { listed } from "../../util/listed.ts";
 import { orElse } from "../../util/or_else.ts";
+import { decodeText } from "../copied/decode.ts";
+import {
+  isFence,
+  type Line,
+  linesIn,
+  withoutBlankEnd,
+  withoutButtons,
+} from "./lines.ts";
 import { samplesOnPage } from "./page.ts";
+import { type CopiedSample, sampleFrom, type SampleSet } from "./sample.ts";
 
 const MAX_MIB = 4;
-/** Matches a file of a pair. The two have the same `id`. */
+/** The most skipped files that are named. */
+const MAX_NAMED = 10;
+/** Matches a file of a pair. The two have the same `id`. Notepad appends ".txt" to any name. */
 const PAIRED =
-  /^(input|expected([-_]output)?)[-_]?(?<id>[^.]*)(\.(jsonl?|txt))?$/i;
-const FORM = `A page has this form, with or without code fences:
+  /^(input|expected([-_ ]?output)?)[-_ ]*(?<id>([^.]|\.\d)*)(\.(jsonl?|txt))*$/i;
+const PAIR = "such as input-1.jsonl and expected-1.txt";
+const FORM =
+  `A page is plain text or Markdown in this form, with or without code fences:
   Input
   {"src":"c0","dest":"n1","body":{"type":"init", …}}
   Expected Output
   {"src":"n1","dest":"c0","body":{"type":"init_ok", …}}
-A folder has pairs of files, such as input-1.jsonl and expected-1.txt.`;
+A folder has pairs of files, ${PAIR}.`;
 
-/** @throws {UsageError} There is no sample, or an incomplete one. */
-export function readSamples(path: string): Sample[] {
+/** @throws {UsageError} There is no sample, or an incomplete or damaged one. */
+export function readSamples(path: string): SampleSet {
   if (!orElse(() => statSync(path), undefined)) {
     throw new UsageError(`--samples: ${path} does not exist`);
   }
-  const samples = isFile(path)
-    ? samplesOnPage(linesOf(path), path)
-    : pairsIn(path);
-  if (samples.length > 0) return samples;
-  throw new UsageError(`${path} has no samples. ${FORM}`);
+  const { samples, skipped } = isFile(path)
+    ? { samples: samplesOnPage(readLines(path)), skipped: [] }
+    : readFolder(path);
+  if (samples.length > 0) return { samples, skipped };
+  const others = skipped.length > 0 ? `, only ${listFiles(skipped)}` : "";
+  throw new UsageError(`${path} has no samples${others}. ${FORM}`);
 }
 
 /** Returns the files of a folder's samples. */
@@ -42,36 +54,56 @@ export function pairedFiles(folder: string): string[] {
   );
 }
 
+export function listFiles(names: readonly string[]): string {
+  const shown = names.slice(0, MAX_NAMED).map(visible);
+  const rest = names.length - shown.length;
+  return listed(rest > 0 ? [...shown, `${rest} more`] : shown);
+}
+
 function idOf(path: string): string | undefined {
   return PAIRED.exec(basename(path))?.groups?.["id"];
 }
 
-function pairsIn(folder: string): Sample[] {
-  const samples = [...groupBy(pairedFiles(folder), idOf).values()].map(
-    (files) => {
-      const input = files.find((path) => /^input/i.test(basename(path)));
-      const expected = files.find((path) => /^expected/i.test(basename(path)));
-      if (!input || !expected || files.length > 2) {
-        throw new UsageError(
-          `${
-            files.join(", ")
-          }: a sample needs two files whose names start with "input" and "expected", such as input-1.jsonl and expected-1.txt`,
-        );
-      }
-      return {
-        name: basename(input),
-        input: linesOf(input),
-        expected: linesOf(expected),
-        timeoutMs: SAMPLE_TIMEOUT_MS,
-      };
-    },
-  );
-  return samples.sort((a, b) =>
-    a.name.localeCompare(b.name, "en", { numeric: true })
-  );
+function readFolder(folder: string): SampleSet {
+  const paired = new Set(pairedFiles(folder));
+  const skipped = pathsIn(folder).filter((path) => !paired.has(path))
+    .map((path) => basename(path));
+  const samples = [...groupBy([...paired], idOf).values()].map(readPair);
+  samples.sort((a, b) => a.name.localeCompare(b.name, "en", { numeric: true }));
+  return { samples, skipped };
 }
 
-function linesOf(path: string): string[] {
+function readPair(files: readonly string[]): CopiedSample {
+  const input = files.find((path) => /^input/i.test(basename(path)));
+  const expected = files.find((path) => /^expected/i.test(basename(path)));
+  if (files.length > 2 || files.length === 2 && !(input && expected)) {
+    throw new UsageError(
+      `${
+        listFiles(files)
+      } belong to the same sample, which needs one input and one expected output. Remove or rename a file`,
+    );
+  }
+  if (!input || !expected) {
+    const missing = input ? "expected output" : "input";
+    throw new UsageError(
+      `${
+        listFiles(files)
+      } has no ${missing}: a sample needs two files with the same number, ${PAIR}`,
+    );
+  }
+  const title = { name: basename(input), timeoutMs: SAMPLE_TIMEOUT_MS };
+  return sampleFrom(title, readBlock(input), readBlock(expected));
+}
+
+/** Reads an input or an output. It may have been copied with its code fence. */
+function readBlock(path: string): Line[] {
+  const lines = withoutBlankEnd(withoutButtons(readLines(path)));
+  const isFenced = [lines[0], lines.at(-1)]
+    .every((line) => line && isFence(line.text));
+  return isFenced ? withoutBlankEnd(lines.slice(1, -1)) : lines;
+}
+
+function readLines(path: string): Line[] {
   if (statSync(path).size > MAX_MIB * 2 ** 20) {
     throw new UsageError(
       `${path} is larger than ${MAX_MIB} MiB, the limit for samples`,
@@ -81,11 +113,5 @@ function linesOf(path: string): string[] {
   if (!bytes) {
     throw new UsageError(`${path} can't be read: check its permissions`);
   }
-  // Windows PowerShell writes UTF-16. The decoder drops the byte order mark.
-  const encoding = bytes[0] === 0xff && bytes[1] === 0xfe
-    ? "utf-16le"
-    : "utf-8";
-  return withoutBlankEnd(
-    new TextDecoder(encoding).decode(bytes).split(/\r\n?|\n/),
-  );
+  return linesIn(decodeText(bytes), path);
 }

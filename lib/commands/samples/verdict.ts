@@ -1,65 +1,56 @@
 /** The verdict of `gyre test --samples`, as text and as JSON. */
-import { checkEnding } from "../../tools/diagnosis/analysis/ending.ts";
+import {
+  checkEnding,
+  type Ending,
+  type Grade,
+} from "../../tools/diagnosis/analysis/ending.ts";
+import type { Reservation } from "../../tools/diagnosis/analysis/reservations.ts";
 import { mainQualifier } from "../../tools/diagnosis/words/ending_words.ts";
+import { uncheckedNote } from "../../tools/diagnosis/words/note.ts";
+import type { Invocation } from "../../tools/report/pages/first_screen.ts";
 import type { CheckResult } from "../../tools/report/terminal/command_result.ts";
-import { plainText } from "../../tools/diagnosis/words/event_words.ts";
 import type { TestOptions } from "../../tools/runner/options.ts";
 import type { SampleResult } from "../../tools/runner/samples/check.ts";
-import {
-  evidenceLines,
-  exitHints,
-  failureText,
-} from "../../tools/runner/samples/words.ts";
 import { indentedTable } from "../../util/columns.ts";
 import { plural } from "../../util/plural.ts";
-import { uncheckedNote } from "../../tools/diagnosis/words/note.ts";
+import { describeDoubt, relevantDoubt } from "./doubts.ts";
+import { detailsOf, hintsOf, type Judged, remarksOf, rowOf } from "./words.ts";
+import type { SampleSet } from "./sample.ts";
 
-const MAX_NAME = 60;
-const EXTRA_LINES =
-  "Gyre compares all of stdout. Print logs to stderr. If the task lists only the start of its output, add the rest to the sample";
+export interface SamplesRun extends SampleSet {
+  /** The results of the samples, in their order. After an interruption, the last ones are missing. */
+  results: readonly SampleResult[];
+  isInterrupted: boolean;
+}
 
 export function samplesVerdict(
-  results: readonly SampleResult[],
+  run: SamplesRun,
   options: TestOptions,
-  program: string | undefined,
+  { program, isVerbose = false }: Pick<Invocation, "program" | "isVerbose">,
 ): CheckResult {
   const { pace, seed, date } = options;
-  const differences = results.flatMap(({ difference }) => difference ?? []);
-  const passed = differences.length === 0;
-  const grade = passed ? "valid" : "invalid";
-  const hints = exitHints(results);
-  if (differences.some(({ expected }) => expected === undefined)) {
-    hints.push(EXTRA_LINES);
-  }
-  const risk = { kind: "risk", hints: hints.length } as const;
-  const ending = checkEnding(grade, options, hints.length > 0 ? [risk] : []);
-  const all = plural(results.length, "sample");
-  const summary = passed
-    ? `Valid: ${all} passed${mainQualifier(ending.reservations)}.`
-    : `Invalid: ${differences.length} of ${all} failed.`;
-  const races = pace
-    ? "; races that change the order of lines (they need real time)"
-    : "";
+  const judged = judge(run);
+  const grade = gradeOf(judged, run);
+  const passed = grade === "valid";
+  const hints = hintsOf(judged);
+  const ending = checkEnding(grade, options, reservationsOf(judged, hints));
+  const summary = summaryOf(ending, judged, run);
   const lines = [
     summary,
-    ...indentedTable(results.map(rowOf)),
-    ...results.flatMap(detailsOf),
+    ...indentedTable(judged.map(rowOf)),
+    ...judged.flatMap((result) => detailsOf(result, isVerbose)),
+    ...remarksOf(judged, run.skipped, isVerbose),
     ...hints.map((text) => `Hint: ${text}.`),
-    ...passed
-      ? [
-        uncheckedNote(
-          `any other input${races}. Only these samples ran, and the task may have more tests`,
-        ),
-      ]
-      : [],
+    ...passed ? [uncheckedNote(limitsOf(options))] : [],
   ];
   const json = {
     kind: "samples",
     program,
-    verdict: grade,
+    verdict: passed || grade === "invalid" ? grade : "unknown",
     passed,
     ...pace && { seed, date },
-    samples: results.map(jsonOf),
+    samples: judged.map(jsonOf),
+    skipped: run.skipped,
     hints,
   };
   const repeat = pace && `add --seed ${seed} --date ${date}`;
@@ -75,25 +66,75 @@ export function samplesVerdict(
   };
 }
 
-function rowOf({ sample, difference }: SampleResult, index: number): string[] {
-  const name = plainText(sample.name.slice(0, MAX_NAME));
-  return [String(index + 1), difference ? "failed" : "passed", name];
+function judge({ samples, results }: SamplesRun): Judged[] {
+  return results.map((result, index) => {
+    const { difference } = result;
+    const doubt = relevantDoubt(samples[index]!.doubts, difference);
+    const failure = doubt?.blamesFile ? "unclear" : "failed";
+    const outcome = difference ? failure : "passed";
+    return { ...result, number: index + 1, outcome, doubt };
+  });
 }
 
-function detailsOf(result: SampleResult, index: number): string[] {
-  if (!result.difference) return [];
-  return [
-    "",
-    `Sample ${index + 1}: ${failureText(result)}.`,
-    ...evidenceLines(result).map((line) => `  ${line}`),
-  ];
+function gradeOf(judged: readonly Judged[], run: SamplesRun): Grade {
+  const has = (wanted: Judged["outcome"]) =>
+    judged.some(({ outcome }) => outcome === wanted);
+  if (run.isInterrupted) return "interrupted";
+  if (has("failed")) return "invalid";
+  return has("unclear") ? "refused" : "valid";
 }
 
-function jsonOf({ sample, lines, log, ...facts }: SampleResult): object {
+function reservationsOf(
+  judged: readonly Judged[],
+  hints: readonly string[],
+): Reservation[] {
+  const { length: missing } = judged.flatMap(({ unanswered }) => unanswered);
+  const codes = judged.flatMap(({ unhandled }) => unhandled)
+    .map(({ code }) => code);
+  const found: Reservation[] = [];
+  if (missing > 0) {
+    found.push({ kind: "missing-replies", count: missing, late: 0 });
+  }
+  if (codes.length > 0) {
+    const code = new Set(codes).size === 1 ? codes[0] : undefined;
+    found.push({ kind: "errors", count: codes.length, code });
+  }
+  if (hints.length > 0) found.push({ kind: "risk", hints: hints.length });
+  return found;
+}
+
+function summaryOf(
+  { grade, reservations }: Ending,
+  judged: readonly Judged[],
+  { samples }: SamplesRun,
+): string {
+  const all = plural(samples.length, "sample");
+  const failed = judged.filter(({ outcome }) => outcome === "failed").length;
+  if (grade === "interrupted") {
+    const failures = failed > 0 ? `, of which ${failed} failed` : "";
+    return `No verdict: interrupted after ${judged.length} of ${all}${failures}.`;
+  }
+  if (grade === "invalid") return `Invalid: ${failed} of ${all} failed.`;
+  const doubt = judged.find(({ outcome }) => outcome === "unclear")?.doubt;
+  return doubt
+    ? `No verdict: ${describeDoubt(doubt)}.`
+    : `Valid: ${all} passed${mainQualifier(reservations)}.`;
+}
+
+function limitsOf({ pace }: TestOptions): string {
+  const races = pace
+    ? "; races that change the order of lines (they need real time)"
+    : "";
+  return `any other input${races}. Only these samples ran, and the task may have more tests`;
+}
+
+function jsonOf(result: Judged): object {
+  const { sample, lines, log, number: _, doubt, ...facts } = result;
   return {
     name: sample.name,
     passed: !facts.difference,
     ...facts,
+    doubt: doubt && describeDoubt(doubt),
     stdout: lines,
     stderr: log,
   };

@@ -25,7 +25,7 @@ export interface WorkloadOptions {
   isShort?: boolean;
 }
 
-/** The lines that are piped into a new process, and exactly those that it must print. */
+/** The lines that are piped into a new process, and those that it must print. Further messages may follow only if those leave a request unanswered. */
 export interface Sample {
   name: string;
   input: readonly string[];

@@ -1,5 +1,6 @@
 /** The end of an input or an output that has no code fence. */
 import { assertEquals } from "@std/assert";
+import { linesIn } from "../../../lib/commands/samples/lines.ts";
 import { samplesOnPage } from "../../../lib/commands/samples/page.ts";
 
 Deno.test("samples: a blank line ends a block before prose, but not before more JSON", () => {
@@ -15,7 +16,7 @@ Deno.test("samples: a blank line ends a block before prose, but not before more 
     "",
     "The node answers both requests.",
   ];
-  const [sample] = samplesOnPage(page, "task");
+  const [sample] = samplesOnPage(linesIn(page.join("\n"), "task"));
   assertEquals(sample?.input, ['{"type":"init"}', '{"type":"echo"}']);
   assertEquals(sample?.expected, ['{"type":"init_ok"}', '{"type":"echo_ok"}']);
 });

@@ -2,6 +2,7 @@
 import { deepEqual, equal, throws } from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { runSamples } from "../../../lib/commands/samples/command.ts";
 import { readSamples } from "../../../lib/commands/samples/files.ts";
 import { exerciseRoleOf } from "../../../lib/tools/runner/exercise_role.ts";
 import { inFolder } from "../../commands/folder.ts";
@@ -14,7 +15,9 @@ test("samples: the exercise's page reads the same as Windows saves it", () =>
     const path = join(folder, "task.txt");
     for (const encoding of ["utf8", "utf16le"] as const) {
       writeFileSync(path, `\ufeff${PAGE.replaceAll("\n", "\r\n")}`, encoding);
-      const read = readSamples(path).map(({ name, input, expected }) => (
+      const read = readSamples(path).samples.map((
+        { name, input, expected },
+      ) => (
         {
           name,
           input: `${input.join("\n")}\n`,
@@ -29,14 +32,61 @@ test("samples: missing, incomplete and huge files are errors", () =>
   inFolder({
     "prose": "Hello",
     "half/input-1.txt": "",
+    "twice/input.txt": "",
+    "twice/input.jsonl": "",
     "huge": "x".repeat(5e6),
   }, (folder) => {
     const reading = (name: string) => () => readSamples(join(folder, name));
     throws(reading("prose"), /no samples[^]*Expected Output/);
-    throws(reading("."), /no samples[^]*input-1.jsonl/);
-    throws(reading("half"), /input-1.txt: a sample needs two files/);
+    throws(reading("."), /no samples, only half, huge, [^]*input-1.jsonl/);
+    throws(reading("half"), /input-1.txt has no expected output/);
+    throws(reading("twice"), /input.txt belong to the same sample/);
     throws(reading("huge"), /larger than 4 MiB/);
     throws(reading("none"), /does not exist/);
+  }));
+
+test("samples: each file of a folder is in a pair, or is named", () =>
+  inFolder({
+    "input-1.jsonl.txt": "```json\n{“type”: “a”}\n\n```\n",
+    "expected-1.txt.txt": 'Copy\n{"type":\n"b"}\n\n',
+    "Input 2.txt": "",
+    "Expected Output 2.txt": "",
+    "input_2.1": "",
+    "expected_output_2.1.json": "",
+    "input-3.jsonl.bak": "",
+    "input-4/notes": "",
+  }, (folder) => {
+    const { samples, skipped } = readSamples(folder);
+    deepEqual(samples.map(({ name }) => name).sort(), [
+      "Input 2.txt",
+      "input-1.jsonl.txt",
+      "input_2.1",
+    ]);
+    deepEqual(skipped, ["input-3.jsonl.bak", "input-4"]);
+    const { input, expected } = samples.find(({ input }) => input.length > 0)!;
+    deepEqual([input, expected], [['{"type": "a"}'], ['{"type":"b"}']]);
+  }));
+
+test("samples: Ctrl-C keeps the results so far, unless a watch cancels its round", () =>
+  inFolder({ "task": "Input\nOutput\n1\nInput\nOutput\n2" }, async (folder) => {
+    const interrupt = (round?: object) => {
+      const controller = new AbortController();
+      const test = { bin: Deno.execPath(), args: ["--version"] };
+      const progress = (text: string) => {
+        if (text === "Sample 2 of 2") controller.abort();
+      };
+      return runSamples(
+        readSamples(join(folder, "task")),
+        { test, round, invocation: {} } as never,
+        { signal: controller.signal, progress } as never,
+      );
+    };
+    const { summary } = await interrupt();
+    equal(
+      summary,
+      "No verdict: interrupted after 1 of 2 samples, of which 1 failed.",
+    );
+    deepEqual((await interrupt({})).lines, []);
   }));
 
 Deno.test("exercise: only a program's replies decide whether it solves the exercise", async () => {

@@ -4,12 +4,22 @@ import { existsSync } from "node:fs";
 import { inFolder } from "../../commands/folder.ts";
 import { gyreIn, nodeWith } from "../../commands/repository.ts";
 import { test } from "../../support/permissions.ts";
+import { root } from "../../support/root.ts";
+import { PAGE } from "./page.ts";
 
 /** It fails if an earlier run has left its file, and prints only after its input has ended. */
 const SHOUT = `import { readFileSync, writeFileSync } from "node:fs";
 writeFileSync("state", "", { flag: "wx" });
 console.error("a log line");
 console.log(readFileSync(0, "utf8").toUpperCase());`;
+
+/** Its second workload has a name that Gyre also knows. */
+const ON_LIBRARY = `import { run } from "${root}lib/core/stdio/mod.ts";
+import { callbacks } from "${root}lib/protocols/solutions/callbacks.ts";
+Deno.exit(await run({
+  nothing: { does: "", load: () => () => {} },
+  echo: { does: "", load: () => callbacks },
+}));`;
 
 const IDS_AND_COUNT = nodeWith(
   'body.type === "generate" ? { id: me + count++ } : body.type === "pending_count" ? { count: 0 } : {}',
@@ -60,6 +70,23 @@ test("samples: a line that is missing with an open stdin, too, gets no cause", (
     match(stdout, /exited with code 0 after 1 of 2 lines/);
     doesNotMatch(stdout, /Cause/);
   }));
+
+test("samples: a node on the library passes, and gets its arguments", () =>
+  inFolder(
+    { "task": PAGE, "deno.json": "{}", "main.ts": ON_LIBRARY },
+    async (cwd) => {
+      const run = async (flags: string) =>
+        (await gyreIn(cwd, `test ${flags} --bin main.ts -- echo`)).stdout;
+      match(
+        await run("--samples task"),
+        /^Valid: 2 samples passed\.[^]*Gyre added/,
+      );
+      match(
+        await run("-w callbacks --time-limit 0.3"),
+        /^Valid: both sample[^]*without --first-msg-id 0/,
+      );
+    },
+  ));
 
 test("exercise: a program that solves a challenge, too, keeps its table, and the worse result counts", () =>
   inFolder({

@@ -1,10 +1,11 @@
 /** The samples on a page, and the comparison of their lines. */
 import { deepEqual, equal, ok, throws } from "node:assert/strict";
+import { linesIn } from "../../../lib/commands/samples/lines.ts";
 import { samplesOnPage } from "../../../lib/commands/samples/page.ts";
 import { firstDifference } from "../../../lib/tools/runner/samples/difference.ts";
 import { markedLines } from "../../../lib/tools/runner/samples/marked_lines.ts";
 
-const read = (text: string) => samplesOnPage(text.split("\n"), "task");
+const read = (text: string) => samplesOnPage(linesIn(text, "task"));
 const fenced = (text: string) => `\n\`\`\`json\n${text}\n\`\`\`\n`;
 
 const LAYOUTS: Record<
@@ -50,7 +51,7 @@ for (const [name, layout] of Object.entries(LAYOUTS)) {
       ];
       deepEqual(
         read(page.join("\n")),
-        samples.map((one) => ({ ...one, timeoutMs: 700 })),
+        samples.map((one) => ({ ...one, timeoutMs: 700, doubts: [] })),
       );
     }
   });

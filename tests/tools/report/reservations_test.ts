@@ -17,6 +17,7 @@ import {
   type Reservation,
 } from "../../../lib/tools/diagnosis/analysis/reservations.ts";
 import { diagnose } from "../../../lib/tools/diagnosis/diagnose.ts";
+import { compare } from "../../../lib/tools/runner/samples/compare.ts";
 import { cutsInTwo } from "../../../lib/tools/runner/splits.ts";
 import { otherOutputs } from "../../support/outputs.ts";
 import { resultWith } from "../../support/results.ts";
@@ -276,11 +277,21 @@ Deno.test("samples that pass have reservations, too, and only an old build quali
   const { options } = testOn(["1"], ECHOED);
   const staleBuild = { file: "a", step: "b" };
   const sample = { name: "", input: [], expected: [], timeoutMs: 1000 };
+  const result = {
+    sample,
+    lines: [],
+    exit: { code: 0 },
+    ...compare(sample, []),
+  };
   const verdictWith = (facts: object) =>
     samplesVerdict(
-      [{ sample, lines: [], log: [], exit: { code: 0 }, ...facts } as never],
+      {
+        samples: [sample],
+        skipped: [],
+        results: [{ ...result, ...facts }],
+      } as never,
       { ...options, staleBuild },
-      "node",
+      { program: "node" },
     );
   assertEquals(kindsOf(verdictWith({}).ending), ["old-build"]);
   const hinted = verdictWith({ exit: undefined });

@@ -1,4 +1,5 @@
 /** Lists the kinds of bugs that a valid run can't rule out. */
+import { addedArguments } from "../../runner/samples/words.ts";
 import { WORKLOADS } from "../../../testing/maelstrom/workloads.ts";
 import { missedCases } from "../words/gap_words.ts";
 import { type Note, uncheckedNote } from "../words/note.ts";
@@ -38,7 +39,11 @@ export function uncheckedNotes(ended: EndedRun): Note[] {
 /** Returns the requirements of the workload that the run has not checked. */
 function dutiesOf({ result, options }: EndedRun): string[] {
   const { unchecked = [] } = WORKLOADS[options.workload]?.create(options) ?? {};
-  return [...missedCases(result), ...unchecked];
+  const added = addedArguments(result.samples ?? []);
+  const asTyped = added
+    ? [`the sample cases without ${added}, which Gyre added for them`]
+    : [];
+  return [...asTyped, ...missedCases(result), ...unchecked];
 }
 
 function missingConditions({ result, options }: EndedRun): string[] {

@@ -3,7 +3,8 @@ import type { Sample } from "../../../testing/maelstrom/test_workload.ts";
 import type { Message } from "../../../core/rpc/message.ts";
 import { canonical } from "../../../util/canonical.ts";
 import { tryParseExact } from "../../../util/exact_json.ts";
-import { type Difference, firstDifference } from "./difference.ts";
+import { compare, type Comparison } from "./compare.ts";
+import { FIRST_ID_FLAG, firstMsgId, startsWithRandomId } from "./first_id.ts";
 import type { Output, Piping } from "./pipe.ts";
 
 /** A handler may race with the end of the input, so a sample runs more than once. */
@@ -18,42 +19,79 @@ const OPEN_MS = 3000;
 /** Runs a sample in a new process. */
 export type Pipe = (piping: Piping) => Promise<Output>;
 
-/** The run of a sample that has failed, or else its first run. */
-export interface SampleResult extends Output {
+export interface SampleOptions {
+  mode: keyof typeof RUNS;
+  /** The program's arguments. */
+  args: readonly string[];
+}
+
+/** The run of a sample that has failed, or else the first one with the fewest replies. */
+export interface SampleResult extends Output, Comparison {
   sample: Sample;
   /** The number of all its runs. */
   runs: number;
-  difference: Difference | undefined;
+  /** The number of its runs that left a request unanswered. */
+  incompleteRuns?: number;
+  /** The arguments that Gyre has added to the user's. */
+  addedArgs?: readonly string[];
   /** Whether lines are missing only if the input ends. */
   losesAtEnd?: boolean;
 }
 
-/** Runs a sample until it fails, or has passed often enough. */
+/**
+ * Checks a sample. A node on Gyre's library starts with a random `msg_id`, in
+ * case it has restarted. No restart can happen here, so it is told to start at 0.
+ */
 export async function checkSample(
   sample: Sample,
   pipe: Pipe,
-  mode: keyof typeof RUNS,
+  { mode, args }: SampleOptions,
+): Promise<SampleResult> {
+  const result = await runRepeatedly(sample, pipe, { mode, args });
+  const isChosen = args.some((arg) => arg.startsWith(FIRST_ID_FLAG));
+  const needsFlag = result.difference && startsWithRandomId(result.lines);
+  if (isChosen || !needsFlag) return result;
+
+  const addedArgs = [FIRST_ID_FLAG, "0"];
+  const fromZero = await runRepeatedly(sample, pipe, {
+    mode,
+    args: [...args, ...addedArgs],
+  });
+  // Another program ignores the flag, or refuses it.
+  const hasObeyed = firstMsgId(fromZero.lines) === 0;
+  return hasObeyed ? { ...fromZero, addedArgs } : result;
+}
+
+/** Runs a sample until it fails, or has passed often enough. */
+async function runRepeatedly(
+  sample: Sample,
+  pipe: Pipe,
+  { mode, args }: SampleOptions,
 ): Promise<SampleResult> {
   const run = async (
     runs: number,
     favoursMain = false,
   ): Promise<SampleResult> => {
-    const output = await pipe({ ...sample, favoursMain });
-    const difference = firstDifference(sample.expected, output.lines);
-    return { ...output, sample, runs, difference };
+    const output = await pipe({ ...sample, args, favoursMain });
+    return { ...output, ...compare(sample, output.lines), sample, runs };
   };
   const first = await run(1);
   if (first.difference || !first.exit) return first;
   // In virtual time, a write is so fast that a handler may always end before the main thread.
   const isSlowed = mode === "virtual-time";
-  let { runs, ms } = first;
-  while (runs < RUNS[mode] && (isSlowed || ms < BUDGET_MS)) {
-    const result = await run(++runs, isSlowed);
+  const results = [first];
+  let { ms } = first;
+  while (results.length < RUNS[mode] && (isSlowed || ms < BUDGET_MS)) {
+    const result = await run(results.length + 1, isSlowed);
     // Threads that are held up print in orders that a real machine rarely shows.
     if (isSlowed ? hasExitedEarly(result) : result.difference) return result;
+    results.push(result);
     ms += result.ms;
   }
-  return { ...first, runs };
+  const incomplete = results.filter(({ unanswered }) => unanswered.length > 0)
+    .sort((a, b) => b.unanswered.length - a.unanswered.length);
+  const [worst = first] = incomplete;
+  return { ...worst, runs: results.length, incompleteRuns: incomplete.length };
 }
 
 function hasExitedEarly({ exit, lines, sample }: SampleResult): boolean {
@@ -64,16 +102,20 @@ function hasExitedEarly({ exit, lines, sample }: SampleResult): boolean {
 export async function explainEarlyExit(
   results: readonly SampleResult[],
   pipe: Pipe,
+  args: readonly string[],
 ): Promise<void> {
   const early = results.find(hasExitedEarly);
-  if (early) early.losesAtEnd = await completesIfOpen(early.sample, pipe);
+  if (early === undefined) return;
+  const { sample, addedArgs = [] } = early;
+  const piping = { ...sample, args: [...args, ...addedArgs] };
+  early.losesAtEnd = await completesIfOpen(piping, pipe);
 }
 
-async function completesIfOpen(sample: Sample, pipe: Pipe): Promise<boolean> {
-  const timeoutMs = Math.min(sample.timeoutMs, OPEN_MS);
+async function completesIfOpen(piping: Piping, pipe: Pipe): Promise<boolean> {
+  const timeoutMs = Math.min(piping.timeoutMs, OPEN_MS);
   for (let run = 0; run < OPEN_RUNS; run++) {
-    const { lines, ms } = await pipe({ ...sample, timeoutMs, staysOpen: true });
-    if (kindsOf(lines) !== kindsOf(sample.expected)) return false;
+    const { lines, ms } = await pipe({ ...piping, timeoutMs, staysOpen: true });
+    if (kindsOf(lines) !== kindsOf(piping.expected)) return false;
     if (ms > BUDGET_MS) break;
   }
   return true;

@@ -11,6 +11,10 @@ export interface Difference {
   expected: string | undefined;
   /** It is missing if the output has too few lines. */
   found: string | undefined;
+  /** Whether a further message would be allowed in this line. */
+  allowsMessages?: true;
+  /** Whether the sample would pass if no message had a `msg_id`. */
+  isOnlyMsgId?: true;
 }
 
 export function firstDifference(

@@ -1,19 +1,25 @@
 /** Shows an expected and a found line. Marks enclose their difference, and stay in place if a line wraps. */
+import { visible } from "../../../util/characters.ts";
 import type { Difference } from "./difference.ts";
 
 /** The most characters before, inside and after the marks. */
 const MAX_PART = 150;
 const MAX_LINE = 3 * MAX_PART;
 
-export function markedLines({ expected, found }: Difference): string[] {
+export function markedLines(difference: Difference): string[] {
+  const { expected, found, allowsMessages } = difference;
   const [must, is] = expected && found
-    ? marked(expected, found)
-    : [whole(expected), whole(found)];
-  return [`expected  ${visible(must)}`, `found     ${visible(is)}`];
+    ? marked(expected, found).map(visible)
+    : [
+      allowsMessages ? "(only messages)" : wholeLine(expected),
+      wholeLine(found),
+    ];
+  return [`expected  ${must}`, `found     ${is}`];
 }
 
-function whole(line = "(no more output)"): string {
-  return startOf(line, MAX_LINE) || "(an empty line)";
+/** Shows a line without marks. */
+export function wholeLine(line = "(no more output)"): string {
+  return visible(startOf(line, MAX_LINE)) || "(an empty line)";
 }
 
 function marked(one: string, other: string): [string, string] {
@@ -32,14 +38,6 @@ function marked(one: string, other: string): [string, string] {
     opening + startOf(line.slice(start, line.length - tail), MAX_PART) +
     closing;
   return [mark(one), mark(other)];
-}
-
-/** Spells out invisible characters, such as colours or a byte order mark. They may be the difference. */
-function visible(line: string): string {
-  return line.replace(
-    /(?! )[\p{Cc}\p{Cf}\p{Z}]/gu,
-    (one) => `\\u${one.codePointAt(0)!.toString(16).padStart(4, "0")}`,
-  );
 }
 
 function startOf(text: string, length: number): string {

@@ -10,8 +10,8 @@ import {
 import { deferred } from "../../../util/deferred.ts";
 import { onAbort } from "../../../util/on_abort.ts";
 
-/** A program that prints this many more lines than expected is ended, as it may never stop. */
-const MAX_EXTRA_LINES = 100;
+/** A program is ended if it prints this many lines besides the expected ones and a reply to each line of the input. It may never stop. */
+const MAX_EXTRA_LINES = 1000;
 
 export interface Output {
   lines: string[];
@@ -19,6 +19,8 @@ export interface Output {
   log: readonly string[];
   /** It is missing if Gyre has ended the process. */
   exit?: ProcessExit;
+  /** Whether Gyre has ended the process because of the number of its lines. */
+  isCut: boolean;
   /** The duration on the machine's clock. */
   ms: number;
   /** The action that virtual time could not simulate. */
@@ -26,16 +28,18 @@ export interface Output {
 }
 
 export interface Piping extends Sample, Pick<ProcessOptions, "favoursMain"> {
+  /** The program's arguments. */
+  args: readonly string[];
   /** Whether stdin stays open. The run then ends at the expected number of lines. */
   staysOpen?: boolean;
 }
 
 /** @throws {Error} The program can't be started, or the signal has aborted. */
 export async function pipeSample(
-  { input, expected, timeoutMs, staysOpen, favoursMain }: Piping,
+  { input, expected, timeoutMs, args, staysOpen, favoursMain }: Piping,
   program: Pick<
     ProcessOptions,
-    "file" | "args" | "env" | "logFile" | "isStalled"
+    "file" | "env" | "logFile" | "isStalled"
   >,
   machine: Machine,
   signal: AbortSignal,
@@ -43,7 +47,8 @@ export async function pipeSample(
   signal.throwIfAborted();
   const { time } = machine;
   const startUs = time.nowUs();
-  const maxLines = expected.length + (staysOpen ? 0 : MAX_EXTRA_LINES);
+  const maxLines = expected.length +
+    (staysOpen ? 0 : input.length + MAX_EXTRA_LINES);
   const lines: string[] = [];
   const ended = deferred<Pick<Output, "exit" | "unsupported">>();
   const end = () => ended.resolve({});
@@ -53,6 +58,7 @@ export async function pipeSample(
   };
   const process = await machine.start({
     ...program,
+    args,
     isPiped: !staysOpen,
     favoursMain,
     onLine,
@@ -71,15 +77,15 @@ export async function pipeSample(
   const stopListening = onAbort(signal, end);
   const ending = await ended.promise;
   const { needed } = process;
+  const isCut = lines.length === maxLines;
   const output = {
     ...needed && lines.length < expected.length && {
       unsupported:
         `needs ${needed.name}, which virtual time doesn't have. ${IN_REAL_TIME}`,
     },
     ...ending,
-    lines: lines.length === maxLines
-      ? lines
-      : withoutBlankEnd([...lines, process.unfinished]),
+    isCut,
+    lines: isCut ? lines : withoutBlankEnd([...lines, process.unfinished]),
     log: [...process.log],
     ms: (time.nowUs() - startUs) / 1000,
   };
@@ -90,6 +96,6 @@ export async function pipeSample(
   return output;
 }
 
-export function withoutBlankEnd(lines: readonly string[]): string[] {
+function withoutBlankEnd(lines: readonly string[]): string[] {
   return lines.slice(0, lines.findLastIndex((line) => line.trim() !== "") + 1);
 }

@@ -3,7 +3,9 @@ import { exitText } from "../../process/machine.ts";
 import { harmless } from "../../../util/harmless.ts";
 import { plural } from "../../../util/plural.ts";
 import type { SampleResult } from "./check.ts";
+import { FIRST_ID_FLAG, startsWithRandomId } from "./first_id.ts";
 import { markedLines } from "./marked_lines.ts";
+import { readMessage } from "./messages.ts";
 
 const LOG = { lines: 8, width: 200 };
 
@@ -17,7 +19,11 @@ export function failureText(result: SampleResult): string {
 function differenceText(
   { sample, difference, exit, lines }: SampleResult,
 ): string {
-  const { line, expected, found } = difference!;
+  const { line, expected, found, allowsMessages, isOnlyMsgId } = difference!;
+  if (isOnlyMsgId) {
+    return `the output differs only in msg_id, first in line ${line}`;
+  }
+  if (allowsMessages) return `line ${line} of the output is not a message`;
   if (expected === undefined) {
     return `line ${line} of the output is not expected`;
   }
@@ -29,9 +35,8 @@ function differenceText(
 }
 
 /** Shows the difference, the end of stderr, and any cause. */
-export function evidenceLines(
-  { difference, log, losesAtEnd }: SampleResult,
-): string[] {
+export function evidenceLines(result: SampleResult): string[] {
+  const { difference, log, losesAtEnd } = result;
   const lines = markedLines(difference!);
   if (log.length > 0) lines.push("The end of stderr:");
   for (const line of log.slice(-LOG.lines)) {
@@ -43,7 +48,28 @@ export function evidenceLines(
       "Fix: at the end of the input, wait until all handlers have ended and their output is written.",
     );
   }
+  if (difference?.isOnlyMsgId) lines.push(...msgIdAdvice(result));
   return lines;
+}
+
+/** The marks show the rest: a sample may have no `msg_id`, or skip some. */
+function msgIdAdvice(result: SampleResult): string[] {
+  const countsFromZero = result.sample.expected.every((line, index) =>
+    readMessage(line)?.body["msg_id"] === index
+  );
+  if (!countsFromZero) return [];
+  const fix =
+    "Fix: give each message, including replies, a msg_id that counts up from 0.";
+  return startsWithRandomId(result.lines)
+    ? [`${fix} A node on Gyre's library does so with ${FIRST_ID_FLAG} 0.`]
+    : [fix];
+}
+
+/** Returns the arguments that Gyre has added for some of the samples, if any. */
+export function addedArguments(
+  results: readonly SampleResult[],
+): string | undefined {
+  return results.find(({ addedArgs }) => addedArgs)?.addedArgs?.join(" ");
 }
 
 /** Returns a hint if a program has printed the right lines, but has not ended well. */
@@ -52,14 +78,16 @@ export function exitHints(results: readonly SampleResult[]): string[] {
     !difference && exit?.code !== 0
   );
   if (result === undefined) return [];
-  const ending = result.exit
-    ? `then it ${exitText(result.exit)}`
-    : `it did not exit within ${
-      result.sample.timeoutMs / 1000
-    } s, although its input had ended`;
+  const number = results.indexOf(result) + 1;
+  const ending = describeEnding(result);
   return [
-    `the program printed the right lines for sample ${
-      results.indexOf(result) + 1
-    }, but ${ending}. Gyre doesn't know whether the task's site accepts that`,
+    `the program printed the right lines for sample ${number}, but ${ending}. Gyre doesn't know whether the task's site accepts that`,
   ];
+}
+
+function describeEnding({ exit, isCut, lines, sample }: SampleResult): string {
+  if (isCut) return `Gyre ended it after ${lines.length} lines`;
+  if (exit) return `then it ${exitText(exit)}`;
+  const seconds = sample.timeoutMs / 1000;
+  return `it did not exit within ${seconds} s, although its input had ended`;
 }

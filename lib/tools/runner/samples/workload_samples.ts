@@ -27,16 +27,16 @@ export async function runWorkloadSamples(
   signal: AbortSignal,
 ): Promise<SampleResult[]> {
   const pipeWith = (logFile?: string): Pipe => (piping) => {
-    const program = { file, args, env, isStalled, ...logFile && { logFile } };
+    const program = { file, env, isStalled, ...logFile && { logFile } };
     return pipeSample(piping, program, machine, signal);
   };
   // A search repeats the samples with each of its seeds.
   const mode = script ? "once" : pace ? "virtual-time" : "real-time";
   const results = await Promise.all(samples.map((sample, i) => {
     const logFile = logDirectory && join(logDirectory, `sample-${i + 1}.log`);
-    return checkSample(sample, pipeWith(logFile), mode);
+    return checkSample(sample, pipeWith(logFile), { mode, args });
   }));
-  await explainEarlyExit(results, pipeWith());
+  await explainEarlyExit(results, pipeWith(), args);
   return results;
 }
 

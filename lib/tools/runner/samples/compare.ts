@@ -1,0 +1,90 @@
+/**
+ * Compares a program's output with a sample. Exercises leave out the replies
+ * that vary, so a sample with an unanswered request lists only the start.
+ */
+import type { Sample } from "../../../testing/maelstrom/test_workload.ts";
+import { canonical } from "../../../util/canonical.ts";
+import { ErrorCode } from "../../../util/errors.ts";
+import { type Difference, firstDifference } from "./difference.ts";
+import {
+  findReplies,
+  readMessage,
+  type Request,
+  requestsIn,
+} from "./messages.ts";
+
+/** A library answers with these errors if a handler is missing or has thrown. Another error may be the right reply. */
+const UNHANDLED: readonly unknown[] = [ErrorCode.notSupported, ErrorCode.crash];
+
+/** The lists are empty if there is a difference. Users' scripts read these fields in `--json`. */
+export interface Comparison {
+  difference: Difference | undefined;
+  /** The messages after the expected lines. */
+  uncompared: readonly string[];
+  /** The requests whose reply is neither in the sample nor in the output. */
+  unanswered: readonly Request[];
+  /** The requests whose reply is not in the sample, and is an error of {@linkcode UNHANDLED}. */
+  unhandled: readonly (Request & { code: number })[];
+}
+
+export function compare(sample: Sample, lines: readonly string[]): Comparison {
+  const { input, expected } = sample;
+  const requests = requestsIn(input);
+  const listed = findReplies(requests, expected);
+  const unlisted = requests.filter((request) => !listed.has(request));
+  const isPartial = unlisted.length > 0;
+
+  const difference = findDifference(expected, lines, isPartial);
+  if (difference) {
+    const [wanted, found] = [expected.map(withoutId), lines.map(withoutId)];
+    if (!findDifference(wanted, found, isPartial)) {
+      difference.isOnlyMsgId = true;
+    }
+    return { difference, uncompared: [], unanswered: [], unhandled: [] };
+  }
+
+  const uncompared = lines.slice(expected.length);
+  const replies = findReplies(unlisted, uncompared);
+  const unanswered = expected.some(mayAnswerAnything)
+    ? []
+    : unlisted.filter((request) => !replies.has(request));
+  const unhandled = [...replies]
+    .filter(([, { body }]) =>
+      body["type"] === "error" && UNHANDLED.includes(body["code"])
+    )
+    .map(([request, { body }]) => ({ ...request, code: Number(body["code"]) }));
+  return { difference, uncompared, unanswered, unhandled };
+}
+
+function findDifference(
+  expected: readonly string[],
+  lines: readonly string[],
+  isPartial: boolean,
+): Difference | undefined {
+  if (!isPartial) return firstDifference(expected, lines);
+  const inStart = firstDifference(expected, lines.slice(0, expected.length));
+  if (inStart) return inStart;
+  // A body alone is a message only in an exercise that prints it so.
+  const allowsBodies = expected.some((line) => !readMessage(line)?.envelope);
+  const index = lines.findIndex((line, index) => {
+    if (index < expected.length) return false;
+    const message = readMessage(line);
+    return !(allowsBodies ? message : message?.envelope);
+  });
+  if (index === -1) return undefined;
+  const found = lines[index];
+  return { line: index + 1, expected: undefined, found, allowsMessages: true };
+}
+
+/** An exercise may answer a request with text, or with a body that has no `in_reply_to`. */
+function mayAnswerAnything(line: string): boolean {
+  const message = readMessage(line);
+  return !message?.envelope && message?.body["in_reply_to"] === undefined;
+}
+
+function withoutId(line: string): string {
+  const message = readMessage(line);
+  if (message === undefined) return line;
+  const { envelope, body: { msg_id: _, ...body } } = message;
+  return canonical(envelope ? { ...envelope, body } : body);
+}

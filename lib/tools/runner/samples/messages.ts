@@ -1,0 +1,60 @@
+/** Reads the messages of a sample, and pairs its requests with their replies. */
+import { canonical } from "../../../util/canonical.ts";
+import { bigintOf, parseExact } from "../../../util/exact_json.ts";
+import { groupBy } from "../../../util/group_by.ts";
+import { isObject } from "../../../util/is_object.ts";
+import { orElse } from "../../../util/or_else.ts";
+
+export interface SampleMessage {
+  /** Some exercises print only a body. It has no `src` and no `dest`. */
+  envelope: Record<string, unknown> | undefined;
+  body: Record<string, unknown>;
+}
+
+export interface Request {
+  /** Its line in the input. It counts from 1. */
+  line: number;
+  type: unknown;
+  src: unknown;
+  msgId: unknown;
+}
+
+/** Returns `undefined` for a line that is neither a message nor a body. */
+export function readMessage(line: string): SampleMessage | undefined {
+  // A failed parse is slow, and most text doesn't start like an object.
+  if (!line.trimStart().startsWith("{")) return undefined;
+  const value = orElse(() => parseExact(line, bigintOf), undefined);
+  if (!isObject(value)) return undefined;
+  const { body } = value;
+  if ("dest" in value && isObject(body)) return { envelope: value, body };
+  return "type" in value ? { envelope: undefined, body: value } : undefined;
+}
+
+/** Returns the messages that ask for a reply. */
+export function requestsIn(input: readonly string[]): Request[] {
+  return input.flatMap((text, index) => {
+    const { envelope, body = {} } = readMessage(text) ?? {};
+    const { type, msg_id: msgId, in_reply_to: repliesTo } = body;
+    if (msgId === undefined || repliesTo !== undefined) return [];
+    return { line: index + 1, type, src: envelope?.["src"], msgId };
+  });
+}
+
+/** Returns the reply to each request that has one. Requests with the same id need a reply each. */
+export function findReplies(
+  requests: readonly Request[],
+  output: readonly string[],
+): Map<Request, SampleMessage> {
+  const waiting = groupBy(requests, ({ msgId }) => canonical(msgId));
+  const replies = new Map<Request, SampleMessage>();
+  for (const message of output.flatMap((line) => readMessage(line) ?? [])) {
+    const { envelope, body: { in_reply_to: repliesTo } } = message;
+    if (repliesTo === undefined) continue;
+    const candidates = waiting.get(canonical(repliesTo)) ?? [];
+    const index = candidates.findIndex(({ src }) =>
+      src === undefined || envelope === undefined || src === envelope["dest"]
+    );
+    if (index >= 0) replies.set(candidates.splice(index, 1)[0]!, message);
+  }
+  return replies;
+}

@@ -1,0 +1,312 @@
+/** The verdict on samples, with programs that are functions. */
+import { assertEquals } from "@std/assert";
+import { doesNotMatch, match } from "node:assert/strict";
+import { linesIn } from "../../../lib/commands/samples/lines.ts";
+import { samplesOnPage } from "../../../lib/commands/samples/page.ts";
+import { samplesVerdict } from "../../../lib/commands/samples/verdict.ts";
+import { statementLines } from "../../../lib/tools/diagnosis/words/note.ts";
+import { checkSample } from "../../../lib/tools/runner/samples/check.ts";
+import type { Output } from "../../../lib/tools/runner/samples/pipe.ts";
+
+const message = (src: string, dest: string, body: object) =>
+  JSON.stringify({ src, dest, body });
+const request = (type: string, msg_id: number, src = "c1") =>
+  message(src, "n1", { type, msg_id });
+const reply = (in_reply_to: number, fields: object = {}, dest = "c1") =>
+  message("n1", dest, { type: "ok", in_reply_to, ...fields });
+const sample = (input: string[], expected: string[]) =>
+  ["Input", ...input, "Expected Output", ...expected, ""].join("\n");
+
+const REQUESTS = [request("init", 1), request("delays", 2)];
+const PARTIAL = sample(REQUESTS, [reply(1)]);
+const COMPLETE = sample(REQUESTS, [reply(1), reply(2)]);
+
+interface Options {
+  args?: string[];
+  isVerbose?: boolean;
+  skipped?: string[];
+  output?: Partial<Output>;
+  /** The number of samples that run before an interruption. */
+  endsAfter?: number;
+}
+
+async function verdictOn(
+  page: string,
+  program: string[] | ((args: readonly string[]) => string[]),
+  { args = [], isVerbose = false, skipped = [], ...options }: Options = {},
+) {
+  const samples = samplesOnPage(linesIn(page, "task"));
+  const pipe = ({ args }: { args: readonly string[] }) =>
+    Promise.resolve({
+      lines: Array.isArray(program) ? program : program(args),
+      log: [],
+      exit: { code: 0, signal: null },
+      ms: 1,
+      isCut: false,
+      ...options.output,
+    });
+  const results = [];
+  for (const sample of samples.slice(0, options.endsAfter)) {
+    results.push(await checkSample(sample, pipe, { mode: "real-time", args }));
+  }
+  const isInterrupted = options.endsAfter !== undefined;
+  const { ending, lines, json } = samplesVerdict(
+    { samples, skipped, results, isInterrupted },
+    {} as never,
+    { program: "node", isVerbose },
+  );
+  return {
+    grade: ending.grade,
+    reservations: ending.reservations.map(({ kind }) => kind),
+    text: statementLines(lines).join("\n"),
+    json: JSON.parse(JSON.stringify(json)),
+  };
+}
+
+Deno.test("samples: further messages pass if a request is left, and are counted", async () => {
+  const further = [message("n1", "n2", { type: "gossip" }), reply(2)];
+  const lines = [reply(1), ...further];
+  const { grade, reservations, text, json } = await verdictOn(PARTIAL, lines);
+  assertEquals([grade, reservations], ["valid", []]);
+  match(text, /\n2 further messages were not compared.* them, add --verbose/);
+  doesNotMatch(text, /gossip|Skipped|Gyre added/);
+  assertEquals(json.samples[0].uncompared, further);
+
+  const verbose = await verdictOn(PARTIAL, [reply(1), reply(2)], {
+    isVerbose: true,
+  });
+  match(
+    verbose.text,
+    /not compared:\n {2}\{.*"in_reply_to":2\}\}\n1 further message was/,
+  );
+  doesNotMatch(verbose.text, /--verbose/);
+  const whole = await verdictOn(COMPLETE, [reply(1), reply(2)], {
+    isVerbose: true,
+  });
+  doesNotMatch(whole.text, /not compared/);
+});
+
+Deno.test("samples: a request that only the sample leaves out still needs its own reply", async () => {
+  const wrong = [[], [reply(3)], [reply(2, {}, "c2")], [request("delays", 2)]];
+  for (const further of wrong) {
+    const { grade, text } = await verdictOn(PARTIAL, [reply(1), ...further]);
+    assertEquals(grade, "valid");
+    match(text, /^Valid: 1 sample passed, but 1 request got no reply\./);
+    match(
+      text,
+      /Hint: the request "delays" in line 2 of sample 1 got no reply\./,
+    );
+  }
+  const twice = sample([request("a", 1), request("a", 1)], [reply(1)]);
+  match((await verdictOn(twice, [reply(1)])).text, /line 2 .* got no reply/);
+});
+
+Deno.test("samples: a reply that only some runs lose is a reservation", async () => {
+  let runs = 0;
+  const program = () => ++runs % 5 === 0 ? [reply(1)] : [reply(1), reply(2)];
+  match((await verdictOn(PARTIAL, program)).text, /no reply in 4 of 20 runs/);
+});
+
+Deno.test("samples: an unlisted error is a reservation only if no handler has answered", async () => {
+  const verdictWith = (code: number, type = "error") =>
+    verdictOn(PARTIAL, [reply(1), reply(2, { type, code })]);
+  for (const code of [10, 13]) {
+    const { text } = await verdictWith(code);
+    match(
+      text,
+      new RegExp(`^Valid.*1 request got error ${code}\\.[^]*"delays"`),
+    );
+  }
+  assertEquals((await verdictWith(0)).reservations, []);
+  assertEquals((await verdictWith(10, "ok")).reservations, []);
+});
+
+Deno.test("samples: text fails after any sample, and a message after a complete one", async () => {
+  const body = '{"type":"ok","in_reply_to":2}';
+  for (const line of ["a log line", "", '{"level":"info"}', "1", body]) {
+    const { grade, text } = await verdictOn(PARTIAL, [
+      reply(1),
+      line,
+      reply(2),
+    ]);
+    assertEquals(grade, "invalid");
+    match(text, /line 2 of the output is not a message.\n.*\(only messages\)/);
+    match(text, line === body ? /needs "src"/ : /print logs to stderr/);
+  }
+  const { text } = await verdictOn(COMPLETE, [reply(1), reply(2), reply(2)]);
+  match(text, /^Invalid[^]*line 3 .* not expected[^]*only if a sample leaves/);
+  match((await verdictOn(PARTIAL, [reply(2), reply(1)])).text, /^Invalid/);
+  doesNotMatch((await verdictOn(PARTIAL, [])).text, /Hint/);
+});
+
+Deno.test("samples: replies and messages without an id ask for no reply", async () => {
+  const input = [reply(7, { msg_id: 2 }), message("n2", "n1", { type: "a" })];
+  const { grade } = await verdictOn(sample(input, []), [reply(2)]);
+  assertEquals(grade, "invalid");
+});
+
+Deno.test("samples: an exercise may answer with a body alone, or with text", async () => {
+  const [first, second] = [1, 2].map((id) =>
+    `{"type":"ok","in_reply_to":${id}}`
+  );
+  const reservationsOf = async (expected: string[], further: string[] = []) => {
+    const lines = [...expected, ...further];
+    const { grade, reservations } = await verdictOn(
+      sample(REQUESTS, expected),
+      lines,
+    );
+    return grade === "valid" ? reservations : grade;
+  };
+  assertEquals(await reservationsOf([first!]), ["missing-replies", "risk"]);
+  assertEquals(await reservationsOf([first!], [second!]), []);
+  assertEquals(await reservationsOf([first!, second!], [second!]), "invalid");
+  assertEquals(await reservationsOf(["PARSED: c1"]), []);
+  assertEquals(await reservationsOf(['{"type":"done"}']), []);
+});
+
+Deno.test("samples: a program that never stops printing is not said to hang", async () => {
+  const output = { exit: undefined, isCut: true } as never;
+  const { text } = await verdictOn(PARTIAL, [reply(1), reply(2)], { output });
+  match(text, /, with 1 hint[^]*but Gyre ended it after 2 lines/);
+});
+
+const numbered = (first: number) =>
+  [1, 2].map((id) => reply(id, { msg_id: first + id - 1 }));
+const NUMBERED = sample(REQUESTS, numbered(0));
+const RANDOM = 2 ** 51;
+const library = (args: readonly string[]) =>
+  numbered(args.join(" ") === "echo --first-msg-id 0" ? 0 : RANDOM);
+
+Deno.test("samples: a node on the library passes, and the verdict names the added flag", async () => {
+  const { text } = await verdictOn(NUMBERED, library, { args: ["echo"] });
+  match(text, /^Valid: 1 sample passed\.[^]*Gyre added --first-msg-id 0,/);
+});
+
+Deno.test("samples: only a failure with a random id gets the flag, unless the user has set it", async () => {
+  const argsOf = async (page: string, first: number, args: string[] = []) => {
+    const seen = new Set<string>();
+    await verdictOn(page, (args) => {
+      seen.add(args.join(" "));
+      return numbered(first);
+    }, { args });
+    return [...seen];
+  };
+  assertEquals(await argsOf(NUMBERED, RANDOM), ["", "--first-msg-id 0"]);
+  assertEquals(await argsOf(NUMBERED, 1), [""]);
+  assertEquals(await argsOf(sample(REQUESTS, numbered(RANDOM)), RANDOM), [""]);
+  const own = "--first-msg-id=random";
+  assertEquals(await argsOf(NUMBERED, RANDOM, [own]), [own]);
+});
+
+Deno.test("samples: a difference in msg_id alone is named", async () => {
+  const textOf = async (page: string, lines: string[]) =>
+    (await verdictOn(page, lines)).text;
+  const only = /differs only in msg_id, first in line 1\./;
+  const fromOne = await textOf(NUMBERED, numbered(1));
+  match(fromOne, only);
+  match(fromOne, /counts up from 0\.$/);
+  match(await textOf(NUMBERED, [reply(1), reply(2)]), only);
+
+  const random = await textOf(NUMBERED, numbered(RANDOM));
+  match(random, /library does so with --first-msg-id 0/);
+  doesNotMatch(random, /Gyre added/);
+
+  const unwanted = await textOf(PARTIAL, numbered(0));
+  match(unwanted, only);
+  doesNotMatch(unwanted, /Fix/);
+  doesNotMatch(await textOf(NUMBERED, [reply(1), reply(3)]), /only in|Fix/);
+});
+
+Deno.test("samples: a damaged sample can pass, but it can't fail a program", async () => {
+  const stray = sample(REQUESTS, ["Kopieren", reply(1)]);
+  const { grade, text, json } = await verdictOn(stray, [reply(1)]);
+  assertEquals([grade, json.verdict], ["refused", "unknown"]);
+  match(
+    text,
+    /^No verdict: task:5 is text, .*\n {2}1 {2}unclear[^]*may be at fault/,
+  );
+  match(json.samples[0].doubt, /^task:5 is text/);
+  assertEquals((await verdictOn(stray, ["Kopieren", reply(1)])).grade, "valid");
+  match(
+    (await verdictOn(stray + COMPLETE, [reply(1)])).text,
+    /^Invalid: 1 of 2/,
+  );
+
+  const escaped = sample(REQUESTS, [reply(1).replace("_", "\\_")]);
+  match(
+    (await verdictOn(escaped, [reply(1)])).text,
+    /^No verdict: task:5 is not JSON: column 48 has '\\'/,
+  );
+});
+
+Deno.test("samples: an odd character in a string blames the page only if it is between strings, too", async () => {
+  const page = sample(REQUESTS, [reply(1, { text: "a\u00a0b" })]);
+  const plain = [reply(1, { text: "a b" })];
+  match(
+    (await verdictOn(page, plain)).text,
+    /^Invalid[^]*Note: task:5 has a non-breaking space \(U\+00A0\)\. Check/,
+  );
+  match(
+    (await verdictOn(page.replace(",", ",\u00a0"), plain)).text,
+    /^No verdict: task:5 has a non-breaking space/,
+  );
+  const undecoded = page.replace("\u00a0", "\ufffd");
+  assertEquals((await verdictOn(undecoded, plain)).grade, "refused");
+});
+
+Deno.test("samples: a flaw of the sample is named only where it may matter", async () => {
+  const textOf = async (page: string, lines: string[]) =>
+    (await verdictOn(page, lines)).text;
+  const badInput = sample([...REQUESTS, "oops"], [reply(1)]);
+  match(await textOf(badInput, []), /^No verdict: task:4 is text/);
+  match(
+    await textOf(badInput, [reply(1), reply(2)]),
+    /^Valid: 1 sample passed\.[^]*\ntask:4 is text.* piped it in/,
+  );
+  const oddInput = sample([request("“a”", 1)], [reply(1)]);
+  match(await textOf(oddInput, []), /^Invalid[^]*Note: task:2 has a curly/);
+  doesNotMatch(await textOf(oddInput, [reply(1)]), /task:/);
+
+  const lacksRequest = sample(REQUESTS, [reply(1), reply(3)]);
+  match(
+    await textOf(lacksRequest, []),
+    /^No verdict: task:6 replies to a msg_id/,
+  );
+  doesNotMatch(await textOf(lacksRequest, [reply(1), reply(3)]), /task:/);
+  match(
+    await textOf(sample(REQUESTS, []), [reply(1), reply(2)]),
+    /with 1 hint[^]*compared nothing/,
+  );
+  doesNotMatch(await textOf(sample([], []), []), /Hint/);
+
+  const pattern = sample(REQUESTS, [reply(1), reply(2, { id: ".*" })]);
+  match(
+    await textOf(pattern, [reply(1), reply(2)]),
+    /Note: task:6 has "\.\*".*is\.$/,
+  );
+  doesNotMatch(await textOf(pattern, [reply(3)]), /Note/);
+});
+
+Deno.test("samples: an interruption shows the results so far", async () => {
+  const page = PARTIAL + COMPLETE + PARTIAL;
+  const after = (endsAfter: number) =>
+    verdictOn(page, [reply(1)], { endsAfter });
+  const { grade, text, json } = await after(2);
+  assertEquals([grade, json.passed], ["interrupted", false]);
+  match(
+    text,
+    /^No verdict: interrupted after 2 of 3 samples, of which 1 failed\.\n {2}1 {2}passed\n {2}2 {2}failed\n\n/,
+  );
+  assertEquals(
+    (await after(0)).text,
+    "No verdict: interrupted after 0 of 3 samples.",
+  );
+});
+
+Deno.test("samples: the verdict names the files that were skipped", async () => {
+  const skipped = [..."abcdefghijkl"];
+  const lines = [reply(1), reply(2)];
+  const { text, json } = await verdictOn(COMPLETE, lines, { skipped });
+  match(text, /\nSkipped a, b, .*, j and 2 more: /);
+  assertEquals(json.skipped, skipped);
+});
