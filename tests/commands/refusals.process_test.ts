@@ -7,6 +7,7 @@ import { runMain } from "../support/run_script.ts";
 const REFUSALS = {
   "broadcast": "'broadcast' is no challenge: did you mean -w broadcast?",
   "everything": "'everything' is no challenge: write all, or a list",
+  "--samples task echo": "no challenge: arguments for the program follow",
   "-w echo --save": "--save needs a challenge",
   "1 --watch --save": "use --save first, and then --watch",
   "1 --node a.js --node b.js": "use --node b.js or --node a.js, not both",

@@ -114,10 +114,9 @@ function withDefaults<T extends Flags, Options>(
     leadingChallenges(parsed, args).length === 0;
   if (bin.length > 0 ? !needsBin(parsed) : !isOwn) return args;
   const stray = positionals.find((word) => !isChallengeWord(word));
-  if (stray !== undefined && bin.length > 0) throw strayWord(stray);
-  if (given.includes("workload") || given.includes("samples")) {
-    return withArguments(args, bin);
-  }
+  const hasSamples = given.includes("samples");
+  if (stray !== undefined && bin.length > 0) throw strayWord(stray, hasSamples);
+  if (given.includes("workload") || hasSamples) return withArguments(args, bin);
   const end = endOfOptions(args);
   const takesValue = (arg = "") =>
     Object.entries(line.flags).some(([name, { value, short }]) =>
@@ -133,13 +132,20 @@ function withDefaults<T extends Flags, Options>(
 }
 
 /** With `--bin`, such a word goes to the program. Without it, the user has probably left out a flag. */
-function strayWord(word: string): UsageError {
-  const advice = WORKLOAD_NAMES.includes(word)
-    ? `did you mean -w ${word}?`
-    : orElse(() => existsSync(word), false)
-    ? `did you mean --bin ${quoted(word)}?`
-    : "write all, or a list such as 3a 3b. Arguments for the program follow after --";
-  return new UsageError(`'${word}' is no challenge: ${advice}`);
+function strayWord(word: string, hasSamples: boolean): UsageError {
+  const withAdvice = (advice: string) =>
+    new UsageError(`'${word}' is no challenge: ${advice}`);
+  if (WORKLOAD_NAMES.includes(word) && !hasSamples) {
+    return withAdvice(`did you mean -w ${word}?`);
+  }
+  if (orElse(() => existsSync(word), false)) {
+    return withAdvice(`did you mean --bin ${quoted(word)}?`);
+  }
+  return withAdvice(
+    hasSamples
+      ? "arguments for the program follow after --"
+      : "write all, or a list such as 3a 3b. Arguments for the program follow after --",
+  );
 }
 
 function tableOf(

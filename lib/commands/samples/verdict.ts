@@ -4,7 +4,6 @@ import {
   type Ending,
   type Grade,
 } from "../../tools/diagnosis/analysis/ending.ts";
-import type { Reservation } from "../../tools/diagnosis/analysis/reservations.ts";
 import { mainQualifier } from "../../tools/diagnosis/words/ending_words.ts";
 import { uncheckedNote } from "../../tools/diagnosis/words/note.ts";
 import type { Invocation } from "../../tools/report/pages/first_screen.ts";
@@ -14,7 +13,14 @@ import type { SampleResult } from "../../tools/runner/samples/check.ts";
 import { indentedTable } from "../../util/columns.ts";
 import { plural } from "../../util/plural.ts";
 import { describeDoubt, relevantDoubt } from "./doubts.ts";
-import { detailsOf, hintsOf, type Judged, remarksOf, rowOf } from "./words.ts";
+import {
+  detailsOf,
+  hintsOf,
+  type Judged,
+  remarksOf,
+  replyReservations,
+  rowOf,
+} from "./words.ts";
 import type { SampleSet } from "./sample.ts";
 
 export interface SamplesRun extends SampleSet {
@@ -33,7 +39,11 @@ export function samplesVerdict(
   const grade = gradeOf(judged, run);
   const passed = grade === "valid";
   const hints = hintsOf(judged);
-  const ending = checkEnding(grade, options, reservationsOf(judged, hints));
+  const reservations = replyReservations(judged);
+  if (hints.length > 0) {
+    reservations.push({ kind: "risk", hints: hints.length });
+  }
+  const ending = checkEnding(grade, options, reservations);
   const summary = summaryOf(ending, judged, run);
   const lines = [
     summary,
@@ -82,25 +92,6 @@ function gradeOf(judged: readonly Judged[], run: SamplesRun): Grade {
   if (run.isInterrupted) return "interrupted";
   if (has("failed")) return "invalid";
   return has("unclear") ? "refused" : "valid";
-}
-
-function reservationsOf(
-  judged: readonly Judged[],
-  hints: readonly string[],
-): Reservation[] {
-  const { length: missing } = judged.flatMap(({ unanswered }) => unanswered);
-  const codes = judged.flatMap(({ unhandled }) => unhandled)
-    .map(({ code }) => code);
-  const found: Reservation[] = [];
-  if (missing > 0) {
-    found.push({ kind: "missing-replies", count: missing, late: 0 });
-  }
-  if (codes.length > 0) {
-    const code = new Set(codes).size === 1 ? codes[0] : undefined;
-    found.push({ kind: "errors", count: codes.length, code });
-  }
-  if (hints.length > 0) found.push({ kind: "risk", hints: hints.length });
-  return found;
 }
 
 function summaryOf(

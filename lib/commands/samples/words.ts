@@ -1,5 +1,7 @@
 /** The lines below the verdict of `gyre test --samples`. */
 import { shown } from "../../testing/explain/phrases.ts";
+import type { Reservation } from "../../tools/diagnosis/analysis/reservations.ts";
+import { mainQualifier } from "../../tools/diagnosis/words/ending_words.ts";
 import { plainText } from "../../tools/diagnosis/words/event_words.ts";
 import type { SampleResult } from "../../tools/runner/samples/check.ts";
 import { wholeLine } from "../../tools/runner/samples/marked_lines.ts";
@@ -28,8 +30,25 @@ export interface Judged extends SampleResult {
   doubt: Doubt | undefined;
 }
 
-export function rowOf({ number, outcome, sample }: Judged): string[] {
-  return [String(number), outcome, plainText(sample.name.slice(0, MAX_NAME))];
+export function rowOf(result: Judged): string[] {
+  const { number, outcome, sample } = result;
+  const name = plainText(sample.name.slice(0, MAX_NAME));
+  const qualifier = mainQualifier(replyReservations([result]));
+  return [String(number), outcome + qualifier, name];
+}
+
+/** Returns the reservations about the replies that the samples don't list. */
+export function replyReservations(results: readonly Judged[]): Reservation[] {
+  const { length: count } = results.flatMap(({ unanswered }) => unanswered);
+  const codes = results.flatMap(({ unhandled }) => unhandled)
+    .map(({ code }) => code);
+  const found: Reservation[] = [];
+  if (count > 0) found.push({ kind: "missing-replies", count, late: 0 });
+  if (codes.length > 0) {
+    const code = new Set(codes).size === 1 ? codes[0] : undefined;
+    found.push({ kind: "errors", count: codes.length, code });
+  }
+  return found;
 }
 
 export function detailsOf(result: Judged, isVerbose: boolean): string[] {

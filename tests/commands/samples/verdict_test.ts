@@ -92,6 +92,7 @@ Deno.test("samples: a request that only the sample leaves out still needs its ow
     const { grade, text } = await verdictOn(PARTIAL, [reply(1), ...further]);
     assertEquals(grade, "valid");
     match(text, /^Valid: 1 sample passed, but 1 request got no reply\./);
+    match(text, /\n {2}1 {2}passed, but 1 request got no reply\n/);
     match(
       text,
       /Hint: the request "delays" in line 2 of sample 1 got no reply\./,
@@ -295,7 +296,7 @@ Deno.test("samples: an interruption shows the results so far", async () => {
   assertEquals([grade, json.passed], ["interrupted", false]);
   match(
     text,
-    /^No verdict: interrupted after 2 of 3 samples, of which 1 failed\.\n {2}1 {2}passed\n {2}2 {2}failed\n\n/,
+    /^No verdict: interrupted after 2 of 3 samples, of which 1 failed\.\n {2}1 {2}passed.*\n {2}2 {2}failed\n\n/,
   );
   assertEquals(
     (await after(0)).text,

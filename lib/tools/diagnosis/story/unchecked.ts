@@ -1,6 +1,6 @@
 /** Lists the kinds of bugs that a valid run can't rule out. */
-import { addedArguments } from "../../runner/samples/words.ts";
 import { WORKLOADS } from "../../../testing/maelstrom/workloads.ts";
+import { addedArguments } from "../../runner/samples/words.ts";
 import { missedCases } from "../words/gap_words.ts";
 import { type Note, uncheckedNote } from "../words/note.ts";
 import { listed } from "../../../util/listed.ts";
