@@ -11,18 +11,27 @@ import {
 } from "../../util/characters.ts";
 import { describeJsonError } from "../copied/json_words.ts";
 import { type JsonError, scanWholeJson } from "../copied/scan_json.ts";
-import { isBlank, isJson, isMessage, type Line, placeOf } from "./lines.ts";
+import {
+  isBlank,
+  isButton,
+  isJson,
+  isMessage,
+  type Line,
+  placeOf,
+} from "./lines.ts";
 
 type Flaw =
   | { kind: "broken-json"; error: JsonError }
   | { kind: "text-among-messages" }
   | { kind: "odd-character"; character: string }
+  | { kind: "button" }
   | { kind: "stray-reply" }
+  | { kind: "outside-sample" }
   | { kind: "pattern" };
 
 interface Place {
   line: Line;
-  /** Its number in the expected output, counted from 1. It is missing for the input. */
+  /** Its number in the expected output, counted from 1. It is missing for other lines. */
   outputLine?: number;
 }
 
@@ -68,7 +77,10 @@ function findDamage(
     const flaw = findSyntaxFlaw(text, hasMessages);
     if (flaw) doubts.push({ ...place, flaw, blamesFile: true });
     for (const { character, kind } of oddCharacters(text)) {
-      const blamesFile = kind === "undecodable" || repairs.has(kind);
+      // JSON can show that a string is meant as it is. Other text can't.
+      const isHidden = kind !== "quote" && !isJson(text);
+      const blamesFile = kind === "undecodable" || isHidden ||
+        repairs.has(kind);
       const flaw = { kind: "odd-character", character } as const;
       doubts.push({ ...place, flaw, blamesFile });
     }
@@ -98,6 +110,7 @@ function findPatterns(places: readonly Place[]): Doubt[] {
 }
 
 function findSyntaxFlaw(text: string, hasMessages: boolean): Flaw | undefined {
+  if (isButton(text)) return { kind: "button" };
   if (!LIKE_MESSAGE.test(text)) {
     const isStray = hasMessages && !isJson(text);
     return isStray ? { kind: "text-among-messages" } : undefined;
@@ -106,20 +119,27 @@ function findSyntaxFlaw(text: string, hasMessages: boolean): Flaw | undefined {
   return error && { kind: "broken-json", error };
 }
 
-/** Returns the doubt that may explain a difference. For a pass, returns any input that Gyre couldn't check for requests. */
+/** Returns a doubt if a line after a sample is a whole message. A page's footer may have cut it off. */
+export function doubtAfterSample(line: Line): Doubt | undefined {
+  const isWhole = LIKE_MESSAGE.test(line.text) && /\bdest\b/.test(line.text);
+  if (!isWhole) return undefined;
+  return { line, flaw: { kind: "outside-sample" }, blamesFile: true };
+}
+
+/** Returns the doubt that may explain a difference. For a pass, returns a line in which Gyre may have missed a request or a reply. */
 export function relevantDoubt(
   doubts: readonly Doubt[],
   difference: Difference | undefined,
 ): Doubt | undefined {
-  const isInInput = ({ outputLine }: Doubt) => outputLine === undefined;
+  const isOutsideOutput = ({ outputLine }: Doubt) => outputLine === undefined;
   if (difference === undefined) {
-    return doubts.filter(isInInput).find(({ flaw }) =>
+    return doubts.filter(isOutsideOutput).find(({ flaw }) =>
       flaw.kind !== "odd-character"
     );
   }
   return doubts.find(({ blamesFile }) => blamesFile) ??
     doubts.find((doubt) =>
-      isInInput(doubt) || doubt.outputLine === difference.line
+      isOutsideOutput(doubt) || doubt.outputLine === difference.line
     );
 }
 
@@ -132,10 +152,14 @@ export function describeDoubt({ flaw, line }: Doubt): string {
       }`;
     case "text-among-messages": {
       const what = isBlank(line.text) ? "empty" : "text";
-      return `${place} is ${what}, but the lines around it are messages`;
+      return `${place} is ${what}, but the other lines are messages`;
     }
     case "odd-character":
       return `${place} has ${describeCharacter(flaw.character)}`;
+    case "button":
+      return `${place} looks like the label of a button`;
+    case "outside-sample":
+      return `${place} has a message that belongs to no sample`;
     case "stray-reply":
       return `${place} replies to a msg_id that is not in the input`;
     case "pattern":

@@ -13,8 +13,21 @@ export const TIMEOUT = /\(?Timeout: ?(\d+) ?ms\)?$/;
 export const NEXT_HEADING = /^(Hints|Hint 1▾?|Resources|OVERVIEW)$/;
 
 export const HEADING = /^#+\s/;
+const QUOTING = /^(> ?)+/;
 /** Matches the place between a timeout and an "Input" that is joined to it. */
 const BEFORE_INPUT = /(?<=\d ?ms)\s*(?=Input\s*$)/;
+
+/** Removes the marks with which an email quotes samples. */
+export function withoutQuoting(lines: readonly Line[]): readonly Line[] {
+  const hasQuotedSample = lines.some(({ text }) =>
+    QUOTING.test(text) && INPUT.test(withoutMarkup(text.replace(QUOTING, "")))
+  );
+  if (!hasQuotedSample) return lines;
+  return lines.map((line) => ({
+    ...line,
+    text: line.text.replace(QUOTING, ""),
+  }));
+}
 
 export function withoutMarkup(text = ""): string {
   return asSeen(text).replace(HEADING, "").replaceAll("*", "").trim()

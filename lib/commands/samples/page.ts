@@ -1,5 +1,6 @@
 /** Finds the samples on an exercise's page, which is pasted text or Markdown. */
 import { SAMPLE_TIMEOUT_MS } from "../../testing/maelstrom/test_workload.ts";
+import { type Doubt, doubtAfterSample } from "./doubts.ts";
 import {
   FIRST_HEADING,
   HEADING,
@@ -12,6 +13,7 @@ import {
   TIMEOUT,
   titleIn,
   withoutMarkup,
+  withoutQuoting,
 } from "./labels.ts";
 import {
   isBlank,
@@ -29,7 +31,7 @@ const MAX_TIMEOUT_MS = 600_000;
 
 /** @throws {UsageError} A sample is incomplete or damaged. */
 export function samplesOnPage(page: readonly Line[]): CopiedSample[] {
-  const lines = withoutButtons(page.flatMap(splitAtLabels));
+  const lines = withoutButtons(withoutQuoting(page).flatMap(splitAtLabels));
   const texts = lines.map(({ text }) => withoutMarkup(text));
   const start = texts.findIndex((text) => FIRST_HEADING.test(text)) + 1;
   // Web clippers drop the labels, and leave pairs of fences.
@@ -69,7 +71,9 @@ export function samplesOnPage(page: readonly Line[]): CopiedSample[] {
       input = { lines: block.lines, label: line };
     } else if (isClipped || !opensFence) {
       if (!input) throw mistakeIn(line, 'this output has no "Input" before it');
-      samples.push(sampleFrom({ name, timeoutMs }, input.lines, block.lines));
+      const sample = sampleFrom({ name, timeoutMs }, input.lines, block.lines);
+      sample.doubts.push(...findCutOff(lines, block.end));
+      samples.push(sample);
       [name, timeoutMs, input] = ["", SAMPLE_TIMEOUT_MS, undefined];
     }
     at = block.end;
@@ -81,6 +85,17 @@ export function samplesOnPage(page: readonly Line[]): CopiedSample[] {
     );
   }
   return samples;
+}
+
+/** Looks for a message between the end of a sample and the page's next part. */
+function findCutOff(lines: readonly Line[], from: number): Doubt[] {
+  for (let at = from; at < lines.length; at++) {
+    const { text } = lines[at]!;
+    if (isLabel(text) || isFence(text) || HEADING.test(text)) break;
+    const doubt = doubtAfterSample(lines[at]!);
+    if (doubt) return [doubt];
+  }
+  return [];
 }
 
 /** Reads the next input or output. `end` is the index of the line after it. */

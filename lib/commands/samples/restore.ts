@@ -100,8 +100,8 @@ function refuseDamage(lines: readonly Line[], errorIndex: number): void {
   const [odd] = oddCharacters(line.text);
   if (odd === undefined) return;
   const name = describeCharacter(odd.character);
-  throw mistakeIn(
-    line,
-    `this line is not JSON, and has ${name}. Copy the sample again, or retype the line`,
-  );
+  const advice = odd.kind === "undecodable"
+    ? "Save the file as UTF-8"
+    : "Copy the sample again, or retype the line";
+  throw mistakeIn(line, `this line is not JSON, and has ${name}. ${advice}`);
 }

@@ -6,7 +6,7 @@ import { restoreMessages } from "./restore.ts";
 
 /** A sample from the user's files. */
 export interface CopiedSample extends Sample {
-  doubts: readonly Doubt[];
+  doubts: Doubt[];
 }
 
 /** The samples of `--samples`. */

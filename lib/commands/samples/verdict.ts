@@ -108,7 +108,7 @@ function summaryOf(
   if (grade === "invalid") return `Invalid: ${failed} of ${all} failed.`;
   const doubt = judged.find(({ outcome }) => outcome === "unclear")?.doubt;
   return doubt
-    ? `No verdict: ${describeDoubt(doubt)}.`
+    ? `Unclear sample: ${describeDoubt(doubt)}.`
     : `Valid: ${all} passed${mainQualifier(reservations)}.`;
 }
 

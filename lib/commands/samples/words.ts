@@ -3,6 +3,7 @@ import { shown } from "../../testing/explain/phrases.ts";
 import type { Reservation } from "../../tools/diagnosis/analysis/reservations.ts";
 import { mainQualifier } from "../../tools/diagnosis/words/ending_words.ts";
 import { plainText } from "../../tools/diagnosis/words/event_words.ts";
+import { exitText } from "../../tools/process/machine.ts";
 import type { SampleResult } from "../../tools/runner/samples/check.ts";
 import { wholeLine } from "../../tools/runner/samples/marked_lines.ts";
 import {
@@ -14,6 +15,7 @@ import {
   evidenceLines,
   exitHints,
   failureText,
+  logLines,
 } from "../../tools/runner/samples/words.ts";
 import { visible } from "../../util/characters.ts";
 import { plural } from "../../util/plural.ts";
@@ -52,7 +54,8 @@ export function replyReservations(results: readonly Judged[]): Reservation[] {
 }
 
 export function detailsOf(result: Judged, isVerbose: boolean): string[] {
-  const { number, difference, doubt, uncompared } = result;
+  const { number, difference, doubt, uncompared, unanswered, exit, log } =
+    result;
   const paragraph = (heading: string, lines: readonly string[]) => [
     "",
     `Sample ${number}: ${heading}`,
@@ -63,9 +66,16 @@ export function detailsOf(result: Judged, isVerbose: boolean): string[] {
     if (doubt) evidence.push(doubtText(doubt));
     return paragraph(`${failureText(result)}.`, evidence);
   }
-  return isVerbose && uncompared.length > 0
-    ? paragraph("not compared:", uncompared.map((line) => wholeLine(line)))
-    : [];
+  const lines: string[] = [];
+  if (exit && exit.code !== 0 && unanswered.length > 0) {
+    const heading = `the program ${exitText(exit)}, and a reply is missing.`;
+    lines.push(...paragraph(heading, logLines(log)));
+  }
+  if (isVerbose && uncompared.length > 0) {
+    const messages = uncompared.map((line) => wholeLine(line));
+    lines.push(...paragraph("not compared:", messages));
+  }
+  return lines;
 }
 
 function doubtText(doubt: Doubt): string {
@@ -95,7 +105,7 @@ export function remarksOf(
     );
   }
   const badInput = results.find(({ outcome, doubt }) =>
-    outcome === "passed" && doubt
+    outcome === "passed" && doubt && doubt.flaw.kind !== "outside-sample"
   )?.doubt;
   if (badInput) {
     remarks.push(`${describeDoubt(badInput)}. Gyre piped it in as it is.`);
@@ -124,6 +134,7 @@ export function hintsOf(results: readonly Judged[]): string[] {
     ...firstOf(unansweredHint),
     ...firstOf(unhandledHint),
     ...firstOf(emptySampleHint),
+    ...firstOf(cutOffHint),
     ...exitHints(results),
     ...firstOf(extraLineHint),
   ];
@@ -152,6 +163,14 @@ function emptySampleHint(result: Judged): string | undefined {
   const { number, sample, uncompared } = result;
   return sample.expected.length === 0 && uncompared.length > 0
     ? `sample ${number} lists no output, so Gyre compared nothing`
+    : undefined;
+}
+
+function cutOffHint({ outcome, doubt }: Judged): string | undefined {
+  return outcome === "passed" && doubt?.flaw.kind === "outside-sample"
+    ? `${
+      describeDoubt(doubt)
+    }. If it is part of the output, remove the text before it`
     : undefined;
 }
 

@@ -45,6 +45,7 @@ const READABLE: Record<string, Copy> = {
   "a button in each label": (page) => page.replace(/(In|Out)put$/gm, "$&Copy"),
   "a button in a message's line": (page) =>
     page.replace(/(?<!\})\n\{/g, "\nCopy{"),
+  "a quoted email": (page) => page.replace(/^/gm, ">> "),
   "indented lines": (page) => page.replace(/^/gm, "    "),
 };
 const ONLY_PASTED: Record<string, Copy> = {
@@ -135,6 +136,7 @@ Deno.test("samples: a refusal names the line and the character", () => {
     "{‘type’: 1}",
     "task:2: this line is not JSON, and has a curly quote (U+2018)",
   );
+  refuses("{\ufffdtype", "is not UTF-8. Save the file as UTF-8");
   refuses("{“type”: “say “hi””}", "task:2: this line is not JSON");
 });
 
@@ -148,7 +150,7 @@ Deno.test("samples: strings, text and bad input stay as they are", () => {
     '{"type":',
     '"f"} x',
     '{"a":1}{"b":2}',
-    "“text”",
+    "> “text”",
   ];
   const [sample] = read(`Input\n${input.join("\n")}\nOutput\nPARSED\nCopy`);
   assertEquals(sample?.input, input);

@@ -224,7 +224,7 @@ Deno.test("samples: a damaged sample can pass, but it can't fail a program", asy
   assertEquals([grade, json.verdict], ["refused", "unknown"]);
   match(
     text,
-    /^No verdict: task:5 is text, .*\n {2}1 {2}unclear[^]*may be at fault/,
+    /^Unclear sample: task:5 is text, .*\n {2}1 {2}unclear[^]*may be at fault/,
   );
   match(json.samples[0].doubt, /^task:5 is text/);
   assertEquals((await verdictOn(stray, ["Kopieren", reply(1)])).grade, "valid");
@@ -236,7 +236,7 @@ Deno.test("samples: a damaged sample can pass, but it can't fail a program", asy
   const escaped = sample(REQUESTS, [reply(1).replace("_", "\\_")]);
   match(
     (await verdictOn(escaped, [reply(1)])).text,
-    /^No verdict: task:5 is not JSON: column 48 has '\\'/,
+    /^Unclear sample: task:5 is not JSON: column 48 has '\\'/,
   );
 });
 
@@ -249,7 +249,7 @@ Deno.test("samples: an odd character in a string blames the page only if it is b
   );
   match(
     (await verdictOn(page.replace(",", ",\u00a0"), plain)).text,
-    /^No verdict: task:5 has a non-breaking space/,
+    /^Unclear sample: task:5 has a non-breaking space/,
   );
   const undecoded = page.replace("\u00a0", "\ufffd");
   assertEquals((await verdictOn(undecoded, plain)).grade, "refused");
@@ -259,7 +259,7 @@ Deno.test("samples: a flaw of the sample is named only where it may matter", asy
   const textOf = async (page: string, lines: string[]) =>
     (await verdictOn(page, lines)).text;
   const badInput = sample([...REQUESTS, "oops"], [reply(1)]);
-  match(await textOf(badInput, []), /^No verdict: task:4 is text/);
+  match(await textOf(badInput, []), /^Unclear sample: task:4 is text/);
   match(
     await textOf(badInput, [reply(1), reply(2)]),
     /^Valid: 1 sample passed\.[^]*\ntask:4 is text.* piped it in/,
@@ -271,7 +271,7 @@ Deno.test("samples: a flaw of the sample is named only where it may matter", asy
   const lacksRequest = sample(REQUESTS, [reply(1), reply(3)]);
   match(
     await textOf(lacksRequest, []),
-    /^No verdict: task:6 replies to a msg_id/,
+    /^Unclear sample: task:6 replies to a msg_id/,
   );
   doesNotMatch(await textOf(lacksRequest, [reply(1), reply(3)]), /task:/);
   match(
@@ -310,4 +310,43 @@ Deno.test("samples: the verdict names the files that were skipped", async () => 
   const { text, json } = await verdictOn(COMPLETE, lines, { skipped });
   match(text, /\nSkipped a, b, .*, j and 2 more: /);
   assertEquals(json.skipped, skipped);
+});
+
+Deno.test("samples: a message that a footer cuts off its sample is named", async () => {
+  const page = sample(REQUESTS, [reply(1), "", "Page 2 of 3", reply(2)]);
+  const lines = [reply(1), reply(2, { wrong: true })];
+  const { text } = await verdictOn(page + COMPLETE, lines, { endsAfter: 1 });
+  match(text, /Hint: task:8 has a message that belongs to no sample/);
+  doesNotMatch(text, /piped/);
+  match(
+    (await verdictOn(page, [])).text,
+    /^Unclear sample: task:8 has[^]*it\.$/,
+  );
+  for (const start of ["Hints", "## Notes", "```"]) {
+    const other = page.replace("Page 2 of 3", `Text\n${start}`);
+    assertEquals((await verdictOn(other, lines)).reservations, []);
+  }
+  const example = page.replace(reply(2), '{"type":"ok"}');
+  assertEquals((await verdictOn(example, lines)).reservations, []);
+});
+
+Deno.test("samples: a button or an unseen character in a sample of text blames the page", async () => {
+  const gradeOf = async (...expected: string[]) =>
+    (await verdictOn(sample(["a"], expected), ["A B"])).grade;
+  assertEquals(await gradeOf("A B", "Copy"), "refused");
+  assertEquals(await gradeOf("A\u00a0B"), "refused");
+  assertEquals(await gradeOf("“A B”"), "invalid");
+});
+
+Deno.test("samples: a crash before an unlisted reply shows its error", async () => {
+  const textOf = async (lines: string[], code: number) => {
+    const output = { exit: { code, signal: null }, log: ["KeyError"] };
+    return (await verdictOn(PARTIAL, lines, { output })).text;
+  };
+  match(
+    await textOf([reply(1)], 1),
+    /code 1, and a reply is missing[^]*KeyError/,
+  );
+  doesNotMatch(await textOf([reply(1)], 0), /KeyError/);
+  doesNotMatch(await textOf([reply(1), reply(2)], 1), /KeyError/);
 });

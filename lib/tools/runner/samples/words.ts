@@ -37,11 +37,7 @@ function differenceText(
 /** Shows the difference, the end of stderr, and any cause. */
 export function evidenceLines(result: SampleResult): string[] {
   const { difference, log, losesAtEnd } = result;
-  const lines = markedLines(difference!);
-  if (log.length > 0) lines.push("The end of stderr:");
-  for (const line of log.slice(-LOG.lines)) {
-    lines.push(`  ${harmless(line.slice(0, LOG.width))}`);
-  }
+  const lines = [...markedLines(difference!), ...logLines(log)];
   if (losesAtEnd) {
     lines.push(
       "Cause: the program exits at the end of its input, before it has printed all replies. With stdin left open, no line was missing.",
@@ -50,6 +46,13 @@ export function evidenceLines(result: SampleResult): string[] {
   }
   if (difference?.isOnlyMsgId) lines.push(...msgIdAdvice(result));
   return lines;
+}
+
+export function logLines(log: readonly string[]): string[] {
+  if (log.length === 0) return [];
+  const end = log.slice(-LOG.lines)
+    .map((line) => `  ${harmless(line.slice(0, LOG.width))}`);
+  return ["The end of stderr:", ...end];
 }
 
 /** The marks show the rest: a sample may have no `msg_id`, or skip some. */
