@@ -286,7 +286,7 @@ Deno.test("samples that pass have reservations, too, and only an old build quali
   const verdictWith = (facts: object) =>
     samplesVerdict(
       {
-        samples: [sample],
+        samples: [{ ...sample, doubts: [] }],
         skipped: [],
         results: [{ ...result, ...facts }],
       } as never,
