@@ -162,7 +162,6 @@ Deno.test("samples: an exercise may answer with a body alone, or with text", asy
   assertEquals(await reservationsOf([first!], [second!]), []);
   assertEquals(await reservationsOf([first!, second!], [second!]), "invalid");
   assertEquals(await reservationsOf(["PARSED: c1"]), []);
-  assertEquals(await reservationsOf(['{"type":"done"}']), []);
 });
 
 Deno.test("samples: a program that never stops printing is not said to hang", async () => {

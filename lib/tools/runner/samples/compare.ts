@@ -45,7 +45,9 @@ export function compare(sample: Sample, lines: readonly string[]): Comparison {
 
   const uncompared = lines.slice(expected.length);
   const replies = findReplies(unlisted, uncompared);
-  const unanswered = expected.some(mayAnswerAnything)
+  // An exercise may answer with text, and Gyre can't tell which request that is for.
+  const hasText = expected.some((line) => !readMessage(line));
+  const unanswered = hasText
     ? []
     : unlisted.filter((request) => !replies.has(request));
   const unhandled = [...replies]
@@ -74,12 +76,6 @@ function findDifference(
   if (index === -1) return undefined;
   const found = lines[index];
   return { line: index + 1, expected: undefined, found, allowsMessages: true };
-}
-
-/** An exercise may answer a request with text, or with a body that has no `in_reply_to`. */
-function mayAnswerAnything(line: string): boolean {
-  const message = readMessage(line);
-  return !message?.envelope && message?.body["in_reply_to"] === undefined;
 }
 
 function withoutId(line: string): string {
