@@ -380,7 +380,7 @@ export const TEST: CommandLine<typeof FLAGS> = {
     }.`,
     challengesHelp(),
     "Without --bin and without a challenge, Gyre tests all challenges of gyre.json, or else all that it finds in this folder. The command line overrides that file. A single program that answers pending_count gets the callback exercise.",
-    "Several challenges, or all, run side by side, and the worst result counts. Exit code: 0 valid, 1 invalid or over a challenge's limit, 2 no verdict, 254 wrong arguments, 255 the test could not go on, for example because a node crashed.",
+    "Several challenges, or all, run side by side, and the worst result counts. Exit code: 0 valid, 1 invalid or over a challenge's limit, 2 no verdict, 254 wrong arguments or samples, 255 the test could not go on, for example because a node crashed.",
   ],
   positionals: true,
   repeats: true,

@@ -1,13 +1,15 @@
 /** Unusual paths and entries of `gyre.json`. */
-import { assertEquals, assertThrows } from "@std/assert";
+import { assertEquals, assertStringIncludes, assertThrows } from "@std/assert";
 import { join } from "node:path";
 import {
   findMisnamed,
   readSaved,
   writeSaved,
 } from "../../lib/commands/saved/file.ts";
+import { main } from "../../lib/commands/test.ts";
 import { UsageError } from "../../lib/util/command_line.ts";
 import { test } from "../support/permissions.ts";
+import { runMain } from "../support/run_script.ts";
 import { inFolder } from "./folder.ts";
 
 test("gyre.json: only a program outside the project keeps its absolute path", () =>
@@ -49,9 +51,10 @@ test("gyre.json: a copy from a page is read, or its character is named", () =>
     assertEquals(read('{"bin": "a\u00a0b"}'), {
       bin: join(folder, "a\u00a0b"),
     });
+    assertEquals(read('{"bin": "Zoé’s"}'), { bin: join(folder, "Zoé’s") });
     const mistakes = [
       [
-        '{"bin":\u00a0"a",\n"args": ["a\u00a0b"]}',
+        '{"bin":\u00a0"a",\n"args": ["\\ta\u00a0b"]}',
         "has a non-breaking space (U+00A0) inside a string in line 3. The file",
       ],
       ['{"bin": "\ufffd"}', "line 2. Save the file as UTF-8"],
@@ -77,7 +80,9 @@ test("gyre.json: a similar name is reported, unless the right file is there, too
     "b/gyre.json.txt": "",
     "b/gyre.json": "",
     "c/gyre.js": "",
-  }, (folder) => {
+  }, async (folder) => {
+    const { stderr } = await runMain(main, "1", "--bin", join(folder, "a"));
+    assertStringIncludes(stderr, "gyre.json.txt is ignored: to use it, rename");
     const misnamed = ["a", "b", "c"].map((name) =>
       findMisnamed(join(folder, name))
     );

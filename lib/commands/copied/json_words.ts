@@ -27,10 +27,10 @@ export function describeJsonError(text: string, error: JsonError): string {
   }
   const before = text.slice(0, offset).split("\n").at(-1)!;
   const found = describeCharacter(String.fromCodePoint(codePoint));
+  const column = before.length + 1;
   const needed = EXPECTED[expected];
-  const problem = `column ${
-    before.length + 1
-  } has ${found}, but JSON needs ${needed} there`;
+  const problem =
+    `column ${column} has ${found}, but JSON needs ${needed} there`;
   // A string that opens with a straight quote runs on past a curly one.
   const quote = oddCharacters(before).find(({ kind }) => kind === "quote");
   return quote

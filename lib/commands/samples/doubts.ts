@@ -77,7 +77,7 @@ function findDamage(
     const flaw = findSyntaxFlaw(text, hasMessages);
     if (flaw) doubts.push({ ...place, flaw, blamesFile: true });
     for (const { character, kind } of oddCharacters(text)) {
-      // JSON can show that a string is meant as it is. Other text can't.
+      // Outside of JSON, nothing would show that copying has added a space.
       const isHidden = kind !== "quote" && !isJson(text);
       const blamesFile = kind === "undecodable" || isHidden ||
         repairs.has(kind);
@@ -146,10 +146,10 @@ export function relevantDoubt(
 export function describeDoubt({ flaw, line }: Doubt): string {
   const place = placeOf(line);
   switch (flaw.kind) {
-    case "broken-json":
-      return `${place} is not JSON: ${
-        describeJsonError(line.text, flaw.error)
-      }`;
+    case "broken-json": {
+      const problem = describeJsonError(line.text, flaw.error);
+      return `${place} is not JSON: ${problem}`;
+    }
     case "text-among-messages": {
       const what = isBlank(line.text) ? "empty" : "text";
       return `${place} is ${what}, but the other lines are messages`;

@@ -76,19 +76,16 @@ function readFolder(folder: string): SampleSet {
 function readPair(files: readonly string[]): CopiedSample {
   const input = files.find((path) => /^input/i.test(basename(path)));
   const expected = files.find((path) => /^expected/i.test(basename(path)));
-  if (files.length > 2 || files.length === 2 && !(input && expected)) {
-    throw new UsageError(
-      `${
-        listFiles(files)
-      } belong to the same sample, which needs one input and one expected output. Remove or rename a file`,
-    );
-  }
-  if (!input || !expected) {
+  const names = listFiles(files);
+  if (files.length === 1) {
     const missing = input ? "expected output" : "input";
     throw new UsageError(
-      `${
-        listFiles(files)
-      } has no ${missing}: a sample needs two files with the same number, ${PAIR}`,
+      `${names} has no ${missing}: a sample needs two files with the same number, ${PAIR}`,
+    );
+  }
+  if (!input || !expected || files.length > 2) {
+    throw new UsageError(
+      `${names} belong to the same sample, which needs one input and one expected output. Remove or rename a file`,
     );
   }
   const title = { name: basename(input), timeoutMs: SAMPLE_TIMEOUT_MS };

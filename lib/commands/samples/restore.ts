@@ -26,33 +26,36 @@ export interface Restored {
 /** @throws {UsageError} Copying has damaged a message, and its meaning is uncertain. */
 export function restoreMessages(block: readonly Line[]): Restored {
   const text = block.map((line) => line.text).join("\n");
-  const lines: Line[] = [];
   const repairs = new Set<OddKind>();
-  let offset = 0;
-  for (let index = 0; index < block.length;) {
+
+  /** Restores the lines of one message, or of several joined ones. `count` is their number in the block. */
+  const restoreAt = (index: number, offset: number) => {
     const line = block[index]!;
-    let count = 1;
-    if (!opensObject(line.text) || isJson(line.text)) {
-      lines.push(line);
-    } else {
-      const { messages, end } = readMessages(text, offset, repairs);
-      const breaks = text.slice(offset, end).split("\n").length - 1;
-      if (messages) {
-        count = breaks + 1;
-        for (const json of messages) lines.push({ ...line, text: json });
-      } else {
-        refuseDamage(block.slice(index, index + MAX_WRAPPED), breaks);
-        // The line of the error may start a message of its own.
-        count = Math.max(breaks, 1);
-        for (const kept of block.slice(index, index + count)) lines.push(kept);
-      }
+    const isIntact = !opensObject(line.text) || isJson(line.text);
+    if (isIntact) return { lines: [line], count: 1 };
+
+    const { messages, end } = readMessages(text, offset, repairs);
+    const breaks = text.slice(offset, end).split("\n").length - 1;
+    if (messages) {
+      const lines = messages.map((json) => ({ ...line, text: json }));
+      return { lines, count: breaks + 1 };
     }
-    for (const { text } of block.slice(index, index + count)) {
-      offset += text.length + 1;
+    refuseDamage(block.slice(index, index + MAX_WRAPPED), breaks);
+    // The line of the error may start a message of its own.
+    const count = Math.max(breaks, 1);
+    return { lines: block.slice(index, index + count), count };
+  };
+
+  const parts: Line[][] = [];
+  for (let index = 0, offset = 0; index < block.length;) {
+    const { lines, count } = restoreAt(index, offset);
+    parts.push(lines);
+    for (const line of block.slice(index, index + count)) {
+      offset += line.text.length + 1;
     }
     index += count;
   }
-  return { lines, repairs };
+  return { lines: parts.flat(), repairs };
 }
 
 /** Reads messages until one ends with its line. There are none if other text comes first. */

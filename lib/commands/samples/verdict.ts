@@ -13,6 +13,7 @@ import type { SampleResult } from "../../tools/runner/samples/check.ts";
 import { indentedTable } from "../../util/columns.ts";
 import { plural } from "../../util/plural.ts";
 import { describeDoubt, relevantDoubt } from "./doubts.ts";
+import type { SampleSet } from "./sample.ts";
 import {
   detailsOf,
   hintsOf,
@@ -21,7 +22,6 @@ import {
   replyReservations,
   rowOf,
 } from "./words.ts";
-import type { SampleSet } from "./sample.ts";
 
 export interface SamplesRun extends SampleSet {
   /** The results of the samples, in their order. After an interruption, the last ones are missing. */

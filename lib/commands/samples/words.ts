@@ -117,10 +117,9 @@ export function remarksOf(
     );
   }
   if (skipped.length > 0) {
+    const names = listFiles(skipped);
     remarks.push(
-      `Skipped ${
-        listFiles(skipped)
-      }: the files of a sample have names such as input-1.jsonl and expected-1.txt.`,
+      `Skipped ${names}: the files of a sample have names such as input-1.jsonl and expected-1.txt.`,
     );
   }
   return remarks;
@@ -146,17 +145,15 @@ function unansweredHint(result: Judged): string | undefined {
   const when = incompleteRuns < runs
     ? ` in ${incompleteRuns} of ${runs} runs`
     : "";
-  return `${
-    describeRequest(request, number)
-  } got no reply${when}. The sample doesn't list that reply, but the exercise may still want it`;
+  const subject = describeRequest(request, number);
+  return `${subject} got no reply${when}. The sample doesn't list that reply, but the exercise may still want it`;
 }
 
 function unhandledHint({ number, unhandled }: Judged): string | undefined {
   const [request] = unhandled;
-  return request &&
-    `${
-      describeRequest(request, number)
-    } got error ${request.code}. The sample doesn't list that reply, but the exercise may want another one`;
+  if (request === undefined) return undefined;
+  const subject = describeRequest(request, number);
+  return `${subject} got error ${request.code}. The sample doesn't list that reply, but the exercise may want another one`;
 }
 
 function emptySampleHint(result: Judged): string | undefined {
@@ -167,11 +164,10 @@ function emptySampleHint(result: Judged): string | undefined {
 }
 
 function cutOffHint({ outcome, doubt }: Judged): string | undefined {
-  return outcome === "passed" && doubt?.flaw.kind === "outside-sample"
-    ? `${
-      describeDoubt(doubt)
-    }. If it is part of the output, remove the text before it`
-    : undefined;
+  const isCutOff = doubt?.flaw.kind === "outside-sample";
+  if (outcome !== "passed" || !isCutOff) return undefined;
+  const flaw = describeDoubt(doubt);
+  return `${flaw}. If it is part of the output, remove the text before it`;
 }
 
 function describeRequest({ type, line }: Request, sample: number): string {
@@ -180,13 +176,13 @@ function describeRequest({ type, line }: Request, sample: number): string {
 }
 
 function extraLineHint({ difference, outcome }: Judged): string | undefined {
-  if (outcome !== "failed") return undefined;
-  const { expected, found = "" } = difference!;
+  if (!difference || outcome === "unclear") return undefined;
+  const { expected, found = "", allowsMessages } = difference;
   if (expected !== undefined) return undefined;
   if (!readMessage(found)) {
     return "Gyre checks all of stdout, so print logs to stderr";
   }
-  return difference!.allowsMessages
+  return allowsMessages
     ? 'a message needs "src", "dest" and "body"'
     : "Gyre allows further messages only if a sample leaves a request unanswered";
 }

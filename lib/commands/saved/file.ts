@@ -81,17 +81,20 @@ export function readSaved(path: string): SavedFile {
   const entries = [...parse(path, textAt(path))].map(([id, entry]) => {
     const { bin, ...rest } = relocated(entry, ROOT, resolve(folder));
     const program = programPath(folder, bin);
-    const [odd] = oddCharacters(entry.bin);
-    // "node.py does not exist" would puzzle a user who can't see the character.
-    if (odd && !orElse(() => existsSync(program), false)) {
-      const name = describeCharacter(odd.character);
-      throw new UsageError(
-        `${path}: challenges.${id}.bin has ${name}, and no such program exists. Retype the path`,
-      );
-    }
+    checkUnseen(`${path}: challenges.${id}.bin`, entry.bin, program);
     return [id, { bin: program, ...rest }] as const;
   });
   return { path, entries: new Map(entries) };
+}
+
+/** "node.py does not exist" would puzzle a user who can't see a character of that name. */
+function checkUnseen(place: string, bin: string, program: string): void {
+  const unseen = oddCharacters(bin).find(({ kind }) => kind !== "quote");
+  if (!unseen || orElse(() => existsSync(program), false)) return;
+  const name = describeCharacter(unseen.character);
+  throw new UsageError(
+    `${place} has ${name}, and no such program exists. Retype the path`,
+  );
 }
 
 /** Returns an entry's `bin` as the user would type it in the working directory. */

@@ -15,10 +15,9 @@ export function repairJson(path: string, text: string): string {
     const line = lineNumberAt(text, error.offset);
     const problem = describeJsonError(text, error);
     const rule = brokenRule(text, error);
+    const advice = rule ? `. ${rule}` : "";
     throw new UsageError(
-      `${path} is not valid JSON in line ${line}: ${problem}${
-        rule ? `. ${rule}` : ""
-      }`,
+      `${path} is not valid JSON in line ${line}: ${problem}${advice}`,
     );
   }
   // Whatever changed the text between the strings may have changed the strings, too.
@@ -26,17 +25,15 @@ export function repairJson(path: string, text: string): string {
     kind === "undecodable" || repairs.has(kind)
   );
   if (suspect === undefined) return json;
-  const [start = ""] = stringsIn(json).filter((string) =>
-    string.includes(suspect.character)
-  );
-  const line = lineNumberAt(text, text.indexOf(start));
-  const advice = suspect.kind === "undecodable"
+  const { character, kind } = suspect;
+  const string = stringsIn(json).find((text) => text.includes(character))!;
+  const line = lineNumberAt(text, text.indexOf(string));
+  const name = describeCharacter(character);
+  const advice = kind === "undecodable"
     ? "Save the file as UTF-8"
     : "The file has such characters between its strings, too. Retype those that you don't mean";
   throw new UsageError(
-    `${path} has ${
-      describeCharacter(suspect.character)
-    } inside a string in line ${line}. ${advice}`,
+    `${path} has ${name} inside a string in line ${line}. ${advice}`,
   );
 }
 

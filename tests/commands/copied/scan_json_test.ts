@@ -75,6 +75,7 @@ Deno.test("copied JSON: an error names its character, and a rule only if it brea
       "column 8 has 'b', but JSON needs a colon there. The line also has a curly quote (U+201D)",
     ],
     ['{"a": }', "column 7 has '}', but JSON needs a value there"],
+    ["[,]", "column 2 has ',', but JSON needs a value there"],
     ["[1, x]", "column 5 has 'x', but JSON needs a value there"],
     [
       "[1, ]",

@@ -148,13 +148,36 @@ Deno.test("samples: strings, text and bad input stay as they are", () => {
     '{"type":"d',
     '{"type":"e"} x',
     '{"type":',
-    '"f"} x',
+    '"f",',
+    '"g": 1} x',
     '{"a":1}{"b":2}',
     "> “text”",
   ];
   const [sample] = read(`Input\n${input.join("\n")}\nOutput\nPARSED\nCopy`);
   assertEquals(sample?.input, input);
   assertEquals(sample?.expected, ["PARSED", "Copy"]);
+});
+
+Deno.test("samples: a damaged message doesn't end its block, and is no title", () => {
+  const page = [
+    "Test Cases",
+    "Input",
+    "{“type”: “a”}",
+    "",
+    "{“type”: “b”}",
+    "Output",
+    "{“type”: “c”}",
+    "Timeout: 1ms",
+  ];
+  const [sample] = read(page.join("\n"));
+  assertEquals([sample?.input.length, sample?.expected.length], [2, 1]);
+});
+
+Deno.test("samples: marks in the middle of a line are text", () => {
+  const page =
+    "Output\nTest Cases\n> Input\n> a\n> Output\na # b > c\nmore test cases";
+  assertEquals(read(page)[0]?.expected, ["a # b > c", "more test cases"]);
+  assertEquals(read("Input\nCopy{\nOutput")[0]?.input, ["Copy{"]);
 });
 
 Deno.test("samples: an example in the prose is no sample", () =>

@@ -79,7 +79,7 @@ Deno.test("samples: further messages pass if a request is left, and are counted"
     verbose.text,
     /not compared:\n {2}\{.*"in_reply_to":2\}\}\n1 further message was/,
   );
-  doesNotMatch(verbose.text, /--verbose/);
+  match(verbose.text, /start of the output\.\n/);
   const whole = await verdictOn(COMPLETE, [reply(1), reply(2)], {
     isVerbose: true,
   });
@@ -348,4 +348,11 @@ Deno.test("samples: a crash before an unlisted reply shows its error", async () 
   );
   doesNotMatch(await textOf([reply(1)], 0), /KeyError/);
   doesNotMatch(await textOf([reply(1), reply(2)], 1), /KeyError/);
+});
+
+Deno.test("samples: a slow program runs less often", async () => {
+  const { json } = await verdictOn(PARTIAL, [reply(1)], {
+    output: { ms: 400 },
+  });
+  assertEquals(json.samples[0].runs, 3);
 });

@@ -4,6 +4,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { runSamples } from "../../../lib/commands/samples/command.ts";
 import { readSamples } from "../../../lib/commands/samples/files.ts";
+import { testCommandOf } from "../../../lib/commands/test_options.ts";
 import { exerciseRoleOf } from "../../../lib/tools/runner/exercise_role.ts";
 import { inFolder } from "../../commands/folder.ts";
 import { test } from "../../support/permissions.ts";
@@ -51,16 +52,19 @@ test("samples: each file of a folder is in a pair, or is named", () =>
     "expected-1.txt.txt": 'Copy\n{"type":\n"b"}\n\n',
     "Input 2.txt": "",
     "Expected Output 2.txt": "",
+    "Input 10.txt": "",
+    "Expected Output 10.txt": "",
     "input_2.1": "",
     "expected_output_2.1.json": "",
     "input-3.jsonl.bak": "",
     "input-4/notes": "",
   }, (folder) => {
     const { samples, skipped } = readSamples(folder);
-    deepEqual(samples.map(({ name }) => name).sort(), [
+    deepEqual(samples.map(({ name }) => name), [
       "Input 2.txt",
-      "input-1.jsonl.txt",
+      "Input 10.txt",
       "input_2.1",
+      "input-1.jsonl.txt",
     ]);
     deepEqual(skipped, ["input-3.jsonl.bak", "input-4"]);
     const { input, expected } = samples.find(({ input }) => input.length > 0)!;
@@ -88,6 +92,16 @@ test("samples: Ctrl-C keeps the results so far, unless a watch cancels its round
     );
     deepEqual((await interrupt({})).lines, []);
   }));
+
+Deno.test("samples: an argument for the program may be the name of a workload", () => {
+  const program = { bin: "node", args: [] };
+  const words = {
+    challenge: undefined,
+    parsed: { positionals: [], rest: ["echo"] },
+  };
+  testCommandOf({ samples: "task" }, words, program);
+  throws(() => testCommandOf({}, words, program), /did you mean -w echo/);
+});
 
 Deno.test("exercise: only a program's replies decide whether it solves the exercise", async () => {
   const roleOf = (handlers: Record<string, object>, otherwise?: object) =>

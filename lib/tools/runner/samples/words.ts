@@ -44,7 +44,7 @@ export function evidenceLines(result: SampleResult): string[] {
       "Fix: at the end of the input, wait until all handlers have ended and their output is written.",
     );
   }
-  if (difference?.isOnlyMsgId) lines.push(...msgIdAdvice(result));
+  if (difference!.isOnlyMsgId) lines.push(...msgIdAdvice(result));
   return lines;
 }
 
