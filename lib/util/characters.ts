@@ -23,7 +23,7 @@ export interface OddCharacter {
 /** Returns the odd characters of a text, each only once. */
 export function oddCharacters(text: string): OddCharacter[] {
   return [...new Set(text.match(ODD))].map((character) => {
-    const { kind } = KINDS.find(({ pattern }) => pattern.test(character))!;
+    const { kind } = findKind(character)!;
     return { character, kind };
   });
 }
@@ -33,7 +33,7 @@ export function describeCharacter(character: string): string {
   if (character === "\n" || character === "\r") return "a line break";
   if (character === "'") return "a single quote";
   if (/[ -~]/.test(character)) return `'${character}'`;
-  const odd = KINDS.find(({ pattern }) => pattern.test(character));
+  const odd = findKind(character);
   // This character only stands for bytes that the decoder couldn't read.
   if (odd?.kind === "undecodable") return odd.name;
   const name = /\p{Cc}/u.test(character)
@@ -53,6 +53,10 @@ export function visible(text: string): string {
 /** Removes invisible characters, and replaces unusual spaces with plain ones. */
 export function withPlainSpaces(text: string): string {
   return text.replace(/\p{Cf}/gu, "").replace(/(?! )\p{Z}/gu, " ");
+}
+
+function findKind(character: string): typeof KINDS[number] | undefined {
+  return KINDS.find(({ pattern }) => pattern.test(character));
 }
 
 function hexCode(character: string): string {

@@ -37,8 +37,7 @@ export interface Scan {
 const GAP = /[ \t\r\n\p{Z}\p{Cf}]*/uy;
 const SYMBOL_OR_LITERAL =
   /[{}[\]:,]|true|false|null|-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/y;
-const CURLY_QUOTES = "“”„‟";
-const QUOTES = `"${CURLY_QUOTES}`;
+const QUOTES = '"“”„‟';
 /** A curly quote ends only a string that starts with one. In other strings, it is text. */
 const STRAIGHT_CONTENT = contentUpTo('"');
 const CURLY_CONTENT = contentUpTo(QUOTES);

@@ -29,7 +29,7 @@ export function withoutQuoting(lines: readonly Line[]): readonly Line[] {
   }));
 }
 
-export function withoutMarkup(text = ""): string {
+export function withoutMarkup(text: string): string {
   return asSeen(text).replace(HEADING, "").replaceAll("*", "").trim()
     .replace(/:$/, "");
 }
@@ -48,6 +48,7 @@ export function isLabel(text: string): boolean {
 /** Splits a line in which pasting has joined labels to messages, or to each other. */
 export function splitAtLabels(line: Line): Line[] {
   const { text } = line;
+  // Most lines are whole messages, and parsing is faster than scanning.
   if (text.trimEnd().endsWith("}") && isJson(text)) return [line];
   const parts: string[] = [];
   let hasLabel = false;

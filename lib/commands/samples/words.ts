@@ -1,5 +1,6 @@
 /** The lines below the verdict of `gyre test --samples`. */
 import { shown } from "../../testing/explain/phrases.ts";
+import { commonCode } from "../../tools/diagnosis/analysis/error_replies.ts";
 import type { Reservation } from "../../tools/diagnosis/analysis/reservations.ts";
 import { mainQualifier } from "../../tools/diagnosis/words/ending_words.ts";
 import { plainText } from "../../tools/diagnosis/words/event_words.ts";
@@ -42,13 +43,12 @@ export function rowOf(result: Judged): string[] {
 /** Returns the reservations about the replies that the samples don't list. */
 export function replyReservations(results: readonly Judged[]): Reservation[] {
   const { length: count } = results.flatMap(({ unanswered }) => unanswered);
-  const codes = results.flatMap(({ unhandled }) => unhandled)
-    .map(({ code }) => code);
+  const errors = results.flatMap(({ unhandled }) => unhandled);
   const found: Reservation[] = [];
   if (count > 0) found.push({ kind: "missing-replies", count, late: 0 });
-  if (codes.length > 0) {
-    const code = new Set(codes).size === 1 ? codes[0] : undefined;
-    found.push({ kind: "errors", count: codes.length, code });
+  if (errors.length > 0) {
+    const code = commonCode(errors);
+    found.push({ kind: "errors", count: errors.length, code });
   }
   return found;
 }

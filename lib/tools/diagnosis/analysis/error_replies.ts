@@ -52,7 +52,7 @@ export function totalOf(counts: readonly { count: number }[]): number {
 
 /** Returns the code of some errors, if they all have the same one. */
 export function commonCode(
-  errors: readonly ErrorReplies[],
+  errors: readonly Pick<ErrorReplies, "code">[],
 ): number | undefined {
   const [code, ...others] = new Set(errors.map(({ code }) => code));
   return others.length === 0 ? code : undefined;
