@@ -16,7 +16,7 @@ import { runOne } from "./challenges/run_one.ts";
 import { runTable } from "./challenges/run_table.ts";
 import { selectionOf } from "./challenges/selection.ts";
 import { workshopOf } from "./challenges/workshop.ts";
-import { FILE_NAME } from "./saved/file.ts";
+import { describeIgnored } from "./saved/location.ts";
 import { withExercise } from "./test_exercise.ts";
 
 /** Returns the exit code of the worst result. */
@@ -46,11 +46,7 @@ export function eachChallenge<T extends Flags, Options>(
       );
     }
     const workshop = workshopOf(command);
-    if (selection.misnamed !== undefined) {
-      workshop.warn(
-        `${selection.misnamed} is ignored: to use it, rename it to ${FILE_NAME}`,
-      );
-    }
+    if (selection.ignored) workshop.warn(describeIgnored(selection.ignored));
     const selections = command.findsExercise
       ? await withExercise(command, selection, typed, workshop)
       : [selection];

@@ -7,7 +7,7 @@ import {
 } from "../testing/maelstrom/challenges.ts";
 import { DISTRIBUTIONS } from "../testing/maelstrom/latency.ts";
 import { TOPOLOGY_SHAPES } from "../testing/maelstrom/topology.ts";
-import { HIDDEN } from "../tools/report/pages/secrets.ts";
+import { HIDDEN } from "../util/secrets.ts";
 import {
   type CommandLine,
   type Flags,

@@ -6,8 +6,9 @@ import { join } from "node:path";
 import { readSaved, writeSaved } from "../../lib/commands/saved/file.ts";
 import { test } from "../support/permissions.ts";
 import { GO, inFolder, PYTHON } from "./folder.ts";
-import { gyreIn } from "./repository.ts";
+import { ECHO, gyreIn } from "./repository.ts";
 import { requestsIn } from "./requests.ts";
+import { outcome } from "../support/outcome.ts";
 
 const json = (challenges: object) => JSON.stringify({ challenges });
 
@@ -243,3 +244,38 @@ test("gyre.json: it applies in the subfolders of its repository", () =>
     }
     match(Deno.readTextFileSync(join(cwd, "gyre.json")), /"bin": "4-crdt"/);
   }));
+
+test("--save: it warns about the value of a variable, unless the file has that already", () =>
+  inFolder({ "deno.json": "{}", "node.js": ECHO }, async (cwd) => {
+    const line =
+      "test 1 --bin node.js --time-limit 0.1 --env KEY=secret --env W=echo --save";
+    const warning =
+      /gyre.json gets the value of KEY as plain text[^]*saved challenge 1/;
+    match((await gyreIn(cwd, line)).stderr, warning);
+    doesNotMatch((await gyreIn(cwd, line)).stderr, warning);
+  }));
+
+test("gyre.json: in a parent folder, it counts only if the user owns it", () =>
+  inFolder(
+    { ".git/HEAD": "", "gyre.json": "{}", "mine/a": "" },
+    async (cwd) => {
+      const module = import.meta.resolve(
+        "../../lib/commands/saved/location.ts",
+      );
+      const owner = Deno.statSync(cwd).uid ?? 0;
+      const script = `import { locateSaved } from "${module}";
+      const cases = [[".", ${owner}], [".", ${owner + 1}], ["..", ${
+        owner + 1
+      }]];
+      console.log(JSON.stringify(cases.map(([bin, id]) => locateSaved(bin, () => id))));`;
+      const { stdout } = await outcome([Deno.execPath(), "eval", script], {
+        cwd: join(cwd, "mine"),
+      });
+      const path = join("..", "gyre.json");
+      assertEquals(JSON.parse(stdout), [
+        { path },
+        { path: "gyre.json", ignored: { path, reason: "foreign" } },
+        { path },
+      ]);
+    },
+  ));

@@ -1,16 +1,13 @@
 /** Unusual paths and entries of `gyre.json`. */
 import { assertEquals, assertStringIncludes, assertThrows } from "@std/assert";
 import { join } from "node:path";
-import {
-  findMisnamed,
-  readSaved,
-  writeSaved,
-} from "../../lib/commands/saved/file.ts";
+import { readSaved, writeSaved } from "../../lib/commands/saved/file.ts";
 import { main } from "../../lib/commands/test.ts";
 import { UsageError } from "../../lib/util/command_line.ts";
 import { test } from "../support/permissions.ts";
 import { runMain } from "../support/run_script.ts";
 import { inFolder } from "./folder.ts";
+import { locateSaved } from "../../lib/commands/saved/location.ts";
 
 test("gyre.json: only a program outside the project keeps its absolute path", () =>
   inFolder({}, (folder) => {
@@ -84,7 +81,7 @@ test("gyre.json: a similar name is reported, unless the right file is there, too
     const { stderr } = await runMain(main, "1", "--bin", join(folder, "a"));
     assertStringIncludes(stderr, "gyre.json.txt is ignored: to use it, rename");
     const misnamed = ["a", "b", "c"].map((name) =>
-      findMisnamed(join(folder, name))
+      locateSaved(join(folder, name)).ignored?.path
     );
     assertEquals(misnamed, [
       join(folder, "a/gyre.json.txt"),

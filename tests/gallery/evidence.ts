@@ -16,6 +16,8 @@ export function falseEvidence(run: StoredRun, described: Run): string[] {
   const extension = extname(run.results.program);
   return [
     ...falseRows(run, described),
+    ...missingRows(run, described),
+    ...falseSource(run, described),
     ...repetitions(run).map((text) => `printed twice: ${text}`),
     ...Object.entries(LANGUAGES)
       .filter(([extensions]) => !extensions.split(" ").includes(extension))
@@ -61,6 +63,58 @@ function falseRows(
       .map((row) => `the row "${row}" is no marked message`),
     ...requests.filter((text) => countIn(requests, text) > countIn(rows, text))
       .map((text) => `"${text}" has no row`),
+  ];
+}
+
+/** A timeline has the reply that is found wrong, and its request. */
+function missingRows(
+  { printed }: StoredRun,
+  { story, operations }: Run,
+): string[] {
+  const [found, rival] = story.problems.contrast?.found ?? [];
+  const request = operations.find(({ op }) => op === found?.operation);
+  if (!request || rival) return [];
+  return [request, request.reply ?? []].flat()
+    .map(({ src, dest, body }) => `${src} → ${dest} ${body.type}`)
+    .filter((row) => !printed.replace(/ +/g, " ").includes(row))
+    .map((row) => `the timeline lacks "${row}"`);
+}
+
+/** Gyre quotes lines as they are, names only functions that it hasn't quoted, and says why it quotes none. */
+function falseSource(
+  { printed, results }: StoredRun,
+  { story, read }: Run,
+): string[] {
+  const rows = [...printed.matchAll(/^ {2}[ >] +(\d+) \| (.*)/gm)];
+  const explains = /^No (further )?lines|^ {2}(Gyre|This file|A script) /m.test(
+    printed,
+  );
+  if (rows.length === 0) {
+    const needsLines = !results.passed && !story.isComplete;
+    return needsLines && !explains ? ["it has no source, and no reason"] : [];
+  }
+  const files = new Set(
+    [...story.places, ...story.functions].map(({ file }) => file),
+  );
+  const sources = [...files].map((file) => read(file ?? "").split("\n"));
+  const count = (text: string, brackets: RegExp) =>
+    text.match(brackets)?.length ?? 0;
+  const closings = (text = "") =>
+    count(text, /[)\]}]/g) - count(text, /[([{]/g);
+  const extended = rows.filter(([, line, text]) => {
+    const surplus = closings(text?.replace(/ {2}← .*/, ""));
+    return surplus > 0 &&
+      sources.every((lines) => closings(lines[Number(line) - 1]) < surplus);
+  });
+  const [leftOut = ""] = /^ {2}Not shown: .*/m.exec(printed) ?? [];
+  const misnamed = [...leftOut.matchAll(/(\w+) \((?:line |\S+:)(\d+)\)/g)]
+    .filter(([, name = "", line]) =>
+      name !== "handler" && (printed.includes(`, in ${name}\n`) ||
+        !sources.some((lines) => lines[Number(line) - 1]?.includes(name)))
+    );
+  return [
+    ...extended.map(([row]) => `"${row}" has another line's bracket`),
+    ...misnamed.map(([entry]) => `${entry} is shown, or is not at that line`),
   ];
 }
 

@@ -7,7 +7,7 @@ import { paintFor } from "../../tools/report/terminal/verdict_colour.ts";
 import { plainText } from "../../tools/diagnosis/words/event_words.ts";
 import type { Flags } from "../../util/command_line.ts";
 import { quoted } from "../../util/shell.ts";
-import { FILE_NAME } from "../saved/file.ts";
+import { FILE_NAME } from "../saved/location.ts";
 import { record, unsaid } from "../watch/round.ts";
 import { envFlags, leadingChallenges } from "./arguments.ts";
 import type { ChallengeCommand } from "./command.ts";

@@ -103,7 +103,7 @@ async function prepare<T extends Flags, Options>(
   const prepareWith = async (program: string, start?: Start) => {
     const complete = withProgram(request, program, start);
     const task = await command.prepare(complete, workshop);
-    if (parsed.values["save"]) warn(save(saved, [complete]));
+    if (parsed.values["save"]) warn(save(saved, [complete], warn));
     return task;
   };
   const entry = programs.get(id);

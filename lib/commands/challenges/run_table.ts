@@ -72,7 +72,8 @@ export async function runTable<T extends Flags, Options>(
       onAbort(signal, () => view.print(() => console.error(STOPPING)));
       await dropUnsolved(tasks, signal);
       if (values["save"] && !signal.aborted) {
-        const text = save(saved, rows.filter(isWorthSaving).map(requestOf));
+        const requests = rows.filter(isWorthSaving).map(requestOf);
+        const text = save(saved, requests, workshop.warn);
         console.error(`${line.name}: ${text}`);
       }
       await searchRows(

@@ -11,12 +11,7 @@ import {
 import { orElse } from "../../util/or_else.ts";
 import { quoted } from "../../util/shell.ts";
 import type { Entry } from "../saved/entry.ts";
-import {
-  findMisnamed,
-  readSaved,
-  type SavedFile,
-  savedPathFor,
-} from "../saved/file.ts";
+import { readSaved, type SavedFile } from "../saved/file.ts";
 import {
   defaultFolder,
   savedPrograms,
@@ -33,6 +28,7 @@ import {
 } from "./arguments.ts";
 import type { ChallengeCommand } from "./command.ts";
 import type { NamedFile } from "./pick_program.ts";
+import { type IgnoredFile, locateSaved } from "../saved/location.ts";
 
 /** The challenges and programs that a command line asks for. */
 export interface Selection<T extends Flags> {
@@ -43,7 +39,7 @@ export interface Selection<T extends Flags> {
   table?: Table | undefined;
   saved: SavedFile;
   /** A file that is ignored, although the user probably means it as `gyre.json`. */
-  misnamed: string | undefined;
+  ignored: IgnoredFile | undefined;
   /** The entries of `gyre.json` whose programs the command line doesn't override. */
   programs: ReadonlyMap<string, Entry>;
 }
@@ -83,8 +79,8 @@ export function selectionOf<T extends Flags, Options>(
   }
   const bin = parsed.values["bin"] as string | undefined;
   const readsFile = bin && hasChallenge;
-  const saved = readsFile ? readSaved(savedPathFor(bin)) : NO_FILE;
-  const misnamed = readsFile ? findMisnamed(bin) : undefined;
+  const location = readsFile ? locateSaved(bin) : undefined;
+  const saved = location ? readSaved(location.path) : NO_FILE;
   const hasBin = given.given.includes("bin");
   const folder = hasBin ? bin! : defaultFolder(saved);
   const programs = savedPrograms(
@@ -98,7 +94,7 @@ export function selectionOf<T extends Flags, Options>(
   const table = isTable
     ? tableOf(named, known, isForOthers ? NO_FILE : saved, folder)
     : undefined;
-  return { parsed, args, table, saved, misnamed, programs };
+  return { parsed, args, table, saved, ignored: location?.ignored, programs };
 }
 
 /** Without `--bin`, the program is `.`. Without a challenge or workload either, the challenges are `all`. */

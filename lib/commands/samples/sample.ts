@@ -1,8 +1,9 @@
 /** Makes a sample from the lines of its input and its output. */
 import type { Sample } from "../../testing/maelstrom/test_workload.ts";
 import { type Doubt, findDoubts } from "./doubts.ts";
-import type { Line } from "./lines.ts";
+import { type Line, mistakeIn } from "./lines.ts";
 import { restoreMessages } from "./restore.ts";
+import { isTooDeep, TOO_DEEP } from "../../util/json_depth.ts";
 
 /** A sample from the user's files. */
 export interface CopiedSample extends Sample {
@@ -16,7 +17,7 @@ export interface SampleSet {
   skipped: readonly string[];
 }
 
-/** @throws {UsageError} Copying has damaged a message. */
+/** @throws {UsageError} Copying has damaged a message, or a message is nested too deeply. */
 export function sampleFrom(
   title: Pick<Sample, "name" | "timeoutMs">,
   inputLines: readonly Line[],
@@ -24,6 +25,10 @@ export function sampleFrom(
 ): CopiedSample {
   const input = restoreMessages(inputLines);
   const expected = restoreMessages(expectedLines);
+  const deep = [...input.lines, ...expected.lines].find(({ text }) =>
+    isTooDeep(text)
+  );
+  if (deep) throw mistakeIn(deep, `Gyre can't compare ${TOO_DEEP}`);
   const repairs = new Set([...input.repairs, ...expected.repairs]);
   return {
     ...title,

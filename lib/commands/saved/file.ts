@@ -1,22 +1,9 @@
-/** Finds, reads and writes `gyre.json`, which has the program for each challenge. */
+/** Reads and writes `gyre.json`, which has the program for each challenge. */
 import { existsSync, readFileSync, realpathSync, statSync } from "node:fs";
-import {
-  basename,
-  dirname,
-  isAbsolute,
-  join,
-  relative,
-  resolve,
-  sep,
-} from "node:path";
+import { dirname, isAbsolute, join, relative, resolve, sep } from "node:path";
 import process from "node:process";
 import { CHALLENGES } from "../../testing/maelstrom/challenges.ts";
-import {
-  ancestorsOf,
-  hasAny,
-  isInside,
-  pathsIn,
-} from "../../tools/languages/shared/folders.ts";
+import { hasAny, isInside } from "../../tools/languages/shared/folders.ts";
 import {
   describeCharacter,
   oddCharacters,
@@ -29,9 +16,6 @@ import { entriesIn, type Entry, Mistake } from "./entry.ts";
 import { repairJson } from "./repair.ts";
 import { updateFile } from "./update_file.ts";
 
-export const FILE_NAME = "gyre.json";
-/** Matches the names that an editor or a user may give the file by mistake. */
-const SIMILAR_NAME = /^\.?gyre\.json[c5]?(\.txt|\.json)?$/i;
 const MAX_BYTES = 1_000_000;
 
 /** Stands for the file's folder in arguments and variables. Nodes start elsewhere, so a relative path won't do. */
@@ -42,37 +26,6 @@ export interface SavedFile {
   path: string;
   /** The entries by challenge. Their paths are ready for the command line. */
   entries: ReadonlyMap<string, Entry>;
-}
-
-/**
- * Looks for the file in the folder of `--bin`, and then from the working directory up
- * to the repository's root. Without a file, it returns the path for a new one.
- */
-export function savedPathFor(bin: string): string {
-  return join(foldersFor(bin).find(has(FILE_NAME)) ?? ".", FILE_NAME);
-}
-
-/** Returns a file that Gyre would read if it had the right name, such as `Gyre.json`. */
-export function findMisnamed(bin: string): string | undefined {
-  for (const folder of foldersFor(bin)) {
-    if (has(FILE_NAME)(folder)) return undefined;
-    const similar = pathsIn(folder).find((path) =>
-      SIMILAR_NAME.test(basename(path))
-    );
-    if (similar !== undefined) return similar;
-  }
-  return undefined;
-}
-
-function foldersFor(bin: string): string[] {
-  const ancestors = orElse(() => ancestorsOf("."), []);
-  const parents = ancestors.slice(1, ancestors.findIndex(has(".git")) + 1)
-    .map((folder) => relative(".", folder));
-  return [bin, ".", ...parents];
-}
-
-function has(name: string): (folder: string) => boolean {
-  return (folder) => orElse(() => hasAny(folder, [name]), false);
 }
 
 /** @throws {UsageError} The file has a mistake. */

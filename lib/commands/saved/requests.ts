@@ -13,6 +13,7 @@ import type { Row } from "../challenges/table.ts";
 import { TEST } from "../test_flags.ts";
 import { type Entry, SAVED_FLAGS } from "./entry.ts";
 import { type SavedFile, writeSaved } from "./file.ts";
+import { findSecrets } from "../../tools/report/pages/secrets.ts";
 
 /** The saved options that `gyre sim` and `gyre leaks` use. A program may depend on them. */
 const SHARED_OPTIONS: readonly string[] = ["topology", "node-count"];
@@ -47,15 +48,29 @@ export function isWorthSaving({ verdict, mayBeUnsolved }: Row): boolean {
   return verdict === undefined || verdict === "not-started" && !mayBeUnsolved;
 }
 
-/** Records the requests in the file, and returns the sentence that says so. */
+/**
+ * Records the requests in the file, and returns the sentence that says so.
+ *
+ * @param warn Gets a warning before the file gets the value of a variable.
+ */
 export function save<T extends Flags>(
-  { path }: SavedFile,
+  { path, entries: before }: SavedFile,
   requests: readonly Request<T>[],
+  warn: (text: string) => void,
 ): string {
   if (requests.length === 0) return `no challenge ran, so ${path} is unchanged`;
   const entries = new Map(
     requests.map((request) => [request.challenge!, entryOf(request)]),
   );
+  const variables = findNewSecrets(entries, before);
+  if (variables.length > 0) {
+    const values = variables.length === 1 ? "value" : "values";
+    warn(
+      `${path} gets the ${values} of ${
+        listed(variables)
+      } as plain text. To keep a secret out of it, export that in your shell instead of using --env`,
+    );
+  }
   writeSaved(path, entries);
   const ids = [...entries.keys()];
   const left = requests[0]!.parsed.given
@@ -64,6 +79,19 @@ export function save<T extends Flags>(
   const noun = ids.length === 1 ? "challenge" : "challenges";
   const rest = left.length > 0 ? `, without ${listed(left)}` : "";
   return `saved ${noun} ${listed(ids)} in ${path}${rest}`;
+}
+
+/** Names the variables whose values a report would hide, unless the file has them already. */
+function findNewSecrets(
+  added: SavedFile["entries"],
+  before: SavedFile["entries"],
+): string[] {
+  const names = [...added].flatMap(([id, { env, bin }]) =>
+    findSecrets({ env, program: bin })
+      .filter(({ name, value }) => before.get(id)?.env?.[name] !== value)
+      .map(({ name }) => name)
+  );
+  return [...new Set(names)];
 }
 
 function entryOf<T extends Flags>({ parsed }: Request<T>): Entry {

@@ -20,7 +20,7 @@ import { quoted } from "../../util/shell.ts";
 import { endOfOptions, isChallengeWord } from "../challenges/arguments.ts";
 import type { Request } from "../challenges/command.ts";
 import { COMMANDS } from "../commands.ts";
-import { savedPathFor } from "../saved/file.ts";
+import { locateSaved } from "../saved/location.ts";
 import { flagList, TEST, type TestTrait } from "../test_flags.ts";
 
 /** The limits of a search, unless the user sets one. */
@@ -363,7 +363,7 @@ export function needsBin({ given, positionals }: Parsed): boolean {
   if (positionals.some(isChallengeWord)) return true;
   return !given.includes("workload") &&
     withTrait(SIM.flags, "not-with-bin", given).length === 0 &&
-    isFile(savedPathFor("."));
+    isFile(locateSaved(".").path);
 }
 
 /** Returns the seeds that the flags ask for. */

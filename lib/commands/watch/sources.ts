@@ -16,7 +16,7 @@ import {
 } from "../../tools/languages/shared/folders.ts";
 import { orElse } from "../../util/or_else.ts";
 import { pairedFiles } from "../samples/files.ts";
-import { FILE_NAME } from "../saved/file.ts";
+import { FILE_NAME } from "../saved/location.ts";
 
 /** The shortest time between two listings, in ms. */
 const INTERVAL_MS = 100;

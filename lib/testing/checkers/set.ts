@@ -73,7 +73,7 @@ function elementsOf({ result }: HistoryEntry): string[] {
   return Array.isArray(result) ? result.map(canonical) : [];
 }
 
-/** Finds an element that occurs more often than clients have sent it. */
+/** Finds an element that occurs more often than clients have sent it. One that nobody sent is a problem of its own. */
 function repeatedElement(
   read: HistoryEntry,
   { elements }: ShownElements,
@@ -84,7 +84,7 @@ function repeatedElement(
   const repeated = elementsOf(read).find((element) => {
     const count = 1 + (counts.get(element) ?? 0);
     counts.set(element, count);
-    return count > (sent.get(element)?.length ?? 1);
+    return count > (sent.get(element)?.length ?? Infinity);
   });
   if (repeated === undefined) return undefined;
   const text = `contains ${repeated} more than once`;

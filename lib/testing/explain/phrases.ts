@@ -2,6 +2,7 @@
 import type { HistoryEntry } from "../checkers/history.ts";
 import { canonicalStart } from "../../util/canonical.ts";
 import type { TracedMessage } from "./messages/message.ts";
+import { shorten } from "../../util/shorten.ts";
 
 /** A part of a sentence. A page links it to a time, or to the message with the number `m`. */
 export type Phrase = string | { atMs: number } | { text: string; m: number };
@@ -54,8 +55,7 @@ export function preciseSeconds(ms: number): string {
 
 /** Formats a value as JSON, and shortens it. */
 export function shown(value: unknown, most: number = MAX_VALUE): string {
-  const text = canonicalStart(value, most);
-  return text.length > most ? `${text.slice(0, most)}…` : text;
+  return shorten(canonicalStart(value, most), most);
 }
 
 export function at(atMs: number): Phrase {

@@ -64,13 +64,15 @@ export interface Mark {
   labels: readonly Label[];
   /** The operation to which it belongs, if that is certain. */
   operation?: number | undefined;
-  /** The number of similar messages that it stands for. */
-  more?: number | undefined;
+  /** The numbers of the other messages of its type that it stands for. */
+  alike?: readonly number[] | undefined;
 }
 
 /** A mark in `results.json` and `messages.jsonl`. Its `label` joins the texts of its labels. */
-export interface StoredMark extends Omit<Mark, "labels"> {
+export interface StoredMark extends Omit<Mark, "labels" | "alike"> {
   label?: string | undefined;
+  /** The number of messages that are like it. */
+  more?: number | undefined;
 }
 
 /** The behaviour that a replay looks for to tell whether a node fails again. */

@@ -2,6 +2,7 @@
 import { canonical } from "../../util/canonical.ts";
 import type { Facts } from "../checkers/facts.ts";
 import type { Body } from "../../core/rpc/message.ts";
+import { excerpt } from "../../util/shorten.ts";
 
 /**
  * The expected type of a value. Maelstrom takes `null` for an empty list, so `listOf`
@@ -119,7 +120,7 @@ function problemWith(
   path: string,
 ): string | undefined {
   const wrong = () => {
-    const text = canonical(value).slice(0, SHOWN);
+    const text = excerpt(canonical(value), 0, SHOWN);
     return `'${path}' must be ${describe(schema)}, got ${text}${
       text.includes("[object Promise]") ? ": await the promise" : ""
     }`;

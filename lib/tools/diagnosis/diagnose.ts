@@ -12,6 +12,7 @@ import type { Story } from "./story/story.ts";
 import { type FoundLines, storyOf } from "./story/story_of.ts";
 import { type EndedRun, type Examination, examine } from "./examine.ts";
 import { storedMark } from "./marks.ts";
+import { splitMarksByLine } from "./marks_by_line.ts";
 import { focusOn, withoutHuge } from "./story/brief_body.ts";
 
 export interface Diagnosed extends Summary {
@@ -52,13 +53,15 @@ type StoredNote = Pick<Note, "label" | "text" | "rows" | "evidence"> & {
 
 /**
  * @param found The lines that a repeat has shown, if Gyre has looked for them.
- * @param run The examination of `ended`, which takes long for many messages.
+ * @param examined The examination of `ended`, which takes long for many messages.
  */
 export function diagnose(
   ended: EndedRun,
   found?: FoundLines,
-  run: Examination = examine(ended),
+  examined: Examination = examine(ended),
 ): Diagnosed {
+  const senders = found?.other ? undefined : found?.senders;
+  const run = senders ? splitMarksByLine(examined, senders) : examined;
   const { result, summary, notes } = run;
   const { headline, details, others } = run.problems;
   const inSetUp = result.setUp?.length ?? 0;

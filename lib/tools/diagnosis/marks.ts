@@ -26,7 +26,7 @@ import { type BlamedCase, choose, lostCopies } from "./selection.ts";
 import { MAX_WORD, shown } from "../../testing/explain/phrases.ts";
 import { isSentDuring } from "../../testing/explain/messages/links.ts";
 
-const LOST: Label = { kind: "lost", text: "lost" };
+export const LOST: Label = { kind: "lost", text: "lost" };
 const NODE_CALL: Label = {
   kind: "node-call",
   text: "may serve another request",
@@ -62,14 +62,9 @@ export function marksOf(run: BlamedCase): Mark[] {
     const { role } = same[0]!;
     const entry = table.operationOf(message) ?? run.owners.get(message);
     const labels = labelsFor(message, same, run);
-    const { more = copies(m).length - 1 } = same.find(({ more }) => more) ?? {};
-    return {
-      m,
-      role,
-      labels,
-      operation: entry?.index,
-      more: more || undefined,
-    };
+    const alike = same.find(({ alike }) => alike?.length)?.alike ??
+      copies(m).filter((copy) => copy !== m);
+    return { m, role, labels, operation: entry?.index, alike };
   });
 }
 
@@ -102,20 +97,21 @@ function hasOtherRequest(
   return open.length > 1 && open.some((entry) => involved.includes(entry));
 }
 
-export function storedMark({ m, role, labels, ...rest }: Mark): StoredMark {
+export function storedMark(mark: Mark): StoredMark {
+  const { m, role, labels, operation, alike = [] } = mark;
   const label = labels.map(({ text }) => text).join(", ") || undefined;
-  return { m, role, label, ...rest };
+  return { m, role, label, operation, more: alike.length || undefined };
 }
 
-/** Marks a cause's messages. One lost message stands for the later ones of its sender. */
+/** Marks a cause's messages. One lost message stands for the later ones of its sender and type. */
 function evidenceMarks(messages: readonly TracedMessage[]): Mark[] {
   const groups = groupBy(
     messages,
-    (one) => isLost(one) ? linkOf(one) : one,
+    (one) => isLost(one) ? `${linkOf(one)} ${one.body.type}` : one,
   );
-  return [...groups.values()].slice(0, MAX_EVIDENCE).flatMap((group) =>
-    mark(group[0], "evidence", { more: group.length - 1 })
-  );
+  return [...groups.values()].slice(0, MAX_EVIDENCE).flatMap((
+    [first, ...rest],
+  ) => mark(first, "evidence", { alike: rest.map(({ m }) => m) }));
 }
 
 /** Says what is wrong with a client's request, or with its reply. */

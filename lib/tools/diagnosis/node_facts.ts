@@ -1,7 +1,10 @@
 /** Facts about a node that only the whole run shows. They claim no cause. */
 import { missingAddition } from "../../testing/explain/detectors/missing_value.ts";
 import { mark } from "../../testing/explain/causes/rule.ts";
-import { missingReply } from "../../testing/explain/detectors/missing_reply.ts";
+import {
+  missingReply,
+  unansweredRequest,
+} from "../../testing/explain/detectors/missing_reply.ts";
 import { isSentDuring } from "../../testing/explain/messages/links.ts";
 import { typeText } from "../../testing/explain/phrases.ts";
 import type { Mark } from "../../testing/explain/pointers.ts";
@@ -45,13 +48,27 @@ function neverAnswered({ table, operations }: Case): string | undefined {
     : undefined;
 }
 
-/** Marks the call that followed an unanswered request, and a node's last call before the timeout, if that failed. */
+/** Marks the call that followed an unanswered request, and the last one that failed while its client waited. */
 export function waitingMarks(run: Case): Mark[] {
   const { table, main, operations: [entry] } = run;
-  const step = main && !isProven(main) && missingReply(run)?.messages[1];
-  if (!step || !entry) return [];
-  const last = table.internal.findLast((one) => isSentDuring(one, entry));
-  const wentOn = step.reply && !table.errorOf(step);
-  const calls = wentOn && last && table.errorOf(last) ? [step, last] : [step];
+  if (run.problem.kind === "no-set-up") return setUpMarks(run);
+  if (!entry?.unanswered || !main || isProven(main)) return [];
+  const step = missingReply(run)?.messages[1];
+  const refused = table.internal.findLast((call) =>
+    isSentDuring(call, entry) && call.sentMs < entry.completedAt &&
+    table.errorOf(call)
+  );
+  const isStuckAtStep = step && (!step.reply || table.errorOf(step));
+  const calls = isStuckAtStep ? [step] : [refused, step];
   return calls.flatMap((call) => mark(call, "last"));
+}
+
+/** Marks an unanswered request of the set-up, and the last call that its node made instead of replying. */
+function setUpMarks(run: Case): Mark[] {
+  const request = unansweredRequest(run);
+  if (!request || request.reply !== undefined) return [];
+  const last = run.table.internal.findLast(({ m, src }) =>
+    src === request.dest && m > request.m
+  );
+  return last ? [...mark(request, "context"), ...mark(last, "last")] : [];
 }

@@ -77,11 +77,11 @@ export function mistakeNotes({ mistakes = [] }: TestResult): Note[] {
 /** States that messages to the node were lost, and not replaced before its reply. */
 function lossNotes({ losses }: Trail): Note[] {
   if (!losses?.isFinal) return [];
-  const { messages: { 0: first, length }, sum } = losses;
+  const { messages: [first], count, sum } = losses;
   const what = `${typeText(first)} message`;
-  const [lost, whose] = length === 1
+  const [lost, whose] = count === 1
     ? [`a ${what} to ${first!.dest} was`, "Its amount is"]
-    : [`${length} ${what}s to ${first!.dest} were`, "Their amounts add up to"];
+    : [`${count} ${what}s to ${first!.dest} were`, "Their amounts add up to"];
   const amount = sum && `. ${whose} the missing ${sum}`;
   const text = `${lost} lost${amount || ", and no copy arrived in time"}.`;
   return [{ label: "Seen", kind: "lost-inputs", text }];

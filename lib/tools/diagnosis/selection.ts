@@ -121,6 +121,7 @@ function failureGroups(
     ...lastOf(errorOf(run), run).map(alone),
     ...evidence.slice(0, 2),
     ...operations.map((entry) => withClient(entry, table)),
+    ...own.filter(({ role }) => role === "last").map(exchange),
   ];
   if (trail.marks.length > 0) {
     const passed = trail.operations.map((entry) => withClient(entry, table));

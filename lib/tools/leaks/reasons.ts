@@ -5,6 +5,7 @@ import { indentedTable } from "../../util/columns.ts";
 import { listed } from "../../util/listed.ts";
 import { amount, counted, rounded } from "./amounts.ts";
 import type { Effort, Flow, NoVerdict, Storm } from "./verdict.ts";
+import { excerpt } from "../../util/shorten.ts";
 
 const MAX_FLOWS = 4;
 const MAX_DIRECTIONS = 4;
@@ -46,7 +47,7 @@ function flowRow({ type, share, directions }: Flow): string[] {
   const rest = directions.length - MAX_DIRECTIONS;
   return [
     `${rounded(100 * share, 2)} %`,
-    JSON.stringify(type.slice(0, MAX_TYPE)).replace(/\p{Cc}/gu, " "),
+    JSON.stringify(excerpt(type, 0, MAX_TYPE)).replace(/\p{Cc}/gu, " "),
     listed([
       ...directions.slice(0, MAX_DIRECTIONS)
         .map(({ src, dest }) => `${src} → ${dest}`),

@@ -1,4 +1,5 @@
 /** Splits a program's output into lines of limited length. */
+import { excerpt } from "../../util/shorten.ts";
 
 /** Options of {@linkcode LineSplitter}. */
 export interface LineReader {
@@ -49,7 +50,7 @@ export class LineSplitter {
     const { maxLength, onLongLine } = this.#reader;
     this.unfinished += text;
     if (this.unfinished.length <= maxLength) return;
-    onLongLine(this.unfinished.slice(0, maxLength));
+    onLongLine(excerpt(this.unfinished, 0, maxLength));
     this.unfinished = "";
     this.#isDropping = true;
   }

@@ -23,6 +23,7 @@ import { NodeClock } from "./node_clock.ts";
 import { ProcessOutput } from "./output.ts";
 import { Refusals } from "./refusals.ts";
 import { DUMP_MS } from "./stack_signals.ts";
+import { excerpt } from "../../util/shorten.ts";
 
 /** Programs start up to this much apart, in µs. Some seed their random numbers with the time. */
 const MAX_START_US = 2000;
@@ -252,7 +253,8 @@ export class VirtualProcess implements NodeProcess {
   #giveUp(error: Unsupported): void {
     const sentences = [error.message];
     if (error instanceof EndlessLoop) {
-      const line = this.#lastInput.split("\n").at(-2)?.slice(0, MAX_SHOWN);
+      const input = this.#lastInput.split("\n").at(-2) ?? "";
+      const line = excerpt(input, 0, MAX_SHOWN);
       if (line) sentences.push(`Its last input before that was ${line}`);
       this.#options.onLoop?.();
       this.dumpStacks(true);

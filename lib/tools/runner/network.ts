@@ -18,6 +18,8 @@ import type { Scheduler } from "../../util/scheduler.ts";
 import { WholeFloat } from "../../util/whole_float.ts";
 import { parseLine } from "./parse_line.ts";
 import { Mailbox } from "./mailbox.ts";
+import { excerpt } from "../../util/shorten.ts";
+import { TOO_DEEP } from "../../util/json_depth.ts";
 
 /** A message that was sent during a test. */
 export interface SentMessage {
@@ -96,6 +98,8 @@ interface Parcel {
 /** The maximum length of a line in a rejection. */
 export const MAX_SHOWN = 1000;
 
+const OWN_LIMIT =
+  "That is Gyre's limit, and it ignores the node's later output";
 const SECOND_INIT_OK = 'a second "init_ok": it answered "init" twice';
 /** In Maelstrom, the second reply races with the end of the client that sent `init`. */
 const SECOND_INIT_OK_IN_MAELSTROM =
@@ -188,7 +192,11 @@ export class TestNetwork {
     const printed = this.#printed++;
     if (this.isIgnored(node) || this.#killed.has(node)) return;
     const parsed = parseLine(line);
-    if ("problem" in parsed) return this.#reject(node, line, parsed.problem);
+    if ("problem" in parsed) {
+      const { problem } = parsed;
+      const effect = problem === TOO_DEEP ? OWN_LIMIT : undefined;
+      return this.#reject(node, line, problem, {}, effect);
+    }
     const { message, rest } = parsed;
     const problem = this.#wrongAddress(message, node);
     if (problem !== undefined) {
@@ -261,11 +269,11 @@ export class TestNetwork {
     line: string,
     problem: string,
     facts: Partial<Rejection> = {},
-    inMaelstrom = `Maelstrom ignores all later output of ${node}`,
+    effect = `Maelstrom ignores all later output of ${node}`,
   ): void {
     const text = this.#options.isOwnWorkload
       ? problem
-      : `${problem}. ${inMaelstrom}`;
+      : `${problem}. ${effect}`;
     this.#ignore(node, line, text, facts);
   }
 
@@ -294,7 +302,7 @@ export class TestNetwork {
       kind,
       nodes: [node],
       text,
-      line: line.slice(0, MAX_SHOWN),
+      line: excerpt(line, 0, MAX_SHOWN),
     });
   }
 

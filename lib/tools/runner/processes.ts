@@ -20,6 +20,7 @@ import type { NodeCrash, NodeErrors } from "./result.ts";
 import { StartGate } from "./start_gate.ts";
 import { ThreadEvidence } from "./threads/evidence.ts";
 import { REPORT_BORDER } from "./threads/races.ts";
+import { excerpt } from "../../util/shorten.ts";
 
 /** A silent node gets this long before its input is closed, and as long again afterwards, in ms. */
 const OVERTIME_MS = 3500;
@@ -284,7 +285,7 @@ export class Processes {
     const bytes = new TextEncoder().encode(line).length;
     const last = text.includes("Scanner: token too long") && bytes >= 64 * 1024
       ? `a line of ${bytes} bytes, and by default bufio.Scanner reads at most 64 KB of a line`
-      : line.slice(0, MAX_SHOWN);
+      : excerpt(line, 0, MAX_SHOWN);
     const input = last && !isEarlyEnd ? `. Its last input was ${last}` : "";
     this.#crash ??= { node, atMs: t, how, text, stack, isEarlyEnd };
     this.#context.failed(`${node} ${how}: ${text}${input}`);

@@ -49,6 +49,7 @@ import { ScriptedNemesis, type ScriptTarget } from "./scripted_nemesis.ts";
 import { askOnce, SetUpFailure, startNodes } from "./set_up.ts";
 import { silentNodes } from "./threads/evidence.ts";
 import { unansweredOf } from "./unanswered.ts";
+import { protectFromCuts } from "../../util/shorten.ts";
 
 /** A test goes on for this long after its failure is certain, in ms, because a crash or an error may follow that explains it. */
 const AFTERMATH_MS = 500;
@@ -136,6 +137,7 @@ export class TestRun {
 
   /** @param machine Runs the program. The test closes it. */
   constructor(options: TestOptions, machine: Machine, output: TestOutput) {
+    protectFromCuts(options.env); // a search runs its tests in other threads
     this.#options = options;
     this.#machine = machine;
     this.#time = machine.time;

@@ -8,6 +8,7 @@ import type { TestResult } from "../runner/result.ts";
 import { tableOf } from "../runner/trace.ts";
 import type { LogLine } from "../diagnosis/words/event_words.ts";
 import { causesOf, isFlood } from "../diagnosis/case.ts";
+import { excerpt } from "../../util/shorten.ts";
 
 /** A run of `gyre sim`. */
 export interface ShortRun {
@@ -76,7 +77,7 @@ export function differenceLines(
       message === undefined
         ? "no further message"
         : `${(message.sentUs / 1e6).toFixed(6)} s  ${
-          message.line.slice(0, MAX_LINE)
+          excerpt(message.line, 0, MAX_LINE)
         }`
     }`
   );

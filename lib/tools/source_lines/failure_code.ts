@@ -12,9 +12,13 @@ import { type Lead, leadsOf } from "./leads.ts";
 import type { ObservedRun } from "./observed_run.ts";
 import { type Part, ProgramText } from "./program_text.ts";
 import { keyOf, type SenderIndex } from "./senders.ts";
+import type { SourceFiles } from "./source_files.ts";
 import type { Place } from "../languages/shared/place.ts";
+import { isWithin } from "../report/source/functions.ts";
 
 const MAX_FUNCTIONS = 12;
+/** The largest number of pieces into which the branches of a dispatcher cut a function. */
+const MAX_PIECES = 50;
 /** The largest number of types whose branches are looked for. A faulty node may invent one for each message. */
 const MAX_TYPES = 50;
 
@@ -26,8 +30,14 @@ export class FailureCode {
   readonly #helperCalls = new Set<string>();
   readonly #helpers = new Set<string>();
   readonly #helperFiles: readonly string[];
+  /** The functions through which any node has sent a message. */
+  readonly #usedSenders = new Set<string>();
 
-  constructor(run: ObservedRun & Failed, index: SenderIndex) {
+  constructor(
+    run: ObservedRun & Failed,
+    index: SenderIndex,
+    sources: SourceFiles,
+  ) {
     const { table, processes } = run;
     const reports = processes.flatMap(({ report }) => report ?? []);
     const files = reports.flatMap(({ files = [], stacks, counts = [] }) =>
@@ -45,6 +55,7 @@ export class FailureCode {
     this.#text = new ProgramText(
       [...new Set(files)].filter(isOwnFile),
       [...new Set(types)].slice(0, MAX_TYPES),
+      sources,
     );
     this.#helperFiles = index.helperFiles();
     for (const loop of this.#text.loops()) this.#helpers.add(idOf(loop));
@@ -57,6 +68,10 @@ export class FailureCode {
     for (const place of dispatching) this.#addHelper(place);
     const dispatchers = new Set(this.#helpers);
     for (const [stack, message] of examples) {
+      for (const place of stack) {
+        const sender = this.#text.functionAt(place);
+        if (sender) this.#usedSenders.add(idOf(sender));
+      }
       this.#findHelpers(stack, message, dispatchers);
     }
   }
@@ -84,7 +99,7 @@ export class FailureCode {
     );
     add(around);
     return [...found.values()].slice(0, MAX_FUNCTIONS)
-      .flatMap((part) => this.#text.withoutBranches(part))
+      .flatMap((part) => this.#text.withoutBranches(part).slice(0, MAX_PIECES))
       .map(({ file, from, to }) => ({ file, line: from, lastLine: to }));
   }
 
@@ -95,6 +110,14 @@ export class FailureCode {
         const part = this.#text.functionAt(place);
         return i === 0 || !part || !this.#helpers.has(idOf(part));
       },
+    );
+  }
+
+  /** Returns the line in the handler of a request through which a message was sent, if there is one. */
+  callInHandler(request: TracedMessage, m: number): Place | undefined {
+    const handlers = this.#handlersOf(request);
+    return this.#index.wholeOf(m).find(({ file, line = 0 }) =>
+      handlers.some((part) => part.file === file && isWithin(line, part))
     );
   }
 
@@ -145,9 +168,23 @@ export class FailureCode {
     if (lead === "background") {
       return this.#text.background().filter((one) => !this.#isHelper(one));
     }
+    if (lead.verb === "could-send") return this.#unusedSenders(lead.message);
     return lead.verb === "sent"
       ? this.#sendersOf(lead.message.m)
       : this.#handlersOf(lead.message);
+  }
+
+  /** The file that prints the messages is a library, unless it also has the handler of a request. */
+  #unusedSenders(request: TracedMessage): Part[] {
+    const handlerFiles = this.#handlersOf(request).slice(0, 1).map(({ file }) =>
+      file
+    );
+    const [printer] = this.#index.wholeOf(request.reply ?? -1);
+    return this.#text.senders().filter((part) => {
+      const isLibrary = part.file === printer?.file &&
+        !handlerFiles.includes(part.file);
+      return !isLibrary && !this.#usedSenders.has(idOf(part));
+    });
   }
 
   #sendersOf(m: number | undefined): Part[] {

@@ -22,8 +22,10 @@ import {
   repeatInRealTime,
   wantsUnusedCode,
 } from "./repeat.ts";
+import { openSourceFiles, type SourceFiles } from "./source_files.ts";
 import { matchMessages } from "./same_run.ts";
 import type { FoundLines } from "../diagnosis/story/story_of.ts";
+import { splitMarksByLine } from "../diagnosis/marks_by_line.ts";
 import type { Failed } from "../diagnosis/examine.ts";
 
 const NO_LINES: SourceLines = {
@@ -49,12 +51,13 @@ export async function findLines(
     const way = await wayToRepeat(failed);
     isRealTime = way === "real-time" || undefined;
     const run = await repeatIn(way, failed, signal);
-    found = inFailedRun(first, run, placesOf(run));
+    const files = openSourceFiles();
+    found = inFailedRun(first, run, placesOf(run, files));
     if (wantsUnusedCode(failed)) {
       const counted = source && way === "same-program"
         ? await repeatIn("new-build", failed, signal)
         : run;
-      found = withUnusedCode(failed, counted) ?? found;
+      found = withUnusedCode(failed, counted, files) ?? found;
     }
   } catch (error) {
     lack = lackAfter(error);
@@ -97,12 +100,14 @@ async function repeatIn(
 function withUnusedCode(
   { first, options, source }: FailedRun,
   run: Repeat,
+  files: SourceFiles,
 ): FoundLines | undefined {
-  const places = placesOf(run);
+  const places = placesOf(run, files);
   const { functions = [] } = places.lines;
   const blocks = neverRan(
     run,
     run.symptoms.keepsCallback ? "reaper" : functions,
+    files,
   );
   if (!blocks) {
     const reason = run.processes[0]?.report?.needsTool;
@@ -113,10 +118,7 @@ function withUnusedCode(
     if (!source && isCompiled) throw new NoLines({ kind: "source" });
   }
   if (!blocks?.length) return undefined;
-  places.lines.neverRan = blocks
-    .map(
-      quoter(run),
-    );
+  places.lines.neverRan = blocks.map(quoter(run, files));
   return inFailedRun(first, run, places);
 }
 
@@ -130,7 +132,8 @@ export function linesIn(
     if (signal.aborted) throw new NoLines({ kind: "interrupted" });
     if (run === undefined) throw new NoLines({ kind: "no-report" });
     const repeat = graded(failed, run);
-    return inFailedRun(failed.first, repeat, placesOf(repeat));
+    const places = placesOf(repeat, openSourceFiles());
+    return inFailedRun(failed.first, repeat, places);
   } catch (error) {
     return { lines: { ...NO_LINES, lack: lackAfter(error) } };
   }
@@ -156,7 +159,8 @@ function inFailedRun(first: Failed, run: Repeat, places: Places): FoundLines {
       throw new NoLines({ kind: "no-cause" });
     }
     if (!hasPlaces(lines) && !lines.uncaught) return { lines };
-    return { lines: { ...lines, fromOtherRun: "all" }, senders, other: run };
+    const other = splitMarksByLine(run, senders);
+    return { lines: { ...lines, fromOtherRun: "all" }, senders, other };
   }
   const sent = lines.sent.map((one) =>
     one.m === undefined ? one : { ...one, m: numbers.indexOf(one.m) }

@@ -12,15 +12,20 @@ import {
   isCollection,
 } from "../../testing/explain/messages/relevance.ts";
 import { entriesOf } from "../../testing/explain/messages/subject.ts";
-import type { Mark } from "../../testing/explain/pointers.ts";
+import type { Mark, Role } from "../../testing/explain/pointers.ts";
 import { groupBy } from "../../util/group_by.ts";
 import type { Failed } from "../diagnosis/examine.ts";
 import { unansweredRequest } from "../../testing/explain/detectors/missing_reply.ts";
 import { isSentDuring } from "../../testing/explain/messages/links.ts";
 
-/** The code that has sent or handled a message, that runs in the background, or that reads the input. */
+type Verb = "sent" | "handled" | "could-send";
+
+/**
+ * The code that has sent or handled a message, that could have passed it on but
+ * never sent anything, that runs in the background, or that reads the input.
+ */
 export type Lead =
-  | { verb: "sent" | "handled"; message: TracedMessage }
+  | { verb: Verb; message: TracedMessage }
   | "background"
   | "loop";
 
@@ -32,7 +37,7 @@ const WRITERS: Readonly<Record<string, string>> = {
 };
 
 export function leadsOf(run: Failed): Lead[] {
-  const { table, history, marks, involved, owners, symptoms } = run;
+  const { table, history, marks, involved, owners } = run;
   const { contrast } = run.problems;
   const handling = (entry: HistoryEntry | undefined) =>
     leadTo("handled", entry && table.requestOf(entry));
@@ -51,9 +56,11 @@ export function leadsOf(run: Failed): Lead[] {
   );
   const isRelayed = failed.some((entry) => repeatsInput(entry, run));
   const leadsFor = (mark: Mark) => ofMark(mark, run);
-  const blamed = marks.filter(({ role }) =>
-    ["lost", "carrier", "access", "missed"].includes(role)
-  );
+  const withRoles = (...roles: Role[]) =>
+    marks.filter(({ role }) => roles.includes(role));
+  // The code that has made the last try is the one that gave up.
+  const lost = withRoles("lost", "missed").sort((a, b) => b.m - a.m);
+  const blamed = [...withRoles("access"), ...lost, ...withRoles("carrier")];
   // A request of the set-up is no operation.
   const unanswered = leadTo("handled", unansweredRequest(run));
   // The messages prove a wrong use of a store, so no other code matters.
@@ -63,9 +70,17 @@ export function leadsOf(run: Failed): Lead[] {
       [...involved, ...history].find((entry) => isSentDuring(access, entry));
     return [...blamed.flatMap(leadsFor), ...handling(served)];
   }
+  const sentNothing = run.notes.some(({ kind }) => kind === "never-sent");
+  const couldSend = (sentNothing ? failed : []).flatMap((entry) =>
+    leadTo("could-send", table.requestOf(entry))
+  );
+  const reapers: Lead[] = run.problem.check === "callbacks"
+    ? ["background"]
+    : [];
   return [
     ...unanswered,
-    ...symptoms.keepsCallback ? ["background" as const] : [],
+    ...couldSend,
+    ...reapers,
     ...blamed.flatMap(leadsFor),
     ...isRelayed ? [...writers, ...replication(run)] : [],
     ...refusals,
@@ -78,7 +93,7 @@ export function leadsOf(run: Failed): Lead[] {
 }
 
 function leadTo(
-  verb: "sent" | "handled",
+  verb: Verb,
   message: TracedMessage | undefined,
 ): Lead[] {
   return message ? [{ verb, message }] : [];

@@ -1,12 +1,11 @@
 /** Finds the blocks that ran in no node: in a reaper, or in the functions of a failure. */
 import { groupBy } from "../../util/group_by.ts";
 import type { Block } from "../diagnosis/analysis/source_lines.ts";
-import { textOf } from "../languages/shared/folders.ts";
 import type { LineCounts } from "../languages/shared/observer.ts";
-import { Functions } from "../report/source/functions.ts";
 import type { Outline } from "../report/source/outline.ts";
 import { essentialLines } from "../report/source/routine.ts";
 import type { ObservedRun } from "./observed_run.ts";
+import type { SourceFiles } from "./source_files.ts";
 
 /** The largest number of a reaper's blocks. */
 const MAX_BLOCKS = 3;
@@ -21,6 +20,7 @@ const REAPING = /\b(del|delete|pop|remove|retain|(reap|sweep|expir)\w*)\b/i;
 export function neverRan(
   { processes }: Pick<ObservedRun, "processes">,
   within: readonly Block[] | "reaper",
+  sources: SourceFiles,
 ): Block[] | undefined {
   if (
     processes.length === 0 || !processes.every(({ report }) => report?.counts)
@@ -30,7 +30,7 @@ export function neverRan(
     ({ file }) => file,
   );
   const blocks = [...files].flatMap(([file, counts]) => {
-    const functions = new Functions(file, textOf(file).split("\n"));
+    const { functions } = sources(file);
     const { outline } = functions;
     return blocksIn(outline, counts).filter(({ line, lastLine }) => {
       const code = essentialLines(functions, { from: line, to: lastLine });
@@ -54,18 +54,22 @@ function blocksIn(
 ): Block[] {
   const { file } = counts[0]!;
   const ran = new Set(counts.flatMap((one) => one.ran));
-  const missed = [...new Set(counts.flatMap((one) => one.missed))].filter((
-    line,
-  ) => !ran.has(line) && outline.hasCode(line));
+  const missed = new Set(counts.flatMap((one) => one.missed));
+  const counted = [...new Set([...ran, ...missed])]
+    .filter((line) => outline.hasCode(line)).sort((a, b) => a - b);
+  const laterRuns = counted.filter((line) => ran.has(line)).reverse();
   const blocks: Block[] = [];
-  for (const line of missed.sort((a, b) => a - b)) {
-    if (line <= (blocks.at(-1)?.lastLine ?? 0)) continue;
-    const rest = outline.rest(line);
+  let blockEnd = 0;
+  for (const line of counted) {
+    const block = blocks.at(-1);
+    const nextRun = laterRuns.at(-1) ?? Infinity;
+    if (line === nextRun) laterRuns.pop();
+    else if (block && line <= blockEnd) block.lastLine = line;
     // If later code of its block ran, the line is only a part of a statement, or its count is wrong.
-    if (rest.some((one) => ran.has(one))) continue;
-
-    const lastLine = missed.findLast((one) => one <= rest.at(-1)!)!;
-    blocks.push({ file, line, lastLine });
+    else if (outline.endAround(line) < nextRun) {
+      blocks.push({ file, line, lastLine: line });
+      blockEnd = outline.endAround(line);
+    }
   }
   return blocks;
 }

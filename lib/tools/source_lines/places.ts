@@ -9,17 +9,18 @@ import type {
 } from "../diagnosis/analysis/source_lines.ts";
 import { hasLine } from "../diagnosis/selection.ts";
 import { isClient, labelOf } from "../../testing/explain/messages/message.ts";
-import { sourceLine } from "../report/source/source_line.ts";
-import { textOf } from "../languages/shared/folders.ts";
+import { quoteLines } from "../report/source/source_line.ts";
 import type { Stack } from "../languages/shared/observer.ts";
 import type { Place } from "../languages/shared/place.ts";
 import { lastProcess, type ObservedRun } from "./observed_run.ts";
-import { Outline } from "../report/source/outline.ts";
+import type { SourceFiles } from "./source_files.ts";
 import { handlerOf, keyOf, SenderIndex } from "./senders.ts";
 import { openRequests, waitingSender } from "./waiting_senders.ts";
 import type { Failed } from "../diagnosis/examine.ts";
 import { FailureCode } from "./failure_code.ts";
+import { splitMarksByLine } from "../diagnosis/marks_by_line.ts";
 import { hadFlood } from "../diagnosis/case.ts";
+import { unansweredRequest } from "../../testing/explain/detectors/missing_reply.ts";
 
 /** A line with a smaller share of the messages is not worth counting. */
 const MIN_SHARE = 0.02;
@@ -33,11 +34,13 @@ export interface Places {
   senders: Senders;
 }
 
-export function placesOf(run: Repeat): Places {
-  const index = new SenderIndex(run);
-  const code = new FailureCode(run, index);
+export function placesOf(examined: Repeat, files: SourceFiles): Places {
+  const index = new SenderIndex(examined);
+  const { stacks, byMessage } = index.all();
+  const run = splitMarksByLine(examined, { stacks, byMessage });
+  const code = new FailureCode(run, index, files);
   const { isFlood, isSlow, silent } = run.symptoms;
-  const quote = quoter(run);
+  const quote = quoter(run, files);
   const quoted = <T extends { stack: Stack }>(one: T): T => ({
     ...one,
     stack: one.stack.map((place) => ({
@@ -46,6 +49,7 @@ export function placesOf(run: Repeat): Places {
     })),
   });
   const [rejection] = isSlow ? [] : run.result.rejections;
+  const setUp = run.problem.kind === "no-set-up" && unansweredRequest(run);
   const sent: SentBy[] = rejection
     ? [{
       role: "rejected",
@@ -54,21 +58,22 @@ export function placesOf(run: Repeat): Places {
     }]
     : run.marks.filter(hasLine).map(({ m, role, operation }) => {
       const { src, dest, body } = run.table.at(m)!;
-      const stack = code.withoutHelpers(index.ofMessage(m));
+      // A handler that keeps sending has not returned from that call.
+      const call = setUp && code.callInHandler(setUp, m);
+      const stack = call ? [call] : code.withoutHelpers(index.ofMessage(m));
       return { role, m, src, dest, type: labelOf(body), operation, stack };
     });
 
   const open = isFlood ? [] : openRequests(run);
   const stuck = [
     ...open.slice(0, MAX_OPEN).flatMap((request) =>
-      waitingSender(run, index, request) ?? []
+      waitingSender(run, index, files, request) ?? []
     ),
     // In a loop of retries, a thread waits for each reply only briefly.
     ...silent && !hadFlood(run) ? stuckAt(run, silent) : [],
     ...silentHandler(run),
   ];
   const uncaught = uncaughtIn(run);
-  const { stacks, byMessage } = index.all();
   return {
     lines: {
       sent: isFlood ? [] : distinct(sent).map(quoted),
@@ -96,12 +101,13 @@ export function placesOf(run: Repeat): Places {
 /** Returns a function that adds the text of a place's line, unless the file has changed since the build. */
 export function quoter(
   { processes }: ObservedRun,
+  files: SourceFiles,
 ): <T extends Place>(place: T) => T {
   const builtMs = Math.min(
     ...processes.map(({ report }) => report?.builtMs ?? Infinity),
   );
   return (place) => {
-    const quote = quoteAt(place);
+    const quote = quoteAt(place, files);
     return quote.code && statSync(place.file!).mtimeMs <= builtMs
       ? { ...place, ...quote }
       : place;
@@ -111,11 +117,13 @@ export function quoter(
 /** A line such as `.await;` says little, so its quote starts with the call before it. */
 function quoteAt(
   { file = "", line = 0 }: Place,
+  files: SourceFiles,
 ): Pick<Place, "code" | "firstLine"> {
-  const code = sourceLine(file, line);
-  if (!code?.startsWith(".")) return { code };
-  const firstLine = new Outline(textOf(file)).chainStart(line);
-  return { code: sourceLine(file, firstLine, line), firstLine };
+  const { lines, functions } = files(file);
+  const code = quoteLines(lines, line);
+  if (!functions.outline.text(line).startsWith(".")) return { code };
+  const firstLine = functions.outline.chainStart(line);
+  return { code: quoteLines(lines, firstLine, line), firstLine };
 }
 
 function stuckAt(run: ObservedRun, node: string): StuckAt[] {

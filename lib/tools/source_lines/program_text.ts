@@ -1,20 +1,21 @@
 /** Looks up handlers and callees in the text of the program's files. A wrong match only costs rows, as no sentence rests on it. */
 import { dirname } from "node:path";
-import { textOf } from "../languages/shared/folders.ts";
+import { getOrInsert } from "../../util/get_or_insert.ts";
+import { groupBy } from "../../util/group_by.ts";
 import type { Place } from "../languages/shared/place.ts";
 import {
   type Definition,
-  Functions,
-  isWithin,
   linesOf,
   REGISTRATION,
 } from "../report/source/functions.ts";
 import { essentialLines } from "../report/source/routine.ts";
-import { MAX_BYTES, visible } from "../report/source/own_source.ts";
+import type { Outline } from "../report/source/outline.ts";
+import { keyOf } from "./senders.ts";
+import type { SourceFiles } from "./source_files.ts";
 
 /** Matches a name that is called or passed on, and a dot before it. */
 const REFERENCE =
-  /(\.|::)?\b(\w+)(?=(?:\[\w+\])?\(|(?<=(?:target=|, |: )[\w.]+)(?:[,)]|$))/g;
+  /(\.|::)?\b(\w+)(?=(?:\[\w+\])?\(|(?<=(?:target=|, |: |\()[\w.]+)(?:[,)]|$))/g;
 /** Matches the first line of a method. */
 const METHOD = /^func \(|\(&?(mut )?self\b|^(async )?#?\w+\(/;
 /** Matches a line that opens one branch of a dispatcher, and captures what it tests for. */
@@ -25,6 +26,7 @@ const AFFIX = /^(on|handle|process|(msg|message)?type)|(handler|type)$/;
 /** Matches a line that starts a thread, a task or a timer. */
 const STARTS = /^go |\b(Thread|Timer|create_task|spawn|setInterval|every)\(/;
 const SLEEPS = /\b(sleep|tick|NewTicker)\(/i;
+const SENDS = /\b(send|(sync_?)?rpc)\w*\(/i;
 const DECIDES = /\b(if|for|while|loop|switch|select|match|try|except|catch)\b/;
 /** A function that only sends has at most this many statements. */
 const MAX_HELPER_STATEMENTS = 2;
@@ -37,57 +39,58 @@ export interface Part extends Definition {
 }
 
 export class ProgramText {
-  readonly #files = new Map<string, Functions>();
+  readonly #sources: SourceFiles;
+  readonly #files = new Set<string>();
   readonly #lines: { file: string; line: number; text: string }[] = [];
   readonly #definitions: Part[] = [];
+  readonly #namesakes: ReadonlyMap<string | undefined, readonly Part[]>;
   readonly #branches: Part[] = [];
+  /** The outermost branch around each line, by the key of its place. */
+  readonly #branchAt = new Map<string, Part>();
+  /** The results of two searches that many lines ask for. */
+  readonly #meanings = new Map<string, Part[]>();
+  readonly #code = new Map<string, string[]>();
 
   /** @param types The types of the messages that the nodes have handled. */
-  constructor(files: Iterable<string>, types: readonly string[]) {
-    for (const file of files) {
-      const contents = textOf(file);
-      if (contents.length > MAX_BYTES) continue;
-      const source = contents.split(/\r?\n/).map(visible);
-      const functions = new Functions(file, source);
-      const { outline, all } = functions;
-      this.#files.set(file, functions);
-      this.#definitions.push(...all.map((one) => ({ ...one, file })));
-      for (const line of linesOf({ from: 1, to: source.length })) {
-        if (!outline.hasCode(line)) continue;
-        const text = outline.text(line);
-        this.#lines.push({ file, line, text });
-        const test = BRANCH.exec(text)?.slice(1).join("");
-        if (!test) continue;
-        const named = types.filter((type) => namesType(test, type));
-        // The next branch of a dispatcher may be for a type that the run doesn't have.
-        const isNext = !text.startsWith("if") &&
-          this.#branches.some((one) =>
-            one.file === file &&
-            outline.parent(one.from) === outline.parent(line)
-          );
-        for (const handles of named.length === 0 && isNext ? [test] : named) {
-          this.#branches.push({
-            file,
-            from: line,
-            to: outline.end(line),
-            handles,
-          });
-        }
+  constructor(
+    files: Iterable<string>,
+    types: readonly string[],
+    sources: SourceFiles,
+  ) {
+    this.#sources = sources;
+    for (const file of files) this.#addFile(file, types);
+    this.#namesakes = groupBy(this.#definitions, ({ name }) => name);
+  }
+
+  #addFile(file: string, types: readonly string[]): void {
+    const { lines, functions: { outline, all } } = this.#sources(file);
+    const code = linesOf({ from: 1, to: lines.length })
+      .filter((line) => outline.hasCode(line));
+    if (code.length > 0) this.#files.add(file);
+    for (const definition of all) {
+      this.#definitions.push({ ...definition, file });
+    }
+    for (const line of code) {
+      this.#lines.push({ file, line, text: outline.text(line) });
+    }
+    for (const branch of findBranches(code, outline, types)) {
+      const part = { ...branch, file };
+      this.#branches.push(part);
+      if (this.#branchAt.has(keyOf({ file, line: part.from }))) continue;
+      for (const line of linesOf(part)) {
+        this.#branchAt.set(keyOf({ file, line }), part);
       }
     }
   }
 
   functionAt({ file = "", line = 0 }: Place): Part | undefined {
-    const definition = this.#files.get(file)?.around(line);
-    return definition && { ...definition, file };
+    if (!this.#files.has(file)) return undefined;
+    return { ...this.#sources(file).functions.around(line), file };
   }
 
   /** Returns the branch of a dispatcher around a place, or else its function. */
   partAt(place: Place): Part | undefined {
-    return this.#branches.find((one) =>
-      one.file === place.file && isWithin(place.line!, one)
-    ) ??
-      this.functionAt(place);
+    return this.#branchAt.get(keyOf(place)) ?? this.functionAt(place);
   }
 
   /** Returns the code that is registered for a type, that tests for it, or that is named after it. */
@@ -114,6 +117,8 @@ export class ProgramText {
       registered,
       named,
       this.#branches.filter(isFor),
+      // The methods in a table of handlers have the bare names of their types.
+      this.#namesakes.get(type) ?? [],
     ];
     return nearest(ways.find(({ length }) => length > 0) ?? [], near);
   }
@@ -140,6 +145,12 @@ export class ProgramText {
     );
   }
 
+  /** Returns the functions with a line that seems to send a message. */
+  senders(): Part[] {
+    return this.#lines.filter(({ text }) => SENDS.test(text))
+      .flatMap((place) => this.functionAt(place) ?? []);
+  }
+
   /** Returns the code that reads the input. */
   loops(): Part[] {
     return this.#lines.filter(({ text }) => /\bstdin\b|\binput\(\)/i.test(text))
@@ -154,48 +165,87 @@ export class ProgramText {
       if (
         part.handles || file !== part.file || from < rest.from || rest.to < to
       ) continue;
-      const next = this.#lines.find((one) =>
-        one.file === file && one.line > to
-      );
-      pieces.splice(-1, 1, { ...rest, to: from }, {
-        ...rest,
-        from: next?.line ?? Infinity,
-      });
+      const next = this.#sources(file).functions.outline.nextCode(to);
+      pieces.splice(-1, 1, { ...rest, to: from }, { ...rest, from: next });
     }
     return pieces.filter(({ from, to }) => from <= to);
   }
 
   /** Whether a named function is short, and decides nothing. */
   isPlain(part: Part): boolean {
-    const code = this.#codeOf(part);
-    const statements = code.filter((text) => !/[,([{]$/.test(text));
-    return part.name !== undefined &&
-      statements.length <= MAX_HELPER_STATEMENTS &&
-      !code.some((text) => DECIDES.test(text));
+    if (part.name === undefined) return false;
+    let statements = 0;
+    for (const text of this.#codeOf(part)) {
+      if (!/[,([{]$/.test(text)) statements++;
+      if (statements > MAX_HELPER_STATEMENTS || DECIDES.test(text)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   #codeOf(part: Part): string[] {
-    return essentialLines(this.#files.get(part.file)!, part).map((line) =>
-      this.#textAt(part.file, line)
+    const { file, from, to } = part;
+    const { functions } = this.#sources(file);
+    return getOrInsert(
+      this.#code,
+      `${from} ${to} ${file}`,
+      () =>
+        essentialLines(functions, part).map((line) => this.#textAt(file, line)),
     );
   }
 
   #textAt(file: string, line: number): string {
-    return this.#files.get(file)!.outline.text(line);
+    return this.#sources(file).functions.outline.text(line);
+  }
+
+  #namedIn(text: string, near: string): Part[] {
+    return [...text.matchAll(REFERENCE)].flatMap(([reference, dot, name]) =>
+      getOrInsert(
+        this.#meanings,
+        `${reference} ${near}`,
+        () => this.#lookUp(name, dot, near),
+      )
+    );
   }
 
   /** Without a dot, a name is no method. With one, it is a method, or belongs to another file. */
-  #namedIn(text: string, near: string): Part[] {
-    return [...text.matchAll(REFERENCE)].flatMap(([, dot, word]) => {
-      const namesakes = this.#definitions.filter(({ file, from, name }) =>
-        name === word &&
-        (METHOD.test(this.#textAt(file, from))
-          ? dot
-          : dot !== "." || file !== near)
-      );
-      return nearest(namesakes, near);
+  #lookUp(
+    name: string | undefined,
+    dot: string | undefined,
+    near: string,
+  ): Part[] {
+    const fitting = this.#namesakes.get(name)?.filter(({ file, from }) => {
+      const isMethod = METHOD.test(this.#textAt(file, from));
+      return isMethod ? dot : dot !== "." || file !== near;
     });
+    return nearest(fitting ?? [], near);
   }
+}
+
+/** Finds the branches of dispatchers among the lines of a file. */
+function findBranches(
+  lines: readonly number[],
+  outline: Outline,
+  types: readonly string[],
+): Definition[] {
+  const branches: Definition[] = [];
+  /** The lines that open a block with such a branch. */
+  const dispatchers = new Set<number>();
+  for (const from of lines) {
+    const text = outline.text(from);
+    const test = BRANCH.exec(text)?.slice(1).join("");
+    if (!test) continue;
+    const named = types.filter((type) => namesType(test, type));
+    // The next branch of a dispatcher may be for a type that the run doesn't have.
+    const isNext = !text.startsWith("if") &&
+      dispatchers.has(outline.parent(from));
+    for (const handles of named.length === 0 && isNext ? [test] : named) {
+      branches.push({ from, to: outline.end(from), handles });
+      dispatchers.add(outline.parent(from));
+    }
+  }
+  return branches;
 }
 
 /** Whether a text has a type in any spelling, such as `"commit_offsets"` or `handleCommitOffsets`. */

@@ -14,6 +14,7 @@ import type { Report, Stack } from "../languages/shared/observer.ts";
 import type { Place } from "../languages/shared/place.ts";
 import { groupBy } from "../../util/group_by.ts";
 import type { ObservedProcess, ObservedRun } from "./observed_run.ts";
+import { excerpt } from "../../util/shorten.ts";
 
 /** Programs often answer `init` in their main loop, before their usual way of sending exists. */
 const FIRST_TYPE = "init_ok";
@@ -170,7 +171,7 @@ export class SenderIndex {
     }
     // An earlier line with the same text may have been accepted.
     return this.#printed.findIndex(({ process, text }, at) =>
-      process.node === nodes[0] && text.slice(0, MAX_SHOWN) === line &&
+      process.node === nodes[0] && excerpt(text, 0, MAX_SHOWN) === line &&
       !(isRejected && this.#types[at])
     );
   }

@@ -7,11 +7,10 @@ import {
   type TracedMessage,
 } from "../../testing/explain/messages/message.ts";
 import { lastRequestOf } from "../diagnosis/stacks/mutual_wait.ts";
-import { textOf } from "../languages/shared/folders.ts";
 import type { Place } from "../languages/shared/place.ts";
 import { groupBy } from "../../util/group_by.ts";
 import { lastProcess, type ObservedRun, observerOf } from "./observed_run.ts";
-import { Outline } from "../report/source/outline.ts";
+import type { SourceFiles } from "./source_files.ts";
 import { keyOf, type SenderIndex } from "./senders.ts";
 import type { Failed } from "../diagnosis/examine.ts";
 import type { MessageTable } from "../../testing/explain/messages/table.ts";
@@ -37,6 +36,7 @@ export function openRequests(run: Failed): TracedMessage[] {
 export function waitingSender(
   run: ObservedRun & Failed,
   index: SenderIndex,
+  files: SourceFiles,
   request: TracedMessage,
 ): StuckAt | undefined {
   const { src: node, m, body } = request;
@@ -46,6 +46,8 @@ export function waitingSender(
   const parked = process?.stacks?.parked ??
     untimed.concat(isLast ? sleeping : []);
   const sent = run.table.messages.filter(({ src }) => src === node);
+  const isTimed = ({ file = "", line = 0 }: Place) =>
+    TIMED.test(files(file).functions.outline.text(line));
   for (const place of process?.report ? index.wholeOf(m) : []) {
     const through = sent.filter((one) =>
       index.wholeOf(one.m).some((call) => keyOf(call) === keyOf(place))
@@ -55,7 +57,11 @@ export function waitingSender(
     const { length } = through.filter((one) =>
       one === request || isOpen(one, run.table)
     );
-    const follows = followerOf(place, observerOf(process!).functionStart);
+    const follows = followerOf(
+      place,
+      files,
+      observerOf(process!).functionStart,
+    );
     // The calls inside that function are only helpers, such as one that reads a message.
     const waits = parked.flatMap((stack) => {
       const at = stack.findIndex(follows);
@@ -90,15 +96,12 @@ function isOpen(message: TracedMessage, table: MessageTable): boolean {
 /** Returns a test for the lines from a place to the end of its function. */
 function followerOf(
   { file = "", line = 0 }: Place,
+  files: SourceFiles,
   functionStart: RegExp,
 ): (place: Place) => boolean {
-  const outline = new Outline(textOf(file), functionStart);
-  const [start] = outline.functionsAround(line);
+  const { outline } = files(file).functions;
+  const start = outline.functionAround(line, functionStart);
   return (place) =>
     place.file === file && place.line! >= line &&
-    outline.functionsAround(place.line!)[0] === start;
-}
-
-function isTimed({ file = "", line = 0 }: Place): boolean {
-  return TIMED.test(new Outline(textOf(file)).text(line));
+    outline.functionAround(place.line!, functionStart) === start;
 }

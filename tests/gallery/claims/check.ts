@@ -16,7 +16,7 @@ function noteClaims(note: Statement, run: Run): Claim[] {
   if (typeof note === "string") return [{ kind: "search", text: note }];
   const [text = "", fix] = note.text.split(" Fix: ");
   const rows = [...note.rows ?? [], ...note.evidence ?? []];
-  const claim = { kind: note.kind, text, rows };
+  const claim = { kind: note.kind, text, rows, label: note.label };
   if (fix === undefined) return [claim];
   // The fix at the end of a hint has no kind, so its words decide.
   const unknown = { kind: UNKNOWN_FIX, text: fix };

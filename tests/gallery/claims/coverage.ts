@@ -18,6 +18,7 @@ export const KINDS_OF_PROGRAMS = [
 export const KINDS_OF_MISTAKES = [
   "error-replies",
   "held-back",
+  "known-error",
   "slowed-loop",
   "usage",
 ] as const;

@@ -6,6 +6,8 @@ import type { Message, Run } from "./run.ts";
 export interface Claim {
   kind: string;
   text: string;
+  /** The word before a note. A "Cause" claims more than the same text does as "Seen". */
+  label?: string | undefined;
   /** The lines below a note. */
   rows?: readonly string[];
   mark?: StoredMark | undefined;

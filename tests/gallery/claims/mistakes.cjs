@@ -5,6 +5,7 @@ const node = require("./node.cjs");
 const MISTAKE = "";
 
 if (MISTAKE === "needs arguments") throw "usage: node MODE";
+if (MISTAKE === "selects a pipe") throw "OSError: [WinError 10038]";
 
 node.on("hello", () => {});
 node.on("init", () => {

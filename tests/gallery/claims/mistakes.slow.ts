@@ -14,6 +14,7 @@ const LISTS = "test -w txn-list-append --node-count 1 --rate 50";
 const REGISTERS = "test -w txn-rw-register --node-count 1 --rate 50";
 const CASES: readonly [mistake: string, command: string][] = [
   ["needs arguments", "test 1"],
+  ["selects a pipe", "test 1"],
   ["greets early", "test 1 --node-count 2"],
   ["refuses some", REGISTERS],
   ["retries for a while", "test 1"],

@@ -30,6 +30,7 @@ export interface Run {
   nodes: readonly string[];
   marks: readonly StoredMark[];
   stacks: NonNullable<RunHeader["stacks"]>;
+  pipes: NonNullable<RunHeader["pipes"]>;
   /** Each is at the index `m`. */
   messages: readonly Message[];
   /** The clients' requests, without those of the set-up. */
@@ -63,9 +64,9 @@ function linked(events: readonly StoredEvent[]): Message[] {
 
 export function runOf(
   results: Run["results"],
-  { nodes, marks = [], stacks = [] }: Pick<
+  { nodes, marks = [], stacks = [], pipes = [] }: Pick<
     RunHeader,
-    "nodes" | "marks" | "stacks"
+    "nodes" | "marks" | "stacks" | "pipes"
   >,
   events: readonly StoredEvent[],
   read: Run["read"] = () => "",
@@ -77,6 +78,7 @@ export function runOf(
     nodes,
     marks,
     stacks,
+    pipes,
     messages,
     operations: messages.filter(({ op }) => op !== undefined),
     events: events.filter(({ e }) => e !== "send"),

@@ -211,7 +211,7 @@ const ADVICE: Record<string, Advice> = {
   },
   "no handler for the reply to a message without an id": {
     args: "3b --ops 10",
-    fix: "known-error",
+    fix: "handle-reply",
     program: (isFixed) => (node) => {
       const handle = broadcast((node, message) => {
         for (const peer of node.peers) {
@@ -223,6 +223,22 @@ const ADVICE: Record<string, Advice> = {
           node.crash(`No handler for ${JSON.stringify({ src, body })}`);
         }
         return handle(body, src);
+      };
+    },
+  },
+  "a reply without in_reply_to": {
+    args: "3b --ops 10",
+    fix: "add-in-reply-to",
+    program: (isFixed) => (node) => {
+      const handle = broadcast(tellAll)(node);
+      return (body, src) => {
+        if (body.type === "tell_ok") {
+          node.crash(`No handler for ${JSON.stringify({ src, body })}`);
+        }
+        const reply = handle(body, src);
+        if (body.type !== "tell" || isFixed) return reply;
+        node.send(src, { type: "tell_ok" });
+        return NEVER;
       };
     },
   },

@@ -61,11 +61,11 @@ test("a report quotes only the user's own source files", () => {
     write("own/node_modules/a/index.js", "1"),
     write("venv/site-packages/a.py", "1"),
     write("go/pkg/mod/a@v1.0.0/a.go", "1"),
-    write("own/huge.py", "#".repeat(1_000_001)),
     dirname(write("own/folder.py/a", "")),
     fileURLToPath(new URL("lib/mod.ts", root)),
   ];
   for (const file of foreign) assertEquals(kindOf(file), "foreign", file);
+  assertEquals(kindOf(write("own/huge.py", "#".repeat(1_000_001))), "large");
   assertEquals(kindOf(join(folder, "own/gone.py")), "missing");
 });
 

@@ -39,7 +39,7 @@ for (const name of FILES) {
           room,
           rowsOf: ({ lines }) => lines.length,
           linesAt: () => source,
-        });
+        }).shown;
         const shown = quote!.lines.map(({ at }) => at);
         assert(
           others.length === 0 && shown.includes(line) && shown.length <= room,

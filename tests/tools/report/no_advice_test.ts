@@ -58,7 +58,7 @@ const offByOne = (program: FakeProgram) =>
 const COUNTER = "4 --latency 10 --time-limit 0.5";
 const SHORT = "3b --time-limit 1";
 
-const OPPOSITES: Record<Remedy["kind"] | "no-handler" | "windows", Opposite> = {
+const OPPOSITES: Record<Remedy["kind"] | "windows", Opposite> = {
   "repeat": {
     name: "it repeats only the values that are acknowledged",
     args: "3c",
@@ -321,7 +321,25 @@ const OPPOSITES: Record<Remedy["kind"] | "no-handler" | "windows", Opposite> = {
     says: "create_if_not_exists",
     not: "'from' must",
   },
-  "no-handler": {
+  "add-in-reply-to": {
+    name: "only some of its requests have an id",
+    args: SHORT,
+    program: (node) => {
+      const handle = broadcast((_, message) => {
+        node.call(nextOf(node), { type: "tell", message });
+        node.send(nextOf(node), { type: "tell", message });
+      })(node);
+      return (body, src) => {
+        if (body.type === "tell") node.send(src, { type: "tell_ok" });
+        if (body.type === "tell_ok") {
+          node.crash(`No handler for ${JSON.stringify({ body })}`);
+        }
+        return body.type === "tell" ? NEVER : handle(body, src);
+      };
+    },
+    says: "No handler",
+  },
+  "handle-reply": {
     name: "it loses the callback of an RPC",
     args: SHORT,
     program: crashing(

@@ -25,12 +25,12 @@ const MARK: SourceMark = {
 
 /** Returns the numbers of the source lines that get one of six rows. */
 function quotedLines(mark: SourceMark): number[] {
-  const quotes = quotesOf([mark], [], {
+  const { shown } = quotesOf([mark], [], {
     room: 6,
     rowsOf: ({ lines }) => lines.length,
     linesAt: () => SOURCE,
   });
-  return quotes.flatMap(({ lines }) => lines).map(({ at }) => at);
+  return shown.flatMap(({ lines }) => lines).map(({ at }) => at);
 }
 
 Deno.test("quotes: the lines before a mark get more room than those after it", () => {

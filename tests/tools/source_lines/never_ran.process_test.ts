@@ -2,6 +2,7 @@ import { assertEquals } from "@std/assert";
 import { neverRan } from "../../../lib/tools/source_lines/never_ran.ts";
 import type { ObservedRun } from "../../../lib/tools/source_lines/observed_run.ts";
 import { test } from "../../support/permissions.ts";
+import { openSourceFiles } from "../../../lib/tools/source_lines/source_files.ts";
 
 /**
  * Returns the first lines of the chosen blocks. The first character of a line of Go says
@@ -29,7 +30,11 @@ function chosen(
     ],
   } as unknown as ObservedRun;
   const quoted = lines(/^>/).map((lastLine) => ({ file, line: 1, lastLine }));
-  const blocks = neverRan(run, keepsCallback ? "reaper" : quoted);
+  const blocks = neverRan(
+    run,
+    keepsCallback ? "reaper" : quoted,
+    openSourceFiles(),
+  );
   Deno.removeSync(file);
   return blocks?.map(({ line }) => rows[line - 1]!.slice(1).trim());
 }

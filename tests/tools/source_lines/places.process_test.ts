@@ -12,6 +12,7 @@ import {
 import { temporaryFolder, test } from "../../support/permissions.ts";
 import type { TestResult } from "../../../lib/tools/runner/result.ts";
 import { tableOf } from "../../../lib/tools/runner/trace.ts";
+import { openSourceFiles } from "../../../lib/tools/source_lines/source_files.ts";
 
 const file = join(temporaryFolder(), "node.py");
 const SOURCE = `def send(message):
@@ -76,9 +77,10 @@ function linesOf(
     operations: [],
     involved: [],
     causes: [],
+    notes: [],
     marks: [{ m: 1, role: "lost", labels: [] }],
     symptoms: isSilent ? { silent: "n0" } : {},
-  } as unknown as Repeat).lines;
+  } as unknown as Repeat, openSourceFiles()).lines;
 }
 
 function stuckAt(...args: Parameters<typeof linesOf>): string[] {

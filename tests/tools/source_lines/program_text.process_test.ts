@@ -3,6 +3,7 @@ import { assertEquals } from "@std/assert";
 import { join } from "node:path";
 import { ProgramText } from "../../../lib/tools/source_lines/program_text.ts";
 import { temporaryFolder, test } from "../../support/permissions.ts";
+import { openSourceFiles } from "../../../lib/tools/source_lines/source_files.ts";
 
 /** The first character of a line says that it belongs to the read handler (H), or to a function that this calls (C). */
 const STYLES: Record<string, string> = {
@@ -106,7 +107,7 @@ for (const [name, source] of Object.entries(STYLES)) {
         file,
         rows.map((row) => row.slice(1)).join(lineBreak),
       );
-      const text = new ProgramText([file], ["add", "read"]);
+      const text = new ProgramText([file], ["add", "read"], openSourceFiles());
       const handlers = text.handlersOf("read", file);
       const callees = handlers.flatMap((one) => text.calleesOf(one));
       const found = rows.map((row, i) => {

@@ -5,6 +5,7 @@ import { quoter } from "../../../lib/tools/source_lines/places.ts";
 import { matchMessages } from "../../../lib/tools/source_lines/same_run.ts";
 import type { TestResult } from "../../../lib/tools/runner/result.ts";
 import { test } from "../../support/permissions.ts";
+import { openSourceFiles } from "../../../lib/tools/source_lines/source_files.ts";
 
 test("quotes: `.await` is quoted with its call", () => {
   const file = Deno.makeTempFileSync();
@@ -19,7 +20,10 @@ test("quotes: `.await` is quoted with its call", () => {
     .await;
     done();`,
   );
-  const quote = quoter({ processes: [] } as unknown as ObservedRun);
+  const quote = quoter(
+    { processes: [] } as unknown as ObservedRun,
+    openSourceFiles(),
+  );
   assertEquals([3, 7, 8].map((line) => quote({ file, line })), [
     {
       file,

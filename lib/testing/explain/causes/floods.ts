@@ -80,8 +80,11 @@ export const WEIGH: Record<"circle" | "storm", Weigh> = {
     if (!hasRatio) return undefined;
     // A storm can delay a reply, but doesn't show why one is wrong.
     const [failed] = subject.operations;
-    const isUnrelated = failed !== undefined &&
-      (!failed.unanswered || concernsOthers(cause, subject));
+    // During the set-up, it is more likely that the loop itself is in the handler.
+    const mayBeEffect = subject.problem.kind === "no-set-up" &&
+      !subject.table.errorOf(cause.messages[0]!);
+    const isUnrelated = mayBeEffect || failed !== undefined &&
+        (!failed.unanswered || concernsOthers(cause, subject));
     // Without its values, a storm can't be told from a circle.
     const isFact = isUnrelated || subject.table.mayEncode(cause.messages[0]!);
     const remedy = isFact ? undefined : cause.remedy;

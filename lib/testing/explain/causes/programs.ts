@@ -18,6 +18,7 @@ import { mark, type Rule, type Rules } from "./rule.ts";
 import { RULES } from "./rules.ts";
 import { STORE_RULES } from "./stores.ts";
 import { VALUE_RULES } from "./values.ts";
+import { excerpt } from "../../../util/shorten.ts";
 
 /** The node did reply, so no other reason for the missing reply counts. */
 const REPLY: Omit<Rule, "words"> = {
@@ -72,7 +73,7 @@ const PROGRAM_RULES: Rules<ProgramCause> = {
   "no-line-break": {
     ...REPLY,
     words: ({ node, text }) =>
-      say`${node} printed no line break after ${text.slice(0, MAX_BODY)}`,
+      say`${node} printed no line break after ${excerpt(text, 0, MAX_BODY)}`,
   },
   "buffered": {
     ...REPLY,

@@ -53,7 +53,7 @@ export interface RuleBlame extends Partial<Blame> {
   filter?: Conditions;
 }
 
-interface MarkDetails extends Pick<Mark, "more"> {
+interface MarkDetails extends Pick<Mark, "alike"> {
   label?: Label | undefined;
 }
 

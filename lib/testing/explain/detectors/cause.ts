@@ -70,7 +70,7 @@ export interface StoreCause extends Evidence {
  * Causes of too many messages:
  * - `circle`: each message repeats the one before it, as soon as that has arrived. Or errors answer errors.
  * - `storm`: the nodes sent `perRequest` messages per request, and the first one `count` times. Replies follow their requests.
- *   An endless loop of retries has no `perRequest`.
+ *   An endless loop of retries has no `perRequest`, and neither has a run without requests.
  *
  * Causes of a missing reply. The first message is the client's request:
  * - `undelivered`: the last message, the request or its reply, was lost.
@@ -98,7 +98,7 @@ export interface PlainCause extends Evidence {
   /** The number of such messages. */
   count?: number;
   /** The number of messages between nodes, and with services, per request. */
-  perRequest?: number;
+  perRequest?: number | undefined;
 }
 
 /** A reason for a finding, with the messages that show it. */
@@ -151,7 +151,7 @@ export type AnyCause = (Cause | ProgramCause) & {
 export type Remedy =
   /** A value was lost, and no node ever sent a value twice to the same peer. */
   | { kind: "repeat" }
-  /** `node` stopped repeating a lost value, possibly just after the reply to another message. */
+  /** `node` stopped repeating a lost value, possibly just after the reply to another message. Its `tries` had one type. */
   | {
     kind: "keep-repeating";
     node: string;
@@ -174,7 +174,7 @@ export type Remedy =
   | { kind: "reply-first" }
   /** A read returned a number as a string. */
   | { kind: "keep-numbers" }
-  /** No peer's data reached a counter's node, and no node sends data periodically. */
+  /** No peer's data reached a counter's node, and no node sends messages periodically. */
   | { kind: "share-counts" }
   /** A node read a key, and then replaced another value with `write`. */
   | { kind: "use-cas" }
@@ -200,6 +200,10 @@ export type Remedy =
   | { kind: "new-msg-id" }
   /** A reply's `in_reply_to` is missing or wrong. */
   | { kind: "copy-msg-id" }
+  /** A node crashed at a peer's reply of this `type` that has no `in_reply_to`, and all its requests had a `msg_id`. */
+  | { kind: "add-in-reply-to"; type: string }
+  /** A node crashed at a peer's reply of this `type`, and none of its requests had a `msg_id`. */
+  | { kind: "handle-reply"; type: string }
   /** A reply's `src` or `dest` is wrong. */
   | { kind: "swap-addresses" }
   /** A node crashed at a message without a type. */

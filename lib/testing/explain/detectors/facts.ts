@@ -1,11 +1,16 @@
 /** Finds the facts about a problem whose cause the messages may not show. */
 import { REACTION_MS } from "../messages/links.ts";
-import { isBetweenNodes, isInternal } from "../messages/message.ts";
+import {
+  isBetweenNodes,
+  isInternal,
+  type TracedMessage,
+} from "../messages/message.ts";
 import { contains } from "../messages/relevance.ts";
 import type { Subject } from "../messages/subject.ts";
 import type { Cause } from "./cause.ts";
 import { isRounded } from "./rounding.ts";
 import { Stores } from "./stores.ts";
+import type { MessageTable } from "../messages/table.ts";
 
 /** Finds a wrong sum that has only the additions of its node, and doesn't stem from a store. */
 export function ownSum(subject: Subject): Cause | undefined {
@@ -25,15 +30,34 @@ export function ownSum(subject: Subject): Cause | undefined {
   const isOwn = result === sum && own.length < adds.length;
   const isStored = new Stores(subject).ofCounter(read).length > 0;
   if (!isOwn || wasTold || isStored) return undefined;
-  // Any later message comes from a timer or a read.
-  const quietMs = adds.at(-1)!.invokedAt + REACTION_MS;
-  const shares = table.internal.some((one) =>
-    isBetweenNodes(one) && one.body.type !== "error" &&
-    Object.keys(table.payloadOf(one)).length > 0 &&
-    (one.sentMs > quietMs || one.dest === node && one.arrivals > 0)
-  );
+  const shares = sharesCounts(node, adds.at(-1)!.invokedAt, table);
   const remedy = shares ? undefined : { kind: "share-counts" } as const;
   return { kind: "no-messages", node, atMs, messages: [], remedy };
+}
+
+/** Whether a peer's data has reached a node, or some node tries to share data even after the last addition. */
+function sharesCounts(
+  node: string,
+  lastAddMs: number,
+  table: MessageTable,
+): boolean {
+  const sent = table.internal.filter((message) =>
+    isBetweenNodes(message) && message.body.type !== "error"
+  );
+  const hasData = (message: TracedMessage) =>
+    Object.keys(table.payloadOf(message)).length > 0;
+  const arrived = sent.filter(({ dest, arrivals }) =>
+    dest === node && arrivals > 0
+  );
+  const unprompted = sent.filter(({ sentMs }) =>
+    sentMs > lastAddMs + REACTION_MS
+  );
+  // A timer's messages count even if they are empty: JSON may have dropped their data.
+  const hasTimer =
+    unprompted.filter((message) =>
+      !table.acknowledges(message) && !table.errorOf(message)
+    ).length > 1;
+  return hasTimer || unprompted.some(hasData) || arrived.some(hasData);
 }
 
 /** Returns the problem's operations, and a crash between them. */

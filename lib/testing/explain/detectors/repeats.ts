@@ -128,7 +128,7 @@ export function remedyForLastTry(
   untilMs: number,
   table: MessageTable,
 ): Remedy | undefined {
-  const { src: node, sentMs } = tries.at(-1)!;
+  const { src: node, sentMs, body: { type } } = tries.at(-1)!;
   const gapMs = gapsOf(tries).reduce((a, b) => Math.max(a, b));
   if (untilMs - sentMs < Math.max(STOPPED_MS, MAX_BACKOFF * gapMs)) {
     return undefined;
@@ -137,7 +137,7 @@ export function remedyForLastTry(
   return {
     kind: "keep-repeating",
     node,
-    tries: tries.length,
+    tries: tries.filter(({ body }) => body.type === type).length,
     followsOtherReply,
   };
 }

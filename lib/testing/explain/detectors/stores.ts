@@ -11,6 +11,8 @@ import { contains, holds, isCollection } from "../messages/relevance.ts";
 import { nameIn, type Subject, valuesOf } from "../messages/subject.ts";
 import type { MessageTable } from "../messages/table.ts";
 import type { Remedy, StoreCause } from "./cause.ts";
+import { isTooDeep } from "../../../util/json_depth.ts";
+import { orElse } from "../../../util/or_else.ts";
 
 /** The number of failures of `cas` that are examined. Each costs a pass over the run. */
 const MAX_CONFLICTS = 1000;
@@ -406,11 +408,8 @@ function byPlace(accesses: readonly Access[]): Map<string, Access> {
 
 /** A node may store JSON as text. */
 function decoded(version: unknown): unknown {
-  try {
-    return typeof version === "string" ? JSON.parse(version) : version;
-  } catch {
-    return version;
-  }
+  if (typeof version !== "string" || isTooDeep(version)) return version;
+  return orElse(() => JSON.parse(version), version);
 }
 
 /** Returns a version's collections and numbered entries in a list, without fields such as a length. A plain value or record stays as it is. */

@@ -11,6 +11,7 @@ import type { Subject } from "../messages/subject.ts";
 import type { MessageTable } from "../messages/table.ts";
 import type { PlainCause } from "./cause.ts";
 import { findErrorLoop } from "./error_loop.ts";
+import { unansweredRequest } from "./missing_reply.ts";
 import { remedyForRepeats } from "./repeats.ts";
 
 /** The least number of messages per request in a storm. */
@@ -19,6 +20,8 @@ export const STORM_PER_REQUEST = 100;
 const STORM_PER_PAIR = 10;
 /** or if the average message is sent this many times. */
 const STORM_REPEATS = 5;
+/** A node is busy if it sends and gets more messages than this in some second. */
+const BUSY_PER_SECOND = 200;
 /** The number of messages that are searched for a circle. */
 const SEARCHED = 20_000;
 /** The number of times that a node passes on the same message in a circle. */
@@ -26,9 +29,10 @@ const ROUNDS = 4;
 
 /** Returns a circle or the most repeated message, if there are too many messages. */
 export function storm(
-  { problem, history, table }: Subject,
+  subject: Subject,
   findCircle: typeof firstCircle = firstCircle,
 ): PlainCause | undefined {
+  const { problem, history, table } = subject;
   const sent = table.internal;
   const isError = ({ body }: TracedMessage) => body.type === "error";
   // An error that answers an ordinary request would be poor evidence.
@@ -66,6 +70,10 @@ export function storm(
   const [most] = [...copies.values()].sort((a, b) => weightOf(b) - weightOf(a));
   if (!isStorm || most === undefined) return undefined;
   const { src: node, sentMs: atMs } = most[0]!;
+  const mayDelay = table.errorOf(most[0]!) || keepsBusy(node, table);
+  if (unansweredRequest(subject) && !mayDelay) return undefined;
+  const hasRequests = table.perRequest > 0;
+  if (!hasRequests && most.length === 1) return undefined;
   return {
     kind: "storm",
     node,
@@ -74,9 +82,19 @@ export function storm(
       [one, table.at(one.reply) ?? []].flat()
     ),
     count: most.length,
-    perRequest,
+    perRequest: hasRequests ? perRequest : undefined,
     remedy: remedyForRepeats(most, table),
   };
+}
+
+/** Whether a node sends and gets enough messages to delay a reply. If clients wait in vain, even slow gossip makes many per request. */
+function keepsBusy(node: string, table: MessageTable): boolean {
+  const times = table.internal
+    .filter(({ src, dest }) => src === node || dest === node)
+    .map(({ sentMs }) => sentMs);
+  return times.some((ms, i) =>
+    (times[i + BUSY_PER_SECOND] ?? Infinity) - ms <= 1000
+  );
 }
 
 /** Finds a circle among some messages of a simulation. */

@@ -25,6 +25,7 @@ import {
 import type { ProcessClock } from "./process_clock.ts";
 import type { ProcessTimers } from "./process_timers.ts";
 import { UnfinishedWork } from "./unfinished_work.ts";
+import { isTooDeep, TOO_DEEP } from "../../../util/json_depth.ts";
 
 /** The environment of a {@linkcode ProcessObserver}. */
 export interface ObserverWorld {
@@ -210,6 +211,10 @@ export class ProcessObserver implements NodeObserver {
    */
   open(line: string): Envelope | undefined {
     const envelope = this.#opener.open(line);
+    if (isTooDeep(line)) {
+      this.#violated("bad-input", `the node sent ${TOO_DEEP}`);
+      return undefined;
+    }
     if (envelope === undefined) {
       this.#violated("bad-input", `the node sent an invalid message: ${line}`);
     } else envelope.sentAt = this.#process.clock.nowMs;

@@ -1,6 +1,7 @@
 /** Finds the crash or uncaught error of a node. */
 import type { NodeCrash, NodeErrors, TestResult } from "../../runner/result.ts";
 import type { TraceEvent } from "../../../testing/trace/event.ts";
+import { shortenMiddle } from "../../../util/shorten.ts";
 
 /** An exception or a panic, as a verdict quotes it. */
 export interface NodeError {
@@ -44,7 +45,5 @@ export function ownErrorOf(result: TestResult): NodeError | undefined {
  * either end.
  */
 export function shortened(text: string): string {
-  return text.length > 2 * KEPT
-    ? `${text.slice(0, KEPT)}…${text.slice(-KEPT)}`
-    : text;
+  return shortenMiddle(text, KEPT);
 }

@@ -22,7 +22,7 @@ const BY_CHECK = new Map<string, Expectations>([
 
 /** The checks of logs and of transactions. A user's own check may mean something else by the same kind. */
 const LOG_CHECKS =
-  /^(offsets|duplicates|unsent|order|skipped|lost|unseen|committed)$/;
+  /^(shape|offsets|duplicates|unsent|order|skipped|lost|unseen|committed)$/;
 const TRANSACTION_CHECKS =
   /^(shape|internal|unwritten|G1[abc]|duplicates|lost-update|agreement|monotonic|own-writes|incompatible-order)$/;
 

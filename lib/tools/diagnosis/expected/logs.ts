@@ -15,6 +15,7 @@ export const LOGS: Expectations = {
   "duplicate": (breach) => wrongPoll(breach) ?? twoOffsets(breach),
   "wrong-order": (breach) => wrongPoll(breach) ?? lowerOffset(breach),
   "missing-values": (breach) => wrongPoll(breach) ?? missingMessage(breach),
+  "malformed-result": ({ first }) => negativeOffset(first),
   "unsent-value": ({ first, key, values: [value] }) => ({
     expected: `not ${brief(value)}`,
     rule: `no client had stored that for key ${brief(key)}`,
@@ -44,6 +45,19 @@ function withMessage(
 
 function partOf({ f }: HistoryEntry, pair: Pair): string {
   return f === "send" ? `offset ${pair[0]}` : brief(pair);
+}
+
+function negativeOffset(send: HistoryEntry): Expectation | undefined {
+  const { f, result, key } = send;
+  if (f !== "send" || typeof result !== "number" || result >= 0) {
+    return undefined;
+  }
+  return {
+    headline: `a send to key ${brief(key)} got offset ${result}`,
+    expected: "an offset of 0 or more",
+    rule: "a log has no negative offsets",
+    found: [[send, `offset ${result}`]],
+  };
 }
 
 /** Finds a poll that is wrong whatever the other replies say. */

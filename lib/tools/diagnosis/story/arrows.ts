@@ -17,6 +17,7 @@ import type { Senders } from "../analysis/source_lines.ts";
 import type { Arrow } from "./story.ts";
 import type { Label } from "../../../testing/explain/pointers.ts";
 import { repeatMarks } from "../stacks/places.ts";
+import { excerpt } from "../../../util/shorten.ts";
 
 /** The largest length of a body, in characters. */
 const MAX_BODY = 1000;
@@ -39,7 +40,10 @@ export function arrowsOf(run: Examination, senders?: Senders): Arrow[] {
   const wrong = suspects?.length === 1 ? suspects[0] : undefined;
   const proof = { ...focus, values: contrast?.proof ?? focus.values };
   const messages = marks.map(({ m }) => table.at(m)!);
-  return marks.map(({ m, labels, operation, more }): Arrow => {
+  const request = failedRequest(run, wrong ?? run.involved[0]?.index, messages);
+  const awaited = marks.find(({ role }) => role === "last");
+  const essential = [request?.m, request?.reply, awaited?.m];
+  return marks.map(({ m, labels, operation, alike = [] }): Arrow => {
     const message = table.at(m)!;
     const { src, dest, body, reply, arrivals } = message;
     const fields = fieldsOf(
@@ -49,7 +53,7 @@ export function arrowsOf(run: Examination, senders?: Senders): Arrow[] {
     );
     const similar: Label = {
       kind: "similar",
-      text: `and ${more} more like it`,
+      text: `and ${alike.length} more like it`,
     };
     const stack = stacks[byMessage[m] ?? -1] ?? [];
     return {
@@ -59,7 +63,7 @@ export function arrowsOf(run: Examination, senders?: Senders): Arrow[] {
       arrivedMs: arrivals > 0 ? message.arrivedMs : undefined,
       src,
       dest,
-      type: plainText(labelOf(body)).slice(0, MAX_WORD),
+      type: plainText(excerpt(labelOf(body), 0, MAX_WORD)),
       fields: plainText(fields),
       body: plainText(shown(body, MAX_BODY)),
       meaning: isStore(src) ? STORE_ERRORS[`${body["code"]}`] : undefined,
@@ -69,13 +73,30 @@ export function arrowsOf(run: Examination, senders?: Senders): Arrow[] {
       isFromService: table.roleOf(src) === "service",
       operation,
       isFinal: !!table.operationOf(message)?.final,
-      labels: more ? [...labels, similar] : labels,
+      isEssential: essential.includes(m),
+      labels: alike.length > 0 ? [...labels, similar] : labels,
       isBlamed: labels.some(({ kind }) =>
         kind === "operation" ? operation === wrong : kind !== "node-call"
       ),
       senders: repeatMarks(stack, { kind: "sent", label: "Sent here" }),
     };
   }).sort((a, b) => a.m - b.m);
+}
+
+/** Returns the request of an operation. A crash or wrong output has none, but may leave a marked request unanswered. */
+function failedRequest(
+  { table }: Examination,
+  operation: number | undefined,
+  marked: readonly TracedMessage[],
+): TracedMessage | undefined {
+  const requests = marked.filter(({ src }) => isClient(src)).sort((a, b) =>
+    a.m - b.m
+  );
+  return operation === undefined
+    ? requests.find(({ reply }) => reply === undefined)
+    : requests.find((request) =>
+      table.operationOf(request)?.index === operation
+    );
 }
 
 /** A store's messages need few names, as in `"sum" from 1 to 3`. */

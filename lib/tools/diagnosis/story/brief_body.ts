@@ -10,6 +10,7 @@ import type { Subject } from "../../../testing/explain/messages/subject.ts";
 import { wrongValuesOf } from "../../../testing/explain/messages/focus.ts";
 import type { Finding } from "../../../testing/checkers/history.ts";
 import { shortened } from "../analysis/node_error.ts";
+import { excerpt, shortenMiddle } from "../../../util/shorten.ts";
 
 /** A list or a map with more entries is shortened. */
 const MAX_ENTRIES = 4;
@@ -56,7 +57,7 @@ export function briefFields(
     // A field such as "txn" only repeats the type.
     const isImplied = fields.length === 1 &&
       [name, `${name}_ok`].includes(`${body["type"]}`);
-    return isImplied ? text : `${name.slice(0, MAX_SCALAR)} ${text}`;
+    return isImplied ? text : `${excerpt(name, 0, MAX_SCALAR)} ${text}`;
   });
   return [...texts, ...fields.length > MAX_FIELDS ? ["…"] : []].join(", ");
 }
@@ -82,7 +83,7 @@ export function briefValue(
     const text = briefValue(items[at], focus, inOthers, depth + 1);
     return isList
       ? [...gapOf(at - (kept[i - 1] ?? -1) - 1), text]
-      : `${key.slice(0, MAX_SCALAR)}:${text}`;
+      : `${excerpt(key, 0, MAX_SCALAR)}:${text}`;
   });
   return isList
     ? `[${[...texts, ...gapOf(items.length - (kept.at(-1) ?? -1) - 1)]}]`
@@ -146,13 +147,8 @@ function stringText(text: string, versions: readonly unknown[]): string {
   while (
     others.length > 0 && others.every((other) => other[same] === text[same])
   ) same++;
-  const rest = same > LEAD ? `…${text.slice(same - LEAD)}` : text;
-  const half = MAX_SCALAR / 2;
-  return quoted(
-    rest.length > MAX_SCALAR
-      ? `${rest.slice(0, half)}…${rest.slice(-half)}`
-      : rest,
-  );
+  const rest = same > LEAD ? `…${excerpt(text, same - LEAD)}` : text;
+  return quoted(shortenMiddle(rest, MAX_SCALAR / 2));
 }
 
 /** Nodes often store JSON as a text, which is easier to read in single quotes. */

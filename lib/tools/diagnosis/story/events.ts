@@ -8,12 +8,16 @@ import { arrowsOf } from "./arrows.ts";
 import { periodsOf } from "./periods.ts";
 import { operationText } from "../../../testing/explain/evidence_lines.ts";
 import { MAX_LINE, preciseSeconds } from "../../../testing/explain/phrases.ts";
+import { shorten } from "../../../util/shorten.ts";
+import { REACTION_MS } from "../../../testing/explain/messages/links.ts";
 
 /** The largest number of log lines. */
 const MAX_LOGS = 3;
 /** Matches the line with which Gyre's and Maelstrom's libraries start a log. */
 const STARTED = /^initialized as |Node \S+ initialized$/;
 
+/** Matches a list of bytes. Maelstrom's library for Go logs a whole message like that when its handler fails. */
+const BYTES = /(0x[\da-f]{1,2}, ){3,}0x[\da-f]{1,2}/g;
 /** Matches the lines of a traceback in Python that only mention an error. */
 const TRACEBACK = /^\s+raise |^During handling /;
 
@@ -44,19 +48,23 @@ function unstoredOperations({ involved, table }: Examination): Aside[] {
 }
 
 /**
- * Shows the first errors that a node logged while one of the failure's operations failed.
+ * Shows the first errors that a node logged while the first of the failure's operations failed.
  * In a shrunken run, any error may matter, and so may the other lines if they are few.
  */
 function relatedLogs(
-  { result: { isShort }, involved }: Examination,
+  { result: { isShort }, involved, table }: Examination,
   logs: readonly LogLine[],
 ): Aside[] {
-  const failed = involved.filter(({ status }) => status !== "ok");
+  const failed = involved.find(({ status }) => status !== "ok");
+  const reply = failed && table.replyTo(failed);
+  // After an indefinite error, an operation never completes.
+  const endMs = Math.min(
+    failed?.completedAt ?? 0,
+    (reply?.sentMs ?? Infinity) + REACTION_MS,
+  );
   const isRelated = ({ atMs, node }: LogLine) =>
     isShort ||
-    failed.some((one) =>
-      one.node === node && one.invokedAt <= atMs && atMs <= one.completedAt
-    );
+    failed?.node === node && failed.invokedAt <= atMs && atMs <= endMs;
   const own = logs.filter((line) =>
     !line.isDump && isRelated(line) && !STARTED.test(line.text) &&
     !isMistake(line.text) // a note has it
@@ -67,9 +75,12 @@ function relatedLogs(
       0,
       MAX_LOGS,
     );
-  return shown.map(({ atMs, node, text, sent }) => ({
-    atMs,
-    sent,
-    text: `${node} logged: ${logText(text).trim().slice(0, MAX_LINE)}`,
-  }));
+  return shown.map(({ atMs, node, text, sent }) => {
+    const readable = logText(text).trim().replace(BYTES, "…");
+    return {
+      atMs,
+      sent,
+      text: `${node} logged: ${shorten(readable, MAX_LINE)}`,
+    };
+  });
 }

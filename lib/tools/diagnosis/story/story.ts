@@ -87,6 +87,8 @@ export interface Arrow {
   /** The operation to which it belongs, and whether that is a final one. */
   operation: number | undefined;
   isFinal: boolean;
+  /** Whether it is the request that has failed, its reply, or the call for which it has waited. Stories of earlier versions lack it. */
+  isEssential?: boolean;
   labels: readonly Label[];
   isBlamed: boolean;
   /** The calls that sent it, innermost first. */

@@ -33,6 +33,7 @@ import {
   verbOf,
 } from "../words/event_words.ts";
 import type { Examination, Logs } from "../examine.ts";
+import { excerpt } from "../../../util/shorten.ts";
 
 /** An event of a timeline. */
 interface Step {
@@ -291,7 +292,7 @@ function logSteps(logs: readonly LogLine[], startMs: number): Step[] {
       sent === (before.sent ?? 0);
     burst = isInRow ? burst + 1 : 0;
     if (burst >= MAX_BURST) return [];
-    const words = logText(whole).slice(0, MAX_LINE);
+    const words = excerpt(logText(whole), 0, MAX_LINE);
     const text = `${node} logged: ${words}`;
     const shape = `log ${words.replace(/[[{].*[\]}]|\d+/g, "0")}`;
     const isSetUp = atMs < startMs && sent > 0 || atMs <= Math.min(0, startMs);

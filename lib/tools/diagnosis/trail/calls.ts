@@ -44,14 +44,16 @@ export function callMarks(
 ): CallMarks {
   const { table } = subject;
   const request = table.requestOf(entry);
-  const direct = request ? callsDuring(request, own, subject) : [];
+  // Once its client has given up, the next request begins.
+  const direct = (request ? callsDuring(request, own, subject) : [])
+    .filter(({ sentMs }) => !entry.unanswered || sentMs < entry.completedAt);
   // A node may forward the operation to the owner of its key.
   const forwarded = direct.flatMap((call) =>
     table.roleOf(call.dest) === "node" ? callsDuring(call, [], subject) : []
   ).filter(({ dest }) => isStore(dest));
   const calls = folded([...direct, ...forwarded], subject);
-  const marksOf = ([call, more]: [TracedMessage, number]) => [
-    ...mark(call, roleOf(call), { more }),
+  const marksOf = ([call, alike]: [TracedMessage, number[]]) => [
+    ...mark(call, roleOf(call), { alike }),
     ...answerMarks(call, subject),
   ];
   const groups = groupBy(
@@ -133,12 +135,12 @@ function valuesIn(request: TracedMessage, reply?: TracedMessage): unknown[] {
 /**
  * Drops exact repeats. Of many similar calls, it keeps the first, the last, and the first with a wrong value.
  *
- * @returns For each call that is kept, the number of others that it stands for.
+ * @returns For each call that is kept, the numbers of the others that it stands for.
  */
 function folded(
   calls: readonly TracedMessage[],
   subject: Subject,
-): Map<TracedMessage, number> {
+): Map<TracedMessage, number[]> {
   const { table } = subject;
   const values = wrongValuesOf(subject);
   const shapeOf = (call: TracedMessage) =>
@@ -168,8 +170,11 @@ function folded(
         group.at(-1)!,
       ]),
     ];
-    const more = group.length - kept.length;
-    return kept.map((call, i) => [call, i === 0 ? more : 0] as const);
+    const rest = group.filter((call) => !kept.includes(call)).map(({ m }) => m);
+    return kept.map((
+      call,
+      i,
+    ): [TracedMessage, number[]] => [call, i === 0 ? rest : []]);
   });
   return new Map(counts.sort(([a], [b]) => a.m - b.m));
 }

@@ -9,6 +9,7 @@ import {
   type TracedMessage,
 } from "../../../testing/explain/messages/message.ts";
 import {
+  exactContentOf,
   hasData,
   holds,
   isCollection,
@@ -30,6 +31,8 @@ export interface Losses {
   isFinal: boolean;
   /** The amount that a counter lacks, if one of their fields adds up to it. */
   sum?: number | undefined;
+  /** Their number. In a sum, the copies of a message count once. */
+  count: number;
 }
 
 export function lossesOf(
@@ -69,6 +72,8 @@ function lossesAmong(
   const { table } = subject;
   if (!sent.some(isLost)) return undefined;
   const sum = sumOf(sent, subject);
+  const resent = sum ? undefined : sumWithoutCopies(sent, subject);
+  if (resent) return { ...resent, isFinal: final };
   const keyOf = (one: TracedMessage) => `${one.src} ${table.contentOf(one)}`;
   const known = new Set(sent.filter(({ arrivals }) => arrivals > 0).map(keyOf));
   const isKnown = (one: TracedMessage) => known.has(keyOf(one));
@@ -92,8 +97,28 @@ function lossesAmong(
   // Before the final read, a node may still be about to repeat them.
   const isFinal = final && lasting.length > 0;
   return isFinal
-    ? { messages: lasting, sum, isFinal }
-    : { messages: lost, isFinal };
+    ? { messages: lasting, count: lasting.length, sum, isFinal }
+    : { messages: lost, count: lost.length, isFinal };
+}
+
+/** Finds the messages of which all copies were lost, if those add up to the missing amount. A copy repeats the `msg_id`. */
+function sumWithoutCopies(
+  sent: readonly TracedMessage[],
+  subject: Subject,
+): Omit<Losses, "isFinal"> | undefined {
+  const copyKey = (message: TracedMessage) =>
+    message.body.msg_id === undefined
+      ? message
+      : `${message.src} ${message.body.msg_id} ${exactContentOf(message)}`;
+  const groups = [...groupBy(sent, copyKey).values()];
+  const lostGroups = groups.filter((copies) => copies.every(isLost));
+  if (lostGroups.length === 0) return undefined;
+  const distinct = groups.flatMap((copies) =>
+    copies.find((copy) => !isLost(copy)) ?? copies.slice(0, 1)
+  );
+  const sum = sumOf(distinct, subject);
+  const messages = lostGroups.flat().sort((a, b) => a.m - b.m);
+  return sum ? { messages, count: lostGroups.length, sum } : undefined;
 }
 
 /** Returns the amount that a counter lacks, if the lost ones among these messages carried it. */

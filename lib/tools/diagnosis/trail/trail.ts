@@ -34,9 +34,10 @@ export function trailOf(subject: Subject, owners: Owners): Trail {
     callMarks(entry, callsOf(entry, owners), subject, stores);
   const writers = writersOf(subject).filter((one) => !operations.includes(one));
   const losses = excess ? undefined : lossesOf(first, subject);
-  const lost = losses
-    ? mark(losses.messages[0], "missed", { more: losses.messages.length - 1 })
-    : [];
+  const [firstLost, ...laterLost] = losses?.messages ?? [];
+  const lost = mark(firstLost, "missed", {
+    alike: laterLost.map(({ m }) => m),
+  });
   // A node's inputs shape its results, but don't show why it has refused a request.
   const inputs = isRefused(first)
     ? { withValue: [], latest: [] }

@@ -13,6 +13,7 @@ import {
   type Fault,
   partitionText,
 } from "../../../testing/trace/fault.ts";
+import { excerpt } from "../../../util/shorten.ts";
 
 /** The date and time at the start of a log line. */
 const STAMP = /^\[?(\d{4}[-/]\d\d[-/]\d\d[ T])?\d\d:\d\d:\d\d[\d.,:Z+]*\]? */;
@@ -96,9 +97,8 @@ export function faultText(fault: Fault): string {
 }
 
 export function rejectionText(node: string, line: string): string {
-  return `${node} printed ${
-    line.slice(0, MAX_LINE)
-  }, and is ignored from now on`;
+  const start = excerpt(line, 0, MAX_LINE);
+  return `${node} printed ${start}, and is ignored from now on`;
 }
 
 /**

@@ -17,7 +17,7 @@ export function fixText(remedy: Remedy, usesLibrary = false): string {
     case "repeat":
       return "wait for each acknowledgement with a timeout, and repeat the message until one comes, but don't let the client wait for that";
     case "keep-repeating":
-      return `${remedy.node} stopped after ${remedy.tries} tries, although nothing had acknowledged the value${
+      return `${remedy.node} stopped trying, although nothing had acknowledged the value${
         remedy.followsOtherReply
           ? ". It had just got the reply to another message: check what an acknowledgement removes, and what else ends the retries"
           : ": go on until an acknowledgement comes"
@@ -82,6 +82,10 @@ export function fixText(remedy: Remedy, usesLibrary = false): string {
       return "give each request a new 'msg_id'";
     case "copy-msg-id":
       return "'in_reply_to' must be the request's 'msg_id'";
+    case "add-in-reply-to":
+      return `the reply "${remedy.type}" has no 'in_reply_to': set that to the 'msg_id' of its request`;
+    case "handle-reply":
+      return `the reply to a message without a 'msg_id' goes to a handler: add one for "${remedy.type}" that does nothing`;
     case "swap-addresses":
       return "swap the request's 'src' and 'dest'";
     case "add-type":

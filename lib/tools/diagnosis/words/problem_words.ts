@@ -18,6 +18,7 @@ import type { TestOptions } from "../../runner/options.ts";
 import { WORKLOADS } from "../../../testing/maelstrom/workloads.ts";
 import { shortfallText, shownText } from "./gap_words.ts";
 import { type Contrast, contrastOf } from "../expected/contrast.ts";
+import { excerpt } from "../../../util/shorten.ts";
 
 /** The maximum number of hints from checks. */
 export const MAX_SHOWN = 5;
@@ -88,7 +89,9 @@ export function problemWords(result: TestResult): ProblemWords {
   }
   const logged = loggedErrorOf(result);
   if (logged) {
-    lines.push(`The log of ${logged.node}: ${logged.text.slice(0, MAX_LINE)}`);
+    lines.push(
+      `The log of ${logged.node}: ${excerpt(logged.text, 0, MAX_LINE)}`,
+    );
   }
   const [text = "", ...details] = lines;
   return {
@@ -140,6 +143,6 @@ export function rejectionsOf(rejections: readonly Rejection[]): string[][] {
   return [...groupBy(rejections, ({ kind }) => kind).values()].map((group) => {
     const [{ text, line }] = group as [Rejection];
     const more = group.length > 1 ? ` (${group.length} times)` : "";
-    return [text + more, ...line === "" ? [] : [line.slice(0, MAX_LINE)]];
+    return [text + more, ...line === "" ? [] : [excerpt(line, 0, MAX_LINE)]];
   });
 }

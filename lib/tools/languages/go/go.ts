@@ -54,11 +54,5 @@ export const go: Runtime = {
     rounding: "Reply in Maelstrom's Go library rounds large numbers.",
     secondInit:
       `Maelstrom's Go library answers "init" by itself, so a handler for it must not reply.`,
-    fixFor(crash) {
-      const [, reply] = /No handler for .*"type":"(\w+_ok)"/.exec(crash) ?? [];
-      if (/"in_reply_to":[1-9]/.test(crash)) return undefined;
-      return reply &&
-        `the reply to a message without a 'msg_id' goes to a handler: add one for "${reply}" that does nothing`;
-    },
   },
 };

@@ -17,6 +17,7 @@ import { prepare } from "./exec.ts";
 import { executableOf } from "./executable.ts";
 import { filterFor } from "./filter.ts";
 import type { Forks } from "./forks.ts";
+import { FreeStart } from "./free_start.ts";
 import { GoMonitor } from "./go_monitor.ts";
 import { emulateFaulting } from "./instructions.ts";
 import { libc } from "./libc.ts";
@@ -81,6 +82,7 @@ export class TracedProgram implements Guest {
   readonly #scheduler: Scheduler;
   readonly #streams: Streams;
   readonly #vdso: Vdso;
+  readonly #start: FreeStart;
   readonly #settings: TraceSettings;
   readonly #root: Process;
   readonly #observation: Observation | undefined;
@@ -123,6 +125,7 @@ export class TracedProgram implements Guest {
     if (settings.reports) this.#observation = new Observation(settings.reports);
     this.#scheduler = new Scheduler(node, pace, host.experiment);
     this.#vdso = new Vdso(host.clock);
+    this.#start = new FreeStart(this.#vdso);
     this.#root = node.tasks.addProcess(pid, node).process;
   }
 
@@ -162,9 +165,12 @@ export class TracedProgram implements Guest {
         thread = this.#scheduler.readyMain() ?? thread;
       }
       if (thread !== undefined) {
-        this.#step(thread);
+        const isFree = this.#start.takeStop();
+        if (isFree) calls++;
+        this.#step(thread, isFree ? 0 : CALL_NS);
         thread.process.goMonitor?.stopped(thread);
       } else if (!this.#streams.moveBytes()) {
+        this.#start.end();
         noteTakenSignals(this.#node.tasks);
         return this.#scheduler.dueNs;
       }
@@ -287,8 +293,8 @@ export class TracedProgram implements Guest {
   }
 
   /** Lets a thread run to its next stop, unless its system call has to wait. */
-  #step(thread: Thread): void {
-    const outcome = decide(thread);
+  #step(thread: Thread, callNs: number = CALL_NS): void {
+    const outcome = decide(thread, callNs);
     if (thread.isGone) return;
     if (typeof outcome === "object") return void (thread.wait = outcome);
     if (typeof outcome === "function") thread.after = outcome;
@@ -404,6 +410,7 @@ export class TracedProgram implements Guest {
   #examine(process: Process): void {
     const { env } = this.#settings;
     const executable = executableOf(process.pid);
+    if (executable.runtime?.observer?.install) this.#start.begin();
     process.goMonitor = GoMonitor.of(executable, env);
     const sites = this.#scheduler.chooseSites(executable.lockSites);
     process.breakpoints = sites.length > 0
@@ -421,12 +428,12 @@ export class TracedProgram implements Guest {
 }
 
 /** Returns the course of the system call that a thread stands at or waits in, if any. */
-function decide(thread: Thread): Outcome {
+function decide(thread: Thread, callNs: number): Outcome {
   const { wait, isAtCall } = thread;
   thread.isAtCall = false;
   thread.wait = undefined;
   if (isAtCall) {
-    thread.node.clock.ns += CALL_NS;
+    thread.node.clock.ns += callNs;
     thread.node.calls++;
     return HANDLERS.get(thread.get(REGISTERS.call))!(thread);
   }

@@ -63,14 +63,17 @@ function library(): Uint8Array {
     AT.version,
   );
   image.set(names, AT.names);
+  image.set(codeFor(READING_NS), AT.code);
+  return image;
+}
+
+function codeFor(readingNs: number): number[] {
   const variables = PAGE_SIZE - AT.code;
-  const code = clockCode({
+  return clockCode({
     ns: variables + NS,
     wallOffsetNs: variables + WALL_OFFSET_NS,
     readingsLeft: variables + READINGS_LEFT,
-  }, READING_NS);
-  image.set(code, AT.code);
-  return image;
+  }, readingNs);
 }
 
 const LIBRARY = library();
@@ -81,6 +84,7 @@ export class Vdso {
   readonly path: string;
   readonly #fd = libc.memfd_create(cString("vdso"), MFD_CLOEXEC);
   readonly #address: bigint;
+  readonly #code: Uint8Array;
   readonly #variables: DataView;
   readonly #clock: NodeClock;
 
@@ -91,8 +95,14 @@ export class Vdso {
     libc.write(this.#fd, LIBRARY, size);
     this.#address = libc.mmap(0n, size, access, MAP_SHARED, this.#fd, 0n);
     const memory = memoryAt(this.#address, VDSO_SIZE);
+    this.#code = new Uint8Array(memory, AT.code);
     this.#variables = new DataView(memory, PAGE_SIZE);
     this.#clock = clock;
+  }
+
+  /** Changes the time that each reading takes. No thread may be running. */
+  setReadingNs(ns: number): void {
+    this.#code.set(codeFor(ns));
   }
 
   /** Shows the clock to a thread that is about to run. */

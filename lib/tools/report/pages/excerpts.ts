@@ -1,6 +1,7 @@
 /** Shows the functions around some lines, with a remark at each of them. */
 import type { Block } from "../../diagnosis/analysis/source_lines.ts";
 import {
+  NO_SOURCE,
   type NoSource,
   readOwnSource,
   type SourceFile,
@@ -21,13 +22,6 @@ import { placeNamer } from "../source/place_namer.ts";
 const COLUMNS = 78;
 /** The rows that a file's name and the frame take. Each mark's remark takes one more. */
 const FRAME_ROWS = 2;
-
-const NO_SOURCE: Readonly<Record<NoSource, string>> = {
-  missing: "Gyre didn't find this file.",
-  foreign: "A report quotes only the source files of your project.",
-  changed:
-    "This file is newer than the program that ran, so its lines may have moved.",
-};
 
 const MAY_DIFFER =
   "A script started the program. If this file changed after the build, the mark is on the wrong line.";
@@ -63,9 +57,8 @@ export class Excerpts {
         (sum, { text }) => sum + Math.ceil((text.length + 1) / COLUMNS),
         FRAME_ROWS + marks.length,
       );
-    for (
-      const excerpt of quotesOf(marks, functions, { room, rowsOf, linesAt })
-    ) {
+    const { shown } = quotesOf(marks, functions, { room, rowsOf, linesAt });
+    for (const excerpt of shown) {
       const { place: first, title } = excerpt;
       const source = this.#sourceOf(first);
       const name = first.file && first.line ? nameOf(first) : first.name ?? "?";

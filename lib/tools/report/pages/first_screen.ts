@@ -9,6 +9,7 @@ import type { Note } from "../../diagnosis/words/note.ts";
 import { type Content, Html, mapText, markup } from "../../../util/html.ts";
 import { LOGO, page } from "./page.ts";
 import { hiderOf } from "./secrets.ts";
+import { protectFromCuts } from "../../../util/shorten.ts";
 
 /** The facts about a command that its run doesn't have. */
 export interface Invocation {
@@ -23,6 +24,7 @@ export interface Invocation {
   isVerbose?: boolean;
 }
 
+/** Describes a command. From now on, shortened texts keep no part of its secrets. */
 export function invocationOf(
   gyre: string,
   program: string | undefined,
@@ -31,11 +33,13 @@ export function invocationOf(
     verbose?: boolean;
   },
 ): Invocation {
+  const variables = Object.fromEntries(env);
+  protectFromCuts(variables);
   return {
     gyre,
     program,
     startedMs: Date.now(),
-    env: Object.fromEntries(env),
+    env: variables,
     isVerbose: verbose ?? false,
   };
 }

@@ -11,6 +11,7 @@ import { thousands } from "../../../util/thousands.ts";
 import { type LogLine, logText } from "../../diagnosis/words/event_words.ts";
 import type { Hide } from "./secrets.ts";
 import type { Diagnosis } from "../../diagnosis/diagnose.ts";
+import { excerpt } from "../../../util/shorten.ts";
 
 /** The largest number of messages in the player, and of log lines. */
 const MAX_MESSAGES = 20_000;
@@ -117,7 +118,7 @@ function logsDuring(
     .slice(0, MAX_MESSAGES).map(({ atMs, node, text }) => ({
       atMs,
       node,
-      text: logText(text).slice(0, MAX_LINE),
+      text: excerpt(logText(text), 0, MAX_LINE),
     }));
 }
 

@@ -47,16 +47,12 @@ export async function reportPage(
   } = context;
   const { diagnosis } = run;
   const screen = await storyScreen(run, invocation);
-  const player = playerPart(
-    result,
-    nodeIds,
-    diagnosis,
-    logs.lines,
-    hiderOf(invocation),
-  );
+  const hide = hiderOf(invocation);
+  const player = playerPart(result, nodeIds, diagnosis, logs.lines, hide);
   const text = verdictText(run, {
     isVerbose: true,
     isShared: true,
+    isUnwrapped: hide !== undefined,
     paint: PLAIN,
   });
   return reportHtml({

@@ -6,37 +6,37 @@ import { WORKLOADS } from "../../../testing/maelstrom/workloads.ts";
 import { SERVICES } from "../../../core/node/reply_limits.ts";
 import type { NodeCommand } from "../../languages/runtime.ts";
 import { quoted } from "../../../util/shell.ts";
+import { HIDDEN, spellingsOf } from "../../../util/secrets.ts";
 
-/** The text in place of a value. */
-export const HIDDEN = "[hidden]";
-/** A shorter value, such as "1" or "true", occurs by chance. It is hidden only after its variable's name. */
-const MIN_LENGTH = 6;
-/** A part of this length is hidden, too, because reports shorten long texts. */
+/** A part of this length is hidden, too, because a node may shorten what it prints. */
 const PART_LENGTH = 12;
-/** The further characters that Python and Go escape in JSON. */
-const ESCAPED = [/[^ -~]/g, /[<>&]/g];
 
 /** Replaces the secret parts of a text. */
 export type Hide = (text: string) => string;
 
-/** Returns `undefined` if there is nothing to hide. */
-export function hiderOf(
-  { env = {}, program }: {
-    env?: NodeCommand["env"];
-    program?: string | undefined;
-  },
-): Hide | undefined {
+interface Variables {
+  env?: NodeCommand["env"];
+  program?: string | undefined;
+}
+
+/** Returns the variables whose values a report hides. */
+export function findSecrets(
+  { env = {}, program }: Variables,
+): { name: string; value: string }[] {
   // A report names these anyway.
   const isPublic = (value: string) =>
     Object.hasOwn(WORKLOADS, value) || SERVICES.has(value) || value === program;
-  const secrets = Object.entries(env).flatMap(([name, value]) =>
+  return Object.entries(env).flatMap(([name, value]) =>
     value && !isPublic(value) ? { name, value } : []
   );
+}
+
+/** Returns `undefined` if there is nothing to hide. */
+export function hiderOf(variables: Variables): Hide | undefined {
+  const secrets = findSecrets(variables);
   if (secrets.length === 0) return undefined;
   const parts = new Set(
-    secrets.filter(({ value }) => value.length >= MIN_LENGTH)
-      .flatMap(({ value }) => spellingsOf(value))
-      .flatMap(partsOf),
+    secrets.flatMap(({ value }) => spellingsOf(value)).flatMap(partsOf),
   );
   return (text) => {
     for (const { name, value } of secrets) {
@@ -48,19 +48,6 @@ export function hiderOf(
     }
     return withoutParts(text, parts);
   };
-}
-
-/** A node may log a value as JSON, and the report's data is JSON again. */
-function spellingsOf(value: string): string[] {
-  const json = inJson(value);
-  const escape = (char: string) =>
-    `\\u${char.charCodeAt(0).toString(16).padStart(4, "0")}`;
-  const logged = [json, ...ESCAPED.map((chars) => json.replace(chars, escape))];
-  return [value, ...logged, ...logged.map(inJson)];
-}
-
-function inJson(text: string): string {
-  return JSON.stringify(text).slice(1, -1);
 }
 
 function partsOf(value: string): string[] {

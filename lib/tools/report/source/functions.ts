@@ -40,6 +40,7 @@ export class Functions {
   readonly outline: Outline;
   /** In the order of the file. A closure is part of its function, unless that only sets the node up. */
   readonly all: Definition[] = [];
+  readonly #innermost = new Map<number, Definition>();
 
   constructor(file: string, lines: readonly string[]) {
     const { functionStart = OTHER_START } =
@@ -53,20 +54,29 @@ export class Functions {
     const found = linesOf({ from: 1, to: lines.length })
       .filter((line) => outline.hasCode(line) && isStart(outline.text(line)))
       .map((line) => this.#definitionAt(line));
-    const handlers = found.filter(({ handles }) => handles);
+    const handlers = found.filter(({ handles }) => handles).reverse();
     let end = 0;
-    for (const one of found) {
-      if (one.from <= end) continue;
-      this.all.push(one);
-      const setsUp = one.name === "main" ||
-        handlers.some(({ from }) => one.from < from && from <= one.to);
-      if (!setsUp) end = one.to;
+    for (const definition of found) {
+      const { from, to, name } = definition;
+      if (handlers.at(-1) === definition) handlers.pop();
+      if (from <= end) continue;
+      this.all.push(definition);
+      for (const line of linesOf(definition)) {
+        this.#innermost.set(line, definition);
+      }
+      const nextHandler = handlers.at(-1)?.from ?? Infinity;
+      const setsUp = name === "main" || nextHandler <= to;
+      if (!setsUp) end = to;
     }
+  }
+
+  startsAt(line: number): boolean {
+    return this.#innermost.get(line)?.from === line;
   }
 
   /** Returns the function around a line, or else its outermost statement, such as a script's loop. */
   around(line: number): Definition {
-    const found = this.all.findLast((one) => isWithin(line, one));
+    const found = this.#innermost.get(line);
     if (found) return found;
     let from = line;
     while (this.outline.parent(from) > 0) from = this.outline.parent(from);
@@ -76,12 +86,10 @@ export class Functions {
 
   /** Returns the lines of a span, without those of the functions inside it. */
   ownLines(span: Span): number[] {
-    const inner = this.all.filter(({ from }) =>
-      span.from < from && from <= span.to
-    );
-    return linesOf(span).filter((line) =>
-      !inner.some((one) => isWithin(line, one))
-    );
+    return linesOf(span).filter((line) => {
+      const { from = 0 } = this.#innermost.get(line) ?? {};
+      return from <= span.from;
+    });
   }
 
   #definitionAt(from: number): Definition {

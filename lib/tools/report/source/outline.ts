@@ -5,53 +5,60 @@ const COMMENT =
   /^(\/\/|\/\*|\*( |\/|$)|#(?![a-z]\w*\()|(?!(else|try|except|finally|default):)\w+:$)/;
 /** Matches the end of a block or of a long signature. */
 const CONTINUES = /^([)\]{]|\}(?! else)|(end|where)$)/;
-/** Matches a block comment or a docstring. Its further lines may look like code. */
-const LONG_TEXT = /^[ \t]*\/\*[^]*?\*\/|"""[^]*?"""/gm;
+/**
+ * Matches a comment or a string. The further lines of a long one may look like code, and
+ * a short one may contain the start of a long one. Some extend to the end of the file if
+ * nothing closes them, so that each of their starts doesn't search the whole file again.
+ */
+const LONG_TEXT =
+  /^[ \t]*\/\*[^]*?(?:\*\/|(?![^]))|"""[^]*?"""|'''[^]*?'''|\br#"[^]*?(?:"#|(?![^]))|\/\/.*|"(?:\\.|[^"\\\n])*"|`[^`]*`/gm;
 const ONLY_BRACKETS = /^[\s()[\]{};,]*$/;
 
-export class Outline {
-  readonly #lines: readonly string[];
-  readonly #functionStart: RegExp | undefined;
+interface Line {
+  /** Without its indentation. */
+  text: string;
+  /** The length of its indentation; -1 if it is blank. */
+  depth: number;
+  hasCode: boolean;
+  parent: number;
+  end: number;
+}
 
-  /** @param functionStart Matches the first line of a function. */
-  constructor(text: string, functionStart?: RegExp) {
+/** It reads the file once, so that no question about a line needs to search it. */
+export class Outline {
+  readonly #lines: readonly Line[];
+
+  constructor(text: string) {
     const code = text.replace(LONG_TEXT, (all) => all.replace(/\n.*/g, "\n//"));
-    this.#lines = ["", ...code.split("\n")];
-    this.#functionStart = functionStart;
+    this.#lines = ["", ...code.split("\n")].map(readLine);
+    linkParents(this.#lines);
+    linkEnds(this.#lines);
   }
 
   text(line: number): string {
-    return this.#lines[line]?.trim() ?? "";
+    return this.#lines[line]?.text ?? "";
   }
 
   hasCode(line: number): boolean {
-    return !COMMENT.test(this.text(line)) &&
-      !ONLY_BRACKETS.test(this.text(line));
+    return this.#lines[line]?.hasCode ?? false;
   }
 
   /** Returns the line that opens the block of a line, or 0. */
   parent(line: number): number {
-    const depth = this.#depth(line);
-    // A long condition or signature may end on a line of its own.
-    do line--; while (
-      line > 0 &&
-      (!this.hasCode(line) || this.#depth(line) >= depth ||
-        this.text(line).startsWith(")"))
-    );
-    return line;
+    return this.#lines[line]?.parent ?? 0;
   }
 
   /** Returns the last line of the block that a line opens, including its closing bracket. */
   end(opener: number): number {
-    let last = opener;
-    for (let line = opener + 1; line < this.#lines.length; line++) {
-      const text = this.text(line);
-      if (text === "" || COMMENT.test(text)) continue;
-      const deeper = this.#depth(line) - this.#depth(opener);
-      if (deeper < 0 || deeper === 0 && !CONTINUES.test(text)) break;
-      last = line;
+    return this.#lines[opener]?.end ?? opener;
+  }
+
+  /** Returns the first line with code after a line, or `Infinity`. */
+  nextCode(line: number): number {
+    for (let next = line + 1; next < this.#lines.length; next++) {
+      if (this.hasCode(next)) return next;
     }
-    return last;
+    return Infinity;
   }
 
   /** Returns the first line of the chain of calls that a line such as `.await` continues. */
@@ -66,27 +73,60 @@ export class Outline {
     return start;
   }
 
-  /** Returns the lines with code from a line to the end of its block. */
-  rest(first: number): number[] {
-    const lines: number[] = [];
-    for (let line = first; line < this.#lines.length; line++) {
-      if (!this.hasCode(line)) continue;
-      if (this.#depth(line) < this.#depth(first)) break;
-      lines.push(line);
-    }
-    return lines;
+  /** Returns the last line of the block that contains a line. */
+  endAround(line: number): number {
+    const parent = this.parent(line);
+    return parent > 0 ? this.end(parent) : this.#lines.length - 1;
   }
 
-  /** Returns the first lines of the functions around a line, the innermost first. */
-  functionsAround(line: number): number[] {
-    const starts: number[] = [];
-    while ((line = this.parent(line)) > 0) {
-      if (this.#functionStart?.test(this.text(line))) starts.push(line);
+  /** Returns the first line of the innermost function around a line, or 0. */
+  functionAround(line: number, functionStart: RegExp): number {
+    let start = this.parent(line);
+    while (start > 0 && !functionStart.test(this.text(start))) {
+      start = this.parent(start);
     }
-    return starts;
+    return start;
   }
 
   #depth(line: number): number {
-    return this.#lines[line]?.search(/\S/) ?? 0;
+    return this.#lines[line]?.depth ?? 0;
   }
+}
+
+function readLine(source: string, number: number): Line {
+  const text = source.trim();
+  const hasCode = !COMMENT.test(text) && !ONLY_BRACKETS.test(text);
+  return { text, depth: source.search(/\S/), hasCode, parent: 0, end: number };
+}
+
+function linkParents(lines: readonly Line[]): void {
+  /** The lines that may still get children, the outermost first. */
+  const open: { number: number; depth: number }[] = [];
+  for (const [number, line] of lines.entries()) {
+    const { text, depth, hasCode } = line;
+    const parentAt = open.findLastIndex((opener) => opener.depth < depth);
+    line.parent = open[parentAt]?.number ?? 0;
+    // A long condition or signature may end on a line of its own.
+    if (hasCode && !text.startsWith(")")) {
+      open.splice(parentAt + 1, Infinity, { number, depth });
+    }
+  }
+}
+
+function linkEnds(lines: readonly Line[]): void {
+  /** The lines whose blocks have not ended yet, the outermost first. */
+  const open: Line[] = [];
+  let previous = 0;
+  for (const [number, line] of lines.entries()) {
+    const { text, depth } = line;
+    if (text === "" || COMMENT.test(text)) continue;
+    const continues = CONTINUES.test(text);
+    const lastKept = open.findLastIndex((opener) =>
+      opener.depth < depth || opener.depth === depth && continues
+    );
+    for (const ended of open.splice(lastKept + 1)) ended.end = previous;
+    open.push(line);
+    previous = number;
+  }
+  for (const ended of open) ended.end = previous;
 }

@@ -17,6 +17,7 @@ import { sourceAt } from "../../languages/source.ts";
 import { isInProject } from "./project_folders.ts";
 import type { RunProgram } from "../../diagnosis/story/story.ts";
 import type { Place } from "../../languages/shared/place.ts";
+import { shorten } from "../../../util/shorten.ts";
 
 export const MAX_BYTES = 1_000_000;
 /** A longer line is cut, in characters. */
@@ -35,7 +36,15 @@ export interface SourceFile {
 }
 
 /** The reason why a file is not quoted. The lines of a `changed` file may have moved. */
-export type NoSource = "missing" | "foreign" | "changed";
+export type NoSource = "missing" | "foreign" | "large" | "changed";
+
+export const NO_SOURCE: Readonly<Record<NoSource, string>> = {
+  missing: "Gyre didn't find this file.",
+  foreign: "Gyre quotes only the source files of your project.",
+  large: `Gyre quotes no file of more than ${MAX_BYTES / 1e6} MB.`,
+  changed:
+    "This file is newer than the program that ran, so its lines may have moved.",
+};
 
 /** @param file A path or a URL, as a stack has it. */
 export function readOwnSource(
@@ -50,7 +59,8 @@ export function readOwnSource(
     const scripts = named?.args.filter((arg) => SOURCE.test(arg)) ?? [];
     const isOwn = SOURCE.test(path) && isOwnFile(path) &&
       [named?.bin ?? bin, ...scripts].some((one) => isInProject(path, one));
-    if (!isOwn || !stats.isFile() || stats.size > MAX_BYTES) return "foreign";
+    if (!isOwn || !stats.isFile()) return "foreign";
+    if (stats.size > MAX_BYTES) return "large";
     const builtMs = builtMsOf(path, program);
     const { mtimeMs } = stats;
     // A time in the future comes from another clock, as on a shared folder.
@@ -93,6 +103,5 @@ function builtMsOf(
 }
 
 export function visible(line: string): string {
-  const start = line.length > MAX_LINE ? `${line.slice(0, MAX_LINE)}…` : line;
-  return start.replace(INVISIBLE, "\ufffd");
+  return shorten(line, MAX_LINE).replace(INVISIBLE, "\ufffd");
 }

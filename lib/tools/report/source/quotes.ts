@@ -13,6 +13,9 @@ import { essentialLines } from "./routine.ts";
 
 /** A function is left out unless this many of its lines fit. The first one gets them even on a full screen. */
 const LEAST_LINES = 3;
+/** No row has more lines than this, however many are joined. */
+const MAX_LINES_IN_ROW = 50;
+const CLOSER = /^[)\]}]+[;,]?$/;
 /** Matches a name such as "main.func1.2", whose end only numbers a closure. */
 const GO_CLOSURE = /^(.+?)(?:\.(?:func|gowrap|deferwrap)?\d+)+$/;
 
@@ -34,8 +37,16 @@ export interface Quote {
 export interface QuotedLine {
   at: number;
   text: string;
-  /** Stands for the next lines, if those are left out. */
+  /** The sign for the code after it, if that is left out. */
   fold: string;
+  /** The next line, if that is left out and only closes a block. */
+  closer: string | undefined;
+}
+
+export interface Quotes {
+  shown: Quote[];
+  /** The functions that got no room, by importance. */
+  leftOut: Pick<Quote, "place" | "title">[];
 }
 
 export interface Space {
@@ -68,7 +79,7 @@ export function quotesOf(
   marks: readonly SourceMark[],
   blocks: readonly Block[],
   space: Space,
-): Quote[] {
+): Quotes {
   const sheet = new Sheet(marks, space);
   const quotable = blocks.filter((block) => space.linesAt(block));
   // The timeline has the lines that sent messages, so those only annotate the blocks.
@@ -85,7 +96,7 @@ export function quotesOf(
     if (!sheet.fill(block, { from: block.line, to: block.lastLine })) break;
   }
   if (!space.isTight) sheet.unfold();
-  return sheet.quotes();
+  return { shown: sheet.quotes(), leftOut: sheet.leftOut(quotable) };
 }
 
 export function markAt(
@@ -173,6 +184,20 @@ class Sheet {
       : [...quotes, ...this.#withoutSource];
   }
 
+  /** Names the functions of some blocks if none of their lines is shown. */
+  leftOut(blocks: readonly Block[]): Quotes["leftOut"] {
+    const drafts = new Set(
+      blocks.flatMap((block) => this.#draftAt(block) ?? []),
+    );
+    return [...drafts].filter(({ chosen }) => chosen.size === 0).map(
+      (draft) => {
+        const { place: { file }, definition } = draft;
+        const place = { file, line: definition.from };
+        return { place, title: titleOf(place, definition) };
+      },
+    );
+  }
+
   #shown(): Draft[] {
     return [...this.#drafts.values()].filter(({ chosen }) => chosen.size > 0);
   }
@@ -180,6 +205,7 @@ class Sheet {
   /** Adds some lines if all of them fit. */
   #take(draft: Draft, lines: readonly number[]): boolean {
     const { room, rowsOf } = this.#space;
+    if (lines.length > MAX_LINES_IN_ROW * room) return false;
     const before = draft.chosen;
     draft.chosen = new Set([...before, ...lines]);
     const fits =
@@ -219,26 +245,23 @@ function distanceOf(
 function quoteOf(draft: Draft, visible: readonly SourceMark[]): Quote {
   const marks = draft.marks.filter((mark) => visible.includes(mark));
   const place = marks[0] ?? draft.place;
-  const lines = [...draft.chosen].sort((a, b) => a - b).map((at) => (
-    { at, text: draft.source[at - 1]!, fold: foldAfter(at, draft) }
-  ));
+  const lines = [...draft.chosen].sort((a, b) => a - b)
+    .map((at) => quoteLine(at, draft));
   return { place, title: titleOf(place, draft.definition), marks, lines };
 }
 
-/** Returns the sign for the code that is left out after a line, or else the brackets that are. */
-function foldAfter(
-  at: number,
-  { functions: { outline }, definition: { from, to }, chosen }: Draft,
-): string {
-  const hasComment = / (\/\/|#) /.test(outline.text(at));
-  let brackets = "";
-  for (let next = at + 1; next <= to && !chosen.has(next); next++) {
-    if (outline.hasCode(next)) return `${brackets} ⋯`;
-    const closesShown = /^[)\]}]/.test(outline.text(next)) &&
-      (next < to || chosen.has(from));
-    if (closesShown && !hasComment) brackets += ` ${outline.text(next)}`;
-  }
-  return brackets;
+function quoteLine(at: number, draft: Draft): QuotedLine {
+  const { source, functions: { outline }, definition, chosen } = draft;
+  const nextCode = outline.nextCode(at);
+  const isFolded = nextCode <= definition.to && !chosen.has(nextCode);
+  const next = at + 1;
+  const closes = !chosen.has(next) && CLOSER.test(outline.text(next));
+  return {
+    at,
+    text: source[at - 1]!,
+    fold: isFolded ? " ⋯" : "",
+    closer: closes ? source[next - 1] : undefined,
+  };
 }
 
 function titleOf(

@@ -1,4 +1,5 @@
 /** Tells the lines that compute something from routine ones, which an excerpt folds first. */
+import { memoized } from "../../../util/memoized.ts";
 import { type Functions, linesOf, type Span } from "./functions.ts";
 import type { Outline } from "./outline.ts";
 
@@ -21,14 +22,14 @@ export function essentialLines(
   blamed?: number,
 ): number[] {
   const { outline } = functions;
-  const passesOn = (opener: number) =>
+  const passesOn = memoized((opener: number) =>
     opener - 1 !== blamed && outline.text(opener).endsWith("err != nil {") &&
-    onlyPassesError(outline, opener);
+    onlyPassesError(outline, opener)
+  );
   const isRoutine = (line: number) =>
     isInert(outline, line) || passesOn(outline.parent(line)) ||
     ERROR_TEST.test(outline.text(line)) && passesOn(line);
-  const isFunction = span.from < span.to &&
-    functions.all.some(({ from }) => from === span.from);
+  const isFunction = span.from < span.to && functions.startsAt(span.from);
   const lines = functions.ownLines(span);
   const signature = isFunction
     ? lines.findIndex((line) => OPENS_BODY.test(outline.text(line)))

@@ -1,24 +1,23 @@
 /** Quotes the user's source code. */
-import { readFileSync } from "node:fs";
+import { shorten } from "../../../util/shorten.ts";
+import { textOf } from "../../languages/shared/folders.ts";
 
-const MAX_LENGTH = 60;
+const MAX_LENGTH = 59;
 
-/** Returns the start of some lines, joined and without their indentation; `undefined` if they are missing. */
-export function sourceLine(
-  file = "",
-  line = 0,
+/** Returns the start of a file's line, without its indentation; `undefined` if it is missing. */
+export function sourceLine(file = "", line = 0): string | undefined {
+  return quoteLines(textOf(file).split("\n"), line);
+}
+
+/** Like {@linkcode sourceLine}, but takes the lines of a file, and can join several. */
+export function quoteLines(
+  lines: readonly string[],
+  line: number,
   lastLine: number = line,
 ): string | undefined {
-  try {
-    const lines = readFileSync(file, "utf8").split("\n");
-    if (line < 1 || line > lines.length) return undefined;
-    const code = lines.slice(line - 1, lastLine).map((one) => one.trim())
-      .join("").replace(/,(?=[)\]])/g, lastLine > line ? "" : ",")
-      .replace(/\p{Cc}/gu, " ");
-    return code.length > MAX_LENGTH
-      ? `${code.slice(0, MAX_LENGTH - 1)}…`
-      : code;
-  } catch {
-    return undefined;
-  }
+  if (!lines[line - 1]) return undefined;
+  const joined = lines.slice(line - 1, lastLine).map((text) => text.trim())
+    .join("");
+  const code = lastLine > line ? joined.replace(/,(?=[)\]])/g, "") : joined;
+  return shorten(code, MAX_LENGTH).replace(/\p{Cc}/gu, " ");
 }

@@ -13,6 +13,8 @@ import type { NodeCommand } from "../../languages/runtime.ts";
 import type { Fault } from "../../../testing/trace/fault.ts";
 import { parseExact, stringifyExact } from "../../../util/exact_json.ts";
 import type { TimedLogs } from "./timed_logs.ts";
+import { MAX_LINE } from "../../../testing/explain/phrases.ts";
+import { shorten } from "../../../util/shorten.ts";
 
 export const MESSAGES_FILE = "messages.jsonl";
 /** The messages of the repeat that has shown the user's lines, if they differ from the run's own. */
@@ -39,11 +41,21 @@ export interface RunHeader {
   marks?: readonly StoredMark[] | undefined;
   /** The calls that sent messages, if Gyre knows them. */
   stacks?: Senders["stacks"] | undefined;
+  /** The times at which a node's input was closed, and its output without a line break. Earlier runs lack them. */
+  pipes?: readonly PipeEvent[] | undefined;
   /**
    * Counts what the file omits: messages and log lines beyond the size limits,
    * and `echoes`, which are log lines that only repeat a message.
    */
   leftOut: { messages: number; logs: number; echoes: number };
+}
+
+export interface PipeEvent {
+  t: number;
+  /** Either "eof" or "unfinished". */
+  e: string;
+  node: string | undefined;
+  text: string | undefined;
 }
 
 export interface StoredMessage extends AddressedBody {
@@ -104,6 +116,13 @@ export function writeMessages(
     blame,
     marks,
     stacks: senders?.stacks,
+    pipes: result.pipeEvents.filter(({ e }) => e !== "exit")
+      .map(({ t, e, node, text }) => ({
+        t,
+        e,
+        node,
+        text: text && shorten(text, MAX_LINE),
+      })),
     leftOut: {
       messages: result.messageCount - result.messages.length,
       logs: logs.dropped,

@@ -34,6 +34,7 @@ import { stringifyExact } from "../../../util/exact_json.ts";
 import { orElse } from "../../../util/or_else.ts";
 import { jepsenLog } from "../terminal/maelstrom_lines.ts";
 import { resultsEdn } from "./results_edn.ts";
+import { excerpt } from "../../../util/shorten.ts";
 
 /** Maximum length of a node's log in the report, in bytes. */
 const MAX_LOG = 100_000;
@@ -341,9 +342,11 @@ export function logsOf(directory: string): Record<string, string> {
 
 function endOf(path: string): string {
   const file = openSync(path, "r");
-  const bytes = new Uint8Array(MAX_LOG);
-  const position = Math.max(0, fstatSync(file).size - MAX_LOG);
-  const length = readSync(file, bytes, 0, MAX_LOG, position);
+  // A secret at the cut may begin before it.
+  const bytes = new Uint8Array(4 * MAX_LOG);
+  const position = Math.max(0, fstatSync(file).size - bytes.length);
+  const length = readSync(file, bytes, 0, bytes.length, position);
   closeSync(file);
-  return new TextDecoder().decode(bytes.subarray(0, length));
+  const text = new TextDecoder().decode(bytes.subarray(0, length));
+  return excerpt(text, Math.max(0, text.length - MAX_LOG));
 }

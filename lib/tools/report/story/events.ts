@@ -13,6 +13,8 @@ export interface TimelineEvent {
   hasClient?: boolean;
   /** Whether it is a call that may belong to any of several requests. */
   isUnowned?: boolean;
+  /** Whether it is the request that has failed, its reply, or the call for which it has waited. */
+  isEssential?: boolean | undefined;
   text: string;
   /** The part that it plays in the failure. */
   remark?: string | undefined;
@@ -57,6 +59,7 @@ function exchangeEvents(arrows: readonly Arrow[]): TimelineEvent[] {
       ends: `${src} → ${dest}`,
       hasClient: isClient(src) || isClient(dest),
       isUnowned: arrow.labels.some(({ kind }) => kind === "node-call"),
+      isEssential: arrow.isEssential,
       text: contentOf(arrow) + (reply ? `: ${answerText(reply)}` : ""),
       remark: labels.map(({ text }) => text).join(", "),
       isBlamed: arrow.isBlamed || reply?.isBlamed,

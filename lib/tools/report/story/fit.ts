@@ -6,17 +6,35 @@ import { timelineRows } from "./timeline_rows.ts";
 import { groupBy } from "../../../util/group_by.ts";
 import type { Story } from "../../diagnosis/story/story.ts";
 
-/** The rows that a timeline keeps, however long the functions are. In a shrunken run, nearly all events matter. */
-export const LEAST_TIMELINE = { shrunken: 8, blamed: 4, other: 3 };
+/**
+ * The rows that a timeline keeps beside its essential ones, however
+ * long the functions are. In a shrunken run, nearly all events matter.
+ */
+const LEAST_TIMELINE = { shrunken: 6, blamed: 3, other: 2 };
 
 export function leastRowsOf(
+  events: readonly TimelineEvent[],
+  story: Story,
+  style: Style,
+): number {
+  return essentialRows(events, style).length + furtherRows(events, story);
+}
+
+export function essentialRows(
+  events: readonly TimelineEvent[],
+  style: Style,
+): string[] {
+  return timelineRows(events.filter(({ isEssential }) => isEssential), style);
+}
+
+function furtherRows(
   events: readonly TimelineEvent[],
   { title, problems }: Story,
 ): number {
   if (title) return LEAST_TIMELINE.shrunken;
   const internal = events.filter(({ ends, hasClient }) => ends && !hasClient);
   if (internal.some(({ isBlamed }) => isBlamed)) return LEAST_TIMELINE.blamed;
-  // The rows "expected" and "found" already tell what the clients saw.
+  // The rows "expected" and "found" already tell what the other clients saw.
   return problems.contrast && internal.length === 0 ? 0 : LEAST_TIMELINE.other;
 }
 
@@ -37,8 +55,8 @@ export function firstLines(
 }
 
 /**
- * Returns as much of a timeline as fits some rows. The nodes' own messages stay longest, as other
- * rows describe the wrong reply. Of those, the blamed ones come first, and then those just before them.
+ * Returns as much of a timeline as fits some rows, or nothing if its essential events don't.
+ * The blamed messages come next, and then the nodes' own messages just before them.
  *
  * @param countsRest Whether a last row counts the events that are left out.
  */
@@ -55,31 +73,38 @@ export function shortTimeline(
   const ranked = events.toSorted((a, b) =>
     rankOf(a) - rankOf(b) || distanceOf(a) - distanceOf(b)
   );
-  // A second message of one type on one link says less than any other of the nodes' own.
+  // A second message of one type, link and line says less than any other of the nodes' own.
   const alike = groupBy(
     ranked.filter((event) => rankOf(event) < 2),
-    ({ ends, text }) => ends + text.split(" ")[0]!,
+    ({ ends, text, origin }) => {
+      const line = typeof origin === "object" ? origin.line : undefined;
+      return `${ends} ${text.split(" ")[0]} ${line}`;
+    },
   );
-  const kept = [
-    ...new Set([...[...alike.values()].map(([first]) => first!), ...ranked]),
-  ];
-  for (; kept.length > 0; kept.pop()) {
+  const essential = events.filter(({ isEssential }) => isEssential);
+  const firsts = [...alike.values()].flatMap((group) => group.slice(0, 1));
+  const kept = [...new Set([...essential, ...firsts, ...ranked])];
+  for (; kept.length >= essential.length; kept.pop()) {
+    // Calls that may serve other requests would only mislead.
+    if (kept.every(({ isUnowned, isBlamed }) => isUnowned && !isBlamed)) break;
     const lines = timelineRows(
       events.filter((one) => kept.includes(one)),
       style,
     );
     const more = events.length - kept.length;
-    if (more > 0 && countsRest) lines.push(gapRow(more, "event", style));
-    if (rowsOf(lines, style) <= rows) return lines;
+    const gap = more > 0 && countsRest ? [gapRow(more, "event", style)] : [];
+    if (rowsOf([...lines, ...gap], style) <= rows) return [...lines, ...gap];
+    const isLeast = kept.length === essential.length;
+    if (isLeast && rowsOf(lines, style) <= rows) return lines;
   }
   return [];
 }
 
 function rankOf({ isBlamed, hasClient, origin }: TimelineEvent): number {
-  if (!hasClient) return isBlamed ? 0 : 1;
-  if (isBlamed) return 2;
+  if (isBlamed) return 0;
+  if (!hasClient) return 1;
   const isRequest = typeof origin === "string";
-  return isRequest ? 3 : 4;
+  return isRequest ? 2 : 3;
 }
 
 function gapRow(count: number, noun: string, { paint }: Style): string {

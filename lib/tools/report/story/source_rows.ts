@@ -1,29 +1,28 @@
 /** The functions of a failure, for the terminal. */
 import { isAbsolute, relative } from "node:path";
-import { getOrInsert } from "../../../util/get_or_insert.ts";
+import { memoized } from "../../../util/memoized.ts";
 import type {
   RunProgram,
   SourceMark,
   Story,
 } from "../../diagnosis/story/story.ts";
 import { plainText } from "../../diagnosis/words/event_words.ts";
-import { isForeign, readOwnSource } from "../source/own_source.ts";
+import { isForeign, NO_SOURCE, readOwnSource } from "../source/own_source.ts";
 import { placeNamer } from "../source/place_namer.ts";
 import {
   markAt,
   type Quotable,
   type Quote,
+  type Quotes,
   quotesOf,
   type Space,
 } from "../source/quotes.ts";
 import { type Style, widthOf, wrapped } from "./style.ts";
+import { depthOf, joinShortBlocks } from "./short_blocks.ts";
 import { isInside } from "../../languages/shared/folders.ts";
 
-/** These match the first and the last line of a block that may share one row of at most this length. */
-const CONDITION = /^\s*(if|elif|else|except)\b.*[{:]$/;
-const LIST = /([([]|\S\{|[=,] \{)$/;
-const CLOSING = /^\s*[)\]}]+[;,]?$/;
-const MAX_JOINED = 90;
+const MAY_DIFFER =
+  "A script started the program, so this file may have changed since its build.";
 
 /** @param space The number of rows that are left on the screen, and whether to save them. */
 export function sourceRows(
@@ -43,11 +42,53 @@ export function sourceRows(
     );
   const nameOf = namerOf([...marks, ...functions], style);
   const rowsIn = (quote: Quote) => quoteRows(quote, nameOf(quote.place), style);
-  return quotesOf(marks, functions, {
-    ...space,
-    rowsOf: (quote) => rowsIn(quote).length,
-    linesAt: readerOf(program),
-  }).flatMap(rowsIn);
+  const read = readerOf(program);
+  const linesAt = (place: Quotable) => {
+    const lines = read(place);
+    return typeof lines === "string" ? undefined : lines;
+  };
+  const rowsOf = (quote: Quote) => rowsIn(quote).length;
+  const fit = (room: number) =>
+    quotesOf(marks, functions, { ...space, room, rowsOf, linesAt });
+  const { shown, leftOut } = fit(space.room);
+  if (leftOut.length > 0) {
+    const tighter = fit(space.room - 1);
+    const row = leftOutRow(tighter.leftOut, [...marks, ...functions], style);
+    return [...tighter.shown.flatMap(rowsIn), ...row];
+  }
+  const rows = shown.flatMap(rowsIn);
+  const [first] = [...shown.map(({ place }) => place), ...functions];
+  const lack = first && read(first);
+  const hasLines = shown.some(({ lines }) => lines.length > 0);
+  if (hasLines || typeof lack !== "string") return rows;
+  return [...rows, style.paint(`  ${lack}`, "soft")];
+}
+
+/**
+ * Names as many of the functions that got no room as fit into one row.
+ *
+ * @param places All places of the story. If they have one file, its name is left out.
+ */
+function leftOutRow(
+  functions: Quotes["leftOut"],
+  places: readonly Quotable[],
+  style: Style,
+): string[] {
+  const hasOneFile = new Set(places.map(({ file }) => file)).size === 1;
+  const nameOf = placeNamer(places);
+  const names = functions.map(({ place, title }) => {
+    const where = hasOneFile ? `line ${place.line}` : nameOf(place);
+    return plainText(title ? `${title} (${where})` : where);
+  });
+  const rowWith = (count: number) => {
+    const rest = count < names.length
+      ? `, and ${names.length - count} more`
+      : "";
+    return `  Not shown: ${names.slice(0, count).join(", ")}${rest}`;
+  };
+  let count = names.length;
+  while (count > 1 && rowWith(count).length > widthOf(style)) count--;
+  return count > 0 ? [style.paint(rowWith(count), "soft")] : [];
 }
 
 /**
@@ -67,13 +108,17 @@ function namerOf(
   };
 }
 
-function readerOf(program: RunProgram): Space["linesAt"] {
-  const files = new Map<string, ReturnType<typeof readOwnSource>>();
+/** Returns a function that gives the lines of a place's file, or the reason why they can't be quoted. */
+function readerOf(
+  program: RunProgram,
+): (place: Quotable) => readonly string[] | string {
+  const read = memoized((file: string) => readOwnSource(file, program));
   return ({ file = "", line = 0, lack, code }) => {
-    const source = getOrInsert(files, file, () => readOwnSource(file, program));
-    if (lack || typeof source === "string") return undefined;
-    const isSure = !source.mayDiffer || code !== undefined;
-    return isSure && line <= source.lines.length ? source.lines : undefined;
+    const source = read(file);
+    if (typeof source === "string") return NO_SOURCE[source];
+    if (lack) return NO_SOURCE[lack];
+    if (line > source.lines.length) return NO_SOURCE.changed;
+    return source.mayDiffer && code === undefined ? MAY_DIFFER : source.lines;
   };
 }
 
@@ -84,7 +129,7 @@ function quoteRows(
 ): string[] {
   const { paint } = style;
   const { place, title, marks } = quote;
-  const lines = condensed(quote);
+  const lines = joinShortBlocks(quote);
   const hasTitle = title && `  ${name}, in ${title}`.length <= widthOf(style);
   const heading = `  ${paint(plainText(name), "place")}` +
     (hasTitle ? `, in ${plainText(title)}` : "");
@@ -116,42 +161,6 @@ function quoteRows(
     return code.map((text, row) => (row === 0 ? start : margin) + text);
   });
   return [heading, ...rows];
-}
-
-/** Puts a short `if` with one statement, or a short list, into one row. */
-function condensed({ lines, marks }: Quote): { at: number; text: string }[] {
-  const left = lines.map(({ at, text, fold }) => ({
-    at,
-    text: text.replaceAll("\t", "  ").trimEnd() + fold,
-  }));
-  const rows = [];
-  while (left.length > 0) {
-    const { at, text } = left.shift()!;
-    const end = left.findIndex((one) => depthOf(one.text) <= depthOf(text));
-    const inner = end === -1 ? left.length : end;
-    const block = left.slice(
-      0,
-      CLOSING.test(left[inner]?.text ?? "") &&
-        depthOf(left[inner]!.text) === depthOf(text)
-        ? inner + 1
-        : inner,
-    );
-    const joined = [text, ...block.map((one) => one.text.trim())].join(" ");
-    const isShort = (CONDITION.test(text)
-      ? inner === 1 && !left[1]?.text.includes("} else")
-      : LIST.test(text)) &&
-      joined.length <= MAX_JOINED && !/\/\/|#|[{:] ⋯/.test(joined) &&
-      block.every((one, i) =>
-        one.at === at + i + 1 && !markAt(marks, one.at)
-      );
-    if (isShort) left.splice(0, block.length);
-    rows.push({ at, text: isShort ? joined : text });
-  }
-  return rows;
-}
-
-function depthOf(text: string): number {
-  return text.search(/\S|$/);
 }
 
 /** Wraps a long line, and indents the rest of it. */

@@ -11,8 +11,8 @@ import { plural } from "../../../util/plural.ts";
 import type { Tone } from "../terminal/verdict_colour.ts";
 import { type TimelineEvent, timelineOf } from "./events.ts";
 import {
+  essentialRows,
   firstLines,
-  LEAST_TIMELINE,
   leastRowsOf,
   shortTimeline,
 } from "./fit.ts";
@@ -79,6 +79,7 @@ export function storyLines(run: Diagnosed, style: Style): string[] {
       extras,
     ]),
     "",
+    ...parts.caveats,
     ...parts.remarks(isFolded),
   ];
   const { below = USUAL_END, rows: height = 0 } = style;
@@ -95,14 +96,9 @@ export function storyLines(run: Diagnosed, style: Style): string[] {
   }
 
   // The essential lines of the functions matter more than most of the timeline.
-  const least = leastRowsOf(events, story);
+  const least = leastRowsOf(events, story, style);
   const rest = roomBeside(whole, true) + whole.length - needed;
-  const rows = shortTimeline(
-    events,
-    rest < LEAST_TIMELINE.other ? least : Math.max(least, rest),
-    style,
-    false,
-  );
+  const rows = shortTimeline(events, Math.max(least, rest), style, false);
   return laidOut(rows, parts.source(roomBeside(rows, true)), true);
 }
 
@@ -129,26 +125,26 @@ export function storyWithin(
     return taken;
   };
   const share = Math.max(SHARE.leastRows, Math.floor(rows * SHARE.most));
-  const source = take(parts.source(share));
+  // Without this sentence, the other parts would seem to describe the first run.
+  const repeat = take(parts.repeat, share);
+  if (repeat.length === 0 && parts.repeat.length > 0) return [];
+  const reserved = Math.min(left, essentialRows(parts.events, style).length);
+  left -= reserved;
+  const source = take(parts.source(Math.min(share, left)));
+  const caveats = take(parts.caveats, share);
   const cause = take(parts.cause, share);
   const advice = take(parts.advice, share);
   const uncaught = take(parts.uncaught, share);
   const details = take(parts.details, share);
-  const repeat = take(parts.repeat);
   const facts = take(parts.facts, share);
+  left += reserved;
   const timeline = take(shortTimeline(parts.events, left, style));
-  const all = [
-    repeat,
-    cause,
-    timeline,
-    facts,
-    uncaught,
-    source,
-    advice,
-    take(parts.remarks(false)),
-  ];
-  const { length: blanks } = all.filter((part) => part.length > 0);
-  return [...details, ...blanks <= left ? spaced(all) : all.flat()];
+  const end = [...caveats, ...take(parts.remarks(false))];
+  const below = [cause, timeline, facts, uncaught, source, advice, end];
+  const blanks = [repeat, ...below].filter((part) => part.length > 0).length;
+  return blanks <= left
+    ? [...spaced([repeat]), ...details, ...spaced(below)]
+    : [repeat, details, ...below].flat();
 }
 
 /** Puts a blank line before each part. */
@@ -170,6 +166,8 @@ interface Parts {
   source(room: number, isTight?: boolean): string[];
   advice: string[];
   extras: string[];
+  /** The limits of the source lines, or the reason why there are none. */
+  caveats: string[];
   /** @param isFolded Whether events or functions are left out. */
   remarks(isFolded: boolean): string[];
 }
@@ -218,13 +216,11 @@ function partsOf(run: Diagnosed, style: Style): Parts {
     extras: style.isVerbose && extras.length > 0
       ? [...story.run === "repeat" ? ["In the first run:"] : [], ...extras]
       : [],
+    caveats: sentences(terminalLines(story.caveats)),
     remarks: (isFolded) =>
-      sentences([
-        ...terminalLines(story.caveats),
-        ...isComplete ? [] : [
-          ...extentLines(run, isFolded, style),
-          ...terminalLines(story.remarks),
-        ],
+      isComplete ? [] : sentences([
+        ...extentLines(run, isFolded, style),
+        ...terminalLines(story.remarks),
       ]),
   };
 }

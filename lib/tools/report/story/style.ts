@@ -16,6 +16,8 @@ export interface Style {
   below?: readonly string[];
   /** Whether the text is for a report, which quotes only the project's own files. */
   isShared?: boolean;
+  /** Whether rows may be of any length. A report can't hide a secret that a line break splits. */
+  isUnwrapped?: boolean;
   /** The row of a table that already has the node's error. */
   sameErrorAs?: string | undefined;
 }
@@ -23,8 +25,10 @@ export interface Style {
 export const BRIEF: Style = { isVerbose: false, paint: PLAIN };
 
 /** Returns the width of the timeline and of the source. */
-export function widthOf({ columns = SCREEN.columns }: Style): number {
-  return Math.max(60, Math.min(columns, 160));
+export function widthOf(
+  { columns = SCREEN.columns, isUnwrapped }: Style,
+): number {
+  return isUnwrapped ? Infinity : Math.max(60, Math.min(columns, 160));
 }
 
 /** Breaks a text at spaces, or else after commas, so that it fits a width. */

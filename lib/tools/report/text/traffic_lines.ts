@@ -13,6 +13,7 @@ import { listed } from "../../../util/listed.ts";
 import { plural } from "../../../util/plural.ts";
 import { thousands } from "../../../util/thousands.ts";
 import { plainText } from "../../diagnosis/words/event_words.ts";
+import { excerpt } from "../../../util/shorten.ts";
 
 const MAX_NAME = 40;
 /**
@@ -152,7 +153,8 @@ export function serviceLines(
 }
 
 function typeLabel({ service, type }: MessageType): string {
-  return plainText(service ? `${service} ${type}` : type).slice(0, MAX_NAME);
+  const name = plainText(service ? `${service} ${type}` : type);
+  return excerpt(name, 0, MAX_NAME);
 }
 
 /**

@@ -2,10 +2,10 @@
 import type { Sample } from "../../../testing/maelstrom/test_workload.ts";
 import type { Message } from "../../../core/rpc/message.ts";
 import { canonical } from "../../../util/canonical.ts";
-import { tryParseExact } from "../../../util/exact_json.ts";
 import { compare, type Comparison } from "./compare.ts";
 import { FIRST_ID_FLAG, firstMsgId, startsWithRandomId } from "./first_id.ts";
 import type { Output, Piping } from "./pipe.ts";
+import { readJson } from "./messages.ts";
 
 /** A handler may race with the end of the input, so a sample runs more than once. */
 const RUNS = { "real-time": 20, "virtual-time": 2, "once": 1 } as const;
@@ -124,7 +124,7 @@ async function completesIfOpen(piping: Piping, pipe: Pipe): Promise<boolean> {
 /** Keeps only the type of a message, because concurrent handlers print in any order, and so with other ids. */
 function kindsOf(lines: readonly string[]): string {
   const kindOf = (line: string) => {
-    const message = tryParseExact(line) as Partial<Message> | undefined;
+    const message = readJson(line) as Partial<Message> | undefined;
     return canonical(message?.body?.type ?? message ?? line.trimEnd());
   };
   return lines.map(kindOf).sort().join();

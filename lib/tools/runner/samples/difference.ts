@@ -1,7 +1,6 @@
 /** Compares lines as JSON values if both are JSON, and otherwise as text. */
 import { canonical } from "../../../util/canonical.ts";
-import { bigintOf, parseExact } from "../../../util/exact_json.ts";
-import { orElse } from "../../../util/or_else.ts";
+import { readJson } from "./messages.ts";
 
 /** The first line of an output that differs. JSON has sorted keys, and no spaces. */
 export interface Difference {
@@ -32,5 +31,6 @@ export function firstDifference(
 
 /** Large integers keep all their digits, and 1.0 becomes 1. */
 function canonicalJson(text = ""): string | undefined {
-  return orElse(() => canonical(parseExact(text, bigintOf)), undefined);
+  const value = readJson(text);
+  return value === undefined ? undefined : canonical(value);
 }

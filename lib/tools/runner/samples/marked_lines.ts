@@ -1,6 +1,7 @@
 /** Shows an expected and a found line. Marks enclose their difference, and stay in place if a line wraps. */
 import { visible } from "../../../util/characters.ts";
 import type { Difference } from "./difference.ts";
+import { excerpt, shorten, shortenStart } from "../../../util/shorten.ts";
 
 /** The most characters before, inside and after the marks. */
 const MAX_PART = 150;
@@ -19,7 +20,7 @@ export function markedLines(difference: Difference): string[] {
 
 /** Shows a line without marks. */
 export function wholeLine(line = "(no more output)"): string {
-  return visible(startOf(line, MAX_LINE)) || "(an empty line)";
+  return visible(shorten(line, MAX_LINE)) || "(an empty line)";
 }
 
 function marked(one: string, other: string): [string, string] {
@@ -30,20 +31,12 @@ function marked(one: string, other: string): [string, string] {
     tail++;
   }
   // The marks enclose whole words, unless those are very long.
-  const before = endOf(one.slice(0, start));
-  const after = startOf(one.slice(one.length - tail), MAX_PART);
+  const before = shortenStart(one.slice(0, start), MAX_PART);
+  const after = shorten(one.slice(one.length - tail), MAX_PART);
   const opening = before.replace(/[\p{L}\p{Cs}\w]{0,30}$/u, "«$&");
   const closing = after.replace(/^[\p{L}\p{Cs}\w]{0,30}/u, "$&»");
   const mark = (line: string) =>
-    opening + startOf(line.slice(start, line.length - tail), MAX_PART) +
+    opening + shorten(excerpt(line, start, line.length - tail), MAX_PART) +
     closing;
   return [mark(one), mark(other)];
-}
-
-function startOf(text: string, length: number): string {
-  return text.length > length ? `${text.slice(0, length)}…` : text;
-}
-
-function endOf(text: string): string {
-  return text.length > MAX_PART ? `…${text.slice(-MAX_PART)}` : text;
 }

@@ -4,6 +4,7 @@ import { bigintOf, parseExact } from "../../../util/exact_json.ts";
 import { groupBy } from "../../../util/group_by.ts";
 import { isObject } from "../../../util/is_object.ts";
 import { orElse } from "../../../util/or_else.ts";
+import { isTooDeep } from "../../../util/json_depth.ts";
 
 export interface SampleMessage {
   /** Some exercises print only a body. It has no `src` and no `dest`. */
@@ -19,11 +20,17 @@ export interface Request {
   msgId: unknown;
 }
 
+/** Returns `undefined` for text. JSON that is nested too deeply counts as text. */
+export function readJson(line: string): unknown {
+  if (isTooDeep(line)) return undefined;
+  return orElse(() => parseExact(line, bigintOf), undefined);
+}
+
 /** Returns `undefined` for a line that is neither a message nor a body. */
 export function readMessage(line: string): SampleMessage | undefined {
   // A failed parse is slow, and most text doesn't start like an object.
   if (!line.trimStart().startsWith("{")) return undefined;
-  const value = orElse(() => parseExact(line, bigintOf), undefined);
+  const value = readJson(line);
   if (!isObject(value)) return undefined;
   const { body } = value;
   if ("dest" in value && isObject(body)) return { envelope: value, body };

@@ -6,6 +6,7 @@ import type { SampleResult } from "./check.ts";
 import { FIRST_ID_FLAG, startsWithRandomId } from "./first_id.ts";
 import { markedLines } from "./marked_lines.ts";
 import { readMessage } from "./messages.ts";
+import { excerpt } from "../../../util/shorten.ts";
 
 const LOG = { lines: 8, width: 200 };
 
@@ -51,7 +52,7 @@ export function evidenceLines(result: SampleResult): string[] {
 export function logLines(log: readonly string[]): string[] {
   if (log.length === 0) return [];
   const end = log.slice(-LOG.lines)
-    .map((line) => `  ${harmless(line.slice(0, LOG.width))}`);
+    .map((line) => `  ${harmless(excerpt(line, 0, LOG.width))}`);
   return ["The end of stderr:", ...end];
 }
 

@@ -360,13 +360,6 @@ export const COMMAND = {
     fact: "A node has logged the error that this advice is for.",
     checks: [
       says(
-        `the reply to a message without a 'msg_id' goes to a handler: add one for "{type}" that does nothing`,
-        (run, parts) =>
-          sent(run, parts).some(({ dest, body }) =>
-            !body.in_reply_to && logOf(run, dest).includes("No handler for")
-          ),
-      ),
-      says(
         "that class is not on the class path. {advice}",
         (run) => allLogs(run).includes("ClassNotFoundException"),
       ),

@@ -288,6 +288,12 @@ function logChecks(): Check[] {
     'a message keeps the offset that its send_ok gave it; expected one offset; message {message} of key "{key}" is at two offsets';
   return [
     single(
+      "a log has no negative offsets; expected an offset of 0 or more; a send to key {key} got offset {offset}",
+      ({ body, reply, part }, { key, offset }) =>
+        shows(key, body.key) && reply?.body.offset === +offset && +offset < 0 &&
+        part === `offset ${offset}`,
+    ),
+    single(
       "a poll starts at the requested offset; expected offset {offset} or more; a poll asked for offset {offset}, but got offset {offset2}",
       (poll, { offset, offset2 }) =>
         Object.entries(offsetsIn(poll)).some(([key, from]) => {

@@ -3,12 +3,14 @@ import { isRounded } from "../../stored_run.ts";
 import { type Facts, labels, says } from "../fact.ts";
 import {
   arrival,
+  asked,
   contentOf,
   copiesAmong,
   internal,
   isBetweenNodes,
   isLost,
   isOk,
+  isUnanswered,
   marked,
   sent,
 } from "../queries.ts";
@@ -17,6 +19,8 @@ import { namesError } from "../texts.ts";
 
 /** A flood may end the run before a third round. */
 const ROUNDS = 2;
+/** So few messages in a second keep no node from answering. */
+const BUSY_PER_SECOND = 100;
 
 /** Whether messages follow each other along a closed way, such as "n0 → n1 → n0", more than once. */
 function goRound(messages: readonly Message[], way: string): boolean {
@@ -41,9 +45,19 @@ function isRatio(run: Run, count: string): boolean {
   // The polls at the end of a run count as one request for each node.
   const { requests } = run.results.diagnosis.counts;
   const divisors = [run.operations.length, requests];
-  return divisors.some((one) =>
-    isRounded(count, internal(run).length / (one || 1))
+  return divisors.some((one) => isRounded(count, internal(run).length / one));
+}
+
+/** Whether a node's messages can be the cause of a missing reply. It may as well send them because its handler never returns. */
+function mayDelayReply(run: Run, node: string, error: string): boolean {
+  const waitsInVain = run.nodes.some((id) => asked(run, id).some(isUnanswered));
+  if (!waitsInVain || error || run.results.verdict === "unknown") return true;
+  const own = internal(run).filter(({ src, dest }) =>
+    src === node || dest === node
   );
+  const bySecond = Map.groupBy(own, ({ t }) => Math.floor(t / 1000));
+  return run.operations.length > 0 &&
+    bySecond.values().some(({ length }) => length > BUSY_PER_SECOND);
 }
 
 function median(numbers: readonly number[]): number {
@@ -78,7 +92,7 @@ export const FLOODS = {
   },
   "storm": {
     fact:
-      "The nodes sent so many messages per request, and one of them so often, with that error.",
+      "The nodes sent so many messages per request, and one of them so often, with that error. As the cause of a missing reply, they kept their node busy.",
     checks: [
       says(
         "The nodes sent {count} messages per request",
@@ -86,7 +100,8 @@ export const FLOODS = {
       ),
       says(
         '[The nodes sent {count} messages per request. ]{src} sent the same "{type}" to {dest} at least {count2} times[, and got {error}]',
-        (run, parts) =>
+        (run, parts, { label }) =>
+          (label !== "Cause" || mayDelayReply(run, parts.src, parts.error)) &&
           (!parts.count || isRatio(run, parts.count)) &&
           copiesAmong(sent(run, parts)).some((copies) =>
             copies.length >= +parts.count2 &&

@@ -185,11 +185,16 @@ export const LABELS = {
   },
   "similar": {
     fact:
-      "At least so many other messages have the same type and fate, and share an end with this one.",
+      "At least so many other messages have the same type, source line and fate, and share an end with this one.",
     except: "the exact number",
     checks: [labels("and {count} more like it", (message, run, { count }) => {
+      const lineOf = ({ stack = -1 }: Message) => {
+        const { file, line } = run.stacks[stack]?.[0] ?? {};
+        return `${file}:${line}`;
+      };
       const alike = run.messages.filter((one) =>
         one.body.type === message.body.type &&
+        lineOf(one) === lineOf(message) &&
         (isLost(message)
           ? isLost(one) && one.dest === message.dest
           : one.src === message.src)

@@ -12,6 +12,7 @@ import {
   isLost,
   isOk,
   isUnanswered,
+  logOf,
   marked,
   REACTION_MS,
   rejectedLines,
@@ -35,7 +36,26 @@ function strayReplies(run: Run): { request: Message; stray: Message }[] {
 function isAnsweredAtEnd(request: Message, run: Run): boolean {
   const { dest, reply } = request;
   return !!reply && isUnanswered(request) &&
-    sent(run, { dest }).every(({ m }) => m < reply.m);
+    sent(run, { dest }).every(({ m }) => m < reply.m) &&
+    run.pipes.some(({ e, node, t }) =>
+      e === "eof" && node === dest && t <= reply.t && reply.t < t + 1000
+    );
+}
+
+function unfinishedLine(run: Run, node: string): string {
+  const event = run.pipes.find((one) =>
+    one.e === "unfinished" && one.node === node
+  );
+  return event?.text ?? "";
+}
+
+/** Returns the requests behind a reply without `in_reply_to` at which a node has crashed. */
+function requestsBeforeCrash(run: Run, type: string): Message[] {
+  const reply = sent(run, { type }).find(({ dest, body }) =>
+    !body.in_reply_to && logOf(run, dest).includes("No handler for")
+  );
+  if (reply === undefined) return [];
+  return sent(run, { src: reply.dest, type: type.replace(/_ok$/, "") });
 }
 
 /** Whether a node was idle for a second, and replied right after its next input. */
@@ -204,6 +224,33 @@ export const REPLIES = {
       ),
     ],
   },
+  "add-in-reply-to": {
+    fact:
+      "A node crashed at this reply, which has no `in_reply_to`, although its requests had a `msg_id`.",
+    checks: [
+      says(
+        `the reply "{type}" has no 'in_reply_to': set that to the 'msg_id' of its request`,
+        (run, { type }) => {
+          const requests = requestsBeforeCrash(run, type);
+          return requests.length > 0 &&
+            requests.every(({ body }) => body.msg_id);
+        },
+      ),
+    ],
+  },
+  "handle-reply": {
+    fact: "A node crashed at this reply, and its requests had no `msg_id`.",
+    checks: [
+      says(
+        `the reply to a message without a 'msg_id' goes to a handler: add one for "{type}" that does nothing`,
+        (run, { type }) => {
+          const requests = requestsBeforeCrash(run, type);
+          return requests.length > 0 &&
+            requests.every(({ body }) => !body.msg_id);
+        },
+      ),
+    ],
+  },
   "wrong-address": {
     fact: "A reply has the request's id, but these other addresses.",
     checks: [
@@ -232,34 +279,33 @@ export const REPLIES = {
   },
   "no-line-break": {
     fact:
-      "The quoted text names a client whose request to the node has no stored reply.",
-    except: "the unfinished line itself, which is not stored",
+      "The node's output ends with the quoted text, and a request to it has no reply.",
     checks: [
       says(
         "{node} printed no line break after {line}",
         (run, { node, line }) =>
-          asked(run, node).some(({ src, reply }) =>
-            !reply && line.includes(`"${src}"`)
-          ),
+          unfinishedLine(run, node).startsWith(line) &&
+          asked(run, node).some(({ reply }) => !reply),
       ),
     ],
   },
   "end-line": {
-    fact: "No whole line of a node follows a marked request.",
-    except: "the unfinished line itself, which is not stored",
+    fact:
+      "After a marked request, a node printed only the start of a message, or one without a line break.",
     checks: [
       says(
         "end each message with a line break",
         (run) =>
           marked(run).some(({ m, src, dest }) =>
-            isClient(src) && sent(run, { src: dest }).every((one) => one.m < m)
+            isClient(src) && unfinishedLine(run, dest).startsWith("{") &&
+            sent(run, { src: dest }).every((one) => one.m < m)
           ),
       ),
     ],
   },
   "buffered": {
-    fact: "The reply came too late, and after the node's last input.",
-    except: "the moment at which the input was closed",
+    fact:
+      "The reply came too late, and just after the node's input was closed.",
     checks: [
       says(
         '{node} printed its reply to "{type}" only when its input was closed',

@@ -82,18 +82,27 @@ export function lostInputs(run: Run, dest: string, type: string): Message[] {
   });
 }
 
-/** Returns the amount that a node's last read lacks, if a field of its lost inputs adds up to that. */
+/** Finds the lost inputs of which a field adds up to the amount that a node's last read lacks. Copies with one `msg_id` may count once. */
 export function lostAmount(
   run: Run,
   dest: string,
   type: string,
-): number | undefined {
-  const lost = sent(run, { dest, type }).filter(isLost);
+): { count: number; sum: number } | undefined {
   const read = asked(run, dest, "read").findLast(isOk);
   const missing = sumOf(operations(run, "add").filter(isOk)) -
     Number(read?.reply?.body.value);
-  return Object.keys(lost[0]?.plain ?? {}).map((field) => sumOf(lost, field))
-    .find((sum) => sum === missing);
+  const inputs = sent(run, { dest, type });
+  const copies = Map.groupBy(
+    inputs,
+    ({ src, body }) => `${src} ${body.msg_id}`,
+  );
+  const neverArrived = [...copies.values()].filter((all) => all.every(isLost))
+    .flatMap((all) => all.slice(0, 1));
+  const lost = [inputs.filter(isLost), neverArrived].find((messages) =>
+    Object.keys(messages[0]?.plain ?? {})
+      .some((field) => sumOf(messages, field) === missing)
+  );
+  return lost && { count: lost.length, sum: missing };
 }
 
 export const VALUES = {
@@ -246,9 +255,10 @@ export const VALUES = {
       ),
       says(
         '<a|{count}> "{type}" message[s] to {dest} <was|were> lost. <Its amount is|Their amounts add up to> the missing {count2}',
-        (run, { count, type, dest, count2 }) =>
-          sent(run, { dest, type }).filter(isLost).length ===
-            Number(count || 1) && lostAmount(run, dest, type) === +count2,
+        (run, { count, type, dest, count2 }) => {
+          const lost = lostAmount(run, dest, type);
+          return lost?.count === Number(count || 1) && lost.sum === +count2;
+        },
       ),
     ],
   },
@@ -285,18 +295,18 @@ export const VALUES = {
   },
   "keep-repeating": {
     fact:
-      "The node sent the value so often, always in vain, and possibly got another reply afterwards.",
+      "The node sent the value more than once, always in vain, and possibly got another reply afterwards.",
     checks: [
       says(
-        "{node} stopped after {count} tries, although nothing had acknowledged the value: go on until an acknowledgement comes",
-        (run, { node, count }) => {
+        "{node} stopped trying, although nothing had acknowledged the value: go on until an acknowledgement comes",
+        (run, { node }) => {
           const tries = triesOf(run, node);
-          return tries.length === +count && tries.every(isLost);
+          return tries.length > 1 && tries.every(isLost);
         },
       ),
       says(
-        "{node} stopped after {count} tries, although nothing had acknowledged the value. It had just got the reply to another message: check what an acknowledgement removes, and what else ends the retries",
-        (run, { node, count }) => {
+        "{node} stopped trying, although nothing had acknowledged the value. It had just got the reply to another message: check what an acknowledgement removes, and what else ends the retries",
+        (run, { node }) => {
           const tries = triesOf(run, node);
           const [first] = tries;
           const last = tries.at(-1);
@@ -304,7 +314,7 @@ export const VALUES = {
           const waits = sent(run, { src: last.dest, dest: node }).map((one) =>
             arrival(one) - last.t
           );
-          return tries.length === +count && tries.every(isLost) &&
+          return tries.length > 1 && tries.every(isLost) &&
             waits.some((ms) => 0 <= ms && ms <= last.t - first.t);
         },
       ),
@@ -372,7 +382,7 @@ export const VALUES = {
   },
   "share-counts": {
     fact:
-      "No peer's data reached a node with only its own sum, and no node sent data after the additions.",
+      "No peer's message reached a node with only its own sum, and no node sent one after the additions.",
     checks: [
       says(
         "keep one count per node, and let each node send its own to all others again and again",

@@ -1,0 +1,22 @@
+/** The user's files during one search for lines. Each is read and outlined once. */
+import { memoized } from "../../util/memoized.ts";
+import { textOf } from "../languages/shared/folders.ts";
+import { Functions } from "../report/source/functions.ts";
+import { MAX_BYTES, visible } from "../report/source/own_source.ts";
+
+export interface OutlinedFile {
+  lines: readonly string[];
+  /** A file that is too large to quote has none. */
+  functions: Functions;
+}
+
+export type SourceFiles = (file: string) => OutlinedFile;
+
+export function openSourceFiles(): SourceFiles {
+  return memoized((file: string) => {
+    const text = textOf(file);
+    const lines = text.split(/\r?\n/);
+    const outlined = text.length > MAX_BYTES ? [] : lines.map(visible);
+    return { lines, functions: new Functions(file, outlined) };
+  });
+}

@@ -1,0 +1,67 @@
+/**
+ * Cuts the texts that come from a node. A report can only hide whole secrets,
+ * so each cut first hides a secret that it would split.
+ */
+import { HIDDEN, spellingsOf } from "./secrets.ts";
+
+/** The secrets of this thread's runs. Texts are cut at every stage of a run, and few of those know its options. */
+const secrets = new Set<string>();
+
+/** From now on, no cut in this thread leaves a part of these variables' values. */
+export function protectFromCuts(
+  env: Readonly<Record<string, string | undefined>> = {},
+): void {
+  for (const [name, value] of Object.entries(env)) {
+    if (!value) continue;
+    const spellings = spellingsOf(value);
+    if (spellings.length === 0) secrets.add(`${name}=${value}`);
+    for (const spelling of spellings) secrets.add(spelling);
+  }
+}
+
+/** Like `text.slice(from, to)`, for positions that are not negative. */
+export function excerpt(
+  text: string,
+  from: number,
+  to: number = text.length,
+): string {
+  const start = secretAcross(text, from)?.to ?? from;
+  const end = secretAcross(text, to)?.from ?? to;
+  const [before, after] = [start > from ? HIDDEN : "", end < to ? HIDDEN : ""];
+  return start > end ? HIDDEN : before + text.slice(start, end) + after;
+}
+
+/** Keeps the start of a long text, and marks the cut. */
+export function shorten(text: string, length: number): string {
+  return text.length > length ? `${excerpt(text, 0, length)}…` : text;
+}
+
+/** Keeps the end of a long text, and marks the cut. */
+export function shortenStart(text: string, length: number): string {
+  return text.length > length
+    ? `…${excerpt(text, text.length - length)}`
+    : text;
+}
+
+/** Keeps both ends of a long text. */
+export function shortenMiddle(text: string, eachEnd: number): string {
+  if (text.length <= 2 * eachEnd) return text;
+  return excerpt(text, 0, eachEnd) + shortenStart(text, eachEnd);
+}
+
+/** Returns the range of the secrets that begin before a position, and end after it. */
+function secretAcross(
+  text: string,
+  cut: number,
+): { from: number; to: number } | undefined {
+  let [from, to] = [cut, cut];
+  for (const secret of secrets) {
+    const start = Math.max(0, cut - secret.length + 1);
+    const around = text.slice(start, cut + secret.length - 1);
+    const first = around.indexOf(secret);
+    if (first === -1) continue;
+    from = Math.min(from, start + first);
+    to = Math.max(to, start + around.lastIndexOf(secret) + secret.length);
+  }
+  return from < to ? { from, to } : undefined;
+}

@@ -1,0 +1,61 @@
+import { assertEquals } from "@std/assert";
+import { Functions } from "../../../lib/tools/report/source/functions.ts";
+import { Outline } from "../../../lib/tools/report/source/outline.ts";
+
+const GO = `func main() {
+\tif ready(
+\t\ta,
+\t) {
+\t\trun()
+// a comment
+
+\t} else {
+\t\tstop()
+\t}
+}
+var x = 1`;
+
+Deno.test("outline: each line has its opener, and each opener its end", () => {
+  const outline = new Outline(GO);
+  const lines = [1, 2, 3, 5, 8, 9, 12];
+  assertEquals(lines.map((line) => outline.parent(line)), [
+    0,
+    1,
+    2,
+    2,
+    1,
+    8,
+    0,
+  ]);
+  assertEquals(lines.map((line) => outline.end(line)), [
+    11,
+    5,
+    3,
+    5,
+    10,
+    9,
+    12,
+  ]);
+  assertEquals([5, 9, 12].map((line) => outline.nextCode(line)), [
+    8,
+    12,
+    Infinity,
+  ]);
+  assertEquals([5, 12].map((line) => outline.endAround(line)), [5, 12]);
+  assertEquals(outline.functionAround(9, /^func /), 1);
+});
+
+Deno.test("outline: an unindented line in a long text doesn't end its function", () => {
+  const texts = [["`", "`"], ['"""', '"""'], ["'''", "'''"], ['r#"', '"#']];
+  for (const [open, close] of texts) {
+    const source = `def a():\n  x = ${open}\ndef b():\n${close}\n  y = 1`;
+    const { all } = new Functions("node.py", source.split("\n"));
+    assertEquals(all.map(({ name, to }) => [name, to]), [["a", 5]], open);
+  }
+});
+
+Deno.test("outline: a string or a comment opens no long text", () => {
+  const source = 'func a() {\n\tx("`") // `\n}\nfunc b() {\n\ty("`")\n}';
+  const { all } = new Functions("node.go", source.split("\n"));
+  assertEquals(all.map(({ name }) => name), ["a", "b"]);
+});
