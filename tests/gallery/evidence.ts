@@ -125,7 +125,7 @@ function repetitions({ printed, results: { diagnosis } }: StoredRun): string[] {
   );
   const notes = printed.match(/\b(Cause|Seen|Hint|Fix): .*/g) ?? [];
   const shapes = problems.map((text) =>
-    text.replace(/ \(\d+ times\)/, "").replace(/\d+/g, "N")
+    text.replace(/ \(\d+ times.*?\)/, "").replace(/\d+/g, "N")
   );
   return [
     ...[...problems, ...notes].filter((text, i, all) => all.indexOf(text) < i),

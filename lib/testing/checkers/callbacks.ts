@@ -49,11 +49,13 @@ interface Count {
  * Checks each node's replies and counts, and names its first mistake. The findings of {@linkcode checkProof} follow.
  *
  * @param seen The RPCs that reached their target, by the index of their operation.
+ * @param delayMs The extra time that a node gets to remove a callback.
  */
 export function checkCallbacks(
   history: readonly HistoryEntry[],
   seen: ReadonlyMap<unknown, SeenRpc>,
   nodeIds: readonly string[],
+  delayMs = 0,
 ): Finding[] {
   const counts: Count[] = [];
   const byNode = groupBy(history, ({ node }) => node);
@@ -62,7 +64,7 @@ export function checkCallbacks(
     const rpcs = fires.filter(({ index }) => seen.has(index))
       .map((fire) => ({ ...seen.get(fire.index)!, fire }));
     const ownCounts = own.filter(({ status }) => status === "ok")
-      .map((entry) => bound(entry, rpcs));
+      .map((entry) => bound(entry, rpcs, delayMs));
     for (const count of ownCounts) counts.push(count);
     return failedRequest(own) ?? wrongRpc(fires, seen) ??
       wrongCount(ownCounts, rpcs) ?? [];
@@ -157,7 +159,11 @@ function wrongRpc(
   return undefined;
 }
 
-function bound(entry: HistoryEntry, rpcs: readonly Rpc[]): Count {
+function bound(
+  entry: HistoryEntry,
+  rpcs: readonly Rpc[],
+  delayMs: number,
+): Count {
   const { invokedAt, completedAt } = entry;
   const count: Count = {
     entry,
@@ -176,8 +182,11 @@ function bound(entry: HistoryEntry, rpcs: readonly Rpc[]): Count {
       count.unanswered++;
       if (completedAt < fire.invokedAt + KEPT_MS) count.certain.push(rpc);
     }
-    const goneAt = fire.completedAt + GONE_MS;
-    if (invokedAt < Math.min(goneAt, answeredAt + REORDER_MS)) count.possible++;
+    const goneAt = Math.min(
+      fire.completedAt + GONE_MS,
+      answeredAt + REORDER_MS,
+    );
+    if (invokedAt < goneAt + delayMs) count.possible++;
     else if (answeredAt > completedAt) count.expired.push(rpc);
     else count.answered.push(rpc);
   }

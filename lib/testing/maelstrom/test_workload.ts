@@ -23,6 +23,8 @@ export interface WorkloadOptions {
   maxWritesPerKey: number;
   /** Whether the test has too few requests to wait for Maelstrom's rare ones, such as kafka's assignments. */
   isShort?: boolean;
+  /** Returns the time by which Gyre's own pauses may have delayed a step of a node, in ms. A check of deadlines allows for that. */
+  delayMs?: () => number;
 }
 
 /** The lines that are piped into a new process, and those that it must print. Further messages may follow only if those leave a request unanswered. */

@@ -3,7 +3,7 @@ import { runtimeAt } from "../process/stack_signals.ts";
 import { USAGE } from "../runner/log_errors.ts";
 import type { TestResult } from "../runner/result.ts";
 import { allAdvice } from "../languages/runtimes.ts";
-import { exitOf, shortened } from "./analysis/node_error.ts";
+import { deadThreadOf, exitOf, shortened } from "./analysis/node_error.ts";
 import { remedyOf } from "./analysis/remedies.ts";
 import type { Case } from "./case.ts";
 import { ALL_RULES } from "../../testing/explain/causes/programs.ts";
@@ -38,9 +38,16 @@ export function failureNotes(run: Case, bin: string): Note[] {
     ...languageNotes(run, bin),
     ...adviceNotes(run),
   ];
-  // A separate bug comes after the fix.
-  const isAside = ({ label }: Note) => Number(label === "Also");
-  return notes.sort((a, b) => isAside(a) - isAside(b));
+  // The messages can't show whether a node lacks some logic, or has only lost the thread that runs it.
+  const hasDeadThread = deadThreadOf(result) !== undefined;
+  return notes.filter(({ label }) => !hasDeadThread || label !== "Fix")
+    .sort((a, b) => rankNote(a) - rankNote(b));
+}
+
+/** An overtaken thread is the reason for what the messages show, and a separate bug comes after the fix. */
+function rankNote({ kind, label }: Note): number {
+  if (kind === "thread-switch" && label === "Cause") return -1;
+  return label === "Also" ? 1 : 0;
 }
 
 /** Returns the statement of a cause, and its fix. */

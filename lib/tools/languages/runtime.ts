@@ -62,7 +62,15 @@ export interface Coverage {
   /** Whether it has started a second thread. A real process may always have. */
   hasThreads: boolean;
   locks: LockCoverage;
+  /** It is missing unless a search has tried to pause Python's threads. */
+  pauses?: PauseCoverage | undefined;
 }
+
+/**
+ * The places at which Gyre could pause threads. Since 3.10, Python switches only at
+ * calls and loops. Gyre can't pause other interpreters, or the threads of asyncio.
+ */
+export type PauseCoverage = "none" | "at-calls" | "anywhere";
 
 /** The states of the search at locks, from the worst to the best. */
 export const LOCK_COVERAGES = [
@@ -274,6 +282,8 @@ export interface ErrorFormat {
   stackLine?: RegExp;
   /** Matches the first line of an uncaught error that ends only a thread or a task. */
   inThread?: RegExp;
+  /** Matches such a line if the error has certainly ended a thread. */
+  endsThread?: RegExp;
 }
 
 /** An exception or a panic. */
@@ -332,10 +342,26 @@ export interface RaceFormat {
   heading: string;
   /** Returns the frames of one access, innermost first; `undefined` if the user can't avoid the race. */
   framesOf(lines: readonly string[]): Frame[] | undefined;
+  /** Names the function of a library that the user's code has called, if an access is inside that. */
+  libraryCall?(lines: readonly string[]): string | undefined;
+  /** Finds the lock that the source takes before an access, and has not released by then. */
+  lockAround?(frames: readonly Frame[]): HeldLock | undefined;
   /** Matches the error with which the runtime itself ends a program that has a data race. */
   crash?: RegExp;
   /** The way to get files and lines, if a report may lack them. */
   forLines?: string;
+}
+
+/** The line that takes a lock. */
+export interface HeldLock {
+  file: string;
+  line: number;
+  /** Such as "s.mu". */
+  mutex: string;
+  /** Whether it lets other readers in. */
+  isShared: boolean;
+  /** The line that declares a method with a value receiver, if the mutex is a field of that copy. */
+  copiedAt?: number | undefined;
 }
 
 /** Groups of addresses in the file. Each group deserves the same attention, whatever its size. */

@@ -4,8 +4,9 @@
  */
 import type { Random } from "../../util/random.ts";
 import { HOLD_AT_LOCK_ONE_IN, Holds } from "./holds.ts";
+import type { Place } from "../languages/shared/place.ts";
 
-/** A lock in a program, and the calls that have led to it. */
+/** A lock in a program, and the calls that have led to it. In Python, it is any line at which threads can switch. */
 export interface LockPlace {
   /** The path of the executable. WebAssembly has none. */
   file: string;
@@ -13,6 +14,9 @@ export interface LockPlace {
   site: number;
   /** The addresses in the file, innermost first. WebAssembly has only a hash of them. */
   stack: readonly number[];
+  /** Python knows the place in the source, and whether the run's seed pauses there. */
+  frame?: Place;
+  isChosen?: boolean;
 }
 
 /**

@@ -22,6 +22,7 @@ const NAMES_ERROR = /(Error|Exception|Uncaught)\b/;
 
 const FORMATS = all("errors");
 const STACK_LINE = anyOf([/^\s/, ...FORMATS.map((one) => one.stackLine)]);
+const ENDS_THREAD = anyOf(FORMATS.map((one) => one.endsThread));
 const IN_THREAD = anyOf(FORMATS.map((one) => one.inThread));
 
 /** An exception or a panic in a log. */
@@ -35,6 +36,8 @@ export interface LoggedError {
 export interface ThreadError extends LoggedError {
   node: string;
   atMs: number;
+  /** Whether it has certainly ended a thread, and not just a task. */
+  endsThread?: true;
 }
 
 /** A line, the stack below it, and the time of its last line. */
@@ -74,6 +77,11 @@ export class LogErrors {
   /** Returns the first uncaught error of a thread. */
   ofThread(): LoggedError | undefined {
     return errorsIn(linesOf(this.#ofThread ?? []))[0];
+  }
+
+  /** Whether that error has certainly ended a thread. */
+  get hasEndedThread(): boolean {
+    return ENDS_THREAD.test(this.#ofThread?.[0]?.lines[0] ?? "");
   }
 
   /** Returns the error that has ended the process, or else its last line, unless it has survived that. */

@@ -240,7 +240,9 @@ export class Processes {
     if (this.#withThreadError === undefined) return undefined;
     const { node, atMs, errors } = this.#withThreadError;
     const error = errors.ofThread();
-    return error && { node, atMs, text: error.text, stack: error.stack ?? [] };
+    if (error === undefined) return undefined;
+    const found = { node, atMs, text: error.text, stack: error.stack ?? [] };
+    return errors.hasEndedThread ? { ...found, endsThread: true } : found;
   }
 
   /** Returns events for the inputs that were closed, for crashes, and for output without a line break at the time `t`. */

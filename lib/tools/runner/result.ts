@@ -61,7 +61,9 @@ export interface TestResult {
   /** The loop of retries that has ended the test. */
   endlessLoop?: RetryLoop | undefined;
   /** For each node of a short run, or of one in virtual time, the kinds of bugs that it could show. */
-  coverage?: readonly (Coverage | undefined)[];
+  coverage?: readonly (Coverage | undefined)[] | undefined;
+  /** Whether a search has paused threads of a program in Python. */
+  hasPauses?: boolean;
   /** The files that the nodes have left in their working directory. */
   files?: NodeFiles | undefined;
   /** The nodes' ids. */

@@ -14,6 +14,8 @@ export function joinCoverage(
   return known[0] && {
     ...known[0],
     hasThreads: known.some(({ hasThreads }) => hasThreads),
+    pauses: known.find(({ pauses }) => pauses !== "none")?.pauses ??
+      known[0].pauses,
     locks: LOCK_COVERAGES.findLast((best) =>
       known.some(({ locks }) => locks === best)
     )!,

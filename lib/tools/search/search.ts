@@ -236,8 +236,9 @@ export class Search {
     const { small, isCutShort } = shrinks && await this.#shrink(found) ||
       { small: found, isCutShort: false };
     const again = small === found ? second : await this.#again(small);
-    const isRepeatable = again !== undefined && isSameRun(small.result, again);
-    const shown = isRepeatable && await this.#findSwitch(small) || small;
+    const allowsExperiments = this.#context.engine.isRealTime ||
+      again !== undefined && isSameRun(small.result, again);
+    const shown = allowsExperiments && await this.#findSwitch(small) || small;
     const beyond = shrinks && await this.#beyondChallenge(small) ||
       { remarks: this.#partitionsHint(small) };
     const failure = { found, small, shown, isCutShort, again, beyond };

@@ -2,7 +2,7 @@
 import { problemsOf } from "../diagnosis/analysis/problems.ts";
 import { changeLines, differenceLines } from "./short_run.ts";
 import type { TestResult } from "../runner/result.ts";
-import { type Race, raceKey } from "../runner/threads/races.ts";
+import { type Race, raceKey, withoutEchoes } from "../runner/threads/races.ts";
 import { plural } from "../../util/plural.ts";
 import { type Beyond, crowdLines } from "./beyond_challenge.ts";
 import type { Played, RunProgress } from "./engine.ts";
@@ -139,7 +139,7 @@ function askedAgainLines(
 function otherRaces(run: Played, seeds: Seeds): Race[] {
   const { races = [] } = run.result;
   const own = new Set(races.map(raceKey));
-  return [...seeds.races.values()]
+  return withoutEchoes([...seeds.races.values()], races)
     .filter((race) => !own.has(raceKey(race))).sort((a, b) => a.seed - b.seed);
 }
 

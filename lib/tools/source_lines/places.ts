@@ -54,7 +54,7 @@ export function placesOf(examined: Repeat, files: SourceFiles): Places {
     ? [{
       role: "rejected",
       src: rejection.nodes[0],
-      stack: index.ofRejection(rejection),
+      ...index.ofRejection(rejection),
     }]
     : run.marks.filter(hasLine).map(({ m, role, operation }) => {
       const { src, dest, body } = run.table.at(m)!;

@@ -2,6 +2,7 @@
 import type {
   FrequentLine,
   Senders,
+  SentBy,
 } from "../diagnosis/analysis/source_lines.ts";
 import { isInternal, labelOf } from "../../testing/explain/messages/message.ts";
 import {
@@ -97,14 +98,16 @@ export class SenderIndex {
     return this.#stacks[this.#messages[m]?.printed ?? -1] ?? [];
   }
 
-  ofRejection(rejection: Rejection): Stack {
+  /** A library may have repeated a reply that the user's code had sent. The stack is then that of the earlier copy. */
+  ofRejection(rejection: Rejection): Pick<SentBy, "stack" | "isEarlierCopy"> {
     const position = this.#positionOf(rejection);
     const { process, text } = this.#printed[position] ?? {};
-    // A library may have repeated a reply that the user's code had sent.
     const earlier = this.#printed.findIndex((one) =>
       one.process === process && one.text === text
     );
-    return this.#at(this.#stacks[position]?.length ? position : earlier);
+    return this.#stacks[position]?.length || earlier === position
+      ? { stack: this.#at(position) }
+      : { stack: this.#at(earlier), isEarlierCopy: true };
   }
 
   /** Whether several types of messages were sent through a place. */

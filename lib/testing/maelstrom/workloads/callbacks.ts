@@ -149,7 +149,7 @@ function samples(): Sample[] {
 
 /** The workload as `gyre test` runs it. The test plays the target of the RPCs. */
 export function callbacksTest(
-  { nodeIds, seed }: WorkloadOptions,
+  { nodeIds, delayMs, seed }: WorkloadOptions,
 ): TestWorkload {
   // The samples' target is n2, so a node that always sends there must fail.
   let number = Math.max(3, nodeIds.length + 1);
@@ -185,7 +185,9 @@ export function callbacksTest(
       "unknown or malformed requests",
     ],
     samples: samples(),
-    recoveryMs: GONE_MS + 10,
+    get recoveryMs() {
+      return GONE_MS + 10 + (delayMs?.() ?? 0);
+    },
     peer: {
       id: target,
       receive({ src, body }, time, send) {
@@ -216,7 +218,7 @@ export function callbacksTest(
         }
       },
     },
-    check: (history) => checkCallbacks(history, rpcs, nodeIds),
+    check: (history) => checkCallbacks(history, rpcs, nodeIds, delayMs?.()),
     // An RPC that has not reached its target may still come, and counts may include it.
     isProvisional: ({ kind }, history) =>
       kind !== "unavailable" && kind !== "no-progress" &&

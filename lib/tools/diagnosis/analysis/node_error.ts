@@ -2,6 +2,7 @@
 import type { NodeCrash, NodeErrors, TestResult } from "../../runner/result.ts";
 import type { TraceEvent } from "../../../testing/trace/event.ts";
 import { shortenMiddle } from "../../../util/shorten.ts";
+import type { ThreadError } from "../../runner/log_errors.ts";
 
 /** An exception or a panic, as a verdict quotes it. */
 export interface NodeError {
@@ -33,6 +34,14 @@ export function crashOf(
   { crash, looping, outcome }: TestResult,
 ): NodeCrash | undefined {
   return looping === undefined && outcome !== "unknown" ? crash : undefined;
+}
+
+/** Returns the error that has ended a thread, if a run of a search fails after it. Whatever the checks have found may only be its effect. */
+export function deadThreadOf(result: TestResult): ThreadError | undefined {
+  const { threadError, isShort, outcome, rejections } = result;
+  const isFirstProblem = isShort && outcome === "invalid" &&
+    rejections.length === 0;
+  return isFirstProblem && threadError?.endsThread ? threadError : undefined;
 }
 
 /** Like {@linkcode nodeErrorOf}, but ignores an exit that Gyre has caused. */

@@ -41,6 +41,8 @@ export interface SentBy {
   type?: string;
   operation?: number | undefined;
   stack: Stack;
+  /** Whether the stack is that of an equal line before the rejected one. */
+  isEarlierCopy?: true;
 }
 
 export interface FrequentLine {

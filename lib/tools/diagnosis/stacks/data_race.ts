@@ -12,9 +12,12 @@ import type { TestResult } from "../../runner/result.ts";
 import { listed } from "../../../util/listed.ts";
 import { fileAndLine, shortName } from "../words/thread_lines.ts";
 import { alignColumns } from "../../../util/columns.ts";
+import { raceFixText } from "../words/race_fix.ts";
+import type { HeldLock } from "../../languages/runtime.ts";
+import type { Place } from "../../languages/shared/place.ts";
 
 const CAUSE =
-  "two threads used the same memory, at least one of them wrote it, and no lock or channel ordered them.";
+  "two threads used the same memory, at least one of them wrote it, and no lock or channel ordered them. Maelstrom doesn't check for data races, so its test may pass.";
 const BESIDE_FAILURE = "a data race, which may be a separate bug.";
 const IN_FIRST_RUN: Note = {
   label: "Also",
@@ -24,12 +27,27 @@ const IN_FIRST_RUN: Note = {
 };
 
 export const DATA_RACE: StackRule = {
-  notes({ result, problem }) {
-    if (!result.races?.length) return [];
-    const race = { kind: "data-race", evidence: raceLines(result) } as const;
-    return problem.kind === race.kind
-      ? [{ ...race, label: "Cause", text: CAUSE }]
-      : [{ ...race, label: "Also", text: BESIDE_FAILURE }];
+  notes({ result: { races = [] }, problem }) {
+    const [first] = races;
+    if (first === undefined) return [];
+    const kind = "data-race";
+    if (problem.kind !== kind) {
+      const evidence = raceLines({ races });
+      return [{ kind, label: "Also", text: BESIDE_FAILURE, evidence }];
+    }
+    // The source shows the others.
+    const unmarked = races.filter((race, i) =>
+      i >= MAX_PLACES || race.accesses.some(({ frame }) => !frame?.line)
+    );
+    return [
+      {
+        kind,
+        label: "Cause",
+        text: CAUSE,
+        evidence: raceLines({ races: unmarked }),
+      },
+      { kind: "lock-both", label: "Fix", text: `${raceFixText(first)}.` },
+    ];
   },
   mistakes: (result) => hint("data-race", raceLines(result, "")),
   places({ result }) {
@@ -59,16 +77,30 @@ function accessMarks(race: Race, races: readonly Race[]): SourceMark[] {
   const label = races.length > 1
     ? `Data race ${races.indexOf(race) + 1} of ${races.length}`
     : "Data race";
-  return race.accesses.flatMap(({ frame, isWrite }, i) => {
-    const access = isWrite ? "a write" : "a read";
+  const name = races.length > 1
+    ? `Data race ${races.indexOf(race) + 1}`
+    : label;
+  return race.accesses.flatMap(({ frame, isWrite, inside, lock }, i) => {
+    const access = `a ${isWrite ? "write" : "read"}${
+      inside ? ` inside ${inside}` : ""
+    }`;
     const order = i === 0 ? "earlier" : "later";
-    return stackMarks(frame ? [frame] : [], {
+    const marks = stackMarks(frame ? [frame] : [], {
       kind: "data-race",
       label,
-      brief: `Data race: ${access}`,
+      brief: `${name}: ${access}`,
       text: `The ${order} access in ${race.node}: ${access}`,
     });
+    return lock && frame ? [...marks, lockMark(lock, frame)] : marks;
   });
+}
+
+function lockMark({ file, line }: HeldLock, access: Place): SourceMark {
+  const where = file === access.file
+    ? `line ${access.line}`
+    : fileAndLine(access);
+  const label = `Still held at ${where}`;
+  return { file, line, kind: "held-lock", tone: "related", label };
 }
 
 /** Whether two of the failed operations ran at once in a node that has a data race. Any other data race may be harmless. */

@@ -1,7 +1,12 @@
 /** The rules for a crash, an uncaught error that has ended only a thread or a task, and a logged error. */
 import type { ThreadError } from "../../runner/log_errors.ts";
 import type { StackedRun, StackRule } from "./rule.ts";
-import { crashOf, exitOf, shortened } from "../analysis/node_error.ts";
+import {
+  crashOf,
+  deadThreadOf,
+  exitOf,
+  shortened,
+} from "../analysis/node_error.ts";
 import { stackMarks, unblamed } from "./places.ts";
 import type { Period, SourceMark } from "../story/story.ts";
 import { fileAndLine } from "../words/thread_lines.ts";
@@ -29,7 +34,8 @@ export const CRASH: StackRule = {
 };
 
 export const UNCAUGHT_ERROR: StackRule = {
-  notes: ({ result }) => threadErrorNotes(result),
+  // The headline names a thread that has died.
+  notes: ({ result }) => deadThreadOf(result) ? [] : threadErrorNotes(result),
   cautions: ({ threadError: error }) =>
     error ? [{ ...errorNote(error, error.atMs), label: "Hint", rows: [] }] : [],
   periods: (result) =>

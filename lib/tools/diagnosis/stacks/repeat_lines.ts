@@ -120,7 +120,8 @@ function itemsOf({ stuck, sent, frequent }: SourceLines): Item[] {
   ];
 }
 
-function briefOf({ type, stack: [place] }: SentBy): string {
+function briefOf({ type, isEarlierCopy, stack: [place] }: SentBy): string {
+  if (isEarlierCopy) return "Printed the first copy";
   if (place?.isHandler && type === "error") {
     return "This handler ended with an error";
   }
@@ -168,7 +169,7 @@ function fitted(items: readonly Item[], room: number): Item[] {
 }
 
 function messageText(
-  { role, src, dest, type, operation }: SentBy,
+  { role, src, dest, type, operation, isEarlierCopy }: SentBy,
 ): string {
   const message = `${shown(type)} from ${src} to ${dest}`;
   switch (role) {
@@ -199,7 +200,9 @@ function messageText(
     case "slow":
       return `The ${message}, which was the longest step of the slowest value`;
     case "rejected":
-      return `The wrong output of ${src}`;
+      return `The ${
+        isEarlierCopy ? "first copy of the " : ""
+      }wrong output of ${src}`;
   }
 }
 

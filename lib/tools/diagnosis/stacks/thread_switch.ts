@@ -28,16 +28,17 @@ const MAX_WAITS = 2;
 const ROUNDING_MS = 0.002;
 
 export const THREAD_SWITCH: StackRule = {
-  notes: ({ result: { threadSwitch } }) =>
-    threadSwitch ? [switchNote(threadSwitch)] : [],
+  notes: ({ result: { threadSwitch, hasPauses = false } }) =>
+    threadSwitch ? [switchNote(threadSwitch, hasPauses)] : [],
   periods: waitsOf,
-  places({ result: { threadSwitch } }) {
+  places({ result: { threadSwitch, hasPauses } }) {
     const { unit, place } = threadSwitch ?? {};
+    const where = hasPauses ? "at" : "before";
     return stackMarks(place?.frames ?? [], {
       kind: "thread-switch",
       label: "Overtaken here",
       text:
-        `The run fails if a ${unit} of ${place?.node} waits before this line, and passes if none does`,
+        `The run fails if a ${unit} of ${place?.node} waits ${where} this line, and passes if none does`,
     });
   },
   caveats: ({ result: { threadSwitch } }) =>
@@ -48,7 +49,8 @@ export const THREAD_SWITCH: StackRule = {
   isRace: ({ result }) => result.threadSwitch !== undefined,
 };
 
-function switchNote({ unit, place }: ThreadSwitch): Note {
+/** @param isPause Whether Python was paused within a line, and not a compiled program before a lock. */
+function switchNote({ unit, place }: ThreadSwitch, isPause: boolean): Note {
   if (place === undefined) {
     const text = `the failure depends on the order of ${unit}s.`;
     return { label: "Seen", kind: "thread-switch", text };
@@ -56,10 +58,13 @@ function switchNote({ unit, place }: ThreadSwitch): Note {
   const { frames } = place;
   const code = frames[0]?.code;
   const step = !code || LOCK.test(code) ? "took a lock" : "used shared state";
+  const when = isPause
+    ? "at a line where Python can switch threads"
+    : `just before it ${step}`;
   return {
     label: "Cause",
     kind: "thread-switch",
-    text: `a ${unit} of ${place.node} was overtaken just before it ${step}.`,
+    text: `a ${unit} of ${place.node} was overtaken ${when}.`,
     evidence: [
       ...indentedTable(
         frames.toReversed().map((frame) => [

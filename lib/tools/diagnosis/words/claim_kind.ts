@@ -17,6 +17,7 @@ export type ClaimKind =
 export type PlaceKind =
   | "thread-switch"
   | "data-race"
+  | "held-lock"
   | "crash"
   | "thread-error"
   | "logged-error"
@@ -42,6 +43,7 @@ type NoteKind =
   | "stuck"
   | "repeat-error"
   | "known-error"
+  | "lock-both"
   | "pitfall"
   | "usage"
   | "output"

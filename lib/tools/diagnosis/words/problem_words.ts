@@ -19,6 +19,7 @@ import { WORKLOADS } from "../../../testing/maelstrom/workloads.ts";
 import { shortfallText, shownText } from "./gap_words.ts";
 import { type Contrast, contrastOf } from "../expected/contrast.ts";
 import { excerpt } from "../../../util/shorten.ts";
+import { deadThreadOf, shortened } from "../analysis/node_error.ts";
 
 /** The maximum number of hints from checks. */
 export const MAX_SHOWN = 5;
@@ -94,9 +95,13 @@ export function problemWords(result: TestResult): ProblemWords {
     );
   }
   const [text = "", ...details] = lines;
+  const symptom = contrast?.headline ?? text;
+  const dead = deadThreadOf(result);
   return {
-    headline: contrast?.headline ?? text,
-    details,
+    headline: dead
+      ? `a thread of ${dead.node} died of ${shortened(dead.text)}`
+      : symptom,
+    details: dead ? [`The failed check: ${symptom}.`, ...details] : details,
     contrast,
     others: others.flat(),
     count: others.length,
@@ -142,7 +147,9 @@ function describeMissing(
 export function rejectionsOf(rejections: readonly Rejection[]): string[][] {
   return [...groupBy(rejections, ({ kind }) => kind).values()].map((group) => {
     const [{ text, line }] = group as [Rejection];
-    const more = group.length > 1 ? ` (${group.length} times)` : "";
+    const printers = new Set(group.map(({ nodes }) => nodes[0]));
+    const where = printers.size > 1 ? `, in ${printers.size} nodes` : "";
+    const more = group.length > 1 ? ` (${group.length} times${where})` : "";
     return [text + more, ...line === "" ? [] : [excerpt(line, 0, MAX_LINE)]];
   });
 }

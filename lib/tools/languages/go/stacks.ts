@@ -7,6 +7,7 @@ import type {
   Wait,
 } from "../runtime.ts";
 import { borderOf, END_OF_STACKS, placesOf } from "../shared/stacks.ts";
+import { lockAround } from "./held_lock.ts";
 
 /** The package of Maelstrom's Go library. */
 export const MAELSTROM = /^\S*\/maelstrom\/demo\/go\./;
@@ -80,6 +81,15 @@ export const stacks: StackFormat = {
 export const races: RaceFormat = {
   heading: "WARNING: DATA RACE",
   crash: /^fatal error: concurrent map /,
+  libraryCall(lines) {
+    const frames = framesOf(lines);
+    const callee = frames[frames.findIndex(({ isOwn }) => isOwn) - 1];
+    // The runtime performs the user's own operations on maps and slices.
+    return callee && !/^(runtime\.|internal\/)/.test(callee.symbol)
+      ? callee.name
+      : undefined;
+  },
+  lockAround,
   framesOf(lines) {
     const frames = framesOf(lines);
     // Maelstrom's library stores the ids from `init` without a lock, so any older goroutine races with that.

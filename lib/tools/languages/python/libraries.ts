@@ -2,17 +2,19 @@
 import { existsSync } from "node:fs";
 import { dirname, isAbsolute, join } from "node:path";
 import { isOwnFile } from "../shared/own_files.ts";
+import { MODULES } from "./probe.ts";
 
 /** The usual places of the standard library, for a node in a container. */
 const ELSEWHERE = /[/\\]lib(64)?[/\\](python|pypy)\d/;
 
 /**
- * Whether a file in a traceback belongs to the standard library or to an installed package.
+ * Whether a file in a traceback belongs to the standard library, to an installed package or to Gyre.
  * The interpreter has ended by then, and a wrapper may have chosen it. So this finds its
  * library as the interpreter itself does: that is the folder with `os.py`.
  */
 export function isLibrary(file: string): boolean {
   if (!isOwnFile(file) || file.startsWith("<frozen")) return true;
+  if (file.split(/[/\\]/).includes(MODULES)) return true;
   return isAbsolute(file) && existsSync(file)
     ? isStandard(dirname(file))
     : ELSEWHERE.test(file);

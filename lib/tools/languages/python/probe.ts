@@ -3,22 +3,27 @@
  * estimates sizes, and doesn't see memory that greenlets hold.
  */
 import { mkdirSync, writeFileSync } from "node:fs";
-import { delimiter, dirname, join } from "node:path";
+import { basename, delimiter, dirname, join } from "node:path";
 import { EMBEDDED } from "../../../util/embedded.ts";
-import type { Probe } from "../runtime.ts";
+import type { Probe, Variables } from "../runtime.ts";
 
-export const probe: Probe = {
-  install(folder) {
-    for (const [name, text] of Object.entries(EMBEDDED)) {
-      if (!name.startsWith("python/")) continue;
-      const file = join(folder, name);
-      mkdirSync(dirname(file), { recursive: true });
-      writeFileSync(file, text);
-    }
-    const path = join(folder, "python");
-    return (env) => ({
-      ...env,
-      PYTHONPATH: [path, env["PYTHONPATH"]].filter(Boolean).join(delimiter),
-    });
-  },
-};
+/** The name of the folder with Gyre's modules. */
+export const MODULES = "gyre-python";
+
+export const probe: Probe = { install: installModules };
+
+/** Writes Gyre's modules into a folder. Returns a function that makes Python load them, unless it loads another copy already. */
+export function installModules(folder: string): (env: Variables) => Variables {
+  const modules = join(folder, MODULES);
+  for (const [name, text] of Object.entries(EMBEDDED)) {
+    if (!name.startsWith("python/")) continue;
+    const file = join(modules, name.slice("python/".length));
+    mkdirSync(dirname(file), { recursive: true });
+    writeFileSync(file, text);
+  }
+  return (env) => {
+    const paths = env["PYTHONPATH"] ? env["PYTHONPATH"].split(delimiter) : [];
+    if (paths.some((path) => basename(path) === MODULES)) return env;
+    return { ...env, PYTHONPATH: [modules, ...paths].join(delimiter) };
+  };
+}

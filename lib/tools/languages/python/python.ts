@@ -1,6 +1,13 @@
 /** Python. */
 import process from "node:process";
-import type { Crash, Frame, Runtime, Wait } from "../runtime.ts";
+import type {
+  BlindSpot,
+  Coverage,
+  Crash,
+  Frame,
+  Runtime,
+  Wait,
+} from "../runtime.ts";
 import { betweenThreads } from "../shared/blind_spots.ts";
 import { textOf } from "../shared/folders.ts";
 import { borderOf, findExceptions, placesOf } from "../shared/stacks.ts";
@@ -25,7 +32,7 @@ const IDLE =
 export const python: Runtime = {
   name: "Python",
   recognizes: ({ name }) => /^(python|pypy)[\d.]*t?$/i.test(name),
-  blindSpots: (search) => betweenThreads(search, "n += 1"),
+  blindSpots,
   scripts: {
     files: /\.py$/,
     main:
@@ -50,6 +57,7 @@ export const python: Runtime = {
   }),
   errors: {
     find: errorsIn,
+    endsThread: /^Exception (in|ignored in) thread /,
     inThread:
       /^Exception (in|ignored in) thread |^(\S*asyncio\S*)?(Exception in callback |(Task|Future) exception was never retrieved)/,
   },
@@ -78,6 +86,19 @@ export const python: Runtime = {
         : undefined,
   },
 };
+
+function blindSpots(search: Coverage): BlindSpot[] {
+  const { hasThreads, pauses } = search;
+  if (pauses === "none") return betweenThreads(search, "n += 1");
+  if (!hasThreads) return [];
+  const builds = pauses === "anywhere"
+    ? "builds without the GIL"
+    : "Python 3.9, or builds without the GIL,";
+  return [{
+    bugs: `races inside libraries, and those that only ${builds} can have`,
+    step: "look for shared data without a lock",
+  }];
+}
 
 /** Leaves out groups, and exceptions that another one has replaced. */
 function errorsIn(lines: readonly string[]): Crash[] {

@@ -82,9 +82,8 @@ export function quotesOf(
 ): Quotes {
   const sheet = new Sheet(marks, space);
   const quotable = blocks.filter((block) => space.linesAt(block));
-  // The timeline has the lines that sent messages, so those only annotate the blocks.
-  const leading = marks.filter(({ isInTimeline }) =>
-    !isInTimeline || quotable.length === 0
+  const leading = marks.filter((mark) =>
+    quotable.length === 0 || !isNamedElsewhere(mark)
   );
   for (const mark of leading) {
     const isMinor = mark.tone === "related" &&
@@ -97,6 +96,11 @@ export function quotesOf(
   }
   if (!space.isTight) sheet.unfold();
   return { shown: sheet.quotes(), leftOut: sheet.leftOut(quotable) };
+}
+
+/** The timeline names the lines that sent messages, and a note names the error of a node that is not blamed. Such marks only annotate the blocks. */
+function isNamedElsewhere({ isInTimeline, kind, tone }: SourceMark): boolean {
+  return isInTimeline || kind === "thread-error" && tone === "related";
 }
 
 export function markAt(

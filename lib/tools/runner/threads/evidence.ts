@@ -2,7 +2,7 @@
 import type { HistoryEntry } from "../../../testing/checkers/history.ts";
 import type { Runtime } from "../../languages/runtime.ts";
 import { RUNTIMES } from "../../languages/runtimes.ts";
-import { type Race, raceKey, RaceReader } from "./races.ts";
+import { type Race, raceKey, RaceReader, withoutEchoes } from "./races.ts";
 import { type Stacks, stacksIn } from "./stacks.ts";
 
 /** The largest number of lines of a node's stacks that are read. */
@@ -17,7 +17,7 @@ export class ThreadEvidence {
   readonly #dumps = new Map<string, string[]>();
 
   get races(): Race[] {
-    return [...this.#races.values()];
+    return withoutEchoes([...this.#races.values()]);
   }
 
   get stacks(): Stacks[] {

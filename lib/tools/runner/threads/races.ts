@@ -1,5 +1,5 @@
 /** Reads the reports of race detectors in a node's log. */
-import type { Frame, RaceFormat } from "../../languages/runtime.ts";
+import type { Frame, HeldLock, RaceFormat } from "../../languages/runtime.ts";
 import { all } from "../../languages/runtimes.ts";
 
 /** One side of a data race. */
@@ -7,6 +7,9 @@ export interface Access {
   isWrite: boolean;
   /** The innermost frame of the user's code, if the report has one. */
   frame: Frame | undefined;
+  /** The function of a library that the user's code has called, if the access is inside that. */
+  inside?: string | undefined;
+  lock?: HeldLock | undefined;
 }
 
 /** Two accesses to the same memory that nothing orders, the earlier one first. */
@@ -19,9 +22,35 @@ export interface Race {
   seed?: number;
 }
 
-/** Returns a key that the races between the same two places share. */
+/** Returns a key that the races between the same two lines share. */
 export function raceKey({ accesses }: Pick<Race, "accesses">): string {
-  return accesses.map(({ frame }) => JSON.stringify(frame)).sort().join();
+  return accesses.map(placeKey).sort().join();
+}
+
+function placeKey({ frame }: Access): string {
+  return frame?.line ? `${frame.file}:${frame.line}` : frame?.name ?? "";
+}
+
+/**
+ * Leaves out the races inside libraries that share their other line with a race in the
+ * user's own code. If a line reads a list without a lock, it also races with the
+ * function that has filled the list, such as `json.Unmarshal`.
+ */
+export function withoutEchoes<One extends Pick<Race, "accesses">>(
+  races: readonly One[],
+  others: readonly Pick<Race, "accesses">[] = [],
+): One[] {
+  const isDirect = ({ accesses }: Pick<Race, "accesses">) =>
+    accesses.every(({ inside }) => inside === undefined);
+  const directLines = new Set(
+    [...races, ...others].filter(isDirect).flatMap(({ accesses }) =>
+      accesses.map(placeKey)
+    ),
+  );
+  return races.filter((race) =>
+    isDirect(race) ||
+    !race.accesses.some((access) => directLines.has(placeKey(access)))
+  );
 }
 
 /** The line before and after a report. */
@@ -62,16 +91,23 @@ export class RaceReader {
 
 function raceIn(
   report: readonly string[],
-  { framesOf, forLines }: RaceFormat,
+  { framesOf, forLines, libraryCall, lockAround }: RaceFormat,
 ): Report | undefined {
   const [later, earlier] = report.flatMap((line, i) => {
     const [, verb] = ACCESS.exec(line) ?? [];
     if (verb === undefined) return [];
     const rest = report.slice(i + 1);
     const end = rest.findIndex((one) => ACCESS.test(one) || FURTHER.test(one));
-    const frames = framesOf(end === -1 ? rest : rest.slice(0, end));
-    const isWrite = /write/i.test(verb);
-    return [frames && { isWrite, frame: frames.find(({ isOwn }) => isOwn) }];
+    const lines = end === -1 ? rest : rest.slice(0, end);
+    const frames = framesOf(lines);
+    return [
+      frames && {
+        isWrite: /write/i.test(verb),
+        frame: frames.find(({ isOwn }) => isOwn),
+        inside: libraryCall?.(lines),
+        lock: lockAround?.(frames),
+      },
+    ];
   });
   if (!later || !earlier) return undefined;
   const hasLines = earlier.frame?.line || later.frame?.line;

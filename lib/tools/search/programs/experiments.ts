@@ -15,10 +15,15 @@ const MEAN_WAITS_MS = [20, 5, 20, 100];
 const EVERYWHERE_MS = 2;
 /** A slow network reorders messages for this long after the last request, in ms. */
 const REORDERING_MS = 1000;
-/** The real time for the runs of all experiments, in ms. It is generous, so that a busy machine finds the same line. */
-const MAX_MS = 90_000;
-/** The number of runs that are started together. */
-const BATCH = 4;
+
+export interface Budget {
+  /** The number of runs that are started together. */
+  width: number;
+  /** The real time for the runs of all experiments, in ms. It is generous, so that a busy machine finds the same line. */
+  maxMs: number;
+}
+
+const IN_VIRTUAL_TIME: Budget = { width: 4, maxMs: 90_000 };
 
 /** One experiment. */
 export interface Variant extends Omit<ExperimentPlan, "meanMs"> {
@@ -48,13 +53,22 @@ export class NoSwitch extends Error {}
 export class Experiments {
   /** The program. A build with lines may take its place. */
   bin: string;
+  readonly width: number;
+  readonly #maxMs: number;
   readonly #whole: ScriptedRun;
   readonly #failing: Played;
   readonly #play: Play;
   #spentMs = 0;
 
   /** @param whole The run of the seed, before it was cut. */
-  constructor(whole: ScriptedRun, failing: Played, play: Play) {
+  constructor(
+    whole: ScriptedRun,
+    failing: Played,
+    play: Play,
+    { width, maxMs }: Budget = IN_VIRTUAL_TIME,
+  ) {
+    this.width = width;
+    this.#maxMs = maxMs;
     this.bin = whole.bin;
     this.#whole = whole;
     this.#failing = failing;
@@ -64,10 +78,10 @@ export class Experiments {
   /** @throws {NoSwitch} The time is up, or a run has failed although no thread was held up. */
   async playAll(variants: readonly Variant[]): Promise<Outcome[]> {
     const outcomes: Outcome[] = [];
-    for (let i = 0; i < variants.length; i += BATCH) {
-      if (this.#spentMs > MAX_MS) throw new NoSwitch();
+    for (let i = 0; i < variants.length; i += this.width) {
+      if (this.#spentMs > this.#maxMs) throw new NoSwitch();
       const startMs = performance.now();
-      const batch = variants.slice(i, i + BATCH).map((one) =>
+      const batch = variants.slice(i, i + this.width).map((one) =>
         this.#playOne(one)
       );
       await Promise.allSettled(batch); // no run may outlive the search

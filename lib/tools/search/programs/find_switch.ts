@@ -20,6 +20,7 @@ import {
   type Outcome,
   type Variant,
 } from "./experiments.ts";
+import type { Place } from "../../languages/shared/place.ts";
 
 /** The number of timings that must not fail without any switch. */
 const CONTROLS = 12;
@@ -30,6 +31,8 @@ const MIN_TRIALS = 150;
 const CONFIRMATIONS = 7;
 /** The confirmation gives up after this many timings in a row that don't fail. */
 const MAX_MISSES = 60;
+/** A timing is played with holds, with stalls, and with a slow network. */
+const RUNS_PER_TIMING = 3;
 const MAX_FRAMES = 3;
 
 /** Builds the program again if the present build has no lines, and returns its path. */
@@ -53,7 +56,8 @@ export async function findSwitch(
   experiments: Experiments,
   buildWithLines?: BuildWithLines,
 ): Promise<Played> {
-  if (failing.result.coverage?.every(cannotSwitch)) throw new NoSwitch();
+  const { coverage, hasPauses } = failing.result;
+  if (!hasPauses && coverage?.every(cannotSwitch)) throw new NoSwitch();
   const { record } = await experiments.play({ sites: [], timing: 0 });
   if (record.siteCount === 0) throw new NoSwitch();
   await experiments.playAll(
@@ -67,13 +71,17 @@ export async function findSwitch(
   experiments.bin = await buildWithLines?.() ?? experiments.bin;
   const survey = await surveyPlaces(experiments);
   const unit = survey.stacks?.unit ?? "thread";
-  const place = await sufficientPlace(experiments, survey.places);
+  // The lines at which the failing run has paused are the most likely.
+  const chosen = survey.places.filter(({ isChosen }) => isChosen);
+  const others = survey.places.filter(({ isChosen }) => !isChosen);
+  const place = await sufficientPlace(experiments, chosen) ??
+    await sufficientPlace(experiments, others);
   const sites = [...new Set(survey.places.map(({ site }) => site))];
   const confirmed = await confirm(experiments, (timing) => {
     if (place) return holdAt(place, timing);
-    const chosen = new Random(timing, "sites").shuffle(sites);
+    const shuffled = new Random(timing, "sites").shuffle(sites);
     return {
-      sites: chosen.slice(0, DEBUG_REGISTERS.count),
+      sites: shuffled.slice(0, DEBUG_REGISTERS.count),
       action: "hold",
       timing,
       isCrowded: timing % 2 === 0,
@@ -81,7 +89,7 @@ export async function findSwitch(
   });
   const shown = place && await inOneNode(experiments, confirmed);
   if (!shown) return withSwitch(failing, { unit });
-  const frames = survey.frames.get(place) ??
+  const frames = place.frame ? [place.frame] : survey.frames.get(place) ??
     await printedFrames(experiments, shown.variant);
   return withSwitch(shown.run, { unit, place: describe(shown, frames) });
 }
@@ -117,7 +125,8 @@ async function ownFrames(
   places: readonly LockPlace[],
 ): Promise<Survey["frames"]> {
   const own: Survey["frames"] = new Map();
-  for (const [file, group] of groupBy(places, ({ file }) => file)) {
+  const compiled = places.filter(({ frame }) => frame === undefined);
+  for (const [file, group] of groupBy(compiled, ({ file }) => file)) {
     const known = await framesAt(file, group.flatMap(({ stack }) => stack));
     for (const place of group) {
       const frames = place.stack.flatMap((address) => known.get(address) ?? []);
@@ -137,6 +146,7 @@ async function sufficientPlace(
   experiments: Experiments,
   places: readonly LockPlace[],
 ): Promise<LockPlace | undefined> {
+  if (places.length === 0) return undefined;
   const rounds = Math.max(MIN_ROUNDS, Math.floor(MIN_TRIALS / places.length));
   for (const timing of range(rounds)) {
     const outcomes = await experiments.playAll(
@@ -165,16 +175,27 @@ async function confirm(
   variantOf: (timing: number) => Variant,
 ): Promise<Outcome[]> {
   const confirmed: Outcome[] = [];
-  for (let timing = MIN_TRIALS; confirmed.length < CONFIRMATIONS; timing++) {
+  const atOnce = Math.floor(experiments.width / RUNS_PER_TIMING);
+  for (
+    let first = MIN_TRIALS;
+    confirmed.length < CONFIRMATIONS;
+    first += atOnce
+  ) {
     const lastHit = confirmed.at(-1)?.variant.timing ?? MIN_TRIALS;
-    if (timing > lastHit + MAX_MISSES) throw new NoSwitch();
-    const variant = variantOf(timing);
-    const [held, stalled] = await experiments.playAll([
-      variant,
-      { ...variant, action: "stall" },
-      { ...variant, action: undefined, hasSlowNetwork: true },
-    ]);
-    if (held!.fails && stalled!.passes) confirmed.push(held!);
+    if (first > lastHit + MAX_MISSES) throw new NoSwitch();
+    const outcomes = await experiments.playAll(
+      range(atOnce).map((i) => variantOf(first + i)).flatMap((
+        variant,
+      ): Variant[] => [
+        variant,
+        { ...variant, action: "stall" },
+        { ...variant, action: undefined, hasSlowNetwork: true },
+      ]),
+    );
+    while (outcomes.length > 0) {
+      const [held, stalled] = outcomes.splice(0, RUNS_PER_TIMING);
+      if (held?.fails && stalled?.passes) confirmed.push(held);
+    }
   }
   return confirmed;
 }
@@ -219,7 +240,7 @@ async function printedFrames(
 
 function describe(
   { variant, run, record }: Outcome,
-  frames: readonly Frame[],
+  frames: readonly Place[],
 ): NonNullable<ThreadSwitch["place"]> {
   const sinceStart = (ms: number) =>
     Math.round((ms - startMsOf(run)) * 1000) / 1000;

@@ -3,6 +3,7 @@ import type { ExperimentRecord } from "../../process/lock_experiment.ts";
 import type { Machine } from "../../process/machine.ts";
 import { countFrom } from "../../report/store/timed_logs.ts";
 import type { ScriptedRun } from "./draw_run.ts";
+import { ThreadPauses } from "./thread_pauses.ts";
 import { LIVE } from "./live_run.ts";
 import { type Demands, judged } from "../judge.ts";
 import type { TestResult } from "../../runner/result.ts";
@@ -64,7 +65,9 @@ export async function playRun(
     Atomics.store(run.live, LIVE.messages, messages);
     if (Atomics.load(run.live, LIVE.isDropped)) test.abandon("it was dropped");
   };
-  const test: TestRun = new TestRun({ resends, ...run }, machine, {
+  const pauses = ThreadPauses.open(run, machine);
+  const options = { resends, ...run, delayMs: () => pauses?.delayMs ?? 0 };
+  const test: TestRun = new TestRun(options, pauses?.machine ?? machine, {
     print() {},
     // The whole run counts, because loops in many nodes let virtual time creep on for minutes.
     isStalled() {
@@ -100,7 +103,8 @@ export async function playRun(
     time.schedule(time.nowUs() + CHECK_US, check);
   };
   time.schedule(CHECK_US, check);
-  const result = judged(await test.run(), demands);
+  const played = await test.run();
+  const result = judged(pauses?.describe(played) ?? played, demands);
   // The time may end while unanswered requests are sent again, which proves nothing.
   if (overtime && result.outcome === "valid") {
     result.outcome = "unknown";
@@ -110,7 +114,7 @@ export async function playRun(
   const suspects = namedOperations(result)
     .flatMap((index) => test.originOf(index) ?? [])
     .map((request) => run.script.requests.indexOf(request));
-  return { result, logs, suspects };
+  return { result, logs, suspects, record: pauses?.record };
 }
 
 /** Returns the operations of the first problem, and the one that added a missing value. */

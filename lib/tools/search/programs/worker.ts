@@ -18,7 +18,8 @@ const say = joinParent<Task, Answer>(async (task) => {
     const experiment = run.experiment && new LockExperiment(run.experiment);
     const machine = await openMachine({ ...run, core, folder, experiment });
     const played = await playRun(run, demands, machine, showLife, stallMs);
-    say({ done: packed({ ...played, record: experiment?.record }) });
+    const record = played.record ?? experiment?.record;
+    say({ done: packed({ ...played, record }) });
   } catch (error) {
     say({ failed: "error", text: unexpectedText(error) });
   }

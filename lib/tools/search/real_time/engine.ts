@@ -20,6 +20,8 @@ import { warmUp } from "../programs/warm_up.ts";
 import type { Runs } from "./runs.ts";
 import { shrinkAtOnce } from "./shrink.ts";
 import { sizeText } from "../../diagnosis/words/remarks.ts";
+import { Experiments, NoSwitch } from "../programs/experiments.ts";
+import { findSwitch } from "../programs/find_switch.ts";
 
 /** The faults that real processes can't get. Windows has no signal that stops one. */
 export const NOT_IN_REAL_TIME: readonly string[] = [
@@ -35,6 +37,8 @@ const MIN_REPEATS = 3;
 const MAX_REPEATS = 10;
 /** An attempt to shrink a run saves time. The smallest run is then repeated in full. */
 const ATTEMPT = { skipsStacks: true, patienceMs: 2000 };
+/** Each experiment takes as long as its run, but mostly waits. */
+const EXPERIMENTS = { width: 30, maxMs: 180_000 };
 
 export class RealTimeEngine implements Engine {
   readonly isRealTime = true;
@@ -128,6 +132,24 @@ export class RealTimeEngine implements Engine {
     if (!recurs && needsRepeat(small)) return { small: found, isCutShort };
     const shown = again && counted(again.find(isAlike) ?? small, again);
     return { small: shown ?? small, isCutShort };
+  }
+
+  /** In real time, Gyre can hold up only Python's threads. */
+  async findSwitch(failing: Played): Promise<Played | undefined> {
+    if (!failing.result.hasPauses) return undefined;
+    const experiments = new Experiments(
+      drawRun(this.#space, failing.seed),
+      failing,
+      (run, demands) => this.#runs.play(run, demands, () => true),
+      EXPERIMENTS,
+    );
+    try {
+      const shown = await findSwitch(failing, experiments);
+      return { ...shown, options: { ...shown.options, pace: undefined } };
+    } catch (error) {
+      if (error instanceof NoSwitch) return undefined;
+      throw error;
+    }
   }
 
   flagsOf({ cut }: Trial): Record<string, string | undefined> {

@@ -8,10 +8,8 @@ import {
   asked,
   isOk,
   isUnanswered,
-  logOf,
   operations,
   rejectedLines,
-  sent,
 } from "../queries.ts";
 import type { Run } from "../run.ts";
 import { itemsOf } from "../texts.ts";

@@ -3,7 +3,13 @@ import { basename } from "node:path";
 import type { Place } from "../../../../lib/tools/languages/shared/place.ts";
 import { isRounded } from "../../stored_run.ts";
 import { codeAt, type Facts, marksLine, says } from "../fact.ts";
-import { asked, hasArrived, internal, sent } from "../queries.ts";
+import {
+  asked,
+  hasArrived,
+  internal,
+  rejectedLines,
+  sent,
+} from "../queries.ts";
 import type { Message, Run } from "../run.ts";
 import { belongsTo } from "./marks.ts";
 import { hasLine, isInLog } from "./threads.ts";
@@ -84,6 +90,16 @@ export const LINES = {
           run.results.rejectedOutput.some(({ nodes }) => nodes[0] === node) &&
           run.results.lines?.sent.some(({ role, stack }) =>
             role === "rejected" && hasLine(stack, place)
+          ),
+      ),
+      marksLine(
+        "Sent here: The first copy of the wrong output of {node} (Printed the first copy)",
+        (place, run, { node }) =>
+          sentFrom(place, run).some(({ src, body }) =>
+            src === node &&
+            rejectedLines(run, node).some((line) =>
+              line.includes(`"${body.type}"`)
+            )
           ),
       ),
       // The sender of an arrow has no further words.

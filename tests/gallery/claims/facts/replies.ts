@@ -429,8 +429,10 @@ export const REPLIES = {
     fact: "The node printed the quoted line, after its client had given up.",
     checks: [
       says(
-        '{node} printed a message to {client}, which is gone: it waited 5 s for the reply to "{type}". Maelstrom ignores all later output of {node}[ ({count} times)]',
-        (run, { node, client, type, count }, { rows: [line] = [] }) =>
+        '{node} printed a message to {client}, which is gone: it waited 5 s for the reply to "{type}". Maelstrom ignores all later output of {node}[ ({count} times[, in {count2} nodes])]',
+        (run, { node, client, type, count, count2 }, { rows: [line] = [] }) =>
+          run.nodes.filter((id) => rejectedLines(run, id).length > 0).length >=
+            +count2 &&
           line?.includes(`"${client}"`) &&
           rejectedLines(run, node).some((text) => text.startsWith(line)) &&
           run.events.filter(({ e }) => e === "rejected").length >= +count &&

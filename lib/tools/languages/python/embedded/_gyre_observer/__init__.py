@@ -12,6 +12,8 @@ import os
 import sys
 import time
 
+from _gyre_files import is_own
+
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from types import CodeType, FrameType
@@ -26,9 +28,7 @@ POLL_SECONDS = 0.02
 # A node is in a loop if it runs this many lines in this time, and prints nothing.
 LOOP_LINES = 5000
 LOOP_SECONDS = 0.2
-LIBRARIES = (os.path.dirname(os.__file__) + os.sep, os.path.dirname(__file__), "<")
 
-own_files: dict[str, bool] = {}
 modules: list[CodeType] = []
 ran: set[tuple[str, int]] = set()
 stacks: dict[Stack, int] = {}
@@ -42,13 +42,6 @@ last_thread = 0
 # Lines may run unseen in a forked process, or under another tracer.
 sees_all_lines = os.environ["GYRE_COUNTS"] == "1"
 set_trace = sys.settrace
-
-
-def is_own(file: str) -> bool:
-    if file not in own_files:
-        is_installed = "site-packages" in file or "dist-packages" in file
-        own_files[file] = not is_installed and not file.startswith(LIBRARIES)
-    return own_files[file]
 
 
 def callers(frame: FrameType | None) -> list[FrameType]:

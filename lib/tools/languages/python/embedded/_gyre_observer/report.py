@@ -11,9 +11,10 @@ import traceback
 from types import CodeType, FrameType
 from typing import Any, Iterable, Sequence, Tuple
 
+from _gyre_files import is_own
+
 from . import (
     byte_writes,
-    is_own,
     modules,
     ran,
     sees_all_lines,

@@ -13,7 +13,9 @@ import re
 from types import CoroutineType, FrameType, FunctionType, ModuleType
 from typing import Any
 
-from . import is_own, stack_of
+from _gyre_files import is_own
+
+from . import stack_of
 
 # A client's id, alone or in a line of JSON.
 CLIENT = re.compile(r'(?:^|")(c\d+)(?:$|")')

@@ -1,0 +1,65 @@
+/** Finds the mutex that a goroutine holds at a line. The race detector doesn't say, so this reads the source. */
+import type { Frame, HeldLock } from "../runtime.ts";
+import { textOf } from "../shared/folders.ts";
+
+const LOCK = /^([\w.[\]]+)\.(R?)Lock\(\)/;
+const UNLOCK = /^([\w.[\]]+)\.R?Unlock\(\)/;
+const LEAVES = /^(return|continue|break|panic)\b/;
+const FUNCTION_START = /\bfunc\b.*\{$/;
+/** Captures the receiver of a method that gets a copy. */
+const VALUE_RECEIVER = /^func \((\w+) \w/;
+/** Matches a call that runs later, when the lock may be gone. */
+const RUNS_LATER = /^(go |defer |\})/;
+
+/** Looks in the function of an access, and then in its callers. */
+export function lockAround(frames: readonly Frame[]): HeldLock | undefined {
+  const released = new Set<string>();
+  for (
+    const [i, { file, line }] of frames.filter(({ isOwn }) => isOwn).entries()
+  ) {
+    if (!file || !line) return undefined;
+    const source = textOf(file).split("\n");
+    if (i > 0 && RUNS_LATER.test(source[line - 1]?.trim() ?? "")) {
+      return undefined;
+    }
+    const lock = lockAbove(source, line, released);
+    if (lock) return { ...lock, file };
+  }
+  return undefined;
+}
+
+/** @param released Collects the mutexes that may have been unlocked on the way to the access. */
+function lockAbove(
+  source: readonly string[],
+  line: number,
+  released: Set<string>,
+): Omit<HeldLock, "file"> | undefined {
+  const textAt = (at: number) => source[at - 1]?.trim() ?? "";
+  const depthAt = (at: number) => source[at - 1]?.search(/\S/) ?? -1;
+  let found: Omit<HeldLock, "file"> | undefined;
+  // Only the lines of the blocks around the access have certainly run before it.
+  let depth = depthAt(line);
+  for (let at = line - 1; at > 0; at--) {
+    const text = textAt(at);
+    if (
+      text === "" || text.startsWith("//") ||
+      /^\w+:$/.test(text) && text !== "default:"
+    ) continue;
+    const hasRun = depthAt(at) <= depth;
+    if (depthAt(at) < depth && FUNCTION_START.test(text)) {
+      const [, receiver] = VALUE_RECEIVER.exec(text) ?? [];
+      const isCopied = receiver && found?.mutex.split(".")[0] === receiver;
+      return found && { ...found, copiedAt: isCopied ? at : undefined };
+    }
+    depth = Math.min(depth, depthAt(at));
+    const [, unlocked] = UNLOCK.exec(text) ?? [];
+    if (unlocked && (hasRun || !LEAVES.test(textAt(at + 1)))) {
+      released.add(unlocked);
+    }
+    const [, mutex, reading] = LOCK.exec(text) ?? [];
+    if (mutex && hasRun && !released.has(mutex)) {
+      found ??= { line: at, mutex, isShared: reading === "R" };
+    }
+  }
+  return undefined;
+}

@@ -1,0 +1,104 @@
+"""Decides on each pause. ../../pauses.ts describes the plan and the reports."""
+
+from __future__ import annotations
+
+import _thread
+import json
+import os
+import sys
+from time import monotonic, sleep
+from types import CodeType
+from typing import Any
+
+MARKER = "gyre-pauses "
+# The pauses of all threads take at most one part in this many of the node's time,
+SHARE = 4
+# which counts over this many seconds.
+PERIOD = 0.1
+# After this many switch points, the node runs at full speed again. A busy loop, which
+# would keep the GIL for the interval below, uses them up within a moment.
+MAX_POINTS = 50_000
+# Gyre's own functions run between any two instructions, and Python could switch threads
+# in them. With this interval, it switches only if a thread waits or is paused.
+SWITCH_INTERVAL = 1.0
+
+plan = json.loads(os.environ["GYRE_PAUSES"])
+points_left = MAX_POINTS
+usual_interval = sys.getswitchinterval()
+# The time from which the pauses so far no longer count.
+repaid_at = 0.0
+# How often threads have come to each line, by file and line.
+visits: dict[tuple[str, int], int] = {}
+
+
+def begin() -> None:
+    sys.setswitchinterval(SWITCH_INTERVAL)
+    report({"switches": "anywhere" if sys.version_info < (3, 10) else "at-calls"})
+
+
+def is_active() -> bool:
+    return points_left > 0
+
+
+def count_point() -> bool:
+    """Called where Python could switch threads. Returns whether to go on."""
+    global points_left
+    points_left -= 1
+    if points_left == 0 and sys.getswitchinterval() == SWITCH_INTERVAL:
+        sys.setswitchinterval(usual_interval)
+        sleep(usual_interval)  # Other threads may wait with the long interval.
+    return is_active()
+
+
+def reach(code: CodeType, line: int | None) -> None:
+    """Called in a line of the user's code at which Python could switch threads."""
+    if not line or _thread._count() == 0:
+        return
+    place = (code.co_filename, line)
+    visit = visits[place] = visits.get(place, 0) + 1
+    is_chosen = draw(line, 0) < plan["share"]
+    experiment = plan.get("experiment")
+    if experiment is None:
+        if is_chosen:
+            pause("hold", line, visit)
+        return
+    file = os.path.abspath(code.co_filename)
+    if visit == 1:
+        frame = {"file": file, "line": line, "name": code.co_name}
+        report({"place": frame, "isChosen": is_chosen})
+    if experiment["action"] and experiment["place"] in (None, [file, line]):
+        pause(experiment["action"], line, visit)
+
+
+def pause(action: str, line: int, visit: int) -> None:
+    """Pauses at every other visit, so that later points of a line get their turn."""
+    global repaid_at
+    now = monotonic()
+    luck = draw(line, visit)
+    if luck < 0.5 or repaid_at > now + PERIOD:
+        return
+    seconds = luck * plan["maxMs"] / 1000
+    repaid_at = max(repaid_at, now) + SHARE * seconds
+    if "experiment" in plan:
+        report({"waitMs": seconds * 1000})
+    if action == "hold":
+        sleep(seconds)
+    else:
+        while monotonic() < now + seconds:
+            pass  # This keeps the GIL, so the other threads wait, too.
+
+
+def draw(line: int, visit: int) -> float:
+    """Returns a number from 0 to 1. It stays the same if other requests are removed."""
+    bits: int = plan["seed"]
+    for part in (line, visit, 0):
+        bits = (bits + part) * 0x9E3779B97F4A7C15 % 2**64
+        bits ^= bits >> 32
+    return float(bits / 2**64)
+
+
+def report(fields: dict[str, Any]) -> None:
+    try:
+        os.write(2, f"{MARKER}{json.dumps(fields)}\n".encode())
+    except OSError:
+        pass  # The program has closed stderr. A pass then says what is unchecked.

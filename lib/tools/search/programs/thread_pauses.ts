@@ -1,0 +1,163 @@
+/** Pauses the threads of a program in Python during one run, so that others overtake them. */
+import { dirname } from "node:path";
+import { Random } from "../../../util/random.ts";
+import {
+  type PausePlan,
+  type PauseReport,
+  planVariables,
+  readReport,
+} from "../../languages/python/pauses.ts";
+import { installModules } from "../../languages/python/probe.ts";
+import { python } from "../../languages/python/python.ts";
+import type { PauseCoverage, Variables } from "../../languages/runtime.ts";
+import {
+  type ExperimentPlan,
+  type ExperimentRecord,
+  keyOfPlace,
+} from "../../process/lock_experiment.ts";
+import type { Machine, ProcessOptions } from "../../process/machine.ts";
+import type { TestResult } from "../../runner/result.ts";
+import { runtimesOf } from "../../source_lines/observable.ts";
+import type { ScriptedRun } from "./draw_run.ts";
+
+/** The longest pause, in ms. A search stalls whole nodes for as long. */
+const MAX_PAUSE_MS = 90;
+/**
+ * Pauses take at most a quarter of a node's time, plus one pause and 25 ms. So
+ * they delay a step that takes a second by at most this many ms.
+ */
+const MAX_DELAY_MS = 500;
+
+/**
+ * The seed picks one of these. A short pause lets the handlers of a burst overlap, and
+ * a long one lets a request overtake a timer. Long ones are rare, so few lines share them.
+ */
+const STYLES: readonly Pick<PausePlan, "share" | "maxMs">[] = [
+  { share: 0.6, maxMs: 4 },
+  { share: 0.3, maxMs: 20 },
+  { share: 0.15, maxMs: MAX_PAUSE_MS },
+  { share: 0.3, maxMs: MAX_PAUSE_MS },
+];
+
+export class ThreadPauses {
+  readonly machine: Machine;
+  readonly #run: ScriptedRun;
+  readonly #record: ExperimentRecord = {
+    siteCount: 1,
+    runtime: python.name,
+    places: new Map(),
+    waits: [],
+  };
+  #coverage: PauseCoverage = "none";
+
+  /** Returns `undefined` if the program is certainly not in Python. A script may start any. */
+  static open(run: ScriptedRun, machine: Machine): ThreadPauses | undefined {
+    const { cwd } = machine;
+    if (!cwd || !runtimesOf(run.bin, undefined).includes(python)) {
+      return undefined;
+    }
+    return new ThreadPauses(run, machine, installModules(dirname(cwd)));
+  }
+
+  private constructor(
+    run: ScriptedRun,
+    machine: Machine,
+    load: (env: Variables) => Variables,
+  ) {
+    this.#run = run;
+    this.machine = {
+      ...machine,
+      start: (options) => machine.start(this.#withPauses(options, load)),
+    };
+  }
+
+  /** The time by which the pauses may have made a correct node late, in ms. */
+  get delayMs(): number {
+    return this.#coverage === "none" ? 0 : MAX_DELAY_MS;
+  }
+
+  /** The observations, if the run is an experiment and the program has started a thread. */
+  get record(): ExperimentRecord | undefined {
+    const hasRecord = this.#run.experiment && this.#coverage !== "none";
+    return hasRecord ? this.#record : undefined;
+  }
+
+  /** Adds the kind of pauses that the run had. */
+  describe(result: TestResult): TestResult {
+    const pauses = this.#coverage;
+    const coverage = result.coverage?.map((node) =>
+      node && { ...node, pauses }
+    );
+    return { ...result, coverage, hasPauses: pauses !== "none" };
+  }
+
+  #withPauses(
+    options: ProcessOptions,
+    load: (env: Variables) => Variables,
+  ): ProcessOptions {
+    const { node, probe } = options;
+    // The processes for a workload's sample cases must print exact lines.
+    if (node === undefined) return options;
+    const variables = planVariables(planFor(this.#run, node));
+    return {
+      ...options,
+      probe: {
+        variables: (env) => ({
+          ...load(probe?.variables(env) ?? env),
+          ...variables,
+        }),
+        takes: (line) => {
+          const report = readReport(line);
+          if (report) this.#take(report, node);
+          return report !== undefined || (probe?.takes(line) ?? false);
+        },
+      },
+    };
+  }
+
+  #take(report: PauseReport, node: string): void {
+    if ("switches" in report) this.#coverage = report.switches;
+    if ("place" in report) {
+      const { place: frame, isChosen } = report;
+      const place = {
+        file: frame.file,
+        site: 0,
+        stack: [frame.line],
+        frame,
+        isChosen,
+      };
+      this.#record.places.set(keyOfPlace(place), place);
+    }
+    if ("waitMs" in report) {
+      const fromMs = this.machine.time.nowUs() / 1000;
+      this.#record.waits.push({
+        node,
+        fromMs,
+        untilMs: fromMs + report.waitMs,
+      });
+    }
+  }
+}
+
+function planFor({ seed, experiment }: ScriptedRun, node: string): PausePlan {
+  const style = new Random(seed, "pauses").pick(STYLES);
+  if (experiment === undefined) return { seed, ...style };
+  const { place, meanMs } = experiment;
+  return {
+    seed,
+    share: style.share,
+    maxMs: place ? MAX_PAUSE_MS : meanMs,
+    experiment: {
+      action: actionIn(experiment, node),
+      place: place ? [place.file, place.frame?.line ?? 0] : null,
+    },
+  };
+}
+
+function actionIn(
+  { action, node: only }: ExperimentPlan,
+  node: string,
+): "hold" | "stall" | null {
+  const applies = only === undefined || only === node;
+  return applies && (action === "hold" || action === "stall") ? action : null;
+}
