@@ -178,15 +178,15 @@ function printRest<T extends Flags, Options>(
   if (result.kind === "error") console.error(`${name}: ${result.error}`);
 }
 
-/** Leaves out a command that would take further rows. The report has all commands. */
+/** Leaves out a test's command if it would take further rows. A search's command stays, because the watch never prints it otherwise. */
 function shortDetails(result: CommandResult, style: Style): string[] {
   // A test is stored only after its opening, which must leave room for these lines.
   const expected = result.kind === "run" ? LATEST : undefined;
   const { stored = expected, repeat } = runOf(result) ?? {};
   const lines = placeLines(stored, repeat);
-  return rowsOf(lines, style) > lines.length && stored
-    ? placeLines(stored, undefined)
-    : lines;
+  if (rowsOf(lines, style) === lines.length || !stored) return lines;
+  const command = searchOf(result) ? placeLines(undefined, repeat) : [];
+  return [...placeLines(stored, undefined), ...command];
 }
 
 function print(lines: readonly string[]): void {

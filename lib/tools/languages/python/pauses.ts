@@ -12,7 +12,7 @@ export interface PausePlan {
   seed: number;
   /** The share of the source lines at which threads pause. */
   share: number;
-  /** A pause takes at least half of this time. */
+  /** A pause takes at least half of this time, and in an experiment all of it. */
   maxMs: number;
   /** It replaces the lines that the seed has chosen, and asks for all kinds of reports. */
   experiment?: {

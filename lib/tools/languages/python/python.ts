@@ -93,9 +93,9 @@ function blindSpots(search: Coverage): BlindSpot[] {
   if (!hasThreads) return [];
   const builds = pauses === "anywhere"
     ? "builds without the GIL"
-    : "Python 3.9, or builds without the GIL,";
+    : "Python 3.9 or in builds without the GIL";
   return [{
-    bugs: `races inside libraries, and those that only ${builds} can have`,
+    bugs: `races inside libraries or only in ${builds}`,
     step: "look for shared data without a lock",
   }];
 }

@@ -3,16 +3,19 @@ import type {
   ExperimentPlan,
   ExperimentRecord,
 } from "../../process/lock_experiment.ts";
-import type { Played } from "../engine.ts";
+import type { Cut, Played } from "../engine.ts";
 import { failureKind, hasOnlyRaces } from "../judge.ts";
 import { cutRun } from "./cut_run.ts";
 import type { ScriptedRun } from "./draw_run.ts";
 import type { Play } from "./play_run.ts";
+import { Random } from "../../../util/random.ts";
 
 /** The timings take turns between these mean waits, in ms. A long wait lets a ticker overtake a thread. */
 const MEAN_WAITS_MS = [20, 5, 20, 100];
 /** Waits at all locks are short, or a thread that waits once would never catch up. */
 const EVERYWHERE_MS = 2;
+/** The longest delay of all requests in a run with pauses, in ms. */
+const MAX_SHIFT_MS = 300;
 /** A slow network reorders messages for this long after the last request, in ms. */
 const REORDERING_MS = 1000;
 
@@ -103,6 +106,7 @@ export class Experiments {
     const options = cutRun(this.#whole, {
       ...cut,
       timing: (cut.timing ?? 0) + timing,
+      waitMs: original.hasPauses ? shiftedWait(cut, timing) : cut.waitMs,
       ...isCrowded && { maxGapMs: 0 },
     });
     const isEverywhere = plan.action !== undefined && !plan.place;
@@ -124,6 +128,15 @@ export class Experiments {
     const run = { ...this.#failing, options, result, logs };
     return { variant, run, record, fails, passes };
   }
+}
+
+/**
+ * A request must arrive during a pause in a timer's thread. The other pauses of the
+ * failing run have moved that timer, so every other timing moves the requests.
+ */
+function shiftedWait({ waitMs }: Cut, timing: number): number | undefined {
+  if (timing % 2 === 0) return waitMs;
+  return (waitMs ?? 0) + new Random(timing, "shift").int(MAX_SHIFT_MS);
 }
 
 /** Latency alone rarely swaps two messages to one receiver, so the run also gets a fault. */

@@ -77,7 +77,8 @@ def pause(action: str, line: int, visit: int) -> None:
     luck = draw(line, visit)
     if luck < 0.5 or repaid_at > now + PERIOD:
         return
-    seconds = luck * plan["maxMs"] / 1000
+    # An experiment needs pauses that are at least as long as those of the failure.
+    seconds = plan["maxMs"] / 1000 * (1 if "experiment" in plan else luck)
     repaid_at = max(repaid_at, now) + SHARE * seconds
     if "experiment" in plan:
         report({"waitMs": seconds * 1000})
