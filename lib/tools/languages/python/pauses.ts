@@ -2,7 +2,9 @@
 import { orElse } from "../../../util/or_else.ts";
 import type { PauseCoverage, Variables } from "../runtime.ts";
 import type { Place } from "../shared/place.ts";
+import { installModules } from "./probe.ts";
 
+const FILES = /sitecustomize|_gyre_(files|pauses)/;
 const VARIABLE = "GYRE_PAUSES";
 /** A report is a line of stderr with this text, and then JSON. */
 const MARKER = "gyre-pauses ";
@@ -30,8 +32,12 @@ export type PauseReport =
   | { place: Place & { file: string; line: number }; isChosen: boolean }
   | { waitMs: number };
 
-export function planVariables(plan: PausePlan): Variables {
-  return { [VARIABLE]: JSON.stringify(plan) };
+/** Writes the code into a folder. Returns a function that makes Python load it, and follow a plan. */
+export function installPauses(
+  folder: string,
+): (env: Variables, plan: PausePlan) => Variables {
+  const load = installModules(folder, FILES);
+  return (env, plan) => ({ ...load(env), [VARIABLE]: JSON.stringify(plan) });
 }
 
 /** Returns `undefined` for a line of the program's own log. Another thread may have begun the line. */

@@ -10,13 +10,21 @@ import type { Probe, Variables } from "../runtime.ts";
 /** The name of the folder with Gyre's modules. */
 export const MODULES = "gyre-python";
 
-export const probe: Probe = { install: installModules };
+export const probe: Probe = { install: (folder) => installModules(folder) };
 
-/** Writes Gyre's modules into a folder. Returns a function that makes Python load them, unless it loads another copy already. */
-export function installModules(folder: string): (env: Variables) => Variables {
+/**
+ * Writes Gyre's modules into a folder.
+ *
+ * @param needed Matches the paths of the files to write.
+ * @returns Makes Python load them, unless it loads another copy already.
+ */
+export function installModules(
+  folder: string,
+  needed: RegExp = /./,
+): (env: Variables) => Variables {
   const modules = join(folder, MODULES);
   for (const [name, text] of Object.entries(EMBEDDED)) {
-    if (!name.startsWith("python/")) continue;
+    if (!name.startsWith("python/") || !needed.test(name)) continue;
     const file = join(modules, name.slice("python/".length));
     mkdirSync(dirname(file), { recursive: true });
     writeFileSync(file, text);

@@ -26,7 +26,7 @@ export interface Budget {
   maxMs: number;
 }
 
-const IN_VIRTUAL_TIME: Budget = { width: 4, maxMs: 90_000 };
+const IN_VIRTUAL_TIME: Budget = { width: 6, maxMs: 120_000 };
 
 /** One experiment. */
 export interface Variant extends Omit<ExperimentPlan, "meanMs"> {

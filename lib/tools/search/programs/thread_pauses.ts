@@ -2,12 +2,11 @@
 import { dirname } from "node:path";
 import { Random } from "../../../util/random.ts";
 import {
+  installPauses,
   type PausePlan,
   type PauseReport,
-  planVariables,
   readReport,
 } from "../../languages/python/pauses.ts";
-import { installModules } from "../../languages/python/probe.ts";
 import { python } from "../../languages/python/python.ts";
 import type { PauseCoverage, Variables } from "../../languages/runtime.ts";
 import {
@@ -19,6 +18,7 @@ import type { Machine, ProcessOptions } from "../../process/machine.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { runtimesOf } from "../../source_lines/observable.ts";
 import type { ScriptedRun } from "./draw_run.ts";
+import { memoized } from "../../../util/memoized.ts";
 
 /** The longest pause, in ms. A search stalls whole nodes for as long. */
 const MAX_PAUSE_MS = 90;
@@ -39,6 +39,13 @@ const STYLES: readonly Pick<PausePlan, "share" | "maxMs">[] = [
   { share: 0.3, maxMs: MAX_PAUSE_MS },
 ];
 
+type Loader = (env: Variables, plan: PausePlan) => Variables;
+
+/** A script may start any interpreter. Finding that out reads the program, which is too slow for each run. */
+const mayBePython = memoized((bin: string) =>
+  runtimesOf(bin, undefined).includes(python)
+);
+
 export class ThreadPauses {
   readonly machine: Machine;
   readonly #run: ScriptedRun;
@@ -50,19 +57,19 @@ export class ThreadPauses {
   };
   #coverage: PauseCoverage = "none";
 
-  /** Returns `undefined` if the program is certainly not in Python. A script may start any. */
+  /** Returns `undefined` if the program is certainly not in Python. */
   static open(run: ScriptedRun, machine: Machine): ThreadPauses | undefined {
     const { cwd } = machine;
-    if (!cwd || !runtimesOf(run.bin, undefined).includes(python)) {
+    if (!cwd || !mayBePython(run.bin)) {
       return undefined;
     }
-    return new ThreadPauses(run, machine, installModules(dirname(cwd)));
+    return new ThreadPauses(run, machine, installPauses(dirname(cwd)));
   }
 
   private constructor(
     run: ScriptedRun,
     machine: Machine,
-    load: (env: Variables) => Variables,
+    load: Loader,
   ) {
     this.#run = run;
     this.machine = {
@@ -93,19 +100,16 @@ export class ThreadPauses {
 
   #withPauses(
     options: ProcessOptions,
-    load: (env: Variables) => Variables,
+    load: Loader,
   ): ProcessOptions {
     const { node, probe } = options;
     // The processes for a workload's sample cases must print exact lines.
     if (node === undefined) return options;
-    const variables = planVariables(planFor(this.#run, node));
+    const plan = planFor(this.#run, node);
     return {
       ...options,
       probe: {
-        variables: (env) => ({
-          ...load(probe?.variables(env) ?? env),
-          ...variables,
-        }),
+        variables: (env) => load(probe?.variables(env) ?? env, plan),
         takes: (line) => {
           const report = readReport(line);
           if (report) this.#take(report, node);

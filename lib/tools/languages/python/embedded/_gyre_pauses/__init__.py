@@ -1,7 +1,7 @@
-"""Pauses threads where CPython can switch to another. ../../pauses.md has the rules.
+"""Pauses threads where CPython can switch to another.
 
-The other files are loaded only when the program starts a thread, so a program
-without threads runs at full speed.
+lib/tools/search/README.md has the rules. The other files are loaded only when the
+program starts a thread, so a program without threads runs at full speed.
 """
 
 from __future__ import annotations

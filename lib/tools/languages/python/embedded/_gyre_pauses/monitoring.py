@@ -4,12 +4,15 @@ from __future__ import annotations
 
 import sys
 from functools import lru_cache
-from types import CodeType, FrameType
-from typing import Any
 
 from _gyre_files import is_own
 
 from .pauses import begin, count_point, reach
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from types import CodeType, FrameType
+    from typing import Any
 
 monitoring: Any = vars(sys)["monitoring"]
 EVENTS = monitoring.events

@@ -7,8 +7,11 @@ import json
 import os
 import sys
 from time import monotonic, sleep
-from types import CodeType
-from typing import Any
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from types import CodeType
+    from typing import Any
 
 MARKER = "gyre-pauses "
 # The pauses of all threads take at most one part in this many of the node's time,

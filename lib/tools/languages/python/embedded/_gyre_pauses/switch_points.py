@@ -5,8 +5,11 @@ from __future__ import annotations
 import dis
 import sys
 from functools import lru_cache
-from types import CodeType
-from typing import Any
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from types import CodeType
+    from typing import Any
 
 # The conditions under which an instruction is followed by a switch point.
 ALWAYS = "always"

@@ -3,8 +3,6 @@
 from __future__ import annotations
 
 import sys
-from types import FrameType
-from typing import Any, Callable
 
 from _gyre_files import is_own
 
@@ -15,6 +13,11 @@ from .switch_points import (
     find_switch_points,
     is_guarded,
 )
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from types import FrameType
+    from typing import Any, Callable
 
 # The flags of a coroutine and of an asynchronous generator.
 IS_ASYNC = 0x80 | 0x200
