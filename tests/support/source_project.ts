@@ -28,8 +28,12 @@ export class Project implements Disposable {
     writeFiles(this.folder, new Map(entries));
   }
 
-  read(path: string): string {
-    return Deno.readTextFileSync(`${this.folder}/${path}`);
+  path(name: string): string {
+    return `${this.folder}/${name}`;
+  }
+
+  read(name: string): string {
+    return Deno.readTextFileSync(this.path(name));
   }
 
   run(

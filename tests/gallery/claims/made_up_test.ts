@@ -67,8 +67,29 @@ function runWith({ events = [REQUEST], results, story, files }: Records): Run {
 const OF_UNREACHED: Record<typeof UNREACHED[number], Example> = {
   "data-race": {
     text: "Data race: The later access in n0: a write (Data race: a write)",
-    trueWith: { files: { [LOG]: "WARNING: DATA RACE\n  main.go:1" } },
-    falseWith: { files: { [LOG]: "WARNING: DATA RACE\n  main.go:12" } },
+    trueWith: {
+      files: { [LOG]: "WARNING: DATA RACE\nWrite at 0\n  main.go:1" },
+    },
+    falseWith: {
+      files: {
+        [LOG]:
+          "WARNING: DATA RACE\nRead at 0\n  main.go:1\nPrevious write at 0\n  main.go:12",
+      },
+    },
+  },
+  "held-lock": {
+    text: "Still held at line 1",
+    trueWith: { story: { places: [{ ...PLACE, kind: "data-race" }] } },
+    falseWith: { files: { "main.go": "mu.Unlock()" } },
+  },
+  "lock-both": {
+    text:
+      "a write needs Lock, but main.go:1 takes only RLock, which lets other readers in",
+    trueWith: {
+      story: { places: [PLACE] },
+      files: { [LOG]: "WARNING: DATA RACE", "main.go": "mu.RLock()" },
+    },
+    falseWith: { files: { [LOG]: "WARNING: DATA RACE" } },
   },
   "exit": {
     text:

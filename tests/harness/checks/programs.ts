@@ -46,6 +46,7 @@ export const PROGRAMS: Checks = {
       "tools/process/run_folder.system",
       "tools/process/wasi/wasi.system",
       "tools/leaks/python_probe.system",
+      "tools/search/python_races.system",
     ),
     reuses: BINARY,
   },

@@ -5,6 +5,8 @@ import { fileURLToPath } from "node:url";
 import { echoInPython, GYRE } from "../../support/gyre.ts";
 import { PYTHON } from "../process/native/transcript.ts";
 import { bugsFile, Project } from "../../support/source_project.ts";
+import { auditClaims } from "../../gallery/claims/audit.ts";
+import { runsIn } from "../../gallery/claims/run.ts";
 
 const pathOf = (name: string) =>
   fileURLToPath(new URL(`../../fixtures/threads/${name}`, import.meta.url));
@@ -33,7 +35,7 @@ Deno.test("threads: a data race in Go fails a search, shrinks and repeats", asyn
   match(stdout, /Smallest failing run: 1 node, 2 requests/);
   match(
     stdout,
-    /data race:\n( {2}harmless_race.go:16 {2}main.func1 {2}(read|write)\n){2}/,
+    /> 16 \| .*Data race: a (read|write)[^]*\nFix: hold the same mutex at both accesses\./,
   );
   doesNotMatch(stdout, /logged|runtime/);
   assertStringIncludes(
@@ -50,6 +52,27 @@ Deno.test("threads: a data race in Go fails a search, shrinks and repeats", asyn
   );
 });
 
+Deno.test("threads: a data race under a read lock, or under a copied mutex, gets that advice", async () => {
+  const source = Deno.readTextFileSync(pathOf("read_lock.go"));
+  const copied = source.replaceAll("c *Counter", "c Counter").replace(
+    /R(Lock|Unlock)/g,
+    "$1",
+  );
+  const cases = [
+    [source, /\nFix: a write needs Lock, but main.go:\d+ takes only RLock/],
+    [copied, /\nFix: the method at main.go:\d+ gets a copy of its receiver/],
+  ] as const;
+  for (const [text, fix] of cases) {
+    using project = new Project({ "main.go": text });
+    const { stdout } = await project.gyre(
+      "sim 4 --node-count 1 --bin main.go --seeds 3",
+    );
+    match(stdout, fix);
+    match(stdout, /\| c.mu.R?Lock\(\) {2}← Still held at line/);
+    assertEquals(runsIn(project.path("store/latest")).flatMap(auditClaims), []);
+  }
+});
+
 Deno.test("threads: ThreadSanitizer fails a search, and is a hint in real and virtual time", async () => {
   using project = new Project({ "README": "" });
   const flags = "-std=c++17 -g -fsanitize=thread -pthread -o node".split(" ");
@@ -58,7 +81,7 @@ Deno.test("threads: ThreadSanitizer fails a search, and is a hint in real and vi
   const { stdout } = await project.gyre(
     "sim 2 --bin node --seeds 6 --shrink-seconds 0",
   );
-  match(stdout, accesses);
+  match(stdout, /race.cpp:10, in note\n[^]*> 10 \| .*Data race: a write/);
   await assertRepeats(project, stdout);
   const test =
     "test -w unique-ids --node-count 1 --concurrency 8 --rate 500 --time-limit 0.5 --bin node";
@@ -268,7 +291,19 @@ Deno.test("threads: advice on races can be followed", async () => {
       .stdout;
   match(
     await tested("two.py"),
-    /\(use gyre sim\) and other races between threads\./,
+    /races, which virtual time can hide \(use gyre sim\)\./,
+  );
+  const searched = async (args: string) =>
+    (await project.gyre(`sim 1 --seeds 2 --bin ${args}`)).stdout;
+  match(
+    await searched("two.py"),
+    /Not checked: races inside libraries or only in .*without the GIL/,
+  );
+  match(await searched("one.py"), /Not checked: leaks/);
+  // With this option, Python ignores the variable that loads Gyre's pauses.
+  match(
+    await searched(`${PYTHON} -- -I ${project.path("two.py")}`),
+    /Not checked: races between threads/,
   );
   match(
     await tested("one.py"),

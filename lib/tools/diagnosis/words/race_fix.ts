@@ -7,25 +7,25 @@ const ONE_MUTEX = "hold the same mutex at both accesses";
 /** Returns the text after "Fix:", without a full stop. */
 export function raceFixText({ accesses }: Race): string {
   const locks = accesses.flatMap(({ lock }) => lock ?? []);
-  const readLock = accesses.find(({ isWrite, lock }) =>
-    isWrite && lock?.isShared
-  )?.lock;
-  const copy = locks.find(({ copiedAt }) => copiedAt !== undefined);
-  if (readLock) {
+  const [first, second] = locks;
+  if (first === undefined) return ONE_MUTEX;
+  if (second === undefined) {
+    return `${ONE_MUTEX}, such as ${first.mutex}, which ${
+      fileAndLine(first)
+    } takes`;
+  }
+  const fields = new Set(locks.map(({ mutex }) => mutex.split(".").at(-1)));
+  if (fields.size > 1) return ONE_MUTEX;
+  const write = accesses.find(({ isWrite, lock }) => isWrite && lock?.isShared);
+  if (write?.lock) {
     return `a write needs Lock, but ${
-      fileAndLine(readLock)
+      fileAndLine(write.lock)
     } takes only RLock, which lets other readers in`;
   }
-  // If only one side takes a lock, that may just as well be the mistake.
-  if (copy && locks.length === 2) {
-    const method = fileAndLine({ file: copy.file, line: copy.copiedAt });
-    return `the method at ${method} gets a copy of its receiver, and so of a mutex in it: give it a pointer receiver`;
+  const copy = locks.find(({ copiedAt }) => copiedAt !== undefined);
+  if (copy === undefined) {
+    return `${ONE_MUTEX}. Both lock ${first.mutex}, so one may lock a copy: go vet finds those`;
   }
-  if (locks.length === 2) {
-    return `${ONE_MUTEX}. Each holds one, but not the same`;
-  }
-  const [lock] = locks;
-  return lock
-    ? `${ONE_MUTEX}, such as ${lock.mutex}, which ${fileAndLine(lock)} takes`
-    : ONE_MUTEX;
+  const method = fileAndLine({ file: copy.file, line: copy.copiedAt });
+  return `the method at ${method} gets a copy of its receiver, and so of a mutex in it: give it a pointer receiver`;
 }

@@ -75,6 +75,32 @@ function hasRace(run: Run, node: string): boolean {
   return /data race/i.test(logOf(run, node));
 }
 
+function hasAnyRace(run: Run): boolean {
+  return run.nodes.some((node) => hasRace(run, node));
+}
+
+/** Whether the stack of a read or a write in a detector's report has a place. */
+function hasAccess(
+  run: Run,
+  node: string,
+  kind: string,
+  { file = "", line }: Place,
+): boolean {
+  const sections = logOf(run, node).split(
+    /^(?=\s*(?:previous )?(?:atomic )?(?:read|write) )/im,
+  );
+  return sections.some((section) =>
+    section.trim().split("\n", 1).join().toLowerCase().includes(`${kind} `) &&
+    RegExp(`${basename(file)}:${line}\\b`).test(section)
+  );
+}
+
+/** Returns a line of the file that has the first marked access. */
+function racyLine(run: Run, line: string): string {
+  const [place] = run.story.places;
+  return place ? codeAt({ ...place, line: +line }, run).trim() : "";
+}
+
 /** The rows below a note: operations, messages and stacks. */
 const ROWS: readonly Check[] = [
   says(
@@ -284,13 +310,60 @@ export const THREADS = {
       ),
     ],
   },
-  "data-race": {
-    fact: "The node's log has a detector's report with these lines.",
-    except: "the order and the kinds of the accesses",
+  "held-lock": {
+    fact:
+      "This line takes a lock, and a marked access follows in the named line.",
+    except: "that no other function has released it",
+    checks: [
+      marksLine(
+        "Still held at <line |{file}:>{count}",
+        (place, run, { count }) =>
+          /Lock\(\)/.test(codeAt(place, run)) &&
+          run.story.places.some(({ kind, line }) =>
+            kind === "data-race" && line === +count
+          ),
+      ),
+    ],
+  },
+  "lock-both": {
+    fact:
+      "The run has a data race, and the named line has that lock or a value receiver.",
     checks: [
       says(
-        "two threads used the same memory, at least one of them wrote it, and no lock or channel ordered them",
-        (run, _, claim) => hasTrueRows(run, claim),
+        "hold the same mutex at both accesses[, such as {mutex}, which {file}:{count} takes]",
+        (run, { mutex, count }) =>
+          hasAnyRace(run) &&
+          (!mutex || racyLine(run, count).startsWith(`${mutex}.`)),
+      ),
+      says(
+        "hold the same mutex at both accesses. Both lock {mutex}, so one may lock a copy: go vet finds those",
+        (run, { mutex }) =>
+          hasAnyRace(run) &&
+          run.story.places.some((place) =>
+            codeAt(place, run).includes(`${mutex}.`)
+          ),
+      ),
+      says(
+        "a write needs Lock, but {file}:{count} takes only RLock, which lets other readers in",
+        (run, { count }) =>
+          hasAnyRace(run) && racyLine(run, count).includes(".RLock()"),
+      ),
+      says(
+        "the method at {file}:{count} gets a copy of its receiver, and so of a mutex in it: give it a pointer receiver",
+        (run, { count }) =>
+          hasAnyRace(run) && /^func \(\w+ \w/.test(racyLine(run, count)),
+      ),
+    ],
+  },
+  "data-race": {
+    fact:
+      "The node's log has a detector's report with these lines and kinds of access.",
+    except: "the order of the accesses",
+    checks: [
+      says(
+        "two threads used the same memory, at least one of them wrote it, and no lock or channel ordered them. Maelstrom doesn't check for data races, so its test may pass",
+        (run, _, claim) =>
+          hasAnyRace(run) && (!claim.rows?.length || hasTrueRows(run, claim)),
       ),
       says(
         "[the first run had ]a data race, which may be a separate bug",
@@ -301,9 +374,9 @@ export const THREADS = {
         (run, { node }, claim) => hasRace(run, node) && hasTrueRows(run, claim),
       ),
       marksLine(
-        "Data race[ {count} of {count2}]: The <earlier|later> access in {node}: {access} (Data race: {access})",
-        (place, run, { node }) =>
-          hasRace(run, node) && isInLog(place, run, node),
+        "Data race[ {count} of {count2}]: The <earlier|later> access in {node}: a {access}[ inside {callee}] (Data race[ {count}]: a {access}[ inside {callee}])",
+        (place, run, { node, access }) =>
+          hasRace(run, node) && hasAccess(run, node, access, place),
       ),
     ],
   },
@@ -318,7 +391,7 @@ export const THREADS = {
           !results.passed && results.threadSwitch?.unit === unit,
       ),
       says(
-        "a {unit} of {node} was overtaken just before it <took a lock|used shared state>",
+        "a {unit} of {node} was overtaken <just before it took a lock|just before it used shared state|at a line where Python can switch threads>",
         ({ results }, { node }) => {
           const { place } = results.threadSwitch ?? {};
           return !results.passed && place?.node === node &&
@@ -326,7 +399,7 @@ export const THREADS = {
         },
       ),
       marksLine(
-        "Overtaken here: The run fails if a {unit} of {node} waits before this line, and passes if none does",
+        "Overtaken here: The run fails if a {unit} of {node} waits <before|at> this line, and passes if none does",
         (mark, { results }, { node }) => {
           const { place } = results.threadSwitch ?? {};
           return !results.passed && place?.node === node &&
