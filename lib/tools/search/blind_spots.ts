@@ -56,6 +56,7 @@ export function blindSpotsOf(
 ): string[] {
   const how = forNative ? `: ${forNative}` : "";
   const native = `search with a native build${how}`;
+  const pauses = search.pauses ?? "none";
   const spots = [
     ...search.machine === "wasm"
       ? [{
@@ -71,7 +72,7 @@ export function blindSpotsOf(
         step: `search in virtual time${how}`,
       }]
       : [],
-    ...spotsOfRuntime(search).map((spot) =>
+    ...spotsOfRuntime({ ...search, pauses }).map((spot) =>
       spot.kind === "data-races" && forDetector
         ? { ...spot, step: forDetector }
         : spot

@@ -108,7 +108,7 @@ Deno.test("the advice on a data race is specific only if both accesses lock the 
   );
 });
 
-Deno.test("a race inside a library is left out if a direct race has its other line", () => {
+Deno.test("a write inside a library is left out if a direct race has its other line", () => {
   const race = (line: number, otherLine: number, inside?: string) => {
     const frame = (line: number) => ({
       name: "",

@@ -46,7 +46,7 @@ Deno.test("that advice replaces the command that has failed, and no other step",
   ]);
 });
 
-Deno.test("a search lacks a detector in Go and C, and can't find races between Python's threads", () => {
+Deno.test("a search lacks a detector in Go and C, and finds races between Python's threads only if it can pause them", () => {
   const kindsOf = (search: Coverage) =>
     (["data-races", "thread-races"] as const).filter((kind) =>
       hasBlindSpot(search, kind)
@@ -57,10 +57,19 @@ Deno.test("a search lacks a detector in Go and C, and can't find races between P
       coverage("Go", { detectsRaces: true }),
       coverage("C and C++"),
       coverage("Rust"),
-      coverage("Python"),
-      coverage("Python", { hasThreads: false }),
+      coverage("Python", { pauses: "none" }),
+      coverage("Python", { pauses: "at-calls" }),
       coverage("Haskell"),
     ].map(kindsOf),
     ["data-races", "", "data-races", "", "thread-races", "", "thread-races"],
   );
+});
+
+Deno.test("a pass in Python names the races that its pauses can't find", () => {
+  const spots = (changes: Partial<Coverage>) =>
+    blindSpotsOf(coverage("Python", changes)).join();
+  match(spots({}), /n \+= 1/);
+  match(spots({ pauses: "at-calls" }), /only in Python 3.9 or in builds/);
+  match(spots({ pauses: "anywhere" }), /only in builds without the GIL/);
+  match(spots({ pauses: "none", hasThreads: false }), /^leaks/);
 });

@@ -183,7 +183,9 @@ test("sim --bin: a data race hides no failed check, and fails on its own", async
     alone.text,
     /race, in seed 1:\n.*\n.*\nNo other check failed in 5 seeds/,
   );
-  assertEquals(races(alone.text), ["a.go:7", "a.go:8"]);
+  // The source shows the first race, so no row repeats it.
+  assertMatch(alone.text, /a\.go:7, in f +← Data race: a read/);
+  assertEquals(races(alone.text), ["a.go:8"]);
   assertEquals([worse.code, alone.code], [1, 1]);
 });
 

@@ -32,8 +32,8 @@ function placeKey({ frame }: Access): string {
 }
 
 /**
- * Leaves out the races inside libraries that share their other line with a race in the
- * user's own code. If a line reads a list without a lock, it also races with the
+ * Leaves out a race with a write inside a library if its other line is part of a race in
+ * the user's own code. If a line reads a list without a lock, it also races with the
  * function that has filled the list, such as `json.Unmarshal`.
  */
 export function withoutEchoes<One extends Pick<Race, "accesses">>(
@@ -47,9 +47,11 @@ export function withoutEchoes<One extends Pick<Race, "accesses">>(
       accesses.map(placeKey)
     ),
   );
-  return races.filter((race) =>
-    isDirect(race) ||
-    !race.accesses.some((access) => directLines.has(placeKey(access)))
+  const echoes = (write: Access, other: Access) =>
+    write.isWrite && write.inside !== undefined &&
+    directLines.has(placeKey(other));
+  return races.filter(({ accesses: [earlier, later] }) =>
+    !echoes(earlier, later) && !echoes(later, earlier)
   );
 }
 
