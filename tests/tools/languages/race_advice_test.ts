@@ -69,7 +69,10 @@ Deno.test("a pass in Python names the races that its pauses can't find", () => {
   const spots = (changes: Partial<Coverage>) =>
     blindSpotsOf(coverage("Python", changes)).join();
   match(spots({}), /n \+= 1/);
-  match(spots({ pauses: "at-calls" }), /only in Python 3.9 or in builds/);
-  match(spots({ pauses: "anywhere" }), /only in builds without the GIL/);
+  match(
+    spots({ pauses: "at-calls" }),
+    /before Python 3.10, or without the GIL/,
+  );
+  match(spots({ pauses: "anywhere" }), /libraries or without the GIL/);
   match(spots({ pauses: "none", hasThreads: false }), /^leaks/);
 });

@@ -254,7 +254,10 @@ Deno.test("a data race beside another failure is not called its cause", async ()
   const races = [{ node: "n0", accesses: [access, access] as const }];
   const ids = [{ f: "generate", result: 1 }, { f: "generate", result: 1 }];
   const html = await reportOf(testOn(["2"], ids, { races }));
-  match(html, /<b>Also<\/b><div>a data race, which may be a separate bug/);
+  match(
+    html,
+    /<b>Also<\/b><div>n0 has a data race, which may be a separate bug. Fix: hold/,
+  );
   assertEquals(textsOf(html, "div", "remark related").length, 2);
 });
 

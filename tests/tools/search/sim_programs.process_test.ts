@@ -176,7 +176,11 @@ test("sim --bin: a data race hides no failed check, and fails on its own", async
   const races = (text: string) => text.match(/a\.go:\d(?= .* read)/g);
   const worse = await sim("4 --bin BIN --seeds 50", racing(counter("write")));
   assertMatch(worse.text, /^Seed \d of 50 fails: n\d's final read returned/);
-  assertEquals(races(worse.text), ["a.go:7", "a.go:8"]);
+  assertMatch(
+    worse.text,
+    /\nAlso: n0 has a data race at a\.go:7, .* Fix: hold/,
+  );
+  assertEquals(races(worse.text), ["a.go:8"]);
   const alone = await sim("4 --bin BIN --seeds 5", racing(counter("cas")));
   assertMatch(alone.text, /^Seed 1 of 5 fails: n0 has a data race at a.go:7/);
   assertMatch(

@@ -297,7 +297,7 @@ Deno.test("threads: advice on races can be followed", async () => {
     (await project.gyre(`sim 1 --seeds 2 --bin ${args}`)).stdout;
   match(
     await searched("two.py"),
-    /Not checked: races inside libraries or only in .*without the GIL/,
+    /Not checked: races inside libraries.*without the GIL/,
   );
   match(await searched("one.py"), /Not checked: leaks/);
   // With this option, Python ignores the variable that loads Gyre's pauses.

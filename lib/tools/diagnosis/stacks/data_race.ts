@@ -18,7 +18,6 @@ import type { Place } from "../../languages/shared/place.ts";
 
 const CAUSE =
   "two threads used the same memory, at least one of them wrote it, and no lock or channel ordered them. Maelstrom doesn't check for data races, so its test may pass.";
-const BESIDE_FAILURE = "a data race, which may be a separate bug.";
 const IN_FIRST_RUN: Note = {
   label: "Also",
   kind: "data-race",
@@ -31,22 +30,17 @@ export const DATA_RACE: StackRule = {
     const [first] = races;
     if (first === undefined) return [];
     const kind = "data-race";
+    const fix = `${raceFixText(first)}.`;
     if (problem.kind !== kind) {
-      const evidence = raceLines({ races });
-      return [{ kind, label: "Also", text: BESIDE_FAILURE, evidence }];
+      const text = `${
+        raceText(first)
+      }, which may be a separate bug. Fix: ${fix}`;
+      return [{ kind, label: "Also", text, evidence: unmarkedLines(races, 1) }];
     }
-    // The source shows the others.
-    const unmarked = races.filter((race, i) =>
-      i >= MAX_PLACES || race.accesses.some(({ frame }) => !frame?.line)
-    );
+    const evidence = unmarkedLines(races, MAX_PLACES);
     return [
-      {
-        kind,
-        label: "Cause",
-        text: CAUSE,
-        evidence: raceLines({ races: unmarked }),
-      },
-      { kind: "lock-both", label: "Fix", text: `${raceFixText(first)}.` },
+      { kind, label: "Cause", text: CAUSE, evidence },
+      { kind: "lock-both", label: "Fix", text: fix },
     ];
   },
   mistakes: (result) => hint("data-race", raceLines(result, "")),
@@ -72,6 +66,14 @@ export const DATA_RACE: StackRule = {
     problem.kind === "data-race" || overlapsWithRace(blame, result) ||
     all("races").some(({ crash }) => crash?.test(exitOf(result)?.text ?? "")),
 };
+
+/** Describes the races that the source doesn't show. It shows the first ones, if they have lines. */
+function unmarkedLines(races: readonly Race[], markedCount: number): string[] {
+  const unmarked = races.filter((race, i) =>
+    i >= markedCount || race.accesses.some(({ frame }) => !frame?.line)
+  );
+  return raceLines({ races: unmarked });
+}
 
 function accessMarks(race: Race, races: readonly Race[]): SourceMark[] {
   const label = races.length > 1

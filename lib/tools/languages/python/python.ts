@@ -91,13 +91,10 @@ function blindSpots(search: Coverage): BlindSpot[] {
   const { hasThreads, pauses } = search;
   if (pauses === "none") return betweenThreads(search, "n += 1");
   if (!hasThreads) return [];
-  const builds = pauses === "anywhere"
-    ? "builds without the GIL"
-    : "Python 3.9 or in builds without the GIL";
-  return [{
-    bugs: `races inside libraries or only in ${builds}`,
-    step: "look for shared data without a lock",
-  }];
+  const bugs = pauses === "anywhere"
+    ? "races inside libraries or without the GIL"
+    : "races inside libraries, before Python 3.10, or without the GIL";
+  return [{ bugs, step: "look for shared data without a lock" }];
 }
 
 /** Leaves out groups, and exceptions that another one has replaced. */

@@ -53,6 +53,9 @@ export interface Outcome {
 /** The experiments can't show that the failure needs a thread switch. */
 export class NoSwitch extends Error {}
 
+/** The experiments have used up their time, so the question stays open. */
+export class OutOfTime extends Error {}
+
 export class Experiments {
   /** The program. A build with lines may take its place. */
   bin: string;
@@ -78,11 +81,14 @@ export class Experiments {
     this.#play = play;
   }
 
-  /** @throws {NoSwitch} The time is up, or a run has failed although no thread was held up. */
+  /**
+   * @throws {NoSwitch} A run has failed although no thread was held up.
+   * @throws {OutOfTime}
+   */
   async playAll(variants: readonly Variant[]): Promise<Outcome[]> {
     const outcomes: Outcome[] = [];
     for (let i = 0; i < variants.length; i += this.width) {
-      if (this.#spentMs > this.#maxMs) throw new NoSwitch();
+      if (this.#spentMs > this.#maxMs) throw new OutOfTime();
       const startMs = performance.now();
       const batch = variants.slice(i, i + this.width).map((one) =>
         this.#playOne(one)

@@ -18,6 +18,7 @@ import {
   type Experiments,
   NoSwitch,
   type Outcome,
+  OutOfTime,
   type Variant,
 } from "./experiments.ts";
 import type { Place } from "../../languages/shared/place.ts";
@@ -34,6 +35,8 @@ const MAX_MISSES = 60;
 /** A timing is played with holds, with stalls, and with a slow network. */
 const RUNS_PER_TIMING = 3;
 const MAX_FRAMES = 3;
+const OUT_OF_TIME =
+  "Gyre ran out of time while it tested whether the failure needs a thread switch.";
 
 /** Builds the program again if the present build has no lines, and returns its path. */
 export type BuildWithLines = () => Promise<string | undefined>;
@@ -55,6 +58,19 @@ export async function findSwitch(
   failing: Played,
   experiments: Experiments,
   buildWithLines?: BuildWithLines,
+): Promise<Played> {
+  try {
+    return await isolateSwitch(failing, experiments, buildWithLines);
+  } catch (error) {
+    if (!(error instanceof OutOfTime)) throw error;
+    return { ...failing, notes: [...failing.notes ?? [], OUT_OF_TIME] };
+  }
+}
+
+async function isolateSwitch(
+  failing: Played,
+  experiments: Experiments,
+  buildWithLines: BuildWithLines | undefined,
 ): Promise<Played> {
   const { coverage, hasPauses } = failing.result;
   if (!hasPauses && coverage?.every(cannotSwitch)) throw new NoSwitch();

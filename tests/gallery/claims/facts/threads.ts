@@ -366,8 +366,17 @@ export const THREADS = {
           hasAnyRace(run) && (!claim.rows?.length || hasTrueRows(run, claim)),
       ),
       says(
-        "[the first run had ]a data race, which may be a separate bug",
+        "the first run had a data race, which may be a separate bug",
         (run, _, claim) => hasTrueRows(run, claim),
+      ),
+      says(
+        "{node} has a data race[ at {places}], which may be a separate bug",
+        (run, { node, places }, claim) =>
+          hasRace(run, node) &&
+          places.split(" and ").every((one) =>
+            logOf(run, node).includes(one)
+          ) &&
+          (!claim.rows?.length || hasTrueRows(run, claim)),
       ),
       says(
         "Two accesses in {node} are a data race:",
