@@ -65,10 +65,9 @@ export function save<T extends Flags>(
   const variables = findNewSecrets(entries, before);
   if (variables.length > 0) {
     const values = variables.length === 1 ? "value" : "values";
+    const names = listed(variables);
     warn(
-      `${path} gets the ${values} of ${
-        listed(variables)
-      } as plain text. To keep a secret out of it, export that in your shell instead of using --env`,
+      `${path} gets the ${values} of ${names} as plain text. To keep a secret out of it, export that in your shell instead of using --env`,
     );
   }
   writeSaved(path, entries);

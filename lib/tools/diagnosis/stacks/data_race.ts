@@ -32,9 +32,8 @@ export const DATA_RACE: StackRule = {
     const kind = "data-race";
     const fix = `${raceFixText(first)}.`;
     if (problem.kind !== kind) {
-      const text = `${
-        raceText(first)
-      }, which may be a separate bug. Fix: ${fix}`;
+      const race = raceText(first);
+      const text = `${race}, which may be a separate bug. Fix: ${fix}`;
       return [{ kind, label: "Also", text, evidence: unmarkedLines(races, 1) }];
     }
     const evidence = unmarkedLines(races, MAX_PLACES);

@@ -200,9 +200,9 @@ function messageText(
     case "slow":
       return `The ${message}, which was the longest step of the slowest value`;
     case "rejected":
-      return `The ${
-        isEarlierCopy ? "first copy of the " : ""
-      }wrong output of ${src}`;
+      return isEarlierCopy
+        ? `The first copy of the wrong output of ${src}`
+        : `The wrong output of ${src}`;
   }
 }
 

@@ -10,17 +10,15 @@ export function raceFixText({ accesses }: Race): string {
   const [first, second] = locks;
   if (first === undefined) return ONE_MUTEX;
   if (second === undefined) {
-    return `${ONE_MUTEX}, such as ${first.mutex}, which ${
-      fileAndLine(first)
-    } takes`;
+    const place = fileAndLine(first);
+    return `${ONE_MUTEX}, such as ${first.mutex}, which ${place} takes`;
   }
   const fields = new Set(locks.map(({ mutex }) => mutex.split(".").at(-1)));
   if (fields.size > 1) return ONE_MUTEX;
   const write = accesses.find(({ isWrite, lock }) => isWrite && lock?.isShared);
   if (write?.lock) {
-    return `a write needs Lock, but ${
-      fileAndLine(write.lock)
-    } takes only RLock, which lets other readers in`;
+    const place = fileAndLine(write.lock);
+    return `a write needs Lock, but ${place} takes only RLock, which lets other readers in`;
   }
   const copy = locks.find(({ copiedAt }) => copiedAt !== undefined);
   if (copy === undefined) {

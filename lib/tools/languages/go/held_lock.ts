@@ -6,6 +6,8 @@ const LOCK = /^([\w.[\]]+)\.(R?)Lock\(\)/;
 const UNLOCK = /^([\w.[\]]+)\.R?Unlock\(\)/;
 const LEAVES = /^(return|continue|break|panic)\b/;
 const FUNCTION_START = /\bfunc\b.*\{$/;
+/** Matches an empty line, a comment or a label, whose indentation says nothing about its block. */
+const HAS_NO_DEPTH = /^$|^\/\/|^(?!default:)\w+:$/;
 /** Captures the receiver of a method that gets a copy. */
 const VALUE_RECEIVER = /^func \((\w+) \w/;
 /** Matches a call that runs later, when the lock may be gone. */
@@ -14,9 +16,8 @@ const RUNS_LATER = /^(go |defer |\})/;
 /** Looks in the function of an access, and then in its callers. */
 export function lockAround(frames: readonly Frame[]): HeldLock | undefined {
   const released = new Set<string>();
-  for (
-    const [i, { file, line }] of frames.filter(({ isOwn }) => isOwn).entries()
-  ) {
+  const own = frames.filter(({ isOwn }) => isOwn);
+  for (const [i, { file, line }] of own.entries()) {
     if (!file || !line) return undefined;
     const source = textOf(file).split("\n");
     if (i > 0 && RUNS_LATER.test(source[line - 1]?.trim() ?? "")) {
@@ -41,10 +42,7 @@ function lockAbove(
   let depth = depthAt(line);
   for (let at = line - 1; at > 0; at--) {
     const text = textAt(at);
-    if (
-      text === "" || text.startsWith("//") ||
-      /^\w+:$/.test(text) && text !== "default:"
-    ) continue;
+    if (HAS_NO_DEPTH.test(text)) continue;
     const hasRun = depthAt(at) <= depth;
     if (depthAt(at) < depth && FUNCTION_START.test(text)) {
       const [, receiver] = VALUE_RECEIVER.exec(text) ?? [];

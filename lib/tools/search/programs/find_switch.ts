@@ -192,28 +192,27 @@ async function confirm(
 ): Promise<Outcome[]> {
   const confirmed: Outcome[] = [];
   const atOnce = Math.floor(experiments.width / RUNS_PER_TIMING);
-  for (
-    let first = MIN_TRIALS;
-    confirmed.length < CONFIRMATIONS;
-    first += atOnce
-  ) {
+  let first = MIN_TRIALS;
+  while (confirmed.length < CONFIRMATIONS) {
     const lastHit = confirmed.at(-1)?.variant.timing ?? MIN_TRIALS;
     if (first > lastHit + MAX_MISSES) throw new NoSwitch();
-    const outcomes = await experiments.playAll(
-      range(atOnce).map((i) => variantOf(first + i)).flatMap((
-        variant,
-      ): Variant[] => [
-        variant,
-        { ...variant, action: "stall" },
-        { ...variant, action: undefined, hasSlowNetwork: true },
-      ]),
-    );
+    const variants = range(atOnce).map((i) => variantOf(first + i));
+    const outcomes = await experiments.playAll(variants.flatMap(withControls));
     while (outcomes.length > 0) {
       const [held, stalled] = outcomes.splice(0, RUNS_PER_TIMING);
       if (held?.fails && stalled?.passes) confirmed.push(held);
     }
+    first += atOnce;
   }
   return confirmed;
+}
+
+function withControls(variant: Variant): Variant[] {
+  return [
+    variant,
+    { ...variant, action: "stall" },
+    { ...variant, action: undefined, hasSlowNetwork: true },
+  ];
 }
 
 /** Returns a run that fails if only the threads of one node wait, and passes if none do. */

@@ -60,17 +60,11 @@ export class ThreadPauses {
   /** Returns `undefined` if the program is certainly not in Python. */
   static open(run: ScriptedRun, machine: Machine): ThreadPauses | undefined {
     const { cwd } = machine;
-    if (!cwd || !mayBePython(run.bin)) {
-      return undefined;
-    }
+    if (!cwd || !mayBePython(run.bin)) return undefined;
     return new ThreadPauses(run, machine, installPauses(dirname(cwd)));
   }
 
-  private constructor(
-    run: ScriptedRun,
-    machine: Machine,
-    load: Loader,
-  ) {
+  private constructor(run: ScriptedRun, machine: Machine, load: Loader) {
     this.#run = run;
     this.machine = {
       ...machine,
@@ -98,10 +92,7 @@ export class ThreadPauses {
     return { ...result, coverage, hasPauses: pauses !== "none" };
   }
 
-  #withPauses(
-    options: ProcessOptions,
-    load: Loader,
-  ): ProcessOptions {
+  #withPauses(options: ProcessOptions, load: Loader): ProcessOptions {
     const { node, probe } = options;
     // The processes for a workload's sample cases must print exact lines.
     if (node === undefined) return options;
