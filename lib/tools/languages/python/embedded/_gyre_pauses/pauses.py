@@ -11,7 +11,7 @@ from time import monotonic, sleep
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from types import CodeType
-    from typing import Any
+    from typing import Any, Callable
 
 MARKER = "gyre-pauses "
 # The pauses of all threads take at most one part in this many of the node's time,
@@ -101,8 +101,24 @@ def draw(line: int, visit: int) -> float:
     return float(bits / 2**64)
 
 
+def find_writer() -> Callable[[bytes], int]:
+    """os.write releases the GIL. In an experiment, that would be a further switch."""
+    if "experiment" in plan:
+        try:
+            from ctypes import PyDLL, c_size_t
+
+            write_with_gil = PyDLL(None).write
+            return lambda line: write_with_gil(2, line, c_size_t(len(line)))
+        except (ImportError, OSError, TypeError, AttributeError):
+            pass  # Windows has no such function, and some builds lack ctypes.
+    return lambda line: os.write(2, line)
+
+
+write = find_writer()
+
+
 def report(fields: dict[str, Any]) -> None:
     try:
-        os.write(2, f"{MARKER}{json.dumps(fields)}\n".encode())
+        write(f"{MARKER}{json.dumps(fields)}\n".encode())
     except OSError:
         pass  # The program has closed stderr. A pass then says what is unchecked.
