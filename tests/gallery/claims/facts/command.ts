@@ -240,6 +240,14 @@ export const COMMAND = {
           hasFlag(run, "sim") && problem !== run.story.problems.headline,
       ),
       says(
+        "A smaller run may exist: --shrink-seconds allows more time",
+        (run) => hasFlag(run, "sim") && run.operations.length > 0,
+      ),
+      says(
+        "Gyre ran out of time while it tested whether the failure needs a thread switch",
+        (run) => hasFlag(run, "sim") && !run.results.threadSwitch,
+      ),
+      says(
         "Gyre also asked for {time} s on a healthy network, in case the nodes need time to start. None succeeded",
         (run) =>
           hasFlag(run, "sim") &&

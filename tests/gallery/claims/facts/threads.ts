@@ -35,7 +35,7 @@ export function isInLog(
 
 function hasLogged(run: Run, node: string, error: string): boolean {
   const log = logOf(run, node);
-  const [place = "", file, line] = / \((\S+):(\d+)\)$/.exec(error) ?? [];
+  const [place = "", file, line] = / \(([^()]+):(\d+)\)$/.exec(error) ?? [];
   if (place && !isInLog({ file, line: Number(line) }, run, node)) return false;
   return error.replace(place, "").split(/…|: /).every((piece) =>
     log.includes(piece.trim())
