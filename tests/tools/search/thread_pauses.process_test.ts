@@ -121,6 +121,18 @@ test("pauses: an experiment acts at its line in its node, and records the places
     }]);
   }));
 
+test("pauses: at one line, they are as long as those of the seed, or longer", () =>
+  inFolder(FILES, (folder) => {
+    for (let seed = 1; seed <= 8; seed++) {
+      const lengthWith = (meanMs: number) => {
+        const experiment = { sites: [0], meanMs, place: PLACE };
+        return open(folder, { seed, experiment }).planFor("n0").maxMs;
+      };
+      const { maxMs } = open(folder, { seed }).planFor("n0");
+      assertEquals([lengthWith(1), lengthWith(100)], [maxMs, 90]);
+    }
+  }));
+
 Deno.test("a search that fails after a thread has died starts with its error, and gives no fix", async () => {
   const { result, options, ...summary } = await testProgram(
     "3c --time-limit 2 --recovery-time 6",

@@ -138,10 +138,12 @@ function planFor({ seed, experiment }: ScriptedRun, node: string): PausePlan {
   const style = new Random(seed, "pauses").pick(STYLES);
   if (experiment === undefined) return { seed, ...style };
   const { place, meanMs } = experiment;
+  // Some timings lengthen the failure's pauses. Others must not, because long pauses can't overlap.
+  const atPlaceMs = Math.min(Math.max(style.maxMs, meanMs), MAX_PAUSE_MS);
   return {
     seed,
     share: style.share,
-    maxMs: place ? MAX_PAUSE_MS : meanMs,
+    maxMs: place ? atPlaceMs : meanMs,
     experiment: {
       action: actionIn(experiment, node),
       place: place ? [place.file, place.frame?.line ?? 0] : null,
