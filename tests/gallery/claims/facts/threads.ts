@@ -35,11 +35,15 @@ export function isInLog(
 
 function hasLogged(run: Run, node: string, error: string): boolean {
   const log = logOf(run, node);
-  const [place = "", file, line] = / \(([^()]+):(\d+)\)$/.exec(error) ?? [];
+  const [place = "", file = "", line] = / \(([^()]+):(\d+)\)$/.exec(error) ??
+    [];
   if (place && !isInLog({ file, line: Number(line) }, run, node)) return false;
-  return error.replace(place, "").split(/…|: /).every((piece) =>
-    log.includes(piece.trim())
-  );
+  // A log may spell a path as a URL.
+  const pieces = [
+    ...error.replace(place, "").split(/…|: /),
+    ...file.split(/[… /]/),
+  ];
+  return pieces.every((piece) => log.includes(piece.trim()));
 }
 
 function isUncaughtInRepeat(
