@@ -43,6 +43,15 @@ const NAMES = "ant cat cow dog eel fox gnu hen owl".split(" ");
 const CLEAR = [RENAMED, ...Object.keys({ ...FORMS, ...ADDITIONS, ...LAYOUTS })];
 /** In a run with few values of a set, these counters may look like the values. */
 const LIKE_VALUES = ["vector clock", "counter for each link"];
+const TYPE_NAMES = ["acks without _ok", "renamed types"];
+/** By entry: the spellings that remove its only evidence, and so count as opaque. */
+const HIDING: Record<string, string[]> = {
+  // In a message that has no data, a text may look like encoded data.
+  "counter_sends_map.cjs": ["id with the sender", "uuid"],
+  // Without an `in_reply_to`, only its type shows that a message is a reply.
+  "crash_at_reply_without_id.cjs": TYPE_NAMES,
+  "crash_without_handler.cjs": TYPE_NAMES,
+};
 /** In a run with few additions, a counter may equal their amounts. */
 const AMOUNTS =
   /(?<= lost)(, and no copy arrived in time|\. .* the missing \d+)\./;
@@ -143,7 +152,8 @@ async function trialOf({ name, path }: Entry, args: string[], seed: number) {
   const mayCoincide = !isVetted &&
     plain.messages.some(({ line }) => line.includes('"broadcast_ok"'));
   const mayHideValues = (spelling: string) =>
-    spelling in OPAQUE || mayCoincide && LIKE_VALUES.includes(spelling);
+    spelling in OPAQUE || mayCoincide && LIKE_VALUES.includes(spelling) ||
+    (HIDING[name] ?? []).includes(spelling);
 
   /** Sentences quote keys and values, so this has only their kinds, and the blamed call. */
   function causeWith(spell: ReturnType<typeof inStores>): string {

@@ -11,6 +11,7 @@ import { unansweredRequest } from "./missing_reply.ts";
 import { isRounded } from "./rounding.ts";
 import { isDuring, Stores } from "./stores.ts";
 import { storm } from "./storm.ts";
+import { canonical } from "../../../util/canonical.ts";
 
 type Found = ProgramCause | undefined;
 
@@ -109,7 +110,7 @@ export function reusedId({ table }: Subject): Found {
     const before = earlier.get(message);
     earlier.set(message, message);
     if (
-      !before || table.contentOf(before) === table.contentOf(message) ||
+      !before || mayBeRetry(before, message, table) ||
       table.crashOf(node, before.sentMs, atMs)
     ) continue;
     // A node that passes bodies on unchanged doesn't choose their ids.
@@ -124,6 +125,20 @@ export function reusedId({ table }: Subject): Found {
     return { kind: "reused-id", node, atMs, messages: [before, message] };
   }
   return undefined;
+}
+
+/** A retry keeps its data, but may change a counter or a clock that looks like data. */
+function mayBeRetry(
+  first: TracedMessage,
+  second: TracedMessage,
+  table: MessageTable,
+): boolean {
+  if (table.contentOf(first) === table.contentOf(second)) return true;
+  const [before, after] = [table.payloadOf(first), table.payloadOf(second)];
+  const sharesField = Object.keys(before).some((field) =>
+    canonical(before[field]) === canonical(after[field])
+  );
+  return first.body.type === second.body.type && sharesField;
 }
 
 /** Finds a final read for which a node only read from seq-kv, and got another node's value. */

@@ -12,6 +12,7 @@ import {
   type TracedMessage,
 } from "../../../testing/explain/messages/message.ts";
 import { hasData, holds } from "../../../testing/explain/messages/relevance.ts";
+import type { MessageTable } from "../../../testing/explain/messages/table.ts";
 import type { Subject } from "../../../testing/explain/messages/subject.ts";
 
 /** The largest number of sources whose last message is marked. */
@@ -51,10 +52,9 @@ export function inputMarks(entry: HistoryEntry, subject: Subject): InputMarks {
     request! < m && m < last && src === entry.node && isStore(dest)
   );
   if (key === undefined) {
+    const fromStores = inputs.filter(({ src }) => usesMemory && isStore(src));
     const sources = groupBy(
-      inputs.filter((one) =>
-        isBetweenNodes(one) || usesMemory && isStore(one.src)
-      ),
+      [...preferRequests(fromPeers, table), ...fromStores],
       (one) => `${one.src} ${table.at(one.request)?.body["key"]}`,
     );
     const recent = [...sources.values()]
@@ -81,4 +81,15 @@ export function inputMarks(entry: HistoryEntry, subject: Subject): InputMarks {
     ),
     latest: [fromPeers, writes].flatMap((all) => marksOf(all.findLast(hasKey))),
   };
+}
+
+/** If peers send data on their own, their replies are probably acknowledgements, whatever fields those have. */
+function preferRequests(
+  messages: readonly TracedMessage[],
+  table: MessageTable,
+): readonly TracedMessage[] {
+  const requests = messages.filter((message) => !table.acknowledges(message));
+  const hasPayload = (request: TracedMessage) =>
+    Object.keys(table.payloadOf(request)).length > 0;
+  return requests.some(hasPayload) ? requests : messages;
 }

@@ -9,7 +9,6 @@ import {
   type TracedMessage,
 } from "../../../testing/explain/messages/message.ts";
 import {
-  exactContentOf,
   hasData,
   holds,
   isCollection,
@@ -109,7 +108,7 @@ function sumWithoutCopies(
   const copyKey = (message: TracedMessage) =>
     message.body.msg_id === undefined
       ? message
-      : `${message.src} ${message.body.msg_id} ${exactContentOf(message)}`;
+      : `${message.src} ${message.body.msg_id}`;
   const groups = [...groupBy(sent, copyKey).values()];
   const lostGroups = groups.filter((copies) => copies.every(isLost));
   if (lostGroups.length === 0) return undefined;

@@ -12,7 +12,6 @@ import {
   isLost,
   isOk,
   isUnanswered,
-  logOf,
   marked,
   REACTION_MS,
   rejectedLines,
@@ -51,8 +50,10 @@ function unfinishedLine(run: Run, node: string): string {
 
 /** Returns the requests behind a reply without `in_reply_to` at which a node has crashed. */
 function requestsBeforeCrash(run: Run, type: string): Message[] {
+  const { headline } = run.story.problems;
   const reply = sent(run, { type }).find(({ dest, body }) =>
-    !body.in_reply_to && logOf(run, dest).includes("No handler for")
+    !body.in_reply_to && headline.startsWith(`${dest} crashed`) &&
+    headline.includes("No handler for")
   );
   if (reply === undefined) return [];
   return sent(run, { src: reply.dest, type: type.replace(/_ok$/, "") });
