@@ -217,6 +217,22 @@ Deno.test("a msg_id above 2^53 keeps its digits", async () => {
   assertStringIncludes(reused.text, "same 'msg_id', 4611686018427387905");
 });
 
+Deno.test("a retry may keep its msg_id, even if one of its fields changes", async () => {
+  const writing = (keyOf: (count: number) => number): FakeProgram => (node) => {
+    let count = 0;
+    return ({ echo }) => {
+      const fields = { key: keyOf(++count), value: count, msg_id: 1 };
+      const body = { type: "write", ...fields };
+      node.options.onLine(JSON.stringify({ src: "n0", dest: "lin-kv", body }));
+      return { echo };
+    };
+  };
+  const isReported = async (keyOf: (count: number) => number) =>
+    (await test("-w echo", writing(keyOf))).text.includes("same 'msg_id'");
+  assertEquals(await isReported(() => 7), false);
+  assertEquals(await isReported((count) => count), true);
+});
+
 Deno.test("ids that Maelstrom can't compare are valid, but get a hint", async () => {
   const cases: [(n: number) => unknown, boolean][] = [
     [(n) => ({ n }), true],

@@ -122,11 +122,18 @@ print(int(os.stat("new").st_mtime), int(os.stat("new").st_ctime))`),
   "no two readings of a clock are in the same µs, but many are in the same ms":
     [
       python(`
+time.sleep(1)
 for clock in time.time_ns, time.monotonic_ns:
     all = [clock() for _ in range(100)]
     print(len({ns // 1000 for ns in all}), len({ns // 10**6 for ns in all}) < 3)`),
-      ["0 s: 100 True", "0 s: 100 True"],
+      ["1 s: 100 True", "1 s: 100 True"],
     ],
+  "until an interpreter first waits, each reading of a clock takes only 1 ns": [
+    python(`
+all = [time.monotonic_ns() for _ in range(100)]
+print(len(set(all)), all[-1] - all[0])`),
+    ["0 s: 100 99"],
+  ],
   "a system call takes a few µs": [
     python(`
 time.sleep(1); start = time.monotonic_ns()
