@@ -79,7 +79,6 @@ export function leadsOf(run: Failed): Lead[] {
     : [];
   return [
     ...unanswered,
-    ...couldSend,
     ...reapers,
     ...blamed.flatMap(leadsFor),
     ...isRelayed ? [...writers, ...replication(run)] : [],
@@ -88,7 +87,7 @@ export function leadsOf(run: Failed): Lead[] {
     ...marks.flatMap(leadsFor),
     ...unanswered.length > 0
       ? ["loop" as const]
-      : [...writers, ...replication(run)],
+      : [...writers, ...couldSend, ...replication(run)],
   ];
 }
 
