@@ -1,6 +1,8 @@
 #!/usr/bin/env python3
 # $ gyre test 1
-import json, sys
+import json, sys, time
+
+time.sleep(0.1)  # Gyre sends "init" in the meantime.
 
 
 # Bug (not named): nothing calls this function.
