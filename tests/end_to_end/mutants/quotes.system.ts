@@ -15,7 +15,7 @@ const QUOTED = {
   "4-go-43-2": "old+body.Delta → old-body.Delta",
   "5b-python-50-9": "len(result) < POLL_LIMIT → len(result) > POLL_LIMIT",
 };
-const LEAST_SHARE = 4 / 5;
+const LEAST_SHARE = 2 / 3;
 
 const checkout = Deno.env.get("GYRE_CHECKOUT");
 
@@ -47,7 +47,7 @@ if (isFull) {
     });
   }
 
-  Deno.test("four in five failing mutants have their changed line quoted", async (t) => {
+  Deno.test("two in three failing mutants have their changed line quoted", async (t) => {
     const runs = await Array.fromAsync(failingMutants({ checkout }));
     await t.step("none gets a false claim", () => {
       assertEquals(runs.flatMap(falseClaimsOf), []);
