@@ -10,7 +10,8 @@ export async function assertHasProbe(
   cwd: string,
 ): Promise<void> {
   // This node only copies the files, as a whole run takes minutes in Node.js.
-  const node = ["/bin/sh", "--", "-c", 'cp -R "${PYTHONPATH%%:*}" "$0"', cwd];
+  const copy = 'cp -R "${PYTHONPATH%%:*}" "$0/python"';
+  const node = ["/bin/sh", "--", "-c", copy, cwd];
   const { stdout, stderr } = await outcome([
     ...gyre,
     "leaks",
