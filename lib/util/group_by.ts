@@ -1,9 +1,11 @@
+import type { NonEmpty } from "./non_empty.ts";
+
 /** Groups items by a key. Older engines lack `Map.groupBy`. */
 export function groupBy<T, Key = string>(
   items: readonly T[],
   keyOf: (item: NoInfer<T>) => Key,
-): Map<Key, T[]> {
-  const groups = new Map<Key, T[]>();
+): Map<Key, NonEmpty<T>> {
+  const groups = new Map<Key, NonEmpty<T>>();
   for (const item of items) addToGroup(groups, keyOf(item), item);
   return groups;
 }
