@@ -75,6 +75,16 @@ export function clusterOf(node: AnyNode): string | undefined {
   return rafts.get(node)?.cluster;
 }
 
+const tickListeners = new WeakMap<AnyNode, () => void>();
+
+/**
+ * Calls a function before each tick of a node's {@linkcode Replica}. The
+ * simulator uses this to show the time that is left until an election.
+ */
+export function onReplicaTick(node: AnyNode, listener: () => void): void {
+  tickListeners.set(node, listener);
+}
+
 /**
  * A node's copy of a replicated state machine. All nodes apply the same commands
  * in the same order. Commands and queries are linearizable on every node.
@@ -138,6 +148,7 @@ export class Replica<Command, Query> {
     this.#founding = new Founding(node, member, settings.electionTimeoutMs);
     this.#launcher = new LauncherLink(node, member, this.#founding);
     node.every(settings.heartbeatMs, () => {
+      tickListeners.get(node)?.();
       member.attempt(() => this.#tick());
       if (node.startsIndependently) {
         member.attempt(() => this.#launcher.report());

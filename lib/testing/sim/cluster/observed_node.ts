@@ -20,6 +20,7 @@ import type { RpcCallback } from "../../../core/rpc/pending_rpcs.ts";
 import type { LogFacts } from "../../../core/node/log_facts.ts";
 import type { BodyIds } from "../../../core/node/protocol.ts";
 import { watching } from "../../../util/abort_listeners.ts";
+import { applyMiddleware } from "./middleware.ts";
 
 /** Is notified of the actions of an observed node. */
 export interface NodeObserver {
@@ -144,9 +145,10 @@ export function observed(
       options?: HandlerOptions,
     ): void {
       FORMS.on.check(arguments, this);
+      const handle = applyMiddleware(this, type, handler);
       super.on<B>(type, (request: Message<B & Body>, limits) => {
         const asked = handled(request); // before the handler may change it
-        const result = handler(request, limits);
+        const result = handle(request, limits);
         this.#observer.returned(
           result,
           () =>

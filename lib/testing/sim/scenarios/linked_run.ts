@@ -1,4 +1,4 @@
-/** The simulation that a link describes. */
+/** Turns a decoded link, such as one from the playground, into the options of a simulation. */
 import {
   type LinkedRun,
   Random,
@@ -6,45 +6,37 @@ import {
   type Workload,
 } from "../mod.ts";
 import { callbacks } from "../../../protocols/solutions/callbacks.ts";
+import { memoized } from "../../../util/memoized.ts";
 import { usesClient } from "../../maelstrom/workload.ts";
 import { replica, REPLICATED, seededReplicas } from "./replicas.ts";
 import type { Scenario } from "./scenario.ts";
 import { SCENARIOS } from "./scenarios.ts";
 
-/**
- * Leaves out some kinds of operations. The seed chooses them, each with a
- * probability of 20 %.
- */
+/** The probability that a seed leaves out one kind of operation. */
+const LEAVE_OUT_PROBABILITY = 0.2;
+/** Limits the search for another operation, because a seed may leave out every kind. */
+const MAX_REDRAWS = 20;
+/** The `compactAfter` of calm replicas, which lets a short run keep its whole log. */
+const CALM_COMPACT_AFTER = 1000;
+
+/** Returns a workload without some kinds of operation, such as reads. The seed chooses them. */
 export function withFewerKinds(workload: Workload, seed: number): Workload {
-  const leftOut = new Map<string, boolean>();
-  const isLeftOut = (f: string) => {
-    const known = leftOut.get(f) ??
-      new Random(seed, `without ${f}`).chance(0.2);
-    leftOut.set(f, known);
-    return known;
-  };
+  const isLeftOut = memoized((kind: string) =>
+    new Random(seed, `without ${kind}`).chance(LEAVE_OUT_PROBABILITY)
+  );
   const generate: Workload["generate"] = (random, index, nodes, client) => {
     let operation = workload.generate(random, index, nodes, client);
-    for (let i = 0; i < 20 && isLeftOut(operation.f); i++) {
+    for (let i = 0; i < MAX_REDRAWS && isLeftOut(operation.f); i++) {
       operation = workload.generate(random, index, nodes, client);
     }
     return operation;
   };
+  if (usesClient(workload)) return { ...workload, generate };
+  // `usesClient` counts the parameters of `generate`, so keep their number.
   return {
     ...workload,
-    generate: usesClient(workload)
-      ? generate
-      : (random, index, nodes) => generate(random, index, nodes),
+    generate: (random, index, nodes) => generate(random, index, nodes),
   };
-}
-
-/** Returns other nodes for a scenario whose seed would vary its own. Replicas keep their whole logs. */
-function calm(
-  { workload: name, hasDisks, hasPlainElections: plainElections }: LinkedRun,
-): Scenario["setUp"] | undefined {
-  if (name === "callbacks") return callbacks;
-  if (!REPLICATED.has(name)) return undefined;
-  return replica(name, { compactAfter: 1000, plainElections }, hasDisks);
 }
 
 /**
@@ -54,24 +46,43 @@ function calm(
  * @throws {Error} There is no scenario with the link's workload.
  */
 export function optionsOf(run: LinkedRun): SimulationOptions {
-  const { workload: name, options, leavesOut = false, isCalm = false } = run;
-  const scenario = Object.hasOwn(SCENARIOS, name) && SCENARIOS[name];
-  if (!scenario) {
-    throw new Error(
-      `there is no workload '${name}': there are ${
-        Object.keys(SCENARIOS).join(", ")
-      }`,
-    );
-  }
+  const { options, leavesOut } = run;
+  const scenario = findScenario(run.workload);
   const { workload, checks } = scenario;
-  const { setUp, crashes } = isCalm
-    ? { ...scenario, setUp: calm(run) ?? scenario.setUp }
-    : REPLICATED.has(name)
-    ? seededReplicas(name, options)
-    : scenario;
+  const { setUp, crashes } = chooseNodes(run, scenario);
   return {
     ...options,
-    ...{ setUp, crashes, checks },
+    setUp,
+    crashes,
+    checks,
     workload: leavesOut ? withFewerKinds(workload, options.seed) : workload,
   };
+}
+
+function findScenario(name: string): Scenario {
+  const scenario = Object.hasOwn(SCENARIOS, name) ? SCENARIOS[name] : undefined;
+  if (scenario !== undefined) return scenario;
+  const names = Object.keys(SCENARIOS).join(", ");
+  throw new Error(`there is no workload '${name}': there are ${names}`);
+}
+
+function chooseNodes(
+  run: LinkedRun,
+  scenario: Scenario,
+): Pick<Scenario, "setUp" | "crashes"> {
+  const { workload, options, isCalm } = run;
+  if (isCalm) return { ...scenario, setUp: calmSetUp(run, scenario) };
+  if (REPLICATED.has(workload)) return seededReplicas(workload, options);
+  return scenario;
+}
+
+/** Sets up "calm" nodes: those of the library, without random timeouts or extra elections. */
+function calmSetUp(run: LinkedRun, scenario: Scenario): Scenario["setUp"] {
+  if (run.workload === "callbacks") return callbacks;
+  if (!REPLICATED.has(run.workload)) return scenario.setUp;
+  return replica(run.workload, {
+    compactAfter: CALM_COMPACT_AFTER,
+    plainElections: run.hasPlainElections,
+    hasDisk: run.hasDisks,
+  });
 }

@@ -6,26 +6,37 @@ import type {
   TxnListAppendProtocol,
 } from "../../../core/node/protocols.ts";
 
+/** The probability that an RPC is the last one that shares the current abort signal. */
+const NEW_SIGNAL_PROBABILITY = 0.1;
+/** The probability that a signal is aborted when it is replaced. */
+const ABORT_PROBABILITY = 0.5;
+
+/** A request to send an RPC, and to reply without waiting for its result. */
+interface FireAndForget {
+  target: string;
+  payload: SendBody;
+}
+
 /**
- * The callback exercise with promises. Timeouts of random length let RPCs
- * expire in another order than they were sent, and many RPCs share an abort
- * signal.
+ * Implements the `callbacks` workload with promises. Timeouts are random, so
+ * RPCs expire out of order. Many RPCs share one abort signal.
  */
-export function promises(node: AnyNode): void {
+export function callbacksWithPromises(node: Node): void {
   let controller = new AbortController();
   node.on("echo", ({ body: { echo } }) => ({ echo }));
   node.on("pending_count", () => ({ count: node.pendingCount }));
-  node.on("send_fire_forget", async ({ body: { target, payload } }) => {
-    const before = node.pendingCount;
-    const reply = node.rpc(target as string, payload as SendBody, {
+  node.on<FireAndForget>("send_fire_forget", async ({ body }) => {
+    const pendingBefore = node.pendingCount;
+    const reply = node.rpc(body.target, body.payload, {
       timeoutMs: Math.max(1, node.random() * node.rpcTimeoutMs),
       signal: controller.signal,
     });
-    if (node.pendingCount === before) await reply; // throws: the table is full
     const pending = node.pendingCount;
-    reply.catch(() => {});
-    if (node.random() < 0.1) {
-      if (node.random() < 0.5) controller.abort();
+    const wasRefused = pending === pendingBefore;
+    if (wasRefused) await reply; // throws, so that the client gets the error
+    reply.catch(() => {}); // timeouts and aborts are expected
+    if (node.random() < NEW_SIGNAL_PROBABILITY) {
+      if (node.random() < ABORT_PROBABILITY) controller.abort();
       controller = new AbortController();
     }
     return { pending };
@@ -54,11 +65,11 @@ export function txnListAppendProxy(node: Node<TxnListAppendProtocol>): void {
     let txn: ListAppendOperation[] = [];
     await database.update("lists", (before = []) => {
       const lists = new Map(before);
-      txn = body.txn.map(([f, key, value]) => {
+      txn = body.txn.map(([action, key, value]) => {
         const list = lists.get(key);
-        if (f === "r") return [f, key, list ?? null];
+        if (action === "r") return [action, key, list ?? null];
         lists.set(key, [...list ?? [], value]);
-        return [f, key, value];
+        return [action, key, value];
       });
       return [...lists];
     }, limits);

@@ -1,4 +1,7 @@
-/** The state of a replica in a simulation's snapshot. It has no imports at run time, so that the playground's page stays small. */
+/**
+ * The state of a Raft replica in a simulation's snapshot. This module imports
+ * only types, so that the playground's page can use it without loading Raft.
+ */
 import type { Entry } from "../../../protocols/raft/messages.ts";
 import type { Role } from "../../../protocols/raft/raft.ts";
 

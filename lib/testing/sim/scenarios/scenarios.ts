@@ -29,19 +29,26 @@ import {
   type Workload,
 } from "../mod.ts";
 import { plural } from "../../../util/plural.ts";
-import { linKvProxy, promises, txnListAppendProxy } from "./nodes.ts";
+import {
+  callbacksWithPromises,
+  linKvProxy,
+  txnListAppendProxy,
+} from "./nodes.ts";
 import { replica } from "./replicas.ts";
 import type { Scenario, SetUp } from "./scenario.ts";
 
-/** The faults for nodes that execute a duplicated request twice. */
+/** The faults that a node tolerates if it would execute a duplicated request twice. */
 export const WITHOUT_DUPLICATION: readonly FaultKind[] = FAULT_KINDS
   .filter((kind) => kind !== "duplication");
 
-/** The faults for such nodes if others rely on what they keep in memory. */
+/** The faults that such a node tolerates if its peers also rely on its memory. */
 const WITHOUT_CRASHES = WITHOUT_DUPLICATION.filter((kind) => kind !== "crash");
 
 /** Allows a crash to lose values that only the crashed node knew, unless the nodes use a store. */
-function inMemory(workload: Workload, check: typeof checkSet): Workload {
+function allowLossInCrashes(
+  workload: Workload,
+  check: typeof checkSet,
+): Workload {
   return {
     ...workload,
     check: (history) => check(history, { inMemory: true }),
@@ -50,25 +57,25 @@ function inMemory(workload: Workload, check: typeof checkSet): Workload {
 }
 
 /** Sets up nodes that show how much of their set they know. */
-function showing(create: (node: AnyNode) => GossipedSet): SetUp {
+function showSetSize(create: (node: AnyNode) => GossipedSet): SetUp {
   return (node, { show }) => {
     const set = create(node);
     show(() => plural(set.elements().length, "value"));
   };
 }
 
-function counting(workload: Workload, lowest?: number): Scenario {
+function counterScenario(workload: Workload, lowest?: number): Scenario {
   return {
     setUp: (node, { show }) => {
       const value = counter(node, lowest);
       show(() => `counter ${value()}`);
     },
-    workload: inMemory(workload, checkCounter),
+    workload: allowLossInCrashes(workload, checkCounter),
     faults: WITHOUT_DUPLICATION,
   };
 }
 
-function replicated(name: string, workload: Workload): Scenario {
+function raftScenario(name: string, workload: Workload): Scenario {
   return {
     setUp: replica(name),
     workload,
@@ -82,7 +89,7 @@ function replicated(name: string, workload: Workload): Scenario {
 export const SCENARIOS: Readonly<Record<string, Scenario>> = {
   callbacks: {
     setUp: (node, { random }) =>
-      random.chance(0.5) ? callbacks(node) : promises(node),
+      random.chance(0.5) ? callbacks(node) : callbacksWithPromises(node),
     workload: callbacksWorkload,
     faults: FAULT_KINDS,
   },
@@ -96,10 +103,10 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     workload: uniqueIdsWorkload,
     faults: FAULT_KINDS,
   },
-  "lin-kv": replicated("lin-kv", linKvWorkload),
-  "kafka-raft": replicated("kafka-raft", kafkaWorkload),
-  "txn-list-append": replicated("txn-list-append", txnListAppendWorkload),
-  "txn-rw-register-raft": replicated("txn-rw-register-raft", {
+  "lin-kv": raftScenario("lin-kv", linKvWorkload),
+  "kafka-raft": raftScenario("kafka-raft", kafkaWorkload),
+  "txn-list-append": raftScenario("txn-list-append", txnListAppendWorkload),
+  "txn-rw-register-raft": raftScenario("txn-rw-register-raft", {
     ...txnRwRegisterWorkload,
     check: (history) =>
       checkTransactions(history, { strictSerializable: true }),
@@ -110,17 +117,17 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     faults: WITHOUT_DUPLICATION,
   },
   "g-set": {
-    setUp: showing(setOf),
-    workload: inMemory(gSetWorkload, checkSet),
+    setUp: showSetSize(setOf),
+    workload: allowLossInCrashes(gSetWorkload, checkSet),
     faults: FAULT_KINDS,
   },
   broadcast: {
-    setUp: showing(messagesOf),
-    workload: inMemory(broadcastWorkload, checkSet),
+    setUp: showSetSize(messagesOf),
+    workload: allowLossInCrashes(broadcastWorkload, checkSet),
     faults: FAULT_KINDS,
   },
-  "g-counter": counting(gCounterWorkload, 0),
-  "pn-counter": counting(pnCounterWorkload),
+  "g-counter": counterScenario(gCounterWorkload, 0),
+  "pn-counter": counterScenario(pnCounterWorkload),
   "txn-rw-register": {
     setUp: txnRwRegister,
     workload: txnRwRegisterWorkload,

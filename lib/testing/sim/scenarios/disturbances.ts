@@ -1,0 +1,124 @@
+/**
+ * Disturbs Raft replicas with extra elections and late messages, so that a
+ * short simulation reaches states that are otherwise rare.
+ */
+import type { AnyNode } from "../../../core/node/node.ts";
+import { MESSAGE_TYPES } from "../../../protocols/raft/messages.ts";
+import type { Raft } from "../../../protocols/raft/raft.ts";
+import { clusterOf, raftOf } from "../../../protocols/raft/replica.ts";
+import { getOrInsert } from "../../../util/get_or_insert.ts";
+import type { SimulatedProcess } from "../../unit/simulated_process.ts";
+import { addMiddleware } from "../cluster/middleware.ts";
+import type { SetUp } from "./scenario.ts";
+
+/** Disturbances end after this time, so that the cluster can make progress. */
+const DISTURBED_MS = 6000;
+/** The probability that a node causes an election in one interval. */
+const ELECTION_PROBABILITY = 0.1;
+/** The longest delay of a late message, as a multiple of the network's latency. */
+const MAX_DELAY_FACTOR = 10;
+/** The probability that only the late copy of an `appendEntries` is handled. */
+const HOLD_BACK_PROBABILITY = 0.4;
+
+const RAFT_TYPES: ReadonlySet<string> = new Set(MESSAGE_TYPES);
+
+/** The first node that ran with each journal. A restart creates a new node, but keeps the journal object. */
+const firstNodes = new WeakMap<SimulatedProcess["journal"], AnyNode>();
+
+/** The period in which a node is disturbed: the first seconds of its first process. */
+class DisturbedPeriod {
+  readonly #node: AnyNode;
+  readonly #endsAt: number;
+  readonly #isFirstProcess: boolean;
+
+  constructor(node: AnyNode, { journal }: SimulatedProcess) {
+    this.#node = node;
+    this.#endsAt = node.now() + DISTURBED_MS;
+    this.#isFirstProcess =
+      getOrInsert(firstNodes, journal, () => node) === node;
+  }
+
+  get hasRestarted(): boolean {
+    // In a run that wipes disks, nodes start independently, and `init` tells
+    // each of them that it is new.
+    if (this.#node.startsIndependently) return !this.#isFirstProcess;
+    return this.#node.isRestarted;
+  }
+
+  get isOver(): boolean {
+    return this.hasRestarted || this.#node.now() > this.#endsAt;
+  }
+}
+
+/** Options of {@linkcode withElections}. */
+export interface ElectionOptions {
+  /** The interval at which each node may cause an election, in ms. */
+  intervalMs: number;
+  /** The time of the last transfer of leadership, in ms after the node's start. */
+  lastTransferAtMs: number;
+}
+
+/**
+ * Starts elections and transfers leadership at random. When all faults are
+ * over, the leader transfers its leadership once more, which shows whether a
+ * new leader has every committed entry.
+ */
+export function withElections(
+  setUp: SetUp,
+  { intervalMs, lastTransferAtMs }: ElectionOptions,
+): SetUp {
+  return (node, process) => {
+    setUp(node, process);
+    const { random } = process;
+    const period = new DisturbedPeriod(node, process);
+    const stop = node.every(intervalMs, () => {
+      if (period.isOver) return stop();
+      const raft = raftOf(node);
+      if (raft === undefined || !random.chance(ELECTION_PROBABILITY)) return;
+      if (raft.role === "leader") {
+        raft.transferLeadership(random.pick(raft.log.members));
+      } else {
+        forceElection(node, raft);
+      }
+    });
+    node.after(lastTransferAtMs, () => {
+      const raft = raftOf(node);
+      // A restarted node has set this timer later, so it fires too late.
+      if (raft === undefined || period.hasRestarted) return;
+      const successor = raft.log.members.find((member) => member !== raft.id);
+      if (successor !== undefined) raft.transferLeadership(successor);
+    });
+  };
+}
+
+/**
+ * Gives a node the message with which a leader hands over. In the election that
+ * follows, the other nodes vote even though they still hear from a leader.
+ */
+function forceElection(node: AnyNode, { id, currentTerm: term }: Raft): void {
+  const cluster = clusterOf(node);
+  const body = { type: "timeoutNow", from: id, to: id, term, cluster };
+  node.receive(JSON.stringify({ src: node.nodeId, dest: node.nodeId, body }));
+}
+
+/**
+ * Handles each of Raft's messages again after a random delay, and some only
+ * then. As a result, logs diverge and outdated messages arrive.
+ */
+export function withLateMessages(setUp: SetUp, latencyMs: number): SetUp {
+  return (node, process) => {
+    const { random } = process;
+    const period = new DisturbedPeriod(node, process);
+    addMiddleware(node, (type, handler) => (request, limits) => {
+      if (RAFT_TYPES.has(type) && !period.isOver) {
+        const delayMs = 1 + random.int(MAX_DELAY_FACTOR * latencyMs);
+        node.after(delayMs, () => void handler(request, limits));
+        const isHeldBack = type === "appendEntries" &&
+          random.chance(HOLD_BACK_PROBABILITY);
+        if (isHeldBack) return;
+      }
+      return handler(request, limits);
+    });
+    setUp(node, process);
+  };
+}
