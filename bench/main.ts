@@ -1,12 +1,12 @@
 /** `deno task bench`: reads the command line, and runs a suite of benchmarks. */
 import {
   type Flags,
-  helpEntry,
   listOf,
   numberIn,
   runCommand,
   UsageError,
 } from "../lib/util/command_line.ts";
+import { helpEntry } from "../lib/util/help.ts";
 import { didYouMean } from "../lib/util/suggest.ts";
 import { interleave, type Suite } from "./harness.ts";
 import { machine, markdown } from "./report.ts";

@@ -3,10 +3,10 @@ import {
   type Arguments,
   type CommandLine,
   type Flags,
-  helpOf,
   parseFlags,
   UsageError,
 } from "../lib/util/command_line.ts";
+import { formatHelp } from "../lib/util/help.ts";
 
 /** Prints an error to stderr, and ends the task with exit code 2. */
 export function usageError(line: { name: string }, reason: string): never {
@@ -25,6 +25,6 @@ export function readTask<const T extends Flags>(
     if (!(error instanceof UsageError)) throw error;
     usageError(line, error.message);
   }
-  console.log(helpOf(line));
+  console.log(formatHelp(line));
   Deno.exit(0);
 }

@@ -6,12 +6,13 @@ import {
   REPLICA_DEFAULTS,
   type ReplicaOptions,
 } from "../protocols/raft/options.ts";
-import { UsageError, wrap } from "../util/usage.ts";
+import { UsageError } from "../util/usage.ts";
+import { wrapDescription } from "../util/wrap.ts";
 import type {
   SetUp,
   Subcommand,
   SubcommandOption,
-} from "../core/stdio/program.ts";
+} from "../core/stdio/program_types.ts";
 
 const { electionTimeoutMs, heartbeatMs, requestTimeoutMs } = REPLICA_DEFAULTS;
 
@@ -24,7 +25,9 @@ function raftOptions(
   condition?: string,
 ): Readonly<Record<string, SubcommandOption>> {
   const help = (text: string) =>
-    wrap(condition === undefined ? text : `with ${condition}: ${text}`);
+    wrapDescription(
+      condition === undefined ? text : `with ${condition}: ${text}`,
+    );
   return {
     journal: {
       text: "DIR",
@@ -126,7 +129,7 @@ export const SUBCOMMANDS: Readonly<Record<string, Subcommand>> = {
     options: {
       aim: {
         values: ["speed", "thrift"],
-        help: wrap(
+        help: wrapDescription(
           "speed: every node has a message as soon as possible (default). thrift: half as many messages between nodes. With 25 nodes and 100 ms between them, a message takes at most 0.4 s with speed, and 1.2 s with thrift",
         ),
       },
@@ -168,7 +171,7 @@ export const SUBCOMMANDS: Readonly<Record<string, Subcommand>> = {
     options: {
       log: {
         values: ["gossip", "raft"],
-        help: wrap(
+        help: wrapDescription(
           "gossip: always available (default). raft: linearizable, and offsets without gaps",
         ),
       },
@@ -191,7 +194,7 @@ export const SUBCOMMANDS: Readonly<Record<string, Subcommand>> = {
     options: {
       on: {
         values: ["gossip", "raft"],
-        help: wrap(
+        help: wrapDescription(
           "gossip: always available, read committed (default). raft: strict serializable",
         ),
       },

@@ -12,13 +12,13 @@ import {
   type CommandLine,
   type Flags,
   type FlagValues,
-  helpEntry,
   listOf,
   numberIn,
   oneOf,
   UsageError,
   withTrait,
 } from "../util/command_line.ts";
+import { helpEntry } from "../util/help.ts";
 import { COMMANDS } from "./commands.ts";
 import { compiledLanguages } from "../tools/languages/runtimes.ts";
 import { NEMESIS_FAULTS } from "../tools/runner/options.ts";

@@ -1,36 +1,20 @@
 /** Counts the listeners that RPCs add to an `AbortSignal`, to find leaks. */
+import { getOrInsert } from "./get_or_insert.ts";
 import { sharedListenerOf } from "./on_abort.ts";
 
-/** The listeners that were added to a signal while an RPC was sent. */
-interface Watched {
+/** Everything that was attached to a signal while an RPC was being sent. */
+interface Recording {
+  /** The listeners from `addEventListener` that haven't been removed. */
   readonly listeners: Set<unknown>;
-  /** Callbacks of the shared listener. That one doesn't count, as a sleep may keep it. */
+  /**
+   * The callbacks from `onAbort`. They count in place of the listener that they
+   * share, because other work, such as a sleep, may rightly keep that listener.
+   */
   readonly callbacks: WeakSet<object>;
-  sending: boolean;
+  isSending: boolean;
 }
 
-const watched = new WeakMap<AbortSignal, Watched>();
-
-function watch(signal: AbortSignal): Watched {
-  let record = watched.get(signal);
-  if (record !== undefined) return record;
-  record = { listeners: new Set(), callbacks: new WeakSet(), sending: false };
-  watched.set(signal, record);
-  const { addEventListener, removeEventListener } = signal;
-  const { listeners } = record;
-  signal.addEventListener = (...args: Parameters<typeof addEventListener>) => {
-    const isShared = args[1] === sharedListenerOf(signal)?.listener;
-    if (record.sending && !isShared) listeners.add(args[1]);
-    addEventListener.apply(signal, args);
-  };
-  signal.removeEventListener = (
-    ...args: Parameters<typeof removeEventListener>
-  ) => {
-    listeners.delete(args[1]);
-    removeEventListener.apply(signal, args);
-  };
-  return record;
-}
+const recordings = new WeakMap<AbortSignal, Recording>();
 
 /**
  * Sends an RPC, and records the listeners that this adds to its signal.
@@ -39,27 +23,53 @@ function watch(signal: AbortSignal): Watched {
  */
 export function watching<T>(signal: AbortSignal | undefined, send: () => T): T {
   if (signal === undefined) return send();
-  const record = watch(signal);
-  const before = callbacksOf(signal).size;
-  record.sending = true;
+  const recording = getOrInsert(recordings, signal, () => instrument(signal));
+  const countBefore = callbacksOf(signal).size;
+  recording.isSending = true;
   try {
     return send();
   } finally {
-    record.sending = false;
-    const now = callbacksOf(signal);
-    const added = now.size > before ? [...now].slice(before) : [];
-    for (const callback of added) record.callbacks.add(callback);
+    recording.isSending = false;
+    const callbacks = callbacksOf(signal);
+    if (callbacks.size > countBefore) {
+      // A set keeps the order of insertion, so the new callbacks are at its end.
+      const added = [...callbacks].slice(countBefore);
+      for (const callback of added) recording.callbacks.add(callback);
+    }
   }
+}
+
+/** Returns the number of listeners that RPCs have added to a signal, and not removed. */
+export function listenersOf(signal: AbortSignal): number {
+  const recording = recordings.get(signal);
+  if (recording === undefined) return 0;
+  const rpcCallbacks = [...callbacksOf(signal)]
+    .filter((callback) => recording.callbacks.has(callback));
+  return recording.listeners.size + rpcCallbacks.length;
+}
+
+/** Wraps a signal's methods, because the platform has no way to list its listeners. */
+function instrument(signal: AbortSignal): Recording {
+  const recording: Recording = {
+    listeners: new Set(),
+    callbacks: new WeakSet(),
+    isSending: false,
+  };
+  const { addEventListener: add, removeEventListener: remove } = signal;
+  signal.addEventListener = (...args: Parameters<typeof add>) => {
+    const [, listener] = args;
+    const isShared = listener === sharedListenerOf(signal)?.listener;
+    if (recording.isSending && !isShared) recording.listeners.add(listener);
+    add.apply(signal, args);
+  };
+  signal.removeEventListener = (...args: Parameters<typeof remove>) => {
+    const [, listener] = args;
+    recording.listeners.delete(listener);
+    remove.apply(signal, args);
+  };
+  return recording;
 }
 
 function callbacksOf(signal: AbortSignal): ReadonlySet<object> {
   return sharedListenerOf(signal)?.callbacks ?? new Set();
-}
-
-/** Returns the number of listeners that RPCs have added to a signal. */
-export function listenersOf(signal: AbortSignal): number {
-  const record = watched.get(signal);
-  if (record === undefined) return 0;
-  return record.listeners.size +
-    [...callbacksOf(signal)].filter((one) => record.callbacks.has(one)).length;
 }

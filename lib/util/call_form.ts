@@ -78,8 +78,9 @@ export function isOptions(value: unknown): value is object {
 export function orNoOptions<T extends object>(
   options: T | undefined,
 ): Partial<T> {
+  if (options === undefined) return {};
   const isPrimitive = Object(options) !== options;
-  return isPrimitive ? {} : options as T;
+  return isPrimitive ? {} : options;
 }
 
 interface Rule {
@@ -89,7 +90,7 @@ interface Rule {
   mayBeMissing: boolean;
 }
 
-/** The right form of a function's calls. */
+/** A function's signature, against which its calls are checked at run time. */
 export class CallForm {
   /** Such as "node.send(dest, body)". */
   readonly text: string;
@@ -127,7 +128,10 @@ export class CallForm {
     const broken = this.#rules.find(({ isEssential }, index) =>
       isEssential && !this.#isRight(args, index)
     );
-    if (broken) throw new (broken.kind.error ?? TypeError)(text);
+    if (broken) {
+      const ErrorClass = broken.kind.error ?? TypeError;
+      throw new ErrorClass(text);
+    }
     mistakesOf(node).warn(`${this.text} ${firstWrong}`, text);
   }
 
@@ -153,10 +157,12 @@ export class CallForm {
 }
 
 /** The number of a string's characters that a message shows. */
-const SHOWN = 40;
+const MAX_SHOWN_LENGTH = 40;
 
 function describeValue(value: unknown): string {
-  if (typeof value === "string") return JSON.stringify(value.slice(0, SHOWN));
+  if (typeof value === "string") {
+    return JSON.stringify(value.slice(0, MAX_SHOWN_LENGTH));
+  }
   if (typeof value === "function") return "a function";
   if (Array.isArray(value)) return "an array";
   if (isThenable(value)) return "a promise";

@@ -1,4 +1,5 @@
 /** Comparable text for JSON values. */
+import { isObject } from "./is_object.ts";
 import { NUMBER_MARK, unmark } from "./whole_float.ts";
 
 /**
@@ -9,27 +10,35 @@ export function canonical(value: unknown): string {
   return canonicalStart(value, Infinity);
 }
 
-/** Returns a text that is like {@linkcode canonical}'s up to a length, and is longer if that is. It is fast for long lists. */
+/**
+ * A faster {@linkcode canonical} for callers that show only the first `length`
+ * characters. Those are the same, and the result exceeds `length` if the full text
+ * does. The rest may lack items of long lists.
+ */
 export function canonicalStart(value: unknown, length: number): string {
   if (typeof value === "number") return String(value); // the most frequent case
-  return unmark(JSON.stringify(sorted(value, length)) ?? "null");
+  // Each item takes at least one character, so `length` items are enough.
+  const json = JSON.stringify(normalize(value, length));
+  return unmark(json ?? "null"); // `undefined` has no JSON
 }
 
-/** Copies a value with its keys in order, and with no more items in a list than can fit into a length. */
-function sorted(value: unknown, length: number): unknown {
+/** Copies a value, sorts the keys of its objects, and shortens its lists. */
+function normalize(value: unknown, maxItems: number): unknown {
   if (typeof value === "bigint") return NUMBER_MARK + value;
-  if (typeof value !== "object" || value === null) return value;
-  if (Array.isArray(value)) {
-    const start = value.length > length ? value.slice(0, length) : value;
-    return start.every((item) => typeof item === "number")
-      ? start
-      : start.map((item) => sorted(item, length));
+  if (Array.isArray(value)) return normalizeList(value, maxItems);
+  if (!isObject(value)) return value;
+  if (typeof value["toJSON"] === "function") {
+    return normalize(value["toJSON"](), maxItems);
   }
-  const fields = value as Record<string, unknown>;
-  if (typeof fields["toJSON"] === "function") {
-    return sorted(fields["toJSON"](), length);
-  }
+  const keys = Object.keys(value).sort();
   return Object.fromEntries(
-    Object.keys(fields).sort().map((key) => [key, sorted(fields[key], length)]),
+    keys.map((key) => [key, normalize(value[key], maxItems)]),
   );
+}
+
+function normalizeList(list: unknown[], maxItems: number): unknown[] {
+  const items = list.length > maxItems ? list.slice(0, maxItems) : list;
+  // Long lists usually have only numbers, and then need no copy.
+  if (items.every((item) => typeof item === "number")) return items;
+  return items.map((item) => normalize(item, maxItems));
 }

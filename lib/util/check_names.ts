@@ -15,10 +15,9 @@ export function checkNames(
 ): void {
   for (const [name, value] of Object.entries(options)) {
     if (value === undefined || Object.hasOwn(known, name)) continue;
+    const names = Object.keys(known).join(", ");
     throw new TypeError(
-      `${subject} has no option '${name}': there are ${
-        Object.keys(known).join(", ")
-      }`,
+      `${subject} has no option '${name}': there are ${names}`,
     );
   }
 }

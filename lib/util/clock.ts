@@ -33,13 +33,9 @@ export const systemClock: Clock = {
  * @throws {RangeError} The duration is out of range, or not a number.
  */
 export function checkDuration(ms: number, name: string, minMs = 1): void {
-  if (!isFrom(minMs, ms, MAX_DELAY_MS)) {
-    throw new RangeError(
-      `'${name}' must be from ${minMs} to ${MAX_DELAY_MS} ms (24 days), got ${
-        shown(ms)
-      }`,
-    );
-  }
+  if (isFrom(minMs, ms, MAX_DELAY_MS)) return;
+  const range = `from ${minMs} to ${MAX_DELAY_MS} ms (24 days)`;
+  throw new RangeError(`'${name}' must be ${range}, got ${shown(ms)}`);
 }
 
 /**
@@ -54,11 +50,9 @@ export function checkLimit(
   min: number,
   max: number,
 ): void {
-  if (!Number.isInteger(value) || value < min || value > max) {
-    throw new RangeError(
-      `'${name}' must be an integer from ${min} to ${max}, got ${shown(value)}`,
-    );
-  }
+  if (Number.isInteger(value) && isFrom(min, value, max)) return;
+  const range = `an integer from ${min} to ${max}`;
+  throw new RangeError(`'${name}' must be ${range}, got ${shown(value)}`);
 }
 
 /**

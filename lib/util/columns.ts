@@ -21,13 +21,18 @@ type Rows = readonly (readonly string[])[];
 /** Returns one line for each row. Rows may have different numbers of cells. */
 export function alignColumns(rows: Rows, layout: ColumnLayout = {}): string[] {
   const { indent = "", gap = "  ", widths, alignsRight, keepsPadding } = layout;
-  const pad = (cell: string, i: number) => {
-    const width = widths?.[i] ??
-      Math.max(...rows.map((row) => row[i]?.length ?? 0));
-    return alignsRight && i > 0 ? cell.padStart(width) : cell.padEnd(width);
-  };
+  function pad(cell: string, column: number): string {
+    const width = widths?.[column] ?? measureColumn(rows, column);
+    const isRightAligned = alignsRight && column > 0;
+    return isRightAligned ? cell.padStart(width) : cell.padEnd(width);
+  }
   const lines = rows.map((row) => indent + row.map(pad).join(gap));
   return keepsPadding ? lines : lines.map((line) => line.trimEnd());
+}
+
+/** Returns the length of a column's longest cell. */
+function measureColumn(rows: Rows, column: number): number {
+  return Math.max(...rows.map((row) => row[column]?.length ?? 0));
 }
 
 /** Aligns rows that belong below a heading. */

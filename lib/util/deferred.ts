@@ -9,10 +9,12 @@ export interface Deferred<T> {
 
 /** Does the same as `Promise.withResolvers()`, which Node.js has only from version 22. */
 export function deferred<T>(): Deferred<T> {
+  // The constructor calls its function at once, which the compiler doesn't know.
   let resolve!: Deferred<T>["resolve"];
   let reject!: Deferred<T>["reject"];
-  const promise = new Promise<T>((...functions) => {
-    [resolve, reject] = functions;
+  const promise = new Promise<T>((resolvePromise, rejectPromise) => {
+    resolve = resolvePromise;
+    reject = rejectPromise;
   });
   return { promise, resolve, reject };
 }

@@ -136,7 +136,9 @@ export class RpcError extends Error {
     super(text, options);
     FORM.check(arguments);
     this.code = code;
-    this.details = options?.details ? ownFields(options.details) : NO_DETAILS;
+    this.details = options?.details
+      ? omitReserved(options.details)
+      : NO_DETAILS;
   }
 
   /** Whether the error is definite: the operation did not happen and never will. */
@@ -145,8 +147,7 @@ export class RpcError extends Error {
   }
 }
 
-/** The additional fields of an error reply. */
-function ownFields(fields: object): Readonly<Record<string, unknown>> {
+function omitReserved(fields: object): Readonly<Record<string, unknown>> {
   return Object.fromEntries(
     Object.entries(fields).filter(([key]) => !RESERVED.has(key)),
   );

@@ -26,7 +26,7 @@ interface Event extends HeapEntry {
  */
 export class EventQueue {
   readonly #heap = new DeadlineHeap<Event>();
-  #scheduled = 0;
+  #nextId = 0;
 
   /** Number of future events. */
   get size(): number {
@@ -64,18 +64,22 @@ export class EventQueue {
   }
 
   /**
-   * Removes the next event. The queue must not be empty.
+   * Removes the next event.
    *
    * @returns The function to call.
+   * @throws {TypeError} The queue is empty.
    */
   take(): () => void {
-    const event = this.#heap.first!;
+    const event = this.#heap.first;
+    if (event === undefined) {
+      throw new TypeError("Cannot take an event as the queue is empty");
+    }
     this.#heap.remove(event);
     return event.fn;
   }
 
   #insert(deadline: number, fn: () => void): Event {
-    const event = { id: this.#scheduled++, position: -1, fn };
+    const event = { id: this.#nextId++, position: -1, fn };
     this.#heap.push(event, deadline);
     return event;
   }

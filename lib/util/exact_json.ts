@@ -2,23 +2,26 @@
 import { orElse } from "./or_else.ts";
 import { NUMBER_MARK, unmark, WholeFloat } from "./whole_float.ts";
 
-/** Numbers that `JSON.parse` may change have one of these. As one pattern, they are slower. */
+// A number that `JSON.parse` may change matches one of these two patterns. Testing
+// them one after the other is faster than a combined pattern.
 const MANY_DIGITS = new RegExp("\\d".repeat(16)); // ten times as fast as \d{16}
 const WHOLE_FLOAT = /\d(?:\.0+(?!\d)|[eE][-+\d])/;
-/** A string, a number, or a brace of JSON. */
-const TOKEN =
-  /"[^"\\]*(?:\\.[^"\\]*)*"|-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?|[{}]/g;
+
+const STRING = /"[^"\\]*(?:\\.[^"\\]*)*"/;
+const NUMBER = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/;
+/** Strings are tokens, too, so that the digits and braces in them are skipped. */
+const TOKEN = new RegExp(`${STRING.source}|${NUMBER.source}|[{}]`, "g");
 const INTEGER = /^-?\d+$/;
 
 /** Returns an integer that a number would round as a bigint; `undefined` for any other token. */
 export function bigintOf(token: string): bigint | undefined {
-  return INTEGER.test(token) && !Number.isSafeInteger(Number(token))
-    ? BigInt(token)
-    : undefined;
+  const isLargeInteger = INTEGER.test(token) &&
+    !Number.isSafeInteger(Number(token));
+  return isLargeInteger ? BigInt(token) : undefined;
 }
 
 /** Returns a number as a bigint or a {@linkcode WholeFloat}; `undefined` if a plain number is exact. */
-function exactOf(token: string): bigint | WholeFloat | undefined {
+function toExactNumber(token: string): bigint | WholeFloat | undefined {
   if (INTEGER.test(token)) return bigintOf(token);
   const value = Number(token);
   return Number.isInteger(value) ? new WholeFloat(value) : undefined;
@@ -30,29 +33,27 @@ export function isPlain(text: string): boolean {
 }
 
 /**
- * Parses JSON.
+ * Parses JSON without changing its numbers. A reviver would get them only after
+ * rounding, so they pass through `JSON.parse` as strings that start with a mark.
  *
- * @param exact Returns the value of a number that must not become a plain one.
+ * @param toExact Returns the value of a token, or `undefined` to leave it to `JSON.parse`.
  * @throws {SyntaxError} The text is not JSON.
  */
 export function parseExact(
   text: string,
-  exact: (token: string) => unknown = exactOf,
+  toExact: (token: string) => unknown = toExactNumber,
 ): unknown {
   if (isPlain(text)) return JSON.parse(text); // nearly always
-  const marked = text.replace(
-    TOKEN,
-    (token) =>
-      exact(token) === undefined ? token : JSON.stringify(NUMBER_MARK + token),
-  );
-  if (marked === text) return JSON.parse(text);
-  return JSON.parse(
-    marked,
-    (_, value) =>
-      typeof value === "string" && value.startsWith(NUMBER_MARK)
-        ? exact(value.slice(NUMBER_MARK.length)) ?? value
-        : value,
-  );
+  const marked = text.replace(TOKEN, (token) => {
+    if (toExact(token) === undefined) return token;
+    return JSON.stringify(NUMBER_MARK + token);
+  });
+  if (marked === text) return JSON.parse(text); // a reviver is slow
+  return JSON.parse(marked, (_key, value) => {
+    const isMarked = typeof value === "string" && value.startsWith(NUMBER_MARK);
+    if (!isMarked) return value;
+    return toExact(value.slice(NUMBER_MARK.length)) ?? value;
+  });
 }
 
 /** Like {@linkcode parseExact}, but returns `undefined` if the text is not JSON. */
@@ -64,12 +65,13 @@ export function tryParseExact(text: string): unknown {
 export function stringifyExact(value: unknown): string {
   try {
     return unmark(JSON.stringify(value)); // several times as fast as with a replacer
-  } catch {
-    return unmark(JSON.stringify(
-      value,
-      (_, part) => typeof part === "bigint" ? NUMBER_MARK + part : part,
-    ));
+  } catch { // the value contains a bigint
+    return unmark(JSON.stringify(value, markBigint));
   }
+}
+
+function markBigint(_key: string, value: unknown): unknown {
+  return typeof value === "bigint" ? NUMBER_MARK + value : value;
 }
 
 /** Returns the start of a text, up to the brace that closes its first one; `undefined` if there is none. */
@@ -77,7 +79,9 @@ export function firstObject(text: string): string | undefined {
   let depth = 0;
   for (const { 0: token, index } of text.matchAll(TOKEN)) {
     if (token === "{") depth++;
-    if (token === "}" && --depth === 0) return text.slice(0, index + 1);
+    if (token !== "}") continue;
+    depth--;
+    if (depth === 0) return text.slice(0, index + 1);
   }
   return undefined;
 }

@@ -1,4 +1,5 @@
 /** Keeps text from nodes and file names from controlling a terminal. */
+import { unicodeEscape } from "./unicode_escape.ts";
 
 /** Matches colours, and the first half of a line break on Windows. */
 // deno-lint-ignore no-control-regex
@@ -12,8 +13,5 @@ const ESCAPED = /[\0-\x08\x0b-\x1f\x7f-\x9f\u202a-\u202e\u2066-\u2069]/g;
  * The output of `JSON.stringify` keeps its meaning.
  */
 export function harmless(text: string): string {
-  return text.replace(DROPPED, "").replace(
-    ESCAPED,
-    (code) => `\\u${code.charCodeAt(0).toString(16).padStart(4, "0")}`,
-  );
+  return text.replace(DROPPED, "").replace(ESCAPED, unicodeEscape);
 }

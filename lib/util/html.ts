@@ -6,21 +6,34 @@ export function escape(text: string): string {
     .replaceAll('"', "&quot;");
 }
 
-/** Matches a script, a text between tags, or the text of a label. */
-const TEXT = /<script[^]*?<\/script>|(?<=>)[^<]+|(?<= aria-label=")[^"]+/g;
+/** Decodes the entities in Gyre's pages. `&amp;` is last, so that nothing is decoded twice. */
+function unescape(html: string): string {
+  return html
+    .replaceAll("&lt;", "<")
+    .replaceAll("&gt;", ">")
+    .replaceAll("&quot;", '"')
+    .replaceAll("&#x27;", "'")
+    .replaceAll("&amp;", "&");
+}
+
+const SCRIPT = /<script[^]*?<\/script>/;
+const BETWEEN_TAGS = /(?<=>)[^<]+/;
+const LABEL = /(?<= aria-label=")[^"]+/;
+/** A script matches as a whole, so that no part of it is taken for text. */
+const SCRIPT_OR_TEXT = new RegExp(
+  `${SCRIPT.source}|${BETWEEN_TAGS.source}|${LABEL.source}`,
+  "g",
+);
 
 /** Changes all the text of a page's body, but not its tags and scripts. */
 export function mapText(
   html: string,
   change: (text: string) => string,
 ): string {
-  return html.replace(TEXT, (part) => {
-    if (part.startsWith("<")) return part;
-    const text = part.replaceAll("&lt;", "<").replaceAll("&gt;", ">")
-      .replaceAll("&quot;", '"').replaceAll("&#x27;", "'").replaceAll(
-        "&amp;",
-        "&",
-      );
+  return html.replace(SCRIPT_OR_TEXT, (part) => {
+    const isScript = part.startsWith("<");
+    if (isScript) return part;
+    const text = unescape(part);
     const changed = change(text);
     return changed === text ? part : escape(changed);
   });
@@ -46,14 +59,16 @@ export type Content =
 
 /** A template tag that builds HTML, and escapes all strings. */
 export function markup(
-  tags: TemplateStringsArray,
+  literals: TemplateStringsArray,
   ...contents: readonly Content[]
 ): Html {
-  return new Html(tags.map((tag, i) => tag + htmlOf(contents[i])).join(""));
+  const parts = literals.map((literal, i) => literal + render(contents[i]));
+  return new Html(parts.join(""));
 }
 
-function htmlOf(content: Content): string {
+function render(content: Content): string {
   if (content instanceof Html) return content.text;
-  if (Array.isArray(content)) return content.map(htmlOf).join("");
-  return content === false || content === undefined ? "" : escape(`${content}`);
+  if (Array.isArray(content)) return content.map(render).join("");
+  if (content === false || content === undefined) return "";
+  return escape(String(content));
 }

@@ -1,12 +1,13 @@
 /** Locates Gyre's own files: `.ts` in a checkout, `.js` in the npm package and in the binary. */
 
-const own = import.meta.url;
+const OWN_URL = import.meta.url;
+const LIB_END = OWN_URL.lastIndexOf("/lib/") + "/lib/".length;
 
 /** The URL of `lib/`. The binary's bundler moves this code, but only within `lib/`. */
-export const LIB: string = own.slice(0, own.lastIndexOf("/lib/") + 5);
+export const LIB: string = OWN_URL.slice(0, LIB_END);
 
 /** Whether Gyre runs from its TypeScript sources. */
-export const IS_SOURCE: boolean = own.endsWith(".ts");
+export const IS_SOURCE: boolean = OWN_URL.endsWith(".ts");
 
 /** Whether Gyre runs from its npm package. */
 export const IS_PACKAGE: boolean = LIB.endsWith("/dist/npm/lib/");

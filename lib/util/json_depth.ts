@@ -2,6 +2,7 @@
 
 /** The largest number of lists and objects around a value. A message itself takes two. */
 export const MAX_DEPTH = 1000;
+/** Names such a text in error messages. */
 export const TOO_DEEP: string =
   `JSON that is nested more than ${MAX_DEPTH} levels deep`;
 
@@ -23,6 +24,7 @@ export function isTooDeep(json: string): boolean {
   return false;
 }
 
+/** Counts a character, but stops once the count exceeds {@linkcode MAX_DEPTH}. */
 function countUpToLimit(text: string, character: string): number {
   let count = 0;
   let at = text.indexOf(character);

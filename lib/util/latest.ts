@@ -17,6 +17,7 @@ export class Latest<T> {
   }
 
   add(item: T): void {
-    if (this.#items.push(item) > 2 * this.#limit) this.#items = this.items;
+    this.#items.push(item);
+    if (this.#items.length > 2 * this.#limit) this.#items = this.items;
   }
 }

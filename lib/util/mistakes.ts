@@ -2,6 +2,7 @@
  * Warnings about a program's use of the library, such as arguments in the wrong
  * order. They are not errors, because programs with such mistakes may run.
  */
+import { isObject } from "./is_object.ts";
 
 /** The start of each warning. `gyre test` recognizes it in a node's stderr. */
 export const MISTAKE_PREFIX = "mistake: ";
@@ -39,11 +40,13 @@ export const CONSOLE_MISTAKES: Mistakes = new Mistakes((text) =>
 /** Functions such as `retry` have no other access to a node's log. */
 const byNode = new WeakMap<object, Mistakes>();
 
+/** Registers the object that logs a node's warnings. */
 export function setMistakes(node: object, mistakes: Mistakes): void {
   byNode.set(node, mistakes);
 }
 
 /** Returns the warnings of a node, or those of the console for any other value. */
 export function mistakesOf(node: unknown): Mistakes {
-  return byNode.get(node as object) ?? CONSOLE_MISTAKES;
+  if (!isObject(node)) return CONSOLE_MISTAKES;
+  return byNode.get(node) ?? CONSOLE_MISTAKES;
 }

@@ -28,12 +28,16 @@ export function onAbort(
   signal: AbortSignal | undefined,
   callback: () => void,
 ): () => void {
-  if (signal?.aborted) callback();
-  if (signal === undefined || signal.aborted) return () => {};
+  if (signal === undefined) return () => {};
+  if (signal.aborted) {
+    callback();
+    return () => {};
+  }
   const { listener, callbacks } = shared.get(signal) ?? listenTo(signal);
   callbacks.add(callback);
   return () => {
-    if (!callbacks.delete(callback) || callbacks.size > 0) return;
+    const wasRegistered = callbacks.delete(callback);
+    if (!wasRegistered || callbacks.size > 0) return;
     shared.delete(signal);
     signal.removeEventListener("abort", listener);
   };

@@ -1,5 +1,8 @@
 /** Seeded random numbers. */
 
+/** The number of values that 32 bits can have. */
+const RANGE = 2 ** 32;
+
 /** A source of random choices. */
 export interface Chooser {
   /**
@@ -54,15 +57,19 @@ export class Random implements Chooser {
   #next(): number {
     const high0 = this.#high0;
     const low0 = this.#low0;
-    const bits = low0 + this.#low1 | 0;
+    const bits = (low0 + this.#low1) | 0;
     const high = this.#high1 ^ high0;
     const low = this.#low1 ^ low0;
     // s0 = rotl(s0, 24) ^ x ^ (x << 16) and s1 = rotl(x, 37), where x = s0 ^ s1
     this.#high0 = (high0 << 24 | low0 >>> 8) ^ high ^ (high << 16 | low >>> 16);
-    this.#low0 = (low0 << 24 | high0 >>> 8) ^ low ^ low << 16;
+    this.#low0 = (low0 << 24 | high0 >>> 8) ^ low ^ (low << 16);
     this.#high1 = low << 5 | high >>> 27;
     this.#low1 = high << 5 | low >>> 27;
     return bits;
+  }
+
+  #nextUnsigned(): number {
+    return this.#next() >>> 0;
   }
 
   /**
@@ -73,15 +80,17 @@ export class Random implements Chooser {
   int(n: number): number {
     if (n <= 1) return 0;
     // Above the largest multiple of n the remainders are not equally likely.
-    const limit = 2 ** 32 - 2 ** 32 % n;
-    let number: number;
-    do number = this.#next() + 2 ** 31; while (number >= limit);
-    return number % n;
+    const limit = RANGE - RANGE % n;
+    for (;;) {
+      // Not `#nextUnsigned`, which would give existing seeds other numbers.
+      const drawn = this.#next() + RANGE / 2;
+      if (drawn < limit) return drawn % n;
+    }
   }
 
   /** Returns a number from 0 to below 1, in steps of 2^-32. */
   fraction(): number {
-    return (this.#next() >>> 0) / 2 ** 32;
+    return this.#nextUnsigned() / RANGE;
   }
 
   /**
@@ -90,8 +99,8 @@ export class Random implements Chooser {
    * @param probability The probability, from 0 to 1.
    */
   chance(probability: number): boolean {
-    return probability > 0 &&
-      (this.#next() >>> 0) < probability * 2 ** 32;
+    // An impossible event draws no number, so it doesn't change later choices.
+    return probability > 0 && this.#nextUnsigned() < probability * RANGE;
   }
 
   /**
@@ -124,16 +133,20 @@ export class Random implements Chooser {
    */
   exponential(): number {
     for (let whole = 0;; whole++) {
-      const first = this.#next() >>> 0;
-      let last = first;
-      let falling = 1;
-      for (;;) {
-        const next = this.#next() >>> 0;
-        if (next >= last) break;
-        last = next;
-        falling++;
-      }
-      if (falling % 2 === 1) return whole + first / 2 ** 32;
+      const first = this.#nextUnsigned();
+      // For a fraction x, the length is odd with the probability e^-x.
+      const isAccepted = this.#drawFallingRun(first) % 2 === 1;
+      if (isAccepted) return whole + first / RANGE;
+    }
+  }
+
+  /** Draws numbers while they get smaller. Returns the length of that run, including `first`. */
+  #drawFallingRun(first: number): number {
+    let previous = first;
+    for (let length = 1;; length++) {
+      const next = this.#nextUnsigned();
+      if (next >= previous) return length;
+      previous = next;
     }
   }
 }

@@ -14,12 +14,16 @@ export function protectFromCuts(
   for (const [name, value] of Object.entries(env)) {
     if (!value) continue;
     const spellings = spellingsOf(value);
+    // A short value has no spellings of its own, and is a secret only after its name.
     if (spellings.length === 0) secrets.add(`${name}=${value}`);
     for (const spelling of spellings) secrets.add(spelling);
   }
 }
 
-/** Like `text.slice(from, to)`, for positions that are not negative. */
+/**
+ * Like `text.slice(from, to)`, but it hides a secret that either end would split.
+ * The positions must not be negative.
+ */
 export function excerpt(
   text: string,
   from: number,
@@ -27,8 +31,11 @@ export function excerpt(
 ): string {
   const start = secretAcross(text, from)?.to ?? from;
   const end = secretAcross(text, to)?.from ?? to;
-  const [before, after] = [start > from ? HIDDEN : "", end < to ? HIDDEN : ""];
-  return start > end ? HIDDEN : before + text.slice(start, end) + after;
+  const isInsideSecret = start > end;
+  if (isInsideSecret) return HIDDEN;
+  const before = start > from ? HIDDEN : "";
+  const after = end < to ? HIDDEN : "";
+  return before + text.slice(start, end) + after;
 }
 
 /** Keeps the start of a long text, and marks the cut. */
@@ -54,8 +61,10 @@ function secretAcross(
   text: string,
   cut: number,
 ): { from: number; to: number } | undefined {
-  let [from, to] = [cut, cut];
+  let from = cut;
+  let to = cut;
   for (const secret of secrets) {
+    // Each side of this window is too short for the secret, so any match spans the cut.
     const start = Math.max(0, cut - secret.length + 1);
     const around = text.slice(start, cut + secret.length - 1);
     const first = around.indexOf(secret);

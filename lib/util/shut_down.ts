@@ -1,27 +1,31 @@
 /** Errors of operations that were cancelled because the node was closing. */
 import { ErrorCode, RpcError } from "./errors.ts";
 
-/** All errors of this kind. */
-const all = new WeakSet<object>();
+/** Users see these as ordinary errors with code 13, so only this set identifies them. */
+const shutDownErrors = new WeakSet<object>();
 
 /**
  * Creates the error of an operation that a closing node cancels.
  *
- * @param what The operation, such as "RPC".
+ * @param operation The operation, such as "RPC".
  */
-export function shuttingDown(what: string): RpcError {
-  const text = `${what} cancelled: the node is shutting down`;
-  return remembered(Object.freeze(new RpcError(ErrorCode.crash, text)));
+export function shuttingDown(operation: string): RpcError {
+  const text = `${operation} cancelled: the node is shutting down`;
+  const error = Object.freeze(new RpcError(ErrorCode.crash, text));
+  shutDownErrors.add(error);
+  return error;
 }
 
 /**
- * Copies an error that several callbacks share, and that is therefore frozen. A
- * promise rejects with an error of its own.
+ * Returns an error that the caller may change. Callbacks share frozen errors, which
+ * this copies, because each promise must reject with an error of its own.
  */
 export function own(error: RpcError): RpcError {
   if (!Object.isFrozen(error)) return error;
-  const copy = new RpcError(error.code, error.message, error); // with its cause
-  return all.has(error) ? remembered(copy) : copy;
+  // As the options, the original supplies its `cause` and `details`.
+  const copy = new RpcError(error.code, error.message, error);
+  if (shutDownErrors.has(error)) shutDownErrors.add(copy);
+  return copy;
 }
 
 /** Whether an operation failed only because its node was closing. */
@@ -35,14 +39,10 @@ export function isShutDown(error: unknown): boolean {
 
 function comesFromShutDown(error: unknown): boolean {
   if (!(error instanceof Error)) return false;
-  if (all.has(error)) return true;
+  if (shutDownErrors.has(error)) return true;
   const { cause } = error;
-  return cause instanceof AggregateError
-    ? cause.errors.length > 0 && cause.errors.every(comesFromShutDown)
-    : comesFromShutDown(cause);
-}
-
-function remembered(error: RpcError): RpcError {
-  all.add(error);
-  return error;
+  if (cause instanceof AggregateError) {
+    return cause.errors.length > 0 && cause.errors.every(comesFromShutDown);
+  }
+  return comesFromShutDown(cause);
 }

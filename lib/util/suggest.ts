@@ -27,8 +27,8 @@ export function closestName(
 ): string | undefined {
   const name = simplify(given);
   if (name === "") return undefined;
-  const beginnings = known.filter((other) => simplify(other).startsWith(name));
-  return beginnings.length === 1 ? beginnings[0] : mostSimilar(name, known);
+  const completions = known.filter((other) => simplify(other).startsWith(name));
+  return completions.length === 1 ? completions[0] : mostSimilar(name, known);
 }
 
 function simplify(name: string): string {
@@ -39,32 +39,41 @@ function mostSimilar(
   name: string,
   known: readonly string[],
 ): string | undefined {
-  let fewest = Math.floor(name.length / 3) + 1;
-  let found: string | undefined;
-  for (const other of known) {
-    const count = differences(name, simplify(other));
-    if (count >= fewest) continue;
-    fewest = count;
-    found = other;
+  let maxDistance = Math.floor(name.length / 3);
+  let best: string | undefined;
+  for (const candidate of known) {
+    const other = simplify(candidate);
+    // This also spares a very long input the table of distances.
+    if (name.length - other.length > maxDistance) continue;
+    const distance = editDistance(name, other);
+    if (distance > maxDistance) continue;
+    best = candidate;
+    maxDistance = distance - 1; // a later name must be closer
   }
-  return found;
+  return best;
 }
 
-/** Returns the number of characters that are missing, added, replaced or swapped with the next ("optimal string alignment"). */
-function differences(a: string, b: string): number {
-  let beforeLast: number[] = [];
-  let last = Array.from({ length: b.length + 1 }, (_, j) => j);
+/**
+ * Returns the number of characters that are missing, added, replaced or swapped with
+ * the next ("optimal string alignment"). Cell `j` of row `i` is the distance between
+ * the first `i` characters of `a` and the first `j` of `b`.
+ */
+function editDistance(a: string, b: string): number {
+  const rows = [Array.from({ length: b.length + 1 }, (_, j) => j)];
+  // No sequence of edits starts outside the table.
+  const distanceAt = (i: number, j: number) => rows[i]?.[j] ?? Infinity;
   for (let i = 1; i <= a.length; i++) {
     const row = [i];
+    rows.push(row);
     for (let j = 1; j <= b.length; j++) {
-      const replaced = last[j - 1]! + (a[i - 1] === b[j - 1] ? 0 : 1);
-      row[j] = Math.min(last[j]! + 1, row[j - 1]! + 1, replaced);
-      if (a[i - 1] === b[j - 2] && a[i - 2] === b[j - 1]) {
-        row[j] = Math.min(row[j]!, beforeLast[j - 2]! + 1);
-      }
+      const isSame = a[i - 1] === b[j - 1];
+      const isSwap = a[i - 1] === b[j - 2] && a[i - 2] === b[j - 1];
+      const deletion = distanceAt(i - 1, j) + 1;
+      const insertion = distanceAt(i, j - 1) + 1;
+      const replacement = distanceAt(i - 1, j - 1) + (isSame ? 0 : 1);
+      const swap = isSwap ? distanceAt(i - 2, j - 2) + 1 : Infinity;
+      row.push(Math.min(deletion, insertion, replacement, swap));
     }
-    beforeLast = last;
-    last = row;
   }
-  return last[b.length]!;
+  return distanceAt(a.length, b.length);
 }

@@ -39,11 +39,14 @@ export class TimeSlice {
 
   /** Calls `resume` once further steps may start, or `end` if the time is up. */
   pause(resume: () => void, end: () => void): void {
+    // With steps left, `takeStep` has refused because the time is up.
     if (this.#steps < STEPS_AT_ONCE) return end();
     this.#steps = 0;
+    // This runs after the promise callbacks that the steps have queued.
     Promise.resolve().then(() => this.#isOver() ? end() : resume());
   }
 
+  /** Reads the clock, which also updates `now`. */
   #isOver(): boolean {
     this.#now = this.#clock.now();
     return this.#now >= this.#end;

@@ -12,10 +12,9 @@ interface Process {
 /** Returns `process` in Node.js and Bun. Deno has the web's event, and its `process` takes long to load. */
 function processWithEvents(): Process | undefined {
   if ("Deno" in globalThis) return undefined;
-  const { process } = globalThis as { process?: Partial<Process> };
-  return typeof process?.listeners === "function"
-    ? process as Process
-    : undefined;
+  const { process } = globalThis as { process?: Process };
+  // In a browser, `process` may be a bundler's stub without events.
+  return typeof process?.listeners === "function" ? process : undefined;
 }
 
 /** The web's event. Some runtimes lack its type. */
@@ -24,38 +23,62 @@ interface UnhandledRejection extends Event {
   promise: Promise<unknown>;
 }
 
+interface UnhandledOptions {
+  /**
+   * Whether other listeners in Node.js and Bun get no reports meanwhile. That of a
+   * test runner would fail the current test for a rejection that the caller expects.
+   */
+  alone?: boolean;
+}
+
 /**
  * Reports unhandled promise rejections, and keeps them from ending the process. The
  * runtime reports them once no microtask and no `process.nextTick` is left.
  *
- * @param hear Called with the reason of each rejection.
- * @param options With `alone`, other listeners in Node.js and Bun get no reports meanwhile. A test runner would blame its test.
+ * @param report Called with the reason of each rejection.
  * @returns Stops the reports.
  */
 export function hearUnhandled(
-  hear: (reason: unknown) => void,
-  { alone = false }: { alone?: boolean } = {},
+  report: (reason: unknown) => void,
+  options: UnhandledOptions = {},
 ): () => void {
-  const heard = new WeakSet<Promise<unknown>>(); // a runtime may report a rejection in both ways
+  // A runtime may report a rejection in both ways.
+  const reported = new WeakSet<Promise<unknown>>();
   const listener: Listener = (reason, promise) => {
-    if (heard.has(promise)) return;
-    heard.add(promise);
-    hear(reason);
+    if (reported.has(promise)) return;
+    reported.add(promise);
+    report(reason);
   };
-  const onEvent = (event: Event) => {
+  const stopWebEvents = listenToWebEvents(listener);
+  const stopProcessEvents = listenToProcess(listener, options);
+  return () => {
+    stopWebEvents();
+    stopProcessEvents();
+  };
+}
+
+function listenToWebEvents(listener: Listener): () => void {
+  const web: Partial<typeof globalThis> = globalThis;
+  function onEvent(event: Event): void {
     event.preventDefault();
     const { reason, promise } = event as UnhandledRejection;
     listener(reason, promise);
-  };
-  const web: Partial<typeof globalThis> = globalThis;
-  const process = processWithEvents();
-  const others = alone ? process?.listeners("unhandledRejection") ?? [] : [];
-  for (const other of others) process!.off("unhandledRejection", other);
+  }
   web.addEventListener?.("unhandledrejection", onEvent);
-  process?.on("unhandledRejection", listener);
+  return () => web.removeEventListener?.("unhandledrejection", onEvent);
+}
+
+function listenToProcess(
+  listener: Listener,
+  { alone }: UnhandledOptions,
+): () => void {
+  const process = processWithEvents();
+  if (process === undefined) return () => {};
+  const suspended = alone ? process.listeners("unhandledRejection") : [];
+  for (const other of suspended) process.off("unhandledRejection", other);
+  process.on("unhandledRejection", listener);
   return () => {
-    web.removeEventListener?.("unhandledrejection", onEvent);
-    process?.off("unhandledRejection", listener);
-    for (const other of others) process!.on("unhandledRejection", other);
+    process.off("unhandledRejection", listener);
+    for (const other of suspended) process.on("unhandledRejection", other);
   };
 }

@@ -1,4 +1,7 @@
-/** Tables of flags, with their values, errors and help. It loads quickly, because every node needs it. */
+/**
+ * Tables of command-line flags, and the parsers of their values. Every node loads
+ * this module, so it must not import anything that is slow to load.
+ */
 import { didYouMean } from "./suggest.ts";
 
 /**
@@ -33,7 +36,10 @@ export type Flags<Trait extends string = string> = Readonly<
 
 type Parsed<F> = F extends { parse: Parser<infer T> } ? T : string;
 
-/** The values of a table's flags, by name. */
+/**
+ * The values of a table's flags, by name. A flag that collects its repeats has a list,
+ * one without a default may be undefined, and a switch is a boolean.
+ */
 export type FlagValues<T extends Flags> = {
   [Name in keyof T]: T[Name] extends { value: string }
     ? T[Name] extends { repeat: "all" } ? Parsed<T[Name]>[]
@@ -47,7 +53,7 @@ export class UsageError extends Error {
   override name = "UsageError";
   /** The unknown option, if no known one is similar. */
   readonly unknownOption: string | undefined;
-  /** The words of another tool, which are printed before the message. */
+  /** The output of another tool, which is printed before the message. Subclasses set it. */
   readonly output?: string;
 
   constructor(message: string, unknownOption?: string) {
@@ -77,20 +83,27 @@ export function valuesOf<T extends Flags>(
   labels: Readonly<Record<string, string>> = {},
 ): FlagValues<T> {
   const values = Object.entries(flags).map(([name, flag]) => {
-    const { value, repeat, parse = (text) => text } = flag;
-    if (value === undefined) return [name, texts.has(name)];
     const label = labels[name] ?? `--${name}`;
-    const given = texts.get(name) ?? [];
-    if (repeat === "all") {
-      return [name, given.map((text) => parse(text, label))];
-    }
-    const text = given.at(-1) ?? flag.default;
-    return [name, text === undefined ? undefined : parse(String(text), label)];
+    return [name, parseValue(flag, texts.get(name) ?? [], label)];
   });
   return Object.fromEntries(values);
 }
 
-/** Returns those of some names whose flags have a trait. */
+/** @param texts One text for each time that the flag was given. */
+function parseValue(
+  flag: Flag,
+  texts: readonly string[],
+  label: string,
+): unknown {
+  const isSwitch = flag.value === undefined;
+  if (isSwitch) return texts.length > 0;
+  const { parse = (text) => text } = flag;
+  if (flag.repeat === "all") return texts.map((text) => parse(text, label));
+  const text = texts.at(-1) ?? flag.default;
+  return text === undefined ? undefined : parse(String(text), label);
+}
+
+/** Returns the names of the flags that have a trait. `names` limits the search. */
 export function withTrait<Trait extends string>(
   flags: Flags<Trait>,
   trait: NoInfer<Trait>,
@@ -117,12 +130,13 @@ export function numberIn(
   { min, max = 2 ** 31 - 1, whole = true }: NumberRange,
   words: Readonly<Record<string, number>> = {},
 ): Parser<number> {
+  const numbersByWord = new Map(Object.entries(words));
   return (text, label) => {
-    if (Object.hasOwn(words, text)) return words[text]!;
-    const value = text.trim() === "" ? NaN : Number(text);
-    if (value >= min && value <= max && (!whole || Number.isInteger(value))) {
-      return value;
-    }
+    const named = numbersByWord.get(text);
+    if (named !== undefined) return named;
+    const value = text.trim() === "" ? NaN : Number(text); // `Number("")` is 0
+    const isRightKind = !whole || Number.isInteger(value);
+    if (isRightKind && value >= min && value <= max) return value;
     const others = Object.keys(words).map((word) => `'${word}' or `).join("");
     const kind = whole ? "whole number" : "number";
     throw new UsageError(
@@ -134,7 +148,8 @@ export function numberIn(
 /** Accepts one of some words. */
 export function oneOf<const T extends string>(words: readonly T[]): Parser<T> {
   return (text, label) => {
-    if (words.includes(text as T)) return text as T;
+    const match = words.find((word) => word === text);
+    if (match !== undefined) return match;
     const hint = didYouMean(text, words);
     throw new UsageError(
       `${label} must be one of ${words.join(", ")}, not '${text}'${hint}`,
@@ -153,31 +168,6 @@ export function listOf<T>(parse: Parser<T>): Parser<T[]> {
 export function nonEmpty(text: string, label: string): string {
   if (text !== "") return text;
   throw new UsageError(`Option '${label}' has an empty value`);
-}
-
-/** Width of the names in a help text with 80 columns. */
-const NAME_WIDTH = 20;
-/** Width of the descriptions beside them. */
-const HELP_WIDTH = 56;
-
-/** Breaks a text into lines. */
-export function wrap(text: string, width: number = HELP_WIDTH): string[] {
-  const lines = [""];
-  for (const word of text.split(" ")) {
-    const line = `${lines.at(-1)} ${word}`.trimStart();
-    if (line.length > width && line !== word) lines.push(word);
-    else lines[lines.length - 1] = line;
-  }
-  return lines;
-}
-
-/** Formats a name and its description as lines of a help text. A long name gets its own line. */
-export function helpEntry(name: string, help: string): string {
-  const lines = help.split("\n").flatMap((line) => wrap(line));
-  if (name.length > NAME_WIDTH) lines.unshift("");
-  return lines.map((line, i) =>
-    `  ${(i === 0 ? name : "").padEnd(NAME_WIDTH)}  ${line}`.trimEnd()
-  ).join("\n");
 }
 
 /** The flag that every command has. */

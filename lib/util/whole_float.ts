@@ -1,7 +1,13 @@
 /** Floats without a fraction, which Maelstrom tells from integers. */
 
-/** Stands before the digits of a number that JSON text carries in a string. */
+/**
+ * `JSON.stringify` can write neither `1.0` nor a bigint. Such a number is written as
+ * a string with this prefix, and {@linkcode unmark} then removes prefix and quotes.
+ */
 export const NUMBER_MARK = "\0number ";
+
+/** Matches a marked string as it appears in JSON, and captures the number. */
+const MARKED_NUMBER = /"\\u0000number ([-+.e\d]+)"/g;
 
 /** A JSON number such as `1.0`. It equals neither the integer 1 nor the text "1.0". */
 export class WholeFloat {
@@ -16,13 +22,12 @@ export class WholeFloat {
   }
 
   toJSON(): string {
-    return NUMBER_MARK + this;
+    return NUMBER_MARK + this.toString();
   }
 }
 
 /** Turns the marked strings in JSON text into numbers. */
 export function unmark(json: string): string {
-  return json.includes("\\")
-    ? json.replace(/"\\u0000number ([-+.e\d]+)"/g, "$1")
-    : json;
+  if (!json.includes("\\")) return json; // faster than the pattern
+  return json.replace(MARKED_NUMBER, "$1");
 }

@@ -6,7 +6,8 @@ import {
   assertThrows,
 } from "@std/assert";
 import { CHALLENGES } from "../../lib/testing/maelstrom/challenges.ts";
-import { helpOf, UsageError } from "../../lib/util/command_line.ts";
+import { UsageError } from "../../lib/util/command_line.ts";
+import { formatHelp } from "../../lib/util/help.ts";
 import { root } from "../support/root.ts";
 import { testCommand } from "../support/test_command.ts";
 import { test } from "../support/permissions.ts";
@@ -19,7 +20,7 @@ function read(line: string) {
 test("each challenge has the options and limits of the docs and the help", () => {
   const docs = Deno.readTextFileSync(new URL("docs/reference/options.md", root))
     .replaceAll("\n  ", " ").split("\n");
-  const help = helpOf(TEST).replaceAll(/\n {24}/g, " ");
+  const help = formatHelp(TEST).replaceAll(/\n {24}/g, " ");
   for (const [id, { title, options, limits }] of CHALLENGES) {
     const start = `- \`${id}\`, ${title}: \`${options}\``;
     const rest = docs.find((line) => line.startsWith(start))!.slice(

@@ -2,11 +2,8 @@
 import { SUBCOMMANDS } from "../../lib/commands/nodes.ts";
 import { CHALLENGES } from "../../lib/testing/maelstrom/challenges.ts";
 import { WORKLOADS } from "../../lib/testing/maelstrom/workloads.ts";
-import {
-  type CommandLine,
-  describeFlag,
-  groupsOf,
-} from "../../lib/util/command_line.ts";
+import type { CommandLine } from "../../lib/util/command_line.ts";
+import { describeFlag, groupFlags } from "../../lib/util/help.ts";
 import { getOrInsert } from "../../lib/util/get_or_insert.ts";
 import { COMMAND_LINES, nodeLine } from "../support/command_lines.ts";
 
@@ -61,7 +58,7 @@ function optionsOf(line: CommandLine, owners: Owners): string[] {
     getOrInsert(repeated, label, () => []).push(name);
     return [];
   };
-  const groups = groupsOf(line)
+  const groups = groupFlags(line)
     .map((
       [heading, names],
     ) => [`${withCode(heading)}:`, names.flatMap(itemOf).join("\n")])

@@ -1,5 +1,6 @@
 /** The help of `deno task verify`, and that of each check. */
-import { helpEntry, wrap } from "../../lib/util/usage.ts";
+import { helpEntry } from "../../lib/util/help.ts";
+import { wrap } from "../../lib/util/wrap.ts";
 import type { Check, Checks } from "./check.ts";
 import { ON_REQUEST, STAGES } from "./table.ts";
 

@@ -12,7 +12,7 @@ import { SIM } from "../../lib/commands/sim/flags.ts";
 import { STATUS } from "../../lib/commands/status.ts";
 import { TEST } from "../../lib/commands/test_flags.ts";
 import { UP } from "../../lib/commands/up.ts";
-import { commandLineOf } from "../../lib/core/stdio/program.ts";
+import { describeProgram } from "../../lib/core/stdio/program_help.ts";
 import type { CommandLine } from "../../lib/util/command_line.ts";
 
 export const COMMAND_LINES: Readonly<Record<string, CommandLine>> = {
@@ -31,7 +31,7 @@ export const COMMAND_LINES: Readonly<Record<string, CommandLine>> = {
 
 /** Returns the table of a workload's node, or of `gyre` itself. */
 export function nodeLine(named?: string): CommandLine {
-  return commandLineOf({
+  return describeProgram({
     name: "gyre",
     version: "0",
     workloads: SUBCOMMANDS,

@@ -2,13 +2,13 @@
 import { assertEquals, assertThrows } from "@std/assert";
 import {
   type Flags,
-  helpOf,
   listOf,
   numberIn,
   oneOf,
   parseFlags,
   UsageError,
 } from "../../lib/util/command_line.ts";
+import { formatHelp } from "../../lib/util/help.ts";
 
 const flags = {
   size: {
@@ -89,7 +89,7 @@ Deno.test("flags: errors name the flag, the value and the fix", () => {
 Deno.test("flags: the help has each described flag with its default, and wins over wrong values", () => {
   assertEquals(parseFlags({ flags }, ["--size", "x", "-h"]), "help");
   assertEquals(
-    helpOf({
+    formatHelp({
       name: "paint",
       does: "paints",
       flags,

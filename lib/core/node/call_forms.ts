@@ -1,4 +1,7 @@
-/** The right forms of the calls of a node's methods. `rpc_forms.ts` has those of `rpc`. */
+/**
+ * The signatures of a node's methods, for checks at run time. A wrong "essential"
+ * argument throws, and any other gets a warning. `rpc_forms.ts` has those of `rpc`.
+ */
 import {
   ANYTHING,
   CallForm,
@@ -64,7 +67,7 @@ export const FORMS = {
   reply: new CallForm(
     "node.reply",
     ["request", REQUEST, "essential"],
-    ["body", ANYTHING, "essential"], // `checkReplyBody` knows more
+    ["body", ANYTHING, "essential"], // `checkReplyBody` has a more specific error
   ),
   send: new CallForm(
     "node.send",
@@ -106,21 +109,24 @@ export const FORMS = {
   close: new CallForm("node.close", ["graceMs", NUMBER, "essential if given"]),
 } as const;
 
-// `check` would add a twentieth to the cost of a message, so usual calls skip it.
-
+/**
+ * Whether a call of `node.receive` is right. Such calls skip the general check,
+ * which would add a twentieth to the cost of a message.
+ */
 export function isUsualReceive(
-  count: number,
+  argumentCount: number,
   line: unknown,
   readableAt: unknown,
 ): boolean {
-  if (count > 2 || typeof line !== "string") return false;
+  if (argumentCount > 2 || typeof line !== "string") return false;
   return readableAt === undefined || typeof readableAt === "number";
 }
 
+/** The same shortcut for `node.send`. */
 export function isUsualSend(
-  count: number,
+  argumentCount: number,
   dest: unknown,
   body: unknown,
 ): boolean {
-  return count === 2 && typeof dest === "string" && isObject(body);
+  return argumentCount === 2 && typeof dest === "string" && isObject(body);
 }

@@ -14,8 +14,12 @@ import type {
 
 /**
  * The body parameter of {@linkcode Node.send} and {@linkcode Node.rpc}. With a
- * protocol, `T` is the type of the request. If the protocol lacks it, the last
- * member of the union lets the compiler say so.
+ * protocol `P`, `T` is the type of the request, such as `"read"`.
+ *
+ * The first two members of the union accept the right calls, without and with a
+ * protocol. The third exists for the compiler's error if the protocol lacks `T`. For a
+ * misspelt type, the error lists the protocol's types. For `rpc<Reply>(…)`, it quotes
+ * the sentence below.
  */
 export type CheckedBody<P, T> =
   | WithoutProtocol<P, SendBody>
@@ -30,6 +34,9 @@ export type CheckedBody<P, T> =
 /**
  * The reply to {@linkcode Node.rpc}. If `T` is a type of request in the protocol,
  * the protocol defines it. Otherwise it has the fields of `T`.
+ *
+ * The last line supplies the protocol's reply. The conditional type adds `T & Body`
+ * in all other cases: without a protocol, and if `T` is unknown or names no request.
  */
 export type RpcReply<P, T> =
   & (IsUntyped<P> extends true ? T & Body

@@ -13,7 +13,7 @@ import {
   NODE_DEFAULTS,
 } from "./options.ts";
 import type { Replier } from "./replier.ts";
-import type { Origin } from "./replies.ts";
+import type { Origin, TimedOrigin } from "./replies.ts";
 
 /** The limits of a request without `deadline_ms`. */
 const NO_LIMITS: RpcOptions = Object.freeze({});
@@ -24,8 +24,9 @@ export class Handlers {
   readonly #running: Set<Promise<void>> = new Set();
   readonly #replier: Replier;
   readonly #maxRunning: number;
-  /** State of `init`: not done, running, or done. */
-  #initialized: Promise<ReplyBody> | boolean = false;
+  #isInitialized = false;
+  /** The reply to `init`, while its async handler runs. */
+  #pendingInit: Promise<ReplyBody> | undefined;
 
   constructor(replier: Replier, maxRunning: number = NODE_DEFAULTS.maxRunning) {
     checkLimit(maxRunning, "maxRunning", 1, MAX_RUNNING);
@@ -59,7 +60,7 @@ export class Handlers {
   run(
     handler: Handler,
     request: Message,
-    origin: Origin,
+    origin: TimedOrigin,
     limits: RpcOptions = NO_LIMITS,
   ): void {
     if (this.#running.size >= this.#maxRunning) {
@@ -74,25 +75,31 @@ export class Handlers {
       const mayReplyLater = origin.msgId !== undefined &&
         (result === undefined || isThenable(result));
       if (mayReplyLater) {
-        this.#replier.limits.keep(request, origin.readableAt!);
+        this.#replier.limits.keep(request, origin.readableAt);
       }
-      if (!isThenable(result)) {
-        return this.#replier.answer(request, origin, result, true);
-      }
-      const run: Promise<void> = Promise.resolve(result).then(
-        (result) => {
-          this.#running.delete(run);
-          this.#replier.answer(request, origin, result, false);
-        },
-        (error) => {
-          this.#running.delete(run);
-          this.#replier.handlerFailed(origin, error);
-        },
-      );
-      this.#running.add(run);
+      if (isThenable(result)) this.#answerWhenSettled(request, origin, result);
+      else this.#replier.answer(request, origin, result, "at once");
     } catch (error) {
       this.#replier.handlerFailed(origin, error);
     }
+  }
+
+  #answerWhenSettled(
+    request: Message,
+    origin: Origin,
+    promise: PromiseLike<unknown>,
+  ): void {
+    const run: Promise<void> = Promise.resolve(promise).then(
+      (result) => {
+        this.#running.delete(run);
+        this.#replier.answer(request, origin, result, "later");
+      },
+      (error) => {
+        this.#running.delete(run);
+        this.#replier.handlerFailed(origin, error);
+      },
+    );
+    this.#running.add(run);
   }
 
   /**
@@ -103,19 +110,24 @@ export class Handlers {
     request: Message,
     limits: RpcOptions,
   ): ReplyBody | Promise<ReplyBody> {
-    if (typeof this.#initialized === "object") return this.#initialized;
-    const confirm = (result: HandlerResult) => {
-      if (result instanceof Error) throw result;
-      this.#initialized = true;
-      return { type: "init_ok" };
-    };
-    if (this.#initialized) return confirm();
+    if (this.#pendingInit) return this.#pendingInit;
+    if (this.#isInitialized) return { type: "init_ok" };
     const result = this.#byType.get("init")?.(request, limits);
-    if (!isThenable(result)) return confirm(result);
-    return this.#initialized = Promise.resolve(result).then(confirm)
+    if (!isThenable(result)) return this.#confirmInit(result);
+    this.#pendingInit = Promise.resolve(result)
+      .then((settled) => this.#confirmInit(settled))
       .catch((error) => {
-        this.#initialized = false;
-        throw this.#replier.toRpcError("init", error); // counts it once for all waiting requests
+        this.#pendingInit = undefined;
+        // Converting the error here counts it once for all waiting requests.
+        throw this.#replier.toRpcError("init", error);
       });
+    return this.#pendingInit;
+  }
+
+  #confirmInit(result: HandlerResult): ReplyBody {
+    if (result instanceof Error) throw result;
+    this.#isInitialized = true;
+    this.#pendingInit = undefined;
+    return { type: "init_ok" };
   }
 }

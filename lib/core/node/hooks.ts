@@ -16,16 +16,20 @@ interface Parts {
   uptimeMs(): number;
 }
 
-/** A protected field could clash with a field of a user's subclass. */
+/** The parts are kept outside the node, because a protected field could clash with one of a user's subclass. */
 const partsByNode = new WeakMap<object, Parts>();
 
-/** The constructor of `Node` calls this. */
+/** Gives the hooks access to a node's parts. The constructor of `Node` calls this. */
 export function connectHooks(node: NodeHooks, parts: Parts): void {
   partsByNode.set(node, parts);
 }
 
-function partsOf(node: NodeHooks): Parts {
-  return partsByNode.get(node)!;
+function getParts(node: NodeHooks): Parts {
+  const parts = partsByNode.get(node);
+  if (parts === undefined) {
+    throw new TypeError("Cannot use a member of Node on another object");
+  }
+  return parts;
 }
 
 /** The members that a {@linkcode Node} inherits: facts about its launch, and hooks for the simulator. */
@@ -41,7 +45,7 @@ export abstract class NodeHooks {
    * always `false`.
    */
   get isRestarted(): boolean {
-    return partsOf(this).identity.isRestarted;
+    return getParts(this).identity.isRestarted;
   }
 
   /**
@@ -51,7 +55,7 @@ export abstract class NodeHooks {
    * last.
    */
   get startsIndependently(): boolean {
-    return partsOf(this).identity.startsIndependently;
+    return getParts(this).identity.startsIndependently;
   }
 
   /**
@@ -60,7 +64,7 @@ export abstract class NodeHooks {
    * `Replica` then starts with an empty journal.
    */
   get isJournalOutdated(): boolean {
-    return partsOf(this).identity.isJournalOutdated;
+    return getParts(this).identity.isJournalOutdated;
   }
 
   /**
@@ -71,7 +75,7 @@ export abstract class NodeHooks {
    * nodes start independently.
    */
   get mayContactPeers(): boolean {
-    const { received, uptimeMs } = partsOf(this);
+    const { received, uptimeMs } = getParts(this);
     return received() > 1 || this.startsIndependently ||
       uptimeMs() >= SET_UP_MS;
   }
@@ -82,23 +86,22 @@ export abstract class NodeHooks {
    * sets it, or the {@linkcode Transport}; the lower one applies.
    */
   get maxMessageBytes(): number {
-    return Math.min(
-      partsOf(this).identity.maxMessageBytes,
-      partsOf(this).sender.transport?.maxMessageBytes ?? Infinity,
-    );
+    const { identity, sender } = getParts(this);
+    const transportLimit = sender.transport?.maxMessageBytes ?? Infinity;
+    return Math.min(identity.maxMessageBytes, transportLimit);
   }
 
-  // For the simulator
+  // For subclasses that observe the node, such as the simulator's
 
-  /** The time that the reaper's timer is armed for, in ms on the node's clock; `Infinity` without a timer. For subclasses that observe the node, such as the simulator's. */
+  /** The time that the reaper's timer is armed for, in ms on the node's clock; `Infinity` without a timer. */
   protected get nextReapAt(): number {
-    return partsOf(this).rpcs.nextReapAt;
+    return getParts(this).rpcs.nextReapAt;
   }
 
-  /** Called with the facts of the next log line. For the same subclasses. */
+  /** Called with the facts of the next log line, so that a subclass need not parse its text. */
   protected beforeLog(_facts: LogFacts): void {}
 
-  /** Whether replies start with `type` and end with their ids. Otherwise their fields stay in the handler's order. For the same subclasses. */
+  /** Whether replies start with `type` and end with their ids. Otherwise their fields stay in the handler's order. */
   protected get ordersReplies(): boolean {
     return true;
   }
@@ -109,11 +112,13 @@ export abstract class NodeHooks {
  * {@linkcode Node.nodeId}, it never logs a warning.
  */
 export function idOf(node: { readonly nodeId: string }): string | undefined {
-  // A node of another copy of this module has no entry.
-  return (partsByNode.get(node)?.identity ?? node).nodeId || undefined;
+  const parts = partsByNode.get(node);
+  if (parts) return parts.identity.nodeId;
+  // The node comes from another copy of this module, so only its getter is available.
+  return node.nodeId || undefined;
 }
 
 /** Returns the id of a node's latest RPC, which its promise doesn't show. */
 export function latestRpcIdOf(node: NodeHooks): number | undefined {
-  return partsOf(node).rpcSender.latestId;
+  return getParts(node).rpcSender.latestId;
 }

@@ -1,5 +1,6 @@
 /** The body of `init`, and its checks. */
-import { type Body, type Message, show } from "../rpc/message.ts";
+import { isSafeInteger } from "../../util/is_integer.ts";
+import { type Body, show } from "../rpc/message.ts";
 
 /** All nodes are initialized within this many ms of each other: Maelstrom gives each that long to answer `init`. */
 export const SET_UP_MS = 10_000;
@@ -26,6 +27,16 @@ export interface LaunchInfo {
   journal_outdated?: boolean | null;
 }
 
+/** The checked contents of an `init`. */
+interface Init {
+  nodeId: string;
+  nodeIds: string[];
+  /** Undefined if the sender doesn't say, as Maelstrom doesn't. */
+  isRestarted: boolean | undefined;
+  isJournalOutdated: boolean;
+  maxMessageBytes: number;
+}
+
 /** The facts that a node learns from its first `init`. See the getters of `Node`. */
 export class Identity {
   /** Undefined before `init`. */
@@ -37,55 +48,85 @@ export class Identity {
   isJournalOutdated = false;
   maxMessageBytes: number = Infinity;
 
-  /** Reads a valid `init`. */
-  adopt({ id, body }: Message): void {
-    const { restarted, journal_outdated, max_message_bytes } =
-      body as LaunchInfo;
-    this.nodeId = body["node_id"] as string;
-    this.nodeIds = Object.freeze([...body["node_ids"] as string[]]);
-    this.peers = Object.freeze(this.nodeIds.filter((id) => id !== this.nodeId));
-    this.isRestarted = restarted ?? id! >= 2 * this.nodeIds.length;
-    this.startsIndependently = typeof restarted === "boolean";
-    this.isJournalOutdated = journal_outdated ?? false;
-    this.maxMessageBytes = max_message_bytes ?? Infinity;
+  /** @param messageNumber The number that Maelstrom has given the `init`, if any. */
+  adopt(init: Init, messageNumber: number | undefined): void {
+    const { nodeId, nodeIds } = init;
+    this.nodeId = nodeId;
+    this.nodeIds = Object.freeze([...nodeIds]);
+    this.peers = Object.freeze(nodeIds.filter((id) => id !== nodeId));
+    // A run of Maelstrom starts with one `init` and one `init_ok` for each node.
+    const isAfterSetUp = messageNumber !== undefined &&
+      messageNumber >= 2 * nodeIds.length;
+    this.isRestarted = init.isRestarted ?? isAfterSetUp;
+    this.startsIndependently = init.isRestarted !== undefined;
+    this.isJournalOutdated = init.isJournalOutdated;
+    this.maxMessageBytes = init.maxMessageBytes;
   }
 }
 
-/**
- * Returns the reason why the body of an `init` is invalid; `undefined` if it is
- * valid.
- */
-export function problemOfInit(
-  { node_id, node_ids, max_message_bytes: maxBytes, ...body }:
-    & Body
-    & { [Field in keyof LaunchInfo]: unknown },
-  { nodeId, nodeIds }: Identity,
-): string | undefined {
-  if (typeof node_id !== "string" || node_id === "") {
-    return "'node_id' is not a non-empty string";
+/** Checks the body of an `init`. It must agree with an earlier one that the node has adopted. */
+export function readInit(
+  body: Body,
+  identity: Identity,
+): Init | { problem: string } {
+  const { node_id: nodeId, node_ids: nodeIds } = body;
+  // A field that is `null` counts as absent.
+  const isRestarted = body["restarted"] ?? undefined;
+  const isJournalOutdated = body["journal_outdated"] ?? false;
+  const maxBytes = body["max_message_bytes"] ?? undefined;
+  if (typeof nodeId !== "string" || nodeId === "") {
+    return { problem: "'node_id' is not a non-empty string" };
   }
-  if (
-    !Array.isArray(node_ids) || !node_ids.every((id) => typeof id === "string")
-  ) return "'node_ids' is not an array of strings";
-  for (const name of ["restarted", "journal_outdated"] as const) {
-    const value = body[name] ?? false;
-    if (typeof value === "boolean") continue;
-    return `'${name}' is not true or false: ${show(value)}`;
+  if (!isStringArray(nodeIds)) {
+    return { problem: "'node_ids' is not an array of strings" };
   }
-  if (
-    maxBytes !== undefined && maxBytes !== null &&
-    !(Number.isSafeInteger(maxBytes) && (maxBytes as number) > 0)
-  ) return `'max_message_bytes' is not an integer from 1: ${show(maxBytes)}`;
-  if (nodeId === undefined) return undefined;
-  if (nodeId !== node_id) {
-    return `'node_id' is ${
-      show(node_id)
-    }, but this node has already been initialized as "${nodeId}"`;
+  if (isRestarted !== undefined && typeof isRestarted !== "boolean") {
+    return wrongField("restarted", "true or false", isRestarted);
   }
-  if (JSON.stringify(nodeIds) !== JSON.stringify(node_ids)) {
-    return `'node_ids' differs: this node has already been initialized as one of ${
-      JSON.stringify(nodeIds)
-    }`;
+  if (typeof isJournalOutdated !== "boolean") {
+    return wrongField("journal_outdated", "true or false", isJournalOutdated);
+  }
+  if (maxBytes !== undefined && !isPositiveInteger(maxBytes)) {
+    return wrongField("max_message_bytes", "an integer from 1", maxBytes);
+  }
+  const maxMessageBytes = maxBytes ?? Infinity;
+  const init = {
+    nodeId,
+    nodeIds,
+    isRestarted,
+    isJournalOutdated,
+    maxMessageBytes,
+  };
+  const problem = findConflict(init, identity);
+  return problem === undefined ? init : { problem };
+}
+
+function wrongField(
+  name: keyof LaunchInfo,
+  expected: string,
+  value: unknown,
+): { problem: string } {
+  return { problem: `'${name}' is not ${expected}: ${show(value)}` };
+}
+
+function findConflict(init: Init, identity: Identity): string | undefined {
+  if (identity.nodeId === undefined) return undefined;
+  if (init.nodeId !== identity.nodeId) {
+    const newId = show(init.nodeId);
+    return `'node_id' is ${newId}, but this node has already been initialized as "${identity.nodeId}"`;
+  }
+  const knownIds = JSON.stringify(identity.nodeIds);
+  if (JSON.stringify(init.nodeIds) !== knownIds) {
+    return `'node_ids' differs: this node has already been initialized as one of ${knownIds}`;
   }
   return undefined;
+}
+
+function isStringArray(value: unknown): value is string[] {
+  return Array.isArray(value) &&
+    value.every((item) => typeof item === "string");
+}
+
+function isPositiveInteger(value: unknown): value is number {
+  return isSafeInteger(value) && value > 0;
 }

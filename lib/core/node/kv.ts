@@ -111,7 +111,7 @@ export class Kv<V = unknown> {
     try {
       return await this.read(key, orNoOptions(options)) ?? fallback;
     } catch (error) {
-      if (isCode(error, ErrorCode.keyDoesNotExist)) return fallback;
+      if (hasCode(error, ErrorCode.keyDoesNotExist)) return fallback;
       throw error;
     }
   }
@@ -157,7 +157,7 @@ export class Kv<V = unknown> {
       await this.#create(key, value, value, options);
       return true;
     } catch (error) {
-      if (isCode(error, ErrorCode.preconditionFailed)) return false;
+      if (hasCode(error, ErrorCode.preconditionFailed)) return false;
       throw error;
     }
   }
@@ -185,42 +185,49 @@ export class Kv<V = unknown> {
   ): Promise<V> {
     KV_FORMS.update.check(arguments, this.#node);
     options = orNoOptions(options);
-    let thrown: { error: unknown } | undefined;
     const { retryIf = (_, byDefault) => byDefault } = options;
-    return await retry(this.#node, async (limits) => {
-      const from = await this.readOr(key, undefined, limits).catch((error) => {
-        throw isIndefinite(error) ? unchanged(error) : error;
-      });
-      let to;
+    // An error of `fn` ends the update, even if its code would allow a retry.
+    let errorOfFn: unknown;
+    function compute(from: V | undefined): V {
       try {
-        to = fn(structuredClone(from));
-        if (typeof to === "number" && !Number.isFinite(to)) {
-          throw new TypeError(
-            `The function of update returned ${to} for ${
-              JSON.stringify(from) ??
-                "undefined, as the key doesn't exist: use (now = 0) => …, and check the other values"
-            }`,
-          );
-        }
+        const to = fn(structuredClone(from));
+        checkFinite(to, from);
+        return to;
       } catch (error) {
-        thrown = { error };
+        errorOfFn = error;
         throw error;
       }
-      if (canonical(to) === canonical(from)) return to;
-      try {
-        if (from === undefined) await this.#create(key, null, to, limits);
-        else await this.cas(key, from, to, limits);
-      } catch (error) {
-        const another = isCode(error, ErrorCode.preconditionFailed) ||
-          isCode(error, ErrorCode.keyDoesNotExist) && from !== undefined;
-        throw another ? unchanged(error) : error;
-      }
-      return to;
-    }, {
+    }
+    const attempt = (limits: RpcOptions) =>
+      this.#tryUpdate(key, compute, limits);
+    return await retry(this.#node, attempt, {
       ...startedHere(options),
       retryIf: (error, byDefault) =>
-        thrown?.error !== error && retryIf(error, byDefault),
+        error !== errorOfFn && retryIf(error, byDefault),
     });
+  }
+
+  /** Reads a value and replaces it. If that is safe to repeat, it fails with code 14. */
+  async #tryUpdate(
+    key: Key,
+    compute: (value: V | undefined) => V,
+    limits: RpcOptions,
+  ): Promise<V> {
+    const from = await this.readOr(key, undefined, limits).catch((error) => {
+      throw isIndefinite(error) ? unchanged(error) : error; // a read changes nothing
+    });
+    const to = compute(from);
+    if (canonical(to) === canonical(from)) return to;
+    try {
+      if (from === undefined) await this.#create(key, null, to, limits);
+      else await this.cas(key, from, to, limits);
+    } catch (error) {
+      const hasChanged = hasCode(error, ErrorCode.preconditionFailed);
+      const hasVanished = from !== undefined &&
+        hasCode(error, ErrorCode.keyDoesNotExist);
+      throw hasChanged || hasVanished ? unchanged(error) : error;
+    }
+    return to;
   }
 
   /** Makes `seq-kv` return the latest values to this node, by changing something. */
@@ -243,11 +250,8 @@ export class Kv<V = unknown> {
     to: V,
     limits?: RpcOptions,
   ): Promise<void> {
-    const create_if_not_exists = true;
-    await this.#ask(
-      { type: "cas", key, from, to, create_if_not_exists },
-      limits,
-    );
+    const body = { type: "cas", key, from, to, create_if_not_exists: true };
+    await this.#ask(body, limits);
   }
 
   #ask<R>(
@@ -259,7 +263,16 @@ export class Kv<V = unknown> {
   }
 }
 
-function isCode(error: unknown, code: number): error is RpcError {
+/** Rejects `NaN` and `Infinity`, which JSON would store as `null`. */
+function checkFinite(to: unknown, from: unknown): void {
+  if (typeof to !== "number" || Number.isFinite(to)) return;
+  const input = from === undefined
+    ? "undefined, as the key doesn't exist: use (now = 0) => …, and check the other values"
+    : JSON.stringify(from);
+  throw new TypeError(`The function of update returned ${to} for ${input}`);
+}
+
+function hasCode(error: unknown, code: number): error is RpcError {
   return error instanceof RpcError && error.code === code;
 }
 

@@ -1,4 +1,4 @@
-/** The right forms of the calls of `Kv`. */
+/** The signatures of the methods of `Kv`, against which calls are checked at run time. */
 import {
   ANYTHING,
   CallForm,
@@ -11,6 +11,7 @@ import { NODE, OPTIONAL_RPC_OPTIONS } from "./call_forms.ts";
 const KEY: Parameter = ["key", JSON_VALUE, "expected"];
 const VALUE: Parameter = ["value", JSON_VALUE, "expected"];
 
+/** Each method takes a key first, and options last. */
 function methodForm(name: string, ...parameters: Parameter[]): CallForm {
   return new CallForm(`kv.${name}`, KEY, ...parameters, OPTIONAL_RPC_OPTIONS);
 }

@@ -35,14 +35,15 @@ function findLoss(root: unknown): Loss | undefined {
     if (typeof value !== "object" || value === null) continue;
     if ("toJSON" in value && typeof value.toJSON === "function") continue;
     const children = Array.isArray(value) ? value : Object.values(value);
-    const loss = children.length === 0 ? lossOf(value) : undefined;
+    // A value with fields of its own doesn't become `{}`, whatever its class.
+    const loss = children.length === 0 ? classifyLoss(value) : undefined;
     if (loss !== undefined) return loss;
     for (const child of children) unvisited.push(child);
   }
   return undefined;
 }
 
-function lossOf(value: object): Loss | undefined {
+function classifyLoss(value: object): Loss | undefined {
   if (value instanceof Map) return MAP;
   if (value instanceof Set) return SET;
   if (value instanceof Error) return ERROR;

@@ -35,7 +35,7 @@ import type {
 } from "./handler.ts";
 import { Handlers } from "./handlers.ts";
 import { connectHooks, NodeHooks } from "./hooks.ts";
-import { Identity, problemOfInit } from "./init.ts";
+import { Identity, readInit } from "./init.ts";
 import { Kv, type KvService } from "./kv.ts";
 import { NodeLog } from "./node_log.ts";
 import {
@@ -49,7 +49,7 @@ import {
 import { definePeers, type NodePeers } from "./peers.ts";
 import type { BodyIds, HandledType, Untyped } from "./protocol.ts";
 import { Replier } from "./replier.ts";
-import { type Origin, originOf } from "./replies.ts";
+import { originOf, type TimedOrigin } from "./replies.ts";
 import { isRightRpc, repairRpc } from "./rpc_forms.ts";
 import { RpcSender } from "./rpc_sender.ts";
 import { Rpcs } from "./rpcs.ts";
@@ -57,6 +57,9 @@ import { Sender } from "./sender.ts";
 import type { NodeStats } from "./stats.ts";
 import { Timers } from "./timers.ts";
 import { reportToWatcher } from "./watcher.ts";
+
+/** The number of an invalid line's characters that the log shows. */
+const MAX_LOGGED_LENGTH = 100;
 
 /**
  * A Maelstrom node: answers requests with its handlers, and sends messages and
@@ -145,7 +148,7 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
     const identity = this.#identity;
     const parts = { node: this as AnyNode, clock, identity, log, sender };
     this.random = (...args: unknown[]) => {
-      // As the function of `Array.from`, it rightly gets `undefined` and an index.
+      // `Array.from({ length }, node.random)` passes `undefined` and an index, and is fine.
       if (args[0] !== undefined) FORMS.random.check(args, this);
       return random();
     };
@@ -292,7 +295,7 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
     if (deadline_ms === undefined || deadline_ms === null) {
       return this.#handlers.run(handler, message, origin);
     }
-    if (!(typeof deadline_ms === "number" && deadline_ms >= 0)) {
+    if (typeof deadline_ms !== "number" || deadline_ms < 0) {
       return this.#replier.refuse(
         origin,
         ErrorCode.malformedRequest,
@@ -304,17 +307,17 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
   }
 
   /** Takes the node's id from the first `init`, and runs the handler of `init`. */
-  #init(message: Message, origin: Origin): void {
-    const problem = problemOfInit(message.body, this.#identity);
-    if (problem !== undefined) {
+  #init(message: Message, origin: TimedOrigin): void {
+    const init = readInit(message.body, this.#identity);
+    if ("problem" in init) {
       return this.#replier.refuse(
         origin,
         ErrorCode.malformedRequest,
-        `init: ${problem}`,
+        `init: ${init.problem}`,
       );
     }
     if (this.#identity.nodeId === undefined) {
-      this.#identity.adopt(message);
+      this.#identity.adopt(init, message.id);
       const { nodeId, nodeIds } = this.#identity;
       this.#log.write("info", `initialized as ${nodeId} of ${nodeIds}`);
       this.#timers.start();
@@ -370,9 +373,9 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
     const rpcId = this.#rpcSender.sendPassedOn(dest, body);
     if (rpcId !== undefined) return rpcId;
     const expiresAt = this.#replier.expiryOfSent(dest, body);
+    // A dropped reply takes no message id. The negated count of drops is unique, too.
     if (expiresAt === "overdue") return -this.#replier.limits.dropped;
-    const src = this.#identity.nodeId ?? "";
-    return this.#sender.send(src, dest, body, expiresAt);
+    return this.#sender.send(this.#identity.nodeId, dest, body, expiresAt);
   }
 
   // RPC
@@ -419,24 +422,24 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
     dest: string,
     body: SendBody,
     // deno-lint-ignore no-explicit-any -- the overloads have the types
-    third?: RpcOptions | RpcCallback<any>,
-    fourth?: RpcOptions,
+    callbackOrOptions?: RpcOptions | RpcCallback<any>,
+    options?: RpcOptions,
     // deno-lint-ignore no-explicit-any -- as above
   ): any {
-    if (!isRightRpc(arguments.length, dest, body, third, fourth)) {
+    if (!isRightRpc(arguments.length, dest, body, callbackOrOptions, options)) {
       return repairRpc(this, Node.prototype.rpc, arguments);
     }
-    if (typeof third === "function") {
-      return this.#rpcs.start(dest, body, fourth ?? {}, third);
+    if (typeof callbackOrOptions === "function") {
+      return this.#rpcs.start(dest, body, options ?? {}, callbackOrOptions);
     }
     // An executor function would keep the body in memory until the RPC ends.
-    const { promise, resolve, reject } = deferred<Body>();
+    const { promise, resolve, reject } = deferred<unknown>();
     try {
       this.#rpcs.start(
         dest,
         body,
-        third ?? {},
-        (error, reply) => error ? reject(own(error)) : resolve(reply!),
+        callbackOrOptions ?? {},
+        (error, reply) => error ? reject(own(error)) : resolve(reply),
       );
     } catch (error) {
       reject(error);
@@ -603,13 +606,11 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
   reject(line: string, error: Error, readableAt?: number): void {
     FORMS.reject.check(arguments, this);
     this.#invalidLines++;
-    const start = JSON.stringify(line.slice(0, 100));
+    const start = JSON.stringify(line.slice(0, MAX_LOGGED_LENGTH));
     const { nodeId, nodeIds } = this.#identity;
     const hint = this.#sender.transport?.hintFor?.(line, nodeId, nodeIds);
-    this.#log.write(
-      "warn",
-      `invalid line: ${error.message}: ${start}${hint ? `; ${hint}` : ""}`,
-    );
+    const warning = `invalid line: ${error.message}: ${start}`;
+    this.#log.write("warn", hint ? `${warning}; ${hint}` : warning);
     if (error instanceof InvalidMessageError && error.replyTo) {
       const { src, dest, msgId } = error.replyTo;
       // The reply would have no sender.
@@ -643,11 +644,8 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
   async close(graceMs = 1000): Promise<void> {
     FORMS.close.check(arguments, this);
     if (!isFrom(0, graceMs, MAX_DELAY_MS) && graceMs !== Infinity) {
-      throw new RangeError(
-        `'graceMs' must be from 0 to ${MAX_DELAY_MS} ms (24 days), or Infinity, got ${
-          shown(graceMs)
-        }`,
-      );
+      const range = `from 0 to ${MAX_DELAY_MS} ms (24 days), or Infinity`;
+      throw new RangeError(`'graceMs' must be ${range}, got ${shown(graceMs)}`);
     }
     if (this.#closing === undefined) {
       const { promise, resolve } = deferred<void>();
@@ -668,12 +666,8 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
     cancelTimer();
     const count = this.#handlers.running.size;
     if (count > 0) {
-      this.#log.write(
-        "warn",
-        `${count} handler${
-          count === 1 ? " was" : "s were"
-        } still running after ${graceMs} ms`,
-      );
+      const subject = count === 1 ? "1 handler was" : `${count} handlers were`;
+      this.#log.write("warn", `${subject} still running after ${graceMs} ms`);
     }
   }
 }

@@ -14,7 +14,7 @@ export class NodeLog {
   #isWriting = false;
   #isConnected = false;
   /** The warning about an id that was read before `init`. */
-  #earlyRead: string | undefined;
+  #earlyReadWarning: string | undefined;
 
   /** @param onFacts Gets the data of a log line that has any, before the line is written. */
   constructor(
@@ -31,7 +31,7 @@ export class NodeLog {
   }
 
   write(...line: Line): void {
-    const output = this.#output;
+    const output = this.#output; // so that the user's log doesn't get this object as `this`
     this.#isWriting = true;
     guard(() => output(...line), () => this.#failures++);
     this.#isWriting = false;
@@ -42,14 +42,14 @@ export class NodeLog {
     this.write(...line);
   }
 
-  /** Logs and counts an error. `what` names the code that threw it. */
+  /** Logs and counts an error. `culprit` names the code that threw it. */
   failed(
-    what: string,
+    culprit: string,
     error: unknown,
     facts: LogFacts = { kind: "failure" },
   ): void {
     this.#failures++;
-    const text = `${what} failed: ${describe(error)}`;
+    const text = `${culprit} failed: ${describe(error)}`;
     const [place] = errorLocation(error);
     if (place) this.writeWithFacts({ ...facts, place }, "error", text, place);
     else this.writeWithFacts(facts, "error", text);
@@ -57,20 +57,20 @@ export class NodeLog {
     if (stack) this.write("debug", stack);
   }
 
-  /** Logs a warning of `Mistakes`. */
+  /** Warns that the program uses the library in a wrong way. */
   mistake(text: string): void {
     this.writeWithFacts({ kind: "mistake" }, "warn", MISTAKE_PREFIX + text);
   }
 
   /** Calls a function, and logs and counts the error that it throws. */
-  guard(what: string, fn: () => unknown): void {
-    guard(fn, (error) => this.failed(what, error));
+  guard(culprit: string, fn: () => unknown): void {
+    guard(fn, (error) => this.failed(culprit, error));
   }
 
   /** Warns once that a property was read before `init`, unless the user's log read it. */
   readEarly(property: string): void {
-    if (this.#earlyRead !== undefined || this.#isWriting) return;
-    this.#earlyRead =
+    if (this.#earlyReadWarning !== undefined || this.#isWriting) return;
+    this.#earlyReadWarning =
       `node.${property} was read before init, when it is empty: read it in a handler, such as that of "init", not while the node is set up`;
     this.#warnOfEarlyRead();
   }
@@ -83,7 +83,7 @@ export class NodeLog {
   }
 
   #warnOfEarlyRead(): void {
-    if (!this.#isConnected || this.#earlyRead === undefined) return;
-    this.writeWithFacts({ kind: "early-read" }, "warn", this.#earlyRead);
+    if (!this.#isConnected || this.#earlyReadWarning === undefined) return;
+    this.writeWithFacts({ kind: "early-read" }, "warn", this.#earlyReadWarning);
   }
 }

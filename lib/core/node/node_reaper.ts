@@ -16,6 +16,7 @@ export interface ReaperParts {
   sender: Sender;
 }
 
+/** @throws {RangeError} `inputGraceMs` or `reapIntervalMs` is out of range. */
 export function createReaper(
   pending: PendingRpcs,
   parts: ReaperParts,
@@ -65,11 +66,9 @@ function afterInput(
 
 function logReap(log: NodeLog, report: ReapReport): void {
   const { count, oldestAgeMs, remaining } = report;
-  log.writeWithFacts(
-    { kind: "timeouts", count },
-    "info",
-    `reaped ${plural(count, "expired callback")}, the oldest ${
-      Math.round(oldestAgeMs)
-    } ms old; ${remaining} pending`,
-  );
+  const callbacks = plural(count, "expired callback");
+  const ageMs = Math.round(oldestAgeMs);
+  const text =
+    `reaped ${callbacks}, the oldest ${ageMs} ms old; ${remaining} pending`;
+  log.writeWithFacts({ kind: "timeouts", count }, "info", text);
 }

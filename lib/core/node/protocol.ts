@@ -55,7 +55,10 @@ export interface InitProtocol {
   };
 }
 
-/** `true` for {@linkcode Untyped} and `any`, `false` for a protocol. */
+/**
+ * `true` for {@linkcode Untyped} and `any`, `false` for a protocol. The first test
+ * detects `any`, the only type whose intersection with 1 includes 0.
+ */
 export type IsUntyped<P> = 0 extends 1 & P ? true
   : P extends Untyped ? true
   : false;
@@ -73,6 +76,7 @@ export type Surplus<R, Fields> = R extends Error | void ? never
   : string extends keyof R ? never
   : Exclude<
     keyof R,
+    // This condition always holds. It collects the keys of all members of a union.
     (Fields extends unknown ? keyof Fields : never) | keyof BodyIds | "type"
   >;
 

@@ -3,17 +3,17 @@ import type { Message } from "../rpc/message.ts";
 import type { Clock } from "../../util/clock.ts";
 import { ErrorCode, isRpcError, RpcError } from "../../util/errors.ts";
 import { describe } from "../../util/guard.ts";
-import type { HandlerResult, ReplyBody, SendBody } from "./handler.ts";
+import type { ReplyBody, SendBody } from "./handler.ts";
 import type { Identity } from "./init.ts";
 import type { NodeLog } from "./node_log.ts";
 import { NODE_DEFAULTS } from "./options.ts";
 import type { BodyIds } from "./protocol.ts";
 import {
   checkReplyBody,
+  chooseReplyType,
   copyOf,
   type Origin,
   originOf,
-  replyTypeOf,
   requestTypeOf,
   withTypeFirst,
 } from "./replies.ts";
@@ -28,6 +28,9 @@ interface ReplierParts {
   sender: Sender;
 }
 
+/** Whether a reply is sent while its request is being received, or after that. */
+type Timing = "at once" | "later";
+
 /** Sends replies, unless they are overdue. */
 export class Replier {
   readonly limits: ReplyLimits;
@@ -39,7 +42,10 @@ export class Replier {
   /** Types whose missing reply has been logged, by log level. */
   readonly #unanswered: Set<string> = new Set();
 
-  /** @param limitMs See `NodeOptions.replyLimitMs`. */
+  /**
+   * @param ordersFields Whether replies start with `type`, and end with their ids.
+   * @param limitMs The default time limit of replies to clients.
+   */
   constructor(
     parts: ReplierParts,
     ordersFields: boolean,
@@ -66,24 +72,27 @@ export class Replier {
   /**
    * Replies with a handler's result.
    *
-   * @param origin Its original fields.
-   * @param result The handler's result.
-   * @param isPrompt Whether the request has just been read.
+   * @param origin The request's fields from before the handler could change them.
    */
   answer(
     request: Message,
     origin: Origin,
-    result: HandlerResult,
-    isPrompt: boolean,
+    result: unknown,
+    timing: Timing,
   ): void {
     if (result === undefined) return this.#noteUnanswered(request, origin);
     try {
       if (result instanceof Error) this.handlerFailed(origin, result);
-      else this.#reply(origin, result as ReplyBody, isPrompt);
+      else this.#reply(origin, result, timing);
     } catch (error) {
       // The handler has done its work, so the error must not be definite.
-      const field = promiseIn(result);
-      const crash = this.#crashed("the reply to", origin.type, error, field);
+      const field = findPromiseField(result);
+      const crash = this.#reportCrash(
+        "the reply to",
+        origin.type,
+        error,
+        field,
+      );
       this.error(origin, crash);
     }
   }
@@ -97,10 +106,10 @@ export class Replier {
   toRpcError(type: string, error: unknown): RpcError {
     return isRpcError(error)
       ? error
-      : this.#crashed("the handler of", type, error);
+      : this.#reportCrash("the handler of", type, error);
   }
 
-  /** Refuses a request that no handler gets. An error would only be created for its stack. */
+  /** Refuses a request that no handler gets. It creates no `Error`, whose stack is costly. */
   refuse(origin: Origin, code: number, message: string): void {
     this.error(origin, { code, message, details: {} });
   }
@@ -132,38 +141,41 @@ export class Replier {
     const request = { src: dest, type: requestTypeOf(type), readableAt };
     const { nodeIds } = this.#parts.identity;
     const expiresAt = this.limits.expiryOf(request, nodeIds);
-    return this.#hasExpired(request, expiresAt) ? "overdue" : expiresAt;
+    return this.#dropIfOverdue(request, expiresAt) ? "overdue" : expiresAt;
   }
 
-  /** Whether a reply is overdue. It is then counted, and must be dropped. */
-  #hasExpired(request: TimedRequest, expiresAt = Infinity): boolean {
-    const now = expiresAt === Infinity ? 0 : this.#parts.clock.now();
+  /** Counts and logs a reply if it is overdue. Returns whether it is, and must not be sent. */
+  #dropIfOverdue(request: TimedRequest, expiresAt = Infinity): boolean {
+    if (expiresAt === Infinity) return false;
+    const now = this.#parts.clock.now();
     if (expiresAt >= now) return false;
-    this.limits.drop(request, now);
+    this.limits.drop(request, now - expiresAt);
     return true;
   }
 
-  #reply(origin: Origin, body: ReplyBody, isPrompt = false): void {
+  #reply(origin: Origin, body: unknown, timing: Timing = "later"): void {
     checkReplyBody(body);
-    const { type, msgId } = origin;
-    if (msgId === undefined) return;
+    if (origin.msgId === undefined) return;
     const { identity, sender } = this.#parts;
     const expiresAt = this.limits.expiryOf(origin, identity.nodeIds);
-    // Reading the clock for each prompt reply would cost a twentieth more CPU time.
-    const isLeftToTransport = isPrompt &&
+    // `sendReply` checks the time once for many replies. Reading the clock for each
+    // of them would cost a twentieth more CPU time.
+    const isLeftToTransport = timing === "at once" &&
       sender.transport?.sendReply !== undefined;
-    if (!isLeftToTransport && this.#hasExpired(origin, expiresAt)) return;
+    if (!isLeftToTransport && this.#dropIfOverdue(origin, expiresAt)) return;
+    // Completing the copy in place saves a second one. It gets its type below.
     const reply = this.#copy(body) as SendBody & Required<BodyIds>;
-    const number = sender.takeMsgId();
-    // Only a reply to an RPC of this node has such an id.
+    const msgId = sender.takeMsgId();
+    // A handler may return the reply to its own RPC, which has an id of this node.
     const isPassedOn = body["in_reply_to"] >= this.#firstMsgId &&
-      body["in_reply_to"] < number;
-    reply.type = replyTypeOf(type, body, isPassedOn);
-    reply.in_reply_to = msgId;
-    reply.msg_id = number;
+      body["in_reply_to"] < msgId;
+    reply.type = chooseReplyType(origin.type, body, isPassedOn);
+    reply.in_reply_to = origin.msgId;
+    reply.msg_id = msgId;
+    // A body that was copied from the request still has the request's time limit.
     if (reply["deadline_ms"] !== undefined) reply["deadline_ms"] = undefined;
     const src = identity.nodeId ?? origin.dest;
-    sender.transmit(src, origin.src, reply, number, expiresAt);
+    sender.transmit(src, origin.src, reply, msgId, expiresAt);
   }
 
   /**
@@ -176,33 +188,35 @@ export class Replier {
     const key = `${level} ${type}`;
     if (this.#unanswered.has(key)) return;
     this.#unanswered.add(key);
+    const handler = `the handler of ${JSON.stringify(type)}`;
     this.#parts.log.writeWithFacts(
       { kind: "no-reply", type },
       level,
-      `the handler of ${
-        JSON.stringify(type)
-      } returned nothing: ${src}'s request ${msgId} gets no reply unless node.reply gives one later; return {} to acknowledge (this is said once per type)`,
+      `${handler} returned nothing: ${src}'s request ${msgId} gets no reply unless node.reply gives one later; return {} to acknowledge (this is said once per type)`,
     );
   }
 
-  #crashed(
-    what: string,
+  /** Logs an unexpected error, and returns the error for the client. */
+  #reportCrash(
+    culprit: "the handler of" | "the reply to",
     type: string,
     error: unknown,
     field?: string,
   ): RpcError {
     const facts = { kind: "failure", type, field } as const;
-    this.#parts.log.failed(`${what} ${JSON.stringify(type)}`, error, facts);
+    this.#parts.log.failed(`${culprit} ${JSON.stringify(type)}`, error, facts);
     return new RpcError(ErrorCode.crash, describe(error));
   }
 }
 
 /** Returns the field of a handler's result that is a promise. It calls no getters, which may throw. */
-function promiseIn(result: unknown): string | undefined {
+function findPromiseField(result: unknown): string | undefined {
   try {
-    return Object.entries(Object.getOwnPropertyDescriptors(result)).find((
-      [, { value }],
-    ) => value instanceof Promise)?.[0];
+    const descriptors = Object.getOwnPropertyDescriptors(result);
+    for (const [field, { value }] of Object.entries(descriptors)) {
+      if (value instanceof Promise) return field;
+    }
+    return undefined;
   } catch { // `null`, or a proxy
     return undefined;
   }

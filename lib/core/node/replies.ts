@@ -1,4 +1,4 @@
-/** Bodies of replies. */
+/** Checks and builds the bodies of replies. */
 import { isOldEngine } from "../../util/v8_version.ts";
 import { type Message, show } from "../rpc/message.ts";
 import type { ReplyBody, SendBody } from "./handler.ts";
@@ -11,11 +11,17 @@ export interface Origin extends TimedRequest {
   msgId: number | undefined;
 }
 
+/** The origin of a request that is being received, whose time is thus known. */
+export interface TimedOrigin extends Origin {
+  readableAt: number;
+}
+
 /** Copies the fields of a request that its reply needs. */
-export function originOf(
+export function originOf<Time extends number | undefined>(
   { src, dest, body: { type, msg_id } }: Message<{ type: string } & BodyIds>,
-  readableAt: number | undefined,
-): Origin {
+  readableAt: Time,
+): Origin & { readableAt: Time } {
+  // A request that the program has built may have `null` for an absent id.
   return { src, dest, type, msgId: msg_id ?? undefined, readableAt };
 }
 
@@ -25,14 +31,15 @@ export function originOf(
  *
  * @param isPassedOn Whether the body is that of another node's reply, whose type is replaced.
  */
-export function replyTypeOf(
+export function chooseReplyType(
   requestType: string,
   { type }: ReplyBody,
   isPassedOn: boolean,
 ): string {
   if (type === "error") return type;
   const isCopied = type === requestType || isPassedOn;
-  return (isCopied ? undefined : type) ?? `${requestType}_ok`;
+  const ownType = isCopied ? undefined : type;
+  return ownType ?? `${requestType}_ok`;
 }
 
 /** Returns the type of the request that a reply of this type answers. */
@@ -45,7 +52,7 @@ export function requestTypeOf(replyType: unknown): string {
  *
  * @throws {TypeError} The value is not a plain object.
  */
-export function checkReplyBody(body: unknown): void {
+export function checkReplyBody(body: unknown): asserts body is ReplyBody {
   const kind = Object.prototype.toString.call(body);
   if (kind === "[object Object]") return;
   const shown = typeof body === "object" ? kind : show(body);
@@ -56,34 +63,29 @@ export function checkReplyBody(body: unknown): void {
 
 /** Rejects an RPC with an `in_reply_to`: the receiver would take it for a reply. */
 export function checkNoReply({ in_reply_to }: SendBody): void {
-  if (in_reply_to !== undefined && in_reply_to !== null) {
-    throw new TypeError(
-      `Cannot send an RPC with an 'in_reply_to', got ${
-        show(in_reply_to)
-      }: use send or reply to send a reply`,
-    );
-  }
+  if (in_reply_to === undefined || in_reply_to === null) return;
+  const value = show(in_reply_to);
+  throw new TypeError(
+    `Cannot send an RPC with an 'in_reply_to', got ${value}: use send or reply to send a reply`,
+  );
+}
+
+/** Copies a body, to add fields to it. */
+export function copyOf<B extends object>(body: B): B {
+  // In V8 before 11.7, as in Node.js 20, adding a field to a spread copy takes 1 µs.
+  // `Object.assign` avoids that, but would take a field `__proto__` for the prototype.
+  const usesAssign = isOldEngine && !Object.hasOwn(body, "__proto__");
+  return usesAssign ? Object.assign({}, body) : { ...body };
 }
 
 /**
- * Copies a body, to add fields to it. Usually this spreads it. In V8 before 11.7,
- * such as in Node.js 20, adding a field to a spread copy takes 1 µs.
- */
-export const copyOf: <B extends object>(body: B) => B = isOldEngine
-  ? (body) =>
-    Object.hasOwn(body, "__proto__")
-      ? { ...body } // `assign` would set the prototype
-      : Object.assign({}, body)
-  : (body) => ({ ...body });
-
-/**
  * Copies a body for a reply. Once `type` and the ids are set, its fields have the
- * order of the exercise's samples: `type`, the other fields, `in_reply_to`, `msg_id`.
+ * order `type`, the other fields, `in_reply_to`, `msg_id`. That matters to tests
+ * that compare a node's output as text.
  */
 export function withTypeFirst(body: ReplyBody): ReplyBody {
-  if (!("msg_id" in body || "in_reply_to" in body)) {
-    return { type: "", ...body };
-  }
+  const hasIds = "msg_id" in body || "in_reply_to" in body;
+  if (!hasIds) return { type: "", ...body }; // the usual case, with only one copy
   const { msg_id: _id, in_reply_to: _requestId, ...fields } = body;
   return { type: "", ...fields };
 }

@@ -51,12 +51,13 @@ export class ReplyLimits {
   /** The times at which open requests became readable. A request is open if it was not answered at once. */
   readonly #open: WeakMap<object, number> = new WeakMap();
   /** The time at which each client's latest request became readable. */
-  readonly #latest: Map<string, number> = new Map();
-  /** The latest arguments of `heard`. Requests that were read together share them. */
-  #src = "";
-  #readableAt = 0;
-  /** The latest result of `expiryOf`. Requests of a client that were read together share it. */
-  #expiry: Expiry = NO_EXPIRY;
+  readonly #latestByClient: Map<string, number> = new Map();
+  // Two caches, because a client's requests are often read together, with one time.
+  /** The latest arguments of `heard`. */
+  #lastSrc = "";
+  #lastReadableAt = 0;
+  /** The latest result of `expiryOf`. */
+  #lastExpiry: Expiry = NO_EXPIRY;
   /** Types of request whose dropped reply has been logged. */
   readonly #droppedTypes: Set<string> = new Set();
   #dropped = 0;
@@ -89,7 +90,7 @@ export class ReplyLimits {
   set(type: string, limitMs: number): void {
     checkReplyLimit(limitMs);
     this.#byType.set(type, limitMs);
-    this.#expiry = NO_EXPIRY;
+    this.#lastExpiry = NO_EXPIRY;
   }
 
   /**
@@ -99,13 +100,13 @@ export class ReplyLimits {
    * @param readableAt The time at which its request became readable.
    */
   heard(src: string, readableAt: number): void {
-    if (src === this.#src && readableAt === this.#readableAt) return;
-    this.#src = src;
-    this.#readableAt = readableAt;
-    this.#latest.set(src, readableAt);
-    if (this.#latest.size <= MAX_CLIENTS) return;
-    const [oldest] = this.#latest.keys();
-    this.#latest.delete(oldest!);
+    if (src === this.#lastSrc && readableAt === this.#lastReadableAt) return;
+    this.#lastSrc = src;
+    this.#lastReadableAt = readableAt;
+    this.#latestByClient.set(src, readableAt);
+    if (this.#latestByClient.size <= MAX_CLIENTS) return;
+    const oldest = this.#latestByClient.keys().next();
+    if (!oldest.done) this.#latestByClient.delete(oldest.value);
   }
 
   /**
@@ -125,7 +126,7 @@ export class ReplyLimits {
    * @returns `undefined` for an unknown client.
    */
   readableAt(request: { src: string }): number | undefined {
-    return this.#open.get(request) ?? this.#latest.get(request.src);
+    return this.#open.get(request) ?? this.#latestByClient.get(request.src);
   }
 
   /**
@@ -140,36 +141,35 @@ export class ReplyLimits {
     nodeIds: readonly string[],
   ): number | undefined {
     const { src, type, readableAt } = request;
-    const latest = this.#expiry;
-    if (
-      readableAt === latest.readableAt && type === latest.type &&
-      src === latest.src
-    ) return latest.expiresAt;
+    const cached = this.#lastExpiry;
+    const isCached = readableAt === cached.readableAt && type === cached.type &&
+      src === cached.src;
+    if (isCached) return cached.expiresAt;
     const hasLimit = readableAt !== undefined && !nodeIds.includes(src) &&
       !SERVICES.has(src);
     const expiresAt = hasLimit ? readableAt + this.#limitOf(type) : undefined;
-    // Before `init`, the nodes are unknown.
-    if (nodeIds.length > 0) this.#expiry = { src, type, readableAt, expiresAt };
+    // Before `init`, a node would be taken for a client, so that result isn't kept.
+    if (nodeIds.length > 0) {
+      this.#lastExpiry = { src, type, readableAt, expiresAt };
+    }
     return expiresAt;
   }
 
   /**
    * Counts and logs an overdue reply.
    *
-   * @param now The time in ms on the node's clock.
+   * @param overdueMs The time since the reply has expired.
    */
-  drop({ src, type, readableAt }: TimedRequest, now: number): void {
+  drop({ src, type }: TimedRequest, overdueMs: number): void {
     this.#dropped++;
     if (this.#droppedTypes.has(type)) return;
     this.#droppedTypes.add(type);
-    const ageMs = Math.round(now - readableAt!);
+    const limitMs = this.#limitOf(type);
+    const ageMs = Math.round(limitMs + overdueMs);
+    const request = `${JSON.stringify(type)} from ${src}`;
     this.#log(
       "warn",
-      `dropped the reply to ${
-        JSON.stringify(type)
-      } from ${src}: it took ${ageMs} ms, and clients have timed out by then. Reply within ${
-        this.#limitOf(type)
-      } ms, if need be with an error: give RPCs and retries shorter timeouts. If your clients wait longer, set 'replyLimitMs'. (Logged once per type; 'dropped_replies' in the stats counts them.)`,
+      `dropped the reply to ${request}: it took ${ageMs} ms, and clients have timed out by then. Reply within ${limitMs} ms, if need be with an error: give RPCs and retries shorter timeouts. If your clients wait longer, set 'replyLimitMs'. (Logged once per type; 'dropped_replies' in the stats counts them.)`,
     );
   }
 
@@ -180,9 +180,8 @@ export class ReplyLimits {
 
 function checkReplyLimit(limitMs: number): void {
   if (isFrom(1, limitMs, Infinity)) return;
+  const range = "a number of ms from 1, or Infinity for no limit";
   throw new RangeError(
-    `'replyLimitMs' must be a number of ms from 1, or Infinity for no limit, got ${
-      shown(limitMs)
-    }`,
+    `'replyLimitMs' must be ${range}, got ${shown(limitMs)}`,
   );
 }

@@ -33,6 +33,18 @@ const RETRY_DEFAULTS = {
   maxDelayMs: 2000,
 } as const satisfies RetryOptions;
 
+/** By default, retries take at most this share of the time limit of a reply. */
+const SHARE_OF_REPLY_LIMIT = 0.9;
+
+/** The checked options of one call, with their defaults. */
+interface Policy
+  extends Required<Omit<RetryOptions, keyof RpcOptions | "totalMs">> {
+  /** The time by which all attempts must end, in ms on the node's clock. */
+  deadline: number;
+  /** The options that each attempt passes to its RPCs. */
+  rpcOptions: RpcOptions;
+}
+
 /** Codes of definite errors that are temporary. */
 const TEMPORARY: ReadonlySet<number> = new Set<number>([
   ErrorCode.temporarilyUnavailable,
@@ -85,6 +97,42 @@ export async function retry<T>(
 ): Promise<T> {
   FORM.check(arguments, node);
   options = orNoOptions(options);
+  const policy = readPolicy(node, options);
+  const { deadline, rpcOptions, retryIf } = policy;
+  const { signal } = rpcOptions;
+  let longestDelayMs = policy.minDelayMs;
+  let mayHaveHappened = false;
+  for (let attempts = 1;; attempts++) {
+    signal?.throwIfAborted();
+    try {
+      return await attempt({ ...rpcOptions, deadline });
+    } catch (error) {
+      signal?.throwIfAborted();
+      const isDefinite = error instanceof RpcError && error.definite;
+      const wantsRetry = retryIf(error, isRetriedByDefault(error, policy));
+      const delayMs = Math.max(1, node.random() * longestDelayMs);
+      const isAtLimit = attempts >= policy.maxAttempts ||
+        node.now() + delayMs >= deadline;
+      if (!wantsRetry || isAtLimit) {
+        const isDefaultRefusal = !isAtLimit && !options.retryIf;
+        if (isDefaultRefusal && isPlainTimeout(error)) throw notRepeated(error);
+        if (isDefinite && mayHaveHappened) throw indefinite(error);
+        throw error;
+      }
+      if (!isDefinite && !policy.readOnly) mayHaveHappened = true;
+      await node.sleep(delayMs, { signal });
+      longestDelayMs = Math.min(2 * longestDelayMs, policy.maxDelayMs);
+    }
+  }
+}
+
+function isRetriedByDefault(error: unknown, policy: Policy): boolean {
+  if (!(error instanceof RpcError)) return false;
+  if (error.definite) return TEMPORARY.has(error.code);
+  return policy.idempotent || policy.readOnly;
+}
+
+function readPolicy(node: RpcCaller, options: RetryOptions): Policy {
   checkCallOptions(options, "retry");
   const {
     totalMs = defaultTotalMs(node),
@@ -100,42 +148,24 @@ export async function retry<T>(
   checkRange("maxAttempts", maxAttempts, 1, Infinity);
   checkRange("minDelayMs", minDelayMs, 1, MAX_DELAY_MS);
   checkRange("maxDelayMs", maxDelayMs, minDelayMs, MAX_DELAY_MS);
-  const { signal, deadline: given = Infinity } = rpcOptions;
-  checkRange("deadline", given, -Infinity, Infinity); // NaN would never pass
-  warnOfWallClock(node, given);
-  const deadline = Math.min(given, node.now() + totalMs);
-  let mayHaveHappened = false;
-  for (let attempts = 1, longestMs = minDelayMs;; attempts++) {
-    signal?.throwIfAborted();
-    try {
-      return await attempt({ ...rpcOptions, deadline });
-    } catch (error) {
-      signal?.throwIfAborted();
-      const definite = error instanceof RpcError && error.definite;
-      const again = retryIf(
-        error,
-        definite
-          ? TEMPORARY.has(error.code)
-          : (idempotent || readOnly) && error instanceof RpcError,
-      );
-      const delayMs = Math.max(1, node.random() * longestMs);
-      const isAtLimit = attempts >= maxAttempts ||
-        node.now() + delayMs >= deadline;
-      if (!again && !isAtLimit && !options.retryIf && isTimeout(error)) {
-        throw notRepeated(error);
-      }
-      if (!again || isAtLimit) {
-        throw definite && mayHaveHappened ? indefinite(error) : error;
-      }
-      mayHaveHappened ||= !definite && !readOnly;
-      await node.sleep(delayMs, { signal });
-      longestMs = Math.min(2 * longestMs, maxDelayMs);
-    }
-  }
+  const { deadline = Infinity } = rpcOptions;
+  checkRange("deadline", deadline, -Infinity, Infinity); // rejects NaN
+  warnOfWallClock(node, deadline);
+  return {
+    deadline: Math.min(deadline, node.now() + totalMs),
+    maxAttempts,
+    minDelayMs,
+    maxDelayMs,
+    idempotent,
+    readOnly,
+    retryIf,
+    rpcOptions,
+  };
 }
 
 function defaultTotalMs({ replyLimitMs }: RpcCaller): number {
-  return Math.max(1, Math.min(RETRY_DEFAULTS.totalMs, 0.9 * replyLimitMs));
+  const availableMs = SHARE_OF_REPLY_LIMIT * replyLimitMs;
+  return Math.max(1, Math.min(RETRY_DEFAULTS.totalMs, availableMs));
 }
 
 function checkRange(
@@ -150,8 +180,8 @@ function checkRange(
   );
 }
 
-/** Subclasses don't count, because callers may test for them with `instanceof`. */
-function isTimeout(error: unknown): error is RpcError {
+/** Whether an error is a plain timeout. A subclass must not be wrapped, because callers may test for it. */
+function isPlainTimeout(error: unknown): error is RpcError {
   return error instanceof RpcError && error.constructor === RpcError &&
     error.code === ErrorCode.timeout;
 }

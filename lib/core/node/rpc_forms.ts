@@ -33,13 +33,15 @@ interface Caller {
 
 /** Whether a call has one of these forms. It is faster than their own check. */
 export function isRightRpc(
-  count: number,
+  argumentCount: number,
   dest: unknown,
   body: unknown,
   third: unknown,
   fourth: unknown,
 ): boolean {
-  if (count > 4 || typeof dest !== "string" || !isObject(body)) return false;
+  if (argumentCount > 4 || typeof dest !== "string" || !isObject(body)) {
+    return false;
+  }
   if (isCallback(third)) return fourth === undefined || isOptions(fourth);
   return fourth === undefined && (third === undefined || isOptions(third));
 }
@@ -64,6 +66,7 @@ export function repairRpc(
   }
   const callback = others.find(isCallback);
   try {
+    // A misplaced callback gets a warning of its own below.
     WITH_PROMISE.check(callback ? [dest, body] : args, node);
   } catch (error) {
     return Promise.reject(error);
@@ -79,7 +82,7 @@ export function repairRpc(
   return promise;
 }
 
-/** Takes a number for the timeout, and ignores any other value that isn't options. */
+/** Reads a number as the timeout, and ignores any other value that isn't options. */
 function toOptions(value: unknown): RpcOptions {
   if (isOptions(value)) return value;
   return isFrom(1, value, MAX_DELAY_MS) ? { timeoutMs: Number(value) } : {};

@@ -50,7 +50,7 @@ export class RpcPlanner {
     return {
       request: { ...body, deadline_ms: Math.floor(leftMs) },
       now,
-      // In whole ms, RPCs with the same deadline can share their errors.
+      // Timeout errors are cached by their timeout, so a fraction would defeat the cache.
       timeoutMs: leftMs < timeoutMs ? Math.ceil(leftMs) : timeoutMs,
     };
   }
@@ -59,10 +59,10 @@ export class RpcPlanner {
 /** Returns the time until a deadline, in ms. */
 function timeLeft(deadline: number, now: number): number {
   if (!isFrom(-Infinity, deadline, Infinity)) {
+    const expected =
+      "a time on the node's clock in ms, such as node.now() + 500";
     throw new RangeError(
-      `'deadline' must be a time on the node's clock in ms, such as node.now() + 500, got ${
-        shown(deadline)
-      }`,
+      `'deadline' must be ${expected}, got ${shown(deadline)}`,
     );
   }
   return deadline - now;

@@ -27,6 +27,7 @@ interface Ticket {
 
 type Ticketed = SendBody & { [key: symbol]: Ticket | undefined };
 
+/** The warning if the real request follows a message that was taken for it. */
 const WRONG_GUESS =
   "an override of send has sent another message ahead of an RPC's request, so the RPC may get the reply to that message: pass the request on first";
 
@@ -54,7 +55,7 @@ export class RpcSender {
       const replier = mayForward ? undefined : dest;
       this.#callOverride(dest, body, { id, replier, state: "unused" });
     } else {
-      sender.transmit(identity.nodeId ?? "", dest, withId(body, id), id);
+      sender.transmit(identity.nodeId, dest, withId(body, id), id);
     }
     this.#latestId = id;
   }
@@ -89,12 +90,12 @@ export class RpcSender {
       mistakesOf(this.#parts.node).warn(WRONG_GUESS, WRONG_GUESS);
     }
     const { identity, sender } = this.#parts;
-    const { id, state } = ticket;
+    const { id, state: previousState } = ticket;
     ticket.state = "used"; // first, because a transport may deliver at once
     try {
-      sender.write(identity.nodeId ?? "", dest, withId(body, id));
+      sender.write(identity.nodeId, dest, withId(body, id));
     } catch (error) {
-      ticket.state = state;
+      ticket.state = previousState;
       throw error;
     }
     return id;

@@ -38,39 +38,39 @@ export class Sender {
     return this.#nextMsgId++;
   }
 
-  /** Frees the number of a message that wasn't sent, unless a later one is taken. */
-  release(number: number): void {
-    if (this.#nextMsgId === number + 1) this.#nextMsgId = number;
+  /** Frees the id of a message that wasn't sent, unless a later one is taken. */
+  release(msgId: number): void {
+    if (this.#nextMsgId === msgId + 1) this.#nextMsgId = msgId;
   }
 
-  /** Sends a message without a `msg_id`, and returns its number. */
+  /** Sends a message that expects no reply. It uses up an id, which is returned but not sent. */
   send(
-    src: string,
+    src: string | undefined,
     dest: string,
     body: SendBody,
     expiresAt: number | undefined,
   ): number {
-    const number = this.takeMsgId();
-    this.transmit(src, dest, withId(body, undefined), number, expiresAt);
-    return number;
+    const msgId = this.takeMsgId();
+    this.transmit(src, dest, withId(body, undefined), msgId, expiresAt);
+    return msgId;
   }
 
   /**
-   * Writes a message, and releases its number if that fails.
+   * Writes a message, and releases its id if that fails.
    *
-   * @param number The result of `takeMsgId`.
+   * @param msgId The result of `takeMsgId`.
    */
   transmit(
-    src: string,
+    src: string | undefined,
     dest: string,
     body: SendBody,
-    number: number,
+    msgId: number,
     expiresAt?: number,
   ): void {
     try {
       this.write(src, dest, body, expiresAt);
     } catch (error) {
-      this.release(number);
+      this.release(msgId);
       throw error;
     }
   }
@@ -78,14 +78,20 @@ export class Sender {
   /**
    * Sends a message with the most specific method that the transport has.
    *
+   * @param src The node's id, which is unknown before `init`.
    * @param expiresAt The time after which a reply to a client must not be sent.
    */
-  write(src: string, dest: string, body: SendBody, expiresAt?: number): void {
+  write(
+    src: string | undefined,
+    dest: string,
+    body: SendBody,
+    expiresAt?: number,
+  ): void {
     const { transport } = this;
     if (transport === undefined) {
       throw new NotConnectedError("Cannot send as the node is not connected");
     }
-    if (src === "") {
+    if (!src) {
       throw new Error("Cannot send as the node has not been initialized");
     }
     const line = encode({ src, dest, body }, this.#warnOfLostContents);
@@ -103,6 +109,7 @@ export class Sender {
 /** Copies a body, and replaces or removes its `msg_id`. */
 export function withId(body: SendBody, msgId: number | undefined): SendBody {
   const copy = copyOf(body);
+  // The test avoids adding a field that is `undefined`.
   if (copy["msg_id"] !== msgId) copy["msg_id"] = msgId;
   dropNullIds(copy);
   return copy;

@@ -10,9 +10,9 @@ export class Timers {
   readonly #clock: Clock;
   readonly #log: NodeLog;
   readonly #periodic: Set<{ start(): void; stop(): void }> = new Set();
-  /** Cancel the calls of {@linkcode Timers.after}. */
+  /** The functions that cancel the calls of {@linkcode Timers.after}. */
   readonly #delayed: Set<() => void> = new Set();
-  /** Reject the promises of {@linkcode Timers.sleep}. */
+  /** The functions that reject the promises of {@linkcode Timers.sleep}. */
   readonly #sleeping: Set<(reason: unknown) => void> = new Set();
   #isStarted = false;
   #isStopped = false;
@@ -93,9 +93,10 @@ export class Timers {
     const { promise, resolve, reject } = deferred<void>();
     const cancel = after(ms, () => {
       resolve();
-      return promise; // delayed work that goes on
+      // An override of `after` sees from this that the work goes on in microtasks.
+      return promise;
     });
-    const stopListening = onAbort(signal, () => reject(signal!.reason));
+    const stopListening = onAbort(signal, () => reject(signal?.reason));
     this.#sleeping.add(reject);
     try {
       await promise;

@@ -1,11 +1,10 @@
 /** Warns of deadlines that come from `Date.now()` instead of the node's clock. */
 import { mistakesOf } from "../../util/mistakes.ts";
 
-/**
- * The range of `Date.now()` from 2001 to 2286, in ms. A deadline that is further
- * away, such as `Number.MAX_SAFE_INTEGER`, stands for none.
- */
-const [MIN_DATE_MS, MAX_DATE_MS] = [1e12, 1e13];
+/** `Date.now()` in 2001. */
+const MIN_DATE_MS = 1e12;
+/** `Date.now()` in 2286. A later deadline, such as `Number.MAX_SAFE_INTEGER`, stands for none. */
+const MAX_DATE_MS = 1e13;
 
 /**
  * Logs a warning, once for each node, if a deadline looks like a date. It doesn't
@@ -15,8 +14,11 @@ export function warnOfWallClock(
   node: { now(): number },
   deadline: number | undefined,
 ): void {
-  if (typeof deadline !== "number" || !(deadline < MAX_DATE_MS)) return;
-  if (deadline < MIN_DATE_MS || deadline - node.now() < MIN_DATE_MS) return;
+  if (typeof deadline !== "number") return;
+  const looksLikeDate = deadline >= MIN_DATE_MS && deadline < MAX_DATE_MS;
+  if (!looksLikeDate) return;
+  // A date is right if the node's own clock is `Date.now()`.
+  if (deadline - node.now() < MIN_DATE_MS) return;
   mistakesOf(node).warn(
     "wall clock",
     `the deadline ${deadline} has no effect, as it is decades away on the node's clock: use node.now() + 500, not Date.now() + 500`,

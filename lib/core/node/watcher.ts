@@ -5,6 +5,7 @@
  */
 import type { RpcError } from "../../util/errors.ts";
 import { own } from "../../util/shut_down.ts";
+import type { RpcCallback } from "../rpc/pending_rpcs.ts";
 import type { RpcOptions } from "./call_options.ts";
 import type { Handlers } from "./handlers.ts";
 import type { Rpcs } from "./rpcs.ts";
@@ -15,16 +16,17 @@ export const WATCHER: unique symbol = Symbol.for("gyre.watcher");
 /** The key under which an operation's options carry its start to all of its RPCs. */
 const START = Symbol("start");
 
+/** @typeParam Calls The tool's own representation of a call stack. */
 export interface Watcher<Calls = unknown> {
-  /** Captures the present calls. */
+  /** Captures the current call stack. */
   calls(): Calls;
   /** Called during the registration of a handler. */
   handles(type: string): void;
-  /** The calls that have started the timer, the RPC or the operation whose code runs now. The node sets it. */
+  /** The call stack that started the timer, RPC or operation whose code runs now. The node sets it. */
   startedBy?: Calls | undefined;
 }
 
-/** The calls that have started some work, in the tool's form and as the stack of an error. */
+/** The call stack that started some work, in the tool's form and as the stack of an error. */
 interface Start {
   calls: unknown;
   error: Error;
@@ -32,7 +34,10 @@ interface Start {
 
 type Started = RpcOptions & { [START]?: Start };
 
-/** Makes a node's parts report to the watcher, if there is one. */
+/**
+ * Makes a node's parts report to the watcher, if there is one. It wraps their methods,
+ * so that a node without a watcher pays nothing for each RPC.
+ */
 export function reportToWatcher(
   handlers: Handlers,
   rpcs: Rpcs,
@@ -40,64 +45,87 @@ export function reportToWatcher(
 ): void {
   const watcher = currentWatcher();
   if (watcher === undefined) return;
-  const within = <T>(calls: unknown, run: () => T): T => {
-    const outer = watcher.startedBy;
-    watcher.startedBy = calls;
-    try {
-      return run();
-    } finally {
-      watcher.startedBy = outer;
-    }
-  };
+  watchHandlers(watcher, handlers);
+  watchTimers(watcher, timers);
+  watchRpcs(watcher, rpcs);
+}
+
+function watchHandlers(watcher: Watcher, handlers: Handlers): void {
   const setHandler = handlers.set.bind(handlers);
   handlers.set = (type, handler, options) => {
     setHandler(type, handler, options);
     watcher.handles(type);
   };
+}
+
+function watchTimers(watcher: Watcher, timers: Timers): void {
   for (const name of ["every", "after"] as const) {
     const setTimer = timers[name].bind(timers);
     timers[name] = (ms, fn) => {
       const calls = watcher.calls();
-      return setTimer(ms, () => within(calls, fn));
+      return setTimer(ms, () => runOnBehalfOf(watcher, calls, fn));
     };
   }
+}
+
+function watchRpcs(watcher: Watcher, rpcs: Rpcs): void {
   const startRpc = rpcs.start.bind(rpcs);
   rpcs.start = (dest, body, options: Started, callback) => {
-    const start = options[START] ?? startIn(watcher);
-    return within(
-      options[START]?.calls ?? watcher.startedBy,
-      () =>
-        startRpc(
-          dest,
-          body,
-          options,
-          (error, reply) =>
-            within(start.calls, () =>
-              error
-                ? callback(withStackOf(start, error), undefined)
-                : callback(undefined, reply!)),
-        ),
-    );
+    const operationStart = options[START];
+    const start = operationStart ?? captureStart(watcher);
+    const watched = watchCallback(watcher, start, callback);
+    const send = () => startRpc(dest, body, options, watched);
+    const startedBy = operationStart?.calls ?? watcher.startedBy;
+    return runOnBehalfOf(watcher, startedBy, send);
   };
 }
 
-/** Marks the options of an operation that sends RPCs after the user's call has returned. */
+function watchCallback(
+  watcher: Watcher,
+  start: Start,
+  callback: RpcCallback,
+): RpcCallback {
+  return (error, reply) => {
+    const located = error ? withStackOf(start, error) : undefined;
+    return runOnBehalfOf(watcher, start.calls, () => callback(located, reply));
+  };
+}
+
+/** Runs a function while `watcher.startedBy` is the given call stack. */
+function runOnBehalfOf<T>(watcher: Watcher, calls: unknown, run: () => T): T {
+  const outer = watcher.startedBy;
+  watcher.startedBy = calls;
+  try {
+    return run();
+  } finally {
+    watcher.startedBy = outer;
+  }
+}
+
+/**
+ * Adds the current call stack to the options of an operation such as `kv.update`,
+ * which sends RPCs after the user's call has returned.
+ */
 export function startedHere<T extends RpcOptions>(options: T): T {
   const watcher = currentWatcher();
-  return watcher ? { [START]: startIn(watcher), ...options } : options;
+  return watcher ? { [START]: captureStart(watcher), ...options } : options;
 }
 
 function currentWatcher(): Watcher | undefined {
   return (globalThis as { [WATCHER]?: Watcher })[WATCHER];
 }
 
-function startIn(watcher: Watcher): Start {
+function captureStart(watcher: Watcher): Start {
   return { calls: watcher.calls(), error: new Error() };
 }
 
-/** An RPC's error arises in the reaper or at a reply, so its own stack says nothing. */
+/**
+ * Gives an error the stack of its RPC's start. Its own stack shows only the reaper,
+ * or the arrival of the reply.
+ */
 function withStackOf(start: Start, shared: RpcError): RpcError {
   const error = own(shared);
-  error.stack = String(start.error.stack).replace(/.*/, () => `${error}`);
+  const [_title, ...frames] = String(start.error.stack).split("\n");
+  error.stack = [String(error), ...frames].join("\n");
   return error;
 }

@@ -5,12 +5,14 @@ import { runInTimeSlices } from "../../util/time_slices.ts";
 import type { RpcCallback } from "./pending_rpcs.ts";
 import { aborted, tooManyPending } from "./rpc_errors.ts";
 
+interface Group {
+  readonly ids: Set<number>;
+  readonly stopListening: () => void;
+}
+
 /** The pending RPCs of each `AbortSignal`, which are cancelled together. */
 export class AbortGroups {
-  readonly #groups: Map<
-    AbortSignal,
-    { readonly ids: Set<number>; readonly stop: () => void }
-  > = new Map();
+  readonly #groups: Map<AbortSignal, Group> = new Map();
   readonly #clock: Clock;
   readonly #cancel: (msgId: number, reason: RpcError) => void;
 
@@ -30,8 +32,11 @@ export class AbortGroups {
     let group = this.#groups.get(signal);
     if (group === undefined) {
       const ids = new Set<number>();
-      const stop = onAbort(signal, () => this.#cancelAll(signal, ids.values()));
-      group = { ids, stop };
+      const stopListening = onAbort(
+        signal,
+        () => this.#cancelAll(signal, ids.values()),
+      );
+      group = { ids, stopListening };
       this.#groups.set(signal, group);
     }
     try {
@@ -48,7 +53,7 @@ export class AbortGroups {
     group.ids.delete(msgId);
     if (group.ids.size > 0) return;
     this.#groups.delete(signal);
-    group.stop();
+    group.stopListening();
   }
 
   /** Wraps an RPC's callback, so that the RPC leaves its group when it ends. */

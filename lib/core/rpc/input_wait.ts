@@ -66,7 +66,8 @@ export class InputWait {
   /** Calls `then` once the input is read, or the grace period is over. */
   wait(lateMs: number, then: () => void): void {
     const { clock, graceMs, afterInput } = this.#options;
-    const wait = this.#current = {};
+    const wait = {};
+    this.#current = wait;
     const end = () => {
       if (this.#current !== wait) return;
       this.cancel();

@@ -1,6 +1,14 @@
 /** Messages as JSON: types, decoding and encoding with checks. */
 import { isThenable } from "../../util/guard.ts";
 import { isObject } from "../../util/is_object.ts";
+import { isSafeInteger } from "../../util/is_integer.ts";
+import { orElse } from "../../util/or_else.ts";
+import {
+  countParts,
+  findRoundedInteger,
+  mayHaveMore,
+  pruneBelow,
+} from "./json_scan.ts";
 
 /** The body of a message. */
 export interface Body {
@@ -41,18 +49,18 @@ export class InvalidMessageError extends Error {
    */
   constructor(reason: string, line?: unknown) {
     super(reason);
-    const { src, dest, body } = (line ?? {}) as Partial<Message>;
-    if (
-      isId(src) && isObject(body) && isMsgId(body.msg_id) &&
-      !isMsgId(body.in_reply_to) // a reply gets no reply
-    ) {
-      this.replyTo = {
-        src,
-        dest: isId(dest) ? dest : "",
-        msgId: body.msg_id,
-      };
-    }
+    this.replyTo = findReplyAddress(line);
   }
+}
+
+function findReplyAddress(message: unknown): InvalidMessageError["replyTo"] {
+  if (!isObject(message)) return undefined;
+  const { src, dest, body } = message;
+  if (!isId(src) || !isObject(body)) return undefined;
+  const { msg_id, in_reply_to } = body;
+  const expectsReply = isMsgId(msg_id) && !isMsgId(in_reply_to);
+  if (!expectsReply) return undefined;
+  return { src, dest: isId(dest) ? dest : "", msgId: msg_id };
 }
 
 /**
@@ -70,29 +78,17 @@ export const MAX_DEPTH = 10_000;
 export const MAX_PARTS = 250_000;
 
 /** Maximum length of a value in an error message, in characters. */
-const SHOWN = 40;
+const MAX_SHOWN_LENGTH = 40;
 
-const QUOTE = '"'.charCodeAt(0);
-const BACKSLASH = "\\".charCodeAt(0);
-const COLON = ":".charCodeAt(0);
-const OPENING_BRACKET = "[".charCodeAt(0);
-const OPENING_BRACE = "{".charCodeAt(0);
-const CLOSING_BRACKET = "]".charCodeAt(0);
-const CLOSING_BRACE = "}".charCodeAt(0);
-const ZERO = "0".charCodeAt(0);
-const NINE = "9".charCodeAt(0);
-
-/** A JavaScript number represents all integers with fewer digits exactly. */
-const LONG_INTEGER = 16;
-/** A JSON number without its sign. */
-const NUMBER = /[\d.eE+-]+/y;
+/** The levels of a message that have its sender and its id: the message and its body. */
+const ENVELOPE_DEPTH = 2;
 
 function isId(value: unknown): value is string {
   return typeof value === "string" && value !== "";
 }
 
 function isMsgId(value: unknown): value is number {
-  return Number.isSafeInteger(value) && (value as number) >= 0;
+  return isSafeInteger(value) && value >= 0;
 }
 
 /**
@@ -122,7 +118,7 @@ function isMsgId(value: unknown): value is number {
 export function decode(line: string): Message {
   const excess = excessOf(line);
   if (excess !== undefined) {
-    throw new InvalidMessageError(excess, outline(line));
+    throw new InvalidMessageError(excess, parseEnvelope(line));
   }
   let message;
   try {
@@ -130,7 +126,7 @@ export function decode(line: string): Message {
   } catch (error) {
     throw new InvalidMessageError(`not JSON: ${(error as Error).message}`);
   }
-  const problem = problemOf(message) ?? problemOfIntegers(line);
+  const problem = problemOf(message) ?? findIntegerProblem(line);
   if (problem !== undefined) throw new InvalidMessageError(problem, message);
   dropNullIds(message.body);
   return message;
@@ -153,13 +149,16 @@ export function encode(
   if (typeof toJSON === "function") { // its result may not be a valid body
     throw new TypeError("Cannot send as 'body.toJSON' is a function");
   }
-  let hasObjects = false;
+  let hasObjects = false; // most bodies have none, which saves the search for "{}"
   for (const key in message.body) {
     const value = message.body[key];
     if (typeof value !== "object" && typeof value !== "function") continue;
+    if (isThenable(value)) {
+      throw new TypeError(
+        `Cannot send as 'body.${key}' is a promise: await it`,
+      );
+    }
     hasObjects = true;
-    if (!isThenable(value)) continue;
-    throw new TypeError(`Cannot send as 'body.${key}' is a promise: await it`);
   }
   const line = JSON.stringify(message);
   const excess = excessOf(line);
@@ -180,9 +179,9 @@ export function show(value: unknown): string {
   if (Array.isArray(value)) return "an array";
   if (typeof value === "object" && value !== null) return "an object";
   const text = typeof value === "string"
-    ? JSON.stringify(value.slice(0, SHOWN))
+    ? JSON.stringify(value.slice(0, MAX_SHOWN_LENGTH))
     : String(value);
-  return text.slice(0, SHOWN);
+  return text.slice(0, MAX_SHOWN_LENGTH);
 }
 
 /**
@@ -198,137 +197,37 @@ export function problemOf(message: unknown): string | undefined {
   if (!isObject(body)) return "'body' is not an object";
   const { type, msg_id, in_reply_to } = body;
   if (typeof type !== "string") return "'body.type' is not a string";
-  return problemOfId("msg_id", msg_id) ??
-    problemOfId("in_reply_to", in_reply_to);
+  return findIdProblem("msg_id", msg_id) ??
+    findIdProblem("in_reply_to", in_reply_to);
 }
 
-function problemOfId(key: string, id: unknown): string | undefined {
+function findIdProblem(key: string, id: unknown): string | undefined {
   if (id === undefined || id === null || isMsgId(id)) return undefined;
   return `'body.${key}' is not a non-negative integer below 2^53: ${show(id)}`;
 }
 
 /** Returns an error for the first integer in a line of JSON that a number would round. */
-function problemOfIntegers(line: string): string | undefined {
-  if (!hasLongInteger(line)) return undefined; // nearly all lines
-  for (let at = 0; at < line.length; at++) {
-    const char = line.charCodeAt(at);
-    if (char === QUOTE) at = endOfString(line, at);
-    else if (isDigit(char)) {
-      NUMBER.lastIndex = at;
-      const [literal] = NUMBER.exec(line)!;
-      if (/^\d{16,}$/.test(literal) && isRounded(literal)) {
-        return `the integer ${
-          literal.slice(0, SHOWN)
-        } is too large for a JavaScript number, which would round it: send it as a string`;
-      }
-      at += literal.length - 1;
-    }
-  }
-  return undefined;
-}
-
-/** Whether a line has enough digits in a row for an integer that may be rounded. */
-function hasLongInteger(line: string): boolean {
-  // A run of 16 digits includes a position that is a multiple of 16.
-  for (let at = 0; at < line.length; at += LONG_INTEGER) {
-    if (!isDigit(line.charCodeAt(at))) continue;
-    let start = at;
-    let end = at + 1;
-    while (isDigit(line.charCodeAt(start - 1))) start--;
-    while (isDigit(line.charCodeAt(end))) end++;
-    if (end - start >= LONG_INTEGER) return true;
-  }
-  return false;
-}
-
-function isDigit(char: number): boolean {
-  return char >= ZERO && char <= NINE;
-}
-
-/** Whether the nearest number has other digits and another value. */
-function isRounded(integer: string): boolean {
-  const number = Number(integer);
-  // JavaScript writes 2^60, which ends in 6976, as 1152921504606847000.
-  if (String(number) === integer) return false;
-  return number === Infinity || BigInt(number) !== BigInt(integer);
+function findIntegerProblem(line: string): string | undefined {
+  const integer = findRoundedInteger(line);
+  if (integer === undefined) return undefined;
+  const digits = integer.slice(0, MAX_SHOWN_LENGTH);
+  return `the integer ${digits} is too large for a JavaScript number, which would round it: send it as a string`;
 }
 
 /** Returns the reason why a line of JSON is too large to be parsed; `undefined` if it is not. */
 export function excessOf(line: string): string | undefined {
-  // Counting characters, including those in strings, is ten times as fast. It is
-  // enough for most lines.
-  if (hasMore(line, "[{", MAX_DEPTH) && cut(line, MAX_DEPTH) !== line) {
-    return `the message is nested deeper than ${MAX_DEPTH} levels`;
-  }
-  if (hasMore(line, "[{:", MAX_PARTS) && partsOf(line) > MAX_PARTS) {
+  const isTooDeep = mayHaveMore(line, "[{", MAX_DEPTH) &&
+    pruneBelow(line, MAX_DEPTH) !== line;
+  if (isTooDeep) return `the message is nested deeper than ${MAX_DEPTH} levels`;
+  if (mayHaveMore(line, "[{:", MAX_PARTS) && countParts(line) > MAX_PARTS) {
     return `the message has more than ${MAX_PARTS} objects, arrays and fields`;
   }
   return undefined;
 }
 
-/** Whether a line of JSON has more than `limit` of the given characters. */
-function hasMore(line: string, chars: string, limit: number): boolean {
-  if (line.length <= 2 * limit) return false;
-  let count = 0;
-  for (const char of chars) {
-    for (let at = line.indexOf(char); at !== -1;) {
-      if (++count > limit) return true;
-      at = line.indexOf(char, at + 1);
-    }
-  }
-  return false;
-}
-
-/** Returns the number of objects, arrays and fields in a line of JSON. */
-function partsOf(line: string): number {
-  let count = 0;
-  for (let at = 0; at < line.length; at++) {
-    const char = line.charCodeAt(at);
-    if (char === QUOTE) at = endOfString(line, at);
-    else if (
-      char === OPENING_BRACKET || char === OPENING_BRACE || char === COLON
-    ) count++;
-  }
-  return count;
-}
-
-/** Replaces all values in a line of JSON that are nested deeper than `levels` by `null`. */
-function cut(line: string, levels: number): string {
-  let kept = "";
-  let from = 0;
-  let depth = 0;
-  for (let at = 0; at < line.length; at++) {
-    const char = line.charCodeAt(at);
-    if (char === QUOTE) at = endOfString(line, at);
-    else if (char === OPENING_BRACKET || char === OPENING_BRACE) {
-      if (depth++ !== levels) continue;
-      kept += line.slice(from, at) + "null";
-      from = line.length; // in case the value never ends
-    } else if (char === CLOSING_BRACKET || char === CLOSING_BRACE) {
-      if (--depth === levels) from = at + 1;
-    }
-  }
-  return kept + line.slice(from);
-}
-
-/** Returns the index of the end of the string that begins at `start`. It may be the end of the line. */
-function endOfString(line: string, start: number): number {
-  for (let end = start;;) {
-    end = line.indexOf('"', end + 1);
-    if (end === -1) return line.length;
-    let escapes = 0;
-    while (line.charCodeAt(end - 1 - escapes) === BACKSLASH) escapes++;
-    if (escapes % 2 === 0) return end;
-  }
-}
-
-/** Parses a line without deeply nested values, to find its sender; `undefined` if that is impossible. */
-function outline(line: string): unknown {
-  const outer = cut(line, 2);
-  if (excessOf(outer) !== undefined) return undefined;
-  try {
-    return JSON.parse(outer);
-  } catch {
-    return undefined;
-  }
+/** Parses only the outer levels of a line, to find its sender; `undefined` if that is impossible. */
+function parseEnvelope(line: string): unknown {
+  const envelope = pruneBelow(line, ENVELOPE_DEPTH);
+  if (excessOf(envelope) !== undefined) return undefined;
+  return orElse(() => JSON.parse(envelope), undefined);
 }

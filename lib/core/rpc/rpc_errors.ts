@@ -1,5 +1,6 @@
 /** Errors of RPCs, other than the reaper's timeouts. */
 import { ErrorCode, RpcError } from "../../util/errors.ts";
+import { isSafeInteger } from "../../util/is_integer.ts";
 import type { Body } from "./message.ts";
 
 /**
@@ -8,9 +9,9 @@ import type { Body } from "./message.ts";
  */
 const MAX_DEST_LENGTH = 255;
 
-/** Rejects a name that is too long. `encode` rejects values that are not strings. */
+/** Rejects a destination whose name is too long. */
 export function checkDest(dest: string): void {
-  if (dest?.length > MAX_DEST_LENGTH) {
+  if (dest.length > MAX_DEST_LENGTH) {
     throw new RpcError(
       ErrorCode.malformedRequest,
       `a destination's name has at most ${MAX_DEST_LENGTH} characters, got ${dest.length}`,
@@ -26,11 +27,11 @@ export function tooManyPending(count: number, reason: string): RpcError {
   );
 }
 
-/** Converts the body of an error reply. */
+/** Converts the body of an error reply. Without a valid code, it counts as a crash. */
 export function replyError(body: Body): RpcError {
   const { code, text } = body;
   return new RpcError(
-    Number.isSafeInteger(code) ? code as number : ErrorCode.crash,
+    isSafeInteger(code) ? code : ErrorCode.crash,
     typeof text === "string" ? text : "",
     { details: body },
   );

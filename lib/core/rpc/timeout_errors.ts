@@ -1,8 +1,10 @@
 /** Timeout errors that RPCs share, because creating an error takes longer than a whole RPC. */
 import { ErrorCode, RpcError } from "../../util/errors.ts";
+import { getOrInsert } from "../../util/get_or_insert.ts";
 
-/** The maximum number of errors that are kept during a reap, and after it. */
+/** The cache's limit, because destinations and timeouts may come from input. */
 const MAX_DURING_REAP = 10_000;
+/** The limit between reaps, so that an idle node holds little memory. */
 const MAX_AFTER_REAP = 100;
 
 /** Frozen errors by timeout and destination. */
@@ -13,11 +15,10 @@ export class TimeoutErrors {
   get(dest: string, timeoutMs: number): RpcError {
     const known = this.#errors.get(timeoutMs)?.get(dest);
     if (known !== undefined) return known;
-    this.trim(MAX_DURING_REAP - 1);
+    this.trim(MAX_DURING_REAP - 1); // makes room for one more
     const text = `no reply from ${dest} within ${timeoutMs} ms`;
     const error = Object.freeze(new RpcError(ErrorCode.timeout, text));
-    const byDest = this.#errors.get(timeoutMs) ?? new Map();
-    this.#errors.set(timeoutMs, byDest.set(dest, error));
+    getOrInsert(this.#errors, timeoutMs, () => new Map()).set(dest, error);
     this.#count++;
     return error;
   }

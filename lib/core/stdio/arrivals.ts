@@ -14,9 +14,12 @@ const CHECK_MS = 200;
  * it is older than this, in ms, the process was stopped or busy.
  */
 const STOPPED_MS = 2 * CHECK_MS + 50;
-/** Messages that did not fit into the pipe while the process was stopped follow within so many ms, ... */
-const FOLLOW_MS = 1000;
-/** ... without a gap of so many ms. */
+/**
+ * If the pipe filled up while the process was stopped, the writer holds further old
+ * messages. Input counts as part of that overflow for at most this many ms.
+ */
+const MAX_OVERFLOW_MS = 1000;
+/** A read that waits longer than this, in ms, shows that the overflow has ended. */
 const GAP_MS = 20;
 
 /**
@@ -29,10 +32,10 @@ export class ArrivalTimes {
   readonly #loop: EventLoop;
   #reads = 0;
   #isWaiting = false;
-  #begunAt = 0;
+  #readBeganAt = 0;
   /** The latest moment at which the input was known to be empty. */
   #emptyAt: number;
-  /** The time assumed for messages that did not fit into the pipe, and until when. */
+  /** The arrival time that is assumed for the overflow, and the end of that assumption. */
   #overflow: { readableAt: number; until: number } | undefined;
   #cancelCheck: (() => void) | undefined;
 
@@ -47,13 +50,13 @@ export class ArrivalTimes {
    * waited for as long as the process was idle.
    */
   watch(): void {
-    const at = this.#loop.now();
+    const checkedAt = this.#loop.now();
     const reads = this.#reads;
     const wasWaiting = this.#isWaiting;
     this.#cancelCheck = this.#loop.setTimer(() => {
       // Input that was readable at the last check would have been read by now.
       if (wasWaiting && this.#isWaiting && this.#reads === reads) {
-        this.#emptyAt = at;
+        this.#emptyAt = checkedAt;
       }
       this.watch();
     }, CHECK_MS);
@@ -64,15 +67,15 @@ export class ArrivalTimes {
     this.#cancelCheck?.();
   }
 
-  /** A read begins. */
+  /** Call this before each read. */
   begin(): void {
     this.#reads++;
     this.#isWaiting = true;
-    if (this.#overflow) this.#begunAt = this.#loop.now();
+    if (this.#overflow) this.#readBeganAt = this.#loop.now();
   }
 
   /**
-   * A read ends.
+   * Call this after each read.
    *
    * @param bytes The number of bytes read.
    * @param now The time in ms on the event loop's clock.
@@ -82,16 +85,20 @@ export class ArrivalTimes {
     this.#isWaiting = false;
     const emptyAt = this.#emptyAt;
     this.#emptyAt = now;
-    if (
-      this.#overflow &&
-      (now > this.#overflow.until || now - this.#begunAt > GAP_MS)
-    ) this.#overflow = undefined;
-    const isOld = this.#cancelCheck !== undefined &&
-      now - emptyAt > STOPPED_MS;
-    const readableAt = this.#overflow?.readableAt ?? (isOld ? emptyAt : now);
-    if (isOld && bytes >= FULL_PIPE_BYTES) {
-      this.#overflow = { readableAt: emptyAt, until: now + FOLLOW_MS };
+    this.#dropEndedOverflow(now);
+    const isWatching = this.#cancelCheck !== undefined;
+    const wasStopped = isWatching && now - emptyAt > STOPPED_MS;
+    const estimate = wasStopped ? emptyAt : now;
+    const readableAt = this.#overflow?.readableAt ?? estimate;
+    if (wasStopped && bytes >= FULL_PIPE_BYTES) {
+      this.#overflow = { readableAt: emptyAt, until: now + MAX_OVERFLOW_MS };
     }
     return readableAt;
+  }
+
+  #dropEndedOverflow(now: number): void {
+    if (this.#overflow === undefined) return;
+    const hadToWait = now - this.#readBeganAt > GAP_MS;
+    if (hadToWait || now > this.#overflow.until) this.#overflow = undefined;
   }
 }

@@ -1,8 +1,9 @@
-/** The right forms of the calls of `serve` and `run`. */
+/** The signatures of `serve` and `run`, against which calls are checked at run time. */
 import { CallForm, type Kind, OPTIONS } from "../../util/call_form.ts";
 import { isObject } from "../../util/is_object.ts";
 import { NODE } from "../node/call_forms.ts";
 
+/** A node is an object, too, but `run(node)` is a mistake for `serve(node)`. */
 const SET_UP: Kind = {
   name: "a function that gets the node, or an object with subcommands",
   accepts: (value) =>

@@ -12,6 +12,21 @@ const original: Readonly<Console> = { ...console };
  * @returns Restores the methods.
  */
 export function consoleToStderr(): () => void {
+  const replacements = createReplacements();
+  const names = Object.keys(replacements) as (keyof Console)[];
+  const replaced = names.filter((name) => console[name] === original[name]);
+  for (const name of replaced) {
+    Object.assign(console, { [name]: replacements[name] });
+  }
+  return () => {
+    for (const name of replaced) {
+      Object.assign(console, { [name]: original[name] });
+    }
+  };
+}
+
+/** Counters and timers are rebuilt here, because the console's own print to stdout. */
+function createReplacements(): Partial<Console> {
   const { error } = original;
   const counts = new Map<string, number>();
   const startedAt = new Map<string, number>();
@@ -20,7 +35,7 @@ export function consoleToStderr(): () => void {
     if (start === undefined) return error(`${label}: no such timer`);
     error(`${label}: ${(performance.now() - start).toFixed(3)} ms`, ...data);
   }
-  const replacements: Partial<Console> = {
+  return {
     clear: () => {}, // Deno writes escape sequences, even to a pipe
     log: error,
     info: error,
@@ -42,15 +57,5 @@ export function consoleToStderr(): () => void {
       timeLog(label);
       startedAt.delete(label);
     },
-  };
-  const names = Object.keys(replacements) as (keyof Console)[];
-  const replaced = names.filter((name) => console[name] === original[name]);
-  for (const name of replaced) {
-    Object.assign(console, { [name]: replacements[name] });
-  }
-  return () => {
-    for (const name of replaced) {
-      Object.assign(console, { [name]: original[name] });
-    }
   };
 }

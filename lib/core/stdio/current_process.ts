@@ -2,9 +2,13 @@
 import * as deno from "./deno.ts";
 import type { Process } from "./runtime.ts";
 
-let known: Process | undefined = "Deno" in globalThis ? deno : undefined;
+let loaded: Process | undefined = "Deno" in globalThis ? deno : undefined;
 
-/** Returns the functions of the current runtime. Only the first call in Node.js leaves the current turn of the event loop. */
+/**
+ * Returns the streams, signals and event loop of the current runtime. Outside Deno,
+ * the first call has to load a module. All other calls resolve at once.
+ */
 export async function currentProcess(): Promise<Process> {
-  return known ??= await import("./node.ts");
+  loaded ??= await import("./node.ts");
+  return loaded;
 }

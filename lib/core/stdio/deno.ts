@@ -8,8 +8,10 @@ import { deferred } from "../../util/deferred.ts";
 import type { EventLoop } from "./event_loop.ts";
 import type { Input } from "./inbox.ts";
 import type { Output } from "./outbox.ts";
-import { patient, plainEventLoop } from "./runtime.ts";
+import { plainEventLoop, retryWhileFull } from "./runtime.ts";
 import { socketInput, socketOutput } from "./sockets.ts";
+
+// Outside Deno, these three are undefined, and nothing reads them.
 
 /** The command-line arguments, without the program's name. */
 export const args: readonly string[] = globalThis.Deno?.args;
@@ -18,7 +20,9 @@ export const stdin: Input = globalThis.Deno?.stdin;
 /** The default output. */
 export const stdout: Output = globalThis.Deno?.stdout;
 /** The default log output. */
-export const stderr: Output = patient((bytes) => Deno.stderr.write(bytes));
+export const stderr: Output = retryWhileFull((bytes) =>
+  Deno.stderr.write(bytes)
+);
 
 /**
  * `Deno.stdin` and `Deno.stdout` use another thread for each call, which takes
@@ -31,69 +35,88 @@ const SMALL_READS = 500;
 const SMALL_BYTES = 4096;
 
 /**
+ * `process.nextTick`, which calls a function before the next read. `node:process`
+ * takes 40 ms to load, so it is loaded together with `node:net`.
+ */
+let loadedNextTick: ((fn: () => void) => void) | undefined;
+
+/**
  * Wraps `Deno.stdin` and `Deno.stdout`, so that they become sockets once
  * messages come one at a time. They remain as they are if they are not pipes,
  * and before Deno 2.9. Loading `node:net` blocks the event loop once for 15 to
  * 50 ms. After that the pipes are non-blocking (`O_NONBLOCK`), also for other
  * processes that share them.
  */
-export function quicker(
+export function speedUpStreams(
   input: Input,
   output: Output,
 ): { input: Input; output: Output } {
   if (input !== Deno.stdin || output !== Deno.stdout) return { input, output };
-  let net: typeof Net | undefined;
-  let smallReads = 0;
-  function note(count: number | null): void {
-    if (count === null || count >= SMALL_BYTES) return;
-    if (++smallReads < SMALL_READS) return;
-    Promise.all([import("node:net"), import("node:process")]).then(
-      ([loaded, { nextTick }]) => {
-        net = loaded;
-        tick = nextTick;
-      },
-    );
+  const streams = new SwitchingStreams();
+  return { input: streams, output: streams };
+}
+
+/** Stdin and stdout, which switch to sockets after {@linkcode SMALL_READS}. */
+class SwitchingStreams implements Input, Output {
+  /** Undefined until it is loaded, and again if a stream can't be a socket. */
+  #net: typeof Net | undefined;
+  #socketInput: Input | undefined;
+  #socketOutput: Output | undefined;
+  #smallReads = 0;
+
+  get prompt(): boolean {
+    return this.#socketInput !== undefined;
   }
-  return {
-    input: {
-      get prompt() {
-        return input !== Deno.stdin;
-      },
-      read(buffer) {
-        // Only between two reads: a pending one would take the next input.
-        if (net !== undefined && input === Deno.stdin) {
-          try {
-            const { Socket } = net;
-            input = socketInput((options) => new Socket(options));
-          } catch {
-            net = undefined;
-          }
-        }
-        const reading = input.read(buffer);
-        if (smallReads < SMALL_READS) reading.then(note, () => {});
-        return reading;
-      },
-    },
-    output: {
-      write(bytes) {
-        if (
-          net !== undefined && input !== Deno.stdin && output === Deno.stdout
-        ) {
-          try {
-            output = pipeOutput(net);
-          } catch {
-            net = undefined;
-          }
-        }
-        return output.write(bytes);
-      },
-    },
-  };
+
+  read(buffer: Uint8Array): Promise<number | null> {
+    // The switch happens between two reads, because a pending one would take the next input.
+    this.#socketInput ??= this.#tryToOpen(pipeInput);
+    const reading = (this.#socketInput ?? Deno.stdin).read(buffer);
+    if (this.#smallReads < SMALL_READS) {
+      // The caller handles a failed read.
+      reading.then((bytes) => this.#countRead(bytes), () => {});
+    }
+    return reading;
+  }
+
+  write(bytes: Uint8Array): Promise<number> {
+    if (this.#socketInput) this.#socketOutput ??= this.#tryToOpen(pipeOutput);
+    return (this.#socketOutput ?? Deno.stdout).write(bytes);
+  }
+
+  #countRead(bytes: number | null): void {
+    if (bytes === null || bytes >= SMALL_BYTES) return;
+    this.#smallReads++;
+    if (this.#smallReads === SMALL_READS) this.#loadModules();
+  }
+
+  async #loadModules(): Promise<void> {
+    const [net, process] = await Promise.all([
+      import("node:net"),
+      import("node:process"),
+    ]);
+    this.#net = net;
+    loadedNextTick = process.nextTick;
+  }
+
+  #tryToOpen<Stream>(open: (net: typeof Net) => Stream): Stream | undefined {
+    if (this.#net === undefined) return undefined;
+    try {
+      return open(this.#net);
+    } catch { // it is no pipe, or Deno is too old
+      this.#net = undefined;
+      return undefined;
+    }
+  }
+}
+
+function pipeInput({ Socket }: typeof Net): Input {
+  return socketInput((options) => new Socket(options));
 }
 
 /**
- * A pipe accepts a write of up to this size completely or not at all. A larger
- * one `Deno.stdout` may write partially without reporting it.
+ * A pipe accepts a write of up to this size completely or not at all. `Deno.stdout`
+ * may write only a part of a larger one, without reporting that.
  */
 const ATOMIC_BYTES = 512;
 
@@ -105,7 +128,7 @@ function pipeOutput({ Socket }: typeof Net): Output {
   return {
     async write(bytes) {
       if (isPipe && bytes.length <= ATOMIC_BYTES) {
-        try { // half of the CPU of the socket's
+        try { // this needs half the CPU time of a write to the socket
           return Deno.stdout.writeSync(bytes);
         } catch (error) {
           if (!(error instanceof Deno.errors.WouldBlock)) throw error;
@@ -137,17 +160,13 @@ export function onSignals(): { received: Promise<string>; stop: () => void } {
   };
 }
 
-/**
- * `process.nextTick`, which calls a function before the next read. `node:process`
- * takes 40 ms to load, so it is loaded together with `node:net`.
- */
-let tick: ((fn: () => void) => void) | undefined;
-
 /** Deno's event loop. */
 export const eventLoop: EventLoop = {
   ...plainEventLoop,
   settled(fn) {
-    if (tick === undefined) plainEventLoop.settled(fn);
-    else queueMicrotask(() => tick!(fn)); // directly, it could run before promise callbacks
+    const nextTick = loadedNextTick;
+    if (nextTick === undefined) return plainEventLoop.settled(fn);
+    // `nextTick` runs after all promise callbacks only if one of them calls it.
+    queueMicrotask(() => nextTick(fn));
   },
 };

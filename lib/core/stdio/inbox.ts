@@ -26,7 +26,7 @@ export interface Input {
  * A pipe can't be asked whether it is empty. If another thread reads it, a read
  * that still waits after so many ms shows that it is.
  */
-const LOOK_MS = 4;
+const POLL_MS = 4;
 /**
  * The pipe must stay empty for so many ms if more input may be on its way: after
  * it was full, so that its writer had to wait, and after a late timer, since the
@@ -51,7 +51,7 @@ export interface InboxOptions {
 /** A pending call of {@linkcode Inbox.caughtUp}. */
 interface Waiter {
   /** The number of reads begun before it. */
-  since: number;
+  readsBefore: number;
   /** Whether a late timer has extended its wait. Only one may, or a busy process would never catch up. */
   wasLate: boolean;
   resolve: () => void;
@@ -60,19 +60,19 @@ interface Waiter {
 /** Reads the input on demand, as text. */
 export class Inbox {
   readonly #options: InboxOptions;
-  #reading = false;
-  #ended = false;
+  #isReading = false;
+  #hasEnded = false;
   /** The number of reads begun. */
-  #begun = 0;
-  /** The latest read that emptied the pipe, and when it ended. */
-  #emptied = 0;
+  #readsBegun = 0;
+  /** The number of the latest read that emptied the pipe, and the time at which it ended. */
+  #emptyingRead = 0;
   #emptiedAt = -Infinity;
   /** Until this time, an empty pipe proves nothing: see {@linkcode QUIET_MS}. */
   #unsureUntil = -Infinity;
   /** Whether the latest read found the pipe full of messages. */
   #wasBacklog = false;
   #waiter: Waiter | undefined;
-  #looking: Promise<void> | undefined;
+  #polling: Promise<void> | undefined;
   #readableAt = 0;
   #isSingleLine = false;
 
@@ -92,28 +92,41 @@ export class Inbox {
 
   /** Returns the available input, or waits for some; `undefined` after its end. */
   async read(): Promise<string | undefined> {
-    if (this.#ended) return undefined;
-    const { input, decoder, loop, nodeClock, arrivalTimes } = this.#options;
-    this.#begun++;
-    this.#reading = true;
-    // Not before the first message has been handled: the first timer takes 10 ms.
-    if (this.#begun === 2) arrivalTimes?.watch();
+    if (this.#hasEnded) return undefined;
+    const { input, decoder } = this.#options;
+    this.#beginRead();
+    const count = await input.read(decoder.room);
+    return this.#endRead(count);
+  }
+
+  #beginRead(): void {
+    const { loop, arrivalTimes } = this.#options;
+    this.#readsBegun++;
+    this.#isReading = true;
+    // A process's first timer takes 10 ms to set up, which must not delay its first reply.
+    const isSecondRead = this.#readsBegun === 2;
+    if (isSecondRead) arrivalTimes?.watch();
     arrivalTimes?.begin();
-    // Counted from now: handling the backlog may have taken longer than that.
+    // The quiet time starts only now, because handling the backlog may have outlasted it.
     if (this.#wasBacklog && arrivalTimes) {
       this.#unsureUntil = loop.now() + QUIET_MS;
     }
-    this.#look();
-    const count = await input.read(decoder.room);
+    this.#startPolling();
+  }
+
+  /** Records what a read shows about the pipe, and returns its text. */
+  #endRead(count: number | null): string {
+    const { decoder, loop, nodeClock, arrivalTimes } = this.#options;
     const now = loop.now();
     const bytes = count ?? 0;
-    this.#reading = false;
-    this.#ended = count === null;
+    this.#isReading = false;
+    this.#hasEnded = count === null;
     const arrivedAt = arrivalTimes?.end(bytes, now) ?? now;
+    // The two clocks may have different origins, so only the age carries over.
     this.#readableAt = nodeClock.now() - (loop.now() - arrivedAt);
     const text = count === null ? decoder.end() : decoder.take(count);
     if (bytes < READ_BYTES) {
-      this.#emptied = this.#begun;
+      this.#emptyingRead = this.#readsBegun;
       this.#emptiedAt = now;
     }
     const hasSeveralLines = text.indexOf("\n") < text.length - 1;
@@ -131,9 +144,9 @@ export class Inbox {
    */
   caughtUp(lateMs: number): Promise<void> {
     const { promise, resolve } = deferred<void>();
-    this.#waiter = { since: this.#begun, wasLate: false, resolve };
-    this.#noteLate(lateMs);
-    this.#look();
+    this.#waiter = { readsBefore: this.#readsBegun, wasLate: false, resolve };
+    this.#extendWaitIfLate(lateMs);
+    this.#startPolling();
     return promise;
   }
 
@@ -141,42 +154,45 @@ export class Inbox {
   async stop(): Promise<void> {
     this.#options.arrivalTimes?.stop();
     this.#waiter = undefined;
-    await this.#looking;
+    await this.#polling;
   }
 
-  #noteLate(lateMs: number): void {
+  #extendWaitIfLate(lateMs: number): void {
     const { input, loop } = this.#options;
-    if (input.prompt || lateMs < LOOK_MS) return;
+    if (input.prompt || lateMs < POLL_MS) return;
     if (this.#waiter === undefined || this.#waiter.wasLate) return;
     this.#waiter.wasLate = true;
     this.#unsureUntil = loop.now() + QUIET_MS;
   }
 
-  #look(): void {
-    if (this.#reading && this.#waiter) this.#looking ??= this.#lookOn();
+  #startPolling(): void {
+    if (this.#isReading && this.#waiter) {
+      this.#polling ??= this.#pollUntilEmpty();
+    }
   }
 
   /** Looks at the pipe until it is empty. Each turn of the event loop handles what was read before it. */
-  async #lookOn(): Promise<void> {
+  async #pollUntilEmpty(): Promise<void> {
     const { input, loop } = this.#options;
-    const lookMs = input.prompt ? 0 : LOOK_MS;
-    while (this.#reading && this.#waiter) {
-      const begun = this.#begun;
-      const wakeAt = loop.now() + lookMs;
-      await sleep(loop, lookMs);
-      this.#noteLate(loop.now() - wakeAt);
+    const pollMs = input.prompt ? 0 : POLL_MS;
+    while (this.#isReading && this.#waiter) {
+      const begun = this.#readsBegun;
+      const wakeAt = loop.now() + pollMs;
+      await sleep(loop, pollMs);
+      this.#extendWaitIfLate(loop.now() - wakeAt);
       await nextTurn(loop);
       const now = loop.now();
       if (this.#waiter === undefined || now < this.#unsureUntil) continue;
-      const stillWaits = this.#reading && this.#begun === begun;
-      // Replies may have come while older input was being handled.
-      const justEmptied = this.#emptied > this.#waiter.since &&
-        now - this.#emptiedAt < lookMs + LOOK_MS;
+      const stillWaits = this.#isReading && this.#readsBegun === begun;
+      // Under steady input, no read keeps waiting, so one that emptied the pipe counts
+      // too. It must be recent: replies may have come while its input was handled.
+      const justEmptied = this.#emptyingRead > this.#waiter.readsBefore &&
+        now - this.#emptiedAt < pollMs + POLL_MS;
       if (stillWaits || justEmptied) {
         this.#waiter.resolve();
         this.#waiter = undefined;
       }
     }
-    this.#looking = undefined;
+    this.#polling = undefined;
   }
 }

@@ -2,6 +2,10 @@
 
 /** The size of a read: one byte more than a pipe holds, so that a smaller read has emptied the pipe. */
 export const READ_BYTES = 65_537;
+/** The buffer's usual size: room for an unfinished line, and for the next read. */
+const BUFFER_BYTES = 2 * READ_BYTES;
+/** The number of a skipped line's bytes that are reported. */
+const REPORTED_BYTES = 100;
 const NEWLINE = 10;
 /** A byte order mark, in UTF-8. */
 const BOM = [0xef, 0xbb, 0xbf];
@@ -21,18 +25,18 @@ export interface InputDecoderOptions {
 export class InputDecoder {
   readonly #options: InputDecoderOptions;
   /** Starts with the unfinished line; the rest is free for the next read. */
-  #buffer = new Uint8Array(2 * READ_BYTES);
+  #buffer = new Uint8Array(BUFFER_BYTES);
   /** Length of the unfinished line in bytes. */
-  #kept = 0;
-  /** The bytes up to the next newline belong to a line that is too long. */
-  #skipping = false;
+  #keptBytes = 0;
+  /** Whether the bytes up to the next newline belong to a line that is too long. */
+  #isSkipping = false;
   readonly #decoder = new TextDecoder("utf-8", { ignoreBOM: true });
   readonly #strictDecoder = new TextDecoder("utf-8", {
     fatal: true,
     ignoreBOM: true,
   });
-  /** A line has been read. A BOM is skipped only before the first line. */
-  #started = false;
+  /** Whether a line has been read. A BOM is skipped only before the first line. */
+  #hasStarted = false;
 
   constructor(options: InputDecoderOptions) {
     this.#options = options;
@@ -40,67 +44,77 @@ export class InputDecoder {
 
   /** The place for the bytes of the next read. */
   get room(): Uint8Array {
-    return this.#buffer.subarray(this.#kept, this.#kept + READ_BYTES);
+    return this.#buffer.subarray(this.#keptBytes, this.#keptBytes + READ_BYTES);
   }
 
   /** Takes `count` bytes that were read into `room`. Returns the text up to the last newline, and keeps the rest. */
   take(count: number): string {
-    const end = this.#kept + count;
+    const end = this.#keptBytes + count;
     const rest = this.#endOfLines(end);
-    if (rest === this.#kept) { // no newline
+    if (rest === this.#keptBytes) { // no newline
       this.#keep(0, end);
       return "";
     }
-    const start = this.#skipping ? this.#buffer.indexOf(NEWLINE) + 1 : 0;
-    this.#skipping = false;
+    const start = this.#isSkipping ? this.#buffer.indexOf(NEWLINE) + 1 : 0;
+    this.#isSkipping = false;
     const text = this.#decode(this.#buffer.subarray(start, rest));
     this.#keep(rest, end);
     return text;
   }
 
-  /** Returns the end of the last line completed by a read that ended at `end`; its start if there is none. */
+  /** Returns the position after the latest read's last newline, or the read's start if it has none. */
   #endOfLines(end: number): number {
     if (this.#buffer[end - 1] === NEWLINE) return end; // usually
-    const fresh = this.#buffer.subarray(this.#kept, end);
-    return this.#kept + fresh.lastIndexOf(NEWLINE) + 1;
+    const fresh = this.#buffer.subarray(this.#keptBytes, end);
+    return this.#keptBytes + fresh.lastIndexOf(NEWLINE) + 1;
   }
 
   /** Keeps an unfinished line for the next read, unless it is already too long. */
   #keep(start: number, end: number): void {
-    this.#kept = this.#skipping ? 0 : end - start;
-    if (this.#kept > this.#options.maxLineBytes) {
-      this.#skipping = true;
-      this.#kept = 0;
+    this.#keptBytes = this.#isSkipping ? 0 : end - start;
+    if (this.#keptBytes > this.#options.maxLineBytes) {
+      this.#isSkipping = true;
+      this.#keptBytes = 0;
       this.#skipTooLong(this.#buffer.subarray(start, end));
     }
-    // Double the buffer if the next read does not fit; shrink it again after a long line.
-    let size = this.#buffer.length;
-    if (this.#kept + READ_BYTES > size) size *= 2;
-    else if (this.#kept <= READ_BYTES) size = 2 * READ_BYTES;
-    if (size === this.#buffer.length) {
-      if (start > 0 && this.#kept > 0) this.#buffer.copyWithin(0, start, end);
-    } else {
-      const line = this.#buffer.subarray(start, start + this.#kept);
+    const size = this.#chooseBufferSize();
+    if (size !== this.#buffer.length) {
+      const line = this.#buffer.subarray(start, start + this.#keptBytes);
       this.#buffer = new Uint8Array(size);
       this.#buffer.set(line);
+    } else if (start > 0 && this.#keptBytes > 0) {
+      this.#buffer.copyWithin(0, start, end);
     }
+  }
+
+  /** The buffer doubles if the next read doesn't fit, and shrinks again after a long line. */
+  #chooseBufferSize(): number {
+    const needed = this.#keptBytes + READ_BYTES;
+    if (needed <= BUFFER_BYTES) return BUFFER_BYTES;
+    const { length } = this.#buffer;
+    return needed > length ? 2 * length : length;
   }
 
   /** Returns the text that is left at the end of the input. */
   end(): string {
-    return this.#decode(this.#buffer.subarray(0, this.#kept));
+    return this.#decode(this.#buffer.subarray(0, this.#keptBytes));
   }
 
   /** Decodes whole lines. Skips lines that are too long or not UTF-8. */
   #decode(bytes: Uint8Array): string {
-    if (!this.#started && BOM.every((byte, at) => bytes[at] === byte)) {
+    if (!this.#hasStarted && BOM.every((byte, at) => bytes[at] === byte)) {
       bytes = bytes.subarray(BOM.length);
     }
-    this.#started = true;
-    if (bytes.length - 1 <= this.#options.maxLineBytes) {
+    this.#hasStarted = true;
+    const longestPossibleLine = bytes.length - 1; // without its newline
+    if (longestPossibleLine <= this.#options.maxLineBytes) {
       const text = this.#decoder.decode(bytes);
       if (!text.includes("\ufffd")) return text; // all of it is UTF-8
     }
+    return this.#decodeLineByLine(bytes);
+  }
+
+  #decodeLineByLine(bytes: Uint8Array): string {
     let text = "";
     for (let start = 0; start < bytes.length;) {
       const newline = bytes.indexOf(NEWLINE, start);
@@ -125,7 +139,8 @@ export class InputDecoder {
   }
 
   #skip(line: Uint8Array, reason: string): void {
-    this.#started = true;
-    this.#options.skipped(this.#decoder.decode(line.subarray(0, 100)), reason);
+    this.#hasStarted = true;
+    const start = this.#decoder.decode(line.subarray(0, REPORTED_BYTES));
+    this.#options.skipped(start, reason);
   }
 }

@@ -1,7 +1,14 @@
 /** Hints for people who type or paste a node's input. */
+import { isObject } from "../../util/is_object.ts";
+import { orElse } from "../../util/or_else.ts";
 
 /** A longer line gets no hint, as the hint may repeat it. */
 const MAX_LINE_LENGTH = 300;
+
+/** Matches a line that opens an object, and ends with a bracket, a comma or a colon. */
+const UNFINISHED_OBJECT = /^\s*\{(.*[{[,:])?\s*$/;
+
+type Fields = Record<string, unknown>;
 
 /**
  * Returns a hint with a valid example for a line that is a body without an
@@ -17,47 +24,44 @@ export function inputHint(
 ): string | undefined {
   if (line.length > MAX_LINE_LENGTH) return undefined;
   const dest = nodeId ?? "n1";
-  // Only a request with a `msg_id` gets a reply.
-  const wrapped = (body: { type: string }) =>
-    JSON.stringify({
-      src: "c1",
-      dest,
-      body: { type: body.type, msg_id: 1, ...body as object },
-    });
-  // Every node answers `init`, also a second time.
-  const init = {
+  // `init` makes a good example: every node answers it, even a second time.
+  const init = formatRequest(dest, {
     type: "init",
     node_id: dest,
     node_ids: nodeId === undefined ? [dest] : nodeIds,
-  };
+  });
   if (beginsObject(line)) {
-    return `write each message on one line, such as ${wrapped(init)}`;
+    return `write each message on one line, such as ${init}`;
   }
-  const body = bodyIn(line);
+  const body = parseBareBody(line);
   if (body === undefined) return undefined;
-  const hint = `put the body into an envelope: ${wrapped(body)}`;
-  return nodeId === undefined && body.type !== "init"
-    ? `${hint} (but first send ${wrapped(init)})`
-    : hint;
+  const hint = `put the body into an envelope: ${formatRequest(dest, body)}`;
+  const needsInit = nodeId === undefined && body["type"] !== "init";
+  return needsInit ? `${hint} (but first send ${init})` : hint;
+}
+
+/** Formats a client's request. It gets a `msg_id`, or the node would not reply. */
+function formatRequest(dest: string, { type, ...fields }: Fields): string {
+  const body = { type, msg_id: 1, ...fields };
+  return JSON.stringify({ src: "c1", dest, body });
 }
 
 /** Whether a line begins an object, and ends where a formatter would break it. */
 function beginsObject(line: string): boolean {
-  return /^\s*\{(.*[{[,:])?\s*$/.test(line) || parsed(`${line}}`) !== undefined;
+  const lacksOnlyBrace = tryParse(line + "}") !== undefined;
+  return lacksOnlyBrace || UNFINISHED_OBJECT.test(line);
 }
 
 /** Parses a line that is a body, or an object with nothing but a `body`. */
-function bodyIn(line: string): { type: string } | undefined {
-  const value = parsed(line) ?? {};
-  const body = Object.keys(value).join() === "body" ? value.body : value;
-  return typeof body?.type === "string" && !("body" in body) ? body : undefined;
+function parseBareBody(line: string): Fields | undefined {
+  const value = tryParse(line);
+  if (!isObject(value)) return undefined;
+  const hasOnlyBody = "body" in value && Object.keys(value).length === 1;
+  const body = hasOnlyBody ? value["body"] : value;
+  if (!isObject(body) || "body" in body) return undefined;
+  return typeof body["type"] === "string" ? body : undefined;
 }
 
-// deno-lint-ignore no-explicit-any
-function parsed(text: string): any {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
+function tryParse(text: string): unknown {
+  return orElse(() => JSON.parse(text), undefined);
 }

@@ -1,4 +1,5 @@
 /** The log on stderr. */
+import { unicodeEscape } from "../../util/unicode_escape.ts";
 import { currentProcess } from "./current_process.ts";
 import { LOG_LEVELS, type LogLevel, type NodeOptions } from "../node/node.ts";
 import { withTimeout } from "./event_loop.ts";
@@ -18,12 +19,16 @@ type Log = NonNullable<NodeOptions["log"]>;
 /** Characters that could start a new line or control a terminal. */
 // deno-lint-ignore no-control-regex
 const CONTROL_CHARACTERS = /[\x00-\x1f\x7f-\x9f\u2028\u2029]/g;
+/** A line break, with the white space around it. */
+const LINE_BREAK = /\s*[\r\n]+\s*/g;
 /** The default log output. */
 const stderr: Output = {
   write: async (bytes) => (await currentProcess()).stderr.write(bytes),
 };
 /** Maximum number of unwritten bytes. */
 const MAX_LOG_BYTES = 1024 * 1024;
+/** The longest wait of `flush`, because nobody may be reading stderr. */
+const MAX_FLUSH_MS = 1000;
 
 /**
  * Creates a log on stderr, with one line per entry. It never blocks the node: if
@@ -61,32 +66,34 @@ export function stderrLog(
   checkLevel(level);
   const outbox = new Outbox(output, MAX_LOG_BYTES, {
     ...plainEventLoop,
-    // Not `setImmediate`, which would delay the start: see `plainEventLoop`.
+    // Not `setImmediate`, whose first use would delay Deno's start by 10 ms.
     soon: (fn) => queueMicrotask(fn),
   });
   let dropped = 0;
-  const entry = (at: LogLevel, text: string) =>
-    `${name()} ${at}: ${text.replace(/\s*[\r\n]+\s*/g, " | ")}`.replace(
-      CONTROL_CHARACTERS,
-      (character) =>
-        `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`,
-    );
+  function formatEntry(lineLevel: LogLevel, text: string): string {
+    const line = `${name()} ${lineLevel}: ${text.replace(LINE_BREAK, " | ")}`;
+    return line.replace(CONTROL_CHARACTERS, unicodeEscape);
+  }
   return {
-    log(at, text, place) {
-      if (!isShown(at, level)) return;
-      const lines = [entry(at, place ? `${text} (${place})` : text)];
+    log(lineLevel, text, place) {
+      if (!isShown(lineLevel, level)) return;
+      const lines = [
+        formatEntry(lineLevel, place ? `${text} (${place})` : text),
+      ];
       if (dropped > 0) {
-        const what = dropped === 1 ? "line was" : "lines were";
-        lines.unshift(entry("warn", `${dropped} log ${what} dropped`));
+        const linesWere = dropped === 1 ? "line was" : "lines were";
+        lines.unshift(
+          formatEntry("warn", `${dropped} log ${linesWere} dropped`),
+        );
       }
       try {
         outbox.send(lines.join("\n"));
         dropped = 0;
-      } catch { // full
+      } catch { // the outbox is full
         dropped++;
       }
     },
-    flush: () => withTimeout(plainEventLoop, outbox.flush(), 1000),
+    flush: () => withTimeout(plainEventLoop, outbox.flush(), MAX_FLUSH_MS),
   };
 }
 
@@ -102,11 +109,14 @@ export function filteredLog(
   level: LogLevel,
 ): Log {
   checkLevel(level);
-  return (at, ...line) => isShown(at, level) && log(at, ...line);
+  return (lineLevel, ...line) => {
+    // The result may be a promise, whose rejection the caller handles.
+    if (isShown(lineLevel, level)) return log(lineLevel, ...line);
+  };
 }
 
-function isShown(at: LogLevel, level: LogLevel): boolean {
-  return LOG_LEVELS.indexOf(at) <= LOG_LEVELS.indexOf(level);
+function isShown(level: LogLevel, threshold: LogLevel): boolean {
+  return LOG_LEVELS.indexOf(level) <= LOG_LEVELS.indexOf(threshold);
 }
 
 function checkLevel(level: LogLevel): void {

@@ -14,25 +14,26 @@ export interface MemoryRuntime {
 }
 
 /** Interval of checks in ms. They begin with an event, and end when the node is idle. */
-const LOOK_MS = 1000;
+const CHECK_INTERVAL_MS = 1000;
 /** The node is idle if there were at most so many events since the previous check. */
 const FEW_EVENTS = 100;
 /** Minimum growth in bytes for a collection, which takes about 40 ms. */
-const GROWN_BYTES = 12 * 1024 * 1024;
+const MIN_GROWTH_BYTES = 12 * 1024 * 1024;
 /** With more pending RPCs than this, the memory is in use. */
 const FEW_PENDING = 1000;
 /** A larger heap takes too long to collect. */
-const HEAP_BYTES = 128 * 1024 * 1024;
+const MAX_HEAP_BYTES = 128 * 1024 * 1024;
 /** The garbage that an RPC and its callback leave. It doesn't count as heap: collecting it takes no time. */
-const RPC_BYTES = 300;
+const GARBAGE_BYTES_PER_RPC = 300;
 /** Minimum time between collections, as a multiple of the time that the previous one took. */
-const PAUSE = 100;
+const PAUSE_FACTOR = 100;
 
 /** Collects garbage when the process has grown and the node is idle. */
 export class Memory {
   readonly #pendingCount: () => number;
   readonly #runtime: MemoryRuntime;
-  #collectedBytes: number;
+  #rssAfterCollection: number;
+  /** The earliest time for the next collection. */
   #notBefore = 0;
   #events = 0;
   /** The maximum number of pending RPCs since the last collection. */
@@ -45,14 +46,14 @@ export class Memory {
   ) {
     this.#pendingCount = pendingCount;
     this.#runtime = runtime;
-    this.#collectedBytes = runtime.memoryUsage().rss;
+    this.#rssAfterCollection = runtime.memoryUsage().rss;
   }
 
   /** Reports an event that may use or free memory. */
   used(): void {
     this.#events++;
     this.#pendingMax = Math.max(this.#pendingMax, this.#pendingCount());
-    if (this.#cancelTimer === undefined) this.#arm();
+    if (this.#cancelTimer === undefined) this.#scheduleCheck();
   }
 
   /** Ends the checks. */
@@ -60,32 +61,38 @@ export class Memory {
     this.#cancelTimer?.();
   }
 
-  #arm(): void {
+  #scheduleCheck(): void {
     this.#cancelTimer = this.#runtime.eventLoop.setTimer(
-      () => this.#look(),
-      LOOK_MS,
+      () => this.#check(),
+      CHECK_INTERVAL_MS,
     );
   }
 
-  async #look(): Promise<void> {
-    const { collect, memoryUsage, now } = this.#runtime;
-    const busy = this.#events > FEW_EVENTS;
+  async #check(): Promise<void> {
+    const isBusy = this.#events > FEW_EVENTS;
     this.#events = 0;
-    if (busy || now() < this.#notBefore) {
-      return this.#arm();
+    if (isBusy || this.#runtime.now() < this.#notBefore) {
+      return this.#scheduleCheck();
     }
     this.#cancelTimer = undefined;
-    const { rss, heapUsed } = memoryUsage();
-    if (
-      rss < this.#collectedBytes + GROWN_BYTES ||
-      heapUsed - this.#pendingMax * RPC_BYTES > HEAP_BYTES ||
-      this.#pendingCount() > FEW_PENDING
-    ) return;
+    if (this.#isWorthCollecting()) await this.#collect();
+  }
+
+  #isWorthCollecting(): boolean {
+    const { rss, heapUsed } = this.#runtime.memoryUsage();
+    const hasGrown = rss >= this.#rssAfterCollection + MIN_GROWTH_BYTES;
+    const liveBytes = heapUsed - this.#pendingMax * GARBAGE_BYTES_PER_RPC;
+    return hasGrown && liveBytes <= MAX_HEAP_BYTES &&
+      this.#pendingCount() <= FEW_PENDING;
+  }
+
+  async #collect(): Promise<void> {
+    const { collect, memoryUsage, now } = this.#runtime;
     this.#pendingMax = 0;
     const startedAt = now();
     await collect();
     const endedAt = now();
-    this.#notBefore = endedAt + PAUSE * (endedAt - startedAt);
-    this.#collectedBytes = memoryUsage().rss;
+    this.#notBefore = endedAt + PAUSE_FACTOR * (endedAt - startedAt);
+    this.#rssAfterCollection = memoryUsage().rss;
   }
 }

@@ -8,7 +8,7 @@ import { orNoOptions } from "../../util/call_form.ts";
 import { checkNames } from "../../util/check_names.ts";
 import { FORMS } from "./call_forms.ts";
 import { SERVE_OPTIONS, type ServeOptions } from "./options.ts";
-import type { SetUp, Subcommand } from "./program.ts";
+import type { SetUp, Subcommand } from "./program_types.ts";
 import { RUN_OPTIONS, type RunOptions, runProgram } from "./run.ts";
 import { connectTo, serveNode } from "./serve.ts";
 
@@ -20,7 +20,7 @@ export type {
   SetUp,
   Subcommand,
   SubcommandOption,
-} from "./program.ts";
+} from "./program_types.ts";
 export type { RunOptions, ServeOptions };
 
 /**

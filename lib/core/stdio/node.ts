@@ -7,7 +7,7 @@ import { deferred } from "../../util/deferred.ts";
 import type { EventLoop } from "./event_loop.ts";
 import type { Input } from "./inbox.ts";
 import type { Output } from "./outbox.ts";
-import { type MemoryUsage, patient, plainEventLoop } from "./runtime.ts";
+import { type MemoryUsage, plainEventLoop, retryWhileFull } from "./runtime.ts";
 import { socketInput, socketOutput } from "./sockets.ts";
 
 const { Bun } = globalThis as { Bun?: { gc(isSynchronous: boolean): void } };
@@ -18,18 +18,24 @@ const HAS_SOCKETS = Bun === undefined;
 export const args: readonly string[] = process.argv.slice(2);
 
 let input: Input | undefined;
-/** The default input. */
+/** The default input. It is opened by the first read, because a program may not use it. */
 export const stdin: Input = {
   get prompt() {
     return input?.prompt ?? false;
   },
-  read: (buffer) => (input ??= openInput()).read(buffer),
+  read(buffer) {
+    input ??= openInput();
+    return input.read(buffer);
+  },
 };
 
 let output: Output | undefined;
 /** The default output. */
 export const stdout: Output = {
-  write: (bytes) => (output ??= openOutput()).write(bytes),
+  write(bytes) {
+    output ??= openOutput();
+    return output.write(bytes);
+  },
 };
 
 /** The default log output. */
@@ -65,32 +71,27 @@ function openSocket(
 /** Reads a file, using another thread. */
 function fileInput(fd: number): Input {
   return {
-    read: (buffer) =>
-      new Promise((resolve, reject) =>
-        fs.read(
-          fd,
-          buffer,
-          0,
-          buffer.length,
-          null,
-          (error, count) =>
-            error ? reject(error) : resolve(count === 0 ? null : count),
-        )
-      ),
+    read(buffer) {
+      const { promise, resolve, reject } = deferred<number | null>();
+      fs.read(fd, buffer, 0, buffer.length, null, (error, count) => {
+        if (error) reject(error);
+        else resolve(count === 0 ? null : count);
+      });
+      return promise;
+    },
   };
 }
 
 /** Writes to a file, using another thread. */
 function fileOutput(fd: number): Output {
-  return patient((bytes) =>
-    new Promise((resolve, reject) =>
-      fs.write(
-        fd,
-        bytes,
-        (error, count) => error ? reject(error) : resolve(count),
-      )
-    )
-  );
+  return retryWhileFull((bytes) => {
+    const { promise, resolve, reject } = deferred<number>();
+    fs.write(fd, bytes, (error, count) => {
+      if (error) reject(error);
+      else resolve(count);
+    });
+    return promise;
+  });
 }
 
 /** Memory used by the process and its heap, in bytes. */
@@ -99,7 +100,9 @@ export function memoryUsage(): MemoryUsage {
 }
 
 /** Collects all garbage in Bun, which does not use V8. */
-export const collect: (() => void) | undefined = Bun && (() => Bun.gc(true));
+export const collect: (() => void) | undefined = Bun
+  ? () => Bun.gc(true)
+  : undefined;
 
 /** Listens for signals that end the process, until `stop`. `received` resolves with the name of the first. */
 export function onSignals(): { received: Promise<string>; stop: () => void } {

@@ -2,6 +2,7 @@
 import { deferred } from "../../util/deferred.ts";
 import { ErrorCode, RpcError } from "../../util/errors.ts";
 import type { EventLoop } from "./event_loop.ts";
+import { LineBatch } from "./line_batch.ts";
 
 /** A stream to write to, such as `Deno.stdout`. */
 export interface Output {
@@ -42,14 +43,9 @@ export class Outbox {
   readonly #loop: EventLoop;
   readonly #encoder = new TextEncoder();
   readonly #expiry: Expiry | undefined;
-  #lines: string[] = [];
-  /** The positions at which the lines' expiry time changes. Lines from the same input share it. */
-  #expiries: { from: number; expiresAt: number }[] = [];
-  /** The latest line's expiry time, and the earliest of all. */
-  #lastExpiresAt = Infinity;
-  #firstExpiresAt = Infinity;
-  #waiting = 0;
-  #scheduled = false;
+  readonly #batch = new LineBatch();
+  #waitingBytes = 0;
+  #isScheduled = false;
   #writing: Promise<void> | undefined;
   #writes = 0;
   #dropped = 0;
@@ -74,12 +70,12 @@ export class Outbox {
 
   /** Number of unwritten bytes, approximately. */
   get waiting(): number {
-    return this.#waiting;
+    return this.#waitingBytes;
   }
 
   /** Whether so much is unwritten that no more input should be read. */
   get isBackedUp(): boolean {
-    return this.#waiting > Math.min(PAUSE_BYTES, this.#maxBytes / 2);
+    return this.#waitingBytes > Math.min(PAUSE_BYTES, this.#maxBytes / 2);
   }
 
   /** Number of lines that expired before they could be written. */
@@ -112,24 +108,16 @@ export class Outbox {
   send(line: string, expiresAt = Infinity): void {
     if (this.#failure) return;
     const bytes = line.length + 1;
-    if (this.#waiting + bytes > this.#maxBytes) {
+    if (this.#waitingBytes + bytes > this.#maxBytes) {
       throw new RpcError(
         ErrorCode.temporarilyUnavailable,
-        `${this.#waiting} bytes wait to be written: ${bytes} more would exceed the limit of ${this.#maxBytes}`,
+        `${this.#waitingBytes} bytes wait to be written: ${bytes} more would exceed the limit of ${this.#maxBytes}`,
       );
     }
-    if (expiresAt !== this.#lastExpiresAt) this.#expire(expiresAt);
-    this.#lines.push(line);
-    this.#waiting += bytes;
-    if (this.#scheduled || this.#writing) return;
+    this.#batch.add(line, expiresAt);
+    this.#waitingBytes += bytes;
+    if (this.#isScheduled || this.#writing) return;
     this.#schedule((write) => this.#loop.soon(write));
-  }
-
-  /** Sets the expiry time of the following lines. */
-  #expire(expiresAt: number): void {
-    this.#expiries.push({ from: this.#lines.length, expiresAt });
-    this.#lastExpiresAt = expiresAt;
-    if (expiresAt < this.#firstExpiresAt) this.#firstExpiresAt = expiresAt;
   }
 
   /**
@@ -137,7 +125,7 @@ export class Outbox {
    * handled, in the same turn of the event loop. Call this before handling it.
    */
   batchWrites(): void {
-    if (!this.#scheduled) {
+    if (!this.#isScheduled) {
       this.#schedule((write) => this.#loop.settled(write));
     }
   }
@@ -149,24 +137,24 @@ export class Outbox {
    * @param fn The function. It must not throw.
    */
   writeAfter(fn: () => void): void {
-    this.#scheduled = true;
+    this.#isScheduled = true; // keeps `send` from scheduling a write
     fn();
-    this.#scheduled = false;
-    if (this.#lines.length > 0) this.flush();
+    this.#isScheduled = false;
+    if (this.#batch.size > 0) this.flush();
     else this.batchWrites();
   }
 
-  #schedule(at: (write: () => void) => void): void {
-    this.#scheduled = true;
-    at(() => {
-      this.#scheduled = false;
+  #schedule(defer: (write: () => void) => void): void {
+    this.#isScheduled = true;
+    defer(() => {
+      this.#isScheduled = false;
       this.flush();
     });
   }
 
   /** Resolves once all lines have been written, or the output has failed. */
   flush(): Promise<void> {
-    if (this.#writing === undefined && this.#lines.length > 0) {
+    if (this.#writing === undefined && this.#batch.size > 0) {
       this.#writing = this.#writeAll();
     }
     return this.#writing ?? Promise.resolve();
@@ -174,52 +162,25 @@ export class Outbox {
 
   /** Takes out all lines, and drops those that have expired: the process may have been stopped since they were added. */
   #take(): string[] {
-    let lines = this.#lines;
     const expiry = this.#expiry;
-    if (expiry !== undefined && this.#firstExpiresAt !== Infinity) {
-      const now = expiry.now();
-      if (this.#firstExpiresAt < now) {
-        lines = this.#current(now);
-        const count = this.#lines.length - lines.length;
-        this.#dropped += count;
-        expiry.dropped(count);
-      }
-    }
-    this.#clear();
+    if (!expiry || !this.#batch.mayExpire) return this.#batch.takeAll();
+    const { size } = this.#batch;
+    const lines = this.#batch.takeUnexpired(expiry.now());
+    const dropped = size - lines.length;
+    this.#dropped += dropped;
+    if (dropped > 0) expiry.dropped(dropped);
     return lines;
-  }
-
-  /** Returns the lines that have not expired. */
-  #current(now: number): string[] {
-    let changes = 0;
-    let isCurrent = true;
-    return this.#lines.filter((_, i) => {
-      const change = this.#expiries[changes];
-      if (change?.from === i) {
-        isCurrent = change.expiresAt >= now;
-        changes++;
-      }
-      return isCurrent;
-    });
-  }
-
-  #clear(): void {
-    this.#lines = [];
-    if (this.#expiries.length === 0) return;
-    this.#expiries = [];
-    this.#lastExpiresAt = Infinity;
-    this.#firstExpiresAt = Infinity;
   }
 
   async #writeAll(): Promise<void> {
     try {
-      while (this.#lines.length > 0) {
-        const waiting = this.#waiting;
+      while (this.#batch.size > 0) {
+        const batchBytes = this.#waitingBytes;
         const lines = this.#take();
         const text = lines.length === 0 ? "" : lines.join("\n") + "\n";
         const bytes = this.#encoder.encode(text);
-        // `flush` must have set `#writing` before this method ends.
-        if (bytes.length === 0) await undefined;
+        // Without any `await`, this method would clear `#writing` before `flush` sets it.
+        if (bytes.length === 0) await Promise.resolve();
         for (let at = 0; at < bytes.length;) {
           const isWhole = at === 0 && bytes.length <= WRITE_BYTES;
           at += await this.#output.write(
@@ -227,15 +188,15 @@ export class Outbox {
           );
           this.#writes++;
         }
-        this.#waiting -= waiting;
+        this.#waitingBytes -= batchBytes;
       }
     } catch (error) {
       this.#failure = error as Error;
-      this.#clear();
-      this.#waiting = 0;
+      this.#batch.clear();
+      this.#waitingBytes = 0;
       this.#failed.resolve(this.#failure);
     }
-    // No `await` since the last check of `#lines`: none can have been added.
+    // Nothing was awaited since the batch was found empty, so no line is left behind.
     this.#writing = undefined;
   }
 }

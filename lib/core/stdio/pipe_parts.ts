@@ -33,7 +33,10 @@ export interface PipeHost {
   /** Whether the process and its pipes are simulated: see {@linkcode InboxOptions}. */
   isSimulated?: boolean;
   /** Wraps the streams to make them faster, if possible. */
-  quicker?(input: Input, output: Output): { input: Input; output: Output };
+  speedUpStreams?(
+    input: Input,
+    output: Output,
+  ): { input: Input; output: Output };
 }
 
 /** The node to serve, or a wrapper around it. */
@@ -62,6 +65,7 @@ export interface PipeParts {
   debug: ((text: string) => void) | undefined;
 }
 
+/** Creates the inbox and the outbox of a node, and fills in the default limits. */
 export function buildParts(
   input: Input,
   node: ServedNode,
@@ -74,9 +78,9 @@ export function buildParts(
     maxOutputBytes = SERVE_DEFAULTS.maxOutputBytes,
   } = settings;
   const { eventLoop: loop } = runtime;
-  const streams = runtime.quicker?.(input, output) ?? { input, output };
+  const streams = runtime.speedUpStreams?.(input, output) ?? { input, output };
   const log = (level: LogLevel, text: string) =>
-    guard(() => settings.log(level, text), () => {}); // there is no other log
+    guard(() => settings.log(level, text), () => {}); // nowhere is left to report its error
   const debug = settings.logLevel === "debug"
     ? (text: string) => log("debug", text)
     : undefined;

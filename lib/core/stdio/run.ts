@@ -9,12 +9,11 @@ import { stderrLog } from "./log.ts";
 import type { ServeOptions } from "./options.ts";
 import { Outbox, type Output } from "./outbox.ts";
 import {
+  type NodeCommand,
   type ParsedCommand,
-  type ProgramOptions,
   readCommandLine,
-  type SetUp,
-  type Subcommand,
 } from "./program.ts";
+import type { ProgramOptions, SetUp, Subcommand } from "./program_types.ts";
 import { plainEventLoop, type Process } from "./runtime.ts";
 import { type Connect, serveNode } from "./serve.ts";
 
@@ -41,7 +40,13 @@ export const RUN_OPTIONS: Record<keyof RunOptions, true> = {
   version: true,
 };
 
-/** See `run` in `mod.ts`. `connect` must write to `options.output`. */
+/**
+ * Reads the command line, and then prints the help or serves a node. Meanwhile,
+ * `console` prints to stderr if the messages go to stdout.
+ *
+ * @param connect Connects the node to its streams. It must write to `options.output`.
+ * @returns The exit code: 0, 1 if a stream has failed, or 2 for a wrong command line.
+ */
 export async function runProgram(
   node: SetUp | Readonly<Record<string, Subcommand>>,
   options: Omit<RunOptions, "input" | "lines"> & Pick<CommandLine, "examples">,
@@ -53,13 +58,13 @@ export async function runProgram(
     ? consoleToStderr()
     : () => {};
   try {
-    return await runIn(process, node, { ...options, output }, connect);
+    return await runCommandLine(process, node, { ...options, output }, connect);
   } finally {
     restoreConsole();
   }
 }
 
-async function runIn(
+async function runCommandLine(
   process: Process,
   node: SetUp | Readonly<Record<string, Subcommand>>,
   options: RunOptions & { output: Output },
@@ -67,7 +72,6 @@ async function runIn(
 ): Promise<number> {
   const {
     name = "maelstrom-node",
-    version,
     args = process.args,
     output,
   } = options;
@@ -86,16 +90,23 @@ async function runIn(
     await write(process.stderr, `${name}: ${text}`);
     return 1;
   }
-  const { setUp, nodeOptions, serveOptions } = command;
+  return await startNode(command, { ...options, name }, connect);
+}
+
+async function startNode(
+  { setUp, nodeOptions, serveOptions }: NodeCommand,
+  { name, version, output }: RunOptions & { name: string },
+  connect: Connect,
+): Promise<number> {
   const { log, flush } = stderrLog(
     serveOptions.logLevel,
-    () => `${name} ${idOf(made) ?? "-"}`,
+    () => `${name} ${idOf(node) ?? "-"}`,
   );
-  const made = new Node({ ...nodeOptions, log });
-  setUp(made, log);
-  const versioned = version === undefined ? "" : `version ${version}, `;
-  log("info", `${versioned}waiting for init`);
-  const code = await serveNode(made, { ...serveOptions, output, log }, connect);
+  const node = new Node({ ...nodeOptions, log });
+  setUp(node, log);
+  const prefix = version === undefined ? "" : `version ${version}, `;
+  log("info", `${prefix}waiting for init`);
+  const code = await serveNode(node, { ...serveOptions, output, log }, connect);
   await flush();
   return code;
 }

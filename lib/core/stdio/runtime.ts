@@ -30,9 +30,11 @@ export interface MemoryUsage {
  * for which Deno takes 10 ms. So does the first use of any timer.
  */
 function setImmediate(fn: () => void): void {
-  (globalThis as unknown as {
+  // All supported runtimes have this global, but not all have its type.
+  const runtime = globalThis as unknown as {
     setImmediate(fn: () => void): unknown;
-  }).setImmediate(fn);
+  };
+  runtime.setImmediate(fn);
 }
 
 /** An event loop for all runtimes. Some have a faster way to implement `settled`. */
@@ -46,7 +48,7 @@ export const plainEventLoop: EventLoop = {
 const RETRY_MS = 4;
 
 /** Retries writes to a full pipe that is non-blocking, for example because it is also stdout. */
-export function patient(write: Output["write"]): Output {
+export function retryWhileFull(write: Output["write"]): Output {
   return {
     async write(bytes) {
       for (;;) {

@@ -31,14 +31,20 @@ export function connectTo(
   };
 }
 
-/** See `serve` in `mod.ts`. `connect` must write to `options.output`. */
+/**
+ * Serves a node until its input ends, and returns the exit code. A node that writes to
+ * stdout owns the process, so it also gets the process's unhandled rejections.
+ *
+ * @param connect Connects the node to its streams. It must write to `options.output`.
+ */
 export async function serveNode(
   node: AnyNode,
   options: Omit<ServeOptions, "input" | "lines">,
   connect: Connect,
 ): Promise<number> {
   const listen = () => hearUnhandled((reason) => node.unhandled(reason));
-  // Before the first await: the node's set-up may have left a rejected promise.
+  // The node's set-up may have left a rejected promise, so this precedes the first await.
+  // An explicit output can be recognized as stdout only once the runtime is loaded.
   let stopListening = options.output === undefined ? listen() : undefined;
   try {
     const process = await currentProcess();

@@ -16,7 +16,7 @@ export class Shutdown {
     this.#parts = parts;
   }
 
-  /** From then on, the node must get no more input. */
+  /** Whether the node is closing, and must get no more input. */
   get hasBegun(): boolean {
     return this.#hasBegun;
   }
@@ -28,7 +28,7 @@ export class Shutdown {
   async after(endOfInput: Promise<unknown>): Promise<number> {
     const { node, inbox, outbox, runtime, log } = this.#parts;
     const signals = runtime.onSignals();
-    const reason = await Promise.race([
+    const reason: string | Error = await Promise.race([
       endOfInput.then(() => "the end of the input", unreadable),
       signals.received,
       outbox.failed.then(unwritable),
@@ -37,17 +37,18 @@ export class Shutdown {
     signals.stop(); // a second signal ends the process at once
     await node.close();
     await inbox.stop();
-    const outcome = await drain(outbox, runtime.eventLoop) ?? reason;
+    const writeError = await drain(outbox, runtime.eventLoop);
+    const outcome = writeError ?? reason;
     if (outcome instanceof Error) {
       log("error", outcome.message);
       return 1;
     }
-    log("info", `stopped at ${outcome}: ${summary(node.stats())}`);
+    log("info", `stopped at ${outcome}: ${summarize(node.stats())}`);
     return 0;
   }
 }
 
-function summary(stats: NodeStats): string {
+function summarize(stats: NodeStats): string {
   const { registered, replied, reaped, cancelled, dropped_replies } = stats;
   const rpcs = plural(registered, "RPC");
   const parts = [
@@ -65,10 +66,10 @@ async function drain(
   outbox: Outbox,
   loop: EventLoop,
 ): Promise<Error | undefined> {
-  let written = -1;
-  while (outbox.waiting > 0 && written < outbox.writes) {
-    written = outbox.writes;
+  while (outbox.waiting > 0) {
+    const writesBefore = outbox.writes;
     await withTimeout(loop, outbox.flush(), STALLED_MS);
+    if (outbox.writes === writesBefore) break;
   }
   if (outbox.failure) return unwritable(outbox.failure);
   if (outbox.waiting === 0) return undefined;

@@ -1,9 +1,15 @@
 /** Reads and writes pipes as sockets, without another thread, in all runtimes. */
 import type * as Net from "node:net";
-import { type Deferred, deferred } from "../../util/deferred.ts";
 import type { Input } from "./inbox.ts";
 import { READ_BYTES } from "./input_decoder.ts";
 import type { Output } from "./outbox.ts";
+
+/** A call of `read` that has no result yet. */
+interface WaitingRead {
+  buffer: Uint8Array;
+  resolve(count: number | null): void;
+  reject(error: Error): void;
+}
 
 /**
  * Reads stdin on demand. The socket reads at most one buffer ahead.
@@ -13,49 +19,48 @@ import type { Output } from "./outbox.ts";
 export function socketInput(
   open: (options: Net.SocketConstructorOpts & { fd: number }) => Net.Socket,
 ): Input {
-  const room = new Uint8Array(READ_BYTES);
-  let buffer: Uint8Array = room;
-  let reading: Deferred<number | null> | undefined;
-  /** The result of a read that ended before the next call of `read`. */
+  const received = new Uint8Array(READ_BYTES);
+  let waiting: WaitingRead | undefined;
+  /** A result that arrived while no read was waiting. Its bytes are still in `received`. */
   let ahead: { count: number | null } | undefined;
-  function end(count: number | null): void {
-    if (reading === undefined) ahead = { count };
-    else reading.resolve(count);
-    reading = undefined;
+
+  /** Passes on the socket's result, which is `null` at the end. Returns whether a read took it. */
+  function deliver(count: number | null): boolean {
+    if (waiting === undefined) {
+      ahead = { count };
+      return false;
+    }
+    if (count !== null) waiting.buffer.set(received.subarray(0, count));
+    waiting.resolve(count);
+    waiting = undefined;
+    return true;
   }
+
   const socket = open({
     fd: 0,
     readable: true,
     writable: false,
-    onread: {
-      buffer: room,
-      callback(count) {
-        const isAwaited = reading !== undefined;
-        if (isAwaited) buffer.set(room.subarray(0, count));
-        end(count);
-        return isAwaited; // `false` pauses the socket
-      },
-    },
+    // The socket pauses if the callback returns `false`.
+    onread: { buffer: received, callback: deliver },
   });
-  socket.on("end", () => end(null));
-  socket.on("error", (error) => reading?.reject(error));
-  return {
-    prompt: true,
-    read(into) {
-      if (ahead !== undefined) {
-        const { count } = ahead;
-        ahead = undefined;
-        if (count !== null) {
-          into.set(room.subarray(0, count));
-          socket.resume();
-        }
-        return Promise.resolve(count);
-      }
-      buffer = into;
-      reading = deferred();
-      return reading.promise;
-    },
-  };
+  socket.on("end", () => deliver(null));
+  socket.on("error", (error) => waiting?.reject(error));
+
+  function read(buffer: Uint8Array): Promise<number | null> {
+    if (ahead === undefined) {
+      return new Promise((resolve, reject) => {
+        waiting = { buffer, resolve, reject };
+      });
+    }
+    const { count } = ahead;
+    ahead = undefined;
+    if (count !== null) {
+      buffer.set(received.subarray(0, count));
+      socket.resume();
+    }
+    return Promise.resolve(count);
+  }
+  return { prompt: true, read };
 }
 
 /** Writes to a socket. */

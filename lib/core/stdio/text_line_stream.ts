@@ -6,28 +6,26 @@
 /** Splits a stream of text into lines at `\n` and `\r\n`. */
 export class TextLineStream extends TransformStream<string, string> {
   constructor() {
-    let tail = "";
+    let unfinished = "";
     super({
       transform(text, controller) {
         if (!text.includes("\n")) {
-          tail += text;
+          unfinished += text;
           return;
         }
-        if (tail !== "") text = tail + text;
+        if (unfinished !== "") text = unfinished + text;
         let start = 0;
-        for (
-          let end = text.indexOf("\n");
-          end !== -1;
-          end = text.indexOf("\n", start)
-        ) {
-          const cut = end > start && text[end - 1] === "\r" ? end - 1 : end;
-          controller.enqueue(text.slice(start, cut));
-          start = end + 1;
+        let newline = text.indexOf("\n");
+        while (newline !== -1) {
+          const end = text[newline - 1] === "\r" ? newline - 1 : newline;
+          controller.enqueue(text.slice(start, end));
+          start = newline + 1;
+          newline = text.indexOf("\n", start);
         }
-        tail = text.slice(start);
+        unfinished = text.slice(start);
       },
       flush(controller) {
-        if (tail !== "") controller.enqueue(tail);
+        if (unfinished !== "") controller.enqueue(unfinished);
       },
     });
   }

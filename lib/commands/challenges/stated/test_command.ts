@@ -4,14 +4,14 @@ import {
   CHALLENGES,
   workloadOf,
 } from "../../../testing/maelstrom/challenges.ts";
-import { configOf } from "../../../util/command_line.ts";
+import { toOptionsConfig } from "../../../util/command_line.ts";
 import { TEST } from "../../test_flags.ts";
 import { partsNamedIn } from "../path_clues.ts";
 import { UNKNOWN } from "./lines.ts";
 import type { Step } from "./steps.ts";
 
 const MAELSTROM = RegExp(`(maelstrom[\\w.-]*|lein run|${UNKNOWN})$`, "i");
-const OPTIONS = configOf(TEST.flags);
+const OPTIONS = toOptionsConfig(TEST.flags);
 
 export interface TestCommand {
   bin: string;

@@ -1,0 +1,145 @@
+/**
+ * Examines a line of JSON without parsing it. `JSON.parse` can't tell that it has
+ * rounded a number, and takes too long for a line that should be rejected for its size.
+ */
+
+const QUOTE = '"'.charCodeAt(0);
+const BACKSLASH = "\\".charCodeAt(0);
+const COLON = ":".charCodeAt(0);
+const OPENING_BRACKET = "[".charCodeAt(0);
+const OPENING_BRACE = "{".charCodeAt(0);
+const CLOSING_BRACKET = "]".charCodeAt(0);
+const CLOSING_BRACE = "}".charCodeAt(0);
+const ZERO = "0".charCodeAt(0);
+const NINE = "9".charCodeAt(0);
+
+/** A JavaScript number represents all integers with fewer digits exactly. */
+const LONG_INTEGER = 16;
+/** The characters of a JSON number other than its digits. */
+const NUMBER_SYMBOL = /[.eE+-]/;
+
+/** Returns the digits of the first integer that a JavaScript number would round. */
+export function findRoundedInteger(line: string): string | undefined {
+  if (!hasLongInteger(line)) return undefined; // nearly all lines
+  for (let at = 0; at < line.length; at++) {
+    const char = line.charCodeAt(at);
+    if (char === QUOTE) at = endOfString(line, at);
+    else if (isDigit(char)) {
+      const literal = readNumber(line, at);
+      const isLongInteger = literal.length >= LONG_INTEGER &&
+        !NUMBER_SYMBOL.test(literal);
+      if (isLongInteger && isRounded(literal)) return literal;
+      at += literal.length - 1;
+    }
+  }
+  return undefined;
+}
+
+function readNumber(line: string, start: number): string {
+  let end = start;
+  while (
+    isDigit(line.charCodeAt(end)) || NUMBER_SYMBOL.test(line.charAt(end))
+  ) end++;
+  return line.slice(start, end);
+}
+
+/** Whether a line has enough digits in a row for an integer that may be rounded. */
+function hasLongInteger(line: string): boolean {
+  // A run of 16 digits includes a position that is a multiple of 16.
+  for (let at = 0; at < line.length; at += LONG_INTEGER) {
+    if (!isDigit(line.charCodeAt(at))) continue;
+    let start = at;
+    let end = at + 1;
+    while (isDigit(line.charCodeAt(start - 1))) start--;
+    while (isDigit(line.charCodeAt(end))) end++;
+    if (end - start >= LONG_INTEGER) return true;
+  }
+  return false;
+}
+
+function isDigit(char: number): boolean {
+  return char >= ZERO && char <= NINE;
+}
+
+/** Whether the nearest number has other digits and another value. */
+function isRounded(integer: string): boolean {
+  const number = Number(integer);
+  // JavaScript writes 2^60, which ends in 6976, as 1152921504606847000.
+  if (String(number) === integer) return false;
+  return number === Infinity || BigInt(number) !== BigInt(integer);
+}
+
+/**
+ * Whether a line may have more than `limit` of some opening brackets or colons. It
+ * counts those in strings, too, and is thus ten times as fast as an exact count.
+ */
+export function mayHaveMore(
+  line: string,
+  chars: string,
+  limit: number,
+): boolean {
+  // In valid JSON, each of them comes with at least one other character.
+  if (line.length <= 2 * limit) return false;
+  let count = 0;
+  for (const char of chars) {
+    let at = line.indexOf(char);
+    while (at !== -1) {
+      count++;
+      if (count > limit) return true;
+      at = line.indexOf(char, at + 1);
+    }
+  }
+  return false;
+}
+
+/** Returns the number of objects, arrays and fields. */
+export function countParts(line: string): number {
+  let count = 0;
+  for (let at = 0; at < line.length; at++) {
+    const char = line.charCodeAt(at);
+    if (char === QUOTE) at = endOfString(line, at);
+    else if (isOpening(char) || char === COLON) count++;
+  }
+  return count;
+}
+
+/** Replaces the objects and arrays below a depth: `[1,[2]]` with depth 1 becomes `[1,null]`. */
+export function pruneBelow(line: string, maxDepth: number): string {
+  let pruned = "";
+  let copyFrom = 0;
+  let depth = 0;
+  for (let at = 0; at < line.length; at++) {
+    const char = line.charCodeAt(at);
+    if (char === QUOTE) at = endOfString(line, at);
+    else if (isOpening(char)) {
+      if (depth === maxDepth) {
+        pruned += line.slice(copyFrom, at) + "null";
+        copyFrom = line.length; // in case the value never ends
+      }
+      depth++;
+    } else if (char === CLOSING_BRACKET || char === CLOSING_BRACE) {
+      depth--;
+      if (depth === maxDepth) copyFrom = at + 1;
+    }
+  }
+  return pruned + line.slice(copyFrom);
+}
+
+function isOpening(char: number): boolean {
+  return char === OPENING_BRACKET || char === OPENING_BRACE;
+}
+
+/** Returns the index of the quote that closes a string, or else the length of the line. */
+function endOfString(line: string, start: number): number {
+  let quote = line.indexOf('"', start + 1);
+  while (quote !== -1 && isEscaped(line, quote)) {
+    quote = line.indexOf('"', quote + 1);
+  }
+  return quote === -1 ? line.length : quote;
+}
+
+function isEscaped(line: string, at: number): boolean {
+  let backslashes = 0;
+  while (line.charCodeAt(at - 1 - backslashes) === BACKSLASH) backslashes++;
+  return backslashes % 2 === 1;
+}

@@ -1,0 +1,126 @@
+/** The flags of a program that runs a node: those of every node, and those of its workload. */
+import { MAX_DELAY_MS } from "../../util/clock.ts";
+import {
+  type Flag,
+  type Flags,
+  HELP_FLAG,
+  nonEmpty,
+  numberIn,
+  oneOf,
+} from "../../util/usage.ts";
+import {
+  LOG_LEVELS,
+  MAX_FIRST_MSG_ID,
+  MAX_PENDING,
+  MAX_RUNNING,
+  NODE_DEFAULTS,
+} from "../node/options.ts";
+import { SERVE_DEFAULTS } from "./options.ts";
+import type { Program, Subcommand, SubcommandOption } from "./program_types.ts";
+
+const LEVELS = LOG_LEVELS.join(", ");
+const DURATION = numberIn({ min: 1, max: MAX_DELAY_MS, whole: false });
+/** The highest `--max-line-bytes`: the longest string of V8. */
+const MAX_LINE_BYTES = 512 * 1024 * 1024;
+
+/** The flags of every node. */
+const NODE_FLAGS = {
+  "rpc-timeout": {
+    value: "MS",
+    help: "timeout of RPCs, in ms",
+    default: NODE_DEFAULTS.rpcTimeoutMs,
+    parse: DURATION,
+  },
+  "reap-interval": {
+    value: "MS",
+    help:
+      "time between checks for expired RPCs, in ms (default: check exactly when an RPC expires)",
+    parse: DURATION,
+  },
+  "max-pending": {
+    value: "N",
+    help: "maximum number of pending RPCs; further RPCs fail at once",
+    default: NODE_DEFAULTS.maxPending,
+    parse: numberIn({ min: 0, max: MAX_PENDING }),
+  },
+  "max-running": {
+    value: "N",
+    help:
+      "maximum number of async handlers running at the same time; further requests get an error",
+    default: NODE_DEFAULTS.maxRunning,
+    parse: numberIn({ min: 1, max: MAX_RUNNING }),
+  },
+  "max-line-bytes": {
+    value: "N",
+    help: "maximum length of an input line; longer lines are skipped",
+    default: SERVE_DEFAULTS.maxLineBytes,
+    parse: numberIn({ min: 1, max: MAX_LINE_BYTES }),
+  },
+  "first-msg-id": {
+    value: "N",
+    help:
+      "msg_id of the first message, a number or 'random'. A random msg_id keeps a restarted node from accepting replies to its previous process",
+    default: "random",
+    parse: parseFirstMsgId,
+  },
+  "log-level": {
+    value: "LEVEL",
+    help: `least important level to log: ${LEVELS}. debug logs every message`,
+    default: SERVE_DEFAULTS.logLevel,
+    parse: oneOf(LOG_LEVELS),
+  },
+} as const satisfies Flags;
+
+/** The names of a workload's own flags are known only at run time. */
+export type ProgramFlags = typeof NODE_FLAGS & { version?: Flag };
+
+function parseFirstMsgId(text: string, label: string): number {
+  const random = Math.floor(Math.random() * MAX_FIRST_MSG_ID);
+  const parse = numberIn({ min: 0, max: MAX_FIRST_MSG_ID }, { random });
+  return parse(text, label);
+}
+
+/** Returns the flags that a program has with its selected workload. */
+export function collectFlags({ version, workload }: Program): ProgramFlags {
+  const { options = {}, firstMsgId } = workload;
+  const ownFlags = Object.entries(options).map((
+    [name, option],
+  ) => [name, toFlag(option)]);
+  const idFlag = NODE_FLAGS["first-msg-id"];
+  const flags: ProgramFlags = {
+    ...Object.fromEntries(ownFlags),
+    ...NODE_FLAGS,
+    "first-msg-id": { ...idFlag, default: firstMsgId ?? idFlag.default },
+    ...HELP_FLAG,
+  };
+  if (version !== undefined) flags.version = { help: "show the version" };
+  return flags;
+}
+
+/** The flag gets no default, because the option's help already names it. */
+function toFlag(option: SubcommandOption): Flag {
+  const help = option.help.join("\n");
+  if ("text" in option) return { value: option.text, help, parse: nonEmpty };
+  if ("ms" in option) return { value: "MS", help, parse: DURATION };
+  return { value: option.values.join("|"), help, parse: oneOf(option.values) };
+}
+
+/** Returns the texts of a workload's own options, with their defaults. */
+export function pickWorkloadValues(
+  { options = {} }: Subcommand,
+  given: Readonly<Record<string, unknown>>,
+): Record<string, string> {
+  const texts: Record<string, string> = {};
+  for (const [name, option] of Object.entries(options)) {
+    const text = String(given[name] ?? defaultOf(option));
+    if (text !== "") texts[name] = text;
+  }
+  return texts;
+}
+
+/** Returns an option's default; empty if it has none. */
+function defaultOf(option: SubcommandOption): string {
+  if ("ms" in option) return String(option.ms);
+  if ("values" in option) return String(option.values[0]);
+  return "";
+}

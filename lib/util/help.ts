@@ -1,0 +1,148 @@
+/** Formats the help of a command: all of it for `--help`, and one screen for `-h`. */
+import { type Flag, type Flags, HELP_FLAG } from "./usage.ts";
+import { wrap, wrapDescription } from "./wrap.ts";
+
+/** The contents of a command's help. */
+export interface CommandHelp<T extends Flags = Flags> {
+  /** The name in the help and in errors, such as "gyre test". */
+  name: string;
+  /** The version, for the help's first line. */
+  version?: string | undefined;
+  /** The rest of the help's first line, such as "runs a cluster". */
+  does: string;
+  /** Two or three typical uses: the arguments, by their purpose. */
+  examples?: Readonly<Record<string, string>>;
+  /** A paragraph below the examples. */
+  about?: string;
+  /** The forms of the command, each without `name`. The default is "[options]". */
+  usage?: readonly string[];
+  /** The flags, without `--help`. */
+  flags: T;
+  /** Lists above the flags, by heading. Each has descriptions by name. `-h` shows only the first list. */
+  lists?: Readonly<Record<string, Readonly<Record<string, string>>>>;
+  /** The names of the flags, by heading. The remaining flags follow them. */
+  groups?: Readonly<Record<string, readonly string[]>>;
+  /** The flags that `-h` shows, if one screen can't hold all. */
+  common?: readonly string[];
+  /** Paragraphs below the flags. Those with line breaks are not wrapped. */
+  notes?: readonly string[];
+}
+
+/** A row of the help, such as a flag and its description. */
+type Entry = [term: string, description: string];
+
+const PAGE_WIDTH = 80;
+const TERM_WIDTH = 20;
+
+/** Returns the whole help if `args` have `--help`, and otherwise one screen of it. */
+export function formatHelp(
+  command: CommandHelp,
+  args: readonly string[] = ["--help"],
+): string {
+  const body = args.includes("--help") ? fullBody(command) : shortBody(command);
+  return [formatTitle(command), formatExamples(command), ...body]
+    .filter((paragraph) => paragraph !== "")
+    .map(wrapParagraph)
+    .join("\n\n");
+}
+
+function fullBody(command: CommandHelp): string[] {
+  const { about = "", notes = [] } = command;
+  const flags = { ...command.flags, ...HELP_FLAG };
+  const usage = `Usage: ${listForms(command).join("\n       ")}`;
+  const options = groupFlags({ ...command, flags })
+    .map(([heading, names]) => formatFlags(heading, names, flags));
+  return [about, usage, ...formatLists(command), ...options, ...notes];
+}
+
+function shortBody(command: CommandHelp): string[] {
+  const { name, flags, common = Object.keys(flags) } = command;
+  const [firstForm] = listForms(command);
+  const [firstList = ""] = formatLists(command);
+  return [
+    `Usage: ${firstForm}`,
+    firstList,
+    formatFlags("Options", common, { ...flags, ...HELP_FLAG }),
+    `Run '${name} --help' for all options and details.`,
+  ];
+}
+
+function wrapParagraph(paragraph: string): string {
+  const isLaidOut = paragraph.includes("\n");
+  return isLaidOut ? paragraph : wrap(paragraph, PAGE_WIDTH).join("\n");
+}
+
+function formatTitle({ name, version = "", does }: CommandHelp): string {
+  const program = `${name} ${version}`.trim();
+  return [program, does].filter(Boolean).join(": ");
+}
+
+function listForms({ name, usage = ["[options]"] }: CommandHelp): string[] {
+  return usage.map((form) => `${name} ${form}`);
+}
+
+function formatExamples({ name, examples = {} }: CommandHelp): string {
+  const width = Math.max(...Object.values(examples).map((args) => args.length));
+  const lines = Object.entries(examples)
+    .map(([purpose, args]) => `  ${name} ${args.padEnd(width)}  # ${purpose}`);
+  return formatSection("Examples", lines);
+}
+
+function formatLists({ lists = {} }: CommandHelp): string[] {
+  const sections = Object.entries(lists).map(([heading, list]) => {
+    const lines = Object.entries(list).map((entry) => helpEntry(...entry));
+    return formatSection(heading, lines);
+  });
+  return sections.filter((section) => section !== "");
+}
+
+function formatFlags(
+  heading: string,
+  names: readonly string[],
+  flags: Flags,
+): string {
+  const lines = names.map((name) => {
+    const flag = flags[name];
+    if (!flag) {
+      throw new TypeError(`Cannot describe the unknown flag --${name}`);
+    }
+    return helpEntry(...describeFlag(name, flag));
+  });
+  return formatSection(heading, lines);
+}
+
+/** A section without lines gets no heading either. */
+function formatSection(heading: string, lines: readonly string[]): string {
+  return lines.length === 0 ? "" : [`${heading}:`, ...lines].join("\n");
+}
+
+/** Lays an entry out in two columns. A long term gets its own line. */
+export function helpEntry(term: string, description: string): string {
+  const lines = description.split("\n")
+    .flatMap(wrapDescription);
+  if (term.length > TERM_WIDTH) lines.unshift("");
+  return lines.map((line, index) => {
+    const label = index === 0 ? term : "";
+    return `  ${label.padEnd(TERM_WIDTH)}  ${line}`.trimEnd();
+  }).join("\n");
+}
+
+/** Returns the headings of the help, each with the names of its flags. */
+export function groupFlags(
+  { flags, groups = {} }: CommandHelp,
+): [heading: string, names: readonly string[]][] {
+  const grouped = Object.values(groups).flat();
+  const others = Object.entries(flags)
+    .filter(([name, flag]) => flag.help && !grouped.includes(name))
+    .map(([name]) => name);
+  const heading = grouped.length > 0 ? "Other options" : "Options";
+  return [...Object.entries(groups), [heading, others]];
+}
+
+/** Returns a flag's syntax, and its description with the default. */
+export function describeFlag(name: string, flag: Flag): Entry {
+  const { value, short, help = "", default: byDefault = "" } = flag;
+  const names = short ? `-${short}, --${name}` : `--${name}`;
+  const syntax = value ? `${names} ${value}` : names;
+  return [syntax, byDefault === "" ? help : `${help} (default ${byDefault})`];
+}
