@@ -1,4 +1,8 @@
-/** The right forms of the calls of this folder's public functions. */
+/**
+ * The signatures of this folder's public functions, which are checked at run time
+ * for users of plain JavaScript. A wrong argument throws if it is "essential", and
+ * causes a warning otherwise.
+ */
 import {
   BODY,
   NODE,
@@ -14,7 +18,7 @@ import {
   withMethods,
 } from "../../util/call_form.ts";
 
-/** A call with an empty list works whatever its node and body are. */
+/** `node` and `body` are not essential, because a call with an empty `dests` never uses them. */
 const FAN_OUT: readonly Parameter[] = [
   ["node", NODE, "expected"],
   ["dests", ARRAY, "essential"],
@@ -28,6 +32,7 @@ const GOSSIP_OPTIONS = withMethods(
   "full",
 );
 
+/** The signatures, by function. */
 export const FORMS = {
   rpcAll: new CallForm("rpcAll", ...FAN_OUT, OPTIONAL_RPC_OPTIONS),
   rpcQuorum: new CallForm(
@@ -39,7 +44,7 @@ export const FORMS = {
   rpcHedged: new CallForm(
     "rpcHedged",
     ["node", NODE, "essential"],
-    ["dests", ARRAY, "expected"], // a string runs, as a list of its characters
+    ["dests", ARRAY, "expected"], // a string can be indexed too, so it only warns
     ["body", BODY, "expected"],
     OPTIONAL_RPC_OPTIONS,
   ),

@@ -1,16 +1,12 @@
 /** Functions that send one request to several nodes. */
-import { deferred } from "../../util/deferred.ts";
-import {
-  type Answer,
-  checkCallOptions,
-  type HedgeOptions,
-  type QuorumOptions,
-  type RpcOptions,
+import type {
+  Answer,
+  HedgeOptions,
+  QuorumOptions,
+  RpcOptions,
 } from "../../core/node/call_options.ts";
 import { orNoOptions } from "../../util/call_form.ts";
 import { checkDuration } from "../../util/clock.ts";
-import { ErrorCode, isDefinite, RpcError } from "../../util/errors.ts";
-import { onAbort } from "../../util/on_abort.ts";
 import type { Body } from "../../core/rpc/message.ts";
 import type { AnyNode, AskingNode, SendBody } from "../../core/node/node.ts";
 import type {
@@ -20,6 +16,9 @@ import type {
   Untyped,
 } from "../../core/node/protocol.ts";
 import { FORMS } from "./call_forms.ts";
+import { QuorumCall, type QuorumRequest } from "./quorum_call.ts";
+
+const DEFAULT_HEDGE_MS = 100;
 
 /**
  * Sends a request to several nodes, and resolves with all replies, in the order of
@@ -79,11 +78,12 @@ export async function rpcAll(
   options: RpcOptions = {},
 ): Promise<Answer[]> {
   FORMS.rpcAll.check(arguments, node);
-  options = orNoOptions(options);
-  const answers = await fanOut(node, dests, body, dests.length, options);
-  return dests.map((dest) => {
+  const request = { dests, body, needed: dests.length };
+  const answers = await collectAnswers(node, request, orNoOptions(options));
+  // Each answer is used once, because a node that is listed twice has replied twice.
+  return dests.flatMap((dest) => {
     const index = answers.findIndex(({ from }) => from === dest);
-    return answers.splice(index, 1)[0]!; // a node that is in the list twice has replied twice
+    return answers.splice(index, 1);
   });
 }
 
@@ -159,18 +159,19 @@ export async function rpcQuorum(
   options: QuorumOptions = {},
 ): Promise<Answer[]> {
   FORMS.rpcQuorum.check(arguments, node);
-  if (!(Number.isInteger(n) && n >= 0 && n <= dests.length)) {
+  if (!Number.isInteger(n) || n < 0 || n > dests.length) {
     throw new RangeError(
       `'n' must be a whole number from 0 to ${dests.length}, the number of nodes in 'dests', got ${n}`,
     );
   }
-  const twice = dests.find((dest, i) => dests.indexOf(dest) < i);
-  if (twice !== undefined) {
+  const repeated = dests.find((dest, i) => dests.indexOf(dest) < i);
+  if (repeated !== undefined) {
     throw new RangeError(
-      `'dests' must be different nodes, got "${twice}" twice`,
+      `'dests' must be different nodes, got "${repeated}" twice`,
     );
   }
-  return await fanOut(node, dests, body, n, orNoOptions(options));
+  const request = { dests, body, needed: n };
+  return await collectAnswers(node, request, orNoOptions(options));
 }
 
 /**
@@ -235,128 +236,22 @@ export async function rpcHedged(
   options: HedgeOptions = {},
 ): Promise<Answer> {
   FORMS.rpcHedged.check(arguments, node);
-  const { hedgeMs = 100, ...others } = orNoOptions(options);
+  const { hedgeMs = DEFAULT_HEDGE_MS, ...callOptions } = orNoOptions(options);
   checkDuration(hedgeMs, "hedgeMs");
   if (dests.length === 0) {
     throw new RangeError("'dests' must contain at least one node, got none");
   }
-  const [answer] = await fanOut(node, dests, body, 1, others, hedgeMs);
-  return answer!;
+  const request = { dests, body, needed: 1, hedgeMs };
+  const [answer] = await new QuorumCall(node, request, callOptions).start();
+  return answer;
 }
 
-/**
- * Sends a request until there are `needed` good replies, or these are impossible. It
- * asks all nodes at once or, with `hedgeMs`, one after another.
- */
-function fanOut(
+/** Runs a call. If it needs no replies, its options are still checked, but nothing is sent. */
+function collectAnswers(
   node: AnyNode,
-  dests: readonly string[],
-  body: SendBody,
-  needed: number,
+  request: QuorumRequest,
   options: QuorumOptions,
-  hedgeMs?: number,
 ): Promise<Answer[]> {
-  checkCallOptions(options, "an RPC to several nodes");
-  const { isGood = () => true, signal, ...limits } = options;
-  const { promise, resolve, reject } = deferred<Answer[]>();
-  const rest = new AbortController();
-  const good: Answer[] = [];
-  const failures: unknown[] = [];
-  let asked = 0;
-  let over = false;
-  let cancelHedge = () => {};
-  let stopListening = () => {};
-
-  function end(): void {
-    over = true;
-    cancelHedge();
-    stopListening();
-    rest.abort();
-  }
-  function abort(): void {
-    end();
-    reject(
-      new RpcError(ErrorCode.crash, "RPCs cancelled: aborted", {
-        cause: signal!.reason,
-      }),
-    );
-  }
-  function failed(error: unknown): void {
-    failures.push(error);
-    if (dests.length - failures.length >= needed) {
-      if (hedgeMs !== undefined) askNext();
-      return;
-    }
-    const noneDid = good.length === 0 && failures.length === asked;
-    end();
-    reject(notEnough(needed, dests, failures, noneDid));
-  }
-  function replied(answer: Answer): void {
-    let isGoodOne;
-    try {
-      isGoodOne = isGood(answer);
-    } catch (error) {
-      end();
-      return reject(error);
-    }
-    if (!isGoodOne) return failed(new NotGood(answer.from));
-    good.push(answer);
-    if (good.length < needed) return;
-    end();
-    resolve(good);
-  }
-  function askNext(): void {
-    if (over || asked === dests.length) return;
-    const from = dests[asked++]!;
-    cancelHedge();
-    if (hedgeMs !== undefined) cancelHedge = node.after(hedgeMs, askNext);
-    const options = { ...limits, signal: rest.signal };
-    try {
-      node.rpc(from, body, (error, reply) => {
-        if (over) return;
-        if (error) failed(error);
-        else replied({ from, reply: reply! });
-      }, options);
-    } catch (error) {
-      if (error instanceof RpcError) return failed(error);
-      end(); // the arguments are invalid
-      reject(error);
-    }
-  }
-
-  if (needed === 0) return Promise.resolve([]);
-  stopListening = onAbort(signal, abort);
-  askNext();
-  if (hedgeMs === undefined) dests.forEach(askNext);
-  return promise;
-}
-
-/** The failure of a node whose reply `isGood` rejected. */
-class NotGood extends Error {
-  override name = "NotGood";
-
-  constructor(from: string) {
-    super(`isGood rejected the reply from ${from}`);
-  }
-}
-
-/** Creates the error. `noneDid`: all nodes that were asked have failed. */
-function notEnough(
-  needed: number,
-  dests: readonly string[],
-  failures: readonly unknown[],
-  noneDid: boolean,
-): RpcError {
-  const codes = new Set(
-    failures.map((error) => error instanceof RpcError ? error.code : NaN),
-  );
-  const [code] = codes;
-  const definite = noneDid && [...codes].every(isDefinite);
-  return new RpcError(
-    !definite ? ErrorCode.timeout : codes.size === 1 ? code! : ErrorCode.abort,
-    `${failures.length} of ${dests.length} nodes failed, but ${needed} must succeed: ${
-      (failures[0] as Error).message
-    }`,
-    { cause: new AggregateError(failures) },
-  );
+  const call = new QuorumCall(node, request, options);
+  return request.needed === 0 ? Promise.resolve([]) : call.start();
 }

@@ -9,6 +9,8 @@ import { star, type Topology } from "./topology.ts";
 
 /** The default of `maxParts`. */
 const MAX_PARTS = 1000;
+/** The delay of an acknowledgement that the peer is waiting for. */
+const URGENT_ACK_MS = 1;
 
 /**
  * Options of {@linkcode Gossip}: the gossiped state, and when to send it. The
@@ -59,8 +61,8 @@ export interface GossipOptions<D> {
    */
   type?: string;
   /**
-   * An acknowledgement's longest wait for an update to travel with, in ms, from
-   * 1 to 24 days.
+   * The longest time for which an acknowledgement is held back, so that it can
+   * share a message with an update, in ms, from 1 to 24 days.
    *
    * @default {500}
    */
@@ -156,8 +158,10 @@ export class Gossip<D> {
   readonly #ackMs: number;
   readonly #retryMs: number;
   readonly #maxParts: number;
+  /** A random id of this process, by which peers notice a restart. */
   readonly #epoch: number;
   readonly #links: Map<string, GossipLink<D>> = new Map();
+  /** The time for which updates are collected. The topology sets it. */
   #delayMs = 1;
   #isScheduled = false;
 
@@ -194,11 +198,7 @@ export class Gossip<D> {
     this.#maxParts = maxParts;
     this.#epoch = node.random();
     node.on<GossipBody<D>>(type, (message) => this.#receive(message));
-    node.every(retryMs / 2, () => {
-      const mayGreet = this.#node.mayContactPeers;
-      for (const link of this.#activeLinks()) link.tick(mayGreet);
-      this.#selectPeers();
-    });
+    node.every(retryMs / 2, () => this.#tick());
   }
 
   /**
@@ -217,43 +217,52 @@ export class Gossip<D> {
     return count;
   }
 
+  #tick(): void {
+    this.#ensureLinks();
+    const { mayContactPeers } = this.#node;
+    for (const link of this.#links.values()) {
+      link.tick();
+      if (mayContactPeers) link.greetIfUnknown();
+    }
+    this.#selectPeers();
+  }
+
   #receive({ src, body }: Message<GossipBody<D>>): void {
-    const { epoch, batch, delta, urgent, far = false, acks = [], of } = body;
-    if (
-      typeof epoch !== "number" || !Array.isArray(acks) ||
-      (batch !== undefined && typeof batch !== "number") ||
-      !this.#node.nodeIds.includes(src)
-    ) {
+    if (!isWellFormed(body) || !this.#node.nodeIds.includes(src)) {
       throw new RpcError(
         ErrorCode.malformedRequest,
         `not a valid message of type '${this.#type}' from a node`,
       );
     }
-    this.#activeLinks();
-    const link = this.#link(src);
-    const isRestarted = link.heard(epoch, far);
-    if (of === this.#epoch) link.acknowledged(acks);
+    const { batch, delta, urgent, acks = [], of: ackedEpoch } = body;
+    this.#ensureLinks();
+    const link = this.#getOrCreateLink(src);
+    const isRestarted = link.updatePeer(body);
+    if (ackedEpoch === this.#epoch) link.receiveAcks(acks);
     if (batch !== undefined) {
       if (delta !== undefined) this.#merge(delta, link);
-      link.acknowledge(batch, urgent ? 1 : this.#ackMs);
+      link.acknowledge(batch, urgent ? URGENT_ACK_MS : this.#ackMs);
     }
-    if (isRestarted) link.sendState(); // after `merge`: the update may be a late one, which the peer has lost
-    else if (link.canSend) this.#schedule();
+    // Send the state only after merging: the message may be a late one from before
+    // the peer's restart, with an update that the peer itself has lost.
+    if (isRestarted) link.sendState();
+    else if (link.canSend) this.#scheduleSend();
   }
 
   #merge(delta: D, from: GossipLink<D> | undefined): void {
-    const links = this.#activeLinks(); // before `merge`: new links send the whole state as it is now
+    // Create the links first: one that finds a non-empty state sends all of it.
+    this.#ensureLinks();
     const added = this.#options.merge(delta);
     if (added === undefined) return;
-    for (const link of links) {
+    for (const link of this.#links.values()) {
       if (link === from) continue;
       link.queue(added);
-      if (link.canSend) this.#schedule();
+      if (link.canSend) this.#scheduleSend();
     }
   }
 
   /** Sends to all peers at the same time, after the delay. With a delay for each peer, updates would take longer. */
-  #schedule(): void {
+  #scheduleSend(): void {
     if (this.#isScheduled) return;
     this.#isScheduled = true;
     this.#node.after(this.#delayMs, () => {
@@ -264,9 +273,9 @@ export class Gossip<D> {
     });
   }
 
-  #activeLinks(): Iterable<GossipLink<D>> {
+  /** Selects the first peers. The constructor can't, because the node has no id before `init`. */
+  #ensureLinks(): void {
     if (this.#links.size === 0) this.#selectPeers();
-    return this.#links.values();
   }
 
   /** Updates the peers. Unreachable peers remain peers, and others may replace them meanwhile. */
@@ -279,15 +288,14 @@ export class Gossip<D> {
     checkDuration(delayMs, "delayMs");
     this.#delayMs = delayMs;
     const all = new Set([...this.#topology(nodeId, nodeIds).peers, ...peers]);
-    for (const peer of all) this.#link(peer);
+    for (const peer of all) this.#getOrCreateLink(peer);
     for (const [peer, link] of this.#links) {
       link.isPeer = all.has(peer);
-      if (link.canSend) this.#schedule();
+      if (link.canSend) this.#scheduleSend();
     }
   }
 
-  /** Returns the link to a node. Creates it if necessary. */
-  #link(peer: string): GossipLink<D> {
+  #getOrCreateLink(peer: string): GossipLink<D> {
     let link = this.#links.get(peer);
     if (link === undefined) {
       link = new GossipLink(this.#node, this.#options, {
@@ -300,4 +308,11 @@ export class Gossip<D> {
     }
     return link;
   }
+}
+
+function isWellFormed(
+  { epoch, batch, acks = [] }: GossipBody<unknown>,
+): boolean {
+  const hasValidBatch = batch === undefined || typeof batch === "number";
+  return typeof epoch === "number" && hasValidBatch && Array.isArray(acks);
 }

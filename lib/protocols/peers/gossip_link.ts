@@ -1,5 +1,6 @@
 /** The link from a gossiping node to one of its peers. */
 import type { AnyNode } from "../../core/node/node.ts";
+import { isNonEmpty } from "../../util/non_empty.ts";
 
 /** Maximum number of full messages collected for a peer that does not reply. Beyond it, the peer gets the whole state instead. */
 const MAX_COLLECTED = 10;
@@ -20,15 +21,19 @@ export interface GossipBody<D> {
   urgent?: boolean;
   /** Whether the receiver is not a peer of the sender, and need not send it updates. */
   far?: boolean;
-  /** The numbers of acknowledged messages, and the epoch of the process that sent them. */
+  /** The numbers of the messages that this one acknowledges. */
   acks?: number[];
-  of?: number;
+  /** The epoch of the process that sent the acknowledged messages. */
+  of?: number | undefined;
 }
 
-/** The state that is gossiped: see {@linkcode GossipOptions}. */
+/** The state that is gossiped. An update, or "delta", is a part of it. */
 export interface GossipState<D> {
+  /** Combines two updates into one. */
   join(a: D, b: D): D;
+  /** Splits an update into several that each fit into a message. */
   split?(delta: D, maxParts: number): D[];
+  /** Returns the whole state; `undefined` while it is empty. */
   full(): D | undefined;
 }
 
@@ -36,13 +41,26 @@ export interface GossipState<D> {
 export interface GossipLinkOptions<D> {
   /** The epoch of this node's process. */
   epoch: number;
+  /** The time after which an unacknowledged message is repeated. */
   retryMs: number;
+  /** The capacity of a message, such as a number of set elements. */
   maxParts: number;
   /** Sends a message to the peer. */
   send(body: GossipBody<D>): void;
 }
 
-/** Sends updates and acknowledgements to one peer. */
+/** A message that has not been acknowledged. */
+interface SentBatch<D> {
+  delta: D | undefined;
+  /** The time at which it was first sent. */
+  sentAt: number;
+}
+
+/**
+ * Sends updates to one peer in numbered messages, or "batches", and repeats each
+ * until the peer acknowledges it. Its memory is bounded: if too many updates pile
+ * up, it forgets them, and later sends the whole state instead.
+ */
 export class GossipLink<D> {
   readonly #node: AnyNode;
   readonly #state: GossipState<D>;
@@ -52,7 +70,7 @@ export class GossipLink<D> {
   /** Whether this node is a peer of the other one, according to its latest message. */
   #isPeerOfOther = false;
   /** The peer's epoch; `undefined` until it has sent a message. */
-  #epoch: number | undefined;
+  #peerEpoch: number | undefined;
   /** Whether the peer needs the whole state. */
   #needsState: boolean;
   /** The unsent parts of the whole state. */
@@ -60,13 +78,13 @@ export class GossipLink<D> {
   /** Unsent updates. */
   #updates: D[] = [];
   /** Unacknowledged messages by number, the oldest first. */
-  readonly #inFlight: Map<number, { delta: D | undefined; at: number }> =
-    new Map();
+  readonly #inFlight: Map<number, SentBatch<D>> = new Map();
   /** Whether the next update waits for all messages in flight to be acknowledged. */
   #isBlocked = false;
   /** Numbers of received messages to acknowledge. */
   #acks: number[] = [];
   #nextBatch = 0;
+  /** The time at which `#acks` are sent, unless an update takes them along earlier. */
   #ackAt = Infinity;
   #cancelAck = () => {};
 
@@ -101,8 +119,9 @@ export class GossipLink<D> {
     return this.isPeer || this.#isPeerOfOther;
   }
 
+  /** Whether the peer has ever sent a message. */
   get #isKnown(): boolean {
-    return this.#epoch !== undefined;
+    return this.#peerEpoch !== undefined;
   }
 
   get #hasUpdates(): boolean {
@@ -113,20 +132,20 @@ export class GossipLink<D> {
   /** Age of the oldest message in flight, in ms. */
   get #silentMs(): number {
     const [oldest] = this.#inFlight.values();
-    return oldest === undefined ? 0 : this.#node.now() - oldest.at;
+    return oldest === undefined ? 0 : this.#node.now() - oldest.sentAt;
   }
 
   /** Adds an update to send. */
   queue(update: D): void {
-    if (!this.#isActive) return this.#dropUpdates();
-    if (this.#needsState) return; // which includes the update
+    if (!this.#isActive) return this.#fallBackToState();
+    if (this.#needsState) return; // the whole state includes the update
     const last = this.#updates.pop();
     const joined = last === undefined ? update : this.#state.join(last, update);
     this.#updates.push(...this.#split(joined));
-    if (this.#updates.length > MAX_COLLECTED) this.#dropUpdates();
+    if (this.#updates.length > MAX_COLLECTED) this.#fallBackToState();
   }
 
-  /** Acknowledges a received message within so many ms. */
+  /** Acknowledges a received message within `ms` milliseconds. */
   acknowledge(batch: number, ms: number): void {
     this.#acks.push(batch);
     const at = this.#node.now() + ms;
@@ -137,33 +156,41 @@ export class GossipLink<D> {
   }
 
   /** Handles the peer's acknowledgements. */
-  acknowledged(batches: readonly unknown[]): void {
-    for (const batch of batches) this.#inFlight.delete(batch as number);
+  receiveAcks(batches: readonly number[]): void {
+    for (const batch of batches) this.#inFlight.delete(batch);
     if (this.#isBlocked && this.#inFlight.size === 0) this.#unblock();
   }
 
   /**
-   * Handles a sign of life of the peer. With another epoch it has restarted, and
-   * needs the whole state. Returns whether it has.
+   * Records what a message says about its sender. Returns whether the epoch has
+   * changed, which means that the peer has restarted and needs the whole state.
    */
-  heard(epoch: number, far: boolean): boolean {
+  updatePeer({ epoch, far }: GossipBody<D>): boolean {
     this.#isPeerOfOther = !far;
-    const isRestarted = this.#isKnown && this.#epoch !== epoch;
-    this.#epoch = epoch;
+    const isRestarted = this.#isKnown && this.#peerEpoch !== epoch;
+    this.#peerEpoch = epoch;
     if (isRestarted) {
       this.#inFlight.clear();
       this.#acks = [];
-      this.#dropUpdates();
+      this.#fallBackToState();
       this.#isBlocked = false;
     }
     return isRestarted;
   }
 
-  /** Repeats messages that were not acknowledged in time. Greets a peer that has never sent a message, if `mayGreet`. */
-  tick(mayGreet: boolean): void {
+  /**
+   * Contacts a peer that has never sent a message, even without an update. If this
+   * node has restarted, that is how the peer finds out.
+   */
+  greetIfUnknown(): void {
+    const isIdle = this.#inFlight.size === 0;
+    if (isIdle && this.isPeer && !this.#isKnown) this.#sendBatches();
+  }
+
+  /** Repeats the messages that were not acknowledged in time. Call this periodically. */
+  tick(): void {
     if (this.#inFlight.size === 0) {
-      if (!this.#isActive && this.#hasUpdates) this.#dropUpdates();
-      if (mayGreet && !this.#isKnown && this.isPeer) this.send(true);
+      if (!this.#isActive && this.#hasUpdates) this.#fallBackToState();
       return;
     }
     if (this.#silentMs < this.#options.retryMs) return;
@@ -175,44 +202,55 @@ export class GossipLink<D> {
   }
 
   /**
-   * Merges the messages in flight into one. It keeps its number when it is
-   * repeated again, so that a late acknowledgement still counts. If neither node
-   * is a peer of the other any more, it has no update.
+   * Replaces the messages in flight with one, so that a silent peer costs little.
+   * Updates that don't fit return to the front of the queue. If the link is no
+   * longer active, the message has no update, and only tests whether the peer is back.
    */
   #mergeInFlight(): void {
-    if (this.#stateParts.length > 0) this.#dropUpdates();
+    // Don't keep a half-sent copy of the state for a peer that may be gone.
+    if (this.#stateParts.length > 0) this.#fallBackToState();
     const sent = [...this.#inFlight.values()];
-    const { at, delta: first } = sent[0]!;
-    const isOne = sent.length === 1;
-    if (isOne && (this.#isActive || first === undefined)) return;
-    const waiting = this.#updates;
+    if (!isNonEmpty(sent)) return;
+    const [oldest] = sent;
+    const hasNeedlessUpdate = !this.#isActive && oldest.delta !== undefined;
+    // A single message keeps its number, so that a late acknowledgement still counts.
+    if (sent.length === 1 && !hasNeedlessUpdate) return;
+    const unsent = this.#updates;
     this.#inFlight.clear();
     this.#updates = [];
-    for (const { delta } of sent) if (delta !== undefined) this.queue(delta);
-    const delta = this.#updates.shift();
-    for (const update of waiting) this.queue(update);
-    this.#inFlight.set(this.#nextBatch++, { delta, at });
+    for (const { delta } of sent) {
+      if (delta !== undefined) this.queue(delta);
+    }
+    const merged = { delta: this.#updates.shift(), sentAt: oldest.sentAt };
+    this.#inFlight.set(this.#nextBatch++, merged);
+    for (const update of unsent) this.queue(update);
   }
 
   /** Drops all unsent updates. The peer will get the whole state instead. */
-  #dropUpdates(): void {
+  #fallBackToState(): void {
     this.#stateParts = [];
     this.#updates = [];
     this.#needsState = true;
   }
 
-  /** Sends updates and acknowledgements, if there are any. With `greet`, it always sends a message. */
-  send(greet = false): void {
-    if (!this.canSend && !greet) return this.#transmit({});
+  /** Sends updates and acknowledgements, if there are any. */
+  send(): void {
+    if (this.canSend) this.#sendBatches();
+    else this.#transmit({});
+  }
+
+  /** Sends at least one batch. A peer that may not be running gets no more than that. */
+  #sendBatches(): void {
+    const maxInFlight = this.#isKnown ? MAX_IN_FLIGHT : 1;
     do {
       const batch = this.#nextBatch++;
-      const delta = this.#next();
-      this.#inFlight.set(batch, { delta, at: this.#node.now() });
+      const delta = this.#takeNextUpdate();
+      this.#inFlight.set(batch, { delta, sentAt: this.#node.now() });
+      // Updates that are left over wait for the acknowledgement, so it is urgent.
       this.#isBlocked = this.#hasUpdates;
-      this.#transmit({ batch, delta, ...this.#isBlocked && { urgent: true } });
-    } while (
-      this.#isBlocked && this.#isKnown && this.#inFlight.size < MAX_IN_FLIGHT
-    );
+      if (this.#isBlocked) this.#transmit({ batch, delta, urgent: true });
+      else this.#transmit({ batch, delta });
+    } while (this.#isBlocked && this.#inFlight.size < maxInFlight);
   }
 
   /** Sends the whole state to a peer that has restarted. */
@@ -221,7 +259,7 @@ export class GossipLink<D> {
     this.send();
   }
 
-  #next(): D | undefined {
+  #takeNextUpdate(): D | undefined {
     if (this.#needsState && this.#stateParts.length === 0) {
       const state = this.#state.full();
       const parts = state === undefined ? [] : this.#split(state);
@@ -245,7 +283,7 @@ export class GossipLink<D> {
 
   /** Sends a message with all pending acknowledgements. */
   #transmit(
-    message: { batch?: number; delta?: D | undefined; urgent?: boolean },
+    message: Pick<GossipBody<D>, "batch" | "delta" | "urgent">,
   ): void {
     this.#cancelAck();
     this.#ackAt = Infinity;
@@ -253,11 +291,12 @@ export class GossipLink<D> {
     this.#acks = [];
     if (acks.length === 0 && message.batch === undefined) return;
     const { epoch, send } = this.#options;
-    send({
-      epoch,
-      ...message,
-      ...(!this.isPeer && { far: true }),
-      ...(acks.length > 0 && { acks, of: this.#epoch! }),
-    });
+    const body: GossipBody<D> = { epoch, ...message };
+    if (!this.isPeer) body.far = true;
+    if (acks.length > 0) {
+      body.acks = acks;
+      body.of = this.#peerEpoch;
+    }
+    send(body);
   }
 }
