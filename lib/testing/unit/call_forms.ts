@@ -1,4 +1,8 @@
-/** The right forms of the calls of `TestNode`. */
+/**
+ * The signatures of `TestNode`'s methods, which are checked at run time for users
+ * of plain JavaScript. A wrong argument throws if it is "essential", and causes a
+ * warning otherwise.
+ */
 import {
   ANYTHING,
   CallForm,
@@ -13,7 +17,7 @@ const SET_UP: Kind = {
     `a function that adds the node's handlers, such as (node) => node.on("ping", () => ({}))`,
 };
 
-/** `deliver` and `advance` check the values themselves. */
+/** The signatures by method. `deliver` and `advance` validate their arguments' values themselves. */
 export const FORMS = {
   create: new CallForm(
     "new TestNode",

@@ -29,11 +29,7 @@ export function checkServices(
   }
 }
 
-/**
- * Checks that an option is a function.
- *
- * @throws {TypeError} It is not.
- */
+/** Throws a `TypeError` unless an option is a function. */
 export function checkFunction(value: unknown, name: string): void {
   if (typeof value === "function") return;
   throw new TypeError(
@@ -41,15 +37,11 @@ export function checkFunction(value: unknown, name: string): void {
   );
 }
 
-/**
- * Checks that an option is an object.
- *
- * @throws {TypeError} It is not.
- */
+/** Throws a `TypeError` unless an option is an object. */
 export function checkObject(
   value: unknown,
   name: string,
-): void {
+): asserts value is Record<string, unknown> {
   if (typeof value === "object" && value !== null) return;
   throw new TypeError(
     `'${name}' must be an object, got ${show(value)}`,

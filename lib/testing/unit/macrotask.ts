@@ -8,10 +8,12 @@ const { process, setImmediate } = globalThis as {
 };
 
 /**
- * `process.nextTick` in Deno, Node.js and Bun: it runs after all microtasks and
- * before real events such as timers, which therefore can't interrupt a
- * simulation. Browsers get a message, as their `setTimeout` takes 4 ms. That doesn't
- * work in Deno, which may deliver it before all microtasks have run.
+ * Calls a function once no microtask is left.
+ *
+ * Deno, Node.js and Bun have `process.nextTick`. It runs before real events such
+ * as timers, which therefore can't interrupt a simulation. Browsers use a
+ * `MessageChannel`, because their `setTimeout` takes 4 ms. Deno can't do the same,
+ * because it may deliver a message before all microtasks have run.
  */
 const schedule: Schedule = process?.nextTick?.bind(process) ??
   setImmediate ?? afterMessage;
@@ -24,13 +26,15 @@ const schedule: Schedule = process?.nextTick?.bind(process) ??
  */
 export function microtaskTurns(count: number): Promise<void> {
   let turns = Promise.resolve();
-  for (let i = 1; i < count; i++) turns = turns.then(); // awaiting it is the last one
+  // Start at 1, because the caller's `await` takes a turn as well.
+  for (let i = 1; i < count; i++) turns = turns.then();
   return turns;
 }
 
 /** Resolves once no microtask is left. */
 export async function nextMacrotask(): Promise<void> {
-  await null; // outside a microtask, a tick would run before all of them
+  // Continue in a microtask: a tick that is scheduled elsewhere would run first.
+  await null;
   return new Promise((resolve) => schedule(resolve));
 }
 
@@ -42,24 +46,26 @@ export async function nextTurn(): Promise<void> {
   if (setImmediate !== undefined) {
     return new Promise((resolve) => setImmediate(resolve));
   }
-  await message(); // browsers queue the report as a task by then,
-  await message(); // and this message comes after it
+  // A browser reports rejections in a task, which it may queue behind the first
+  // of these two.
+  await nextTask();
+  await nextTask();
 }
 
-/** Resolves after one task. */
-function message(): Promise<void> {
+function nextTask(): Promise<void> {
   return new Promise(afterMessage);
 }
 
-/** The channel for such tasks. Only browsers create it: it would keep a process alive. */
+/** Created on first use, because an open channel would keep a Deno or Node.js process alive. */
 let channel: MessageChannel | undefined;
+/** One function for each message that the channel has yet to deliver. */
 const waiting: (() => void)[] = [];
 
 /** Calls a function in a task of its own. */
 function afterMessage(fn: () => void): void {
   if (channel === undefined) {
     channel = new MessageChannel();
-    channel.port1.onmessage = () => waiting.shift()!();
+    channel.port1.onmessage = () => waiting.shift()?.();
   }
   waiting.push(fn);
   channel.port2.postMessage(undefined);

@@ -105,8 +105,19 @@ const OPTIONS: Readonly<Record<keyof TestNodeOptions, true>> = {
 /** A message to deliver. The default `dest` is the node under test. */
 export type Delivery = { src: string; dest?: string | undefined; body: Body };
 
-/** Makes services return the newest state. */
-const newest: Chooser = { int: (n) => n - 1 };
+/** A request that a service has yet to answer. */
+interface ServiceRequest {
+  service: Service;
+  message: Message;
+}
+
+const DEFAULT_NODE_ID = "n1";
+const DEFAULT_CLUSTER = ["n1", "n2", "n3"];
+/** The client that sends `init`. */
+const INIT_CLIENT = "c0";
+
+/** Replaces the services' random choice among their states with the last, which is the newest. */
+const chooseNewest: Chooser = { int: (count) => count - 1 };
 
 /** A node under test. It only receives the messages that a test delivers, and time only passes when a test advances it. */
 export class TestNode {
@@ -116,13 +127,12 @@ export class TestNode {
   readonly clock: VirtualClock = new VirtualClock();
   /** The node's log lines, unless the option `log` is set. Warnings about a wrong use of the library are also printed. */
   readonly logged: [level: LogLevel, text: string][] = [];
-  readonly #services: Map<string, Service> = new Map();
+  readonly #services: ReadonlyMap<string, Service | null>;
   readonly #realTimers: RealTimers = new RealTimers();
-  /** Resolves once the node has answered `init`, or needs a test's help for it. */
+  /** Resolves once the node has answered `init`, or its handler of `init` waits for a message or a timer. */
   readonly #initialized: Promise<void> | undefined;
   #initOk: Message | undefined;
-  /** Requests to services that have no reply yet. */
-  #requests: Message[] = [];
+  #serviceRequests: ServiceRequest[] = [];
   readonly #messages: Message[] = [];
   /** The number of messages that {@linkcode TestNode.sent} has returned. */
   #taken = 0;
@@ -142,68 +152,37 @@ export class TestNode {
     FORMS.create.check(arguments);
     options = orNoOptions(options);
     checkNames(options, OPTIONS, "a TestNode");
-    const { nodeId = "n1" } = options;
     const {
-      nodeIds = [...new Set([nodeId, "n1", "n2", "n3"])].sort(),
+      nodeId = DEFAULT_NODE_ID,
+      nodeIds = [...new Set([nodeId, ...DEFAULT_CLUSTER])].sort(),
       init = true,
       services,
       seed = 0,
       log = (level, text) => this.#log(level, text),
-      nodeId: _,
       ...nodeOptions
     } = options;
-    if (typeof nodeId !== "string" || nodeId === "") {
-      throw new TypeError(
-        `'nodeId' must be a non-empty string, got ${show(nodeId)}`,
-      );
-    }
-    if (
-      !Array.isArray(nodeIds) || nodeIds.some((id) => typeof id !== "string")
-    ) {
-      throw new TypeError(
-        `'nodeIds' must be an array of strings, got ${JSON.stringify(nodeIds)}`,
-      );
-    }
-    if (!nodeIds.includes(nodeId)) {
-      throw new TypeError(
-        `'nodeIds' must contain 'nodeId', ${show(nodeId)}, got ${
-          JSON.stringify(nodeIds)
-        }`,
-      );
-    }
+    checkIds(nodeId, nodeIds);
     checkServices(services);
-    const all = { ...maelstromServices(newest), ...services };
-    for (const [id, service] of Object.entries(all)) {
-      if (service !== null) this.#services.set(id, service);
-    }
+    const allServices = { ...maelstromServices(chooseNewest), ...services };
+    this.#services = new Map(Object.entries(allServices));
     const random = new Random(seed, `numbers ${nodeId}`);
     this.node = new Node({
       random: () => random.fraction(),
-      replyLimitMs: CLIENT_TIMEOUT_MS, // replies arrive at once
+      replyLimitMs: CLIENT_TIMEOUT_MS, // needs no margin for latency
       ...nodeOptions,
       log,
       clock: this.clock,
     });
     this.node.connect({ send: (line) => this.#capture(line) });
-    this.#realTimers.run(() =>
-      setUp(
-        this.node,
-        new SetUpProcess({
-          random: new Random(seed, `node ${nodeId}`),
-          wallNow: () => this.clock.now(),
-          journal: new MemoryJournal(),
-          show: () => {},
-        }),
-      )
-    );
+    const process = new SetUpProcess({
+      random: new Random(seed, `node ${nodeId}`),
+      wallNow: () => this.clock.now(),
+      journal: new MemoryJournal(),
+      show: () => {},
+    });
+    this.#realTimers.run(() => setUp(this.node, process));
     if (!init) return;
-    const body = {
-      type: "init",
-      msg_id: 1,
-      node_id: nodeId,
-      node_ids: nodeIds,
-    };
-    this.#receive(JSON.stringify({ src: "c0", dest: nodeId, body }));
+    this.#receive(formatInit(nodeId, nodeIds));
     if (this.#initOk === undefined) this.#initialized = this.#settle();
   }
 
@@ -226,8 +205,9 @@ export class TestNode {
       this.#receive(line);
       return this.#settle();
     };
-    const waits = this.#initialized && this.#initOk === undefined;
-    return waits ? this.#initialized.then(receive) : receive();
+    const isInitializing = this.#initialized !== undefined &&
+      this.#initOk === undefined;
+    return isInitializing ? this.#initialized.then(receive) : receive();
   }
 
   /**
@@ -275,19 +255,17 @@ export class TestNode {
   }
 
   #toLine(delivery: Delivery): string {
-    const message = {
-      ...delivery,
-      dest: delivery?.dest ?? idOf(this.node) ?? "n1",
-    };
+    const nodeId = idOf(this.node);
+    // In plain JavaScript, `delivery` may be `null`, which is reported below.
+    const dest = delivery?.dest ?? nodeId ?? DEFAULT_NODE_ID;
+    const message = { ...delivery, dest };
     const problem = problemOf(message);
     if (problem !== undefined) {
+      const json = JSON.stringify(delivery);
       throw new TypeError(
-        `Cannot deliver ${
-          JSON.stringify(delivery)
-        }: ${problem}. Use a message such as { src: "c1", body: { type: "ping", msg_id: 1 } }, or a string for invalid input`,
+        `Cannot deliver ${json}: ${problem}. Use a message such as { src: "c1", body: { type: "ping", msg_id: 1 } }, or a string for invalid input`,
       );
     }
-    const nodeId = idOf(this.node);
     if (nodeId !== undefined && message.dest !== nodeId) {
       throw new TypeError(
         `Cannot deliver a message to ${message.dest}: the node under test is ${nodeId}. Omit 'dest'`,
@@ -300,9 +278,12 @@ export class TestNode {
     const message = decode(line);
     this.#messages.push(message);
     const { dest, body } = message;
-    if (dest === "c0" && body.type === "init_ok") this.#initOk ??= message;
-    if (body.in_reply_to === undefined && this.#services.has(dest)) {
-      this.#requests.push(message);
+    if (dest === INIT_CLIENT && body.type === "init_ok") {
+      this.#initOk ??= message;
+    }
+    const service = this.#services.get(dest);
+    if (service && body.in_reply_to === undefined) {
+      this.#serviceRequests.push({ service, message });
     }
   }
 
@@ -310,15 +291,15 @@ export class TestNode {
   async #settle(): Promise<void> {
     for (;;) {
       await nextMacrotask();
-      const requests = this.#requests;
+      const requests = this.#serviceRequests;
       if (requests.length === 0) return;
-      this.#requests = [];
+      this.#serviceRequests = [];
       for (const request of requests) this.#answer(request);
     }
   }
 
-  #answer({ src, dest, body }: Message): void {
-    const reply = this.#services.get(dest)!.handle({ src, dest, body });
+  #answer({ service, message: { src, dest, body } }: ServiceRequest): void {
+    const reply = service.handle({ src, dest, body });
     if (reply === undefined) return;
     this.#receive(JSON.stringify({
       src: dest,
@@ -326,4 +307,25 @@ export class TestNode {
       body: { ...reply, in_reply_to: body.msg_id },
     }));
   }
+}
+
+function checkIds(nodeId: unknown, nodeIds: unknown): void {
+  const id = show(nodeId);
+  if (typeof nodeId !== "string" || nodeId === "") {
+    throw new TypeError(`'nodeId' must be a non-empty string, got ${id}`);
+  }
+  const ids = JSON.stringify(nodeIds);
+  const areStrings = Array.isArray(nodeIds) &&
+    nodeIds.every((item) => typeof item === "string");
+  if (!areStrings) {
+    throw new TypeError(`'nodeIds' must be an array of strings, got ${ids}`);
+  }
+  if (!nodeIds.includes(nodeId)) {
+    throw new TypeError(`'nodeIds' must contain 'nodeId', ${id}, got ${ids}`);
+  }
+}
+
+function formatInit(nodeId: string, nodeIds: string[]): string {
+  const body = { type: "init", msg_id: 1, node_id: nodeId, node_ids: nodeIds };
+  return JSON.stringify({ src: INIT_CLIENT, dest: nodeId, body });
 }

@@ -1,30 +1,39 @@
 /** Detects real timers that a node under test sets: virtual time doesn't fire them. */
 
+/** The part of Node.js's `AsyncLocalStorage` that this module uses. */
 interface Context {
   run<T>(store: RealTimers, fn: () => T): T;
   getStore(): RealTimers | undefined;
 }
 
 /**
- * Carries the node whose code runs through promises. `undefined` in runtimes
- * without `AsyncLocalStorage`, such as browsers: real timers go unnoticed there.
+ * Tells which node's code is running, even after an `await`. It is `undefined` in
+ * runtimes without `AsyncLocalStorage`, such as browsers, where real timers go
+ * unnoticed.
  */
-const context: Context | undefined = (() => {
+const context: Context | undefined = createContext();
+
+/** Loads `node:async_hooks` without an import, which would fail in a browser. */
+function createContext(): Context | undefined {
   const { process } = globalThis as {
     process?: { getBuiltinModule?: (id: string) => unknown };
   };
   const hooks = process?.getBuiltinModule?.("node:async_hooks") as
     | { AsyncLocalStorage: new () => Context }
     | undefined;
-  return hooks && new hooks.AsyncLocalStorage();
-})();
+  return hooks === undefined ? undefined : new hooks.AsyncLocalStorage();
+}
 
-let isWatching = false;
+let arePatched = false;
 
-/** Notes each `setTimeout` that a node's code calls, until it fires or is cleared. */
-function watch(): void {
-  if (isWatching || context === undefined) return;
-  isWatching = true;
+/**
+ * Replaces the global `setTimeout` and `clearTimeout`, once, with functions that
+ * track each timer of a node until it fires or is cleared. Runtimes have no other
+ * common way to observe timers. Those of other code pass through unchanged.
+ */
+function patchGlobalTimers(): void {
+  if (arePatched || context === undefined) return;
+  arePatched = true;
   const { setTimeout, clearTimeout } = globalThis;
   const owners = new Map<unknown, RealTimers>();
   const forget = (timer: unknown) => {
@@ -60,12 +69,12 @@ function watch(): void {
 
 /** The real timers that one node's code has set. */
 export class RealTimers {
-  /** Those that have not fired yet, with their delays in ms. */
+  /** The delay in ms of each timer that has not fired yet. */
   readonly pending: Map<unknown, number> = new Map();
 
   /** Starts to watch `setTimeout`. */
   constructor() {
-    watch();
+    patchGlobalTimers();
   }
 
   /** Runs the node's code. Timers that it sets, now or after an `await`, are noted. */
@@ -74,9 +83,9 @@ export class RealTimers {
   }
 
   /**
-   * Fails while the node waits for a real timer.
+   * Checks that the node has no real timer.
    *
-   * @throws {Error} Says how to wait in virtual time instead.
+   * @throws {Error} A timer is pending. The message shows how to wait in virtual time instead.
    */
   check(): void {
     const [ms] = this.pending.values();

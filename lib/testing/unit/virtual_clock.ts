@@ -69,7 +69,7 @@ export class VirtualClock implements Clock {
   advance(ms: number): void {
     checkElapsed(ms);
     const end = this.#now + ms;
-    while (this.fireNext(end));
+    while (this.nextTime <= end) this.fireNext(end);
     this.#now = Math.max(this.#now, end);
   }
 
@@ -87,7 +87,8 @@ export class VirtualClock implements Clock {
   ): Promise<void> {
     checkElapsed(ms);
     const end = this.#now + ms;
-    do await settle(); while (this.fireNext(end)); // async code may set timers
+    await settle(); // async code may still set timers
+    while (this.fireNext(end)) await settle();
     this.#now = Math.max(this.#now, end);
   }
 
@@ -100,7 +101,8 @@ export class VirtualClock implements Clock {
   fireNext(end: number): boolean {
     if (this.#queue.nextTime > end) return false;
     this.#now = Math.max(this.#now, this.#queue.nextTime);
-    this.#queue.take()();
+    const timer = this.#queue.take();
+    timer();
     return true;
   }
 
@@ -123,7 +125,7 @@ export class VirtualClock implements Clock {
  * @throws {RangeError} It is not a finite number from 0.
  */
 function checkElapsed(ms: number): void {
-  if (!(Number.isFinite(ms) && ms >= 0)) {
+  if (!Number.isFinite(ms) || ms < 0) {
     throw new RangeError(
       `'ms' must be a finite number from 0, got ${show(ms)}`,
     );
