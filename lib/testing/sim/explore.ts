@@ -1,4 +1,7 @@
-/** Explores the possible orders of events: all short ones, or random long ones. */
+/**
+ * Searches the orders in which a system's actions can happen for one that leads
+ * to a problem. Such an order is called a schedule.
+ */
 import { Random } from "../../util/random.ts";
 
 /**
@@ -72,11 +75,8 @@ export interface Counterexample {
   problem: string;
 }
 
-/** The last action before a state, and the state before it. */
-interface Reached {
-  by: string;
-  from: Reached | undefined;
-}
+/** A schedule as a linked list, so that schedules share their common start. `undefined` is the empty one. */
+type Path = { lastAction: string; before: Path } | undefined;
 
 /**
  * Tries all schedules of one action, then of two, and so on, until one leads to a
@@ -122,52 +122,88 @@ export function explore(options: ExploreOptions): Exploration {
       `'${name}' must be a number from 0, got ${value}`,
     );
   }
-  const startedAt = performance.now();
-  const first = start();
-  const problem = first.problem();
-  const seen = new Set([hash(first.state())]);
-  const soFar: Exploration = {
+  const search = new BreadthFirstSearch(start, maxStates, maxMs);
+  const { result } = search;
+  while (result.counterexample === undefined && result.depth < maxDepth) {
+    if (search.deepen() === "stop") break;
+    onDepth({ ...result });
+  }
+  return result;
+}
+
+type NextStep = "continue" | "stop";
+
+/** The state of one call of {@linkcode explore}. */
+class BreadthFirstSearch {
+  readonly result: Exploration = {
     states: 1,
     seenAgain: 0,
     depth: 0,
     complete: false,
-    counterexample: problem === undefined
-      ? undefined
-      : { schedule: [], problem },
+    counterexample: undefined,
   };
-  /** The new states that the longest schedules have reached. */
-  let frontier: (Reached | undefined)[] = [undefined];
-  while (soFar.counterexample === undefined && soFar.depth < maxDepth) {
-    const next: Reached[] = [];
-    for (const from of frontier) {
-      if (performance.now() - startedAt >= maxMs) return soFar;
-      const schedule = scheduleOf(from);
-      let world: Explorable | undefined = follow(start, schedule);
-      for (const by of world.actions()) {
-        world ??= follow(start, schedule);
-        soFar.counterexample = tryOut(world, by, schedule);
-        if (soFar.counterexample !== undefined) return soFar;
-        const state = hash(world.state());
-        world = undefined;
-        if (seen.has(state)) {
-          soFar.seenAgain++;
-          continue;
-        }
-        if (soFar.states >= maxStates) return soFar;
-        seen.add(state);
-        soFar.states++;
-        next.push({ by, from });
-      }
+  readonly #start: () => Explorable;
+  readonly #maxStates: number;
+  readonly #deadline: number;
+  /** The hashes of all states that have been reached. */
+  readonly #seen = new Set<number>();
+  /** The paths to the states whose actions have yet to be tried. */
+  #frontier: Path[] = [undefined];
+
+  constructor(start: () => Explorable, maxStates: number, maxMs: number) {
+    this.#start = start;
+    this.#maxStates = maxStates;
+    this.#deadline = performance.now() + maxMs;
+    const system = start();
+    const problem = system.problem();
+    if (problem !== undefined) {
+      this.result.counterexample = { schedule: [], problem };
     }
-    if (next.length === 0) {
-      soFar.complete = true;
-      break;
-    }
-    frontier = next;
-    soFar.depth++;
-    onDepth({ ...soFar });
+    this.#seen.add(hash(system.state()));
   }
-  return soFar;
+
+  /** Tries all schedules that are one action longer than the longest so far. */
+  deepen(): NextStep {
+    const paths = this.#frontier;
+    this.#frontier = [];
+    for (const path of paths) {
+      if (performance.now() >= this.#deadline) return "stop";
+      if (this.#expand(path) === "stop") return "stop";
+    }
+    this.result.complete = this.#frontier.length === 0;
+    if (this.result.complete) return "stop";
+    this.result.depth++;
+    return "continue";
+  }
+
+  /** Tries each action at the end of a path, and adds new states to the frontier. */
+  #expand(path: Path): NextStep {
+    const { result } = this;
+    const schedule = toSchedule(path);
+    let system = this.#recreate(schedule);
+    for (const [i, action] of system.actions().entries()) {
+      // An action can't be undone, so each needs a system of its own.
+      if (i > 0) system = this.#recreate(schedule);
+      result.counterexample = tryAction(system, action, schedule);
+      if (result.counterexample !== undefined) return "stop";
+      const state = hash(system.state());
+      if (this.#seen.has(state)) {
+        result.seenAgain++;
+        continue;
+      }
+      if (result.states >= this.#maxStates) return "stop";
+      this.#seen.add(state);
+      result.states++;
+      this.#frontier.push({ lastAction: action, before: path });
+    }
+    return "continue";
+  }
+
+  #recreate(schedule: readonly string[]): Explorable {
+    const system = this.#start();
+    for (const action of schedule) system.act(action);
+    return system;
+  }
 }
 
 /** Options of {@linkcode walk}. */
@@ -212,13 +248,13 @@ export function walk(
       return { walks: taken, counterexample: undefined };
     }
     const random = new Random(seed + taken, "walk");
-    const world = start();
+    const system = start();
     const schedule: string[] = [];
     while (schedule.length < length) {
-      const actions = world.actions();
+      const actions = system.actions();
       if (actions.length === 0) break;
       const action = random.pick(actions);
-      const counterexample = tryOut(world, action, schedule);
+      const counterexample = tryAction(system, action, schedule);
       if (counterexample) return { walks: taken + 1, counterexample };
       schedule.push(action);
     }
@@ -240,35 +276,35 @@ export function replay(
   schedule: readonly string[],
   onAction: (action: string) => void = () => {},
 ): string | undefined {
-  const world = start();
+  const system = start();
   for (const [i, action] of schedule.entries()) {
-    const problem = world.problem();
+    const problem = system.problem();
     if (problem !== undefined) return problem;
-    const possible = world.actions();
+    const possible = system.actions();
     if (!possible.includes(action)) {
+      const number = i + 1;
+      const choices = possible.join(", ") || "none";
       throw new Error(
-        `Action ${i + 1}, '${action}', is not possible. Possible actions: ${
-          possible.join(", ") || "none"
-        }`,
+        `Action ${number}, '${action}', is not possible. Possible actions: ${choices}`,
       );
     }
     onAction(action);
-    const thrown = tryOut(world, action, []);
-    if (thrown !== undefined) return thrown.problem;
+    const counterexample = tryAction(system, action, []);
+    if (counterexample !== undefined) return counterexample.problem;
   }
-  return world.problem();
+  return system.problem();
 }
 
 /** Executes an action. Returns the schedule if it leads to a problem. */
-function tryOut(
-  world: Explorable,
+function tryAction(
+  system: Explorable,
   action: string,
   before: readonly string[],
 ): Counterexample | undefined {
-  let problem;
+  let problem: string | undefined;
   try {
-    world.act(action);
-    problem = world.problem();
+    system.act(action);
+    problem = system.problem();
   } catch (error) {
     problem = `'${action}' throws ${error}`;
   }
@@ -277,28 +313,34 @@ function tryOut(
     : { schedule: [...before, action], problem };
 }
 
-function follow(start: () => Explorable, schedule: readonly string[]) {
-  const world = start();
-  for (const action of schedule) world.act(action);
-  return world;
-}
-
-function scheduleOf(reached: Reached | undefined): string[] {
+function toSchedule(path: Path): string[] {
   const schedule: string[] = [];
-  for (let at = reached; at !== undefined; at = at.from) schedule.push(at.by);
+  for (let rest = path; rest !== undefined; rest = rest.before) {
+    schedule.push(rest.lastAction);
+  }
   return schedule.reverse();
 }
 
-/** Combines two multiplicative hashes of 32 bits over UTF-16 code units to 53 bits. Not cryptographic. */
+const FNV_OFFSET_BASIS = 0x811c9dc5;
+const FNV_PRIME = 0x01000193;
+const MURMUR_SEED = 0x9747b28c;
+const MURMUR_MULTIPLIER = 0x5bd1e995;
+
+/**
+ * Hashes a text to 53 bits, the most that a number holds exactly. It combines two
+ * multiplicative hashes of 32 bits, and is not cryptographic.
+ */
 function hash(text: string): number {
-  let low = 0x811c9dc5;
-  let high = 0x9747b28c;
+  let low = FNV_OFFSET_BASIS;
+  let high = MURMUR_SEED;
   for (let i = 0; i < text.length; i++) {
     const unit = text.charCodeAt(i);
-    low = Math.imul(low ^ unit, 0x01000193);
+    // A product carries changes only to higher bits. The shifts bring them back down.
+    low = Math.imul(low ^ unit, FNV_PRIME);
     low ^= low >>> 15;
-    high = Math.imul(high ^ unit, 0x5bd1e995);
+    high = Math.imul(high ^ unit, MURMUR_MULTIPLIER);
     high ^= high >>> 13;
   }
-  return (high >>> 11) * 2 ** 32 + (low >>> 0);
+  const upper21Bits = high >>> 11;
+  return upper21Bits * 2 ** 32 + (low >>> 0);
 }

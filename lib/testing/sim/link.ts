@@ -1,6 +1,7 @@
 /** Encodes a run as text for a link. */
 import { show } from "../../core/rpc/message.ts";
 import type { NodeOptions } from "../../core/node/node.ts";
+import { isObject } from "../../util/is_object.ts";
 import type { Names } from "../unit/check_options.ts";
 import type { SimulationOptions } from "./options.ts";
 import type { BytesOptions } from "./cluster/bytes_options.ts";
@@ -80,6 +81,11 @@ const VERSION = 1;
 /** The maximum length of the uncompressed JSON, in bytes. A short link could otherwise exhaust the memory. */
 const MAX_BYTES = 1_000_000;
 
+/** Matches an encoded run, and captures its version and its data in base64url. */
+const ENCODED_RUN = /^(\d+)\.([\w-]*)$/;
+/** Matches the time that the playground appends to a link, such as "@8321.5". */
+const TIME_SUFFIX = /@[\d.]+$/;
+
 const FIELDS: Names<LinkedRun> = {
   workload: true,
   options: true,
@@ -90,7 +96,10 @@ const FIELDS: Names<LinkedRun> = {
   source: true,
 };
 
-/** Importing the simulator's table of checks would put all checkers into the playground's page. */
+/**
+ * The options that a link may contain. The simulator has a similar table, but
+ * importing that would add all checkers to the playground's page.
+ */
 const OPTIONS: Names<LinkedOptions> = {
   seed: true,
   nodes: true,
@@ -144,22 +153,16 @@ const LINKED_BYTES_OPTIONS: Names<NonNullable<LinkedOptions["bytes"]>> = {
  */
 export async function encodeLink(run: LinkedRun): Promise<string> {
   const { nodeOptions, bytes } = run.options;
-  const options = {
-    ...only(run.options, OPTIONS),
-    ...nodeOptions && { nodeOptions: only(nodeOptions, NODE_OPTIONS) },
-    ...bytes && { bytes: only(bytes, LINKED_BYTES_OPTIONS) },
-  };
-  const json = JSON.stringify({ ...only(run, FIELDS), options });
-  const deflated = await through(
+  const options = pick(run.options, OPTIONS);
+  if (nodeOptions) options["nodeOptions"] = pick(nodeOptions, NODE_OPTIONS);
+  if (bytes) options["bytes"] = pick(bytes, LINKED_BYTES_OPTIONS);
+  const json = JSON.stringify({ ...pick(run, FIELDS), options });
+  const deflated = await transformBytes(
     new TextEncoder().encode(json),
     new CompressionStream("deflate"),
     Infinity,
   );
-  const binary = Array.from(deflated, (byte) => String.fromCharCode(byte));
-  const base64 = btoa(binary.join(""));
-  return `${VERSION}.${
-    base64.replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "")
-  }`;
+  return `${VERSION}.${encodeBase64Url(deflated)}`;
 }
 
 /**
@@ -169,91 +172,105 @@ export async function encodeLink(run: LinkedRun): Promise<string> {
  * @throws {SyntaxError} The link is invalid, incomplete or of another version.
  */
 export async function decodeLink(link: string): Promise<LinkedRun> {
-  // The playground adds the time that it shows, such as @8321.5.
-  const text = link.trim().replace(/^[^#]*#/, "").replace(/@[\d.]+$/, "");
-  const [, version, base64] = /^(\d+)\.([\w-]*)$/.exec(text) ?? [];
+  const url = link.trim();
+  const fragment = url.slice(url.indexOf("#") + 1); // all of it, if there is no "#"
+  const text = fragment.replace(TIME_SUFFIX, "");
+  const [, version, base64] = ENCODED_RUN.exec(text) ?? [];
   if (version === undefined || base64 === undefined) {
-    throw broken(`it must be like #1.eJyrVs…, got ${show(text)}`);
+    throw unreadable(`it must be like #1.eJyrVs…, got ${show(text)}`);
   }
   if (Number(version) !== VERSION) {
-    throw broken(
+    throw unreadable(
       `its format is version ${version}, but this Gyre reads version ${VERSION}`,
     );
   }
-  let run: unknown;
+  const run = await inflateJson(base64);
+  checkRun(run);
+  return run;
+}
+
+async function inflateJson(base64: string): Promise<unknown> {
   try {
-    const binary = atob(base64.replaceAll("-", "+").replaceAll("_", "/"));
-    const bytes = Uint8Array.from(binary, (char) => char.charCodeAt(0));
-    const json = await through(
-      bytes,
+    const json = await transformBytes(
+      decodeBase64Url(base64),
       new DecompressionStream("deflate"),
       MAX_BYTES,
     );
-    run = JSON.parse(new TextDecoder("utf-8", { fatal: true }).decode(json));
+    return JSON.parse(new TextDecoder("utf-8", { fatal: true }).decode(json));
   } catch (error) {
-    if (error instanceof RangeError) throw broken(error.message);
-    throw broken("it has been changed or cut off");
+    if (error instanceof RangeError) throw unreadable(error.message);
+    throw unreadable("it has been changed or cut off");
   }
-  return checked(run);
 }
 
-function checked(run: unknown): LinkedRun {
-  const { workload, options, source, ...flags } = fieldsOf(
-    run,
-    FIELDS,
-    "a run",
-  );
+function checkRun(run: unknown): asserts run is LinkedRun {
+  checkFields(run, FIELDS, "a run");
+  const { workload, options, source, ...flags } = run;
   if (typeof workload !== "string") {
-    throw broken(
+    throw unreadable(
       `'workload' must be a string, got ${show(workload)}`,
     );
   }
   for (const [name, flag] of Object.entries(flags)) {
-    if (flag !== undefined && typeof flag !== "boolean") {
-      throw broken(`'${name}' must be true or false, got ${show(flag)}`);
+    if (typeof flag !== "boolean") {
+      throw unreadable(`'${name}' must be true or false, got ${show(flag)}`);
     }
   }
   if (source !== undefined && typeof source !== "string") {
-    throw broken(`'source' must be a string, got ${show(source)}`);
+    throw unreadable(`'source' must be a string, got ${show(source)}`);
   }
-  const { nodeOptions, bytes } = fieldsOf(options, OPTIONS, "'options'");
+  checkFields(options, OPTIONS, "'options'");
+  const { nodeOptions, bytes } = options;
   if (nodeOptions !== undefined) {
-    fieldsOf(nodeOptions, NODE_OPTIONS, "'nodeOptions'");
+    checkFields(nodeOptions, NODE_OPTIONS, "'nodeOptions'");
   }
-  if (bytes !== undefined) fieldsOf(bytes, LINKED_BYTES_OPTIONS, "'bytes'");
-  return run as LinkedRun;
+  if (bytes !== undefined) checkFields(bytes, LINKED_BYTES_OPTIONS, "'bytes'");
 }
 
-/** Returns the fields of an object. Unknown fields are an error. */
-function fieldsOf(
+/** Throws unless a value is an object whose fields all occur in `known`. */
+function checkFields(
   value: unknown,
   known: object,
-  what: string,
-): Record<string, unknown> {
-  if (typeof value !== "object" || value === null || Array.isArray(value)) {
-    throw broken(`${what} must be an object, got ${show(value)}`);
+  subject: string,
+): asserts value is Record<string, unknown> {
+  if (!isObject(value)) {
+    throw unreadable(`${subject} must be an object, got ${show(value)}`);
   }
-  const wrong = Object.keys(value).find((name) => !Object.hasOwn(known, name));
-  if (wrong === undefined) return value as Record<string, unknown>;
-  throw broken(
-    `${what} has no '${wrong}': there are ${Object.keys(known).join(", ")}`,
-  );
+  for (const name of Object.keys(value)) {
+    if (Object.hasOwn(known, name)) continue;
+    const names = Object.keys(known).join(", ");
+    throw unreadable(`${subject} has no '${name}': there are ${names}`);
+  }
 }
 
-function broken(reason: string): SyntaxError {
+function unreadable(reason: string): SyntaxError {
   return new SyntaxError(`the link can't be read: ${reason}`);
 }
 
-function only<T extends object>(value: T, known: object): Partial<T> {
+/** Copies those fields of an object that occur in `known`. */
+function pick(value: object, known: object): Record<string, unknown> {
   return Object.fromEntries(
-    Object.entries(value).filter(([name, field]) =>
-      Object.hasOwn(known, name) && field !== undefined
-    ),
-  ) as Partial<T>;
+    Object.entries(value).filter(([name]) => Object.hasOwn(known, name)),
+  );
 }
 
-/** Passes bytes through a stream. */
-async function through(
+function encodeBase64Url(bytes: Uint8Array): string {
+  const chars = Array.from(bytes, (byte) => String.fromCharCode(byte));
+  const base64 = btoa(chars.join(""));
+  return base64.replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
+}
+
+function decodeBase64Url(text: string): Uint8Array<ArrayBuffer> {
+  const chars = atob(text.replaceAll("-", "+").replaceAll("_", "/"));
+  return Uint8Array.from(chars, (char) => char.charCodeAt(0));
+}
+
+/**
+ * Passes bytes through a stream.
+ *
+ * @throws {RangeError} The output exceeds `maxBytes`.
+ */
+async function transformBytes(
   bytes: Uint8Array<ArrayBuffer>,
   stream: GenericTransformStream,
   maxBytes: number,

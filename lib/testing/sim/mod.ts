@@ -108,7 +108,7 @@ export type {
   SendIntervention,
   SlowIntervention,
 } from "./cluster/intervention.ts";
-export { INTERVENTION_KINDS } from "./check_options.ts";
+export { INTERVENTION_KINDS } from "./check_intervention.ts";
 export type {
   ActingFault,
   ClientSnapshot,

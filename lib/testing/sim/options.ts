@@ -204,11 +204,9 @@ export type FullSimulationOptions =
 export function withDefaults(
   options: SimulationOptions,
 ): FullSimulationOptions {
-  const given = Object.entries(options).filter(([, value]) =>
-    value !== undefined
-  );
-  return {
-    ...SIMULATION_DEFAULTS,
-    ...Object.fromEntries(given),
-  } as FullSimulationOptions;
+  const given = { ...options };
+  for (const [name, value] of Object.entries(options)) {
+    if (value === undefined) Reflect.deleteProperty(given, name);
+  }
+  return { ...SIMULATION_DEFAULTS, ...given };
 }

@@ -6,8 +6,18 @@ import type {
   InterventionAction,
 } from "./cluster/intervention.ts";
 
-/** Distances between the current step and the simulations that {@linkcode Playback.prepare} keeps. The actual distance may be twice as large. */
-const BEHIND: readonly number[] = [250, 2500, 25_000];
+/**
+ * The numbers of steps by which the checkpoints trail the current step. A
+ * checkpoint catches up only once it is twice as far behind.
+ */
+const CHECKPOINT_DISTANCES: readonly number[] = [250, 2500, 25_000];
+
+/** One of several simulations of the same run. */
+interface Replay {
+  readonly simulation: Simulation;
+  /** The numbers of lines that it has added to its trace and to its nodes' log. */
+  readonly emitted: { trace: number; log: number };
+}
 
 /**
  * A simulation that can go back in time. To go back, it runs again from the
@@ -39,9 +49,9 @@ const BEHIND: readonly number[] = [250, 2500, 25_000];
  */
 export class Playback {
   readonly #options: SimulationOptions;
-  #take: Take;
-  /** Simulations of the same run at earlier steps, in order. */
-  #held: Take[] = [];
+  #current: Replay;
+  /** Simulations that have stopped at earlier steps, the earliest first. */
+  #checkpoints: Replay[] = [];
   readonly #trace: string[] = [];
   readonly #log: LogEntry[] = [];
 
@@ -54,12 +64,12 @@ export class Playback {
    */
   constructor(options: SimulationOptions) {
     this.#options = options;
-    this.#take = this.#fresh(options.interventions ?? []);
+    this.#current = this.#createReplay(options.interventions ?? []);
   }
 
   /** The simulation at the current step. Going back replaces it by another object. */
   get simulation(): Simulation {
-    return this.#take.simulation;
+    return this.#current.simulation;
   }
 
   /** The lines of the trace up to the latest step reached. The first `events` of a snapshot lie in its past. */
@@ -87,11 +97,12 @@ export class Playback {
    */
   async goTo(limit: RunLimit): Promise<void> {
     const { step = Infinity, atMs = Infinity } = limit;
-    const isBehind = ({ simulation: { steps, nowMs } }: Take) =>
+    const isBehind = ({ simulation: { steps, nowMs } }: Replay) =>
       steps <= step && nowMs <= atMs;
-    if (!isBehind(this.#take)) {
-      this.#held = this.#held.filter(isBehind);
-      this.#take = this.#held.pop() ?? this.#fresh(this.interventions);
+    if (!isBehind(this.#current)) {
+      this.#checkpoints = this.#checkpoints.filter(isBehind);
+      this.#current = this.#checkpoints.pop() ??
+        this.#createReplay(this.interventions);
     }
     await this.simulation.runUntil(limit);
   }
@@ -115,16 +126,16 @@ export class Playback {
    * @throws {Error} The change would have no effect, or the run has ended.
    */
   async intervene(action: InterventionAction): Promise<Intervention> {
-    const later = this.#trace.splice(this.#take.lines);
-    const laterLog = this.#log.splice(this.#take.logged);
+    const laterTrace = this.#trace.splice(this.#current.emitted.trace);
+    const laterLog = this.#log.splice(this.#current.emitted.log);
     try {
       return await this.simulation.intervene(action);
     } catch (error) {
-      this.#trace.push(...later);
+      this.#trace.push(...laterTrace);
       this.#log.push(...laterLog);
       throw error;
     } finally {
-      for (const { simulation } of this.#held) {
+      for (const { simulation } of this.#checkpoints) {
         simulation.planInterventions(this.interventions);
       }
     }
@@ -140,9 +151,10 @@ export class Playback {
     interventions: readonly Intervention[],
   ): Promise<void> {
     const { nowMs: atMs } = this.simulation;
-    this.#take = this.#fresh(interventions);
-    this.#held = [];
-    this.#trace.length = this.#log.length = 0;
+    this.#current = this.#createReplay(interventions);
+    this.#checkpoints = [];
+    this.#trace.length = 0;
+    this.#log.length = 0;
     await this.goTo({ atMs });
   }
 
@@ -154,51 +166,50 @@ export class Playback {
    * @returns Whether more remains to be done.
    */
   async prepare(ms: number): Promise<boolean> {
-    const end = performance.now() + ms;
+    const deadline = performance.now() + ms;
+    const isOutOfTime = () => performance.now() >= deadline;
     const { steps } = this.simulation;
-    const wanted = BEHIND.map((behind) => steps - behind)
-      .filter((step) => step > 0);
-    for (const [i, step] of wanted.entries()) {
-      const nearest = this.#held[this.#held.length - 1 - i];
-      const take = nearest ?? this.#fresh(this.interventions);
-      if (nearest === undefined) this.#held.unshift(take);
-      // It need not follow each step.
-      if (take.simulation.steps > step - BEHIND[i]!) continue;
-      await take.simulation.runUntil({
-        step,
-        when: () => performance.now() >= end,
-      });
-      if (performance.now() >= end) return true;
+    for (const [rank, distance] of CHECKPOINT_DISTANCES.entries()) {
+      const step = steps - distance;
+      if (step <= 0) break;
+      const { simulation } = this.#getOrAddCheckpoint(rank);
+      const isCloseEnough = simulation.steps > step - distance;
+      if (isCloseEnough) continue;
+      await simulation.runUntil({ step, when: isOutOfTime });
+      if (isOutOfTime()) return true;
     }
     return false;
   }
 
-  #fresh(interventions: readonly Intervention[]): Take {
+  /** Returns the latest checkpoint for the rank 0, the one before it for 1, and so on. */
+  #getOrAddCheckpoint(rank: number): Replay {
+    const existing = this.#checkpoints.at(-1 - rank);
+    if (existing !== undefined) return existing;
+    const added = this.#createReplay(this.interventions);
+    this.#checkpoints.unshift(added);
+    return added;
+  }
+
+  /** Creates a simulation at the start of the run. It skips the lines that another has already recorded. */
+  #createReplay(interventions: readonly Intervention[]): Replay {
     const { onTrace, onLog } = this.#options;
-    const take: Omit<Take, "simulation"> = { lines: 0, logged: 0 };
+    const emitted = { trace: 0, log: 0 };
     const simulation = new Simulation({
       ...this.#options,
       interventions,
       onTrace: (line) => {
-        if (take.lines++ < this.#trace.length) return;
+        emitted.trace++;
+        if (emitted.trace <= this.#trace.length) return;
         this.#trace.push(line);
         onTrace?.(line);
       },
       onLog: (entry) => {
-        if (take.logged++ < this.#log.length) return;
+        emitted.log++;
+        if (emitted.log <= this.#log.length) return;
         this.#log.push(entry);
         onLog?.(entry);
       },
     });
-    return Object.assign(take, { simulation });
+    return { simulation, emitted };
   }
-}
-
-/** One simulation of the run. */
-interface Take {
-  readonly simulation: Simulation;
-  /** The number of lines in its trace. */
-  lines: number;
-  /** The number of lines that its nodes have logged. */
-  logged: number;
 }

@@ -1,7 +1,10 @@
 /** Reduces a failing simulation to a smaller one. */
-import type { SimulationOptions } from "./options.ts";
+import { isNonEmpty, type NonEmpty } from "../../util/non_empty.ts";
+import { SIMULATION_DEFAULTS, type SimulationOptions } from "./options.ts";
 import type { SimulationResult, Violation } from "./result.ts";
 import { Simulation } from "./simulation.ts";
+
+const DEFAULT_MAX_RUNS = 300;
 
 /** The smallest simulation so far that fails in the same way. */
 export interface ShrunkSoFar {
@@ -54,7 +57,7 @@ export async function shrink(
 ): Promise<Shrunk> {
   checkLimits(limits);
   const startedAt = performance.now();
-  const { onTrace: _, onLog: __, ...quiet } = options;
+  const { onTrace: _onTrace, onLog: _onLog, ...quiet } = options;
   const result = await new Simulation(quiet).run();
   const check = byImportance(result)[0]?.check;
   if (check === undefined) {
@@ -66,11 +69,11 @@ export async function shrink(
     options: quiet,
     result,
   });
-  await shrinker.noFaults();
-  await shrinker.fewerNodes();
-  await shrinker.fewerOperations(); // before faults, because it makes runs faster
+  await shrinker.removeAllFaults();
+  await shrinker.removeNodes();
+  await shrinker.removeOperations(); // before faults, because it makes runs faster
   // Some operations may only have mattered because of the faults.
-  if (await shrinker.fewerFaults()) await shrinker.fewerOperations();
+  if (await shrinker.removeFaults()) await shrinker.removeOperations();
   const { best, runs, cutShort } = shrinker;
   return { ...best, runs, cutShort };
 }
@@ -88,48 +91,75 @@ export function byImportance(
 }
 
 /**
- * Removes ever smaller parts of a list, as long as the rest fails. Returns whether it could.
+ * Removes ever smaller chunks from a list, as long as a run with the rest still
+ * fails. It works from the end: for `[1, 2, 3, 4]`, it tries `[]`, then `[1, 2]`
+ * and `[3, 4]`, then `[1, 2, 3]`, and so on.
  *
- * @param firstFailing Returns the index of the first list that fails, or -1.
- * @param width The number of lists that it gets at once, at most.
+ * @param firstFailing Tries some candidates, and keeps the first that fails.
+ *   Returns its index, or -1.
+ * @param isOver Returns `true` to end the search.
+ * @param width The maximum number of candidates per call, which can run in parallel.
+ * @returns Whether anything was removed.
  */
 export async function fewer(
   list: readonly number[],
-  firstFailing: (lists: readonly number[][]) => Promise<number>,
+  firstFailing: (candidates: Readonly<NonEmpty<number[]>>) => Promise<number>,
   isOver: () => boolean,
   width = 1,
 ): Promise<boolean> {
-  const { length } = list;
-  let size = list.length;
-  while (size >= 1 && list.length > 0) {
-    for (let end = list.length; end > 0 && !isOver();) {
-      const count = Math.min(width, Math.ceil(end / size));
-      const rests = Array.from({ length: count }, (_, i) => [
-        ...list.slice(0, Math.max(0, end - (i + 1) * size)),
-        ...list.slice(end - i * size),
-      ]);
-      const i = await firstFailing(rests);
-      if (i >= 0) list = rests[i]!;
-      end -= size * (i >= 0 ? i + 1 : count);
+  let kept = list;
+  for (const size of chunkSizes(list.length)) {
+    // The chunks from this index on have been tried.
+    let end = kept.length;
+    while (true) {
+      const candidates = omitEachChunk(kept, { end, size, maxCount: width });
+      if (!isNonEmpty(candidates) || isOver()) break;
+      const index = await firstFailing(candidates);
+      const failing = candidates[index];
+      if (failing !== undefined) kept = failing;
+      const chunksTried = failing === undefined ? candidates.length : index + 1;
+      end -= chunksTried * size;
     }
-    size = size === 1 ? 0 : Math.ceil(size / 2);
   }
-  return list.length < length;
+  return kept.length < list.length;
 }
 
-function checkLimits({ maxRuns = 1, maxMs = 0 }: ShrinkOptions): void {
+/** Halves a length down to 1. For 5, it returns 5, 3, 2 and 1. */
+function chunkSizes(length: number): number[] {
+  if (length <= 1) return [1];
+  return [length, ...chunkSizes(Math.ceil(length / 2))];
+}
+
+/** Returns copies of a list that each lack one chunk, going backwards from the index `end`. */
+function omitEachChunk(
+  list: readonly number[],
+  { end, size, maxCount }: { end: number; size: number; maxCount: number },
+): number[][] {
+  const copies: number[][] = [];
+  for (let to = end; to > 0 && copies.length < maxCount; to -= size) {
+    const from = Math.max(0, to - size);
+    copies.push([...list.slice(0, from), ...list.slice(to)]);
+  }
+  return copies;
+}
+
+function checkLimits(
+  { maxRuns = DEFAULT_MAX_RUNS, maxMs = Infinity }: ShrinkOptions,
+): void {
   if (!Number.isSafeInteger(maxRuns) || maxRuns < 1) {
     throw new RangeError(
       `'maxRuns' must be a whole number from 1, got ${maxRuns}`,
     );
   }
-  if (!(maxMs >= 0)) {
+  const isValidTime = maxMs >= 0; // false for NaN
+  if (!isValidTime) {
     throw new RangeError(
       `'maxMs' must be a number from 0, got ${maxMs}`,
     );
   }
 }
 
+/** Tries smaller simulations, and keeps the smallest in which one check still fails. */
 class Shrinker {
   best: { options: SimulationOptions; result: SimulationResult };
   runs = 1;
@@ -151,58 +181,60 @@ class Shrinker {
   }
 
   /** Most bugs don't need faults, and a run without them is easiest to read. */
-  async noFaults(): Promise<void> {
+  async removeAllFaults(): Promise<void> {
     const { faults } = this.best.result;
-    if (faults.length > 0) await this.#fails({ onlyFaults: [] });
+    if (faults.length > 0) await this.#tryChange({ onlyFaults: [] });
   }
 
-  async fewerNodes(): Promise<void> {
-    const { nodes = 3, needs = 1, onlyFaults, onlyOperations } =
-      this.best.options;
-    // With fewer nodes, faults and operations have other numbers.
-    if (onlyFaults?.length || onlyOperations) return;
+  async removeNodes(): Promise<void> {
+    const { options } = this.best;
+    const { nodes = SIMULATION_DEFAULTS.nodes, needs = 1 } = options;
+    const { onlyFaults = [], onlyOperations } = options;
+    // With fewer nodes, the selected numbers would mean other faults and operations.
+    if (onlyFaults.length > 0 || onlyOperations !== undefined) return;
     for (let count = needs; count < nodes; count++) {
-      if (await this.#fails({ nodes: count })) return;
+      if (await this.#tryChange({ nodes: count })) return;
     }
   }
 
   /** Removes faults. Returns whether it could. */
-  async fewerFaults(): Promise<boolean> {
+  async removeFaults(): Promise<boolean> {
     const all = this.best.result.faults.map((_, index) => index);
-    return await this.#fewer(
+    return await this.#reduce(
       this.best.options.onlyFaults ?? all,
-      (onlyFaults) => this.#fails({ onlyFaults }),
+      (onlyFaults) => this.#tryChange({ onlyFaults }),
     );
   }
 
-  async fewerOperations(): Promise<void> {
-    const asked = this.best.result.history
+  async removeOperations(): Promise<void> {
+    // Only planned operations can be selected. The simulation adds the others.
+    const planned = this.best.result.history
       .filter(({ final, probe, follows }) =>
         !final && !probe && follows === undefined
       )
       .map(({ index }) => index)
       .sort((a, b) => a - b);
-    await this.#fewer(
-      asked,
-      (onlyOperations) => this.#fails({ onlyOperations }),
+    await this.#reduce(
+      planned,
+      (onlyOperations) => this.#tryChange({ onlyOperations }),
     );
   }
 
   /** Reduces a list, if the simulation fails with all of it. Returns whether it could. */
-  async #fewer(
+  async #reduce(
     list: readonly number[],
     fails: (list: readonly number[]) => Promise<boolean>,
   ): Promise<boolean> {
     if (list.length === 0 || !await fails(list)) return false;
     return await fewer(
       list,
-      async ([rest]) => await fails(rest!) ? 0 : -1,
+      async ([rest]) => await fails(rest) ? 0 : -1,
       () => this.#isOver(),
     );
   }
 
-  /** Runs the simulation with changed options, and keeps them if it still fails. */
-  async #fails(change: Partial<SimulationOptions>): Promise<boolean> {
+  /** Runs the simulation with changed options, and keeps them if the same check fails. Returns whether it kept them. */
+  async #tryChange(change: Partial<SimulationOptions>): Promise<boolean> {
     if (this.#isOver()) return false;
     this.runs++;
     const options = { ...this.best.options, ...change };
@@ -214,9 +246,9 @@ class Shrinker {
     return isSmaller;
   }
 
-  /** Whether a limit is reached. */
+  /** Returns whether a limit is reached, and names it in `cutShort`. */
   #isOver(): boolean {
-    const { maxRuns = 300, maxMs = Infinity } = this.#limits;
+    const { maxRuns = DEFAULT_MAX_RUNS, maxMs = Infinity } = this.#limits;
     if (this.runs >= maxRuns) this.cutShort = `${maxRuns} runs`;
     else if (performance.now() - this.#startedAt >= maxMs) {
       this.cutShort = `${maxMs / 1000} s`;

@@ -7,10 +7,10 @@ import type {
 } from "./cluster/intervention.ts";
 import { Engine } from "./engine/engine.ts";
 import type { StepLimit } from "./engine/event_loop.ts";
-import type { InFlightMessages } from "./cluster/in_flight_messages.ts";
+import { takeSnapshot } from "./engine/take_snapshot.ts";
 import type { RunLimit, SimulationOptions } from "./options.ts";
 import type { SimulationResult } from "./result.ts";
-import type { NextEvent, Snapshot } from "./snapshot.ts";
+import type { Snapshot } from "./snapshot.ts";
 
 /**
  * A simulation of real nodes in virtual time. The seed determines everything:
@@ -33,16 +33,15 @@ import type { NextEvent, Snapshot } from "./snapshot.ts";
  *
  * const run = () =>
  *   new Simulation({ seed: 7, nodes: 5, setUp: callbacks, faults: ["crash"] }).run();
- * const [one, another] = [await run(), await run()];
- * assertEquals(one.violations, []);
- * assertEquals(one.hash, another.hash);
+ * const [first, second] = [await run(), await run()];
+ * assertEquals(first.violations, []);
+ * assertEquals(first.hash, second.hash);
  * ```
  */
 export class Simulation {
   readonly #engine: Engine;
   #isRunning = false;
-  /** Whether `run` was called. */
-  #ran = false;
+  #wasRunCalled = false;
 
   /**
    * Creates a simulation. It starts with the first call of another method.
@@ -60,12 +59,16 @@ export class Simulation {
    * @throws {Error} `run` was called before, or the simulation is running.
    */
   async run(): Promise<SimulationResult> {
-    if (this.#ran) {
+    if (this.#wasRunCalled) {
       throw new Error("Cannot run a simulation twice: create a new one");
     }
-    this.#ran = true;
+    this.#wasRunCalled = true;
     await this.#continue(undefined);
-    return this.#engine.result!;
+    const { result } = this.#engine;
+    if (result === undefined) {
+      throw new Error("a simulation without a limit stopped before its end");
+    }
+    return result;
   }
 
   /**
@@ -113,7 +116,7 @@ export class Simulation {
       throw new RangeError(`'${name}' must be a number, got NaN`);
     }
     this.#engine.recordInFlight();
-    await this.#continue({ step, atUs: microseconds(atMs), when });
+    await this.#continue({ step, atUs: toMicroseconds(atMs), when });
   }
 
   /** The number of steps so far. A step is one event with all its consequences. */
@@ -123,8 +126,7 @@ export class Simulation {
 
   /** The simulated time, in ms: that of the last step, or the time limit of {@linkcode Simulation.runUntil}. */
   get nowMs(): number {
-    const { scheduler, loop } = this.#engine;
-    return Math.max(scheduler.us, loop.reachedUs) / 1000;
+    return this.#reachedUs / 1000;
   }
 
   /** The result; `undefined` until the simulation has ended. */
@@ -175,17 +177,17 @@ export class Simulation {
     engine.checkIntervention(action);
     engine.recordInFlight();
     const { kind } = action;
-    if (engine.isOver || engine.hasViolations) {
+    if (engine.isOver || engine.parts.recorder.hasViolations) {
       throw new Error(`Cannot ${kind}: the simulation is over`);
     }
     const why = this.#atReachedTime(() =>
-      engine.interventionRunner().hindrance(action)
+      engine.interventionRunner().findObstacle(action)
     );
     if (why !== undefined) throw new Error(`Cannot ${kind}: ${why}`);
     const { steps: step, nowMs: atMs } = this;
     const intervention = { step, atMs, ...action };
     engine.interventionRunner().insert(intervention);
-    await this.#continue({ step, atUs: microseconds(atMs) });
+    await this.#continue({ step, atUs: toMicroseconds(atMs) });
     return intervention;
   }
 
@@ -202,7 +204,7 @@ export class Simulation {
    * @throws {RangeError} A value doesn't exist or is out of range.
    */
   planInterventions(interventions: readonly Intervention[]): void {
-    for (const one of interventions) this.#engine.checkIntervention(one);
+    for (const action of interventions) this.#engine.checkIntervention(action);
     this.#engine.interventionRunner().replan(interventions);
   }
 
@@ -214,36 +216,8 @@ export class Simulation {
    * @throws {Error} The simulation was started by {@linkcode Simulation.run}, which doesn't record messages in flight.
    */
   snapshot(): Snapshot {
-    const engine = this.#engine;
-    const inFlight = engine.recordInFlight();
-    return this.#atReachedTime(() => {
-      const next = this.#nextEvent(inFlight);
-      return {
-        nowMs: this.nowMs,
-        steps: this.steps,
-        events: engine.recorder.events,
-        ready: engine.isReady,
-        over: engine.isOver,
-        ...next ? { next } : {},
-        nodes: [...engine.processes.values()].map((process) => ({
-          ...process.snapshot(),
-          ready: engine.hasAnswered(process.id),
-          unheard: engine.faults.cutOffFrom(process.id),
-        })),
-        clients: engine.clients.all.map(({ id, current, gaveUp }) => ({
-          id,
-          ...current ? { asks: { ...current } } : {},
-          ...gaveUp ? { gaveUp } : {},
-        })),
-        services: [...engine.services.keys()],
-        messages: inFlight.list(),
-        faults: engine.faults.list(),
-        interventions: [...this.interventions],
-        operations: this.history.length,
-        counts: { ...engine.counts },
-        violations: [...engine.recorder.violations],
-      };
-    });
+    const inFlight = this.#engine.recordInFlight();
+    return this.#atReachedTime(() => takeSnapshot(this.#engine, inFlight));
   }
 
   /**
@@ -253,8 +227,8 @@ export class Simulation {
    * @param history Another history to check, such as an earlier part of it.
    */
   verdicts(history?: readonly HistoryEntry[]): Finding[] {
-    return history === undefined && this.result?.findings ||
-      this.#engine.checkHistory(history);
+    if (history === undefined && this.result) return this.result.findings;
+    return this.#engine.checkHistory(history);
   }
 
   async #continue(limit: StepLimit | undefined): Promise<void> {
@@ -269,38 +243,28 @@ export class Simulation {
     }
   }
 
-  /** Calls a function at the time that `runUntil` has reached, which all clocks follow. */
+  get #reachedUs(): number {
+    const { parts, loop } = this.#engine;
+    return Math.max(parts.scheduler.us, loop.reachedUs);
+  }
+
+  /**
+   * Calls a function while all clocks show the time that `runUntil` has reached.
+   * That time may lie between two events. It is taken back afterwards, so that
+   * stopping there doesn't change the run.
+   */
   #atReachedTime<T>(fn: () => T): T {
-    const { scheduler, loop } = this.#engine;
+    const { scheduler } = this.#engine.parts;
     const { us } = scheduler;
-    scheduler.us = Math.max(us, loop.reachedUs);
+    scheduler.us = this.#reachedUs;
     try {
       return fn();
     } finally {
       scheduler.us = us;
     }
   }
-
-  #nextEvent(inFlight: InFlightMessages): NextEvent | undefined {
-    const { scheduler: { queue }, processes, clients, isOver } = this.#engine;
-    const event = queue.first;
-    if (event === undefined || isOver) return undefined;
-    const atMs = queue.nextTime / 1000;
-    const arriving = inFlight.arrivingBy(event);
-    if (arriving) {
-      const { envelope: { number: message }, copy } = arriving;
-      return { atMs, kind: "message", message, copy };
-    }
-    for (const { id: node, wakeEvent } of processes.values()) {
-      if (wakeEvent === event) return { atMs, kind: "node", node };
-    }
-    for (const { id: client, timeoutEvent } of clients.all) {
-      if (timeoutEvent === event) return { atMs, kind: "client", client };
-    }
-    return { atMs, kind: "other" };
-  }
 }
 
-function microseconds(ms: number): number {
+function toMicroseconds(ms: number): number {
   return Math.round(ms * 1000);
 }

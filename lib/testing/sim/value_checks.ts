@@ -1,4 +1,7 @@
-/** Checks of single values, for tables of options. Each throws a `TypeError` or a `RangeError`. */
+/**
+ * Building blocks for tables that validate options. Each check throws a
+ * `TypeError` or a `RangeError` that names the option and its value.
+ */
 import { show } from "../../core/rpc/message.ts";
 import { checkObject } from "../unit/check_options.ts";
 import { checkNames } from "../../util/check_names.ts";
@@ -13,24 +16,24 @@ export type Checks<T> = Readonly<Record<keyof Required<T>, Check>>;
 export const anything: Check = () => {};
 
 /** Accepts the values for which `test` is true. `expected` describes them. */
-export function must(
+export function satisfying(
   expected: string,
   test: (value: unknown) => boolean,
-  type: new (message: string) => Error = RangeError,
+  ErrorClass: new (message: string) => Error = RangeError,
 ): Check {
   return (value, name) => {
     if (!test(value)) {
-      throw new type(`'${name}' must be ${expected}, got ${show(value)}`);
+      throw new ErrorClass(`'${name}' must be ${expected}, got ${show(value)}`);
     }
   };
 }
 
 /** Accepts whole numbers. */
-export function whole(min: number, max: number = Infinity): Check {
-  const isInRange = (value: number) => value >= min && value <= max;
-  return must(
-    `a whole number from ${min}${max === Infinity ? "" : ` to ${max}`}`,
-    (value) => Number.isSafeInteger(value) && isInRange(value as number),
+export function wholeNumber(min: number, max: number = Infinity): Check {
+  const range = max === Infinity ? `from ${min}` : `from ${min} to ${max}`;
+  return satisfying(
+    `a whole number ${range}`,
+    (value) => Number.isSafeInteger(value) && isInRange(value, min, max),
   );
 }
 
@@ -40,26 +43,35 @@ export function between(
   max: number,
   expected: string = `from ${min} to ${max}`,
 ): Check {
-  return must(
-    expected,
-    (value) => typeof value === "number" && value >= min && value <= max,
-  );
+  return satisfying(expected, (value) => isInRange(value, min, max));
+}
+
+function isInRange(value: unknown, min: number, max: number): boolean {
+  return typeof value === "number" && value >= min && value <= max;
 }
 
 /** Accepts one of some words. */
 export function oneOf(words: readonly string[]): Check {
-  return must(
+  return satisfying(
     `one of ${words.join(", ")}`,
-    (value) => words.includes(value as string),
+    (value) => words.some((word) => word === value),
   );
 }
 
 /** Accepts arrays. */
-export const list: Check = must("a list", Array.isArray, TypeError);
+export function checkList(
+  value: unknown,
+  name: string,
+): asserts value is unknown[] {
+  if (Array.isArray(value)) return;
+  throw new TypeError(`'${name}' must be a list, got ${show(value)}`);
+}
 
-/** Accepts what `check` does, and functions, which create the value later. */
+/** Accepts a value that passes `check`, or a function that creates the value later. */
 export function orFunction(check: Check): Check {
-  return (value, name) => typeof value === "function" || check(value, name);
+  return (value, name) => {
+    if (typeof value !== "function") check(value, name);
+  };
 }
 
 /** The fields of an object. */
@@ -79,7 +91,7 @@ export function checkFields(
 ): void {
   checkNames(object, checks, subject);
   for (const [name, check] of Object.entries(checks)) {
-    const value = (object as Record<string, unknown>)[name];
+    const value: unknown = Reflect.get(object, name);
     if (value !== undefined || required.includes(name)) {
       check(value, prefix + name);
     }
@@ -87,13 +99,43 @@ export function checkFields(
 }
 
 /** Accepts an object with some fields. */
-export function object(
+export function objectWithFields(
   checks: Fields["checks"],
   required: readonly string[] = [],
 ): Check {
   return (value, name) => {
     checkObject(value, name);
     const fields = { checks, required, prefix: `${name}.` };
-    checkFields(value as object, fields, `'${name}'`);
+    checkFields(value, fields, `'${name}'`);
   };
+}
+
+/** The fields of one variant of a union, such as the faults of kind "crash". */
+export interface Variant {
+  required: readonly string[];
+  optional?: readonly string[];
+}
+
+/**
+ * Checks that an object has the fields of a variant, and no others.
+ *
+ * @param checks The checks by field. A field without one may have any value.
+ * @param subject Describes the object in errors.
+ */
+export function checkVariant(
+  value: object,
+  { required, optional = [] }: Variant,
+  checks: Fields["checks"],
+  subject: string,
+): void {
+  const known: Record<string, Check> = {};
+  for (const name of [...required, ...optional]) {
+    known[name] = checks[name] ?? anything;
+  }
+  checkFields(value, { checks: known }, subject);
+  for (const name of required) {
+    if (Reflect.get(value, name) === undefined) {
+      throw new TypeError(`${subject} must have a '${name}'`);
+    }
+  }
 }

@@ -1,11 +1,16 @@
 /** A client that sends one request at a time. */
 import { isDefinite } from "../../../util/errors.ts";
 import type { Body, Message } from "../../../core/rpc/message.ts";
+import type { SendBody } from "../../../core/node/node.ts";
 import { malformedReply } from "../../maelstrom/reply_schema.ts";
 import type { Facts } from "../../checkers/facts.ts";
 import type { HistoryEntry, Operation } from "../../checkers/history.ts";
 import type { Workload, WorkloadClient } from "../../maelstrom/workload.ts";
-import { type HandledRequest, silenceOf } from "./observed_node.ts";
+import {
+  explainSilence,
+  type HandledRequest,
+  type Handling,
+} from "./node_observer.ts";
 import type { Scheduler } from "../../../util/scheduler.ts";
 
 /** The environment of a {@linkcode Client}. */
@@ -34,13 +39,13 @@ export interface PlannedOperation {
   operation: Operation | ((client: WorkloadClient) => Operation);
   /** The node that receives it. */
   node: string;
-  /** Whether it is a final operation: see the workload's `final`. */
+  /** Whether it reads the final state at the end of the run. */
   final: boolean;
-  /** Whether it is a probe after the faults: see the workload's `probe`. */
+  /** Whether it tests that the node makes progress after the faults. */
   probe?: boolean;
-  /** The number of the operation that it follows up. */
+  /** For a follow-up: the number of the operation whose result led to it. */
   follows?: number;
-  /** The number of follow-ups before it, and itself. */
+  /** Its position in a chain of follow-ups: 1 for the first follow-up. */
   chain?: number;
 }
 
@@ -49,19 +54,22 @@ const MAX_CHAIN = 10_000;
 
 /** A request that was sent. */
 interface SentRequest {
-  entry: HistoryEntry;
-  node: string;
-  index: number;
+  readonly entry: HistoryEntry;
   /** The request's type. */
-  type: string;
-  /** The number of replies. */
-  answers: number;
+  readonly type: string;
+  /** Its position in a chain of follow-ups; 0 if it is not a follow-up. */
+  readonly chain: number;
+  replyCount: number;
   /** The `msg_id` of the first reply that has one. */
-  answer: number | undefined;
+  firstReplyId: number | undefined;
   /** Whether the network duplicated the request, so that two replies are correct. */
-  twice: boolean;
+  isDuplicated: boolean;
   /** The time at which it last reached the node, in ms on the node's clock. */
-  arrivedAt: number;
+  arrivedAt: number | undefined;
+  /** Whether the node has called `reply`. The network may still lose that reply. */
+  hasNodeReplied: boolean;
+  /** The reason why the request may get no reply, if known. */
+  silence: string | undefined;
 }
 
 /** Timeouts of a client, in ms. */
@@ -76,35 +84,31 @@ export interface ClientTimeouts {
  * A client that waits for each reply before it sends the next request. After a
  * timeout, the result of the operation is unknown. The client then continues
  * under another process name, like Jepsen's.
+ *
+ * An operation ends as "ok", as "fail" if it certainly had no effect, or as
+ * "info" if it may have had one.
  */
 export class Client {
   /** The client's id, such as "c1". */
   readonly id: string;
-  /** The event of its timeout. */
+  /** Gives up on the current request. It is a field so that it can be recognized in the event queue. */
   readonly timeoutEvent: () => void = () => {
-    const entry = this.#current!;
-    entry.error = `no reply${this.#silence ? `: ${this.#silence}` : ""}`;
-    entry.unanswered = this.#silence ? "empty-handler" : "timeout";
-    this.#gaveUp = true;
-    this.#end(entry, "info");
+    if (this.#current !== undefined) this.#timeOut(this.#current);
   };
   readonly #world: ClientWorld;
   readonly #workload: Workload;
   readonly #timeouts: ClientTimeouts;
   readonly #waiting: PlannedOperation[] = [];
   readonly #history: HistoryEntry[] = [];
-  #current: HistoryEntry | undefined;
+  /** The request that awaits its reply. */
+  #current: SentRequest | undefined;
   #gaveUp = false;
-  /** The `chain` of the current operation. */
-  #chain = 0;
-  /** The reason why the current request may get no reply, if known; "" if the node has replied. */
-  #silence: string | undefined;
   /** The requests that were sent, by `msg_id`. */
-  readonly #asked: Map<number, SentRequest> = new Map();
+  readonly #sent: Map<number, SentRequest> = new Map();
   #cancelTimeout: () => void = () => {};
-  #started = false;
+  #isStarted = false;
   #msgId = 0;
-  #process = 0;
+  #processNumber = 0;
 
   /** Creates a client. It sends requests once it has been started. */
   constructor(
@@ -121,7 +125,7 @@ export class Client {
 
   /** The operation that it waits for; `undefined` if there is none. */
   get current(): HistoryEntry | undefined {
-    return this.#current;
+    return this.#current?.entry;
   }
 
   /** Whether its latest request has timed out. */
@@ -136,20 +140,20 @@ export class Client {
 
   /** Starts to send requests. */
   start(): void {
-    this.#started = true;
-    this.#next();
+    this.#isStarted = true;
+    this.#sendNext();
   }
 
   /** Adds an operation. It is sent once the client has started and all earlier operations have ended. */
   ask(planned: PlannedOperation): void {
     this.#waiting.push(planned);
-    if (this.#started && this.#current === undefined) this.#next();
+    if (this.#isStarted && this.#current === undefined) this.#sendNext();
   }
 
   /** Called when the network duplicates a request. The node may then reply twice. */
-  doubled(msgId: number): void {
-    const asked = this.#asked.get(msgId);
-    if (asked) asked.twice = true; // otherwise an intervention sent it
+  duplicated({ body }: Message): void {
+    const request = this.#findRequest(body.msg_id);
+    if (request) request.isDuplicated = true;
   }
 
   /**
@@ -157,9 +161,9 @@ export class Client {
    *
    * @param at The time, in ms on the node's clock.
    */
-  arrived(msgId: number, at: number): void {
-    const asked = this.#asked.get(msgId);
-    if (asked) asked.arrivedAt = at;
+  arrived({ body }: Message, at: number): void {
+    const request = this.#findRequest(body.msg_id);
+    if (request) request.arrivedAt = at;
   }
 
   /**
@@ -169,82 +173,72 @@ export class Client {
    *
    * @param sentAt The time at which the node sent it, in ms on the node's clock.
    */
-  checkTime({ src, body }: Message, sentAt: number): void {
-    const asked = this.#asked.get(body.in_reply_to!);
-    if (asked === undefined || asked.node !== src) return;
+  checkReplyTime({ src, body }: Message, sentAt: number): void {
+    const request = this.#findRequest(body.in_reply_to);
+    if (request?.entry.node !== src || request.arrivedAt === undefined) return;
     const { replyMs } = this.#timeouts;
-    const tookMs = sentAt - asked.arrivedAt;
-    if (!(tookMs > replyMs)) return;
-    const text =
-      `${src} replied to operation ${asked.index}, "${asked.type}", after ${
-        Math.round(tookMs)
-      } ms, which is ${
-        Math.ceil(tookMs - replyMs)
-      } ms after the client's timeout: Maelstrom then ignores all further output of ${src}; send no reply later than ${replyMs} ms after the request`;
+    const tookMs = sentAt - request.arrivedAt;
+    if (tookMs <= replyMs) return;
+    const { type, entry: { index } } = request;
+    const lateMs = Math.ceil(tookMs - replyMs);
+    const text = `${src} replied to operation ${index}, "${type}", ` +
+      `after ${Math.round(tookMs)} ms, ` +
+      `which is ${lateMs} ms after the client's timeout: ` +
+      `Maelstrom then ignores all further output of ${src}; ` +
+      `send no reply later than ${replyMs} ms after the request`;
     this.#world.violated("late-reply", text, src, {
       kind: "overdue-reply",
-      operations: [asked.index],
-      type: asked.type,
-    });
-  }
-
-  /**
-   * Called when the handler of a request has returned nothing, or the node has replied by other means.
-   *
-   * @param replies Whether the node has replied.
-   */
-  handled(request: HandledRequest, replies: boolean): void {
-    if (request.msgId !== this.#msgId) return;
-    if (replies) this.#silence = "";
-    else this.#silence ??= silenceOf(request);
-  }
-
-  /**
-   * Receives a message.
-   *
-   * @param message The reply that it waits for. Other messages are ignored.
-   */
-  receive(message: Message): void {
-    const entry = this.#current;
-    const { body } = message;
-    this.#checkOnce(message);
-    const asked = this.#asked.get(body.in_reply_to!)?.entry;
-    if (asked?.unanswered) asked.isAnsweredLate = true;
-    if (
-      entry === undefined || body.in_reply_to !== this.#msgId ||
-      (message.src !== entry.node && !this.#world.acceptsAnySender)
-    ) return;
-    if (body.type === "error") return this.#failed(entry, body);
-    const problem = this.#problemWith(entry, body);
-    if (problem !== undefined) {
-      entry.error = problem;
-      return this.#end(entry, "info");
-    }
-    entry.result = this.#workload.result
-      ? this.#workload.result(entry, body)
-      : body["value"];
-    this.#end(entry, "ok");
-  }
-
-  /** The network may repeat a reply, but a node must not send two. */
-  #checkOnce({ src, body }: Message): void {
-    const asked = this.#asked.get(body.in_reply_to!);
-    if (asked === undefined || asked.node !== src || asked.twice) return;
-    asked.answer ??= body.msg_id;
-    const isRepeated = this.#world.mayRepeat && asked.answer === body.msg_id;
-    if (asked.answers++ === 0 || isRepeated) return;
-    const { index, node, type } = asked;
-    const text = `${node} replied to operation ${index} more than once`;
-    this.#world.violated("answered-once", text, node, {
-      kind: "repeated-reply",
       operations: [index],
       type,
     });
   }
 
-  /** Reports a reply that Maelstrom's clients would reject. */
-  #problemWith({ node, index }: HistoryEntry, body: Body): string | undefined {
-    const { type } = this.#asked.get(this.#msgId)!;
+  /** Called when the handler of a request has returned nothing, or the node has called `reply`. */
+  handled(handled: HandledRequest, handling: Handling): void {
+    const request = this.#findRequest(handled.msgId);
+    if (request === undefined) return;
+    if (handling === "replied") request.hasNodeReplied = true;
+    else request.silence ??= explainSilence(handled);
+  }
+
+  /** Receives a message. Only the reply to the current request ends an operation. */
+  receive({ src, body }: Message): void {
+    const request = this.#findRequest(body.in_reply_to);
+    if (request === undefined) return;
+    const { entry } = request;
+    const isFromAskedNode = src === entry.node;
+    if (isFromAskedNode) this.#checkAnsweredOnce(request, body);
+    if (entry.unanswered) entry.isAnsweredLate = true;
+    if (request !== this.#current) return;
+    if (!isFromAskedNode && !this.#world.acceptsAnySender) return;
+    if (body.type === "error") this.#handleError(request, body);
+    else this.#handleResult(request, body);
+  }
+
+  #findRequest(msgId: number | undefined): SentRequest | undefined {
+    return msgId === undefined ? undefined : this.#sent.get(msgId);
+  }
+
+  /** The network may repeat a reply, but a node must not send two. */
+  #checkAnsweredOnce(request: SentRequest, reply: Body): void {
+    if (request.isDuplicated) return;
+    request.replyCount++;
+    request.firstReplyId ??= reply.msg_id;
+    const isCopy = this.#world.mayRepeat &&
+      request.firstReplyId === reply.msg_id;
+    if (request.replyCount === 1 || isCopy) return;
+    const { index, node } = request.entry;
+    const text = `${node} replied to operation ${index} more than once`;
+    this.#world.violated("answered-once", text, node, {
+      kind: "repeated-reply",
+      operations: [index],
+      type: request.type,
+    });
+  }
+
+  /** Reports a reply that Maelstrom's clients would reject, and returns the problem. */
+  #checkFormat({ entry, type }: SentRequest, body: Body): string | undefined {
+    const { node, index } = entry;
     const operations = [index];
     if (body.type !== `${type}_ok`) {
       const text =
@@ -269,22 +263,52 @@ export class Client {
     return text;
   }
 
-  #next(): void {
+  #sendNext(): void {
     const planned = this.#waiting.shift();
     if (planned === undefined) return;
-    const { index, node, final, probe, follows, chain = 0 } = planned;
     const operation = typeof planned.operation === "function"
-      ? planned.operation(this.#view(node))
+      ? planned.operation(this.#viewForWorkload(planned.node))
       : planned.operation;
-    const request = this.#workload.request(operation);
-    const now = this.#world.nowUs();
+    const body = this.#workload.request(operation);
+    const nowUs = this.#world.nowUs();
+    const entry = this.#createEntry(planned, operation, body, nowUs);
+    const msgId = ++this.#msgId;
+    this.#gaveUp = false;
+    this.#current = {
+      entry,
+      type: body.type,
+      chain: planned.chain ?? 0,
+      replyCount: 0,
+      firstReplyId: undefined,
+      isDuplicated: false,
+      arrivedAt: undefined,
+      hasNodeReplied: false,
+      silence: undefined,
+    };
+    this.#sent.set(msgId, this.#current);
+    this.#world.recorded(entry);
+    const deadlineUs = nowUs + Math.round(this.#timeouts.requestMs * 1000);
+    this.#cancelTimeout = this.#world.schedule(deadlineUs, this.timeoutEvent);
+    this.#world.request({
+      src: this.id,
+      dest: planned.node,
+      body: { ...body, msg_id: msgId },
+    });
+  }
+
+  #createEntry(
+    { index, node, final, probe, follows }: PlannedOperation,
+    operation: Operation,
+    request: SendBody,
+    nowUs: number,
+  ): HistoryEntry {
     const entry: HistoryEntry = {
       ...operation,
       index,
-      process: `${this.id}.${this.#process}`,
+      process: `${this.id}.${this.#processNumber}`,
       node,
       request,
-      invokedAt: now / 1000,
+      invokedAt: nowUs / 1000,
       completedAt: Infinity,
       status: "info",
       final,
@@ -292,78 +316,83 @@ export class Client {
     };
     if (probe) entry.probe = true;
     if (follows !== undefined) entry.follows = follows;
-    this.#current = entry;
-    this.#gaveUp = false;
-    this.#chain = chain;
-    this.#silence = undefined;
-    const msgId = ++this.#msgId;
-    const { type } = request;
-    this.#asked.set(msgId, {
-      entry,
-      node,
-      index,
-      type,
-      answers: 0,
-      answer: undefined,
-      twice: false,
-      arrivedAt: Infinity,
-    });
-    this.#world.recorded(entry);
-    this.#cancelTimeout = this.#world.schedule(
-      now + Math.round(this.#timeouts.requestMs * 1000),
-      this.timeoutEvent,
-    );
-    this.#world.request({
-      src: this.id,
-      dest: node,
-      body: { ...request, msg_id: msgId },
-    });
+    return entry;
   }
 
-  #view(node: string): WorkloadClient {
+  #viewForWorkload(node: string): WorkloadClient {
     return { id: this.id, node, history: this.#history };
   }
 
-  #failed(entry: HistoryEntry, body: Body): void {
-    const { type: _, msg_id: __, in_reply_to: ___, code, text, ...details } =
-      body;
+  #handleResult(request: SentRequest, body: Body): void {
+    const { entry } = request;
+    const problem = this.#checkFormat(request, body);
+    if (problem !== undefined) {
+      entry.error = problem;
+      return this.#end(request, "info");
+    }
+    entry.result = this.#workload.result
+      ? this.#workload.result(entry, body)
+      : body["value"];
+    this.#end(request, "ok");
+  }
+
+  #handleError(request: SentRequest, body: Body): void {
+    const { entry } = request;
+    const { type: _type, msg_id: _id, in_reply_to: _to, ...error } = body;
+    const { code, text, ...details } = error;
     const name = code === undefined ? "an error without a 'code'" : `${code}`;
     entry.error = text === undefined ? name : `${name}: ${text}`;
     if (typeof code === "number") entry.code = code;
     if (Object.keys(details).length > 0) entry.details = details;
-    const isCertain = typeof code === "number" && isDefinite(code);
-    this.#end(entry, isCertain ? "fail" : "info");
+    const hadNoEffect = typeof code === "number" && isDefinite(code);
+    this.#end(request, hadNoEffect ? "fail" : "info");
   }
 
-  #end(entry: HistoryEntry, status: HistoryEntry["status"]): void {
+  #timeOut(request: SentRequest): void {
+    const { entry, silence, hasNodeReplied } = request;
+    if (silence === undefined || hasNodeReplied) {
+      entry.error = "no reply";
+      entry.unanswered = "timeout";
+    } else {
+      entry.error = `no reply: ${silence}`;
+      entry.unanswered = "empty-handler";
+    }
+    this.#gaveUp = true;
+    this.#end(request, "info");
+  }
+
+  #end({ entry, chain }: SentRequest, status: HistoryEntry["status"]): void {
     this.#cancelTimeout();
     this.#current = undefined;
     entry.status = status;
+    // After a restart, either of the node's processes may have executed it.
     if (this.#world.incarnation(entry.node) !== entry.incarnation) {
       entry.incarnation = undefined;
     }
-    if (status === "info") this.#process++;
+    if (status === "info") this.#processNumber++;
     else entry.completedAt = this.#world.nowUs() / 1000;
     this.#history.push(entry);
-    this.#followUp(entry);
-    this.#world.recorded(entry);
-    if (this.#current === undefined) this.#next();
+    if (chain < MAX_CHAIN) this.#planFollowUps(entry, chain + 1);
+    this.#world.recorded(entry); // may call `ask`, which sends the next request
+    if (!this.busy) this.#sendNext();
   }
 
-  /** Plans the follow-ups of an operation. */
-  #followUp(entry: HistoryEntry): void {
-    const { index, node, final, probe } = entry;
-    const chain = this.#chain + 1;
-    if (this.#workload.followUp === undefined || chain > MAX_CHAIN) return;
-    const operations = this.#workload.followUp(entry, this.#view(node));
+  /** Puts the operations with which the workload reacts to a result first in line. */
+  #planFollowUps(entry: HistoryEntry, chain: number): void {
+    if (this.#workload.followUp === undefined) return;
+    const { index, node, final, probe = false } = entry;
+    const operations = this.#workload.followUp(
+      entry,
+      this.#viewForWorkload(node),
+    );
     const planned = operations.map((operation): PlannedOperation => ({
       index: this.#world.numberFollowUp(entry),
       operation,
       node,
       final,
+      probe,
       follows: index,
       chain,
-      ...probe ? { probe } : {},
     }));
     this.#waiting.unshift(...planned);
   }

@@ -1,4 +1,9 @@
-/** Plans faults at random. */
+/**
+ * Plans the faults of a simulation from its seed. A "wipe" is a crash in which
+ * the node also loses its disk.
+ *
+ * Users keep seeds, so the order and number of random draws must not change.
+ */
 import { Random } from "../../../util/random.ts";
 import {
   type Fault,
@@ -10,13 +15,42 @@ import {
 } from "../../trace/fault.ts";
 import type { SimulationOptions } from "../options.ts";
 
-/** The longest downtime of a quick restart, in ms. */
-const QUICK_RESTART_MS = 50;
+const MAX_FAULTS_PER_KIND = 3;
+/** The latest start of a fault, as a share of the period with faults. */
+const LATEST_START_SHARE = 0.9;
+/** The longest duration of a fault, as a share of the same period. */
+const MAX_LENGTH_SHARE = 0.4;
 /**
- * With wipes, faults end after this share of their period. A new cluster then needs
- * all nodes once, before a majority must make progress alone.
+ * With wipes, faults end after this share of the period. Founding a cluster takes
+ * all nodes, so they need some time together before a minority fails again.
  */
 const WIPES_SHARE = 0.65;
+
+/** A range of whole numbers, including both ends. */
+interface Range {
+  min: number;
+  max: number;
+}
+
+/** The share of messages or callbacks that a fault affects. */
+const AFFECTED_PERCENT: Range = { min: 1, max: 50 };
+const SLOW_LINK_FACTOR: Range = { min: 2, max: 101 };
+const QUICK_RESTART_MS: Range = { min: 1, max: 50 };
+const CLOCK_RATE_PER_MILLE: Range = { min: 500, max: 2000 };
+const WALL_CLOCK_OFFSET_MS: Range = { min: -1e9, max: 1e9 - 1 };
+const BUSY_MESSAGE_MS: Range = { min: 0, max: 19 };
+const BUSY_CALLBACK_MS: Range = { min: 0, max: 3 };
+
+/** The kinds of fault that can keep a node out of reach. */
+const OUTAGE_KINDS = ["crash", "pause", "partition"] as const;
+
+function draw(random: Random, { min, max }: Range): number {
+  return min + random.int(max - min + 1);
+}
+
+function majoritySize(count: number): number {
+  return Math.floor(count / 2) + 1;
+}
 
 /**
  * Returns the links that a partition cuts: for each receiving node, the senders
@@ -40,35 +74,50 @@ export function partitionDrops(
   shape: PartitionShape,
   nodes: readonly string[],
 ): Record<string, string[]> {
-  const count = nodes.length;
-  const half = shape === "single" ? 1 : Math.floor(count / 2);
-  const majority = Math.floor(count / 2) + 1;
-  const hears = (to: number, from: number): boolean => {
-    switch (shape) {
-      case "majorities-ring": {
-        const distance = Math.min(
-          (to - from + count) % count,
-          (from - to + count) % count,
-        );
-        return distance <= Math.floor((majority - 1) / 2) ||
-          (majority % 2 === 0 && (from - to + count) % count === majority / 2);
-      }
-      case "one-way":
-        return to >= half || from < half;
-      case "bridge":
-        return to === half || from === half || (to < half) === (from < half);
-      case "apart":
-        return false;
-      default:
-        return (to < half) === (from < half);
-    }
-  };
-  return Object.fromEntries(
-    nodes.map((node, to) => [
-      node,
-      nodes.filter((_, from) => from !== to && !hears(to, from)),
-    ]).filter(([, dropped]) => dropped!.length > 0),
-  );
+  const drops = new Map<string, string[]>();
+  for (const [to, node] of nodes.entries()) {
+    const cutOff = nodes.filter((_, from) =>
+      from !== to && !isLinkOpen(shape, from, to, nodes.length)
+    );
+    if (cutOff.length > 0) drops.set(node, cutOff);
+  }
+  return Object.fromEntries(drops);
+}
+
+/** Whether messages pass between two of `count` nodes, which are given by their indexes. */
+function isLinkOpen(
+  shape: PartitionShape,
+  from: number,
+  to: number,
+  count: number,
+): boolean {
+  // The nodes before this index form one side, and the rest form the other.
+  const boundary = shape === "single" ? 1 : Math.floor(count / 2);
+  const isSameSide = (to < boundary) === (from < boundary);
+  switch (shape) {
+    case "majorities-ring":
+      return isRingNeighbour(from, to, count);
+    case "one-way":
+      return isSameSide || from < boundary;
+    case "bridge":
+      return isSameSide || to === boundary || from === boundary;
+    case "apart":
+      return false;
+    default:
+      return isSameSide;
+  }
+}
+
+/**
+ * In a ring, each node hears just enough neighbours to form a majority. With
+ * seven nodes, those are the two after it and the one before it.
+ */
+function isRingNeighbour(from: number, to: number, count: number): boolean {
+  const neighbours = majoritySize(count) - 1;
+  const stepsAhead = (from - to + count) % count;
+  const stepsBehind = count - stepsAhead;
+  return stepsAhead <= Math.ceil(neighbours / 2) ||
+    stepsBehind <= Math.floor(neighbours / 2);
 }
 
 /**
@@ -83,40 +132,43 @@ export function planFaults(
   nodes: readonly string[],
   durationMs: number,
 ): Fault[] {
-  const faults = kinds.flatMap((kind) =>
-    Array.from({ length: 1 + random.int(3) }, () => {
-      const at = random.int(Math.floor(durationMs * 0.9) + 1);
-      const length = 1 + random.int(Math.floor(durationMs * 0.4) + 1);
-      const until = Math.min(at + length, durationMs);
-      return planFault(random, kind, nodes, { at, until });
-    })
-  );
+  const faults: Fault[] = [];
+  for (const kind of kinds) {
+    const count = draw(random, { min: 1, max: MAX_FAULTS_PER_KIND });
+    for (let i = 0; i < count; i++) {
+      const window = drawWindow(random, durationMs);
+      faults.push(planFault(random, kind, nodes, window));
+    }
+  }
   return faults.sort((a, b) => a.at - b.at);
 }
 
-/**
- * Plans the faults of the recovery period: each unhealthy node crashes, pauses or
- * is isolated, while the others must make progress.
- *
- * @param kinds The kinds of faults to choose from.
- * @param nodes All nodes' ids.
- * @param others The ids of the unhealthy nodes.
- * @param window The recovery period.
- */
-function planRecovery(
+function drawWindow(random: Random, durationMs: number): FaultWindow {
+  const latestStart = Math.floor(durationMs * LATEST_START_SHARE);
+  const maxLength = Math.floor(durationMs * MAX_LENGTH_SHARE) + 1;
+  const at = draw(random, { min: 0, max: latestStart });
+  const length = draw(random, { min: 1, max: maxLength });
+  return { at, until: Math.min(at + length, durationMs) };
+}
+
+/** Draws the values that every fault starts with, whether its kind uses them or not. */
+function drawTarget(
   random: Random,
-  kinds: readonly ("crash" | "pause" | "partition")[],
   nodes: readonly string[],
-  others: readonly string[],
-  window: FaultWindow,
-): Fault[] {
-  return others.map((node) => {
-    const kind = random.pick(kinds);
-    if (kind !== "partition") return { kind, ...window, node };
-    const all = [node, ...nodes.filter((other) => other !== node)];
-    const shape = "single";
-    return { kind, ...window, shape, drops: partitionDrops(shape, all) };
-  });
+): { node: string; probability: number } {
+  const node = random.pick(nodes);
+  return { node, probability: draw(random, AFFECTED_PERCENT) / 100 };
+}
+
+/** Half of the crashes are so short that messages to the old process reach the new one. */
+function planCrash(
+  random: Random,
+  node: string,
+  { at, until }: FaultWindow,
+): NodeFault {
+  const quickRestartAt = Math.min(at + draw(random, QUICK_RESTART_MS), until);
+  const isQuick = random.chance(0.5);
+  return { kind: "crash", at, until: isQuick ? quickRestartAt : until, node };
 }
 
 function planFault(
@@ -125,8 +177,7 @@ function planFault(
   nodes: readonly string[],
   window: FaultWindow,
 ): Fault {
-  const node = random.pick(nodes);
-  const probability = (1 + random.int(50)) / 100;
+  const { node, probability } = drawTarget(random, nodes);
   switch (kind) {
     case "loss":
     case "duplication":
@@ -136,45 +187,37 @@ function planFault(
     case "refusal":
     case "throw":
       return { kind, ...window, probability };
-    case "slow":
-      return {
-        kind,
-        ...window,
-        src: node,
-        dest: random.pick(nodes),
-        factor: 2 + random.int(100),
-      };
+    case "slow": {
+      const dest = random.pick(nodes);
+      const factor = draw(random, SLOW_LINK_FACTOR);
+      return { kind, ...window, src: node, dest, factor };
+    }
     case "partition": {
       const shape = random.pick(SHAPES);
       const drops = partitionDrops(shape, random.shuffle(nodes));
       return { kind, ...window, shape, drops };
     }
-    case "crash": {
-      // Half of them restart while messages to them are in flight.
-      const soon = window.at + 1 + random.int(QUICK_RESTART_MS);
-      const until = random.chance(0.5)
-        ? Math.min(soon, window.until)
-        : window.until;
-      return { kind, ...window, until, node };
-    }
+    case "crash":
+      return planCrash(random, node, window);
     case "wipe": {
-      const crash = planFault(random, "crash", nodes, window) as NodeFault;
+      const crash = planCrash(random, drawTarget(random, nodes).node, window);
       return { ...crash, wipe: true };
     }
     case "pause":
       return { kind, ...window, node };
-    case "drift":
-      return { kind, ...window, node, rate: (500 + random.int(1501)) / 1000 };
-    case "wall-clock":
-      return { kind, ...window, node, byMs: random.int(2e9) - 1e9 };
-    case "busy":
-      return {
-        kind,
-        ...window,
-        node,
-        messageMs: random.int(20),
-        callbackMs: random.int(4),
-      };
+    case "drift": {
+      const rate = draw(random, CLOCK_RATE_PER_MILLE) / 1000;
+      return { kind, ...window, node, rate };
+    }
+    case "wall-clock": {
+      const byMs = draw(random, WALL_CLOCK_OFFSET_MS);
+      return { kind, ...window, node, byMs };
+    }
+    case "busy": {
+      const messageMs = draw(random, BUSY_MESSAGE_MS);
+      const callbackMs = draw(random, BUSY_CALLBACK_MS);
+      return { kind, ...window, node, messageMs, callbackMs };
+    }
   }
 }
 
@@ -203,7 +246,8 @@ export interface FaultPlan {
  * Returns the faults of a simulation: the given ones, or random ones of the given kinds.
  *
  * @param durationMs The length of the period with faults, in ms.
- * @param recoveryMs The length of the recovery period, in ms.
+ * @param recoveryMs The length of the recovery period that follows, in ms. In it,
+ *   the healthy nodes must make progress while the others are out of reach.
  */
 export function planAllFaults(
   { seed, faults = [], needs, crashes = "all" }: FaultPlanOptions,
@@ -213,52 +257,73 @@ export function planAllFaults(
 ): FaultPlan {
   const kinds = faults.filter((fault) => typeof fault === "string");
   if (kinds.length === 0) {
-    const given = (faults as readonly Fault[]).map((fault) =>
-      fault.kind === "partition" && fault.shape !== "links"
-        ? { drops: partitionDrops(fault.shape, nodeIds), ...fault }
-        : fault
-    );
-    return { faults: given, healthy: nodeIds };
+    const given = faults.filter((fault) => typeof fault !== "string");
+    const complete = given.map((fault) => withDrops(fault, nodeIds));
+    return { faults: complete, healthy: nodeIds };
   }
-  let planned = planFaults(
+  const faultyMs = hasWipes(kinds)
+    ? Math.floor(WIPES_SHARE * durationMs)
+    : durationMs;
+  const drawn = planFaults(
     new Random(seed, "faults"),
     kinds,
     nodeIds,
-    hasWipes(kinds) ? Math.floor(WIPES_SHARE * durationMs) : durationMs,
+    faultyMs,
   );
+
   const random = new Random(seed, "recovery");
-  const needed = needs ?? Math.floor(nodeIds.length / 2) + 1;
   const shuffled = random.shuffle(nodeIds);
-  const others = shuffled.slice(needed);
-  const minority = shuffled.slice(Math.floor(nodeIds.length / 2) + 1);
-  planned = limitCrashes(planned, nodeIds, minority, crashes);
-  const stopping = (["crash", "pause", "partition"] as const)
-    .filter((kind) => kinds.includes(kind));
-  if (recoveryMs === 0 || stopping.length === 0) {
+  const majority = majoritySize(nodeIds.length);
+  const minority = shuffled.slice(majority);
+  const planned = confineCrashes(drawn, nodeIds, minority, crashes);
+
+  const outageKinds = OUTAGE_KINDS.filter((kind) => kinds.includes(kind));
+  if (recoveryMs === 0 || outageKinds.length === 0) {
     return { faults: planned, healthy: nodeIds };
   }
+  const healthyCount = needs ?? majority;
   const window = { at: durationMs, until: durationMs + recoveryMs };
-  return {
-    faults: [
-      ...planned,
-      ...planRecovery(random, stopping, nodeIds, others, window),
-    ],
-    healthy: shuffled.slice(0, needed),
-  };
+  for (const node of shuffled.slice(healthyCount)) {
+    planned.push(planOutage(random.pick(outageKinds), node, nodeIds, window));
+  }
+  return { faults: planned, healthy: shuffled.slice(0, healthyCount) };
 }
 
-/** Moves wipes to a minority, and crashes if only it may crash. Removes them if it is empty. */
-function limitCrashes(
+/** Adds the cut links to a partition that has only a shape. */
+function withDrops(fault: Fault, nodeIds: readonly string[]): Fault {
+  if (fault.kind !== "partition" || fault.shape === "links") return fault;
+  return { drops: partitionDrops(fault.shape, nodeIds), ...fault };
+}
+
+/** Returns a fault that keeps one node out of reach. */
+function planOutage(
+  kind: typeof OUTAGE_KINDS[number],
+  node: string,
+  nodeIds: readonly string[],
+  window: FaultWindow,
+): Fault {
+  if (kind !== "partition") return { kind, ...window, node };
+  const others = nodeIds.filter((other) => other !== node);
+  const drops = partitionDrops("single", [node, ...others]);
+  return { kind, ...window, shape: "single", drops };
+}
+
+/**
+ * Moves every wipe to a node of the minority, so that a majority keeps its data.
+ * With `crashes: "minority"`, it moves the other crashes as well. One or two
+ * nodes have no minority, so these faults are then left out.
+ */
+function confineCrashes(
   faults: readonly Fault[],
   nodeIds: readonly string[],
-  mayCrash: readonly string[],
+  minority: readonly string[],
   crashes: "all" | "minority",
 ): Fault[] {
   return faults.flatMap((fault) => {
     if (fault.kind !== "crash") return [fault];
     if (crashes === "all" && !fault.wipe) return [fault];
-    if (mayCrash.includes(fault.node)) return [fault];
-    const node = mayCrash[nodeIds.indexOf(fault.node) % mayCrash.length];
+    if (minority.includes(fault.node)) return [fault];
+    const node = minority[nodeIds.indexOf(fault.node) % minority.length];
     return node === undefined ? [] : [{ ...fault, node }];
   });
 }

@@ -23,159 +23,140 @@ export interface MessageInFlight {
   setsUp: boolean;
 }
 
+/**
+ * The treatment of a message on its way:
+ *
+ * - "corruptible": faults may lose or corrupt it.
+ * - "intact": faults may lose it, but not corrupt it.
+ * - "set-up": it initializes a node or replies to that, and always arrives.
+ */
+export type Transit = "corruptible" | "intact" | "set-up";
+
 /** The environment of {@linkcode InFlightMessages}. */
 export interface InFlightWorld extends Scheduler {
   /** Called when a message arrives. */
-  arrive(envelope: Envelope, mayGarble: boolean): void;
-  /** Called when a message that initializes a node arrives, or the reply to one. */
-  arriveSetUp(envelope: Envelope): void;
+  arrive(envelope: Envelope, transit: Transit): void;
 }
 
-/** A message in flight. */
-export interface InFlightMessage {
+/** One copy of a message in flight. Only a duplicated message has several. */
+export interface MessageCopy {
   readonly envelope: Envelope;
-  /** The number of the message's copy. */
-  readonly copy: number;
+  /** Tells the copies of a message apart. The first is 0. */
+  readonly index: number;
   readonly sentAtUs: number;
   arrivesAtUs: number;
-  /** Whether the network may corrupt it when it arrives. */
-  mayGarble: boolean;
-  /** Whether it initializes a node, or replies to such a request. */
-  readonly setsUp: boolean;
-  /** The event of its arrival. */
-  event: () => void;
-  cancel: () => void;
-  /** Another copy of the message. */
-  other: InFlightMessage | undefined;
+  transit: Transit;
+  /** The scheduled function that delivers this copy. */
+  readonly arrive: () => void;
+  cancelArrival?: () => void;
 }
 
-/** The messages in flight. They are only recorded for interventions and snapshots, because it takes time. */
+/**
+ * Keeps track of the messages in flight, so that snapshots can list them and
+ * interventions can change them. A plain run does without, which is faster.
+ */
 export class InFlightMessages {
   readonly #world: InFlightWorld;
-  /** By number: the copy that was sent last. */
-  readonly #messages: Map<number, InFlightMessage> = new Map();
+  /** The copies in flight, oldest first, by the number of their message. */
+  readonly #copies: Map<number, MessageCopy[]> = new Map();
 
   constructor(world: InFlightWorld) {
     this.#world = world;
   }
 
-  /**
-   * Adds a message.
-   *
-   * @param us Its latency, in µs.
-   * @param mayGarble Whether the network may corrupt it when it arrives.
-   * @param setsUp Whether it initializes a node, or replies to such a request.
-   */
-  depart(
-    envelope: Envelope,
-    us: number,
-    mayGarble: boolean,
-    setsUp = false,
-  ): void {
+  /** Adds a copy of a message, and schedules its arrival. */
+  depart(envelope: Envelope, latencyUs: number, transit: Transit): void {
     const sentAtUs = this.#world.nowUs();
-    const other = this.#messages.get(envelope.number);
-    const inFlight: InFlightMessage = {
+    const copies = this.#copiesOf(envelope.number);
+    const latest = copies.at(-1);
+    const copy: MessageCopy = {
       envelope,
-      copy: other === undefined ? 0 : other.copy + 1,
+      index: latest === undefined ? 0 : latest.index + 1,
       sentAtUs,
-      arrivesAtUs: sentAtUs + us,
-      mayGarble,
-      setsUp,
-      event: () => {
-        this.#remove(inFlight);
-        if (setsUp) this.#world.arriveSetUp(envelope);
-        else this.#world.arrive(envelope, inFlight.mayGarble);
+      arrivesAtUs: sentAtUs + latencyUs,
+      transit,
+      arrive: () => {
+        this.#remove(copy);
+        this.#world.arrive(envelope, copy.transit);
       },
-      cancel: () => {},
-      other,
     };
-    this.#messages.set(envelope.number, inFlight);
-    inFlight.cancel = this.#world.schedule(
-      inFlight.arrivesAtUs,
-      inFlight.event,
-    );
+    copies.push(copy);
+    this.#copies.set(envelope.number, copies);
+    this.reschedule(copy, copy.arrivesAtUs);
   }
 
-  /** Returns the message that arrives at an event, if there is one. */
-  arrivingBy(event: () => void): InFlightMessage | undefined {
-    return this.#all().find((inFlight) => inFlight.event === event);
-  }
-
-  /**
-   * Returns a message; `undefined` if it has arrived or was lost.
-   *
-   * @param copy The number of its copy. By default, the one that arrives next.
-   */
-  find(number: number, copy: number | undefined): InFlightMessage | undefined {
-    return copiesOf(this.#messages.get(number))
-      .filter((inFlight) => copy === undefined || inFlight.copy === copy)
-      .sort((a, b) => a.arrivesAtUs - b.arrivesAtUs || a.copy - b.copy)[0];
-  }
-
-  /** Removes a message. */
-  stop(inFlight: InFlightMessage): void {
-    inFlight.cancel();
-    this.#remove(inFlight);
+  /** Returns the copy that a scheduled function delivers, if it delivers one. */
+  findByEvent(event: () => void): MessageCopy | undefined {
+    return this.#all().find(({ arrive }) => arrive === event);
   }
 
   /**
-   * Changes the time at which a message arrives.
+   * Returns a copy of a message; `undefined` if it is not in flight.
    *
-   * @param us The new time, in µs.
+   * @param index Selects the copy. By default, it is the one that arrives next.
    */
-  reschedule(inFlight: InFlightMessage, us: number): void {
-    inFlight.cancel();
-    inFlight.arrivesAtUs = us;
-    inFlight.cancel = this.#world.schedule(us, inFlight.event);
+  find(message: number, index?: number): MessageCopy | undefined {
+    const copies = this.#copiesOf(message);
+    if (index !== undefined) return copies.find((copy) => copy.index === index);
+    return copies.toSorted((a, b) => a.arrivesAtUs - b.arrivesAtUs)[0];
+  }
+
+  /** Removes a copy, so that it never arrives. */
+  drop(copy: MessageCopy): void {
+    copy.cancelArrival?.();
+    this.#remove(copy);
+  }
+
+  /** Sets the time at which a copy arrives. */
+  reschedule(copy: MessageCopy, atUs: number): void {
+    copy.cancelArrival?.();
+    copy.arrivesAtUs = atUs;
+    copy.cancelArrival = this.#world.schedule(atUs, copy.arrive);
   }
 
   /**
-   * Duplicates a message. The network no longer corrupts its copies.
-   *
-   * @param laterUs The delay between the message and its copy, in µs.
+   * Adds a copy that arrives `delayUs` after the given one. All copies then stay
+   * intact: otherwise a node could reject one and execute another.
    */
-  duplicate(inFlight: InFlightMessage, laterUs: number): void {
-    const { envelope, arrivesAtUs } = inFlight;
-    for (const one of copiesOf(this.#messages.get(envelope.number))) {
-      one.mayGarble = false;
-    }
-    const us = arrivesAtUs + laterUs - this.#world.nowUs();
-    this.depart(envelope, us, false);
+  duplicate({ envelope, arrivesAtUs }: MessageCopy, delayUs: number): void {
+    for (const copy of this.#copiesOf(envelope.number)) copy.transit = "intact";
+    const latencyUs = arrivesAtUs + delayUs - this.#world.nowUs();
+    this.depart(envelope, latencyUs, "intact");
   }
 
-  /** Returns the messages as plain data, ordered by number. */
+  /** Returns all copies as plain data, in the order in which the messages were sent. */
   list(): MessageInFlight[] {
-    return this.#all()
-      .map(({ envelope, copy, sentAtUs, arrivesAtUs, setsUp }) => ({
-        message: envelope.number,
-        copy,
-        src: envelope.src,
-        dest: envelope.dest,
-        body: messageOf({ ...envelope }).body, // without caching the parsed message in the envelope
-        sentAtMs: sentAtUs / 1000,
-        arrivesAtMs: arrivesAtUs / 1000,
-        setsUp,
-      }))
-      .sort((a, b) => a.message - b.message || a.copy - b.copy);
+    return this.#all().map(toPlainData).sort((a, b) => a.message - b.message);
   }
 
-  #all(): InFlightMessage[] {
-    return [...this.#messages.values()].flatMap(copiesOf);
+  #copiesOf(message: number): MessageCopy[] {
+    return this.#copies.get(message) ?? [];
   }
 
-  #remove(inFlight: InFlightMessage): void {
-    const { number } = inFlight.envelope;
-    const first = this.#messages.get(number)!;
-    if (first !== inFlight) {
-      const before = copiesOf(first).find(({ other }) => other === inFlight)!;
-      before.other = inFlight.other;
-    } else if (inFlight.other) this.#messages.set(number, inFlight.other);
-    else this.#messages.delete(number);
+  #all(): MessageCopy[] {
+    return [...this.#copies.values()].flat();
+  }
+
+  #remove(copy: MessageCopy): void {
+    const { number } = copy.envelope;
+    const copies = this.#copiesOf(number);
+    if (copies.length === 1) this.#copies.delete(number);
+    else copies.splice(copies.indexOf(copy), 1);
   }
 }
 
-function copiesOf(inFlight: InFlightMessage | undefined): InFlightMessage[] {
-  const copies: InFlightMessage[] = [];
-  for (let one = inFlight; one !== undefined; one = one.other) copies.push(one);
-  return copies;
+function toPlainData(copy: MessageCopy): MessageInFlight {
+  const { envelope } = copy;
+  // `messageOf` caches its result in the envelope, which a snapshot must not change.
+  const { body } = messageOf({ ...envelope });
+  return {
+    message: envelope.number,
+    copy: copy.index,
+    src: envelope.src,
+    dest: envelope.dest,
+    body,
+    sentAtMs: copy.sentAtUs / 1000,
+    arrivesAtMs: copy.arrivesAtUs / 1000,
+    setsUp: copy.transit === "set-up",
+  };
 }

@@ -52,7 +52,7 @@ export interface LinkIntervention {
 
 /** Divides the nodes into groups that can't reach each other. Replaces all earlier cuts. */
 export interface PartitionIntervention {
-  /** "partition". */
+  /** The action. */
   kind: "partition";
   /** The groups. Nodes in no group form another one. A single group of all nodes restores all links. */
   groups: readonly (readonly string[])[];
@@ -68,7 +68,7 @@ export interface ProcessIntervention {
 
 /** Makes a node slow. Use 0 ms to restore its normal speed. */
 export interface SlowIntervention {
-  /** "slow". */
+  /** The action. */
   kind: "slow";
   /** The node. */
   node: string;
@@ -84,7 +84,7 @@ export interface SlowIntervention {
 
 /** Changes a node's clocks. */
 export interface ClockIntervention {
-  /** "clock". */
+  /** The action. */
   kind: "clock";
   /** The node. */
   node: string;
@@ -99,7 +99,7 @@ export interface ClockIntervention {
  * problems found afterwards are reported as undecided.
  */
 export interface SendIntervention {
-  /** "send". */
+  /** The action. */
   kind: "send";
   /** The client's id. A client with a new id is created. */
   src: string;
@@ -111,7 +111,7 @@ export interface SendIntervention {
 
 /** Starts another operation of the workload. It is added to the history. */
 export interface AskIntervention {
-  /** "ask". */
+  /** The action. */
   kind: "ask";
   /** The client's id. A client with a new id is created. */
   client: string;

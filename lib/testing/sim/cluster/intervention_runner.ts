@@ -1,9 +1,10 @@
-/** Applies interventions to a running simulation. */
+/** Applies interventions: changes that a user makes to a running simulation, such as dropping a message. */
 import type { Message } from "../../../core/rpc/message.ts";
 import type { Operation } from "../../checkers/history.ts";
 import type { Envelope } from "./envelope.ts";
-import type { Fault } from "../../trace/fault.ts";
+import type { Fault, FaultWindow } from "../../trace/fault.ts";
 import type { InFlightMessages } from "./in_flight_messages.ts";
+import type { NodeMap } from "./node_map.ts";
 import type { NodeProcess } from "./node_process.ts";
 import type {
   ClockIntervention,
@@ -12,7 +13,9 @@ import type {
   InterventionOutcome,
   LinkIntervention,
   MessageIntervention,
+  ProcessIntervention,
   SendIntervention,
+  SlowIntervention,
 } from "./intervention.ts";
 
 /** The environment of an {@linkcode InterventionRunner}. */
@@ -22,7 +25,7 @@ export interface InterventionWorld {
   /** The time at which all faults end, in ms. */
   readonly healsAtMs: number;
   /** The nodes' processes, by id. */
-  readonly processes: ReadonlyMap<string, NodeProcess>;
+  readonly processes: NodeMap<NodeProcess>;
   /** The messages in flight. */
   readonly inFlight: InFlightMessages;
   /** Returns the number of messages sent so far. */
@@ -36,23 +39,29 @@ export interface InterventionWorld {
   /** Records that a message is lost. */
   lose(envelope: Envelope, why: string): void;
   /** Records that a message is duplicated. */
-  doubled(envelope: Envelope): void;
+  duplicated(envelope: Envelope): void;
   /** Sends a client's message. */
   send(message: Message): void;
   /** Adds an operation of a client. */
   ask(client: string, node: string, operation: Operation): void;
-  /** Records an event: its name, and its other fields as the inside of a JSON object. */
-  trace(name: string, fields: string): void;
+  /** Records an event in the trace. */
+  trace(name: string, fields: object): void;
 }
 
 /** The first `msg_id` of messages sent by interventions, far from those of the clients. */
 const FIRST_MSG_ID = 1_000_000_000;
 
+/** One direction of a connection. */
+interface Link {
+  src: string;
+  dest: string;
+}
+
 /** Applies interventions one after the other, and records their outcomes. */
 export class InterventionRunner {
   readonly #world: InterventionWorld;
   readonly #outcomes: InterventionOutcome[];
-  #done = 0;
+  #appliedCount = 0;
   #nextMsgId = FIRST_MSG_ID;
 
   /** @param interventions The interventions, in order. */
@@ -61,15 +70,12 @@ export class InterventionRunner {
     interventions: readonly Intervention[],
   ) {
     this.#world = world;
-    this.#outcomes = interventions.map((intervention) => ({
-      intervention,
-      outcome: "to come",
-    }));
+    this.#outcomes = interventions.map(upcoming);
   }
 
   /** The next intervention; `undefined` if there is none. */
   get next(): Intervention | undefined {
-    return this.#outcomes[this.#done]?.intervention;
+    return this.#outcomes[this.#appliedCount]?.intervention;
   }
 
   /** All interventions, with their outcomes. */
@@ -79,7 +85,7 @@ export class InterventionRunner {
 
   /** Adds an intervention before all future ones. */
   insert(intervention: Intervention): void {
-    this.#outcomes.splice(this.#done, 0, { intervention, outcome: "to come" });
+    this.#outcomes.splice(this.#appliedCount, 0, upcoming(intervention));
   }
 
   /**
@@ -88,33 +94,26 @@ export class InterventionRunner {
    * @param interventions All interventions. Those that have happened already are skipped.
    */
   replan(interventions: readonly Intervention[]): void {
-    const toCome = interventions.slice(this.#done);
-    this.#outcomes.splice(
-      this.#done,
-      Infinity,
-      ...toCome.map((intervention): InterventionOutcome => ({
-        intervention,
-        outcome: "to come",
-      })),
-    );
+    const future = interventions.slice(this.#appliedCount).map(upcoming);
+    this.#outcomes.splice(this.#appliedCount, Infinity, ...future);
   }
 
-  /** Applies the next intervention. */
-  doNext(): void {
-    const number = this.#done++;
-    const { intervention } = this.#outcomes[number]!;
-    const { step: _, atMs: __, ...action } = intervention;
-    const why = this.hindrance(action);
-    const text = JSON.stringify({ ...action, why }).slice(1, -1);
-    this.#world.trace("intervene", `"number":${number},${text}`);
+  /** Applies the next intervention, if there is one. */
+  applyNext(): void {
+    const intervention = this.next;
+    if (intervention === undefined) return;
+    const number = this.#appliedCount++;
+    const { step: _step, atMs: _atMs, ...action } = intervention;
+    const why = this.findObstacle(action);
+    this.#world.trace("intervene", { number, ...action, why });
     this.#outcomes[number] = why === undefined
       ? { intervention, outcome: "done" }
       : { intervention, outcome: "without effect", why };
-    if (why === undefined) this.#do(action);
+    if (why === undefined) this.#apply(action);
   }
 
   /** Returns the reason why an intervention would have no effect now, if there is one. */
-  hindrance(action: InterventionAction): string | undefined {
+  findObstacle(action: InterventionAction): string | undefined {
     const { healsAtMs } = this.#world;
     if (this.#world.nowUs() >= healsAtMs * 1000) {
       return `all faults have ended at ${healsAtMs} ms. Use a longer 'durationMs'`;
@@ -124,57 +123,68 @@ export class InterventionRunner {
       case "deliver":
       case "delay":
       case "duplicate":
-        return this.#problemWith(action);
+        return this.#findMessageObstacle(action);
       case "cut":
-        return this.#links(action).every(([src, dest]) =>
-            this.#isCut(src, dest)
-          )
-          ? `${action.dest} is already cut off from ${action.src}`
-          : undefined;
       case "mend":
-        return this.#links(action).some(([src, dest]) => this.#isCut(src, dest))
-          ? undefined
-          : `the link from ${action.src} to ${action.dest} is not cut`;
+        return this.#findLinkObstacle(action);
       case "crash":
-        return this.#process(action.node).isListening
-          ? undefined
-          : `${action.node} is down`;
       case "restart":
-        return this.#acting("crash", action.node).length > 0
-          ? undefined
-          : `${action.node} is not down`;
       case "pause":
-        return this.#process(action.node).node === undefined
-          ? `${action.node} is down`
-          : this.#process(action.node).isPaused
-          ? `${action.node} is already paused`
-          : undefined;
       case "resume":
-        return this.#process(action.node).isPaused
-          ? undefined
-          : `${action.node} is not paused`;
+        return this.#findProcessObstacle(action);
       default:
         return undefined;
     }
   }
 
-  #problemWith(
+  #findMessageObstacle(
     { message, copy }: MessageIntervention,
   ): string | undefined {
     const found = this.#world.inFlight.find(message, copy);
-    const what = `message ${message}${
-      copy === undefined ? "" : `, copy ${copy},`
-    }`;
-    if (found?.setsUp) {
-      return `${what} initializes a node, so it always arrives`;
+    const subject = copy === undefined
+      ? `message ${message}`
+      : `message ${message}, copy ${copy},`;
+    if (found?.transit === "set-up") {
+      return `${subject} initializes a node, so it always arrives`;
     }
     if (found !== undefined) return undefined;
     return message < this.#world.messages()
-      ? `${what} has arrived, or was lost`
-      : `${what} has not been sent yet`;
+      ? `${subject} has arrived, or was lost`
+      : `${subject} has not been sent yet`;
   }
 
-  #do(action: InterventionAction): void {
+  #findLinkObstacle(action: LinkIntervention): string | undefined {
+    const { kind, src, dest } = action;
+    const links = affectedLinks(action);
+    if (kind === "cut" && links.every((link) => this.#isCut(link))) {
+      return `${dest} is already cut off from ${src}`;
+    }
+    if (kind === "mend" && !links.some((link) => this.#isCut(link))) {
+      return `the link from ${src} to ${dest} is not cut`;
+    }
+    return undefined;
+  }
+
+  #findProcessObstacle(
+    { kind, node }: ProcessIntervention,
+  ): string | undefined {
+    const process = this.#world.processes.require(node);
+    switch (kind) {
+      case "crash":
+        return process.isListening ? undefined : `${node} is down`;
+      case "restart": {
+        const hasCrashed = this.#activeFaultsOf("crash", node).length > 0;
+        return hasCrashed ? undefined : `${node} is not down`;
+      }
+      case "pause":
+        if (process.node === undefined) return `${node} is down`;
+        return process.isPaused ? `${node} is already paused` : undefined;
+      case "resume":
+        return process.isPaused ? undefined : `${node} is not paused`;
+    }
+  }
+
+  #apply(action: InterventionAction): void {
     switch (action.kind) {
       case "drop":
       case "deliver":
@@ -182,11 +192,9 @@ export class InterventionRunner {
       case "duplicate":
         return this.#divert(action);
       case "cut":
-        return this.#cut(
-          this.#links(action).filter(([src, dest]) => !this.#isCut(src, dest)),
-        );
+        return this.#cut(affectedLinks(action));
       case "mend":
-        for (const [src, dest] of this.#links(action)) this.#mend(src, dest);
+        for (const link of affectedLinks(action)) this.#mend(link);
         return;
       case "partition":
         return this.#partition(action.groups);
@@ -197,14 +205,8 @@ export class InterventionRunner {
         return this.#end("crash", action.node);
       case "resume":
         return this.#end("pause", action.node);
-      case "slow": {
-        const { node, messageMs, callbackMs = 0 } = action;
-        this.#end("busy", node);
-        if (messageMs > 0 || callbackMs > 0) {
-          this.#begin({ kind: "busy", node, messageMs, callbackMs });
-        }
-        return;
-      }
+      case "slow":
+        return this.#setSpeed(action);
       case "clock":
         return this.#setClock(action);
       case "send":
@@ -216,11 +218,14 @@ export class InterventionRunner {
 
   #divert({ kind, message, copy, ms = 0 }: MessageIntervention): void {
     const { inFlight } = this.#world;
-    const found = inFlight.find(message, copy)!;
+    const found = inFlight.find(message, copy);
+    if (found === undefined) {
+      throw new Error(`message ${message} is not in flight`);
+    }
     const us = Math.round(ms * 1000);
     switch (kind) {
       case "drop":
-        inFlight.stop(found);
+        inFlight.drop(found);
         return this.#world.lose(found.envelope, "dropped");
       case "deliver":
         return inFlight.reschedule(found, this.#world.nowUs());
@@ -228,7 +233,14 @@ export class InterventionRunner {
         return inFlight.reschedule(found, found.arrivesAtUs + us);
       case "duplicate":
         inFlight.duplicate(found, us);
-        return this.#world.doubled(found.envelope);
+        return this.#world.duplicated(found.envelope);
+    }
+  }
+
+  #setSpeed({ node, messageMs, callbackMs = 0 }: SlowIntervention): void {
+    this.#end("busy", node);
+    if (messageMs > 0 || callbackMs > 0) {
+      this.#begin({ kind: "busy", node, messageMs, callbackMs });
     }
   }
 
@@ -248,86 +260,98 @@ export class InterventionRunner {
     this.#world.send({ src, dest, body: { msg_id, ...body } });
   }
 
-  /** The directions of a link that an intervention affects. */
-  #links(
-    { src, dest, oneWay }: LinkIntervention,
-  ): [src: string, dest: string][] {
-    return oneWay ? [[src, dest]] : [[src, dest], [dest, src]];
+  #isCut(link: Link): boolean {
+    return this.#world.activeFaults().some((fault) => cutsLink(fault, link));
   }
 
-  #isCut(src: string, dest: string): boolean {
-    return this.#world.activeFaults().some((fault) => drops(fault, src, dest));
+  /** Cuts those of the links that are still open. */
+  #cut(links: readonly Link[]): void {
+    const open = links.filter((link) => !this.#isCut(link));
+    if (open.length === 0) return;
+    this.#begin({ kind: "partition", shape: "links", drops: toDrops(open) });
   }
 
-  #cut(links: [src: string, dest: string][]): void {
-    const dropped: Record<string, string[]> = {};
-    for (const [src, dest] of links) (dropped[dest] ??= []).push(src);
-    this.#begin({ kind: "partition", shape: "links", drops: dropped });
-  }
-
-  /** Restores a link. Other links cut by the same partition stay cut. */
-  #mend(src: string, dest: string): void {
+  /** Restores a link: each partition that cuts it gives way to one that cuts only its other links. */
+  #mend(mended: Link): void {
     for (const fault of this.#world.activeFaults()) {
-      if (fault.kind !== "partition" || !drops(fault, src, dest)) continue;
+      if (fault.kind !== "partition" || !cutsLink(fault, mended)) continue;
       this.#world.end(fault);
-      const left = Object.entries(fault.drops!)
-        .map(([to, from]) =>
-          [
-            to,
-            to === dest ? from.filter((id) => id !== src) : from,
-          ] as const
-        )
-        .filter(([, from]) => from.length > 0);
-      if (left.length === 0) continue;
+      const stillCut = toLinks(fault.drops).filter(({ src, dest }) =>
+        src !== mended.src || dest !== mended.dest
+      );
+      if (stillCut.length === 0) continue;
       const at = this.#world.nowUs() / 1000;
-      const shape = "links";
-      this.#world.begin({
-        ...fault,
-        at,
-        shape,
-        drops: Object.fromEntries(left),
-      });
+      const drops = toDrops(stillCut);
+      this.#world.begin({ ...fault, at, shape: "links", drops });
     }
   }
 
+  /** Replaces all partitions. The nodes that are in no group stay together. */
   #partition(groups: readonly (readonly string[])[]): void {
     for (const fault of this.#world.activeFaults()) {
       if (fault.kind === "partition") this.#world.end(fault);
     }
-    const groupOf = new Map(
-      groups.flatMap((group, i) => group.map((node) => [node, i] as const)),
-    );
+    const groupByNode = new Map<string, readonly string[]>();
+    for (const group of groups) {
+      for (const node of group) groupByNode.set(node, group);
+    }
     const nodes = [...this.#world.processes.keys()];
     const links = nodes.flatMap((src) =>
-      nodes.filter((dest) => groupOf.get(src) !== groupOf.get(dest))
-        .map((dest): [string, string] => [src, dest])
+      nodes.filter((dest) => groupByNode.get(src) !== groupByNode.get(dest))
+        .map((dest) => ({ src, dest }))
     );
-    if (links.length > 0) this.#cut(links);
+    this.#cut(links);
   }
 
+  /** Starts a fault that lasts until all faults end. */
   #begin(fault: WithoutTimes<Fault>): void {
     const at = this.#world.nowUs() / 1000;
-    this.#world.begin({ ...fault, at, until: this.#world.healsAtMs } as Fault);
+    this.#world.begin({ ...fault, at, until: this.#world.healsAtMs });
   }
 
   #end(kind: Fault["kind"], node: string): void {
-    for (const fault of this.#acting(kind, node)) this.#world.end(fault);
+    for (const fault of this.#activeFaultsOf(kind, node)) {
+      this.#world.end(fault);
+    }
   }
 
-  #acting(kind: Fault["kind"], node: string): Fault[] {
+  #activeFaultsOf(kind: Fault["kind"], node: string): Fault[] {
     return this.#world.activeFaults().filter((fault) =>
       fault.kind === kind && "node" in fault && fault.node === node
     );
   }
-
-  #process(node: string): NodeProcess {
-    return this.#world.processes.get(node)!;
-  }
 }
 
-type WithoutTimes<F> = F extends Fault ? Omit<F, "at" | "until"> : never;
+/** Omits the times from each member of a union of faults. */
+type WithoutTimes<F> = F extends Fault ? Omit<F, keyof FaultWindow> : never;
 
-function drops(fault: Fault, src: string, dest: string): boolean {
+/** The links that a partition cuts: for each receiver, the senders that can't reach it. */
+type Drops = Record<string, string[]>;
+
+function upcoming(intervention: Intervention): InterventionOutcome {
+  return { intervention, outcome: "to come" };
+}
+
+function affectedLinks({ src, dest, oneWay }: LinkIntervention): Link[] {
+  return oneWay ? [{ src, dest }] : [{ src, dest }, { src: dest, dest: src }];
+}
+
+function cutsLink(fault: Fault, { src, dest }: Link): boolean {
   return fault.kind === "partition" &&
     fault.drops?.[dest]?.includes(src) === true;
+}
+
+function toDrops(links: readonly Link[]): Drops {
+  const drops: Drops = {};
+  for (const { src, dest } of links) {
+    drops[dest] ??= [];
+    drops[dest].push(src);
+  }
+  return drops;
+}
+
+function toLinks(drops: Drops = {}): Link[] {
+  return Object.entries(drops).flatMap(([dest, senders]) =>
+    senders.map((src) => ({ src, dest }))
+  );
 }

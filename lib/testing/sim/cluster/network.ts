@@ -25,8 +25,15 @@ export const DEFAULT_LATENCY: Latency = {
   distribution: "exponential",
   meanMs: 5,
 };
-/** Reordering holds messages back for up to this many times the mean latency, and 1 ms at the least. */
+/** Reordering holds a message back for up to this many times the mean latency. */
 const REORDERING_FACTOR = 20;
+/** Reordering assumes at least this mean latency, so that it also affects an instant network. */
+const MIN_REORDERING_MEAN_US = 1000;
+
+/** The ways to corrupt a line. */
+const CORRUPTIONS = ["junk prefix", "numeric type", "truncation"] as const;
+/** Matches the start of a body whose first field is its type. */
+const BODY_WITH_TYPE = /"body":\{"type":"[^"]*"/;
 
 /** Decides on the latency of messages, and which are lost, duplicated or corrupted. */
 export class Network {
@@ -81,16 +88,16 @@ export class Network {
   /**
    * Returns a random latency of a message, in µs.
    *
-   * @param client Whether one of the two is a client.
+   * @param involvesClient Whether the sender or the receiver is a client.
    * @param maxSlowUs The highest latency that slow links may cause, in µs.
    */
   latencyUs(
     src: string,
     dest: string,
-    client: boolean,
+    involvesClient: boolean,
     maxSlowUs: number,
   ): number {
-    const latency = client ? this.#clientLatency : this.#latency;
+    const latency = involvesClient ? this.#clientLatency : this.#latency;
     let us = drawLatencyUs(latency, this.#random);
     if (this.#faults.size === 0) return us;
     const maxUs = Math.max(us, maxSlowUs);
@@ -99,8 +106,11 @@ export class Network {
         us = Math.min(us * fault.factor, maxUs);
       }
     }
-    if (!client && this.happens("reordering")) {
-      const meanUs = Math.max(1000, this.#latency.meanMs * 1000);
+    if (!involvesClient && this.happens("reordering")) {
+      const meanUs = Math.max(
+        MIN_REORDERING_MEAN_US,
+        this.#latency.meanMs * 1000,
+      );
       us += this.#random.int(Math.round(meanUs) * REORDERING_FACTOR);
     }
     return us;
@@ -113,16 +123,10 @@ export class Network {
    * @param line A message's JSON.
    */
   garble(line: string): string {
-    switch (this.#random.int(3)) {
-      case 0:
-        return "\u0000\ufffd" + line;
-      case 1: {
-        const untyped = line.replace(
-          /"body":\{"type":"[^"]*"/,
-          '"body":{"type":7',
-        );
-        if (untyped !== line) return untyped;
-      }
+    const corruption = this.#random.pick(CORRUPTIONS);
+    if (corruption === "junk prefix") return "\u0000\ufffd" + line;
+    if (corruption === "numeric type" && BODY_WITH_TYPE.test(line)) {
+      return line.replace(BODY_WITH_TYPE, '"body":{"type":7');
     }
     return line.slice(0, this.#random.int(line.length));
   }

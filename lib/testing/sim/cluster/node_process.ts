@@ -16,10 +16,12 @@ import type { Invariant } from "../../checkers/invariants.ts";
 import { mayAnswer, type ObservedRpc } from "../../checkers/observed_rpc.ts";
 import type { Envelope } from "./envelope.ts";
 import type { NodeSnapshot } from "./node_snapshot.ts";
-import { type NodeObserver, reapsAt } from "./observed_node.ts";
+import type { NodeObserver } from "./node_observer.ts";
+import { nextReapTime } from "./observed_node.ts";
 import { runOnPipes } from "./piped_node.ts";
 import type { FullBytesOptions } from "./bytes_options.ts";
-import { type Ending, ENDINGS, Pipes } from "./pipes.ts";
+import { ENDINGS, Pipes } from "./pipes.ts";
+import type { PipesWorld } from "./pipes_world.ts";
 import { ProcessClock } from "./process_clock.ts";
 import {
   type ObservedProcess,
@@ -29,10 +31,15 @@ import {
 } from "./process_observer.ts";
 import { ProcessTimers } from "./process_timers.ts";
 
+/** The probability that a crash asks a process with pipes to end, instead of killing it. */
+const GRACEFUL_CRASH_PROBABILITY = 0.75;
+/** The probability that a timer goes first if input is waiting as well. */
+const TIMER_FIRST_PROBABILITY = 0.5;
+
 /** The environment of a simulated process. */
 export interface ProcessWorld extends ObserverWorld, Scheduler {
-  /** Called when the process starts a turn. The caller must call {@linkcode NodeProcess.endTurn} once all consequences have happened. */
-  turn(process: NodeProcess): void;
+  /** Starts a turn. The world must call {@linkcode NodeProcess.endTurn} once the turn's microtasks have run. */
+  startTurn(process: NodeProcess): void;
   /** Sends a message. */
   send(envelope: Envelope): void;
   /** Called with each log line of a node; `undefined` if log lines are not needed. */
@@ -50,14 +57,17 @@ export interface ProcessOptions extends ObserverOptions {
   /** Present if messages are bytes on stdin and stdout. */
   bytes: FullBytesOptions | undefined;
   /** The time until which the reader of stdout may stop for a while, in µs. */
-  haltsUntilUs: number;
+  stallsUntilUs: number;
   /** Returns the first `msg_id` of a new incarnation. */
   firstMsgId: () => number;
 }
 
 /**
- * A process that runs one node, with its input, timers and clock. It does one
- * thing at a time, a turn: it handles a message, or a timer fires.
+ * A process that runs one node, with its input, timers and clock. It runs in
+ * turns: in each, it either handles a message or fires a timer.
+ *
+ * Messages normally reach the node as whole lines. With the option `bytes`,
+ * they pass through simulated pipes and the library's code for stdio instead.
  */
 export class NodeProcess implements ObservedProcess {
   /** The node's id. */
@@ -73,7 +83,7 @@ export class NodeProcess implements ObservedProcess {
   /** The offset of the wall clock, in ms. */
   wallOffsetMs = 0;
   /** Whether the simulation is ending. Periodic work no longer runs then. */
-  ending = false;
+  isWindingDown = false;
   /** The disk. It survives crashes. */
   readonly journal: MemoryJournal = new MemoryJournal();
   /** Whether the disk is lost before the next start. */
@@ -82,7 +92,7 @@ export class NodeProcess implements ObservedProcess {
   readonly clock: ProcessClock;
   /** The timers of this incarnation. */
   timers: ProcessTimers = new ProcessTimers();
-  /** The event that continues the process. */
+  /** Takes the next turn. It is public so that a snapshot can recognize it in the event queue. */
   readonly wakeEvent: () => void = () => {
     this.#wakeAtUs = Infinity;
     this.#takeTurn();
@@ -91,27 +101,22 @@ export class NodeProcess implements ObservedProcess {
   readonly #options: ProcessOptions;
   #node: AnyNode | undefined;
   readonly #observer: ProcessObserver;
-  /** Messages that have arrived, unless they are in `#pipes`. */
+  /** The unread messages of a process without pipes. */
   #input: Envelope[] = [];
   #pipes: Pipes | undefined;
   /** Resolved once all input has been read. */
   #caughtUp: Deferred<void> | undefined;
-  /** Whether the inbox is looking for unread input. */
-  #catchingUp = false;
-  #paused = false;
+  #isCatchingUp = false;
+  #isPaused = false;
   #wasPaused = false;
-  /** The last time on the node's clock at which something kept it from running, in µs. */
+  /** The last time on the node's clock at which a pause, other work or backpressure delayed it. */
   #heldUpUntilUs = -Infinity;
   #wakeAtUs = Infinity;
   #cancelWake: (() => void) | undefined;
   /** Returns the data of {@linkcode SimulatedProcess.show}. */
   #show: (() => unknown) | undefined;
 
-  /**
-   * Creates a process. It has not started yet.
-   *
-   * @param options The node's id, its options, and how to create it.
-   */
+  /** Creates a process that is down until {@linkcode NodeProcess.start} is called. */
   constructor(world: ProcessWorld, options: ProcessOptions) {
     this.#world = world;
     this.#options = options;
@@ -127,7 +132,7 @@ export class NodeProcess implements ObservedProcess {
 
   /** Whether the process is paused. */
   get isPaused(): boolean {
-    return this.#paused;
+    return this.#isPaused;
   }
 
   /** Whether the process has been paused since it last started. */
@@ -146,32 +151,35 @@ export class NodeProcess implements ObservedProcess {
 
   /** Returns the state of the node, except for cut links. */
   snapshot(): Omit<NodeSnapshot, "unheard"> {
-    const node = this.#node;
-    const isSlow = this.messageMs > 0 || this.callbackMs > 0;
     return {
       id: this.id,
-      state: node === undefined
-        ? "down"
-        : this.#paused
-        ? "paused"
-        : isSlow
-        ? "slow"
-        : "up",
+      state: this.#state,
       incarnation: this.incarnation,
       clockMs: this.clock.nowMs,
       clockRate: this.clock.rate,
       wallOffsetMs: this.wallOffsetMs,
-      unread: this.#pipes?.unread ?? this.#input.length,
-      ...node && {
-        stats: node.stats(),
-        ...reapsAt(node),
-        ...this.#shown(),
-      },
-      ...this.#observer.rpcs(),
+      unread: this.#pipes?.stdin.unreadLines ?? this.#input.length,
+      ...this.#snapshotNode(),
+      ...this.#observer.snapshotRpcs(),
     };
   }
 
-  #shown(): Pick<NodeSnapshot, "shown" | "shownError"> {
+  get #state(): NodeSnapshot["state"] {
+    if (this.#node === undefined) return "down";
+    if (this.#isPaused) return "paused";
+    return this.messageMs > 0 || this.callbackMs > 0 ? "slow" : "up";
+  }
+
+  /** Returns the fields of a snapshot that only a running node has. */
+  #snapshotNode(): Partial<NodeSnapshot> {
+    if (this.#node === undefined) return {};
+    const fields: Partial<NodeSnapshot> = { stats: this.#node.stats() };
+    const reapsAtMs = nextReapTime(this.#node);
+    if (reapsAtMs !== Infinity) fields.reapsAtMs = reapsAtMs;
+    return { ...fields, ...this.#readShownData() };
+  }
+
+  #readShownData(): Pick<NodeSnapshot, "shown" | "shownError"> {
     if (this.#show === undefined) return {};
     try {
       return { shown: structuredClone(this.#show()) };
@@ -192,24 +200,21 @@ export class NodeProcess implements ObservedProcess {
     this.#input = [];
     this.#caughtUp = undefined;
     this.clock.restart();
-    this.#node = this.#options.create(
-      {
-        ...this.#options.nodeOptions,
-        firstMsgId,
-        clock: this.#nodeClock(),
-        onReap: this.#onReap(),
-        ...this.#log(),
-      },
-      this.#observer,
-    );
-    this.#catchingUp = false;
+    const nodeOptions = this.#createNodeOptions(firstMsgId);
+    this.#node = this.#options.create(nodeOptions, this.#observer);
+    this.#isCatchingUp = false;
     if (this.#options.bytes) this.#serve(this.#node, this.#options.bytes);
-    else this.#node.connect(this.#transport());
+    else this.#node.connect(this.#createTransport());
   }
 
-  /** Whether the inbox is looking for unread input. */
+  /** Whether a process with pipes is looking for unread replies, before RPCs time out. */
   get isCatchingUp(): boolean {
-    return this.#catchingUp;
+    return this.#isCatchingUp;
+  }
+
+  /** Whether expired RPCs wait until all input has been read, with or without pipes. */
+  get isReapWaiting(): boolean {
+    return this.#caughtUp !== undefined || this.#isCatchingUp;
   }
 
   /** Whether some output is unwritten. */
@@ -219,13 +224,13 @@ export class NodeProcess implements ObservedProcess {
 
   /** Returns the last time at which something kept the process from running, in ms on its clock. */
   heldUpUntilMs(): number {
-    if (this.#pipes?.holdsBack) this.#holdUp();
+    if (this.#pipes?.hasBackpressure) this.#markHeldUp();
     return this.#heldUpUntilUs / 1000;
   }
 
   /** Whether the reply to an RPC has arrived but is unread. */
-  waitsInInput(rpc: ObservedRpc): boolean {
-    if (this.#pipes) return this.#pipes.holdsReplyTo(rpc);
+  hasUnreadReply(rpc: ObservedRpc): boolean {
+    if (this.#pipes) return this.#pipes.stdin.holdsReplyTo(rpc);
     return this.#input.some(({ message }) =>
       message?.body.in_reply_to === rpc.id && mayAnswer(rpc, message.src)
     );
@@ -239,9 +244,14 @@ export class NodeProcess implements ObservedProcess {
   /** Crashes the process. With pipes, it may instead be asked to end, or lose its reader. */
   crash(): void {
     const { random } = this.#options;
-    if (this.#pipes && this.isListening && random.chance(0.75)) {
+    if (
+      this.#pipes && this.isListening &&
+      random.chance(GRACEFUL_CRASH_PROBABILITY)
+    ) {
       this.#pipes.end(random.pick(ENDINGS));
-    } else this.kill();
+    } else {
+      this.kill();
+    }
   }
 
   /**
@@ -253,23 +263,23 @@ export class NodeProcess implements ObservedProcess {
   stop(last: Envelope): void {
     if (this.#pipes === undefined || !this.isListening) return;
     this.resume();
-    const how = this.#options.random.pick(ENDINGS);
-    if (how !== "SIGTERM") this.#pipes.deliver(last, how === "end of input");
-    this.#pipes.end(how);
+    const { stdin } = this.#pipes;
+    const ending = this.#options.random.pick(ENDINGS);
+    if (ending === "end of input") stdin.deliver(last, "unterminated");
+    if (ending === "broken pipe") stdin.deliver(last);
+    this.#pipes.end(ending);
   }
 
-  /**
-   * Checks that a process with pipes has ended after it was asked to.
-   *
-   * @param isCertain Whether it must have ended. Otherwise it may still be paused or busy.
-   */
-  checkEnded(isCertain: boolean): void {
-    if (this.#pipes?.ending === undefined) return;
-    if (!isCertain && (this.#paused || !this.#pipes.isOverdue)) return;
-    this.#violated(
-      "every-line",
-      `the process did not end after "${this.#pipes.ending}"`,
-    );
+  /** Reports a violation if a process with pipes still runs although it was asked to end. */
+  checkEnded(): void {
+    const ending = this.#pipes?.ending;
+    if (ending === undefined) return;
+    this.#violated("every-line", `the process did not end after "${ending}"`);
+  }
+
+  /** Like {@linkcode NodeProcess.checkEnded}, but excuses a process that is paused or needs more time. */
+  checkEndedIfOverdue(): void {
+    if (!this.#isPaused && this.#pipes?.isOverdue) this.checkEnded();
   }
 
   /** Ends the process at once. Its memory, input and timers are lost. */
@@ -280,7 +290,7 @@ export class NodeProcess implements ObservedProcess {
     this.#node = undefined;
     this.#pipes?.kill();
     this.#pipes = undefined;
-    this.#paused = false;
+    this.#isPaused = false;
     this.#wasPaused = false;
     this.#input = [];
     this.timers = new ProcessTimers();
@@ -288,19 +298,19 @@ export class NodeProcess implements ObservedProcess {
 
   /** Pauses the process, like a garbage collection or SIGSTOP. */
   pause(): void {
-    this.#paused = true;
+    this.#isPaused = true;
     this.#wasPaused = true;
   }
 
   /** Resumes the process. */
   resume(): void {
-    if (!this.#paused) return;
-    this.#paused = false;
+    if (!this.#isPaused) return;
+    this.#isPaused = false;
     if (this.#observer.oracle.due) {
       this.#world.happened("pause across a deadline");
     }
-    this.#holdUp();
-    this.#wake();
+    this.#markHeldUp();
+    this.#scheduleTurn();
   }
 
   /**
@@ -312,7 +322,7 @@ export class NodeProcess implements ObservedProcess {
     this.clock.rate = rate;
     this.#cancelWake?.();
     this.#wakeAtUs = Infinity;
-    this.#wake();
+    this.#scheduleTurn();
   }
 
   /** Returns the time of the wall clock, in ms. Faults may set it back. */
@@ -327,38 +337,36 @@ export class NodeProcess implements ObservedProcess {
    */
   arrive(envelope: Envelope): void {
     if (!this.isListening) return;
-    const isFree = this.#isFree();
-    const waiting = isFree && !this.#pipes
-      ? envelope
-      : { ...envelope, readableAt: this.clock.arrivalMs };
-    if (this.#pipes) return this.#pipes.deliver(waiting);
-    this.#input.push(waiting);
-    if (isFree) this.#takeTurn();
-    else this.#wake();
+    if (this.#pipes) {
+      this.#pipes.stdin.deliver(this.#withArrivalTime(envelope));
+    } else if (this.#isFree()) {
+      this.#input.push(envelope);
+      this.#takeTurn();
+    } else {
+      this.#input.push(this.#withArrivalTime(envelope));
+      this.#scheduleTurn();
+    }
+  }
+
+  #withArrivalTime(envelope: Envelope): Envelope {
+    return { ...envelope, readableAt: this.clock.arrivalMs };
   }
 
   /** Ends a turn: checks its results, and schedules the next one. */
   endTurn(): void {
     if (this.#node === undefined) return;
     if (this.#input.length === 0 && this.#caughtUp !== undefined) {
-      this.#holdUp();
+      this.#markHeldUp();
       this.#caughtUp.resolve();
       this.#caughtUp = undefined;
-      this.#world.turn(this); // the waiting code runs in a turn of its own
-      this.#world.continues();
+      this.#startAsyncTurn(); // for the code that awaits this promise
       return;
     }
     this.clock.endTurn();
-    const reads = this.#pipes
-      ? this.#pipes.isReading || this.#pipes.holdsBack
-      : this.#input.length > 0;
-    if (reads || !this.#isFree()) this.#holdUp();
-    this.#observer.turnEnded(
-      this.#node,
-      this.#caughtUp !== undefined || this.#catchingUp,
-    );
+    if (this.#hasBacklog() || !this.#isFree()) this.#markHeldUp();
+    this.#observer.turnEnded(this.#node);
     this.#pipes?.checkIdle();
-    this.#wake();
+    this.#scheduleTurn();
   }
 
   /** Whether async handlers or other async work of the node is unfinished. */
@@ -377,35 +385,38 @@ export class NodeProcess implements ObservedProcess {
    * @returns The problem, if async work is unfinished.
    */
   checkDrained(): string | undefined {
-    return this.#node && this.#observer.checkDrained(this.#node);
+    if (this.#node === undefined) return undefined;
+    return this.#observer.checkDrained(this.#node);
   }
 
-  #onReap(): NonNullable<NodeOptions["onReap"]> {
+  /** Adds the simulation's clock and listeners to the user's options. */
+  #createNodeOptions(firstMsgId: number): NodeOptions {
     const { incarnation } = this;
-    return (report) => {
-      if (incarnation === this.incarnation) {
-        this.#observer.oracle.reported(report);
-      }
-      this.#options.nodeOptions.onReap?.(report);
-    };
-  }
-
-  /** The node's `log` option, if the simulation needs the log lines. */
-  #log(): Pick<NodeOptions, "log"> {
-    const { logged } = this.#world;
-    const { log } = this.#options.nodeOptions;
-    if (logged === undefined) return {};
-    return {
-      log: (level, text) => {
-        logged(this.id, level, text, this.#observer.logFacts);
-        this.#observer.logFacts = undefined;
-        return log?.(level, text);
+    const { nodeOptions } = this.#options;
+    const options: NodeOptions = {
+      ...nodeOptions,
+      firstMsgId,
+      clock: this.#createNodeClock(),
+      onReap: (report) => {
+        if (incarnation === this.incarnation) {
+          this.#observer.oracle.reported(report);
+        }
+        nodeOptions.onReap?.(report);
       },
     };
+    const { logged } = this.#world;
+    if (logged !== undefined) {
+      options.log = (level, text) => {
+        logged(this.id, level, text, this.#observer.logFacts);
+        this.#observer.logFacts = undefined;
+        return nodeOptions.log?.(level, text);
+      };
+    }
+    return options;
   }
 
-  /** The node's clock. After a crash, code that still runs can't set timers. */
-  #nodeClock(): Clock {
+  /** Creates the node's clock. After a crash, code that still runs can't set timers. */
+  #createNodeClock(): Clock {
     const { incarnation } = this;
     return {
       now: () => this.clock.nowMs,
@@ -418,72 +429,62 @@ export class NodeProcess implements ObservedProcess {
 
   /** Connects the node to pipes. */
   #serve(node: AnyNode, bytes: FullBytesOptions): void {
-    const pipes = new Pipes(
-      {
-        nowUs: () => this.#world.nowUs(),
-        schedule: (us, fn) => this.#world.schedule(us, fn),
-        setTimer: (fn, delayMs) =>
-          this.#world.schedule(
-            this.#world.nowUs() + Math.ceil(delayMs * 1000 / this.clock.rate),
-            fn,
-          ),
-        wake: () => {
-          if (this.#pipes === pipes) this.#wake();
-        },
-        carry: (envelope) => this.#world.send(envelope),
-        moved: (what, count) =>
-          this.#world.trace(what, `"node":"${this.id}","bytes":${count}`),
-        violated: (text) => this.#violated("every-line", text),
-      },
-      this.#options.random,
-      bytes,
-      this.#options.haltsUntilUs,
-    );
+    const { random, stallsUntilUs } = this.#options;
+    const isAlive = (): boolean => this.#pipes === pipes;
+    const world = this.#createPipesWorld(isAlive);
+    const pipes = new Pipes(world, random, bytes, stallsUntilUs);
     this.#pipes = pipes;
-    const isAlive = () => this.#pipes === pipes;
-    runOnPipes(node, pipes, {
+    const exited = runOnPipes(node, pipes, {
       observer: this.#observer,
       isAlive,
-      read: (envelope) => this.#read(envelope),
-      catchesUp: (isCatchingUp) => {
-        this.#catchingUp = isCatchingUp;
+      read: (envelope) => this.#read(node, envelope),
+      startCatchingUp: () => {
+        this.#isCatchingUp = true;
       },
-    }).then((code) => {
-      if (isAlive()) this.#ended(code, pipes);
+      stopCatchingUp: () => {
+        this.#isCatchingUp = false;
+      },
     });
-    this.#world.turn(this);
-    this.#world.continues();
+    exited.then((code) => {
+      if (isAlive()) this.#handleExit(code, pipes);
+    });
+    this.#startAsyncTurn();
   }
 
-  /** Called when the process has ended. */
-  #ended(code: number, pipes: Pipes): void {
-    const ending: Ending | undefined = pipes.ending;
+  #createPipesWorld(isAlive: () => boolean): PipesWorld {
+    const world = this.#world;
+    return {
+      nowUs: () => world.nowUs(),
+      schedule: (us, fn) => world.schedule(us, fn),
+      setTimer: (fn, delayMs) => {
+        const delayUs = Math.ceil(delayMs * 1000 / this.clock.rate);
+        return world.schedule(world.nowUs() + delayUs, fn);
+      },
+      wake: () => {
+        if (isAlive()) this.#scheduleTurn();
+      },
+      send: (envelope) => world.send(envelope),
+      transferred: (direction, count) =>
+        world.trace(direction, `"node":"${this.id}","bytes":${count}`),
+      violated: (text) => this.#violated("every-line", text),
+    };
+  }
+
+  #handleExit(code: number, pipes: Pipes): void {
     this.#world.trace("exit", `"node":"${this.id}","code":${code}`);
-    const wanted = ending === "broken pipe" ? 1 : 0;
-    if (ending === undefined || code !== wanted) {
-      this.#violated(
-        "every-line",
-        `the process ended with exit code ${code} ${
-          ending ? `after "${ending}"` : "although nothing asked it to end"
-        }`,
-      );
-    }
-    const left = pipes.leftOver() ??
-      (this.timers.size > 0 ? "timers of the node were still set" : undefined);
-    if (left !== undefined) {
-      this.#violated("every-line", `after the process had ended, ${left}`);
-    }
+    pipes.checkExit(code, this.timers.size);
     this.checkDrained();
     this.kill();
   }
 
-  #transport(): Transport {
+  /** Creates the transport of a process without pipes. */
+  #createTransport(): Transport {
     const { incarnation } = this;
     return {
       send: (line) => {
         if (incarnation !== this.incarnation || !this.#node) return;
-        this.#observer.mayRefuse(line);
-        const envelope = this.#observer.open(line);
+        this.#observer.throwIfRefused(line);
+        const envelope = this.#observer.readSentLine(line);
         if (envelope) this.#world.send(envelope);
       },
       caughtUp: () => {
@@ -504,21 +505,33 @@ export class NodeProcess implements ObservedProcess {
     }
     const { nowUs } = this.clock;
     const cancel = this.timers.set(fn, nowUs, delayMs * 1000);
-    this.#wake();
+    this.#scheduleTurn();
     return cancel;
   }
 
   #isFree(): boolean {
-    return !this.#paused && this.clock.isFree;
+    return !this.#isPaused && this.clock.isFree;
   }
 
-  #holdUp(): void {
+  /** Whether there is something to do besides the node's timers. */
+  #hasIo(): boolean {
+    return this.#pipes ? this.#pipes.canStep : this.#input.length > 0;
+  }
+
+  /** Whether the process is behind with its input. */
+  #hasBacklog(): boolean {
+    if (this.#pipes === undefined) return this.#input.length > 0;
+    return this.#pipes.isReading || this.#pipes.hasBackpressure;
+  }
+
+  /** Records that the process is delayed now, which excuses a timeout that fires late. */
+  #markHeldUp(): void {
     this.#heldUpUntilUs = this.clock.nowUs;
   }
 
-  /** Schedules the next turn. */
-  #wake(): void {
-    if (this.#node === undefined || this.#paused) return;
+  /** Schedules the next turn, unless an earlier one is scheduled. */
+  #scheduleTurn(): void {
+    if (this.#node === undefined || this.#isPaused) return;
     const at = this.#nextTurnUs();
     if (at >= this.#wakeAtUs) return;
     this.#cancelWake?.();
@@ -527,57 +540,71 @@ export class NodeProcess implements ObservedProcess {
   }
 
   #nextTurnUs(): number {
-    if (this.#pipes ? this.#pipes.ready : this.#input.length > 0) {
-      return this.clock.nextTurnUs;
-    }
+    if (this.#hasIo()) return this.clock.nextTurnUs;
     const due = this.timers.nextTime;
     return due === Infinity ? Infinity : this.clock.whenShows(due);
   }
 
   #takeTurn(): void {
-    if (this.#node === undefined || this.#paused) return;
-    if (!this.#isFree()) return this.#wake();
+    if (this.#node === undefined || this.#isPaused) return;
+    if (!this.#isFree()) return this.#scheduleTurn();
     // This turn may write the output that has kept the process from reading.
-    if (this.#pipes?.holdsBack) this.#holdUp();
-    const due = this.timers.nextTime <= this.clock.nowUs;
-    if (this.#pipes?.handsOver) return this.#step(this.#pipes);
-    const readable = this.#pipes?.ready ?? this.#input.length > 0;
-    if (due && (!readable || this.#options.random.chance(0.5))) {
-      this.#world.turn(this);
-      this.#observer.timerFires();
-      this.#fire(this.timers.take());
-    } else if (readable) {
-      if (this.#pipes) return this.#step(this.#pipes);
-      this.#world.turn(this);
-      this.#read(this.#input.shift()!);
-    } else this.#wake();
+    if (this.#pipes?.hasBackpressure) this.#markHeldUp();
+    if (this.#isTimerNext()) this.#fireTimer();
+    else if (this.#hasIo()) this.#handleIo(this.#node);
+    else this.#scheduleTurn();
   }
 
-  #step(pipes: Pipes): void {
-    this.#world.turn(this);
-    this.#world.continues();
-    pipes.step();
+  /** Decides whether this turn fires a timer. */
+  #isTimerNext(): boolean {
+    if (this.timers.nextTime > this.clock.nowUs) return false;
+    // In a real process, a line that was read reaches the node in a microtask.
+    if (this.#pipes?.hasLineForNode) return false;
+    return !this.#hasIo() ||
+      this.#options.random.chance(TIMER_FIRST_PROBABILITY);
   }
 
-  #read({ line, number, message, garbled, readableAt }: Envelope): void {
+  #handleIo(node: AnyNode): void {
+    const envelope = this.#input.shift();
+    if (envelope) {
+      this.#world.startTurn(this);
+      this.#read(node, envelope);
+    } else if (this.#pipes) {
+      this.#startAsyncTurn();
+      this.#pipes.step();
+    }
+  }
+
+  /** Starts a turn that lasts until no microtask is left. */
+  #startAsyncTurn(): void {
+    this.#world.startTurn(this);
+    this.#world.continueTurn();
+  }
+
+  /** Passes a line to the node, and tells the observer about it. */
+  #read(node: AnyNode, envelope: Envelope): void {
+    const { line, number, message, garbled, readableAt } = envelope;
     this.clock.compute(this.messageMs);
-    // Replies have been parsed already.
+    // The envelope of a reply always has the parsed message.
     if (message?.body.in_reply_to !== undefined) {
       this.#observer.oracle.arrived(message, number);
     }
     if (garbled && line !== "") this.#observer.oracle.invalid();
-    else if (idOf(this.#node!) === undefined && message?.body.type !== "init") {
+    else if (idOf(node) === undefined && message?.body.type !== "init") {
       this.#world.happened("request before init");
     }
     try {
-      this.#node!.receive(line, readableAt);
+      node.receive(line, readableAt);
     } catch (error) {
       const invariant = isMessage(line) ? "failures-contained" : "bad-input";
       this.#violated(invariant, `the node threw ${error} at ${line}`);
     }
   }
 
-  #fire(timer: () => void): void {
+  #fireTimer(): void {
+    this.#world.startTurn(this);
+    this.#observer.timerFires();
+    const timer = this.timers.take();
     try {
       timer();
     } catch (error) {

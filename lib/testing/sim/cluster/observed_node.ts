@@ -1,5 +1,4 @@
 /** A node that reports its actions to an observer. */
-import { ErrorCode, RpcError } from "../../../util/errors.ts";
 import type { Body, Message } from "../../../core/rpc/message.ts";
 import type {
   AnyNode,
@@ -21,92 +20,18 @@ import type { LogFacts } from "../../../core/node/log_facts.ts";
 import type { BodyIds } from "../../../core/node/protocol.ts";
 import { watching } from "../../../util/abort_listeners.ts";
 import { applyMiddleware } from "./middleware.ts";
+import type {
+  HandledRequest,
+  NodeObserver,
+  RpcEndListener,
+} from "./node_observer.ts";
 
-/** Is notified of the actions of an observed node. */
-export interface NodeObserver {
-  /** The number of times that the node's process has started. */
-  readonly incarnation: number;
-  /** The facts of the node's next log line. The node sets them. */
-  logFacts: LogFacts | undefined;
-  /** Called before an RPC passes through the program's own `send`. */
-  sendsThroughOverride(): void;
-  /**
-   * Called when the node has sent an RPC.
-   *
-   * @param id Its `msg_id`.
-   * @param mayThrow Whether its callback may throw because of a fault.
-   * @returns A function to call with the RPC's result. It returns whether the callback must throw.
-   */
-  registered(
-    id: number,
-    dest: string,
-    options: RpcOptions,
-    mayThrow: boolean,
-  ): (error: RpcError | undefined, reply: Body | undefined) => boolean;
-  /** Called when sending an RPC has failed. */
-  refused(error: unknown): void;
-  /** Called when the node continues asynchronously. */
-  goesOn(): void;
-  /**
-   * Called when a function of the node has returned. A promise must settle
-   * before the simulation ends.
-   *
-   * @param result The returned value.
-   * @param what Describes the function.
-   * @param settled Called with the value, once it is available.
-   */
-  returned(
-    result: unknown,
-    what: () => string,
-    settled?: (value: unknown) => void,
-  ): void;
-  /**
-   * Called when a handler has returned nothing, or the node has replied by other means.
-   *
-   * @param replies Whether the node has replied.
-   */
-  handled(request: HandledRequest, replies: boolean): void;
-  /**
-   * Called when the node starts or stops periodic work.
-   *
-   * @param change 1 or -1.
-   */
-  periodic(change: number): void;
-  /**
-   * Called when the node schedules delayed work, and when that ends.
-   *
-   * @param change 1 or -1.
-   */
-  delayed(change: number): void;
-  /** Called when delayed work is due. Returns whether it runs. */
-  elapses(): boolean;
-  /** Called when periodic work is due. Returns whether it runs. */
-  ticks(): boolean;
-  /** Called when the node is closing. */
-  closing(): void;
-}
-
-/** A request that a node has handled. */
-export interface HandledRequest {
-  /** The sender. */
-  src: string;
-  /** The request's type. */
-  type: string;
-  /** The request's `msg_id`. */
-  msgId: number | undefined;
-}
-
-/** Explains why a request has no reply although its handler has returned. */
-export function silenceOf({ type }: HandledRequest): string {
-  return `the handler of ${JSON.stringify(type)} returned nothing`;
-}
-
+/** Exposes a protected member of `Node`. A symbol can't clash with the members of a user's subclass. */
 const nextReap: unique symbol = Symbol("nextReap");
 
-/** Returns the time at which an observed node next looks for expired RPCs. */
-export function reapsAt(node: AnyNode): { reapsAtMs?: number } {
-  const at = (node as unknown as { [nextReap]: number })[nextReap];
-  return at === Infinity ? {} : { reapsAtMs: at };
+/** Returns the time at which an observed node next looks for expired RPCs; `Infinity` if it has none. */
+export function nextReapTime(observedNode: AnyNode): number {
+  return Reflect.get(observedNode, nextReap);
 }
 
 /** Thrown by callbacks because of the fault "throw". */
@@ -115,12 +40,14 @@ class PlannedError extends Error {
 }
 
 /**
- * Creates a subclass whose nodes report their actions to an observer. Its methods
- * check the form of a call themselves, because they pass on other arguments.
+ * Creates a subclass whose nodes report their actions to an observer.
+ *
+ * The overrides validate their own arguments with `FORMS`. The base class can't
+ * do that, because it receives wrappers instead of the user's functions.
  *
  * @param Base The class of the nodes to observe.
  */
-export function observed(
+export function createObservedClass(
   Base: typeof Node,
 ): new (options: NodeOptions, observer: NodeObserver) => Node {
   return class ObservedNode extends Base {
@@ -133,7 +60,11 @@ export function observed(
       this.#observer = observer;
     }
 
-    /** In Maelstrom, the `msg_id` of `init` shows this. With wipes, `init` says it, and is wrong. */
+    /**
+     * A real node infers a restart from Maelstrom's message numbers, which a
+     * simulation lacks. In a run that wipes disks, nodes start independently,
+     * and must believe an `init` that says that they are new.
+     */
     override get isRestarted(): boolean {
       if (this.startsIndependently) return super.isRestarted;
       return this.#observer.incarnation > 1;
@@ -147,16 +78,14 @@ export function observed(
       FORMS.on.check(arguments, this);
       const handle = applyMiddleware(this, type, handler);
       super.on<B>(type, (request: Message<B & Body>, limits) => {
-        const asked = handled(request); // before the handler may change it
+        const summary = summarize(request); // the handler may change the request
         const result = handle(request, limits);
         this.#observer.returned(
           result,
-          () =>
-            `the handler of ${
-              JSON.stringify(type)
-            } for message ${asked.msgId} of ${asked.src}`,
+          () => describeHandler(type, summary),
           (value) => {
-            if (value === undefined) this.#observer.handled(asked, false);
+            if (value !== undefined) return;
+            this.#observer.handled(summary, "returned nothing");
           },
         );
         return result as HandlerResult;
@@ -169,13 +98,13 @@ export function observed(
     ): void {
       FORMS.reply.check(arguments, this);
       super.reply(request, body);
-      this.#observer.handled(handled(request), true);
+      this.#observer.handled(summarize(request), "replied");
     }
 
     override every(ms: number, fn: () => unknown): () => void {
       FORMS.every.check(arguments, this);
       const stop = super.every(ms, () => {
-        if (!this.#observer.ticks()) return;
+        if (!this.#observer.timerDue("every")) return;
         const result = fn();
         this.#observer.returned(
           result,
@@ -183,20 +112,25 @@ export function observed(
         );
         return result;
       });
-      this.#observer.periodic(1);
-      let stopped = false;
+      this.#observer.timerAdded("every");
+      let isActive = true;
       return () => {
         stop();
-        if (!stopped) this.#observer.periodic(-1);
-        stopped = true;
+        if (isActive) this.#observer.timerRemoved("every");
+        isActive = false;
       };
     }
 
     override after(ms: number, fn: () => unknown): () => void {
       FORMS.after.check(arguments, this);
+      let isActive = true;
+      const deactivate = () => {
+        if (isActive) this.#observer.timerRemoved("after");
+        isActive = false;
+      };
       const cancel = super.after(ms, () => {
-        end();
-        if (!this.#observer.elapses()) return;
+        deactivate();
+        if (!this.#observer.timerDue("after")) return;
         const result = fn();
         this.#observer.returned(
           result,
@@ -204,15 +138,10 @@ export function observed(
         );
         return result;
       });
-      this.#observer.delayed(1);
-      let ended = false;
-      const end = () => {
-        if (!ended) this.#observer.delayed(-1);
-        ended = true;
-      };
+      this.#observer.timerAdded("after");
       return () => {
         cancel();
-        end();
+        deactivate();
       };
     }
 
@@ -229,11 +158,14 @@ export function observed(
 
     override close(...args: Parameters<Node["close"]>): Promise<void> {
       this.#observer.closing();
-      this.#observer.goesOn();
+      this.#observer.continueTurn();
       return super.close(...args);
     }
 
-    /** The network corrupts a line by its bytes, so another order would change the runs of seeds and links that users have kept. */
+    /**
+     * Leaves the fields of a reply in the handler's order. The network corrupts
+     * the text of a line, so reordering them would change the runs of known seeds.
+     */
     protected override get ordersReplies(): boolean {
       return false;
     }
@@ -252,87 +184,95 @@ export function observed(
     override rpc<R = Body>(
       dest: string,
       body: SendBody,
-      third?: RpcOptions | RpcCallback<R & Body>,
-      fourth?: RpcOptions,
+      callbackOrOptions?: RpcOptions | RpcCallback<R & Body>,
+      options?: RpcOptions,
     ): Promise<R & Body> | number {
-      if (!isRightRpc(arguments.length, dest, body, third, fourth)) {
+      if (
+        !isRightRpc(arguments.length, dest, body, callbackOrOptions, options)
+      ) {
+        // Throws, or warns and calls `rpc` again with corrected arguments.
         const { rpc } = ObservedNode.prototype;
         return repairRpc(this, rpc, arguments) as Promise<R & Body> | number;
       }
       if (overridesSend(this)) this.#observer.sendsThroughOverride();
-      return typeof third === "function"
-        ? this.#calledBack(dest, body, third as RpcCallback, fourth ?? {})
-        : this.#promised<R>(dest, body, third ?? {});
+      return typeof callbackOrOptions === "function"
+        ? this.#rpcWithCallback(
+          dest,
+          body,
+          callbackOrOptions as RpcCallback,
+          options ?? {},
+        )
+        : this.#rpcWithPromise<R>(dest, body, callbackOrOptions ?? {});
     }
 
-    #promised<R>(
+    #rpcWithPromise<R>(
       dest: string,
       body: SendBody,
       options: RpcOptions,
     ): Promise<R & Body> {
       const observer = this.#observer;
-      const before = latestRpcIdOf(this);
+      // The promise doesn't show the RPC's id, or whether it was sent at all.
+      const previousId = latestRpcIdOf(this);
       const promise = watching(
         options.signal,
         () => super.rpc<R>(dest, body, options),
       );
-      observer.goesOn();
+      observer.continueTurn();
       const id = latestRpcIdOf(this);
-      const wasRefused = id === undefined || id === before;
+      const wasRefused = id === undefined || id === previousId;
       if (wasRefused) return promise;
-      const ended = observer.registered(id, dest, options, false);
+      const ended = observer.rpcSent(id, dest, options, "promise");
       return promise.then((reply) => {
-        observer.goesOn();
+        observer.continueTurn();
         ended(undefined, reply);
         return reply;
       }, (error) => {
-        observer.goesOn();
+        observer.continueTurn();
         ended(error, undefined);
         throw error;
       });
     }
 
-    #calledBack(
+    #rpcWithCallback(
       dest: string,
       body: SendBody,
       callback: RpcCallback,
       options: RpcOptions,
     ): number {
       const observer = this.#observer;
-      // Registered below: no callback is invoked before `rpc` has returned.
-      let ended = (_?: RpcError, __?: Body): boolean => false;
-      let id;
+      // Replaced once the id is known. No callback runs before `rpc` has returned.
+      let ended: RpcEndListener = () => false;
+      const observedCallback: RpcCallback = (error, reply) => {
+        const mustThrow = ended(error, reply);
+        const result = callback(error, reply);
+        observer.returned(result, () => `the callback of an RPC to ${dest}`);
+        this.#hasThrown = mustThrow;
+        if (mustThrow) throw new PlannedError("a callback throws, as planned");
+        return result;
+      };
+      let id: number;
       try {
-        const told: RpcCallback = (error, reply) => {
-          const throws = ended(error, reply);
-          const result = callback(error, reply);
-          observer.returned(result, () => `the callback of an RPC to ${dest}`);
-          this.#hasThrown = throws;
-          if (throws) throw new PlannedError("a callback throws, as planned");
-          return result;
-        };
         id = watching(
           options.signal,
-          () => super.rpc(dest, body, told, options),
+          () => super.rpc(dest, body, observedCallback, options),
         );
       } catch (error) {
-        observer.refused(error);
+        observer.rpcRefused(error);
         throw error;
       }
-      ended = observer.registered(id, dest, options, true);
+      ended = observer.rpcSent(id, dest, options, "callback");
       return id;
     }
   };
 }
 
-function handled(
+function summarize(
   { src, body: { type, msg_id } }: Message<{ type: string } & BodyIds>,
 ): HandledRequest {
   return { src, type, msgId: msg_id ?? undefined };
 }
 
-/** Whether an error means that too many RPCs are pending. */
-export function saysFull(error: unknown): boolean {
-  return error instanceof RpcError &&
-    error.code === ErrorCode.temporarilyUnavailable;
+function describeHandler(type: string, { msgId, src }: HandledRequest): string {
+  const name = JSON.stringify(type);
+  return `the handler of ${name} for message ${msgId} of ${src}`;
 }

@@ -14,8 +14,10 @@ export interface PipedProcess {
   isAlive(): boolean;
   /** Passes a line to the node. */
   read(envelope: Envelope): void;
-  /** Called when the inbox starts or stops looking for unread input. */
-  catchesUp(isCatchingUp: boolean): void;
+  /** Called when the process starts to look for unread replies, before RPCs time out. */
+  startCatchingUp(): void;
+  /** Called when it has found that no input is left. */
+  stopCatchingUp(): void;
 }
 
 /**
@@ -31,15 +33,15 @@ export function runOnPipes(
   const served: ServedNode = {
     connect: (transport) =>
       node.connect(observedTransport(transport, pipes, process)),
-    // The pipes know when a line arrived. The inbox would have to estimate it.
+    // The envelope has the exact time of arrival, so the process's estimate is ignored.
     receive: (line) => {
       if (!process.isAlive()) return;
-      const envelope = pipes.received(line);
+      const envelope = pipes.stdin.checkReceived(line);
       if (envelope) process.read({ ...envelope, line });
     },
     reject: (start, error) => {
       if (!process.isAlive()) return;
-      pipes.skipped(start);
+      pipes.stdin.checkSkipped(start);
       process.observer.oracle.invalid();
       node.reject(start, error);
     },
@@ -47,38 +49,48 @@ export function runOnPipes(
     stats: () => node.stats(),
     now: () => node.now(),
   };
-  const { runtime, serveOptions: { lines, ...limits } } = pipes;
+  const { runtime } = pipes;
+  const { lines, ...limits } = pipes.createServeOptions();
   const settings = { ...limits, runtime, log: () => {} };
   return pipe(runtime.stdin, lines, served, runtime.stdout, settings);
 }
 
+/** Wraps the real transport, so that the simulation can refuse and check the node's messages. */
 function observedTransport(
   transport: Transport,
   pipes: Pipes,
   process: PipedProcess,
 ): Transport {
   const { observer } = process;
+  const { sendReply, caughtUp } = transport;
+  if (sendReply === undefined || caughtUp === undefined) {
+    throw new TypeError(
+      "a transport on pipes needs 'sendReply' and 'caughtUp'",
+    );
+  }
+  const countDropped = () => transport.droppedReplies ?? 0;
   const send = (line: string, write: () => void, expiresAt?: number) => {
     if (!process.isAlive()) return;
-    observer.mayRefuse(line);
+    observer.throwIfRefused(line);
     write();
-    const envelope = observer.open(line);
-    if (envelope) pipes.sent(envelope, expiresAt);
+    const envelope = observer.readSentLine(line);
+    if (envelope) pipes.expectOutput(envelope, expiresAt);
   };
-  pipes.droppedReplies = () => transport.droppedReplies ?? 0;
+  pipes.trackDroppedReplies(countDropped);
   return {
     send: (line) => send(line, () => transport.send(line)),
     sendReply: (line, expiresAt) =>
-      send(line, () => transport.sendReply!(line, expiresAt), expiresAt),
+      send(line, () => sendReply.call(transport, line, expiresAt), expiresAt),
     get droppedReplies() {
-      return transport.droppedReplies ?? 0;
+      return countDropped();
     },
     caughtUp: (lateMs) => {
       observer.oracle.waitsForInput();
-      const handled = transport.caughtUp!(lateMs);
-      process.catchesUp(handled !== undefined);
-      return handled?.then(() => {
-        if (process.isAlive()) process.catchesUp(false);
+      const inputRead = caughtUp.call(transport, lateMs);
+      if (inputRead === undefined) process.stopCatchingUp();
+      else process.startCatchingUp();
+      return inputRead?.then(() => {
+        if (process.isAlive()) process.stopCatchingUp();
       });
     },
   };

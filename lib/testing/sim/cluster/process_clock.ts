@@ -2,8 +2,9 @@
 
 /**
  * A clock that may run too fast or too slow. It also counts the time that the
- * process computes: a turn takes no time in the simulation, so the clock moves
- * on within the turn, and the process is busy for as long afterwards.
+ * process computes: a turn, in which it handles one message or timer, takes no
+ * simulated time. Instead, this clock jumps ahead during the turn, and the
+ * process is busy until the simulation has caught up.
  */
 export class ProcessClock {
   readonly #worldNowUs: () => number;
@@ -11,7 +12,9 @@ export class ProcessClock {
   #shownUs = 0;
   #sinceUs = 0;
   #rate = 1;
+  /** The time that the current turn has spent computing. */
   #computedUs = 0;
+  /** The simulated time until which the process is busy. */
   #freeAtUs = 0;
 
   /** @param worldNowUs Returns the simulated time in whole µs. */
@@ -60,21 +63,17 @@ export class ProcessClock {
     return Math.max(this.#worldNowUs(), this.#freeAtUs);
   }
 
-  /** The process starts, and is free. */
+  /** Frees the process, because a restart abandons its work. */
   restart(): void {
     this.#freeAtUs = this.#worldNowUs();
   }
 
-  /**
-   * The process computes within its turn.
-   *
-   * @param ms The time it takes, in ms.
-   */
+  /** Advances the clock by the time that some work in the current turn takes. */
   compute(ms: number): void {
     this.#computedUs += ms * 1000;
   }
 
-  /** The turn ends. The process is busy for as long as it has computed. */
+  /** Ends the turn. The process then stays busy for as long as it has computed. */
   endTurn(): void {
     if (this.#computedUs === 0) return;
     this.#freeAtUs = this.#worldNowUs() + this.#computedUs;
@@ -92,7 +91,8 @@ export class ProcessClock {
   whenShows(shownUs: number): number {
     const passedUs = Math.ceil((shownUs - this.#shownUs) / this.#rate);
     let at = Math.max(this.nextTurnUs, this.#sinceUs + passedUs);
-    while (this.#shownAt(at) < shownUs) at++; // rounding
+    // Floating-point rounding may leave the clock just short of the time.
+    while (this.#shownAt(at) < shownUs) at++;
     return at;
   }
 

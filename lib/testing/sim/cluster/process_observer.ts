@@ -11,17 +11,22 @@ import type { Random } from "../../../util/random.ts";
 import { type Invariant, RpcOracle } from "../../checkers/invariants.ts";
 import type { ObservedRpc } from "../../checkers/observed_rpc.ts";
 import type { Sometimes } from "../../checkers/sometimes.ts";
-import { type Envelope, Opener } from "./envelope.ts";
+import type { Envelope } from "./envelope.ts";
+import { SentLineReader } from "./sent_line_reader.ts";
 import {
   ENDED_KEPT,
   type EndedCallback,
   type NodeSnapshot,
+  type PendingCallback,
 } from "./node_snapshot.ts";
-import {
-  type HandledRequest,
-  type NodeObserver,
-  saysFull,
-} from "./observed_node.ts";
+import type {
+  HandledRequest,
+  Handling,
+  NodeObserver,
+  RpcEndListener,
+  RpcStyle,
+  TimerKind,
+} from "./node_observer.ts";
 import type { ProcessClock } from "./process_clock.ts";
 import type { ProcessTimers } from "./process_timers.ts";
 import { UnfinishedWork } from "./unfinished_work.ts";
@@ -32,7 +37,7 @@ export interface ObserverWorld {
   /** Returns the simulated time in whole µs. */
   nowUs(): number;
   /** Called when the process's turn continues asynchronously. */
-  continues(): void;
+  continueTurn(): void;
   /** Returns the number of messages sent so far, by anyone. */
   messages(): number;
   /** Whether sending a request fails, because of a fault. */
@@ -40,13 +45,15 @@ export interface ObserverWorld {
   /** Records an event: its name, and its other fields as the inside of a JSON object. */
   trace(name: string, fields: string): void;
   /** Called when an RPC was sent. */
-  registered(): void;
-  /** Called when an RPC has ended. Returns whether snapshots need it. */
-  ended(how: EndedCallback["how"]): boolean;
+  rpcSent(): void;
+  /** Called when an RPC has ended. */
+  rpcEnded(outcome: EndedCallback["how"]): void;
+  /** Whether the user may take snapshots of the simulation. */
+  isInspected(): boolean;
   /** Counts a rare event. */
-  happened(what: Sometimes): void;
-  /** Called when a handler has returned nothing (false), or its node has replied by other means (true). */
-  handled(node: string, request: HandledRequest, replies: boolean): void;
+  happened(event: Sometimes): void;
+  /** Called when a handler has returned nothing, or its node has called `reply`. */
+  handled(node: string, request: HandledRequest, handling: Handling): void;
   /** Reports a broken invariant. */
   violated(invariant: Invariant, text: string, node: string): void;
 }
@@ -68,15 +75,17 @@ export interface ObservedProcess {
   /** The probability that an RPC's callback throws. */
   readonly throwProbability: number;
   /** Whether the simulation is ending. Periodic work no longer runs then. */
-  readonly ending: boolean;
-  /** Whether the inbox is looking for unread input. */
+  readonly isWindingDown: boolean;
+  /** Whether a process with pipes is looking for unread replies, before RPCs time out. */
   readonly isCatchingUp: boolean;
+  /** Whether expired RPCs wait until all input has been read, with or without pipes. */
+  readonly isReapWaiting: boolean;
   /** Whether some output is unwritten. */
   readonly isWriting: boolean;
   /** Returns the last time at which something kept the process from running, in ms on its clock. */
   heldUpUntilMs(): number;
   /** Whether the reply to an RPC has arrived but is unread. */
-  waitsInInput(rpc: ObservedRpc): boolean;
+  hasUnreadReply(rpc: ObservedRpc): boolean;
 }
 
 /** Options of a {@linkcode ProcessObserver}. */
@@ -90,27 +99,31 @@ export interface ObserverOptions {
 }
 
 /**
- * The longest time that an inbox needs to find out that no input is left, in ms.
+ * The longest time that a process needs to find out that stdin is empty.
  * After a late timer it looks eight times, 4 ms apart, and possibly longer if the
  * clock's speed changes.
  */
-const LOOK_MS = 48;
+const MAX_CATCH_UP_MS = 48;
 
-/** Observes a node's messages, RPCs, timers and async work. */
+/**
+ * Observes a node's messages, RPCs, timers and async work. It feeds an "oracle":
+ * an independent model of the pending RPCs, which reports a violation whenever
+ * the node disagrees with it.
+ */
 export class ProcessObserver implements NodeObserver {
   logFacts: NodeObserver["logFacts"];
   readonly #world: ObserverWorld;
   readonly #process: ObservedProcess;
   readonly #options: ObserverOptions;
   #oracle: RpcOracle;
-  #opener: Opener;
+  #reader: SentLineReader;
   #unfinished = new UnfinishedWork();
-  #periodicCount = 0;
-  #delayedCount = 0;
+  /** The number of active timers of `node.every` and `node.after`. */
+  #timerCounts: Record<TimerKind, number> = { every: 0, after: 0 };
   /** Whether the last message was refused because of a fault. */
-  #refused = false;
-  /** Whether the turn started with a timer of the RPCs. */
-  #isTimerTurn = false;
+  #wasRefusedByFault = false;
+  /** Whether the turn began with a timer that is not the user's, and thus expires RPCs. */
+  #isReaperTurn = false;
   /** The last RPCs that ended, if someone inspects the simulation. */
   readonly #ended: EndedCallback[] = [];
 
@@ -126,8 +139,8 @@ export class ProcessObserver implements NodeObserver {
     this.#world = world;
     this.#process = process;
     this.#options = options;
-    this.#oracle = this.#newOracle(0);
-    this.#opener = new Opener(process.id);
+    this.#oracle = this.#createOracle(0);
+    this.#reader = new SentLineReader(process.id);
   }
 
   /** The expected state of the node's RPCs. */
@@ -143,11 +156,11 @@ export class ProcessObserver implements NodeObserver {
   /** The longest time for which RPCs may still be pending, or handlers wait for a timer, in ms. */
   get drainsInMs(): number {
     const { timers, clock } = this.#process;
-    const waits = this.isHandling && timers.size > this.#periodicCount;
-    return Math.max(
-      this.#oracle.drainsInMs,
-      waits ? (timers.nextTime - clock.nowUs) / 1000 + 1 : 0,
-    );
+    const hasOneShotTimer = timers.size > this.#timerCounts.every;
+    const mayAwaitTimer = this.isHandling && hasOneShotTimer;
+    // The extra millisecond lets the timer fire before the wait ends.
+    const timerMs = (timers.nextTime - clock.nowUs) / 1000 + 1;
+    return Math.max(this.#oracle.drainsInMs, mayAwaitTimer ? timerMs : 0);
   }
 
   /**
@@ -156,26 +169,23 @@ export class ProcessObserver implements NodeObserver {
    * @param firstMsgId The `msg_id` of the node's first message.
    */
   started(firstMsgId: number): void {
-    this.#oracle = this.#newOracle(firstMsgId);
-    this.#opener = new Opener(this.#process.id, firstMsgId);
+    this.#oracle = this.#createOracle(firstMsgId);
+    this.#reader = new SentLineReader(this.#process.id, firstMsgId);
     this.#unfinished = new UnfinishedWork();
-    this.#periodicCount = this.#delayedCount = 0;
+    this.#timerCounts = { every: 0, after: 0 };
     this.#ended.length = 0;
   }
 
   /** Called when a turn starts with a timer. */
   timerFires(): void {
-    this.#isTimerTurn = true;
+    this.#isReaperTurn = true;
   }
 
-  /**
-   * Called when the node's turn has ended.
-   *
-   * @param waits Whether expired RPCs wait until the input has been read.
-   */
-  turnEnded(node: AnyNode, waits: boolean): void {
-    this.#oracle.turnEnded(node, this.#isTimerTurn && !waits);
-    this.#isTimerTurn = false;
+  /** Compares the node with the oracle at the end of a turn. */
+  turnEnded(node: AnyNode): void {
+    const hasReaped = this.#isReaperTurn && !this.#process.isReapWaiting;
+    this.#oracle.turnEnded(node, hasReaped);
+    this.#isReaperTurn = false;
   }
 
   /**
@@ -185,7 +195,7 @@ export class ProcessObserver implements NodeObserver {
    */
   checkDrained(node: AnyNode): string | undefined {
     this.#oracle.drained(node);
-    return this.#unfinished.problem();
+    return this.#unfinished.describe();
   }
 
   /**
@@ -195,9 +205,10 @@ export class ProcessObserver implements NodeObserver {
    * @param line The message that the node sends.
    * @throws {RpcError} The message is refused.
    */
-  mayRefuse(line: string): void {
-    this.#refused = !line.includes('"in_reply_to":') && this.#world.refuses();
-    if (!this.#refused) return;
+  throwIfRefused(line: string): void {
+    const isReply = line.includes('"in_reply_to":');
+    this.#wasRefusedByFault = !isReply && this.#world.refuses();
+    if (!this.#wasRefusedByFault) return;
     throw new RpcError(
       ErrorCode.temporarilyUnavailable,
       "the output is full, as planned",
@@ -209,61 +220,50 @@ export class ProcessObserver implements NodeObserver {
    *
    * @returns `undefined` if it is invalid.
    */
-  open(line: string): Envelope | undefined {
-    const envelope = this.#opener.open(line);
+  readSentLine(line: string): Envelope | undefined {
+    const envelope = this.#reader.read(line);
     if (isTooDeep(line)) {
       this.#violated("bad-input", `the node sent ${TOO_DEEP}`);
       return undefined;
     }
     if (envelope === undefined) {
       this.#violated("bad-input", `the node sent an invalid message: ${line}`);
-    } else envelope.sentAt = this.#process.clock.nowMs;
+      return undefined;
+    }
+    envelope.sentAt = this.#process.clock.nowMs;
     return envelope;
   }
 
   /** Returns the node's RPCs for a snapshot: the pending ones, and the last that have ended. */
-  rpcs(): Pick<NodeSnapshot, "pending" | "ended"> {
+  snapshotRpcs(): Pick<NodeSnapshot, "pending" | "ended"> {
     const { node, clock: { nowMs } } = this.#process;
     const pending = node === undefined ? [] : this.#oracle.list();
     return {
-      pending: pending.map(({ id, dest, registeredAt, deadline }) => ({
-        id,
-        dest,
-        registeredAtMs: registeredAt,
-        deadlineMs: deadline,
-        left: Math.max(
-          0,
-          Math.min(1, (deadline - nowMs) / (deadline - registeredAt)),
-        ),
-      })),
+      pending: pending.map((rpc) => snapshotPendingRpc(rpc, nowMs)),
       ended: [...this.#ended],
     };
   }
 
-  // The following is called by the node: see NodeObserver.
+  // The node calls the following members, which implement `NodeObserver`.
 
   get incarnation(): number {
     return this.#process.incarnation;
   }
 
   sendsThroughOverride(): void {
-    this.#opener.acceptAnyId();
+    this.#reader.acceptAnyId();
   }
 
-  registered(
+  rpcSent(
     id: number,
     dest: string,
     options: RpcOptions,
-    mayThrow: boolean,
-  ): ReturnType<NodeObserver["registered"]> {
+    style: RpcStyle,
+  ): RpcEndListener {
     const process = this.#process;
-    const { incarnation, clock } = process;
-    const { nodeOptions, random } = this.#options;
-    const givenMs = options.timeoutMs ?? nodeOptions.rpcTimeoutMs ??
-      NODE_DEFAULTS.rpcTimeoutMs;
-    const leftMs = (options.deadline ?? Infinity) - clock.nowMs;
-    const timeoutMs = leftMs < givenMs ? Math.ceil(leftMs) : givenMs; // as the node does
+    const { incarnation } = process;
     const { signal, mayForward = false } = options;
+    const timeoutMs = this.#expectedTimeoutMs(options);
     const rpc = this.#oracle.registered(
       id,
       dest,
@@ -271,84 +271,78 @@ export class ProcessObserver implements NodeObserver {
       signal,
       mayForward,
     );
-    this.#world.registered();
+    this.#world.rpcSent();
     this.#world.trace("rpc", `"node":"${process.id}","id":${id}`);
     return (error, reply) => {
-      if (incarnation !== process.incarnation || !process.node) return false;
-      const costMs = process.callbackMs;
-      const how = this.#oracle.invoked(rpc, error, reply, costMs);
-      if (how !== "replied") this.#world.continues(); // more may expire
-      clock.compute(costMs);
-      this.#world.trace(
-        "end",
-        `"node":"${process.id}","id":${id},"how":"${how}"`,
+      const hasCrashed = incarnation !== process.incarnation || !process.node;
+      if (hasCrashed) return false;
+      const outcome = this.#oracle.invoked(
+        rpc,
+        error,
+        reply,
+        process.callbackMs,
       );
-      if (this.#world.ended(how)) this.#remember(rpc, how);
-      if (!mayThrow || !random.chance(process.throwProbability)) return false;
-      this.#oracle.threw();
-      return true;
+      this.#rpcEnded(rpc, outcome);
+      const mustThrow = style === "callback" &&
+        this.#options.random.chance(process.throwProbability);
+      if (mustThrow) this.#oracle.threw();
+      return mustThrow;
     };
   }
 
-  refused(error: unknown): void {
-    if (saysFull(error) && this.#oracle.full) {
-      this.#world.happened("full table");
-    }
-    const isFull = this.#oracle.full || this.#refused ||
+  /** A node may refuse an RPC as "temporarily unavailable" only if its table or output is full. */
+  rpcRefused(error: unknown): void {
+    const { full: isTableFull, pending } = this.#oracle;
+    const isJustified = isTableFull || this.#wasRefusedByFault ||
       this.#process.isWriting;
-    this.#refused = false;
-    if (saysFull(error) && !isFull) {
-      this.#violated(
-        "bounded",
-        `an RPC was refused with ${this.#oracle.pending} pending`,
-      );
+    this.#wasRefusedByFault = false;
+    if (!isTemporarilyUnavailable(error)) return;
+    if (isTableFull) this.#world.happened("full table");
+    if (!isJustified) {
+      this.#violated("bounded", `an RPC was refused with ${pending} pending`);
     }
   }
 
-  goesOn(): void {
-    this.#world.continues();
+  continueTurn(): void {
+    this.#world.continueTurn();
   }
 
   returned(
     result: unknown,
-    what: () => string,
-    settled: (value: unknown) => void = () => {},
+    describe: () => string,
+    onValue: (value: unknown) => void = () => {},
   ): void {
-    if (!isThenable(result)) return settled(result);
-    this.#world.continues();
+    if (!isThenable(result)) return onValue(result);
+    this.#world.continueTurn();
     if (!(result instanceof Promise)) return; // calling `then` could have side effects
-    const description = `${what()} at ${this.#world.nowUs() / 1000} ms`;
-    this.#unfinished.add(result, description, settled);
+    const description = `${describe()} at ${this.#world.nowUs() / 1000} ms`;
+    this.#unfinished.add(result, description, onValue);
   }
 
-  handled(request: HandledRequest, replies: boolean): void {
-    this.#world.handled(this.#process.id, request, replies);
+  handled(request: HandledRequest, handling: Handling): void {
+    this.#world.handled(this.#process.id, request, handling);
   }
 
-  periodic(change: number): void {
-    this.#periodicCount += change;
+  timerAdded(kind: TimerKind): void {
+    this.#timerCounts[kind]++;
   }
 
-  delayed(change: number): void {
-    this.#delayedCount += change;
+  timerRemoved(kind: TimerKind): void {
+    this.#timerCounts[kind]--;
   }
 
-  /** At the end, delayed work runs only if unfinished work may wait for it. */
-  elapses(): boolean {
-    this.#isTimerTurn = false;
-    return !this.#process.ending || this.isHandling;
-  }
-
-  ticks(): boolean {
-    this.#isTimerTurn = false;
-    return !this.#process.ending;
+  timerDue(kind: TimerKind): boolean {
+    this.#isReaperTurn = false;
+    if (!this.#process.isWindingDown) return true;
+    // At the end, a timer fires only if unfinished work may be waiting for it.
+    return kind === "after" && this.isHandling;
   }
 
   closing(): void {
     this.#oracle.closing();
   }
 
-  #newOracle(firstMsgId: number): RpcOracle {
+  #createOracle(firstMsgId: number): RpcOracle {
     const process = this.#process;
     const {
       maxPending = NODE_DEFAULTS.maxPending,
@@ -360,22 +354,37 @@ export class ProcessObserver implements NodeObserver {
       messages: () => this.#world.messages(),
       timers: () => process.timers.size,
       slices: () => process.timers.immediate,
-      periodic: () => this.#periodicCount + this.#delayedCount,
-      waitsInInput: (rpc) => process.waitsInInput(rpc),
+      periodic: () => this.#timerCounts.every + this.#timerCounts.after,
+      waitsInInput: (rpc) => process.hasUnreadReply(rpc),
       catchingUp: () => process.isCatchingUp,
       heldUpUntil: () => process.heldUpUntilMs(),
-      happened: (what) => this.#world.happened(what),
+      happened: (event) => this.#world.happened(event),
       violated: (invariant, text) => this.#violated(invariant, text),
     }, {
       maxPending,
       reapIntervalMs,
       inputGraceMs,
       firstMsgId,
-      lookMs: this.#options.bytes ? LOOK_MS : 0,
+      lookMs: this.#options.bytes ? MAX_CATCH_UP_MS : 0,
     });
   }
 
-  #remember({ id, dest }: ObservedRpc, how: EndedCallback["how"]): void {
+  /** Returns the timeout that the node must give an RPC: a deadline may shorten it. */
+  #expectedTimeoutMs({ timeoutMs, deadline }: RpcOptions): number {
+    const requestedMs = timeoutMs ?? this.#options.nodeOptions.rpcTimeoutMs ??
+      NODE_DEFAULTS.rpcTimeoutMs;
+    const leftMs = (deadline ?? Infinity) - this.#process.clock.nowMs;
+    return leftMs < requestedMs ? Math.ceil(leftMs) : requestedMs;
+  }
+
+  #rpcEnded({ id, dest }: ObservedRpc, how: EndedCallback["how"]): void {
+    const { id: node, clock, callbackMs } = this.#process;
+    // Further RPCs may expire in microtasks of the same turn.
+    if (how !== "replied") this.#world.continueTurn();
+    clock.compute(callbackMs);
+    this.#world.trace("end", `"node":"${node}","id":${id},"how":"${how}"`);
+    this.#world.rpcEnded(how);
+    if (!this.#world.isInspected()) return;
     this.#ended.push({ id, dest, how, atMs: this.#world.nowUs() / 1000 });
     if (this.#ended.length > ENDED_KEPT) this.#ended.shift();
   }
@@ -383,4 +392,21 @@ export class ProcessObserver implements NodeObserver {
   #violated(invariant: Invariant, text: string): void {
     this.#world.violated(invariant, text, this.#process.id);
   }
+}
+
+function snapshotPendingRpc(rpc: ObservedRpc, nowMs: number): PendingCallback {
+  const { id, dest, registeredAt, deadline } = rpc;
+  const shareLeft = (deadline - nowMs) / (deadline - registeredAt);
+  return {
+    id,
+    dest,
+    registeredAtMs: registeredAt,
+    deadlineMs: deadline,
+    left: Math.max(0, Math.min(1, shareLeft)),
+  };
+}
+
+function isTemporarilyUnavailable(error: unknown): boolean {
+  return error instanceof RpcError &&
+    error.code === ErrorCode.temporarilyUnavailable;
 }

@@ -1,7 +1,7 @@
 /** The timers of a simulated process. */
 import { EventQueue } from "../../../util/event_queue.ts";
 
-/** The timers of one incarnation of a process. Times are in µs on its clock. */
+/** The timers that a process has set since it last started. Times are in µs on its clock. */
 export class ProcessTimers {
   readonly #queue = new EventQueue();
   #immediate = 0;

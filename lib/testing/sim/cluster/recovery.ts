@@ -4,6 +4,7 @@ import { plural } from "../../../util/plural.ts";
 import type { Problem } from "../../checkers/finding.ts";
 import type { HistoryEntry, Operation } from "../../checkers/history.ts";
 import type { FaultWindow } from "../../trace/fault.ts";
+import { NodeMap } from "./node_map.ts";
 
 /** The environment of a {@linkcode Recovery}. */
 export interface RecoveryWorld {
@@ -21,22 +22,29 @@ export interface Outage extends FaultWindow {
   count: number;
 }
 
+/** A node that has made no progress. */
+export interface StuckNode {
+  node: string;
+  problem: Problem;
+}
+
 /** The pause after a failed operation, in ms. */
 const RETRY_MS = 100;
 
-/** The most nodes out of reach that are all named. */
-const MOST_NAMED = 4;
+/** A longer list of nodes is shortened, as in "n0, n1, n2 and 5 others". */
+const MAX_NAMED_NODES = 4;
 
 /** The progress of a node. */
 interface Progress {
   /** The operations that must succeed one after the other. */
   operations: readonly Operation[];
   /** The number of attempts, each starting with the first operation. */
-  rounds: number;
+  attempts: number;
   /** The number of operations that have succeeded in this attempt. */
   succeeded: number;
   /** The number of operations sent in all attempts. */
-  tries: number;
+  requests: number;
+  /** The operation that ended last. */
   last: HistoryEntry | undefined;
 }
 
@@ -48,10 +56,10 @@ interface Progress {
 export class Recovery {
   readonly #world: RecoveryWorld;
   readonly #nodes: readonly string[];
-  readonly #probe: (node: string, round: number) => readonly Operation[];
-  readonly #progress: Map<string, Progress> = new Map();
+  readonly #probe: (node: string, attempt: number) => readonly Operation[];
+  readonly #progress = new NodeMap<Progress>();
   #outage: Outage | undefined;
-  #over = false;
+  #isOver = false;
 
   /**
    * Creates a recovery period. It starts with {@linkcode Recovery.begin}.
@@ -62,7 +70,7 @@ export class Recovery {
   constructor(
     world: RecoveryWorld,
     nodes: readonly string[],
-    probe: (node: string, round: number) => readonly Operation[],
+    probe: (node: string, attempt: number) => readonly Operation[],
   ) {
     this.#world = world;
     this.#nodes = nodes;
@@ -75,9 +83,9 @@ export class Recovery {
     for (const node of this.#nodes) {
       this.#progress.set(node, {
         operations: this.#probe(node, 0),
-        rounds: 1,
+        attempts: 1,
         succeeded: 0,
-        tries: 0,
+        requests: 0,
         last: undefined,
       });
       this.#ask(node);
@@ -87,73 +95,72 @@ export class Recovery {
   /** Called when an operation has ended. */
   ended(entry: HistoryEntry): void {
     const { node, status } = entry;
-    const progress = this.#progress.get(node)!;
+    const progress = this.#progress.require(node);
     progress.last = entry;
     if (status === "ok") {
       progress.succeeded++;
       this.#ask(node);
     } else {
       progress.succeeded = 0;
-      progress.operations = this.#probe(node, progress.rounds++);
+      progress.operations = this.#probe(node, progress.attempts++);
       this.#world.after(RETRY_MS, () => this.#ask(node));
     }
   }
 
   /** Ends the period, and returns the problem of each node that made no progress. */
-  end(): Problem[] {
-    this.#over = true;
-    const outage = this.#outage;
-    return this.#nodes.flatMap((node) => {
-      const { operations, succeeded, tries, last } = this.#progress.get(node)!;
-      if (succeeded >= operations.length) return [];
-      return [{
-        kind: "no-progress",
-        nodes: [node, ...outage?.away ?? []],
-        operations: last ? [last.index] : [],
-        ...outage && { period: { fromMs: outage.at, untilMs: outage.until } },
-        text: `${node} made no progress ${
-          outage ? outageText(outage) : "after the faults"
-        }. It was sent ${plural(tries, "request")}; the last one${
-          outcomeOf(last)
-        }`,
-      }];
-    });
+  end(): StuckNode[] {
+    this.#isOver = true;
+    return [...this.#progress]
+      .filter(([, { succeeded, operations }]) => succeeded < operations.length)
+      .map(([node, progress]) => ({
+        node,
+        problem: this.#describeProblem(node, progress),
+      }));
   }
 
+  #describeProblem(node: string, { requests, last }: Progress): Problem {
+    const outage = this.#outage;
+    const kind = "no-progress";
+    const operations = last ? [last.index] : [];
+    const when = outage ? describeOutage(outage) : "after the faults";
+    const text = `${node} made no progress ${when}. ` +
+      `It was sent ${plural(requests, "request")}; ${
+        describeLastRequest(last)
+      }`;
+    if (outage === undefined) return { kind, nodes: [node], operations, text };
+    const period = { fromMs: outage.at, untilMs: outage.until };
+    return { kind, nodes: [node, ...outage.away], operations, period, text };
+  }
+
+  /** Sends a node its next operation, unless it is done. */
   #ask(node: string): void {
-    const progress = this.#progress.get(node)!;
+    const progress = this.#progress.require(node);
     const operation = progress.operations[progress.succeeded];
-    if (operation === undefined || this.#over) return;
-    progress.tries++;
+    if (operation === undefined || this.#isOver) return;
+    progress.requests++;
     this.#world.ask(node, operation);
   }
 }
 
-/** Continues "made no progress". */
-function outageText({ away, count, at, until }: Outage): string {
-  const named = away.length > MOST_NAMED
-    ? [
-      ...away.slice(0, MOST_NAMED - 1),
-      `${away.length - MOST_NAMED + 1} others`,
-    ]
-    : away;
-  const verb = named.length === 1 ? "was" : "were";
-  return `while ${
-    listed(named)
-  } ${verb} out of reach (${at} to ${until} ms), although ${
-    count - away.length
-  } of ${count} nodes must be enough`;
+function describeOutage({ away, count, at, until }: Outage): string {
+  const subject = `${listNodes(away)} ${away.length === 1 ? "was" : "were"}`;
+  const healthy = count - away.length;
+  return `while ${subject} out of reach (${at} to ${until} ms), although ${healthy} of ${count} nodes must be enough`;
 }
 
-/** Continues "the last one" with its outcome. */
-function outcomeOf(last: HistoryEntry | undefined): string {
-  if (last === undefined) return " has no reply yet";
-  const { f, request, index, error, unanswered } = last;
+function listNodes(nodes: readonly string[]): string {
+  if (nodes.length <= MAX_NAMED_NODES) return listed(nodes);
+  const named = nodes.slice(0, MAX_NAMED_NODES - 1);
+  return listed([...named, `${nodes.length - named.length} others`]);
+}
+
+function describeLastRequest(lastEnded: HistoryEntry | undefined): string {
+  if (lastEnded === undefined) return "the last one has no reply yet";
+  const { f, request, index, error, unanswered } = lastEnded;
   const operation = `${request?.type ?? f} (operation ${index})`;
   if (error === undefined) {
-    return ` has no reply yet. ${operation} before it succeeded`;
+    return `the last one has no reply yet. ${operation} before it succeeded`;
   }
-  return unanswered
-    ? `, ${operation}, got ${error}`
-    : `, ${operation}, failed: ${error}`;
+  const outcome = unanswered ? `got ${error}` : `failed: ${error}`;
+  return `the last one, ${operation}, ${outcome}`;
 }

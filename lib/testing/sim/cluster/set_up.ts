@@ -5,7 +5,12 @@ import type { Message } from "../../../core/rpc/message.ts";
 import type { LaunchInfo } from "../../../core/node/init.ts";
 import type { SendBody } from "../../../core/node/node.ts";
 import { SET_UP_CLIENT } from "../../maelstrom/clients.ts";
-import { type HandledRequest, silenceOf } from "./observed_node.ts";
+import { NodeMap } from "./node_map.ts";
+import {
+  explainSilence,
+  type HandledRequest,
+  type Handling,
+} from "./node_observer.ts";
 
 /** The `msg_id` of a client's only request. */
 const MSG_ID = 1;
@@ -29,16 +34,27 @@ export interface SetUpWorld {
 
 /** The progress of a node. */
 interface Progress {
-  /** The number of requests it has answered. */
+  readonly node: string;
+  /** The requests that it must answer, in order. */
+  readonly requests: readonly SendBody[];
+  /** The number of requests that it has answered since it last started. */
   answered: number;
-  /** The client that waits for a reply. */
-  client: string;
-  /** Whether it has ever answered everything. */
-  isSetUp: boolean;
+  /** Whether it has ever answered all of them. */
+  wasSetUp: boolean;
+  /** The client that has sent the latest request. */
+  client?: string;
   /** The reason why it may never reply, if known. */
-  silence: string | undefined;
-  /** Cancels the next attempt to initialize it. */
-  cancelRetry: (() => void) | undefined;
+  silence?: string | undefined;
+  /** Cancels the timer that repeats the latest request. */
+  cancelRetry?: () => void;
+}
+
+function isDone({ requests, answered }: Progress): boolean {
+  return answered === requests.length;
+}
+
+function unansweredRequest(progress: Progress): SendBody | undefined {
+  return progress.requests[progress.answered];
 }
 
 /**
@@ -54,11 +70,10 @@ interface Progress {
  */
 export class SetUp {
   readonly #world: SetUpWorld;
-  readonly #requests: readonly ((node: string) => SendBody)[];
-  readonly #progress: Map<string, Progress>;
-  #clients = 0;
-  #initialized = false;
-  #ready = false;
+  readonly #progress = new NodeMap<Progress>();
+  #clientCount = 0;
+  #haveAllAnsweredInit = false;
+  #isComplete = false;
 
   /**
    * Creates the set-up of nodes that have not started yet.
@@ -73,126 +88,119 @@ export class SetUp {
     launch: LaunchInfo = {},
   ) {
     this.#world = world;
-    this.#requests = [
-      (node_id) => ({ type: "init", node_id, node_ids: nodeIds, ...launch }),
-      ...prepare === undefined ? [] : [() => prepare],
-    ];
-    this.#progress = new Map(
-      nodeIds.map((node) => [
+    for (const node of nodeIds) {
+      const init = {
+        type: "init",
+        node_id: node,
+        node_ids: nodeIds,
+        ...launch,
+      };
+      const requests = prepare === undefined ? [init] : [init, prepare];
+      this.#progress.set(node, {
         node,
-        {
-          answered: 0,
-          client: "",
-          isSetUp: false,
-          silence: undefined,
-          cancelRetry: undefined,
-        },
-      ]),
-    );
+        requests,
+        answered: 0,
+        wasSetUp: false,
+      });
+    }
   }
 
-  /** Whether a node has answered everything since it last started. */
+  /** Whether the cluster has been set up, and a node has answered everything since it last started. */
   isReady(node: string): boolean {
-    return this.#ready &&
-      this.#progress.get(node)!.answered === this.#requests.length;
+    return this.#isComplete && isDone(this.#progress.require(node));
   }
 
-  /** Describes the request that a node has not answered; `undefined` if it is ready. */
-  missing(node: string): string | undefined {
-    const type = this.#asked(node);
-    const { silence } = this.#progress.get(node)!;
-    return type &&
-      `has not replied to "${type}"${silence ? `: ${silence}` : ""}`;
+  /** Describes the reply that a node still owes, if there is one. */
+  describeMissingReply(node: string): string | undefined {
+    const progress = this.#progress.require(node);
+    const request = unansweredRequest(progress);
+    if (request === undefined) return undefined;
+    const text = `${node} has not replied to "${request.type}"`;
+    return progress.silence === undefined
+      ? text
+      : `${text}: ${progress.silence}`;
   }
 
-  /**
-   * Called when a node's handler has returned nothing, or the node has replied by other means.
-   *
-   * @param replies Whether the node has replied.
-   */
-  handled(node: string, request: HandledRequest, replies: boolean): void {
-    const progress = this.#progress.get(node)!;
+  /** Called when a node's handler has returned nothing, or the node has called `reply`. */
+  handled(node: string, request: HandledRequest, handling: Handling): void {
+    const progress = this.#progress.require(node);
     if (request.src !== progress.client) return;
-    progress.silence = replies ? undefined : silenceOf(request);
-  }
-
-  /** The type of the request that a node has yet to answer; `undefined` if it is ready. */
-  #asked(node: string): string | undefined {
-    return this.#requests[this.#progress.get(node)!.answered]?.(node).type;
+    progress.silence = handling === "replied"
+      ? undefined
+      : explainSilence(request);
   }
 
   /** Called when a node's process has started. */
   started(node: string): void {
-    this.#progress.get(node)!.answered = 0;
-    this.#ask(node);
+    const progress = this.#progress.require(node);
+    progress.answered = 0;
+    this.#ask(progress);
   }
 
-  /**
-   * Receives a message.
-   *
-   * @param message The reply to a request. Other messages are ignored.
-   */
-  receive({ src, dest, body }: Message): void {
+  /** Receives the reply to a node's latest request. Other messages are ignored. */
+  receive(message: Message): void {
+    const { src, dest, body } = message;
     const progress = this.#progress.get(src);
     if (progress?.client !== dest || body.in_reply_to !== MSG_ID) return;
-    const type = this.#asked(src);
+    const type = unansweredRequest(progress)?.type;
     if (type === undefined) return;
-    if (body.type === "error") {
-      const isUnsupported = body["code"] === ErrorCode.notSupported;
-      const hint = isUnsupported
-        ? `. This workload's nodes must reply to it, even if they don't need it: node.on(${
-          JSON.stringify(type)
-        }, () => ({}))`
-        : "";
-      return this.#world.failed(
-        `${src} replied to ${JSON.stringify(type)} with error ${
-          body["code"] ?? "(no code)"
-        }: ${body["text"] ?? "(no text)"}${hint}`,
-        src,
-        { kind: isUnsupported ? "unsupported" : "no-set-up", type },
-      );
+    if (body.type === `${type}_ok`) this.#advance(progress);
+    else if (body.type === "error") this.#reportError(message, type);
+    else this.#reportWrongType(message, type);
+  }
+
+  /** Records a node's reply, and sends the requests that have waited for it. */
+  #advance(progress: Progress): void {
+    // A restarted node gets only `init`.
+    if (progress.wasSetUp) progress.answered = progress.requests.length;
+    else progress.answered++;
+    progress.wasSetUp = isDone(progress);
+
+    const all = [...this.#progress.values()];
+    if (this.#haveAllAnsweredInit) {
+      this.#ask(progress);
+    } else if (all.every(({ answered }) => answered > 0)) {
+      this.#haveAllAnsweredInit = true;
+      for (const waiting of all) this.#ask(waiting);
     }
-    if (body.type !== `${type}_ok`) {
-      const text = `${src} replied to "${type}" with "${body.type}"`;
-      return this.#world.failed(`${text} instead of "${type}_ok"`, src, {
-        kind: "no-set-up",
-        type,
-      });
-    }
-    progress.answered = progress.isSetUp
-      ? this.#requests.length
-      : progress.answered + 1;
-    progress.isSetUp = progress.answered === this.#requests.length;
-    if (this.#initialized) this.#ask(src);
-    else if (this.#all((answered) => answered > 0)) {
-      this.#initialized = true;
-      for (const node of this.#progress.keys()) this.#ask(node);
-    }
-    if (
-      !this.#ready &&
-      this.#all((answered) => answered === this.#requests.length)
-    ) {
-      this.#ready = true;
+    if (!this.#isComplete && all.every(isDone)) {
+      this.#isComplete = true;
       this.#world.ready();
     }
   }
 
-  #all(has: (answered: number) => boolean): boolean {
-    return [...this.#progress.values()].every(({ answered }) => has(answered));
+  #reportError({ src, body }: Message, type: string): void {
+    const quotedType = JSON.stringify(type);
+    const code = body["code"] ?? "(no code)";
+    const reason = body["text"] ?? "(no text)";
+    const text =
+      `${src} replied to ${quotedType} with error ${code}: ${reason}`;
+    if (code !== ErrorCode.notSupported) {
+      return this.#world.failed(text, src, { kind: "no-set-up", type });
+    }
+    const hint =
+      `This workload's nodes must reply to it, even if they don't need it: node.on(${quotedType}, () => ({}))`;
+    this.#world.failed(`${text}. ${hint}`, src, { kind: "unsupported", type });
   }
 
-  #ask(node: string): void {
-    const progress = this.#progress.get(node)!;
+  #reportWrongType({ src, body }: Message, type: string): void {
+    const text =
+      `${src} replied to "${type}" with "${body.type}" instead of "${type}_ok"`;
+    this.#world.failed(text, src, { kind: "no-set-up", type });
+  }
+
+  /** Sends a node its next request from a new client, unless it has answered all. */
+  #ask(progress: Progress): void {
+    const { node } = progress;
     progress.cancelRetry?.();
-    progress.cancelRetry = undefined;
-    const request = this.#requests[progress.answered]?.(node);
+    const request = unansweredRequest(progress);
     if (request === undefined) return;
-    progress.client = `${SET_UP_CLIENT}${this.#clients++}`;
+    progress.client = `${SET_UP_CLIENT}${this.#clientCount++}`;
     progress.silence = undefined;
     const body = { ...request, msg_id: MSG_ID };
     this.#world.request({ src: progress.client, dest: node, body });
     progress.cancelRetry = this.#world.after(INIT_TIMEOUT_US, () => {
-      if (progress.isSetUp || this.#world.wasPaused(node)) this.#ask(node);
+      if (progress.wasSetUp || this.#world.wasPaused(node)) this.#ask(progress);
     });
   }
 }

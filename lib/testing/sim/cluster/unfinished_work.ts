@@ -1,6 +1,9 @@
 /** The asynchronous work of a node that has not finished. */
 import { plural } from "../../../util/plural.ts";
 
+const ADVICE =
+  "Real timers, files and fetches never complete in a simulation: use node.sleep instead of setTimeout";
+
 /** Promises of handlers, callbacks and periodic work that have not settled. */
 export class UnfinishedWork {
   readonly #work: Map<Promise<unknown>, string> = new Map();
@@ -30,14 +33,13 @@ export class UnfinishedWork {
   }
 
   /** Describes the problem if work is unfinished at the end of a simulation. */
-  problem(): string | undefined {
+  describe(): string | undefined {
     const [first] = this.#work.values();
     if (first === undefined) return undefined;
     const others = this.size - 1;
-    return `${first} has not ended${
-      others > 0
-        ? ` (nor ${others === 1 ? "has" : "have"} ${plural(others, "other")})`
-        : ""
-    }. Real timers, files and fetches never complete in a simulation: use node.sleep instead of setTimeout`;
+    if (others === 0) return `${first} has not ended. ${ADVICE}`;
+    const verb = others === 1 ? "has" : "have";
+    const rest = plural(others, "other");
+    return `${first} has not ended (nor ${verb} ${rest}). ${ADVICE}`;
   }
 }

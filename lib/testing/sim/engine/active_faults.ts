@@ -1,6 +1,7 @@
 /** Starts and ends faults. */
 import type { ActingFault } from "../snapshot.ts";
-import type { Fault } from "../../trace/fault.ts";
+import type { Fault, NodeFault } from "../../trace/fault.ts";
+import type { NodeProcess } from "../cluster/node_process.ts";
 import type { SharedParts } from "./parts.ts";
 
 /** The parts of a simulation that faults act on. */
@@ -16,14 +17,10 @@ export class ActiveFaults {
   readonly #active: Map<Fault, number> = new Map();
   #nextNumber: number;
 
-  /**
-   * No fault is active yet.
-   *
-   * @param planned The number of planned faults. Other faults get higher numbers.
-   */
-  constructor(parts: FaultyParts, planned: number) {
+  /** @param plannedCount The number of planned faults. Those of interventions get the numbers after them. */
+  constructor(parts: FaultyParts, plannedCount: number) {
     this.#parts = parts;
-    this.#nextNumber = planned;
+    this.#nextNumber = plannedCount;
   }
 
   /** The active faults, with their numbers. */
@@ -53,20 +50,16 @@ export class ActiveFaults {
   /**
    * Starts a fault, and schedules its end.
    *
-   * @param number The number of a planned fault.
+   * @param number Its number in the trace. By default, it gets the next free one.
    */
   begin(fault: Fault, number: number = this.#nextNumber++): void {
     const { scheduler, recorder, network, processes } = this.#parts;
     this.#active.set(fault, number);
     const { at: _, until, ...details } = fault;
-    const fields = JSON.stringify(details).slice(1, -1);
-    recorder.event("fault", `"fault":${number},${fields}`);
+    recorder.event("fault", { fault: number, ...details });
     network.begin(fault);
-    if (fault.kind === "crash") {
-      const process = processes.get(fault.node);
-      if (process && fault.wipe) process.losesDisk = true;
-      process?.crash();
-    } else if (fault.kind === "pause") processes.get(fault.node)?.pause();
+    if (fault.kind === "crash") this.#crash(fault);
+    else if (fault.kind === "pause") processes.get(fault.node)?.pause();
     else this.#adjustProcesses();
     scheduler.at(Math.max(scheduler.us, until * 1000), () => this.end(fault));
   }
@@ -77,15 +70,31 @@ export class ActiveFaults {
     if (number === undefined) return;
     const { recorder, network, processes } = this.#parts;
     this.#active.delete(fault);
-    recorder.event("heal", `"fault":${number}`);
+    recorder.event("heal", { fault: number });
     network.end(fault);
     if (fault.kind === "crash" && !this.#isActive("crash", fault.node)) {
-      processes.get(fault.node)?.checkEnded(false);
-      processes.get(fault.node)?.kill();
-      if (processes.has(fault.node)) this.#parts.start(fault.node);
+      this.#restart(fault.node);
     } else if (fault.kind === "pause" && !this.#isActive("pause", fault.node)) {
       processes.get(fault.node)?.resume();
-    } else this.#adjustProcesses();
+    } else {
+      this.#adjustProcesses();
+    }
+  }
+
+  #crash({ node, wipe }: NodeFault): void {
+    const process = this.#parts.processes.get(node);
+    if (process === undefined) return; // shrinking may have removed the node
+    if (wipe) process.losesDisk = true;
+    process.crash();
+  }
+
+  #restart(node: string): void {
+    const process = this.#parts.processes.get(node);
+    if (process === undefined) return;
+    // A crash may only have asked the process to end, so it may still be running.
+    process.checkEndedIfOverdue();
+    process.kill();
+    this.#parts.start(node);
   }
 
   #isActive(kind: "crash" | "pause", node: string): boolean {
@@ -94,25 +103,30 @@ export class ActiveFaults {
     );
   }
 
-  /** Sets the clocks and the speed of all processes according to the active faults. */
   #adjustProcesses(): void {
-    for (const process of this.#parts.processes.values()) {
-      let rate = 1;
-      process.messageMs = process.callbackMs = process.wallOffsetMs = 0;
-      process.throwProbability = 0;
-      for (const fault of this.#active.keys()) {
-        if (fault.kind === "throw") {
-          process.throwProbability = fault.probability;
-        }
-        if (!("node" in fault) || fault.node !== process.id) continue;
-        if (fault.kind === "drift") rate = fault.rate;
-        if (fault.kind === "wall-clock") process.wallOffsetMs += fault.byMs;
-        if (fault.kind === "busy") {
-          process.messageMs = fault.messageMs;
-          process.callbackMs = fault.callbackMs;
-        }
+    for (const process of this.#parts.processes.values()) this.#adjust(process);
+  }
+
+  /**
+   * Applies the active faults to the clocks and the speed of a process. Offsets
+   * of the wall clock add up. Of other overlapping faults, the latest one wins.
+   */
+  #adjust(process: NodeProcess): void {
+    let rate = 1;
+    process.messageMs = 0;
+    process.callbackMs = 0;
+    process.wallOffsetMs = 0;
+    process.throwProbability = 0;
+    for (const fault of this.#active.keys()) {
+      if (fault.kind === "throw") process.throwProbability = fault.probability;
+      if (!("node" in fault) || fault.node !== process.id) continue;
+      if (fault.kind === "drift") rate = fault.rate;
+      if (fault.kind === "wall-clock") process.wallOffsetMs += fault.byMs;
+      if (fault.kind === "busy") {
+        process.messageMs = fault.messageMs;
+        process.callbackMs = fault.callbackMs;
       }
-      process.setRate(rate);
     }
+    process.setRate(rate);
   }
 }

@@ -1,5 +1,5 @@
 /** The clients of a simulation, and the operations that they send. */
-import { Random } from "../../../util/random.ts";
+import type { Random } from "../../../util/random.ts";
 import { CLIENT_TIMEOUT_MS } from "../../../core/node/options.ts";
 import { canonical } from "../../../util/canonical.ts";
 import {
@@ -8,22 +8,18 @@ import {
   isRefused,
 } from "../../checkers/final_errors.ts";
 import { clientOf } from "../../explain/messages/message.ts";
-import type { Problem } from "../../checkers/finding.ts";
 import type { HistoryEntry, Operation } from "../../checkers/history.ts";
-import { Client } from "../cluster/client.ts";
+import { Client, type ClientTimeouts } from "../cluster/client.ts";
 import { type Envelope, seal } from "../cluster/envelope.ts";
 import { DEFAULT_LATENCY } from "../cluster/network.ts";
-import { Recovery } from "../cluster/recovery.ts";
-import type { FullSimulationOptions } from "../options.ts";
-import {
-  usesClient,
-  type Workload,
-  type WorkloadClient,
-} from "../../maelstrom/workload.ts";
+import { NodeMap } from "../cluster/node_map.ts";
+import { Recovery, type StuckNode } from "../cluster/recovery.ts";
+import type { Workload } from "../../maelstrom/workload.ts";
+import { OperationPlanner, type Target } from "./operation_planner.ts";
 import type { SharedParts } from "./parts.ts";
 
-/** The number of operations planned at a time. A short event queue is faster. */
-const PLANNED_AT_ONCE = 1000;
+/** The pause before a final operation that a node has refused is sent again. */
+const FINAL_RETRY_MS = FINAL_PATIENCE_MS / FINAL_REPEATS;
 
 /** The workload of clients that only send messages of interventions. */
 const NO_WORKLOAD: Workload = {
@@ -34,36 +30,31 @@ const NO_WORKLOAD: Workload = {
 
 /** The parts of a simulation that clients need. */
 export interface ClientParts extends SharedParts {
-  /** The simulation's options. */
-  readonly options: FullSimulationOptions;
-  /** The simulation's workload. */
-  readonly workload: Workload | undefined;
-  /** All nodes' ids. */
-  readonly nodeIds: readonly string[];
   /** The ids of the nodes that must make progress in the recovery period. */
   readonly healthy: readonly string[];
-  /** The length of the recovery period, in ms; 0 if there is none. */
-  readonly recoveryMs: number;
   /** Sends a request. */
   send(envelope: Envelope): void;
 }
 
 /**
- * The clients. They send the planned operations, then probe the healthy nodes in
- * the recovery period, and send the workload's final operations at the end.
+ * The clients. They send three kinds of operation, in this order:
+ *
+ * 1. The load: the workload's random operations, while faults occur.
+ * 2. Probes, which test that the healthy nodes make progress after the faults.
+ * 3. Final operations, which read the state of each node after a quiet period.
  */
 export class Clients {
   /** The operations that were sent, with their results. */
   readonly history: HistoryEntry[] = [];
   readonly #parts: ClientParts;
   readonly #clients: Map<string, Client> = new Map();
-  #started = false;
+  #areStarted = false;
   /** The number of the next operation. */
   #nextIndex = 0;
-  /** Operations that have not ended, except probes and final ones. */
+  /** The number of operations of the load that have not ended. */
   #unfinished = 0;
   #recovery: Recovery | undefined;
-  /** By node and request: how often a final operation has been repeated. */
+  /** The number of times that each final operation has been repeated, by node and request. */
   readonly #repeats: Map<string, number> = new Map();
 
   constructor(parts: ClientParts) {
@@ -85,14 +76,16 @@ export class Clients {
     return [...this.#clients.values()];
   }
 
-  /** Whether operations are unfinished, except probes and final ones. */
-  get isBusy(): boolean {
-    return this.#unfinished > 0;
+  /** Whether the load has begun and not yet ended. */
+  get areSendingLoad(): boolean {
+    if (!this.#areStarted) return false;
+    const { scheduler, options } = this.#parts;
+    return scheduler.us < options.durationMs * 1000 || this.#unfinished > 0;
   }
 
   /** Starts the clients. */
   start(): void {
-    this.#started = true;
+    this.#areStarted = true;
     for (const client of this.#clients.values()) client.start();
   }
 
@@ -101,7 +94,7 @@ export class Clients {
     let client = this.#clients.get(id);
     if (client === undefined) {
       client = this.#create(id);
-      if (this.#started) client.start();
+      if (this.#areStarted) client.start();
     }
     return client;
   }
@@ -128,70 +121,56 @@ export class Clients {
    * @param random The source of the operations, and of their times, clients and nodes.
    */
   plan(workload: Workload, random: Random): void {
-    const { options, scheduler, nodeIds, recoveryMs } = this.#parts;
-    const { operations, burst, seed, onlyOperations, durationMs, quietMs } =
-      options;
-    const { clientsPerNode } = options;
-    const clients = clientsPerNode === undefined
-      ? options.clients ?? nodeIds.length
-      : clientsPerNode * nodeIds.length;
-    for (let i = 1; i <= clients; i++) this.#create(`c${i}`);
-    const all = this.all;
-    const stepUs = durationMs * 1000 / Math.max(1, operations);
-    const atOnce = burst * Math.ceil(PLANNED_AT_ONCE / burst);
-    const planFrom = (first: number) => {
-      const end = Math.min(first + atOnce, operations);
-      for (let index = first; index < end; index++) {
-        // The runs of links depend on the order of these random numbers.
-        const operation = usesClient(workload)
-          ? (client: WorkloadClient) =>
-            workload.generate(
-              new Random(seed, `operation ${index}`),
-              index,
-              nodeIds,
-              client,
-            )
-          : workload.generate(random, index, nodeIds);
-        const node = random.pick(nodeIds);
-        const client = clientsPerNode === undefined ? random.pick(all) : all[
-          random.int(clientsPerNode) * nodeIds.length + nodeIds.indexOf(node)
-        ]!;
-        const us = Math.floor((index - index % burst) * stepUs) +
-          random.int(burst === 1 ? Math.ceil(stepUs) : 1000);
-        if (onlyOperations && !onlyOperations.includes(index)) continue;
-        scheduler.at(
-          us,
-          () => client.ask({ index, operation, node, final: false }),
-        );
-      }
-      if (end < operations) {
-        scheduler.at(Math.floor(end * stepUs), () => planFrom(end));
-      }
-    };
-    planFrom(0);
+    const { options, recoveryMs } = this.#parts;
+    const { operations, onlyOperations, durationMs, quietMs } = options;
+    const targets = this.#createLoadClients();
+    const loadClients = this.all;
+    const parts = { ...this.#parts, workload, targets, random };
+    new OperationPlanner(parts).scheduleFrom(0);
     this.#nextIndex = operations;
-    this.#unfinished = onlyOperations
-      ? onlyOperations.filter((index) => index < operations).length
-      : operations;
-    if (recoveryMs > 0) this.#planRecovery(workload);
-    const finalMs = durationMs + recoveryMs + quietMs;
-    this.#onceIdle(all, finalMs * 1000, () => this.#askFinal(workload, all));
+    this.#unfinished = onlyOperations?.length ?? operations;
+    this.#planRecovery(workload);
+    const finalUs = (durationMs + recoveryMs + quietMs) * 1000;
+    const askFinal = () => this.#askFinal(workload, loadClients);
+    this.#onceIdle(loadClients, finalUs, askFinal);
   }
 
   /** Ends the recovery period, and returns the nodes that made no progress. */
-  endRecovery(): Problem[] {
+  endRecovery(): StuckNode[] {
     return this.#recovery?.end() ?? [];
   }
 
+  /** Creates the clients of the load. Without `clientsPerNode`, all nodes share them. */
+  #createLoadClients(): Target[] {
+    const { options, nodeIds } = this.#parts;
+    if (options.clientsPerNode === undefined) {
+      const length = options.clients ?? nodeIds.length;
+      const clients = Array.from({ length }, () => this.#createNext());
+      return nodeIds.map((node) => ({ node, clients }));
+    }
+    const targets = nodeIds.map((node): Target => ({ node, clients: [] }));
+    for (let i = 0; i < options.clientsPerNode; i++) {
+      for (const { clients } of targets) clients.push(this.#createNext());
+    }
+    return targets;
+  }
+
+  #createNext(): Client {
+    return this.#create(clientId(this.#clients.size));
+  }
+
+  #timeouts(workload: Workload): ClientTimeouts {
+    const { network, clientTimeoutMs } = this.#parts.options;
+    const { meanMs } = network?.latency ?? DEFAULT_LATENCY;
+    const maelstromMs = workload.timeoutMs?.(meanMs) ?? CLIENT_TIMEOUT_MS;
+    const requestMs = clientTimeoutMs ?? maelstromMs;
+    if (workload.keepsClients) return { requestMs, replyMs: Infinity };
+    return { requestMs, replyMs: Math.max(requestMs, maelstromMs) };
+  }
+
   #create(id: string): Client {
-    const { options, scheduler, recorder, processes, send } = this.#parts;
+    const { scheduler, recorder, processes, send } = this.#parts;
     const { workload = NO_WORKLOAD } = this.#parts;
-    const { meanMs } = options.network?.latency ?? DEFAULT_LATENCY;
-    const defaultMs = workload.timeoutMs?.(meanMs) ?? CLIENT_TIMEOUT_MS;
-    const requestMs = options.clientTimeoutMs ?? defaultMs;
-    const replyMs = workload.keepsClients
-      ? Infinity
-      : Math.max(requestMs, defaultMs);
     const client = new Client(
       id,
       {
@@ -203,12 +182,12 @@ export class Clients {
           if (!final && !probe) this.#unfinished++;
           return this.#nextIndex++;
         },
-        incarnation: (node) => processes.get(node)!.incarnation,
+        incarnation: (node) => processes.require(node).incarnation,
         violated: (...violation) => recorder.violated(...violation),
         mayRepeat: true,
       },
       workload,
-      { requestMs, replyMs },
+      this.#timeouts(workload),
     );
     this.#clients.set(id, client);
     return client;
@@ -220,15 +199,15 @@ export class Clients {
     const isNew = entry.completedAt === Infinity && entry.error === undefined;
     if (isNew) {
       this.history.push(entry);
-      return recorder.event("invoke", invocation(entry));
+      return recorder.rawEvent("invoke", formatInvocation(entry));
     }
-    recorder.event("complete", completion(entry));
+    recorder.rawEvent("complete", formatCompletion(entry));
     if (entry.final) this.#repeatIfRefused(entry);
     else if (!entry.probe) this.#unfinished--;
     else if (entry.follows === undefined) this.#recovery?.ended(entry);
   }
 
-  /** Plans a final operation again after a pause. The simulation's end moves back by that pause. */
+  /** Repeats a refused final operation after a pause, and postpones the simulation's end for it. */
   #repeatIfRefused(entry: HistoryEntry): void {
     const { workload, scheduler, options } = this.#parts;
     const { f, key, value, node, request, follows } = entry;
@@ -238,7 +217,7 @@ export class Clients {
     if (!isRefused(entry) || repeats === FINAL_REPEATS) return;
     this.#repeats.set(id, repeats + 1);
     const client = this.getOrCreate(clientOf(entry));
-    const atUs = scheduler.us + FINAL_PATIENCE_MS / FINAL_REPEATS * 1000;
+    const atUs = scheduler.us + FINAL_RETRY_MS * 1000;
     const endUs = atUs + options.quietMs * 1000;
     scheduler.endUs = Math.max(scheduler.endUs, endUs);
     scheduler.at(atUs, () => {
@@ -246,24 +225,24 @@ export class Clients {
       const operation = { f, key, value };
       client.ask({ index, operation, node, final: true, probe: true });
     });
-    this.#onceIdle([client], endUs, () => {});
+    this.#keepRunningWhileBusy([client], endUs);
   }
 
   /** Plans probes of the healthy nodes after the faults, until they make progress. */
   #planRecovery(workload: Workload): void {
     const { options, scheduler, nodeIds, healthy, recoveryMs } = this.#parts;
+    const probe = workload.probe?.bind(workload);
+    if (probe === undefined || recoveryMs === 0) return;
     const fromMs = options.durationMs;
     const window = { at: fromMs, until: fromMs + recoveryMs };
     const probed = nodeIds.filter((node) => healthy.includes(node));
-    const clients = new Map<string, Client>();
-    for (const node of probed) {
-      clients.set(node, this.#create(`c${this.#clients.size + 1}`));
-    }
+    const clients = new NodeMap<Client>();
+    for (const node of probed) clients.set(node, this.#createNext());
     const recovery = new Recovery(
       {
         after: (ms, fn) => scheduler.at(scheduler.us + ms * 1000, fn),
         ask: (node, operation) =>
-          clients.get(node)!.ask({
+          clients.require(node).ask({
             index: this.#nextIndex++,
             operation,
             node,
@@ -272,26 +251,31 @@ export class Clients {
           }),
       },
       probed,
-      (node, round) => {
-        const number = nodeIds.indexOf(node) + round * nodeIds.length;
-        return workload.probe!(node, number);
+      (node, attempt) => {
+        const uniqueNumber = nodeIds.indexOf(node) + attempt * nodeIds.length;
+        return probe(node, uniqueNumber);
       },
     );
     this.#recovery = recovery;
-    // After the end of all earlier faults.
+    // Wait one microsecond, so that the faults that end at this time have ended.
     scheduler.at(window.at * 1000 + 1, () => {
-      recovery.begin({ away: this.#away(), count: nodeIds.length, ...window });
+      recovery.begin({
+        away: this.#unreachableNodes(),
+        count: nodeIds.length,
+        ...window,
+      });
     });
     scheduler.at(window.until * 1000, () => recovery.end());
   }
 
-  /** Returns the unhealthy nodes that are down, paused or cut off now. A smaller run may lack their faults. */
-  #away(): string[] {
+  /** Returns the unhealthy nodes that are down, paused or cut off now. Shrinking may have removed the faults of the others. */
+  #unreachableNodes(): string[] {
     const { nodeIds, healthy, network, processes } = this.#parts;
     return nodeIds.filter((id) => {
       if (healthy.includes(id)) return false;
-      const { isListening, isPaused } = processes.get(id)!;
-      return !isListening || isPaused || network.separates(id, healthy[0]!);
+      const { isListening, isPaused } = processes.require(id);
+      if (!isListening || isPaused) return true;
+      return healthy.some((peer) => network.separates(id, peer));
     });
   }
 
@@ -300,17 +284,21 @@ export class Clients {
     const operations = workload.final?.(this.history) ?? [];
     if (operations.length === 0) return;
     const { options, scheduler, nodeIds } = this.#parts;
-    nodeIds.forEach((node, i) => {
-      const client = clients[i % clients.length]!;
+    for (const [i, node] of nodeIds.entries()) {
+      const client = this.getOrCreate(clientId(i % clients.length));
       for (const operation of operations) {
         const index = this.#nextIndex++;
         client.ask({ index, operation, node, final: true });
       }
-    });
-    this.#onceIdle(clients, scheduler.us + options.quietMs * 1000, () => {});
+    }
+    this.#keepRunningWhileBusy(clients, scheduler.us + options.quietMs * 1000);
   }
 
-  /** Calls a function at a time, or later once all clients are idle. The simulation's end moves back by the same amount. */
+  #keepRunningWhileBusy(clients: readonly Client[], fromUs: number): void {
+    this.#onceIdle(clients, fromUs, () => {});
+  }
+
+  /** Calls a function at a time. While one of the clients is busy, both the call and the simulation's end are postponed. */
   #onceIdle(clients: readonly Client[], atUs: number, fn: () => void): void {
     const { options, scheduler } = this.#parts;
     scheduler.at(atUs, () => {
@@ -322,18 +310,27 @@ export class Clients {
   }
 }
 
-function invocation(
+/** Returns "c1" for the index 0, and so on. */
+function clientId(index: number): string {
+  return `c${index + 1}`;
+}
+
+// The following functions format the fields of the trace's events as JSON.
+
+function formatInvocation(
   { index, f, key, value, node, process }: HistoryEntry,
 ): string {
   return `"op":${index},"f":"${f}","node":"${node}","process":"${process}"` +
-    field("key", key) + field("value", value);
+    formatField("key", key) + formatField("value", value);
 }
 
-function completion({ index, status, result, error }: HistoryEntry): string {
+function formatCompletion(
+  { index, status, result, error }: HistoryEntry,
+): string {
   return `"op":${index},"status":"${status}"` +
-    field("result", result) + field("error", error);
+    formatField("result", result) + formatField("error", error);
 }
 
-function field(name: string, value: unknown): string {
+function formatField(name: string, value: unknown): string {
   return value === undefined ? "" : `,"${name}":${JSON.stringify(value)}`;
 }

@@ -1,45 +1,33 @@
 /** Delivers the messages between nodes, clients and services. */
 import { isSetUpClient } from "../../maelstrom/clients.ts";
-import {
-  malformedReply,
-  type ReplySchemas,
-} from "../../maelstrom/reply_schema.ts";
+import { malformedReply } from "../../maelstrom/reply_schema.ts";
 import { type Service, STORED } from "../../maelstrom/services.ts";
-import type { Message } from "../../../core/rpc/message.ts";
-import type { Random } from "../../../util/random.ts";
+import type { Body, Message } from "../../../core/rpc/message.ts";
+import { Random } from "../../../util/random.ts";
 import type { MessageCounts } from "../../checkers/metrics.ts";
 import { type Envelope, messageOf, seal } from "../cluster/envelope.ts";
-import { InFlightMessages } from "../cluster/in_flight_messages.ts";
+import {
+  InFlightMessages,
+  type Transit,
+} from "../cluster/in_flight_messages.ts";
 import type { NodeProcess } from "../cluster/node_process.ts";
 import { LAUNCHER } from "../../../protocols/raft/status.ts";
 import type { SetUp } from "../cluster/set_up.ts";
-import type { SimulationCounts } from "../result.ts";
 import type { Clients } from "./clients.ts";
 import type { SharedParts } from "./parts.ts";
 
-/** The latest time at which a new node gets its `init`, in ms after its start. */
-const INIT_MS = 50;
-/** The same for a restarted node: other nodes know it already, and may send messages before its `init`. */
-const RESTART_INIT_MS = 1000;
+/** The highest latency of `init`, of the other set-up messages, and of their replies. */
+const SET_UP_LATENCY_MS = 50;
+/** A restarted node waits longer for `init`, so that messages of its peers often come first. */
+const RESTART_LATENCY_MS = 1000;
+/** An id that doesn't exist, but that nodes may write to. Stray replies come from it. */
+const NOBODY = "nobody";
 
 /** The parts of a simulation that send and receive messages. */
-export interface ConnectedParts extends SharedParts {
-  /** Counts messages. */
-  readonly counts: SimulationCounts;
-  /** The clients. */
+export interface DeliveryParts extends SharedParts {
   readonly clients: Clients;
-  /** The services by id; `null` for a removed one. */
-  readonly services: ReadonlyMap<string, Service | null>;
   /** Initializes the nodes. */
   readonly setUp: SetUp;
-  /** Schemas of the replies, by type of request. */
-  readonly replies: ReplySchemas | undefined;
-  /** The source of the latencies of `init`. */
-  readonly initRandom: Random;
-  /** The deadline for recovery from all faults, in µs. Messages on slow links arrive by then. */
-  readonly recoveredUs: number;
-  /** Whether messages count for the metrics: clients are sending requests. */
-  isMeasuring(): boolean;
 }
 
 /** Delivers messages, with the network's latencies and faults. */
@@ -52,12 +40,18 @@ export class Delivery {
   };
   /** Whether a service has stored something. */
   hasStored = false;
-  readonly #parts: ConnectedParts;
-  /** Only exists if someone inspects or changes the simulation, because it takes time. */
+  readonly #parts: DeliveryParts;
+  readonly #setUpRandom: Random;
+  /** The end of the recovery from all faults. Messages on slow links arrive by then. */
+  readonly #recoveredAtUs: number;
+  /** Tracking messages is slow, so this exists only for snapshots and interventions. */
   #inFlight: InFlightMessages | undefined;
 
-  constructor(parts: ConnectedParts) {
+  constructor(parts: DeliveryParts) {
+    const { seed, durationMs } = parts.options;
     this.#parts = parts;
+    this.#setUpRandom = new Random(seed, "set-up");
+    this.#recoveredAtUs = (durationMs + parts.recoveryMs) * 1000;
   }
 
   /** The messages in flight; `undefined` if they are not recorded. */
@@ -68,55 +62,49 @@ export class Delivery {
   /** Records the messages in flight from now on. */
   recordInFlight(): InFlightMessages {
     const { scheduler } = this.#parts;
-    return this.#inFlight ??= new InFlightMessages({
+    this.#inFlight ??= new InFlightMessages({
       nowUs: () => scheduler.us,
       schedule: (us, fn) => scheduler.schedule(us, fn),
-      arrive: (envelope, mayGarble) => this.#arrive(envelope, mayGarble),
-      arriveSetUp: (envelope) => this.#arriveSetUp(envelope),
+      arrive: (envelope, transit) => this.#arrive(envelope, transit),
     });
+    return this.#inFlight;
   }
 
   /** Sends a message. */
   send(envelope: Envelope): void {
-    const { recorder, network, counts, processes, clients } = this.#parts;
+    const { recorder, network, clients } = this.#parts;
     if (recorder.isClosed) return;
     const { src, dest, sentAt } = envelope;
     if (isSetUpClient(dest)) return this.sendSetUp(envelope);
     this.#record(envelope);
     if (sentAt !== undefined) {
-      clients.get(dest)?.checkTime(messageOf(envelope), sentAt);
+      clients.get(dest)?.checkReplyTime(messageOf(envelope), sentAt);
     }
     this.#measure(src, dest);
-    if (
-      envelope.message?.body.in_reply_to !== undefined &&
-      processes.has(dest) && network.happens("stray")
-    ) this.#sendStray(envelope.message);
-    if (network.happens("loss")) return this.lose(envelope, "loss");
-    const sender = clients.get(src);
-    const isClients = sender !== undefined || clients.has(dest);
-    const isDoubled = network.happens("duplication");
-    if (isDoubled) {
-      counts.duplicated++;
-      sender?.doubled(envelope.message!.body.msg_id!);
-    }
-    for (let copies = isDoubled ? 2 : 1; copies > 0; copies--) {
-      // A duplicate is never garbled: one copy could be refused, and the other obeyed.
-      this.#depart(
-        envelope,
-        this.#latencyUs(src, dest, isClients),
-        !isDoubled,
-      );
+    this.#maybeSendStray(envelope);
+    if (network.happens("loss")) {
+      this.lose(envelope, "loss");
+    } else if (network.happens("duplication")) {
+      this.recordDuplicate(envelope);
+      // If one copy were corrupted, a node could reject it and execute the other.
+      this.#depart(envelope, "intact");
+      this.#depart(envelope, "intact");
+    } else {
+      this.#depart(envelope, "corruptible");
     }
   }
 
   /** Sends a request that initializes a node, or its reply. Both always arrive. */
   sendSetUp(envelope: Envelope): void {
-    const { scheduler, processes, initRandom } = this.#parts;
     this.#record(envelope);
-    const isRestart = (processes.get(envelope.dest)?.incarnation ?? 1) > 1;
-    const us = initRandom.int((isRestart ? RESTART_INIT_MS : INIT_MS) * 1000);
-    if (this.#inFlight) return this.#inFlight.depart(envelope, us, false, true);
-    scheduler.at(scheduler.us + us, () => this.#arriveSetUp(envelope));
+    this.#depart(envelope, "set-up");
+  }
+
+  /** Records that a message arrives twice, so that its client accepts two replies. */
+  recordDuplicate(envelope: Envelope): void {
+    const { counts, clients } = this.#parts;
+    counts.duplicated++;
+    clients.get(envelope.src)?.duplicated(messageOf(envelope));
   }
 
   /**
@@ -126,7 +114,7 @@ export class Delivery {
    */
   lose({ number }: Envelope, why: string): void {
     this.#parts.counts.lost++;
-    this.#parts.recorder.event("lost", `"m":${number},"why":"${why}"`);
+    this.#parts.recorder.rawEvent("lost", `"m":${number},"why":"${why}"`);
   }
 
   /** Numbers a message and records it. */
@@ -135,40 +123,55 @@ export class Delivery {
     this.#parts.recorder.sent(envelope.number, envelope.line);
   }
 
-  #depart(envelope: Envelope, us: number, mayGarble: boolean): void {
-    if (this.#inFlight) return this.#inFlight.depart(envelope, us, mayGarble);
+  /** Schedules the arrival of a message after a random latency. */
+  #depart(envelope: Envelope, transit: Transit): void {
+    const us = transit === "set-up"
+      ? this.#drawSetUpLatencyUs(envelope)
+      : this.#drawLatencyUs(envelope);
+    if (this.#inFlight) return this.#inFlight.depart(envelope, us, transit);
     const { scheduler } = this.#parts;
-    scheduler.at(scheduler.us + us, () => this.#arrive(envelope, mayGarble));
+    scheduler.at(scheduler.us + us, () => this.#arrive(envelope, transit));
   }
 
-  #latencyUs(src: string, dest: string, isClients: boolean): number {
-    const { network, scheduler, recoveredUs } = this.#parts;
-    return network.latencyUs(src, dest, isClients, recoveredUs - scheduler.us);
+  #drawSetUpLatencyUs({ dest }: Envelope): number {
+    const receiver = this.#parts.processes.get(dest);
+    const isRestart = receiver !== undefined && receiver.incarnation > 1;
+    const maxMs = isRestart ? RESTART_LATENCY_MS : SET_UP_LATENCY_MS;
+    return this.#setUpRandom.int(maxMs * 1000);
+  }
+
+  #drawLatencyUs({ src, dest }: Envelope): number {
+    const { network, scheduler, clients } = this.#parts;
+    const involvesClient = clients.has(src) || clients.has(dest);
+    const maxSlowUs = this.#recoveredAtUs - scheduler.us;
+    return network.latencyUs(src, dest, involvesClient, maxSlowUs);
   }
 
   #measure(src: string, dest: string): void {
-    const { clients, services, isMeasuring } = this.#parts;
-    if (!isMeasuring()) return;
+    const { clients, services } = this.#parts;
+    if (!clients.areSendingLoad) return;
     this.measured.all++;
     if (clients.has(src) || clients.has(dest)) return;
     const isWithService = services.has(src) || services.has(dest);
     this.measured[isWithService ? "withServices" : "betweenNodes"]++;
   }
 
-  /** Sends a reply once more, from a wrong sender. */
-  #sendStray(reply: Message): void {
-    const src = reply.src === "nobody" ? "no one" : "nobody";
-    const envelope = seal({ ...reply, src });
-    this.#record(envelope);
-    const us = this.#latencyUs(src, reply.dest, false);
-    this.#depart(envelope, us, false);
+  /** During the fault "stray", a node may get a copy of a reply from a wrong sender. */
+  #maybeSendStray({ dest, message }: Envelope): void {
+    const { network, processes } = this.#parts;
+    const isReply = message?.body.in_reply_to !== undefined;
+    if (!isReply || !processes.has(dest) || !network.happens("stray")) return;
+    const wrongSender = message.src === NOBODY ? "no one" : NOBODY;
+    const stray = seal({ ...message, src: wrongSender });
+    this.#record(stray);
+    this.#depart(stray, "intact");
   }
 
   #arriveSetUp(envelope: Envelope): void {
     const { recorder, processes, setUp } = this.#parts;
     const { dest, number } = envelope;
-    recorder.event("recv", `"m":${number}`);
-    if (!isSetUpClient(dest)) return processes.get(dest)!.arrive(envelope);
+    recorder.rawEvent("recv", `"m":${number}`);
+    if (!isSetUpClient(dest)) return processes.require(dest).arrive(envelope);
     const message = messageOf(envelope);
     this.#checkSetUpReply(message);
     setUp.receive(message);
@@ -176,51 +179,49 @@ export class Delivery {
 
   /** Checks the reply to the workload's request to new nodes, such as `topology`. */
   #checkSetUpReply({ src, body }: Message): void {
-    const { recorder, replies } = this.#parts;
-    const type = body.type.replace(/_ok$/, "");
-    const facts = type !== body.type && malformedReply(body, type, replies);
-    if (!facts) return;
+    const { recorder, workload } = this.#parts;
+    if (!body.type.endsWith("_ok")) return;
+    const type = body.type.slice(0, -"_ok".length);
+    const facts = malformedReply(body, type, workload?.replies);
+    if (facts === undefined) return;
     const text = `${src}'s reply to "${type}" is malformed: ${facts.detail}`;
     recorder.violated("malformed-reply", text, src, facts);
   }
 
-  #arrive(envelope: Envelope, mayGarble: boolean): void {
+  #arrive(envelope: Envelope, transit: Transit): void {
+    if (transit === "set-up") return this.#arriveSetUp(envelope);
     const { recorder, network, processes, clients, services } = this.#parts;
     const { src, dest, number } = envelope;
     if (network.separates(src, dest)) return this.lose(envelope, "partition");
     const process = processes.get(dest);
     if (process?.isListening) {
-      return this.#arriveAtNode(envelope, process, mayGarble);
+      return this.#arriveAtNode(envelope, process, transit);
     }
     const client = clients.get(dest);
     const service = services.get(dest);
-    if (!client && !service) {
-      if (!process && service !== null) this.#checkReceiver(src, dest);
-      return this.lose(envelope, process ? "down" : "nobody");
-    }
-    recorder.event("recv", `"m":${number}`);
-    const message = messageOf(envelope);
-    if (client) client.receive(message);
-    else if (message.body.in_reply_to === undefined) {
-      this.#serve(service!, message);
-    }
+    if (client || service) recorder.rawEvent("recv", `"m":${number}`);
+    if (client) return client.receive(messageOf(envelope));
+    if (service) return this.#serve(service, messageOf(envelope));
+    if (process) return this.lose(envelope, "down");
+    this.#checkUnknownReceiver(src, dest);
+    this.lose(envelope, "nobody");
   }
 
   #arriveAtNode(
     envelope: Envelope,
     process: NodeProcess,
-    mayGarble: boolean,
+    transit: Transit,
   ): void {
     const { recorder, network, clients, counts, setUp } = this.#parts;
     const { src, dest, line, number } = envelope;
     const client = clients.get(src);
     if (client !== undefined) {
       if (!setUp.isReady(dest)) return this.lose(envelope, "starting");
-      client.arrived(messageOf(envelope).body.msg_id!, process.clock.arrivalMs);
+      client.arrived(messageOf(envelope), process.clock.arrivalMs);
     }
-    if (mayGarble && network.happens("corruption")) {
+    if (transit === "corruptible" && network.happens("corruption")) {
       counts.garbled++;
-      recorder.event("recv", `"m":${number},"garbled":true`);
+      recorder.rawEvent("recv", `"m":${number},"garbled":true`);
       const garbled = network.garble(line);
       return process.arrive({
         ...envelope,
@@ -229,14 +230,17 @@ export class Delivery {
         garbled: true,
       });
     }
-    recorder.event("recv", `"m":${number}`);
+    recorder.rawEvent("recv", `"m":${number}`);
     process.arrive(envelope);
   }
 
-  /** Maelstrom stops reading the output of a node that sends a message to an unknown id. "nobody" is used for stray messages. */
-  #checkReceiver(src: string, dest: string): void {
-    if (!this.#parts.processes.has(src) || dest === "nobody") return;
-    if (dest === LAUNCHER) return; // only nodes that start as in `gyre up` write to it
+  /** Maelstrom stops reading the output of a node that sends a message to an unknown id. */
+  #checkUnknownReceiver(src: string, dest: string): void {
+    const { processes, services } = this.#parts;
+    const isRemovedService = services.has(dest);
+    if (!processes.has(src) || isRemovedService || dest === NOBODY) return;
+    // Raft's replicas may report to their launcher, which a simulation lacks.
+    if (dest === LAUNCHER) return;
     const text = `${src} wrote to "${dest}", which does not exist`;
     this.#parts.recorder.violated("addressed", text, src, {
       kind: "unknown-receiver",
@@ -246,13 +250,12 @@ export class Delivery {
 
   #serve(service: Service, request: Message): void {
     const { src, dest, body } = request;
-    const reply = service.handle(request);
-    if (reply === undefined) return;
-    if (STORED.test(reply.type)) this.hasStored = true;
-    this.send(seal({
-      src: dest,
-      dest: src,
-      body: { ...reply, in_reply_to: body.msg_id! },
-    }));
+    if (body.in_reply_to !== undefined) return;
+    const result = service.handle(request);
+    if (result === undefined) return;
+    if (STORED.test(result.type)) this.hasStored = true;
+    const reply: Body = { ...result };
+    if (body.msg_id !== undefined) reply.in_reply_to = body.msg_id;
+    this.send(seal({ src: dest, dest: src, body: reply }));
   }
 }

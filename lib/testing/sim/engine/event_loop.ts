@@ -6,14 +6,20 @@ import {
 } from "../../unit/macrotask.ts";
 import type { InterventionRunner } from "../cluster/intervention_runner.ts";
 import type { NodeProcess } from "../cluster/node_process.ts";
-import type { Recorder } from "./recorder.ts";
+import type { SharedParts } from "./parts.ts";
 import { type Rejections, rejectionText, UNHANDLED } from "./rejections.ts";
-import type { VirtualScheduler } from "./virtual_scheduler.ts";
+import type { UserChecks } from "./user_checks.ts";
 
-/** The number of microtask turns that a node gets after each event, if no RPC or promise is known to continue. */
-const TURNS = 4;
-/** The same while async handlers run, which may continue after a chain of promises. */
-const HANDLER_TURNS = 24;
+/**
+ * The rounds of microtasks that a node gets after a turn that seems synchronous.
+ * This is much faster than waiting until no microtask is left.
+ */
+const MICROTASK_ROUNDS = 4;
+/** A node gets more rounds while it has async handlers, because a chain of promises may resume one. */
+const MICROTASK_ROUNDS_WITH_HANDLERS = 24;
+
+/** The loop stops at the caller's "limit", or at the "end": time is up, or a check has failed. */
+export type StopReason = "limit" | "end";
 
 /** Limits of a run. It stops at the first one that it reaches. */
 export interface StepLimit {
@@ -26,136 +32,144 @@ export interface StepLimit {
 }
 
 /** The parts of a simulation that the event loop needs. */
-export interface EventLoopParts {
-  /** The simulation's time and events. */
-  readonly scheduler: VirtualScheduler;
-  /** Records violations. */
-  readonly recorder: Recorder;
-  /** The unhandled rejections. */
+export interface EventLoopParts extends SharedParts {
   readonly rejections: Rejections;
-  /** The maximum number of steps. */
-  readonly maxEvents: number;
-  /** Called when a node's turn has ended. */
-  turnEnded(node: string): void;
+  readonly userChecks: UserChecks;
 }
 
-/** Runs events and interventions. All consequences of one happen before the next. */
+/**
+ * Runs events and interventions. An event may give a process a "turn", in which
+ * its node runs. The turn's microtasks finish before the next event.
+ */
 export class EventLoop {
-  /** The number of steps. */
+  /** The number of events that have run. */
   steps = 0;
   /** The time that the last `run` has reached, in µs. It may lie between two events. */
   reachedUs = 0;
   /** The node that has done something since the last event began. */
-  acting: string | undefined;
+  actingNode: string | undefined;
   /** Whether to look for unhandled rejections after each event, which is slow. */
-  attributesRejections = false;
+  checksRejections = false;
   /** The interventions, if there are any. */
   interventions: InterventionRunner | undefined;
   readonly #parts: EventLoopParts;
   /** The process whose turn has not ended. */
   #process: NodeProcess | undefined;
   /** Whether that turn continues asynchronously. */
-  #continues = false;
+  #isTurnAsync = false;
 
   constructor(parts: EventLoopParts) {
     this.#parts = parts;
   }
 
-  /** Whether a process has a turn. Otherwise code that runs now continues after a promise. */
-  get isInTurn(): boolean {
+  /** Whether the synchronous part of a turn is running, rather than one of its microtasks. */
+  get isInSyncTurn(): boolean {
     return this.#process !== undefined;
   }
 
   /** Starts the turn of a process. */
   startTurn(process: NodeProcess): void {
     this.#process = process;
-    this.acting = process.id;
+    this.actingNode = process.id;
   }
 
   /** Lets the turn continue until no microtask is left. */
   continueTurn(): void {
-    this.#continues = true;
+    this.#isTurnAsync = true;
   }
 
-  /**
-   * Runs events until the simulation's end, a violation or the limit.
-   *
-   * @returns `false` if the limit was reached first.
-   */
-  async run(limit: StepLimit | undefined): Promise<boolean> {
-    const { scheduler, recorder, rejections, maxEvents, turnEnded } =
-      this.#parts;
-    const { queue } = scheduler;
-    const { interventions } = this;
-    while (recorder.violations.length === 0) {
-      if (
-        interventions !== undefined &&
-        this.#isDue(interventions, limit?.atUs)
-      ) {
-        interventions.doNext();
-      } else if (queue.nextTime > scheduler.endUs) return true;
-      else if (limit !== undefined && this.#isReached(limit)) return false;
-      else if (++this.steps > maxEvents) {
-        const text = `more than 'maxEvents' events: ${maxEvents}`;
-        recorder.violated("limit", text);
-        return true;
-      } else {
-        scheduler.us = queue.nextTime;
-        this.acting = undefined;
-        queue.take()();
-      }
+  /** Runs events until the scheduler's end, a violation or the limit. */
+  async run(limit: StepLimit | undefined): Promise<StopReason> {
+    const { recorder, userChecks } = this.#parts;
+    while (!recorder.hasViolations) {
+      const stop = this.#runNext(limit);
+      if (stop !== undefined) return stop;
+      // Ending a turn may start another. The awaits stay in this function,
+      // because an async helper would add microtasks to every turn.
       while (this.#process !== undefined) {
-        const process: NodeProcess = this.#process;
+        const process = this.#process;
         this.#process = undefined;
-        if (!this.#continues) {
-          await microtaskTurns(process.isHandling ? HANDLER_TURNS : TURNS);
-        }
-        if (this.#continues) {
+        if (!this.#isTurnAsync) await microtaskTurns(roundsFor(process));
+        // Those microtasks may have called `continueTurn`.
+        if (this.#isTurnAsync) {
           await nextMacrotask();
-          this.#continues = false;
+          this.#isTurnAsync = false;
         }
         process.endTurn();
-        turnEnded(process.id);
+        userChecks.turnEnded(process.id);
       }
-      if (!this.attributesRejections || this.acting === undefined) continue;
-      await nextTurn();
-      const { reasons } = rejections;
-      if (reasons.length === 0) continue;
-      recorder.violated(UNHANDLED, rejectionText(reasons[0]), this.acting);
+      if (this.checksRejections && this.actingNode !== undefined) {
+        await nextTurn(); // lets the runtime report unhandled rejections
+        this.reportRejection();
+      }
     }
-    return true;
+    return "end";
   }
 
-  /** Whether a limit is reached before the next event. */
-  #isReached({ step, atUs, when }: StepLimit): boolean {
+  /** Blames the first unhandled rejection, if there is one, on the node that ran last. */
+  reportRejection(): void {
+    const { recorder, rejections: { reasons } } = this.#parts;
+    if (reasons.length === 0) return;
+    recorder.violated(UNHANDLED, rejectionText(reasons[0]), this.actingNode);
+  }
+
+  /** Runs the next intervention or event, or returns the reason not to. */
+  #runNext(limit: StepLimit | undefined): StopReason | undefined {
+    const { scheduler, recorder, options: { maxEvents } } = this.#parts;
+    const { queue } = scheduler;
+    const interventionUs = this.#timeOfDueIntervention(limit?.atUs);
+    if (interventionUs !== undefined) {
+      scheduler.us = interventionUs;
+      this.interventions?.applyNext();
+      return undefined;
+    }
+    if (queue.nextTime > scheduler.endUs) return "end";
+    if (limit !== undefined && this.#stopsAt(limit)) return "limit";
+    this.steps++;
+    if (this.steps > maxEvents) {
+      recorder.violated("limit", `more than 'maxEvents' events: ${maxEvents}`);
+      return "end";
+    }
+    scheduler.us = queue.nextTime;
+    this.actingNode = undefined;
+    const event = queue.take();
+    event();
+    return undefined;
+  }
+
+  /** Decides whether to stop before the next event, and updates `reachedUs`. */
+  #stopsAt({ step, atUs, when }: StepLimit): boolean {
     if (this.steps >= step) return true;
     if (this.#parts.scheduler.queue.nextTime > atUs) {
       this.reachedUs = atUs;
       return true;
     }
+    // `when` must see the time of the last step, even if an earlier run has
+    // stopped later. If no step follows, that later time is restored.
     const { reachedUs } = this;
-    this.reachedUs = 0; // `when` sees the time of the last step
+    this.reachedUs = 0;
     const stops = when?.() === true;
     if (stops) this.reachedUs = reachedUs;
     return stops;
   }
 
-  /**
-   * Whether an intervention is due before the next event. If so, the simulated
-   * time moves to that of the intervention.
-   */
-  #isDue({ next }: InterventionRunner, untilUs = Infinity): boolean {
-    if (next === undefined) return false;
-    const { scheduler } = this.#parts;
-    const { step, atMs } = next;
-    const { queue: { nextTime }, endUs } = scheduler;
-    let { us } = scheduler;
-    if (atMs !== undefined) {
-      us = Math.max(us, Math.round(atMs * 1000));
-      if (us > Math.min(untilUs, endUs) || us > nextTime) return false;
-      if (us === nextTime && this.steps < (step ?? Infinity)) return false;
-    } else if (step !== undefined && this.steps < step) return false;
-    scheduler.us = us;
-    return true;
+  /** Returns the time of the next intervention in µs, if it is due before the next event. */
+  #timeOfDueIntervention(limitUs = Infinity): number | undefined {
+    const intervention = this.interventions?.next;
+    if (intervention === undefined) return undefined;
+    const { us: nowUs, endUs, queue } = this.#parts.scheduler;
+    const { step, atMs } = intervention;
+    const hasReachedStep = step !== undefined && this.steps >= step;
+    if (atMs === undefined) {
+      return step === undefined || hasReachedStep ? nowUs : undefined;
+    }
+    const atUs = Math.max(nowUs, Math.round(atMs * 1000));
+    if (atUs > Math.min(limitUs, endUs, queue.nextTime)) return undefined;
+    // Events at the same time go first, unless `step` says otherwise.
+    return atUs < queue.nextTime || hasReachedStep ? atUs : undefined;
   }
+}
+
+function roundsFor({ isHandling }: NodeProcess): number {
+  return isHandling ? MICROTASK_ROUNDS_WITH_HANDLERS : MICROTASK_ROUNDS;
 }

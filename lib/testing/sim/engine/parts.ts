@@ -1,10 +1,31 @@
 /** The parts of a simulation that several others need. */
-import type { Network } from "../cluster/network.ts";
+import { maelstromServices, type Service } from "../../maelstrom/services.ts";
+import { type Workload, workloadOf } from "../../maelstrom/workload.ts";
+import {
+  nothingHappened,
+  type SometimesCounts,
+} from "../../checkers/sometimes.ts";
+import type { Check } from "../../checkers/check.ts";
+import { checkServices } from "../../unit/check_options.ts";
+import { Random } from "../../../util/random.ts";
+import { checkWorkload } from "../check_options.ts";
+import { Network } from "../cluster/network.ts";
+import { NodeMap } from "../cluster/node_map.ts";
 import type { NodeProcess } from "../cluster/node_process.ts";
-import type { Recorder } from "./recorder.ts";
-import type { VirtualScheduler } from "./virtual_scheduler.ts";
+import type { FullSimulationOptions } from "../options.ts";
+import type { SimulationCounts } from "../result.ts";
+import { Recorder } from "./recorder.ts";
+import { VirtualScheduler } from "./virtual_scheduler.ts";
 
+/** The settings and state that the parts of one simulation share. */
 export interface SharedParts {
+  readonly options: FullSimulationOptions;
+  readonly workload: Workload | undefined;
+  /** The checks that the user has added. */
+  readonly checks: readonly Check[];
+  readonly nodeIds: readonly string[];
+  /** The time in which healthy nodes must make progress after the faults; 0 if the workload can't test that. */
+  readonly recoveryMs: number;
   /** The simulation's time and events. */
   readonly scheduler: VirtualScheduler;
   /** Records events and violations. */
@@ -12,5 +33,65 @@ export interface SharedParts {
   /** Decides on the latencies and faults of messages. */
   readonly network: Network;
   /** The nodes' processes, by id. */
-  readonly processes: ReadonlyMap<string, NodeProcess>;
+  readonly processes: NodeMap<NodeProcess>;
+  /** The services by id; `null` for one that the user has removed. */
+  readonly services: ReadonlyMap<string, Service | null>;
+  /** Counts of messages, RPCs and operations. */
+  readonly counts: SimulationCounts;
+  /** Counts of rare events, such as a crash while RPCs are pending. */
+  readonly sometimes: SometimesCounts;
+}
+
+/**
+ * Creates the shared parts. The caller adds the processes.
+ *
+ * @throws {TypeError} A function among the options has returned an invalid workload or service.
+ */
+export function createSharedParts(options: FullSimulationOptions): SharedParts {
+  const { seed, nodes, checks = [] } = options;
+  const workload = options.workload === undefined
+    ? undefined
+    : workloadOf(options.workload);
+  if (workload !== undefined) checkWorkload(workload);
+  const scheduler = new VirtualScheduler();
+  return {
+    options,
+    workload,
+    checks: typeof checks === "function" ? checks() : checks,
+    nodeIds: Array.from({ length: nodes }, (_, i) => `n${i}`),
+    recoveryMs: workload?.probe === undefined ? 0 : options.recoveryMs,
+    scheduler,
+    recorder: new Recorder(scheduler, options.onTrace),
+    network: new Network(new Random(seed, "network"), options.network),
+    processes: new NodeMap(),
+    services: createServices(options),
+    counts: createCounts(),
+    sometimes: nothingHappened(),
+  };
+}
+
+function createServices(
+  options: FullSimulationOptions,
+): SharedParts["services"] {
+  const random = new Random(options.seed, "services");
+  const added = options.services?.(random);
+  checkServices(added);
+  return new Map(Object.entries({ ...maelstromServices(random), ...added }));
+}
+
+function createCounts(): SimulationCounts {
+  return {
+    messages: 0,
+    lost: 0,
+    duplicated: 0,
+    garbled: 0,
+    rpcs: 0,
+    replied: 0,
+    reaped: 0,
+    cancelled: 0,
+    late: 0,
+    ok: 0,
+    failed: 0,
+    unknown: 0,
+  };
 }

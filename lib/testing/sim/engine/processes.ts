@@ -1,55 +1,115 @@
-/** Creates the processes of a simulation's nodes. */
+/** Creates the processes of a simulation's nodes, and connects them to the engine. */
 import { TextLineStream } from "../../../core/stdio/text_line_stream.ts";
 import { Node } from "../../../core/node/node.ts";
+import { isSetUpClient } from "../../maelstrom/clients.ts";
+import type { Fault } from "../../trace/fault.ts";
 import { SetUpProcess } from "../../unit/simulated_process.ts";
 import { Random } from "../../../util/random.ts";
 import { NodeProcess, type ProcessWorld } from "../cluster/node_process.ts";
-import { observed } from "../cluster/observed_node.ts";
-import type { FullSimulationOptions } from "../options.ts";
+import { createObservedClass } from "../cluster/observed_node.ts";
+import type { SetUp } from "../cluster/set_up.ts";
+import type { Clients } from "./clients.ts";
+import type { Delivery } from "./delivery.ts";
+import type { EventLoop } from "./event_loop.ts";
+import type { SharedParts } from "./parts.ts";
 
-/**
- * Creates the process of a node. It has not started yet.
- *
- * @param mayRestart Whether a planned fault restarts nodes.
- */
-export function createProcess(
+/** The parts of a simulation that processes need. */
+export interface ProcessParts extends SharedParts {
+  readonly loop: EventLoop;
+  readonly delivery: Delivery;
+  readonly clients: Clients;
+  readonly setUp: SetUp;
+  readonly plannedFaults: readonly Fault[];
+}
+
+/** Adds a process for each node to `parts.processes`, without starting it. */
+export function addProcesses(parts: ProcessParts): void {
+  const world = createWorld(parts);
+  for (const id of parts.nodeIds) {
+    parts.processes.set(id, createProcess(id, parts, world));
+  }
+}
+
+function createProcess(
   id: string,
-  options: FullSimulationOptions,
-  mayRestart: boolean,
+  { options, plannedFaults }: ProcessParts,
   world: ProcessWorld,
 ): NodeProcess {
   const { seed, setUp, nodeOptions = {}, nodeClass = Node, bytes } = options;
-  const ObservedNode = observed(nodeClass);
+  const ObservedNode = createObservedClass(nodeClass);
+  const mayRestart = plannedFaults.some(({ kind }) => kind === "crash");
   const ids = new Random(seed, `ids ${id}`);
   const process: NodeProcess = new NodeProcess(world, {
     id,
     nodeOptions,
-    bytes: bytes && { lines: () => new TextLineStream(), ...bytes },
-    haltsUntilUs: options.durationMs * 1000,
-    // A restarted node starts at a random number. Otherwise it could take replies to its predecessor for its own.
+    bytes: bytes === undefined
+      ? undefined
+      : { lines: () => new TextLineStream(), ...bytes },
+    stallsUntilUs: options.durationMs * 1000,
     firstMsgId() {
       if (nodeOptions.firstMsgId !== undefined) return nodeOptions.firstMsgId;
-      const isFirst = process.incarnation === 1;
-      if (isFirst && !mayRestart) return 0;
-      return ids.int(2 ** 20) * 2 ** 32 + ids.int(2 ** 32);
+      // If each start counted from 0, a late reply could match a new RPC.
+      const needsRandomIds = mayRestart || process.incarnation > 1;
+      return needsRandomIds ? draw52Bits(ids) : 0;
     },
     random: new Random(seed, `host ${id}`),
-    create(options, observer) {
+    create(fullOptions, observer) {
       const { incarnation, journal } = process;
       const numbers = new Random(seed, `numbers ${id} ${incarnation}`);
       const random = () => numbers.fraction();
-      const node = new ObservedNode({ random, ...options }, observer);
-      setUp(
-        node,
-        new SetUpProcess({
-          random: new Random(seed, `node ${id} ${incarnation}`),
-          wallNow: () => process.wallNow(),
-          journal,
-          show: (fn) => process.show(fn),
-        }),
-      );
+      const node = new ObservedNode({ random, ...fullOptions }, observer);
+      const environment = new SetUpProcess({
+        random: new Random(seed, `node ${id} ${incarnation}`),
+        wallNow: () => process.wallNow(),
+        journal,
+        show: (fn) => process.show(fn),
+      });
+      setUp(node, environment);
       return node;
     },
   });
   return process;
+}
+
+/** Combines two draws, because one has at most 32 bits. */
+function draw52Bits(random: Random): number {
+  return random.int(2 ** 20) * 2 ** 32 + random.int(2 ** 32);
+}
+
+function createWorld(parts: ProcessParts): ProcessWorld {
+  const { scheduler, recorder, network, counts, sometimes } = parts;
+  const { loop, delivery, clients, setUp } = parts;
+  return {
+    nowUs: () => scheduler.us,
+    schedule: (us, fn) => scheduler.schedule(us, fn),
+    startTurn: (process) => loop.startTurn(process),
+    continueTurn: () => loop.continueTurn(),
+    messages: () => counts.messages,
+    refuses: () => network.happens("refusal"),
+    send: (envelope) => {
+      // A message from a promise's callback may be followed by more of them.
+      if (!loop.isInSyncTurn) loop.continueTurn();
+      delivery.send(envelope);
+    },
+    trace: (name, fields) => recorder.rawEvent(name, fields),
+    rpcSent: () => counts.rpcs++,
+    rpcEnded: (outcome) => counts[outcome]++,
+    isInspected: () => delivery.inFlight !== undefined,
+    happened: (event) => sometimes[event]++,
+    handled: (node, request, handling) => {
+      clients.get(request.src)?.handled(request, handling);
+      if (isSetUpClient(request.src)) setUp.handled(node, request, handling);
+    },
+    logged: createLogListener(parts),
+    violated: (invariant, text, node) =>
+      recorder.violated(invariant, text, node),
+  };
+}
+
+function createLogListener(
+  { options: { onLog }, scheduler }: SharedParts,
+): ProcessWorld["logged"] {
+  if (onLog === undefined) return undefined;
+  return (node, level, text, facts) =>
+    onLog({ atMs: scheduler.nowMs, node, level, text, ...facts });
 }

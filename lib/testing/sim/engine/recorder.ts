@@ -12,9 +12,9 @@ export class Recorder {
   isClosed = false;
   readonly #scheduler: VirtualScheduler;
   readonly #trace: Trace;
-  /** The start of a line, and the time in it. Formatting the time for each line would be slow. */
-  #start = "";
-  #startUs = -1;
+  /** The cached start of the lines at the time `#prefixUs`, because formatting a number is slow. */
+  #prefix = "";
+  #prefixUs = -1;
 
   /**
    * Creates an empty record.
@@ -36,14 +36,24 @@ export class Recorder {
     return this.#trace.hash;
   }
 
+  get hasViolations(): boolean {
+    return this.violations.length > 0;
+  }
+
+  /** Records an event that has at least one field. */
+  event(name: string, fields: object): void {
+    const withoutBraces = JSON.stringify(fields).slice(1, -1);
+    this.rawEvent(name, withoutBraces);
+  }
+
   /**
-   * Records an event.
+   * Records a frequent event, for which `JSON.stringify` would be too slow.
    *
-   * @param fields Its other fields: the inside of a JSON object.
+   * @param fields The inside of a JSON object, such as `"m":7,"why":"loss"`.
    */
-  event(name: string, fields: string): void {
+  rawEvent(name: string, fields: string): void {
     if (this.isClosed) return;
-    this.#trace.add(`${this.#lineStart()}"${name}",${fields}}`);
+    this.#trace.add(`${this.#linePrefix()}"${name}",${fields}}`);
   }
 
   /**
@@ -53,39 +63,39 @@ export class Recorder {
    */
   sent(number: number, line: string): void {
     if (this.isClosed) return;
-    this.#trace.add(
-      `${this.#lineStart()}"send","m":${number},${line.slice(1)}`,
-    );
+    const rest = line.slice(1); // the message's fields and its closing brace
+    this.#trace.add(`${this.#linePrefix()}"send","m":${number},${rest}`);
   }
 
   /**
-   * Records a violation.
+   * Records a violation, and returns it.
    *
    * @param check The name of the failed check.
    * @param text The problem.
    * @param node The node that caused it, if it was a single one.
    * @param facts The problem as data. The trace leaves it out.
    */
-  violated(check: string, text: string, node?: string, facts?: Facts): void {
+  violated(
+    check: string,
+    text: string,
+    node?: string,
+    facts?: Facts,
+  ): Violation {
     const event = this.events;
-    const fields = JSON.stringify({ check, text, node }).slice(1, -1);
-    this.event("violation", fields);
-    this.violations.push({
-      ...(node === undefined ? {} : { node, nodes: [node] }),
-      ...facts,
-      check,
-      text,
-      event,
-      atMs: this.#scheduler.nowMs,
-    });
+    this.event("violation", { check, text, node });
+    const culprit = node === undefined ? {} : { node, nodes: [node] };
+    const atMs = this.#scheduler.nowMs;
+    const violation = { ...culprit, ...facts, check, text, event, atMs };
+    this.violations.push(violation);
+    return violation;
   }
 
-  #lineStart(): string {
+  #linePrefix(): string {
     const { us } = this.#scheduler;
-    if (this.#startUs !== us) {
-      this.#startUs = us;
-      this.#start = `{"t":${us / 1000},"e":`;
+    if (this.#prefixUs !== us) {
+      this.#prefixUs = us;
+      this.#prefix = `{"t":${us / 1000},"e":`;
     }
-    return this.#start;
+    return this.#prefix;
   }
 }

@@ -1,14 +1,15 @@
 /** Detects promise rejections that a simulated node does not handle. */
 import { nextTurn } from "../../unit/macrotask.ts";
-import { describe } from "../../../util/guard.ts";
+import { describe, errorLocation, stackOf } from "../../../util/guard.ts";
 import { isShutDown } from "../../../util/shut_down.ts";
 import { hearUnhandled } from "../../../util/unhandled.ts";
+import type { LogEntry } from "../options.ts";
 
 /** The name of the check that an unhandled rejection fails. */
 export const UNHANDLED = "unhandled";
 
-/** The simulation that started last. */
-let last: Promise<unknown> = Promise.resolve();
+/** Resolves once all queued simulations have paused or ended. */
+let latestRun: Promise<unknown> = Promise.resolve();
 
 /**
  * Runs a simulation after all earlier ones have paused or ended. The runtime
@@ -17,11 +18,11 @@ let last: Promise<unknown> = Promise.resolve();
  * @param run Runs the simulation.
  */
 export function runAlone<T>(run: () => Promise<T>): Promise<T> {
-  const result = last.then(async () => {
-    await nextTurn(); // earlier rejections are reported before this
+  const result = latestRun.then(async () => {
+    await nextTurn(); // lets the runtime report the rejections of earlier code first
     return await run();
   });
-  last = result.catch(() => {});
+  latestRun = result.catch(() => {});
   return result;
 }
 
@@ -45,7 +46,20 @@ export class Rejections {
 
 /** Describes an unhandled rejection. */
 export function rejectionText(reason: unknown): string {
-  return `a promise was rejected that nobody handles: ${
-    describe(reason)
-  }; await it, or give it a .catch()`;
+  const error = describe(reason);
+  return `a promise was rejected that nobody handles: ${error}; await it, or give it a .catch()`;
+}
+
+/** A line of a node's log, without its time and node. */
+type LogLine = Omit<LogEntry, "atMs" | "node">;
+
+/** Returns the log lines about an unhandled rejection: the error, and its stack if it has one. */
+export function rejectionLogEntries(reason: unknown): LogLine[] {
+  const text = `a promise that nobody handles failed: ${describe(reason)}`;
+  const error: LogLine = { level: "error", kind: "rejection", text };
+  const [place] = errorLocation(reason);
+  if (place) error.place = place;
+  const stack = stackOf(reason);
+  if (stack === undefined) return [error];
+  return [error, { level: "debug", text: stack }];
 }

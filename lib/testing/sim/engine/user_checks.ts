@@ -1,6 +1,6 @@
 /** Runs the checks that a simulation's user has added. */
 import type { AnyNode } from "../../../core/node/node.ts";
-import { checkProblem } from "../check_options.ts";
+import { show } from "../../../core/rpc/message.ts";
 import type { Check } from "../../checkers/check.ts";
 import type { SharedParts } from "./parts.ts";
 
@@ -11,18 +11,13 @@ export class UserChecks {
   /** The nodes that were running after the last turn. */
   #nodes: ReadonlyMap<string, AnyNode> = new Map();
 
-  constructor(checks: readonly Check[], parts: SharedParts) {
-    this.#checks = checks;
+  constructor(parts: SharedParts) {
+    this.#checks = parts.checks;
     this.#parts = parts;
   }
 
-  /** The number of checks. */
-  get size(): number {
-    return this.#checks.length;
-  }
-
   /**
-   * Checks the running nodes after a turn.
+   * Checks the running nodes after one of them has handled a message or a timer.
    *
    * @param acted The node whose turn it was.
    */
@@ -42,26 +37,32 @@ export class UserChecks {
     }
   }
 
-  #report({ name }: Check, text: string | undefined): void {
+  #report({ name }: Check, text: unknown): void {
     if (text === undefined) return;
-    checkProblem(text, name);
+    if (typeof text !== "string") {
+      const actual = show(text);
+      throw new TypeError(
+        `the check '${name}' must return a string that describes the problem, or undefined if there is none, got ${actual}`,
+      );
+    }
     this.#parts.recorder.violated(name, text);
   }
 
   /** Returns the running nodes. It creates a new map only if they have changed. */
   #runningNodes(): ReadonlyMap<string, AnyNode> {
-    let running = 0;
-    let isSame = true;
-    for (const { id, node } of this.#parts.processes.values()) {
-      if (node === undefined) continue;
-      running++;
-      isSame &&= this.#nodes.get(id) === node;
-    }
-    if (isSame && running === this.#nodes.size) return this.#nodes;
+    if (!this.#haveNodesChanged()) return this.#nodes;
     const nodes = new Map<string, AnyNode>();
     for (const { id, node } of this.#parts.processes.values()) {
       if (node) nodes.set(id, node);
     }
-    return this.#nodes = nodes;
+    this.#nodes = nodes;
+    return nodes;
+  }
+
+  #haveNodesChanged(): boolean {
+    for (const { id, node } of this.#parts.processes.values()) {
+      if (this.#nodes.get(id) !== node) return true;
+    }
+    return false;
   }
 }

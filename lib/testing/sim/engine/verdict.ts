@@ -1,7 +1,7 @@
 /** Judges a simulation by its history and its violations. */
 import { checkSucceeded } from "../../checkers/succeeded.ts";
 import type { Finding, HistoryEntry } from "../../checkers/history.ts";
-import { checkFindings } from "../check_options.ts";
+import { show } from "../../../core/rpc/message.ts";
 import type { Outcome, Violation } from "../result.ts";
 import type { Workload } from "../../maelstrom/workload.ts";
 
@@ -14,6 +14,12 @@ const NOTHING_CHECKED: Finding = {
     "nothing was checked except the invariants: add a 'workload' or 'checks'",
 };
 
+const FINDING_OUTCOMES: readonly Finding["outcome"][] = [
+  "pass",
+  "fail",
+  "unknown",
+];
+
 /** The facts that findings depend on, besides the history. */
 export interface FindingsOptions {
   /** Whether nodes have changed a key of a service. */
@@ -25,36 +31,50 @@ export interface FindingsOptions {
 }
 
 /**
- * Checks a history.
+ * Checks a history with the workload's checker, and checks that some operations succeeded.
  *
- * @param workload The workload, if there is one.
- * @param options The facts that findings depend on, besides the history.
+ * @throws {TypeError} The workload's checker has returned something invalid.
  */
-export function findingsOf(
+export function judgeHistory(
   workload: Workload | undefined,
   history: readonly HistoryEntry[],
   { hasChecks, hasForeignMessages, hasStored }: FindingsOptions,
 ): Finding[] {
   if (workload === undefined) return hasChecks ? [] : [NOTHING_CHECKED];
-  const found = hasStored && workload.checkStored?.(history) ||
-    workload.check(history);
-  checkFindings(found);
+  // A workload may have a stricter checker for nodes that keep their data in a service.
+  const stricter = hasStored ? workload.checkStored?.(history) : undefined;
+  const found = stricter || workload.check(history);
+  validateFindings(found);
   const findings = [...found, ...checkSucceeded(history)];
-  if (!hasForeignMessages) return findings;
-  return findings.map((finding) =>
-    finding.outcome === "fail"
-      ? {
-        ...finding,
-        outcome: "unknown",
-        text:
-          `${finding.text}; messages sent by interventions may be the reason`,
-      }
-      : finding
-  );
+  return hasForeignMessages ? findings.map(excuseFailure) : findings;
+}
+
+/** Validates the result of a user's checker, so that a misspelt outcome can't pass. */
+function validateFindings(findings: readonly Finding[]): void {
+  if (!Array.isArray(findings)) {
+    throw new TypeError(
+      `'workload.check' must return a list of findings, got ${show(findings)}`,
+    );
+  }
+  for (const finding of findings) {
+    if (FINDING_OUTCOMES.includes(finding?.outcome)) continue;
+    const actual = show(finding?.outcome ?? finding);
+    throw new TypeError(
+      `'workload.check' must return findings with the 'outcome' "pass", "fail" or "unknown", got ${actual}`,
+    );
+  }
+}
+
+/** Makes a failure undecided, because the history lacks some of the messages. */
+function excuseFailure(finding: Finding): Finding {
+  if (finding.outcome !== "fail") return finding;
+  const text =
+    `${finding.text}; messages sent by interventions may be the reason`;
+  return { ...finding, outcome: "unknown", text };
 }
 
 /** Returns the outcome of a simulation and its reasons. */
-export function outcomeOf(
+export function decideOutcome(
   violations: readonly Violation[],
   findings: readonly Finding[],
 ): { outcome: Outcome; reasons: string[] } {

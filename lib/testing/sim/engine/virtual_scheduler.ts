@@ -7,7 +7,7 @@ export class VirtualScheduler {
   readonly queue: EventQueue = new EventQueue();
   /** The current time. */
   us = 0;
-  /** The time at which the simulation ends. It may be moved back while something is unfinished. */
+  /** The time at which the simulation ends. It is postponed while something is unfinished. */
   endUs = 0;
 
   /** The current time in ms. */

@@ -1,0 +1,77 @@
+/** Validates the option `faults` of a simulation. */
+import { show } from "../../core/rpc/message.ts";
+import { type Fault, FAULT_KINDS, SHAPES } from "../trace/fault.ts";
+import { checkObject } from "../unit/check_options.ts";
+import {
+  checkList,
+  checkVariant,
+  oneOf,
+  type Variant,
+} from "./value_checks.ts";
+
+const COMMON_FIELDS = ["kind", "at", "until"];
+
+/** The further fields of each kind of fault. */
+const FIELDS_BY_KIND: Readonly<Record<Fault["kind"], Variant>> = {
+  loss: { required: ["probability"] },
+  duplication: { required: ["probability"] },
+  reordering: { required: ["probability"] },
+  corruption: { required: ["probability"] },
+  stray: { required: ["probability"] },
+  refusal: { required: ["probability"] },
+  throw: { required: ["probability"] },
+  slow: { required: ["src", "dest", "factor"] },
+  partition: { required: ["shape"], optional: ["drops"] },
+  crash: { required: ["node"], optional: ["wipe"] },
+  pause: { required: ["node"] },
+  drift: { required: ["node", "rate"] },
+  "wall-clock": { required: ["node", "byMs"] },
+  busy: { required: ["node", "messageMs", "callbackMs"] },
+};
+
+const checkKind: (
+  kind: unknown,
+  name: string,
+) => asserts kind is Fault["kind"] = oneOf(FAULT_KINDS);
+/** A list of kinds may also have "wipe", which stands for crashes that erase the disk. */
+const checkKindToPlan = oneOf([...FAULT_KINDS, "wipe"]);
+const checkShape = oneOf([...SHAPES, "links"]);
+
+/**
+ * Accepts a list of kinds, such as `["crash"]`, or a list of complete faults.
+ *
+ * @throws {TypeError} The list mixes both, or a field is missing or unknown.
+ * @throws {RangeError} A kind or shape doesn't exist, or a time is out of range.
+ */
+export function checkFaults(faults: unknown, name: string): void {
+  checkList(faults, name);
+  const kinds = faults.filter((fault) => typeof fault === "string");
+  for (const kind of kinds) checkKindToPlan(kind, name);
+  if (kinds.length === faults.length) return;
+  if (kinds.length > 0) {
+    const kind = show(kinds[0]);
+    throw new TypeError(
+      `'faults' must be either kinds or faults with their times: ${kind} is a kind, others are not`,
+    );
+  }
+  faults.forEach((fault, i) => checkFault(fault, `${name}[${i}]`));
+}
+
+function checkFault(fault: unknown, name: string): void {
+  checkObject(fault, name);
+  const { kind, at, until } = fault;
+  checkKind(kind, `${name}.kind`);
+  const { required, optional = [] } = FIELDS_BY_KIND[kind];
+  checkVariant(
+    fault,
+    { required, optional: [...COMMON_FIELDS, ...optional] },
+    { shape: (shape) => checkShape(shape, `${name}.shape`) },
+    `'${name}', a fault of kind '${kind}',`,
+  );
+  const areNumbers = typeof at === "number" && typeof until === "number";
+  if (areNumbers && at >= 0 && until >= at) return;
+  const times = `${show(at)} and ${show(until)}`;
+  throw new RangeError(
+    `'${name}' must have an 'at' from 0 and an 'until' not before it, in ms, got ${times}`,
+  );
+}

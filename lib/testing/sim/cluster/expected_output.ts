@@ -1,0 +1,110 @@
+/** Checks that a simulated process writes exactly the lines that its node has sent. */
+import type { Envelope } from "./envelope.ts";
+import { type PipesWorld, quoteLine } from "./pipes_world.ts";
+
+/** A line that the node has sent, and that the process has not completely written. */
+interface UnwrittenLine {
+  envelope: Envelope;
+  /** The encoded line, including its line feed. */
+  bytes: Uint8Array;
+  /** The time after which the process drops the line. */
+  expiresAt: number;
+}
+
+const encoder = new TextEncoder();
+const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
+
+/** Mirrors the output buffer of a process, and compares it with the bytes on stdout. */
+export class ExpectedOutput {
+  /** Returns the number of expired replies that the process has dropped from its buffer. */
+  countDropped: () => number = () => 0;
+  readonly #world: PipesWorld;
+  readonly #maxChars: number;
+  #lines: UnwrittenLine[] = [];
+  /** The number of bytes of the first line that have been written. */
+  #offset = 0;
+  #byteCount = 0;
+  #charCount = 0;
+  /** The number of dropped replies that have been removed from `#lines`. */
+  #removedCount = 0;
+
+  /** @param maxChars The capacity of the buffer, which the process measures in UTF-16 code units. */
+  constructor(world: PipesWorld, maxChars: number) {
+    this.#world = world;
+    this.#maxChars = maxChars;
+  }
+
+  /** The number of lines that the process has yet to write. */
+  get lineCount(): number {
+    return this.#lines.length;
+  }
+
+  /** The number of bytes that the process has yet to write. */
+  get byteCount(): number {
+    return this.#byteCount;
+  }
+
+  /** Adds a line that the node has sent. The process may drop it after `expiresAt`. */
+  add(envelope: Envelope, expiresAt: number): void {
+    const bytes = encoder.encode(envelope.line + "\n");
+    this.#lines.push({ envelope, bytes, expiresAt });
+    this.#byteCount += bytes.length;
+    this.#charCount += countChars(envelope);
+    if (this.#charCount > this.#maxChars) {
+      this.#world.violated(
+        `${this.#charCount} characters are unwritten (limit: ${this.#maxChars})`,
+      );
+    }
+  }
+
+  /**
+   * Removes the replies that the process has dropped since the last call. It
+   * reports only their number, but they must be those that expire first.
+   */
+  removeDropped(): void {
+    const count = this.countDropped() - this.#removedCount;
+    if (count === 0) return;
+    this.#removedCount += count;
+    const byExpiry = this.#lines.toSorted((a, b) => a.expiresAt - b.expiresAt);
+    const dropped = new Set(byExpiry.slice(0, count));
+    this.#lines = this.#lines.filter((line) => !dropped.has(line));
+    for (const { bytes, envelope } of dropped) {
+      this.#byteCount -= bytes.length;
+      this.#charCount -= countChars(envelope);
+    }
+  }
+
+  /** Checks bytes from stdout, and passes each line that they complete to the network. */
+  consume(bytes: Uint8Array): void {
+    let start = 0;
+    while (start < bytes.length) {
+      const [line] = this.#lines;
+      if (line === undefined) {
+        return this.#reportMismatch(bytes.subarray(start));
+      }
+      const end = this.#offset + bytes.length - start;
+      const expected = line.bytes.subarray(this.#offset, end);
+      const isMatch = expected.every((byte, i) => byte === bytes[start + i]);
+      if (!isMatch) return this.#reportMismatch(bytes.subarray(start));
+      start += expected.length;
+      this.#offset += expected.length;
+      this.#byteCount -= expected.length;
+      if (this.#offset < line.bytes.length) return;
+      this.#offset = 0;
+      this.#lines.shift();
+      this.#charCount -= countChars(line.envelope);
+      this.#world.send(line.envelope);
+    }
+  }
+
+  #reportMismatch(bytes: Uint8Array): void {
+    const actual = quoteLine(decoder.decode(bytes));
+    const expected = quoteLine(this.#lines[0]?.envelope.line);
+    this.#world.violated(`the process wrote ${actual} instead of ${expected}`);
+  }
+}
+
+/** Returns the length of a line with its line feed. */
+function countChars({ line }: Envelope): number {
+  return line.length + 1;
+}

@@ -1,0 +1,72 @@
+/** Validates the lines that a simulated node sends. */
+import type { Message } from "../../../core/rpc/message.ts";
+import { type Envelope, UNSENT } from "./envelope.ts";
+
+/**
+ * Puts a node's lines into envelopes, and checks their sender and `msg_id`. A
+ * node numbers its messages consecutively. A message that expects no reply
+ * may omit its `msg_id`, but still uses up a number.
+ */
+export class SentLineReader {
+  readonly #src: string;
+  /** The text that precedes the receiver's id in a line of this node. */
+  readonly #prefix: string;
+  #nextId: number;
+  #checksIds = true;
+
+  /**
+   * @param src The node's id.
+   * @param firstId The `msg_id` of its first message.
+   */
+  constructor(src: string, firstId = 0) {
+    this.#src = src;
+    this.#nextId = firstId;
+    this.#prefix = `{"src":${JSON.stringify(src)},"dest":"`;
+  }
+
+  /** Stops checking ids, because an override of `send` may drop, delay or repeat a request. */
+  acceptAnyId(): void {
+    this.#checksIds = false;
+  }
+
+  /** Returns a line's envelope; `undefined` unless it is a valid next message of this node. */
+  read(line: string): Envelope | undefined {
+    const envelope = this.#scanRequest(line) ?? this.#parse(line);
+    if (envelope !== undefined) this.#nextId++;
+    return envelope;
+  }
+
+  /**
+   * Recognizes a request in the usual layout without parsing it, which would take
+   * half of a simulation's time:
+   *
+   *     {"src":"n0","dest":"n1","body":{"type":"ping","msg_id":7}}
+   */
+  #scanRequest(line: string): Envelope | undefined {
+    if (!line.startsWith(this.#prefix)) return undefined;
+    const hasValidId = line.endsWith(`,"msg_id":${this.#nextId}}}`) ||
+      !line.includes('"msg_id":');
+    if (!hasValidId || line.includes('"in_reply_to":')) return undefined;
+    const destStart = this.#prefix.length;
+    const dest = line.slice(destStart, line.indexOf('"', destStart));
+    if (dest.includes("\\")) return undefined; // escapes need the parser
+    return { src: this.#src, dest, line, number: UNSENT, message: undefined };
+  }
+
+  #parse(line: string): Envelope | undefined {
+    try {
+      const message: Message = JSON.parse(line);
+      if (!this.#isValid(message)) return undefined;
+      const { src, dest } = message;
+      return { src, dest, line, number: UNSENT, message };
+    } catch {
+      return undefined; // the line is not JSON, or has no body
+    }
+  }
+
+  #isValid({ src, dest, body: { type, msg_id } }: Message): boolean {
+    if (src !== this.#src) return false;
+    if (typeof dest !== "string" || typeof type !== "string") return false;
+    return !this.#checksIds || msg_id === undefined || msg_id === this.#nextId;
+  }
+}

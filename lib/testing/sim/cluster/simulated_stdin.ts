@@ -1,0 +1,233 @@
+/** The stdin of a simulated process. */
+import type { Random } from "../../../util/random.ts";
+import { mayAnswer, type ObservedRpc } from "../../checkers/observed_rpc.ts";
+import type { Envelope } from "./envelope.ts";
+import {
+  BYTE_ORDER_MARK,
+  LineEncoder,
+  type Termination,
+} from "./line_encoder.ts";
+import { type PipesWorld, quoteLine } from "./pipes_world.ts";
+
+/** The probability that the stream starts with a byte order mark. */
+const MARK_PROBABILITY = 0.1;
+/** The probability that the rest of a line arrives in one chunk. */
+const SINGLE_CHUNK_PROBABILITY = 0.7;
+/** The probability that a chunk follows the previous one without a delay. */
+const NO_DELAY_PROBABILITY = 0.5;
+const MAX_CHUNK_DELAY_US = 1000;
+/** A process reports this many bytes of a line that it skips. */
+const REPORTED_BYTES = 100;
+const LINE_FEED = 0x0a;
+
+const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
+
+/** A line that the node has yet to receive. */
+interface ExpectedLine {
+  envelope: Envelope;
+  /** The line as it was written, which may have padding. */
+  text: string;
+}
+
+/** A call of `read` that has not completed. */
+interface PendingRead {
+  buffer: Uint8Array;
+  resolve: (count: number | null) => void;
+}
+
+/**
+ * Delivers lines in chunks of random size, and checks that the process puts
+ * them together again. It must pass each line to the node in order, except that
+ * it must skip those that are too long or not UTF-8.
+ */
+export class SimulatedStdin {
+  readonly #world: PipesWorld;
+  readonly #random: Random;
+  readonly #maxLineBytes: number;
+  readonly #encoder: LineEncoder;
+  /** The chunks that have arrived and are unread. */
+  readonly #chunks: Uint8Array[] = [];
+  readonly #expectedLines: ExpectedLine[] = [];
+  /** The start of each line that the process has yet to skip. */
+  readonly #expectedSkips: string[] = [];
+  #chunksInFlight = 0;
+  #lastChunkArrivesAtUs = 0;
+  #pendingRead: PendingRead | undefined;
+  #isClosed = false;
+
+  constructor(world: PipesWorld, random: Random, maxLineBytes: number) {
+    this.#world = world;
+    this.#random = random;
+    this.#maxLineBytes = maxLineBytes;
+    this.#encoder = new LineEncoder(random, maxLineBytes);
+    if (random.chance(MARK_PROBABILITY)) {
+      this.#chunks.push(new TextEncoder().encode(BYTE_ORDER_MARK));
+    }
+  }
+
+  /** The number of lines that have arrived, and that the node has yet to receive. */
+  get unreadLines(): number {
+    return this.#expectedLines.length;
+  }
+
+  /** The number of lines that the process has yet to skip. */
+  get linesToSkip(): number {
+    return this.#expectedSkips.length;
+  }
+
+  get hasChunksInFlight(): boolean {
+    return this.#chunksInFlight > 0;
+  }
+
+  get hasPendingRead(): boolean {
+    return this.#pendingRead !== undefined;
+  }
+
+  /** Whether a read is pending, and would get bytes or the end of the input. */
+  get canCompleteRead(): boolean {
+    const isAtEnd = this.#isClosed && !this.hasChunksInFlight;
+    return this.hasPendingRead && (this.#chunks.length > 0 || isAtEnd);
+  }
+
+  /** Whether an unread line is the reply to an RPC. */
+  holdsReplyTo(rpc: ObservedRpc): boolean {
+    return this.#expectedLines.some(({ envelope: { src, message } }) =>
+      message?.body.in_reply_to === rpc.id && mayAnswer(rpc, src)
+    );
+  }
+
+  /** Writes a line into the pipe. */
+  deliver(envelope: Envelope, termination: Termination = "terminated"): void {
+    const line = this.#encoder.encode(envelope, termination);
+    const bytes = termination === "terminated" ? appendLineFeed(line) : line;
+    if (line.length > this.#maxLineBytes || !isUtf8(line)) {
+      this.#expectedSkips.push(decodeLine(line.subarray(0, REPORTED_BYTES)));
+      this.#sendInChunks(bytes);
+    } else {
+      this.#sendInChunks(bytes, { envelope, text: decodeLine(line) });
+    }
+  }
+
+  /** Ends the input after the lines that have been delivered. */
+  close(): void {
+    this.#isClosed = true;
+  }
+
+  /** Starts a read. It resolves with the number of bytes, or `null` at the end of the input. */
+  read(buffer: Uint8Array): Promise<number | null> {
+    return new Promise((resolve) => {
+      this.#pendingRead = { buffer, resolve };
+      this.#world.wake();
+    });
+  }
+
+  /** Completes the pending read, if possible. Returns whether it did. */
+  completeRead(): boolean {
+    if (this.#pendingRead === undefined || !this.canCompleteRead) return false;
+    const { buffer, resolve } = this.#pendingRead;
+    this.#pendingRead = undefined;
+    const count = this.#fill(buffer);
+    this.#world.transferred("read", count);
+    resolve(count === 0 ? null : count);
+    return true;
+  }
+
+  /** Checks a line that the process passes to the node. Returns the envelope of the line that was due. */
+  checkReceived(line: string): Envelope | undefined {
+    const expected = this.#expectedLines.shift();
+    if (expected?.text !== line) {
+      const due = quoteLine(expected?.text);
+      this.#world.violated(
+        `the node got ${quoteLine(line)} from stdin instead of ${due}`,
+      );
+    }
+    return expected?.envelope;
+  }
+
+  /** Checks the start of a line that the process has skipped. */
+  checkSkipped(start: string): void {
+    const expected = this.#expectedSkips.shift();
+    if (expected !== undefined && trim(expected) === trim(start)) return;
+    const due = quoteLine(expected);
+    this.#world.violated(
+      `the process skipped ${quoteLine(start)} instead of ${due}`,
+    );
+  }
+
+  #sendInChunks(bytes: Uint8Array, line?: ExpectedLine): void {
+    let start = 0;
+    while (start < bytes.length) {
+      const end = this.#random.chance(SINGLE_CHUNK_PROBABILITY)
+        ? bytes.length
+        : start + 1 + this.#random.int(bytes.length - start);
+      const completedLine = end === bytes.length ? line : undefined;
+      this.#sendChunk(bytes.subarray(start, end), completedLine);
+      start = end;
+    }
+  }
+
+  /** Lets a chunk arrive after all earlier ones. */
+  #sendChunk(chunk: Uint8Array, completedLine: ExpectedLine | undefined): void {
+    const delayUs = this.#random.chance(NO_DELAY_PROBABILITY)
+      ? 0
+      : this.#random.int(MAX_CHUNK_DELAY_US);
+    const arrive = () => {
+      this.#chunks.push(chunk);
+      if (completedLine) this.#expectedLines.push(completedLine);
+      this.#world.wake();
+    };
+    if (!this.hasChunksInFlight && delayUs === 0) return arrive();
+    this.#chunksInFlight++;
+    const earliestUs = Math.max(
+      this.#world.nowUs(),
+      this.#lastChunkArrivesAtUs,
+    );
+    this.#lastChunkArrivesAtUs = earliestUs + delayUs;
+    this.#world.schedule(this.#lastChunkArrivesAtUs, () => {
+      this.#chunksInFlight--;
+      arrive();
+    });
+  }
+
+  /** Moves as many bytes as fit into a buffer, and returns their number. */
+  #fill(buffer: Uint8Array): number {
+    let count = 0;
+    while (count < buffer.length) {
+      const chunk = this.#chunks.shift();
+      if (chunk === undefined) break;
+      const head = chunk.subarray(0, buffer.length - count);
+      buffer.set(head, count);
+      count += head.length;
+      if (head.length < chunk.length) {
+        this.#chunks.unshift(chunk.subarray(head.length));
+      }
+    }
+    return count;
+  }
+}
+
+function appendLineFeed(line: Uint8Array): Uint8Array {
+  const bytes = new Uint8Array(line.length + 1);
+  bytes.set(line);
+  bytes[line.length] = LINE_FEED;
+  return bytes;
+}
+
+/** Decodes a line, without a final carriage return. */
+function decodeLine(bytes: Uint8Array): string {
+  return decoder.decode(bytes).replace(/\r$/, "");
+}
+
+/** Removes a leading byte order mark and a final carriage return. */
+function trim(line: string): string {
+  return line.replace(/^\ufeff|\r$/g, "");
+}
+
+function isUtf8(bytes: Uint8Array): boolean {
+  try {
+    new TextDecoder("utf-8", { fatal: true }).decode(bytes);
+    return true;
+  } catch {
+    return false;
+  }
+}

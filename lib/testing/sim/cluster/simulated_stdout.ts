@@ -1,0 +1,120 @@
+/** The stdout of a simulated process, and the program that reads it. */
+import type { Random } from "../../../util/random.ts";
+import type { ExpectedOutput } from "./expected_output.ts";
+import type { PipesWorld } from "./pipes_world.ts";
+import type { TaskQueue } from "./task_queue.ts";
+
+/**
+ * The kinds of reader. A "quick" one takes all bytes at once. A "piecewise" one
+ * takes some of them after a short delay. A "stalling" one takes all of them,
+ * but sometimes only after seconds.
+ */
+const READERS = ["quick", "piecewise", "stalling"] as const;
+const MAX_DELAY_US = 1000;
+const MAX_STALL_US = 3_000_000;
+const STALL_PROBABILITY = 0.1;
+
+/** Options of a {@linkcode SimulatedStdout}. */
+export interface StdoutOptions {
+  world: PipesWorld;
+  /** Chooses the kind of reader, and its delays. */
+  random: Random;
+  /** Runs the callbacks of completed writes. */
+  tasks: TaskQueue;
+  /** Checks the bytes that the reader takes. */
+  expected: ExpectedOutput;
+  /** The time from which the reader no longer stalls. */
+  stallsUntilUs: number;
+}
+
+/** A call of `write` that waits for the reader. */
+interface PendingWrite {
+  bytes: Uint8Array;
+  resolve: (count: number) => void;
+  reject: (error: Error) => void;
+}
+
+/** A pipe whose reader may be slow, or go away. It allows one write at a time. */
+export class SimulatedStdout {
+  readonly #options: StdoutOptions;
+  readonly #reader: typeof READERS[number];
+  #pendingWrite: PendingWrite | undefined;
+  #isWriting = false;
+  #isBroken = false;
+  #failedAtUs: number | undefined;
+
+  constructor(options: StdoutOptions) {
+    this.#options = options;
+    this.#reader = options.random.pick(READERS);
+  }
+
+  /** Whether the process has yet to learn the result of a write. */
+  get isWriting(): boolean {
+    return this.#isWriting;
+  }
+
+  get isWaitingForReader(): boolean {
+    return this.#pendingWrite !== undefined;
+  }
+
+  /** The time at which a write last failed, if one has. */
+  get failedAtUs(): number | undefined {
+    return this.#failedAtUs;
+  }
+
+  /** Starts a write. It resolves with the number of bytes that the reader has taken. */
+  write(bytes: Uint8Array): Promise<number> {
+    this.#options.expected.removeDropped();
+    this.#isWriting = true;
+    return new Promise((resolve, reject) => {
+      const write = { bytes, resolve, reject };
+      this.#pendingWrite = write;
+      if (this.#isBroken) this.#fail(write);
+      else if (this.#reader === "quick") this.#take(write, bytes.length);
+      else this.#takeLater(write);
+    });
+  }
+
+  /** Removes the reader, so that the pending write and all later ones fail. */
+  breakPipe(): void {
+    this.#isBroken = true;
+    if (this.#pendingWrite) this.#fail(this.#pendingWrite);
+  }
+
+  #takeLater(write: PendingWrite): void {
+    const { world, random, tasks, stallsUntilUs } = this.#options;
+    const nowUs = world.nowUs();
+    const mayStall = this.#reader === "stalling" && nowUs < stallsUntilUs;
+    const stalls = mayStall && random.chance(STALL_PROBABILITY);
+    const delayUs = random.int(stalls ? MAX_STALL_US : MAX_DELAY_US);
+    const { length } = write.bytes;
+    const count = this.#reader === "piecewise"
+      ? 1 + random.int(length)
+      : length;
+    world.schedule(nowUs + delayUs, () => {
+      const isPending = !tasks.isClosed && this.#pendingWrite === write;
+      if (isPending) this.#take(write, count);
+    });
+  }
+
+  #take({ bytes, resolve }: PendingWrite, count: number): void {
+    const { world, expected } = this.#options;
+    world.transferred("write", count);
+    expected.consume(bytes.subarray(0, count));
+    this.#complete(() => resolve(count));
+  }
+
+  #fail({ reject }: PendingWrite): void {
+    this.#failedAtUs = this.#options.world.nowUs();
+    this.#complete(() => reject(new Error("broken pipe")));
+  }
+
+  /** Ends the pending write. The process learns the result in a later task. */
+  #complete(settle: () => void): void {
+    this.#pendingWrite = undefined;
+    this.#options.tasks.addCompletion(() => {
+      this.#isWriting = false;
+      settle();
+    });
+  }
+}

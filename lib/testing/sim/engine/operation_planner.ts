@@ -1,0 +1,87 @@
+/** Spreads the operations of a workload over time, clients and nodes. */
+import { Random } from "../../../util/random.ts";
+import { usesClient, type Workload } from "../../maelstrom/workload.ts";
+import type { Client, PlannedOperation } from "../cluster/client.ts";
+import type { SharedParts } from "./parts.ts";
+
+/** Operations are scheduled in batches of about this size, because a short event queue is faster. */
+const BATCH_SIZE = 1000;
+/** The operations of a burst start within this time. */
+const BURST_US = 1000;
+
+/** A node, and the clients that may send it operations. */
+export interface Target {
+  node: string;
+  clients: Client[];
+}
+
+/** The parts of a simulation that an {@linkcode OperationPlanner} needs. */
+export interface PlannerParts extends SharedParts {
+  readonly workload: Workload;
+  readonly targets: readonly Target[];
+  /** The source of the operations, and of their times, clients and nodes. */
+  readonly random: Random;
+}
+
+/**
+ * Divides a simulation's duration into equal slots, and starts one operation at a
+ * random time in each. With the option `burst`, that many operations start
+ * together at the beginning of their first slot.
+ */
+export class OperationPlanner {
+  readonly #parts: PlannerParts;
+  readonly #slotUs: number;
+
+  constructor(parts: PlannerParts) {
+    const { durationMs, operations } = parts.options;
+    this.#parts = parts;
+    this.#slotUs = durationMs * 1000 / Math.max(1, operations);
+  }
+
+  /** Schedules all operations from the one with the number `first` on. */
+  scheduleFrom(first: number): void {
+    const { scheduler, options: { operations, burst } } = this.#parts;
+    const burstsPerBatch = Math.ceil(BATCH_SIZE / burst);
+    const end = Math.min(first + burstsPerBatch * burst, operations);
+    for (let index = first; index < end; index++) this.#schedule(index);
+    if (end < operations) {
+      scheduler.at(this.#slotStartUs(end), () => this.scheduleFrom(end));
+    }
+  }
+
+  #schedule(index: number): void {
+    const { scheduler, random, targets, options } = this.#parts;
+    // Draw even for an operation that is left out, so that the others stay the same.
+    const operation = this.#generate(index);
+    const { node, clients } = random.pick(targets);
+    const client = random.pick(clients);
+    const atUs = this.#drawStartUs(index);
+    const { onlyOperations } = options;
+    if (onlyOperations && !onlyOperations.includes(index)) return;
+    scheduler.at(
+      atUs,
+      () => client.ask({ index, operation, node, final: false }),
+    );
+  }
+
+  #generate(index: number): PlannedOperation["operation"] {
+    const { workload, random, nodeIds, options: { seed } } = this.#parts;
+    if (!usesClient(workload)) return workload.generate(random, index, nodeIds);
+    // The operation depends on the client's earlier results, so it has to wait.
+    return (client) => {
+      const ownRandom = new Random(seed, `operation ${index}`);
+      return workload.generate(ownRandom, index, nodeIds, client);
+    };
+  }
+
+  #drawStartUs(index: number): number {
+    const { random, options: { burst } } = this.#parts;
+    const firstOfBurst = index - index % burst;
+    const spreadUs = burst === 1 ? Math.ceil(this.#slotUs) : BURST_US;
+    return this.#slotStartUs(firstOfBurst) + random.int(spreadUs);
+  }
+
+  #slotStartUs(index: number): number {
+    return Math.floor(index * this.#slotUs);
+  }
+}

@@ -1,0 +1,139 @@
+/** Takes a simulation from its last request to its end. */
+import { SET_UP_CLIENT } from "../../maelstrom/clients.ts";
+import type { Finding, OperationStatus } from "../../checkers/history.ts";
+import { seal } from "../cluster/envelope.ts";
+import type { NodeProcess } from "../cluster/node_process.ts";
+import type { SetUp } from "../cluster/set_up.ts";
+import type { SimulationCounts } from "../result.ts";
+import type { Clients } from "./clients.ts";
+import type { SharedParts } from "./parts.ts";
+import type { UserChecks } from "./user_checks.ts";
+
+/** Limits the waits for pending RPCs, because a handler may send another RPC whenever one ends. */
+const MAX_DRAIN_ROUNDS = 20;
+/** The time limit for processes to exit. Their handlers get a second, and the reader of stdout may stall. */
+const STOP_MS = 10_000;
+
+const COUNTER_BY_STATUS: Record<OperationStatus, keyof SimulationCounts> = {
+  ok: "ok",
+  fail: "failed",
+  info: "unknown",
+};
+
+/** The parts of a simulation that take part in its end. */
+export interface PhaseParts extends SharedParts {
+  readonly clients: Clients;
+  readonly setUp: SetUp;
+  readonly userChecks: UserChecks;
+  /** Runs the workload's checker on the clients' operations. */
+  checkHistory(): Finding[];
+}
+
+/**
+ * The phases of a simulation:
+ *
+ * 1. "requests": clients send requests.
+ * 2. "draining": periodic work has stopped, and pending RPCs end.
+ * 3. "stopping": processes exit. Only runs with the option `bytes` have this phase.
+ * 4. "over": the history has been checked.
+ *
+ * A phase lasts until the scheduler's `endUs`, or until a violation.
+ */
+export class Phases {
+  readonly #parts: PhaseParts;
+  #phase: "requests" | "draining" | "stopping" | "over" = "requests";
+  #drainRounds = 0;
+  /** Whether a violation has cut the history short. */
+  #endedEarly = false;
+  #findings: Finding[] = [];
+
+  constructor(parts: PhaseParts) {
+    this.#parts = parts;
+  }
+
+  get isOver(): boolean {
+    return this.#phase === "over";
+  }
+
+  /** The results of the history's checks; empty unless the simulation has run to its end. */
+  get findings(): Finding[] {
+    return this.#findings;
+  }
+
+  /** Extends the current phase, or starts the next. Call this when the event loop has stopped. */
+  advance(): void {
+    if (this.#phase === "requests") {
+      for (const process of this.#processes) process.isWindingDown = true;
+      this.#phase = "draining";
+    }
+    if (this.#phase === "draining") return this.#drain();
+    if (!this.#parts.recorder.hasViolations) {
+      for (const process of this.#processes) process.checkEnded();
+    }
+    this.#end();
+  }
+
+  get #processes(): NodeProcess[] {
+    return [...this.#parts.processes.values()];
+  }
+
+  /** Postpones the end while RPCs are pending, and then checks the nodes. */
+  #drain(): void {
+    const { scheduler, recorder, options } = this.#parts;
+    const ms = Math.max(...this.#processes.map(({ drainsInMs }) => drainsInMs));
+    if (ms > 0 && this.#drainRounds < MAX_DRAIN_ROUNDS) {
+      this.#drainRounds++;
+      scheduler.endUs += Math.ceil(ms * 1000);
+      return;
+    }
+    this.#endedEarly = recorder.hasViolations;
+    if (!this.#endedEarly) this.#checkNodes();
+    if (options.bytes === undefined) this.#end();
+    else this.#stopProcesses();
+  }
+
+  #checkNodes(): void {
+    const { recorder, counts, setUp, userChecks, clients } = this.#parts;
+    for (const process of this.#processes) {
+      const { id } = process;
+      const missingReply = setUp.describeMissingReply(id);
+      if (missingReply !== undefined) {
+        recorder.violated("set-up", missingReply, id, { kind: "no-set-up" });
+      }
+      const unfinished = process.checkDrained();
+      if (unfinished !== undefined) {
+        recorder.violated("unfinished", unfinished, id);
+      }
+      counts.late += process.node?.stats().late ?? 0;
+    }
+    userChecks.atEnd();
+    // A lack of progress comes last, because the other problems may explain it.
+    for (const { node, problem } of clients.endRecovery()) {
+      const { text, ...facts } = problem;
+      recorder.violated("progress", text, node, facts);
+    }
+  }
+
+  #stopProcesses(): void {
+    this.#phase = "stopping";
+    for (const process of this.#processes) {
+      // The reply to this request lets a process notice a broken pipe.
+      const body = { type: "last", msg_id: 0 };
+      process.stop(seal({ src: SET_UP_CLIENT, dest: process.id, body }));
+    }
+    this.#parts.scheduler.endUs += STOP_MS * 1000;
+  }
+
+  #end(): void {
+    const { recorder, counts, clients, checkHistory } = this.#parts;
+    this.#phase = "over";
+    if (this.#endedEarly) return;
+    for (const { status } of clients.history) {
+      counts[COUNTER_BY_STATUS[status]]++;
+    }
+    this.#findings = checkHistory();
+    for (const { check, outcome, text, ...facts } of this.#findings) {
+      if (outcome === "fail") recorder.violated(check, text, undefined, facts);
+    }
+  }
+}

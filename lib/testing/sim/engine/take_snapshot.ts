@@ -1,0 +1,69 @@
+/** Copies the state of a running simulation into plain data. */
+import type { Client } from "../cluster/client.ts";
+import type { InFlightMessages } from "../cluster/in_flight_messages.ts";
+import type { ClientSnapshot, NextEvent, Snapshot } from "../snapshot.ts";
+import type { Engine } from "./engine.ts";
+
+/** Returns the state of a simulation at the scheduler's current time. */
+export function takeSnapshot(
+  engine: Engine,
+  inFlight: InFlightMessages,
+): Snapshot {
+  const { scheduler, recorder, processes, services, counts } = engine.parts;
+  return {
+    nowMs: scheduler.nowMs,
+    steps: engine.loop.steps,
+    events: recorder.events,
+    ready: engine.isReady,
+    ...snapshotFuture(engine, inFlight),
+    nodes: [...processes.values()].map((process) => ({
+      ...process.snapshot(),
+      ready: engine.hasAnswered(process.id),
+      unheard: engine.faults.cutOffFrom(process.id),
+    })),
+    clients: engine.clients.all.map(snapshotClient),
+    services: [...services.keys()],
+    messages: inFlight.list(),
+    faults: engine.faults.list(),
+    interventions: [...engine.interventions],
+    operations: engine.clients.history.length,
+    counts: { ...counts },
+    violations: [...recorder.violations],
+  };
+}
+
+function snapshotClient({ id, current, gaveUp }: Client): ClientSnapshot {
+  const snapshot: ClientSnapshot = { id };
+  if (current) snapshot.asks = { ...current };
+  if (gaveUp) snapshot.gaveUp = true;
+  return snapshot;
+}
+
+function snapshotFuture(
+  engine: Engine,
+  inFlight: InFlightMessages,
+): Pick<Snapshot, "over" | "next"> {
+  const { first: event, nextTime } = engine.parts.scheduler.queue;
+  if (engine.isOver || event === undefined) return { over: engine.isOver };
+  const details = identifyEvent(event, engine, inFlight);
+  return { over: false, next: { atMs: nextTime / 1000, ...details } };
+}
+
+/** The event queue holds only functions, so this looks for the owner of one. */
+function identifyEvent(
+  event: () => void,
+  { parts, clients }: Engine,
+  inFlight: InFlightMessages,
+): Omit<NextEvent, "atMs"> {
+  const copy = inFlight.findByEvent(event);
+  if (copy) {
+    return { kind: "message", message: copy.envelope.number, copy: copy.index };
+  }
+  for (const { id, wakeEvent } of parts.processes.values()) {
+    if (wakeEvent === event) return { kind: "node", node: id };
+  }
+  for (const { id, timeoutEvent } of clients.all) {
+    if (timeoutEvent === event) return { kind: "client", client: id };
+  }
+  return { kind: "other" };
+}
