@@ -4,18 +4,20 @@
  */
 import { hostname } from "node:os";
 import process from "node:process";
-import type { Settings } from "../raft/settings.ts";
 import { decode } from "../../core/rpc/message.ts";
 import { deferred } from "../../util/deferred.ts";
 import { ErrorCode } from "../../util/errors.ts";
+import { isNonEmpty, type NonEmpty } from "../../util/non_empty.ts";
 import {
-  collides,
   describeStandoff,
   describeStop,
-  isOlder,
-  mismatchOf,
   processText,
+} from "./conflict_texts.ts";
+import {
+  collides,
+  isOlder,
   succeeds,
+  type Verdict,
   verdictOf,
 } from "./conflicts.ts";
 import type { Connection } from "./connection.ts";
@@ -28,7 +30,11 @@ import {
   type Presence,
   type Standoff,
 } from "./presence.ts";
-import { isSpent, type RecoverValue, showValue } from "./recover_value.ts";
+import {
+  findObjection,
+  findRestarted,
+  type PlannedStart,
+} from "./objections.ts";
 import type { Subjects } from "./subjects.ts";
 
 /** How long running nodes have to object to a start, in ms. */
@@ -41,13 +47,11 @@ const CONFIRMING_ROUNDS = 2;
 /** An announcement counts for so many rounds. */
 const VALID_ROUNDS = 3;
 
-/** The nodes to start. */
-export interface AdmissionOptions extends Settings {
-  /** The nodes to start here. */
-  only: readonly string[];
-  /** Whether the user wants an empty cluster. */
-  isNew: boolean;
-  source?: RecoverValue | undefined;
+/** An announcement, with the round in which it arrived. */
+type Announcement = Presence & { round: number };
+
+/** The nodes to start, and the launcher's functions. */
+export interface AdmissionOptions extends PlannedStart {
   /** Returns the state of one of these nodes. */
   stateOf(id: string): NodeState;
   /** Prints a line about the cluster. */
@@ -75,7 +79,7 @@ export class Admission {
   /** The number of regular announcements. Unlike time, it stands still while this process is cut off. */
   #round = 0;
   /** The latest announcements of other processes, by owner and id. */
-  readonly #peers = new Map<string, Presence & { round: number }>();
+  readonly #peers = new Map<string, Announcement>();
   /** The nodes here that are about to yield, and the round in which that began. */
   readonly #yielding = new Map<string, number>();
   /** The nodes here that had clients without a conflict. Later requests may be for the rival. */
@@ -95,7 +99,7 @@ export class Admission {
   }
 
   /** The announcements of all running nodes, here and elsewhere. */
-  get running(): (Presence & { round: number })[] {
+  get running(): Announcement[] {
     const round = this.#round;
     const own = [...this.#ids].map((id) => ({
       ...this.#presenceOf(id),
@@ -113,8 +117,8 @@ export class Admission {
     const isPeer = this.#options.nodeIds.includes(src);
     if (isPeer || body.in_reply_to !== undefined) return true;
     // The error is definite, so no other process of this node may execute the request.
-    const twins = [...this.#peers.values()].filter((one) => one.id === id);
-    if (twins.some((one) => !one.standoff)) return false;
+    const twins = [...this.#peers.values()].filter((peer) => peer.id === id);
+    if (twins.some((twin) => !twin.standoff)) return false;
     const code = ErrorCode.temporarilyUnavailable;
     const text = `${id} ${describeStandoff(standoff)}`;
     endpoint.refuse(line, { type: "error", code, text });
@@ -147,7 +151,7 @@ export class Admission {
     const timer = setTimeout(this.#decided.resolve, OBJECTION_MS);
     await this.#decided.promise;
     clearTimeout(timer);
-    await client.flush().catch(() => {}); // reads the objections that have arrived
+    await this.#connection.flush(); // reads the objections that have arrived
     if (this.#refusal) throw this.#refusal;
     this.#phase = "running";
     this.update();
@@ -155,13 +159,17 @@ export class Admission {
   }
 
   async #listen(): Promise<void> {
+    const hear = (other: Presence | undefined) => {
+      const isRollCall = other === undefined;
+      if (isRollCall) this.#announce();
+      else this.#hear(other);
+    };
     const listenTo = (id: string) =>
-      listen(this.#connection, this.#subjects, id, (one) => this.#hear(one));
+      listen(this.#connection, this.#subjects, id, hear);
     if (await listenTo("*")) return;
+    const subject = this.#subjects.presence("*");
     this.#options.print(
-      `this user may not subscribe to ${
-        this.#subjects.presence("*")
-      }: allow that, so that wrong settings of a node are refused at its start`,
+      `this user may not subscribe to ${subject}: allow that, so that wrong settings of a node are refused at its start`,
     );
     await Promise.all(this.#options.only.map(listenTo));
   }
@@ -169,7 +177,12 @@ export class Admission {
   #presenceOf(id: string): Presence {
     const { nodeIds, workload, isNew, source, stateOf } = this.#options;
     return {
-      ...{ id, nodeIds, workload, isNew, source, ...stateOf(id) },
+      id,
+      nodeIds,
+      workload,
+      isNew,
+      source,
+      ...stateOf(id),
       hasClients: this.#used.has(id),
       standoff: this.#standoffs.get(id),
       owner: this.#owner,
@@ -205,106 +218,101 @@ export class Admission {
     this.#announce();
   }
 
-  #hear(other: Presence | undefined): void {
-    if (other === undefined) return this.#announce();
+  #hear(other: Presence): void {
     if (other.owner === this.#owner || this.#phase === "refused") return;
-    if (!other.isStarting) {
-      const key = `${other.owner} ${other.id}`;
-      const known = this.#peers.get(key);
-      if (!known) this.#noteClients();
-      this.#peers.set(key, { ...other, round: this.#round });
-      const isNews = !known || clusterOf(known) !== clusterOf(other) ||
-        JSON.stringify(known.spent) !== JSON.stringify(other.spent);
-      if (isNews || this.#ids.has(other.id)) this.#settle();
-    }
-    const isLater = this.#phase === "running" ||
-      !isOlder(other, { startedAt: this.#startedAt, owner: this.#owner });
-    if (other.isStarting && isLater) this.#announce(); // it gives way
+    if (!other.isStarting) this.#remember(other);
+    const ownStart = { startedAt: this.#startedAt, owner: this.#owner };
+    const wasHereFirst = this.#phase === "running" || !isOlder(other, ownStart);
+    // The later launcher checks its start against the earlier one's announcement.
+    if (other.isStarting && wasHereFirst) this.#announce();
     else if (this.#phase === "starting") this.#checkStart(other);
   }
 
+  /** Stores a running node's announcement, and settles conflicts at once if it may change them. */
+  #remember(other: Presence): void {
+    const key = `${other.owner} ${other.id}`;
+    const known = this.#peers.get(key);
+    if (!known) this.#noteClients(); // before the newcomer counts as a rival
+    this.#peers.set(key, { ...other, round: this.#round });
+    const isNews = !known || clusterOf(known) !== clusterOf(other) ||
+      JSON.stringify(known.spent) !== JSON.stringify(other.spent);
+    const isTwin = this.#ids.has(other.id);
+    if (isNews || isTwin) this.#settle();
+  }
+
+  /** Marks the nodes here as used that have clients and no rival. */
   #noteClients(): void {
     for (const id of this.#ids) {
       if (this.#used.has(id) || !this.#options.stateOf(id).hasClients) continue;
       const own = this.#presenceOf(id);
-      if ([...this.#peers.values()].some((one) => collides(own, one))) continue;
-      this.#used.add(id);
+      const hasRival = [...this.#peers.values()].some((peer) =>
+        collides(own, peer)
+      );
+      if (!hasRival) this.#used.add(id);
     }
   }
 
-  /** Applies the verdicts on conflicts. A node that must stop is muted, and evicted if that lasts. */
+  /** Applies the verdicts on conflicts to each node here. */
   #settle(): void {
     if (this.#phase !== "running") return;
     const { running } = this;
-    for (const own of running.slice(0, this.#ids.size)) {
+    const ownNodes = running.filter(({ owner }) => owner === this.#owner);
+    for (const own of ownNodes) {
       this.#options.observe?.(own, running);
-      const rivalsFor = (verdict: ReturnType<typeof verdictOf>) =>
-        running.filter((one) => verdictOf(own, one, running) === verdict);
-      const winners = rivalsFor("stop");
-      const since = this.#yielding.get(own.id) ?? this.#round;
-      if (winners.length > 0) this.#yielding.set(own.id, since);
-      else this.#yielding.delete(own.id);
-      if (winners.some(({ round }) => round >= since + CONFIRMING_ROUNDS)) {
-        this.#ids.delete(own.id);
-        this.#options.onEvicted(own.id, new Error(describeStop(own, winners)));
-      } else if (winners.length === 0) {
-        this.#holdOff(own, rivalsFor("refuse")[0]);
+      const rivalsWith = (verdict: Verdict) =>
+        running.filter((other) => verdictOf(own, other, running) === verdict);
+      const winners = rivalsWith("stop");
+      if (isNonEmpty(winners)) {
+        this.#yieldTo(own, winners);
+        continue;
       }
+      this.#yielding.delete(own.id);
+      const [rival] = rivalsWith("refuse");
+      if (rival) this.#refuseClients(own, rival);
+      else this.#acceptClients(own);
     }
   }
 
-  /** Lets a node refuse clients while it has a rival, and logs and announces each change. */
-  #holdOff(own: Presence, rival: Presence | undefined): void {
-    const { id } = own;
-    const standoff = rival && {
+  /** Mutes a node that must stop, and evicts it once the conflict is confirmed. */
+  #yieldTo(own: Presence, winners: NonEmpty<Announcement>): void {
+    const since = this.#yielding.get(own.id) ?? this.#round;
+    this.#yielding.set(own.id, since);
+    const isConfirmed = winners.some(({ round }) =>
+      round >= since + CONFIRMING_ROUNDS
+    );
+    if (!isConfirmed) return;
+    this.#ids.delete(own.id);
+    this.#options.onEvicted(own.id, new Error(describeStop(own, winners)));
+  }
+
+  #refuseClients(own: Presence, rival: Presence): void {
+    const standoff = {
       rival: `${rival.id} (${processText(rival)})`,
       isReplaced: succeeds(rival, own),
     };
-    if (standoff) this.#standoffs.set(id, standoff);
-    else this.#standoffs.delete(id);
-    if (!standoff === !own.standoff) return;
-    const text = standoff
-      ? describeStandoff(standoff)
-      : "accepts clients again";
-    this.#options.print(`${id} ${text}`);
+    this.#standoffs.set(own.id, standoff);
+    if (own.standoff) return; // it has said so before
+    this.#options.print(`${own.id} ${describeStandoff(standoff)}`);
+    this.#announce();
+  }
+
+  #acceptClients(own: Presence): void {
+    this.#standoffs.delete(own.id);
+    if (!own.standoff) return;
+    this.#options.print(`${own.id} accepts clients again`);
     this.#announce();
   }
 
   #checkStart(other: Presence): void {
-    const { only, isNew, source } = this.#options;
-    const { id, heard } = other;
-    // A blank replica has nothing to lose, and its messages promise nothing.
-    const isServing = other.uptimeMs !== undefined && !other.replica?.waiting;
-    const known = isServing ? only.filter((one) => heard.includes(one)) : [];
-    if (only.includes(id)) {
-      return this.#refuse(`${id} is already running: ${processText(other)}`);
+    const objection = findObjection(this.#options, other, this.running);
+    if (objection === undefined) {
+      for (const id of findRestarted(this.#options, other)) {
+        this.#restarted.add(id);
+      }
+      return;
     }
-    const mismatch = mismatchOf(this.#options, other);
-    if (mismatch) return this.#refuse(mismatch);
-    const theirs = other.journal && other.source;
-    if (
-      source && theirs?.cluster === source.cluster && theirs.id !== source.id &&
-      theirs.number === source.number && !isSpent(source, this.running)
-    ) {
-      return this.#refuse(
-        `${id} runs with --recover ${
-          showValue(theirs)
-        }: use the same value on all machines`,
-      );
-    }
-    if (!isNew) return known.forEach((one) => this.#restarted.add(one));
-    // With --new on all machines, the last ones may find the others serving.
-    if (!isServing || (other.isNew && known.length === 0)) return;
-    this.#refuse(
-      `--new is refused while ${id} is running (${
-        processText(other)
-      }): leave it out to join the cluster, or stop all nodes first`,
-    );
-  }
-
-  #refuse(reason: string): void {
     this.#phase = "refused";
-    this.#refusal = new Error(reason);
+    this.#refusal = new Error(objection);
     this.#decided.resolve();
   }
 }

@@ -1,4 +1,4 @@
-// deno-lint-ignore-file no-import-prefix
+// deno-lint-ignore-file no-import-prefix -- the transport's class is no export of the package
 /** Loads the NATS client only when it is needed: it is an optional package. */
 import { createRequire } from "node:module";
 import process from "node:process";
@@ -19,17 +19,19 @@ export async function importClient(): Promise<Client> {
     Object.assign(global, { require: createRequire(import.meta.url) });
   }
   const [client, { NodeTransport }] = await Promise.all([
-    installed("@nats-io/transport-node", import("@nats-io/transport-node")),
-    installed(
+    loadModule("@nats-io/transport-node", import("@nats-io/transport-node")),
+    loadModule(
       "@nats-io/transport-node/lib/node_transport.js",
       import("npm:@nats-io/transport-node@3.4.0/lib/node_transport.js"),
     ),
   ]);
+  // The corrections use members that the package's types don't declare in this form.
   correctTls(NodeTransport.prototype as unknown as Transport);
   return client;
 }
 
-async function installed<T>(
+/** Awaits the import of a module. If Gyre's folder lacks it, it may be in the program's project. */
+async function loadModule<T>(
   name: string,
   loading: Promise<T & { default?: T }>,
 ): Promise<T> {

@@ -1,37 +1,34 @@
 /** Decides which of two running nodes gives way, if they contradict each other. */
-import { differenceOf, type Settings } from "../raft/settings.ts";
-import { listed } from "../../util/listed.ts";
+import { isSameList } from "../../util/is_same_list.ts";
+import { differenceOf } from "../raft/settings.ts";
 import { clusterOf, clustersOf, serves, sourceOf } from "./election.ts";
-import type { Presence, Standoff } from "./presence.ts";
-import { nextValue } from "./recover_value.ts";
+import type { Presence } from "./presence.ts";
+
+/** A node goes on, stays up but refuses clients, or stops. */
+export type Verdict = "continue" | "refuse" | "stop";
 
 type Start = Pick<Presence, "startedAt" | "owner">;
 
-/** Names the process to end in order to stop a node. Its launcher would restart the node's own. */
-export function processText({ ownerPid, pid, host }: Presence): string {
-  return `process ${ownerPid ?? pid} on ${host}`;
+/** The running nodes on one side of a conflict. */
+interface Side {
+  /** The number of different node ids. */
+  size: number;
+  hasData: boolean;
+  hasQuorum: boolean;
+  /** Whether it has data, several nodes and a quorum. */
+  isEstablished: boolean;
+  serves: boolean;
 }
 
 /** Whether the first launcher was started before the second. */
-export function isOlder(one: Start, other: Start): boolean {
-  return one.startedAt === other.startedAt
-    ? one.owner < other.owner
-    : one.startedAt < other.startedAt;
-}
-
-/** Describes how the settings of another node differ, if they do, and the fix. */
-export function mismatchOf(own: Settings, other: Presence): string | undefined {
-  const difference = differenceOf(own, other);
-  if (difference === undefined) return undefined;
-  const fix = difference.setting === "workload"
-    ? "the same workload"
-    : `--nodes ${other.nodeIds} and choose nodes with --only`;
-  return `${other.id} ${difference.text}: use ${fix}, or another name with --cluster`;
+export function isOlder(first: Start, second: Start): boolean {
+  if (first.startedAt === second.startedAt) return first.owner < second.owner;
+  return first.startedAt < second.startedAt;
 }
 
 /** Whether two nodes have different settings, or are processes of the same node. */
 export function collides(own: Presence, other: Presence): boolean {
-  return own.id === other.id || differenceOf(own, other) !== undefined;
+  return own.id === other.id || !haveSameSettings(own, other);
 }
 
 /**
@@ -44,7 +41,7 @@ export function collides(own: Presence, other: Presence): boolean {
  *
  * 1. Both are established (they have data, several nodes and a quorum): both refuse.
  * 2. `--recover` has made one from the other: the old one loses.
- * 3. They share a node id, or their settings differ: the lower `rank` loses.
+ * 3. They share a node id, or their settings differ: the lower rank loses.
  * 4. Otherwise only a stray loses: a cluster without a quorum, beside one that
  *    serves with several nodes.
  *
@@ -57,102 +54,112 @@ export function verdictOf(
   own: Presence,
   other: Presence,
   running: readonly Presence[],
-): "continue" | "refuse" | "stop" {
-  const isAlike = differenceOf(own, other) === undefined;
-  const isCollision = collides(own, other);
-  if (isAlike && clusterOf(own) === clusterOf(other)) {
-    // The cluster goes on either way. The newer one was started as a replacement.
-    const lead = Number(followsLeader(other)) - Number(followsLeader(own));
-    const yields = lead === 0 ? isOlder(own, other) : lead > 0;
-    return isCollision && yields ? "stop" : "continue";
+): Verdict {
+  if (haveSameSettings(own, other) && clusterOf(own) === clusterOf(other)) {
+    const isTwin = own.id === other.id;
+    return isTwin && yieldsToTwin(own, other) ? "stop" : "continue";
   }
+  const isCollision = collides(own, other);
   // A node with an empty log joins the other cluster by itself.
-  const hasLog = own.replica?.raft?.log?.lastIndex;
-  if (!isCollision && !(hasLog && clusterOf(other))) return "continue";
-  const ours = sideOf(own, running, isAlike);
-  const theirs = sideOf(other, running, isAlike);
+  const isInRivalCluster = logLengthOf(own) > 0 &&
+    clusterOf(other) !== undefined;
+  if (!isCollision && !isInRivalCluster) return "continue";
+
+  const ours = examineSide(own, other, running);
+  const theirs = examineSide(other, own, running);
   if (ours.isEstablished && theirs.isEstablished) return "refuse";
   if (succeeds(own, other)) return "continue";
   const isStray = !ours.hasQuorum && theirs.serves && theirs.size > 1;
   if (succeeds(other, own)) return isStray ? "stop" : "refuse";
   if (!isCollision) return isStray ? "stop" : "continue";
-  const lead =
-    theirs.rank.map((value, i) => +value - +ours.rank[i]!).find(Boolean) ?? 0;
-  const yields = lead === 0 ? isOlder(own, other) === isAlike : lead > 0;
-  if (!yields) return "continue";
+
+  const order = compareRanks(ours, theirs);
+  const loses = order === 0 ? losesTie(own, other) : order < 0;
+  if (!loses) return "continue";
   return isStray || !ours.hasData ? "stop" : "refuse";
 }
 
-/** Examines the nodes on one side of a conflict. Two sides with the same settings differ in their cluster. */
-function sideOf(
+/**
+ * Of two processes of one node, the one that follows a leader stays. If both do, or
+ * neither, the newer one stays, because it was started as a replacement.
+ */
+function yieldsToTwin(own: Presence, twin: Presence): boolean {
+  if (followsLeader(own) === followsLeader(twin)) return isOlder(own, twin);
+  return followsLeader(twin);
+}
+
+/** Returns a negative number if the first side ranks lower, and 0 for a tie. */
+function compareRanks(a: Side, b: Side): number {
+  if (a.isEstablished !== b.isEstablished) return a.isEstablished ? 1 : -1;
+  if (a.size !== b.size) return a.size - b.size;
+  if (a.hasData !== b.hasData) return a.hasData ? 1 : -1;
+  if (a.hasData && a.hasQuorum !== b.hasQuorum) return a.hasQuorum ? 1 : -1;
+  return 0;
+}
+
+/**
+ * With the same settings, the newer process is a replacement, and wins. With other
+ * settings it loses, just as its start would have been refused.
+ */
+function losesTie(own: Presence, other: Presence): boolean {
+  const isOwnOlder = isOlder(own, other);
+  return haveSameSettings(own, other) ? isOwnOlder : !isOwnOlder;
+}
+
+function examineSide(
   node: Presence,
+  rival: Presence,
   running: readonly Presence[],
-  isAlike: boolean,
-) {
-  const side = running.filter((one) =>
-    `${one.nodeIds}` === `${node.nodeIds}` && one.workload === node.workload &&
-    (!one.replica || one.replica.raft) &&
-    (!isAlike || clusterOf(one) === clusterOf(node))
-  );
-  const { size } = new Set(side.map(({ id }) => id));
-  const hasData = side.some(({ hasClients, replica }) =>
-    // Earlier versions report only the length. An election adds the first entry.
-    replica?.raft?.hasData ??
-      (hasClients || (replica?.raft?.log?.lastIndex ?? 0) > 1)
-  );
+): Side {
+  const allies = findAllies(node, rival, running);
+  const { size } = new Set(allies.map(({ id }) => id));
+  const hasData = allies.some(holdsData);
+  const usesRaft = allies.some((ally) => clusterOf(ally) !== undefined);
   // A cluster between two leaders counts, as it may serve at any moment.
-  const hasQuorum = side.some(clusterOf)
-    ? clustersOf(side).some(({ canElect }) => canElect)
+  const hasQuorum = usesRaft
+    ? clustersOf(allies).some(({ canElect }) => canElect)
     : 2 * size > node.nodeIds.length;
   const isEstablished = hasData && size > 1 && hasQuorum;
-  const rank = [isEstablished, size, hasData, hasData && hasQuorum];
-  return {
-    size,
-    hasData,
-    hasQuorum,
-    isEstablished,
-    rank,
-    serves: serves(side),
-  };
+  return { size, hasData, hasQuorum, isEstablished, serves: serves(allies) };
+}
+
+/** Returns the nodes on a node's side. If the rival has the same settings, only their cluster tells the sides apart. */
+function findAllies(
+  node: Presence,
+  rival: Presence,
+  running: readonly Presence[],
+): Presence[] {
+  const alike = running.filter(({ nodeIds, workload, replica }) => {
+    if (replica && !replica.raft) return false; // it has no cluster yet
+    return workload === node.workload &&
+      isSameList(nodeIds, node.nodeIds);
+  });
+  if (!haveSameSettings(node, rival)) return alike;
+  return alike.filter((ally) => clusterOf(ally) === clusterOf(node));
+}
+
+function holdsData(node: Presence): boolean {
+  const reported = node.replica?.raft?.hasData;
+  if (reported !== undefined) return reported;
+  // Earlier versions report only the log's length. An election adds the first entry.
+  return node.hasClients === true || logLengthOf(node) > 1;
 }
 
 /** Whether `--recover` has made the first node's cluster from that of the second. */
-export function succeeds(one: Presence, other: Presence): boolean {
-  const cluster = sourceOf(one)?.cluster;
-  return cluster !== undefined && cluster === clusterOf(other) &&
-    differenceOf(one, other) === undefined;
+export function succeeds(successor: Presence, predecessor: Presence): boolean {
+  const source = sourceOf(successor);
+  return source !== undefined && source.cluster === clusterOf(predecessor) &&
+    haveSameSettings(successor, predecessor);
+}
+
+function haveSameSettings(own: Presence, other: Presence): boolean {
+  return differenceOf(own, other) === undefined;
+}
+
+function logLengthOf({ replica }: Presence): number {
+  return replica?.raft?.log?.lastIndex ?? 0;
 }
 
 function followsLeader({ replica }: Presence): boolean {
   return replica?.raft?.leader !== undefined && replica.raft.isMember;
-}
-
-/** Says why a node refuses clients, and what to do. */
-export function describeStandoff({ rival, isReplaced }: Standoff): string {
-  const what = isReplaced
-    ? "a cluster that --recover has made from this one, without its later writes"
-    : "another cluster of the same name";
-  return `refuses clients during a conflict: ${rival} is in ${what}. Stop all nodes of the cluster that you give up, then start the missing ones with new directories`;
-}
-
-/** Says why a node stops for its rivals, and what to do. */
-export function describeStop(own: Presence, rivals: Presence[]): string {
-  const { id } = own;
-  const rival = rivals.find((one) => collides(own, one)) ?? rivals[0]!;
-  if (succeeds(rival, own)) {
-    const source = sourceOf(rival)!;
-    const value = nextValue(source, [own]); // only its own record keeps it from joining
-    return `the cluster has continued from the journal of ${source.id}, without that of ${id}. The journal of ${id} may hold acknowledged writes that the cluster lacks. If you can do without them: add --recover ${value}, which sets it aside and joins`;
-  }
-  if (collides(own, rival)) {
-    return mismatchOf(own, rival) ??
-      `${id} has been started again as ${processText(rival)}: this one stops`;
-  }
-  const others = listed(rivals.map(({ id }) => id).sort());
-  const fix = own.replica?.raft?.hasJournal
-    ? `with another directory. To continue from its data instead of theirs, stop all nodes, give the others new directories, and start all with --recover ${
-      nextValue({ id, cluster: clusterOf(own)! }, [own, ...rivals])
-    }`
-    : "again";
-  return `${id} has the data of another cluster than ${others}: to join them, start it ${fix}`;
 }

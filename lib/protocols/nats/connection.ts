@@ -22,6 +22,26 @@ const UNREACHABLE: ReadonlySet<string> = new Set([
   "TimeoutError",
 ]);
 
+// Each runtime has its own words for these errors of TLS.
+const WRONG_HOST_NAME = /altnames|not valid for name|NotValidForName/i;
+const UNTRUSTED_CERTIFICATE = /certificate|issuer|self.signed/i;
+
+/** The client's options for staying connected. Times are in ms. */
+const STAY_CONNECTED: ConnectionOptions = {
+  timeout: 3000,
+  maxReconnectAttempts: -1, // no limit
+  reconnectTimeWait: 200,
+  ignoreAuthErrorAbort: true, // a server may start again with other users
+  pingInterval: 1000, // a frozen server is noticed after 2 to 3 s
+  maxPingOut: 2,
+  ignoreClusterUpdates: true,
+  // By default, the client would first try the server again that doesn't answer.
+  reconnectToServer: (servers) =>
+    servers.reduce((oldest, server) =>
+      server.lastConnect < oldest.lastConnect ? server : oldest
+    ),
+};
+
 /** A failure to connect. The message is one line without secrets. */
 export class ConnectionFailure extends Error {
   override name = "ConnectionFailure";
@@ -33,33 +53,30 @@ export class ConnectionFailure extends Error {
    * @param error The client's error.
    */
   constructor(login: Login, error: Error & { code?: string }) {
-    const { user } = login;
-    const isRefused = error.name === "AuthorizationError";
-    super(
-      isRefused
-        ? `the NATS server at ${showServers(login)} refuses the login${
-          user === undefined ? "" : ` of ${user}`
-        }: check ${
-          user === undefined
-            ? "NATS_USER and NATS_PASSWORD, NATS_TOKEN or NATS_CREDS"
-            : "NATS_PASSWORD"
-        }`
-        : `no connection to the NATS server at ${showServers(login)}: ${
-          reasonOf(error)
-        }`,
-    );
+    super(describeFailure(login, error));
     const { code } = (error.cause ?? error) as { code?: string };
     this.isUnreachable = UNREACHABLE.has(code ?? error.name);
   }
 }
 
-function reasonOf({ name, message }: Error): string {
+function describeFailure(login: Login, error: Error): string {
+  const server = `the NATS server at ${showServers(login)}`;
+  if (error.name !== "AuthorizationError") {
+    return `no connection to ${server}: ${describeCause(error)}`;
+  }
+  if (login.user !== undefined) {
+    return `${server} refuses the login of ${login.user}: check NATS_PASSWORD`;
+  }
+  return `${server} refuses the login: check NATS_USER and NATS_PASSWORD, NATS_TOKEN or NATS_CREDS`;
+}
+
+function describeCause({ name, message }: Error): string {
   if (name === "TimeoutError") return "it doesn't answer";
   const [line = ""] = message.split("\n", 1);
-  if (/altnames|not valid for name|NotValidForName/i.test(line)) {
+  if (WRONG_HOST_NAME.test(line)) {
     return `${line}: use an address that its certificate names`;
   }
-  return /certificate|issuer|self.signed/i.test(line)
+  return UNTRUSTED_CERTIFICATE.test(line)
     ? `${line}: NATS_CA must name the file of its certificate authority`
     : line;
 }
@@ -71,10 +88,7 @@ export class Connection {
   readonly #onReconnect: (() => void)[] = [];
   #isUp = true;
 
-  /**
-   * @param client The client.
-   * @param print Prints a line when the server is gone or back, and what it refuses.
-   */
+  /** @param print Prints a line when the server is gone or back, and what it refuses. */
   constructor(client: NatsConnection, print: (text: string) => void) {
     this.client = client;
     this.#watch(print);
@@ -111,10 +125,20 @@ export class Connection {
         this.#isUp = true;
         printOnce("connected again");
         for (const fn of this.#onReconnect) fn();
-      } else if (status.type === "error" && !isOfSubscription(status.error)) {
+      } else if (
+        status.type === "error" && !isSubscriptionError(status.error)
+      ) {
         printOnce(status.error.message);
       }
     }
+  }
+
+  /**
+   * Waits for a round trip to the server. All earlier messages in both directions have
+   * then arrived. It also resolves if the server is away.
+   */
+  flush(): Promise<void> {
+    return this.client.flush().catch(() => {});
   }
 
   /** Closes the connection. */
@@ -124,7 +148,7 @@ export class Connection {
 }
 
 /** Whether the server has refused a subscription. Its callback gets the same error. */
-function isOfSubscription(error: Error & { operation?: string }): boolean {
+function isSubscriptionError(error: Error & { operation?: string }): boolean {
   return error.operation === "subscription";
 }
 
@@ -165,35 +189,29 @@ export async function connectTo(
   }
 }
 
-async function connectOnce(
+/** Makes one attempt to connect, and fails with the client's own error. */
+export async function connectOnce(
   { connect, credsAuthenticator }: Client,
   login: Login,
 ): Promise<NatsConnection> {
   const { servers, user, password, token, credentials, tls } = login;
   const options: ConnectionOptions = {
+    ...STAY_CONNECTED,
     servers: [...servers],
-    timeout: 3000,
-    maxReconnectAttempts: -1,
-    reconnectTimeWait: 200,
-    ignoreAuthErrorAbort: true, // of a server that starts again with other users
-    pingInterval: 1000, // a frozen server is noticed after 2 to 3 s
-    maxPingOut: 2,
-    ignoreClusterUpdates: true,
-    // The client would first try the server again that doesn't answer.
-    reconnectToServer: (servers) =>
-      [...servers].sort((a, b) => a.lastConnect - b.lastConnect)[0]!,
-    // Permissions can keep other users from reading the replies to this one.
-    ...user !== undefined && isToken(user)
-      ? { inboxPrefix: `_INBOX.${user}` }
-      : {},
-    ...user === undefined ? {} : { user },
-    ...password === undefined ? {} : { pass: password },
-    ...token === undefined ? {} : { token },
-    ...tls === undefined ? {} : { tls },
-    ...credentials === undefined ? {} : {
-      authenticator: credsAuthenticator(new TextEncoder().encode(credentials)),
-    },
   };
+  if (user !== undefined) {
+    options.user = user;
+    // Permissions can then keep other users from reading the replies to this one.
+    if (isToken(user)) options.inboxPrefix = `_INBOX.${user}`;
+  }
+  if (password !== undefined) options.pass = password;
+  if (token !== undefined) options.token = token;
+  if (tls !== undefined) options.tls = tls;
+  if (credentials !== undefined) {
+    options.authenticator = credsAuthenticator(
+      new TextEncoder().encode(credentials),
+    );
+  }
   const client = await connect(options);
   client.setServers([...servers]); // it has forgotten those that were down
   return client;

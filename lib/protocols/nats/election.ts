@@ -1,7 +1,10 @@
 /** Finds the clusters that running nodes are in, whether they serve, and why they elect no leader. */
+import { groupBy } from "../../util/group_by.ts";
+import type { NonEmpty } from "../../util/non_empty.ts";
 import { clusterNameOf } from "../raft/journal_contents.ts";
 import { type Member, serverOf } from "../raft/messages.ts";
 import { type Source, sourceIn } from "../raft/successor.ts";
+import type { RaftState } from "../raft/status.ts";
 import type { Presence } from "./presence.ts";
 import { nextValue } from "./recover_value.ts";
 
@@ -35,9 +38,19 @@ export interface RaftCluster {
   recover?: string | undefined;
 }
 
+/** A running node that is in a Raft cluster. */
+interface RaftNode {
+  presence: Presence;
+  raft: RaftState;
+  log: NonNullable<RaftState["log"]>;
+}
+
+/** Stands for the log of an earlier version, which doesn't announce it. */
+const UNKNOWN_LOG: RaftNode["log"] = { members: [], lastTerm: 0, lastIndex: 0 };
+
 /** Returns the id of a node's cluster; `undefined` without Raft, or before it has a cluster. */
 export function clusterOf({ replica }: Presence): string | undefined {
-  return replica?.raft && clusterNameOf(replica.raft.cluster);
+  return replica?.raft ? clusterNameOf(replica.raft.cluster) : undefined;
 }
 
 /** Returns the journal that a node's cluster continues from, if `--recover` has made it. */
@@ -48,54 +61,95 @@ export function sourceOf({ replica }: Presence): Source | undefined {
 /** Whether nodes serve clients. With Raft, exactly one of their clusters must. Without it, all nodes must run and accept clients. */
 export function serves(running: readonly Presence[]): boolean {
   if (running.some(({ replica }) => replica)) {
-    return clustersOf(running).filter((one) => one.serves).length === 1;
+    return clustersOf(running).filter((cluster) => cluster.serves).length === 1;
   }
-  const ids = running.flatMap(({ id, standoff }) => standoff ? [] : id);
-  return ids.length > 0 &&
-    running.every(({ nodeIds }) => nodeIds.every((id) => ids.includes(id)));
+  const accepting = running.filter((node) => !node.standoff).map(({ id }) =>
+    id
+  );
+  const expected = running.flatMap(({ nodeIds }) => nodeIds);
+  return accepting.length > 0 && expected.every((id) => accepting.includes(id));
 }
 
 /** Examines each cluster by itself: the terms and logs of two can't be compared. */
 export function clustersOf(running: readonly Presence[]): RaftCluster[] {
-  const ids = new Set(running.flatMap((one) => clusterOf(one) ?? []));
-  return [...ids].map((id) => examine(id, running));
+  const nodes: RaftNode[] = [];
+  for (const presence of running) {
+    const raft = presence.replica?.raft;
+    if (raft) nodes.push({ presence, raft, log: raft.log ?? UNKNOWN_LOG });
+  }
+  const clusters = groupBy(nodes, ({ raft }) => clusterNameOf(raft.cluster));
+  return [...clusters].map(([id, own]) => examineCluster(id, own, running));
 }
 
-function examine(id: string, running: readonly Presence[]): RaftCluster {
-  const own = running.filter((one) => clusterOf(one) === id);
-  const rafts = own.map(({ nodeIds, replica, standoff }) => {
-    const raft = replica!.raft!;
-    const unknown = { members: [], lastTerm: 0, lastIndex: 0 }; // an earlier version
-    return { ...raft, ...raft.log ?? unknown, nodeIds, standoff };
-  }).sort((a, b) => b.lastTerm - a.lastTerm || b.lastIndex - a.lastIndex);
-  const serves = rafts.some(({ role, member, term, nodeIds }) => {
-    const followers = rafts.filter((one) =>
-      one.leader === member && one.term === term && !one.standoff &&
-      (one.isMember || one.role === "leader")
-    );
-    const { size } = new Set(followers.map((one) => serverOf(one.member)));
-    return role === "leader" && 2 * size > nodeIds.length;
-  });
-  const voteOf = (member: Member): Vote => {
-    const node = [...own, ...running].find(({ id }) => id === serverOf(member));
-    if (node?.replica === undefined) return "absent";
-    const { raft, journalError } = node.replica;
-    if (raft === undefined) return journalError ? "journalError" : "blank";
-    if (clusterOf(node) !== id) return "otherCluster";
-    return raft.member === member ? "able" : "otherMember";
-  };
-  const { members, lastIndex: entries } = rafts[0]!;
+function examineCluster(
+  id: string,
+  own: NonEmpty<RaftNode>,
+  running: readonly Presence[],
+): RaftCluster {
+  const nodes = own.map(({ presence }) => presence.id);
+  const newestFirst: NonEmpty<RaftNode> = [...own];
+  newestFirst.sort(byNewestLog);
+  const { members, lastIndex: entries } = newestFirst[0].log;
   const votes = Object.fromEntries(
-    members.toSorted().map((member) => [serverOf(member), voteOf(member)]),
+    members.toSorted().map((
+      member,
+    ) => [serverOf(member), classifyVote(member, own, running)]),
   );
   const needed = Math.floor(members.length / 2) + 1;
-  const canElect = serves ||
-    Object.values(votes).filter((vote) => vote === "able").length >= needed;
-  const source = rafts.find((one) =>
-    !canElect && one.hasJournal && one.lastIndex > 0
-  );
-  const nodes = own.map(({ id }) => id);
-  const recover = source &&
-    nextValue({ id: serverOf(source.member), cluster: id }, running);
+  const able = Object.values(votes).filter((vote) => vote === "able");
+  const serves = own.some((node) => leadsMajority(node, own));
+  const canElect = serves || able.length >= needed;
+  const recover = canElect
+    ? undefined
+    : suggestRecovery(id, newestFirst, running);
   return { id, nodes, entries, serves, needed, votes, canElect, recover };
+}
+
+function byNewestLog({ log: a }: RaftNode, { log: b }: RaftNode): number {
+  return b.lastTerm - a.lastTerm || b.lastIndex - a.lastIndex;
+}
+
+/** Whether a node leads, and a majority of all nodes follows it and accepts clients. */
+function leadsMajority(
+  leader: RaftNode,
+  cluster: readonly RaftNode[],
+): boolean {
+  const { role, member, term } = leader.raft;
+  if (role !== "leader") return false;
+  const followers = new Set<string>();
+  for (const { raft, presence } of cluster) {
+    const follows = raft.leader === member && raft.term === term;
+    const takesPart = raft.isMember || raft.role === "leader";
+    if (follows && takesPart && !presence.standoff) {
+      followers.add(serverOf(raft.member));
+    }
+  }
+  return 2 * followers.size > leader.presence.nodeIds.length;
+}
+
+function classifyVote(
+  member: Member,
+  cluster: readonly RaftNode[],
+  running: readonly Presence[],
+): Vote {
+  const id = serverOf(member);
+  const insider = cluster.find(({ presence }) => presence.id === id);
+  if (insider) return insider.raft.member === member ? "able" : "otherMember";
+  const replica = running.find((node) => node.id === id)?.replica;
+  if (replica === undefined) return "absent";
+  if (replica.raft) return "otherCluster";
+  return replica.journalError ? "journalError" : "blank";
+}
+
+/** Returns the value of `--recover` for the newest journal that isn't empty. */
+function suggestRecovery(
+  cluster: string,
+  newestFirst: readonly RaftNode[],
+  running: readonly Presence[],
+): string | undefined {
+  const source = newestFirst.find(({ raft, log }) =>
+    raft.hasJournal && log.lastIndex > 0
+  );
+  if (source === undefined) return undefined;
+  return nextValue({ id: serverOf(source.raft.member), cluster }, running);
 }

@@ -19,6 +19,9 @@ export interface Recipient {
 const PING = '{"ping":true}';
 const PONG = '{"pong":true}';
 
+/** The number of an invalid id's characters that an error shows. */
+const MAX_SHOWN_LENGTH = 40;
+
 /** The address of a node, a service or a client in a cluster. */
 export class Endpoint {
   /** The nodes from which it has had messages. */
@@ -68,12 +71,13 @@ export class Endpoint {
       {
         callback: (error, message) => {
           if (error) refusal = error;
-          else guard(() => this.#take(message), () => {}); // else the client would stop reading
+          // An error in this callback would make the client stop reading.
+          else guard(() => this.#take(message), () => {});
         },
       },
     );
     // A server that is away gets the subscription later.
-    await this.#connection.client.flush().catch(() => {});
+    await this.#connection.flush();
     if (refusal === undefined) return;
     throw new Error(
       `the NATS server doesn't let this user run ${this.#id}: ${refusal.message}`,
@@ -101,21 +105,19 @@ export class Endpoint {
       );
     }
     if (!isToken(dest)) {
+      const id = JSON.stringify(dest.slice(0, MAX_SHOWN_LENGTH));
       throw new RpcError(
         ErrorCode.malformedRequest,
-        `the receiver's id must consist of letters, digits, - and _, got ${
-          JSON.stringify(dest.slice(0, 40))
-        }`,
+        `the receiver's id must consist of letters, digits, - and _, got ${id}`,
       );
     }
     this.#checkLength(line);
-    this.#connection.client.publish(
-      this.#subjects.message(dest, this.#id),
-      line,
-      msgId === undefined
-        ? undefined
-        : { reply: this.#subjects.undelivered(this.#id, dest, msgId) },
-    );
+    const { client } = this.#connection;
+    const subject = this.#subjects.message(dest, this.#id);
+    if (msgId === undefined) return client.publish(subject, line);
+    // If nobody receives the request, the server sends a notice to its reply subject.
+    const reply = this.#subjects.undelivered(this.#id, dest, msgId);
+    client.publish(subject, line, { reply });
   }
 
   /** Answers a message in place of its receiver, if it is a request. */
@@ -137,7 +139,9 @@ export class Endpoint {
    */
   ping(dest: string): Promise<void> {
     this.send(PING, { dest, msgId: 0 });
-    return new Promise((resolve) => this.#onPong = resolve);
+    return new Promise((resolve) => {
+      this.#onPong = resolve;
+    });
   }
 
   #checkLength(line: string): void {
@@ -154,7 +158,8 @@ export class Endpoint {
   #take({ subject, data }: Msg): void {
     if (this.#subscription === undefined) return;
     const { src, msgId } = this.#subjects.parse(subject);
-    if (msgId !== undefined) {
+    const isNoticeOfUndelivered = msgId !== undefined;
+    if (isNoticeOfUndelivered) {
       const body = { ...notRunning(src), in_reply_to: msgId };
       this.#receive(JSON.stringify({ src, dest: this.#id, body }));
       return;
@@ -162,7 +167,7 @@ export class Endpoint {
     const line = this.#decoder.decode(data);
     if (line === PING) return this.send(PONG, { dest: src, msgId: undefined });
     if (line === PONG) return this.#onPong();
-    if (!isFrom(line, src)) return;
+    if (hasForgedSender(line, src)) return;
     if (this.#nodeIds.has(src)) this.heard.add(src);
     else this.hasClients = true;
     this.#receive(line);
@@ -170,17 +175,19 @@ export class Endpoint {
 }
 
 /**
- * Whether a message names its real sender: the server checks only subjects. An
- * invalid line names nobody.
+ * Whether a message names another sender than its subject does. The server's
+ * permissions apply only to subjects.
  */
-function isFrom(line: string, src: string): boolean {
+function hasForgedSender(line: string, src: string): boolean {
+  // This shortcut decides nearly all messages, in a tenth of the time. A second
+  // "src" would override the first, and could be spelt with escapes.
   const start = `{"src":"${src}",`;
-  const isObvious = line.startsWith(start) &&
-    !line.includes('"src"', start.length) && !line.includes("\\u");
-  if (isObvious) return true; // nearly always, at a tenth of the time
+  const mayRepeatSrc = line.includes('"src"', start.length) ||
+    line.includes("\\u");
+  if (line.startsWith(start) && !mayRepeatSrc) return false;
   try {
-    return JSON.parse(line)?.src === src;
+    return JSON.parse(line)?.src !== src;
   } catch {
-    return true;
+    return false; // the node rejects and logs a line that is not JSON
   }
 }

@@ -3,7 +3,7 @@
 /** The sender of `init`. */
 export const STARTER = "gyre-up";
 
-/** What a node can't find out by itself. */
+/** The facts that only a node's launcher knows. */
 export interface InitOptions {
   /** Whether the node is known to have run before. `false` proves nothing. */
   isRestarted: boolean;
@@ -25,9 +25,11 @@ export function initLine(
   nodeIds: readonly string[],
   { isRestarted, isNew, maxMessageBytes }: InitOptions,
 ): string {
+  // Under Maelstrom, a low message number marks a new run. A node that gets one
+  // sets its old journal aside.
+  const startsNewRun = isNew && !isRestarted;
   return JSON.stringify({
-    // Maelstrom numbers its messages from 0 in each run: the journal is set aside.
-    ...isNew && !isRestarted ? { id: 0 } : {},
+    id: startsNewRun ? 0 : undefined,
     src: STARTER,
     dest: id,
     body: {

@@ -33,6 +33,10 @@ const VARIABLES = {
   key: "NATS_KEY",
 } as const;
 
+type Environment = Readonly<Record<string, string | undefined>>;
+
+const MAX_PORT = 65_535;
+
 /** `nats://user:password@host:port`; everything but the host is optional. */
 const ADDRESS =
   /^(?:(?<scheme>nats|tls):\/\/)?(?:(?<secret>[^@\s]*)@)?(?<host>\[[\da-f:.]+\]|[^:/?#@\s]+)(?::(?<port>\d+))?\/?$/i;
@@ -41,63 +45,74 @@ const ADDRESS =
  * Reads the servers from the option `--nats` and the rest of the login from
  * environment variables, which other users of the machine can't see.
  *
- * @param given The value of `--nats`, if there is one.
+ * @param natsOption The value of `--nats`, if there is one.
  * @param user The value of `--user`, if there is one.
  * @param env The environment variables.
  * @throws {UsageError} An address is wrong, a file can't be read, or the option contains a password.
  */
 export function readLogin(
-  given: string | undefined,
+  natsOption: string | undefined,
   user: string | undefined,
-  env: Readonly<Record<string, string | undefined>>,
+  env: Environment,
 ): Login {
-  if (given?.includes("@")) {
+  if (natsOption?.includes("@")) {
     throw new UsageError(
       `--nats must not contain a login, which others could read in the list of processes: set ${VARIABLES.url} to the whole URL`,
     );
   }
-  const source = given === undefined ? VARIABLES.url : "--nats";
-  const addresses = readAddresses(
-    source,
-    given ?? (env[VARIABLES.url] || DEFAULT_SERVER),
-  );
-  const [{ login }] = addresses as [Address];
-  const [credentials, ca, cert, key] = ([
-    "credentials",
-    "ca",
-    "cert",
-    "key",
-  ] as const).map((name) => readFile(VARIABLES[name], env));
-  const isEncrypted = addresses.some(({ isEncrypted }) => isEncrypted) ||
-    [ca, cert, key].some((text) => text !== undefined);
+  const source = natsOption === undefined ? VARIABLES.url : "--nats";
+  const text = natsOption ?? readVariable("url", env) ?? DEFAULT_SERVER;
+  const addresses = readAddresses(source, text);
+  const fromUrl = addresses[0]?.login;
   return {
     servers: addresses.map(({ server }) => server),
-    user: user ?? login.user ?? (env[VARIABLES.user] || undefined),
-    password: login.password ?? (env[VARIABLES.password] || undefined),
-    token: login.token ?? (env[VARIABLES.token] || undefined),
-    credentials,
-    tls: isEncrypted
-      ? { ...ca && { ca }, ...cert && { cert }, ...key && { key } }
-      : undefined,
+    user: user ?? fromUrl?.user ?? readVariable("user", env),
+    password: fromUrl?.password ?? readVariable("password", env),
+    token: fromUrl?.token ?? readVariable("token", env),
+    credentials: readFile("credentials", env),
+    tls: readTls(addresses, env),
   };
+}
+
+/** An empty variable counts as unset. */
+function readVariable(
+  name: keyof typeof VARIABLES,
+  env: Environment,
+): string | undefined {
+  return env[VARIABLES[name]] || undefined;
 }
 
 /** Reads the file that an environment variable names, if it does. */
 function readFile(
-  variable: string,
-  env: Readonly<Record<string, string | undefined>>,
+  name: keyof typeof VARIABLES,
+  env: Environment,
 ): string | undefined {
-  const path = env[variable];
-  if (!path) return undefined;
+  const path = readVariable(name, env);
+  if (path === undefined) return undefined;
   try {
     return readFileSync(path, "utf8");
   } catch (error) {
+    const { message } = error as Error;
     throw new UsageError(
-      `${variable} must name a file that can be read: ${
-        (error as Error).message
-      }`,
+      `${VARIABLES[name]} must name a file that can be read: ${message}`,
     );
   }
+}
+
+/** An address with `tls://` turns on encryption, and so does any file for TLS. */
+function readTls(
+  addresses: readonly Address[],
+  env: Environment,
+): TlsOptions | undefined {
+  const tls: TlsOptions = {};
+  let isEncrypted = addresses.some((address) => address.isEncrypted);
+  for (const name of ["ca", "cert", "key"] as const) {
+    const contents = readFile(name, env);
+    if (contents === undefined) continue;
+    isEncrypted = true;
+    if (contents !== "") tls[name] = contents;
+  }
+  return isEncrypted ? tls : undefined;
 }
 
 /** A server's address, and the login that its URL contains. */
@@ -109,44 +124,58 @@ interface Address {
   login: Partial<Pick<Login, "user" | "password" | "token">>;
 }
 
-/** Reads addresses with commas between them. No error shows a part of a text with a login. */
+/** Reads addresses with commas between them. */
 function readAddresses(source: string, text: string): Address[] {
-  const parts = text.split(",").map((part) => part.trim());
-  const addresses = parts.map(readAddress);
-  const [first] = addresses;
-  // After a comma in a password, its parts may look like addresses.
-  const isValid = (one: Address | undefined) =>
-    one !== undefined && [undefined, first?.secret].includes(one.secret);
-  if (addresses.every(isValid)) return addresses as Address[];
-  throw new UsageError(
-    text.includes("@")
-      ? `${source} must be nats://USER:PASSWORD@HOST:PORT, with one login for all servers: write , @ % and spaces in a password as %2C %40 %25 and %20, or set ${VARIABLES.password}`
-      : `${source} must be HOST:PORT with a port up to 65535, such as ${DEFAULT_SERVER}, not '${
-        parts[addresses.indexOf(undefined)]
-      }'`,
-  );
+  const addresses: Address[] = [];
+  for (const part of text.split(",")) {
+    const address = readAddress(part.trim());
+    if (address === undefined) throw invalidAddress(source, text, part.trim());
+    addresses.push(address);
+    // A comma in a password splits it into parts that may look like addresses.
+    const hasOwnLogin = address.secret !== undefined &&
+      address.secret !== addresses[0]?.secret;
+    if (hasOwnLogin) throw invalidAddress(source, text, part);
+  }
+  return addresses;
+}
+
+/** The error quotes the invalid part only if the text can't contain a password. */
+function invalidAddress(
+  source: string,
+  text: string,
+  part: string,
+): UsageError {
+  const expected = text.includes("@")
+    ? `nats://USER:PASSWORD@HOST:PORT, with one login for all servers: write , @ % and spaces in a password as %2C %40 %25 and %20, or set ${VARIABLES.password}`
+    : `HOST:PORT with a port up to ${MAX_PORT}, such as ${DEFAULT_SERVER}, not '${part}'`;
+  return new UsageError(`${source} must be ${expected}`);
 }
 
 function readAddress(text: string): Address | undefined {
   const { scheme, secret, host, port = DEFAULT_PORT } =
     ADDRESS.exec(text)?.groups ?? {};
-  if (host === undefined || Number(port) > 65_535) return undefined;
+  if (host === undefined || Number(port) > MAX_PORT) return undefined;
   try {
-    const [name, ...rest] = (secret ?? "").split(":").map(decodeURIComponent);
     return {
       server: `${host}:${port}`,
       isEncrypted: scheme?.toLowerCase() === "tls",
       secret,
-      login: !name ? {} : rest.length === 0
-        ? { token: name } // as all NATS clients read it
-        : { user: name, password: rest.join(":") },
+      login: decodeSecret(secret),
     };
   } catch {
     return undefined; // a % without two digits
   }
 }
 
-/** How another command logs in as this one does. */
+/** Reads "user:password". Like all NATS clients, it takes a text without a colon for a token. */
+function decodeSecret(secret = ""): Address["login"] {
+  const [name, ...passwordParts] = secret.split(":").map(decodeURIComponent);
+  if (!name) return {};
+  if (passwordParts.length === 0) return { token: name };
+  return { user: name, password: passwordParts.join(":") };
+}
+
+/** The options and variables with which another command logs in as this one does. */
 export interface SameLogin {
   /** Its options, without secrets. */
   options: Readonly<Record<string, string>>;
@@ -158,30 +187,25 @@ export interface SameLogin {
  * Returns how a command in another terminal, without this one's environment
  * variables, logs in to the same server.
  *
- * @param given The value of `--nats`, if there is one.
+ * @param natsOption The value of `--nats`, if there is one.
  * @param user The value of `--user`, if there is one.
  * @param env The environment variables.
  */
 export function sameLogin(
-  given: string | undefined,
+  natsOption: string | undefined,
   user: string | undefined,
-  env: Readonly<Record<string, string | undefined>>,
+  env: Environment,
 ): SameLogin {
   const { url, user: userVariable, ...others } = VARIABLES;
-  const servers = given ?? (env[url] || undefined);
-  const isSecret = servers?.includes("@") === true;
-  const needed = [
-    ...isSecret ? [url] : [],
-    ...user === undefined ? [userVariable] : [],
-    ...Object.values(others),
-  ];
-  return {
-    options: {
-      ...servers === undefined || isSecret ? {} : { "--nats": servers },
-      ...user === undefined ? {} : { "--user": user },
-    },
-    variables: needed.filter((name) => env[name]),
-  };
+  const options: Record<string, string> = {};
+  const needed: string[] = [];
+  const servers = natsOption ?? readVariable("url", env);
+  if (servers?.includes("@")) needed.push(url);
+  else if (servers !== undefined) options["--nats"] = servers;
+  if (user === undefined) needed.push(userVariable);
+  else options["--user"] = user;
+  needed.push(...Object.values(others));
+  return { options, variables: needed.filter((name) => env[name]) };
 }
 
 /** Whether a login consists of more than an address. */

@@ -8,19 +8,14 @@
 import process from "node:process";
 import { idOf } from "../../core/node/hooks.ts";
 import type { AnyNode, LogLevel } from "../../core/node/node.ts";
-import { LAUNCHER } from "../raft/status.ts";
 import { currentProcess } from "../../core/stdio/current_process.ts";
 import { stderrLog } from "../../core/stdio/log.ts";
 import { SERVE_DEFAULTS } from "../../core/stdio/options.ts";
 import { checkNames } from "../../util/check_names.ts";
-import { deferred } from "../../util/deferred.ts";
 import { hearUnhandled } from "../../util/unhandled.ts";
-import { Admission } from "./admission.ts";
-import { type Connection, connectTo } from "./connection.ts";
-import { Endpoint } from "./endpoint.ts";
-import { initLine, STARTER } from "./init.ts";
+import { connectTo } from "./connection.ts";
 import { readLogin } from "./login.ts";
-import { ReplicaWatch } from "./replica_watch.ts";
+import { Participant } from "./participant.ts";
 import { checkToken, Subjects } from "./subjects.ts";
 
 /** Options of {@linkcode connect} and {@linkcode serve}. */
@@ -120,7 +115,6 @@ export interface Membership {
  * await membership.close();
  * ```
  *
- * @param node The node.
  * @param options Its id, the cluster and the server.
  * @throws {Error} The server refuses the login or the node, a running node objects, or its `init` has failed.
  * @throws {TypeError} An option is unknown, or `nodeIds` lacks the `id`.
@@ -130,7 +124,8 @@ export async function connect(
   options: ClusterOptions,
 ): Promise<Membership> {
   checkNames(options, CLUSTER_OPTIONS, "connect");
-  const { id, nodeIds, cluster = "gyre", server, user } = options;
+  const { id, nodeIds, cluster = "gyre", server, user, isNew = false } =
+    options;
   checkToken("'id'", id);
   checkToken("'cluster'", cluster);
   if (nodeIds !== undefined && !nodeIds.includes(id)) {
@@ -148,103 +143,18 @@ export async function connect(
     { print, isPatient: true },
   );
   try {
-    return await join(node, connection, new Subjects(cluster), {
-      ...options,
-      log,
-      print,
-    });
+    const participant = new Participant(
+      node,
+      connection,
+      new Subjects(cluster),
+      { id, nodeIds, isNew, log, print },
+    );
+    await participant.join();
+    return { close: () => participant.close(), evicted: participant.evicted };
   } catch (error) {
     await connection.close();
     throw error;
   }
-}
-
-type Log = (level: LogLevel, text: string) => unknown;
-
-/** Admits a node or a client, and initializes it. */
-async function join(
-  node: AnyNode,
-  connection: Connection,
-  subjects: Subjects,
-  options: ClusterOptions & { log: Log; print: (text: string) => void },
-): Promise<Membership> {
-  const { id, nodeIds, isNew = false, log, print } = options;
-  const receive = (line: string) => node.receive(line);
-  const take = (line: string): unknown =>
-    admission?.admits(id, line, endpoint) === false || receive(line);
-  const endpoint = new Endpoint(connection, subjects, id, take, nodeIds);
-  const close = async () => {
-    await node.close();
-    await connection.client.flush().catch(() => {}); // there may be no server
-    await connection.close();
-  };
-  const evicted = deferred<Error>();
-  const evict = (error: Error) => {
-    endpoint.close();
-    log("error", error.message);
-    close().then(() => evicted.resolve(error));
-  };
-  const watch = new ReplicaWatch({
-    ...{ id, isNew, onChange: () => admission?.update() },
-    send: (line) => queueMicrotask(() => receive(line)),
-    print: (text) => void log("info", text),
-  });
-  const startedAt = node.now();
-  let isInitialized = false;
-  const admission: Admission | undefined = nodeIds &&
-    new Admission(connection, subjects, {
-      ...{ nodeIds, only: [id], isNew, print },
-      onEvicted: (_, error) => evict(error),
-      stateOf: () => ({
-        ...watch.state,
-        pid: process.pid,
-        heard: [...endpoint.heard],
-        hasClients: endpoint.hasClients,
-        pendingRpcs: node.pendingCount,
-        uptimeMs: isInitialized
-          ? Math.round(node.now() - startedAt)
-          : undefined,
-      }),
-    });
-  const restarted = await admission?.start();
-  const initialized = attach(node, connection, endpoint, watch, log);
-  await endpoint.open();
-  const { maxMessageBytes } = connection;
-  const isRestarted = restarted?.has(id) ?? false;
-  receive(
-    initLine(id, nodeIds ?? [id], { isRestarted, isNew, maxMessageBytes }),
-  );
-  await initialized;
-  isInitialized = true;
-  return { close, evicted: evicted.promise };
-}
-
-/** Connects a node to its endpoint. The result settles with its reply to `init`. */
-function attach(
-  node: AnyNode,
-  connection: Connection,
-  endpoint: Endpoint,
-  watch: ReplicaWatch,
-  log: Log,
-): Promise<void> {
-  const { promise: initialized, resolve, reject } = deferred<void>();
-  node.connect({
-    send() {}, // the node calls `sendTo` in place of it
-    sendTo(line, dest, msgId) {
-      if (dest === LAUNCHER) return watch.take(JSON.parse(line).body);
-      if (dest !== STARTER) return endpoint.send(line, { dest, msgId });
-      const { body } = JSON.parse(line);
-      if (body.type === "init_ok") resolve();
-      else reject(new Error(`init failed: ${body.text}`));
-    },
-    get maxMessageBytes() {
-      return connection.maxMessageBytes;
-    },
-    // The server's reply follows all messages that it has sent before.
-    caughtUp: () => connection.client.flush().catch(() => {}),
-    log,
-  });
-  return initialized;
 }
 
 /**
@@ -262,7 +172,6 @@ function attach(
  * Deno.exit(await serve(node, { id: "n1", nodeIds: ["n1", "n2", "n3"] }));
  * ```
  *
- * @param node The node.
  * @param options Its id, the cluster and the server.
  * @returns The exit code: 0, or 1 if the node can't be connected or must not go on.
  * @throws {TypeError} An option is unknown.
@@ -282,12 +191,12 @@ export async function serve(
       connect(node, { ...options, log }),
       signals.received,
     ]);
-    if (typeof membership === "string") return 0; // a signal
-    const signal = await Promise.race([signals.received, membership.evicted]);
-    if (signal instanceof Error) return 1;
+    if (typeof membership === "string") return 0; // a signal came first
+    const reason = await Promise.race([signals.received, membership.evicted]);
+    if (reason instanceof Error) return 1; // the eviction is already logged
     signals.stop(); // a second signal ends the process at once
     await membership.close();
-    log("info", `stopped at ${signal}`);
+    log("info", `stopped at ${reason}`);
     return 0;
   } catch (error) {
     log("error", (error as Error).message);

@@ -88,27 +88,31 @@ const DEFAULTS = {
  * @returns Whether the server allows it.
  */
 export async function listen(
-  { client }: Connection,
+  connection: Connection,
   subjects: Subjects,
   id: string,
   hear: (presence: Presence | undefined) => void,
 ): Promise<boolean> {
   let isAllowed = true;
-  client.subscribe(subjects.presence(id), {
+  connection.client.subscribe(subjects.presence(id), {
     callback(error, message) {
-      if (error) return void (isAllowed = false);
-      if (message.reply) return; // a question to an earlier version
+      if (error) {
+        isAllowed = false;
+        return;
+      }
+      // Earlier versions send requests on these subjects. Those are no announcements.
+      if (message.reply) return;
       if (message.data.length === 0) return hear(undefined);
-      const presence = parse(message.string());
+      const presence = parsePresence(message.string());
       const id = subjects.parse(message.subject).src;
       if (presence) hear({ ...presence, id });
     },
   });
-  await client.flush().catch(() => {}); // a server that is away gets it later
+  await connection.flush(); // a refusal has arrived by then
   return isAllowed;
 }
 
-function parse(text: string): Presence | undefined {
+function parsePresence(text: string): Presence | undefined {
   try {
     const presence: Presence = { ...DEFAULTS, ...JSON.parse(text) };
     const { owner, nodeIds, heard, source } = presence;
@@ -123,5 +127,6 @@ function parse(text: string): Presence | undefined {
 
 /** Asks all running nodes to announce themselves now. */
 export function callRoll({ client }: Connection, subjects: Subjects): void {
+  // An empty announcement is the call. It needs a sender's id that no node has.
   client.publish(subjects.presence(`c${crypto.randomUUID()}`));
 }

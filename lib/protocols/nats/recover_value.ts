@@ -1,4 +1,8 @@
-/** The values of `gyre up --recover`: `n2@k3x9` for the first failure of a cluster, then `n2@k3x9_2` and so on. */
+/**
+ * The values of `gyre up --recover`. `n2@k3x9` continues the cluster k3x9 from the
+ * journal of n2. A value is spent once that cluster has a leader again, so that a
+ * forgotten option discards no data. The next failure then needs `n2@k3x9_2`.
+ */
 import type { Source } from "../raft/successor.ts";
 
 /** A value of `--recover`. */
@@ -13,16 +17,19 @@ export type Spent = Record<string, number>;
 /** Nodes, with the spent values that they know. */
 type Witnesses = readonly { spent?: Spent | undefined }[];
 
+const VALUE = /^(?<id>[\w-]+)@(?<cluster>\w+?)(?:_(?<number>[1-9]\d{0,8}))?$/;
+
 /** Returns `undefined` if the text is not a value. */
 export function parseValue(text: string): RecoverValue | undefined {
-  const [, id, cluster, number = 1] =
-    /^([\w-]+)@(\w+?)(?:_([1-9]\d{0,8}))?$/.exec(text) ?? [];
-  return id && cluster ? { id, cluster, number: Number(number) } : undefined;
+  const { id, cluster, number = "1" } = VALUE.exec(text)?.groups ?? {};
+  if (id === undefined || cluster === undefined) return undefined;
+  return { id, cluster, number: Number(number) };
 }
 
 /** Returns a value as the user types it. */
 export function showValue({ id, cluster, number }: RecoverValue): string {
-  return `${id}@${cluster}${number > 1 ? `_${number}` : ""}`;
+  const suffix = number > 1 ? `_${number}` : "";
+  return `${id}@${cluster}${suffix}`;
 }
 
 /** Whether one of the nodes knows that a value is spent. */

@@ -1,4 +1,4 @@
-/** The launcher's side of the messages in `lib/protocols/raft/status.ts`. */
+/** Receives the reports that a Raft replica sends to its launcher. */
 import { serverOf } from "../raft/messages.ts";
 import {
   type Launch,
@@ -48,6 +48,7 @@ export class ReplicaWatch {
   /** Handles the body of a `raft_status`. */
   take(body: Body): void {
     const { id, isNew, workload, send, print, onChange } = this.#options;
+    // Only Gyre's own replica sends this type, so its fields need no check.
     const status = body as unknown as ReplicaStatus;
     const before = this.#latest?.status;
     this.#latest = { status, atMs: performance.now() };
@@ -55,14 +56,16 @@ export class ReplicaWatch {
       const body = { type: "raft_launch", isNew, workload };
       send(JSON.stringify({ src: LAUNCHER, dest: id, body }));
     }
-    const keyOf = (raft?: RaftState) => `${raft?.founders} ${raft?.leader}`;
-    if (keyOf(status.raft) !== keyOf(before?.raft)) onChange();
+    if (hasNewClusterOrLeader(status.raft, before?.raft)) onChange();
     // The node logs the journal's errors itself.
     if (before?.journalError && !status.journalError) {
       print("can use its journal again");
     }
     this.#logWait(status.waiting ?? "");
-    if (status.raft) this.#logRaft(status.raft, before?.raft);
+    if (status.raft) {
+      this.#logLeader(status.raft, before?.raft);
+      this.#logRejoining(status.raft);
+    }
   }
 
   #logWait(reason: string): void {
@@ -76,21 +79,31 @@ export class ReplicaWatch {
     this.#options.print(reason);
   }
 
-  #logRaft(now: RaftState, before: RaftState | undefined): void {
+  #logLeader(now: RaftState, before: RaftState | undefined): void {
     const { print } = this.#options;
     const { member, leader, term } = now;
     if (leader === undefined) {
       if (before?.leader) print(`has lost the leader of term ${before.term}`);
-    } else if (leader !== before?.leader || term !== before.term) {
-      print(
-        leader === member
-          ? `is elected leader in term ${term}`
-          : `follows ${serverOf(leader)} in term ${term}`,
-      );
+      return;
     }
-    if (!now.isMember || !leader || this.#admitted === member) return;
-    this.#admitted = member;
-    if (now.founders?.includes(member) !== false) return;
-    print(`has rejoined the cluster as ${member}`);
+    if (leader === before?.leader && term === before.term) return;
+    if (leader === member) print(`is elected leader in term ${term}`);
+    else print(`follows ${serverOf(leader)} in term ${term}`);
   }
+
+  #logRejoining({ member, isMember, leader, founders }: RaftState): void {
+    if (!isMember || !leader || this.#admitted === member) return;
+    this.#admitted = member;
+    // Earlier versions don't report the founders, so nothing is known about them.
+    if (founders === undefined || founders.includes(member)) return;
+    this.#options.print(`has rejoined the cluster as ${member}`);
+  }
+}
+
+function hasNewClusterOrLeader(
+  now: RaftState | undefined,
+  before: RaftState | undefined,
+): boolean {
+  const isSameCluster = now?.founders?.join() === before?.founders?.join();
+  return !isSameCluster || now?.leader !== before?.leader;
 }

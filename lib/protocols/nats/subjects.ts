@@ -6,11 +6,7 @@ import { ErrorCode } from "../../util/errors.ts";
 /** The receiver of announcements of running nodes. No node may have this id. */
 const PRESENCE = "up";
 
-/**
- * Whether a name can be part of a subject.
- *
- * @param name The name.
- */
+/** Whether a name can be part of a subject. */
 export function isToken(name: string): boolean {
   return /^[\w-]+$/.test(name) && name !== PRESENCE;
 }
@@ -18,14 +14,13 @@ export function isToken(name: string): boolean {
 /**
  * Checks that a name can be part of a subject.
  *
- * @param what Its description, for the error.
- * @param name The name.
+ * @param label The option that has this name as its value, for the error.
  * @throws {UsageError} It can't.
  */
-export function checkToken(what: string, name: string): void {
+export function checkToken(label: string, name: string): void {
   if (isToken(name)) return;
   throw new UsageError(
-    `${what} must consist of letters, digits, - and _, and not be "${PRESENCE}", got '${name}'`,
+    `${label} must consist of letters, digits, - and _, and not be "${PRESENCE}", got '${name}'`,
   );
 }
 
@@ -66,7 +61,10 @@ export class Subjects {
 
   /** Returns the sender of a received subject, and the `msg_id` if it is a notice. */
   parse(subject: string): { src: string; msgId: number | undefined } {
-    const [, , src, msgId] = subject.split(".");
-    return { src: src!, msgId: msgId === undefined ? undefined : +msgId };
+    const [_cluster, _receiver, src, msgId] = subject.split(".");
+    if (src === undefined) {
+      throw new TypeError(`The subject '${subject}' names no sender`);
+    }
+    return { src, msgId: msgId === undefined ? undefined : Number(msgId) };
   }
 }

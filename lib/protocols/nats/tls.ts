@@ -21,9 +21,16 @@ const corrected = new WeakSet<Transport>();
 export function correctTls(prototype: Transport): void {
   if (corrected.has(prototype)) return;
   corrected.add(prototype);
-  const { peekInfo, startTLS, setupHandlers } = prototype;
+  pauseBeforeHandshake(prototype);
+  checkCertificates(prototype);
+}
 
-  // In Deno 2.7, the socket's next read would take the server's part of the handshake.
+/**
+ * Pauses the socket after the server's first line. In Deno 2.7, its next read would
+ * otherwise take the server's part of the handshake.
+ */
+function pauseBeforeHandshake(prototype: Transport): void {
+  const { peekInfo, setupHandlers } = prototype;
   prototype.peekInfo = function (this: Transport) {
     this.socket.prependListener("data", (bytes: Uint8Array) => {
       if (bytes.includes("\n".charCodeAt(0))) this.socket.pause();
@@ -34,16 +41,22 @@ export function correctTls(prototype: Transport): void {
     setupHandlers.call(this);
     this.socket.resume();
   };
+}
 
+/** Checks the certificate against the right address, and fails at once if it is refused. */
+function checkCertificates(prototype: Transport): void {
+  const { startTLS } = prototype;
   prototype.startTLS = async function (this: Transport) {
     // For an IP address, the client would look for "localhost" in the certificate.
-    const name = this.tlsName === "" &&
-      { host: this.socket.remoteAddress, servername: undefined };
+    const isIpAddress = this.tlsName === "";
+    const name = isIpAddress
+      ? { host: this.socket.remoteAddress, servername: undefined }
+      : {};
     this.options = { ...this.options, tls: { ...name, ...this.options.tls } };
     const socket = await startTLS.call(this);
-    if (Object.keys(socket.getPeerCertificate() ?? {}).length > 0) {
-      return socket;
-    }
+    const certificate = socket.getPeerCertificate() ?? {};
+    const isAccepted = Object.keys(certificate).length > 0;
+    if (isAccepted) return socket;
     // Deno 2.7 reports a refused certificate only when the socket is used.
     return await new Promise((_, reject) =>
       socket.on("error", reject).resume()

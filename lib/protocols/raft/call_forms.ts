@@ -1,4 +1,4 @@
-/** The right forms of the calls of `Replica`. */
+/** The signatures of `Replica`, against which calls are checked at run time. */
 import { NODE, RPC_OPTIONS } from "../../core/node/call_forms.ts";
 import {
   CallForm,
@@ -24,6 +24,6 @@ export const FORMS = {
     ["command", JSON_VALUE, "expected"],
     LIMITS,
   ),
-  // A machine with only one query needs none.
+  // The query is optional, because a machine may have only one thing to read.
   read: new CallForm("replica.read", ["query", JSON_VALUE, "optional"], LIMITS),
 } as const;

@@ -8,7 +8,7 @@ import type { AnyNode } from "../../core/node/node.ts";
  * @param text The reason.
  * @param details Further fields of the error reply.
  */
-export function notApplied(text: string, details = {}): RpcError {
+export function notApplied(text: string, details: object = {}): RpcError {
   return new RpcError(ErrorCode.temporarilyUnavailable, text, { details });
 }
 
@@ -22,10 +22,8 @@ export function maybeApplied(text: string): RpcError {
 }
 
 /**
- * Makes the node log an error and count it in its statistics.
- *
- * @param node The node.
- * @param error The error.
+ * Makes the node log an error and count it in its statistics. A node does that for
+ * the errors of its timers, so the caller can carry on.
  */
 export function report(node: AnyNode, error: unknown): void {
   node.after(1, () => {

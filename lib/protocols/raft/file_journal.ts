@@ -21,6 +21,12 @@ import { platform } from "node:process";
 import type { Journal } from "./journal.ts";
 import { contentsOf } from "./journal_contents.ts";
 
+/** The state of a file: an append changes its size, and a replacement its inode. */
+interface FileVersion {
+  inode: number;
+  size: number;
+}
+
 /**
  * A {@linkcode Journal} in a file, for a `Replica` that continues after its
  * process has ended, even after a power cut. Each line is on the disk before
@@ -41,7 +47,7 @@ import { contentsOf } from "./journal_contents.ts";
 export class FileJournal implements Journal {
   readonly #path: string;
   /** The file's version after the last use; `undefined` if that is unknown. */
-  #version: string | undefined;
+  #version: FileVersion | undefined;
 
   /**
    * Opens nothing yet: the first line creates the file.
@@ -54,12 +60,9 @@ export class FileJournal implements Journal {
 
   read(): readonly string[] {
     try {
-      this.#version = this.#versionNow();
-      const text = permitted(() => readFileSync(this.#path, "utf8"));
-      // The last line has no end if the process ended while it wrote that line.
-      // The first is written atomically: the file is damaged then, not empty.
-      const lines = text.split("\n");
-      return lines.length === 1 && text !== "" ? lines : lines.slice(0, -1);
+      this.#version = this.#readVersion();
+      const text = withPermissionHint(() => readFileSync(this.#path, "utf8"));
+      return splitIntoCompleteLines(text);
     } catch (error) {
       if ((error as { code?: unknown }).code === "ENOENT") return [];
       throw error; // the file may exist: returning [] would discard its lines
@@ -70,11 +73,15 @@ export class FileJournal implements Journal {
     const before = this.#checkVersion();
     this.#version = undefined; // an error may leave a part of the line
     this.#write(this.#path, "a", line);
-    const after = this.#versionNow();
-    // If the file has just been replaced, the new one may lack the line.
-    const isReplaced = before && before.split(" ")[0] !== after?.split(" ")[0];
-    this.#version = isReplaced ? before : after;
-    if (isReplaced) this.#checkVersion();
+    const after = this.#readVersion();
+    if (before && before.inode !== after?.inode) {
+      // The file has just been replaced, and the new one may lack the line. The old
+      // version makes this call and all later ones fail.
+      this.#version = before;
+      this.#checkVersion();
+    } else {
+      this.#version = after;
+    }
   }
 
   replace(line: string): void {
@@ -82,10 +89,10 @@ export class FileJournal implements Journal {
     const fresh = `${this.#path}.new`;
     this.#write(fresh, "w", line);
     this.#checkVersion();
-    permitted(() => renameSync(fresh, this.#path));
-    this.#version = this.#versionNow();
+    withPermissionHint(() => renameSync(fresh, this.#path));
+    this.#version = this.#readVersion();
     // Without this, a power cut can restore the old file. Windows can't open a directory.
-    if (platform !== "win32") keep(dirname(this.#path), "r");
+    if (platform !== "win32") syncToDisk(dirname(this.#path), "r");
   }
 
   /**
@@ -96,16 +103,16 @@ export class FileJournal implements Journal {
    * @param line A line that replaces the old ones. After a crash, the journal has either the old lines or this one, and is never empty.
    */
   setAside(log: (text: string) => void = console.error, line?: string): void {
-    if (this.#versionNow() === undefined) {
-      return line === undefined ? undefined : this.replace(line);
+    if (this.#readVersion() === undefined) {
+      if (line !== undefined) this.replace(line);
+      return;
     }
-    const first = `${this.#path}.old`;
-    let copy = first;
-    for (let n = 2; existsSync(copy); n++) copy = `${first}.${n}`;
-    if (line === undefined) permitted(() => renameSync(this.#path, copy));
-    else {
-      permitted(() => copyFileSync(this.#path, copy));
-      keep(copy, "r+");
+    const copy = findUnusedPath(`${this.#path}.old`);
+    if (line === undefined) {
+      withPermissionHint(() => renameSync(this.#path, copy));
+    } else {
+      withPermissionHint(() => copyFileSync(this.#path, copy));
+      syncToDisk(copy, "r+");
       this.replace(line);
     }
     const raft = contentsOf(new FileJournal(copy));
@@ -115,25 +122,27 @@ export class FileJournal implements Journal {
     log(`the journal ${this.#path}${about} is set aside as ${copy}`);
   }
 
-  /** Returns the file's inode and size; `undefined` if it doesn't exist. */
-  #versionNow(): string | undefined {
-    const stats = permitted(() =>
+  /** Returns `undefined` if the file doesn't exist. */
+  #readVersion(): FileVersion | undefined {
+    const stats = withPermissionHint(() =>
       statSync(this.#path, { throwIfNoEntry: false })
     );
-    return stats && `${stats.ino} ${stats.size}`;
+    return stats ? { inode: stats.ino, size: stats.size } : undefined;
   }
 
   /** Returns the file's version. Throws if another process has changed it: both would be the same member. */
-  #checkVersion(): string | undefined {
-    const now = this.#versionNow();
-    if (!now || !this.#version || now === this.#version) return now;
+  #checkVersion(): FileVersion | undefined {
+    const now = this.#readVersion();
+    const known = this.#version;
+    if (now === undefined || known === undefined) return now;
+    if (now.inode === known.inode && now.size === known.size) return now;
     throw new Error(
       `another process has written to ${this.#path}: stop one of the two`,
     );
   }
 
   #write(path: string, flags: string, line: string): void {
-    keep(path, flags, (file) => writeFileSync(file, `${line}\n`));
+    syncToDisk(path, flags, (file) => writeFileSync(file, `${line}\n`));
   }
 }
 
@@ -159,18 +168,37 @@ export function journalsIn(
   directory: string,
 ): (nodeId: string) => FileJournal {
   const path = resolve(directory);
-  permitted(() => {
+  withPermissionHint(() => {
     mkdirSync(path, { recursive: true });
     readdirSync(path); // fails now, instead of when the node gets its id
   });
   return (nodeId) => new FileJournal(join(path, encodeURIComponent(nodeId)));
 }
 
-/** Changes a file, and returns once the change is on the disk. */
-function keep(path: string, flags: string, change = (_file: number) => {}) {
-  const file = permitted(() => openSync(path, flags));
+/** Drops an unfinished last line, which a process has left when it ended. */
+function splitIntoCompleteLines(text: string): string[] {
+  // The first line is written atomically. If even that is unfinished, the file is
+  // damaged, and must not pass for an empty one.
+  if (text !== "" && !text.includes("\n")) return [text];
+  return text.split("\n").slice(0, -1);
+}
+
+/** Returns the first of `path`, `path.2`, `path.3` and so on that doesn't exist. */
+function findUnusedPath(path: string): string {
+  let candidate = path;
+  for (let n = 2; existsSync(candidate); n++) candidate = `${path}.${n}`;
+  return candidate;
+}
+
+/** Opens a file or a directory, applies a change if there is one, and waits until it is on the disk. */
+function syncToDisk(
+  path: string,
+  flags: string,
+  change?: (file: number) => void,
+): void {
+  const file = withPermissionHint(() => openSync(path, flags));
   try {
-    change(file);
+    change?.(file);
     fsyncSync(file);
   } finally {
     closeSync(file);
@@ -178,13 +206,13 @@ function keep(path: string, flags: string, change = (_file: number) => {}) {
 }
 
 /** Uses files; explains how to grant Deno's permissions if they are missing. */
-function permitted<T>(use: () => T): T {
+function withPermissionHint<T>(use: () => T): T {
   try {
     return use();
   } catch (error) {
-    if ((error as Error).name !== "NotCapable") throw error;
+    if (!(error instanceof Error) || error.name !== "NotCapable") throw error;
     // Deno's own text names a flag of `deno run`, which a compiled binary doesn't take.
-    const [needed] = (error as Error).message.split(",");
+    const [needed] = error.message.split(",");
     throw new Error(
       `${needed}: run the program with --allow-read and --allow-write, or build it with deno task compile --allow read,write`,
       { cause: error },

@@ -1,5 +1,6 @@
 /** Nodes that start independently agree on their cluster. `README.md` explains why that is safe. */
 import type { AnyNode } from "../../core/node/node.ts";
+import { isSameList } from "../../util/is_same_list.ts";
 import { listed } from "../../util/listed.ts";
 import { clusterIdOf, firstMemberOf } from "./identity.ts";
 import type { JournaledRaft } from "./journaled_raft.ts";
@@ -35,6 +36,12 @@ interface Introduction extends Launch {
   isAnswer: boolean;
 }
 
+/** The latest introduction of another node. */
+interface Peer extends Introduction {
+  nodeId: string;
+  heardAtMs: number;
+}
+
 /**
  * Finds the cluster of a blank node: one without state, which may be new or may
  * have lost its disk. Such a node takes no part in Raft. It joins a cluster that
@@ -47,17 +54,16 @@ export class Founding {
   readonly #node: AnyNode;
   readonly #member: JournaledRaft;
   readonly #silentMs: number;
-  /** The latest introduction of each other node, and its time. */
-  #peers: Map<string, Introduction & { atMs: number }> = new Map();
+  #peers: Map<string, Peer> = new Map();
 
   /** Registers the handler of `raft_introduction`. */
   constructor(node: AnyNode, member: JournaledRaft, electionTimeoutMs: number) {
     this.#node = node;
     this.#member = member;
     this.#silentMs = SILENT_TIMEOUTS * electionTimeoutMs;
-    node.on("raft_introduction", ({ src, body }) => {
+    node.on<Introduction>("raft_introduction", ({ src, body }) => {
       checkPeer(node, src);
-      member.attempt(() => this.#handle(src, body as unknown as Introduction));
+      member.attempt(() => this.#handle(src, body));
     });
   }
 
@@ -66,23 +72,23 @@ export class Founding {
     if (!this.#member.isBlank) return undefined;
     const { nodeId, nodeIds } = this.#node;
     const peers = this.#recentPeers;
-    for (const [id, peer] of peers) {
-      const difference = this.#differenceOf(peer);
-      if (difference) return `${id} ${difference}: start all nodes alike`;
+    for (const peer of peers) {
+      const difference = this.#describeMismatch(peer);
+      if (difference) {
+        return `${peer.nodeId} ${difference}: start all nodes alike`;
+      }
     }
-    const blank = peers.filter(([, peer]) => !peer.founders).map(([id]) => id);
-    const awaited = listed(
-      nodeIds.filter((id) => id !== nodeId && !blank.includes(id)),
-    );
-    const clusters = new Set(
-      peers.filter(([, peer]) => peer.founders).map(([, peer]) =>
-        `${peer.founders}`
-      ),
-    ).size;
-    if (clusters > 1) {
+    const blankIds = new Set([nodeId]);
+    const clusters = new Set<string>();
+    for (const peer of peers) {
+      if (peer.founders) clusters.add(peer.founders.join());
+      else blankIds.add(peer.nodeId);
+    }
+    const awaited = listed(nodeIds.filter((id) => !blankIds.has(id)));
+    if (clusters.size > 1) {
       return `${nodeId} has no data, and ${awaited} are not in one cluster`;
     }
-    if (clusters > 0) {
+    if (clusters.size === 1) {
       return `${nodeId} has no data, and waits for ${awaited} to elect a leader`;
     }
     if (awaited) {
@@ -97,22 +103,22 @@ export class Founding {
   get refusal(): string | undefined {
     const { cluster, isBlank, raft } = this.#member;
     if (isBlank || raft.leader !== undefined) return undefined;
-    const strangers = this.#recentPeers.filter(([, peer]) =>
-      peer.founders && peer.hasLeader && !this.#differenceOf(peer) &&
-      clusterIdOf(peer.founders) !== cluster
-    ).map(([id]) => id).sort();
-    const { nodeId, nodeIds } = this.#node;
-    if (2 * strangers.length <= nodeIds.length) return undefined;
-    return `${nodeId} has the data of another cluster than ${
-      listed(strangers)
-    }`;
+    const isStranger = (peer: Peer) =>
+      peer.founders && peer.hasLeader && !this.#describeMismatch(peer) &&
+      clusterIdOf(peer.founders) !== cluster;
+    const strangers = this.#recentPeers.filter(isStranger);
+    if (!this.#isMajority(strangers)) return undefined;
+    const ids = listed(strangers.map(({ nodeId }) => nodeId).sort());
+    return `${this.#node.nodeId} has the data of another cluster than ${ids}`;
   }
 
   /** Introduces a node without a leader to all others. Call it regularly. */
   tick(): void {
     // Only `--new` lets nodes go on without those that have fallen silent.
-    if (this.#candidates.some(({ isNew }) => isNew)) {
-      this.#peers = new Map(this.#recentPeers);
+    if (this.#blankNodes.some(({ isNew }) => isNew)) {
+      this.#peers = new Map(
+        this.#recentPeers.map((peer) => [peer.nodeId, peer]),
+      );
     }
     if (this.#member.isBlank) this.#tryToFound();
     if (this.#member.raft.leader === undefined) this.#introduceToAll();
@@ -126,19 +132,19 @@ export class Founding {
   }
 
   #handle(src: string, peer: Introduction): void {
-    const before = `${this.#own.candidates}`;
-    this.#peers.set(src, { ...peer, atMs: this.#node.now() });
-    if (!this.#differenceOf(peer)) {
+    const candidatesBefore = this.#ownIntroduction.candidates;
+    this.#peers.set(src, { ...peer, nodeId: src, heardAtMs: this.#node.now() });
+    if (!this.#describeMismatch(peer)) {
       if (peer.founders) this.#meet(peer.founders, peer.hasLeader);
       else if (this.#member.isBlank) this.#tryToFound();
     }
-    // The others wait for two changes: a complete list, and the entry into a cluster.
-    const { candidates } = this.#own;
-    const isAwaited = [0, this.#node.nodeIds.length].includes(
-      candidates.length,
-    );
-    if (isAwaited && before !== `${candidates}`) this.#introduceToAll();
-    else if (!peer.isAnswer) this.#introduce(src, true);
+    // The others wait for two changes, so those are announced at once.
+    const { candidates } = this.#ownIntroduction;
+    const knowsAll = candidates.length === this.#node.nodeIds.length;
+    const hasEntered = candidates.length === 0;
+    const hasChanged = !isSameList(candidates, candidatesBefore);
+    if (hasChanged && (knowsAll || hasEntered)) this.#introduceToAll();
+    else if (!peer.isAnswer) this.#introduce(src, { isAnswer: true });
   }
 
   /** Enters the cluster of another node, if that is safe. */
@@ -146,10 +152,10 @@ export class Founding {
     const { isBlank, cluster, raft } = this.#member;
     if (isBlank) {
       if (hasLeader || founders.includes(raft.id)) this.#member.enter(founders);
-    } else if (
-      hasLeader && clusterIdOf(founders) !== cluster &&
-      raft.log.lastIndex === 0 && raft.leader === undefined
-    ) {
+      return;
+    }
+    const isUnused = raft.log.lastIndex === 0 && raft.leader === undefined;
+    if (isUnused && hasLeader && clusterIdOf(founders) !== cluster) {
       // Two foundings have overlapped, and the other one got the majority.
       this.#member.enterAsNewMember(founders);
     }
@@ -160,58 +166,70 @@ export class Founding {
    * then still blank when all of them existed, so no late message can mislead.
    */
   #tryToFound(): void {
-    const { candidates } = this.#own;
-    const agrees = (one: Introduction) =>
-      `${one.candidates}` === `${candidates}`;
-    if (!this.#mayFound || !this.#candidates.every(agrees)) return;
-    this.#member.enter(
-      this.#nodeIds.map((id) =>
-        candidates.find((one) => serverOf(one) === id) ?? memberOf(id, ABSENT)
-      ),
-    );
+    const { candidates } = this.#ownIntroduction;
+    const agrees = (other: Introduction) =>
+      isSameList(other.candidates, candidates);
+    if (!this.#mayFound || !this.#blankNodes.every(agrees)) return;
+    const founders = this.#sortedNodeIds.map((nodeId) => {
+      const candidate = candidates.find((member) =>
+        serverOf(member) === nodeId
+      );
+      return candidate ?? memberOf(nodeId, ABSENT);
+    });
+    this.#member.enter(founders);
   }
 
   get #mayFound(): boolean {
-    const candidates = this.#candidates;
-    const { length } = this.#nodeIds;
-    const most = (holds: (one: Introduction) => boolean) =>
-      2 * candidates.filter(holds).length > length;
-    if (candidates.length === length) return most((one) => !one.hasLostState);
-    return candidates.length > this.#peers.size && most((one) => one.isNew);
+    const blank = this.#blankNodes;
+    if (blank.length === this.#sortedNodeIds.length) {
+      // If most nodes have lost data, an empty cluster would hide that loss.
+      return this.#isMajority(blank.filter((node) => !node.hasLostState));
+    }
+    const areAllPeersBlank = this.#blankPeers.length === this.#peers.size;
+    return areAllPeersBlank &&
+      this.#isMajority(blank.filter((node) => node.isNew));
+  }
+
+  #isMajority(nodes: readonly Introduction[]): boolean {
+    return 2 * nodes.length > this.#node.nodeIds.length;
   }
 
   /** The introductions of all blank nodes, including this one. */
-  get #candidates(): Introduction[] {
-    return [this.#own, ...this.#blankPeers];
+  get #blankNodes(): Introduction[] {
+    return [this.#ownIntroduction, ...this.#blankPeers];
   }
 
-  get #recentPeers(): [string, Introduction & { atMs: number }][] {
+  get #recentPeers(): Peer[] {
     const sinceMs = this.#node.now() - this.#silentMs;
-    return [...this.#peers].filter(([, { atMs }]) => atMs >= sinceMs);
+    return [...this.#peers.values()].filter((peer) =>
+      peer.heardAtMs >= sinceMs
+    );
   }
 
   get #blankPeers(): Introduction[] {
     return [...this.#peers.values()].filter((peer) =>
-      !peer.founders && !this.#differenceOf(peer)
+      !peer.founders && !this.#describeMismatch(peer)
     );
   }
 
-  get #nodeIds(): string[] {
+  get #sortedNodeIds(): string[] {
     return [...this.#node.nodeIds].sort();
   }
 
-  #differenceOf(peer: Introduction): string | undefined {
-    return differenceOf({ ...this.launch, nodeIds: this.#nodeIds }, peer)?.text;
+  /** Says how a peer's node ids or workload differ from this node's, if they do. */
+  #describeMismatch(peer: Introduction): string | undefined {
+    return differenceOf({ ...this.launch, nodeIds: this.#sortedNodeIds }, peer)
+      ?.text;
   }
 
-  get #own(): Introduction {
+  get #ownIntroduction(): Introduction {
     const { writtenRaft: { id, leader }, isBlank, founders, starts } =
       this.#member;
     const others = this.#blankPeers.map(({ member }) => member);
     return {
       ...this.launch,
       member: id,
-      nodeIds: this.#nodeIds,
+      nodeIds: this.#sortedNodeIds,
       founders: isBlank ? undefined : founders,
       candidates: isBlank ? [id, ...others].sort() : [],
       hasLostState: this.#node.isRestarted && starts === 1,
@@ -222,12 +240,16 @@ export class Founding {
 
   #introduceToAll(): void {
     for (const id of this.#node.nodeIds) {
-      if (id !== this.#node.nodeId) this.#introduce(id, false);
+      if (id !== this.#node.nodeId) this.#introduce(id, { isAnswer: false });
     }
   }
 
-  #introduce(id: string, isAnswer: boolean): void {
-    const body = { type: "raft_introduction", ...this.#own, isAnswer };
+  #introduce(id: string, { isAnswer }: Pick<Introduction, "isAnswer">): void {
+    const body = {
+      type: "raft_introduction",
+      ...this.#ownIntroduction,
+      isAnswer,
+    };
     sendToPeer(this.#node, id, body);
   }
 }

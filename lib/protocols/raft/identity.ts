@@ -11,8 +11,8 @@ export function uniqueName(random: () => number): string {
 }
 
 /**
- * Returns a server's founder under Maelstrom, which says whether a process is its
- * node's first. No process that starts independently takes this id.
+ * Returns the member id of a server's first process under Maelstrom. Only there does
+ * a process know that it is the first. All others choose a random incarnation.
  */
 export function firstMemberOf(server: string): Member {
   return memberOf(server, "0");
@@ -24,7 +24,10 @@ export function firstMemberOf(server: string): Member {
  * @returns `undefined` if all founders are first members: such messages have no id.
  */
 export function clusterIdOf(founders: readonly Member[]): string | undefined {
-  if (founders.every((one) => one === firstMemberOf(serverOf(one)))) return;
+  const isFirstMember = (member: Member) =>
+    member === firstMemberOf(serverOf(member));
+  if (founders.every(isFirstMember)) return undefined;
+  // The seeded generator serves as a hash, so all nodes compute the same id.
   const random = new Random(0, founders.join());
   return uniqueName(() => random.fraction());
 }

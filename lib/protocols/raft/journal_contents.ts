@@ -3,7 +3,7 @@ import { clusterIdOf } from "./identity.ts";
 import { type Journal, MemoryJournal } from "./journal.ts";
 import { memberOf } from "./messages.ts";
 import type { RaftState } from "./status.ts";
-import { RaftStorage } from "./storage.ts";
+import { RaftStorage, readOwner } from "./storage.ts";
 
 /** Returns the name of a cluster for operators. Clusters of earlier versions have no id. */
 export function clusterNameOf(clusterId: string | undefined): string {
@@ -11,7 +11,7 @@ export function clusterNameOf(clusterId: string | undefined): string {
 }
 
 /**
- * Opens a copy of a node's journal.
+ * Opens a copy of a node's journal, because opening the original would write to it.
  *
  * @throws {Error} The lines are damaged, or those of another node.
  */
@@ -22,6 +22,7 @@ export function storageIn(
 ): RaftStorage {
   const copy = new MemoryJournal();
   for (const line of lines) copy.append(line);
+  // The incarnation and the founders matter only if the journal is empty.
   return new RaftStorage(copy, memberOf(id, ""), [], nodeIds);
 }
 
@@ -32,7 +33,10 @@ export function stateIn(
   if (founders.length === 0) return undefined;
   const { members, lastTerm, lastIndex, snapshot } = stored.log;
   return {
-    ...{ member, founders, cluster: clusterIdOf(founders), hasJournal: true },
+    member,
+    founders,
+    cluster: clusterIdOf(founders),
+    hasJournal: true,
     log: { members, lastTerm, lastIndex },
     isMember: members.includes(member),
     role: "follower",
@@ -53,8 +57,10 @@ export function contentsOf(
 ): JournalContents | undefined {
   try {
     const lines = journal.read();
-    const [id, nodeIds] = JSON.parse(lines[0]!).node.split(" of ");
-    const { founders, stored } = storageIn(lines, id, nodeIds.split(","));
+    const [firstLine] = lines;
+    if (firstLine === undefined) return undefined;
+    const { id, nodeIds } = readOwner(firstLine);
+    const { founders, stored } = storageIn(lines, id, nodeIds);
     if (founders.length === 0) return undefined;
     const cluster = clusterNameOf(clusterIdOf(founders));
     return { cluster, entries: stored.log.lastIndex };

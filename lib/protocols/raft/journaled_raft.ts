@@ -42,7 +42,6 @@ export class JournaledRaft {
   #retryAt = 0;
 
   /**
-   * @param node The node.
    * @param settings Timeouts, limits and the journal.
    * @param onStart Called with the initial configuration when a Raft is created: at the start, and when the node enters a cluster.
    */
@@ -58,7 +57,8 @@ export class JournaledRaft {
 
   /** The Raft, created on first use: the node's id is unknown before `init`. */
   get raft(): Raft {
-    return this.#raft ??= this.#start();
+    this.#raft ??= this.#start();
+    return this.#raft;
   }
 
   /** The Raft, with all its state in the journal. Throws while the journal fails. */
@@ -143,11 +143,7 @@ export class JournaledRaft {
     this.#useJournal(() => this.#storage?.save(this.raft.stored));
   }
 
-  /**
-   * Runs a background step. The step may fail while the journal does.
-   *
-   * @param step The step.
-   */
+  /** Runs a background step. While the journal fails, its error is ignored, as that is already logged. */
   attempt(step: () => void): void {
     try {
       step();
@@ -163,6 +159,7 @@ export class JournaledRaft {
   #start(): Raft {
     const { nodeId, nodeIds, isRestarted, isJournalOutdated } = this.#node;
     const { isToldOfRestarts } = this;
+    // Under Maelstrom, all nodes know the founders. Otherwise they must agree on them first.
     const founders = isToldOfRestarts ? nodeIds.map(firstMemberOf) : [];
     const id = isToldOfRestarts && !isRestarted
       ? firstMemberOf(nodeId)
@@ -186,7 +183,7 @@ export class JournaledRaft {
     this.#cluster = clusterIdOf(members);
     const raft = new Raft({
       id,
-      ...stored && { stored },
+      stored,
       members,
       // With 1, followers would start an election between two heartbeats.
       electionTicks: Math.max(2, Math.ceil(electionTimeoutMs / heartbeatMs)),
@@ -210,10 +207,10 @@ export class JournaledRaft {
       this.#journalError = undefined;
       return result;
     } catch (error) {
+      const { nodeId } = this.#node;
+      const reason = describe(error);
       const text =
-        `${this.#node.nodeId} can't use its journal and stays out of the cluster until it can: ${
-          describe(error)
-        }`;
+        `${nodeId} can't use its journal and stays out of the cluster until it can: ${reason}`;
       if (text !== this.#journalError) report(this.#node, new Error(text));
       this.#journalError = text;
       this.#retryAt = this.#node.now() + JOURNAL_RETRY_MS;

@@ -1,4 +1,4 @@
-/** A replica's side of the messages in `status.ts`. */
+/** Connects a replica to the program that has started its process, such as `gyre up`. */
 import type { AnyNode } from "../../core/node/node.ts";
 import type { Founding } from "./founding.ts";
 import type { JournaledRaft } from "./journaled_raft.ts";
@@ -26,9 +26,9 @@ export class LauncherLink {
     this.#node = node;
     this.#member = member;
     this.#founding = founding;
-    node.on("raft_launch", ({ src, body }) => {
+    node.on<Launch>("raft_launch", ({ src, body }) => {
       if (src !== LAUNCHER) return;
-      const { isNew, workload } = body as unknown as Launch;
+      const { isNew, workload } = body;
       founding.launch = { isNew, workload };
       this.#isAnswered = true;
     });
@@ -36,7 +36,8 @@ export class LauncherLink {
 
   /**
    * Reports a new leader at once. Call it before sending Raft's messages: the
-   * launcher must spend a value of `--recover` before a write is acknowledged.
+   * launcher must mark its value of `--recover` as used before a write is
+   * acknowledged, or a restart with the same value could discard that write.
    */
   reportLeader(): void {
     const { leader } = this.#member.raft;
@@ -49,15 +50,10 @@ export class LauncherLink {
   report(): void {
     if (this.#last !== undefined && !this.#isAnswered) return;
     const status = this.#status();
-    const summary = JSON.stringify({
-      ...status,
-      raft: { ...status.raft, commitIndex: 0, log: 0 },
-      pendingRpcs: 0,
-    });
+    const summary = summarize(status);
     const atMs = this.#node.now();
-    if (
-      summary === this.#last?.summary && atMs < this.#last.atMs + REPORT_MS
-    ) return;
+    const last = this.#last;
+    if (last?.summary === summary && atMs < last.atMs + REPORT_MS) return;
     this.#last = { summary, atMs };
     sendToPeer(this.#node, LAUNCHER, { type: "raft_status", ...status });
   }
@@ -73,7 +69,13 @@ export class LauncherLink {
     const { members, lastTerm, lastIndex } = raft.log;
     return {
       raft: {
-        ...{ member, role, term, leader, commitIndex, cluster, hasJournal },
+        member,
+        role,
+        term,
+        leader,
+        commitIndex,
+        cluster,
+        hasJournal,
         log: { members, lastTerm, lastIndex },
         isMember: members.includes(member),
         hasData: raft.log.hasData,
@@ -83,4 +85,10 @@ export class LauncherLink {
       pendingRpcs,
     };
   }
+}
+
+/** Returns a text for comparisons, without the figures that change with every request. */
+function summarize(status: ReplicaStatus): string {
+  const raft = { ...status.raft, commitIndex: undefined, log: undefined };
+  return JSON.stringify({ ...status, raft, pendingRpcs: undefined });
 }

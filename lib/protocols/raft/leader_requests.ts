@@ -11,6 +11,7 @@ import { checkSize } from "./message_size.ts";
 import { type Member, serverOf } from "./messages.ts";
 import type { ReplicaSettings } from "./options.ts";
 import { checkPeer } from "./peers.ts";
+import type { Raft } from "./raft.ts";
 import type { Result, SessionCommand, Sessions } from "./sessions.ts";
 
 /** The time between two attempts grows from the first to the second, in ms. */
@@ -26,6 +27,13 @@ export interface Request {
 interface LeaderRequest extends Request {
   leader: Member;
   term: number;
+}
+
+/** The state that the attempts of one request share. */
+interface Attempts {
+  createRequest: () => Request;
+  /** The error of the last attempt without a leader. Creating one each time would be slow. */
+  unavailable?: RpcError;
 }
 
 /** A query that waits until the leader has confirmed its leadership. */
@@ -46,7 +54,10 @@ export class LeaderRequests {
   readonly #sessions: Sessions;
   readonly #settings: ReplicaSettings;
   readonly #onAccept: () => void;
-  #leadership = { leader: undefined as Member | undefined, term: 0 };
+  #leadership: { leader: Member | undefined; term: number } = {
+    leader: undefined,
+    term: 0,
+  };
   /** Aborts the RPCs to a leader that has been replaced. */
   #replaced = new AbortController();
   /** Accepted commands that are not applied yet. */
@@ -58,7 +69,6 @@ export class LeaderRequests {
   /**
    * Registers the handler of `raft_request`.
    *
-   * @param node The node.
    * @param member The node's Raft.
    * @param founding Knows why the node has no cluster.
    * @param sessions The results of applied commands.
@@ -79,9 +89,9 @@ export class LeaderRequests {
     this.#sessions = sessions;
     this.#settings = settings;
     this.#onAccept = onAccept;
-    node.on("raft_request", async ({ src, body }, limits) => {
+    node.on<LeaderRequest>("raft_request", async (message, limits) => {
+      const { src, body: request } = message;
       checkPeer(node, src);
-      const request = body as unknown as LeaderRequest;
       if (request.command) checkSize(node, request.command, member.raft.id);
       return { result: await this.#handle(request, limits) };
     });
@@ -90,79 +100,72 @@ export class LeaderRequests {
   /**
    * Sends a request to the leader until it is answered.
    *
-   * @param request Returns the request. Called before each attempt.
+   * @param createRequest Returns the request. Called before each attempt.
    * @param options Time limits and what may be retried.
    * @returns The state machine's result.
    * @throws {RpcError} The state machine's error, or that of the last attempt.
    */
-  async send(request: () => Request, options: RetryOptions): Promise<unknown> {
-    const { requestTimeoutMs, electionTimeoutMs, unavailableAfterMs } =
-      this.#settings;
+  async send(
+    createRequest: () => Request,
+    options: RetryOptions,
+  ): Promise<unknown> {
+    const { requestTimeoutMs, unavailableAfterMs } = this.#settings;
     const unavailableAt = this.#node.now() + unavailableAfterMs;
     let isMaybeApplied = false;
-    /** The error of attempts without a leader. Creating one for each attempt would be slow. */
-    let unavailable: RpcError | undefined;
+    // A request that may have been applied gets the full time to learn its result.
+    const retryIf = (error: unknown, byDefault: boolean) => {
+      const isDefinite = error instanceof RpcError && error.definite;
+      if (!isDefinite) isMaybeApplied = true;
+      return byDefault && (isMaybeApplied || this.#node.now() < unavailableAt);
+    };
+    const attempts: Attempts = { createRequest };
     const result = await retry(
       this.#node,
-      async (limits): Promise<Result> => {
-        const { leader, term } = this.#leadership;
-        const obstacle = this.#member.journalError ??
-          (leader && this.#tooFewMembers);
-        if (leader === undefined || obstacle !== undefined) {
-          const text = obstacle ?? this.#noLeader;
-          if (unavailable?.message !== text) unavailable = notApplied(text);
-          throw unavailable;
-        }
-        const body = { ...request(), leader, term };
-        if (body.command) checkSize(this.#node, body.command);
-        if (leader === this.#member.raft.id) {
-          return await this.#handle(body, limits);
-        }
-        const reply = await this.#node.rpc(
-          serverOf(leader),
-          { type: "raft_request", ...body },
-          {
-            ...limits,
-            timeoutMs: 2 * electionTimeoutMs,
-            signal: this.#replaced.signal,
-          },
-        ).catch((error: RpcError) => {
-          if (!error.definite) throw error;
-          // Only the leader's own refusal is definite: another incarnation of
-          // its server may refuse a duplicate of a request that it accepted.
-          throw error.details["refusedBy"] === leader
-            ? new RpcError(error.code, error.message)
-            : maybeApplied(error.message);
-        });
-        return reply["result"] as Result;
-      },
-      {
-        ...options,
-        ...RETRY_DELAYS_MS,
-        totalMs: requestTimeoutMs,
-        retryIf: (error, byDefault) => {
-          isMaybeApplied ||= !(error as RpcError).definite;
-          return byDefault &&
-            (isMaybeApplied || this.#node.now() < unavailableAt);
-        },
-      },
+      (limits) => this.#attempt(attempts, limits),
+      { ...options, ...RETRY_DELAYS_MS, totalMs: requestTimeoutMs, retryIf },
     );
     if ("code" in result) throw new RpcError(result.code, result.text);
     return result.value;
   }
 
+  /** Sends a request once to the current leader, which may be this node. */
+  async #attempt(attempts: Attempts, limits: RpcOptions): Promise<Result> {
+    const { leader, term } = this.#leadership;
+    const { journalError } = this.#member;
+    if (journalError) throw unavailable(attempts, journalError);
+    if (leader === undefined) throw unavailable(attempts, this.#noLeaderReason);
+    const shortage = this.#memberShortage;
+    if (shortage) throw unavailable(attempts, shortage);
+
+    const request = { ...attempts.createRequest(), leader, term };
+    if (request.command) checkSize(this.#node, request.command);
+    if (leader === this.#member.raft.id) {
+      return await this.#handle(request, limits);
+    }
+    const timeoutMs = 2 * this.#settings.electionTimeoutMs;
+    const { result } = await this.#node.rpc<{ result: Result }>(
+      serverOf(leader),
+      { type: "raft_request", ...request },
+      { ...limits, timeoutMs, signal: this.#replaced.signal },
+    ).catch((error: RpcError) => {
+      throw interpretError(error, leader);
+    });
+    return result;
+  }
+
   /** The reason why no request can succeed although there is a leader. */
-  get #tooFewMembers(): string | undefined {
+  get #memberShortage(): string | undefined {
     const { minCopies, raft: { log: { members } } } = this.#member;
     if (members.length >= minCopies) return undefined;
     const ids = listed(members.map(serverOf));
     return `the cluster needs ${minCopies} members, and has only ${ids}: start the other nodes`;
   }
 
-  get #noLeader(): string {
-    const reason = this.#node.startsIndependently &&
-      (this.#founding.waiting ?? this.#founding.refusal);
-    return reason ? `no leader is known: ${reason}` : "no leader is known";
+  get #noLeaderReason(): string {
+    const text = "no leader is known";
+    if (!this.#node.startsIndependently) return text;
+    const reason = this.#founding.waiting ?? this.#founding.refusal;
+    return reason ? `${text}: ${reason}` : text;
   }
 
   /** Fails the requests to the previous leader if the leader or the term has changed. */
@@ -191,19 +194,15 @@ export class LeaderRequests {
   /**
    * Settles a command that was applied.
    *
-   * @param command The command.
    * @param result Its result; `undefined` if its session has ended.
    */
   settle(command: SessionCommand, result: Result | undefined): void {
     const key = keyOf(command);
     const pending = this.#commands.get(key);
+    if (pending === undefined) return; // another leader has accepted it
     this.#commands.delete(key);
-    if (result) pending?.resolve(result);
-    else {
-      pending?.reject(
-        maybeApplied(`the session of ${command.session} has ended`),
-      );
-    }
+    if (result) return pending.resolve(result);
+    pending.reject(maybeApplied(`the session of ${command.session} has ended`));
   }
 
   /**
@@ -213,9 +212,12 @@ export class LeaderRequests {
    * @param read Reads the state.
    */
   answer(id: number, read: (query: unknown) => Result): void {
-    const { query, answer } = this.#queries.get(id)!;
+    const pending = this.#queries.get(id);
+    if (pending === undefined) {
+      throw new Error(`Cannot answer read ${id} as it has no query`);
+    }
     this.#queries.delete(id);
-    answer.resolve(read(query));
+    pending.answer.resolve(read(pending.query));
   }
 
   /** Handles a request to this node as leader, within its time limit. */
@@ -248,38 +250,70 @@ export class LeaderRequests {
    */
   #accept({ leader, term, command, query }: LeaderRequest): Promise<Result> {
     const raft = this.#member.writtenRaft;
-    const known = command && this.#sessions.resultOf(command);
+    const known = command ? this.#sessions.resultOf(command) : undefined;
     if (known) return Promise.resolve(known);
-    if (
-      raft.role !== "leader" || raft.id !== leader || raft.currentTerm !== term
-    ) {
+    const isAddressedLeader = raft.role === "leader" && raft.id === leader &&
+      raft.currentTerm === term;
+    if (!isAddressedLeader) {
       const text = `${leader} no longer leads in term ${term}`;
-      throw command !== undefined && this.#isMaybeAccepted(command, term)
-        ? maybeApplied(text)
-        : notApplied(text, { refusedBy: raft.id });
+      if (command && this.#isMaybeAccepted(command, term)) {
+        throw maybeApplied(text);
+      }
+      throw notApplied(text, { refusedBy: raft.id });
+    }
+    if (command === undefined) return this.#acceptQuery(raft, query);
+    return this.#acceptCommand(raft, command);
+  }
+
+  #acceptQuery(leader: Raft, query: unknown): Promise<Result> {
+    const id = leader.read();
+    if (id === undefined) throw notApplied(`${leader.id} does not lead`);
+    const answer = deferred<Result>();
+    this.#queries.set(id, { query, answer });
+    this.#onAccept();
+    return answer.promise;
+  }
+
+  #acceptCommand(leader: Raft, command: SessionCommand): Promise<Result> {
+    const key = keyOf(command);
+    const duplicate = this.#commands.get(key);
+    if (duplicate) return duplicate.promise;
+    const hasSession = leader.log.members.includes(command.session);
+    const index = hasSession ? leader.propose(command) : undefined;
+    if (index === undefined) {
+      throw maybeApplied(`${leader.id} does not accept commands now`);
     }
     const answer = deferred<Result>();
-    if (command === undefined) {
-      this.#queries.set(raft.read()!, { query, answer });
-    } else {
-      const key = keyOf(command);
-      const duplicate = this.#commands.get(key);
-      if (duplicate) return duplicate.promise;
-      if (
-        !raft.log.members.includes(command.session) ||
-        raft.propose(command) === undefined
-      ) throw maybeApplied(`${leader} does not accept commands now`);
-      this.#commands.set(key, answer);
-    }
+    this.#commands.set(key, answer);
     this.#onAccept();
     return answer.promise;
   }
 
   /** Whether this node may have accepted a command when it led in an earlier term. */
   #isMaybeAccepted(command: SessionCommand, term: number): boolean {
-    return term < Math.max(this.#unsettled.term, this.#member.firstTerm) ||
-      this.#unsettled.commands.has(keyOf(command));
+    // It remembers only its last term with unsettled commands, and only within this process.
+    const isForgotten = term < this.#unsettled.term ||
+      term < this.#member.firstTerm;
+    return isForgotten || this.#unsettled.commands.has(keyOf(command));
   }
+}
+
+/** Returns the definite error of an attempt that sent nothing. */
+function unavailable(attempts: Attempts, reason: string): RpcError {
+  if (attempts.unavailable?.message !== reason) {
+    attempts.unavailable = notApplied(reason);
+  }
+  return attempts.unavailable;
+}
+
+/**
+ * Only the leader's own refusal is definite: another incarnation of its server may
+ * refuse a duplicate of a request that the leader has accepted.
+ */
+function interpretError(error: RpcError, leader: Member): RpcError {
+  if (!error.definite) return error;
+  if (error.details["refusedBy"] !== leader) return maybeApplied(error.message);
+  return new RpcError(error.code, error.message); // without the internal details
 }
 
 function keyOf({ session, number, process }: SessionCommand): string {

@@ -7,7 +7,8 @@ const sizes = new WeakMap<Entry, number>();
 function sizeOf(entry: Entry): number {
   let size = sizes.get(entry);
   if (size === undefined) {
-    sizes.set(entry, size = JSON.stringify(entry).length);
+    size = JSON.stringify(entry).length;
+    sizes.set(entry, size);
   }
   return size;
 }
@@ -16,7 +17,7 @@ function sizeOf(entry: Entry): number {
 export class Log {
   #snapshot: Snapshot;
   /** The position of the last entry that was removed. */
-  #before = { index: 0, term: 0 };
+  #lastRemoved = { index: 0, term: 0 };
   #entries: Entry[] = [];
   /** The latest configuration in the log, or that of the snapshot. */
   #configuration: { index: number; members: readonly Member[] };
@@ -33,17 +34,17 @@ export class Log {
 
   /** The index of the last entry; 0 if the log is empty. */
   get lastIndex(): number {
-    return this.#before.index + this.#entries.length;
+    return this.#lastRemoved.index + this.#entries.length;
   }
 
   /** The term of the last entry; 0 if the log is empty. */
   get lastTerm(): number {
-    return this.#entries.at(-1)?.term ?? this.#before.term;
+    return this.#entries.at(-1)?.term ?? this.#lastRemoved.term;
   }
 
   /** The index of the first entry that the log still contains. */
   get firstIndex(): number {
-    return this.#before.index + 1;
+    return this.#lastRemoved.index + 1;
   }
 
   /** The latest snapshot. It covers all removed entries, and may cover some others. */
@@ -74,17 +75,25 @@ export class Log {
    * @returns `undefined` if the log doesn't contain the entry.
    */
   termAt(index: number): number | undefined {
-    return index === this.#before.index
-      ? this.#before.term
+    return index === this.#lastRemoved.index
+      ? this.#lastRemoved.term
       : this.entryAt(index)?.term;
   }
 
   /**
-   * An entry.
+   * The term of an entry that the caller knows to be in the log.
    *
-   * @param index The entry's index.
-   * @returns `undefined` if the log doesn't contain the entry.
+   * @throws {RangeError} The log doesn't contain the entry.
    */
+  knownTermAt(index: number): number {
+    const term = this.termAt(index);
+    if (term === undefined) {
+      throw new RangeError(`The log has no entry ${index}`);
+    }
+    return term;
+  }
+
+  /** The entry at an index; `undefined` if the log doesn't contain it. */
   entryAt(index: number): Entry | undefined {
     return this.#entries[index - this.firstIndex];
   }
@@ -103,17 +112,16 @@ export class Log {
     );
     if (maxSize === Infinity) return entries;
     let size = 0;
-    const end = entries.findIndex((entry, i) =>
-      (size += sizeOf(entry)) > maxSize && i > 0
-    );
-    return end < 0 ? entries : entries.slice(0, end);
+    let count = 0;
+    for (const entry of entries) {
+      size += sizeOf(entry);
+      if (size > maxSize && count > 0) return entries.slice(0, count);
+      count++;
+    }
+    return entries;
   }
 
-  /**
-   * Adds an entry.
-   *
-   * @param entry The entry.
-   */
+  /** Adds an entry. */
   append(entry: Entry): void {
     this.#entries.push(entry);
     const { members } = entry;
@@ -127,44 +135,45 @@ export class Log {
    */
   truncate(index: number): void {
     this.#entries.length = index - this.firstIndex;
-    if (this.#configuration.index >= index) this.#findConfiguration();
+    if (this.#configuration.index >= index) this.#reloadConfiguration();
   }
 
   /**
    * Replaces entries with a snapshot of this member's own state.
    *
-   * @param snapshot The snapshot.
    * @param keep How many of the entries that it covers to keep, for followers that are a little behind.
    */
   compact(snapshot: Snapshot, keep: number): void {
     this.#snapshot = snapshot;
     const index = snapshot.index - keep;
-    if (index <= this.#before.index) return;
-    const term = this.termAt(index)!;
+    if (index <= this.#lastRemoved.index) return;
+    const term = this.knownTermAt(index);
     this.#entries = this.slice(index + 1);
-    this.#before = { index, term };
+    this.#lastRemoved = { index, term };
   }
 
   /**
    * Installs the leader's snapshot. Later entries stay if the log contains the
    * snapshot's last entry (§7).
-   *
-   * @param snapshot The snapshot.
    */
   restore(snapshot: Snapshot): void {
     const { index, term } = snapshot;
     this.#entries = this.termAt(index) === term ? this.slice(index + 1) : [];
-    this.#before = { index, term };
+    this.#lastRemoved = { index, term };
     this.#snapshot = snapshot;
-    this.#findConfiguration();
+    this.#reloadConfiguration();
   }
 
-  #findConfiguration(): void {
-    const offset = this.#entries.findLastIndex(({ members }) => members);
+  /** Adopts the latest configuration in the entries, or else that of the snapshot. */
+  #reloadConfiguration(): void {
+    for (let index = this.lastIndex; index >= this.firstIndex; index--) {
+      const members = this.entryAt(index)?.members;
+      if (members) {
+        this.#configuration = { index, members };
+        return;
+      }
+    }
     const { index, members } = this.#snapshot;
-    this.#configuration = offset < 0 ? { index, members } : {
-      index: this.firstIndex + offset,
-      members: this.#entries[offset]!.members!,
-    };
+    this.#configuration = { index, members };
   }
 }

@@ -14,15 +14,12 @@ export type Member = string;
  * @param incarnation A name that no other incarnation of the server has.
  */
 export function memberOf(server: string, incarnation: string): Member {
-  // V8 can't write deeply nested JSON that contains a concatenated string.
+  // Not a template: `join` returns a flat string. V8's `JSON.stringify` fails on a
+  // deeply nested message if that contains a string from a concatenation.
   return [server, incarnation].join("/");
 }
 
-/**
- * Returns the node id of a member's server.
- *
- * @param member The member.
- */
+/** Returns the node id of a member's server. */
 export function serverOf(member: Member): string {
   return member.slice(0, member.lastIndexOf("/"));
 }
@@ -84,7 +81,7 @@ export interface AppendEntriesReply {
   success: boolean;
   /** The index up to which the log is known to match the leader's. */
   matchIndex: number;
-  /** That of the request. */
+  /** The request's `prevLogIndex`, by which the leader recognizes an outdated refusal. */
   prevLogIndex: number;
   /** After a failure: the first index of `conflictTerm`, or the index after the end of the log. */
   conflictIndex: number;

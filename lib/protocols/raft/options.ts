@@ -91,7 +91,6 @@ export interface ReplicaSettings
 /**
  * Checks options and fills in the defaults.
  *
- * @param options The options.
  * @throws {RangeError} A number is out of range.
  * @throws {TypeError} An option is unknown, or has a wrong type.
  */
@@ -138,12 +137,8 @@ function journalOpener(
 ): ReplicaSettings["journal"] {
   if (journal === undefined) return undefined;
   if (typeof journal === "function") return journal;
-  if (typeof (journal as Journal | null)?.append === "function") {
-    return () => journal;
-  }
-  throw new TypeError(
-    `'journal' must be a Journal or a function that opens one by node id, got ${
-      show(journal)
-    }`,
-  );
+  // Plain JavaScript may pass anything, even `null`.
+  if (typeof journal?.append === "function") return () => journal;
+  const expected = "a Journal or a function that opens one by node id";
+  throw new TypeError(`'journal' must be ${expected}, got ${show(journal)}`);
 }

@@ -23,7 +23,7 @@ export class Progress {
   round = 0;
   /** For a server that is joining: the index that it must reach to become a member. */
   goal = Infinity;
-  /** The snapshot that is being sent. */
+  /** The snapshot that is being sent. It is set exactly in the state `snapshot`. */
   snapshot: Snapshot | undefined;
   /** How much of the snapshot's data the member has. */
   offset = 0;
@@ -43,8 +43,8 @@ export class Progress {
   /** Whether the leader may send more entries now. */
   get maySend(): boolean {
     if (this.state === "snapshot") return false;
-    const most = this.state === "probe" ? 1 : this.#maxInFlight;
-    return this.#inFlight.length < most;
+    const limit = this.state === "probe" ? 1 : this.#maxInFlight;
+    return this.#inFlight.length < limit;
   }
 
   /**
@@ -69,7 +69,7 @@ export class Progress {
     this.#inFlight = this.#inFlight.filter((last) =>
       last > this.matchIndex && last < this.nextIndex
     );
-    if (this.state === "snapshot" && index < this.snapshot!.index) return;
+    if (this.snapshot && index < this.snapshot.index) return;
     this.state = "replicate";
     this.snapshot = undefined;
   }
@@ -92,8 +92,10 @@ export class Progress {
    * @param prevLogIndex The `prevLogIndex` of the refused message.
    */
   isStale(prevLogIndex: number): boolean {
-    return this.state === "snapshot" || prevLogIndex <= this.matchIndex ||
-      (this.state === "probe" && prevLogIndex !== this.nextIndex - 1);
+    if (this.state === "snapshot") return true;
+    if (prevLogIndex <= this.matchIndex) return true;
+    // Only the answer to the latest probe counts.
+    return this.state === "probe" && prevLogIndex !== this.nextIndex - 1;
   }
 
   /** Allows another probe, as the last one may have been lost. */
@@ -101,11 +103,7 @@ export class Progress {
     if (this.state === "probe") this.#inFlight = [];
   }
 
-  /**
-   * Starts to send a snapshot.
-   *
-   * @param snapshot The snapshot.
-   */
+  /** Starts to send a snapshot. */
   send(snapshot: Snapshot): void {
     this.state = "snapshot";
     this.snapshot = snapshot;

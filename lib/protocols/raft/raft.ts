@@ -60,7 +60,7 @@ export interface RaftOptions {
   /** Returns a random number, at least 0 and below 1. */
   random: () => number;
   /** The persistent state of a restarted member. */
-  stored?: StoredState;
+  stored?: StoredState | undefined;
   /**
    * Maximum size of the entries, or of the part of a snapshot, in one message, in
    * characters. A larger entry is sent alone.
@@ -109,9 +109,12 @@ export interface PendingRead {
   readonly id: number;
   /** The index that must be applied before the answer; `undefined` until the round begins. */
   index: number | undefined;
-  /** The round of heartbeats that must be confirmed. */
+  /** The round of heartbeats that must be confirmed; `Infinity` until it begins. */
   round: number;
 }
+
+/** A pre-vote, an ordinary election, or an election that the leader has requested. */
+type Campaign = "preVote" | "election" | "transfer";
 
 /** Default of `maxInFlight`. */
 const MAX_IN_FLIGHT = 16;
@@ -158,9 +161,7 @@ export class Raft {
   /** The received part of a snapshot. */
   #incoming: { from: Member; index: number; data: string } | undefined;
 
-  /**
-   * @param options The member's id, the initial configuration, timeouts and limits.
-   */
+  /** @param options The member's id, the initial configuration, timeouts and limits. */
   constructor(options: RaftOptions) {
     this.#options = {
       maxMessageSize: REPLICA_DEFAULTS.maxMessageSize,
@@ -175,7 +176,8 @@ export class Raft {
       this.#currentTerm = stored.currentTerm;
       this.#votedFor = stored.votedFor;
       const { snapshot } = stored.log;
-      this.#commitIndex = this.#lastApplied = snapshot.index;
+      this.#commitIndex = snapshot.index;
+      this.#lastApplied = snapshot.index;
       if (snapshot.index > 0) this.#restored = snapshot;
     }
     this.#resetElectionTimer();
@@ -270,22 +272,21 @@ export class Raft {
 
   /** Starts an election at once, without a pre-vote. Used for the first election of a cluster. */
   campaign(): void {
-    if (this.#role === "leader" || !this.#log.members.includes(this.id)) return;
-    this.#campaign({ preVote: false, transfer: false });
+    if (this.#role !== "leader" && this.#isMember) this.#campaign("election");
   }
 
   /** Advances the time by one tick. */
   tick(): void {
+    const { plainElections, heartbeatTicks } = this.#options;
     this.#electionElapsed++;
-    if (this.#role === "leader") this.#tickLeader();
-    else if (this.#electionElapsed >= this.#electionTimeout) {
-      if (!this.#log.members.includes(this.id)) return;
-      const preVote = !this.#options.plainElections;
-      this.#campaign({ preVote, transfer: false });
-    } else if (
-      this.#role !== "follower" &&
-      this.#electionElapsed % this.#options.heartbeatTicks === 0
-    ) this.#requestVotes(); // again (§5.1)
+    if (this.#role === "leader") return this.#tickLeader();
+    if (this.#electionElapsed >= this.#electionTimeout) {
+      if (!this.#isMember) return;
+      return this.#campaign(plainElections ? "election" : "preVote");
+    }
+    // Requests for votes may get lost, so a candidate repeats them (§5.1).
+    const isRepeatDue = this.#electionElapsed % heartbeatTicks === 0;
+    if (this.#role !== "follower" && isRepeatDue) this.#requestVotes();
   }
 
   /**
@@ -329,7 +330,7 @@ export class Raft {
     const isFormer = (member: Member) =>
       member !== joiner && serverOf(member) === serverOf(joiner);
     if (members.some(isFormer)) {
-      return this.#changeMembers(members.filter((one) => !isFormer(one)));
+      return this.#changeMembers(members.filter((member) => !isFormer(member)));
     }
     for (const member of this.#progress.keys()) {
       if (isFormer(member)) this.#progress.delete(member);
@@ -352,10 +353,8 @@ export class Raft {
    * @param to The next leader. This member's own id cancels a transfer.
    */
   transferLeadership(to: Member): void {
-    if (
-      this.#role !== "leader" || !this.#log.members.includes(to) ||
-      to === this.#transferee
-    ) return;
+    if (this.#role !== "leader" || to === this.#transferee) return;
+    if (!this.#log.members.includes(to)) return;
     this.#transferee = to === this.id ? undefined : to;
     this.#transferElapsed = 0;
     this.#handOver();
@@ -374,7 +373,7 @@ export class Raft {
       // Otherwise it would need another snapshot.
       if (active && snapshot) keep = Math.max(keep, index - snapshot.index);
     }
-    const term = this.#log.termAt(index)!;
+    const term = this.#log.knownTermAt(index);
     this.#log.compact(
       { index, term, members: this.#appliedMembers, data },
       keep,
@@ -383,21 +382,12 @@ export class Raft {
 
   /** Returns all output since the last call. Call it after each input or group of inputs. */
   ready(): Ready {
-    if (this.#role === "leader") {
-      const beginsRound = this.#beginRound();
-      for (const [member, progress] of this.#progress) {
-        const { length } = this.#messages;
-        this.#replicate(member, progress);
-        if (this.#messages.length > length) continue; // entries replace the heartbeat
-        if (this.#isHeartbeatDue) this.#sendHeartbeat(member, progress);
-        else if (beginsRound) this.#sendRound(member, progress);
-      }
-      this.#isHeartbeatDue = false;
-    }
+    if (this.#role === "leader") this.#sendToFollowers();
+    const firstIndex = this.#lastApplied + 1;
+    const entries = this.#log.slice(firstIndex, this.#commitIndex);
     const ready: Ready = {
       snapshot: this.#restored,
-      committed: this.#log.slice(this.#lastApplied + 1, this.#commitIndex)
-        .map((entry, i) => ({ index: this.#lastApplied + 1 + i, entry })),
+      committed: entries.map((entry, i) => ({ index: firstIndex + i, entry })),
       reads: this.#answerable.map(({ id }) => id),
       messages: this.#messages,
     };
@@ -415,18 +405,10 @@ export class Raft {
    * @param message A message to this member.
    */
   step(message: RaftMessage): void {
+    if (message.term < this.#currentTerm) return this.#refuse(message); // §5.1
     if (message.term > this.#currentTerm) {
-      if (message.type === "requestVote") {
-        // A member that hears from its leader does not help to replace
-        // it (§4.2.3 of the thesis).
-        const mayIgnore = !message.transfer && !this.#options.plainElections;
-        if (mayIgnore && this.#hearsLeader) return;
-        if (!message.preVote) this.#becomeFollower(message.term);
-      } else if (!isPreVoteGranted(message)) {
-        this.#becomeFollower(message.term); // §5.1
-      }
-    } else if (message.term < this.#currentTerm) {
-      return this.#refuse(message); // §5.1
+      if (this.#isDisruptive(message)) return;
+      if (!hasPlannedTerm(message)) this.#becomeFollower(message.term); // §5.1
     }
     switch (message.type) {
       case "requestVote":
@@ -442,12 +424,28 @@ export class Raft {
       case "installSnapshotReply":
         return this.#handleInstallSnapshotReply(message);
       case "timeoutNow":
-        if (!this.#log.members.includes(this.id)) return;
-        return this.#campaign({ preVote: false, transfer: true });
+        if (this.#isMember) this.#campaign("transfer");
     }
   }
 
   // ---- Elections (§5.2, §5.4.1) ----
+
+  get #isMember(): boolean {
+    return this.#log.members.includes(this.id);
+  }
+
+  /** A member that hears from its leader does not help to replace it (§4.2.3 of the thesis). */
+  #isDisruptive(message: RaftMessage): boolean {
+    if (message.type !== "requestVote" || message.transfer) return false;
+    return !this.#options.plainElections && this.#hearsLeader;
+  }
+
+  /** The term that its requests for votes name. A pre-vote is about the next one. */
+  get #campaignTerm(): number {
+    return this.#role === "preCandidate"
+      ? this.#currentTerm + 1
+      : this.#currentTerm;
+  }
 
   /** Whether this term's leader was active within the shortest election timeout. */
   get #hearsLeader(): boolean {
@@ -503,12 +501,12 @@ export class Raft {
   }
 
   /** Starts an election or a pre-vote. */
-  #campaign({ preVote, transfer }: { preVote: boolean; transfer: boolean }) {
+  #campaign(kind: Campaign): void {
     this.#resetElectionTimer();
     this.#leader = undefined;
     this.#votes = new Map([[this.id, true]]);
-    this.#isTransfer = transfer;
-    if (preVote) this.#role = "preCandidate";
+    this.#isTransfer = kind === "transfer";
+    if (kind === "preVote") this.#role = "preCandidate";
     else {
       this.#role = "candidate";
       this.#currentTerm++;
@@ -529,50 +527,57 @@ export class Raft {
       lastLogIndex: this.#log.lastIndex,
       lastLogTerm: this.#log.lastTerm,
     };
-    const term = this.#currentTerm + (preVote ? 1 : 0);
+    const term = this.#campaignTerm;
     for (const member of this.#log.members) {
       if (!this.#votes.has(member)) this.#send(member, request, term);
     }
   }
 
-  #handleRequestVote(
-    { from, term, preVote, lastLogIndex, lastLogTerm }:
-      & RequestVote
-      & RaftMessage,
-  ): void {
+  #handleRequestVote(message: RequestVote & RaftMessage): void {
+    const { from, term, preVote, lastLogIndex, lastLogTerm } = message;
     const { lastIndex, lastTerm } = this.#log;
     const isUpToDate = lastLogTerm > lastTerm ||
       (lastLogTerm === lastTerm && lastLogIndex >= lastIndex); // §5.4.1
-    const isFree = this.#votedFor === from ||
-      (this.#votedFor === undefined && this.#leader === undefined) ||
-      (preVote && term > this.#currentTerm);
-    const voteGranted = isUpToDate && isFree;
+    const voteGranted = isUpToDate && this.#mayVoteFor(message);
     if (voteGranted && !preVote) {
       this.#votedFor = from;
       this.#electionElapsed = 0;
     }
-    if (
-      voteGranted && this.#role === "preCandidate" && from > this.id &&
-      !this.hasGivenWay
-    ) {
-      // Of two pre-candidates that would split the votes, one gives way.
-      // It does so only once a term, as the other may not reach a
-      // majority.
-      this.#gaveWayIn = this.#currentTerm;
-      this.#becomeFollower(this.#currentTerm);
-    }
+    if (voteGranted) this.#considerGivingWay(from);
     const reply: RequestVoteReply = {
       type: "requestVoteReply",
       preVote,
       voteGranted,
     };
     this.#send(from, reply, voteGranted ? term : this.#currentTerm);
-    if (
-      preVote && !isUpToDate && this.#role === "follower" &&
-      this.#electionElapsed >= this.#options.electionTicks
-    ) {
-      // The other member has lost the leader too, but its log is too old
-      // to win. This one need not wait longer.
+    if (preVote && !isUpToDate) this.#hastenElection();
+  }
+
+  /** Whether its vote is still available. A pre-vote for a later term promises nothing. */
+  #mayVoteFor({ from, term, preVote }: RequestVote & RaftMessage): boolean {
+    if (preVote && term > this.#currentTerm) return true;
+    if (this.#votedFor !== undefined) return this.#votedFor === from;
+    return this.#leader === undefined;
+  }
+
+  /**
+   * Of two pre-candidates that would split the votes, the one with the lower id gives
+   * way. It does so only once a term, as the other may not reach a majority.
+   */
+  #considerGivingWay(rival: Member): void {
+    if (this.#role !== "preCandidate" || this.hasGivenWay) return;
+    if (rival <= this.id) return;
+    this.#gaveWayIn = this.#currentTerm;
+    this.#becomeFollower(this.#currentTerm);
+  }
+
+  /**
+   * Another member has lost the leader, but its log is too old to win. If this one has
+   * lost the leader, too, it starts an election at its next tick.
+   */
+  #hastenElection(): void {
+    const hasLostLeader = this.#electionElapsed >= this.#options.electionTicks;
+    if (this.#role === "follower" && hasLostLeader) {
       this.#electionElapsed = this.#electionTimeout;
     }
   }
@@ -581,8 +586,8 @@ export class Raft {
     { from, term, preVote, voteGranted }: RequestVoteReply & RaftMessage,
   ): void {
     if (this.#role !== (preVote ? "preCandidate" : "candidate")) return;
-    const asked = this.#currentTerm + (preVote ? 1 : 0);
-    if (voteGranted && term !== asked) return; // of another election
+    const isForOtherElection = voteGranted && term !== this.#campaignTerm;
+    if (isForOtherElection) return;
     this.#votes.set(from, voteGranted);
     this.#countVotes();
   }
@@ -590,11 +595,13 @@ export class Raft {
   #countVotes(): void {
     if (this.#hasMajority((member) => this.#votes.get(member) === true)) {
       if (this.#role === "candidate") this.#becomeLeader();
-      else this.#campaign({ preVote: false, transfer: false });
-    } else if (
-      !this.#options.plainElections &&
-      this.#hasMajority((member) => this.#votes.get(member) === false)
-    ) this.#becomeFollower(this.#currentTerm);
+      else this.#campaign("election");
+      return;
+    }
+    if (this.#options.plainElections) return; // it waits for its timeout
+    if (this.#hasMajority((member) => this.#votes.get(member) === false)) {
+      this.#becomeFollower(this.#currentTerm);
+    }
   }
 
   #becomeLeader(): void {
@@ -617,14 +624,25 @@ export class Raft {
     return this.#log.lastIndex;
   }
 
+  /** Sends each follower its missing entries, or else a heartbeat if one is needed. */
+  #sendToFollowers(): void {
+    const hasNewRound = this.#beginRound();
+    for (const [member, progress] of this.#progress) {
+      const countBefore = this.#messages.length;
+      this.#replicate(member, progress);
+      if (this.#messages.length > countBefore) continue;
+      if (this.#isHeartbeatDue) this.#sendHeartbeat(member, progress);
+      else if (hasNewRound) this.#sendRound(member, progress);
+    }
+    this.#isHeartbeatDue = false;
+  }
+
   /** Sends missing entries to a member, up to the limit of messages in flight. */
   #replicate(member: Member, progress: Progress): void {
-    if (
-      progress.state !== "snapshot" &&
-      progress.nextIndex < this.#log.firstIndex
-    ) {
+    const needsSnapshot = progress.nextIndex < this.#log.firstIndex;
+    if (needsSnapshot && progress.state !== "snapshot") {
       progress.send(this.#log.snapshot);
-      return this.#sendPiece(member, progress);
+      return this.#sendChunk(member, this.#log.snapshot, 0);
     }
     while (progress.maySend && progress.nextIndex <= this.#log.lastIndex) {
       const entries = this.#log.slice(
@@ -638,10 +656,11 @@ export class Raft {
   }
 
   #sendHeartbeat(member: Member, progress: Progress): void {
-    if (progress.state === "snapshot") this.#sendPiece(member, progress);
-    // Follows the last entry that was sent. If that one was lost, the
-    // member refuses this message.
-    else this.#sendEntries(member, progress.nextIndex - 1, []);
+    const { snapshot, offset, nextIndex } = progress;
+    if (snapshot) return this.#sendChunk(member, snapshot, offset);
+    // The heartbeat follows the last entry that was sent. If that one was lost, the
+    // member refuses the heartbeat.
+    this.#sendEntries(member, nextIndex - 1, []);
   }
 
   #sendEntries(
@@ -652,7 +671,7 @@ export class Raft {
     this.#send(member, {
       type: "appendEntries",
       prevLogIndex,
-      prevLogTerm: this.#log.termAt(prevLogIndex)!,
+      prevLogTerm: this.#log.knownTermAt(prevLogIndex),
       entries,
       leaderCommit: this.#commitIndex,
       round: this.#round,
@@ -685,6 +704,14 @@ export class Raft {
         matchIndex: 0,
       });
     }
+    const matchIndex = this.#mergeEntries(prevLogIndex, entries);
+    const committed = Math.min(leaderCommit, matchIndex);
+    this.#commitIndex = Math.max(this.#commitIndex, committed);
+    this.#send(from, { ...reply, matchIndex });
+  }
+
+  /** Appends the entries that are new, in place of conflicting ones. Returns the last one's index. */
+  #mergeEntries(prevLogIndex: number, entries: readonly Entry[]): number {
     let index = prevLogIndex;
     for (const entry of entries) {
       index++;
@@ -692,11 +719,7 @@ export class Raft {
       if (index <= this.#log.lastIndex) this.#log.truncate(index);
       this.#log.append(entry);
     }
-    this.#commitIndex = Math.max(
-      this.#commitIndex,
-      Math.min(leaderCommit, index),
-    );
-    this.#send(from, { ...reply, matchIndex: index });
+    return index;
   }
 
   /** Tells the leader where to continue after a mismatch (end of §5.3). */
@@ -714,9 +737,9 @@ export class Raft {
 
   #handleAppendEntriesReply(message: AppendEntriesReply & RaftMessage): void {
     const { from, success, matchIndex, prevLogIndex } = message;
-    const progress = this.#heard(message);
+    const progress = this.#recordReply(message);
     if (progress === undefined) return;
-    if (success) return this.#acknowledged(from, progress, matchIndex);
+    if (success) return this.#recordMatch(from, progress, matchIndex);
     if (progress.isStale(prevLogIndex)) return;
     progress.probe(this.#nextIndexAfter(message));
   }
@@ -726,6 +749,7 @@ export class Raft {
     { prevLogIndex, conflictIndex, conflictTerm }: AppendEntriesReply,
   ): number {
     if (conflictTerm === 0) return conflictIndex;
+    // Entries of later terms can't match. The search also ends at the start of the log.
     let index = prevLogIndex - 1;
     while ((this.#log.termAt(index) ?? 0) > conflictTerm) index--;
     return this.#log.termAt(index) === conflictTerm
@@ -734,7 +758,7 @@ export class Raft {
   }
 
   /** Records a sign of life of a member. Returns its progress, if this is the leader. */
-  #heard(
+  #recordReply(
     { from, round }: RaftMessage & { round: number },
   ): Progress | undefined {
     if (this.#role !== "leader") return undefined;
@@ -746,7 +770,7 @@ export class Raft {
     return progress;
   }
 
-  #acknowledged(from: Member, progress: Progress, index: number): void {
+  #recordMatch(from: Member, progress: Progress, index: number): void {
     progress.acknowledged(index);
     this.#advanceCommitIndex();
     if (from === this.#transferee) this.#handOver();
@@ -754,58 +778,72 @@ export class Raft {
 
   /** Commits the entries that a majority has, if the last one is of this term (§5.3, §5.4.2). */
   #advanceCommitIndex(): void {
-    const advanced = (index: number, minCopies: number) => {
-      const matchIndex = this.#majorityOf(
-        this.#log.lastIndex,
-        ({ matchIndex }) => matchIndex,
-        minCopies,
-      );
-      return matchIndex > index &&
-          this.#log.termAt(matchIndex) === this.#currentTerm
-        ? matchIndex
-        : index;
-    };
-    const { members, membersIndex } = this.#log;
     const { minCopies } = this.#options;
-    this.#commitIndex = advanced(this.#commitIndex, minCopies);
-    if (minCopies > 1) this.#agreedIndex = advanced(this.#agreedIndex, 1);
-    if (membersIndex <= this.#commitIndex && !members.includes(this.id)) {
-      this.#becomeFollower(this.#currentTerm); // §4.2.2 of the thesis
+    this.#commitIndex = this.#advance(this.#commitIndex, minCopies);
+    if (minCopies > 1) this.#agreedIndex = this.#advance(this.#agreedIndex, 1);
+    // A leader steps down once its own removal is committed (§4.2.2 of the thesis).
+    if (this.#log.membersIndex <= this.#commitIndex && !this.#isMember) {
+      this.#becomeFollower(this.#currentTerm);
     }
   }
 
-  /** The highest value that a majority of the members has reached, and at least `minCopies` of them. */
-  #majorityOf(
-    own: number,
-    of: (progress: Progress) => number,
+  /** Returns the index that a quorum has reached, if it is higher and of this term; otherwise `index`. */
+  #advance(index: number, minCopies: number): number {
+    const reached = this.#reachedByQuorum(
+      "matchIndex",
+      this.#log.lastIndex,
+      minCopies,
+    );
+    if (reached <= index) return index;
+    return this.#log.termAt(reached) === this.#currentTerm ? reached : index;
+  }
+
+  /** Returns the highest value that a majority of the members has reached, and at least `minCopies` of them. */
+  #reachedByQuorum(
+    field: "matchIndex" | "round",
+    ownValue: number,
     minCopies: number,
   ): number {
     const { members } = this.#log;
-    const reached = members.map((member) =>
-      member === this.id ? own : of(this.#progress.get(member)!)
-    ).sort((a, b) => b - a);
+    const values = members.map((member) =>
+      member === this.id ? ownValue : this.#progressOf(member)[field]
+    );
+    values.sort((a, b) => b - a);
     const majority = Math.floor(members.length / 2) + 1;
-    return reached[Math.max(majority, minCopies) - 1] ?? 0;
+    const quorum = Math.max(majority, minCopies);
+    return values[quorum - 1] ?? 0; // there may be fewer members than `minCopies`
+  }
+
+  /** A leader tracks every other member of its configuration. */
+  #progressOf(member: Member): Progress {
+    const progress = this.#progress.get(member);
+    if (!progress) throw new Error(`${this.id} doesn't track ${member}`);
+    return progress;
   }
 
   #tickLeader(): void {
-    if (++this.#transferElapsed >= this.#options.electionTicks) {
-      this.#transferee = undefined;
-    }
-    if (this.#electionElapsed >= this.#options.electionTicks) {
+    const { electionTicks, heartbeatTicks, plainElections } = this.#options;
+    this.#transferElapsed++;
+    if (this.#transferElapsed >= electionTicks) this.#transferee = undefined;
+    if (this.#electionElapsed >= electionTicks) {
       this.#electionElapsed = 0;
-      if (
-        !this.#options.plainElections &&
-        !this.#hasMajority((member) =>
-          member === this.id || this.#progress.get(member)!.active
-        )
-      ) return this.#becomeFollower(this.#currentTerm); // §6.2 of the thesis
+      if (!plainElections && !this.#hearsMajority) {
+        return this.#becomeFollower(this.#currentTerm); // §6.2 of the thesis
+      }
       for (const progress of this.#progress.values()) progress.active = false;
     }
-    if (++this.#heartbeatElapsed < this.#options.heartbeatTicks) return;
+    this.#heartbeatElapsed++;
+    if (this.#heartbeatElapsed < heartbeatTicks) return;
     this.#heartbeatElapsed = 0;
     this.#isHeartbeatDue = true;
     for (const progress of this.#progress.values()) progress.retry();
+  }
+
+  /** Whether a majority has answered this leader since the last check. */
+  get #hearsMajority(): boolean {
+    return this.#hasMajority((member) =>
+      member === this.id || this.#progressOf(member).active
+    );
   }
 
   // ---- Snapshots (§7) ----
@@ -819,34 +857,25 @@ export class Raft {
     return this.#log.snapshot.members;
   }
 
-  #sendPiece(member: Member, progress: Progress): void {
-    const { index, term, members, data } = progress.snapshot!;
-    const end = progress.offset + this.#options.maxMessageSize;
+  #sendChunk(member: Member, snapshot: Snapshot, offset: number): void {
+    const { index, term, members, data } = snapshot;
+    const end = offset + this.#options.maxMessageSize;
     this.#send(member, {
       type: "installSnapshot",
       lastIncludedIndex: index,
       lastIncludedTerm: term,
       members,
-      offset: progress.offset,
-      data: data.slice(progress.offset, end),
+      offset,
+      data: data.slice(offset, end),
       done: end >= data.length,
       round: this.#round,
     });
   }
 
   #handleInstallSnapshot(message: InstallSnapshot & RaftMessage): void {
-    const { from, lastIncludedIndex: index, offset, done, round } = message;
+    const { from, lastIncludedIndex: index, round } = message;
     this.#follow(from);
-    if (index > this.#commitIndex) {
-      if (
-        offset === 0 || this.#incoming?.from !== from ||
-        this.#incoming.index !== index
-      ) this.#incoming = { from, index, data: "" };
-      if (offset === this.#incoming.data.length) {
-        this.#incoming.data += message.data;
-        if (done) this.#install(message, this.#incoming.data);
-      }
-    }
+    if (index > this.#commitIndex) this.#receiveChunk(message);
     this.#send(from, {
       type: "installSnapshotReply",
       lastIncludedIndex: index,
@@ -856,30 +885,43 @@ export class Raft {
     });
   }
 
+  /** Adds a chunk to the incoming snapshot, if it is the next one. */
+  #receiveChunk(message: InstallSnapshot & RaftMessage): void {
+    const { from, lastIncludedIndex: index, offset, data, done } = message;
+    const previous = this.#incoming;
+    const continues = offset > 0 && previous?.from === from &&
+      previous.index === index;
+    const incoming = continues ? previous : { from, index, data: "" };
+    this.#incoming = incoming;
+    if (offset !== incoming.data.length) return;
+    incoming.data += data;
+    if (done) this.#install(message, incoming.data);
+  }
+
   #install(message: InstallSnapshot, data: string): void {
     const { lastIncludedIndex: index, lastIncludedTerm: term, members } =
       message;
     this.#incoming = undefined;
     this.#restored = { index, term, members, data };
     this.#log.restore(this.#restored);
-    this.#commitIndex = this.#lastApplied = index;
+    this.#commitIndex = index;
+    this.#lastApplied = index;
   }
 
   #handleInstallSnapshotReply(
     message: InstallSnapshotReply & RaftMessage,
   ): void {
     const { from, lastIncludedIndex, offset, matchIndex } = message;
-    const progress = this.#heard(message);
-    if (progress?.state !== "snapshot") return;
+    const progress = this.#recordReply(message);
+    if (progress?.snapshot === undefined) return;
     if (matchIndex >= lastIncludedIndex) {
-      return this.#acknowledged(from, progress, matchIndex);
+      return this.#recordMatch(from, progress, matchIndex);
     }
-    if (
-      lastIncludedIndex !== progress.snapshot!.index ||
-      offset === progress.offset
-    ) return;
+    const isOutdated = lastIncludedIndex !== progress.snapshot.index;
+    const isDuplicate = offset === progress.offset;
+    if (isOutdated || isDuplicate) return;
     progress.offset = offset;
-    this.#sendPiece(from, progress);
+    this.#sendChunk(from, progress.snapshot, offset);
   }
 
   // ---- Reads (§8; §6.4 of the thesis) ----
@@ -889,13 +931,11 @@ export class Raft {
    * in flight. Returns whether it did.
    */
   #beginRound(): boolean {
-    const hasCommitted = this.#log.termAt(this.#commitIndex) ===
-      this.#currentTerm;
     const waiting = this.#reads.filter(({ round }) => round === Infinity);
-    if (
-      waiting.length === 0 || !hasCommitted ||
-      this.#round - this.#confirmedRound >= MAX_ROUNDS
-    ) return false;
+    if (waiting.length === 0) return false;
+    // Until it commits an entry of its term, a leader's commit index may be too low.
+    if (this.#log.termAt(this.#commitIndex) !== this.#currentTerm) return false;
+    if (this.#round - this.#confirmedRound >= MAX_ROUNDS) return false;
     this.#round++;
     for (const read of waiting) {
       read.index = this.#commitIndex;
@@ -913,9 +953,9 @@ export class Raft {
 
   /** Releases the reads whose round a majority has confirmed. */
   #confirmReads(): void {
-    this.#confirmedRound = this.#majorityOf(
+    this.#confirmedRound = this.#reachedByQuorum(
+      "round",
       this.#round,
-      ({ round }) => round,
       this.#options.minCopies,
     );
     const confirmed = this.#reads.filter(({ round }) =>
@@ -951,7 +991,9 @@ export class Raft {
    */
   #updateProgress(): void {
     const { members, membersIndex, lastIndex } = this.#log;
-    if (this.#progress.size > 0 && membersIndex < lastIndex) return;
+    const isNewLeader = this.#progress.size === 0;
+    const isNewConfiguration = membersIndex === lastIndex;
+    if (!isNewLeader && !isNewConfiguration) return;
     for (const member of this.#progress.keys()) {
       if (!members.includes(member)) this.#progress.delete(member);
     }
@@ -1000,8 +1042,9 @@ export class Raft {
   }
 }
 
-/** The term of a granted pre-vote is that of the planned election, which has not begun. */
-function isPreVoteGranted(message: RaftMessage): boolean {
+/** A request for a pre-vote, and its grant, name the term of an election that has not begun. */
+function hasPlannedTerm(message: RaftMessage): boolean {
+  if (message.type === "requestVote") return message.preVote;
   return message.type === "requestVoteReply" && message.preVote &&
     message.voteGranted;
 }

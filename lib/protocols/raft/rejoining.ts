@@ -39,7 +39,6 @@ export class Rejoining {
   /**
    * Registers the handlers of `raft_hello` and `raft_welcome`.
    *
-   * @param node The node.
    * @param member The node's Raft.
    * @param onAdmit Called when the leader has continued to add a member.
    */
@@ -47,8 +46,8 @@ export class Rejoining {
     this.#node = node;
     this.#member = member;
     this.#onAdmit = onAdmit;
-    node.on("raft_hello", (message) => this.#handleHello(message));
-    node.on("raft_welcome", (message) => this.#handleWelcome(message));
+    node.on<Hello>("raft_hello", (message) => this.#handleHello(message));
+    node.on<Welcome>("raft_welcome", (message) => this.#handleWelcome(message));
   }
 
   /**
@@ -75,24 +74,24 @@ export class Rejoining {
     }
   }
 
-  #handleWelcome({ src, body }: Message): void {
-    const { to, membersIndex, cluster } = body as unknown as Welcome;
+  #handleWelcome({ src, body }: Message<Welcome>): void {
+    const { to, membersIndex, cluster } = body;
     checkPeer(this.#node, src);
     if (!this.#member.isOwn({ cluster })) return;
-    if (
-      to !== this.#member.raft.id || membersIndex === this.#membersIndex
-    ) return;
+    if (to !== this.#member.raft.id) return; // it is for an earlier incarnation
+    if (membersIndex === this.#membersIndex) return; // it is a duplicate
     this.#membersIndex = membersIndex;
     this.sayHello();
   }
 
-  #handleHello({ src, body }: Message): void {
-    const hello = body as unknown as Hello;
+  /** Admits a server that knows the latest configuration, and tells any other about it. */
+  #handleHello({ src, body: hello }: Message<Hello>): void {
     const raft = this.#member.writtenRaft;
     const { role, agreedIndex, log: { membersIndex } } = raft;
     checkPeer(this.#node, src);
     if (!this.#member.isOwn(hello)) return;
-    if (role !== "leader" || membersIndex > agreedIndex) return;
+    const isChangePending = membersIndex > agreedIndex;
+    if (role !== "leader" || isChangePending) return;
     if (hello.membersIndex === membersIndex) {
       raft.admit(hello.member);
       return this.#onAdmit();

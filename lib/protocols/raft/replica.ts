@@ -30,7 +30,7 @@ import {
   type SessionCommand,
   Sessions,
 } from "./sessions.ts";
-import { resultOf, type StateMachine } from "./state_machine.ts";
+import { captureResult, type StateMachine } from "./state_machine.ts";
 
 export type { ReplicaOptions, StateMachine };
 
@@ -50,10 +50,14 @@ interface SavedState {
 /** Heartbeats between two requests to rejoin the cluster. */
 const HELLO_TICKS = 2;
 /**
- * A snapshot is replaced after one entry for each this many characters, at the
- * earliest, so that saving a large state costs little for each entry.
+ * A large state is saved less often, so that its cost for each entry stays low: after
+ * a snapshot of a million characters, the next one waits for 10,000 entries.
  */
 const SNAPSHOT_CHARS_PER_ENTRY = 100;
+/** This share of the entries since the last snapshot stays, for followers that are a little behind. */
+const KEPT_SHARE = 0.25;
+/** Each process that uses a journal gets its own range of this many command numbers. */
+const COMMANDS_PER_PROCESS = 2 ** 32;
 
 const rafts = new WeakMap<
   AnyNode,
@@ -63,7 +67,6 @@ const rafts = new WeakMap<
 /**
  * The Raft of a node with a {@linkcode Replica}, for checks and displays.
  *
- * @param node The node.
  * @returns `undefined` for a node without a replica, and before `init`.
  */
 export function raftOf(node: AnyNode): Raft | undefined {
@@ -111,12 +114,12 @@ export class Replica<Command, Query> {
   #isFlushScheduled = false;
   /** The number of the next command in this process. */
   #nextNumber = 0;
+  /** The numbers of the commands that still wait for their results, in ascending order. */
   readonly #unsettled: Set<number> = new Set();
 
   /**
    * Registers the handlers of the messages between nodes.
    *
-   * @param node The node.
    * @param machine The state machine, in the same initial state on all nodes.
    * @param options Timeouts, limits and the journal.
    * @throws {RangeError} An option is out of range.
@@ -140,6 +143,7 @@ export class Replica<Command, Query> {
     if (settings.journal) {
       // Writes the member's id to the journal at once. Otherwise a crash of all
       // nodes could leave a cluster of which no server is a member.
+      // Unlike `after`, `every` waits for `init`. The first use of the Raft opens the journal.
       const stop = node.every(1, () => {
         stop();
         member.attempt(() => member.raft);
@@ -155,7 +159,10 @@ export class Replica<Command, Query> {
       }
     });
     for (const type of MESSAGE_TYPES) {
-      node.on(type, (message) => member.attempt(() => this.#receive(message)));
+      node.on<RaftMessage>(
+        type,
+        (message) => member.attempt(() => this.#receive(message)),
+      );
     }
     const flushSoon = () => this.#flushSoon();
     this.#rejoining = new Rejoining(node, member, flushSoon);
@@ -172,7 +179,6 @@ export class Replica<Command, Query> {
   /**
    * Applies a command on all nodes, exactly once.
    *
-   * @param command The command.
    * @param limits The time limit of the client's request: the second argument of its handler.
    * @returns The result of the state machine.
    * @throws {RpcError} The state machine's error. Or a definite error, such as code 11 when there is no leader, if the command was not applied and never will be. Or an indefinite error if it may have been applied.
@@ -182,30 +188,32 @@ export class Replica<Command, Query> {
     const number = this.#nextNumber++;
     this.#unsettled.add(number);
     return this.#requests.send(
-      () => {
-        const { raft, starts } = this.#member;
-        const session = raft.id;
-        if (!raft.log.members.includes(session)) {
-          throw notApplied(`${session} is not a member of the cluster yet`);
-        }
-        // Earlier processes with the same journal used the numbers below.
-        const first = (starts - 1) * 2 ** 32;
-        const [settled = number] = this.#unsettled;
-        const numbers = { number: first + number, settled: first + settled };
-        const { startsIndependently, random } = this.#node;
-        const sender = startsIndependently &&
-          { process: this.#process ??= uniqueName(random) };
-        return { command: { session, ...numbers, ...sender, command } };
-      },
+      () => ({ command: this.#toSessionCommand(command, number) }),
       { ...orNoOptions(limits), idempotent: true },
     ).finally(() => this.#unsettled.delete(number));
+  }
+
+  /** Adds the fields by which the cluster recognizes a duplicate of a command. */
+  #toSessionCommand(command: Command, number: number): SessionCommand {
+    const { raft, starts } = this.#member;
+    const session = raft.id;
+    if (!raft.log.members.includes(session)) {
+      throw notApplied(`${session} is not a member of the cluster yet`);
+    }
+    const base = (starts - 1) * COMMANDS_PER_PROCESS;
+    const [oldestUnsettled = number] = this.#unsettled;
+    const numbers = { number: base + number, settled: base + oldestUnsettled };
+    if (!this.#node.startsIndependently) {
+      return { session, ...numbers, command };
+    }
+    this.#process ??= uniqueName(this.#node.random);
+    return { session, ...numbers, process: this.#process, command };
   }
 
   /**
    * Answers a query from a state that includes every command that had completed
    * before this call.
    *
-   * @param query The query.
    * @param limits The time limit of the client's request: the second argument of its handler.
    * @returns The result of the state machine.
    * @throws {RpcError} The state machine's error, or the last attempt's if no leader answered in time.
@@ -224,7 +232,9 @@ export class Replica<Command, Query> {
     const { isBlank } = this.#member;
     const raft = this.#member.writtenRaft;
     if (!this.#mayContactPeers) return;
-    if (this.#ticks++ % HELLO_TICKS === 0) {
+    const isHelloDue = this.#ticks % HELLO_TICKS === 0;
+    this.#ticks++;
+    if (isHelloDue) {
       if (!isBlank) this.#rejoining.sayHello();
       if (isBlank || this.#node.startsIndependently) this.#founding.tick();
     }
@@ -235,8 +245,7 @@ export class Replica<Command, Query> {
     this.#flush();
   }
 
-  #receive({ src, body }: Message): void {
-    const message = body as unknown as RaftMessage;
+  #receive({ src, body: message }: Message<RaftMessage>): void {
     checkPeer(this.#node, src);
     this.#founding.heard(message);
     if (!this.#member.isOwn(message)) return;
@@ -264,8 +273,9 @@ export class Replica<Command, Query> {
   get #leadsFirst(): boolean {
     const { isRestarted, startsIndependently } = this.#node;
     const { starts, raft } = this.#member;
-    return this.#isFirst && !isRestarted && starts === 1 &&
-      (!startsIndependently || raft.currentTerm === 0);
+    const isFirstProcess = !isRestarted && starts === 1;
+    const mayDeposeLeader = startsIndependently && raft.currentTerm > 0;
+    return this.#isFirst && isFirstProcess && !mayDeposeLeader;
   }
 
   // ---- Output of the Raft ----
@@ -281,7 +291,7 @@ export class Replica<Command, Query> {
   #flush(): void {
     this.#isFlushScheduled = false;
     this.#requests.updateLeadership();
-    // Raft requires this before the rest. If it throws, the rest waits.
+    // The state must be durable before any output. If this throws, the output waits.
     this.#member.save();
     this.#launcher.reportLeader();
     const { snapshot, committed, reads, messages } = this.#member.raft.ready();
@@ -290,7 +300,7 @@ export class Replica<Command, Query> {
     for (const id of reads) {
       this.#requests.answer(
         id,
-        (query) => this.#resultOf(() => this.#machine.read(query as Query)),
+        (query) => this.#runMachine(() => this.#machine.read(query as Query)),
       );
     }
     const { cluster } = this.#member;
@@ -308,13 +318,13 @@ export class Replica<Command, Query> {
     const result = this.#sessions.apply(
       sessionCommand,
       (command) =>
-        this.#resultOf(() => this.#machine.apply(command as Command)),
+        this.#runMachine(() => this.#machine.apply(command as Command)),
     );
     this.#requests.settle(sessionCommand, result);
   }
 
-  #resultOf(method: () => unknown): Result {
-    return resultOf(method, (error) => report(this.#node, error));
+  #runMachine(method: () => unknown): Result {
+    return captureResult(method, (error) => report(this.#node, error));
   }
 
   #restore({ data }: Snapshot): void {
@@ -327,15 +337,15 @@ export class Replica<Command, Query> {
   #compact(): void {
     const { raft } = this.#member;
     const { commitIndex, log: { snapshot } } = raft;
-    const after = Math.max(
+    const interval = Math.max(
       this.#settings.compactAfter,
       snapshot.data.length / SNAPSHOT_CHARS_PER_ENTRY,
     );
-    if (commitIndex - snapshot.index < after) return;
+    if (commitIndex - snapshot.index < interval) return;
     const saved: SavedState = {
       state: this.#machine.save(),
       sessions: this.#sessions.save(),
     };
-    raft.compact(JSON.stringify(saved), Math.ceil(after / 4));
+    raft.compact(JSON.stringify(saved), Math.ceil(interval * KEPT_SHARE));
   }
 }

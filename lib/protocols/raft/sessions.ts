@@ -30,7 +30,11 @@ interface Session {
 }
 
 /** The sessions, as a snapshot contains them. */
-export type SavedSessions = [Member, number, [number, Result][]][];
+export type SavedSessions = [
+  member: Member,
+  settled: number,
+  results: [number: number, result: Result][],
+][];
 
 /**
  * The sessions of all members: a part of the replicated state. A session begins
@@ -58,7 +62,6 @@ export class Sessions {
   /**
    * The result of an applied command.
    *
-   * @param command The command.
    * @returns `undefined` if the command is not applied yet or is settled, or another process has used its number.
    */
   resultOf({ session, number, process }: SessionCommand): Result | undefined {
@@ -69,7 +72,6 @@ export class Sessions {
   /**
    * Applies a command, unless it was applied before.
    *
-   * @param command The command.
    * @param apply Applies the state machine's command.
    * @returns The result; `undefined` if the command is settled, its session has ended, or another process has used its number.
    */
@@ -85,20 +87,17 @@ export class Sessions {
       if (process !== undefined) result = { ...result, process };
       session.results.set(number, result);
     }
-    if (settled > session.settled) {
-      session.settled = settled;
-      for (const known of session.results.keys()) {
-        if (known < settled) session.results.delete(known);
-      }
-    }
+    forgetSettled(session, settled);
     return result.process === process ? result : undefined;
   }
 
   /** Returns all sessions, for a snapshot. */
   save(): SavedSessions {
-    return [...this.#sessions].map((
-      [member, { settled, results }],
-    ) => [member, settled, [...results]]);
+    const saved: SavedSessions = [];
+    for (const [member, { settled, results }] of this.#sessions) {
+      saved.push([member, settled, [...results]]);
+    }
+    return saved;
   }
 
   /**
@@ -111,5 +110,14 @@ export class Sessions {
     for (const [member, settled, results] of saved) {
       this.#sessions.set(member, { settled, results: new Map(results) });
     }
+  }
+}
+
+/** Drops the results that nobody will ask for again. */
+function forgetSettled(session: Session, settled: number): void {
+  if (settled <= session.settled) return;
+  session.settled = settled;
+  for (const number of session.results.keys()) {
+    if (number < settled) session.results.delete(number);
   }
 }

@@ -1,3 +1,5 @@
+import { isSameList } from "../../util/is_same_list.ts";
+
 /** The settings that all nodes of a cluster must share. */
 export interface Settings {
   nodeIds: readonly string[];
@@ -12,12 +14,12 @@ export interface Difference {
   text: string;
 }
 
-/** Compares another node's settings with these. Earlier versions announce no `nodeIds`. */
+/** Compares another node's settings with these. Its `nodeIds` are empty if it runs an older Gyre. */
 export function differenceOf(
   own: Settings,
   { nodeIds, workload }: Settings,
 ): Difference | undefined {
-  if (nodeIds.length > 0 && `${nodeIds}` !== `${own.nodeIds}`) {
+  if (nodeIds.length > 0 && !isSameList(nodeIds, own.nodeIds)) {
     const text = `runs with the nodes ${nodeIds}, not ${own.nodeIds}`;
     return { setting: "nodeIds", text };
   }

@@ -14,15 +14,9 @@ export interface StateMachine<Command, Query> {
    *
    * To refuse a command, throw an {@linkcode RpcError} without changing the
    * state. The client gets that error. Other errors are logged as failures.
-   *
-   * @param command The command.
    */
   apply(command: Command): unknown;
-  /**
-   * Answers a query without changing the state.
-   *
-   * @param query The query.
-   */
+  /** Answers a query without changing the state. */
   read(query: Query): unknown;
   /** Returns the whole state, for a snapshot. */
   save(): unknown;
@@ -37,10 +31,9 @@ export interface StateMachine<Command, Query> {
 /**
  * Runs a method of a state machine, and returns its result or its error.
  *
- * @param method The method.
  * @param onFailure Gets errors that are faults of the state machine.
  */
-export function resultOf(
+export function captureResult(
   method: () => unknown,
   onFailure: (error: unknown) => void,
 ): Result {

@@ -2,6 +2,7 @@
 import { firstMemberOf } from "./identity.ts";
 import type { Journal } from "./journal.ts";
 import { show } from "../../core/rpc/message.ts";
+import { isSameList } from "../../util/is_same_list.ts";
 import { Log } from "./log.ts";
 import {
   type Entry,
@@ -11,8 +12,12 @@ import {
 } from "./messages.ts";
 import type { StoredState } from "./raft.ts";
 
-/** The newest format. Format 2 lacks `founders`, and format 1 also lacks `format`. */
+/** The newest format. */
 const FORMAT = 3;
+/** The format without the field `founders`. */
+const FORMAT_WITHOUT_FOUNDERS = 2;
+/** The format that also lacks the field `format`. */
+const FIRST_FORMAT = 1;
 
 /** The journal's first line: the whole state. */
 interface PersistentState {
@@ -53,7 +58,6 @@ export class RaftStorage {
   /**
    * Reads the journal, and counts this process in it.
    *
-   * @param journal The journal.
    * @param member The member's id if the journal is empty.
    * @param members The initial configuration if the journal is empty.
    * @param nodeIds The ids of all nodes.
@@ -67,35 +71,19 @@ export class RaftStorage {
   ) {
     this.#journal = journal;
     const log = new Log(members);
-    const { snapshot } = log;
-    const node = `${serverOf(member)} of ${[...nodeIds].sort()}`;
-    const firstMembers = nodeIds.map(firstMemberOf);
-    const empty: PersistentState = {
+    const owner = formatOwner(serverOf(member), nodeIds);
+    const defaultFounders = nodeIds.map(firstMemberOf);
+    this.#written = replay(journal.read(), owner) ?? {
       format: FORMAT,
       starts: 0,
-      node,
+      node: owner,
       member,
-      founders: `${members}` === `${firstMembers}` ? undefined : members,
+      founders: isSameList(members, defaultFounders) ? undefined : members,
       currentTerm: 0,
-      snapshot,
+      snapshot: log.snapshot,
       entries: [],
     };
-    const [first, ...lines] = journal.read();
-    const state: PersistentState | null = first === undefined
-      ? empty
-      : parse(first, 0);
-    checkFormat(state);
-    const changes = lines.map((line, i) => parse(line, i + 1));
-    if (state?.node !== node) {
-      throw new Error(
-        `the journal belongs to ${
-          state?.node ?? "an unknown node"
-        }, not to ${node}: use a separate journal for each node, and new ones for each cluster`,
-      );
-    }
-    this.#written = { ...state };
-    this.founders = state.founders ?? firstMembers;
-    for (const change of changes) this.#change(change);
+    this.founders = this.#written.founders ?? defaultFounders;
     this.#written.starts++;
     this.#replace();
     log.restore(this.#written.snapshot);
@@ -128,27 +116,24 @@ export class RaftStorage {
    */
   save({ currentTerm, votedFor, log }: StoredState): void {
     const written = this.#written;
-    const { snapshot, lastIndex } = log;
+    const { snapshot } = log;
     if (!this.#isComplete || snapshot !== written.snapshot) {
       const entries = log.slice(snapshot.index + 1);
       Object.assign(written, { currentTerm, votedFor, snapshot, entries });
       return this.#replace();
     }
-    let index = lastIndex;
-    const isWritten = () =>
-      log.entryAt(index) === written.entries[index - snapshot.index - 1];
-    while (index > snapshot.index && !isWritten()) index--;
-    const same = index - snapshot.index;
-    if (
-      same === written.entries.length && index === lastIndex &&
-      currentTerm === written.currentTerm && votedFor === written.votedFor
-    ) return;
-    const entries = log.slice(index + 1);
+    const same = this.#countWrittenEntries(log);
+    const isLogWritten = same === written.entries.length &&
+      snapshot.index + same === log.lastIndex;
+    const isVoteWritten = currentTerm === written.currentTerm &&
+      votedFor === written.votedFor;
+    if (isLogWritten && isVoteWritten) return;
+    const entries = log.slice(snapshot.index + same + 1);
     const change: Change = { currentTerm, votedFor, same, entries };
     this.#isComplete = false;
     this.#journal.append(JSON.stringify(change));
     this.#isComplete = true;
-    this.#change(change);
+    applyChange(written, change);
   }
 
   /**
@@ -160,41 +145,82 @@ export class RaftStorage {
     if (!this.#isComplete) this.save(state);
   }
 
-  #change({ currentTerm, votedFor, same, entries }: Change): void {
-    const written = this.#written;
-    written.currentTerm = currentTerm;
-    written.votedFor = votedFor;
-    written.entries.length = same;
-    for (const entry of entries) written.entries.push(entry);
+  /** Returns the number of entries after the snapshot that the log and the journal share. */
+  #countWrittenEntries(log: Log): number {
+    const { snapshot, entries } = this.#written;
+    // Changes are at the end of the log, so the search starts there.
+    for (let count = log.lastIndex - snapshot.index; count > 0; count--) {
+      if (log.entryAt(snapshot.index + count) === entries[count - 1]) {
+        return count;
+      }
+    }
+    return 0;
   }
 
   #replace(): void {
     this.#isComplete = false;
     // Earlier versions can still read a journal that needs nothing new.
-    this.#written.format = this.#written.founders ? FORMAT : 2;
+    this.#written.format = this.#written.founders
+      ? FORMAT
+      : FORMAT_WITHOUT_FOUNDERS;
     this.#journal.replace(JSON.stringify(this.#written));
     this.#isComplete = true;
   }
 }
 
+function formatOwner(id: string, nodeIds: readonly string[]): string {
+  return `${id} of ${nodeIds.toSorted().join(",")}`;
+}
+
+/** Returns the node that a journal belongs to. Throws if its first line is damaged. */
+export function readOwner(
+  firstLine: string,
+): { id: string; nodeIds: string[] } {
+  const [id, nodeIds] = JSON.parse(firstLine).node.split(" of ");
+  return { id, nodeIds: nodeIds.split(",") };
+}
+
+/** Returns the state after all lines of a journal; `undefined` if it has none. */
+function replay(
+  lines: readonly string[],
+  owner: string,
+): PersistentState | undefined {
+  const [firstLine, ...changeLines] = lines;
+  if (firstLine === undefined) return undefined;
+  const state = parseLine<PersistentState | null>(firstLine, 1);
+  checkFormat(state?.format ?? FIRST_FORMAT);
+  const changes = changeLines.map((line, i) => parseLine<Change>(line, i + 2));
+  if (state?.node !== owner) {
+    const found = state?.node ?? "an unknown node";
+    throw new Error(
+      `the journal belongs to ${found}, not to ${owner}: use a separate journal for each node, and new ones for each cluster`,
+    );
+  }
+  for (const change of changes) applyChange(state, change);
+  return state;
+}
+
+function applyChange(state: PersistentState, change: Change): void {
+  state.currentTerm = change.currentTerm;
+  state.votedFor = change.votedFor;
+  state.entries.length = change.same;
+  for (const entry of change.entries) state.entries.push(entry);
+}
+
 /** Throws if a newer version has written the journal. */
-function checkFormat(state: Partial<PersistentState> | null): void {
-  const format = state?.format ?? 1;
-  if ([1, 2, FORMAT].includes(format)) return;
+function checkFormat(format: number): void {
+  if ([FIRST_FORMAT, FORMAT_WITHOUT_FOUNDERS, FORMAT].includes(format)) return;
+  const found = show(format);
   throw new Error(
-    `the journal has format ${
-      show(format)
-    }, but this version reads only formats up to ${FORMAT}: use the version that wrote it, or a new journal in a new cluster`,
+    `the journal has format ${found}, but this version reads only formats up to ${FORMAT}: use the version that wrote it, or a new journal in a new cluster`,
   );
 }
 
-function parse(line: string, i: number) {
+function parseLine<T>(line: string, lineNumber: number): T {
   try {
     return JSON.parse(line);
   } catch (cause) {
-    throw new Error(
-      `line ${i + 1} of the journal is not JSON: ${show(line)}`,
-      { cause },
-    );
+    const text = `line ${lineNumber} of the journal is not JSON: ${show(line)}`;
+    throw new Error(text, { cause });
   }
 }

@@ -1,4 +1,7 @@
-/** A successor is a cluster that continues from one journal of another. The name of its only founder records that. */
+/**
+ * A successor is a cluster that continues from one journal of another. The name of its
+ * only founder records that: "n2/abc@k3x9" continues from n2's journal of cluster k3x9.
+ */
 import { clusterIdOf, uniqueName } from "./identity.ts";
 import { MemoryJournal } from "./journal.ts";
 import { clusterNameOf } from "./journal_contents.ts";
@@ -16,13 +19,15 @@ export interface Source {
 
 /** Returns the source of a cluster with these founders, if it is a successor. */
 export function sourceIn(
-  [founder = ""]: readonly Member[] = [],
+  founders: readonly Member[] = [],
 ): Source | undefined {
+  const [founder] = founders;
+  if (founder === undefined) return undefined;
   const [, cluster] = founder.split("@");
   return cluster === undefined ? undefined : { id: serverOf(founder), cluster };
 }
 
-/** Returns a journal with the same log, of a new cluster whose only member is this node. */
+/** Returns the text of a successor's journal. It has the old log, and this node as its only member. */
 export function continued(
   { stored, founders }: RaftStorage,
   id: string,
@@ -32,14 +37,18 @@ export function continued(
   const member = memberOf(id, `${uniqueName(Math.random)}@${oldName}`);
   const { snapshot } = stored.log;
   const log = new Log([member]);
-  if (snapshot.index > 0) log.restore(snapshot);
-  // Only the commands of members are applied, so the log must name the old ones.
-  else log.append({ term: 1, members: founders });
+  if (snapshot.index > 0) {
+    log.restore(snapshot);
+  } else {
+    // Only the commands of members are applied, so the log must name the old ones.
+    log.append({ term: 1, members: founders });
+  }
   for (const entry of stored.log.slice(snapshot.index + 1)) log.append(entry);
   const currentTerm = stored.currentTerm + 1;
   log.append({ term: currentTerm, members: [member] });
   const journal = new MemoryJournal();
-  new RaftStorage(journal, member, [member], nodeIds)
-    .save({ currentTerm, votedFor: undefined, log }); // another snapshot: one line
-  return journal.read()[0]!;
+  const storage = new RaftStorage(journal, member, [member], nodeIds);
+  // This log is new to the storage, which therefore writes all of it as one line.
+  storage.save({ currentTerm, votedFor: undefined, log });
+  return journal.read().join("\n");
 }

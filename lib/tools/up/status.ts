@@ -3,7 +3,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { serverOf } from "../../protocols/raft/messages.ts";
 import type { Role } from "../../protocols/raft/raft.ts";
 import { deferred } from "../../util/deferred.ts";
-import { describeStandoff } from "../../protocols/nats/conflicts.ts";
+import { describeStandoff } from "../../protocols/nats/conflict_texts.ts";
 import {
   clusterOf,
   clustersOf,

@@ -1,4 +1,6 @@
 /** Announcements of made-up nodes, for tests without a server. */
+import { assert } from "@std/assert";
+import { isNonEmpty, type NonEmpty } from "../../../lib/util/non_empty.ts";
 import type { Presence } from "../../../lib/protocols/nats/presence.ts";
 import type { RaftState } from "../../../lib/protocols/raft/status.ts";
 
@@ -24,7 +26,7 @@ export interface Group {
 }
 
 /** Returns the announcements of a group. */
-export function announced(group: Group, startedAt = 0): Presence[] {
+export function announced(group: Group, startedAt = 0): NonEmpty<Presence> {
   const { all = THREE, members = all, workload, cluster, from } = group;
   const { hasLeader = false, hasData = false } = group;
   const ids = group.ids.split(",");
@@ -42,7 +44,7 @@ export function announced(group: Group, startedAt = 0): Presence[] {
     leader: hasLeader ? memberOf(ids[0]!) : undefined,
     ...{ isMember: true, term: 3, commitIndex: 0 },
   });
-  return ids.map((id) => ({
+  const nodes = ids.map((id) => ({
     ...{ id, workload, nodeIds: all.split(","), startedAt },
     ...{ owner: `${startedAt}`, host: "h", pid: 1, heard: [] },
     ...{ isStarting: false, isNew: false, hasClients: hasData },
@@ -50,4 +52,6 @@ export function announced(group: Group, startedAt = 0): Presence[] {
       ? { raft: raftOf(id), pendingRpcs: 0, ageMs: 0 }
       : undefined,
   }));
+  assert(isNonEmpty(nodes));
+  return nodes;
 }

@@ -1,6 +1,6 @@
 /** A value of `--recover` is for one failure. */
 import { assertEquals, assertStringIncludes, assertThrows } from "@std/assert";
-import { describeStop } from "../../../lib/protocols/nats/conflicts.ts";
+import { describeStop } from "../../../lib/protocols/nats/conflict_texts.ts";
 import { clustersOf } from "../../../lib/protocols/nats/election.ts";
 import type { Presence } from "../../../lib/protocols/nats/presence.ts";
 import {

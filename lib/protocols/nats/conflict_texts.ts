@@ -1,0 +1,58 @@
+/** Tells the operator why a node doesn't start, refuses clients or stops, and what to do. */
+import { listed } from "../../util/listed.ts";
+import type { NonEmpty } from "../../util/non_empty.ts";
+import { differenceOf, type Settings } from "../raft/settings.ts";
+import { collides, succeeds } from "./conflicts.ts";
+import { clusterOf, sourceOf } from "./election.ts";
+import type { Presence, Standoff } from "./presence.ts";
+import { nextValue } from "./recover_value.ts";
+
+/** Names the process that must end for a node to stop. That is its launcher, which would restart the node. */
+export function processText({ ownerPid, pid, host }: Presence): string {
+  return `process ${ownerPid ?? pid} on ${host}`;
+}
+
+/** Describes how the settings of another node differ, if they do, and the fix. */
+export function mismatchOf(own: Settings, other: Presence): string | undefined {
+  const difference = differenceOf(own, other);
+  if (difference === undefined) return undefined;
+  const fix = difference.setting === "workload"
+    ? "the same workload"
+    : `--nodes ${other.nodeIds} and choose nodes with --only`;
+  return `${other.id} ${difference.text}: use ${fix}, or another name with --cluster`;
+}
+
+/** Says why a node refuses clients, and what to do. */
+export function describeStandoff({ rival, isReplaced }: Standoff): string {
+  const cluster = isReplaced
+    ? "a cluster that --recover has made from this one, without its later writes"
+    : "another cluster of the same name";
+  return `refuses clients during a conflict: ${rival} is in ${cluster}. Stop all nodes of the cluster that you give up, then start the missing ones with new directories`;
+}
+
+/** Says why a node stops for its rivals, and what to do. */
+export function describeStop(
+  own: Presence,
+  rivals: NonEmpty<Presence>,
+): string {
+  const { id } = own;
+  const rival = rivals.find((other) => collides(own, other)) ?? rivals[0];
+  const source = sourceOf(rival);
+  if (source && succeeds(rival, own)) {
+    // A node joins with any value that it doesn't itself know to be spent.
+    const value = nextValue(source, [own]);
+    return `the cluster has continued from the journal of ${source.id}, without that of ${id}. The journal of ${id} may hold acknowledged writes that the cluster lacks. If you can do without them: add --recover ${value}, which sets it aside and joins`;
+  }
+  if (collides(own, rival)) {
+    return mismatchOf(own, rival) ??
+      `${id} has been started again as ${processText(rival)}: this one stops`;
+  }
+  const others = listed(rivals.map(({ id }) => id).sort());
+  const problem = `${id} has the data of another cluster than ${others}`;
+  const cluster = clusterOf(own);
+  if (cluster === undefined || !own.replica?.raft?.hasJournal) {
+    return `${problem}: to join them, start it again`;
+  }
+  const value = nextValue({ id, cluster }, [own, ...rivals]);
+  return `${problem}: to join them, start it with another directory. To continue from its data instead of theirs, stop all nodes, give the others new directories, and start all with --recover ${value}`;
+}

@@ -1,0 +1,151 @@
+/** A node or a client that takes part in a cluster from within the program's own process. */
+import process from "node:process";
+import type { AnyNode, LogLevel } from "../../core/node/node.ts";
+import { deferred } from "../../util/deferred.ts";
+import { LAUNCHER } from "../raft/status.ts";
+import { Admission } from "./admission.ts";
+import type { Connection } from "./connection.ts";
+import { Endpoint } from "./endpoint.ts";
+import { initLine, STARTER } from "./init.ts";
+import type { NodeState } from "./presence.ts";
+import { ReplicaWatch } from "./replica_watch.ts";
+import type { Subjects } from "./subjects.ts";
+
+interface ParticipantOptions {
+  id: string;
+  /** The ids of the cluster's nodes; `undefined` for a client. */
+  nodeIds: readonly string[] | undefined;
+  /** Whether the user wants an empty cluster. */
+  isNew: boolean;
+  log: (level: LogLevel, text: string) => unknown;
+  /** Prints a warning about the cluster. */
+  print: (text: string) => void;
+}
+
+/** Acts as a node's launcher: it announces the node, sends its `init`, and carries its messages. */
+export class Participant {
+  readonly #node: AnyNode;
+  readonly #connection: Connection;
+  readonly #options: ParticipantOptions;
+  readonly #endpoint: Endpoint;
+  readonly #watch: ReplicaWatch;
+  /** A client has none, because it can't be in conflict with a node. */
+  readonly #admission: Admission | undefined;
+  readonly #startedAt: number;
+  readonly #initReply = deferred<void>();
+  readonly #eviction = deferred<Error>();
+  #isInitialized = false;
+
+  constructor(
+    node: AnyNode,
+    connection: Connection,
+    subjects: Subjects,
+    options: ParticipantOptions,
+  ) {
+    const { id, nodeIds, isNew, log, print } = options;
+    this.#node = node;
+    this.#connection = connection;
+    this.#options = options;
+    this.#startedAt = node.now();
+    const receive = (line: string) => this.#receive(line);
+    this.#endpoint = new Endpoint(connection, subjects, id, receive, nodeIds);
+    this.#watch = new ReplicaWatch({
+      id,
+      isNew,
+      onChange: () => this.#admission?.update(),
+      // The node is still sending the report that this answers.
+      send: (line) => queueMicrotask(() => node.receive(line)),
+      print: (text) => log("info", text),
+    });
+    if (nodeIds === undefined) return;
+    this.#admission = new Admission(connection, subjects, {
+      nodeIds,
+      only: [id],
+      isNew,
+      print,
+      onEvicted: (_id, reason) => this.#evict(reason),
+      stateOf: () => this.#state,
+    });
+  }
+
+  /** Resolves with the reason once the node was closed because it lost a conflict. */
+  get evicted(): Promise<Error> {
+    return this.#eviction.promise;
+  }
+
+  /**
+   * Waits for objections of running nodes, and then initializes the node.
+   *
+   * @throws {Error} A node or the server objects, or `init` has failed.
+   */
+  async join(): Promise<void> {
+    const { id, nodeIds = [id], isNew } = this.#options;
+    const restarted = await this.#admission?.start();
+    this.#connectNode();
+    await this.#endpoint.open();
+    const { maxMessageBytes } = this.#connection;
+    const isRestarted = restarted?.has(id) ?? false;
+    const init = initLine(id, nodeIds, { isRestarted, isNew, maxMessageBytes });
+    this.#node.receive(init);
+    await this.#initReply.promise;
+    this.#isInitialized = true;
+  }
+
+  /** Closes the node, sends its last messages, and closes the connection. */
+  async close(): Promise<void> {
+    await this.#node.close();
+    await this.#connection.flush();
+    await this.#connection.close();
+  }
+
+  #connectNode(): void {
+    const connection = this.#connection;
+    this.#node.connect({
+      send() {}, // the node calls `sendTo` in place of it
+      sendTo: (line, dest, msgId) => this.#send(line, dest, msgId),
+      get maxMessageBytes() {
+        return connection.maxMessageBytes;
+      },
+      caughtUp: () => connection.flush(),
+      log: this.#options.log,
+    });
+  }
+
+  #receive(line: string): void {
+    const { id } = this.#options;
+    const isAdmitted = this.#admission?.admits(id, line, this.#endpoint) ??
+      true;
+    if (isAdmitted) this.#node.receive(line);
+  }
+
+  #send(line: string, dest: string, msgId: number | undefined): void {
+    if (dest === LAUNCHER) this.#watch.take(JSON.parse(line).body);
+    else if (dest === STARTER) this.#takeInitReply(line);
+    else this.#endpoint.send(line, { dest, msgId });
+  }
+
+  #takeInitReply(line: string): void {
+    const { body } = JSON.parse(line);
+    if (body.type === "init_ok") this.#initReply.resolve();
+    else this.#initReply.reject(new Error(`init failed: ${body.text}`));
+  }
+
+  get #state(): NodeState {
+    const uptimeMs = Math.round(this.#node.now() - this.#startedAt);
+    return {
+      ...this.#watch.state,
+      pid: process.pid,
+      heard: [...this.#endpoint.heard],
+      hasClients: this.#endpoint.hasClients,
+      pendingRpcs: this.#node.pendingCount,
+      uptimeMs: this.#isInitialized ? uptimeMs : undefined,
+    };
+  }
+
+  #evict(reason: Error): void {
+    const { log } = this.#options;
+    this.#endpoint.close();
+    log("error", reason.message);
+    this.close().then(() => this.#eviction.resolve(reason));
+  }
+}
