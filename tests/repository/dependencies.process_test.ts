@@ -249,7 +249,9 @@ test("the binary loads only the requested workload", () => {
   const uses: Record<string, string[]> = {
     "broadcast.ts": ["g_set.ts"],
     "g_counter.ts": ["pn_counter.ts"],
-    "replicated_kafka.ts": ["kafka.ts"],
+    "kafka.ts": ["kafka_log.ts", "kafka_requests.ts", "kafka_updates.ts"],
+    "kafka_log.ts": ["kafka_requests.ts"],
+    "replicated_kafka.ts": ["kafka_requests.ts"],
     "transactions.ts": ["operations.ts"],
     "txn_rw_register.ts": ["operations.ts"],
   };

@@ -51,7 +51,7 @@ export function broadcast(node: AnyNode, options: BroadcastOptions = {}): void {
   messagesOf(node, options);
 }
 
-/** Does the same as {@linkcode broadcast}, and returns the messages. */
+/** Does the same as {@linkcode broadcast}, and returns the node's set of messages. */
 export function messagesOf(
   node: AnyNode,
   options: BroadcastOptions = {},

@@ -1,6 +1,7 @@
 /** Requests that show pending RPC callbacks, and how they settle. */
 import { ErrorCode, RpcError } from "../../util/errors.ts";
-import { type Body, show } from "../../core/rpc/message.ts";
+import { isObject } from "../../util/is_object.ts";
+import { show } from "../../core/rpc/message.ts";
 import type { AnyNode, SendBody } from "../../core/node/node.ts";
 
 /**
@@ -28,13 +29,10 @@ export function callbacks(node: AnyNode): void {
 function ignore(): void {}
 
 function checkPayload(payload: unknown): asserts payload is SendBody {
-  if (
-    typeof payload !== "object" || payload === null ||
-    Array.isArray(payload)
-  ) {
+  if (!isObject(payload)) {
     throw malformed(`'payload' must be an object, got ${show(payload)}`);
   }
-  const { type, in_reply_to } = payload as Partial<Body>;
+  const { type, in_reply_to } = payload;
   if (typeof type !== "string") {
     throw malformed(`'payload.type' must be a string, got ${show(type)}`);
   }

@@ -27,13 +27,17 @@ export function gossipedSet(
   node: AnyNode,
   options: GossipSettings = {},
 ): GossipedSet {
-  const known = new Map<string, unknown>(); // by canonical JSON, so that equal elements have the same key
+  /** The elements by canonical JSON, so that equal objects are stored once. */
+  const known = new Map<string, unknown>();
   const gossip = new Gossip<unknown[]>(node, {
     merge(delta) {
-      const added = delta.filter((element) => {
+      const added: unknown[] = [];
+      for (const element of delta) {
         const key = canonical(element);
-        return !known.has(key) && known.set(key, element);
-      });
+        if (known.has(key)) continue;
+        known.set(key, element);
+        added.push(element);
+      }
       return added.length > 0 ? added : undefined;
     },
     join: (a, b) => [...a, ...b],

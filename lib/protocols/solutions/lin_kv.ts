@@ -3,7 +3,11 @@ import { canonical } from "../../util/canonical.ts";
 import { ErrorCode, RpcError } from "../../util/errors.ts";
 import type { Body } from "../../core/rpc/message.ts";
 import type { AnyNode } from "../../core/node/node.ts";
-import { Replica, type ReplicaOptions } from "../raft/replica.ts";
+import {
+  Replica,
+  type ReplicaOptions,
+  type StateMachine,
+} from "../raft/replica.ts";
 
 /**
  * Maelstrom's `lin-kv` clients wait for at least 1 s. An operation that times out
@@ -25,54 +29,31 @@ type Command =
  * request and its reply. Writes go through the log of a {@linkcode Replica}. For a
  * read, the leader only confirms with a majority that it still leads.
  *
- * This needs a majority of the nodes. Without one, an operation fails with error 11
- * if it had no effect and never will have, and with error 0 if that is unknown.
+ * This needs a majority of the nodes. Without one, an operation fails with the error
+ * `temporarilyUnavailable` if it had no effect and never will have, and with
+ * `timeout` if that is unknown.
  */
 export function linKv(node: AnyNode, options: ReplicaOptions = {}): void {
-  const registers = new Map<string, unknown>(); // by the canonical JSON of the key
-  const valueOf = (key: unknown) => {
-    const name = canonical(key);
-    if (registers.has(name)) return registers.get(name);
-    throw new RpcError(ErrorCode.keyDoesNotExist, `key ${name} does not exist`);
-  };
-  const replica = new Replica<Command, { key: unknown }>(node, {
-    apply(command) {
-      const name = canonical(command.key);
-      if (command.type === "write") {
-        registers.set(name, command.value);
-        return;
-      }
-      const isNew = command.create && !registers.has(name);
-      if (!isNew) checkEqual(valueOf(command.key), command.from);
-      registers.set(name, command.to);
-    },
-    read: ({ key }) => valueOf(key),
-    save: () => [...registers],
-    restore(state) {
-      registers.clear();
-      for (const [name, value] of state as [string, unknown][]) {
-        registers.set(name, value);
-      }
-    },
-  }, {
+  const replica = new Replica(node, createRegisters(), {
     ...options,
     unavailableAfterMs: options.unavailableAfterMs ?? UNAVAILABLE_AFTER_MS,
   });
 
   node.on("read", async ({ body }, limits) => ({
-    value: await replica.read({ key: field(body, "key") }, limits),
+    value: await replica.read({ key: requireField(body, "key") }, limits),
   }));
   node.on("write", async ({ body }, limits) => {
-    const [key, value] = [field(body, "key"), field(body, "value")];
+    const key = requireField(body, "key");
+    const value = requireField(body, "value");
     await replica.command({ type: "write", key, value }, limits);
     return {};
   });
   node.on("cas", async ({ body }, limits) => {
     const command = {
       type: "cas",
-      key: field(body, "key"),
-      from: field(body, "from"),
-      to: field(body, "to"),
+      key: requireField(body, "key"),
+      from: requireField(body, "from"),
+      to: requireField(body, "to"),
       create: body["create_if_not_exists"] === true,
     } as const;
     await replica.command(command, limits);
@@ -80,9 +61,39 @@ export function linKv(node: AnyNode, options: ReplicaOptions = {}): void {
   });
 }
 
+/** Creates the replicated state. */
+function createRegisters(): StateMachine<Command, { key: unknown }> {
+  /** The values, by the canonical JSON of their keys. */
+  let registers = new Map<string, unknown>();
+
+  function getValue(key: string): unknown {
+    if (registers.has(key)) return registers.get(key);
+    throw new RpcError(ErrorCode.keyDoesNotExist, `key ${key} does not exist`);
+  }
+
+  return {
+    apply(command) {
+      const key = canonical(command.key);
+      if (command.type === "write") {
+        registers.set(key, command.value);
+        return;
+      }
+      const createsKey = command.create && !registers.has(key);
+      if (!createsKey) checkEqual(getValue(key), command.from);
+      registers.set(key, command.to);
+    },
+    read: ({ key }) => getValue(canonical(key)),
+    save: () => [...registers],
+    restore(state) {
+      registers = new Map(state as [key: string, value: unknown][]);
+    },
+  };
+}
+
 /** Throws unless the current value of a register is the expected one. */
 function checkEqual(value: unknown, expected: unknown): void {
-  const [current, from] = [canonical(value), canonical(expected)];
+  const current = canonical(value);
+  const from = canonical(expected);
   if (current === from) return;
   throw new RpcError(
     ErrorCode.preconditionFailed,
@@ -90,7 +101,7 @@ function checkEqual(value: unknown, expected: unknown): void {
   );
 }
 
-function field(body: Body, name: string): unknown {
+function requireField(body: Body, name: string): unknown {
   if (Object.hasOwn(body, name)) return body[name];
   throw new RpcError(
     ErrorCode.malformedRequest,

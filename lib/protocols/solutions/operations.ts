@@ -16,7 +16,7 @@ export type Operation<F extends string> = [
  * @param write The type of the workload's writes, such as "append".
  * @throws {RpcError} The request has no valid list of operations.
  */
-export function operationsOf<F extends string>(
+export function readOperations<F extends string>(
   body: Body,
   write: F,
 ): Operation<F>[] {
@@ -25,13 +25,12 @@ export function operationsOf<F extends string>(
     throw malformed(`'txn' must be a list of operations, got ${show(txn)}`);
   }
   for (const operation of txn) {
-    const ok = Array.isArray(operation) && operation.length === 3 &&
+    const isValid = Array.isArray(operation) && operation.length === 3 &&
       (operation[0] === "r" || operation[0] === write);
-    if (ok) continue;
+    if (isValid) continue;
+    const actual = JSON.stringify(operation);
     throw malformed(
-      `an operation must be ["r", key, null] or ["${write}", key, value], got ${
-        JSON.stringify(operation)
-      }`,
+      `an operation must be ["r", key, null] or ["${write}", key, value], got ${actual}`,
     );
   }
   return txn;

@@ -5,8 +5,13 @@ import { star } from "../peers/topology.ts";
 import { show } from "../../core/rpc/message.ts";
 import type { AnyNode } from "../../core/node/node.ts";
 
-/** The sums of all increases and of all decreases, by node and incarnation. Both sums only grow. */
-type Counts = Record<string, readonly [up: number, down: number]>;
+/** The sums of one process's increases and decreases. Both only grow. */
+type Sums = readonly [up: number, down: number];
+
+/** The sums of some processes. A node is a new process after each restart. */
+type Counts = Record<string, Sums>;
+
+const ZERO: Sums = [0, 0];
 
 /** The time for which nodes collect updates, in ms. All nodes have an update within 1 s. */
 const DELAY_MS = 300;
@@ -22,7 +27,7 @@ const DELAY_MS = 300;
  *
  * A restarted node has lost its sums and begins new ones. The `add` requests of
  * the last 0.3 s before a crash may be lost. Each restart adds two numbers to the
- * state. A `delta` that is not an integer gets error 12.
+ * state. A `delta` that is not an integer is refused as malformed.
  */
 export function pnCounter(node: AnyNode): void {
   counter(node);
@@ -36,41 +41,56 @@ export function pnCounter(node: AnyNode): void {
  */
 export function counter(node: AnyNode, lowest?: number): () => number {
   const incarnation = node.random();
-  const counts = new Map<string, readonly [number, number]>();
+  const counts = new Map<string, Sums>();
   const gossip = new Gossip<Counts>(node, {
-    merge(delta) {
-      const updated = Object.entries(delta).filter(([key, [up, down]]) => {
-        const [knownUp, knownDown] = counts.get(key) ?? [0, 0];
-        if (up <= knownUp && down <= knownDown) return false;
-        counts.set(key, [Math.max(up, knownUp), Math.max(down, knownDown)]);
-        return true;
-      });
-      return updated.length > 0 ? Object.fromEntries(updated) : undefined;
-    },
+    merge: (update) => mergeCounts(counts, update),
     // `b` is newer, so its sums are at least as high.
     join: (a, b) => ({ ...a, ...b }),
     full: () => counts.size > 0 ? Object.fromEntries(counts) : undefined,
     topology: star({ hubDelayMs: DELAY_MS, leafDelayMs: DELAY_MS }),
   });
   node.on("add", ({ body: { delta } }) => {
-    const by = delta as number;
-    if (!Number.isSafeInteger(by) || by < (lowest ?? by)) {
-      const range = lowest === undefined ? "" : ` from ${lowest}`;
-      throw new RpcError(
-        ErrorCode.malformedRequest,
-        `add: 'delta' must be an integer${range}, got ${show(delta)}`,
-      );
-    }
-    const own = `${node.nodeId} ${incarnation}`;
-    const [up, down] = counts.get(own) ?? [0, 0];
-    gossip.add({ [own]: by > 0 ? [up + by, down] : [up, down - by] });
+    checkDelta(delta, lowest);
+    const process = `${node.nodeId} ${incarnation}`;
+    const [up, down] = counts.get(process) ?? ZERO;
+    const sums: Sums = delta > 0 ? [up + delta, down] : [up, down - delta];
+    gossip.add({ [process]: sums });
     return {};
   });
-  const valueNow = () => {
+  const currentValue = () => {
     let value = 0;
     for (const [up, down] of counts.values()) value += up - down;
     return value;
   };
-  node.on("read", () => ({ value: valueNow() }));
-  return valueNow;
+  node.on("read", () => ({ value: currentValue() }));
+  return currentValue;
+}
+
+/** Raises `counts` to the sums of an update, and returns the part of the update that was new. */
+function mergeCounts(
+  counts: Map<string, Sums>,
+  update: Counts,
+): Counts | undefined {
+  const raised: [process: string, sums: Sums][] = [];
+  for (const [process, sums] of Object.entries(update)) {
+    const [up, down] = sums;
+    const [knownUp, knownDown] = counts.get(process) ?? ZERO;
+    if (up <= knownUp && down <= knownDown) continue;
+    counts.set(process, [Math.max(up, knownUp), Math.max(down, knownDown)]);
+    raised.push([process, sums]);
+  }
+  return raised.length > 0 ? Object.fromEntries(raised) : undefined;
+}
+
+function checkDelta(
+  delta: unknown,
+  lowest: number | undefined,
+): asserts delta is number {
+  const isInteger = typeof delta === "number" && Number.isSafeInteger(delta);
+  if (isInteger && (lowest === undefined || delta >= lowest)) return;
+  const range = lowest === undefined ? "" : ` from ${lowest}`;
+  throw new RpcError(
+    ErrorCode.malformedRequest,
+    `add: 'delta' must be an integer${range}, got ${show(delta)}`,
+  );
 }

@@ -2,7 +2,7 @@
 import { canonical } from "../../util/canonical.ts";
 import type { AnyNode } from "../../core/node/node.ts";
 import { Replica, type ReplicaOptions } from "../raft/replica.ts";
-import { type Operation, operationsOf } from "./operations.ts";
+import { type Operation, readOperations } from "./operations.ts";
 
 /** The write operation of a workload. */
 interface Write<F extends string> {
@@ -22,12 +22,13 @@ function replicate<F extends string>(
   write: Write<F>,
   options: ReplicaOptions,
 ): void {
-  const values = new Map<string, unknown>(); // by the canonical JSON of the key
+  /** The values, by the canonical JSON of their keys. */
+  let values = new Map<string, unknown>();
   const execute = (txn: Operation<F>[]): Operation<F>[] =>
     txn.map(([f, key, value]) => {
-      const name = canonical(key);
-      if (f === "r") return [f, key, values.get(name) ?? null];
-      values.set(name, write.apply(values.get(name), value));
+      const keyJson = canonical(key);
+      if (f === "r") return [f, key, values.get(keyJson) ?? null];
+      values.set(keyJson, write.apply(values.get(keyJson), value));
       return [f, key, value];
     });
   const replica = new Replica<Operation<F>[], Operation<F>[]>(node, {
@@ -35,14 +36,11 @@ function replicate<F extends string>(
     read: execute,
     save: () => [...values],
     restore(state) {
-      values.clear();
-      for (const [name, value] of state as [string, unknown][]) {
-        values.set(name, value);
-      }
+      values = new Map(state as [key: string, value: unknown][]);
     },
   }, options);
   node.on("txn", async ({ body }, limits) => {
-    const txn = operationsOf(body, write.type);
+    const txn = readOperations(body, write.type);
     const isReadOnly = txn.every(([f]) => f === "r");
     const result = isReadOnly
       ? replica.read(txn, limits)
@@ -59,17 +57,16 @@ function replicate<F extends string>(
  *
  * Transactions are strict serializable: each one takes effect as a whole, at one
  * moment between its request and its reply. This needs a majority of the nodes.
- * Without one, a transaction fails with error 11 if it had no effect and never will
- * have, and with error 0 if that is unknown.
+ * Without one, a transaction fails with `temporarilyUnavailable` if it had no effect
+ * and never will have, and with `timeout` if that is unknown.
  */
 export function txnListAppend(
   node: AnyNode,
   options: ReplicaOptions = {},
 ): void {
-  const append = (list: unknown, element: unknown) => [
-    ...(list ?? []) as unknown[],
-    element,
-  ];
+  // The list is copied, because the result of an earlier read may refer to it.
+  const append = (list: unknown, element: unknown) =>
+    Array.isArray(list) ? [...list, element] : [element];
   replicate(node, { type: "append", apply: append }, options);
 }
 

@@ -2,9 +2,9 @@
 import { canonical } from "../../util/canonical.ts";
 import { chunks, Gossip } from "../peers/gossip.ts";
 import type { AnyNode } from "../../core/node/node.ts";
-import { operationsOf } from "./operations.ts";
+import { readOperations } from "./operations.ts";
 
-/** A write, as nodes send it. The write with the latest time wins. If times are equal, the writer decides. */
+/** A write, as nodes send it. The write with the latest time wins. At equal times, the greater `writer` wins. */
 type Write = readonly [
   key: unknown,
   value: unknown,
@@ -32,47 +32,56 @@ type Write = readonly [
  */
 export function txnRwRegister(node: AnyNode): void {
   const incarnation = node.random();
-  const registers = new Map<string, Write>(); // by canonical JSON of the key
+  /** The winning write of each key, by the key's canonical JSON. */
+  const registers = new Map<string, Write>();
   let time = 0;
   const gossip = new Gossip<Write[]>(node, {
-    merge(delta) {
-      const applied = delta.filter((write) => {
-        const key = canonical(write[0]);
-        time = Math.max(time, write[2]);
-        return isLater(write, registers.get(key)) && registers.set(key, write);
-      });
+    merge(writes) {
+      const applied: Write[] = [];
+      for (const write of writes) {
+        const [key, , writtenAt] = write;
+        time = Math.max(time, writtenAt);
+        const keyJson = canonical(key);
+        const current = registers.get(keyJson);
+        if (current && !isLater(write, current)) continue;
+        registers.set(keyJson, write);
+        applied.push(write);
+      }
       return applied.length > 0 ? applied : undefined;
     },
-    // The later write of a key is in `b`.
-    join: (a, b) => [
-      ...new Map([...a, ...b].map((write) => [canonical(write[0]), write]))
-        .values(),
-    ],
+    join: (older, newer) => keepLastPerKey([...older, ...newer]),
     split: chunks,
     full: () => registers.size > 0 ? [...registers.values()] : undefined,
   });
   node.on("txn", ({ body }) => {
-    const operations = operationsOf(body, "w");
+    const operations = readOperations(body, "w");
     const writer = `${node.nodeId} ${incarnation}`;
-    const own = new Map<string, Write>();
+    const ownWrites = new Map<string, Write>();
     time++;
     const txn = operations.map(([f, key, value]) => {
-      const name = canonical(key);
-      if (f === "w") own.set(name, [key, value, time, writer]);
-      const [, known = null] = own.get(name) ?? registers.get(name) ?? [];
-      return [f, key, known];
+      const keyJson = canonical(key);
+      if (f === "w") ownWrites.set(keyJson, [key, value, time, writer]);
+      const latest = ownWrites.get(keyJson) ?? registers.get(keyJson);
+      if (latest === undefined) return [f, key, null];
+      const [, latestValue] = latest;
+      return [f, key, latestValue];
     });
-    gossip.add([...own.values()]);
+    gossip.add([...ownWrites.values()]);
     return { txn };
   });
 }
 
-function isLater(
-  [, , time, writer]: Write,
-  known: Write | undefined,
-): boolean {
-  if (known === undefined || time !== known[2]) {
-    return time > (known?.[2] ?? -1);
+function isLater(write: Write, other: Write): boolean {
+  const [, , time, writer] = write;
+  const [, , otherTime, otherWriter] = other;
+  return time === otherTime ? writer > otherWriter : time > otherTime;
+}
+
+function keepLastPerKey(writes: readonly Write[]): Write[] {
+  const byKey = new Map<string, Write>();
+  for (const write of writes) {
+    const [key] = write;
+    byKey.set(canonical(key), write);
   }
-  return writer > known[3];
+  return [...byKey.values()];
 }

@@ -9,11 +9,15 @@ import type { AnyNode } from "../../core/node/node.ts";
  * about four billion restarts. Ids are in no order, and can be guessed.
  */
 export function uniqueIds(node: AnyNode): void {
-  const incarnation = [node.random(), node.random()]
-    .map((number) => Math.floor(number * 2 ** 32).toString(36)).join("");
+  const incarnation = draw32Bits(node) + draw32Bits(node);
   let count = 0;
   node.on(
     "generate",
     () => ({ id: `${node.nodeId}-${incarnation}-${count++}` }),
   );
+}
+
+/** Returns 32 random bits in base 36, which keeps ids short. */
+function draw32Bits(node: AnyNode): string {
+  return Math.floor(node.random() * 2 ** 32).toString(36);
 }

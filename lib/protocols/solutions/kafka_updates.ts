@@ -1,0 +1,92 @@
+/** The updates by which the nodes of `kafka` gossip about their logs, and how to batch them. */
+import type { Entry } from "./kafka_requests.ts";
+
+/**
+ * All messages that one node has added to a log at offsets of at least `from` and
+ * below `to`. The node promises never to add another one there.
+ */
+export interface Segment {
+  node: string;
+  key: string;
+  from: number;
+  to: number;
+  entries: readonly Entry[];
+}
+
+/** An update that nodes exchange. */
+export interface Update {
+  segments: Segment[];
+  /** The committed offsets that have grown, by log. */
+  committed: Record<string, number>;
+}
+
+/** Combines two updates. The committed offsets of the newer one are the higher ones. */
+export function joinUpdates(older: Update, newer: Update): Update {
+  return {
+    segments: joinSegments([...older.segments, ...newer.segments]),
+    committed: { ...older.committed, ...newer.committed },
+  };
+}
+
+/** Joins adjacent segments of the same node and log. */
+function joinSegments(segments: readonly Segment[]): Segment[] {
+  const joined: Segment[] = [];
+  const lastByNodeAndLog = new Map<string, Segment>();
+  for (const segment of segments) {
+    const id = `${segment.node} ${segment.key}`;
+    const last = lastByNodeAndLog.get(id);
+    if (last?.to === segment.from) {
+      last.to = segment.to;
+      last.entries = [...last.entries, ...segment.entries];
+    } else {
+      const copy = { ...segment }; // updates for other peers share the original
+      joined.push(copy);
+      lastByNodeAndLog.set(id, copy);
+    }
+  }
+  return joined;
+}
+
+/**
+ * Splits an update into pieces of a limited size. Each message, segment and committed
+ * offset counts as one part, but all committed offsets stay in the first piece.
+ */
+export function splitUpdate(
+  { segments, committed }: Update,
+  maxParts: number,
+): Update[] {
+  const capacity = 1 + maxParts; // room for one segment with `maxParts` messages
+  let piece: Update = { segments: [], committed };
+  let used = Object.keys(committed).length;
+  const pieces = [piece];
+  const shortSegments = segments.flatMap((segment) =>
+    splitSegment(segment, maxParts)
+  );
+  for (const segment of shortSegments) {
+    const size = 1 + segment.entries.length;
+    if (used + size > capacity) {
+      piece = { segments: [], committed: {} };
+      pieces.push(piece);
+      used = 0;
+    }
+    piece.segments.push(segment);
+    used += size;
+  }
+  return pieces;
+}
+
+/** Splits a segment into adjacent ones with at most `maxEntries` messages each. */
+function splitSegment(segment: Segment, maxEntries: number): Segment[] {
+  if (segment.entries.length <= maxEntries) return [segment];
+  const pieces: Segment[] = [];
+  let { from } = segment;
+  for (let start = 0; start < segment.entries.length; start += maxEntries) {
+    const end = start + maxEntries;
+    const entries = segment.entries.slice(start, end);
+    const nextOffset = segment.entries[end]?.[0];
+    const to = nextOffset ?? segment.to;
+    pieces.push({ ...segment, from, to, entries });
+    from = to;
+  }
+  return pieces;
+}
