@@ -19,7 +19,7 @@ export interface Check {
     acted: string,
   ): string | undefined;
   /**
-   * Checks the nodes at the end, after the quiet period.
+   * Checks the nodes at the end, when they have had time to recover from all faults.
    *
    * @param nodes The running nodes, by id.
    * @returns The problem, or `undefined` if there is none.

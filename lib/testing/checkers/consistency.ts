@@ -34,12 +34,13 @@ export type ConsistencyModel =
   | "strict-serializable";
 
 /**
- * Cycles of dependencies by Elle's names, the most severe first:
+ * Cycles of dependencies as Jepsen's checker Elle names them, the most severe first:
  * - `G0`: each transaction overwrites a value of the one before it.
- * - `G1c`: or reads a value of the one before it.
- * - `G-single-item`: or, once in the cycle, overwrites what the one before it read.
- * - `G-nonadjacent-item`: or does so several times, but never twice in a row.
- * - `G2-item`: or does so any number of times.
+ * - `G1c`: each one overwrites or reads a value of the one before it.
+ * - `G-single-item`: like `G1c`, with one anti-dependency: a transaction overwrites
+ *   a value that the one before it has read.
+ * - `G-nonadjacent-item`: with several anti-dependencies, but never two in a row.
+ * - `G2-item`: with any number of anti-dependencies.
  */
 export const CYCLES = [
   "G0",
@@ -53,49 +54,50 @@ export const CYCLES = [
 export type Cycle = typeof CYCLES[number];
 
 /**
- * Orders that a cycle may need besides data: none, that of each process, or
- * real time. The most severe cycles need none.
+ * The suffixes of cycles' names, the most severe first. A cycle without a suffix
+ * follows from reads and writes alone. The others also rely on the order of each
+ * client's requests, or on the order of all requests in real time.
  */
 export const CYCLE_ORDERS = ["", "-process", "-realtime"] as const;
 
-/** Suffix of a cycle's name: the order that it needs besides data. */
+/** The suffix of a cycle's name. */
 export type CycleOrder = typeof CYCLE_ORDERS[number];
 
-/** The anomalies that a consistency model prohibits. All models prohibit `G0`. */
-interface Prohibited {
+/** The rules of a consistency model. All models prohibit `G0`. */
+interface Rules {
   /** The mildest prohibited cycle. All that are more severe are prohibited, too. */
   cycles: Cycle;
   /** The strongest order that transactions must respect. */
   order?: CycleOrder;
-  /** `false` if transactions may read values of failed or unfinished ones. */
-  dirtyReads?: false;
+  /** Whether transactions may read values of failed or unfinished ones. */
+  allowsDirtyReads?: true;
   /** Whether a transaction must read the same value of a key each time. */
-  nonRepeatableReads?: true;
-  /** Whether two transactions must not overwrite the same value after reading it. `G2-item` includes this. */
-  lostUpdates?: true;
+  requiresRepeatableReads?: true;
+  /** Whether two transactions must not overwrite the same value after reading it. */
+  prohibitsLostUpdates?: true;
 }
 
-const READ_UNCOMMITTED: Prohibited = { cycles: "G0", dirtyReads: false };
-const READ_COMMITTED: Prohibited = { cycles: "G1c" };
-const CONSISTENT_VIEW: Prohibited = {
+const READ_UNCOMMITTED: Rules = { cycles: "G0", allowsDirtyReads: true };
+const READ_COMMITTED: Rules = { cycles: "G1c" };
+const CONSISTENT_VIEW: Rules = {
   cycles: "G-single-item",
-  lostUpdates: true,
+  prohibitsLostUpdates: true,
 };
-const READ_ATOMIC: Prohibited = { cycles: "G1c", nonRepeatableReads: true };
-const UPDATE_ATOMIC: Prohibited = { ...READ_ATOMIC, lostUpdates: true };
-const SNAPSHOT_ISOLATION: Prohibited = {
+const READ_ATOMIC: Rules = { cycles: "G1c", requiresRepeatableReads: true };
+const UPDATE_ATOMIC: Rules = { ...READ_ATOMIC, prohibitsLostUpdates: true };
+const SNAPSHOT_ISOLATION: Rules = {
   ...UPDATE_ATOMIC,
   cycles: "G-nonadjacent-item",
 };
-const SERIALIZABLE: Prohibited = {
+const SERIALIZABLE: Rules = {
   cycles: "G2-item",
-  nonRepeatableReads: true,
+  requiresRepeatableReads: true,
 };
 const BY_PROCESS = { order: "-process" } as const;
 const IN_REAL_TIME = { order: "-realtime" } as const;
 
 /** As in `elle.consistency-model`, for the anomalies that Gyre's checks find. */
-const MODELS: Readonly<Record<ConsistencyModel, Prohibited>> = {
+const MODELS: Readonly<Record<ConsistencyModel, Rules>> = {
   "read-uncommitted": READ_UNCOMMITTED,
   "strong-session-read-uncommitted": { ...READ_UNCOMMITTED, ...BY_PROCESS },
   "strong-read-uncommitted": { ...READ_UNCOMMITTED, ...IN_REAL_TIME },
@@ -105,7 +107,7 @@ const MODELS: Readonly<Record<ConsistencyModel, Prohibited>> = {
   "monotonic-atomic-view": READ_COMMITTED,
   "strong-session-read-committed": { ...READ_COMMITTED, ...BY_PROCESS },
   "strong-read-committed": { ...READ_COMMITTED, ...IN_REAL_TIME },
-  "cursor-stability": { ...READ_COMMITTED, lostUpdates: true },
+  "cursor-stability": { ...READ_COMMITTED, prohibitsLostUpdates: true },
   "consistent-view": CONSISTENT_VIEW,
   "forward-consistent-view": CONSISTENT_VIEW,
   "update-serializable": CONSISTENT_VIEW,
@@ -144,39 +146,41 @@ export type Anomaly =
   | `${Cycle}${CycleOrder}`;
 
 /**
- * The anomalies that must not occur if all of some consistency models hold.
+ * Returns the anomalies that at least one of the models prohibits.
  *
  * @throws {RangeError} A model doesn't exist.
  */
 export function prohibitedBy(
   models: readonly ConsistencyModel[],
 ): ReadonlySet<Anomaly> {
-  const anomalies = new Set<Anomaly>();
-  for (const model of models) {
-    if (!Object.hasOwn(MODELS, model)) {
-      throw new RangeError(
-        `'consistencyModels' must be some of ${
-          CONSISTENCY_MODELS.join(", ")
-        }: current value has ${JSON.stringify(model)}`,
-      );
-    }
-    const { cycles, order = "", ...reads } = MODELS[model];
-    if (reads.dirtyReads !== false) {
-      for (const name of ["incompatible-order", "G1a", "G1b"] as const) {
-        anomalies.add(name);
-      }
-    }
-    if (reads.nonRepeatableReads) {
-      anomalies.add("non-repeatable-read");
-      // Elle compares a transaction's reads with its own operations only from read-atomic upwards.
-      if (model !== "repeatable-read") anomalies.add("internal");
-    }
-    if (reads.lostUpdates) anomalies.add("lost-update");
-    for (const cycle of CYCLES.slice(0, CYCLES.indexOf(cycles) + 1)) {
-      anomalies.add(cycle);
-      anomalies.add(`${cycle}${order}`);
-    }
-  }
+  const anomalies = new Set(models.flatMap(listProhibited));
+  // A lost update is a special case of this cycle, so it would be reported twice.
   if (anomalies.has("G2-item")) anomalies.delete("lost-update");
+  return anomalies;
+}
+
+function listProhibited(model: ConsistencyModel): Anomaly[] {
+  if (!Object.hasOwn(MODELS, model)) {
+    const known = CONSISTENCY_MODELS.join(", ");
+    const unknown = JSON.stringify(model);
+    throw new RangeError(
+      `'consistencyModels' must be some of ${known}: current value has ${unknown}`,
+    );
+  }
+  const rules = MODELS[model];
+  const anomalies: Anomaly[] = [];
+  if (!rules.allowsDirtyReads) {
+    anomalies.push("incompatible-order", "G1a", "G1b");
+  }
+  if (rules.requiresRepeatableReads) {
+    anomalies.push("non-repeatable-read");
+    // Elle prohibits this only in models that imply read-atomic.
+    if (model !== "repeatable-read") anomalies.push("internal");
+  }
+  if (rules.prohibitsLostUpdates) anomalies.push("lost-update");
+  for (const cycle of CYCLES.slice(0, CYCLES.indexOf(rules.cycles) + 1)) {
+    anomalies.push(cycle);
+    if (rules.order) anomalies.push(`${cycle}${rules.order}`);
+  }
   return anomalies;
 }

@@ -7,8 +7,8 @@ import type { Finding, HistoryEntry } from "./history.ts";
 /** Options of {@linkcode checkEcho}. */
 export interface EchoOptions {
   /**
-   * Whether a node may refuse an operation. In Maelstrom's `echo` it may not, but
-   * it may send no reply. A request that the network garbled may always be refused
+   * Whether a node may answer with an error. Maelstrom's `echo` forbids that,
+   * although it tolerates a missing reply. A request that the network garbled may always be refused
    * as malformed.
    *
    * @default {true}
@@ -20,6 +20,7 @@ export interface EchoOptions {
  * Checks that each operation of one kind returned its own value.
  *
  * @param history Operations of any kinds.
+ * @param f The kind of operation to check.
  * @param options Whether a node may refuse an operation.
  */
 export function checkEcho(
@@ -27,23 +28,31 @@ export function checkEcho(
   f = "echo",
   { refusable = true }: EchoOptions = {},
 ): Finding[] {
-  const all = history.filter((entry) => entry.f === f);
-  const echoes = all.filter(({ status }) => status === "ok");
-  const problems: Problem[] = [];
-  for (const echo of echoes) {
-    const { index, value, result } = echo;
-    const [sent, got] = [canonical(value), canonical(result)];
-    if (sent === got) continue;
-    const text = `operation ${index}: ${sent} came back as ${got}`;
-    const values = [result, value];
-    problems.push(problem("wrong-value", [echo], text, { values }));
-  }
-  for (const echo of refusable ? [] : all) {
-    const { index, value, status, code, error } = echo;
-    if (status !== "fail" || code === ErrorCode.malformedRequest) continue;
-    const sent = canonical(value);
-    const text = `operation ${index}: ${sent} was refused with error ${error}`;
-    problems.push(problem("unavailable", [echo], text));
-  }
-  return finding("echo", problems, `${echoes.length} echoes`);
+  const echoes = history.filter((entry) => entry.f === f);
+  const answered = echoes.filter(({ status }) => status === "ok");
+  const changed = answered.filter(isChanged).map(reportChange);
+  const refused = refusable ? [] : echoes.filter(isRefused).map(reportRefusal);
+  return finding("echo", [...changed, ...refused], `${answered.length} echoes`);
+}
+
+function isChanged({ value, result }: HistoryEntry): boolean {
+  return canonical(value) !== canonical(result);
+}
+
+function isRefused({ status, code }: HistoryEntry): boolean {
+  return status === "fail" && code !== ErrorCode.malformedRequest;
+}
+
+function reportChange(echo: HistoryEntry): Problem {
+  const { index, value, result } = echo;
+  const sent = canonical(value);
+  const text = `operation ${index}: ${sent} came back as ${canonical(result)}`;
+  return problem("wrong-value", [echo], text, { values: [result, value] });
+}
+
+function reportRefusal(echo: HistoryEntry): Problem {
+  const sent = canonical(echo.value);
+  const text =
+    `operation ${echo.index}: ${sent} was refused with error ${echo.error}`;
+  return problem("unavailable", [echo], text);
 }

@@ -1,4 +1,4 @@
-/** The data of a problem. Programs read this, and people read its `text`. */
+/** The machine-readable description of a problem that a checker has found. */
 
 /**
  * The kind of a problem. Different checks may find the same kind.
@@ -8,7 +8,7 @@
  * - `wrong-value`: a result differs from the only correct one.
  * - `wrong-sum`: a counter is wrong. `values` has the result, and the least and the greatest possible sum.
  * - `missing-values`: a result lacks `values`, which clients had added.
- * - `kept-callback`: a count includes callbacks that should have gone. `keys` has the `msg_id`s of RPCs of which at least one stayed.
+ * - `kept-callback`: a count includes callbacks that should have gone. `keys` has the `msg_id`s of the suspects; at least one of them was kept.
  * - `unsent-value`: a result has a value that no client had stored.
  * - `duplicate`: a value, id or offset occurs twice.
  * - `stale-read`: a node returned something older than it had confirmed or returned before.
@@ -26,7 +26,7 @@
  * - `no-progress`: a healthy node answered no probe, or no final request. The other `nodes` were out of reach in the `period`.
  * - `data-race`: the race detector of a program has reported one.
  * - `no-set-up`: a node did not answer `init`, or the workload's first request.
- * - `unsupported`: a node has no handler for such a request.
+ * - `unsupported`: a node has no handler for a `type` of request.
  * - `malformed-reply`: a reply has the wrong type or fields. `keys` has the missing fields.
  * - `repeated-reply`, `overdue-reply`: a client got a second reply, or one after its timeout.
  * - `unknown-receiver`: a node sent a message to the id in `values`, which doesn't exist.

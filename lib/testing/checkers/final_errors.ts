@@ -1,16 +1,20 @@
-/** Finds a node that keeps refusing a final request. Maelstrom ignores such a node, and so checks nothing on it. */
+/**
+ * Finds a node that keeps refusing a final request: one that is sent at the end of a
+ * run, when the network is healthy. Maelstrom ignores such a node, and so never
+ * checks its state.
+ */
 import { canonical } from "../../util/canonical.ts";
 import { ErrorCode } from "../../util/errors.ts";
 import { groupBy } from "../../util/group_by.ts";
 import { problem } from "./finding.ts";
-import type { Finding, HistoryEntry } from "./history.ts";
+import { type Finding, type HistoryEntry, requestTypeOf } from "./history.ts";
 
-/** A search repeats a refused final request this often, because a node may refuse it until it knows a leader. */
+/** The number of retries of a refused final request. A node may refuse it until it knows a leader. */
 export const FINAL_REPEATS = 4;
-/** The time over which those repeats are spread, in ms. */
+/** The time over which those retries are spread, in ms. */
 export const FINAL_PATIENCE_MS = 30_000;
 
-/** These errors answer a request, unlike those that refuse it. */
+/** The errors that can be the correct answer of a healthy node. */
 const ANSWERS: readonly (number | undefined)[] = [
   ErrorCode.keyDoesNotExist,
   ErrorCode.keyAlreadyExists,
@@ -23,29 +27,29 @@ export function isServed({ status, code }: HistoryEntry): boolean {
   return status === "ok" || ANSWERS.includes(code);
 }
 
-/** Whether a request got any other error. */
+/** Whether a request got an error that can't be its right answer. */
 export function isRefused(entry: HistoryEntry): boolean {
   return entry.code !== undefined && !isServed(entry);
 }
 
-/** Returns a finding for the first node that has refused all repeats of a final request. */
+/** Returns a finding for the first node that has refused all retries of a final request. */
 export function checkFinalErrors(history: readonly HistoryEntry[]): Finding[] {
-  const repeats = history.filter(({ final, probe, follows }) =>
+  // The history marks retries as probes.
+  const retries = history.filter(({ final, probe, follows }) =>
     final && probe && follows === undefined
   );
   const byRequest = groupBy(
-    repeats,
+    retries,
     ({ node, request }) => `${node} ${canonical(request)}`,
   );
   const last = [...byRequest.values()]
     .map((attempts) => attempts[FINAL_REPEATS - 1])
     .find((attempt) => attempt !== undefined && isRefused(attempt));
   if (last === undefined) return [];
-  const { node, request, f, error } = last;
-  const type = request?.type ?? f;
-  const text = `${node} refused its final "${type}" ${
-    FINAL_REPEATS + 1
-  } times on a healthy network: ${error}`;
+  const type = requestTypeOf(last);
+  const attempts = 1 + FINAL_REPEATS;
+  const text =
+    `${last.node} refused its final "${type}" ${attempts} times on a healthy network: ${last.error}`;
   const facts = problem("unavailable", [last], text, { type });
   return [{ check: "progress", outcome: "fail", ...facts }];
 }

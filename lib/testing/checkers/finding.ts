@@ -1,7 +1,6 @@
 /** Turns the problems that a checker found into findings. */
 import { canonical } from "../../util/canonical.ts";
 import { bigintOf } from "../../util/exact_json.ts";
-import { groupBy } from "../../util/group_by.ts";
 import type { Facts, FindingKind } from "./facts.ts";
 import type { Finding, HistoryEntry } from "./history.ts";
 
@@ -13,7 +12,11 @@ export interface Problem extends Facts {
   text: string;
 }
 
-/** Creates a problem of some operations and their nodes. The first operation shows it. */
+/**
+ * Creates a problem that refers to some operations and their nodes.
+ *
+ * @param entries The operation with the wrong result, then those that it contradicts.
+ */
 export function problem(
   kind: FindingKind,
   entries: readonly HistoryEntry[],
@@ -40,39 +43,54 @@ export function keyProblem(
   return problem(kind, entries, text, { keys: [key], values });
 }
 
-/** Returns the successful operations whose results have the right shape, and a problem for each of the others. */
-export function byShape(
+/**
+ * Returns the successful operations whose results have the right shape, and a
+ * problem for each of the other successful ones.
+ */
+export function splitByShape(
   history: readonly HistoryEntry[],
   hasShape: (entry: HistoryEntry) => boolean,
-  nameOf: (entry: HistoryEntry) => string,
+  describe: (entry: HistoryEntry) => string,
 ): { ok: HistoryEntry[]; malformed: Problem[] } {
-  const groups = groupBy(
-    history.filter((one) => one.status === "ok"),
-    hasShape,
-  );
-  const malformed = (groups.get(false) ?? []).map((entry) => {
-    const { result } = entry;
-    const text = `${nameOf(entry)} was answered by ${canonical(result)}`;
-    return problem("malformed-result", [entry], text, { values: [result] });
-  });
-  return { ok: groups.get(true) ?? [], malformed };
+  const ok: HistoryEntry[] = [];
+  const malformed: Problem[] = [];
+  for (const entry of history) {
+    if (entry.status !== "ok") continue;
+    if (hasShape(entry)) {
+      ok.push(entry);
+    } else {
+      const result = canonical(entry.result);
+      const text = `${describe(entry)} was answered by ${result}`;
+      const values = [entry.result];
+      malformed.push(problem("malformed-result", [entry], text, { values }));
+    }
+  }
+  return { ok, malformed };
 }
 
-/** Returns a finding for each of the first problems, or one with the text `passed` if there are none. */
+/** Returns the failures of a check, or a pass with `passText` if it found no problem. */
 export function finding(
   check: string,
   problems: readonly Problem[],
-  passed: string,
+  passText: string,
 ): Finding[] {
-  if (problems.length === 0) return [{ check, outcome: "pass", text: passed }];
-  const listed = problems.slice(0, MAX_LISTED);
-  const unlisted = problems.length - listed.length;
-  const rest = unlisted > 0 ? [{ text: `and ${unlisted} more`, unlisted }] : [];
-  return [...listed, ...rest].map((one) => ({
-    check,
-    outcome: "fail",
-    ...one,
-  }));
+  if (problems.length > 0) return toFailures(check, problems);
+  return [{ check, outcome: "pass", text: passText }];
+}
+
+/** Returns a failure for each of the first problems, and one more that counts the rest. */
+export function toFailures(
+  check: string,
+  problems: readonly Problem[],
+): Finding[] {
+  const outcome = "fail";
+  const failures = problems.slice(0, MAX_LISTED)
+    .map((listed): Finding => ({ check, outcome, ...listed }));
+  const unlisted = problems.length - failures.length;
+  if (unlisted > 0) {
+    failures.push({ check, outcome, text: `and ${unlisted} more`, unlisted });
+  }
+  return failures;
 }
 
 /** Returns the finding of a check that could neither pass nor fail. */
@@ -84,14 +102,11 @@ export function undecided(
   return { check, outcome: "unknown", text, kind };
 }
 
-/** Returns the values of canonical texts. Checkers compare those, but findings contain values. */
-export function valuesOf(...texts: readonly string[]): unknown[] {
-  return texts.map(valueOf);
-}
-
-/** Returns the value of one canonical text. */
-export function valueOf(text: string): unknown {
+/** The inverse of {@linkcode canonical}. Checkers compare values as JSON, but findings contain the values. */
+export function parseCanonical(text: string): unknown {
+  const bigint = bigintOf(text);
+  if (bigint !== undefined) return bigint;
+  // `JSON.parse` would reject "Infinity" and "NaN".
   const number = Number(text);
-  return bigintOf(text) ??
-    (String(number) === text ? number : JSON.parse(text));
+  return String(number) === text ? number : JSON.parse(text);
 }

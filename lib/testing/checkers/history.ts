@@ -19,7 +19,11 @@ export type OperationStatus = "ok" | "fail" | "info";
 export interface HistoryEntry extends Operation {
   /** The operation's number. Final operations come last. */
   index: number;
-  /** The client and the number of its earlier operations with status "info". The operations of one process happen one after the other. */
+  /**
+   * The logical process, such as "c1.0", whose operations never overlap. An
+   * operation with status "info" may still be running, so its client continues
+   * as a new process, "c1.1".
+   */
   process: string;
   /** The node that got the request. */
   node: string;
@@ -43,13 +47,16 @@ export interface HistoryEntry extends Operation {
   code?: number;
   /** The other fields of the error reply, such as the leader to ask instead. */
   details?: Readonly<Record<string, unknown>>;
-  /** Whether it is a final operation, sent after the quiet period. */
+  /** Whether it is a final operation, sent after the load and the faults have ended and the nodes have had time to recover. */
   final: boolean;
-  /** Whether it is a probe, repeated after the faults until it succeeds. A final one repeats a refused request. */
+  /**
+   * Whether it is a probe: a request that is repeated after the faults, to see
+   * whether the node recovers. Retries of a refused final request are probes, too.
+   */
   probe?: boolean;
-  /** The number of the operation that it follows: see the workload's `followUp`. */
+  /** The `index` of the operation that triggered this one, as a poll triggers a commit. */
   follows?: number;
-  /** The node's incarnation, if the node did not restart between request and reply. */
+  /** The node's incarnation, which grows with each restart. Absent if the node restarted between request and reply. */
   incarnation?: number | undefined;
 }
 
@@ -68,4 +75,9 @@ export interface Finding extends Facts {
 /** Counts requests as Maelstrom counts operations: with the final ones, and without those that follow up another. */
 export function requestsOf(history: readonly HistoryEntry[]): number {
   return history.filter(({ follows }) => follows === undefined).length;
+}
+
+/** Returns the `type` of an operation's request, or the kind of the operation if the history records no requests. */
+export function requestTypeOf({ request, f }: HistoryEntry): string {
+  return request?.type ?? f;
 }

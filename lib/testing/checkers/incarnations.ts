@@ -1,4 +1,7 @@
-/** The incarnations of nodes in a history: a node gets a new one when it restarts. */
+/**
+ * Tells apart the processes that have run a node. Each restart begins a new
+ * process, with a higher incarnation number and an empty memory.
+ */
 import { groupBy } from "../../util/group_by.ts";
 import type { HistoryEntry } from "./history.ts";
 

@@ -1,112 +1,60 @@
-/** Checks the invariants of a node from outside, while it runs. */
+/**
+ * Checks the invariants of a node's RPCs from outside, while it runs. A "turn" is
+ * one turn of the node's event loop, and a "reap" one pass over its expired RPCs.
+ */
 import { ErrorCode, type RpcError } from "../../util/errors.ts";
 import type { Body, Message } from "../../core/rpc/message.ts";
 import type { AnyNode } from "../../core/node/node.ts";
 import type { ReapReport } from "../../core/rpc/rpc_stats.ts";
 import { listenersOf } from "../../util/abort_listeners.ts";
 import { mayAnswer, type ObservedRpc } from "./observed_rpc.ts";
-import type { Sometimes } from "./sometimes.ts";
+import type { Invariant, ObservedLimits, OracleWorld } from "./oracle_world.ts";
+import { ReapChecker, TIMER_RESOLUTION_MS } from "./reap_checker.ts";
 
+export { type Invariant, INVARIANTS } from "./oracle_world.ts";
+
+/** A node must recognize late and duplicate replies to this many of its latest messages. */
+const REMEMBERED_MESSAGES = 16_384;
 /**
- * The invariants that a simulation checks for each node, with descriptions. Their
- * names are the `check` of a {@linkcode Violation}.
+ * A timer may fire in vain once because its RPC was settled in the meantime, and
+ * once because rounding moved the deadline beyond it.
  */
-export const INVARIANTS = {
-  "exactly-once": "each RPC's callback is called exactly once",
-  "nothing-leaks": "only pending RPCs keep callbacks and listeners in memory",
-  "never-early":
-    "no RPC times out before its deadline, or while its reply can be read",
-  "in-order": "RPCs time out in the order of their deadlines, then of sending",
-  "in-proportion":
-    "no timer is set without a pending RPC, and few fire in vain",
-  "no-long-stalls": "the reaper yields to the event loop every few ms",
-  "replies-checked":
-    "a reply settles an RPC only if it comes from the node that was asked",
-  "bounded": "no more RPCs are pending than the limit allows",
-  "bad-input":
-    "invalid input doesn't end the node, which sends only valid messages",
-  "failures-contained":
-    "a callback or handler that throws affects nothing else",
-  "reported": "`onReap` gets the number and age of the RPCs that timed out",
-  "every-line": "stdin and stdout lose, change, reorder and delay no line",
-} as const;
+const IDLE_WAKES_PER_RPC = 2;
 
-/** The name of an invariant. */
-export type Invariant = keyof typeof INVARIANTS;
+/** The counters of `node.stats()` that the oracle predicts. */
+const RPC_COUNTERS = ["registered", "replied", "reaped", "cancelled"] as const;
+const REPLY_COUNTERS = ["late", "duplicate", "stray", "unknown"] as const;
+type Counter =
+  | typeof RPC_COUNTERS[number]
+  | typeof REPLY_COUNTERS[number]
+  | "invalid_lines";
 
-/** The environment of an {@linkcode RpcOracle}: the process that runs the node. */
-export interface OracleWorld {
-  /** Returns the time on the node's clock, in ms. */
-  now(): number;
-  /** Returns the number of messages sent so far, by anyone. */
-  messages(): number;
-  /** Returns the number of the node's timers. */
-  timers(): number;
-  /** Returns the number of timers without a delay. They continue long work. */
-  slices(): number;
-  /** Returns the number of timers for periodic and delayed work. */
-  periodic(): number;
-  /** Whether the reply to an RPC has arrived but is unread. */
-  waitsInInput(rpc: ObservedRpc): boolean;
-  /** Whether the inbox is looking for unread input. */
-  catchingUp(): boolean;
-  /** Returns the last time at which something kept the process from running, in ms on the node's clock. */
-  heldUpUntil(): number;
-  /** Counts a rare event. */
-  happened(what: Sometimes): void;
-  /** Reports a broken invariant. */
-  violated(invariant: Invariant, text: string): void;
+/** An RPC that is no longer pending. */
+interface EndedRpc {
+  dest: string;
+  /** The counter that a further reply from `dest` must increase. */
+  nextReply: "duplicate" | "late";
 }
-
-/** Limits of the node. */
-export interface ObservedLimits {
-  /** The maximum number of pending RPCs. */
-  maxPending: number;
-  /** The interval at which the node looks for expired RPCs, in ms; 0 if it looks at each deadline. */
-  reapIntervalMs: number;
-  /** The longest time for which an expired RPC waits for unread input, in ms. */
-  inputGraceMs: number;
-  /** The `msg_id` of its first message. */
-  firstMsgId: number;
-  /** The longest time needed to find out whether there is unread input, in ms. */
-  lookMs: number;
-}
-
-/** The reaper looks at the clock after this many callbacks, and yields after this many ms. */
-const SLICE_STEP = 8;
-const SLICE_MS = 2;
-/** A node must recognize late and duplicate replies to the RPCs among its last messages, of this number. */
-const REMEMBERED = 16_384;
 
 /**
  * A simple model of a node's RPCs: which are pending, which reply settles which,
  * and which may time out. A node that behaves differently breaks an invariant.
  */
 export class RpcOracle {
-  readonly #process: OracleWorld;
+  readonly #world: OracleWorld;
   readonly #limits: ObservedLimits;
-  readonly #pending: Map<number, ObservedRpc> = new Map();
-  /** The receivers of RPCs that have ended, and how the node must count another reply from them. */
-  readonly #ended: Map<
-    number,
-    { dest: string; another: "duplicate" | "late" }
-  > = new Map();
+  readonly #reapChecker: ReapChecker;
+  readonly #pending = new Map<number, ObservedRpc>();
+  readonly #ended = new Map<number, EndedRpc>();
   /** The RPC whose callback must be called in this turn. */
   #expected: ObservedRpc | undefined;
   /** The number of pending RPCs of each signal. */
-  readonly #signals: Map<AbortSignal, number> = new Map();
-  /** The time at which the last reap began, which may not have ended. */
+  readonly #signals = new Map<AbortSignal, number>();
+  /** The time at which the current reap first waited for input. */
   #reapBeganAt = -Infinity;
-  /** The RPCs that timed out since the last report: their number, and bounds for the age of the oldest. */
-  #unreported = { count: 0, ageMin: 0, ageMax: 0 };
-  #report: ReapReport | undefined;
-  #lastDeadline = -Infinity;
-  #lastId = -1;
   #highestId = -1;
-  #expiredInTurn = 0;
-  #expiredMsInTurn = 0;
   #idleWakes = 0;
-  #closed = false;
+  #isClosed = false;
   readonly #counts = {
     registered: 0,
     replied: 0,
@@ -121,9 +69,10 @@ export class RpcOracle {
   };
 
   /** Creates the model of a node that has just started. */
-  constructor(process: OracleWorld, limits: ObservedLimits) {
-    this.#process = process;
+  constructor(world: OracleWorld, limits: ObservedLimits) {
+    this.#world = world;
     this.#limits = limits;
+    this.#reapChecker = new ReapChecker(world, limits);
   }
 
   /** The number of pending RPCs. */
@@ -140,7 +89,7 @@ export class RpcOracle {
   get drainsInMs(): number {
     if (this.pending === 0) return 0;
     const { reapIntervalMs, inputGraceMs, lookMs } = this.#limits;
-    const now = this.#process.now();
+    const now = this.#world.now();
     let last = now;
     for (const { deadline } of this.#pending.values()) {
       last = Math.max(last, deadline);
@@ -150,7 +99,7 @@ export class RpcOracle {
 
   /** Whether the deadline of a pending RPC has passed. */
   get due(): boolean {
-    const now = this.#process.now();
+    const now = this.#world.now();
     for (const { deadline } of this.#pending.values()) {
       if (deadline < now) return true;
     }
@@ -158,7 +107,7 @@ export class RpcOracle {
   }
 
   /** Whether a reap has not ended: an RPC is pending that had expired when the reap began. */
-  get reaps(): boolean {
+  get #isReaping(): boolean {
     return [...this.#pending.values()]
       .some(({ deadline }) => deadline <= this.#reapBeganAt);
   }
@@ -173,7 +122,7 @@ export class RpcOracle {
    *
    * @param id Its `msg_id`.
    * @param timeoutMs Its timeout, in ms.
-   * @param mayForward Whether any other node may reply, too.
+   * @param mayForward Whether `dest` may forward it, so that any node may reply.
    */
   registered(
     id: number,
@@ -185,62 +134,73 @@ export class RpcOracle {
     const rpc: ObservedRpc = {
       id,
       dest,
-      since: this.#process.messages(),
-      registeredAt: this.#process.now(),
-      deadline: this.#process.now() + timeoutMs,
+      since: this.#world.messages(),
+      registeredAt: this.#world.now(),
+      deadline: this.#world.now() + timeoutMs,
       signal,
       mayForward,
       answer: undefined,
       done: false,
     };
     if (this.full) {
-      this.#violated(
+      this.#world.violated(
         "bounded",
         `RPC ${id} was sent with ${this.pending} pending (limit: ${this.#limits.maxPending})`,
       );
     }
-    if (signal) {
-      this.#signals.set(signal, (this.#signals.get(signal) ?? 0) + 1);
-    }
+    if (signal) this.#countSignalUse(signal, 1);
     this.#pending.set(id, rpc);
     this.#highestId = id;
     this.#counts.registered++;
     return rpc;
   }
 
-  /** Called before the node gets a reply. `number` is its number in the trace. */
-  arrived(reply: Message, number: number): void {
-    const rpc = this.#pending.get(reply.body.in_reply_to!);
-    if (rpc === undefined) {
-      const ended = this.#ended.get(reply.body.in_reply_to!);
-      const what = ended === undefined
-        ? "unknown"
-        : ended.dest === reply.src
-        ? ended.another
-        : "stray";
-      this.#counts[what]++;
-      if (what !== "stray") this.#process.happened(`${what} reply`);
-    } else if (!mayAnswer(rpc, reply.src)) {
-      this.#counts.stray++;
-      this.#process.happened("stray reply");
-    } else {
-      const lateMs = this.#process.now() - rpc.deadline;
-      if (lateMs >= 0) {
-        this.#process.happened(
-          lateMs === 0 ? "reply on the deadline" : "reply past the deadline",
-        );
-      }
-      if (number < rpc.since) {
-        this.#violated(
-          "replies-checked",
-          `RPC ${rpc.id} to ${rpc.dest} is settled by the reply to an earlier RPC with the same number: use another 'firstMsgId' after each restart`,
-        );
-      }
-      rpc.answer = reply.body;
-      this.#ended.set(rpc.id, { dest: reply.src, another: "duplicate" });
-      this.#pending.delete(rpc.id);
-      this.#expected = rpc;
+  /**
+   * Called before the node gets a reply.
+   *
+   * @param sequence The number of messages that the cluster had sent before it.
+   */
+  arrived(reply: Message, sequence: number): void {
+    const id = reply.body.in_reply_to;
+    if (id === undefined) {
+      throw new TypeError("A reply must have 'in_reply_to'");
     }
+    const rpc = this.#pending.get(id);
+    if (rpc === undefined) {
+      this.#countUnexpectedReply(id, reply.src);
+    } else if (mayAnswer(rpc, reply.src)) {
+      this.#acceptReply(rpc, reply, sequence);
+    } else {
+      this.#counts.stray++;
+      this.#world.happened("stray reply");
+    }
+  }
+
+  #countUnexpectedReply(id: number, src: string): void {
+    const ended = this.#ended.get(id);
+    if (ended && ended.dest !== src) {
+      this.#counts.stray++;
+      return;
+    }
+    const kind = ended ? ended.nextReply : "unknown";
+    this.#counts[kind]++;
+    this.#world.happened(`${kind} reply`);
+  }
+
+  #acceptReply(rpc: ObservedRpc, reply: Message, sequence: number): void {
+    const now = this.#world.now();
+    if (now === rpc.deadline) this.#world.happened("reply on the deadline");
+    if (now > rpc.deadline) this.#world.happened("reply past the deadline");
+    if (sequence < rpc.since) {
+      this.#world.violated(
+        "replies-checked",
+        `RPC ${rpc.id} to ${rpc.dest} is settled by the reply to an earlier RPC with the same number: use another 'firstMsgId' after each restart`,
+      );
+    }
+    rpc.answer = reply.body;
+    this.#ended.set(rpc.id, { dest: reply.src, nextReply: "duplicate" });
+    this.#pending.delete(rpc.id);
+    this.#expected = rpc;
   }
 
   /**
@@ -256,42 +216,31 @@ export class RpcOracle {
     costMs: number,
   ): "replied" | "reaped" | "cancelled" {
     if (rpc.done) {
-      this.#violated(
+      this.#world.violated(
         "exactly-once",
         `the callback of RPC ${rpc.id} was called a second time`,
       );
     }
     rpc.done = true;
     this.#pending.delete(rpc.id);
-    if (rpc.signal) {
-      this.#signals.set(rpc.signal, this.#signals.get(rpc.signal)! - 1);
-    }
+    if (rpc.signal) this.#countSignalUse(rpc.signal, -1);
     if (rpc.answer !== undefined) {
       this.#checkReply(rpc, rpc.answer, error, reply);
       this.#counts.replied++;
       return "replied";
     }
-    this.#ended.set(rpc.id, { dest: rpc.dest, another: "late" });
+    this.#ended.set(rpc.id, { dest: rpc.dest, nextReply: "late" });
     if (error === undefined) {
-      this.#violated(
+      this.#world.violated(
         "replies-checked",
         `RPC ${rpc.id} to ${rpc.dest} was settled by a message that is not its reply`,
       );
     } else if (error.code === ErrorCode.timeout) {
-      this.#checkExpiry(rpc);
+      this.#reapChecker.expired(rpc, costMs);
       this.#counts.reaped++;
-      const ageMs = this.#process.now() - rpc.registeredAt;
-      const { count, ageMin, ageMax } = this.#unreported;
-      this.#unreported = {
-        count: count + 1,
-        ageMin: Math.max(ageMin, ageMs - this.#expiredMsInTurn),
-        ageMax: Math.max(ageMax, ageMs),
-      };
-      this.#expiredInTurn++;
-      this.#expiredMsInTurn += costMs;
       return "reaped";
-    } else if (!rpc.signal?.aborted && !this.#closed) {
-      this.#violated(
+    } else if (!rpc.signal?.aborted && !this.#isClosed) {
+      this.#world.violated(
         "replies-checked",
         `RPC ${rpc.id} to ${rpc.dest} failed with "${error.message}", which nobody sent`,
       );
@@ -302,11 +251,11 @@ export class RpcOracle {
 
   /** Called before the node waits for unread input, instead of reaping expired RPCs. */
   waitsForInput(): void {
-    const now = this.#process.now();
-    if (!this.reaps) this.#reapBeganAt = now;
+    const now = this.#world.now();
+    if (!this.#isReaping) this.#reapBeganAt = now;
     const waitedMs = now - this.#reapBeganAt;
-    if (waitedMs > this.#limits.inputGraceMs + 1) {
-      this.#violated(
+    if (waitedMs > this.#limits.inputGraceMs + TIMER_RESOLUTION_MS) {
+      this.#world.violated(
         "bounded",
         `an RPC that expired ${waitedMs} ms ago still waits for input (limit: ${this.#limits.inputGraceMs} ms)`,
       );
@@ -315,14 +264,14 @@ export class RpcOracle {
 
   /** Called when the node has reported a reap. */
   reported(report: ReapReport): void {
-    this.#report = report;
+    this.#reapChecker.reported(report);
     // The next reap may wait briefly, even for RPCs that had already expired.
     this.#reapBeganAt = -Infinity;
   }
 
   /** Called when the node is closing. It may cancel pending RPCs from now on. */
   closing(): void {
-    this.#closed = true;
+    this.#isClosed = true;
   }
 
   /** Called when the node gets an invalid line. */
@@ -333,89 +282,86 @@ export class RpcOracle {
   /** Called when a callback throws. The node must count it and continue. */
   threw(): void {
     this.#counts.failures++;
-    this.#process.happened("callback throws");
+    this.#world.happened("callback throws");
   }
 
   /**
    * Called when the node's turn has ended.
    *
-   * @param timer Whether the turn started with a timer of the RPCs.
+   * @param isTimerTurn Whether the reaper's timer started the turn.
    */
-  turnEnded(node: AnyNode, timer: boolean): void {
+  turnEnded(node: AnyNode, isTimerTurn: boolean): void {
     const expected = this.#expected;
     this.#expected = undefined;
     if (expected !== undefined && !expected.done) {
-      this.#violated(
+      this.#world.violated(
         "exactly-once",
         `RPC ${expected.id} got its reply, but its callback was not called`,
       );
     }
     if (node.pendingCount !== this.pending) {
-      this.#violated(
+      this.#world.violated(
         "nothing-leaks",
         `the node counts ${node.pendingCount} pending RPCs instead of ${this.pending}`,
       );
     }
-    this.#checkReport();
+    const { hasReapedInTurn } = this.#reapChecker;
+    this.#reapChecker.checkReport();
     this.#checkListeners();
-    if (timer && this.#expiredInTurn === 0) this.#checkWake();
-    this.#checkStall();
-    if (this.#expiredInTurn > 0 && this.due) {
-      this.#process.happened("reap cut by its slice");
+    if (isTimerTurn && !hasReapedInTurn) this.#countIdleWake();
+    this.#reapChecker.checkStall();
+    if (hasReapedInTurn && this.due) {
+      this.#world.happened("reap cut by its slice");
     }
-    if (!this.#closed) this.#checkTimers();
-    this.#expiredInTurn = this.#expiredMsInTurn = 0;
+    if (!this.#isClosed) this.#checkTimers();
+    this.#reapChecker.resetTurn();
   }
 
   /** Checks the node at the end, when no RPC may be pending. */
   drained(node: AnyNode): void {
     const stats = node.stats();
-    if (this.pending > 0 || stats.pending > 0) {
-      const [rpc] = this.#pending.values();
-      this.#violated(
-        rpc === undefined ? "nothing-leaks" : "exactly-once",
-        `the node still counts ${stats.pending} pending RPCs at the end${
-          rpc ? `: RPC ${rpc.id} to ${rpc.dest} never ended` : ""
-        }`,
-      );
+    this.#checkNothingPending(stats.pending);
+    this.#reapChecker.checkAllReported();
+    this.#compareCounters("exactly-once", RPC_COUNTERS, stats);
+    // A node counts replies to RPCs that it has forgotten as unknown.
+    const remembersAll =
+      this.#highestId - this.#limits.firstMsgId < REMEMBERED_MESSAGES;
+    if (remembersAll) {
+      this.#compareCounters("replies-checked", REPLY_COUNTERS, stats);
     }
-    if (this.#unreported.count > 0 && this.#report === undefined) {
-      this.#violated(
-        "reported",
-        `\`onReap\` was never called for ${this.#unreported.count} RPCs that timed out`,
-      );
-    }
-    const { registered, replied, reaped, cancelled } = this.#counts;
-    const { late, duplicate, stray, unknown } = this.#counts;
-    const counted = { ...stats };
-    const ends = { registered, replied, reaped, cancelled };
-    this.#compare("exactly-once", ends, counted);
-    // A node may count replies to RPCs that it has forgotten as unknown.
-    const forgets = this.#highestId - this.#limits.firstMsgId >= REMEMBERED;
-    const others: Record<string, number> = forgets
-      ? {}
-      : { late, duplicate, stray, unknown };
-    this.#compare("replies-checked", others, counted);
-    const { invalid_lines } = this.#counts;
-    this.#compare("bad-input", { invalid_lines }, counted);
+    this.#compareCounters("bad-input", ["invalid_lines"], stats);
     if (stats.failures < this.#counts.failures) {
-      this.#violated(
+      this.#world.violated(
         "failures-contained",
         `${this.#counts.failures} callbacks threw, but the node counted only ${stats.failures} failures`,
       );
     }
   }
 
-  #compare(
+  #checkNothingPending(counted: number): void {
+    const text = `the node still counts ${counted} pending RPCs at the end`;
+    const [rpc] = this.#pending.values();
+    if (rpc) {
+      this.#world.violated(
+        "exactly-once",
+        `${text}: RPC ${rpc.id} to ${rpc.dest} never ended`,
+      );
+    } else if (counted > 0) {
+      this.#world.violated("nothing-leaks", text);
+    }
+  }
+
+  #compareCounters(
     invariant: Invariant,
-    expected: Record<string, number>,
-    counted: Record<string, number>,
+    names: readonly Counter[],
+    stats: Record<Counter, number>,
   ): void {
-    for (const [name, value] of Object.entries(expected)) {
-      if (counted[name] === value) continue;
-      this.#violated(
+    for (const name of names) {
+      const expected = this.#counts[name];
+      if (stats[name] === expected) continue;
+      this.#world.violated(
         invariant,
-        `the node's counter '${name}' is ${counted[name]}, not ${value}`,
+        `the node's counter '${name}' is ${stats[name]}, not ${expected}`,
       );
     }
   }
@@ -426,137 +372,69 @@ export class RpcOracle {
     error: RpcError | undefined,
     reply: Body | undefined,
   ): void {
-    const right = answer.type === "error"
-      ? error !== undefined && (error.code === answer["code"])
-      : error === undefined && reply !== undefined &&
-        reply.type === answer.type &&
+    if (error === undefined) {
+      const isSameReply = reply?.type === answer.type &&
         reply.in_reply_to === rpc.id;
-    if (right) return;
-    this.#violated(
+      if (answer.type !== "error" && isSameReply) return;
+    } else if (answer.type === "error" && error.code === answer["code"]) {
+      return;
+    }
+    this.#world.violated(
       "exactly-once",
       `the callback of RPC ${rpc.id} was not called with the reply that had arrived`,
     );
   }
 
-  #checkExpiry(rpc: ObservedRpc): void {
-    const now = this.#process.now();
-    const { reapIntervalMs, inputGraceMs, lookMs } = this.#limits;
-    if (now < rpc.deadline) {
-      this.#violated(
-        "never-early",
-        `RPC ${rpc.id} timed out ${rpc.deadline - now} ms before its deadline`,
-      );
-    }
-    if (
-      now < rpc.deadline + inputGraceMs && this.#process.waitsInInput(rpc)
-    ) {
-      this.#violated(
-        "never-early",
-        `RPC ${rpc.id} timed out while its reply could be read`,
-      );
-    }
-    const since = Math.max(rpc.deadline, this.#process.heldUpUntil());
-    const lateMs = now - since - this.#expiredMsInTurn;
-    // Timers have whole ms, but times have µs.
-    if (lateMs > reapIntervalMs + lookMs + 1.01) {
-      this.#violated(
-        "exactly-once",
-        `RPC ${rpc.id} timed out ${lateMs} ms late for no reason`,
-      );
-    }
-    if (
-      rpc.deadline < this.#lastDeadline ||
-      (rpc.deadline === this.#lastDeadline && rpc.id < this.#lastId)
-    ) {
-      this.#violated(
-        "in-order",
-        `RPC ${rpc.id}, due at ${rpc.deadline}, timed out after RPC ${this.#lastId}, due at ${this.#lastDeadline}`,
-      );
-    }
-    this.#lastDeadline = rpc.deadline;
-    this.#lastId = rpc.id;
-  }
-
-  /**
-   * Counts timers that fire without an expired RPC. One is allowed for an RPC
-   * that was settled after the timer was set, and one for a deadline that
-   * rounding moved beyond the timer.
-   */
-  #checkWake(): void {
+  /** Counts a timer that has fired although no RPC had expired. */
+  #countIdleWake(): void {
+    const wakesPeriodically = this.#limits.reapIntervalMs > 0;
+    if (wakesPeriodically) return;
     this.#idleWakes++;
     const { registered } = this.#counts;
-    if (
-      this.#limits.reapIntervalMs > 0 || this.#idleWakes <= 2 * registered
-    ) return;
-    this.#violated(
+    if (this.#idleWakes <= IDLE_WAKES_PER_RPC * registered) return;
+    this.#world.violated(
       "in-proportion",
       `${this.#idleWakes} timers fired in vain, with ${registered} RPCs sent`,
     );
   }
 
-  /** Compares the report with the RPCs that timed out. At the end of a turn they are all known, even those with promises. */
-  #checkReport(): void {
-    if (this.#report === undefined) return;
-    const { count, oldestAgeMs } = this.#report;
-    const reaped = this.#unreported;
-    this.#report = undefined;
-    this.#unreported = { count: 0, ageMin: 0, ageMax: 0 };
-    if (
-      count === reaped.count && oldestAgeMs >= reaped.ageMin - 0.01 &&
-      oldestAgeMs <= reaped.ageMax + 0.01
-    ) return;
-    this.#violated(
-      "reported",
-      `\`onReap\` got ${count} RPCs, the oldest of ${oldestAgeMs} ms, but ${reaped.count} timed out, the oldest of ${reaped.ageMin} to ${reaped.ageMax} ms`,
-    );
+  #countSignalUse(signal: AbortSignal, change: 1 | -1): void {
+    this.#signals.set(signal, (this.#signals.get(signal) ?? 0) + change);
   }
 
+  /** Checks that the node has stopped listening to signals whose RPCs have all ended. */
   #checkListeners(): void {
     for (const [signal, count] of this.#signals) {
       if (count > 0) continue;
       this.#signals.delete(signal);
       const listeners = listenersOf(signal);
       if (listeners === 0 || signal.aborted) continue;
-      this.#violated(
+      this.#world.violated(
         "nothing-leaks",
         `a signal has ${listeners} listeners although all its RPCs have ended`,
       );
     }
   }
 
-  #checkStall(): void {
-    const callbackMs = this.#expiredMsInTurn / Math.max(1, this.#expiredInTurn);
-    if (this.#expiredMsInTurn > SLICE_MS + SLICE_STEP * callbackMs + 0.01) {
-      this.#violated(
-        "no-long-stalls",
-        `${this.#expiredInTurn} RPCs timed out in one turn of ${this.#expiredMsInTurn} ms`,
-      );
-    }
-  }
-
+  /** Checks that the reaper has one timer while RPCs are pending, and none otherwise. */
   #checkTimers(): void {
-    const timers = this.#process.timers() - this.#process.periodic();
-    // A timer that was set to wait for input, or for the next slice, may remain for a moment.
-    const held = this.#process.heldUpUntil() >= this.#process.now();
-    const needed = this.pending > 0 || this.#expiredInTurn > 0 || held ||
-        this.#process.catchingUp()
-      ? 1
-      : 0;
-    if (timers - this.#process.slices() > needed) {
-      this.#violated(
+    const timers = this.#world.timers() - this.#world.periodic();
+    const isHeldUp = this.#world.heldUpUntil() >= this.#world.now();
+    // A timer that was set to wait for input, or to resume a reap, may remain for a moment.
+    const mayHaveTimer = this.pending > 0 ||
+      this.#reapChecker.hasReapedInTurn || isHeldUp || this.#world.catchingUp();
+    const maxTimers = mayHaveTimer ? 1 : 0;
+    if (timers - this.#world.slices() > maxTimers) {
+      this.#world.violated(
         "in-proportion",
         `${timers} timers are set while ${this.pending} RPCs are pending`,
       );
     }
-    if (timers < 1 && this.pending > 0 && !held) {
-      this.#violated(
+    if (timers < 1 && this.pending > 0 && !isHeldUp) {
+      this.#world.violated(
         "exactly-once",
         `no timer is set while ${this.pending} RPCs are pending`,
       );
     }
-  }
-
-  #violated(invariant: Invariant, text: string): void {
-    this.#process.violated(invariant, text);
   }
 }

@@ -3,6 +3,7 @@ import { canonical } from "../../util/canonical.ts";
 import { WholeFloat } from "../../util/whole_float.ts";
 import { finding, type Problem, problem } from "./finding.ts";
 import type { Finding, HistoryEntry } from "./history.ts";
+import { isPoll, isSend, splitIntoBatches } from "./kafka/operations.ts";
 
 const CHECK = "maelstrom-crash";
 /** Maelstrom needs memory for each offset up to a log's highest, used or not. This many take gigabytes. */
@@ -12,21 +13,20 @@ const MAX_OFFSETS = 1e9;
 export function checkIdsComparable(
   history: readonly HistoryEntry[],
 ): Finding[] {
-  return finding(CHECK, incomparable(history), "the ids are comparable");
+  return finding(CHECK, findIncomparableIds(history), "the ids are comparable");
 }
 
-function incomparable(history: readonly HistoryEntry[]): Problem[] {
+function findIncomparableIds(history: readonly HistoryEntry[]): Problem[] {
   const [first, ...others] = history.filter(({ status }) => status === "ok");
-  let [least, greatest] = [first!, first!];
+  if (first === undefined) return [];
+  let least = first;
+  let greatest = first;
   for (const entry of others) {
     const toLeast = compare(entry.result, least.result);
+    if (toLeast === undefined) return [reportIncomparable([least, entry])];
     const toGreatest = compare(entry.result, greatest.result);
-    if (Number.isNaN(toLeast + toGreatest)) {
-      const pair = [Number.isNaN(toLeast) ? least : greatest, entry];
-      const ids = pair.map(({ result }) => canonical(result)).join(" and ");
-      const text =
-        `Maelstrom's checker crashes because it can't compare the ids ${ids}: use only strings or only numbers`;
-      return [problem("malformed-result", pair, text)];
+    if (toGreatest === undefined) {
+      return [reportIncomparable([greatest, entry])];
     }
     if (toLeast < 0) least = entry;
     if (toGreatest > 0) greatest = entry;
@@ -34,69 +34,89 @@ function incomparable(history: readonly HistoryEntry[]): Problem[] {
   return [];
 }
 
-/** Compares JSON values as Clojure does. Returns `NaN` for objects, and for values of different types. */
-function compare(a: unknown, b: unknown): number {
-  if (a === null || b === null) return Number(a !== null) - Number(b !== null);
-  if (Array.isArray(a) && Array.isArray(b)) {
-    if (a.length !== b.length) return a.length - b.length;
-    return a.map((item, i) => compare(item, b[i]))
-      .find((order) => order !== 0) ?? 0;
+function reportIncomparable(entries: readonly HistoryEntry[]): Problem {
+  const ids = entries.map(({ result }) => canonical(result)).join(" and ");
+  const text =
+    `Maelstrom's checker crashes because it can't compare the ids ${ids}: use only strings or only numbers`;
+  return problem("malformed-result", entries, text);
+}
+
+/**
+ * Compares JSON values like Clojure's `compare`. Returns `undefined` where that
+ * throws: for objects, and for values of different types other than `null`.
+ */
+function compare(a: unknown, b: unknown): number | undefined {
+  if (a === null) return b === null ? 0 : -1;
+  if (b === null) return 1;
+  if (Array.isArray(a) && Array.isArray(b)) return compareLists(a, b);
+  const left = toScalar(a);
+  const right = toScalar(b);
+  if (left === undefined || right === undefined) return undefined;
+  if (typeof left !== typeof right) return undefined;
+  if (left === right) return 0;
+  return left < right ? -1 : 1;
+}
+
+/** Compares by length first, and then item by item. */
+function compareLists(
+  a: readonly unknown[],
+  b: readonly unknown[],
+): number | undefined {
+  if (a.length !== b.length) return a.length - b.length;
+  for (const [i, item] of a.entries()) {
+    const order = compare(item, b[i]);
+    if (order !== 0) return order;
   }
-  const [x, y] = [a, b].map((value) =>
-    typeof value === "bigint" || value instanceof WholeFloat
-      ? Number(value)
-      : value
-  ) as [number, number];
-  if (typeof x !== typeof y || typeof x === "object") return NaN;
-  return Number(x > y) - Number(x < y);
+  return 0;
+}
+
+/** Converts all kinds of number to one type. Returns `undefined` for objects and lists. */
+function toScalar(value: unknown): string | number | boolean | undefined {
+  if (typeof value === "string" || typeof value === "boolean") return value;
+  const isNumeric = typeof value === "number" || typeof value === "bigint" ||
+    value instanceof WholeFloat;
+  return isNumeric ? Number(value) : undefined;
 }
 
 /** Checks that the offsets of all logs fit into Maelstrom's memory. */
 export function checkOffsetsSmall(history: readonly HistoryEntry[]): Finding[] {
-  const ends = new Map<unknown, number>();
-  let sum = 0;
-  const send = history.find(({ f, status, key, result }) => {
-    if (f !== "send" || status !== "ok") return false;
-    const before = ends.get(key) ?? 0;
-    const end = Math.max(before, Number(result));
-    ends.set(key, end);
-    sum += end - before;
-    return sum >= MAX_OFFSETS;
-  });
-  const problems = send === undefined ? [] : [
-    problem(
-      "malformed-result",
-      [send],
-      `Maelstrom's checker runs out of memory on offsets as large as ${send.result}: count each log's offsets from 0`,
-    ),
-  ];
-  return finding(CHECK, problems, "the offsets are small");
+  return finding(CHECK, findHugeOffset(history), "the offsets are small");
+}
+
+function findHugeOffset(history: readonly HistoryEntry[]): Problem[] {
+  const highestByLog = new Map<string, number>();
+  let total = 0;
+  for (const send of history) {
+    if (!isSend(send) || send.status !== "ok") continue;
+    const before = highestByLog.get(send.key) ?? 0;
+    const highest = Math.max(before, Number(send.result));
+    highestByLog.set(send.key, highest);
+    total += highest - before;
+    if (total >= MAX_OFFSETS) {
+      const text =
+        `Maelstrom's checker runs out of memory on offsets as large as ${send.result}: count each log's offsets from 0`;
+      return [problem("malformed-result", [send], text)];
+    }
+  }
+  return [];
 }
 
 /** Checks that each log which a poll returns has a message in some poll. */
 export function checkLogsFilled(history: readonly HistoryEntry[]): Finding[] {
-  /** By log: the first poll that returned it without a message. */
-  const empty = new Map<string, HistoryEntry>();
-  const filled = new Set<string>();
-  for (const poll of history) {
-    if (poll.f !== "poll" || poll.status !== "ok") continue;
-    const logs = Object.entries(
-      poll.result as Record<string, unknown[] | null>,
-    );
-    for (const [key, messages] of logs) {
-      if (messages?.length) filled.add(key);
-      else if (!empty.has(key)) empty.set(key, poll);
-    }
+  return finding(CHECK, findEmptyLog(history), "each polled log has a message");
+}
+
+function findEmptyLog(history: readonly HistoryEntry[]): Problem[] {
+  const batches = history.filter(isPoll).filter(({ status }) => status === "ok")
+    .flatMap(splitIntoBatches);
+  const filledLogs = new Set<string>();
+  for (const { key, records } of batches) {
+    if (records.length > 0) filledLogs.add(key);
   }
-  const problems = [...empty].filter(([key]) => !filled.has(key)).slice(0, 1)
-    .map(([key, poll]) =>
-      problem(
-        "malformed-result",
-        [poll],
-        `Maelstrom's checker crashes because polls returned the key ${
-          canonical(key)
-        }, but never with a message: leave out keys without messages`,
-      )
-    );
-  return finding(CHECK, problems, "each polled log has a message");
+  const empty = batches.find(({ key }) => !filledLogs.has(key));
+  if (empty === undefined) return [];
+  const key = canonical(empty.key);
+  const text =
+    `Maelstrom's checker crashes because polls returned the key ${key}, but never with a message: leave out keys without messages`;
+  return [problem("malformed-result", [empty.poll], text)];
 }

@@ -1,6 +1,7 @@
 /** Messages and latencies of a run. */
+import { addToGroup } from "../../util/group_by.ts";
 import type { HistoryEntry } from "./history.ts";
-import { propagationOf } from "./propagation.ts";
+import { propagationOf, roundToMicroseconds } from "./propagation.ts";
 
 /** A summary of latencies. */
 export interface LatencySummary {
@@ -24,7 +25,7 @@ export interface MessageCounts {
   withServices: number;
 }
 
-/** The messages and latencies of the operations that started before `durationMs`. */
+/** The messages and latencies of the operations that started within the simulation's `durationMs`. */
 export interface SimulationMetrics {
   /** The number of operations. */
   operations: number;
@@ -34,7 +35,7 @@ export interface SimulationMetrics {
   latencies: Record<string, LatencySummary>;
 }
 
-/** Whether an operation belongs to the regular load. */
+/** Whether an operation belongs to the regular load, and not to the checks after it. */
 function isMeasured({ final, probe }: HistoryEntry): boolean {
   return !final && !probe;
 }
@@ -43,12 +44,12 @@ function isMeasured({ final, probe }: HistoryEntry): boolean {
 export function latenciesOf(
   history: readonly HistoryEntry[],
 ): Record<string, number[]> {
-  const latencies: Record<string, number[]> = {};
+  const latencies = new Map<string, number[]>();
   for (const entry of history) {
     if (entry.status !== "ok" || !isMeasured(entry)) continue;
-    (latencies[entry.f] ??= []).push(entry.completedAt - entry.invokedAt);
+    addToGroup(latencies, entry.f, entry.completedAt - entry.invokedAt);
   }
-  return latencies;
+  return Object.fromEntries(latencies);
 }
 
 /**
@@ -58,15 +59,18 @@ export function latenciesOf(
  */
 export function summarize(latencies: readonly number[]): LatencySummary {
   const sorted = Float64Array.from(latencies).sort();
-  // Simulated time has whole µs. Smaller parts are rounding errors.
-  const at = (part: number) =>
-    Math.round(sorted[Math.ceil(part * sorted.length) - 1]! * 1000) / 1000;
   return {
     count: sorted.length,
-    medianMs: at(0.5),
-    p99Ms: at(0.99),
-    maxMs: at(1),
+    medianMs: quantile(sorted, 0.5),
+    p99Ms: quantile(sorted, 0.99),
+    maxMs: quantile(sorted, 1),
   };
+}
+
+/** Returns a quantile by the nearest-rank method, or `NaN` if there are no latencies. */
+function quantile(sorted: Float64Array, fraction: number): number {
+  const latency = sorted[Math.ceil(fraction * sorted.length) - 1];
+  return latency === undefined ? NaN : roundToMicroseconds(latency);
 }
 
 /**
@@ -80,19 +84,16 @@ export function metricsOf(
   latencies: Readonly<Record<string, readonly number[]>>,
 ): SimulationMetrics {
   const operations = history.filter(isMeasured).length;
-  const each = (count: number) => count / operations;
-  return {
-    operations,
-    messagesPerOperation: operations === 0 ? undefined : {
-      all: each(messages.all),
-      betweenNodes: each(messages.betweenNodes),
-      withServices: each(messages.withServices),
-    },
-    latencies: Object.fromEntries(
-      Object.entries(latencies).filter(([, { length }]) => length > 0)
-        .map(([name, list]) => [name, summarize(list)]),
-    ),
+  const messagesPerOperation = operations === 0 ? undefined : {
+    all: messages.all / operations,
+    betweenNodes: messages.betweenNodes / operations,
+    withServices: messages.withServices / operations,
   };
+  const summaries: Record<string, LatencySummary> = {};
+  for (const [name, samples] of Object.entries(latencies)) {
+    if (samples.length > 0) summaries[name] = summarize(samples);
+  }
+  return { operations, messagesPerOperation, latencies: summaries };
 }
 
 /**
@@ -102,7 +103,7 @@ export function metricsOf(
  *
  * @param history Operations `add` and `read`.
  */
-export function untilAllKnow(history: readonly HistoryEntry[]): number[] {
+export function stableLatencies(history: readonly HistoryEntry[]): number[] {
   return propagationOf(
     history.filter((entry) => entry.f === "read" || isMeasured(entry)),
   ).latenciesMs;

@@ -7,14 +7,15 @@ export interface ObservedRpc {
   id: number;
   /** The receiver. */
   dest: string;
-  /** The number of messages sent before it, by anyone. Its reply has a higher number. */
+  /** The number of messages that the whole cluster had sent before it. None of those can be its reply. */
   since: number;
   /** The time at which it was sent, in ms on the node's clock. */
   registeredAt: number;
   /** The deadline, in ms on the node's clock. */
   deadline: number;
+  /** The signal that cancels it. */
   signal: AbortSignal | undefined;
-  /** Whether any other node may reply, too. */
+  /** Whether the receiver may forward it, so that the reply can come from any node. */
   mayForward: boolean;
   /** The body of the reply, once it has arrived. */
   answer: Body | undefined;

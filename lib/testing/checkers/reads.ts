@@ -1,9 +1,8 @@
 /** Additions and reads in the histories of sets and counters. */
 import { canonical } from "../../util/canonical.ts";
-import { addToGroup } from "../../util/group_by.ts";
 import { type Problem, problem, undecided } from "./finding.ts";
 import type { Finding, HistoryEntry } from "./history.ts";
-import { processOf } from "./incarnations.ts";
+import { confirmedByProcess } from "./incarnations.ts";
 
 /** Options of `checkSet` and `checkCounter`. */
 export interface ReadOptions {
@@ -30,7 +29,7 @@ export function finalReads(history: readonly HistoryEntry[]): HistoryEntry[] {
 }
 
 /** Returns the additions that may have happened. */
-export function addsOf(history: readonly HistoryEntry[]): HistoryEntry[] {
+export function possibleAdds(history: readonly HistoryEntry[]): HistoryEntry[] {
   return history.filter(({ f, status }) => f === "add" && status !== "fail");
 }
 
@@ -39,22 +38,20 @@ export function refusedAdds(history: readonly HistoryEntry[]): HistoryEntry[] {
   return history.filter(({ f, status }) => f === "add" && status === "fail");
 }
 
-/**
- * Returns the successful reads with a name for each. The final ones come first,
- * because their problems are the most important.
- */
-export function readsOf(
+/** Returns the successful reads. The final ones come first, because their problems matter most. */
+export function successfulReads(
   history: readonly HistoryEntry[],
-): { read: HistoryEntry; name: string }[] {
+): HistoryEntry[] {
   const others = history.filter(({ final }) => !final);
   return [...finalReads(history), ...others]
-    .filter(({ f, status }) => f === "read" && status === "ok")
-    .map((read) => ({
-      read,
-      name: read.final
-        ? `${read.node}'s final read`
-        : `operation ${read.index}, a read of ${read.node},`,
-    }));
+    .filter(({ f, status }) => f === "read" && status === "ok");
+}
+
+/** Names a read, as the subject of a sentence. */
+export function describeRead({ final, node, index }: HistoryEntry): string {
+  return final
+    ? `${node}'s final read`
+    : `operation ${index}, a read of ${node},`;
 }
 
 /** Returns the finding for a history without a successful final read. */
@@ -62,34 +59,29 @@ export function noFinalRead(check: string): Finding[] {
   return [undecided(check, "no final read succeeded", "no-final-read")];
 }
 
-/** With `ownWrites`, maps each read to the last one that the same process had answered before. */
+/** Maps each read to the last one that its node had answered before, without a restart in between. */
 export function previousReads(
   history: readonly HistoryEntry[],
-  options: ReadOptions,
-): ReadonlyMap<HistoryEntry, HistoryEntry | undefined> {
-  const incarnations = new Map<string, HistoryEntry[]>();
-  const before = new Map<HistoryEntry, HistoryEntry | undefined>();
-  for (const read of history) {
-    const { f, status, incarnation, invokedAt } = read;
-    if (!options.ownWrites || f !== "read" || status !== "ok") continue;
-    if (incarnation === undefined) continue;
-    const key = processOf(read);
-    const earlier = incarnations.get(key);
-    before.set(read, earlier?.findLast((one) => one.completedAt < invokedAt));
-    addToGroup(incarnations, key, read);
+): ReadonlyMap<HistoryEntry, HistoryEntry> {
+  const previous = new Map<HistoryEntry, HistoryEntry>();
+  const allReads = history.filter(({ f }) => f === "read");
+  for (const reads of confirmedByProcess(allReads).values()) {
+    const earlier: HistoryEntry[] = [];
+    for (const read of reads) {
+      const last = earlier.findLast(({ completedAt }) =>
+        completedAt < read.invokedAt
+      );
+      if (last) previous.set(read, last);
+      earlier.push(read);
+    }
   }
-  return before;
+  return previous;
 }
 
-/** Reports a read whose result has the wrong type. */
-export function malformedRead(
-  read: HistoryEntry,
-  name: string,
-  expected: string,
-): Problem {
-  const { result } = read;
-  const text = `${name} returned ${
-    canonical(result)
-  }, which is not ${expected}`;
-  return problem("malformed-result", [read], text, { values: [result] });
+/** Reports a read whose result is not of the expected type, such as "a list". */
+export function malformedRead(read: HistoryEntry, expected: string): Problem {
+  const subject = describeRead(read);
+  const result = canonical(read.result);
+  const text = `${subject} returned ${result}, which is not ${expected}`;
+  return problem("malformed-result", [read], text, { values: [read.result] });
 }

@@ -1,31 +1,38 @@
-/** The checker for sets. */
+/** The checker for sets. It compares elements by their canonical JSON. */
 import { canonical } from "../../util/canonical.ts";
 import { groupBy } from "../../util/group_by.ts";
+import { isNonEmpty, type NonEmpty } from "../../util/non_empty.ts";
 import { plural } from "../../util/plural.ts";
+import type { FindingKind } from "./facts.ts";
 import {
   finding,
   MAX_LISTED,
+  parseCanonical,
   type Problem,
   problem,
-  valueOf,
-  valuesOf,
+  toFailures,
 } from "./finding.ts";
 import type { Finding, HistoryEntry } from "./history.ts";
 import { confirmedByProcess, Incarnations, processOf } from "./incarnations.ts";
 import {
-  addsOf,
+  hasListResult,
+  type ReadDiff,
+  ReadDiffer,
+  type SetRead,
+} from "./read_differ.ts";
+import {
+  describeRead,
   finalReads,
   malformedRead,
   noFinalRead,
+  possibleAdds,
   previousReads,
   type ReadOptions,
-  readsOf,
   refusedAdds,
+  successfulReads,
 } from "./reads.ts";
-import { type ShownElements, ShownElementsByNode } from "./shown_elements.ts";
 
-/** The additions that may have happened, by their element as canonical JSON. */
-type Sent = ReadonlyMap<string, readonly HistoryEntry[]>;
+const CHECK = "set";
 
 /**
  * Checks a grow-only set. A `read` may return only elements that clients have
@@ -39,166 +46,215 @@ export function checkSet(
   history: readonly HistoryEntry[],
   options: ReadOptions = {},
 ): Finding[] {
-  const adds = addsOf(history);
-  const sent = groupBy(adds, ({ value }) => canonical(value));
-  const ok = adds.filter(({ status }) => status === "ok");
-  const added = new Set(ok.map(({ value }) => canonical(value)));
-  if (options.inMemory) removeLost(added, history);
-  // With `ownWrites`, a read must include what its process has confirmed before.
-  const confirmed = confirmedByProcess(options.ownWrites ? adds : []);
-  const readsBefore = previousReads(history, options);
-  const unsentElements = unsentFinder(sent, refusedAdds(history));
-  const shownByNode = new ShownElementsByNode();
-  const problems = readsOf(history).flatMap(({ read, name }) => {
-    if (!Array.isArray(read.result)) return malformedRead(read, name, "a list");
-    const shown = shownByNode.next(read);
-    const missing = lostElements(read, shown, added) ??
-      missingOwnElement(read, shown, confirmed.get(processOf(read))) ??
-      forgottenElement(read, shown, readsBefore.get(read));
-    // Their texts continue the read's name.
-    return [
-      repeatedElement(read, shown, sent),
-      ...unsentElements(read, shown),
-      missing,
-    ].flatMap((one) => one ? { ...one, text: `${name} ${one.text}` } : []);
-  });
-  if (problems.length > 0) return finding("set", problems, "");
-  const finals = finalReads(history);
-  if (finals.length === 0) return noFinalRead("set");
-  const text = `every final read has all ${added.size} confirmed elements`;
-  return finding("set", options.inMemory ? differences(finals) : [], text);
-}
-
-function elementsOf({ result }: HistoryEntry): string[] {
-  return Array.isArray(result) ? result.map(canonical) : [];
-}
-
-/** Finds an element that occurs more often than clients have sent it. One that nobody sent is a problem of its own. */
-function repeatedElement(
-  read: HistoryEntry,
-  { elements }: ShownElements,
-  sent: Sent,
-): Problem | undefined {
-  if ((read.result as unknown[]).length === elements.size) return undefined;
-  const counts = new Map<string, number>();
-  const repeated = elementsOf(read).find((element) => {
-    const count = 1 + (counts.get(element) ?? 0);
-    counts.set(element, count);
-    return count > (sent.get(element)?.length ?? Infinity);
-  });
-  if (repeated === undefined) return undefined;
-  const text = `contains ${repeated} more than once`;
-  return problem("duplicate", [read], text, { values: valuesOf(repeated) });
-}
-
-/** Returns a function that finds the elements that no client had sent before a read. It must get all reads in turn. */
-function unsentFinder(
-  sent: Sent,
-  refused: readonly HistoryEntry[],
-): (read: HistoryEntry, shown: ShownElements) => Problem[] {
-  /** By node: the completion of its last read, if all elements were sent before. */
-  const soundAt = new Map<string, number>();
-  return (read, { elements, added }) => {
-    const { node, completedAt } = read;
-    const isUnsent = (element: string) =>
-      !sent.get(element)?.some(({ invokedAt }) => invokedAt <= completedAt);
-    const isSound = (soundAt.get(node) ?? Infinity) <= completedAt;
-    if (!(isSound ? added : [...elements]).some(isUnsent)) {
-      soundAt.set(node, completedAt);
-      return [];
-    }
-    soundAt.delete(node);
-    return [...new Set(elementsOf(read))].filter(isUnsent).map((element) => {
-      const refusal = refused.find(({ value }) => canonical(value) === element);
-      const why = sent.has(element)
-        ? "no client sent before"
-        : refusal === undefined
-        ? "no client sent"
-        : `${refusal.node} had refused with error ${refusal.error}`;
-      const text = `contains ${element}, which ${why}`;
-      const values = valuesOf(element);
-      return problem("unsent-value", [read], text, { values });
-    });
-  };
-}
-
-/** Finds the confirmed elements that a final read lacks. */
-function lostElements(
-  read: HistoryEntry,
-  { elements }: ShownElements,
-  added: ReadonlySet<string>,
-): Problem | undefined {
-  const lost = read.final ? [...added].filter((one) => !elements.has(one)) : [];
-  if (lost.length === 0) return undefined;
-  const share = `${lost.length} of ${plural(added.size, "element")}`;
-  const first = lost.slice(0, MAX_LISTED).join(", ");
-  const more = lost.length > MAX_LISTED ? ", …" : "";
-  const text = `is missing ${share}: ${first}${more}`;
-  return problem("missing-values", [read], text, { values: lost.map(valueOf) });
-}
-
-/** Finds an element that a read lacks, although its process had confirmed it. */
-function missingOwnElement(
-  read: HistoryEntry,
-  { elements }: ShownElements,
-  confirmed: readonly HistoryEntry[] = [],
-): Problem | undefined {
-  const own = confirmed.find(({ completedAt, value }) =>
-    completedAt < read.invokedAt && !elements.has(canonical(value))
+  const required = findRequiredElements(history, options);
+  const checker = new ReadChecker(history, required, options);
+  const problems = successfulReads(history).flatMap((read) =>
+    checker.check(read)
   );
-  if (own === undefined) return undefined;
-  const element = canonical(own.value);
-  const text =
-    `is missing ${element}, which ${read.node} had confirmed in operation ${own.index}`;
-  return problem("stale-read", [read, own], text, { values: [own.value] });
+  if (problems.length > 0) return toFailures(CHECK, problems);
+  const finals = finalReads(history);
+  if (!isNonEmpty(finals)) return noFinalRead(CHECK);
+  const disagreements = options.inMemory ? findDisagreements(finals) : [];
+  const text = `every final read has all ${required.length} confirmed elements`;
+  return finding(CHECK, disagreements, text);
 }
 
-/** Finds an element that a read lacks, although its process had returned it. */
-function forgottenElement(
-  read: HistoryEntry,
-  { elements, previous, removed }: ShownElements,
-  before: HistoryEntry | undefined,
-): Problem | undefined {
-  if (!before || before === previous && removed.length === 0) return undefined;
-  const gone = elementsOf(before).find((one) => !elements.has(one));
-  if (gone === undefined) return undefined;
-  const text =
-    `is missing ${gone}, which ${read.node} had returned in operation ${before.index}`;
-  const values = valuesOf(gone);
-  return problem("stale-read", [read, before], text, { values });
-}
-
-/** Compares the final reads with the first one. The first operation of a problem lacks its value. */
-function differences(finals: readonly HistoryEntry[]): Problem[] {
-  const lack = (has: HistoryEntry, lacks: HistoryEntry) => {
-    const others = new Set(elementsOf(lacks));
-    const element = elementsOf(has).find((one) => !others.has(one));
-    if (element === undefined) return [];
-    const text =
-      `${has.node}'s final read contains ${element}, but ${lacks.node}'s doesn't`;
-    const values = valuesOf(element);
-    return [problem("disagreement", [lacks, has], text, { values })];
-  };
-  const first = finals[0]!;
-  return finals.flatMap((read) => [...lack(read, first), ...lack(first, read)]);
-}
-
-/** Removes the elements that no surviving process is known to have received. */
-function removeLost(
-  added: Set<string>,
+/** Returns the elements that every final read must contain. */
+function findRequiredElements(
   history: readonly HistoryEntry[],
-): void {
+  { inMemory }: ReadOptions,
+): string[] {
+  const adds = possibleAdds(history).filter(({ status }) => status === "ok");
+  const confirmed = [...new Set(adds.map(({ value }) => canonical(value)))];
+  if (!inMemory) return confirmed;
+  const surviving = findSurvivingElements(history);
+  return confirmed.filter((element) => surviving.has(element));
+}
+
+/** Returns the elements that a process which never crashed has confirmed or returned. */
+function findSurvivingElements(history: readonly HistoryEntry[]): Set<string> {
   const incarnations = new Incarnations(history);
-  const known = new Set<string>();
-  const shown = new ShownElementsByNode();
+  const surviving = new Set<string>();
+  const differ = new ReadDiffer();
   for (const entry of history) {
     if (entry.status !== "ok" || !incarnations.isLast(entry)) continue;
-    if (entry.f === "add") known.add(canonical(entry.value));
-    else if (Array.isArray(entry.result)) {
-      for (const element of shown.next(entry).added) known.add(element);
+    if (entry.f === "add") surviving.add(canonical(entry.value));
+    else if (hasListResult(entry)) {
+      for (const element of differ.next(entry).added) surviving.add(element);
     }
   }
-  for (const element of added) {
-    if (!known.has(element)) added.delete(element);
+  return surviving;
+}
+
+/** Compares single reads with the rest of a history. */
+class ReadChecker {
+  readonly #required: readonly string[];
+  /** The additions that may have happened, by element. */
+  readonly #sent: ReadonlyMap<string, HistoryEntry[]>;
+  readonly #refused: readonly HistoryEntry[];
+  // These two are set only with `ownWrites`.
+  readonly #confirmedByProcess?: ReadonlyMap<string, HistoryEntry[]>;
+  readonly #previousReads?: ReadonlyMap<HistoryEntry, HistoryEntry>;
+  readonly #differ = new ReadDiffer();
+  /** The reads in which an element was found that no client had sent. */
+  readonly #readsWithUnsent = new Set<HistoryEntry>();
+
+  constructor(
+    history: readonly HistoryEntry[],
+    required: readonly string[],
+    { ownWrites }: ReadOptions,
+  ) {
+    const adds = possibleAdds(history);
+    this.#required = required;
+    this.#sent = groupBy(adds, ({ value }) => canonical(value));
+    this.#refused = refusedAdds(history);
+    if (ownWrites) {
+      this.#confirmedByProcess = confirmedByProcess(adds);
+      this.#previousReads = previousReads(history);
+    }
   }
+
+  check(read: HistoryEntry): Problem[] {
+    if (!hasListResult(read)) return [malformedRead(read, "a list")];
+    const diff = this.#differ.next(read);
+    const repeated = this.#findRepeated(read, diff);
+    const unsent = this.#findUnsent(read, diff);
+    const missing = this.#findLost(read, diff) ??
+      this.#findMissingOwn(read, diff) ?? this.#findForgotten(read, diff);
+    return [repeated, ...unsent, missing].filter((found) =>
+      found !== undefined
+    );
+  }
+
+  /** Finds an element that clients have sent, but less often than the read contains it. */
+  #findRepeated(read: SetRead, { elements }: ReadDiff): Problem | undefined {
+    if (read.result.length === elements.size) return undefined;
+    const counts = new Map<string, number>();
+    for (const element of listElements(read)) {
+      const count = 1 + (counts.get(element) ?? 0);
+      counts.set(element, count);
+      const adds = this.#sent.get(element);
+      if (adds === undefined || count <= adds.length) continue;
+      const text = `contains ${element} more than once`;
+      return readProblem("duplicate", [read], text, [parseCanonical(element)]);
+    }
+    return undefined;
+  }
+
+  /** Finds the elements that no client had sent by the end of the read. */
+  #findUnsent(
+    read: SetRead,
+    { elements, added, previous }: ReadDiff,
+  ): Problem[] {
+    const isUnsent = (element: string) =>
+      !this.#sent.get(element)?.some((add) =>
+        add.invokedAt <= read.completedAt
+      );
+    // Elements that passed in an earlier read need no second look.
+    const hasPassedEarlier = previous !== undefined &&
+      previous.completedAt <= read.completedAt &&
+      !this.#readsWithUnsent.has(previous);
+    const candidates = hasPassedEarlier ? added : [...elements];
+    if (!candidates.some(isUnsent)) return [];
+
+    this.#readsWithUnsent.add(read);
+    return [...new Set(listElements(read))].filter(isUnsent).map((element) => {
+      const text = `contains ${element}, which ${this.#explainUnsent(element)}`;
+      const values = [parseCanonical(element)];
+      return readProblem("unsent-value", [read], text, values);
+    });
+  }
+
+  #explainUnsent(element: string): string {
+    if (this.#sent.has(element)) return "no client sent before";
+    const add = this.#refused.find(({ value }) => canonical(value) === element);
+    if (add === undefined) return "no client sent";
+    return `${add.node} had refused with error ${add.error}`;
+  }
+
+  /** Finds the required elements that a final read lacks. */
+  #findLost(read: SetRead, { elements }: ReadDiff): Problem | undefined {
+    if (!read.final) return undefined;
+    const lost = this.#required.filter((element) => !elements.has(element));
+    if (lost.length === 0) return undefined;
+    const total = plural(this.#required.length, "element");
+    const examples = lost.slice(0, MAX_LISTED).join(", ");
+    const more = lost.length > MAX_LISTED ? ", …" : "";
+    const text = `is missing ${lost.length} of ${total}: ${examples}${more}`;
+    return readProblem(
+      "missing-values",
+      [read],
+      text,
+      lost.map(parseCanonical),
+    );
+  }
+
+  /** Finds an element that a read lacks, although its process had confirmed it. */
+  #findMissingOwn(read: SetRead, { elements }: ReadDiff): Problem | undefined {
+    const confirmed = this.#confirmedByProcess?.get(processOf(read));
+    const add = confirmed?.find(({ completedAt, value }) =>
+      completedAt < read.invokedAt && !elements.has(canonical(value))
+    );
+    if (add === undefined) return undefined;
+    const element = canonical(add.value);
+    const text =
+      `is missing ${element}, which ${read.node} had confirmed in operation ${add.index}`;
+    return readProblem("stale-read", [read, add], text, [add.value]);
+  }
+
+  /** Finds an element that a read lacks, although its process had returned it. */
+  #findForgotten(
+    read: SetRead,
+    { elements, previous, removed }: ReadDiff,
+  ): Problem | undefined {
+    const before = this.#previousReads?.get(read);
+    if (before === undefined) return undefined;
+    // In the usual case, the diff already has the answer.
+    if (before === previous && removed.length === 0) return undefined;
+    const gone = listElements(before).find((element) => !elements.has(element));
+    if (gone === undefined) return undefined;
+    const text =
+      `is missing ${gone}, which ${read.node} had returned in operation ${before.index}`;
+    const values = [parseCanonical(gone)];
+    return readProblem("stale-read", [read, before], text, values);
+  }
+}
+
+function listElements(read: HistoryEntry): string[] {
+  return hasListResult(read) ? read.result.map(canonical) : [];
+}
+
+/** Reports a read, the first of `entries`. `text` continues a sentence that starts with the read's name. */
+function readProblem(
+  kind: FindingKind,
+  entries: NonEmpty<HistoryEntry>,
+  text: string,
+  values: readonly unknown[],
+): Problem {
+  const subject = describeRead(entries[0]);
+  return problem(kind, entries, `${subject} ${text}`, { values });
+}
+
+/** Compares the final reads with the first one, in both directions. */
+function findDisagreements(
+  [first, ...others]: NonEmpty<HistoryEntry>,
+): Problem[] {
+  return others.flatMap((
+    read,
+  ) => [findExtra(read, first), findExtra(first, read)])
+    .filter((found) => found !== undefined);
+}
+
+/** Finds an element of a final read that another one lacks. */
+function findExtra(
+  read: HistoryEntry,
+  other: HistoryEntry,
+): Problem | undefined {
+  const inOther = new Set(listElements(other));
+  const extra = listElements(read).find((element) => !inOther.has(element));
+  if (extra === undefined) return undefined;
+  const text =
+    `${read.node}'s final read contains ${extra}, but ${other.node}'s doesn't`;
+  const values = [parseCanonical(extra)];
+  return problem("disagreement", [other, read], text, { values });
 }

@@ -1,4 +1,7 @@
-/** Rare events that some simulations must reach. Otherwise they test less than they seem to. */
+/**
+ * "Sometimes assertions": rare events that should happen in at least one of many
+ * simulations. If an event never happens, the code that handles it is untested.
+ */
 
 /** Rare events that simulations count, with descriptions. */
 export const SOMETIMES = {

@@ -2,7 +2,12 @@
 import { canonical } from "../../util/canonical.ts";
 import { addToGroup } from "../../util/group_by.ts";
 import type { HistoryEntry } from "./history.ts";
-import { type TxnOperation, writesByVersion } from "./txn.ts";
+import {
+  completedOperations,
+  versionId,
+  type Write,
+  writesByVersion,
+} from "./txn/operations.ts";
 
 /** A read of a key that its own transaction had not written before. */
 export interface TransactionRead {
@@ -19,17 +24,16 @@ export function transactionReads(
 ): TransactionRead[] {
   const transactions = history.filter(({ f }) => f === "txn");
   const writes = writesByVersion(transactions);
-  /** By key: the successful transactions so far that wrote it. */
+  /** The successful transactions so far that wrote each key. */
   const earlier = new Map<unknown, HistoryEntry[]>();
   const reads: TransactionRead[] = [];
   for (const reader of transactions) {
-    if (reader.status !== "ok") continue;
+    if (reader.status !== "ok" || !Array.isArray(reader.result)) continue;
     const written = new Set<unknown>();
-    for (const [f, key, value] of (reader.result ?? []) as TxnOperation[]) {
+    for (const [f, key, value] of completedOperations(reader)) {
       if (f !== "r") written.add(key);
       if (written.has(key)) continue;
-      const writers = [value].flat()
-        .flatMap((one) => writes.get(canonical([key, one]))?.by ?? [])
+      const writers = findWriters(writes, key, value)
         .filter((writer) => writer !== reader);
       const latest = earlier.get(key)
         ?.findLast(({ completedAt }) => completedAt < reader.invokedAt);
@@ -38,4 +42,16 @@ export function transactionReads(
     for (const key of written) addToGroup(earlier, key, reader);
   }
   return reads;
+}
+
+/** Returns the writer of a register's value, or those of a list's elements. */
+function findWriters(
+  writes: ReadonlyMap<string, Write>,
+  key: unknown,
+  result: unknown,
+): HistoryEntry[] {
+  const values: unknown[] = Array.isArray(result) ? result : [result];
+  return values.map((value) => versionId(canonical(key), canonical(value)))
+    .map((version) => writes.get(version)?.writer)
+    .filter((writer) => writer !== undefined);
 }

@@ -26,6 +26,7 @@ export function checkUniqueIds(history: readonly HistoryEntry[]): Finding[] {
       owners.set(id, entry);
       continue;
     }
+    // The later reply is the wrong one, so it comes first.
     const both = owner.completedAt > entry.completedAt
       ? [owner, entry]
       : [entry, owner];

@@ -1,4 +1,4 @@
-/** The challenges of Gossip Glomers, with their official options and limits. */
+/** The challenges of Gossip Glomers, Fly.io's course on distributed systems, with their official options and limits. */
 
 /** The figures that a run must stay below. */
 export interface Limits {
@@ -12,22 +12,22 @@ export interface Challenge {
   title: string;
   /** Its options of `gyre test` and `maelstrom test`, separated by spaces. */
   options: string;
-  /** They apply only to runs without faults. */
+  /** The limits of its efficiency. They apply only to runs without faults. */
   limits?: Limits;
-  /** Whether its aim is fewer requests to services, without a limit. */
+  /** Whether to show the number of requests to services, which the challenge asks to reduce but doesn't limit. */
   showsRequests?: boolean;
 }
 
-/** Maelstrom's wait before the final requests. */
+/** The time that Maelstrom gives nodes to recover before its final requests. */
 export const RECOVERY_SECONDS = 10;
 
 const BROADCAST = "-w broadcast --node-count 5 --time-limit 20 --rate 10";
-const EFFICIENT =
+const EFFICIENT_BROADCAST =
   "-w broadcast --node-count 25 --time-limit 20 --rate 100 --latency 100";
-const LOG =
+const MULTI_NODE_LOG =
   "-w kafka --node-count 2 --concurrency 2n --time-limit 20 --rate 1000";
 
-function transactions(nodes: number, model: string): string {
+function transactionOptions(nodes: number, model: string): string {
   return `-w txn-rw-register --node-count ${nodes} --concurrency 2n --time-limit 20 --rate 1000 --consistency-models ${model} --availability total`;
 }
 
@@ -50,7 +50,7 @@ export const CHALLENGES: ReadonlyMap<string, Challenge> = new Map([
   }],
   ["3d", {
     title: "efficient broadcast",
-    options: EFFICIENT,
+    options: EFFICIENT_BROADCAST,
     limits: {
       messagesPerOperation: 30,
       medianLatencyMs: 400,
@@ -59,7 +59,7 @@ export const CHALLENGES: ReadonlyMap<string, Challenge> = new Map([
   }],
   ["3e", {
     title: "efficient broadcast, part 2",
-    options: EFFICIENT,
+    options: EFFICIENT_BROADCAST,
     limits: {
       messagesPerOperation: 20,
       medianLatencyMs: 1000,
@@ -76,32 +76,41 @@ export const CHALLENGES: ReadonlyMap<string, Challenge> = new Map([
     options:
       "-w kafka --node-count 1 --concurrency 2n --time-limit 20 --rate 1000",
   }],
-  ["5b", { title: "multi-node log", options: LOG }],
-  ["5c", { title: "efficient log", options: LOG, showsRequests: true }],
+  ["5b", { title: "multi-node log", options: MULTI_NODE_LOG }],
+  ["5c", {
+    title: "efficient log",
+    options: MULTI_NODE_LOG,
+    showsRequests: true,
+  }],
   ["6a", {
     title: "single-node transactions",
-    options: transactions(1, "read-uncommitted"),
+    options: transactionOptions(1, "read-uncommitted"),
   }],
   ["6b", {
     title: "read uncommitted",
-    options: `${transactions(2, "read-uncommitted")} --nemesis partition`,
+    options: `${transactionOptions(2, "read-uncommitted")} --nemesis partition`,
   }],
   ["6c", {
     title: "read committed",
-    options: `${transactions(2, "read-committed")} --nemesis partition`,
+    options: `${transactionOptions(2, "read-committed")} --nemesis partition`,
   }],
 ]);
 
 /** Returns the workload of a challenge; `undefined` if there is no such challenge. */
 export function workloadOf(id: string): string | undefined {
-  return /^-w (\S+)/.exec(CHALLENGES.get(id)?.options ?? "")?.[1];
+  return findOptionValue(id, "-w");
 }
 
-/** Returns the value of one of a challenge's options; `NaN` if it doesn't set that. */
+/** Returns the value of one of a challenge's options; `NaN` if it doesn't set that option. */
 export function officialValue(
   id: string,
   flag: "node-count" | "time-limit" | "rate",
 ): number {
-  const words = CHALLENGES.get(id)?.options.split(" ") ?? [];
-  return Number(words.find((_, i) => words[i - 1] === `--${flag}`));
+  return Number(findOptionValue(id, `--${flag}`));
+}
+
+function findOptionValue(id: string, option: string): string | undefined {
+  const args = CHALLENGES.get(id)?.options.split(" ") ?? [];
+  const index = args.indexOf(option);
+  return index === -1 ? undefined : args[index + 1];
 }

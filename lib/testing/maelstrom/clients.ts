@@ -1,6 +1,6 @@
 /** Ids of Maelstrom's clients. */
 
-/** Prefix of the ids of clients that set nodes up. */
+/** The prefix of the ids of the clients that set nodes up, with `init` and `topology`. */
 export const SET_UP_CLIENT = "c0";
 
 /**

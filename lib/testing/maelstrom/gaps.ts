@@ -1,13 +1,17 @@
-/** Finds the part of its claim that a valid history doesn't show. Maelstrom passes such a history, too. */
-import type { HistoryEntry } from "../checkers/history.ts";
+/**
+ * Finds gaps in the evidence of a test that has passed. For example, a set can't
+ * lose an element if no addition succeeded. Maelstrom passes such a test silently.
+ */
+import { isNonEmpty } from "../../util/non_empty.ts";
+import { type HistoryEntry, requestTypeOf } from "../checkers/history.ts";
 import type { MissingEvidence, TestWorkload } from "./test_workload.ts";
 
-/** Some nodes have no successful final request. */
+/** Some nodes served none of the requests that check their state at the end of a test. */
 export interface FinalGap {
   kind: "no-final-read";
   /** The type of the final requests. */
   type: string;
-  /** The nodes without one. */
+  /** The ids of those nodes. */
   nodes: readonly string[];
   /** The number of all nodes. */
   of: number;
@@ -18,34 +22,35 @@ export interface FinalGap {
 /** The reason why a valid history proves less than it should. */
 export type Gap = FinalGap | { kind: MissingEvidence | "no-request" };
 
-/** Returns the largest gap of a valid history, if it has one. */
+/** Returns the most serious gap of a valid history, if it has one. */
 export function gapOf(
   workload: TestWorkload,
   history: readonly HistoryEntry[],
   nodeIds: readonly string[],
 ): Gap | undefined {
   if (history.length === 0) return { kind: "no-request" };
-  const final = finalGap(history, nodeIds);
-  if (final?.nodes.length === nodeIds.length) return final;
+  const finalGap = findFinalGap(history, nodeIds);
+  const affectsAllNodes = finalGap?.nodes.length === nodeIds.length;
+  if (affectsAllNodes) return finalGap;
   const kind = workload.missingEvidence?.(history);
-  return kind ? { kind } : final;
+  return kind ? { kind } : finalGap;
 }
 
-function finalGap(
+function findFinalGap(
   history: readonly HistoryEntry[],
   nodeIds: readonly string[],
 ): FinalGap | undefined {
   const finals = history.filter(({ final, follows }) =>
     final && follows === undefined
   );
-  const finalsOf = (id: string) => finals.filter(({ node }) => node === id);
+  const sentTo = (id: string) => finals.filter(({ node }) => node === id);
   const nodes = nodeIds.filter((id) =>
-    finalsOf(id).every(({ status }) => status !== "ok")
+    sentTo(id).every(({ status }) => status !== "ok")
   );
-  if (finals.length === 0 || nodes.length === 0) return undefined;
-  const isSilent = nodes.map(finalsOf).every((own) =>
-    own.length > 0 && own.every(({ unanswered }) => unanswered)
+  if (!isNonEmpty(finals) || nodes.length === 0) return undefined;
+  const isSilent = nodes.map(sentTo).every((requests) =>
+    requests.length > 0 && requests.every(({ unanswered }) => unanswered)
   );
-  const { type } = finals[0]!.request!;
+  const type = requestTypeOf(finals[0]);
   return { kind: "no-final-read", type, nodes, of: nodeIds.length, isSilent };
 }

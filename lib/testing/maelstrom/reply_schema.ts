@@ -2,6 +2,7 @@
 import { canonical } from "../../util/canonical.ts";
 import type { Facts } from "../checkers/facts.ts";
 import type { Body } from "../../core/rpc/message.ts";
+import { isObject } from "../../util/is_object.ts";
 import { excerpt } from "../../util/shorten.ts";
 
 /**
@@ -39,14 +40,14 @@ export type RepliesOf<Protocol> = {
 };
 
 /** The fields that every reply may have. */
-const COMMON: ReplySchema = {
-  type: "string",
-  in_reply_to: "integer",
-  msg_id: "integer",
-};
+const COMMON_FIELDS: ReadonlyMap<string, Schema> = new Map([
+  ["type", "string"],
+  ["in_reply_to", "integer"],
+  ["msg_id", "integer"],
+]);
 
 /** The maximum length of a wrong value in an error. */
-const SHOWN = 100;
+const MAX_SHOWN_LENGTH = 100;
 
 const IS_OF_TYPE: Readonly<
   Record<Extract<Schema, string>, (value: unknown) => boolean>
@@ -79,108 +80,127 @@ const IS_OF_TYPE: Readonly<
 export function malformed(body: Body, schema: ReplySchema): string | undefined {
   const problems = Object.entries(schema).map(([name, field]) =>
     Object.hasOwn(body, name)
-      ? problemWith(body[name], field, name)
+      ? checkValue(body[name], field, name)
       : `missing field '${name}'`
   );
   for (const [name, value] of Object.entries(body)) {
     if (Object.hasOwn(schema, name)) continue;
-    problems.push(
-      name === "msg_id" && value === null
-        ? "'msg_id' must be an integer or left out, got null"
-        : Object.hasOwn(COMMON, name)
-        ? problemWith(value, COMMON[name]!, name)
-        : `unknown field '${name}'`,
-    );
+    problems.push(checkExtraField(name, value));
   }
-  return problems.filter((problem) => problem !== undefined).join("; ") ||
-    undefined;
+  const found = problems.filter((problem) => problem !== undefined);
+  return found.length > 0 ? found.join("; ") : undefined;
 }
 
-/** Returns the facts of a reply to a `type` of request, if it differs from its schema. */
+/** Checks the reply to a `type` of request. Returns `undefined` if it is valid, or has no schema. */
 export function malformedReply(
   body: Body,
   type: string,
   schemas: ReplySchemas | undefined,
 ): Facts | undefined {
   const schema = schemas?.[type];
-  const detail = schema && malformed(body, schema);
+  if (schema === undefined) return undefined;
+  const detail = malformed(body, schema);
   if (detail === undefined) return undefined;
-  const names = Object.keys(schema!);
-  const keys = names.filter((name) => !Object.hasOwn(body, name));
-  const values = names.filter((name) => !keys.includes(name)).map((name) =>
-    body[name]
-  );
-  return { kind: "malformed-reply", type, keys, values, detail };
+  const names = Object.keys(schema);
+  const missing = names.filter((name) => !Object.hasOwn(body, name));
+  const present = names.filter((name) => Object.hasOwn(body, name));
+  const values = present.map((name) => body[name]);
+  return { kind: "malformed-reply", type, keys: missing, values, detail };
 }
 
-/** The first problem in a value, with the path to it. */
-function problemWith(
+/** Checks a field that the reply's own schema doesn't mention. */
+function checkExtraField(name: string, value: unknown): string | undefined {
+  if (name === "msg_id" && value === null) {
+    return "'msg_id' must be an integer or left out, got null";
+  }
+  const schema = COMMON_FIELDS.get(name);
+  return schema ? checkValue(value, schema, name) : `unknown field '${name}'`;
+}
+
+/** Returns the first problem in a value. `path` names the value, such as "msgs.k1[0]". */
+function checkValue(
   value: unknown,
   schema: Schema,
   path: string,
 ): string | undefined {
-  const wrong = () => {
-    const text = excerpt(canonical(value), 0, SHOWN);
-    return `'${path}' must be ${describe(schema)}, got ${text}${
-      text.includes("[object Promise]") ? ": await the promise" : ""
-    }`;
-  };
   if (typeof schema === "string") {
-    return IS_OF_TYPE[schema](value) ? undefined : wrong();
+    if (IS_OF_TYPE[schema](value)) return undefined;
+  } else if ("literal" in schema) {
+    if (value === schema.literal) return undefined;
+  } else if ("oneOf" in schema) {
+    const fits = (option: Schema) =>
+      checkValue(value, option, path) === undefined;
+    if (schema.oneOf.some(fits)) return undefined;
+  } else if ("mapOf" in schema) {
+    if (isObject(value)) return checkMap(value, schema.mapOf, path);
+  } else if ("listOf" in schema) {
+    if (value === null) return undefined;
+    if (Array.isArray(value)) return checkList(value, schema.listOf, path);
+  } else if (Array.isArray(value) && value.length === schema.tuple.length) {
+    return checkTuple(value, schema.tuple, path);
   }
-  if ("literal" in schema) {
-    return value === schema.literal ? undefined : wrong();
-  }
-  if ("oneOf" in schema) {
-    return schema.oneOf.some((one) => !problemWith(value, one, path))
-      ? undefined
-      : wrong();
-  }
-  if ("mapOf" in schema) {
-    if (typeof value !== "object" || value === null || Array.isArray(value)) {
-      return wrong();
-    }
-    return first(
-      Object.entries(value),
-      ([key, item]) => problemWith(item, schema.mapOf, `${path}.${key}`),
-    );
-  }
-  if ("listOf" in schema && value === null) return undefined;
-  if (!Array.isArray(value)) {
-    const isSet = canonical(value) === "{}";
-    return wrong() +
-      (isSet ? ", which is an empty map, or a set printed as one" : "");
-  }
-  if ("listOf" in schema) {
-    const { listOf } = schema;
-    if (typeof listOf === "string" && value.every(IS_OF_TYPE[listOf])) {
-      return undefined;
-    }
-    return first(
-      value,
-      (item, i) => problemWith(item, listOf, `${path}[${i}]`),
-    );
-  }
-  if (value.length !== schema.tuple.length) return wrong();
-  return first(
-    value,
-    (item, i) => problemWith(item, schema.tuple[i]!, `${path}[${i}]`),
-  );
+  return describeMismatch(value, schema, path);
 }
 
-/** The first result that is not `undefined`. */
-function first<T>(
-  items: readonly T[],
-  problem: (item: T, index: number) => string | undefined,
+function checkMap(
+  map: Record<string, unknown>,
+  schema: Schema,
+  path: string,
 ): string | undefined {
-  for (let i = 0; i < items.length; i++) {
-    const found = problem(items[i]!, i);
-    if (found !== undefined) return found;
+  for (const [key, value] of Object.entries(map)) {
+    const problem = checkValue(value, schema, `${path}.${key}`);
+    if (problem) return problem;
   }
   return undefined;
 }
 
-/** A schema in words, such as "a list of [integer, any]". */
+function checkList(
+  list: readonly unknown[],
+  schema: Schema,
+  path: string,
+): string | undefined {
+  // Lists can be long, so avoid building a path for each valid item.
+  if (typeof schema === "string" && list.every(IS_OF_TYPE[schema])) {
+    return undefined;
+  }
+  for (const [i, item] of list.entries()) {
+    const problem = checkValue(item, schema, `${path}[${i}]`);
+    if (problem) return problem;
+  }
+  return undefined;
+}
+
+function checkTuple(
+  tuple: readonly unknown[],
+  schemas: readonly Schema[],
+  path: string,
+): string | undefined {
+  for (const [i, schema] of schemas.entries()) {
+    const problem = checkValue(tuple[i], schema, `${path}[${i}]`);
+    if (problem) return problem;
+  }
+  return undefined;
+}
+
+/** Describes a value of the wrong type, with a hint for two common mistakes. */
+function describeMismatch(
+  value: unknown,
+  schema: Schema,
+  path: string,
+): string {
+  const json = canonical(value);
+  const shown = excerpt(json, 0, MAX_SHOWN_LENGTH);
+  const text = `'${path}' must be ${describe(schema)}, got ${shown}`;
+  if (shown.includes("[object Promise]")) return `${text}: await the promise`;
+  const expectsList = typeof schema !== "string" &&
+    ("listOf" in schema || "tuple" in schema);
+  if (expectsList && json === "{}") {
+    return `${text}, which is an empty map, or a set printed as one`;
+  }
+  return text;
+}
+
+/** Describes a schema for use in a sentence, such as "a list of [integer, any]". */
 function describe(schema: Schema): string {
   if (typeof schema === "string") {
     return schema === "integer" ? "an integer" : `a ${schema}`;

@@ -21,26 +21,29 @@ export interface WorkloadOptions {
   maxTxnLength: number;
   /** The largest number of writes to a key. Then a new key replaces it. */
   maxWritesPerKey: number;
-  /** Whether the test has too few requests to wait for Maelstrom's rare ones, such as kafka's assignments. */
+  /** Whether the test is too short to rely on rare operations, such as the one that assigns logs to a kafka client. */
   isShort?: boolean;
   /** Returns the time by which Gyre's own pauses may have delayed a step of a node, in ms. A check of deadlines allows for that. */
   delayMs?: () => number;
 }
 
-/** The lines that are piped into a new process, and those that it must print. Further messages may follow only if those leave a request unanswered. */
+/** A fixed conversation with a new process, like the sample cases of an exercise. */
 export interface Sample {
   name: string;
+  /** The lines that are piped into the process. */
   input: readonly string[];
+  /** The lines that it must print. It may print more only if these leave a request unanswered. */
   expected: readonly string[];
   timeoutMs: number;
 }
 
-/** The timeout of the exercise's samples, and of those that state none. */
+/** The default timeout of a sample. */
 export const SAMPLE_TIMEOUT_MS = 5000;
 
 /** A further node of the cluster that the test itself plays. */
 export interface PlayedPeer {
   id: string;
+  /** Handles a message from a node under test. */
   receive(
     message: Message,
     time: Scheduler,
@@ -48,13 +51,13 @@ export interface PlayedPeer {
   ): void;
 }
 
-/** The requests of `gyre leaks`. */
+/** The requests with which `gyre leaks` looks for memory that a node never frees. */
 export interface LeakLoad {
   /** Returns an operation that gives a node something new to tell its peers. */
   first(index: number): Operation;
-  /** Whether such an operation may be sent to all nodes, as it adds nothing to one that knows it. */
+  /** Whether repeating an operation from `first` changes nothing, so that it may be sent to all nodes. */
   isIdempotent?: boolean;
-  /** Operations that add nothing to remember. The node gets them in turn, for the rest of the run. */
+  /** Operations that don't make a correct node's state grow. The node gets them in turn, for the rest of the run. */
   repeated: readonly Operation[];
   /** The time after which the workload requires the callback of a lost RPC to be gone, in ms. */
   goneMs?: number;
@@ -78,7 +81,7 @@ export interface TestWorkload extends Workload {
   keepsClient(entry: HistoryEntry): boolean;
   /** Whether a random idle client sends the next request. By default, clients take turns. */
   picksClientsAtRandom?: boolean;
-  /** Whether later replies or requests could remove a failure that `check` has found in the start of a history. */
+  /** Whether a failure in an unfinished history could still go away, so that the test must not stop early for it. */
   isProvisional?(finding: Finding, history: readonly HistoryEntry[]): boolean;
   /** Whether `check` can prove nothing before the final requests. */
   checksOnlyFinalReads?: boolean;
@@ -106,44 +109,48 @@ export interface TestWorkload extends Workload {
   /** Returns a further final operation of a client, which it sends after a short pause. */
   finalAgain?(client: string): Operation | undefined;
   /**
-   * Returns an operation that can be sent again: it has the same keys, but new values
-   * where clients never repeat one. A node need not answer a value that it already has.
+   * Copies an operation so that it can be sent again. Values that must be unique are
+   * replaced, because a node may ignore a value that it already has.
    */
   withNewValues?(operation: Operation, newValue: () => number): Operation;
   /** A fixed wait before the final requests, in ms. */
   recoveryMs?: number;
   /** Conversations that are checked before the test. */
   samples?: readonly Sample[];
+  /** A node that the test adds to the cluster. */
   peer?: PlayedPeer;
-  /** Missing if every request may add something to remember. */
+  /** Absent if every request may make a correct node's state grow. */
   leakLoad?: LeakLoad;
 }
 
 /**
- * Whether Maelstrom's client concludes that an operation had no effect, and so stays.
+ * Whether Maelstrom's client concludes that an unsuccessful operation had no effect.
  *
- * @param harmless The kind of operation for which that holds after any error or timeout.
+ * @param readOnlyKind A kind of operation that has no effect, whatever its error or timeout.
  */
 export function hadNoEffect(
   { f, status, code, unanswered }: HistoryEntry,
-  harmless?: string,
+  readOnlyKind?: string,
 ): boolean {
-  return status === "fail" ||
-    f === harmless && (code !== undefined || unanswered !== undefined);
+  if (status === "fail") return true;
+  return f === readOnlyKind && (code !== undefined || unanswered !== undefined);
 }
 
 /** Counts the operations that succeeded before the final ones, of one kind or of all. */
-export function acknowledged(
+export function countAcknowledged(
   history: readonly HistoryEntry[],
   kind?: string,
 ): number {
   return history.filter(({ f, status, final }) =>
-    status === "ok" && !final && f === (kind ?? f)
+    status === "ok" && !final && (kind === undefined || f === kind)
   ).length;
 }
 
-/** Names the nodes whose final request succeeded, such as "all 5 nodes". The verdict mentions any others first. */
-export function finalReaders(
+/**
+ * Names the nodes whose final request succeeded, such as "all 5 nodes". If some
+ * failed, a report lists those first, so the rest are "the other 3 nodes".
+ */
+export function describeFinalReaders(
   history: readonly HistoryEntry[],
   nodeIds: readonly string[],
 ): string {

@@ -50,39 +50,41 @@ export function topology(
 ): Topology {
   // Maelstrom's line of a single node is empty.
   if (shape === "line" && nodes.length < 2) return {};
-  const neighbours = NEIGHBOURS[shape];
-  return Object.fromEntries(
-    nodes.map((node, i) => [
-      node,
-      neighbours(i, nodes.length).flatMap((j) => nodes[j] ?? []),
-    ]),
-  );
+  const findNeighbours = NEIGHBOURS[shape];
+  return Object.fromEntries(nodes.map((node, index) => {
+    const ids = findNeighbours(index, nodes.length).map((i) => nodes[i]);
+    return [node, ids.filter((id) => id !== undefined)];
+  }));
 }
 
-/** Indexes of a node's neighbours, by shape. Some may not exist. */
-const NEIGHBOURS: Record<TopologyShape, (i: number, n: number) => number[]> = {
-  grid(i, n) {
-    const side = Math.ceil(Math.sqrt(n));
-    return [
-      i + side,
-      i - side,
-      ...(i + 1) % side === 0 ? [] : [i + 1],
-      ...i % side === 0 ? [] : [i - 1],
-    ];
+/** Returns the indexes of the neighbours of one of `count` nodes. They may be out of range. */
+type FindNeighbours = (index: number, count: number) => number[];
+
+const NEIGHBOURS: Record<TopologyShape, FindNeighbours> = {
+  grid(index, count) {
+    const width = Math.ceil(Math.sqrt(count));
+    const column = index % width;
+    const neighbours = [index + width, index - width];
+    if (column < width - 1) neighbours.push(index + 1);
+    if (column > 0) neighbours.push(index - 1);
+    return neighbours;
   },
-  line: (i) => [i - 1, i + 1],
-  total: (i, n) =>
-    Array.from({ length: n }, (_, j) => j).filter((j) => j !== i),
+  line: (index) => [index - 1, index + 1],
+  total: (index, count) => range(0, count).filter((other) => other !== index),
   tree: tree(2),
   tree2: tree(2),
   tree3: tree(3),
   tree4: tree(4),
 };
 
-/** A node's parent and children in a tree that is filled row by row. */
-function tree(branches: number): (i: number) => number[] {
-  return (i) => [
-    ...i === 0 ? [] : [Math.floor((i - 1) / branches)],
-    ...Array.from({ length: branches }, (_, j) => branches * i + j + 1),
-  ];
+/** Connects each node to its parent and children in a tree that is filled row by row. */
+function tree(branches: number): FindNeighbours {
+  return (index) => {
+    const parent = Math.floor((index - 1) / branches); // -1 for the root
+    return [parent, ...range(branches * index + 1, branches)];
+  };
+}
+
+function range(start: number, length: number): number[] {
+  return Array.from({ length }, (_, i) => start + i);
 }

@@ -99,15 +99,16 @@ export interface Workload {
    */
   probe?(node: string, number: number): Operation[];
   /**
-   * Returns operations that every node gets after the quiet period, one after the
-   * other.
+   * Returns operations that every node gets at the end, one after the other, when it
+   * has had time to recover from all faults.
    *
    * @param history All operations so far. Always present in a simulation.
    */
   final?(history?: readonly HistoryEntry[]): Operation[];
   /**
    * Whether a final operation that gets an error is sent again as a probe, up to
-   * four times within 30 s. The errors 20, 21, 22 and 30 count as answers.
+   * four times within 30 s. Errors that a healthy node may return count as answers:
+   * a missing or existing key, a failed precondition, and a transaction's conflict.
    *
    * @default {false}
    */
@@ -135,11 +136,19 @@ export interface Workload {
 
 /** Whether operations depend on the client, so that they can't be generated in advance. */
 export function usesClient({ generate }: Workload): boolean {
-  return generate.length > 3;
+  return generate.length > 3; // `client` is the fourth parameter
+}
+
+/** Returns the `client` argument of `generate`, for a workload that can't do without it. */
+export function requireClient(
+  client: WorkloadClient | undefined,
+): WorkloadClient {
+  if (client) return client;
+  throw new TypeError("Cannot generate an operation without its client");
 }
 
 /**
- * The workload of one run.
+ * Returns the workload for one run.
  *
  * @param workload The workload, or a function that creates it with its own state.
  */

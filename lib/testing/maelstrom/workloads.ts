@@ -18,9 +18,9 @@ export interface WorkloadEntry {
   create(options: WorkloadOptions): TestWorkload;
   /** Whether only Gyre has it. A test then doesn't copy Maelstrom's leniency, and doesn't mention Maelstrom. */
   isOwn?: boolean;
-  /** Arguments of `gyre test` that replace its defaults. */
+  /** Command-line arguments that override the defaults of `gyre test`. */
   defaults?: readonly string[];
-  /** The names of flags that it can't be checked with. */
+  /** The flags that `gyre test` refuses for it, because its check would be unsound. */
   refused?: readonly string[];
   /** The codes of the errors that are the right answer to some of its requests. */
   expectedErrors?: readonly number[];
@@ -52,7 +52,9 @@ export function createWorkload(
   name: string,
   options: WorkloadOptions,
 ): TestWorkload {
-  return WORKLOADS[name]!.create(options);
+  const entry = WORKLOADS[name];
+  if (entry === undefined) throw new RangeError(`Unknown workload "${name}"`);
+  return entry.create(options);
 }
 
 /** Whether only Gyre has a workload. */

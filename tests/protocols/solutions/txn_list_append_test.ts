@@ -10,7 +10,7 @@ import {
   type SimulationOptions,
   txnListAppendWorkload,
 } from "../../../lib/testing/sim/mod.ts";
-import { realTimeOrder } from "../../../lib/testing/checkers/dependencies.ts";
+import { realTimeOrder } from "../../../lib/testing/checkers/txn/time_order.ts";
 import { SCENARIOS } from "../../../lib/testing/sim/scenarios/scenarios.ts";
 import { isSerializable } from "../../testing/checkers/serializable.ts";
 import { byForm } from "../../support/form.ts";

@@ -1,7 +1,7 @@
 /** The graph in which the checkers of transactions look for cycles. */
 import { assert, assertEquals } from "@std/assert";
 import fc from "../../support/fast_check.ts";
-import { Graph } from "../../../lib/testing/checkers/graph.ts";
+import { Graph } from "../../../lib/testing/checkers/txn/graph.ts";
 
 const VERTICES = Array.from({ length: 8 }, (_, i) => i);
 const edge = fc.tuple(fc.nat(7), fc.nat(7));
@@ -20,7 +20,7 @@ function distances(edges: [number, number][], from: number) {
   return lengths;
 }
 
-Deno.test("graph: `way` and `shortestCycle` return shortest paths of existing edges", () => {
+Deno.test("graph: `shortestPath` and `shortestCycle` return shortest paths of existing edges", () => {
   fc.assert(fc.property(edges, fc.nat(9), (edges, most) => {
     const graph = new Graph<number, { from: number; to: number }>();
     for (const [from, to] of edges) graph.add(from, to, { from, to });
@@ -30,10 +30,10 @@ Deno.test("graph: `way` and `shortestCycle` return shortest paths of existing ed
       shortest = Math.min(shortest, lengths.get(from) ?? Infinity);
       for (const to of VERTICES) {
         const length = lengths.get(to);
-        assertEquals(graph.way(from, to)?.length, length);
+        assertEquals(graph.shortestPath(from, to)?.length, length);
         assertEquals(graph.reaches(from, to), length !== undefined);
         const isWithin = length !== undefined && length <= most;
-        const within = graph.way(from, to, most);
+        const within = graph.shortestPath(from, to, most);
         assertEquals(within?.length, isWithin ? length : undefined);
       }
     }

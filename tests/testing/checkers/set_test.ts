@@ -1,18 +1,21 @@
 /** The comparison of a node's successive reads of a set. */
 import { assertEquals } from "@std/assert";
 import { checkSet } from "../../../lib/testing/checkers/set.ts";
-import { ShownElementsByNode } from "../../../lib/testing/checkers/shown_elements.ts";
+import {
+  hasListResult,
+  ReadDiffer,
+} from "../../../lib/testing/checkers/read_differ.ts";
 import { historyOf } from "./history.ts";
 
 Deno.test("set: a read is compared with the node's previous one, in any order", () => {
-  const shown = new ShownElementsByNode();
+  const differ = new ReadDiffer();
   const changes = historyOf([
     { f: "read", result: [1, 2, 2] },
     { f: "read", result: [3], node: "n1" },
     { f: "read", result: [2, "1", 1, { a: 1, b: 2 }] },
     { f: "read", result: [2, { b: 2, a: 1 }, 3] },
-  ]).map((read) => {
-    const { added, removed, elements } = shown.next(read);
+  ]).filter(hasListResult).map((read) => {
+    const { added, removed, elements } = differ.next(read);
     return [added.join(), removed.join(), elements.size];
   });
   assertEquals(changes, [

@@ -1,28 +1,44 @@
-/** The workload `callbacks`: the exercise of the callback reaper. It is Gyre's own, not Maelstrom's. */
-import {
-  checkCallbacks,
-  GONE_MS,
-  type SeenRpc,
-} from "../../checkers/callbacks.ts";
-import { Random } from "../../../util/random.ts";
-import { checkEcho } from "../../checkers/echo.ts";
-import type { Message } from "../../../core/rpc/message.ts";
-import { ErrorCode } from "../../../util/errors.ts";
+/**
+ * The workload `callbacks`, which only Gyre has. It tests that a node removes the
+ * callbacks of its RPCs. The operation "fire" makes a node send an RPC, and "pending"
+ * asks for its number of pending callbacks.
+ */
 import { plural } from "../../../util/plural.ts";
-import type { Workload } from "../workload.ts";
+import { MAX_LIFETIME_MS } from "../../checkers/callback_counts.ts";
+import { checkCallbacks } from "../../checkers/callbacks.ts";
+import { checkEcho } from "../../checkers/echo.ts";
+import type {
+  Finding,
+  HistoryEntry,
+  Operation,
+} from "../../checkers/history.ts";
 import {
-  acknowledged,
-  type Sample,
-  SAMPLE_TIMEOUT_MS,
+  countAcknowledged,
   type TestWorkload,
   type WorkloadOptions,
 } from "../test_workload.ts";
+import type { Workload } from "../workload.ts";
+import { callbackSamples } from "./callback_samples.ts";
+import { CallbackTarget } from "./callback_target.ts";
 
-/** The RPCs of the first so many ms get one reply or none, so that the simpler mistakes show first. */
-const PLAIN_MS = 2500;
-/** The delays of the replies to an RPC, in ms: lost, answered, answered slowly, twice, and late. */
-const PLAIN_FATES = [[], [0], [700]];
-const FATES = [...PLAIN_FATES, [0, 100], [GONE_MS + 100]];
+/** The share of a simulation's operations that send an RPC. */
+const FIRE_SHARE = 0.6;
+/** The share of those RPCs for which the target has a handler. */
+const SUPPORTED_SHARE = 0.8;
+/** The final count waits this much longer than any callback may live. */
+const RECOVERY_MARGIN_MS = 10;
+
+/** The parts of the exercise that a node's counts can't show. */
+const UNCHECKED = [
+  "whether an expired callback is called with a timeout error",
+  "whether an answered one is called",
+  "whether the node reports how many it reaped",
+  "when a callback goes between 2 and 3 s",
+  "whether the node also reaps while it is idle",
+  "the reaper's CPU time",
+  "a wall clock that jumps",
+  "unknown or malformed requests",
+];
 
 /**
  * The workload of the example node `callbacks`. Clients let nodes send RPCs to other nodes
@@ -31,9 +47,9 @@ const FATES = [...PLAIN_FATES, [0, 100], [GONE_MS + 100]];
  */
 export const callbacksWorkload: Workload = {
   generate(random, index, nodes) {
-    if (random.chance(0.6)) {
+    if (random.chance(FIRE_SHARE)) {
       const target = random.pick([...nodes, "nobody"]);
-      const type = random.chance(0.8) ? "echo" : "unheard-of";
+      const type = random.chance(SUPPORTED_SHARE) ? "echo" : "unheard-of";
       return { f: "fire", value: { target, payload: { type, echo: index } } };
     }
     return random.chance(0.5)
@@ -45,125 +61,65 @@ export const callbacksWorkload: Workload = {
     if (f === "pending") return { type: "pending_count" };
     return { type: "send_fire_forget", ...(value as Record<string, unknown>) };
   },
-  result: ({ f }, { echo, count, pending }) =>
-    f === "echo" ? echo : f === "pending" ? count : pending,
+  result({ f }, { echo, count, pending }) {
+    if (f === "echo") return echo;
+    return f === "pending" ? count : pending;
+  },
   probe: (node) => [
     { f: "fire", value: { target: node, payload: { type: "echo" } } },
     { f: "echo", value: node },
     { f: "pending", key: "pending" },
   ],
   final: () => [{ f: "pending", key: "pending" }],
-  check(history) {
-    const wrong = history.filter(({ f, status, final, result }) =>
-      f === "pending" && status === "ok" &&
-      (!Number.isSafeInteger(result) || (result as number) < 0 ||
-        (final && result !== 0))
-    );
-    return [
-      ...checkEcho(history),
-      ...wrong.map(({ index, node, result, final }) => ({
-        check: "drained",
-        outcome: "fail" as const,
-        kind: "wrong-value" as const,
-        nodes: [node],
-        operations: [index],
-        values: [result],
-        text:
-          `operation ${index}: ${node} reported ${result} pending callbacks${
-            final ? " at the end" : ""
-          }`,
-      })),
-    ];
-  },
+  check: (history) => [
+    ...checkEcho(history),
+    ...history.filter(hasImpossibleCount).map(reportCount),
+  ],
 };
 
-/** One node and a few seconds are enough. Faults would hide when a reply arrives. */
+function hasImpossibleCount(
+  { f, status, final, result }: HistoryEntry,
+): boolean {
+  if (f !== "pending" || status !== "ok") return false;
+  if (final) return result !== 0;
+  return !Number.isSafeInteger(result) || Number(result) < 0;
+}
+
+function reportCount({ index, node, result, final }: HistoryEntry): Finding {
+  const when = final ? " at the end" : "";
+  return {
+    check: "drained",
+    outcome: "fail",
+    kind: "wrong-value",
+    nodes: [node],
+    operations: [index],
+    values: [result],
+    text:
+      `operation ${index}: ${node} reported ${result} pending callbacks${when}`,
+  };
+}
+
+/**
+ * The flags of `gyre test` for this workload. One node and a few seconds are enough.
+ * With faults or latency, the checker wouldn't know when a reply reaches its node.
+ */
 export const CALLBACKS_FLAGS = {
   defaults: ["--nodes=n1", "--time-limit=7", "--rate=20"],
   refused: ["nemesis", "latency"],
 };
 
-function message(src: string, dest: string, body: Message["body"]): Message {
-  return { src, dest, body };
-}
-
-function init(...node_ids: string[]): Message {
-  return message("c0", "n1", {
-    type: "init",
-    msg_id: 1,
-    node_id: "n1",
-    node_ids,
-  });
-}
-
-/** The two sample cases of the exercise. */
-function samples(): Sample[] {
-  const initOk = message("n1", "c0", {
-    type: "init_ok",
-    in_reply_to: 1,
-    msg_id: 0,
-  });
-  const payload = { type: "echo", echo: "lost" };
-  const cases = [{
-    input: [
-      init("n1"),
-      message("c1", "n1", { type: "pending_count", msg_id: 2 }),
-    ],
-    output: [
-      initOk,
-      message("n1", "c1", {
-        type: "pending_count_ok",
-        count: 0,
-        in_reply_to: 2,
-        msg_id: 1,
-      }),
-    ],
-  }, {
-    input: [
-      init("n1", "n2"),
-      message("c1", "n1", {
-        type: "send_fire_forget",
-        msg_id: 2,
-        target: "n2",
-        payload,
-      }),
-    ],
-    output: [
-      initOk,
-      message("n1", "n2", { ...payload, msg_id: 1 }),
-      message("n1", "c1", {
-        type: "send_fire_forget_ok",
-        pending: 1,
-        in_reply_to: 2,
-        msg_id: 2,
-      }),
-    ],
-  }];
-  return cases.map(({ input, output }, i) => ({
-    name: `sample case ${i + 1}`,
-    input: input.map((one) => JSON.stringify(one)),
-    expected: output.map((one) => JSON.stringify(one)),
-    timeoutMs: SAMPLE_TIMEOUT_MS,
-  }));
-}
-
 /** The workload as `gyre test` runs it. The test plays the target of the RPCs. */
 export function callbacksTest(
   { nodeIds, delayMs, seed }: WorkloadOptions,
 ): TestWorkload {
-  // The samples' target is n2, so a node that always sends there must fail.
-  let number = Math.max(3, nodeIds.length + 1);
-  while (nodeIds.includes(`n${number}`)) number++;
-  const target = `n${number}`;
-  const random = new Random(seed, "target");
-  const rpcs = new Map<unknown, SeenRpc>();
-  /** The number of each node's RPCs. */
-  const sent = new Map<string, number>();
-  let firstMs: number | undefined;
-  const fire = (echo: number) => ({
+  const target = new CallbackTarget(nodeIds, seed);
+  // The payload carries the operation's index, which links the RPC to the history.
+  const fire = (index: number): Operation => ({
     f: "fire",
-    value: { target, payload: { type: "echo", echo } },
+    value: { target: target.id, payload: { type: "echo", echo: index } },
   });
+  const mayBeInFlight = ({ f, index, status }: HistoryEntry) =>
+    f === "fire" && status !== "fail" && !target.rpcs.has(index);
   return {
     ...callbacksWorkload,
     generate: (random, index) =>
@@ -173,61 +129,23 @@ export function callbacksTest(
       pending_count: { count: "integer" },
     },
     keepsClient: () => true,
-    leakLoad: { first: fire, repeated: [fire(0)], goneMs: GONE_MS },
-    unchecked: [
-      "whether an expired callback is called with a timeout error",
-      "whether an answered one is called",
-      "whether the node reports how many it reaped",
-      "when a callback goes between 2 and 3 s",
-      "whether the node also reaps while it is idle",
-      "the reaper's CPU time",
-      "a wall clock that jumps",
-      "unknown or malformed requests",
-    ],
-    samples: samples(),
+    leakLoad: { first: fire, repeated: [fire(0)], goneMs: MAX_LIFETIME_MS },
+    unchecked: UNCHECKED,
+    samples: callbackSamples(),
     get recoveryMs() {
-      return GONE_MS + 10 + (delayMs?.() ?? 0);
+      return MAX_LIFETIME_MS + RECOVERY_MARGIN_MS + (delayMs?.() ?? 0);
     },
-    peer: {
-      id: target,
-      receive({ src, body }, time, send) {
-        const { echo, msg_id } = body;
-        if (body.type !== "echo" || rpcs.has(echo)) return;
-        const rpc: SeenRpc = { msgId: msg_id, repliedAt: [] };
-        const nowMs = time.nowUs() / 1000;
-        firstMs ??= nowMs;
-        const fates = nowMs - firstMs < PLAIN_MS ? PLAIN_FATES : FATES;
-        // A node's first RPCs have each fate once, so that even a short test has them.
-        const earlier = sent.get(src) ?? 0;
-        sent.set(src, earlier + 1);
-        const delays = PLAIN_FATES[earlier] ?? random.pick(fates);
-        // An error settles an RPC, too.
-        const reply = earlier % 4 === 2
-          ? {
-            type: "error",
-            code: ErrorCode.notSupported,
-            text: "refused by the test",
-          }
-          : { type: "echo_ok", echo };
-        rpcs.set(echo, rpc);
-        for (const ms of msg_id === undefined ? [] : delays) {
-          time.schedule(time.nowUs() + ms * 1000, () => {
-            rpc.repliedAt.push(time.nowUs() / 1000);
-            send(message(target, src, { ...reply, in_reply_to: msg_id! }));
-          });
-        }
-      },
+    peer: target,
+    check: (history) =>
+      checkCallbacks(history, target.rpcs, nodeIds, delayMs?.()),
+    isProvisional({ kind }, history) {
+      const isFailedRequest = kind === "unavailable" || kind === "no-progress";
+      // A count may include an RPC that the target has yet to see.
+      return !isFailedRequest && history.some(mayBeInFlight);
     },
-    check: (history) => checkCallbacks(history, rpcs, nodeIds, delayMs?.()),
-    // An RPC that has not reached its target may still come, and counts may include it.
-    isProvisional: ({ kind }, history) =>
-      kind !== "unavailable" && kind !== "no-progress" &&
-      history.some(({ f, index, status }) =>
-        f === "fire" && status !== "fail" && !rpcs.has(index)
-      ),
-    summary: (history) =>
-      `both sample cases match, the counts were right for ${
-        plural(acknowledged(history, "fire"), "RPC")
-      }, and the count after the last deadline was 0`,
+    summary(history) {
+      const rpcs = plural(countAcknowledged(history, "fire"), "RPC");
+      return `both sample cases match, the counts were right for ${rpcs}, and the count after the last deadline was 0`;
+    },
   };
 }

@@ -4,10 +4,13 @@ import type { EchoProtocol } from "../../../core/node/protocols.ts";
 import type { RepliesOf } from "../reply_schema.ts";
 import type { Workload } from "../workload.ts";
 import {
-  acknowledged,
+  countAcknowledged,
   hadNoEffect,
   type TestWorkload,
 } from "../test_workload.ts";
+
+/** The number of different texts that a test sends. */
+const TEXT_COUNT = 128;
 
 const REPLIES: RepliesOf<EchoProtocol> = { echo: { echo: "any" } };
 
@@ -27,7 +30,7 @@ export function echoTest(): TestWorkload {
     ...echoWorkload,
     generate: (random) => ({
       f: "echo",
-      value: `Please echo ${random.int(128)}`,
+      value: `Please echo ${random.int(TEXT_COUNT)}`,
     }),
     keepsClient: hadNoEffect,
     leakLoad: {
@@ -35,12 +38,13 @@ export function echoTest(): TestWorkload {
       repeated: [{ f: "echo", value: "Please echo 0" }],
     },
     picksClientsAtRandom: true,
-    // No request is garbled here, so no error code excuses a refusal.
+    // The check excuses the error "malformed request", because a simulation may garble
+    // requests. A test never does, so it hides the error codes.
     check: (history) =>
       echoWorkload.check(history.map(({ code: _, ...entry }) => entry)),
     checkCost: 0.2,
     summary(history) {
-      const count = acknowledged(history);
+      const count = countAcknowledged(history);
       return count === 1
         ? "the reply is correct"
         : `all ${count} replies are correct`;

@@ -1,6 +1,7 @@
 /** The workload `g-set`. */
-import { untilAllKnow } from "../../checkers/metrics.ts";
+import { stableLatencies } from "../../checkers/metrics.ts";
 import { undecided } from "../../checkers/finding.ts";
+import { hasListResult, type SetRead } from "../../checkers/read_differ.ts";
 import { checkSet } from "../../checkers/set.ts";
 import type { Finding, HistoryEntry } from "../../checkers/history.ts";
 import type { GSetProtocol } from "../../../core/node/protocols.ts";
@@ -8,12 +9,15 @@ import { plural } from "../../../util/plural.ts";
 import type { RepliesOf } from "../reply_schema.ts";
 import type { Workload } from "../workload.ts";
 import {
-  acknowledged,
-  finalReaders,
+  countAcknowledged,
+  describeFinalReaders,
   type TestWorkload,
   type WorkloadOptions,
 } from "../test_workload.ts";
 import { PROBED } from "./keys.ts";
+
+/** The share of a simulation's operations that add an element. */
+const ADD_SHARE = 0.8;
 
 const REPLIES: RepliesOf<GSetProtocol> = {
   add: {},
@@ -23,14 +27,14 @@ const REPLIES: RepliesOf<GSetProtocol> = {
 /** The workload `g-set`: a grow-only set. At the end, every node must have all elements. */
 export const gSetWorkload: Workload = {
   generate: (random, index) =>
-    random.chance(0.8) ? { f: "add", value: index } : { f: "read" },
+    random.chance(ADD_SHARE) ? { f: "add", value: index } : { f: "read" },
   request: ({ f, value }) =>
     f === "add" ? { type: "add", element: value } : { type: "read" },
   replies: REPLIES,
   result: ({ f }, { value }) => f === "read" ? value ?? [] : undefined,
   probe: (_, number) => [{ f: "add", value: PROBED + number }, { f: "read" }],
   final: () => [{ f: "read" }],
-  latencies: (history) => ({ "until all know": untilAllKnow(history) }),
+  latencies: (history) => ({ "until all know": stableLatencies(history) }),
   check: (history) => checkSet(history),
 };
 
@@ -68,12 +72,12 @@ export function setTest(
     isProvisional: () => true,
     checkMore: (history) => checkSet(history, { ownWrites: true }),
     missingEvidence: (history) =>
-      acknowledged(history, "add") === 0 ? "no-write" : undefined,
+      countAcknowledged(history, "add") === 0 ? "no-write" : undefined,
     summary(history) {
-      const readers = finalReaders(history, nodeIds);
-      return `${readers} ${readers.endsWith("nodes") ? "have" : "has"} all ${
-        plural(acknowledged(history, "add"), noun)
-      }`;
+      const readers = describeFinalReaders(history, nodeIds);
+      const verb = readers.endsWith("nodes") ? "have" : "has";
+      const elements = plural(countAcknowledged(history, "add"), noun);
+      return `${readers} ${verb} all ${elements}`;
     },
   };
 }
@@ -86,38 +90,43 @@ export function setTest(
 function checkLastReads(history: readonly HistoryEntry[]): Finding[] {
   const reads = history.filter(({ f, status }) =>
     f === "read" && status === "ok"
-  );
+  ).filter(hasListResult);
   const finals = reads.filter(({ final }) => final);
-  const last = finals.length > 0 ? finals : reads.slice(-1);
-  const isKnown = ({ status, value, completedAt, invokedAt }: HistoryEntry) =>
-    status === "ok" && completedAt < last.at(-1)!.invokedAt ||
-    reads.some((read) =>
-      read.completedAt > invokedAt &&
-      read.completedAt < last.at(-1)!.invokedAt &&
-      (read.result as unknown[]).includes(value)
-    );
-  const adds = history.filter(({ f }) => f === "add").map((
-    add,
-  ): HistoryEntry => ({
-    ...add,
-    status: last.length > 0 && isKnown(add) ? "ok" : "info",
-  }));
+  const lastReads = finals.length > 0 ? finals : reads.slice(-1);
+  const cutoff = lastReads.at(-1)?.invokedAt ?? -Infinity;
+
+  // `checkSet` is stricter, so it gets a history without what Maelstrom ignores.
+  const adds = history.filter(({ f }) => f === "add")
+    .map((add): HistoryEntry => {
+      const isRequired = wasKnownBefore(cutoff, add, reads);
+      return { ...add, status: isRequired ? "ok" : "info" };
+    });
   const added = new Set(adds.map(({ value }) => value));
-  const results = last.map((read) => {
-    const result = [...new Set(read.result as unknown[])].filter((one) =>
-      added.has(one)
-    );
+  const cleanedReads = lastReads.map((read) => {
+    const distinct = [...new Set(read.result)];
+    const result = distinct.filter((element) => added.has(element));
     return { ...read, result, final: true };
   });
-  const findings = checkSet([...adds, ...results]);
-  const isEmpty = results.every(({ result }) => result.length === 0);
-  return isEmpty && findings.every(({ outcome }) => outcome === "pass")
-    ? [
-      undecided(
-        "set",
-        "no final read returned an element, so nothing was checked",
-        finals.length === 0 ? "no-final-read" : "unchecked",
-      ),
-    ]
-    : findings;
+  const findings = checkSet([...adds, ...cleanedReads]);
+
+  const hasPassed = findings.every(({ outcome }) => outcome === "pass");
+  if (hasPassed && cleanedReads.every(({ result }) => result.length === 0)) {
+    const text = "no final read returned an element, so nothing was checked";
+    const kind = finals.length === 0 ? "no-final-read" : "unchecked";
+    return [undecided("set", text, kind)];
+  }
+  return findings;
+}
+
+/** Whether an addition was acknowledged, or its element was read, before a time. */
+function wasKnownBefore(
+  time: number,
+  add: HistoryEntry,
+  reads: readonly SetRead[],
+): boolean {
+  if (add.status === "ok" && add.completedAt < time) return true;
+  return reads.some(({ completedAt, result }) =>
+    completedAt > add.invokedAt && completedAt < time &&
+    result.includes(add.value)
+  );
 }

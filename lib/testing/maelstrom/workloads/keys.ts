@@ -2,68 +2,81 @@
 import type { Random } from "../../../util/random.ts";
 import type { WorkloadOptions } from "../test_workload.ts";
 
-/** The lowest key and element of probes. */
+/** Probes, which test whether a node has recovered, use keys and values from here on, apart from the regular load. */
 export const PROBED = 1_000_000;
 
-/** How keys are used: checks take longer the more operations a key has. */
-export interface KeyUse {
+/** A schedule for replacing keys. Checks get slow if one key has too many operations. */
+export interface KeyRotation {
   /** The number of keys in use at any time. */
   atOnce: number;
   /** The mean number of the workload's operations for each key, after which a new key replaces it. */
   operations: number;
 }
 
-/** Returns one of the keys in use when an operation is generated. They are all replaced at the same time. */
+/** Picks a key for the operation with this index. With 3 at once, the keys are 0 to 2, later 3 to 5, and so on. */
 export function pickKey(
   random: Random,
   index: number,
-  { atOnce, operations }: KeyUse,
+  { atOnce, operations }: KeyRotation,
 ): number {
-  return Math.floor(index / (atOnce * operations)) * atOnce +
-    random.int(atOnce);
+  const generation = Math.floor(index / (atOnce * operations));
+  return generation * atOnce + random.int(atOnce);
 }
 
-/** Splits a list into parts of at most this length. */
-export function partsOf<T>(items: readonly T[], length: number): T[][] {
+/** Splits a list into chunks of at most this length. */
+export function splitIntoChunks<T>(items: readonly T[], length: number): T[][] {
   return Array.from(
     { length: Math.ceil(items.length / length) },
     (_, i) => items.slice(i * length, (i + 1) * length),
   );
 }
 
-/** The keys of a test, as Elle chooses them: each of them half as often as the one after it. */
-export class Keys {
-  readonly #active: number[];
-  readonly #writes: Map<number, number> = new Map();
+/** A key that is in use. */
+interface Slot {
+  key: number;
+  writes: number;
+}
+
+/**
+ * The keys of a test, chosen as in Maelstrom. Each slot is picked twice as often as
+ * the one before it, and gets a new key after `maxWritesPerKey` writes.
+ */
+export class KeyPool {
+  readonly #slots: Slot[];
   readonly #maxWrites: number;
-  #next: number;
+  #nextKey: number;
 
   constructor({ keyCount, maxWritesPerKey }: WorkloadOptions) {
-    this.#active = Array.from({ length: keyCount }, (_, key) => key);
-    this.#next = keyCount;
+    this.#slots = Array.from(
+      { length: keyCount },
+      (_, key) => ({ key, writes: 0 }),
+    );
+    this.#nextKey = keyCount;
     this.#maxWrites = maxWritesPerKey;
   }
 
+  /** Picks a key to read. */
   pick(random: Random): number {
-    return this.#active[this.#place(random)]!;
+    return this.#pickSlot(random).key;
   }
 
-  /** Picks a key and the next value for it. */
-  write(random: Random): [key: number, value: number] {
-    const place = this.#place(random);
-    let key = this.#active[place]!;
-    if (this.#writes.get(key) === this.#maxWrites) {
-      this.#writes.delete(key);
-      key = this.#active[place] = this.#next++;
+  /** Picks a key to write, and its next value: 1, 2, 3, … */
+  pickWrite(random: Random): { key: number; value: number } {
+    const slot = this.#pickSlot(random);
+    if (slot.writes === this.#maxWrites) {
+      slot.key = this.#nextKey++;
+      slot.writes = 0;
     }
-    const value = 1 + (this.#writes.get(key) ?? 0);
-    this.#writes.set(key, value);
-    return [key, value];
+    slot.writes++;
+    return { key: slot.key, value: slot.writes };
   }
 
-  #place(random: Random): number {
-    const count = this.#active.length;
-    const sum = 2 ** count - 1; // 1 + 2 + 4 + …
-    return Math.floor(Math.log2(1 + random.fraction() * sum)) % count;
+  #pickSlot(random: Random): Slot {
+    const count = this.#slots.length;
+    const totalWeight = 2 ** count - 1; // 1 + 2 + 4 + …
+    const index = Math.floor(Math.log2(1 + random.fraction() * totalWeight));
+    const slot = this.#slots[index % count]; // rounding can make `index` reach `count`
+    if (slot) return slot;
+    throw new RangeError(`Cannot pick one of ${count} keys`);
   }
 }

@@ -1,20 +1,30 @@
 /** The workload `lin-kv`. */
+import type { Operation } from "../../checkers/history.ts";
 import { checkRegisters } from "../../checkers/linearizability.ts";
 import type { KvProtocol } from "../../../core/node/protocols.ts";
 import { plural } from "../../../util/plural.ts";
+import type { Random } from "../../../util/random.ts";
 import type { RepliesOf } from "../reply_schema.ts";
-import type { Workload } from "../workload.ts";
 import {
-  acknowledged,
+  requireClient,
+  type Workload,
+  type WorkloadClient,
+} from "../workload.ts";
+import {
+  countAcknowledged,
   type TestWorkload,
   type WorkloadOptions,
 } from "../test_workload.ts";
-import { type KeyUse, pickKey, PROBED } from "./keys.ts";
+import { type KeyRotation, pickKey, PROBED } from "./keys.ts";
 
 /** The number of different values. With few of them, a compare-and-set often matches. */
-const VALUES = 5;
+const VALUE_COUNT = 5;
 
-const REGISTERS: KeyUse = { atOnce: 3, operations: 60 };
+/** A client waits for this many mean latencies, but at least for `MIN_TIMEOUT_MS`. */
+const TIMEOUT_LATENCIES = 10;
+const MIN_TIMEOUT_MS = 1000;
+
+const REGISTERS: KeyRotation = { atOnce: 3, operations: 60 };
 
 const REPLIES: RepliesOf<KvProtocol> = {
   read: { value: "any" },
@@ -28,10 +38,10 @@ export const linKvWorkload: Workload = {
     const key = pickKey(random, index, REGISTERS);
     const f = random.pick(["read", "write", "cas"]);
     if (f === "read") return { f, key };
-    const value = random.int(VALUES);
+    const value = random.int(VALUE_COUNT);
     return f === "write"
       ? { f, key, value }
-      : { f, key, value: [value, random.int(VALUES)] };
+      : { f, key, value: [value, random.int(VALUE_COUNT)] };
   },
   request({ f, key, value }) {
     if (f === "read") return { type: f, key };
@@ -41,7 +51,8 @@ export const linKvWorkload: Workload = {
   },
   replies: REPLIES,
   keepsClients: true,
-  timeoutMs: (meanLatencyMs) => Math.max(1000, 10 * meanLatencyMs),
+  timeoutMs: (meanLatencyMs) =>
+    Math.max(MIN_TIMEOUT_MS, TIMEOUT_LATENCIES * meanLatencyMs),
   probe(_, number) {
     const key = PROBED + number;
     return [
@@ -55,9 +66,11 @@ export const linKvWorkload: Workload = {
 
 /** The workload as `gyre test` runs it. */
 export function linKvTest(options: WorkloadOptions): TestWorkload {
+  const clients = new RegisterClients(options);
   return {
     ...linKvWorkload,
-    generate: registerOperations(options),
+    generate: (random, _index, _nodes, client) =>
+      clients.generate(random, requireClient(client)),
     keepsClient: () => true,
     leakLoad: {
       first: (key) => ({ f: "write", key, value: 1 }),
@@ -67,49 +80,87 @@ export function linKvTest(options: WorkloadOptions): TestWorkload {
     checkMore: (history) =>
       checkRegisters(history, undefined, { checkRefusals: true }),
     missingEvidence: (history) =>
-      acknowledged(history) === acknowledged(history, "write")
+      countAcknowledged(history) === countAcknowledged(history, "write")
         ? "no-read"
         : undefined,
-    summary: (history) =>
-      `the history of ${
-        plural(acknowledged(history), "operation")
-      } is linearizable`,
+    summary(history) {
+      const operations = plural(countAcknowledged(history), "operation");
+      return `the history of ${operations} is linearizable`;
+    },
   };
 }
 
-/** Maelstrom replaces a register once more processes than this have used it. A client becomes a new process after a write with an unknown result. */
+/**
+ * Maelstrom replaces a register once more processes than this have used it. A client
+ * counts as a new process after each write with an unknown outcome.
+ */
 const MAX_PROCESSES = 20;
-/** Gyre also replaces it after so many operations, which keeps the check fast. */
+/** Gyre also replaces a register after this many operations, which keeps the check fast. */
 const MAX_OPERATIONS = 1000;
+/** The share of the updates that are a `write`. The others are a `cas`. */
+const WRITE_SHARE = 1 / 3;
+
+/** A register, and its use so far. */
+interface Register {
+  key: number;
+  operations: number;
+  unknownWrites: number;
+}
 
 /**
- * Generates operations as Maelstrom does. Two clients per node share a register:
- * the first of them reads, and the second writes. Clients that are left over, which
- * Maelstrom refuses, do both.
+ * Generates operations as Maelstrom does. A group of two clients per node shares a
+ * register: the first half of the group reads, and the second half updates. Maelstrom
+ * refuses an incomplete group; here, its clients do both.
  */
-function registerOperations(
-  { nodeIds, concurrency }: WorkloadOptions,
-): Workload["generate"] {
-  const size = 2 * nodeIds.length;
-  let nextKey = 0;
-  const fresh = () => ({ key: nextKey++, operations: 0, crashes: 0 });
-  const groups = Array.from({ length: Math.ceil(concurrency / size) }, fresh);
-  return (random, _, __, client) => {
-    const number = Number(client!.id.slice(1)) - size; // the first clients set the nodes up
-    const group = Math.floor(number / size);
-    const before = client!.history.at(-1);
-    const register = groups[group]!;
-    if (before?.status === "info" && before.f !== "read") register.crashes++;
-    const isFull = register.crashes > Math.max(0, MAX_PROCESSES - size) ||
-      register.operations++ === MAX_OPERATIONS;
-    const { key } = isFull ? groups[group] = fresh() : register;
-    const isWhole = (group + 1) * size <= concurrency;
-    if (isWhole ? number % size < nodeIds.length : random.chance(0.5)) {
-      return { f: "read", key };
-    }
-    const value = random.int(VALUES);
-    return random.chance(1 / 3)
-      ? { f: "write", key, value }
-      : { f: "cas", key, value: [value, random.int(VALUES)] };
-  };
+class RegisterClients {
+  readonly #groupSize: number;
+  readonly #completeGroups: number;
+  /** The current register of each group. */
+  readonly #registers: Register[];
+  #nextKey = 0;
+
+  constructor({ nodeIds, concurrency }: WorkloadOptions) {
+    this.#groupSize = 2 * nodeIds.length;
+    const groups = concurrency / this.#groupSize;
+    this.#completeGroups = Math.floor(groups);
+    this.#registers = Array.from(
+      { length: Math.ceil(groups) },
+      () => this.#createRegister(),
+    );
+  }
+
+  generate(random: Random, client: WorkloadClient): Operation {
+    // Ids are c0, c1, …, and the first two per node have served to set the nodes up.
+    const number = Number(client.id.slice(1)) - this.#groupSize;
+    const group = Math.floor(number / this.#groupSize);
+    const { key } = this.#useRegister(group, client);
+    const isInFirstHalf = number % this.#groupSize < this.#groupSize / 2;
+    const reads = group < this.#completeGroups
+      ? isInFirstHalf
+      : random.chance(0.5);
+    if (reads) return { f: "read", key };
+    const value = random.int(VALUE_COUNT);
+    if (random.chance(WRITE_SHARE)) return { f: "write", key, value };
+    return { f: "cas", key, value: [value, random.int(VALUE_COUNT)] };
+  }
+
+  /** Counts an operation on a group's register, and returns that register or its replacement. */
+  #useRegister(group: number, { id, history }: WorkloadClient): Register {
+    const register = this.#registers[group];
+    if (register === undefined) throw new RangeError(`Unknown client "${id}"`);
+    const last = history.at(-1);
+    if (last?.status === "info" && last.f !== "read") register.unknownWrites++;
+    register.operations++;
+    const maxUnknownWrites = Math.max(0, MAX_PROCESSES - this.#groupSize);
+    const isUsedUp = register.unknownWrites > maxUnknownWrites ||
+      register.operations > MAX_OPERATIONS;
+    if (!isUsedUp) return register;
+    const replacement = this.#createRegister();
+    this.#registers[group] = replacement;
+    return replacement;
+  }
+
+  #createRegister(): Register {
+    return { key: this.#nextKey++, operations: 0, unknownWrites: 0 };
+  }
 }

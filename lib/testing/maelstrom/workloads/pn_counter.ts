@@ -8,11 +8,16 @@ import { plural } from "../../../util/plural.ts";
 import type { RepliesOf } from "../reply_schema.ts";
 import type { Workload } from "../workload.ts";
 import {
-  acknowledged,
-  finalReaders,
+  countAcknowledged,
+  describeFinalReaders,
   type TestWorkload,
   type WorkloadOptions,
 } from "../test_workload.ts";
+
+/** The share of a simulation's operations that are additions. */
+const ADD_SHARE = 0.8;
+/** A simulation adds -5 to 5. A test leaves out the upper bound, as Maelstrom does. */
+const MAX_DELTA = 5;
 
 const REPLIES: RepliesOf<CounterProtocol> = {
   add: {},
@@ -22,8 +27,8 @@ const REPLIES: RepliesOf<CounterProtocol> = {
 /** The workload `pn-counter`: a counter with positive and negative additions. At the end, every node must have the right sum. */
 export const pnCounterWorkload: Workload = {
   generate: (random) =>
-    random.chance(0.8)
-      ? { f: "add", value: random.int(11) - 5 }
+    random.chance(ADD_SHARE)
+      ? { f: "add", value: random.int(2 * MAX_DELTA + 1) - MAX_DELTA }
       : { f: "read" },
   request: ({ f, value }) =>
     f === "add" ? { type: "add", delta: value } : { type: "read" },
@@ -40,7 +45,7 @@ export function pnCounterTest({ nodeIds }: WorkloadOptions): TestWorkload {
     generate: (random) =>
       random.chance(0.5)
         ? { f: "read" }
-        : { f: "add", value: random.int(10) - 5 },
+        : { f: "add", value: random.int(2 * MAX_DELTA) - MAX_DELTA },
     keepsClient: () => false,
     leakLoad: {
       first: (index) => ({ f: "add", value: index + 1 }),
@@ -50,27 +55,33 @@ export function pnCounterTest({ nodeIds }: WorkloadOptions): TestWorkload {
     checksOnlyFinalReads: true,
     checkMore: (history) => checkCounter(history, { ownWrites: true }),
     missingEvidence: (history) =>
-      history.some(({ value, status }) => value && status === "ok")
-        ? undefined
-        : "no-write",
-    summary(history) {
-      const readers = finalReaders(history, nodeIds);
-      const count = acknowledged(history, "add");
-      const additions = plural(count, "addition");
-      const open = history.filter(({ f }) => f === "add").length - count;
-      // Each node may have counted other ones of those that did not succeed.
-      return open > 0
-        ? `${readers} returned a sum that fits the ${
-          plural(count, "acknowledged addition")
-        }; ${open} more may or may not have happened`
-        : `${readers} returned the sum of all ${additions}, ${
-          canonical(finalReads(history).at(-1)?.result)
-        }`;
-    },
+      history.some(hasChangedCounter) ? undefined : "no-write",
+    summary: (history) => summarize(history, nodeIds),
   };
 }
 
-/** Checks as Maelstrom does: only the final reads that succeeded, and an addition with any error may have happened. */
+function hasChangedCounter({ f, value, status }: HistoryEntry): boolean {
+  return f === "add" && value !== 0 && status === "ok";
+}
+
+function summarize(
+  history: readonly HistoryEntry[],
+  nodeIds: readonly string[],
+): string {
+  const readers = describeFinalReaders(history, nodeIds);
+  const count = countAcknowledged(history, "add");
+  const uncertain = history.filter(({ f }) => f === "add").length - count;
+  if (uncertain > 0) {
+    // Nodes may differ in which of these they count, so there is no single sum.
+    const additions = plural(count, "acknowledged addition");
+    return `${readers} returned a sum that fits the ${additions}; ${uncertain} more may or may not have happened`;
+  }
+  const additions = plural(count, "addition");
+  const sum = canonical(finalReads(history).at(-1)?.result);
+  return `${readers} returned the sum of all ${additions}, ${sum}`;
+}
+
+/** Checks only the successful final reads, as Maelstrom does. Even a refused addition may have happened. */
 function checkFinalSums(history: readonly HistoryEntry[]): Finding[] {
   const checked = history.filter(({ f, final }) => f === "add" || final)
     .map((entry): HistoryEntry =>

@@ -1,23 +1,36 @@
 /** The parts that both workloads of transactions share. */
+import type { HistoryEntry } from "../../checkers/history.ts";
 import { transactionReads } from "../../checkers/transaction_reads.ts";
 import type { checkTransactions } from "../../checkers/transactions.ts";
+import {
+  requestedOperations,
+  type TxnOperation,
+} from "../../checkers/txn/operations.ts";
+import type { Random } from "../../../util/random.ts";
 import { plural } from "../../../util/plural.ts";
 import type { ReplySchemas, Schema } from "../reply_schema.ts";
 import type { Workload } from "../workload.ts";
 import {
-  acknowledged,
+  countAcknowledged,
+  type MissingEvidence,
   type TestWorkload,
   type WorkloadOptions,
 } from "../test_workload.ts";
-import { Keys, type KeyUse, partsOf, pickKey, PROBED } from "./keys.ts";
+import {
+  KeyPool,
+  type KeyRotation,
+  pickKey,
+  PROBED,
+  splitIntoChunks,
+} from "./keys.ts";
 
 /** The largest number of operations in a transaction, as in Maelstrom. */
 const MAX_TXN_LENGTH = 4;
 
-const TRANSACTIONAL: KeyUse = { atOnce: 4, operations: 30 };
+const KEYS: KeyRotation = { atOnce: 4, operations: 30 };
 
 /** The schema of a transaction whose reads return `read`, and whose writes are named `write`. */
-function repliesOf(read: Schema, write: string): ReplySchemas {
+function buildReplySchemas(read: Schema, write: string): ReplySchemas {
   const operations: Schema[] = [
     { tuple: [{ literal: "r" }, "any", read] },
     { tuple: [{ literal: write }, "any", "any"] },
@@ -26,7 +39,7 @@ function repliesOf(read: Schema, write: string): ReplySchemas {
 }
 
 /** The differences between transactions over registers and over lists. */
-interface Transactions {
+interface TransactionKind {
   /** The name of the writing operation. */
   write: "w" | "append";
   /** The schema of the result of a read. */
@@ -35,22 +48,23 @@ interface Transactions {
 }
 
 /** Creates a workload of transactions for simulated clients. */
-export function transactions(
-  { write, read, check }: Transactions,
+export function transactionsWorkload(
+  { write, read, check }: TransactionKind,
 ): Workload {
   return {
     generate(random, index) {
       const length = 1 + random.int(MAX_TXN_LENGTH);
       const txn = Array.from({ length }, (_, i) => {
-        const key = pickKey(random, index, TRANSACTIONAL);
+        const key = pickKey(random, index, KEYS);
+        const uniqueValue = index * MAX_TXN_LENGTH + i;
         return random.chance(0.5)
           ? ["r", key, null]
-          : [write, key, index * MAX_TXN_LENGTH + i];
+          : [write, key, uniqueValue];
       });
       return { f: "txn", value: txn };
     },
     request: ({ value }) => ({ type: "txn", txn: value }),
-    replies: repliesOf(read, write),
+    replies: buildReplySchemas(read, write),
     keepsClients: true,
     result: (_, reply) => reply["txn"],
     probe: (_, number) => {
@@ -59,18 +73,18 @@ export function transactions(
       return [{ f: "txn", value: [["r", key, null], ["r", key, null]] }];
     },
     final(history = []) {
-      const txns = history.filter(({ f, probe }) => f === "txn" && !probe)
-        .map(({ value }) => value as [f: string, key: unknown][]);
-      const keys = new Set(txns.flatMap((txn) => txn.map(([, key]) => key)));
+      const txns = history.filter(({ f, probe }) => f === "txn" && !probe);
+      const operations = txns.flatMap(requestedOperations);
+      const keys = new Set(operations.map(([, key]) => key));
       const reads = [...keys].map((key) => ["r", key, null]);
-      return partsOf(reads, MAX_TXN_LENGTH)
+      return splitIntoChunks(reads, MAX_TXN_LENGTH)
         .map((value) => ({ f: "txn", value }));
     },
     check: (history) => check(history),
   };
 }
 
-/** Generates and checks transactions. Maelstrom asks for nothing at the end. */
+/** Adapts a workload of transactions to `gyre test`. Like Maelstrom, it sends no final reads. */
 export function transactionsTest(
   workload: Workload,
   write: "w" | "append",
@@ -78,27 +92,28 @@ export function transactionsTest(
   check: typeof checkTransactions,
 ): TestWorkload {
   const { consistencyModels, maxTxnLength } = options;
-  const keys = new Keys(options);
+  const keys = new KeyPool(options);
   const { final: _, ...withoutFinal } = workload;
+  function generateOperation(random: Random): TxnOperation {
+    if (random.chance(0.5)) return ["r", keys.pick(random), null];
+    const { key, value } = keys.pickWrite(random);
+    return [write, key, value];
+  }
   return {
     ...withoutFinal,
-    generate: (random) => ({
-      f: "txn",
-      value: Array.from({ length: 1 + random.int(maxTxnLength) }, () => {
-        if (random.chance(0.5)) return ["r", keys.pick(random), null];
-        const [key, value] = keys.write(random);
-        return [write, key, value];
-      }),
-    }),
+    generate(random) {
+      const length = 1 + random.int(maxTxnLength);
+      const value = Array.from({ length }, () => generateOperation(random));
+      return { f: "txn", value };
+    },
     check: (history) => check(history, { consistencyModels, likeElle: true }),
     checkMore: (history) => check(history, { consistencyModels }),
     keepsClient: () => true,
-    withNewValues: ({ f, value }, newValue) => ({
-      f,
-      value: (value as unknown[][]).map((
-        [f, key],
-      ) => [f, key, f === write ? newValue() : null]),
-    }),
+    withNewValues(txn, newValue) {
+      const value = requestedOperations(txn)
+        .map(([f, key]) => [f, key, f === write ? newValue() : null]);
+      return { f: txn.f, value };
+    },
     leakLoad: {
       first: (key) => ({ f: "txn", value: [[write, key, 1]] }),
       isIdempotent: write === "w",
@@ -106,18 +121,24 @@ export function transactionsTest(
     },
     missingEvidence(history) {
       if (consistencyModels.length === 0) return "no-rules";
-      const hasWritten = history.some(({ status, value }) =>
-        status === "ok" && (value as unknown[][]).some(([f]) => f === write)
-      );
-      if (!hasWritten) return "no-write";
-      const reads = transactionReads(history);
-      return reads.some(({ writers }) => writers.length > 0)
-        ? undefined
-        : "no-read";
+      return findMissingEvidence(history);
     },
-    summary: (history) =>
-      `the history of ${plural(acknowledged(history), "transaction")} is ${
-        consistencyModels.join(", ")
-      }`,
+    summary(history) {
+      const count = plural(countAcknowledged(history), "transaction");
+      return `the history of ${count} is ${consistencyModels.join(", ")}`;
+    },
   };
+}
+
+/** A history shows nothing about isolation unless a transaction has read another one's write. */
+function findMissingEvidence(
+  history: readonly HistoryEntry[],
+): MissingEvidence | undefined {
+  const hasWritten = history.some((txn) =>
+    txn.status === "ok" && requestedOperations(txn).some(([f]) => f !== "r")
+  );
+  if (!hasWritten) return "no-write";
+  const reads = transactionReads(history);
+  const hasReadWrite = reads.some(({ writers }) => writers.length > 0);
+  return hasReadWrite ? undefined : "no-read";
 }

@@ -3,10 +3,10 @@ import { prohibitedBy } from "../../checkers/consistency.ts";
 import { checkListAppend } from "../../checkers/list_append.ts";
 import type { Workload } from "../workload.ts";
 import type { TestWorkload, WorkloadOptions } from "../test_workload.ts";
-import { transactions, transactionsTest } from "./transactions.ts";
+import { transactionsTest, transactionsWorkload } from "./transactions.ts";
 
 /** The workload `txn-list-append`: strict-serializable transactions over lists. */
-export const txnListAppendWorkload: Workload = transactions({
+export const txnListAppendWorkload: Workload = transactionsWorkload({
   write: "append",
   read: { listOf: "any" },
   check: checkListAppend,
@@ -14,6 +14,7 @@ export const txnListAppendWorkload: Workload = transactions({
 
 /** The workload as `gyre test` runs it. */
 export function txnListAppendTest(options: WorkloadOptions): TestWorkload {
+  // G1a is the anomaly of reading what a failed transaction wrote.
   const allowsDirtyReads = !prohibitedBy(options.consistencyModels).has("G1a");
   return {
     ...transactionsTest(
@@ -22,9 +23,13 @@ export function txnListAppendTest(options: WorkloadOptions): TestWorkload {
       options,
       checkListAppend,
     ),
-    // A later transaction may append the unknown element. A cycle vanishes if one
-    // of its transactions fails, or if reads disagree, which only weak models allow.
-    isProvisional: ({ check }) =>
-      check === "unwritten" || allowsDirtyReads && check.startsWith("G0"),
+    isProvisional({ check }) {
+      // A later transaction may still append an element that nobody has written yet.
+      if (check === "unwritten") return true;
+      // A cycle of writes goes away if one of its transactions turns out to have
+      // failed, or if later reads disagree. Stronger models fail for that instead.
+      const isWriteCycle = check.startsWith("G0");
+      return isWriteCycle && allowsDirtyReads;
+    },
   };
 }

@@ -2,10 +2,10 @@
 import { checkTransactions } from "../../checkers/transactions.ts";
 import type { Workload } from "../workload.ts";
 import type { TestWorkload, WorkloadOptions } from "../test_workload.ts";
-import { transactions, transactionsTest } from "./transactions.ts";
+import { transactionsTest, transactionsWorkload } from "./transactions.ts";
 
 /** The workload `txn-rw-register`: read-committed transactions over registers. */
-export const txnRwRegisterWorkload: Workload = transactions({
+export const txnRwRegisterWorkload: Workload = transactionsWorkload({
   write: "w",
   read: "any",
   check: checkTransactions,

@@ -4,7 +4,7 @@ import { checkUniqueIds } from "../../checkers/unique_ids.ts";
 import type { UniqueIdsProtocol } from "../../../core/node/protocols.ts";
 import type { RepliesOf } from "../reply_schema.ts";
 import type { Workload } from "../workload.ts";
-import { acknowledged, type TestWorkload } from "../test_workload.ts";
+import { countAcknowledged, type TestWorkload } from "../test_workload.ts";
 
 const REPLIES: RepliesOf<UniqueIdsProtocol> = { generate: { id: "any" } };
 
@@ -27,7 +27,7 @@ export function uniqueIdsTest(): TestWorkload {
     checkCost: 0.2,
     checkMore: checkIdsComparable,
     missingEvidence: (history) =>
-      acknowledged(history) === 1 ? "one-id" : undefined,
-    summary: (history) => `all ${acknowledged(history)} ids are different`,
+      countAcknowledged(history) === 1 ? "one-id" : undefined,
+    summary: (history) => `all ${countAcknowledged(history)} ids are different`,
   };
 }

@@ -1,0 +1,182 @@
+/** Infers a node's mistake from its wrong counts of pending RPC callbacks. */
+import { lastItem, type NonEmpty } from "../../util/non_empty.ts";
+import { plural } from "../../util/plural.ts";
+import {
+  CLEARLY_EARLY_MS,
+  type Count,
+  excessOf,
+  firstReplyAt,
+  isTooHigh,
+  isTooLow,
+  MAX_LIFETIME_MS,
+  MIN_LIFETIME_MS,
+  type Rpc,
+  showsRemovalByReply,
+} from "./callback_counts.ts";
+import { type Problem, problem } from "./finding.ts";
+
+/** A reaper counts as stopped if it removes nothing for longer than this. The test's wait before the last count is shorter. */
+const STOPPED_MS = 4000;
+/** Ages are printed in tenths of a second, and should not appear as "0.0 s". */
+const MIN_SHOWN_AGE_MS = 100;
+
+/**
+ * Explains a node's first wrong count, if it has one.
+ *
+ * @param counts All counts of the node, in order.
+ * @param rpcs All RPCs of the node.
+ */
+export function findWrongCount(
+  counts: NonEmpty<Count>,
+  rpcs: readonly Rpc[],
+): Problem | undefined {
+  const wrong = counts.find((count) => isTooLow(count) || isTooHigh(count));
+  if (wrong === undefined) return undefined;
+  if (!isTooLow(wrong)) return explainHighCount(wrong, counts);
+  const { entry, reported, certain } = wrong;
+  const minimum = describePending(certain.length);
+  const reason = explainLowCount(wrong, counts, rpcs);
+  const text =
+    `${entry.node} counts ${reported}, but at least ${minimum}: ${reason}`;
+  return wrongCountProblem(wrong, text);
+}
+
+function explainHighCount(wrong: Count, counts: NonEmpty<Count>): Problem {
+  const { reported, possible, expired, answered, entry } = wrong;
+  const maximum = describePending(possible);
+  const fact = `${entry.node} counts ${reported}, but at most ${maximum}`;
+  if (excessOf(wrong) > expired.length + answered.length) {
+    const text = `${fact}: it counts more callbacks than it has sent RPCs`;
+    return wrongCountProblem(wrong, text);
+  }
+  if (expired.length === 0) {
+    const byReply = answered.toSorted((a, b) =>
+      firstReplyAt(a) - firstReplyAt(b)
+    );
+    const text = `${fact}: answered RPCs are not removed`;
+    return keptCallbackProblem(wrong, byReply, text);
+  }
+  const mayKeepAnswered = excessOf(wrong) <= answered.length &&
+    !counts.some(showsRemovalByReply);
+  if (mayKeepAnswered) {
+    const text = `${fact}: it keeps answered or expired callbacks`;
+    return wrongCountProblem(wrong, text);
+  }
+  return explainOverdueCallbacks(counts);
+}
+
+/** Tells a slow reaper from one that has stopped, and picks the count that shows it best. */
+function explainOverdueCallbacks(counts: NonEmpty<Count>): Problem {
+  const last = lastItem(counts);
+  const worst = counts.reduce((a, b) => excessOf(b) > excessOf(a) ? b : a);
+  const tooLate = "expired callbacks are removed too late";
+  if (!isTooHigh(last)) return overdueProblem(worst, tooLate);
+  const stopped = describeStoppedReaper(counts);
+  if (stopped !== undefined) return overdueProblem(last, stopped);
+  return overdueProblem(worst, `${tooLate}, or not at all`);
+}
+
+/** Returns `undefined` if the reaper has removed a callback shortly before the last count. */
+function describeStoppedReaper(counts: NonEmpty<Count>): string | undefined {
+  const last = lastItem(counts);
+  const msUntilLast = ({ entry }: Count) =>
+    last.entry.invokedAt - entry.completedAt;
+  if (counts.every(({ reported, expired }) => reported >= expired.length)) {
+    const duration = formatSeconds(msUntilLast(counts[0]));
+    return `expired callbacks are never removed, or only after more than ${duration}`;
+  }
+  const reaped = ({ reported, unanswered }: Count) => unanswered - reported;
+  const idleSince = counts.find((count) => reaped(count) >= reaped(last));
+  if (idleSince && msUntilLast(idleSince) > STOPPED_MS) {
+    const duration = formatSeconds(msUntilLast(idleSince));
+    return `reaping has stopped, as far as the test can see: it removed none in the last ${duration}`;
+  }
+  return undefined;
+}
+
+function explainLowCount(
+  wrong: Count,
+  counts: readonly Count[],
+  rpcs: readonly Rpc[],
+): string {
+  if (counts.every(({ reported }) => reported === 0)) {
+    return "callbacks are not registered, or are removed at once";
+  }
+  const lowCounts = counts.filter(isTooLow);
+  if (lowCounts.every(omitsOwnCallback)) {
+    return "'pending' must include the callback that the request has registered";
+  }
+  const ageMs = Math.min(...lowCounts.map(ageOfYoungestMissing));
+  const hadExtraReply = rpcs.some((rpc) =>
+    hasExtraReplyBefore(rpc, wrong.entry.completedAt)
+  );
+  if (hadExtraReply && ageMs < CLEARLY_EARLY_MS) {
+    return "a late or repeated reply lowers the count, although its callback has gone";
+  }
+  const age = formatSeconds(Math.max(ageMs, MIN_SHOWN_AGE_MS));
+  return `a callback was removed after ${age} or less, but none may expire before 2.0 s`;
+}
+
+/** Whether the request sent an RPC itself, and its count is too low by one. */
+function omitsOwnCallback({ entry, reported, certain }: Count): boolean {
+  return entry.f === "fire" && reported === certain.length - 1;
+}
+
+/** Returns the age in ms of the youngest callback that a low count omits, assuming that the oldest go first. */
+function ageOfYoungestMissing({ entry, reported, certain }: Count): number {
+  const missing = certain.length - reported;
+  const youngest = certain[missing - 1];
+  if (youngest === undefined) return 0; // the count is negative
+  return entry.completedAt - youngest.fire.invokedAt;
+}
+
+/** Whether an RPC got a repeated or late reply before a time. */
+function hasExtraReplyBefore({ fire, repliedAt }: Rpc, time: number): boolean {
+  const replies = repliedAt.filter((at) => at < time);
+  return replies.length > 1 ||
+    replies.some((at) => at > fire.invokedAt + MIN_LIFETIME_MS);
+}
+
+function wrongCountProblem(
+  { entry, reported, certain, possible }: Count,
+  text: string,
+): Problem {
+  const values = [reported, certain.length, possible];
+  return problem("wrong-value", [entry], text, { values });
+}
+
+/**
+ * Names the earliest RPCs among which one must have kept its callback. For example,
+ * if 3 of 5 callbacks were kept, at least one of the first 3 was.
+ *
+ * @param overdue The RPCs, in the order in which their callbacks should have gone.
+ */
+function keptCallbackProblem(
+  count: Count,
+  overdue: readonly Rpc[],
+  text: string,
+): Problem {
+  const removed = Math.max(0, overdue.length - excessOf(count));
+  const keys = overdue.slice(0, removed + 1).map(({ msgId }) => msgId);
+  return { ...wrongCountProblem(count, text), kind: "kept-callback", keys };
+}
+
+function overdueProblem(count: Count, reason: string): Problem {
+  const subject = countWithVerb(excessOf(count), "callback");
+  const age = formatSeconds(MAX_LIFETIME_MS);
+  const text = `${subject} still pending after ${age}: ${reason}`;
+  return keptCallbackProblem(count, count.expired, text);
+}
+
+function describePending(count: number): string {
+  return `${countWithVerb(count, "RPC")} pending`;
+}
+
+/** Returns, for example, "1 RPC is" or "2 RPCs are". */
+function countWithVerb(count: number, noun: string): string {
+  return `${plural(count, noun)} ${count === 1 ? "is" : "are"}`;
+}
+
+function formatSeconds(ms: number): string {
+  return `${(ms / 1000).toFixed(1)} s`;
+}

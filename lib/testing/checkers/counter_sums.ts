@@ -1,0 +1,115 @@
+/** The values that a counter can have if some of its additions may not have happened. */
+import { addToGroup } from "../../util/group_by.ts";
+import type { HistoryEntry } from "./history.ts";
+import { type Incarnations, processOf } from "./incarnations.ts";
+
+/** The maximum number of possible sums. Each uncertain addition can double it. */
+export const MAX_SUMS = 100_000;
+/** The maximum number of pairs to add when combining two sets of sums. */
+const MAX_PAIRS = 10_000_000;
+/** The maximum distance between the least and the greatest sum of a crashed process. */
+const MAX_SPAN = 1_000_000;
+
+/** Returns the amount that an operation `add` adds. */
+export function deltaOf(add: HistoryEntry): number {
+  return add.value as number;
+}
+
+/**
+ * Returns all sums that the additions may lead to, or `undefined` if there are too many.
+ *
+ * @param adds The additions that were confirmed, or whose outcome is unknown.
+ * @param incarnations Pass this if a crash may lose additions. A crashed process
+ *   then contributes any sum that it had at some time.
+ */
+export function possibleSums(
+  adds: readonly HistoryEntry[],
+  incarnations: Incarnations | undefined,
+): Set<number> | undefined {
+  let certainSum = 0;
+  const uncertain: number[] = [];
+  const byCrashedProcess = new Map<string, HistoryEntry[]>();
+  for (const add of adds) {
+    const mayBeLost = incarnations !== undefined && !incarnations.isLast(add);
+    const { incarnation = 0 } = add; // known ones count from 1
+    if (mayBeLost && incarnation > 0) {
+      addToGroup(byCrashedProcess, processOf(add), add);
+    } else if (mayBeLost || add.status !== "ok") uncertain.push(deltaOf(add));
+    else certainSum += deltaOf(add);
+  }
+  return sumChoices([
+    [certainSum],
+    ...uncertain.map((delta) => [0, delta]),
+    ...Array.from(byCrashedProcess.values(), sumsUntilCrash),
+  ]);
+}
+
+/** Returns all sums of one number from each list. In both, `undefined` stands for too many numbers. */
+function sumChoices(
+  lists: readonly (number[] | undefined)[],
+): Set<number> | undefined {
+  let sums = new Set([0]);
+  for (const choices of lists) {
+    if (choices === undefined) return undefined;
+    if (sums.size * choices.length > MAX_PAIRS) return undefined;
+    const extended = new Set<number>();
+    for (const sum of sums) {
+      for (const choice of choices) extended.add(sum + choice);
+    }
+    if (extended.size > MAX_SUMS) return undefined;
+    sums = extended;
+  }
+  return sums;
+}
+
+/**
+ * Returns the sums that a process may have had at any time, or `undefined` if they
+ * are too far apart. Thousands of additions may be in flight at once, so this uses
+ * bit sets, in which bit `i` stands for the sum `least + i`.
+ */
+function sumsUntilCrash(adds: readonly HistoryEntry[]): number[] | undefined {
+  let least = 0;
+  let greatest = 0;
+  for (const delta of adds.map(deltaOf)) {
+    least += Math.min(0, delta);
+    greatest += Math.max(0, delta);
+  }
+  if (greatest - least > MAX_SPAN) return undefined;
+
+  let sums = 1n << BigInt(-least); // the initial sum, 0
+  for (const time of peakTimes(adds)) sums |= sumsAt(time, adds, least);
+  const bits = [...sums.toString(2)].reverse();
+  return bits.flatMap((bit, i) => bit === "1" ? [least + i] : []);
+}
+
+/** Returns a bit set of the sums of all additions completed by a time, and any of those in flight. */
+function sumsAt(
+  time: number,
+  adds: readonly HistoryEntry[],
+  least: number,
+): bigint {
+  let lowest = 0;
+  let aboveLowest = 1n;
+  for (const add of adds) {
+    if (add.invokedAt > time) continue;
+    const delta = deltaOf(add);
+    if (add.completedAt <= time) {
+      lowest += delta;
+    } else {
+      // To add -3 or not is the same as to add -3, and then 3 or not.
+      lowest += Math.min(0, delta);
+      aboveLowest |= aboveLowest << BigInt(Math.abs(delta));
+    }
+  }
+  return aboveLowest << BigInt(lowest - least);
+}
+
+/** Returns the times at which the number of additions in flight peaks. Other times allow no further sums. */
+function peakTimes(adds: readonly HistoryEntry[]): number[] {
+  const ends = adds.map((add) => ({ at: add.completedAt, isStart: false }));
+  const starts = adds.map((add) => ({ at: add.invokedAt, isStart: true }));
+  // The sort is stable, so ends come first at equal times.
+  const events = [...ends, ...starts].sort((a, b) => a.at - b.at);
+  return events.filter(({ isStart }, i) => isStart && !events[i + 1]?.isStart)
+    .map(({ at }) => at);
+}

@@ -1,0 +1,118 @@
+/** The operations of Maelstrom's workload `kafka`, in which each key names a log. */
+import { isObject } from "../../../util/is_object.ts";
+import type { HistoryEntry } from "../history.ts";
+
+/** A position in a log. It is a bigint if a number would round it. */
+export type Offset = number | bigint;
+
+/** An offset for each of some logs. */
+export type Offsets = Record<string, Offset>;
+
+/** A message in the reply to a poll. */
+export type LogRecord = [offset: Offset, message: unknown];
+
+// In these types, `result` exists only if the operation has succeeded.
+
+/** Appends the message `value` to a log. */
+export interface Send extends HistoryEntry {
+  f: "send";
+  key: string;
+  result: Offset;
+}
+
+/** Reads some logs, each from an offset on. */
+export interface Poll extends HistoryEntry {
+  f: "poll";
+  value: Offsets;
+  /** Maelstrom accepts `null` for an empty list. */
+  result: Record<string, LogRecord[] | null>;
+}
+
+/** Stores the offsets up to which a client has processed some logs. */
+export interface Commit extends HistoryEntry {
+  f: "commit";
+  value: Offsets;
+}
+
+/** Lists the committed offsets of some logs. */
+export interface Listing extends HistoryEntry {
+  f: "committed";
+  value: string[];
+  result: Offsets;
+}
+
+/** The messages that one poll returned for one log. */
+export interface Batch {
+  poll: Poll;
+  key: string;
+  records: LogRecord[];
+}
+
+export function isSend(entry: HistoryEntry): entry is Send {
+  return entry.f === "send";
+}
+
+export function isPoll(entry: HistoryEntry): entry is Poll {
+  return entry.f === "poll";
+}
+
+export function isCommit(entry: HistoryEntry): entry is Commit {
+  return entry.f === "commit";
+}
+
+export function isListing(entry: HistoryEntry): entry is Listing {
+  return entry.f === "committed";
+}
+
+/** Whether the result of a successful operation has the type that is declared above. */
+export function hasValidResult({ f, result }: HistoryEntry): boolean {
+  if (f === "send") return isOffset(result);
+  if (f === "commit") return true;
+  const isValid = f === "poll" ? isRecordList : isInteger;
+  return isObject(result) && Object.values(result).every(isValid);
+}
+
+function isRecordList(value: unknown): boolean {
+  return value === null || (Array.isArray(value) && value.every(isRecord));
+}
+
+function isRecord(value: unknown): boolean {
+  return Array.isArray(value) && value.length === 2 && isOffset(value[0]);
+}
+
+function isOffset(value: unknown): boolean {
+  return isInteger(value) && value >= 0;
+}
+
+function isInteger(value: unknown): value is number | bigint {
+  return Number.isSafeInteger(value) || typeof value === "bigint";
+}
+
+export function offsetAfter(offset: Offset): Offset {
+  return typeof offset === "bigint" ? offset + 1n : offset + 1;
+}
+
+/** Returns the messages that a successful poll returned for a log. */
+export function recordsOf(poll: Poll, key: string): LogRecord[] {
+  return poll.result[key] ?? [];
+}
+
+/** Returns the offsets of those messages. */
+export function polledOffsets(poll: Poll, key: string): Offset[] {
+  return recordsOf(poll, key).map(([offset]) => offset);
+}
+
+/** Splits the result of a successful poll by log. */
+export function splitIntoBatches(poll: Poll): Batch[] {
+  return Object.keys(poll.result).map((key) => ({
+    poll,
+    key,
+    records: recordsOf(poll, key),
+  }));
+}
+
+/** Names an operation, as the subject of a sentence. */
+export function describeOperation({ index, f, node }: HistoryEntry): string {
+  const name = f === "committed" ? "list of committed offsets" : f;
+  return `operation ${index}, a ${name} at ${node},`;
+}

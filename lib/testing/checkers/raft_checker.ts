@@ -1,0 +1,381 @@
+/** Checks Raft's safety properties. Section numbers refer to the Raft paper (Ongaro and Ousterhout, 2014). */
+import type { Entry, Member, Snapshot } from "../../protocols/raft/messages.ts";
+import type { PendingRead, Raft } from "../../protocols/raft/raft.ts";
+import { show } from "../../core/rpc/message.ts";
+import { getOrInsert } from "../../util/get_or_insert.ts";
+
+/** The checks: the properties in figure 3 of the Raft paper, and three more. */
+export const PROPERTIES = [
+  "election-safety",
+  "election-restriction",
+  "leader-append-only",
+  "log-matching",
+  "match-index",
+  "leader-completeness",
+  "state-machine-safety",
+  "read-linearizability",
+] as const;
+
+type Property = typeof PROPERTIES[number];
+
+/** An entry that a member knows to be committed. */
+interface CommittedEntry {
+  /** The entry as JSON. */
+  text: string;
+  term: number;
+  /** The term of the first member that was seen to have committed it. */
+  committedInTerm: number;
+}
+
+/** An entry of some member's log. Raft identifies it by its index and term. */
+interface LoggedEntry {
+  /** The entry as JSON. */
+  text: string;
+  /** The term of the entry before it. */
+  previousTerm: number | undefined;
+}
+
+/** The position of a log's last entry. */
+interface LogEnd {
+  lastTerm: number;
+  lastIndex: number;
+}
+
+/** The state of a member when it was last checked. */
+interface MemberState extends LogEnd {
+  term: number;
+  isLeader: boolean;
+  votedFor: Member | undefined;
+  /** The log's entries, by index. */
+  entries: Entry[];
+  commitIndex: number;
+  snapshot: Snapshot | undefined;
+  /** The pending reads, and the cluster's commit index when each was requested. */
+  reads: Map<PendingRead, number>;
+  answeredReads: readonly PendingRead[];
+}
+
+/** Returns the state of a member that has not been checked yet. */
+function createMemberState(): MemberState {
+  return {
+    term: 0,
+    isLeader: false,
+    votedFor: undefined,
+    entries: [],
+    lastTerm: 0,
+    lastIndex: 0,
+    commitIndex: 0,
+    snapshot: undefined,
+    reads: new Map(),
+    answeredReads: [],
+  };
+}
+
+/** Whether a log is at least as up to date as another (§5.4.1). */
+function isUpToDate(log: LogEnd, other: LogEnd): boolean {
+  return log.lastTerm > other.lastTerm ||
+    (log.lastTerm === other.lastTerm && log.lastIndex >= other.lastIndex);
+}
+
+/** Whether a member leads the same term as when it was last checked. */
+function stillLeads({ role, currentTerm }: Raft, seen: MemberState): boolean {
+  return seen.isLeader && role === "leader" && seen.term === currentTerm;
+}
+
+/** Compares the members' states with each other and with earlier ones. */
+export class RaftChecker {
+  /** The first problem of each property. */
+  readonly problems: Map<Property, string> = new Map();
+  /** The leader of each term. */
+  readonly #leaders: Map<number, Member> = new Map();
+  /** The end of each candidate's log when it requested votes, by member and term. */
+  readonly #candidates: Map<string, LogEnd> = new Map();
+  /** The votes, by member and term. They must survive a restart. */
+  readonly #votes: Map<string, Member> = new Map();
+  /** All entries that any log has had, by index and term. */
+  readonly #entries: Map<string, LoggedEntry> = new Map();
+  /** The committed entries. Raft counts from 1, so entry `i` is at `i - 1`. */
+  readonly #committed: CommittedEntry[] = [];
+  readonly #seen: WeakMap<Raft, MemberState> = new WeakMap();
+  /** A cache of the entries' JSON. */
+  readonly #texts: WeakMap<Entry, string> = new WeakMap();
+  /** The state of the state machine after each index, from the first snapshot of it. */
+  readonly #states: Map<number, string> = new Map();
+
+  /**
+   * Checks the cluster after a step.
+   *
+   * @param acted The member that took the step; `undefined` if its node has no Raft state yet.
+   */
+  check(members: ReadonlyMap<Member, Raft>, acted: Raft | undefined): void {
+    if (acted) this.#checkMember(acted);
+    for (const raft of members.values()) {
+      if (raft.progress.size > 0) this.#checkProgress(raft, members);
+      this.#checkElectable(raft, members);
+    }
+  }
+
+  #checkMember(raft: Raft): void {
+    const seen = getOrInsert(this.#seen, raft, createMemberState);
+    const committedBefore = this.#committed.length;
+    const { currentTerm: term, votedFor, log, id } = raft;
+    const isLeader = raft.role === "leader";
+    if (seen.term !== term || seen.votedFor !== votedFor) {
+      this.#checkVote(raft, seen);
+    }
+    this.#checkLog(raft, seen);
+    this.#checkCommitted(raft, seen);
+    if (log.snapshot !== seen.snapshot) this.#checkState(id, log.snapshot);
+    if (isLeader && !stillLeads(raft, seen)) this.#checkNewLeader(raft);
+    this.#checkFollower(raft);
+    this.#checkReads(raft, seen, committedBefore);
+    seen.snapshot = log.snapshot;
+    seen.term = term;
+    seen.isLeader = isLeader;
+    seen.votedFor = votedFor;
+  }
+
+  /** Checks that a member follows nobody but the elected leader of its term. */
+  #checkFollower({ id, leader, currentTerm }: Raft): void {
+    const elected = this.#leaders.get(currentTerm);
+    if (leader === undefined || elected === undefined) return;
+    if (leader === elected) return;
+    this.#violated(
+      "election-safety",
+      `${id} follows ${leader} in term ${currentTerm}, whose leader is ${elected}`,
+    );
+  }
+
+  /** Checks that a member votes once per term, and only for a log that is at least as up to date as its own (§5.4.1). */
+  #checkVote(
+    { id, role, currentTerm, votedFor, log }: Raft,
+    seen: MemberState,
+  ): void {
+    const memberAndTerm = `${id} ${currentTerm}`;
+    const firstVote = this.#votes.get(memberAndTerm) ?? votedFor;
+    if (firstVote !== undefined) this.#votes.set(memberAndTerm, firstVote);
+    if (firstVote !== votedFor) {
+      this.#violated(
+        "election-safety",
+        `${id} votes for both ${firstVote} and ${votedFor} in term ${currentTerm}`,
+      );
+    }
+    if (role === "candidate" && seen.term < currentTerm) {
+      const { lastTerm, lastIndex } = log;
+      this.#candidates.set(memberAndTerm, { lastTerm, lastIndex });
+    }
+    const end = this.#candidates.get(`${votedFor} ${currentTerm}`);
+    if (end === undefined || isUpToDate(end, seen)) return;
+    this.#violated(
+      "election-restriction",
+      `${id} votes for ${votedFor}, whose log is older: it ends at index ${end.lastIndex} of term ${end.lastTerm}, and ${id}'s at index ${seen.lastIndex} of term ${seen.lastTerm}`,
+    );
+  }
+
+  /** Checks the entries that have changed. They are always at the end of the log. */
+  #checkLog(raft: Raft, seen: MemberState): void {
+    const { log, id, currentTerm } = raft;
+    const { entries } = seen;
+    const mayOnlyAppend = stillLeads(raft, seen);
+    if (mayOnlyAppend && log.lastIndex < seen.lastIndex) {
+      this.#violated(
+        "leader-append-only",
+        `${id}, the leader of term ${currentTerm}, removes entries: its log ended at ${seen.lastIndex}, and now at ${log.lastIndex}`,
+      );
+    }
+    for (let index = log.lastIndex; index >= log.firstIndex; index--) {
+      const entry = log.entryAt(index);
+      if (entry === undefined || entry === entries[index]) break;
+      if (mayOnlyAppend && entries[index] !== undefined) {
+        this.#violated(
+          "leader-append-only",
+          `${id} replaces entry ${index} while it is the leader`,
+        );
+      }
+      entries[index] = entry;
+      this.#checkLogMatching(raft, index, entry);
+    }
+    seen.lastIndex = log.lastIndex;
+    seen.lastTerm = log.lastTerm;
+    entries.length = log.lastIndex + 1;
+  }
+
+  /**
+   * Checks that entries with the same index and term are equal, and follow the same
+   * term. By induction, their logs are then equal up to that index (§5.3).
+   */
+  #checkLogMatching({ log, id }: Raft, index: number, entry: Entry): void {
+    const text = this.#stringify(entry);
+    const previousTerm = log.termAt(index - 1);
+    const key = `${index} ${entry.term}`;
+    const known = this.#entries.get(key);
+    if (known === undefined) {
+      this.#entries.set(key, { text, previousTerm });
+    } else if (known.text !== text || known.previousTerm !== previousTerm) {
+      this.#violated(
+        "log-matching",
+        `entry ${index} of term ${entry.term} differs between logs: ${id} has ${text} after term ${previousTerm}, another member ${known.text} after term ${known.previousTerm}`,
+      );
+    }
+  }
+
+  /** Checks that a member's commit index only grows, and that all members commit the same entries. */
+  #checkCommitted(
+    { log, id, commitIndex, currentTerm }: Raft,
+    seen: MemberState,
+  ): void {
+    if (commitIndex < seen.commitIndex) {
+      this.#violated(
+        "state-machine-safety",
+        `${id}'s commit index went back from ${seen.commitIndex} to ${commitIndex}`,
+      );
+    }
+    const from = Math.max(seen.commitIndex + 1, log.firstIndex);
+    for (let i = from; i <= commitIndex; i++) {
+      const entry = log.entryAt(i);
+      if (entry === undefined) {
+        this.#violated(
+          "state-machine-safety",
+          `${id}'s commit index is ${commitIndex}, but its log ends at ${log.lastIndex}`,
+        );
+        break;
+      }
+      const text = this.#stringify(entry);
+      const known = this.#committed[i - 1];
+      if (known === undefined) {
+        this.#committed[i - 1] = {
+          text,
+          term: entry.term,
+          committedInTerm: currentTerm,
+        };
+      } else if (known.text !== text) {
+        this.#violated(
+          "state-machine-safety",
+          `${id} has committed ${text} at index ${i}, another member ${known.text}`,
+        );
+      }
+    }
+    seen.commitIndex = commitIndex;
+  }
+
+  /**
+   * Checks that each read reflects all entries that were committed before its request.
+   *
+   * @param committedBefore The cluster's commit index before this step.
+   */
+  #checkReads(
+    { id, reads, answeredReads }: Raft,
+    seen: MemberState,
+    committedBefore: number,
+  ): void {
+    // A read that was not pending before has been requested in this step.
+    const requiredIndex = (read: PendingRead) =>
+      seen.reads.get(read) ?? committedBefore;
+    if (answeredReads !== seen.answeredReads) {
+      for (const read of answeredReads) {
+        const required = requiredIndex(read);
+        if (read.index !== undefined && read.index >= required) continue;
+        this.#violated(
+          "read-linearizability",
+          `${id} answers a read with the state at index ${read.index}, but index ${required} was committed before the request`,
+        );
+      }
+    }
+    seen.answeredReads = answeredReads;
+    if (reads.length > 0 || seen.reads.size > 0) {
+      seen.reads = new Map(reads.map((read) => [read, requiredIndex(read)]));
+    }
+  }
+
+  /** Checks that all snapshots of the same index are equal. */
+  #checkState(id: Member, { index, data }: Snapshot): void {
+    const known = getOrInsert(this.#states, index, () => data);
+    if (data === known) return;
+    const difference = `${show(data)}, not ${show(known)}`;
+    this.#violated(
+      "state-machine-safety",
+      `${id}'s state at index ${index} differs from another member's: ${difference}`,
+    );
+  }
+
+  /** Checks that a leader is the only one of its term, and has all entries that were committed in earlier terms. */
+  #checkNewLeader({ log, id, currentTerm }: Raft): void {
+    const other = this.#leaders.get(currentTerm);
+    if (other !== undefined && other !== id) {
+      this.#violated(
+        "election-safety",
+        `${other} and ${id} are both leaders of term ${currentTerm}`,
+      );
+    }
+    this.#leaders.set(currentTerm, id);
+    this.#committed.forEach(({ term, committedInTerm }, i) => {
+      const index = i + 1;
+      if (committedInTerm >= currentTerm || index < log.firstIndex) return;
+      if (log.termAt(index) === term) return;
+      this.#violated(
+        "leader-completeness",
+        `${id}, the leader of term ${currentTerm}, lacks entry ${index} of term ${term}, which was committed in term ${committedInTerm}`,
+      );
+    });
+  }
+
+  /** Checks that a member that lacks a committed entry couldn't win an election now. */
+  #checkElectable({ log, id }: Raft, members: ReadonlyMap<Member, Raft>): void {
+    const index = this.#committed.length;
+    const committed = this.#committed[index - 1];
+    if (committed === undefined) return;
+    const isInSnapshot = index < log.firstIndex;
+    const hasEntry = isInSnapshot || log.termAt(index) === committed.term;
+    if (hasEntry || !log.members.includes(id)) return;
+    const voters = log.members.filter((member) => {
+      const other = members.get(member);
+      return other !== undefined && isUpToDate(log, other.log);
+    });
+    const hasMajority = voters.length > log.members.length / 2;
+    if (!hasMajority) return;
+    const names = voters.join(", ");
+    this.#violated(
+      "leader-completeness",
+      `${id} lacks the committed entry ${index} of term ${committed.term}, but would be elected by ${names}`,
+    );
+  }
+
+  /** Checks a leader's replication progress for members that know no newer term. */
+  #checkProgress(
+    { log, id, currentTerm, progress }: Raft,
+    members: ReadonlyMap<Member, Raft>,
+  ): void {
+    for (const [member, { matchIndex, nextIndex }] of progress) {
+      if (nextIndex <= matchIndex) {
+        this.#violated(
+          "match-index",
+          `${id} will send entry ${nextIndex} to ${member}, which has already acknowledged all up to ${matchIndex}`,
+        );
+      }
+      const other = members.get(member);
+      if (other === undefined || other.currentTerm > currentTerm) continue;
+      // A log knows the term of the entry before its first one, but no earlier ones.
+      const firstComparable = Math.max(log.firstIndex, other.log.firstIndex) -
+        1;
+      if (matchIndex < firstComparable) continue;
+      const term = log.termAt(matchIndex);
+      const otherTerm = other.log.termAt(matchIndex);
+      if (term !== undefined && term === otherTerm) continue;
+      const actual = otherTerm === undefined
+        ? "no such entry"
+        : `one of term ${otherTerm}, not ${term}`;
+      this.#violated(
+        "match-index",
+        `${id}, the leader of term ${currentTerm}, counts entry ${matchIndex} as replicated to ${member}, which has ${actual}`,
+      );
+    }
+  }
+
+  #stringify(entry: Entry): string {
+    return getOrInsert(this.#texts, entry, () => JSON.stringify(entry));
+  }
+
+  #violated(property: Property, text: string): void {
+    if (!this.problems.has(property)) this.problems.set(property, text);
+  }
+}

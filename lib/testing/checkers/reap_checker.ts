@@ -1,0 +1,145 @@
+/**
+ * Checks when a node's RPCs time out, and how it reports them. A "reap" is one pass
+ * over the expired RPCs. It may take several turns of the event loop.
+ */
+import type { ReapReport } from "../../core/rpc/rpc_stats.ts";
+import type { ObservedRpc } from "./observed_rpc.ts";
+import type { ObservedLimits, OracleWorld } from "./oracle_world.ts";
+
+/** Timers have whole ms, so one may fire this much after the time that it was meant for. */
+export const TIMER_RESOLUTION_MS = 1;
+/** The tolerance for rounding errors in comparisons of times. */
+const EPSILON_MS = 0.01;
+/** A reap must yield to the event loop after this time. */
+const SLICE_MS = 2;
+/** A reap looks at the clock only after this many callbacks, so it may overrun by as many. */
+const CALLBACKS_PER_CLOCK_READ = 8;
+
+/** Checks the timeouts of one process. */
+export class ReapChecker {
+  readonly #world: OracleWorld;
+  readonly #limits: ObservedLimits;
+  /** The RPCs that timed out since the last report: their number, and bounds for the age of the oldest. */
+  #unreported = { count: 0, minAgeMs: 0, maxAgeMs: 0 };
+  /** The report of this turn. It is checked when the turn ends, because promises settle after it. */
+  #report: ReapReport | undefined;
+  #lastExpired: ObservedRpc | undefined;
+  #expiredInTurn = 0;
+  #callbackMsInTurn = 0;
+
+  constructor(world: OracleWorld, limits: ObservedLimits) {
+    this.#world = world;
+    this.#limits = limits;
+  }
+
+  /** Whether an RPC has timed out in this turn. */
+  get hasReapedInTurn(): boolean {
+    return this.#expiredInTurn > 0;
+  }
+
+  /** Called when an RPC has timed out. Its callback takes `costMs`. */
+  expired(rpc: ObservedRpc, costMs: number): void {
+    this.#checkTime(rpc);
+    this.#checkOrder(rpc);
+    // The node may have read its clock before any of this turn's callbacks.
+    const maxAgeMs = this.#world.now() - rpc.registeredAt;
+    const minAgeMs = maxAgeMs - this.#callbackMsInTurn;
+    const unreported = this.#unreported;
+    unreported.count++;
+    unreported.minAgeMs = Math.max(unreported.minAgeMs, minAgeMs);
+    unreported.maxAgeMs = Math.max(unreported.maxAgeMs, maxAgeMs);
+    this.#expiredInTurn++;
+    this.#callbackMsInTurn += costMs;
+  }
+
+  /** Called when the node has called `onReap`. */
+  reported(report: ReapReport): void {
+    this.#report = report;
+  }
+
+  /** Compares this turn's report, if any, with the RPCs that timed out. */
+  checkReport(): void {
+    const report = this.#report;
+    if (report === undefined) return;
+    const { count, minAgeMs, maxAgeMs } = this.#unreported;
+    this.#report = undefined;
+    this.#unreported = { count: 0, minAgeMs: 0, maxAgeMs: 0 };
+    const isAgeRight = report.oldestAgeMs >= minAgeMs - EPSILON_MS &&
+      report.oldestAgeMs <= maxAgeMs + EPSILON_MS;
+    if (report.count === count && isAgeRight) return;
+    this.#world.violated(
+      "reported",
+      `\`onReap\` got ${report.count} RPCs, the oldest of ${report.oldestAgeMs} ms, but ${count} timed out, the oldest of ${minAgeMs} to ${maxAgeMs} ms`,
+    );
+  }
+
+  /** Checks at the end of a run that every timeout was reported. */
+  checkAllReported(): void {
+    if (this.#unreported.count > 0 && this.#report === undefined) {
+      this.#world.violated(
+        "reported",
+        `\`onReap\` was never called for ${this.#unreported.count} RPCs that timed out`,
+      );
+    }
+  }
+
+  /** Called after the checks of a turn. */
+  resetTurn(): void {
+    this.#expiredInTurn = 0;
+    this.#callbackMsInTurn = 0;
+  }
+
+  /** Checks that the reap has yielded in time. */
+  checkStall(): void {
+    const count = this.#expiredInTurn;
+    if (count === 0) return;
+    const totalMs = this.#callbackMsInTurn;
+    const overrunMs = CALLBACKS_PER_CLOCK_READ * (totalMs / count);
+    if (totalMs > SLICE_MS + overrunMs + EPSILON_MS) {
+      this.#world.violated(
+        "no-long-stalls",
+        `${count} RPCs timed out in one turn of ${totalMs} ms`,
+      );
+    }
+  }
+
+  #checkTime(rpc: ObservedRpc): void {
+    const now = this.#world.now();
+    const { reapIntervalMs, inputGraceMs, lookMs } = this.#limits;
+    if (now < rpc.deadline) {
+      this.#world.violated(
+        "never-early",
+        `RPC ${rpc.id} timed out ${rpc.deadline - now} ms before its deadline`,
+      );
+    }
+    if (now < rpc.deadline + inputGraceMs && this.#world.waitsInInput(rpc)) {
+      this.#world.violated(
+        "never-early",
+        `RPC ${rpc.id} timed out while its reply could be read`,
+      );
+    }
+    const earliest = Math.max(rpc.deadline, this.#world.heldUpUntil());
+    const lateMs = now - earliest - this.#callbackMsInTurn;
+    const toleranceMs = TIMER_RESOLUTION_MS + EPSILON_MS;
+    if (lateMs > reapIntervalMs + lookMs + toleranceMs) {
+      this.#world.violated(
+        "exactly-once",
+        `RPC ${rpc.id} timed out ${lateMs} ms late for no reason`,
+      );
+    }
+  }
+
+  #checkOrder(rpc: ObservedRpc): void {
+    const last = this.#lastExpired;
+    this.#lastExpired = rpc;
+    if (last === undefined || !isDueBefore(rpc, last)) return;
+    this.#world.violated(
+      "in-order",
+      `RPC ${rpc.id}, due at ${rpc.deadline}, timed out after RPC ${last.id}, due at ${last.deadline}`,
+    );
+  }
+}
+
+function isDueBefore(a: ObservedRpc, b: ObservedRpc): boolean {
+  return a.deadline === b.deadline ? a.id < b.id : a.deadline < b.deadline;
+}

@@ -1,0 +1,58 @@
+/** Reduces a transaction over registers to the reads and writes that concern other transactions. */
+import { canonical } from "../../../util/canonical.ts";
+import { groupBy } from "../../../util/group_by.ts";
+import type { HistoryEntry } from "../history.ts";
+import {
+  completedOperations,
+  requestedOperations,
+  versionId,
+} from "./operations.ts";
+
+/** A transaction's use of one key. It has `read`, `written`, or both. */
+export interface Access {
+  entry: HistoryEntry;
+  /** The key as canonical JSON. */
+  key: string;
+  /** The value that it read, if its first operation on the key was a read. */
+  read?: unknown;
+  /** The last value that it wrote. */
+  written?: unknown;
+}
+
+/** The transaction that wrote each version, by {@linkcode versionId}. */
+export type Writers = ReadonlyMap<string, HistoryEntry>;
+
+/** The accesses that read each version, by {@linkcode versionId}. */
+export type Readers = ReadonlyMap<string, readonly Access[]>;
+
+/** Returns a transaction's accesses. Without a reply, only its writes are known. */
+export function listAccesses(entry: HistoryEntry): Access[] {
+  const operations = entry.status === "ok"
+    ? completedOperations(entry)
+    : requestedOperations(entry).filter(([f]) => f !== "r");
+  const accesses = new Map<string, Access>();
+  for (const [f, rawKey, value] of operations) {
+    const key = canonical(rawKey);
+    const access = accesses.get(key) ?? { entry, key };
+    if (f === "w") access.written = value;
+    else if (!accesses.has(key)) access.read = value;
+    accesses.set(key, access);
+  }
+  return [...accesses.values()];
+}
+
+export function indexWriters(accesses: readonly Access[]): Writers {
+  const writers = new Map<string, HistoryEntry>();
+  for (const { entry, key, written } of accesses) {
+    if (written === undefined) continue;
+    writers.set(versionId(key, canonical(written)), entry);
+  }
+  return writers;
+}
+
+export function indexReaders(accesses: readonly Access[]): Readers {
+  return groupBy(
+    accesses.filter(({ read }) => read !== undefined),
+    ({ key, read }) => versionId(key, canonical(read)),
+  );
+}

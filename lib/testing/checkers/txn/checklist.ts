@@ -1,0 +1,31 @@
+/** Collects the problems of several checks, of which only some may be enabled. */
+import { finding, type Problem } from "../finding.ts";
+import type { Finding } from "../history.ts";
+
+/** The enabled checks of a history, and the problems that each has found. */
+export class Checklist {
+  readonly #problems = new Map<string, Problem[]>();
+
+  /** Enables checks. They are reported in the order in which they were first enabled. */
+  enable(...checks: readonly string[]): void {
+    for (const check of checks) {
+      if (!this.#problems.has(check)) this.#problems.set(check, []);
+    }
+  }
+
+  /** Records a problem. It is ignored if its check is not enabled. */
+  add(check: string, problem: Problem): void {
+    this.#problems.get(check)?.push(problem);
+  }
+
+  addAll(check: string, problems: Iterable<Problem>): void {
+    for (const problem of problems) this.add(check, problem);
+  }
+
+  /** Returns the findings of all enabled checks. Those without a problem pass with `passText`. */
+  toFindings(passText: string): Finding[] {
+    return [...this.#problems].flatMap(([check, problems]) =>
+      finding(check, problems, passText)
+    );
+  }
+}

@@ -1,0 +1,56 @@
+/** The reads and writes inside transactions, over registers or lists. */
+import { canonical } from "../../../util/canonical.ts";
+import type { HistoryEntry, Operation } from "../history.ts";
+
+/** A read ("r"), a write ("w") or an "append". In a request, the value of a read is `null`. */
+export type TxnOperation = readonly [f: string, key: unknown, value: unknown];
+
+/** A write or an append. Its key and value are canonical JSON. */
+export interface Write {
+  key: string;
+  value: string;
+  /** Its transaction. */
+  writer: HistoryEntry;
+  /** Whether it is the transaction's last write to that key. */
+  isLast: boolean;
+}
+
+/** Returns the operations in a transaction's request. */
+export function requestedOperations(txn: Operation): readonly TxnOperation[] {
+  return txn.value as TxnOperation[];
+}
+
+/** Returns the operations in a transaction's reply, which must have been validated. */
+export function completedOperations(
+  txn: HistoryEntry,
+): readonly TxnOperation[] {
+  return txn.result as TxnOperation[];
+}
+
+/** Identifies a version: one value of one key, both as canonical JSON. */
+export function versionId(key: string, value: string): string {
+  return `[${key},${value}]`;
+}
+
+/** Returns the writes that a transaction requested, in order. */
+export function listWrites(writer: HistoryEntry): Write[] {
+  const writes: Write[] = [];
+  for (const [f, rawKey, value] of requestedOperations(writer)) {
+    if (f === "r") continue;
+    const key = canonical(rawKey);
+    const replaced = writes.findLast((write) => write.key === key);
+    if (replaced) replaced.isLast = false;
+    writes.push({ key, value: canonical(value), writer, isLast: true });
+  }
+  return writes;
+}
+
+/** Returns the writes of all transactions, by {@linkcode versionId}. */
+export function writesByVersion(
+  history: readonly HistoryEntry[],
+): Map<string, Write> {
+  const writes = history.flatMap(listWrites);
+  return new Map(
+    writes.map((write) => [versionId(write.key, write.value), write]),
+  );
+}

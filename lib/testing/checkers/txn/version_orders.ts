@@ -1,0 +1,104 @@
+/**
+ * Infers the order in which each register had its values. A register shows only its
+ * latest value, so this order is partial.
+ */
+import { canonical } from "../../../util/canonical.ts";
+import { getOrInsert } from "../../../util/get_or_insert.ts";
+import { groupBy } from "../../../util/group_by.ts";
+import { keyProblem, parseCanonical, type Problem } from "../finding.ts";
+import type { Access } from "./accesses.ts";
+import { Graph } from "./graph.ts";
+import { realTimeOrder } from "./time_order.ts";
+
+/** A graph for each key, whose edges lead from earlier to later values. Keys and values are canonical JSON. */
+export type VersionOrders = ReadonlyMap<string, Graph<string>>;
+
+/** The value of a register before its first write. */
+export const INITIAL_VALUE = "null";
+
+/** The results of the reads at the end of a run. */
+interface FinalValues {
+  /** The value of each key on which all those reads agree, as canonical JSON. */
+  agreed: Map<string, string>;
+  disagreements: Problem[];
+}
+
+/** Compares each final read with the first one of its key. */
+export function compareFinalReads(accesses: readonly Access[]): FinalValues {
+  const firstReads = new Map<string, Access>();
+  const agreed = new Map<string, string>();
+  const disagreements: Problem[] = [];
+  for (const access of accesses.filter(({ entry }) => entry.final)) {
+    const { key, read } = access;
+    const first = firstReads.get(key);
+    if (first === undefined) {
+      firstReads.set(key, access);
+      agreed.set(key, canonical(read));
+    } else if (canonical(read) !== canonical(first.read)) {
+      agreed.delete(key);
+      disagreements.push(reportDisagreement(first, access));
+    }
+  }
+  return { agreed, disagreements };
+}
+
+function reportDisagreement(
+  first: Access,
+  { entry, key, read }: Access,
+): Problem {
+  const expected = canonical(first.read);
+  const actual = canonical(read);
+  const text =
+    `of key ${key}, ${first.entry.node} finally reads ${expected}, but ${entry.node} ${actual}`;
+  const entries = [entry, first.entry];
+  const values = [read, first.read];
+  return keyProblem("disagreement", entries, text, parseCanonical(key), values);
+}
+
+/** Puts each written value after the initial one and the one that its transaction read, and before the final one. */
+export function orderByData(
+  accesses: readonly Access[],
+  finalValues: ReadonlyMap<string, string>,
+): VersionOrders {
+  const orders = new Map<string, Graph<string>>();
+  for (const { key, read, written } of accesses) {
+    if (written === undefined) continue;
+    const order = getOrInsert(orders, key, () => new Graph());
+    const value = canonical(written);
+    order.add(INITIAL_VALUE, value);
+    if (read !== undefined) order.add(canonical(read), value);
+    const final = finalValues.get(key);
+    const wasOverwritten = final !== undefined && final !== INITIAL_VALUE &&
+      final !== value;
+    if (wasOverwritten) order.add(value, final);
+  }
+  return orders;
+}
+
+/** Orders values on the assumption that each transaction took effect between its request and its reply. */
+export function orderByRealTime(accesses: readonly Access[]): VersionOrders {
+  const orders = new Map<string, Graph<string>>();
+  for (const [key, group] of groupBy(accesses, ({ key }) => key)) {
+    orders.set(key, orderKeyByRealTime(group));
+  }
+  return orders;
+}
+
+function orderKeyByRealTime(accesses: readonly Access[]): Graph<string> {
+  const order = new Graph<string>();
+  const intervals = accesses.map(({ entry, read, written }) => {
+    const { invokedAt, completedAt } = entry;
+    return { invokedAt, completedAt, read, written };
+  });
+  for (const [before, after] of realTimeOrder(intervals)) {
+    const earlier = canonical(before.written ?? before.read);
+    for (const value of [after.read, after.written]) {
+      if (value === undefined) continue;
+      const later = canonical(value);
+      // If the opposite order is known as well, other dependencies form a cycle already.
+      if (later === earlier || order.reaches(later, earlier)) continue;
+      order.add(earlier, later);
+    }
+  }
+  return order;
+}

@@ -1,0 +1,80 @@
+/** The operations that all key-value services share. Maelstrom is written in Clojure, and its error texts show that. */
+import type { SendBody } from "../../../core/node/node.ts";
+import type { Body } from "../../../core/rpc/message.ts";
+import { canonical } from "../../../util/canonical.ts";
+import { ErrorCode } from "../../../util/errors.ts";
+import { isObject } from "../../../util/is_object.ts";
+import { WholeFloat } from "../../../util/whole_float.ts";
+
+/** The types of requests that key-value stores answer. */
+export const KV_TYPES: ReadonlySet<string> = new Set(["read", "write", "cas"]);
+
+/** The result of an operation on one key. */
+interface Outcome {
+  reply: SendBody;
+  /** The key's new value, if the operation writes one. */
+  write?: unknown;
+}
+
+const KEY_MISSING = errorReply(ErrorCode.keyDoesNotExist, "key does not exist");
+
+/**
+ * Works out the effect of a `read`, `write` or `cas`. The caller stores the new value.
+ *
+ * @param current The key's value; `undefined` if the key doesn't exist.
+ * @param formatFrom Formats the `from` of a failed `cas` for its error text.
+ */
+export function evaluate(
+  request: Body,
+  current: unknown,
+  formatFrom: (value: unknown) => string = toEdn,
+): Outcome {
+  if (request.type === "cas") {
+    return compareAndSet(request, current, formatFrom);
+  }
+  if (request.type === "write") {
+    return { reply: { type: "write_ok" }, write: request["value"] ?? null };
+  }
+  if (current === undefined) return { reply: KEY_MISSING };
+  return { reply: { type: "read_ok", value: current } };
+}
+
+function compareAndSet(
+  { from, to = null, create_if_not_exists }: Body,
+  current: unknown,
+  formatFrom: (value: unknown) => string,
+): Outcome {
+  if (current === undefined) {
+    if (!isTruthy(create_if_not_exists)) return { reply: KEY_MISSING };
+  } else if (canonical(current) !== canonical(from)) {
+    const text = `current value ${toEdn(current)} is not ${formatFrom(from)}`;
+    return { reply: errorReply(ErrorCode.preconditionFailed, text) };
+  }
+  return { reply: { type: "cas_ok" }, write: to };
+}
+
+function errorReply(code: number, text: string): SendBody {
+  return { type: "error", code, text };
+}
+
+/** Only `false` and `null` are false in Clojure. */
+function isTruthy(value: unknown): boolean {
+  return value !== undefined && value !== null && value !== false;
+}
+
+/** Formats a JSON value as Clojure's `pr-str`, which Maelstrom's error texts use. */
+function toEdn(value: unknown): string {
+  if (Array.isArray(value)) return `[${value.map(toEdn).join(" ")}]`;
+  if (isObject(value) && !(value instanceof WholeFloat)) {
+    const entries = Object.entries(value)
+      .map(([key, part]) => `${toEdn(key)} ${toEdn(part)}`);
+    return `{${entries.join(", ")}}`;
+  }
+  return value === undefined || value === null ? "nil" : canonical(value);
+}
+
+/** Formats a JSON value as Clojure's `str`: strings without quotes, `null` as nothing. */
+export function toClojureString(value: unknown): string {
+  if (value === undefined || value === null) return "";
+  return typeof value === "string" ? value : toEdn(value);
+}

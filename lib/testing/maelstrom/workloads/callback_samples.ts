@@ -1,0 +1,61 @@
+/** The two sample cases of the exercise of the callback reaper. */
+import type { Body } from "../../../core/rpc/message.ts";
+import { type Sample, SAMPLE_TIMEOUT_MS } from "../test_workload.ts";
+
+/** Returns the samples: a new node has no pending callback, and has one after it has sent an RPC. */
+export function callbackSamples(): Sample[] {
+  const initOk = line("n1", "c0", {
+    type: "init_ok",
+    in_reply_to: 1,
+    msg_id: 0,
+  });
+  const payload = { type: "echo", echo: "lost" };
+  return [{
+    name: "sample case 1",
+    input: [
+      initLine(["n1"]),
+      line("c1", "n1", { type: "pending_count", msg_id: 2 }),
+    ],
+    expected: [
+      initOk,
+      line("n1", "c1", {
+        type: "pending_count_ok",
+        count: 0,
+        in_reply_to: 2,
+        msg_id: 1,
+      }),
+    ],
+    timeoutMs: SAMPLE_TIMEOUT_MS,
+  }, {
+    name: "sample case 2",
+    input: [
+      initLine(["n1", "n2"]),
+      line("c1", "n1", {
+        type: "send_fire_forget",
+        msg_id: 2,
+        target: "n2",
+        payload,
+      }),
+    ],
+    expected: [
+      initOk,
+      line("n1", "n2", { ...payload, msg_id: 1 }),
+      line("n1", "c1", {
+        type: "send_fire_forget_ok",
+        pending: 1,
+        in_reply_to: 2,
+        msg_id: 2,
+      }),
+    ],
+    timeoutMs: SAMPLE_TIMEOUT_MS,
+  }];
+}
+
+function initLine(nodeIds: readonly string[]): string {
+  const body = { type: "init", msg_id: 1, node_id: "n1", node_ids: nodeIds };
+  return line("c0", "n1", body);
+}
+
+function line(src: string, dest: string, body: Body): string {
+  return JSON.stringify({ src, dest, body });
+}

@@ -1,0 +1,54 @@
+/** The offsets that a client of the workload `kafka` polls and commits. */
+import type { Operation } from "../../checkers/history.ts";
+import {
+  type Offset,
+  offsetAfter,
+  type Offsets,
+  type Poll,
+  splitIntoBatches,
+} from "../../checkers/kafka/operations.ts";
+
+/** Raises the offset of a log, unless it is already higher. */
+export function raiseOffset(
+  offsets: Offsets,
+  key: string,
+  offset: Offset,
+): void {
+  const before = offsets[key] ?? 0;
+  offsets[key] = offset > before ? offset : before;
+}
+
+/** Returns an offset for each of some logs: the client's position if it has one, and otherwise 0. */
+export function startOffsets(
+  keys: readonly string[],
+  positions: Offsets = {},
+): Offsets {
+  return Object.fromEntries(keys.map((key) => [key, positions[key] ?? 0]));
+}
+
+/** Returns the offset of the last message that a poll returned, for each log that had any. */
+export function lastPolledOffsets(poll: Poll): Map<string, Offset> {
+  const offsets = new Map<string, Offset>();
+  if (poll.status !== "ok") return offsets;
+  for (const { key, records } of splitIntoBatches(poll)) {
+    const last = records.at(-1);
+    if (last !== undefined) offsets.set(key, last[0]);
+  }
+  return offsets;
+}
+
+/** Returns the offsets from which a client continues after a poll. */
+export function positionsAfter(poll: Poll): Offsets {
+  const positions = { ...poll.value };
+  for (const [key, last] of lastPolledOffsets(poll)) {
+    raiseOffset(positions, key, offsetAfter(last));
+  }
+  return positions;
+}
+
+/** Returns the commit that follows a poll, or nothing if the poll returned no message. */
+export function commitAfter(poll: Poll): Operation[] {
+  const offsets = lastPolledOffsets(poll);
+  if (offsets.size === 0) return [];
+  return [{ f: "commit", value: Object.fromEntries(offsets) }];
+}
