@@ -6,6 +6,7 @@ const NEEDED: readonly Deno.PermissionDescriptor[] = [
   { name: "write" },
   { name: "env" },
   { name: "net", host: "127.0.0.1" },
+  { name: "sys", kind: "hostname" },
 ];
 
 function isGranted(permission: Deno.PermissionDescriptor): boolean {

@@ -1,5 +1,11 @@
 import { assertEquals, assertThrows } from "@std/assert";
-import { parseExact, stringifyExact } from "../../lib/util/exact_json.ts";
+import {
+  firstObject,
+  isPlain,
+  parseExact,
+  stringifyExact,
+  tryParseExact,
+} from "../../lib/util/exact_json.ts";
 
 Deno.test("parseExact and stringifyExact keep all digits of large integers", () => {
   const text =
@@ -23,4 +29,20 @@ Deno.test("a float without a fraction stays a float", () => {
   for (const alone of ["[2.0]", "[2.000]", "[2.0e0]"]) {
     assertEquals(stringifyExact(parseExact(alone)), "[2.0]");
   }
+});
+
+Deno.test("isPlain: 16 digits, a fraction of zeros and an exponent need exact parsing", () => {
+  const plain = ["123456789012345", "1.5", "1.001", "true"];
+  const others = ["1234567890123456", "1.0", "1.00", "1e3", "1E+3"];
+  assertEquals([...plain, ...others].filter(isPlain), plain);
+});
+
+Deno.test("tryParseExact: a text that is not JSON gives undefined", () => {
+  assertEquals(["[1]", "[1"].map(tryParseExact), [[1], undefined]);
+});
+
+Deno.test("firstObject: it ends at the matching brace, outside strings", () => {
+  const object = '{"a":{"b":1},"text":"x\\"yz}\\"}"}';
+  assertEquals(firstObject(`${object}{}`), object);
+  assertEquals(firstObject('{"a":{}'), undefined);
 });

@@ -1,6 +1,6 @@
 /** Suggestions for misspelt names. */
 import { assertEquals } from "@std/assert";
-import { didYouMean } from "../../lib/util/suggest.ts";
+import { closestName, didYouMean } from "../../lib/util/suggest.ts";
 
 const OPTIONS = [
   "--aim",
@@ -30,4 +30,11 @@ Deno.test("didYouMean suggests nothing if no name is similar or several have the
     assertEquals(didYouMean(given, OPTIONS), "", given);
   }
   assertEquals(didYouMean("aim", []), "");
+});
+
+Deno.test("closestName: of equally close names the first wins, and a swap is one edit", () => {
+  assertEquals(closestName("abcdef", ["abcdxx", "abcdex", "abcdey"]), "abcdex");
+  assertEquals(closestName("abcdef", ["abcdex", "abcdfe"]), "abcdex");
+  assertEquals(closestName("abcd", ["abc"]), "abc");
+  assertEquals(closestName("--", ["only"]), undefined);
 });

@@ -1,6 +1,6 @@
 /**
  * The values of `gyre up --recover`. `n2@k3x9` continues the cluster k3x9 from the
- * journal of n2. A value is spent once that cluster has a leader again, so that a
+ * journal of n2. A value is spent once that cluster has served again, so that a
  * forgotten option discards no data. The next failure then needs `n2@k3x9_2`.
  */
 import type { Source } from "../raft/successor.ts";

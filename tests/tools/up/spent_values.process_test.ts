@@ -164,12 +164,12 @@ Deno.test("advice names a value that is not spent", () => {
   const blank = nodes({ ids: "n2" }, { old: 2 });
   assertEquals(clustersOf(nodes({ ...OLD, ids: "n1" }))[0]!.recover, "n1@old");
   assertEquals(clustersOf([n1, ...blank])[0]!.recover, "n1@old_3");
-  const successor = nodes({ ...SUCCESSOR, ids: "n2,n3" });
+  const successor = announced({ ...SUCCESSOR, ids: "n2,n3" });
   assertStringIncludes(
     describeStop(n1, successor),
     "may hold acknowledged writes that the cluster lacks. If you can do without them: add --recover n2@old_2,",
   );
-  const other = nodes({ cluster: "other", ids: "n2,n3" });
+  const other = announced({ cluster: "other", ids: "n2,n3" });
   assertStringIncludes(describeStop(n1, other), "--recover n1@old_2");
 });
 
