@@ -16,6 +16,7 @@ import {
 } from "../../../lib/mod.ts";
 import {
   malformed,
+  malformedReply,
   type Schema,
 } from "../../../lib/testing/maelstrom/reply_schema.ts";
 import {
@@ -192,4 +193,59 @@ Deno.test("a workload without schemas accepts any fields", async () => {
       node.on("echo", ({ body: { echo } }) => ({ echo, more: 1 })),
   }).run();
   assertEquals(outcome, "pass");
+});
+
+Deno.test("a mismatch describes its schema, and hints at a promise or a set", () => {
+  const cases: [
+    schema: Schema,
+    valid: unknown,
+    invalid: unknown,
+    text: string,
+  ][] = [
+    ["boolean", false, {}, "a boolean, got {}"],
+    ["number", 1.5, "1", 'a number, got "1"'],
+    ["string", "", 1, "a string, got 1"],
+    [
+      "integer",
+      1n,
+      "[object Promise]",
+      'an integer, got "[object Promise]": await the promise',
+    ],
+    [{ oneOf: [{ literal: "r" }, "number"] }, "r", {}, '"r" or number, got {}'],
+    [{ listOf: { mapOf: "any" } }, [{}], 1, "a list of object of any, got 1"],
+    [
+      { mapOf: { listOf: "any" } },
+      { a: null },
+      [],
+      "an object of list of any, got []",
+    ],
+    [
+      { tuple: ["any", "string"] },
+      [1, ""],
+      {},
+      "[any, string], got {}, which is an empty map, or a set printed as one",
+    ],
+  ];
+  for (const [schema, valid, invalid, text] of cases) {
+    const check = (value: unknown) =>
+      malformed({ type: "ok", value }, { value: schema });
+    assertEquals([check(valid), check(invalid)], [
+      undefined,
+      `'value' must be ${text}`,
+    ]);
+  }
+});
+
+Deno.test("the facts of a malformed reply have its missing fields, and the values of the others", () => {
+  const body = JSON.parse(
+    '{"type": "read_ok", "msg_id": null, "a": 1, "c": null}',
+  );
+  assertEquals(malformedReply(body, "read", { read: { a: "any", b: "any" } }), {
+    kind: "malformed-reply",
+    type: "read",
+    keys: ["b"],
+    values: [1],
+    detail:
+      "missing field 'b'; 'msg_id' must be an integer or left out, got null; unknown field 'c'",
+  });
 });

@@ -1,7 +1,7 @@
 /** The graph in which the checkers of transactions look for cycles. */
 import { assert, assertEquals } from "@std/assert";
-import fc from "../../support/fast_check.ts";
-import { Graph } from "../../../lib/testing/checkers/txn/graph.ts";
+import fc from "../../../support/fast_check.ts";
+import { Graph } from "../../../../lib/testing/checkers/txn/graph.ts";
 
 const VERTICES = Array.from({ length: 8 }, (_, i) => i);
 const edge = fc.tuple(fc.nat(7), fc.nat(7));
