@@ -198,7 +198,7 @@ function highestSurvivingRead(
   let highest = -Infinity;
   for (const read of successfulReads(history)) {
     if (read.final || !incarnations.isLast(read)) continue;
-    highest = Math.max(highest, read.result as number);
+    if (isSafeInteger(read.result)) highest = Math.max(highest, read.result);
   }
   return highest;
 }

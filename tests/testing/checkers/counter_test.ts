@@ -186,3 +186,10 @@ Deno.test("counter: too many possible sums leave the check undecided", () => {
     ...undecided,
   );
 });
+
+Deno.test("counter in memory: a malformed read sets no minimum for the final ones", () => {
+  for (const result of ["x", 10n ** 17n]) {
+    const findings = check([read(result), final(0)], { inMemory: true });
+    assertEquals(findings.map(({ kind }) => kind), ["malformed-result"]);
+  }
+});
