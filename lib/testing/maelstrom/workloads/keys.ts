@@ -31,6 +31,9 @@ export function splitIntoChunks<T>(items: readonly T[], length: number): T[][] {
   );
 }
 
+/** The weights of more slots than this would add up to `Infinity`. */
+const MAX_WEIGHTED_SLOTS = 1023;
+
 /** A key that is in use. */
 interface Slot {
   key: number;
@@ -72,10 +75,11 @@ export class KeyPool {
   }
 
   #pickSlot(random: Random): Slot {
-    const count = this.#slots.length;
+    const count = Math.min(this.#slots.length, MAX_WEIGHTED_SLOTS);
+    const skipped = this.#slots.length - count; // their chance is practically 0
     const totalWeight = 2 ** count - 1; // 1 + 2 + 4 + …
     const index = Math.floor(Math.log2(1 + random.fraction() * totalWeight));
-    const slot = this.#slots[index % count]; // rounding can make `index` reach `count`
+    const slot = this.#slots[skipped + index % count]; // rounding can make `index` reach `count`
     if (slot) return slot;
     throw new RangeError(`Cannot pick one of ${count} keys`);
   }

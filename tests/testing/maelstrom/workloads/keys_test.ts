@@ -43,3 +43,8 @@ Deno.test("KeyPool replaces a key after its last write", () => {
     "3=1",
   ]);
 });
+
+Deno.test("KeyPool picks a key even if the weights of all keys would overflow", () => {
+  const keys = new KeyPool({ ...OPTIONS, keyCount: 2000 });
+  assertEquals([keys.pick(draws(0.75)), keys.pick(draws(0.3))], [1999, 1998]);
+});
