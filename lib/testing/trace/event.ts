@@ -40,11 +40,11 @@ export interface TraceEvent {
   fault?: number;
   /** The fault's kind. */
   kind?: string;
-  /** By receiver: the senders that a partition cuts off. */
+  /** For each receiver, the senders that a partition cuts off from it. */
   drops?: Readonly<Record<string, readonly string[]>>;
-  /** The check of a violation. */
+  /** The name of the check that found a violation. */
   check?: string;
-  /** By node: the texts of a note. */
+  /** The texts of a note, by the id of the node that each is about. */
   texts?: Record<string, string>;
   /** The text of a violation, of an unfinished line, or of the error that ended a program. */
   text?: string;

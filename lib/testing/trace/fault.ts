@@ -1,4 +1,5 @@
-/** Faults, and their descriptions in words. */
+/** The faults that a run can inject, and their descriptions in words. */
+import { addToGroup } from "../../util/group_by.ts";
 
 /** The time during which a fault is active, in ms of simulated time. */
 export interface FaultWindow {
@@ -28,7 +29,7 @@ export interface MessageFault extends FaultWindow {
 
 /** Messages from one node to another are slow. */
 export interface SlowFault extends FaultWindow {
-  /** "slow". */
+  /** The kind of fault. */
   kind: "slow";
   /** The sender. */
   src: string;
@@ -40,7 +41,7 @@ export interface SlowFault extends FaultWindow {
 
 /** A network partition: messages between some nodes are lost. */
 export interface PartitionFault extends FaultWindow {
-  /** "partition". */
+  /** The kind of fault. */
   kind: "partition";
   /** The shape of the partition; "links" if only `drops` defines it. */
   shape: PartitionShape | "links";
@@ -84,7 +85,7 @@ export interface NodeFault extends FaultWindow {
 
 /** A node's monotonic clock runs too fast or too slow. */
 export interface DriftFault extends FaultWindow {
-  /** "drift". */
+  /** The kind of fault. */
   kind: "drift";
   /** The node. */
   node: string;
@@ -94,7 +95,7 @@ export interface DriftFault extends FaultWindow {
 
 /** A node's wall clock is wrong. */
 export interface WallClockFault extends FaultWindow {
-  /** "wall-clock". */
+  /** The kind of fault. */
   kind: "wall-clock";
   /** The node. */
   node: string;
@@ -104,7 +105,7 @@ export interface WallClockFault extends FaultWindow {
 
 /** A node is slow: messages wait, and timers fire late. */
 export interface BusyFault extends FaultWindow {
-  /** "busy". */
+  /** The kind of fault. */
   kind: "busy";
   /** The node. */
   node: string;
@@ -116,7 +117,7 @@ export interface BusyFault extends FaultWindow {
 
 /** Some RPC callbacks throw after they have run. */
 export interface ThrowFault extends FaultWindow {
-  /** "throw". */
+  /** The kind of fault. */
   kind: "throw";
   /** The probability for each callback, from 0 to 1. */
   probability: number;
@@ -133,7 +134,10 @@ export type Fault =
   | BusyFault
   | ThrowFault;
 
-/** A kind of fault. "wipe" plans crashes with {@linkcode NodeFault.wipe}, of the same minority of the nodes. */
+/**
+ * A kind of fault. "wipe" stands for crashes with {@linkcode NodeFault.wipe}.
+ * Within a run, those always hit the same minority of the nodes.
+ */
 export type FaultKind = Fault["kind"] | "wipe";
 
 /** The kinds of faults that a seed may choose: all except "wipe", which changes how nodes start. */
@@ -181,10 +185,10 @@ export const SHAPES: readonly PartitionShape[] = [
  * ```
  */
 export function describeFault(fault: Fault): string {
-  return `${fault.kind}: ${detailsOf(fault)}`;
+  return `${fault.kind}: ${describeDetails(fault)}`;
 }
 
-function detailsOf(fault: Fault): string {
+function describeDetails(fault: Fault): string {
   switch (fault.kind) {
     case "crash":
     case "pause":
@@ -195,21 +199,22 @@ function detailsOf(fault: Fault): string {
       return `messages from ${fault.src} to ${fault.dest} take ${fault.factor} times as long`;
     case "drift":
       return `the clock of ${fault.node} runs at ${fault.rate} times its speed`;
-    case "wall-clock":
-      return `the wall clock of ${fault.node} is ${
-        Math.abs(fault.byMs) / 1000
-      } s ${fault.byMs < 0 ? "behind" : "ahead"}`;
+    case "wall-clock": {
+      const seconds = Math.abs(fault.byMs) / 1000;
+      const direction = fault.byMs < 0 ? "behind" : "ahead";
+      return `the wall clock of ${fault.node} is ${seconds} s ${direction}`;
+    }
     case "busy":
       return `${fault.node} needs ${fault.messageMs} ms for a message, ${fault.callbackMs} ms for a callback`;
     default: {
-      const percent = Math.round(fault.probability * 1000) / 10;
-      return `${percent}% of ${OF[fault.kind]}`;
+      const perMille = Math.round(fault.probability * 1000);
+      return `${perMille / 10}% of ${AFFECTED[fault.kind]}`;
     }
   }
 }
 
 /** The events that a fault's probability applies to. */
-const OF: Readonly<Record<MessageFault["kind"] | "throw", string>> = {
+const AFFECTED: Readonly<Record<MessageFault["kind"] | "throw", string>> = {
   loss: "messages",
   duplication: "messages",
   reordering: "messages",
@@ -221,14 +226,15 @@ const OF: Readonly<Record<MessageFault["kind"] | "throw", string>> = {
 
 /** Describes which nodes are cut off from which. */
 export function partitionText(drops: Record<string, string[]>): string {
-  const groups = new Map<string, string[]>();
-  for (const [node, unheard] of Object.entries(drops)) {
-    const key = [...unheard].sort().join(", ");
-    groups.set(key, [...groups.get(key) ?? [], node].sort());
+  // Receivers that are cut off from the same senders share a clause.
+  const receiversBySenders = new Map<string, string[]>();
+  for (const [receiver, senders] of Object.entries(drops)) {
+    addToGroup(receiversBySenders, senders.toSorted().join(", "), receiver);
   }
-  return [...groups].map(([unheard, nodes]) =>
-    `${nodes.join(", ")} ${
-      nodes.length === 1 ? "hears" : "hear"
-    } nothing from ${unheard}`
-  ).join("; ") || "nobody is cut off";
+  if (receiversBySenders.size === 0) return "nobody is cut off";
+  const clauses = [...receiversBySenders].map(([senders, receivers]) => {
+    const verb = receivers.length === 1 ? "hears" : "hear";
+    return `${receivers.toSorted().join(", ")} ${verb} nothing from ${senders}`;
+  });
+  return clauses.join("; ");
 }

@@ -1,18 +1,35 @@
-/** The trace of a simulation, and its hash. */
+/**
+ * The trace of a simulation, and its hash, which shows whether two runs were
+ * the same. Hashes must stay comparable between versions, and they depend on
+ * the sizes and constants here.
+ */
 
-/** The number of characters to hash at a time. */
-const CHUNK = 16_384;
+/** Lines are buffered until they have this many UTF-16 code units. */
+const BUFFER_LENGTH = 16_384;
+/** A full buffer is hashed in chunks of at most this many code units. */
+const CHUNK_LENGTH = 2 * BUFFER_LENGTH;
+/** UTF-8 needs at most this many bytes for a UTF-16 code unit. */
+const MAX_BYTES_PER_UNIT = 3;
+const WORD_BYTES = 4;
+
+// The hash has two halves of 32 bits. Each mixes in a word by XOR, a
+// multiplication and a shift. Their constants come from FNV-1a and MurmurHash2.
+const LOW_SEED = 0x811c9dc5;
+const LOW_FACTOR = 0x01000193;
+const HIGH_SEED = 0x9747b28c;
+const HIGH_FACTOR = 0x5bd1e995;
 
 /** A trace: one JSON object per line. It passes the lines on, and only keeps their hash. */
 export class Trace {
   readonly #sink: ((line: string) => void) | undefined;
   readonly #encoder = new TextEncoder();
-  readonly #bytes: Uint8Array = new Uint8Array(3 * 2 * CHUNK);
-  readonly #view: DataView = new DataView(this.#bytes.buffer);
+  readonly #bytes = new Uint8Array(MAX_BYTES_PER_UNIT * CHUNK_LENGTH);
+  readonly #view = new DataView(this.#bytes.buffer);
   #lines = 0;
-  #waiting = "";
-  #low = 0x811c9dc5;
-  #high = 0x9747b28c;
+  /** The lines that have not been hashed yet. */
+  #buffer = "";
+  #low = LOW_SEED;
+  #high = HIGH_SEED;
 
   /** @param sink Called with each line, without a newline. */
   constructor(sink?: (line: string) => void) {
@@ -25,15 +42,12 @@ export class Trace {
   }
 
   /**
-   * The hash of all lines, as 16 hex digits. Read it only at the end. It consists
-   * of two multiplicative hashes of 32 bits, and is not cryptographic.
+   * The hash of all lines, as 16 hex digits. It is not cryptographic. Read it
+   * only at the end: reading ends a chunk, which changes the hash of later lines.
    */
   get hash(): string {
-    this.#digest(this.#waiting);
-    this.#waiting = "";
-    return [this.#high, this.#low].map((half) =>
-      (half >>> 0).toString(16).padStart(8, "0")
-    ).join("");
+    this.#flush();
+    return toHex(this.#high) + toHex(this.#low);
   }
 
   /**
@@ -44,27 +58,36 @@ export class Trace {
   add(line: string): void {
     this.#lines++;
     this.#sink?.(line);
-    this.#waiting += line + "\n";
-    if (this.#waiting.length < CHUNK) return;
-    for (let i = 0; i < this.#waiting.length; i += 2 * CHUNK) {
-      this.#digest(this.#waiting.slice(i, i + 2 * CHUNK));
-    }
-    this.#waiting = "";
+    this.#buffer += line + "\n";
+    if (this.#buffer.length >= BUFFER_LENGTH) this.#flush();
   }
 
-  #digest(text: string): void {
-    const { written } = this.#encoder.encodeInto(text, this.#bytes);
-    this.#bytes.fill(0, written, written + 4);
+  #flush(): void {
+    for (let i = 0; i < this.#buffer.length; i += CHUNK_LENGTH) {
+      this.#digest(this.#buffer.slice(i, i + CHUNK_LENGTH));
+    }
+    this.#buffer = "";
+  }
+
+  #digest(chunk: string): void {
+    const { written } = this.#encoder.encodeInto(chunk, this.#bytes);
+    // Pad the last word with zeros, in place of an earlier chunk's bytes.
+    this.#bytes.fill(0, written, written + WORD_BYTES);
     let low = this.#low ^ written;
     let high = this.#high;
-    for (let i = 0; i < written; i += 4) {
-      const word = this.#view.getUint32(i, true);
-      low = Math.imul(low ^ word, 0x01000193);
+    for (let i = 0; i < written; i += WORD_BYTES) {
+      const word = this.#view.getUint32(i, /* littleEndian */ true);
+      low = Math.imul(low ^ word, LOW_FACTOR);
       low ^= low >>> 15;
-      high = Math.imul(high ^ word, 0x5bd1e995);
+      high = Math.imul(high ^ word, HIGH_FACTOR);
       high ^= high >>> 13;
     }
     this.#low = low;
     this.#high = high;
   }
+}
+
+/** Formats 32 bits as an unsigned number of 8 hex digits. */
+function toHex(word: number): string {
+  return (word >>> 0).toString(16).padStart(8, "0");
 }

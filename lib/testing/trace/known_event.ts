@@ -1,0 +1,102 @@
+/**
+ * The exact types of the events that diagrams and explanations read. The public
+ * type {@linkcode TraceEvent} covers all events, so most of its fields are
+ * optional. In every event, `t` is the time in ms and `e` is the event's name.
+ */
+import type { TracedBody, TraceEvent } from "./event.ts";
+import type { Fault } from "./fault.ts";
+
+/** A message was sent. Later events refer to it by its number, `m`. */
+export interface SendEvent {
+  t: number;
+  e: "send";
+  m: number;
+  src: string;
+  dest: string;
+  body: TracedBody;
+}
+
+/** A copy of a message arrived, or was lost. */
+export interface DeliveryEvent {
+  t: number;
+  e: "recv" | "lost";
+  m: number;
+  /** The reason for a loss, such as "partition". */
+  why?: string;
+}
+
+/** A node began to wait for the reply to its request with the `msg_id` `id`. */
+export interface RpcStartEvent {
+  t: number;
+  e: "rpc";
+  node: string;
+  id: number;
+}
+
+/** A node stopped waiting for the reply to an RPC. */
+export interface RpcEndEvent {
+  t: number;
+  e: "end";
+  node: string;
+  id: number;
+  /** "reaped" means that the RPC timed out. */
+  how: "replied" | "reaped" | "cancelled";
+}
+
+/** A fault began. Its "heal" event has the same number in `fault`. */
+export type FaultEvent = Fault & {
+  t: number;
+  e: "fault";
+  fault: number;
+  node?: string;
+};
+
+/** A fault ended. */
+export interface HealEvent {
+  t: number;
+  e: "heal";
+  fault: number;
+}
+
+/** A check failed. */
+export interface ViolationEvent {
+  t: number;
+  e: "violation";
+  check: string;
+  text: string;
+}
+
+/** An annotation for diagrams. */
+export interface NoteEvent {
+  t: number;
+  e: "note";
+  /** The text for each node, by the node's id. */
+  texts: Record<string, string>;
+}
+
+/** A node started. */
+interface StartEvent {
+  t: number;
+  e: "start";
+  node: string;
+}
+
+/** A trace has further kinds of events, which readers of this type must skip. */
+export type KnownEvent =
+  | SendEvent
+  | DeliveryEvent
+  | RpcStartEvent
+  | RpcEndEvent
+  | FaultEvent
+  | HealEvent
+  | ViolationEvent
+  | NoteEvent
+  | StartEvent;
+
+/** Whether an event has a certain name, and thus the fields of such events. */
+export function isEvent<Name extends KnownEvent["e"]>(
+  event: TraceEvent,
+  name: Name,
+): event is KnownEvent & { e: Name } {
+  return event.e === name;
+}
