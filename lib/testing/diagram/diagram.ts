@@ -1,8 +1,10 @@
 /** A space-time diagram of a simulation, drawn from its trace. */
-import { type DiagramOptions, Layout } from "./layout.ts";
-import { drawPages } from "./svg.ts";
+import type { NonEmpty } from "../../util/non_empty.ts";
+import { layOut } from "./layout.ts";
+import type { DiagramOptions } from "./options.ts";
+import { drawPages } from "./pages.ts";
 
-export type { Described, DiagramOptions } from "./layout.ts";
+export type { Described, DiagramOptions } from "./options.ts";
 
 /**
  * Draws a trace as SVG. Time runs downwards. Each client, node and service has a
@@ -42,7 +44,7 @@ export function diagram(
   trace: Iterable<string>,
   options: DiagramOptions = {},
 ): string {
-  return diagrams(trace, options)[0]!;
+  return draw(trace, options)[0];
 }
 
 /**
@@ -56,6 +58,16 @@ export function diagrams(
   trace: Iterable<string>,
   options: DiagramOptions = {},
 ): string[] {
-  const events = [...trace].map((line) => JSON.parse(line));
-  return drawPages(new Layout(events, options));
+  return draw(trace, options);
+}
+
+function draw(
+  trace: Iterable<string>,
+  options: DiagramOptions,
+): NonEmpty<string> {
+  const events = Array.from(trace, (line) => JSON.parse(line));
+  // The completion of a client's operation is not drawn, and must not count
+  // as an event of the chosen time span.
+  const relevant = events.filter(({ e }) => e !== "complete");
+  return drawPages(layOut(relevant, options));
 }

@@ -26,7 +26,10 @@ export const COLOURS: readonly string[] = [
   "#3d3d99",
 ];
 
-/** Whether a message is drawn as a reply: to an RPC, or to a message of Raft. Its request may lie outside the picture. */
+/**
+ * Whether a message is drawn as a reply, to an RPC or to a message of Raft. This
+ * looks only at the body, because the request may lie outside the picture.
+ */
 export function looksLikeReply(body: TracedBody): boolean {
   return isAnswer({ body }) || body.type.endsWith("Reply");
 }
@@ -45,6 +48,7 @@ export function baseType(type: string): string {
  * colours in every run.
  */
 export function inColourOrder(types: readonly string[]): string[] {
-  const hasKeys = types.some((type) => type === "write" || type === "cas");
-  return [...new Set([...hasKeys ? ["read", "write", "cas"] : [], ...types])];
+  const usesStore = types.includes("write") || types.includes("cas");
+  const storeTypes = usesStore ? ["read", "write", "cas"] : [];
+  return [...new Set([...storeTypes, ...types])];
 }

@@ -1,0 +1,121 @@
+/** Lays out the bars along a node's lane: its pending RPCs, crashes and pauses. */
+import type {
+  FaultEvent,
+  HealEvent,
+  RpcEndEvent,
+  RpcStartEvent,
+} from "../trace/known_event.ts";
+import type { Lanes } from "./lanes.ts";
+import type { Row } from "./rows.ts";
+
+/** The outcome of an RPC, or "waiting" if the trace ends before it has one. */
+export type RpcState = RpcEndEvent["how"] | "waiting";
+
+/** A period in which a node waits for a reply, or doesn't run. */
+export interface Bar {
+  node: string;
+  kind: RpcState | "crash" | "pause";
+  tooltip: string;
+  /** Concurrent RPCs lie side by side. Column 0 is next to the lane. */
+  column: number;
+  laneX: number;
+  fromY: number;
+  toY: number;
+}
+
+/** A bar whose end is not known yet. */
+type OpenBar = Omit<Bar, "laneX" | "toY">;
+
+/** Returns the visible bars. Those that never end reach down to `height`. */
+export function layOutBars(
+  rows: readonly Row[],
+  lanes: Lanes,
+  height: number,
+): Bar[] {
+  const tracker = new BarTracker(lanes);
+  for (const { event, y } of rows) {
+    if (event.e === "rpc") tracker.startRpc(event, y);
+    else if (event.e === "end") tracker.endRpc(event, y);
+    else if (event.e === "fault") tracker.startFault(event, y);
+    else if (event.e === "heal") tracker.endFault(event, y);
+  }
+  return tracker.finish(height);
+}
+
+class BarTracker {
+  readonly #lanes: Lanes;
+  /** The pending RPCs, by node and `msg_id`. */
+  readonly #rpcs = new Map<string, OpenBar>();
+  /** The active crashes and pauses, by the fault's number. */
+  readonly #outages = new Map<number, OpenBar>();
+  readonly #closed: Bar[] = [];
+
+  constructor(lanes: Lanes) {
+    this.#lanes = lanes;
+  }
+
+  startRpc({ t, node, id }: RpcStartEvent, y: number): void {
+    this.#rpcs.set(`${node} ${id}`, {
+      node,
+      kind: "waiting",
+      tooltip: `${node}: RPC ${id} waits from ${t} ms`,
+      column: this.#findFreeColumn(node),
+      fromY: y,
+    });
+  }
+
+  endRpc({ t, node, id, how }: RpcEndEvent, y: number): void {
+    const key = `${node} ${id}`;
+    const bar = this.#rpcs.get(key);
+    if (bar === undefined) return;
+    this.#rpcs.delete(key);
+    const tooltip = `${bar.tooltip} to ${t} ms: ${how}`;
+    this.#close({ ...bar, kind: how, tooltip }, y);
+  }
+
+  startFault(event: FaultEvent, y: number): void {
+    if (event.kind !== "crash" && event.kind !== "pause") return;
+    const { fault, node, kind } = event;
+    const tooltip = `${node}: ${kind}`;
+    this.#outages.set(fault, { node, kind, tooltip, column: 0, fromY: y });
+    if (kind === "crash") this.#cancelRpcs(node, y);
+  }
+
+  endFault({ fault }: HealEvent, y: number): void {
+    const bar = this.#outages.get(fault);
+    if (bar === undefined) return;
+    this.#outages.delete(fault);
+    this.#close(bar, y);
+  }
+
+  /** Closes the remaining bars at `y`, and returns all bars. */
+  finish(y: number): Bar[] {
+    for (const bar of this.#rpcs.values()) this.#close(bar, y);
+    for (const bar of this.#outages.values()) this.#close(bar, y);
+    return this.#closed;
+  }
+
+  #findFreeColumn(node: string): number {
+    const pending = [...this.#rpcs.values()].filter((bar) => bar.node === node);
+    const used = new Set(pending.map((bar) => bar.column));
+    let column = 0;
+    while (used.has(column)) column++;
+    return column;
+  }
+
+  #cancelRpcs(node: string, y: number): void {
+    for (const [key, bar] of this.#rpcs) {
+      if (bar.node !== node) continue;
+      this.#rpcs.delete(key);
+      const tooltip = `${bar.tooltip}: lost in a crash`;
+      this.#close({ ...bar, kind: "cancelled", tooltip }, y);
+    }
+  }
+
+  #close(bar: OpenBar, toY: number): void {
+    const laneX = this.#lanes.get(bar.node);
+    // A bar that lies wholly outside the drawn time span has no height.
+    if (laneX === undefined || toY <= bar.fromY) return;
+    this.#closed.push({ ...bar, laneX, toY });
+  }
+}

@@ -1,0 +1,195 @@
+/** Draws the messages of a diagram as arrows between lanes. All sizes are in px. */
+import type { Arrow, Layout } from "./layout.ts";
+import { FAILED } from "./message_colours.ts";
+import {
+  estimateTextWidth,
+  LABEL_DISTANCE,
+  LABEL_FONT_SIZE,
+} from "./metrics.ts";
+import {
+  type Attributes,
+  container,
+  element,
+  escapeXml,
+  halo,
+  line,
+  type Point,
+  round,
+  title,
+  translate,
+} from "./svg.ts";
+
+const NORMAL_SIZES = { stroke: 1.3, head: 6 };
+const DENSE_SIZES = { stroke: 1, head: 5 };
+/** A lost message ends this far before its receiver, but gets at least halfway. */
+const LOSS_DISTANCE = 14;
+/** A message in flight covers this share of its way, and descends by this much. */
+const IN_FLIGHT = { share: 0.45, descent: 8 };
+/** The leftward bulge of a node's message to itself. */
+const LOOP_WIDTH = 26;
+/** The distance from a lane to a label on its left. */
+const LEFT_LABEL_DISTANCE = 10;
+/** The distance of a label above its arrow. */
+const LABEL_LIFT = 2;
+/** A label keeps this distance from the left edge of the diagram. */
+const MIN_LABEL_X = 4;
+/** The reasons for a loss which mean that the receiver wasn't running. */
+const RECEIVER_ABSENT: ReadonlySet<string | undefined> = new Set([
+  "down",
+  "starting",
+  "nobody",
+]);
+
+/** The mark at the end of a lost message, centred on the origin. */
+export const CROSS = element("path", {
+  d: "M-3.5 -3.5L3.5 3.5M3.5 -3.5L-3.5 3.5",
+  stroke: FAILED,
+  "stroke-width": 2,
+});
+
+/** The place of a label. The point is the end of its baseline that is nearer to the sender. */
+interface LabelBox extends Point {
+  left: number;
+  width: number;
+}
+
+/** Defines an arrowhead for each colour in a diagram. */
+export function defineArrowheads({ arrows, isDense }: Layout): string {
+  const sizes = isDense ? DENSE_SIZES : NORMAL_SIZES;
+  const colours = new Set(arrows.map(({ colour }) => colour));
+  const markers = [...colours].map((colour) => {
+    const triangle = element("path", { d: "M0 0L8 4L0 8z", fill: colour });
+    return element("marker", {
+      id: toArrowheadId(colour),
+      viewBox: "0 0 8 8",
+      refX: 8,
+      refY: 4,
+      markerWidth: sizes.head,
+      markerHeight: sizes.head,
+      orient: "auto-start-reverse",
+    }, triangle);
+  });
+  return container("defs", {}, markers);
+}
+
+/** Returns the value of `marker-end` that gives a line an arrowhead. */
+export function referToArrowhead(colour: string): string {
+  return `url(#${toArrowheadId(colour)})`;
+}
+
+function toArrowheadId(colour: string): string {
+  return colour.replace("#", "a");
+}
+
+/** Draws the arrows of one page. Each has its message's number in `data-m`. */
+export function drawArrows(arrows: readonly Arrow[], layout: Layout): string[] {
+  const placedLabels: LabelBox[] = [];
+  return arrows.map((arrow) => {
+    const style = chooseStroke(arrow, layout);
+    if (arrow.fromX === arrow.toX) return drawLoop(arrow, style);
+
+    const start = { x: arrow.fromX, y: arrow.fromY };
+    const tip = findTip(arrow);
+    const parts = [drawTooltip(arrow), line(start, tip, style)];
+    if (arrow.end === "lost") parts.push(translate(tip, CROSS));
+    if (layout.isLabelled) {
+      const box = placeLabel(arrow, placedLabels);
+      placedLabels.push(box);
+      parts.push(drawLabel(arrow, box));
+    }
+    return element("g", { "data-m": arrow.event.m }, parts.join(""));
+  });
+}
+
+function chooseStroke(
+  { colour, isReply, end }: Arrow,
+  { isDense }: Layout,
+): Attributes {
+  return {
+    stroke: colour,
+    "stroke-width": isDense ? DENSE_SIZES.stroke : NORMAL_SIZES.stroke,
+    fill: "none",
+    "stroke-dasharray": isReply ? "5 2" : undefined,
+    "marker-end": end === "recv" ? referToArrowhead(colour) : undefined,
+  };
+}
+
+function drawTooltip({ event, end, lossReason }: Arrow): string {
+  const { t, m, src, dest, body } = event;
+  let summary = `${t} ms: message ${m} ${src} to ${dest}`;
+  if (end === "lost") summary += `, lost: ${lossReason}`;
+  if (end === "open") summary += ", on its way";
+  return title(`${summary}\n${JSON.stringify(body)}`);
+}
+
+/** Draws a node's message to itself as a curve. */
+function drawLoop(arrow: Arrow, style: Attributes): string {
+  const { fromX: x, event } = arrow;
+  const top = round(arrow.fromY);
+  const bottom = round(arrow.toY);
+  const left = x - LOOP_WIDTH;
+  const d = `M${x} ${top}C${left} ${top} ${left} ${bottom} ${x} ${bottom}`;
+  const attributes = { d, ...style, "data-m": event.m };
+  return element("path", attributes, drawTooltip(arrow));
+}
+
+function findTip(arrow: Arrow): Point {
+  const { fromX, toX, fromY, toY, end } = arrow;
+  const share = measureProgress(arrow);
+  const descent = end === "open" ? IN_FLIGHT.descent : (toY - fromY) * share;
+  return { x: round(fromX + (toX - fromX) * share), y: fromY + descent };
+}
+
+/** Returns the share of the way to its receiver that an arrow covers. */
+function measureProgress({ fromX, toX, end, lossReason }: Arrow): number {
+  if (end === "open") return IN_FLIGHT.share;
+  if (end === "recv" || RECEIVER_ABSENT.has(lossReason)) return 1;
+  return Math.max(1 / 2, 1 - LOSS_DISTANCE / Math.abs(toX - fromX));
+}
+
+/** Places a label near the start of its arrow, or further along if another label is there. */
+function placeLabel(arrow: Arrow, placed: readonly LabelBox[]): LabelBox {
+  const arrowWidth = Math.abs(arrow.toX - arrow.fromX);
+  let distance = pointsRight(arrow) ? LABEL_DISTANCE : LEFT_LABEL_DISTANCE;
+  while (true) {
+    const box = placeLabelAt(distance, arrow);
+    const isFree = !placed.some((other) => overlap(box, other));
+    const hasRoomToMove = distance + 2 * box.width < arrowWidth;
+    if (isFree || !hasRoomToMove) return box;
+    distance += box.width / 2;
+  }
+}
+
+/** Places a label above its arrow, at a horizontal distance from the sender. */
+function placeLabelAt(distance: number, arrow: Arrow): LabelBox {
+  const { fromX, toX, fromY, toY, label } = arrow;
+  const width = estimateTextWidth(label.length, LABEL_FONT_SIZE);
+  const slope = (toY - fromY) / Math.abs(toX - fromX);
+  const y = fromY + slope * distance - LABEL_LIFT;
+  if (pointsRight(arrow)) {
+    const left = fromX + distance;
+    return { x: left, y, left, width };
+  }
+  const right = Math.max(fromX - distance, MIN_LABEL_X + width);
+  return { x: right, y, left: right - width, width };
+}
+
+function overlap(a: LabelBox, b: LabelBox): boolean {
+  return Math.abs(a.y - b.y) < LABEL_FONT_SIZE &&
+    a.left < b.left + b.width && b.left < a.left + a.width;
+}
+
+function drawLabel(arrow: Arrow, { x, y }: Point): string {
+  return element("text", {
+    x: round(x),
+    y: round(y),
+    "font-size": LABEL_FONT_SIZE,
+    fill: arrow.colour,
+    "text-anchor": pointsRight(arrow) ? undefined : "end",
+    ...halo({ width: 2.5 }),
+  }, escapeXml(arrow.label));
+}
+
+function pointsRight({ fromX, toX }: Arrow): boolean {
+  return toX > fromX;
+}

@@ -1,0 +1,61 @@
+/** Selects the part of a trace that a diagram shows. */
+import type { KnownEvent } from "../trace/known_event.ts";
+import type { Lanes } from "./lanes.ts";
+
+/** A range of a trace's events, and the messages to draw. */
+export interface Excerpt {
+  /** The index of the first event; `Infinity` if there is none. */
+  first: number;
+  /** The index of the last event; -1 if there is none. */
+  last: number;
+  /** The numbers of the messages. */
+  messages: Set<number>;
+}
+
+/**
+ * Selects the events in a time span, and the messages between the lanes that
+ * are in flight during it. The range grows to show both ends of each message.
+ */
+export function selectExcerpt(
+  events: readonly KnownEvent[],
+  lanes: Lanes,
+  { fromMs, toMs }: { fromMs: number; toMs: number },
+): Excerpt {
+  const excerpt: Excerpt = { first: Infinity, last: -1, messages: new Set() };
+  function include(index: number): void {
+    excerpt.first = Math.min(excerpt.first, index);
+    excerpt.last = Math.max(excerpt.last, index);
+  }
+
+  const ends = findMessageEnds(events);
+  for (const [index, event] of events.entries()) {
+    if (event.t > toMs) continue;
+    if (event.t >= fromMs) include(index);
+    if (event.e !== "send") continue;
+    if (!lanes.has(event.src) || !lanes.has(event.dest)) continue;
+    const end = ends.get(event.m);
+    if (end && end.atMs < fromMs) continue;
+    excerpt.messages.add(event.m);
+    include(index);
+    if (end) include(end.index);
+  }
+  return excerpt;
+}
+
+/** The event at which the last copy of a message arrived or was lost. */
+interface MessageEnd {
+  index: number;
+  atMs: number;
+}
+
+function findMessageEnds(
+  events: readonly KnownEvent[],
+): Map<number, MessageEnd> {
+  const ends = new Map<number, MessageEnd>();
+  for (const [index, event] of events.entries()) {
+    if (event.e === "recv" || event.e === "lost") {
+      ends.set(event.m, { index, atMs: event.t });
+    }
+  }
+  return ends;
+}

@@ -1,0 +1,55 @@
+/** Chooses the lanes of a diagram: a vertical line for each client, node and service. */
+import { show } from "../../core/rpc/message.ts";
+import { OptionError } from "../../util/option_error.ts";
+import { isClient } from "../explain/messages/message.ts";
+import { isSetUpClient } from "../maelstrom/clients.ts";
+import type { KnownEvent } from "../trace/known_event.ts";
+
+/** The x coordinate of each lane, by the id of its client, node or service. */
+export type Lanes = ReadonlyMap<string, number>;
+
+/**
+ * Returns the lanes' ids from left to right: clients, nodes, and then services
+ * and unknown receivers. The clients that only initialize nodes get no lane.
+ *
+ * @param wanted The ids to keep, in any order. By default, all are kept.
+ * @throws {OptionError} A wanted id is not in the trace.
+ */
+export function chooseLanes(
+  events: readonly KnownEvent[],
+  wanted: readonly string[] | undefined,
+): string[] {
+  const ids = listParticipants(events);
+  if (wanted === undefined) return ids;
+  const unknown = wanted.find((id) => !ids.includes(id));
+  if (unknown !== undefined) {
+    throw new OptionError(
+      "lanes",
+      `has ${show(unknown)}, but in the trace are ${ids.join(", ")}`,
+    );
+  }
+  return ids.filter((id) => wanted.includes(id));
+}
+
+function listParticipants(events: readonly KnownEvent[]): string[] {
+  const nodes = new Set<string>();
+  const addresses = new Set<string>();
+  for (const event of events) {
+    if (event.e === "start") nodes.add(event.node);
+    if (event.e === "send") addresses.add(event.src).add(event.dest);
+  }
+  const others = [...addresses].filter((id) =>
+    !nodes.has(id) && !isSetUpClient(id)
+  );
+  return [
+    ...others.filter(isClient).sort(byNumber),
+    ...[...nodes].sort(byNumber),
+    ...others.filter((id) => !isClient(id)).sort(),
+  ];
+}
+
+/** Puts "n2" before "n10". */
+function byNumber(a: string, b: string): number {
+  if (a.length !== b.length) return a.length - b.length;
+  return a < b ? -1 : 1;
+}

@@ -1,0 +1,57 @@
+/** Gives each message of a diagram its label and its colour. */
+import type { Body } from "../../core/rpc/message.ts";
+import { isDefinite } from "../../util/errors.ts";
+import { getOrInsert } from "../../util/get_or_insert.ts";
+import {
+  baseType,
+  COLOURS,
+  FAILED,
+  looksLikeReply,
+  REFUSED,
+} from "./message_colours.ts";
+import type { Described, DiagramOptions } from "./options.ts";
+
+/** The appearance of a message's arrow. */
+export interface MessageStyle {
+  label: string;
+  colour: string;
+  isReply: boolean;
+}
+
+/** Assigns colours to the kinds of messages, in the order in which it meets them. */
+export class MessageStyler {
+  /** The colour of each kind so far. By default, a kind is the type of a request. */
+  readonly colours = new Map<string, string>();
+  readonly #describe: DiagramOptions["describe"];
+  readonly #palette = cycle(COLOURS);
+
+  constructor({ types = [], describe }: DiagramOptions) {
+    this.#describe = describe;
+    for (const type of types) this.#assignColour(type);
+  }
+
+  /** A reply has its request's colour, unless it is an error or a refusal. */
+  style(body: Body): MessageStyle {
+    const described: Described = this.#describe?.(body) ??
+      { text: body.type, kind: baseType(body.type) };
+    return {
+      label: described.text,
+      colour: this.#chooseColour(described, body),
+      isReply: described.answer !== undefined || looksLikeReply(body),
+    };
+  }
+
+  #chooseColour({ kind, answer }: Described, { code }: Body): string {
+    if (kind === "error") return isDefinite(Number(code)) ? REFUSED : FAILED;
+    return answer === "no" ? REFUSED : this.#assignColour(kind);
+  }
+
+  #assignColour(kind: string): string {
+    return getOrInsert(this.colours, kind, () => this.#palette.next().value);
+  }
+}
+
+/** Yields the items in order, and starts over after the last. */
+function* cycle<T>(items: readonly T[]): Generator<T, never> {
+  while (true) yield* items;
+}

@@ -1,0 +1,113 @@
+/**
+ * Places the events of a diagram on its vertical axis. Time is not to scale:
+ * each event gets the height that it needs, and a pause adds only a little.
+ * All sizes are in px.
+ */
+import type { KnownEvent } from "../trace/known_event.ts";
+import { announce, wrapBanner } from "./banner_text.ts";
+import type { Excerpt } from "./excerpt.ts";
+import type { Lanes } from "./lanes.ts";
+import { LINE_HEIGHT } from "./metrics.ts";
+
+const TOP_PADDING = 4;
+const BOTTOM_PADDING = 12;
+/** The height of a row in which a message leaves or arrives. */
+const ROW_HEIGHT = 9;
+const DENSE_ROW_HEIGHT = 4;
+/** The extra height of a row in which a labelled arrow starts. */
+const LABEL_ROOM = 4;
+/** The start or the end of an RPC takes only a part of a row. */
+const RPC_EVENTS_PER_ROW = 3;
+/** A pause gets one more row whenever its duration has doubled this many times. */
+const DOUBLINGS_PER_ROW = 3;
+const MAX_PAUSE_ROWS = 3;
+
+/** The properties of a diagram that are known before its events are placed. */
+export interface Frame {
+  lanes: Lanes;
+  /** The distance between two lanes. */
+  laneGap: number;
+  width: number;
+  /** Whether there are so many messages that they are drawn smaller. */
+  isDense: boolean;
+  /** Whether the arrows have labels. */
+  isLabelled: boolean;
+}
+
+/** An event and its position. */
+export interface Row {
+  event: KnownEvent;
+  /** Events before the excerpt lie at its top, and those after it at its bottom. */
+  y: number;
+  part: "before" | "inside" | "after";
+}
+
+/** Returns a row for each event, except for those of messages that are not drawn. */
+export function placeRows(
+  events: readonly KnownEvent[],
+  excerpt: Excerpt,
+  frame: Frame,
+): { rows: Row[]; height: number } {
+  // Notes from before the excerpt are repeated in a line at the top.
+  const hasEarlierNotes = events.slice(0, excerpt.first)
+    .some(({ e }) => e === "note");
+  let y = hasEarlierNotes ? LINE_HEIGHT : TOP_PADDING;
+  let previousMs: number | undefined;
+  const rows: Row[] = [];
+  for (const [index, event] of events.entries()) {
+    if ("m" in event && !excerpt.messages.has(event.m)) continue;
+    const part = locate(index, excerpt);
+    const height = part === "inside" ? measureEvent(event, frame) : 0;
+    if (height > 0) {
+      const pauseMs = previousMs === undefined ? 0 : event.t - previousMs;
+      y += measurePause(pauseMs, frame) + height;
+      previousMs = event.t;
+    }
+    const padding = index > excerpt.last ? BOTTOM_PADDING : 0;
+    rows.push({ event, y: y + padding, part });
+  }
+  return { rows, height: y + BOTTOM_PADDING };
+}
+
+function locate(index: number, { first, last }: Excerpt): Row["part"] {
+  if (index < first) return "before";
+  return index > last ? "after" : "inside";
+}
+
+function rowHeightOf({ isDense }: Frame): number {
+  return isDense ? DENSE_ROW_HEIGHT : ROW_HEIGHT;
+}
+
+function measurePause(pauseMs: number, frame: Frame): number {
+  const rowHeight = rowHeightOf(frame);
+  const height = rowHeight * Math.log2(1 + pauseMs) / DOUBLINGS_PER_ROW;
+  return Math.min(height, MAX_PAUSE_ROWS * rowHeight);
+}
+
+function measureEvent(event: KnownEvent, frame: Frame): number {
+  const rowHeight = rowHeightOf(frame);
+  switch (event.e) {
+    case "send":
+      return frame.isLabelled ? rowHeight + LABEL_ROOM : rowHeight;
+    case "recv":
+    case "lost":
+      return rowHeight;
+    case "rpc":
+    case "end":
+      return frame.lanes.has(event.node) ? rowHeight / RPC_EVENTS_PER_ROW : 0;
+    case "heal":
+    case "note":
+      return LINE_HEIGHT;
+    case "fault":
+      return measureBanner(announce(event), frame);
+    case "violation":
+      // Half a line more, so that it doesn't cover the time of the event before.
+      return measureBanner(announce(event), frame) + LINE_HEIGHT / 2;
+    default:
+      return 0;
+  }
+}
+
+function measureBanner(text: string, { width }: Frame): number {
+  return wrapBanner(text, width).length * LINE_HEIGHT;
+}
