@@ -28,7 +28,7 @@ const RULES: Record<string, WrongRule> = {
     breaks: "spelling",
     entry: "counter_overwrites",
     file: "testing/explain/messages/linker.ts",
-    change: ["Boolean(body.in_reply_to)", "body.in_reply_to != null"],
+    change: ["isNonZeroId(body.in_reply_to)", "body.in_reply_to != null"],
   },
   "each id that starts with c is a client's": {
     breaks: "spelling",
@@ -47,8 +47,8 @@ const RULES: Record<string, WrongRule> = {
     entry: "broadcast_gives_up",
     file: "testing/explain/detectors/missing_value.ts",
     change: [
-      "= carriersOf(value, table)",
-      "= table.internal.filter(({ body: { msg_id, in_reply_to, ...data } }) => JSON.stringify(data).split(/\\W/).includes(`${value}`))",
+      "= listCarriers(addition.value, table)",
+      "= table.internal.filter(({ body: { msg_id, in_reply_to, ...data } }) => JSON.stringify(data).split(/\\W/).includes(`${addition.value}`))",
     ],
   },
   "messages are recorded after a flood has ended the run": {
@@ -67,12 +67,15 @@ const RULES: Record<string, WrongRule> = {
     breaks: "figures",
     entry: "broadcast_slow_batches",
     file: "testing/explain/messages/spread.ts",
-    change: ["sentMs - gotMs(src)", "sentMs - Math.min(...nodes.map(gotMs))"],
+    change: [
+      "sentMs - reachedMs(src)",
+      "sentMs - Math.min(...nodes.map(reachedMs))",
+    ],
   },
   "a node got a value from its last sender": {
     breaks: "claims",
     entry: "broadcast_ignores_gossip",
-    file: "testing/explain/detectors/missing_value.ts",
+    file: "testing/explain/detectors/carriers.ts",
     change: ["arrived.find(", "arrived.findLast("],
   },
   "a call belongs to its node's oldest request": {

@@ -4,7 +4,7 @@ import type { HistoryEntry } from "../checkers/history.ts";
 import type { TraceEvent } from "../trace/event.ts";
 import { findCauses, RULES } from "./causes/rules.ts";
 import type { Cause } from "./detectors/cause.ts";
-import { factsOf } from "./detectors/facts.ts";
+import { collectFacts } from "./detectors/facts.ts";
 import { subjectOf } from "./messages/subject.ts";
 import { MessageTable } from "./messages/table.ts";
 
@@ -17,8 +17,8 @@ export interface ExplainedRun {
   /** The lines of the trace, or their events. */
   trace: Iterable<string | TraceEvent>;
   /**
-   * Whether the trace has only the first messages. It then proves nothing by a
-   * missing one.
+   * Whether the trace has only the first messages. If so, no cause relies on
+   * the absence of a message.
    *
    * @default {false}
    */
@@ -62,9 +62,14 @@ export interface ExplainedRun {
 export function explain(run: ExplainedRun): Cause[] {
   const { findings, history, trace, isTruncated } = run;
   const table = new MessageTable(trace, { history });
-  const subject = subjectOf(table, findings, isTruncated);
-  const isFact = ({ kind }: Cause) => Number(RULES[kind].find === factsOf);
-  return (findCauses(RULES, subject) as Cause[]).sort((a, b) =>
-    isFact(a) - isFact(b) || a.atMs - b.atMs
-  );
+  const subject = subjectOf(table, findings, { isTruncated });
+  const causes = findCauses<Cause>(RULES, subject);
+  causes.sort((a, b) => a.atMs - b.atMs);
+  const explanations = causes.filter((cause) => !isMereFact(cause));
+  return [...explanations, ...causes.filter(isMereFact)];
+}
+
+/** Whether a cause only restates the operations of the finding. */
+function isMereFact({ kind }: Cause): boolean {
+  return RULES[kind].find === collectFacts;
 }

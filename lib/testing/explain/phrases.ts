@@ -1,4 +1,4 @@
-/** The parts of sentences, for the terminal and for pages. */
+/** Builds the sentences that describe a run, for the terminal and for web pages. */
 import type { HistoryEntry } from "../checkers/history.ts";
 import { canonicalStart } from "../../util/canonical.ts";
 import type { TracedMessage } from "./messages/message.ts";
@@ -22,22 +22,30 @@ export function say(
   texts: TemplateStringsArray,
   ...parts: readonly (Phrase | readonly Phrase[] | number)[]
 ): Phrase[] {
-  return texts.flatMap((text, i) => [text, parts[i] ?? []].flat())
-    .map((part) => typeof part === "number" ? String(part) : part);
+  const phrases: Phrase[] = [];
+  for (const [i, text] of texts.entries()) {
+    phrases.push(text);
+    const part = parts[i];
+    if (typeof part === "number") phrases.push(String(part));
+    else if (part !== undefined) phrases.push(...[part].flat());
+  }
+  return phrases;
 }
 
-/** Joins the parts of a sentence. */
+/** Joins the parts of a sentence into plain text. */
 export function textOf(
   phrases: readonly Phrase[],
-  timeOf: (ms: number) => string = milliseconds,
+  formatTime: (ms: number) => string = milliseconds,
 ): string {
-  return phrases.map((one) =>
-    typeof one === "string" ? one : "text" in one ? one.text : timeOf(one.atMs)
-  ).join("");
+  const texts = phrases.map((phrase) => {
+    if (typeof phrase === "string") return phrase;
+    return "text" in phrase ? phrase.text : formatTime(phrase.atMs);
+  });
+  return texts.join("");
 }
 
 /** Formats a time in whole ms. */
-export function milliseconds(ms: number): string {
+function milliseconds(ms: number): string {
   return `${Math.round(ms)} ms`;
 }
 
@@ -46,33 +54,40 @@ export function seconds(ms: number): string {
   return `${(ms / 1000).toFixed(2)} s`;
 }
 
-/** Formats a time in seconds, with whole ms. `toFixed` would be five times as slow. */
+/** Formats a time in seconds with three decimals, such as "0.042 s". */
 export function preciseSeconds(ms: number): string {
   if (!Number.isFinite(ms)) return `${ms} s`;
+  // Inserting the decimal point by hand is five times as fast as `toFixed`.
   const digits = String(Math.round(Math.abs(ms))).padStart(4, "0");
-  return `${ms < 0 ? "-" : ""}${digits.slice(0, -3)}.${digits.slice(-3)} s`;
+  const sign = ms < 0 ? "-" : "";
+  return `${sign}${digits.slice(0, -3)}.${digits.slice(-3)} s`;
 }
 
-/** Formats a value as JSON, and shortens it. */
-export function shown(value: unknown, most: number = MAX_VALUE): string {
-  return shorten(canonicalStart(value, most), most);
+/** Formats a value as JSON, and cuts it off if it is too long. */
+export function shown(value: unknown, maxLength: number = MAX_VALUE): string {
+  return shorten(canonicalStart(value, maxLength), maxLength);
 }
 
+/** Returns the phrase for a time. Each output formats times in its own way. */
 export function at(atMs: number): Phrase {
   return { atMs };
 }
 
+/** Formats a message's type, in quotes. */
 export function typeText(message: TracedMessage | undefined): string {
   return shown(message?.body.type ?? "(no type)");
 }
 
-export function wasLost({ m, lost }: TracedMessage): Phrase[] {
-  const why =
-    { partition: " in a partition", down: ": its receiver was down" }[lost!];
-  return [{ text: "that message was lost", m }, why ?? ""];
+/** Says that a message was lost, and names a partition or a crash as the reason. */
+export function describeLoss({ m, lost }: TracedMessage): Phrase[] {
+  let reason = "";
+  if (lost === "partition") reason = " in a partition";
+  else if (lost === "down") reason = ": its receiver was down";
+  return [{ text: "that message was lost", m }, reason];
 }
 
-export function errorText({ body: { code, text } }: TracedMessage): string {
+/** Describes an error reply, such as "error 20 (key does not exist)". */
+export function describeError({ body: { code, text } }: TracedMessage): string {
   const name = code === undefined ? "an error" : `error ${code}`;
   return text === undefined ? name : `${name} (${text})`;
 }
@@ -84,8 +99,9 @@ export function registerOperationText(
   if (f === "read") {
     return status === "ok" ? `a read of ${shown(result)}` : "a read";
   }
-  const [from, to] = f === "cas" ? value as unknown[] : [];
-  return f === "cas"
-    ? `the cas from ${shown(from)} to ${shown(to)}`
-    : `the ${f} of ${shown(value)}`;
+  if (f === "cas" && Array.isArray(value)) {
+    const [from, to] = value;
+    return `the cas from ${shown(from)} to ${shown(to)}`;
+  }
+  return `the ${f} of ${shown(value)}`;
 }

@@ -1,21 +1,26 @@
-/** The parts of a diagnosis that point into its run. */
+/**
+ * The ways in which a diagnosis points into its run: the messages to highlight,
+ * the node to debug, and the filter that selects the relevant events.
+ */
 
 /**
- * The part of a message in a failure.
- * - `lost`: it had the missing value, and was lost.
- * - `carrier`: it had the missing value, and arrived.
- * - `receipt`: it answered a message with the missing value, or another input.
- * - `reply`: it answered a failed operation, or one that this contradicts.
- * - `write`, `read`: it went to a service during such an operation, or stored the value that this read.
- * - `call`: it went to a peer during such an operation, or was the last one of a node that kept a value to itself.
+ * The role that a message plays in a failure.
+ * - `lost`: it carried the missing value, and was lost.
+ * - `carrier`: it carried the missing value, and arrived.
+ * - `receipt`: it acknowledged the missing value, or another input of the node.
+ * - `reply`: it answered a failed operation, or an operation that contradicts it.
+ * - `write`, `read`: it went to a service during such an operation. A `write`
+ *   may also have stored the value that the operation read.
+ * - `call`: it went to a peer during such an operation, or it was the last
+ *   message of a node that kept a value to itself.
  * - `input`: a peer sent it to the node before the wrong reply.
  * - `missed`: a peer sent it to that node, but it was lost.
  * - `access`: it is the request to a service that the cause names.
  * - `last`: the node sent it while a request waited in vain for its reply.
- * - `kept`: it is an RPC whose callback stayed.
+ * - `kept`: it is an RPC whose callback the node never removed.
  * - `slow`: it was the longest step of the value that spread most slowly.
  * - `rejected`: Maelstrom doesn't accept it.
- * - `evidence`: it shows the cause, but the line that sent it doesn't matter.
+ * - `evidence`: it shows the cause, but the source line that sent it doesn't matter.
  * - `context`: it only helps to follow the others.
  */
 export type Role =
@@ -62,16 +67,17 @@ export interface Mark {
   m: number;
   role: Role;
   labels: readonly Label[];
-  /** The operation to which it belongs, if that is certain. */
+  /** The `index` of the message's operation, if that is certain. */
   operation?: number | undefined;
-  /** The numbers of the other messages of its type that it stands for. */
+  /** The numbers of further messages of the same type that this mark stands for. */
   alike?: readonly number[] | undefined;
 }
 
-/** A mark in `results.json` and `messages.jsonl`. Its `label` joins the texts of its labels. */
+/** A mark as it is stored in `results.json` and `messages.jsonl`. */
 export interface StoredMark extends Omit<Mark, "labels" | "alike"> {
+  /** The joined texts of the mark's labels. */
   label?: string | undefined;
-  /** The number of messages that are like it. */
+  /** The number of further messages that the mark stands for. */
   more?: number | undefined;
 }
 
@@ -99,8 +105,8 @@ export interface Blame {
   /** The messages of the cause, by their numbers in `messages.jsonl`. */
   messages: readonly number[];
   /**
-   * Undefined if replaying one node can't reproduce the failure, for example if
-   * a reply was merely late.
+   * The behaviour to look for in a replay. It is undefined if replaying one node
+   * can't reproduce the failure, for example if a reply was merely late.
    */
   symptom?: ReplayCheck | undefined;
   /**
@@ -114,10 +120,16 @@ export interface Blame {
 export interface Conditions {
   /** The ids of nodes, clients or services. An event must involve at least one of them. */
   ends?: readonly string[] | undefined;
+  /** The `index` of each operation to show. */
   operations?: readonly number[] | undefined;
+  /** The types of the messages to show. */
   types?: readonly string[] | undefined;
+  /** A value that a message must carry, as the user would type it. */
   value?: string | undefined;
+  /** A key that a message must concern, as the user would type it. */
   key?: string | undefined;
+  /** The start of the period to show. */
   fromMs?: number | undefined;
+  /** The end of the period to show. */
   toMs?: number | undefined;
 }

@@ -145,8 +145,8 @@ function isBookkeeping(
 ): boolean {
   const { values } = table;
   const message = table.at(m);
-  if (!message || values.rankOf(value) === undefined) return false;
-  if (values.carriersOf(value).has(message)) return false;
+  if (!message || !values.has(value)) return false;
+  if (values.findCarriers(value).has(message)) return false;
   const { dest, body } = message;
   if (isClient(dest)) {
     const read = [body["messages"], body["value"]].flat().map(String);

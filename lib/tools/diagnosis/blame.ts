@@ -142,6 +142,6 @@ function filterOfLimits({ limits, traffic }: Summary): Conditions {
     return { value: String(value), toMs: startMs + totalMs };
   }
   if (missed.length === 0 || frequent === undefined) return {};
-  const value = typical?.value.toString();
+  const value = typical ? String(typical.value) : undefined;
   return { types: [frequent.type], value, fromMs: typical?.startMs ?? 0 };
 }

@@ -7,9 +7,9 @@ import { problemsOf } from "./analysis/problems.ts";
 import { ALL_RULES } from "../../testing/explain/causes/programs.ts";
 import { findCauses } from "../../testing/explain/causes/rules.ts";
 import type { AnyCause } from "../../testing/explain/detectors/cause.ts";
-import { lateInput } from "../../testing/explain/detectors/late_input.ts";
-import { endlessRetry } from "../../testing/explain/detectors/endless_retry.ts";
-import { floodOf } from "../../testing/explain/detectors/programs.ts";
+import { findLateInput } from "../../testing/explain/detectors/late_input.ts";
+import { explainRetryLoop } from "../../testing/explain/detectors/endless_retry.ts";
+import { findProgramFlood } from "../../testing/explain/detectors/storm.ts";
 import type { TracedMessage } from "../../testing/explain/messages/message.ts";
 import {
   entriesOf,
@@ -81,7 +81,7 @@ export function hadFlood({ causes }: Pick<Case, "causes">): boolean {
 
 function subjectIn(result: TestResult): Subject {
   const isTruncated = result.messages.length < result.messageCount;
-  return subjectOf(tableOf(result), problemsOf(result), isTruncated);
+  return subjectOf(tableOf(result), problemsOf(result), { isTruncated });
 }
 
 export function causesOf(
@@ -91,7 +91,8 @@ export function causesOf(
   const { endlessLoop, outcome, rejections, isShort } = result;
   // Wrong output or a proven failure matters more than the loop.
   if (endlessLoop && outcome === "unknown" && rejections.length === 0) {
-    return endlessRetry(endlessLoop, subject.table);
+    const cause = explainRetryLoop(endlessLoop, subject.table);
+    return cause ? [cause] : [];
   }
   const { causes = programCauses(result, subject) } = result;
   // Shrinking removes requests but not background messages, so a short run can
@@ -99,7 +100,7 @@ export function causesOf(
   const hasRatio = !isShort || outcome === "unknown";
   return causes.flatMap((cause) => {
     const { weigh } = ALL_RULES[cause.kind];
-    return weigh ? weigh(cause, subject, hasRatio) ?? [] : cause;
+    return weigh ? weigh(cause, subject, { hasRatio }) ?? [] : cause;
   });
 }
 
@@ -133,11 +134,11 @@ function overdueCauses(result: TestResult, whole: Subject): AnyCause[] {
   const before = messages.filter((one) => one.sentUs <= sentUs);
   const overdue = { sentUs, line, ...parsed.message, src: nodes[0] };
   const table = tableOf({ ...result, messages: [...before, overdue] });
-  const subject = subjectOf(table, [], whole.isTruncated);
+  const subject = subjectOf(table, [], { isTruncated: whole.isTruncated });
   // The rejected line is not among the test's messages, so a cause can't show it.
   const stored = (one: TracedMessage) =>
     one === table.messages.at(-1) ? [] : whole.table.at(one.m)!;
-  return [floodOf(subject), lateInput(subject)].flatMap((cause) =>
+  return [findProgramFlood(subject), findLateInput(subject)].flatMap((cause) =>
     cause ? { ...cause, messages: cause.messages.flatMap(stored) } : []
   );
 }

@@ -8,10 +8,10 @@ import type {
 import { ALL_RULES } from "../../testing/explain/causes/programs.ts";
 import {
   mark,
+  markReplies,
   MAX_EVIDENCE,
-  operationMarks,
-} from "../../testing/explain/causes/rule.ts";
-import { missingAddition } from "../../testing/explain/detectors/missing_value.ts";
+} from "../../testing/explain/causes/marks.ts";
+import { findMissingAddition } from "../../testing/explain/detectors/missing_value.ts";
 import {
   isLost,
   linkOf,
@@ -24,7 +24,7 @@ import { callsOf } from "./owners.ts";
 import { roleOf } from "./trail/calls.ts";
 import { type BlamedCase, choose, lostCopies } from "./selection.ts";
 import { MAX_WORD, shown } from "../../testing/explain/phrases.ts";
-import { isSentDuring } from "../../testing/explain/messages/links.ts";
+import { isSentDuring } from "../../testing/explain/messages/timing.ts";
 
 export const LOST: Label = { kind: "lost", text: "lost" };
 const NODE_CALL: Label = {
@@ -41,7 +41,7 @@ export function marksOf(run: BlamedCase): Mark[] {
     role === "lost" && !evidence.some((one) => one.m === m);
   const ofRule = cause
     ? ALL_RULES[cause.kind].marks(cause, run)
-    : operationMarks(run);
+    : markReplies(run);
   // The last call has decided.
   const calls = run.involved.flatMap((entry) => callsOf(entry, run.owners))
     .filter(({ dest }) => table.roleOf(dest) === "service").reverse()
@@ -119,7 +119,7 @@ function defectOf(message: TracedMessage, subject: BlamedCase): Label[] {
   const entry = subject.table.operationOf(message);
   if (entry === undefined) return [];
   if (message.dest === entry.node) return entry.unanswered ? [NO_REPLY] : [];
-  const add = missingAddition(subject);
+  const add = findMissingAddition(subject);
   const isFailed = entry === subject.operations[0] ||
     entry === subject.cause?.operations?.[1] &&
       !subject.operations.includes(entry);
@@ -132,7 +132,8 @@ function defectOf(message: TracedMessage, subject: BlamedCase): Label[] {
 function nameOf(message: TracedMessage, subject: Subject): Label[] {
   const entry = subject.table.operationOf(message);
   const isFailed = entry && message.src === entry.node &&
-    entry !== missingAddition(subject) && subject.operations.includes(entry);
+    entry !== findMissingAddition(subject) &&
+    subject.operations.includes(entry);
   return isFailed
     ? [{ kind: "operation", text: `operation ${entry.index}` }]
     : [];

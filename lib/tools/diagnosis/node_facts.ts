@@ -1,11 +1,11 @@
 /** Facts about a node that only the whole run shows. They claim no cause. */
-import { missingAddition } from "../../testing/explain/detectors/missing_value.ts";
-import { mark } from "../../testing/explain/causes/rule.ts";
+import { findMissingAddition } from "../../testing/explain/detectors/missing_value.ts";
+import { mark } from "../../testing/explain/causes/marks.ts";
 import {
-  missingReply,
-  unansweredRequest,
+  explainMissingReply,
+  findUnansweredRequest,
 } from "../../testing/explain/detectors/missing_reply.ts";
-import { isSentDuring } from "../../testing/explain/messages/links.ts";
+import { isSentDuring } from "../../testing/explain/messages/timing.ts";
 import { typeText } from "../../testing/explain/phrases.ts";
 import type { Mark } from "../../testing/explain/pointers.ts";
 import { type Case, isProven } from "./case.ts";
@@ -26,7 +26,7 @@ export function nodeNotes(run: Case): Note[] {
 /** Finds a node that has told nobody about an operation which another node contradicts. */
 function neverSent(run: Case): string | undefined {
   const { table, problem, operations: [failed, other] } = run;
-  const node = (missingAddition(run) ?? other)?.node;
+  const node = (findMissingAddition(run) ?? other)?.node;
   const needsMessage = node && node !== failed?.node &&
     failed?.status === "ok" && problem.check !== "unique-ids";
   return needsMessage && !table.internal.some(({ src }) => src === node)
@@ -53,7 +53,7 @@ export function waitingMarks(run: Case): Mark[] {
   const { table, main, operations: [entry] } = run;
   if (run.problem.kind === "no-set-up") return setUpMarks(run);
   if (!entry?.unanswered || !main || isProven(main)) return [];
-  const step = missingReply(run)?.messages[1];
+  const step = explainMissingReply(run)?.messages[1];
   const refused = table.internal.findLast((call) =>
     isSentDuring(call, entry) && call.sentMs < entry.completedAt &&
     table.errorOf(call)
@@ -65,7 +65,7 @@ export function waitingMarks(run: Case): Mark[] {
 
 /** Marks an unanswered request of the set-up, and the last call that its node made instead of replying. */
 function setUpMarks(run: Case): Mark[] {
-  const request = unansweredRequest(run);
+  const request = findUnansweredRequest(run);
   if (!request || request.reply !== undefined) return [];
   const last = run.table.internal.findLast(({ m, src }) =>
     src === request.dest && m > request.m

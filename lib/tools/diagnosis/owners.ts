@@ -1,9 +1,7 @@
 /** Decides for which operation a node has called a peer or a service. */
 import type { HistoryEntry } from "../../testing/checkers/history.ts";
-import {
-  type Links,
-  REACTION_MS,
-} from "../../testing/explain/messages/links.ts";
+import type { Links } from "../../testing/explain/messages/links.ts";
+import { REACTION_MS } from "../../testing/explain/messages/timing.ts";
 import type { TracedMessage } from "../../testing/explain/messages/message.ts";
 
 export type Owners = ReadonlyMap<TracedMessage, HistoryEntry>;

@@ -7,7 +7,7 @@ import type { Blame, Mark } from "../../testing/explain/pointers.ts";
 import { type Case, isFlood } from "./case.ts";
 import { callsOf } from "./owners.ts";
 import { ALL_RULES } from "../../testing/explain/causes/programs.ts";
-import { exchangeOf } from "../../testing/explain/causes/rule.ts";
+import { listExchange } from "../../testing/explain/causes/marks.ts";
 import type { AnyCause } from "../../testing/explain/detectors/cause.ts";
 import {
   byArrival,
@@ -113,7 +113,7 @@ function failureGroups(
   ofCause: readonly Mark[],
 ): Group[] {
   const { cause, table, trail } = run;
-  const exchange = ({ m }: Mark) => exchangeOf(table.at(m)!);
+  const exchange = ({ m }: Mark) => listExchange(table.at(m)!);
   const groupOf = cause && isFlood(cause) ? alone : exchange;
   const evidence = ofCause.map(groupOf);
   const operations = [...racingOperations(run), ...run.involved];
@@ -155,7 +155,7 @@ function shrunkenGroups(run: BlamedCase, hasEvidence: boolean): Group[] {
     ...all.filter(({ lost }) => lost).slice(0, MAX_OPERATIONS).map(alone),
     ...history.slice(0, MAX_MESSAGES).map((entry) =>
       withClient(entry, table).concat(
-        callsOf(entry, run.owners).flatMap(exchangeOf),
+        callsOf(entry, run.owners).flatMap(listExchange),
       )
     ),
   ];
@@ -171,7 +171,7 @@ function alone({ m }: { m: number }): Group {
 
 function withClient(entry: HistoryEntry, table: MessageTable): Group {
   const request = table.requestOf(entry);
-  return request ? exchangeOf(request) : [];
+  return request ? listExchange(request) : [];
 }
 
 /** Whether the line of code that sent a marked message is worth showing. */

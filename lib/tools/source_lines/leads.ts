@@ -15,8 +15,8 @@ import { entriesOf } from "../../testing/explain/messages/subject.ts";
 import type { Mark, Role } from "../../testing/explain/pointers.ts";
 import { groupBy } from "../../util/group_by.ts";
 import type { Failed } from "../diagnosis/examine.ts";
-import { unansweredRequest } from "../../testing/explain/detectors/missing_reply.ts";
-import { isSentDuring } from "../../testing/explain/messages/links.ts";
+import { findUnansweredRequest } from "../../testing/explain/detectors/missing_reply.ts";
+import { isSentDuring } from "../../testing/explain/messages/timing.ts";
 
 type Verb = "sent" | "handled" | "could-send";
 
@@ -62,7 +62,7 @@ export function leadsOf(run: Failed): Lead[] {
   const lost = withRoles("lost", "missed").sort((a, b) => b.m - a.m);
   const blamed = [...withRoles("access"), ...lost, ...withRoles("carrier")];
   // A request of the set-up is no operation.
-  const unanswered = leadTo("handled", unansweredRequest(run));
+  const unanswered = leadTo("handled", findUnansweredRequest(run));
   // The messages prove a wrong use of a store, so no other code matters.
   if (blamed[0]?.role === "access") {
     const access = table.at(blamed[0].m)!;

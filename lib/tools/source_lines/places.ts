@@ -20,7 +20,7 @@ import type { Failed } from "../diagnosis/examine.ts";
 import { FailureCode } from "./failure_code.ts";
 import { splitMarksByLine } from "../diagnosis/marks_by_line.ts";
 import { hadFlood } from "../diagnosis/case.ts";
-import { unansweredRequest } from "../../testing/explain/detectors/missing_reply.ts";
+import { findUnansweredRequest } from "../../testing/explain/detectors/missing_reply.ts";
 
 /** A line with a smaller share of the messages is not worth counting. */
 const MIN_SHARE = 0.02;
@@ -49,7 +49,7 @@ export function placesOf(examined: Repeat, files: SourceFiles): Places {
     })),
   });
   const [rejection] = isSlow ? [] : run.result.rejections;
-  const setUp = run.problem.kind === "no-set-up" && unansweredRequest(run);
+  const setUp = run.problem.kind === "no-set-up" && findUnansweredRequest(run);
   const sent: SentBy[] = rejection
     ? [{
       role: "rejected",

@@ -1,6 +1,6 @@
 /** What the table of messages learns from a run. */
 import { assert, assertEquals } from "@std/assert";
-import { fieldsOf } from "../../../lib/testing/explain/messages/fields.ts";
+import { splitIntoFields } from "../../../lib/testing/explain/messages/fields.ts";
 import { typesOf } from "../../../lib/testing/explain/messages/message_types.ts";
 import { Filter } from "../../../lib/tools/debugging/filter.ts";
 import { tableOf } from "../../../lib/tools/runner/trace.ts";
@@ -27,7 +27,7 @@ const upTo = (length: number) => Array.from({ length }, (_, i) => i);
 Deno.test("the lists in a map are one field, and reading them leaves the body unchanged", () => {
   const byNode = { n0: [1], n1: [2, 3] };
   const { messages, ids } = tableWith(["n0", "n1", { msg_id: 7, byNode }]);
-  const fields = fieldsOf(messages, (key) => ids.has(key));
+  const fields = splitIntoFields(messages, (key) => ids.has(key));
   assertEquals(fields.map(({ cells }) => cells[0]!.parts), [["n0", "n1"], [
     1,
     2,

@@ -110,7 +110,7 @@ export function causeLines(causes: readonly AnyCause[]) {
 function claimsOn(run: ExplainedRun): string[] {
   const { trace, history, findings, isTruncated } = run;
   const table = new MessageTable(trace, { history });
-  const subject = subjectOf(table, findings, isTruncated);
+  const subject = subjectOf(table, findings, { isTruncated });
   return causeLines(findCauses(ALL_RULES, subject))
     .filter((line) => /^(Cause| {2}Fix): /.test(line))
     .map((line) => line.replace(/\d+ messages per request/, ""));

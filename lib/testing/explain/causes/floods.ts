@@ -1,126 +1,133 @@
-/** The causes of too many messages. */
-import type { Label, Mark } from "../pointers.ts";
-import type { PlainCause } from "../detectors/cause.ts";
-import { storm } from "../detectors/storm.ts";
+/**
+ * The rules for too many messages. In a circle, nodes pass a message around
+ * without end. In a storm, a node keeps repeating a message.
+ */
 import {
+  isNonEmpty,
+  lastItem,
+  type NonEmpty,
+} from "../../../util/non_empty.ts";
+import type { Circle, Flood, Storm } from "../detectors/flood.ts";
+import { findSimulatedFlood } from "../detectors/storm.ts";
+import {
+  isError,
   isStore,
   labelOf,
   linkOf,
   type TracedMessage,
 } from "../messages/message.ts";
-import { nameIn, type Subject, valuesOf } from "../messages/subject.ts";
-import { errorText, typeText } from "../phrases.ts";
-import { mark, MAX_EVIDENCE, type Rule, type Rules } from "./rule.ts";
+import type { Subject } from "../messages/subject.ts";
+import type { MessageTable } from "../messages/table.ts";
+import { describeError, type Phrase, typeText } from "../phrases.ts";
+import type { Label, Mark } from "../pointers.ts";
+import { mark, MAX_EVIDENCE } from "./marks.ts";
+import type { Rule, Rules } from "./rule.ts";
 
 /** The number of later messages that are searched for copies. */
-const SEARCHED = 5000;
-/** The number of earlier additions that are searched for their value. */
-const RECENT = 10;
-
-type Weigh = Required<Rule<PlainCause>>["weigh"];
+const SEARCHED_MESSAGES = 5000;
+/** The number of earlier additions that are searched for the repeated value. */
+const SEARCHED_ADDITIONS = 10;
 
 const SAME_AGAIN: Label = { kind: "same-again", text: "the same again" };
 
-const FLOOD: Omit<Rule<PlainCause>, "words" | "marks" | "proves"> = {
-  find: storm,
-  // A message that has arrived may still wait in the node's input.
+const FLOOD_DEFAULTS: Omit<Rule<Flood>, "words" | "marks" | "proves"> = {
+  find: findSimulatedFlood,
+  // In a flood, a message that has arrived may still wait in the node's input.
   hides: ["value-ignored", "waiting", "silent"],
   label: "Cause",
   code: "frequent",
-  blame({ messages }) {
-    const { body, sentMs } = messages[0]!;
+  blame({ messages: [{ body, sentMs }] }) {
     return { atMs: sentMs, filter: { types: [labelOf(body)], fromMs: sentMs } };
   },
 };
 
-export const FLOOD_RULES: Rules<PlainCause, "circle" | "storm"> = {
+/** The rules for floods in simulations. */
+export const FLOOD_RULES: Rules<Flood> = {
   circle: {
-    ...FLOOD,
+    ...FLOOD_DEFAULTS,
     proves: "always",
-    words: ({ node, messages }) => [
-      messages[0]!.body.type === "error"
-        ? "Errors answer errors without end: "
-        : `The same ${typeText(messages[0])} goes round and round: `,
-      [...messages.map(({ src }) => src), node].join(" → "),
-    ],
+    words: describeCircle,
     marks: ({ messages }, subject) =>
-      copyMarks(messages.slice(0, MAX_EVIDENCE), 1, subject),
+      markRepeats(messages.slice(0, MAX_EVIDENCE), subject, { laterCopies: 1 }),
   },
   storm: {
-    ...FLOOD,
+    ...FLOOD_DEFAULTS,
     proves: "never",
-    // It may have nothing to do with the failure.
+    // A storm may have nothing to do with the failure.
     comesLast: true,
-    words({ node, perRequest, count = 0, messages: [first, reply] }) {
-      const same = `the same ${typeText(first)} to ${first!.dest}`;
-      const sentences = [
-        ...perRequest
-          ? [`The nodes sent ${perRequest} messages per request`]
-          : [],
-        ...count > 1 ? [`${node} sent ${same} at least ${count} times`] : [],
-      ];
-      return [
-        sentences.join(". "),
-        reply?.body.type === "error" ? `, and got ${errorText(reply)}` : "",
-      ];
-    },
-    marks: ({ messages }, subject) => copyMarks([messages[0]!], 2, subject),
+    words: describeStorm,
+    marks: ({ messages: [first] }, subject) =>
+      markRepeats([first], subject, { laterCopies: 2 }),
   },
 };
 
-/** Only a diagnosis weighs causes, so the playground leaves these out. */
-export const WEIGH: Record<"circle" | "storm", Weigh> = {
-  circle(cause, subject) {
-    // A circle delays all replies.
-    const isLate = subject.operations[0]?.unanswered;
-    const isUnrelated = !isLate && concernsOthers(cause, subject);
-    return { ...cause, isUnrelated, isFact: isUnrelated };
-  },
-  storm(cause, subject, hasRatio) {
-    if (!hasRatio) return undefined;
-    // A storm can delay a reply, but doesn't show why one is wrong.
-    const [failed] = subject.operations;
-    // During the set-up, it is more likely that the loop itself is in the handler.
-    const mayBeEffect = subject.problem.kind === "no-set-up" &&
-      !subject.table.errorOf(cause.messages[0]!);
-    const isUnrelated = mayBeEffect || failed !== undefined &&
-        (!failed.unanswered || concernsOthers(cause, subject));
-    // Without its values, a storm can't be told from a circle.
-    const isFact = isUnrelated || subject.table.mayEncode(cause.messages[0]!);
-    const remedy = isFact ? undefined : cause.remedy;
-    return { ...cause, remedy, isUnrelated, isFact };
-  },
-};
+function describeCircle({ node, messages }: Circle): Phrase[] {
+  const [first] = messages;
+  const opening = isError(first)
+    ? "Errors answer errors without end: "
+    : `The same ${typeText(first)} goes round and round: `;
+  const senders = messages.map(({ src }) => src);
+  return [opening, [...senders, node].join(" → ")];
+}
 
-/** Whether the repeated messages have no key or value of the failed operations. */
-function concernsOthers({ messages }: PlainCause, subject: Subject): boolean {
-  const { operations, table } = subject;
-  if (operations.length === 0) return false;
-  const [first] = messages as [TracedMessage];
-  const name = isStore(first.dest) ? nameIn(first) : undefined;
-  return name === undefined
-    ? !valuesOf(subject).some((value) => table.carries(first, value))
-    : !operations.some(({ key, value }) =>
-      `${key}` === name || Object.hasOwn(Object(value), name)
+function describeStorm(storm: Storm): Phrase[] {
+  const { node, perRequest = 0, count = 0, messages: [first, next] } = storm;
+  const sentences: string[] = [];
+  if (perRequest > 0) {
+    sentences.push(`The nodes sent ${perRequest} messages per request`);
+  }
+  if (count > 1) {
+    const message = `the same ${typeText(first)} to ${first.dest}`;
+    sentences.push(`${node} sent ${message} at least ${count} times`);
+  }
+  const outcome = next && isError(next)
+    ? `, and got ${describeError(next)}`
+    : "";
+  return [sentences.join(". "), outcome];
+}
+
+/**
+ * Marks the repeats of a round's first message, both within the round and after
+ * it. Also marks the client's request that started the flood.
+ */
+function markRepeats(
+  round: readonly TracedMessage[],
+  subject: Subject,
+  { laterCopies }: { laterCopies: number },
+): Mark[] {
+  if (!isNonEmpty(round)) return [];
+  const [first, ...rest] = round;
+  const later = findLaterCopies(round, subject.table).slice(0, laterCopies);
+  const repeats = [...rest, ...later].flatMap((copy) =>
+    mark(copy, "evidence", { label: SAME_AGAIN })
+  );
+  return [...repeats, ...mark(findClientRequest(first, subject), "context")];
+}
+
+/** Returns the messages after a round that start it again. */
+function findLaterCopies(
+  round: Readonly<NonEmpty<TracedMessage>>,
+  table: MessageTable,
+): TracedMessage[] {
+  const link = linkOf(round[0]);
+  const content = table.contentOf(round[0]);
+  const start = lastItem(round).m + 1;
+  return table.messages
+    .slice(start, start + SEARCHED_MESSAGES)
+    .filter((copy) =>
+      linkOf(copy) === link && table.contentOf(copy) === content
     );
 }
 
-/** Marks the repeats in a round of messages, `more` later copies that take its links in turn, and the request with their value. */
-function copyMarks(
-  round: readonly TracedMessage[],
-  more: number,
-  { table, history }: Subject,
-): Mark[] {
-  const keyOf = (one: TracedMessage) => linkOf(one) + table.contentOf(one);
-  const copies = [...round];
-  const next = round.at(-1)!.m + 1;
-  for (const one of table.messages.slice(next, next + SEARCHED)) {
-    if (keyOf(one) === keyOf(copies.at(-round.length)!)) copies.push(one);
-  }
-  const start = history.filter(({ f, invokedAt }) =>
-    !isStore(round[0]!.dest) && f === "add" && invokedAt <= round[0]!.sentMs
-  ).slice(-RECENT).find(({ value }) => table.carries(round[0]!, value));
-  return copies.slice(1, round.length + more)
-    .flatMap((copy) => mark(copy, "evidence", { label: SAME_AGAIN }))
-    .concat(mark(start && table.requestOf(start), "context"));
+/** Returns the request of a recent addition whose value a message carries to a peer. */
+function findClientRequest(
+  message: TracedMessage,
+  { history, table }: Subject,
+): TracedMessage | undefined {
+  if (isStore(message.dest)) return undefined;
+  const addition = history
+    .filter(({ f, invokedAt }) => f === "add" && invokedAt <= message.sentMs)
+    .slice(-SEARCHED_ADDITIONS)
+    .find(({ value }) => table.carries(message, value));
+  return addition ? table.requestOf(addition) : undefined;
 }

@@ -1,149 +1,192 @@
-/** The facts about operations whose reply is missing or wrong. */
+/** The rules that state facts about operations whose reply is missing or wrong. */
+import { lastItem } from "../../../util/non_empty.ts";
 import type { HistoryEntry } from "../../checkers/history.ts";
-import type { PlainCause } from "../detectors/cause.ts";
-import { factsOf, ownSum } from "../detectors/facts.ts";
-import { missingReply } from "../detectors/missing_reply.ts";
-import { missingAddition } from "../detectors/missing_value.ts";
-import { clientOf, type TracedMessage } from "../messages/message.ts";
+import { collectFacts, type OperationFacts } from "../detectors/facts.ts";
+import {
+  explainMissingReply,
+  type MissingReply,
+} from "../detectors/missing_reply.ts";
+import { findMissingAddition } from "../detectors/missing_value.ts";
+import { findOwnSum, type OwnSum } from "../detectors/own_sum.ts";
+import {
+  clientOf,
+  hasArrived,
+  isError,
+  type TracedMessage,
+} from "../messages/message.ts";
+import type { Subject } from "../messages/subject.ts";
 import {
   at,
-  errorText,
+  describeError,
+  describeLoss,
   type Phrase,
   registerOperationText,
   say,
   shown,
   typeText,
-  wasLost,
 } from "../phrases.ts";
-import type { FLOOD_RULES } from "./floods.ts";
-import {
-  mark,
-  operationMarks,
-  receiptMark,
-  type Rule,
-  type Rules,
-} from "./rule.ts";
 import type { Label } from "../pointers.ts";
+import { mark, markReceipt, markReplies } from "./marks.ts";
+import type { Rule, RuleBlame, Rules } from "./rule.ts";
 
 const SAME_ID: Label = { kind: "same-id", text: "the same id" };
 
-/** The defaults of a fact: it points to the failed operations. */
-export const FACT: Omit<Rule, "find" | "words"> = {
+/** The defaults for a rule that proves nothing, and points to the failed operations. */
+export const FACT_DEFAULTS: Omit<Rule, "find" | "words"> = {
   hides: [],
   label: "Seen",
   code: "unused",
   proves: "never",
-  marks: (_, subject) => operationMarks(subject).concat(receiptMark(subject)),
-  blame(_, subject) {
-    const [first] = subject.operations;
-    const kind = !first || first.unanswered ? "silence" : "messages";
-    // If the messages don't show where a value got stuck, start where it came in.
-    const add = missingAddition(subject);
-    if (!add) return { symptom: { kind } };
-    const operations = [...subject.operations, add].map(({ index }) => index);
-    return { node: add.node, atMs: add.invokedAt, operations, messages: [] };
-  },
+  marks: (_, subject) => [...markReplies(subject), ...markReceipt(subject)],
+  blame: (_, subject) => blameOperations(subject),
 };
 
-type Kind = Exclude<PlainCause["kind"], keyof typeof FLOOD_RULES>;
-
-export const OPERATION_RULES: Rules<PlainCause, Kind> = {
+/** The rules for missing replies, and for wrong ones whose cause may be unknown. */
+export const OPERATION_RULES: Rules<OwnSum | MissingReply | OperationFacts> = {
   "no-messages": {
-    ...FACT,
-    find: ownSum,
+    ...FACT_DEFAULTS,
+    find: findOwnSum,
     proves: "after-recovery",
     words: ({ node }) => [`${node} returned only the sum of its own additions`],
   },
   "undelivered": {
-    ...FACT,
-    find: missingReply,
+    ...FACT_DEFAULTS,
+    find: explainMissingReply,
     label: "Cause",
     words({ messages }) {
-      const lost = messages.at(-1)!;
+      const lost = lastItem(messages);
       const sent = `${lost.src} sent ${typeText(lost)} to ${lost.dest}`;
-      return say`${sent}, but ${wasLost(lost)}`;
+      return say`${sent}, but ${describeLoss(lost)}`;
     },
     blame: () => ({}),
   },
   "waiting": {
-    ...FACT,
-    find: missingReply,
+    ...FACT_DEFAULTS,
+    find: explainMissingReply,
     code: "stuck",
-    words: ({ node, atMs, messages: [request, rpc, reply] }) => [
-      ...say`${node} got ${typeText(request)} at ${at(atMs)}`,
-      ", and never answered. Meanwhile, the node ",
-      ...say`sent ${typeText(rpc)} to ${rpc!.dest}, ${outcomeOf(rpc!, reply)}`,
-    ],
+    words({ node, atMs, messages: [request, rpc, reply] }) {
+      const outcome = describeRpcOutcome(rpc, reply);
+      return [
+        ...say`${node} got ${typeText(request)} at ${at(atMs)}`,
+        ", and never answered. Meanwhile, the node ",
+        ...say`sent ${typeText(rpc)} to ${rpc.dest}, ${outcome}`,
+      ];
+    },
     marks: ({ messages: [, rpc] }) => mark(rpc, "last"),
   },
   "silent": {
-    ...FACT,
-    find: missingReply,
+    ...FACT_DEFAULTS,
+    find: explainMissingReply,
     code: "stuck",
-    words: ({ node, atMs, messages: [request], crash }) => [
-      ...say`${node} got ${typeText(request)} at ${at(atMs)}`,
-      ", and sent nothing afterwards",
-      ...crash ? say`. It crashed at ${at(crash.fromMs)}` : [],
-    ],
+    words({ node, atMs, messages: [request], crash }) {
+      const phrases = say`${node} got ${typeText(request)} at ${at(atMs)}`;
+      phrases.push(", and sent nothing afterwards");
+      if (crash) phrases.push(...say`. It crashed at ${at(crash.fromMs)}`);
+      return phrases;
+    },
   },
   "conflict": {
-    ...FACT,
-    find: factsOf,
-    words: aboutConflict,
+    ...FACT_DEFAULTS,
+    find: collectFacts,
+    words: describeConflict,
     drawsOperations: true,
   },
   "same-id": {
-    ...FACT,
-    find: factsOf,
-    words: ({ operations = [], messages }) =>
-      operations.map((entry, i) => {
-        const source = messages[i]?.src ?? entry.node;
-        const through = source === entry.node ? "" : ` through ${entry.node}`;
-        const got = `${clientOf(entry)} got ${shown(entry.result)}`;
-        return say`${got} from ${source}${through} at ${at(entry.completedAt)}`;
-      }).reduce((later, earlier) => say`${earlier}. ${later}`),
+    ...FACT_DEFAULTS,
+    find: collectFacts,
+    words: describeDuplicateId,
     marks: ({ messages }, subject) => [
-      ...operationMarks(subject),
-      ...messages.flatMap((id) => mark(id, "reply", { label: SAME_ID })),
+      ...markReplies(subject),
+      ...messages.flatMap((reply) => mark(reply, "reply", { label: SAME_ID })),
     ],
   },
   "operations": {
-    ...FACT,
-    find: factsOf,
+    ...FACT_DEFAULTS,
+    find: collectFacts,
     label: undefined,
     code: "stuck",
-    words: ({ operations = [] }) =>
+    words: ({ operations }) =>
       operations.flatMap(({ index, invokedAt }, i) => [
-        i > 0 ? ", operation" : "Operation",
+        i === 0 ? "Operation" : ", operation",
         ...say` ${index} began at ${at(invokedAt)}`,
       ]),
   },
 };
 
-/** Continues a sentence about an RPC of a node that left its client waiting. */
-function outcomeOf(
-  request: TracedMessage,
-  reply: TracedMessage | undefined,
-): Phrase[] {
-  if (request.lost !== undefined) return say`and ${wasLost(request)}`;
-  if (!reply?.arrivals) return say`and got no reply`;
-  const got = reply.body.type === "error" ? errorText(reply) : "the reply";
-  return say`and got ${got}`;
+function blameOperations(subject: Subject): RuleBlame {
+  // If the messages don't show where a value got stuck, start where it came in.
+  const addition = findMissingAddition(subject);
+  if (addition) {
+    return {
+      node: addition.node,
+      atMs: addition.invokedAt,
+      operations: [...subject.operations, addition].map(({ index }) => index),
+      messages: [],
+    };
+  }
+  const [failed] = subject.operations;
+  const hasReply = failed !== undefined && !failed.unanswered;
+  return { symptom: { kind: hasReply ? "messages" : "silence" } };
 }
 
-/** Describes an operation on a register, and the earlier one that it contradicts. */
-function aboutConflict({ operations }: PlainCause): Phrase[] {
-  const [stuck, before] = operations as [HistoryEntry, HistoryEntry?];
-  const { node, f, status, result, error, key, invokedAt } = stuck;
-  const [did, needed] = status === "fail"
-    ? [`refused ${registerOperationText(stuck)} with error ${error}`, "a value"]
-    : f === "read"
-    ? [`read ${shown(result)}`, "it"]
-    : [`accepted ${registerOperationText(stuck)}`, "the value that it expects"];
-  const start = say`${node} ${did} for key ${shown(key)} at ${at(invokedAt)}`;
-  if (!before) return say`${start}, but no client had stored ${needed}`;
-  const other = `${registerOperationText(before)} at ${before.node}`;
-  return before.completedAt < invokedAt
+/** Continues a sentence about an RPC of a node that left its client waiting. */
+function describeRpcOutcome(
+  rpc: TracedMessage,
+  reply: TracedMessage | undefined,
+): Phrase[] {
+  if (rpc.lost !== undefined) return say`and ${describeLoss(rpc)}`;
+  if (!reply || !hasArrived(reply)) return say`and got no reply`;
+  const answer = isError(reply) ? describeError(reply) : "the reply";
+  return say`and got ${answer}`;
+}
+
+function describeDuplicateId(
+  { operations, messages }: OperationFacts,
+): Phrase[] {
+  const sentences = operations.map((operation, i) => {
+    const { node, result, completedAt } = operation;
+    const origin = messages[i]?.src ?? node;
+    const relay = origin === node ? "" : ` through ${node}`;
+    const got = `${clientOf(operation)} got ${shown(result)}`;
+    return say`${got} from ${origin}${relay} at ${at(completedAt)}`;
+  });
+  // The duplicate is the first operation, but it reads better after the original.
+  return sentences.reduce((later, earlier) => say`${earlier}. ${later}`);
+}
+
+/** Describes an operation on a register, and the one that it contradicts. */
+function describeConflict({ operations }: OperationFacts): Phrase[] {
+  const [failed, contradicted] = operations;
+  const { node, key, invokedAt } = failed;
+  const { action, precondition } = describeAction(failed);
+  const start = say`${node} ${action} for key ${shown(key)} at ${
+    at(invokedAt)
+  }`;
+  if (contradicted === undefined) {
+    return say`${start}, but no client had stored ${precondition}`;
+  }
+  const otherAction = registerOperationText(contradicted);
+  const other = `${otherAction} at ${contradicted.node}`;
+  return contradicted.completedAt < invokedAt
     ? say`${start}, but ${other} had completed before`
     : say`${start}, which fits no order of the concurrent operations, such as ${other}`;
+}
+
+/** Says what a node did, and what a client must have stored for that to be right. */
+function describeAction(
+  operation: HistoryEntry,
+): { action: string; precondition: string } {
+  const { f, status, result, error } = operation;
+  const name = registerOperationText(operation);
+  if (status === "fail") {
+    const action = `refused ${name} with error ${error}`;
+    return { action, precondition: "a value" };
+  }
+  if (f === "read") {
+    return { action: `read ${shown(result)}`, precondition: "it" };
+  }
+  return {
+    action: `accepted ${name}`,
+    precondition: "the value that it expects",
+  };
 }

@@ -1,155 +1,167 @@
-/** The mistakes of programs that handle pipes and ids themselves. Gyre's node can't make them. */
-import type { AnyCause, Cause, ProgramCause } from "../detectors/cause.ts";
-import { lateInput } from "../detectors/late_input.ts";
-import {
-  floodOf,
-  keptCallback,
-  missingType,
-  reusedId,
-  roundedId,
-  unsyncedRead,
-  uselessReply,
-} from "../detectors/programs.ts";
+/**
+ * The rules for tests of real programs. Programs handle pipes and ids
+ * themselves, so they can make mistakes that a simulated node can't.
+ */
+import { excerpt } from "../../../util/shorten.ts";
+import type { AnyCause, ProgramCause } from "../detectors/cause.ts";
+import { findKeptCallback } from "../detectors/kept_callback.ts";
+import { findLateInput } from "../detectors/late_input.ts";
+import { findMissingType } from "../detectors/missing_type.ts";
+import { findReusedId } from "../detectors/reused_id.ts";
+import { findRoundedId } from "../detectors/rounding.ts";
+import { findUnsyncedRead } from "../detectors/stores/unsynced_read.ts";
+import { findProgramFlood } from "../detectors/storm.ts";
+import { findUselessReply } from "../detectors/useless_reply.ts";
 import { MAX_BODY } from "../evidence_lines.ts";
 import { at, say, shown, typeText } from "../phrases.ts";
-import { FLOOD_RULES, WEIGH } from "./floods.ts";
-import { FACT, OPERATION_RULES } from "./operations.ts";
-import { mark, type Rule, type Rules } from "./rule.ts";
+import { FLOOD_RULES } from "./floods.ts";
+import { mark } from "./marks.ts";
+import { FACT_DEFAULTS, OPERATION_RULES } from "./operations.ts";
+import { listKinds, type Rule, type Rules } from "./rule.ts";
 import { RULES } from "./rules.ts";
 import { STORE_RULES } from "./stores.ts";
 import { VALUE_RULES } from "./values.ts";
-import { excerpt } from "../../../util/shorten.ts";
+import { weighCircle, weighStorm } from "./weigh_floods.ts";
 
-/** The node did reply, so no other reason for the missing reply counts. */
-const REPLY: Omit<Rule, "words"> = {
-  ...FACT,
-  find: uselessReply,
-  hides: [...Object.keys(RULES) as Cause["kind"][], "reused-id"],
+/** The defaults for a reply that the node printed, but that its client couldn't use. */
+const REPLY_DEFAULTS: Omit<Rule<ProgramCause>, "words"> = {
+  ...FACT_DEFAULTS,
+  find: findUselessReply,
+  // The node did reply, so no other reason for the timeout counts.
+  hides: [...listKinds(RULES), "reused-id"],
   label: "Cause",
   proves: "always",
   marks: ({ messages: [, reply] }) => mark(reply, "reply"),
 };
 
-const RISK = { ...FACT, label: "Hint" } as const;
+/** The defaults for a risk that need not have caused the failure. */
+const HINT_DEFAULTS = { ...FACT_DEFAULTS, label: "Hint" } as const;
 
 const PROGRAM_RULES: Rules<ProgramCause> = {
   "kept-callback": {
-    ...FACT,
-    find: keptCallback,
-    hides: [...REPLY.hides, "late-input"],
-    words: ({ node, messages: [rpc, reply], ms, isCertain }) => [
-      `the RPC with the 'msg_id' ${shown(rpc!.body.msg_id)} `,
-      reply ? "was answered" : "got no reply",
-      `, and ${node} still counted ${callbackText(isCertain)} `,
-      ...say`${at(ms)} after sending it`,
-    ],
-    marks: ({ kind, messages: [rpc], isCertain }) =>
-      mark(rpc, "kept", {
-        label: { kind, text: `${callbackText(isCertain)} stays` },
-      }),
+    ...FACT_DEFAULTS,
+    find: findKeptCallback,
+    hides: [...REPLY_DEFAULTS.hides, "late-input"],
+    words(cause) {
+      const { node, messages: [rpc, reply], ms } = cause;
+      return [
+        `the RPC with the 'msg_id' ${shown(rpc.body.msg_id)} `,
+        reply ? "was answered" : "got no reply",
+        `, and ${node} still counted ${nameCallback(cause)} `,
+        ...say`${at(ms)} after sending it`,
+      ];
+    },
+    marks(cause) {
+      const label = { kind: cause.kind, text: `${nameCallback(cause)} stays` };
+      return mark(cause.messages[0], "kept", { label });
+    },
   },
   "wrong-id": {
-    ...REPLY,
+    ...REPLY_DEFAULTS,
     remedy: { kind: "copy-msg-id" },
     words({ node, messages: [request, reply] }) {
-      const { in_reply_to: id } = reply!.body;
+      const { in_reply_to: id } = reply.body;
       return [
         `${node}'s reply to ${typeText(request)} has `,
         id === undefined
           ? "no 'in_reply_to'"
           : `the 'in_reply_to' ${shown(id)}`,
-        `, but the request's 'msg_id' is ${request!.body.msg_id}`,
+        `, but the request's 'msg_id' is ${request.body.msg_id}`,
       ];
     },
   },
   "wrong-address": {
-    ...REPLY,
+    ...REPLY_DEFAULTS,
     remedy: { kind: "swap-addresses" },
     words: ({ node, messages: [request, reply] }) => [
-      `${node}'s reply to ${request!.src} has `,
-      `the 'src' ${reply!.src} and the 'dest' ${reply!.dest}`,
+      `${node}'s reply to ${request.src} has `,
+      `the 'src' ${reply.src} and the 'dest' ${reply.dest}`,
     ],
   },
   "no-line-break": {
-    ...REPLY,
+    ...REPLY_DEFAULTS,
     words: ({ node, text }) =>
       say`${node} printed no line break after ${excerpt(text, 0, MAX_BODY)}`,
   },
   "buffered": {
-    ...REPLY,
+    ...REPLY_DEFAULTS,
     remedy: { kind: "answer-at-once" },
     proves: "never",
-    words: ({ node, messages: [request] }) =>
-      say`${node} printed its reply to ${
-        typeText(request)
-      } only when its input was closed`,
+    words({ node, messages: [request] }) {
+      const type = typeText(request);
+      return say`${node} printed its reply to ${type} only when its input was closed`;
+    },
   },
   "slow": {
-    ...REPLY,
-    hides: REPLY.hides.filter((kind) => !(kind in FLOOD_RULES)),
+    ...REPLY_DEFAULTS,
+    // Too many messages may be the reason why the reply was slow.
+    hides: REPLY_DEFAULTS.hides.filter((kind) => !(kind in FLOOD_RULES)),
     proves: "never",
     words: ({ node, ms, messages: [request] }) =>
       say`${node} replied to ${typeText(request)} only after ${at(ms)}`,
     blame: () => ({}),
   },
   "late-input": {
-    ...FACT,
-    find: (subject) => subject.problem.kind && lateInput(subject),
-    // A node that doesn't read its input returns its own sum, too.
+    ...FACT_DEFAULTS,
+    find(subject) {
+      const hasFailed = subject.problem.kind !== undefined;
+      return hasFailed ? findLateInput(subject) : undefined;
+    },
+    // A node that doesn't read its peers' messages also returns only its own sum.
     hides: ["no-messages"],
     words: ({ node, atMs, ms, messages: [request] }) => [
       `${node} acted on a line only when the next one came: `,
       ...say`it got ${typeText(request)} at ${at(atMs)}, `,
       ...say`and replied ${at(ms)} later, right after its next input`,
     ],
-    marks: REPLY.marks,
+    marks: REPLY_DEFAULTS.marks,
     blame: () => ({}),
   },
   "no-type": {
-    ...FACT,
+    ...FACT_DEFAULTS,
     remedy: { kind: "add-type" },
-    find: missingType,
+    find: findMissingType,
     label: "Cause",
-    words: ({ node, messages: [last] }) =>
-      say`${last!.src} sent ${node} a message without 'type'`,
+    words: ({ node, messages: [untyped] }) =>
+      say`${untyped.src} sent ${node} a message without 'type'`,
   },
   "rounded-id": {
-    ...RISK,
-    find: roundedId,
+    ...HINT_DEFAULTS,
+    find: findRoundedId,
     pitfall: "rounding",
     words: () =>
       say`The ids above ${Number.MAX_SAFE_INTEGER} have only the digits of a float, so they seem to be rounded`,
   },
   "unsynced-read": {
-    ...RISK,
+    ...HINT_DEFAULTS,
     remedy: { kind: "sync" },
-    find: unsyncedRead,
+    find: findUnsyncedRead,
     words: ({ node, messages: [read] }) => [
       `${node}'s final read was correct, but it only read `,
-      `${shown(read!.body["key"])}, which another node had written`,
+      `${shown(read.body["key"])}, which another node had written`,
     ],
   },
   "reused-id": {
-    ...RISK,
+    ...HINT_DEFAULTS,
     remedy: { kind: "new-msg-id" },
-    find: reusedId,
+    find: findReusedId,
     words: ({ node, messages: [request] }) => [
-      `${node} gave different requests to ${request!.dest} `,
-      `the same 'msg_id', ${request!.body.msg_id}`,
+      `${node} gave different requests to ${request.dest} `,
+      `the same 'msg_id', ${request.body.msg_id}`,
     ],
   },
 };
 
-/** The rules for programs, which need their own search for circles. */
+/** The rule for every kind of cause, the most important first. */
 export const ALL_RULES: Readonly<Record<AnyCause["kind"], Rule>> = {
-  circle: { ...FLOOD_RULES.circle, find: floodOf, weigh: WEIGH.circle },
-  storm: { ...FLOOD_RULES.storm, find: floodOf, weigh: WEIGH.storm },
+  circle: { ...FLOOD_RULES.circle, find: findProgramFlood, weigh: weighCircle },
+  storm: { ...FLOOD_RULES.storm, find: findProgramFlood, weigh: weighStorm },
   ...PROGRAM_RULES,
   ...STORE_RULES,
   ...VALUE_RULES,
   ...OPERATION_RULES,
 };
 
-function callbackText(isCertain: boolean): string {
+function nameCallback({ isCertain }: { isCertain: boolean }): string {
   return isCertain ? "its callback" : "its callback, or an earlier one,";
 }

@@ -1,84 +1,94 @@
-/** The declaration of a cause. */
-import type { Blame, Conditions, Label, Mark, Role } from "../pointers.ts";
+/** A rule declares how one kind of cause is found, described and shown in a report. */
 import type { AnyCause, Remedy } from "../detectors/cause.ts";
-import { missingAddition } from "../detectors/missing_value.ts";
-import type { TracedMessage } from "../messages/message.ts";
 import type { Subject } from "../messages/subject.ts";
 import type { Phrase } from "../phrases.ts";
+import type { Blame, Conditions, Mark } from "../pointers.ts";
 
-/** The largest number of a cause's messages that are marked as evidence. */
-export const MAX_EVIDENCE = 6;
-
-/** All that Gyre knows about one kind of cause. */
-export interface Rule<C = AnyCause> {
-  /** The condition. Several kinds may share one function, which then runs once. */
-  find(subject: Subject): AnyCause | AnyCause[] | undefined;
+/**
+ * Everything that Gyre knows about one kind of cause.
+ *
+ * @typeParam C The causes of this kind.
+ * @typeParam Found The results of its detector, which may include other kinds.
+ */
+export interface Rule<C = AnyCause, Found = C> {
+  /** The detector. If several rules share the same function, it runs only once. */
+  find(subject: Subject): Found | Found[] | undefined;
   /** The kinds that are left out if this one is found, as they may only be its effects. */
   hides: readonly AnyCause["kind"][];
-  /** A "Cause" is proven, "Seen" states a fact, and a "Hint" need not concern the problem. Without a label, only the evidence is shown. */
+  /**
+   * The word before the description in a report. A "Cause" is proven, "Seen"
+   * states a fact, and a "Hint" need not concern the problem. Without a label,
+   * the report shows only the evidence.
+   */
   label: "Cause" | "Seen" | "Hint" | undefined;
-  /** Adjusts the cause to the whole run, or drops it. A short run `hasRatio` only if its number of messages per request means something. */
-  weigh?(cause: C, subject: Subject, hasRatio: boolean): AnyCause | undefined;
-  /** Whether it is the main cause only if there is no other. */
+  /** Judges whether the cause concerns the failure. Returns `undefined` to drop it. */
+  weigh?(
+    cause: C,
+    subject: Subject,
+    options: WeighOptions,
+  ): AnyCause | undefined;
+  /** Set if this is the main cause only when there is no other. */
   comesLast?: true;
-  /** An uncaught error is blamed first, unless the cause is independent of it: always, or if it blames another node. */
+  /**
+   * Normally, a node's uncaught error is blamed before any cause. This cause
+   * takes precedence "always", or "elsewhere": if it blames another node.
+   */
   outranksError?: "always" | "elsewhere";
-  /** The pitfall of a language that may explain it. */
+  /** A pitfall of programming languages for which the report adds advice. */
   pitfall?: "rounding";
-  /** Whether a report draws its operations on a time axis. */
+  /** Set if a report draws the cause's operations on a time axis. */
   drawsOperations?: true;
-  /** The fix, if it needs no further condition. Otherwise `find` supplies it. */
+  /** The fix for all causes of this kind. If it depends on the run, `find` supplies it. */
   remedy?: Remedy;
-  /** One sentence, without a full stop. */
+  /** Describes the cause in one sentence, without a full stop. */
   words(cause: C): Phrase[];
-  /** The messages that have a role or a label, by importance. The cause's other messages are marked as plain evidence. */
+  /**
+   * Returns the messages to highlight, the most important first. The cause's
+   * other messages are marked as plain evidence.
+   */
   marks(cause: C, subject: Subject): Mark[];
-  /** The place at which to start debugging. By default, it has the cause's node and time. */
+  /** Returns the place at which to start debugging. */
   blame(cause: C, subject: Subject): RuleBlame;
   /**
-   * The code to show: the lines that sent the marked messages; also the code that never ran;
-   * also the place at which a silent node is stuck; or the lines that sent the most messages.
+   * The user's source code that a report shows:
+   * - "senders": the lines that sent the marked messages.
+   * - "unused": those lines, and the code that never ran.
+   * - "stuck": all that, and the place at which a silent node is stuck.
+   * - "frequent": the lines that sent the most messages.
    */
   code: "senders" | "unused" | "stuck" | "frequent";
-  /** Whether it proves a mistake even on a busy machine. */
+  /**
+   * Whether the cause proves a bug even if a busy machine delayed the nodes.
+   * "after-recovery" means that it does if they had time to catch up.
+   */
   proves: "always" | "after-recovery" | "never";
 }
 
-export type Rules<C extends AnyCause, Kind extends C["kind"] = C["kind"]> = {
-  readonly [One in Kind]: Rule<C & { kind: One }>;
+/** A rule for each kind in a union of causes. */
+export type Rules<C extends AnyCause> = {
+  readonly [Kind in C["kind"]]: Rule<C & { kind: Kind }, C>;
 };
 
+/** Returns the kinds of causes that a table has rules for. */
+export function listKinds<Kind extends string>(
+  rules: Readonly<Record<Kind, unknown>>,
+): Kind[] {
+  const kinds: Kind[] = [];
+  for (const kind in rules) kinds.push(kind);
+  return kinds;
+}
+
+/** Options of {@linkcode Rule.weigh}. */
+export interface WeighOptions {
+  /**
+   * Whether the number of messages per request is meaningful. A shrunk run has
+   * few requests, but all of its background messages.
+   */
+  hasRatio: boolean;
+}
+
+/** Overrides for the default blame, which has the cause's own node and time. */
 export interface RuleBlame extends Partial<Blame> {
-  /** The default selects the failed operations. */
+  /** The filter for `gyre show`. By default, it selects the failed operations. */
   filter?: Conditions;
-}
-
-interface MarkDetails extends Pick<Mark, "alike"> {
-  label?: Label | undefined;
-}
-
-/** Marks a message, if there is one. */
-export function mark(
-  message: TracedMessage | undefined,
-  role: Role,
-  { label, ...details }: MarkDetails = {},
-): Mark[] {
-  const labels = label ? [label] : [];
-  return message ? [{ m: message.m, role, labels, ...details }] : [];
-}
-
-/** Marks the replies to the failed operations. */
-export function operationMarks({ operations, table }: Subject): Mark[] {
-  return operations.flatMap((entry) => mark(table.replyTo(entry), "reply"));
-}
-
-/** Marks the reply to the client that added a missing value. */
-export function receiptMark(subject: Subject): Mark[] {
-  const add = missingAddition(subject);
-  return mark(add && subject.table.replyTo(add), "receipt");
-}
-
-/** Returns the numbers of a message, its request and its reply. */
-export function exchangeOf({ m, request, reply }: TracedMessage): number[] {
-  return [request ?? m, m, reply ?? m];
 }

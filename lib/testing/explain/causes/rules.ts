@@ -1,4 +1,4 @@
-/** The causes that both engines have, and the search for them. */
+/** The rules for the causes that simulations can have, and the search that applies rules. */
 import type { AnyCause, Cause } from "../detectors/cause.ts";
 import type { Subject } from "../messages/subject.ts";
 import { type Phrase, textOf } from "../phrases.ts";
@@ -8,32 +8,50 @@ import type { Rule } from "./rule.ts";
 import { STORE_RULES } from "./stores.ts";
 import { VALUE_RULES } from "./values.ts";
 
-/** The order is that of importance. */
-export const RULES: Readonly<Record<Cause["kind"], Rule>> = {
+/** The rule for each kind of cause, the most important first. */
+export const RULES: Readonly<Record<Cause["kind"], Rule<Cause>>> = {
   ...FLOOD_RULES,
   ...STORE_RULES,
   ...VALUE_RULES,
   ...OPERATION_RULES,
 };
 
-/** Returns the causes whose conditions hold, in the order of their rules. */
-export function findCauses(
-  rules: Readonly<Record<string, Rule>>,
+/** Returns the causes of a problem that are worth reporting, in the order of their rules. */
+export function findCauses<C extends AnyCause>(
+  rules: Readonly<Record<C["kind"], Rule<C>>>,
   subject: Subject,
-): AnyCause[] {
-  const conditions = new Set(Object.values(rules).map(({ find }) => find));
-  const found = [...conditions].flatMap((find) =>
-    [find(subject) ?? []].flat().sort((a, b) => a.atMs - b.atMs)
-  );
+): C[] {
+  const ruleFor = (cause: { kind: C["kind"] }) => rules[cause.kind];
+  const found = runDetectors<C>(Object.values(rules), subject);
   for (const cause of found) {
-    const { remedy } = rules[cause.kind]!;
+    const { remedy } = ruleFor(cause);
     if (remedy) cause.remedy = remedy;
   }
-  const hidden = found.flatMap(({ kind }) => rules[kind]!.hides);
-  const causes = found.filter(({ kind }) => !hidden.includes(kind));
-  // Bare operations add nothing to a cause that has its own.
-  const first = causes.find(({ operations }) => operations);
-  return causes.filter((one) => rules[one.kind]!.label || one === first);
+  const hiddenKinds = found.flatMap((cause) => ruleFor(cause).hides);
+  const causes = found.filter(({ kind }) => !hiddenKinds.includes(kind));
+  // A cause without a label only lists operations, which adds nothing if an
+  // earlier cause has operations of its own.
+  const firstWithOperations = causes.find(({ operations }) => operations);
+  return causes.filter((cause) =>
+    ruleFor(cause).label !== undefined || cause === firstWithOperations
+  );
+}
+
+/** Runs each detector once. The causes from one detector are ordered by time. */
+function runDetectors<C extends AnyCause>(
+  rules: readonly Rule<C>[],
+  subject: Subject,
+): C[] {
+  const causes: C[] = [];
+  for (const find of new Set(rules.map((rule) => rule.find))) {
+    const found = find(subject);
+    if (Array.isArray(found)) {
+      causes.push(...found.toSorted((a, b) => a.atMs - b.atMs));
+    } else if (found) {
+      causes.push(found);
+    }
+  }
+  return causes;
 }
 
 /**
@@ -45,7 +63,7 @@ export function describeCause(cause: Cause): string {
   return textOf(phrasesOf(cause));
 }
 
-/** Describes a cause in one sentence, without a full stop. */
+/** Like {@linkcode describeCause}, but keeps times and messages apart for links. */
 export function phrasesOf(cause: Cause): Phrase[] {
   return RULES[cause.kind].words(cause);
 }

@@ -1,127 +1,147 @@
-/** The causes that lie in a node's use of a key-value store. */
+/** The rules for the causes that lie in a node's use of a key-value store. */
 import { canonical } from "../../../util/canonical.ts";
-import type { StoreCause, ValueCause } from "../detectors/cause.ts";
-import { Stores } from "../detectors/stores.ts";
+import { findStoreMisuses } from "../detectors/stores/find_misuses.ts";
+import type { Overwrite, StoreMisuse } from "../detectors/stores/misuse.ts";
+import type { Subject } from "../messages/subject.ts";
 import {
   at,
-  errorText,
+  describeError,
   MAX_WORD,
   type Phrase,
   say,
   shown,
 } from "../phrases.ts";
-import {
-  exchangeOf,
-  mark,
-  operationMarks,
-  type Rule,
-  type Rules,
-} from "./rule.ts";
+import type { Label, Mark } from "../pointers.ts";
+import { listExchange, mark, markReplies } from "./marks.ts";
+import { listKinds, type Rule, type RuleBlame, type Rules } from "./rule.ts";
 import { VALUE_RULES } from "./values.ts";
-import type { Label } from "../pointers.ts";
 
-const STORE: Omit<Rule<StoreCause>, "words" | "marks"> = {
-  find: (subject) => new Stores(subject).causes(),
-  hides: [...Object.keys(VALUE_RULES) as ValueCause["kind"][], "no-messages"],
+const STORE_DEFAULTS: Omit<Rule<StoreMisuse>, "words" | "marks"> = {
+  find: findStoreMisuses,
+  hides: [...listKinds(VALUE_RULES), "no-messages"],
   label: "Cause",
   code: "unused",
   proves: "always",
   outranksError: "always",
-  blame({ messages }, { table }) {
-    const { key } = messages[0]!.body;
-    const times = messages.flatMap(exchangeOf).map((m) => table.at(m)!.sentMs);
-    const filter = {
-      key: typeof key === "string" ? key : canonical(key),
-      fromMs: Math.min(...times),
-      toMs: Math.max(...times),
-    };
-    return { symptom: { kind: "messages" }, filter };
-  },
+  blame: blameKey,
 };
 
-export const STORE_RULES: Rules<StoreCause> = {
+/** In each of these causes, the first message is the faulty request to the store. */
+export const STORE_RULES: Rules<StoreMisuse> = {
   "overwrite": {
-    ...STORE,
-    words(cause) {
-      const { node, messages: [own, other, basis], latest, crash } = cause;
-      const { read, key, time, newest } = termsOf(cause);
-      const writer = latest!.writer === node && !crash
-        ? "another of its requests"
-        : latest!.writer;
-      const value = shown(own!.body[own!.body.type === "cas" ? "to" : "value"]);
-      const end =
-        say`stored ${newest} in ${key}. At ${time}, ${node} overwrote that with ${value}`;
-      if (cause.seen === undefined && basis === undefined) {
-        const when = crash ? " after its crash" : "";
-        return say`${writer} ${end} without reading it${when}`;
-      }
-      return basis && basis.m > other!.reply!
-        ? say`${read}, although ${writer} had ${end}`
-        : say`${read}, then ${writer} ${end}`;
+    ...STORE_DEFAULTS,
+    words: describeOverwrite,
+    marks(cause, subject) {
+      const text = `overwrites ${shown(cause.latest.value, MAX_WORD)}`;
+      return markAccess(cause, subject, {
+        request: { kind: cause.kind, text },
+      });
     },
-    marks: accessMarks(({ kind }, newest) => ({
-      request: { kind, text: `overwrites ${newest}` },
-    })),
   },
   "ignored-conflict": {
-    ...STORE,
+    ...STORE_DEFAULTS,
     words(cause) {
-      const { key, time } = termsOf(cause);
-      const error = errorText(cause.messages[1]!);
-      return say`${cause.node}'s cas of ${key} got ${error} at ${time}, but ${cause.node} acknowledged the addition`;
+      const { node, messages: [, reply] } = cause;
+      const { key, time } = describeAccess(cause);
+      const error = describeError(reply);
+      return say`${node}'s cas of ${key} got ${error} at ${time}, but ${node} acknowledged the addition`;
     },
-    marks: accessMarks(({ kind }) => ({
-      reply: { kind, text: "the cas failed" },
-    })),
+    marks(cause, subject) {
+      const text = "the cas failed";
+      return markAccess(cause, subject, { reply: { kind: cause.kind, text } });
+    },
   },
   "null-stored": {
-    ...STORE,
+    ...STORE_DEFAULTS,
     words(cause) {
-      const { key, time } = termsOf(cause);
+      const { key, time } = describeAccess(cause);
       return say`${cause.node} stored no number in ${key} at ${time}`;
     },
-    marks: accessMarks(() => ({})),
+    marks: markAccess,
   },
   "stale-read": {
-    ...STORE,
+    ...STORE_DEFAULTS,
     code: "senders",
     words(cause) {
-      const { read, key, time, newest } = termsOf(cause);
-      const { writer } = cause.latest!;
+      const { read, key, time, newest } = describeAccess(cause);
+      const { writer } = cause.latest;
       return say`${read} from ${key} at ${time}, although ${writer} had stored ${newest}`;
     },
-    marks: accessMarks(({ kind }, newest) => ({
-      reply: { kind, text: `stale: the value was ${newest}` },
-    })),
+    marks(cause, subject) {
+      const newest = shown(cause.latest.value, MAX_WORD);
+      const text = `stale: the value was ${newest}`;
+      return markAccess(cause, subject, { reply: { kind: cause.kind, text } });
+    },
   },
 };
 
-function termsOf(
-  { node, seen, latest, atMs, messages: [request] }: StoreCause,
+/** Returns the phrases that the sentences about stores have in common. */
+function describeAccess(
+  { node, seen, latest, atMs, messages: [request] }: StoreMisuse,
 ): Record<"read" | "key" | "time" | "newest", Phrase> {
   return {
     read: `${node} read ${seen === undefined ? "no value" : shown(seen)}`,
-    key: `key ${shown(request!.body["key"])} of ${request!.dest}`,
+    key: `key ${shown(request.body["key"])} of ${request.dest}`,
     time: at(atMs),
     newest: shown(latest?.value),
   };
 }
 
-/** @param labelsOf Labels the wrong request or its reply, given the key's newest value. */
-function accessMarks<C extends StoreCause>(
-  labelsOf: (cause: C, newest: string) => { request?: Label; reply?: Label },
-): Rule<C>["marks"] {
-  return (cause, subject) => {
-    const { messages: [access, other], latest, operations } = cause;
-    const { request, reply } = labelsOf(cause, shown(latest?.value, MAX_WORD));
-    return [
-      ...mark(access, "access", { label: request }),
-      ...mark(subject.table.at(access!.reply), "evidence", { label: reply }),
-      ...cause.kind === "overwrite" ? mark(other, "write") : [],
-      ...operationMarks({
-        ...subject,
-        operations: operations ?? subject.operations,
-      }),
-    ];
+function describeOverwrite(cause: Overwrite): Phrase[] {
+  const { node, seen, latest, crash, messages: [{ body }, , readReply] } =
+    cause;
+  const { read, key, time, newest } = describeAccess(cause);
+  const racesWithItself = latest.writer === node && !crash;
+  const writer = racesWithItself ? "another of its requests" : latest.writer;
+  const value = shown(body.type === "cas" ? body["to"] : body["value"]);
+  const bothWrites =
+    say`stored ${newest} in ${key}. At ${time}, ${node} overwrote that with ${value}`;
+  if (seen === undefined && readReply === undefined) {
+    const when = crash ? " after its crash" : "";
+    return say`${writer} ${bothWrites} without reading it${when}`;
+  }
+  return wasReadStale(cause)
+    ? say`${read}, although ${writer} had ${bothWrites}`
+    : say`${read}, then ${writer} ${bothWrites}`;
+}
+
+/** Whether the store answered the node's read after it had confirmed the other write. */
+function wasReadStale({ messages }: Overwrite): boolean {
+  const [, replacedWrite, readReply] = messages;
+  if (!readReply || replacedWrite.reply === undefined) return false;
+  return readReply.m > replacedWrite.reply;
+}
+
+/** Marks the faulty request, its reply, any write that it replaced, and the replies to clients. */
+function markAccess(
+  cause: StoreMisuse,
+  subject: Subject,
+  labels: { request?: Label; reply?: Label } = {},
+): Mark[] {
+  const { table } = subject;
+  const { messages: [request], operations = subject.operations } = cause;
+  const replacedWrite = cause.kind === "overwrite"
+    ? cause.messages[1]
+    : undefined;
+  return [
+    ...mark(request, "access", { label: labels.request }),
+    ...mark(table.at(request.reply), "evidence", { label: labels.reply }),
+    ...mark(replacedWrite, "write"),
+    ...markReplies({ operations, table }),
+  ];
+}
+
+/** Points to the key, in the period that the cause's requests and replies span. */
+function blameKey({ messages }: StoreMisuse, { table }: Subject): RuleBlame {
+  const { key } = messages[0].body;
+  const timesMs = messages
+    .flatMap(listExchange)
+    .map((m) => table.at(m)?.sentMs)
+    .filter((sentMs) => sentMs !== undefined);
+  const filter = {
+    key: typeof key === "string" ? key : canonical(key),
+    fromMs: Math.min(...timesMs),
+    toMs: Math.max(...timesMs),
   };
+  return { symptom: { kind: "messages" }, filter };
 }

@@ -1,189 +1,226 @@
-/** The causes of a value that a set lacks. */
+/** The rules for a value that a client added to a set, and that a node's read lacks. */
 import { listed } from "../../../util/listed.ts";
+import { lastItem, type NonEmpty } from "../../../util/non_empty.ts";
 import { plural } from "../../../util/plural.ts";
-import type { Conditions, Label, Mark } from "../pointers.ts";
-import type { ValueCause } from "../detectors/cause.ts";
-import { missingValue } from "../detectors/missing_value.ts";
-import { isBetweenNodes, type TracedMessage } from "../messages/message.ts";
+import {
+  explainMissingValue,
+  type MissingValue,
+  type SentValue,
+} from "../detectors/missing_value.ts";
+import { hasArrived, isBetweenNodes } from "../messages/message.ts";
 import { isCollection } from "../messages/relevance.ts";
 import type { Subject } from "../messages/subject.ts";
-import { at, say, shown, wasLost } from "../phrases.ts";
-import {
-  mark,
-  operationMarks,
-  receiptMark,
-  type RuleBlame,
-  type Rules,
-} from "./rule.ts";
+import { at, describeLoss, type Phrase, say, shown } from "../phrases.ts";
+import type { Conditions, Label, Mark } from "../pointers.ts";
+import { mark, markReceipt, markReplies } from "./marks.ts";
+import type { RuleBlame, Rules } from "./rule.ts";
 
-/** The maximum number of nodes that are named as having a value. */
-const MAX_HOLDERS = 4;
+/** If a value reached more nodes than this, a sentence gives only their number. */
+const MAX_NAMED_NODES = 4;
 
-const VALUE = {
-  find: missingValue,
+const VALUE_DEFAULTS = {
+  find: explainMissingValue,
   hides: [],
   label: "Cause",
   code: "unused",
 } as const;
 
-export const VALUE_RULES: Rules<ValueCause> = {
+/** In each of these causes, `node` is the node that lacks the value. */
+export const VALUE_RULES: Rules<MissingValue> = {
   "value-lost": {
-    ...VALUE,
+    ...VALUE_DEFAULTS,
     proves: "after-recovery",
     outranksError: "elsewhere",
-    words({ node, value, messages, retriedMs }) {
-      const [first] = messages as [TracedMessage];
-      const later = plural(messages.length - 1, "later message");
-      const like = messages.length > 1 ? `, like ${later} with that value` : "";
-      const hasRetries =
-        new Set(messages.map(({ src }) => src)).size < messages.length;
-      return [
-        ...say`${first.src} sent the value ${shown(value)} to ${node}, but `,
-        ...say`${wasLost(first)}${like}. No node tried again`,
-        ...hasRetries ? say` after ${at(messages.at(-1)!.sentMs)}` : [],
-        ...retriedMs === undefined ? [] : say` until ${at(retriedMs)}`,
-      ];
-    },
+    words: describeLostValue,
     marks: (cause, subject) => [
-      ...cause.messages.flatMap((one) => mark(one, "lost")),
-      ...routeMarks(cause, subject),
+      ...cause.messages.flatMap((message) => mark(message, "lost")),
+      ...markRouteToSender(cause, subject),
     ],
-    blame: (cause) => ({
-      node: cause.messages[0]!.src,
-      symptom: { kind: "withheld", value: cause.value, dest: cause.node },
-      filter: filterOf(cause, [cause.messages[0]!.src]),
-    }),
+    blame: blameSender,
   },
   "value-forgotten": {
-    ...VALUE,
+    ...VALUE_DEFAULTS,
     proves: "always",
-    words: (cause) =>
-      say`${got(cause)}, but crashed at ${at(cause.atMs)} and forgot it`,
-    marks: arrivalMarks,
-    blame: receiver,
+    words(cause) {
+      const arrival = describeArrival(cause);
+      return say`${arrival}, but crashed at ${at(cause.atMs)} and forgot it`;
+    },
+    marks: markArrival,
+    blame: blameReceiver,
   },
   "value-ignored": {
-    ...VALUE,
-    proves: "after-recovery",
-    words: (cause) =>
-      say`${got(cause)} at ${at(cause.atMs)}, but its later reply lacks it`,
-    marks: arrivalMarks,
-    blame: receiver,
-  },
-  "value-as-string": {
-    ...VALUE,
-    remedy: { kind: "keep-numbers" },
-    proves: "always",
-    words: ({ node, value }) =>
-      say`${node} returned ${shown(value)} as a string, "${shown(value)}"`,
-    marks: (_, subject) => operationMarks(subject).concat(receiptMark(subject)),
-    blame: receiver,
-  },
-  "value-spreading": {
-    ...VALUE,
-    proves: "never",
-    words: ({ node, value, atMs }) =>
-      say`${shown(value)} was still spreading when ${node} was read at ${
-        at(atMs)
-      }`,
-    marks: lastHopMarks,
-    blame: (...facts) => ({ ...holder(...facts), symptom: undefined }),
-  },
-  "value-not-sent": {
-    ...VALUE,
+    ...VALUE_DEFAULTS,
     proves: "after-recovery",
     words(cause) {
-      const { node, value, operations, crash } = cause;
-      const { code, error } = operations![0]!;
-      const [origin, ...others] = holdersOf(cause);
-      const reached = others.length > MAX_HOLDERS
-        ? `${others.length} others`
-        : listed(others);
-      return [
-        `${origin} got ${shown(value)}`,
-        code === undefined ? "" : ` and answered with error ${error}`,
-        `, but no message with it was sent to ${node}`,
-        others.length > 0 ? `, although it reached ${reached}` : "",
-        ...crash ? say`. ${origin!} crashed at ${at(crash.fromMs)}` : [],
-      ];
+      const arrival = describeArrival(cause);
+      return say`${arrival} at ${at(cause.atMs)}, but its later reply lacks it`;
     },
-    marks: lastHopMarks,
-    blame: holder,
+    marks: markArrival,
+    blame: blameReceiver,
+  },
+  "value-as-string": {
+    ...VALUE_DEFAULTS,
+    remedy: { kind: "keep-numbers" },
+    proves: "always",
+    words({ node, value }) {
+      const text = shown(value);
+      return say`${node} returned ${text} as a string, "${text}"`;
+    },
+    marks: (_, subject) => [...markReplies(subject), ...markReceipt(subject)],
+    blame: blameReceiver,
+  },
+  "value-spreading": {
+    ...VALUE_DEFAULTS,
+    proves: "never",
+    words({ node, value, atMs }) {
+      const text = shown(value);
+      const time = at(atMs);
+      return say`${text} was still spreading when ${node} was read at ${time}`;
+    },
+    marks: markLastHop,
+    blame(cause, subject) {
+      // Replaying one node can't show that a value spreads too slowly.
+      return { ...blameHolder(cause, subject), symptom: undefined };
+    },
+  },
+  "value-not-sent": {
+    ...VALUE_DEFAULTS,
+    proves: "after-recovery",
+    words: describeUnsentValue,
+    marks: markLastHop,
+    blame: blameHolder,
   },
 };
 
-function got({ node, value, messages: [first] }: ValueCause): string {
-  return `${node} got ${shown(value)} from ${first!.src}`;
-}
-
-/** Returns the nodes that the value reached, starting with the client's. */
-function holdersOf({ messages, operations }: ValueCause): string[] {
-  const arrived = messages.filter((one) => one.arrivals && isBetweenNodes(one));
-  return [
-    ...new Set([operations![0]!.node, ...arrived.map((one) => one.dest)]),
+function describeLostValue(cause: SentValue): Phrase[] {
+  const { node, value, messages, retriedMs } = cause;
+  const [first, ...later] = messages;
+  const laterLosses = later.length > 0
+    ? `, like ${plural(later.length, "later message")} with that value`
+    : "";
+  const phrases = [
+    ...say`${first.src} sent the value ${shown(value)} to ${node}, but `,
+    ...say`${describeLoss(first)}${laterLosses}. No node tried again`,
   ];
+  const senders = new Set(messages.map(({ src }) => src));
+  const hasRetries = senders.size < messages.length;
+  if (hasRetries) phrases.push(...say` after ${at(lastItem(messages).sentMs)}`);
+  if (retriedMs !== undefined) phrases.push(...say` until ${at(retriedMs)}`);
+  return phrases;
 }
 
-function routeMarks(
-  { messages, value }: ValueCause,
+function describeArrival({ node, value, messages }: SentValue): string {
+  return `${node} got ${shown(value)} from ${messages[0].src}`;
+}
+
+function describeUnsentValue(cause: MissingValue): Phrase[] {
+  const { node, value, operations: [{ code, error }], crash } = cause;
+  const [origin, ...others] = listHolders(cause);
+  const reached = others.length > MAX_NAMED_NODES
+    ? `${others.length} others`
+    : listed(others);
+  const phrases: Phrase[] = [
+    `${origin} got ${shown(value)}`,
+    code === undefined ? "" : ` and answered with error ${error}`,
+    `, but no message with it was sent to ${node}`,
+    others.length > 0 ? `, although it reached ${reached}` : "",
+  ];
+  if (crash) phrases.push(...say`. ${origin} crashed at ${at(crash.fromMs)}`);
+  return phrases;
+}
+
+/** Returns the nodes that the value reached, starting with the one where it was added. */
+function listHolders(
+  { messages, operations: [addition] }: MissingValue,
+): NonEmpty<string> {
+  const arrived = messages.filter(isBetweenNodes).filter(hasArrived);
+  const receivers = new Set(arrived.map(({ dest }) => dest));
+  receivers.delete(addition.node);
+  return [addition.node, ...receivers];
+}
+
+/** Marks the hops that brought the value to the sender of the cause's first message. */
+function markRouteToSender(
+  { messages, value }: SentValue,
   { table }: Subject,
 ): Mark[] {
-  return table.routeTo(messages[0]!.src, value).flatMap((hop) =>
-    mark(hop, "context")
-  );
+  const route = table.routeTo(messages[0].src, value);
+  return route.flatMap((hop) => mark(hop, "context"));
 }
 
-function arrivalMarks(cause: ValueCause, subject: Subject): Mark[] {
-  const { node, messages: [arrival], operations = [] } = cause;
+/** Marks the message that brought the value, and the replies that lack it nonetheless. */
+function markArrival(cause: SentValue, subject: Subject): Mark[] {
+  const { table } = subject;
+  const { node, messages: [arrival], operations: [, ...reads] } = cause;
   const label: Label = { kind: "gets-value", text: `${node} gets the value` };
   return [
-    ...mark(subject.table.at(arrival!.reply), "receipt"),
-    ...operationMarks({ ...subject, operations: operations.slice(1) }),
-    ...operationMarks(subject),
+    ...mark(table.at(arrival.reply), "receipt"),
+    ...markReplies({ operations: reads, table }),
+    ...markReplies(subject),
     ...mark(arrival, "carrier", { label }),
-    ...routeMarks(cause, subject),
+    ...markRouteToSender(cause, subject),
   ];
 }
 
-function lastHopMarks(cause: ValueCause, subject: Subject): Mark[] {
-  const { messages, operations } = cause;
-  const instead = subject.table.internal.findLast((one) =>
-    one.src === operations![0]!.node && one.arrivals > 0 &&
-    !subject.table.acknowledges(one)
+/** Marks the last message that delivered the value anywhere. */
+function markLastHop(cause: MissingValue, subject: Subject): Mark[] {
+  const { table } = subject;
+  const { messages, operations: [addition] } = cause;
+  const lastHop = messages.findLast(hasArrived);
+  if (lastHop) {
+    return [
+      ...mark(lastHop, "carrier"),
+      ...mark(table.at(lastHop.reply), "receipt"),
+      ...markReceipt(subject),
+    ];
+  }
+  // The value never left its first node, so show what that node sent instead.
+  const lastCall = table.internal.findLast((message) =>
+    message.src === addition.node && hasArrived(message) &&
+    !table.acknowledges(message)
   );
-  const last = messages.findLast(({ arrivals }) => arrivals > 0);
-  return [
-    ...last ? mark(last, "carrier") : mark(instead, "call"),
-    ...mark(subject.table.at(last?.reply), "receipt"),
-    ...receiptMark(subject),
-  ];
+  return [...mark(lastCall, "call"), ...markReceipt(subject)];
 }
 
-function receiver(cause: ValueCause): RuleBlame {
-  const filter = filterOf(cause, [cause.node]);
-  return { symptom: { kind: "messages" }, filter };
-}
-
-/** Blames a node that had the value, and sent other messages to the node that lacks it. */
-function holder(cause: ValueCause, { table }: Subject): RuleBlame {
-  const { node: dest, value, operations } = cause;
-  const holders = holdersOf(cause);
-  const sender = holders.find((id) =>
-    holders.length === 1 ||
-    table.messages.some((one) => one.src === id && one.dest === dest)
-  );
+function blameSender(cause: SentValue): RuleBlame {
+  const sender = cause.messages[0].src;
   return {
-    node: sender ?? holders[0]!,
-    atMs: operations![0]!.invokedAt,
-    symptom: sender ? { kind: "withheld", value, dest } : undefined,
-    filter: filterOf(cause, []), // any node may have held the value up
+    node: sender,
+    symptom: { kind: "withheld", value: cause.value, dest: cause.node },
+    filter: createFilter(cause, [sender]),
   };
 }
 
-function filterOf(cause: ValueCause, ends: string[]): Conditions {
-  const { invokedAt, completedAt } = cause.operations![0]!;
-  const { sentMs = 0, arrivedMs = 0 } = cause.messages.at(-1) ?? {};
-  const times = [invokedAt, completedAt, sentMs, arrivedMs];
-  const value = isCollection(cause.value) ? undefined : String(cause.value);
-  return { ends, value, toMs: Math.max(...times.filter(Number.isFinite)) };
+function blameReceiver(cause: MissingValue): RuleBlame {
+  const filter = createFilter(cause, [cause.node]);
+  return { symptom: { kind: "messages" }, filter };
+}
+
+/** Blames the only node that had the value, or one that talks to the node that lacks it. */
+function blameHolder(cause: MissingValue, { table }: Subject): RuleBlame {
+  const { node, value, operations: [addition] } = cause;
+  const holders = listHolders(cause);
+  const talksToNode = (holder: string) =>
+    table.messages.some(({ src, dest }) => src === holder && dest === node);
+  const culprit = holders.length === 1 ? holders[0] : holders.find(talksToNode);
+  return {
+    node: culprit ?? addition.node,
+    atMs: addition.invokedAt,
+    symptom: culprit ? { kind: "withheld", value, dest: node } : undefined,
+    // Any node may have held the value up, so the filter names none.
+    filter: createFilter(cause, []),
+  };
+}
+
+/** Selects the events of some nodes with the value, up to the end of the evidence. */
+function createFilter(cause: MissingValue, nodes: string[]): Conditions {
+  const { value, messages, operations: [addition] } = cause;
+  const timesMs = [addition.invokedAt, addition.completedAt];
+  const last = messages.at(-1);
+  if (last) timesMs.push(last.sentMs, last.arrivedMs);
+  return {
+    ends: nodes,
+    value: isCollection(value) ? undefined : String(value),
+    toMs: Math.max(...timesMs.filter(Number.isFinite)),
+  };
 }

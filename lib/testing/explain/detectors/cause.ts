@@ -1,4 +1,7 @@
-/** The explainer's results. They are plain data: their rules put them into words. */
+/**
+ * The causes that detectors find in a run, and their remedies. They are plain
+ * data; the rules in `../causes/` put them into words.
+ */
 import type { HistoryEntry } from "../../checkers/history.ts";
 import type { TracedFault, TracedMessage } from "../messages/message.ts";
 
@@ -19,8 +22,9 @@ export interface Evidence {
 }
 
 /**
- * The fate of a `value` that `node` lacks. The first operation added it, and the
- * messages contain it. A second one is that node's read, if the finding has another's.
+ * The reason why `node`'s set lacks a `value`. The first operation added the
+ * value, and the messages carry it. If the finding is about another node's read,
+ * the second operation is `node`'s own read.
  * - `value-lost`: all messages to the node were lost, or came too late after a loss.
  * - `value-forgotten`: the last message arrived, and the node crashed later.
  * - `value-ignored`: the last message arrived before the node's read.
@@ -104,42 +108,91 @@ export interface PlainCause extends Evidence {
 /** A reason for a finding, with the messages that show it. */
 export type Cause = ValueCause | StoreCause | PlainCause;
 
-/**
- * A mistake of a program. In the first six, the messages are a request and its reply.
- * - `wrong-id`: the reply's `in_reply_to` is not the request's `msg_id`.
- * - `wrong-address`: the reply's `src` or `dest` is wrong.
- * - `buffered`: the reply came only when the program's input was closed.
- * - `slow`: the reply came after the time limit.
- * - `no-line-break`: instead of a reply, the program printed `text` without a line break.
- * - `late-input`: the reply came only when the next input arrived, which is the third message.
- * - `kept-callback`: a count included the callback of this RPC after `ms`. Its reply follows if it came before.
- * - `no-type`: the node crashed at this message, which has no `type`.
- * - `reused-id`: two different requests have the same `msg_id`.
- * - `rounded-id`: a duplicate id has the digits of a printed float.
- * - `unsynced-read`: a correct final read relied on another node's key in seq-kv.
- */
-export type ProgramCause =
-  & Evidence
-  & (
-    | {
-      kind:
-        | "wrong-id"
-        | "wrong-address"
-        | "no-type"
-        | "reused-id"
-        | "rounded-id"
-        | "unsynced-read";
-    }
-    | { kind: "buffered" | "slow" | "late-input"; ms: number }
-    | { kind: "no-line-break"; text: string }
-    /** Unless it `isCertain`, a callback that was due earlier may have stayed instead. */
-    | { kind: "kept-callback"; ms: number; isCertain: boolean }
-  );
+/** The reply's `in_reply_to` is wrong, or its `src` or `dest` is. */
+export interface MisdirectedReply extends Evidence {
+  kind: "wrong-id" | "wrong-address";
+  messages: readonly [request: TracedMessage, reply: TracedMessage];
+}
 
-/** A cause in a run of either engine. It `isUnrelated` if its messages don't concern the failed operations. */
+/**
+ * The reply came after the client had timed out. It was "buffered" if it came
+ * just when the program's input was closed.
+ */
+export interface LateReply extends Evidence {
+  kind: "buffered" | "slow";
+  messages: readonly [request: TracedMessage, reply: TracedMessage];
+  /** The time from the request to the reply. */
+  ms: number;
+}
+
+/** Instead of a reply, the program printed `text` without a line break. */
+export interface UnfinishedLine extends Evidence {
+  kind: "no-line-break";
+  messages: readonly [request: TracedMessage];
+  text: string;
+}
+
+/**
+ * The node replied only when its next input arrived. The messages are the
+ * request, the reply if the run has stored it, and that input.
+ */
+export interface LateInput extends Evidence {
+  kind: "late-input";
+  /** The time from the request's arrival to the reply. */
+  ms: number;
+}
+
+/** The node still counted the callback of an RPC when it should have removed it. */
+export interface KeptCallback extends Evidence {
+  kind: "kept-callback";
+  /** The reply is included if it was sent before the count. */
+  messages: readonly [rpc: TracedMessage, ...reply: TracedMessage[]];
+  /** The time from the RPC to the count. */
+  ms: number;
+  /** False if the node may have kept an earlier RPC's callback instead. */
+  isCertain: boolean;
+}
+
+/** The node crashed on a message that has no `type`. */
+export interface MissingType extends Evidence {
+  kind: "no-type";
+  messages: readonly [untyped: TracedMessage];
+}
+
+/** Two different requests have the same `msg_id`. */
+export interface ReusedId extends Evidence {
+  kind: "reused-id";
+  messages: readonly [earlier: TracedMessage, later: TracedMessage];
+}
+
+/** An id that should have been unique has the digits of a printed float. */
+export interface RoundedId extends Evidence {
+  kind: "rounded-id";
+}
+
+/** A final read was correct, but seq-kv could have returned an old value. */
+export interface UnsyncedRead extends Evidence {
+  kind: "unsynced-read";
+  messages: readonly [read: TracedMessage, reply: TracedMessage];
+}
+
+/** A cause that Gyre looks for only in tests of real programs, not in simulations. */
+export type ProgramCause =
+  | MisdirectedReply
+  | LateReply
+  | UnfinishedLine
+  | LateInput
+  | KeptCallback
+  | MissingType
+  | ReusedId
+  | RoundedId
+  | UnsyncedRead;
+
+/** A cause in a simulation, or in a test of real programs. */
 export type AnyCause = (Cause | ProgramCause) & {
+  /** Whether its messages have nothing to do with the failed operations. */
   isUnrelated?: boolean;
-  /** Whether this run lacks the proof that it is the cause. */
+  /** Whether it is only an observation: the run doesn't prove that it caused the failure. */
   isFact?: boolean;
 };
 

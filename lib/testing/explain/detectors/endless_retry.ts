@@ -1,40 +1,66 @@
-/** Explains the loop of retries that has ended a test. */
+/** Explains a test that was stopped because a node kept retrying a request to a store. */
 import { ErrorCode } from "../../../util/errors.ts";
 import { groupBy } from "../../../util/group_by.ts";
+import type { NonEmpty } from "../../../util/non_empty.ts";
 import type { TracedMessage } from "../messages/message.ts";
 import { patternsOf, type RetryLoop } from "../messages/retry_loop.ts";
 import type { MessageTable } from "../messages/table.ts";
-import type { PlainCause, Remedy } from "./cause.ts";
+import type { Remedy } from "./cause.ts";
+import type { Storm } from "./flood.ts";
 import { remedyForRepeats } from "./repeats.ts";
 
-/** Returns no cause if the loop's messages were not kept. */
-export function endlessRetry(
-  { node, type, pattern, tries }: RetryLoop,
+/** Returns `undefined` if the table lacks the loop's messages. */
+export function explainRetryLoop(
+  loop: RetryLoop,
   table: MessageTable,
-): PlainCause[] {
-  const failed = table.internal
-    .filter((one) =>
-      one.src === node && Object.values(patternsOf(one)).includes(pattern)
-    )
-    .slice(-tries).filter((one) => table.errorOf(one));
-  // Both `from` and the error may have changed during the loop.
-  const codeOf = (one: TracedMessage) => table.errorOf(one)?.["code"];
-  const groups = groupBy(failed, (one) => patternsOf(one).exact + codeOf(one));
-  const [copies = []] = [...groups.values()].sort((a, b) =>
-    b.length - a.length
-  );
+): Storm | undefined {
+  const copies = findCommonestFailure(loop, table);
+  if (copies === undefined) return undefined;
   const [first] = copies;
-  const error = table.at(first?.reply);
-  if (!first || !error) return [];
-  const remedy: Remedy = codeOf(first) === ErrorCode.keyDoesNotExist
-    ? { kind: type === "cas" ? "create-key" : "start-empty" }
-    : remedyForRepeats(copies, table) ?? { kind: "check-from" };
-  return [{
+  const error = table.at(first.reply);
+  if (error === undefined) return undefined;
+  return {
     kind: "storm",
-    node,
+    node: loop.node,
     atMs: first.sentMs,
     messages: [first, error],
     count: copies.length,
-    remedy,
-  }];
+    remedy: chooseRemedy(copies, error, table),
+  };
+}
+
+/**
+ * Returns the largest group of equal requests with equal errors. Both the
+ * `from` of a `cas` and the error may change during a loop.
+ */
+function findCommonestFailure(
+  { node, pattern, tries }: RetryLoop,
+  table: MessageTable,
+): NonEmpty<TracedMessage> | undefined {
+  const failed = table.internal
+    .filter((request) => request.src === node && matches(request, pattern))
+    .slice(-tries)
+    .filter((request) => table.errorOf(request));
+  const groups = groupBy(failed, (request) => {
+    const code = table.errorOf(request)?.["code"];
+    return `${patternsOf(request).exact} ${code}`;
+  });
+  return [...groups.values()].sort((a, b) => b.length - a.length)[0];
+}
+
+function matches(request: TracedMessage, pattern: string): boolean {
+  const { loose, exact } = patternsOf(request);
+  return pattern === loose || pattern === exact;
+}
+
+function chooseRemedy(
+  copies: NonEmpty<TracedMessage>,
+  error: TracedMessage,
+  table: MessageTable,
+): Remedy {
+  if (error.body["code"] === ErrorCode.keyDoesNotExist) {
+    const isCas = copies[0].body.type === "cas";
+    return { kind: isCas ? "create-key" : "start-empty" };
+  }
+  return remedyForRepeats(copies, table) ?? { kind: "check-from" };
 }

@@ -1,67 +1,124 @@
-/** Finds a node that acted on a request only when its next input came. */
-import { REACTION_MS } from "../messages/links.ts";
+/**
+ * Finds a node that acted on a request only when its next input came. That
+ * happens if a program reads two lines into a buffer, handles the first, and
+ * then waits for the pipe again.
+ */
 import {
+  hasArrived,
   isClient,
-  isInternal,
   type TracedMessage,
 } from "../messages/message.ts";
 import type { Subject } from "../messages/subject.ts";
-import type { ProgramCause } from "./cause.ts";
+import type { MessageTable } from "../messages/table.ts";
+import { REACTION_MS } from "../messages/timing.ts";
+import type { LateInput } from "./cause.ts";
 
-/** The node must have been idle for at least this long, in ms. */
+/** The node must have been idle for at least this long. */
 const MIN_IDLE_MS = 1000;
-/** The number of late requests that are examined. Each takes a pass over the trace. */
+/** The number of late replies that are examined. Each takes a pass over the trace. */
 const MAX_EXAMINED = 20;
 
+/** A client's request that succeeded. */
+interface Exchange {
+  request: TracedMessage;
+  reply: TracedMessage;
+  /** The time from the request's arrival to the reply. */
+  delayMs: number;
+}
+
 /**
- * Returns the first such request. A timer can also fire just when a request arrives,
- * so the node must wait for no reply, and must have answered that type quickly at other times.
+ * Returns the first such request. A timer can also fire just when an input
+ * arrives, so other requests of the same type must have been answered quickly,
+ * and the node must have had no other reason to wait.
  */
-export function lateInput(
+export function findLateInput(
   { table, isTruncated }: Subject,
-): ProgramCause | undefined {
-  const { messages } = table;
-  const replyTo = ({ reply }: TracedMessage) => table.at(reply);
-  const tookMs = (one: TracedMessage) =>
-    (replyTo(one)?.sentMs ?? NaN) - one.arrivedMs;
-  const requests = messages.filter((one) =>
-    isClient(one.src) && replyTo(one)?.body.type === `${one.body.type}_ok`
-  );
-  const late = requests.filter((one) => tookMs(one) >= MIN_IDLE_MS);
-  for (const request of isTruncated ? [] : late.slice(0, MAX_EXAMINED)) {
-    const { dest: node, arrivedMs: atMs, body: { type } } = request;
-    const reply = replyTo(request)!;
-    const next = messages.find(({ dest, arrivedMs }) =>
-      dest === node && arrivedMs > reply.sentMs - REACTION_MS
-    );
-    if (!next || !isClient(next.src) || next.arrivedMs > reply.sentMs) continue;
-    const isBefore = (ms: number) =>
-      next.arrivedMs - MIN_IDLE_MS < ms && ms < next.arrivedMs;
-    const hasOtherReason = messages.some((one) =>
-      one.dest === node && isBefore(one.arrivedMs) ||
-      one.src === node && (isBefore(one.sentMs) ||
-          one.sentMs < next.arrivedMs && isInternal(one) &&
-            table.isRequest(one) &&
-            !replyTo(one)?.arrivals)
-    ) || table.disturbs(node, next.arrivedMs - MIN_IDLE_MS, reply.sentMs);
-    const isUsuallyFast = requests.some((one) =>
-      one.body.type === type && tookMs(one) < MIN_IDLE_MS
-    );
-    if (hasOtherReason || !isUsuallyFast) {
-      continue;
-    }
-    const cameSecond = messages.some((one) =>
-      one.dest === node && one.m < request.m && one.arrivedMs <= atMs &&
-      one.arrivedMs > atMs - REACTION_MS
-    );
+): LateInput | undefined {
+  if (isTruncated) return undefined;
+  const late: Exchange[] = [];
+  const quickTypes = new Set<string>();
+  for (const exchange of listExchanges(table)) {
+    if (exchange.delayMs >= MIN_IDLE_MS) late.push(exchange);
+    else quickTypes.add(exchange.request.body.type);
+  }
+
+  for (const { request, reply, delayMs } of late.slice(0, MAX_EXAMINED)) {
+    if (!quickTypes.has(request.body.type)) continue;
+    const trigger = findTrigger(reply, table);
+    if (!trigger || hadReasonToWait(trigger, reply, table)) continue;
+    const mayBeBuffered = arrivedRightBehindAnother(request, table);
     return {
       kind: "late-input",
-      node,
-      atMs,
-      messages: [request, reply, next],
-      ms: tookMs(request),
-      remedy: cameSecond ? { kind: "read-unbuffered" } : undefined,
+      node: request.dest,
+      atMs: request.arrivedMs,
+      messages: [request, reply, trigger],
+      ms: delayMs,
+      remedy: mayBeBuffered ? { kind: "read-unbuffered" } : undefined,
     };
   }
   return undefined;
+}
+
+function listExchanges(table: MessageTable): Exchange[] {
+  const exchanges: Exchange[] = [];
+  for (const request of table.messages) {
+    if (!isClient(request.src)) continue;
+    const reply = table.at(request.reply);
+    if (!reply || reply.body.type !== `${request.body.type}_ok`) continue;
+    const delayMs = reply.sentMs - request.arrivedMs;
+    exchanges.push({ request, reply, delayMs });
+  }
+  return exchanges;
+}
+
+/** Returns the client's request that reached a node just before it sent a reply. */
+function findTrigger(
+  reply: TracedMessage,
+  table: MessageTable,
+): TracedMessage | undefined {
+  const input = table.messages.find(({ dest, arrivedMs }) =>
+    dest === reply.src && arrivedMs > reply.sentMs - REACTION_MS
+  );
+  if (input === undefined || !isClient(input.src)) return undefined;
+  return input.arrivedMs <= reply.sentMs ? input : undefined;
+}
+
+/** Whether the node was active before the trigger, waited for an RPC, or suffered a fault. */
+function hadReasonToWait(
+  trigger: TracedMessage,
+  reply: TracedMessage,
+  table: MessageTable,
+): boolean {
+  const { dest: node, arrivedMs: untilMs } = trigger;
+  const fromMs = untilMs - MIN_IDLE_MS;
+  const isInPeriod = (ms: number) => fromMs < ms && ms < untilMs;
+  const hadInput = table.messages.some(({ dest, arrivedMs }) =>
+    dest === node && isInPeriod(arrivedMs)
+  );
+  const hadOutput = table.messages.some(({ src, sentMs }) =>
+    src === node && isInPeriod(sentMs)
+  );
+  const hadPendingRpc = table.internal.some((rpc) =>
+    rpc.src === node && rpc.sentMs < untilMs && isUnanswered(rpc, table)
+  );
+  return hadInput || hadOutput || hadPendingRpc ||
+    table.disturbs(node, fromMs, reply.sentMs);
+}
+
+function isUnanswered(message: TracedMessage, table: MessageTable): boolean {
+  if (!table.isRequest(message)) return false;
+  const reply = table.at(message.reply);
+  return reply === undefined || !hasArrived(reply);
+}
+
+/** Whether the node may have read a request together with the line before it. */
+function arrivedRightBehindAnother(
+  request: TracedMessage,
+  table: MessageTable,
+): boolean {
+  const untilMs = request.arrivedMs;
+  const fromMs = untilMs - REACTION_MS;
+  return table.messages
+    .filter(({ dest, m }) => dest === request.dest && m < request.m)
+    .some(({ arrivedMs }) => fromMs < arrivedMs && arrivedMs <= untilMs);
 }

@@ -1,73 +1,113 @@
-/** Follows a request that has no answer, up to its node's last step. */
-import { REACTION_MS } from "../messages/links.ts";
-import { isClient, type TracedMessage } from "../messages/message.ts";
+/** Follows a client's request that got no reply, to find where it got stuck. */
+import { lastItem, type NonEmpty } from "../../../util/non_empty.ts";
+import {
+  hasArrived,
+  isClient,
+  isError,
+  type TracedMessage,
+} from "../messages/message.ts";
 import type { Subject } from "../messages/subject.ts";
 import type { MessageTable } from "../messages/table.ts";
+import { REACTION_MS } from "../messages/timing.ts";
 import type { PlainCause } from "./cause.ts";
 
-/** A request is stuck in retries once it has got this many errors. */
-const REPEATED_ERRORS = 10;
+/** A handler is stuck in retries once its RPCs have got this many errors. */
+const MAX_ERRORS = 10;
 
-/** Returns the request whose missing answer is the problem. */
-export function unansweredRequest(
-  { problem, operations: [first], history, table }: Subject,
-): TracedMessage | undefined {
-  if (problem.kind === "no-set-up") {
-    return table.messages.findLast((one) =>
-      isClient(one.src) && table.isRequest(one) &&
-      one.dest === problem.nodes?.[0]
-    );
-  }
-  const entry = problem.kind === "no-final-read"
-    ? history.find(({ final }) => final)
-    : first;
-  return entry?.unanswered && table.requestOf(entry);
+/** A request, followed by its reply if it has one. */
+type Exchange = NonEmpty<TracedMessage>;
+
+/** The network lost the request or its reply. */
+interface Undelivered extends PlainCause {
+  kind: "undelivered";
+  messages: Readonly<Exchange>;
 }
 
-/** Returns the point at which that request got stuck. */
-export function missingReply(subject: Subject): PlainCause | undefined {
-  const { table, isTruncated, operations } = subject;
-  const request = unansweredRequest(subject);
+/** The node sent an RPC after the request, and never answered the client. */
+interface Waiting extends PlainCause {
+  kind: "waiting";
+  messages: readonly [request: TracedMessage, ...rpc: Exchange];
+}
+
+/** The node sent nothing at all after the request. */
+interface Silent extends PlainCause {
+  kind: "silent";
+  messages: Readonly<Exchange>;
+}
+
+/** A reason why a client got no reply. */
+export type MissingReply = Undelivered | Waiting | Silent;
+
+/** Returns the client's request, if the problem is that it got no reply. */
+export function findUnansweredRequest(
+  { problem, operations, history, table }: Subject,
+): TracedMessage | undefined {
+  // Requests such as `init` are not in the history.
+  if (problem.kind === "no-set-up") {
+    const node = problem.nodes?.[0];
+    return table.messages.findLast((message) =>
+      isClient(message.src) && message.dest === node && table.isRequest(message)
+    );
+  }
+  const operation = problem.kind === "no-final-read"
+    ? history.find(({ final }) => final)
+    : operations[0];
+  return operation?.unanswered ? table.requestOf(operation) : undefined;
+}
+
+/** Returns the point at which the problem's unanswered request got stuck. */
+export function explainMissingReply(
+  subject: Subject,
+): MissingReply | undefined {
+  const { table, isTruncated } = subject;
+  const request = findUnansweredRequest(subject);
   if (request === undefined) return undefined;
   const { dest: node, sentMs: atMs, arrivedMs } = request;
   const reply = table.at(request.reply);
-  const way = reply ? [request, reply] : [request];
-  const common = {
-    node,
-    atMs,
-    messages: way,
-    operations: operations.slice(0, 1),
-  };
-  if (way.at(-1)!.lost !== undefined) return { ...common, kind: "undelivered" };
-  if (reply || isTruncated || arrivedMs === Infinity) return undefined;
-  const step = lastStep(request, table);
-  if (step.length > 0) {
-    return { ...common, kind: "waiting", messages: [request, ...step] };
+  const messages: Exchange = reply ? [request, reply] : [request];
+  const operations = subject.operations.slice(0, 1);
+  const evidence = { node, atMs, messages, operations };
+  if (lastItem(messages).lost !== undefined) {
+    return { ...evidence, kind: "undelivered" };
   }
-  const isSilent = !table.messages.some(({ m, src, sentMs }) =>
-    m > request.m && src === node && sentMs >= arrivedMs
+  if (reply || isTruncated || !hasArrived(request)) return undefined;
+
+  const lastRpc = followRpcs(request, table);
+  if (lastRpc) {
+    return { ...evidence, kind: "waiting", messages: [request, ...lastRpc] };
+  }
+  const hasSentMore = table.messages.some(({ m, src, sentMs }) =>
+    src === node && m > request.m && sentMs >= arrivedMs
   );
-  const crash = table.crashOf(node, arrivedMs, Infinity);
-  return isSilent ? { ...common, kind: "silent", crash } : undefined;
+  if (hasSentMore) return undefined;
+  const crash = table.findCrash(node, arrivedMs, Infinity);
+  return { ...evidence, kind: "silent", crash };
 }
 
-/** Follows the RPCs that came right after a request, and may be another's. Returns one that keeps failing, the first unanswered one, or the last one. */
-function lastStep(
+/**
+ * Follows the chain of RPCs that a node sent right after a request, and then
+ * right after each reply. Returns the first that got no reply, one that keeps
+ * failing, or else the last. This goes by timing alone, so the RPC may belong
+ * to another request.
+ */
+function followRpcs(
   request: TracedMessage,
   table: MessageTable,
-): TracedMessage[] {
-  const awaited = new Set([request.m]);
-  let step: TracedMessage[] = [];
-  let errors = 0;
-  for (const message of table.internal) {
-    const { after, sentMs } = message;
-    if (!awaited.has(after!) || !table.isRequest(message)) continue;
-    if (sentMs > table.at(after)!.arrivedMs + REACTION_MS) continue;
-    const reply = table.at(message.reply);
-    step = reply ? [message, reply] : [message];
-    if (!reply?.arrivals) break;
-    if (reply.body.type === "error" && ++errors === REPEATED_ERRORS) break;
-    awaited.add(reply.m);
+): Exchange | undefined {
+  const inputs = new Set([request]);
+  let last: Exchange | undefined;
+  let errorCount = 0;
+  for (const rpc of table.internal) {
+    const input = table.at(rpc.after);
+    if (!input || !inputs.has(input) || !table.isRequest(rpc)) continue;
+    if (rpc.sentMs > input.arrivedMs + REACTION_MS) continue;
+
+    const reply = table.at(rpc.reply);
+    if (reply === undefined) return [rpc];
+    last = [rpc, reply];
+    if (isError(reply)) errorCount++;
+    if (!hasArrived(reply) || errorCount === MAX_ERRORS) break;
+    inputs.add(reply);
   }
-  return step;
+  return last;
 }

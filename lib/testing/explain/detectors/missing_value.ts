@@ -1,271 +1,239 @@
-/** Follows a value that a node's set lacks, from the client that added it. */
-import type { HistoryEntry } from "../../checkers/history.ts";
+/** Explains why a node's set lacks a value, by following it from the client that added it. */
 import { canonical } from "../../../util/canonical.ts";
 import { groupBy } from "../../../util/group_by.ts";
-import { isNumber } from "../messages/fields.ts";
 import {
-  byArrival,
-  isBetweenNodes,
-  isStore,
-  linkOf,
-  type TracedMessage,
-} from "../messages/message.ts";
+  isNonEmpty,
+  lastItem,
+  type NonEmpty,
+} from "../../../util/non_empty.ts";
+import type { HistoryEntry } from "../../checkers/history.ts";
+import { isStore, type TracedMessage } from "../messages/message.ts";
 import { contains } from "../messages/relevance.ts";
 import type { Subject } from "../messages/subject.ts";
 import type { MessageTable } from "../messages/table.ts";
-import type { Remedy, ValueCause } from "./cause.ts";
 import {
-  precedesReply,
-  remedyForLastTry,
-  remedyForLateTry,
-  STOPPED_MS,
-} from "./repeats.ts";
+  findArrivalBefore,
+  listCarriers,
+  mayHaveHiddenCarrier,
+} from "./carriers.ts";
+import type { ValueCause } from "./cause.ts";
+import { remedyForDelay, remedyForLoss, STOPPED_MS } from "./value_remedies.ts";
 
-/** A value is still spreading if it reached a new node this shortly before the read, in ms. */
+/**
+ * A value is still spreading if it reaches a new node more than this long after
+ * its addition, and less than this long before the read.
+ */
 const SPREADING_MS = 5000;
-/** A node that keeps a value for this long delays it, in ms. */
-const KEPT_MS = 1000;
-/** Nodes that retry mostly begin within this time, in ms. */
-const FIRST_RETRY_MS = 2000;
 
-/** Returns the addition of the first value that a set lacks. */
-export function missingAddition(subject: Subject): HistoryEntry | undefined {
-  const { check, kind = "", values = [] } = subject.problem;
-  if (
-    check !== "set" ||
-    !["missing-values", "disagreement", "stale-read"].includes(kind)
-  ) return undefined;
-  const text = canonical(values[0]);
-  return subject.history.find(({ f, status, value }) =>
-    f === "add" && status !== "fail" && canonical(value) === text
+interface ValueEvidence extends Omit<ValueCause, "kind" | "messages"> {
+  /** The read of `node` follows, unless it is the problem's own operation. */
+  operations: readonly [addition: HistoryEntry, ...read: HistoryEntry[]];
+}
+
+/** The value was sent to the node, in these messages. */
+export interface SentValue extends ValueEvidence {
+  kind: "value-lost" | "value-forgotten" | "value-ignored";
+  messages: Readonly<NonEmpty<TracedMessage>>;
+}
+
+/** The value got no further in time than these messages took it. */
+interface StuckValue extends ValueEvidence {
+  kind: "value-spreading" | "value-not-sent";
+  messages: readonly TracedMessage[];
+}
+
+/** The node returned the value as a string. The message is its reply, if the trace has it. */
+interface ValueAsString extends ValueEvidence {
+  kind: "value-as-string";
+  messages: readonly TracedMessage[];
+}
+
+/** A {@linkcode ValueCause}, with the evidence that each kind is sure to have. */
+export type MissingValue = SentValue | StuckValue | ValueAsString;
+
+/** An added value, and a read that lacks it. */
+interface Omission {
+  addition: HistoryEntry;
+  read: HistoryEntry;
+  table: MessageTable;
+}
+
+/** The messages with the value, starting with the client's request. */
+type Carriers = readonly TracedMessage[];
+
+/** Returns the operation that added a value, if the problem is that a set lacks it. */
+export function findMissingAddition(
+  { problem, history }: Subject,
+): HistoryEntry | undefined {
+  const { check, kind, values = [] } = problem;
+  const lacksValue = kind === "missing-values" || kind === "disagreement" ||
+    kind === "stale-read";
+  if (check !== "set" || !lacksValue) return undefined;
+  const missing = canonical(values[0]);
+  return history.find(({ f, status, value }) =>
+    f === "add" && status !== "fail" && canonical(value) === missing
   );
 }
 
-/** The part of a cause that depends on its kind. It may name another node or time than the read's. */
-type Fate = Pick<ValueCause, "kind" | "messages"> & Partial<ValueCause>;
+/** Finds out what became of the first value that the problem's read lacks. */
+export function explainMissingValue(
+  subject: Subject,
+): MissingValue | undefined {
+  const { operations: [read], table, isTruncated } = subject;
+  const addition = findMissingAddition(subject);
+  if (addition === undefined || read === undefined) return undefined;
+  const omission = { addition, read, table };
+  const asString = explainAsString(omission);
+  if (asString || isTruncated) return asString;
 
-/** Returns the fate of that value. */
-export function missingValue(subject: Subject): ValueCause | undefined {
-  const { operations: [read] } = subject;
-  const add = missingAddition(subject);
-  if (add === undefined || read === undefined) return undefined;
-  const { node, invokedAt: atMs } = read;
-  const fate = fateOf(add, read, subject);
-  return fate && { node, value: add.value, operations: [add], atMs, ...fate };
+  const carriers = listCarriers(addition.value, table);
+  const dropped = explainAsDropped(omission, carriers);
+  if (dropped) return dropped;
+  // The remaining causes claim that no message brought the value to the node.
+  if (!areAllCarriersKnown(omission)) return undefined;
+  return explainAsLost(omission, carriers) ??
+    explainAsStuck(omission, carriers);
 }
 
-function fateOf(
-  add: HistoryEntry,
-  read: HistoryEntry,
-  subject: Subject,
-): Fate | undefined {
-  const { table, isTruncated } = subject;
-  const { value } = add;
-  const result = read.result as unknown[];
-  if (typeof value === "number" && result.includes(`${value}`)) {
-    const reply = table.replyTo(read);
-    return { kind: "value-as-string", messages: reply ? [reply] : [] };
-  }
-  if (isTruncated) return undefined;
-  const carriers = carriersOf(value, table);
-  const arrived = firstArrival(carriers, read, table);
-  if (arrived) {
-    const crash = table.crashOf(read.node, arrived.arrivedMs, read.invokedAt);
-    const kind = crash ? "value-forgotten" : "value-ignored";
-    const atMs = crash?.fromMs ?? arrived.arrivedMs;
-    return { kind, crash, messages: [arrived], atMs };
-  }
-  const { values } = table;
-  const isInDoubt = values.messagesWith(value, values.doubtful).some((one) =>
-    one.dest === read.node && !table.acknowledges(one)
+function toEvidence({ addition, read }: Omission): ValueEvidence {
+  return {
+    node: read.node,
+    value: addition.value,
+    operations: [addition],
+    atMs: read.invokedAt,
+  };
+}
+
+function areAllCarriersKnown({ addition, read, table }: Omission): boolean {
+  const doubtful = table.values.findDoubtfulCarriers(addition.value);
+  const mayHaveReachedNode = doubtful.some((message) =>
+    message.dest === read.node && !table.acknowledges(message)
   );
-  if (!values.isClear || isInDoubt) return undefined;
-  return lossOf(carriers, read, subject) ??
-    fateWithoutLoss(carriers, add, read, subject);
+  return table.values.isClear && !mayHaveReachedNode;
 }
 
-/** Finds a node to which the value was lost, and not sent again in time. */
-function lossOf(
-  carriers: readonly TracedMessage[],
-  read: HistoryEntry,
-  subject: Subject,
-): Fate | undefined {
-  const toNode = carriers.filter(({ dest }) => dest === read.node);
-  // If nothing was sent to the node, the value may have been lost on its way there.
-  const sent = toNode.length > 0 ? toNode : carriers;
-  for (const [dest, group] of groupBy(sent, ({ dest }) => dest)) {
-    const retry = group.find(({ lost }) => lost === undefined);
-    const lost = retry ? group.slice(0, group.indexOf(retry)) : group;
-    if (isStore(dest) || lost.length === 0) continue;
-    const isLate = retry && read.final && dest === read.node &&
-      retry.sentMs - lost.at(-1)!.sentMs >= STOPPED_MS;
-    if (retry && !isLate) continue;
+/** Recognizes a read that returned "7" instead of 7. */
+function explainAsString(omission: Omission): ValueAsString | undefined {
+  const { addition: { value }, read, table } = omission;
+  if (typeof value !== "number" || !Array.isArray(read.result)) {
+    return undefined;
+  }
+  if (!read.result.includes(`${value}`)) return undefined;
+  const reply = table.replyTo(read);
+  const messages = reply ? [reply] : [];
+  return { ...toEvidence(omission), kind: "value-as-string", messages };
+}
+
+/** Recognizes a node that had received the value before the read. */
+function explainAsDropped(
+  omission: Omission,
+  carriers: Carriers,
+): SentValue | undefined {
+  const { read, table } = omission;
+  const arrival = findArrivalBefore(read, carriers, table);
+  if (arrival === undefined) return undefined;
+  const crash = table.findCrash(read.node, arrival.arrivedMs, read.invokedAt);
+  return {
+    ...toEvidence(omission),
+    kind: crash ? "value-forgotten" : "value-ignored",
+    crash,
+    messages: [arrival],
+    atMs: crash?.fromMs ?? arrival.arrivedMs,
+  };
+}
+
+/** Finds a node to which the value was sent, lost, and not sent again in time. */
+function explainAsLost(
+  omission: Omission,
+  carriers: Carriers,
+): SentValue | undefined {
+  const { read, table } = omission;
+  const toReader = carriers.filter(({ dest }) => dest === read.node);
+  // If nothing was sent to the reading node, an earlier hop may have been lost.
+  const suspects = toReader.length > 0 ? toReader : carriers;
+  for (const [node, tries] of groupBy(suspects, ({ dest }) => dest)) {
+    const retry = tries.find(({ lost }) => lost === undefined);
+    const lost = retry ? tries.slice(0, tries.indexOf(retry)) : tries;
+    if (isStore(node) || !isNonEmpty(lost)) continue;
+    if (retry && !isOverdue(retry, lastItem(lost), read)) continue;
     return {
+      ...toEvidence(omission),
       kind: "value-lost",
-      node: dest,
+      node,
       messages: lost,
-      atMs: lost[0]!.sentMs,
+      atMs: lost[0].sentMs,
       retriedMs: retry?.sentMs,
-      remedy: remedyForLoss(lost, retry, subject),
+      remedy: remedyForLoss({ lost, retry, readMs: read.invokedAt }, table),
     };
   }
   return undefined;
 }
 
-/** The value was still spreading, another node has dropped it, or nobody sent it to the node. */
-function fateWithoutLoss(
-  carriers: readonly TracedMessage[],
-  add: HistoryEntry,
+/** Whether a retry missed its receiver's final read because of a long pause. */
+function isOverdue(
+  retry: TracedMessage,
+  lastLost: TracedMessage,
   read: HistoryEntry,
-  subject: Subject,
-): Fate | undefined {
-  const { table, history } = subject;
-  const lastMs =
-    carriers.findLast((one) =>
-      one === table.values.firstAt(one.dest, add.value)
-    )?.sentMs ?? -Infinity;
-  const isSpreading = carriers.some(({ dest }) => dest === read.node) ||
-    lastMs > read.invokedAt - SPREADING_MS &&
-      lastMs > add.invokedAt + SPREADING_MS;
-  // An ordinary read counts only if no final one succeeded. It may well be too early for the value.
+): boolean {
+  return read.final && retry.dest === read.node &&
+    retry.sentMs - lastLost.sentMs >= STOPPED_MS;
+}
+
+/** Explains a value that didn't reach the node in time, although no loss is to blame. */
+function explainAsStuck(
+  omission: Omission,
+  carriers: Carriers,
+): MissingValue | undefined {
+  const { addition, read, table } = omission;
+  const isSpreading = isStillSpreading(omission, carriers);
+  // Only a final read leaves values time to spread. Any other may be too early.
   if (isSpreading && !read.final) return undefined;
-  const crash = table.crashOf(add.node, 0, read.invokedAt);
-  const mustKeep = add.status === "ok" && !crash && carriers.length === 1;
-  // A node can't pass on a value that it has dropped.
-  const dropped = history.find((one) =>
-    one.final && (one.node !== add.node || mustKeep) &&
-    Array.isArray(one.result) &&
-    !contains(one.result, add.value) && firstArrival(carriers, one, table)
-  );
-  if (dropped) {
-    const cause = missingValue({ ...subject, operations: [dropped] });
-    return cause && { ...cause, operations: [add, dropped] };
+  const dropped = explainAsDroppedElsewhere(omission, carriers);
+  if (dropped) return dropped;
+  if (!isSpreading && mayHaveHiddenCarrier(addition, read.node, table)) {
+    return undefined;
   }
-  if (!isSpreading && mayHide(add, read.node, table)) return undefined;
   return {
+    ...toEvidence(omission),
     kind: isSpreading ? "value-spreading" : "value-not-sent",
     messages: carriers.slice(1),
-    crash,
+    crash: table.findCrash(addition.node, 0, read.invokedAt),
     remedy: isSpreading ? remedyForDelay(carriers, table) : undefined,
   };
 }
 
-/**
- * @param lost The lost messages with a value, to one node.
- * @param retry A later one, which came too late.
- */
-function remedyForLoss(
-  lost: readonly TracedMessage[],
-  retry: TracedMessage | undefined,
-  subject: Subject,
-): Remedy | undefined {
-  const { table, operations: [read] } = subject;
-  const { src, sentMs } = lost.at(-1)!;
-  if (table.disturbs(src, sentMs)) return undefined;
-  if (retry) {
-    const isRepeat = lost.some((one) => one.src === retry.src);
-    return isRepeat ? remedyForLateTry(retry, table) : undefined;
-  }
-  const tries = lost.filter((one) => one.src === src);
-  if (tries.length > 1) {
-    return remedyForLastTry(tries, read!.invokedAt, table);
-  }
-  // A reply to another message may have cancelled the first retry by mistake,
-  // so some lost message must have stayed without one.
-  const alike = table.internal.filter(({ lost, body }) =>
-    lost !== undefined && body.type === tries[0]!.body.type
+function isStillSpreading(
+  { addition, read, table }: Omission,
+  carriers: Carriers,
+): boolean {
+  if (carriers.some(({ dest }) => dest === read.node)) return true;
+  const lastToNewNode = carriers.findLast((message) =>
+    message === table.values.firstArrivalAt(message.dest, addition.value)
   );
-  const firsts = [...groupBy(alike, linkOf).values()].map(([first]) => first!);
-  // Other requests may be retries that have lost their value.
-  const asksMore = table.internal.some((one) =>
-    table.isRequest(one) && one.body.type !== tries[0]!.body.type
-  );
-  const hadTime = [tries[0]!, ...asksMore ? [] : firsts].some((one) =>
-    read!.invokedAt - one.sentMs >= STOPPED_MS &&
-    !table.disturbs(one.src, one.sentMs) &&
-    !precedesReply(one, FIRST_RETRY_MS, table)
-  );
-  return hadTime && !repeatsValues(table) ? { kind: "repeat" } : undefined;
+  if (lastToNewNode === undefined) return false;
+  return lastToNewNode.sentMs > addition.invokedAt + SPREADING_MS &&
+    lastToNewNode.sentMs > read.invokedAt - SPREADING_MS;
 }
 
-/** Whether any node sent any value to the same peer twice. */
-function repeatsValues(table: MessageTable): boolean {
-  const sent = new Map<string, TracedMessage>();
-  return table.values.found.some(({ cells }) =>
-    cells.some(({ message, parts }) =>
-      isBetweenNodes(message) && !table.acknowledges(message) &&
-      parts.some((rank) => {
-        const key = `${linkOf(message)} ${rank}`;
-        if (!sent.has(key)) sent.set(key, message);
-        return sent.get(key) !== message;
-      })
-    )
+/** Finds another node that received the value and dropped it, and so couldn't pass it on. */
+function explainAsDroppedElsewhere(
+  { addition, read, table }: Omission,
+  carriers: Carriers,
+): MissingValue | undefined {
+  // The client's node is to blame only if it acknowledged the value, passed it
+  // on to nobody, and didn't crash.
+  const mayBlameOrigin = addition.status === "ok" && carriers.length === 1 &&
+    !table.findCrash(addition.node, 0, read.invokedAt);
+  const incompleteReads = table.history.filter(({ final, result }) =>
+    final && Array.isArray(result) && !contains(result, addition.value)
   );
-}
-
-/** Finds a node that kept a value for long, and for longer than its message then travelled. */
-function remedyForDelay(
-  carriers: readonly TracedMessage[],
-  table: MessageTable,
-): Remedy | undefined {
-  const bySender = groupBy(carriers.filter(isBetweenNodes), ({ src }) => src);
-  for (const [node, [first]] of bySender) {
-    const gotMs = carriers.filter(({ dest }) => dest === node)
-      .reduce((ms, { arrivedMs }) => Math.min(ms, arrivedMs), Infinity);
-    const { sentMs, arrivedMs, request } = first!;
-    const ms = sentMs - gotMs;
-    // A node that is polled can't answer before it is asked.
-    if (request !== undefined || table.disturbs(node, gotMs)) continue;
-    if (ms >= Math.max(KEPT_MS, arrivedMs - sentMs)) {
-      return { kind: "send-sooner", node, ms };
-    }
+  for (const otherRead of incompleteReads) {
+    if (otherRead.node === addition.node && !mayBlameOrigin) continue;
+    const omission = { addition, read: otherRead, table };
+    const dropped = explainAsDropped(omission, carriers);
+    if (dropped === undefined) continue;
+    const cause = explainAsString(omission) ?? dropped;
+    return { ...cause, operations: [addition, otherRead] };
   }
   return undefined;
-}
-
-/** Whether a value may have another form: within a text to a node, or in any data if no values were found. */
-function mayHide(
-  add: HistoryEntry,
-  node: string,
-  table: MessageTable,
-): boolean {
-  const isPlain = table.values.found.length > 0;
-  return table.internal.some((one) => {
-    const { dest, body, sentMs } = one;
-    if (sentMs < add.invokedAt || body.type === "error") return false;
-    const parts = Object.values(table.payloadOf(one)).flat();
-    if (!isPlain && isBetweenNodes(one)) return parts.length > 0;
-    return dest === node &&
-      parts.some((part) =>
-        (!isPlain || !isNumber(part)) &&
-        canonical(part).split(/[^\w.-]+/).includes(`${add.value}`)
-      );
-  });
-}
-
-/** Returns the request that added a value, and the messages that pass it on. An acknowledgement may only echo it. */
-function carriersOf(value: unknown, table: MessageTable): TracedMessage[] {
-  const links = new Set<string>();
-  return [...table.values.carriersOf(value)].filter((one) => {
-    links.add(linkOf(one));
-    const isReturned = links.has(linkOf({ src: one.dest, dest: one.src }));
-    return !(isReturned && isBetweenNodes(one) && table.acknowledges(one)) ||
-      table.crashOf(one.dest, 0, one.sentMs);
-  });
-}
-
-/** Returns the first of some messages to reach a node before a read. After a restart, a later one is the first again. */
-function firstArrival(
-  messages: readonly TracedMessage[],
-  { node, invokedAt }: HistoryEntry,
-  table: MessageTable,
-): TracedMessage | undefined {
-  const arrived = messages.filter(({ dest, arrivedMs }) =>
-    dest === node && arrivedMs <= invokedAt
-  )
-    .sort(byArrival);
-  const last = arrived.at(-1);
-  return arrived.find(({ arrivedMs }) =>
-    !table.crashOf(node, arrivedMs, last!.arrivedMs)
-  ) ?? last;
 }

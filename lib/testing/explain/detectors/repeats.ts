@@ -1,161 +1,104 @@
-/** Reads from the copies of a message how its sender repeats it, and what it should change. */
+/** Chooses the advice for a node that sends the same message too often. */
 import { canonical } from "../../../util/canonical.ts";
 import { ErrorCode } from "../../../util/errors.ts";
-import { isClient, isStore, type TracedMessage } from "../messages/message.ts";
+import { lastItem, type NonEmpty } from "../../../util/non_empty.ts";
+import { isStore, type TracedMessage } from "../messages/message.ts";
 import type { MessageTable } from "../messages/table.ts";
 import type { Remedy } from "./cause.ts";
+import {
+  computeQuartiles,
+  findSteadyInterval,
+  isSentRightAfter,
+} from "./intervals.ts";
 
-/** A node that hasn't repeated a message for this long has stopped, in ms, */
-export const STOPPED_MS = 5000;
-/** unless its next wait may still last. A wait grows by at most this factor. */
-const MAX_BACKOFF = 3;
-/** A message that leaves this soon after an input reacts to it, in ms. */
-const REACTION_MS = 20;
-/** In a steady interval, the middle half of the gaps differ by less than this share. */
-const JITTER = 0.25;
-/** An interval below this is short, in ms. */
-const SHORT_MS = 50;
-/** Fewer copies, or copies within a shorter time in ms, show no interval. */
+/** An interval below this is too short even for retries that get no reply. */
+const SHORT_INTERVAL_MS = 50;
+/** Fewer copies than this show no pattern. */
 const MIN_COPIES = 5;
+/** Copies that are all sent within a shorter time may be a single burst. */
 const MIN_SPAN_MS = 250;
 
-function gapsOf(copies: readonly TracedMessage[]): number[] {
-  return copies.slice(1).map(({ sentMs }, i) => sentMs - copies[i]!.sentMs);
-}
+/** The equal messages from one node to one receiver, in the order of sending. */
+type Copies = Readonly<NonEmpty<TracedMessage>>;
 
-function quartilesOf(numbers: readonly number[]): [number, number, number] {
-  const sorted = numbers.toSorted((a, b) => a - b);
-  const at = (share: number) => sorted[Math.floor(sorted.length * share)] ?? 0;
-  return [at(0.25), at(0.5), at(0.75)];
-}
-
-/** Returns the time between the copies on one link, in ms, if it is steady. */
-export function intervalOf(
-  copies: readonly TracedMessage[],
-): number | undefined {
-  const [short, median, long] = quartilesOf(gapsOf(copies));
-  return long - short < JITTER * median ? median : undefined;
-}
-
-/** @param copies The copies on one link of a message that is sent too often. */
+/** Returns a remedy if the copies show why the node repeats its message. */
 export function remedyForRepeats(
-  copies: readonly TracedMessage[],
+  copies: Copies,
   table: MessageTable,
 ): Remedy | undefined {
-  const { src: node, dest, body } = copies[0]!;
-  if (copies.length < MIN_COPIES || table.acknowledges(copies[0]!)) {
-    return undefined;
-  }
-  if (isStore(dest)) {
+  const [first] = copies;
+  if (copies.length < MIN_COPIES || table.acknowledges(first)) return undefined;
+  if (isStore(first.dest)) {
     return isStaleCas(copies, table) ? { kind: "read-again" } : undefined;
   }
-  const everyMs = intervalOf(copies);
-  // Fewer repeats would only hide an error.
-  const fails = table.errorOf(copies[0]!);
-  if (everyMs === undefined || fails || mayBeForwarded(copies, table)) {
-    return undefined;
-  }
-  // The gaps within a burst are no timer's.
-  const spanMs = copies.at(-1)!.sentMs - copies[0]!.sentMs;
-  if (spanMs < MIN_SPAN_MS || spanMs > 2 * everyMs * copies.length) {
-    return undefined;
-  }
-  const roundTripMs = ({ reply, sentMs }: TracedMessage) =>
-    (table.at(reply)?.arrivedMs ?? Infinity) - sentMs;
-  const [, replyMs] = quartilesOf(copies.map(roundTripMs));
+  // If the request fails, repeating it less often would only hide the error.
+  if (table.errorOf(first)) return undefined;
+  const everyMs = findTimerInterval(copies);
+  if (everyMs === undefined || mayBeForwarded(copies, table)) return undefined;
+  return remedyForTimer(copies, everyMs, table);
+}
+
+/** Returns the interval of the timer that sends the copies, if a timer does. */
+function findTimerInterval(copies: Copies): number | undefined {
+  const intervalMs = findSteadyInterval(copies);
+  if (intervalMs === undefined) return undefined;
+  // Bursts have steady gaps, too, but those cover less than half of the time.
+  const spanMs = lastItem(copies).sentMs - copies[0].sentMs;
+  const hasLongPauses = intervalMs * copies.length < spanMs / 2;
+  return spanMs < MIN_SPAN_MS || hasLongPauses ? undefined : intervalMs;
+}
+
+function remedyForTimer(
+  copies: Copies,
+  everyMs: number,
+  table: MessageTable,
+): Remedy | undefined {
+  const [first, second] = copies;
+  const node = first.src;
+  const roundTripsMs = copies.map(({ reply, sentMs }) =>
+    (table.at(reply)?.arrivedMs ?? Infinity) - sentMs
+  );
+  const replyMs = computeQuartiles(roundTripsMs).median;
   const isAnswered = replyMs < Infinity;
   if (isAnswered && everyMs <= replyMs) {
     return { kind: "wait-for-reply", node, everyMs, replyMs };
   }
-  // A retry with the same `msg_id` hides which copy a reply belongs to.
-  const hasOwnIds = copies[1]!.body.msg_id !== body.msg_id;
-  return isAnswered && hasOwnIds || everyMs < SHORT_MS
-    ? { kind: "repeat-less", node, everyMs, isAnswered }
-    : undefined;
+  // If the copies share a `msg_id`, it is unclear which one a reply answers.
+  const hasFreshIds = second?.body.msg_id !== first.body.msg_id;
+  const ignoresReplies = isAnswered && hasFreshIds;
+  if (ignoresReplies || everyMs < SHORT_INTERVAL_MS) {
+    return { kind: "repeat-less", node, everyMs, isAnswered };
+  }
+  return undefined;
 }
 
-/** Whether the last copies each left just after an equal message had arrived, as in a circle. */
-function mayBeForwarded(
-  copies: readonly TracedMessage[],
-  table: MessageTable,
-): boolean {
-  const content = table.contentOf(copies[0]!);
-  return copies.slice(-MIN_COPIES).every(({ src, sentMs }) =>
-    table.internal.some((one) =>
-      one.dest === src && one.arrivedMs <= sentMs &&
-      sentMs < one.arrivedMs + REACTION_MS && table.contentOf(one) === content
+/** Whether each of the last copies left just after an equal message had arrived. */
+function mayBeForwarded(copies: Copies, table: MessageTable): boolean {
+  const content = table.contentOf(copies[0]);
+  return copies.slice(-MIN_COPIES).every((copy) =>
+    table.internal.some((input) =>
+      isSentRightAfter(copy, input) && table.contentOf(input) === content
     )
   );
 }
 
-/** Whether a failing `cas` rests on one old read. A `cas` that waits for a lock rests on none. */
-function isStaleCas(
-  copies: readonly TracedMessage[],
-  table: MessageTable,
-): boolean {
-  const { src, dest, body, m } = copies[0]!;
-  if (table.errorOf(copies[0]!)?.["code"] !== ErrorCode.preconditionFailed) {
-    return false;
-  }
-  const key = canonical(body["key"]);
-  const reads = table.messages.filter((one) =>
-    one.src === src && one.dest === dest && one.body.type === "read" &&
-    one.m < copies.at(-1)!.m && canonical(one.body["key"]) === key
-  );
-  const later = reads.filter((one) => one.m > m).length;
-  return later < reads.length && 2 * later < copies.length;
-}
-
-/** Whether the sender of a lost message got a reply to another one from the same peer within some ms. */
-export function precedesReply(
-  { src, dest, sentMs }: TracedMessage,
-  withinMs: number,
-  table: MessageTable,
-): boolean {
-  return table.messages.some((one) =>
-    one.src === dest && one.dest === src && table.acknowledges(one) &&
-    one.body.type !== "error" &&
-    sentMs <= one.arrivedMs && one.arrivedMs <= sentMs + withinMs
-  );
-}
-
 /**
- * @param tries Two or more lost messages with the same value, on one link.
- * @param untilMs The time until which no other one followed.
+ * Whether a node read a key, and then repeated a failing `cas` mostly without
+ * reading again. This excludes a `cas` that waits for a lock, which follows no read.
  */
-export function remedyForLastTry(
-  tries: readonly TracedMessage[],
-  untilMs: number,
-  table: MessageTable,
-): Remedy | undefined {
-  const { src: node, sentMs, body: { type } } = tries.at(-1)!;
-  const gapMs = gapsOf(tries).reduce((a, b) => Math.max(a, b));
-  if (untilMs - sentMs < Math.max(STOPPED_MS, MAX_BACKOFF * gapMs)) {
-    return undefined;
-  }
-  const followsOtherReply = precedesReply(tries.at(-1)!, gapMs, table);
-  return {
-    kind: "keep-repeating",
-    node,
-    tries: tries.filter(({ body }) => body.type === type).length,
-    followsOtherReply,
-  };
-}
+function isStaleCas(copies: Copies, table: MessageTable): boolean {
+  const [first] = copies;
+  const last = lastItem(copies);
+  const code = table.errorOf(first)?.["code"];
+  if (code !== ErrorCode.preconditionFailed) return false;
 
-/** @param retry The repeat of a lost message, which came too late. */
-export function remedyForLateTry(
-  retry: TracedMessage,
-  table: MessageTable,
-): Remedy | undefined {
-  const { src: node, sentMs } = retry;
-  const input = table.messages.find(({ src, dest, arrivedMs }) =>
-    isClient(src) && dest === node && arrivedMs <= sentMs &&
-    sentMs < arrivedMs + REACTION_MS
-  );
-  if (input === undefined) return undefined;
-  const last = table.messages.findLast((one) =>
-    one.src === node && one.sentMs < input.arrivedMs
-  );
-  const ms = input.arrivedMs - (last?.sentMs ?? Infinity);
-  return ms >= STOPPED_MS ? { kind: "repeat-on-timer", node, ms } : undefined;
+  const key = canonical(first.body["key"]);
+  const reads = table.messages
+    .filter(({ src, dest }) => src === first.src && dest === first.dest)
+    .filter(({ body }) =>
+      body.type === "read" && canonical(body["key"]) === key
+    );
+  const hasReadBefore = reads.some(({ m }) => m <= first.m);
+  const readsInLoop = reads.filter(({ m }) => first.m < m && m < last.m);
+  return hasReadBefore && readsInLoop.length < copies.length / 2;
 }

@@ -1,18 +1,52 @@
-/** Recognizes ids that have passed through a float. */
+/** Recognizes unique ids that lost their last digits by passing through a float. */
 import type { HistoryEntry } from "../../checkers/history.ts";
+import type { Subject } from "../messages/subject.ts";
+import type { RoundedId } from "./cause.ts";
 
-/** A printed float has about this many digits before its zeros. A clock in ms has fewer. */
+/**
+ * A printed float has about this many significant digits. An id from a clock
+ * that counts whole ms may also end in zeros, but has fewer digits before them.
+ */
 const FLOAT_DIGITS = 16;
+const TRAILING_ZEROS = /0+$/;
 
-/** Whether an id is too large for a float, and all such ids look like printed floats. */
+/**
+ * Whether an id is too large for a float, and all such ids look like printed
+ * floats. For example, a float prints 1234567890123456789 as 1234567890123456800.
+ */
 export function isRounded(
   id: unknown,
   history: readonly HistoryEntry[],
 ): boolean {
+  // The history has a bigint for each integer that a number could round.
   if (typeof id !== "bigint") return false;
-  const large = history.flatMap(({ result }) =>
-    typeof result === "bigint" ? `${result}` : []
-  );
-  return large.every((text) => `${Number(text)}` === text) &&
-    large.some((text) => text.replace(/0+$/, "").length >= FLOAT_DIGITS);
+  const largeIds = history
+    .filter(({ result }) => typeof result === "bigint")
+    .map(({ result }) => `${result}`);
+  return largeIds.every(isPrintedFloat) && largeIds.some(hasFullPrecision);
+}
+
+function isPrintedFloat(digits: string): boolean {
+  return `${Number(digits)}` === digits;
+}
+
+function hasFullPrecision(digits: string): boolean {
+  return digits.replace(TRAILING_ZEROS, "").length >= FLOAT_DIGITS;
+}
+
+/** Finds a duplicate id that seems to be rounded. */
+export function findRoundedId(
+  { problem, operations: [duplicate, original], history }: Subject,
+): RoundedId | undefined {
+  if (problem.kind !== "duplicate" || !duplicate) return undefined;
+  if (!isRounded(duplicate.result, history)) return undefined;
+  // The ids of different nodes may have been equal even before the rounding.
+  const isSameNode = duplicate.node === original?.node;
+  return {
+    kind: "rounded-id",
+    node: duplicate.node,
+    atMs: duplicate.invokedAt,
+    messages: [],
+    remedy: isSameNode ? { kind: "id-as-string" } : undefined,
+  };
 }

@@ -1,126 +1,178 @@
-/** Splits messages into fields, so that each field can be judged by all its values, whatever its name and depth. */
+/**
+ * Splits the bodies of messages into fields, like the columns of a table. Each
+ * field can then be judged by all its values, whatever its name and depth.
+ *
+ * For example, `{ type: "gossip", round: 1, news: { n1: [4, 5, 6, 7, 8] } }`
+ * contributes a cell to each of three fields:
+ *
+ *     path                       parts
+ *     [".round"]                 [1]
+ *     [".news", "keys"]          ["n1"]
+ *     [".news", "values", "[]"]  [4, 5, 6, 7, 8]
+ */
 import { canonical } from "../../../util/canonical.ts";
+import { getOrInsert } from "../../../util/get_or_insert.ts";
 import { addToGroup, groupBy } from "../../../util/group_by.ts";
+import type { NonEmpty } from "../../../util/non_empty.ts";
 import { labelOf, linkOf, type TracedMessage } from "./message.ts";
 import { HEADER_FIELDS, isCollection } from "./relevance.ts";
 
-/** Deeper parts of a body are not split. */
+/** A field whose path is longer than this is not split any further. */
 const MAX_DEPTH = 12;
-/** An object with more keys than this is a map. */
+/** Beyond this many different keys, an object is treated as a map. */
 const MAX_KEYS = 64;
-/** Lists that all have the same length, up to this one, may be tuples. */
-const MAX_TUPLE = 4;
+/** A longer list is never treated as a tuple. */
+const MAX_TUPLE_LENGTH = 4;
+/** The step for parts that can't be split, and so keep their path. */
+const NO_STEP = "";
 
-/** The parts that one message has in a field. */
+/** The parts of one message's body that belong to a field. */
 export interface Cell<Part = unknown> {
   message: TracedMessage;
   parts: Part[];
 }
 
-/** A place in the bodies of one type. */
+/** A place in the bodies of all messages of one type. */
 export interface Field {
   type: string;
-  /** Its steps: ".name", "[]" for a list's items, and "keys" and "values" for a map's. */
+  /**
+   * The steps from the body to the field: ".name" for a property, ".0" for an
+   * item of a tuple, "[]" for all items of a list, "keys" or "values" for a map.
+   */
   path: readonly string[];
-  cells: Cell[];
+  /** A cell for each message that has the field, in the order of sending. */
+  cells: NonEmpty<Cell>;
 }
 
-type Steps = Map<string, Cell[]>;
+/** Tells data, such as a node's id, from the structure around it. */
+type DataTest = (part: unknown) => boolean;
+type CellsByStep = Map<string, NonEmpty<Cell>>;
 
-/** @param isData Whether a key or a collection is data, such as a node's id, and no structure. */
-export function fieldsOf(
+/**
+ * Returns the innermost fields of some messages, grouped by type.
+ *
+ * @param isData A collection that is data stays whole, and an object whose keys
+ * are data is a map.
+ */
+export function splitIntoFields(
   messages: readonly TracedMessage[],
-  isData: (part: unknown) => boolean,
+  isData: DataTest,
 ): Field[] {
-  const isNested = (part: unknown) => isCollection(part) && !isData(part);
-  const split = (field: Field): Field[] => {
-    const { type, path, cells } = field;
-    if (
-      path.length > MAX_DEPTH ||
-      !cells.some(({ parts }) => parts.some(isNested))
-    ) return [field];
-    return [...stepsOf(field, isData)].flatMap(([step, cells]) =>
-      split({ type, path: step ? [...path, step] : path, cells })
-    );
-  };
-  return [...groupBy(messages, ({ body }) => labelOf(body))].flatMap(
-    ([type, all]) => {
-      const cells = all.map((message) => ({ message, parts: [message.body] }));
-      return split({ type, path: [], cells });
-    },
+  const bodies = messages.map((message) => ({
+    message,
+    parts: [message.body],
+  }));
+  const byType = groupBy(bodies, ({ message }) => labelOf(message.body));
+  return [...byType].flatMap(([type, cells]) =>
+    splitField({ type, path: [], cells }, isData)
   );
 }
 
-/** Returns the cells one step further in. Plain parts stay at the step "". */
-function stepsOf(
-  { path, cells }: Field,
-  isData: (part: unknown) => boolean,
-): Steps {
-  const steps: Steps = new Map();
+function splitField(field: Field, isData: DataTest): Field[] {
+  const { type, path, cells } = field;
+  const isNested = (part: unknown) => isCollection(part) && !isData(part);
+  const hasNestedParts = cells.some(({ parts }) => parts.some(isNested));
+  if (!hasNestedParts || path.length > MAX_DEPTH) return [field];
+
+  return [...splitOneLevel(field, isData)].flatMap(([step, innerCells]) => {
+    const innerPath = step === NO_STEP ? path : [...path, step];
+    return splitField({ type, path: innerPath, cells: innerCells }, isData);
+  });
+}
+
+function splitOneLevel({ path, cells }: Field, isData: DataTest): CellsByStep {
+  const steps: CellsByStep = new Map();
+  // Short lists can be ambiguous, and are then split in both ways.
   const isTuple = mayBeTuples(cells);
-  const isList = !isTuple || !path.includes("[]") && mayBeBatches(cells);
-  const putItems = (message: TracedMessage, list: unknown[]) => {
-    if (isTuple) list.forEach((one, i) => put(steps, `.${i}`, message, [one]));
-    if (isList) put(steps, "[]", message, list.slice());
-  };
-  const putEntries = (message: TracedMessage, object: object) => {
-    for (const key in object) {
-      if (path.length === 0 && HEADER_FIELDS.includes(key)) continue;
-      const inner = object[key as keyof object];
-      // A number for each node, as in a vector clock, is a field of its own.
-      const isItem = isNumber(key) || isData(key) && !isNumber(inner);
-      const isEntry = !steps.has(`.${key}`) &&
-        (isItem || steps.size > MAX_KEYS);
-      if (isEntry) put(steps, "keys", message, [key]);
-      put(steps, isEntry ? "values" : `.${key}`, message, [inner]);
+  const isList = !isTuple || (!path.includes("[]") && mayBeBatches(cells));
+
+  function addItems(message: TracedMessage, items: unknown[]): void {
+    if (isTuple) {
+      items.forEach((item, i) => addParts(steps, `.${i}`, message, [item]));
     }
-  };
+    if (isList) addParts(steps, "[]", message, items.slice());
+  }
+
+  function addEntries(message: TracedMessage, object: object): void {
+    for (const [key, value] of Object.entries(object)) {
+      if (path.length === 0 && HEADER_FIELDS.includes(key)) continue;
+      if (isMapEntry(key, value)) {
+        addParts(steps, "keys", message, [key]);
+        addParts(steps, "values", message, [value]);
+      } else {
+        addParts(steps, `.${key}`, message, [value]);
+      }
+    }
+  }
+
+  function isMapEntry(key: string, value: unknown): boolean {
+    if (steps.has(`.${key}`)) return false;
+    if (isNumeric(key) || steps.size > MAX_KEYS) return true;
+    // In a vector clock such as `{ n1: 3 }`, each node's number is its own field.
+    return isData(key) && !isNumeric(value);
+  }
+
   for (const { message, parts } of cells) {
     for (const part of parts) {
-      if (!isCollection(part) || isData(part)) put(steps, "", message, [part]);
-      else if (Array.isArray(part)) putItems(message, part);
-      else putEntries(message, part);
+      if (!isCollection(part) || isData(part)) {
+        addParts(steps, NO_STEP, message, [part]);
+      } else if (Array.isArray(part)) {
+        addItems(message, part);
+      } else {
+        addEntries(message, part);
+      }
     }
   }
   return steps;
 }
 
-/** Adds parts to a message's cell at a step. A new cell keeps the list. */
-function put(
-  steps: Steps,
+/** Adds parts to a message's cell at a step. Takes ownership of `parts`. */
+function addParts(
+  steps: CellsByStep,
   step: string,
   message: TracedMessage,
   parts: unknown[],
 ): void {
   if (parts.length === 0) return;
-  const last = steps.get(step)?.at(-1);
-  if (last?.message !== message) addToGroup(steps, step, { message, parts });
-  else for (const part of parts) last.parts.push(part);
+  const lastCell = steps.get(step)?.at(-1);
+  if (lastCell?.message === message) {
+    for (const part of parts) lastCell.parts.push(part);
+  } else {
+    addToGroup(steps, step, { message, parts });
+  }
 }
 
-/** Whether all parts are short lists of one length. */
-function mayBeTuples(cells: readonly Cell[]): boolean {
-  const lengthOf = (part: unknown) => Array.isArray(part) ? part.length : 0;
-  const length = lengthOf(cells[0]!.parts[0]);
-  return length > 1 && length <= MAX_TUPLE &&
-    cells.every(({ parts }) => parts.every((one) => lengthOf(one) === length));
+/** Whether all parts are short lists of the same length. */
+function mayBeTuples(cells: NonEmpty<Cell>): boolean {
+  const [first] = cells[0].parts;
+  if (!Array.isArray(first)) return false;
+  if (first.length < 2 || first.length > MAX_TUPLE_LENGTH) return false;
+  const hasSameLength = (part: unknown) =>
+    Array.isArray(part) && part.length === first.length;
+  return cells.every(({ parts }) => parts.every(hasSameLength));
 }
 
-/** Whether lists of one length are either equal or disjoint on each link. Tuples with a counter or a constant overlap. */
+/**
+ * Whether the lists that one node sends to another are either equal or
+ * disjoint, like the batches `[1, 2]` and `[3, 4]`. Tuples tend to overlap,
+ * like `["add", 1]` and `["add", 2]`.
+ */
 function mayBeBatches(cells: readonly Cell[]): boolean {
-  const batches = new Map<string, string>();
-  return cells.every(({ message, parts: [list] }) => {
-    const items = (list as unknown[]).map(canonical).sort();
-    return items.every((item) => {
+  const batchByItem = new Map<string, string>();
+  for (const { message, parts: [list] } of cells) {
+    if (!Array.isArray(list)) return false;
+    const items = list.map(canonical).sort();
+    const batch = items.join();
+    for (const item of items) {
       const key = `${linkOf(message)} ${item}`;
-      if (!batches.has(key)) batches.set(key, items.join());
-      return batches.get(key) === items.join();
-    });
-  });
+      if (getOrInsert(batchByItem, key, () => batch) !== batch) return false;
+    }
+  }
+  return true;
 }
 
-/** Numbers may be written as text. Keys of JSON objects must be. */
-export function isNumber(part: unknown): boolean {
-  return typeof part === "number" || typeof part === "bigint" ||
-    typeof part === "string" && /^\d+$/.test(part);
+/** Whether a value is a number, or a string of digits such as a key in JSON. */
+export function isNumeric(value: unknown): boolean {
+  if (typeof value === "string") return /^\d+$/.test(value);
+  return typeof value === "number" || typeof value === "bigint";
 }

@@ -1,4 +1,4 @@
-/** The key and the values that a problem is about, and the operations that wrote them. */
+/** Finds the values that a failed check is about, and the operations that wrote them. */
 import type { HistoryEntry } from "../../checkers/history.ts";
 import { canonical } from "../../../util/canonical.ts";
 import { holds } from "./relevance.ts";
@@ -7,27 +7,34 @@ import type { Subject } from "./subject.ts";
 /** The operations that store values under a key. */
 const WRITES: readonly string[] = ["send", "txn"];
 
-/** Returns the wrong or missing values. Of two lists, these are the first elements that differ. */
-export function wrongValuesOf(
-  { problem: { values = [] } }: Subject,
-): unknown[] {
-  const [one, other] = values;
-  if (!Array.isArray(one) || !Array.isArray(other)) {
-    return values.slice(0, 2).filter((value) => value != null);
+/**
+ * Returns up to two values that are wrong or missing. If the problem compares
+ * two lists, these are the first items that differ: 2 and 3 for `[1, 2]` and
+ * `[1, 3]`.
+ */
+export function wrongValuesOf({ problem }: Subject): unknown[] {
+  const [first, second] = problem.values ?? [];
+  const wrongValues = Array.isArray(first) && Array.isArray(second)
+    ? findFirstDifference(first, second)
+    : [first, second];
+  return wrongValues.filter((value) => value !== undefined && value !== null);
+}
+
+/** Returns the first item of `a` that differs from its counterpart in `b`, and that counterpart. */
+function findFirstDifference(a: unknown[], b: unknown[]): unknown[] {
+  for (const [i, item] of a.entries()) {
+    if (canonical(item) !== canonical(b[i])) return [item, b[i]];
   }
-  const at = one.findIndex((value, i) =>
-    canonical(value) !== canonical(other[i])
-  );
-  return [one[at], other[at]].filter((value) => value != null);
+  return [];
 }
 
 /** Returns the operations that wrote the values on which two results disagree. */
 export function writersOf(subject: Subject): HistoryEntry[] {
-  const { problem: { kind, keys: [key] = [] }, history } = subject;
-  if (kind !== "disagreement" || key === undefined) return [];
-  return wrongValuesOf(subject).flatMap((value) =>
-    history.find(({ f, request }) =>
-      WRITES.includes(f) && holds(request, key, value)
-    ) ?? []
-  );
+  const { problem, history } = subject;
+  const key = problem.keys?.[0];
+  if (problem.kind !== "disagreement" || key === undefined) return [];
+  const writes = history.filter(({ f }) => WRITES.includes(f));
+  return wrongValuesOf(subject)
+    .map((value) => writes.find(({ request }) => holds(request, key, value)))
+    .filter((writer) => writer !== undefined);
 }

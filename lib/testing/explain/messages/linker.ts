@@ -1,84 +1,116 @@
-/** Pairs replies with their requests, message by message. */
+/**
+ * Pairs replies with their requests, message by message.
+ *
+ * The id 0 needs care. It is a valid `msg_id`, but Go also writes 0 for a field
+ * that was never set, so `in_reply_to: 0` alone doesn't make a message a reply.
+ */
 import type { TracedBody } from "../../trace/event.ts";
 import { isClient, type TracedMessage } from "./message.ts";
 
+/** A body with its sender and its receiver. */
 export type AddressedBody = Pick<TracedMessage, "src" | "dest" | "body">;
 
 /** A message, and the request that a {@linkcode Linker} has found for it. */
 export type Linked = AddressedBody & { request?: unknown };
 
-/** Whether a message is a reply. Go writes 0 for a missing id, so that counts only with a `request`. */
+type Id = number | bigint | string;
+
+/** Maelstrom reserves "error" and the types that end in "_ok" for replies. */
+const REPLY_TYPE = /_ok$|^error$/;
+
+/** Whether an id is neither missing nor one of Go's zero values, 0 and "". */
+export function isNonZeroId(id: unknown): boolean {
+  return Boolean(id);
+}
+
+/** Whether a message is linked to a request, or has a non-zero `in_reply_to`. */
 export function isReply(
   { body, request }: Pick<Linked, "body" | "request">,
 ): boolean {
-  return request !== undefined || Boolean(body.in_reply_to);
+  return request !== undefined || isNonZeroId(body.in_reply_to);
 }
 
-/** Whether a message has an id, and is no reply. */
+/** Whether a message has a `msg_id`, and is not itself a reply. */
 export function asksForReply(message: Linked): boolean {
   return message.body.msg_id != null && !isReply(message);
 }
 
-/** Whether a body has a type that Maelstrom reserves for replies. */
-function hasReplyType({ type }: TracedBody): boolean {
-  return /_ok$|^error$/.test(type);
-}
-
-/** Whether a message is a reply, or has the type of one. */
+/** Whether a message is a reply, or at least has the type of one. */
 export function isAnswer(message: Pick<Linked, "body" | "request">): boolean {
   return isReply(message) || hasReplyType(message.body);
 }
 
-/** Keeps a value for each request. Ids with the same text are equal, such as 1 and "1". */
-export class Linker<Value> {
-  /** Nested tables are several times as fast as one whose keys join both ends and the id. */
-  readonly #bySender = new Map<string, Map<string, Map<Id, Value>>>();
-  /** The types that had an `in_reply_to` of 0 without such a request. */
-  readonly #padded = new Set<string>();
+function hasReplyType({ type }: TracedBody): boolean {
+  return REPLY_TYPE.test(type);
+}
 
-  /** Reads the next message. Returns the value of the request that it answers, or else keeps `value` for it. */
+/** Stores a value for each request, and returns it when a reply comes. */
+export class Linker<Value> {
+  /**
+   * The values by sender, receiver and `msg_id`. Nested maps are several times
+   * as fast as one map with joined keys.
+   */
+  readonly #bySender = new Map<string, Map<string, Map<Id, Value>>>();
+  /**
+   * The types that have had `in_reply_to: 0` without a matching request. In
+   * their messages, the zero only means that the field is not set.
+   */
+  readonly #typesWithUnsetId = new Set<string>();
+
+  /**
+   * Reads the next message. For a reply, returns the value of its request. For
+   * a request, stores `value` unless that is `undefined`.
+   */
   add(message: AddressedBody, value: Value | undefined): Value | undefined {
     const { body } = message;
-    const request = this.#requestOf(message);
+    const request = this.#findRequest(message);
     if (value !== undefined && !isReply({ body, request })) {
       this.set(message, value);
     }
     return request;
   }
 
-  /** Returns the value of the last request with the same ends and `msg_id`. */
+  /** Returns the value of the last request with the same sender, receiver and `msg_id`. */
   get({ src, dest, body }: AddressedBody): Value | undefined {
-    return this.#link(src, dest).get(keyOf(body.msg_id));
+    return this.#requestsBetween(src, dest).get(normalizeId(body.msg_id));
   }
 
-  set({ src, dest, body: { msg_id: id } }: AddressedBody, value: Value): void {
-    if (id != null) this.#link(src, dest).set(keyOf(id), value);
+  /** Stores the value for a request, unless it has no `msg_id`. */
+  set({ src, dest, body }: AddressedBody, value: Value): void {
+    if (body.msg_id == null) return;
+    this.#requestsBetween(src, dest).set(normalizeId(body.msg_id), value);
   }
 
-  #requestOf({ src, dest, body }: AddressedBody): Value | undefined {
+  #findRequest({ src, dest, body }: AddressedBody): Value | undefined {
     const { in_reply_to: id, type } = body;
-    // A client recognizes its id only as a number.
-    if (id == null || typeof keyOf(id) !== typeof id && isClient(dest)) {
-      return undefined;
-    }
-    const request = this.#link(dest, src).get(keyOf(id));
-    if (id || hasReplyType(body) || isClient(dest)) return request;
-    if (request === undefined) this.#padded.add(type);
-    return this.#padded.has(type) ? undefined : request;
+    if (id == null) return undefined;
+    const key = normalizeId(id);
+    const request = this.#requestsBetween(dest, src).get(key);
+    // A client doesn't accept "1" in reply to 1.
+    if (isClient(dest)) return key === id ? request : undefined;
+    if (isNonZeroId(id) || hasReplyType(body)) return request;
+
+    if (request === undefined) this.#typesWithUnsetId.add(type);
+    return this.#typesWithUnsetId.has(type) ? undefined : request;
   }
 
-  #link(src: string, dest: string): Map<Id, Value> {
+  #requestsBetween(src: string, dest: string): Map<Id, Value> {
     let byReceiver = this.#bySender.get(src);
-    if (!byReceiver) this.#bySender.set(src, byReceiver = new Map());
+    if (byReceiver === undefined) {
+      byReceiver = new Map();
+      this.#bySender.set(src, byReceiver);
+    }
     let byId = byReceiver.get(dest);
-    if (!byId) byReceiver.set(dest, byId = new Map());
+    if (byId === undefined) {
+      byId = new Map();
+      byReceiver.set(dest, byId);
+    }
     return byId;
   }
 }
 
-type Id = number | bigint | string;
-
-function keyOf(id: unknown): Id {
+/** Returns the same key for ids that have the same text, such as 1 and "1". */
+function normalizeId(id: unknown): Id {
   if (typeof id === "number" || typeof id === "bigint") return id;
   const text = `${id}`;
   return `${Number(text)}` === text ? Number(text) : text;

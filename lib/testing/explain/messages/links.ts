@@ -1,110 +1,125 @@
 /** The messages and faults of a trace, linked to each other. */
-import { type HistoryEntry, requestsOf } from "../../checkers/history.ts";
 import { SERVICES } from "../../../core/node/reply_limits.ts";
+import { type HistoryEntry, requestsOf } from "../../checkers/history.ts";
 import type { TracedBody, TraceEvent } from "../../trace/event.ts";
-import { groupBy } from "../../../util/group_by.ts";
-import { asksForReply, isAnswer, Linker } from "./linker.ts";
 import {
-  byArrival,
-  clientOf,
-  isBetweenNodes,
+  type DeliveryEvent,
+  type FaultEvent,
+  type HealEvent,
+  isEvent,
+  type SendEvent,
+} from "../../trace/known_event.ts";
+import { type ClientRequests, matchClientRequests } from "./client_requests.ts";
+import {
+  findAcknowledgementTypes,
+  findTypesWithoutIds,
+} from "./conventions.ts";
+import { asksForReply, isAnswer, isNonZeroId, Linker } from "./linker.ts";
+import {
   isClient,
   isInternal,
-  linkOf,
   type TracedFault,
   type TracedMessage,
 } from "./message.ts";
+import { isAtOrBefore } from "./timing.ts";
 
 /** The facts about a run that its trace lacks. */
 export interface RunFacts {
+  /** The clients' operations. */
   history?: readonly HistoryEntry[];
-  /** The nodes' ids. Without them, every id is a node's that is no client's or service's. */
+  /** The nodes' ids. By default, all ids except those of clients and of Maelstrom's services. */
   nodes?: readonly string[] | undefined;
-  /** The number of messages between nodes, and with services, if the trace may lack some. */
+  /** The total number of messages that involve no client, if the trace may lack some. */
   messagesBetweenNodes?: number;
   /** Before the message with this number, the trace has only the clients' requests. */
   gapUntil?: number;
 }
 
-/** A node that reacts to a message does so within this time, in ms. */
-export const REACTION_MS = 100;
-/** Times are whole µs, but their differences in ms are not exact. */
-const ROUNDING_MS = 0.0005;
+/** A program's input was closed, it exited, or it left a line of output unfinished. */
+const PIPE_EVENTS: readonly string[] = ["eof", "exit", "unfinished"];
 
-/** Links replies as it reads a trace. Operations and acknowledgements are found on demand and only once, so the trace must be complete by then. */
+/**
+ * Reads a trace, and links each reply to its request, each loss to its fault,
+ * and each client's request to its operation.
+ *
+ * Replies and losses are linked as events are added. Everything else is
+ * computed on first use and then cached, so the trace must be complete by then.
+ */
 export class Links {
-  /** The messages, in the order of sending. */
+  /** All messages, in the order of sending. */
   readonly messages: TracedMessage[] = [];
-  /** The messages between nodes, and with services. */
+  /** The messages that involve no client, only nodes and services. */
   readonly internal: TracedMessage[] = [];
-  /** The ids of their senders and receivers. */
+  /** The ids of the senders and receivers of internal messages. */
   readonly ids = new Set<unknown>();
   readonly history: readonly HistoryEntry[];
   readonly facts: RunFacts;
   readonly faults: TracedFault[] = [];
-  /** The events "eof", "exit" and "unfinished" of programs. */
+  /** The events "eof", "exit" and "unfinished", which only real programs have. */
   readonly pipeEvents: TraceEvent[] = [];
   readonly #nodes: ReadonlySet<string> | undefined;
-  readonly #byNumber: TracedMessage[] = [];
-  readonly #faultByNumber = new Map<number | undefined, TracedFault>();
+  readonly #messageByNumber: TracedMessage[] = [];
+  readonly #faultByNumber = new Map<number, TracedFault>();
   readonly #linker = new Linker<TracedMessage>();
-  /** By receiver: the number of its last message. */
-  readonly #received = new Map<string, number>();
-  readonly #operations = once(() => operationsOf(this));
-  readonly #requests = once(() =>
-    new Map([...this.#operations()].map(([one, { index }]) => [index, one]))
-  );
-  readonly #answerTypes = once(() => {
-    const asked = this.internal.filter((one) =>
-      isBetweenNodes(one) && !isAnswer(one)
-    );
-    if (asked.every(({ body }) => body.type === asked[0]!.body.type)) {
-      return new Set();
-    }
-    const links = groupBy(asked.sort(byArrival), linkOf);
-    return this.#typesWhere((all) => areAnswers(all, links));
-  });
-  readonly #typesWithoutIds = once(() => this.#typesWhere(haveNoIds));
+  /** The number of the last message that each receiver got. */
+  readonly #lastReceived = new Map<string, number>();
+  #clientRequests: ClientRequests | undefined;
+  #acknowledgementTypes: Set<string> | undefined;
+  #typesWithoutIds: Set<string> | undefined;
 
   constructor(trace: Iterable<string | TraceEvent> = [], facts: RunFacts = {}) {
     this.facts = facts;
-    this.#nodes = facts.nodes && new Set(facts.nodes);
+    this.#nodes = facts.nodes ? new Set(facts.nodes) : undefined;
     this.history = facts.history ?? [];
     for (const event of trace) this.add(event);
   }
 
-  /** The number of messages between nodes, and with services, per request. */
+  /** The number of internal messages per client request; 0 without requests. */
   get perRequest(): number {
-    const { messages, history, facts: { messagesBetweenNodes: total } } = this;
-    const untilMs = total ? Infinity : messages.at(-1)?.sentMs ?? 0;
-    const requests = this.facts.history
-      ? requestsOf(
-        history.filter(({ invokedAt }) => invokedAt < untilMs + ROUNDING_MS),
-      )
-      : messages.filter(({ src }) => isClient(src)).length;
-    return requests && (total || this.internal.length) / requests;
+    const { messagesBetweenNodes: total = 0 } = this.facts;
+    if (total > 0) return this.#divideByRequests(total, Infinity);
+    // The trace may end early, and later requests would lower the ratio.
+    const traceEndMs = this.messages.at(-1)?.sentMs ?? 0;
+    return this.#divideByRequests(this.internal.length, traceEndMs);
+  }
+
+  #divideByRequests(messageCount: number, untilMs: number): number {
+    const operations = this.facts.history?.filter(({ invokedAt }) =>
+      isAtOrBefore(invokedAt, untilMs)
+    );
+    const requestCount = operations
+      ? requestsOf(operations)
+      : this.messages.filter(({ src }) => isClient(src)).length;
+    return requestCount === 0 ? 0 : messageCount / requestCount;
   }
 
   /** Returns a message by its number. */
   at(m: number | undefined): TracedMessage | undefined {
-    return m === undefined ? undefined : this.#byNumber[m];
+    return m === undefined ? undefined : this.#messageByNumber[m];
   }
 
   /** Returns the message that started an operation. */
-  requestOf(entry: HistoryEntry): TracedMessage | undefined {
-    return this.#requests().get(entry.index);
+  requestOf(operation: HistoryEntry): TracedMessage | undefined {
+    return this.#getClientRequests().requestByIndex.get(operation.index);
   }
 
   /** Returns the first reply to an operation's request. */
-  replyTo(entry: HistoryEntry): TracedMessage | undefined {
-    return this.at(this.requestOf(entry)?.reply);
+  replyTo(operation: HistoryEntry): TracedMessage | undefined {
+    return this.at(this.requestOf(operation)?.reply);
   }
 
   /** Returns the operation of a client's request, or of a reply to it. */
   operationOf(message: TracedMessage): HistoryEntry | undefined {
-    return this.#operations().get(this.at(message.request) ?? message);
+    const request = this.at(message.request) ?? message;
+    return this.#getClientRequests().operationByRequest.get(request);
   }
 
+  #getClientRequests(): ClientRequests {
+    this.#clientRequests ??= matchClientRequests(this.messages, this.history);
+    return this.#clientRequests;
+  }
+
+  /** Returns the kind of participant that has an id. */
   roleOf(id: string): "client" | "node" | "service" {
     if (isClient(id)) return "client";
     const isNode = this.#nodes?.has(id) ?? !SERVICES.has(id);
@@ -113,15 +128,18 @@ export class Links {
 
   /** Whether a message asks for a reply. */
   isRequest(message: TracedMessage): boolean {
-    const { msg_id: id, type } = message.body;
     if (!asksForReply(message)) return false;
-    return Boolean(id) || !isInternal(message) ||
-      !this.#typesWithoutIds().has(type);
+    if (isNonZeroId(message.body.msg_id) || !isInternal(message)) return true;
+    // Nodes in Go write 0 for an id that they haven't set.
+    this.#typesWithoutIds ??= findTypesWithoutIds(this.internal);
+    return !this.#typesWithoutIds.has(message.body.type);
   }
 
   /** Whether a message answers another one. It need not have an `in_reply_to`. */
   acknowledges(message: TracedMessage): boolean {
-    return isAnswer(message) || this.#answerTypes().has(message.body.type);
+    if (isAnswer(message)) return true;
+    this.#acknowledgementTypes ??= findAcknowledgementTypes(this.internal);
+    return this.#acknowledgementTypes.has(message.body.type);
   }
 
   /** Returns the body of a request's reply, if that is an error. */
@@ -137,65 +155,45 @@ export class Links {
     );
   }
 
-  /** Returns a node's first crash in a period. */
-  crashOf(
+  /** Returns a node's first crash in a period, which includes both of its ends. */
+  findCrash(
     node: string,
-    afterMs: number,
-    beforeMs: number,
+    fromMs: number,
+    untilMs: number,
   ): TracedFault | undefined {
     return this.faults.find((fault) =>
       fault.kind === "crash" && fault.node === node &&
-      afterMs <= fault.fromMs && fault.fromMs <= beforeMs
+      fromMs <= fault.fromMs && fault.fromMs <= untilMs
     );
   }
 
-  /** Reads the next event. Returns its message if one was sent. */
+  /** Reads the next event, or its line of JSON. For a "send", returns the new message. */
   add(line: string | TraceEvent): TracedMessage | undefined {
     const event: TraceEvent = typeof line === "string"
       ? JSON.parse(line)
       : line;
-    const { t, e, node, why } = event;
-    if (e === "send") return this.#sent(event);
-    const message = this.at(event.m);
-    if (e === "recv" && message) {
-      if (message.arrivals++ === 0) message.arrivedMs = t;
-      this.#received.set(message.dest, message.m);
-    } else if (e === "lost" && message) {
-      message.lost = why;
-      message.fault = this.faults.findLast(({ kind, node, untilMs }) =>
-        untilMs >= t &&
-        (why === "down"
-          ? kind === "crash" && node === message.dest
-          : kind === why)
-      );
-    } else if (e === "fault") {
-      const fault = { kind: event.kind!, node, fromMs: t, untilMs: Infinity };
-      this.faults.push(fault);
-      this.#faultByNumber.set(event.fault, fault);
-    } else if (e === "heal") {
-      const fault = this.#faultByNumber.get(event.fault);
-      if (fault) fault.untilMs = t;
-    } else if (["eof", "exit", "unfinished"].includes(e)) {
-      this.pipeEvents.push(event);
-    }
+    if (isEvent(event, "send")) return this.#addMessage(event);
+    if (isEvent(event, "recv")) this.#addArrival(event);
+    else if (isEvent(event, "lost")) this.#addLoss(event);
+    else if (isEvent(event, "fault")) this.#startFault(event);
+    else if (isEvent(event, "heal")) this.#endFault(event);
+    else if (PIPE_EVENTS.includes(event.e)) this.pipeEvents.push(event);
     return undefined;
   }
 
-  #sent(event: TraceEvent): TracedMessage {
-    const { t: sentMs, m, src, dest, body } = event as Required<TraceEvent>;
-    const after = this.#received.get(src);
+  #addMessage({ t, m, src, dest, body }: SendEvent): TracedMessage {
     const message: TracedMessage = {
       m,
       src,
       dest,
       body,
-      sentMs,
+      sentMs: t,
       arrivedMs: Infinity,
       arrivals: 0,
-      after,
+      after: this.#lastReceived.get(src),
     };
     this.messages.push(message);
-    this.#byNumber[m] = message;
+    this.#messageByNumber[m] = message;
     if (isInternal(message)) {
       this.internal.push(message);
       this.ids.add(src).add(dest);
@@ -208,67 +206,34 @@ export class Links {
     return message;
   }
 
-  #typesWhere(holds: (all: TracedMessage[]) => boolean): Set<string> {
-    const byType = groupBy(this.internal, ({ body }) => body.type);
-    const types = [...byType].filter(([, all]) => holds(all));
-    return new Set(types.map(([type]) => type));
+  #addArrival({ t, m }: DeliveryEvent): void {
+    const message = this.at(m);
+    if (message === undefined) return;
+    if (message.arrivals === 0) message.arrivedMs = t;
+    message.arrivals++;
+    this.#lastReceived.set(message.dest, m);
   }
-}
 
-/** Whether an operation's node sent a message while the client waited. */
-export function isSentDuring(one: TracedMessage, entry: HistoryEntry): boolean {
-  const { node, invokedAt, completedAt } = entry;
-  return one.src === node && invokedAt - ROUNDING_MS < one.sentMs &&
-    one.sentMs < completedAt + ROUNDING_MS;
-}
-
-export function once<Value>(compute: () => Value): () => Value {
-  let value: Value | undefined;
-  return () => value ??= compute();
-}
-
-/** Pairs each client's requests with its operations, in order. */
-function operationsOf(
-  { messages, history }: Links,
-): Map<TracedMessage, HistoryEntry> {
-  // Reverse the history, so that pop() returns each client's next operation.
-  const waiting = groupBy(history.toReversed(), clientOf);
-  const operations = new Map<TracedMessage, HistoryEntry>();
-  for (const message of messages) {
-    const { src, dest, sentMs, body } = message;
-    const entry = waiting.get(src)?.at(-1);
-    // In real time, a request is sent slightly after its operation begins.
-    const isNext = entry?.node === dest &&
-      entry.invokedAt < sentMs + ROUNDING_MS &&
-      body.type === (entry.request ?? body).type;
-    if (isNext) operations.set(message, waiting.get(src)!.pop()!);
-  }
-  return operations;
-}
-
-/** Whether each message of a type left just after one of another type had come from its receiver. */
-function areAnswers(
-  all: readonly TracedMessage[],
-  links: ReadonlyMap<string, TracedMessage[]>,
-): boolean {
-  return [...groupBy(all, linkOf).values()].every((answers) => {
-    const { src, dest, body: { type } } = answers[0]!;
-    const got = links.get(linkOf({ src: dest, dest: src })) ?? [];
-    let next = 0;
-    return answers.every(({ sentMs, m }) => {
-      let one = got[next++];
-      while (
-        one && (one.body.type === type || one.arrivedMs < sentMs - REACTION_MS)
-      ) one = got[next++];
-      return one && one.arrivedMs <= sentMs && one.m < m;
+  #addLoss({ t, m, why }: DeliveryEvent): void {
+    const message = this.at(m);
+    if (message === undefined) return;
+    message.lost = why;
+    message.fault = this.faults.findLast(({ kind, node, untilMs }) => {
+      if (untilMs < t) return false;
+      if (why === "down") return kind === "crash" && node === message.dest;
+      return kind === why;
     });
-  });
-}
+  }
 
-/** Whether a type's `msg_id` is only Go's zero value: it stays 0, and gets no reply or stands beside another such zero. */
-function haveNoIds(all: readonly TracedMessage[]): boolean {
-  return all.every(({ body, reply }) =>
-    !body.msg_id && (reply === undefined || body.in_reply_to === 0)
-  ) &&
-    new Set(all.map(({ src }) => src)).size < all.length;
+  #startFault(event: FaultEvent): void {
+    const { t, kind, node } = event;
+    const fault = { kind, node, fromMs: t, untilMs: Infinity };
+    this.faults.push(fault);
+    this.#faultByNumber.set(event.fault, fault);
+  }
+
+  #endFault(event: HealEvent): void {
+    const fault = this.#faultByNumber.get(event.fault);
+    if (fault) fault.untilMs = event.t;
+  }
 }

@@ -1,4 +1,4 @@
-/** A message in a trace, and the facts that need no other message. */
+/** The messages and faults of a trace, and simple questions about a message. */
 import type { HistoryEntry } from "../../checkers/history.ts";
 import { SERVICES } from "../../../core/node/reply_limits.ts";
 import type { TracedBody } from "../../trace/event.ts";
@@ -47,6 +47,7 @@ type Ends = Pick<TracedMessage, "src" | "dest">;
 
 /** Clients' ids are c0, c1, …, as in Maelstrom. No node may have such an id. */
 export function isClient(id: string): boolean {
+  // Checking the first letter spares most ids the regular expression.
   return id[0] === "c" && /^c\d+$/.test(id);
 }
 
@@ -66,24 +67,40 @@ export function isBetweenNodes(ends: Ends): boolean {
     !SERVICES.has(ends.dest);
 }
 
+/** Whether a message has the type "error". */
+export function isError({ body }: TracedMessage): boolean {
+  return body.type === "error";
+}
+
+/** Whether at least one copy of a message has arrived. */
+export function hasArrived({ arrivals }: TracedMessage): boolean {
+  return arrivals > 0;
+}
+
 /** Whether the network has lost a message, and no copy of it has arrived. */
 export function isLost({ lost, arrivals }: TracedMessage): boolean {
   return lost !== undefined && arrivals === 0;
 }
 
-/** Returns a message's type. Between nodes, it may have none. */
+/** Returns a body's type for display. A message between nodes may lack a type. */
 export function labelOf({ type }: { type?: unknown }): string {
   return typeof type === "string" ? type : "(no type)";
 }
 
-/** Returns the id of an operation's client. */
+/** Returns the id of an operation's client: "c1" for the process "c1.0". */
 export function clientOf({ process }: HistoryEntry): string {
-  return process.split(".")[0]!;
+  const dot = process.indexOf(".");
+  return dot === -1 ? process : process.slice(0, dot);
 }
 
-/** Returns a key for a message's sender and receiver. */
+/** Returns a key for a message's link: the direction from its sender to its receiver. */
 export function linkOf({ src, dest }: Ends): string {
   return `${src} ${dest}`;
+}
+
+/** Returns the key of the link in the opposite direction, which a reply takes. */
+export function reverseLinkOf({ src, dest }: Ends): string {
+  return `${dest} ${src}`;
 }
 
 /** Orders messages by their first arrivals. */

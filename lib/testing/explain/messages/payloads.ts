@@ -1,129 +1,206 @@
-/** Separates the data in messages from their bookkeeping: constants, addresses, counters and timestamps. */
+/**
+ * Separates the payload of messages from their bookkeeping: constants,
+ * addresses, counters and timestamps. That lets detectors recognize a repeated
+ * message even if each copy has, say, a new sequence number.
+ *
+ * A field is a place in the bodies of one type, and a cell has one message's
+ * values at that place. A link leads from one sender to one receiver.
+ */
 import { canonical } from "../../../util/canonical.ts";
+import { getOrInsert } from "../../../util/get_or_insert.ts";
 import { groupBy } from "../../../util/group_by.ts";
-import { type Cell, type Field, isNumber } from "./fields.ts";
+import { lastItem, type NonEmpty } from "../../../util/non_empty.ts";
+import { type Cell, type Field, isNumeric } from "./fields.ts";
 import type { Links } from "./links.ts";
 import { isClient, linkOf, type TracedMessage } from "./message.ts";
 import { dataOf } from "./relevance.ts";
 import type { SetValues } from "./set_values.ts";
 
-/** A limit on hops, or a set of names, has at most this many different values. */
-const MAX_STATES = 64;
-/** A date, or a time since 1970 in seconds or a smaller unit. */
-const TIMESTAMP = /^\d{4}-\d\d-\d\d[T ]\d|^[12]\d{9}(\d{3})*(\.\d+)?$/;
+/** A hop count or a list of names has at most this many different values. */
+const MAX_ROUTING_VALUES = 64;
+/** The start of a date and time, such as "2024-05-17T09:30". */
+const ISO_TIME = /^\d{4}-\d\d-\d\d[T ]\d/;
+/** A Unix time from 2001 to 2065, in seconds, ms, µs or ns. */
+const UNIX_TIME = /^[12]\d{9}(\d{3})*(\.\d+)?$/;
+/** Digits that are not part of a name such as "n1". */
+const NUMBERS = /\b\d+/g;
 
-/** The parts of a message that are no bookkeeping, by their paths. */
+/** The fields of a message that are not bookkeeping, by their paths. */
 export type Payload = Record<string, unknown>;
 type Payloads = Map<TracedMessage, Payload>;
 
-/** Returns the payloads of the internal messages that have one. */
-export function payloadsOf(table: Links, values: SetValues): Payloads {
+/** The data that clients gave to the nodes. */
+interface ClientInput {
+  /** The requests that contain a number. */
+  writes: TracedMessage[];
+  /** How many numbers those requests contain in total. */
+  numberCount: number;
+}
+
+/** Returns the payloads of the messages among nodes and services that have one. */
+export function extractPayloads(table: Links, values: SetValues): Payloads {
   const { fields, found, isClear } = values;
+  const payloads: Payloads = new Map();
   const valueFields = new Set(isClear ? found.map(({ field }) => field) : []);
-  const payloads = new Map<TracedMessage, Payload>();
-  const keep = ({ path, cells }: Field) => {
-    const name = path.join("");
-    for (const { message, parts } of cells) {
-      if (!payloads.has(message)) payloads.set(message, {});
-      payloads.get(message)![name] = parts;
-    }
-  };
-  valueFields.forEach(keep);
-  const writes = table.messages.filter(({ src, body }) =>
-    isClient(src) && numbersIn(body) > 0
-  );
-  const given = writes.reduce((sum, { body }) => sum + numbersIn(body), 0);
-  for (const all of groupBy(fields, ({ type }) => type).values()) {
-    const others = all.filter((field) => !valueFields.has(field));
-    if (others.length < all.length) {
-      others.filter((field) => maySteer(field, table, payloads)).forEach(
-        keep,
-      );
-      continue;
-    }
-    const varying = all.filter((field) =>
-      !isConstant(field, writes) && !isTimestamp(field)
-    );
-    const data = varying.filter((field) => !isCounter(field, given));
-    // A text or a list that is all a message says may encode data together with a counter.
-    const texts = varying.filter(({ cells }) =>
-      cells.some(({ parts }) => parts.length > 1 || !isNumber(parts[0]))
-    );
-    (data.length > 0 ? data : texts).forEach(keep);
+  for (const field of valueFields) addField(payloads, field);
+
+  const input = readClientInput(table.messages);
+  for (const fieldsOfType of groupBy(fields, ({ type }) => type).values()) {
+    const others = fieldsOfType.filter((field) => !valueFields.has(field));
+    const carriesSetValues = others.length < fieldsOfType.length;
+    const selected = carriesSetValues
+      ? others.filter((field) => mayAffectRouting(field, table, payloads))
+      : selectDataFields(others, input);
+    for (const field of selected) addField(payloads, field);
   }
   return payloads;
 }
 
-/** Whether a field beside a set's values may decide where they go next: a count of hops, or names, such as the visited nodes. */
-function maySteer(
-  field: Field,
-  { ids, facts }: Links,
-  values: Payloads,
-): boolean {
-  const states = [...partsOf(field.cells)];
-  if (states.length > MAX_STATES || linksOf(field).every(isFixed)) return false;
-  if (states.every((one) => ids.has(one) || !/\d/.test(`${one}`))) return true;
-  const numbers = states.map(Number);
-  if (
-    Math.max(...numbers) - Math.min(...numbers) !== states.length - 1 ||
-    isTimestamp(field)
-  ) return false;
-  // Hops start at the same number for each value. Unlike attempts, they recur on a link.
-  const byValues = [
-    ...groupBy(field.cells, ({ message }) => canonical(values.get(message)))
-      .values(),
-  ];
-  const recurs = (cells: Cell[]) => partsOf(cells).size < cells.length;
-  const starts = partsOf(byValues.map(([first]) => first!));
-  return (Boolean(facts.gapUntil) || starts.size === 1) &&
-    byValues.some((cells) => linksOf({ cells }).some(recurs));
+function addField(payloads: Payloads, { path, cells }: Field): void {
+  const name = path.join("");
+  const createPayload = () => ({});
+  for (const { message, parts } of cells) {
+    getOrInsert(payloads, message, createPayload)[name] = parts;
+  }
 }
 
-/** Whether a field is empty or an address, or stays the same although its sender gets new data. */
+function readClientInput(messages: readonly TracedMessage[]): ClientInput {
+  const input: ClientInput = { writes: [], numberCount: 0 };
+  for (const message of messages) {
+    if (!isClient(message.src)) continue;
+    const numbers = canonical(dataOf(message.body)).match(NUMBERS);
+    if (numbers === null) continue;
+    input.writes.push(message);
+    input.numberCount += numbers.length;
+  }
+  return input;
+}
+
+/**
+ * Whether a field beside a set's values may decide where they go next. That
+ * applies to names, such as those of the visited nodes, and to hop counts.
+ */
+function mayAffectRouting(
+  field: Field,
+  table: Links,
+  payloads: Payloads,
+): boolean {
+  const parts = [...distinctParts(field.cells)];
+  if (parts.length > MAX_ROUTING_VALUES) return false;
+  if (groupByLink(field.cells).every(areAllEqual)) return false;
+  const isName = (part: unknown) =>
+    table.ids.has(part) || !/\d/.test(`${part}`);
+  if (parts.every(isName)) return true;
+  return areConsecutive(parts.map(Number)) && !isTimestamp(field) &&
+    behavesLikeHopCount(field, table, payloads);
+}
+
+function areConsecutive(distinct: readonly number[]): boolean {
+  return Math.max(...distinct) - Math.min(...distinct) === distinct.length - 1;
+}
+
+/**
+ * A hop count starts at the same number for every payload. So does a count of
+ * attempts, but that never has the same number twice for a payload on one link.
+ */
+function behavesLikeHopCount(
+  { cells }: Field,
+  { facts: { gapUntil = 0 } }: Links,
+  payloads: Payloads,
+): boolean {
+  const payloadKey = ({ message }: Cell) => canonical(payloads.get(message));
+  const byPayload = [...groupBy(cells, payloadKey).values()];
+  const starts = distinctParts(byPayload.map(([first]) => first));
+  // If the trace lacks the first messages, the real starts are unknown.
+  if (starts.size > 1 && gapUntil === 0) return false;
+  return byPayload.flatMap(groupByLink).some((copies) =>
+    distinctParts(copies).size < copies.length
+  );
+}
+
+/** Returns the fields with data, for a type that carries no values of a set. */
+function selectDataFields(
+  fields: readonly Field[],
+  { writes, numberCount }: ClientInput,
+): Field[] {
+  const varying = fields.filter((field) =>
+    !isConstant(field, writes) && !isTimestamp(field)
+  );
+  const data = varying.filter((field) => !isCounter(field, numberCount));
+  if (data.length > 0) return data;
+  // All fields change like counters, but a text or a list may hold data as well.
+  return varying.filter(({ cells }) => !cells.every(isSingleNumber));
+}
+
+/**
+ * Whether a field is a constant on each link. Data can stay the same, too, so
+ * the field must also be trivial, or survive new input from a client.
+ */
 function isConstant(field: Field, writes: readonly TracedMessage[]): boolean {
-  const links = linksOf(field);
-  const isBlank = ({ message: { src, dest }, parts }: Cell) =>
-    parts.every((part) => !part || part === src || part === dest);
-  const outlastsWrite = (cells: Cell[]) => {
-    const [first, last] = [cells[0]!.message, cells.at(-1)!.message];
-    return writes.some(({ dest, m }) =>
-      dest === first.src && first.m < m && m < last.m
-    );
-  };
-  return links.every(isFixed) &&
-    (field.cells.every(isBlank) || links.some(outlastsWrite));
+  const links = groupByLink(field.cells);
+  if (!links.every(areAllEqual)) return false;
+  return field.cells.every(isEmptyOrAddress) ||
+    links.some((cells) => spansWrite(cells, writes));
+}
+
+/** Whether a sender got a write between its first and its last message on a link. */
+function spansWrite(
+  cells: NonEmpty<Cell>,
+  writes: readonly TracedMessage[],
+): boolean {
+  const first = cells[0].message;
+  const last = lastItem(cells).message;
+  return writes.some(({ dest, m }) =>
+    dest === first.src && first.m < m && m < last.m
+  );
 }
 
 function isTimestamp({ cells }: Field): boolean {
-  return cells.every(({ parts }) => TIMESTAMP.test(`${parts[0]}`));
+  return cells.every(({ parts: [part] }) =>
+    ISO_TIME.test(`${part}`) || UNIX_TIME.test(`${part}`)
+  );
 }
 
-/** Whether a field keeps changing on some link, more often than the numbers that clients have `given` can explain. */
-function isCounter(field: Field, given: number): boolean {
-  return given > 0 && linksOf(field).some((cells) => {
+/**
+ * Whether a field changes on some link more often than the clients' numbers can
+ * explain, and in most of the milliseconds in which it is sent.
+ */
+function isCounter(field: Field, clientNumberCount: number): boolean {
+  if (clientNumberCount === 0) return false;
+  // Data has an initial state, and at most one more for each number from a client.
+  const maxDataStates = clientNumberCount + 1;
+  return groupByLink(field.cells).some((cells) => {
     const instants = new Set(
       cells.map(({ message }) => Math.floor(message.sentMs)),
     );
-    const versions = new Set(cells.map(({ parts }) => `${parts}`));
-    return Math.min(versions.size, partsOf(cells).size) >
-      Math.max(given + 1, instants.size / 2);
+    const versions = new Set(cells.map(({ parts }) => parts.join()));
+    // A list that only rearranges the same items has no new state.
+    const states = Math.min(versions.size, distinctParts(cells).size);
+    return states > maxDataStates && states > instants.size / 2;
   });
 }
 
-function numbersIn(body: TracedMessage["body"]): number {
-  return canonical(dataOf(body)).match(/\b\d+/g)?.length ?? 0;
+function isEmptyOrAddress({ message: { src, dest }, parts }: Cell): boolean {
+  return parts.every((part) => !part || part === src || part === dest);
 }
 
-function linksOf({ cells }: Pick<Field, "cells">): Cell[][] {
+function isSingleNumber({ parts }: Cell): boolean {
+  return parts.length === 1 && isNumeric(parts[0]);
+}
+
+function groupByLink(cells: readonly Cell[]): NonEmpty<Cell>[] {
   return [...groupBy(cells, ({ message }) => linkOf(message)).values()];
 }
 
-function partsOf(cells: readonly Cell[]): Set<unknown> {
-  const all = new Set();
-  for (const { parts } of cells) for (const part of parts) all.add(part);
-  return all;
+function distinctParts(cells: readonly Cell[]): Set<unknown> {
+  const distinct = new Set();
+  for (const { parts } of cells) {
+    for (const part of parts) distinct.add(part);
+  }
+  return distinct;
 }
 
-function isFixed(cells: readonly Cell[]): boolean {
-  return cells.every(({ parts }) => `${parts}` === `${cells[0]!.parts}`);
+function areAllEqual(cells: NonEmpty<Cell>): boolean {
+  const first = cells[0].parts.join();
+  return cells.every(({ parts }) => parts.join() === first);
 }

@@ -1,20 +1,19 @@
-/** Decides whether a key or a value in a message concerns the failed operations. */
+/** Searches the bodies of messages for keys and values, whatever their structure. */
 import { canonical } from "../../../util/canonical.ts";
 import type { TracedMessage } from "./message.ts";
 
-/** Fields of a message that carry no values. */
+/** The fields of a body that belong to the protocol, and carry no data. */
 export const HEADER_FIELDS: readonly string[] = [
   "type",
   "msg_id",
   "in_reply_to",
 ];
 
-/** Returns a body without those fields. */
+/** Returns a body without its {@linkcode HEADER_FIELDS}. */
 export function dataOf(
-  { type: _, msg_id: __, in_reply_to: ___, ...data }: Readonly<
-    Record<string, unknown>
-  >,
+  body: Readonly<Record<string, unknown>>,
 ): Record<string, unknown> {
+  const { type: _type, msg_id: _id, in_reply_to: _inReplyTo, ...data } = body;
   return data;
 }
 
@@ -23,51 +22,69 @@ export function hasData({ body }: TracedMessage): boolean {
   return Object.keys(dataOf(body)).length > 0;
 }
 
-/** Returns a text that only exact copies of a message share, for cases with too little to learn from. */
+/** Returns a text that is equal for messages whose bodies differ only in their ids. */
 export function exactContentOf({ body }: TracedMessage): string {
   return canonical([body.type, dataOf(body)]);
 }
 
-/** Whether a body contains a value. It may be a key. */
-export function contains(body: unknown, value: unknown): boolean {
-  const text = typeof value === "string" ? value : canonical(value);
-  const isSame = (part: unknown) =>
-    isCollection(value) ? canonical(part) === text : part === value;
-  const isIn = (part: unknown): boolean =>
-    typeof part === typeof value && isSame(part) ||
-    isCollection(part) &&
-      (Array.isArray(part)
-        ? part.some(isIn)
-        : Object.entries(part).some(hasIt));
-  const hasIt = ([key, inner]: [string, unknown]) =>
-    !HEADER_FIELDS.includes(key) && (key === text || isIn(inner));
-  return isIn(body);
-}
-
+/** Whether a value is an array or another object. */
 export function isCollection(value: unknown): value is object {
   return typeof value === "object" && value !== null;
 }
 
 /**
- * Whether a body has a value under a key, as in `{"9": [16]}`, `["w", 9, 16]` or
- * `{key: 9, msg: 16}`. Without a value, the key is enough.
+ * Whether a value occurs at any depth of a body, outside of header fields. Keys
+ * count, too: both `{ seen: [7] }` and `{ seen: { "7": true } }` contain 7.
+ */
+export function contains(body: unknown, value: unknown): boolean {
+  const text = typeof value === "string" ? value : canonical(value);
+
+  function occursIn(part: unknown): boolean {
+    if (!isCollection(part)) return part === value;
+    if (isCollection(value) && canonical(part) === text) return true;
+    if (Array.isArray(part)) return part.some(occursIn);
+    return Object.entries(part).some(([name, inner]) =>
+      !HEADER_FIELDS.includes(name) && (name === text || occursIn(inner))
+    );
+  }
+
+  return occursIn(body);
+}
+
+/**
+ * Whether a body associates a key with a value, at any depth. For the key 9 and
+ * the value 16, it recognizes `{ "9": [16] }`, `["w", 9, 16]` and
+ * `{ key: 9, msg: 16 }`. Both may also appear as strings.
+ *
+ * @param value If it is omitted, any value will do.
  */
 export function holds(body: unknown, key: unknown, value?: unknown): boolean {
-  if (!isCollection(body)) return false;
-  const isList = Array.isArray(body);
-  const entries = Object.entries(body).filter(([name]) =>
-    !HEADER_FIELDS.includes(name)
-  );
+  const isKey = (part: unknown) => part === key || part === `${key}`;
   const hasValue = (part: unknown) =>
     value === undefined || contains(part, value) || contains(part, `${value}`);
-  const hasValueBeside = (at: number) =>
-    entries.some(([, part], i) =>
-      (isList ? i > at : i !== at) && hasValue(part)
-    );
-  return entries.some(([name, part], i) =>
-    !isList && name === `${key}` && hasValue(part) ||
-    (isCollection(part)
-      ? holds(part, key, value)
-      : [key, `${key}`].includes(part) && hasValueBeside(i))
-  );
+
+  function occursInList(items: unknown[]): boolean {
+    return items.some((item, i) => {
+      if (isCollection(item)) return occursIn(item);
+      return isKey(item) && items.slice(i + 1).some(hasValue);
+    });
+  }
+
+  function occursInObject(object: object): boolean {
+    const entries = Object.entries(object)
+      .filter(([name]) => !HEADER_FIELDS.includes(name));
+    const hasValueBeside = (keyField: string) =>
+      entries.some(([name, part]) => name !== keyField && hasValue(part));
+    return entries.some(([name, part]) => {
+      if (isKey(name) && hasValue(part)) return true;
+      if (isCollection(part)) return occursIn(part);
+      return isKey(part) && hasValueBeside(name);
+    });
+  }
+
+  function occursIn(part: object): boolean {
+    return Array.isArray(part) ? occursInList(part) : occursInObject(part);
+  }
+
+  return isCollection(body) && occursIn(body);
 }

@@ -1,7 +1,7 @@
 /** Follows the values of a set from the clients to all nodes. */
 import type { MessageTable } from "./table.ts";
 
-/** A message on the way of a value. */
+/** A message on a value's route. */
 export interface Hop {
   /** The message's number. */
   m: number;
@@ -9,19 +9,24 @@ export interface Hop {
   dest: string;
   /** The time from the value's arrival at `src` until this message left. */
   keptMs: number;
+  /** The time that the message was in flight. */
   travelMs: number;
 }
 
-/** The way of a value from the client's node to the node that it reached last. */
+/** The route of a value from the node where it was added to the node that it reached last. */
 export interface Route {
-  value: number;
-  /** The time at which it reached its first node. */
+  value: unknown;
+  /** The time at which the value reached its first node. */
   startMs: number;
+  /** The time from then until it had reached all nodes. */
   totalMs: number;
   hops: Hop[];
 }
 
-/** Returns the routes of the added values, the fastest first. None if some node never got a value. */
+/**
+ * Returns the route of each acknowledged value, the fastest first. Returns no
+ * routes at all if some value never reached some node.
+ */
 export function routesOf(
   table: MessageTable,
   nodes: readonly string[],
@@ -29,26 +34,37 @@ export function routesOf(
   const routes: Route[] = [];
   for (const { f, status, value } of table.history) {
     if (f !== "add" || status !== "ok") continue;
-    const gotMs = (node: string) =>
-      table.values.firstAt(node, value)?.arrivedMs ?? Infinity;
-    const last = nodes.reduce((a, b) => gotMs(b) > gotMs(a) ? b : a);
-    if (gotMs(last) === Infinity) return [];
-    const hops = table.routeTo(last, value).map((
-      { m, src, dest, sentMs, arrivedMs },
-    ) => ({
-      m,
-      src,
-      dest,
-      keptMs: rounded(sentMs - gotMs(src)),
-      travelMs: rounded(arrivedMs - sentMs),
-    }));
-    const startMs = gotMs(hops[0]?.src ?? last);
-    const totalMs = rounded(gotMs(last) - startMs);
-    routes.push({ value: value as number, startMs, totalMs, hops });
+    const route = findRoute(value, table, nodes);
+    if (route === undefined) return [];
+    routes.push(route);
   }
   return routes.sort((a, b) => a.totalMs - b.totalMs);
 }
 
-function rounded(ms: number): number {
+function findRoute(
+  value: unknown,
+  table: MessageTable,
+  nodes: readonly string[],
+): Route | undefined {
+  const reachedMs = (node: string) =>
+    table.values.firstArrivalAt(node, value)?.arrivedMs ?? Infinity;
+  const lastNode = nodes.reduce((a, b) => reachedMs(b) > reachedMs(a) ? b : a);
+  if (reachedMs(lastNode) === Infinity) return undefined;
+
+  const messages = table.routeTo(lastNode, value);
+  const hops = messages.map(({ m, src, dest, sentMs, arrivedMs }) => ({
+    m,
+    src,
+    dest,
+    keptMs: roundToMicroseconds(sentMs - reachedMs(src)),
+    travelMs: roundToMicroseconds(arrivedMs - sentMs),
+  }));
+  const firstNode = hops[0]?.src ?? lastNode;
+  const startMs = reachedMs(firstNode);
+  const totalMs = roundToMicroseconds(reachedMs(lastNode) - startMs);
+  return { value, startMs, totalMs, hops };
+}
+
+function roundToMicroseconds(ms: number): number {
   return Math.round(ms * 1000) / 1000;
 }

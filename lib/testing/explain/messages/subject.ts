@@ -1,52 +1,64 @@
-/** The input of each explanation. */
+/** The subject of an explanation: one problem that a checker found in a run. */
 import type { Facts } from "../../checkers/facts.ts";
 import type { HistoryEntry } from "../../checkers/history.ts";
 import { canonical } from "../../../util/canonical.ts";
 import type { TracedMessage } from "./message.ts";
 import type { MessageTable } from "./table.ts";
 
+/** A number, unless it belongs to a node's id ("n1") or to a version ("v2"). */
+const KEY_NUMBER = /(?<![nv\d])\d+/;
+
 /** A problem, and the run in which it occurred. */
 export interface Subject {
   /** The problem. It has no kind if all checks have passed. */
   problem: Facts & { check: string };
-  /** The problem's operations. The first one shows it. */
+  /** The operation that shows the problem, followed by those that it contradicts. */
   operations: readonly HistoryEntry[];
+  /** All operations of the run. */
   history: readonly HistoryEntry[];
   table: MessageTable;
   /** Whether the trace ends before the run. */
   isTruncated: boolean;
 }
 
-/** Selects a run's first problem that has a kind. */
+/** Makes a subject of the first finding that didn't pass and has a kind. */
 export function subjectOf(
   table: MessageTable,
   findings: readonly (Subject["problem"] & { outcome?: string })[] = [],
-  isTruncated = false,
+  { isTruncated = false }: { isTruncated?: boolean | undefined } = {},
 ): Subject {
   const { history } = table;
-  const problem = findings.find((one) => one.outcome !== "pass" && one.kind) ??
-    { check: "" };
+  const failure = findings.find(({ outcome, kind }) =>
+    outcome !== "pass" && kind !== undefined
+  );
+  const problem = failure ?? { check: "" };
   const operations = entriesOf(history, problem.operations);
   return { problem, operations, history, table, isTruncated };
 }
 
-/** Looks operations up by their numbers. */
+/** Looks operations up by their `index`, and skips those that don't exist. */
 export function entriesOf(
   history: readonly HistoryEntry[],
-  numbers: readonly number[] = [],
+  indices: readonly number[] = [],
 ): HistoryEntry[] {
-  return numbers.flatMap((n) => history.find(({ index }) => index === n) ?? []);
+  return indices
+    .map((index) => history.find((operation) => operation.index === index))
+    .filter((operation) => operation !== undefined);
 }
 
-/** Returns the log or register that a store's key is named after: "7" for "log/7/0". A node's id is none, nor is a version such as "v2". */
+/**
+ * Guesses which of the workload's logs or registers a request to a store is
+ * about. Their names are numbers, so this returns "7" for the key "n1/log/7/0".
+ */
 export function nameIn({ body }: TracedMessage): string | undefined {
-  return /(?<![nv\d])\d+/.exec(canonical(body["key"]))?.[0];
+  return KEY_NUMBER.exec(canonical(body["key"]))?.[0];
 }
 
-/** Returns the values of a problem, and those that its operations have sent. */
-export function valuesOf(
-  { problem, operations }: Pick<Subject, "problem" | "operations">,
+/** Returns the first value of a problem, and the values that its operations sent. */
+export function listInvolvedValues(
+  { problem: { values = [] }, operations }: Subject,
 ): unknown[] {
-  const sent = operations.flatMap(({ value = [] }) => value).flat();
-  return [...problem.values?.slice(0, 1) ?? [], ...sent];
+  // A transaction's value is a list of lists, such as `[["append", 9, 16]]`.
+  const sent = operations.map(({ value = [] }) => value).flat(2);
+  return [...values.slice(0, 1), ...sent];
 }

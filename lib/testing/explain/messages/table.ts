@@ -1,6 +1,6 @@
-/** The table of a run's messages: their links, and the meaning of their fields. */
+/** The table of a run's messages, which all explanations query. */
 import { canonical } from "../../../util/canonical.ts";
-import { Links, once } from "./links.ts";
+import { Links } from "./links.ts";
 import {
   isBetweenNodes,
   isClient,
@@ -8,68 +8,86 @@ import {
   isStore,
   type TracedMessage,
 } from "./message.ts";
-import { type Payload, payloadsOf } from "./payloads.ts";
+import { extractPayloads, type Payload } from "./payloads.ts";
 import { contains, dataOf, hasData, isCollection } from "./relevance.ts";
 import { SetValues } from "./set_values.ts";
 
-/** The fields that a store reads, by the type of the request. */
+/** The fields that a key-value store reads, by the type of the request. */
 const STORE_FIELDS = new Map([
   ["read", ["key"]],
   ["write", ["key", "value"]],
   ["cas", ["key", "from", "to"]],
 ]);
 
+/**
+ * The linked messages of a run, and the data that they carry. Users design
+ * their own messages, so the table infers the meaning of each field from the
+ * whole run. It does so on first use, by which time the trace must be complete.
+ */
 export class MessageTable extends Links {
-  readonly #values = once(() => new SetValues(this));
-  readonly #payloads = once(() => payloadsOf(this, this.values));
+  #values: SetValues | undefined;
+  #payloads: Map<TracedMessage, Payload> | undefined;
 
-  /** The values of a set, and the fields that carry them. Other workloads have none. */
+  /** The values that clients added to a set, if any, and the fields that carry them. */
   get values(): SetValues {
-    return this.#values();
+    this.#values ??= new SetValues(this);
+    return this.#values;
   }
 
-  /** Returns a message's fields without its bookkeeping. */
+  /** Returns a message's data without bookkeeping such as ids and timestamps. */
   payloadOf(message: TracedMessage): Payload {
-    if (isBetweenNodes(message)) return this.#payloads().get(message) ?? {};
+    if (isBetweenNodes(message)) {
+      this.#payloads ??= extractPayloads(this, this.values);
+      return this.#payloads.get(message) ?? {};
+    }
     const { dest, body } = message;
-    const names = isStore(dest) && STORE_FIELDS.get(body.type);
-    return names
-      ? Object.fromEntries(names.map((name) => [name, body[name]]))
-      : dataOf(body);
+    const names = isStore(dest) ? STORE_FIELDS.get(body.type) : undefined;
+    if (names === undefined) return dataOf(body);
+    return Object.fromEntries(names.map((name) => [name, body[name]]));
   }
 
-  /** Returns a text that the copies of a message share. */
+  /** Whether a message has any data besides its bookkeeping. */
+  hasPayload(message: TracedMessage): boolean {
+    return Object.keys(this.payloadOf(message)).length > 0;
+  }
+
+  /** Returns a text that is equal for messages with the same type and payload. */
   contentOf(message: TracedMessage): string {
     return canonical([message.body.type, this.payloadOf(message)]);
   }
 
-  /** Whether a message has one of the workload's values. False if that is unclear. */
+  /** Whether a message carries a value from a client. False if that is unclear. */
   carries(message: TracedMessage, value: unknown): boolean {
     if (isClient(message.dest)) {
       return contains(this.operationOf(message)?.result, value);
     }
-    if (this.values.rankOf(value) !== undefined) {
-      return this.values.carriersOf(value).has(message);
+    if (this.values.has(value)) {
+      return this.values.findCarriers(value).has(message);
     }
+    // A payload is split into plain values, so only the body has collections.
     if (isCollection(value)) return contains(message.body, value);
-    return [value, `${value}`].some((form) =>
-      contains(this.payloadOf(message), form)
-    );
+    const payload = this.payloadOf(message);
+    return contains(payload, value) || contains(payload, `${value}`);
   }
 
-  /** Whether a message may have a set's values in a form that Gyre can't read. */
+  /** Whether a message may carry a set's values in a form that Gyre can't read. */
   mayEncode(message: TracedMessage): boolean {
-    const { isClear, found, firsts } = this.values;
-    const isUnread = !isClear || firsts.size > 0 && found.length === 0;
-    return isUnread && hasData(message);
+    const { isClear, found, firstArrivals } = this.values;
+    const hasValuesButNoFields = firstArrivals.size > 0 && found.length === 0;
+    return (!isClear || hasValuesButNoFields) && hasData(message);
   }
 
-  /** Returns the first arrivals that brought a set's value from its client's node to a node. None if that is unclear. */
+  /**
+   * Returns the chain of messages by which a set's value first reached a node,
+   * starting at the node where a client added it. Empty if that is unclear.
+   */
   routeTo(node: string, value: unknown): TracedMessage[] {
+    if (!this.values.isClear) return [];
     const route: TracedMessage[] = [];
-    let hop = this.values.isClear && this.values.firstAt(node, value);
-    for (; hop && isInternal(hop); hop = this.values.firstAt(hop.src, value)) {
+    let hop = this.values.firstArrivalAt(node, value);
+    while (hop && isInternal(hop)) {
       route.unshift(hop);
+      hop = this.values.firstArrivalAt(hop.src, value);
     }
     return route;
   }

@@ -5,7 +5,7 @@ import { tableOf } from "../../runner/trace.ts";
 import { type Unanswered, unansweredOf } from "../../runner/unanswered.ts";
 import { plural } from "../../../util/plural.ts";
 import { hasIgnoredNode, lockWaitsOf } from "../analysis/stuck.ts";
-import { missingReply } from "../../../testing/explain/detectors/missing_reply.ts";
+import { explainMissingReply } from "../../../testing/explain/detectors/missing_reply.ts";
 import { isInternal } from "../../../testing/explain/messages/message.ts";
 import { subjectOf } from "../../../testing/explain/messages/subject.ts";
 import {
@@ -56,7 +56,8 @@ function headingOf({ entries, isStuck }: Unanswered): string {
 /** Shows a request, and the RPC at which it got stuck. */
 function messageLines(entry: HistoryEntry, result: TestResult): string[] {
   const subject = { ...subjectOf(tableOf(result)), operations: [entry] };
-  const messages = missingReply(subject)?.messages.filter(isInternal) ?? [];
+  const messages = explainMissingReply(subject)?.messages.filter(isInternal) ??
+    [];
   return [
     stepLine(entry.invokedAt, operationText(entry)),
     ...messages.map(({ sentMs, src, dest, body, lost }) => {

@@ -3,7 +3,7 @@ import type { TestResult } from "../../runner/result.ts";
 import { tableOf } from "../../runner/trace.ts";
 import { listed } from "../../../util/listed.ts";
 import { hasIgnoredNode } from "../analysis/stuck.ts";
-import { REACTION_MS } from "../../../testing/explain/messages/links.ts";
+import { REACTION_MS } from "../../../testing/explain/messages/timing.ts";
 import {
   isBetweenNodes,
   type TracedMessage,

@@ -9,7 +9,7 @@ import { periodsOf } from "./periods.ts";
 import { operationText } from "../../../testing/explain/evidence_lines.ts";
 import { MAX_LINE, preciseSeconds } from "../../../testing/explain/phrases.ts";
 import { shorten } from "../../../util/shorten.ts";
-import { REACTION_MS } from "../../../testing/explain/messages/links.ts";
+import { REACTION_MS } from "../../../testing/explain/messages/timing.ts";
 
 /** The largest number of log lines. */
 const MAX_LOGS = 3;

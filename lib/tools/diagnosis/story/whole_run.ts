@@ -1,7 +1,7 @@
 /** The timeline of a run: its faults, requests, messages and log lines, with repetition folded. */
 import type { HistoryEntry } from "../../../testing/checkers/history.ts";
 import { type Silence, silencesOf } from "../analysis/silences.ts";
-import { isSentDuring } from "../../../testing/explain/messages/links.ts";
+import { isSentDuring } from "../../../testing/explain/messages/timing.ts";
 import {
   isLost,
   type TracedMessage,

@@ -3,11 +3,11 @@ import type { HistoryEntry } from "../../../testing/checkers/history.ts";
 import { canonical } from "../../../util/canonical.ts";
 import { groupBy } from "../../../util/group_by.ts";
 import type { Mark, Role } from "../../../testing/explain/pointers.ts";
-import { mark } from "../../../testing/explain/causes/rule.ts";
+import { mark } from "../../../testing/explain/causes/marks.ts";
 import {
-  sourceOf,
-  type Stores,
-} from "../../../testing/explain/detectors/stores.ts";
+  type Access,
+  findSource,
+} from "../../../testing/explain/detectors/stores/accesses.ts";
 import { wrongValuesOf } from "../../../testing/explain/messages/focus.ts";
 import {
   isStore,
@@ -40,7 +40,7 @@ export function callMarks(
   entry: HistoryEntry,
   own: readonly TracedMessage[],
   subject: Subject,
-  stores: Stores,
+  accesses: readonly Access[],
 ): CallMarks {
   const { table } = subject;
   const request = table.requestOf(entry);
@@ -60,13 +60,13 @@ export function callMarks(
     [...calls].reverse(),
     ([call]) => roleOf(call) !== "read" || !!table.errorOf(call),
   );
-  const read = stores.accesses.findLast(({ request, isStored }) =>
+  const read = accesses.findLast(({ request, isStored }) =>
     !isStored && calls.has(request)
   );
   const hasItsKey = ({ body }: TracedMessage) =>
     canonical(body["key"]) === canonical(read?.request.body["key"]);
-  const write = read && (sourceOf(read) ??
-    stores.accesses.findLast(({ request, reply, isStored }) =>
+  const write = read && (findSource(read) ??
+    accesses.findLast(({ request, reply, isStored }) =>
       isStored && reply.m < read.reply.m && hasItsKey(request)
     ));
   return {

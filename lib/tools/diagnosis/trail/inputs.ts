@@ -2,7 +2,7 @@
 import type { HistoryEntry } from "../../../testing/checkers/history.ts";
 import { groupBy } from "../../../util/group_by.ts";
 import type { Mark } from "../../../testing/explain/pointers.ts";
-import { mark } from "../../../testing/explain/causes/rule.ts";
+import { mark } from "../../../testing/explain/causes/marks.ts";
 import { wrongValuesOf } from "../../../testing/explain/messages/focus.ts";
 import {
   byArrival,
@@ -89,7 +89,6 @@ function preferRequests(
   table: MessageTable,
 ): readonly TracedMessage[] {
   const requests = messages.filter((message) => !table.acknowledges(message));
-  const hasPayload = (request: TracedMessage) =>
-    Object.keys(table.payloadOf(request)).length > 0;
-  return requests.some(hasPayload) ? requests : messages;
+  const hasPayload = requests.some((request) => table.hasPayload(request));
+  return hasPayload ? requests : messages;
 }

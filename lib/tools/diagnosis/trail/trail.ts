@@ -2,8 +2,8 @@
 import { isRefused } from "../../../testing/checkers/final_errors.ts";
 import type { HistoryEntry } from "../../../testing/checkers/history.ts";
 import type { Label, Mark } from "../../../testing/explain/pointers.ts";
-import { mark } from "../../../testing/explain/causes/rule.ts";
-import { Stores } from "../../../testing/explain/detectors/stores.ts";
+import { mark } from "../../../testing/explain/causes/marks.ts";
+import { replayStores } from "../../../testing/explain/detectors/stores/accesses.ts";
 import { writersOf } from "../../../testing/explain/messages/focus.ts";
 import type { Subject } from "../../../testing/explain/messages/subject.ts";
 import { callsOf, type Owners } from "../owners.ts";
@@ -27,11 +27,11 @@ export function trailOf(subject: Subject, owners: Owners): Trail {
   const excess = firstExcess(subject);
   const first = excess?.read ?? operations[0];
   if (first === undefined || !table.replyTo(first)) return NO_TRAIL;
-  const stores = new Stores(subject);
+  const accesses = replayStores(table);
   const replyOf = (entry: HistoryEntry, label?: Label) =>
     mark(table.replyTo(entry), "reply", { label });
   const marksOf = (entry: HistoryEntry) =>
-    callMarks(entry, callsOf(entry, owners), subject, stores);
+    callMarks(entry, callsOf(entry, owners), subject, accesses);
   const writers = writersOf(subject).filter((one) => !operations.includes(one));
   const losses = excess ? undefined : lossesOf(first, subject);
   const [firstLost, ...laterLost] = losses?.messages ?? [];

@@ -2,7 +2,7 @@
  * Counts the messages of a cluster, and detects a storm: a round with too many
  * messages to measure.
  */
-import { floodOf } from "../../../testing/explain/detectors/programs.ts";
+import { findProgramFlood } from "../../../testing/explain/detectors/storm.ts";
 import { subjectOf } from "../../../testing/explain/messages/subject.ts";
 import { MessageLog } from "../../runner/message_log.ts";
 import type { SentMessage } from "../../runner/network.ts";
@@ -54,7 +54,9 @@ export class Traffic {
     this.#onStorm({
       messages: this.#limit,
       flows: flowsOf(this.#last),
-      cause: floodOf(subjectOf(tableOf({ messages: this.#round.kept }))),
+      cause: findProgramFlood(
+        subjectOf(tableOf({ messages: this.#round.kept })),
+      ),
     });
   }
 }

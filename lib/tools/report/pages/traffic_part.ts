@@ -32,7 +32,7 @@ export function trafficParts(
     "The paths of values": !!slowest?.hops.length &&
       markup`<p>${figureLines("medianLatencyMs", traffic).join(" ")}</p>
 <p>${figureLines("maximumLatencyMs", traffic).join(" ")}</p>
-<p>Each row is a hop of the value ${slowest.value}: first it
+<p>Each row is a hop of the value ${String(slowest.value)}: first it
 <b style="color:${KEPT}">waited in a node</b>, and then it was
 <b style="color:${TRAVEL}">on the network</b>. The time of lost attempts counts as waiting.</p>
 <div class="wide">${new Html(routeChart(slowest))}</div>`,

@@ -1,0 +1,32 @@
+/**
+ * Finds the RPC behind a leaked callback. In the callbacks workload, clients
+ * ask a node how many callbacks it holds, and a checker notices if that count
+ * includes RPCs that were answered or have timed out.
+ */
+import type { Subject } from "../messages/subject.ts";
+import type { KeptCallback } from "./cause.ts";
+
+/** Returns the last of the RPCs whose callback the node may have kept. */
+export function findKeptCallback(
+  { problem, operations, table }: Subject,
+): KeptCallback | undefined {
+  const { kind, keys: suspectedIds = [] } = problem;
+  const [count] = operations;
+  if (kind !== "kept-callback" || count === undefined) return undefined;
+  const rpc = table.internal.find(({ src, body }) =>
+    src === count.node && body.msg_id === suspectedIds.at(-1)
+  );
+  if (rpc === undefined) return undefined;
+
+  const reply = table.at(rpc.reply);
+  const wasAnswered = reply !== undefined && reply.sentMs < count.invokedAt;
+  return {
+    kind,
+    node: count.node,
+    atMs: rpc.sentMs,
+    messages: wasAnswered ? [rpc, reply] : [rpc],
+    operations,
+    ms: count.invokedAt - rpc.sentMs,
+    isCertain: suspectedIds.length === 1,
+  };
+}

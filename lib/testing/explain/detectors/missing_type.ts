@@ -1,0 +1,28 @@
+/** Finds a program that crashed because a peer's message had no `type`. */
+import { hasArrived } from "../messages/message.ts";
+import type { Subject } from "../messages/subject.ts";
+import type { MissingType } from "./cause.ts";
+
+/** Matches errors such as `KeyError: 'type'` and `No handler for …`. */
+const TYPE_COMPLAINT = /["'`]type["'`]|no handler/i;
+/** Matches a quoted message that does have a type, such as `{"type":"read"}`. */
+const MESSAGE_WITH_TYPE = /"type":\s*"\w/;
+
+/** Explains the first crash, if its error is about a type that the last message lacked. */
+export function findMissingType({ table }: Subject): MissingType | undefined {
+  const exit = table.pipeEvents.find(({ e }) => e === "exit");
+  if (exit?.text === undefined) return undefined;
+  if (!TYPE_COMPLAINT.test(exit.text)) return undefined;
+  if (MESSAGE_WITH_TYPE.test(exit.text)) return undefined;
+
+  const lastInput = table.internal.findLast((message) =>
+    message.dest === exit.node && hasArrived(message)
+  );
+  if (!lastInput || Object.hasOwn(lastInput.body, "type")) return undefined;
+  return {
+    kind: "no-type",
+    node: lastInput.dest,
+    atMs: lastInput.sentMs,
+    messages: [lastInput],
+  };
+}

@@ -1,0 +1,92 @@
+/** Finds a node of a counter that never learned of the other nodes' additions. */
+import type { HistoryEntry } from "../../checkers/history.ts";
+import { hasArrived, isBetweenNodes, isError } from "../messages/message.ts";
+import type { Subject } from "../messages/subject.ts";
+import type { MessageTable } from "../messages/table.ts";
+import { REACTION_MS } from "../messages/timing.ts";
+import type { PlainCause } from "./cause.ts";
+import { replayStores } from "./stores/accesses.ts";
+import { selectCounterAccesses } from "./stores/counter_keys.ts";
+
+/** A read returned only the sum of the additions at its own node. */
+export interface OwnSum extends PlainCause {
+  kind: "no-messages";
+}
+
+/** Explains a wrong sum, unless the node got the right one or took its sum from a store. */
+export function findOwnSum(subject: Subject): OwnSum | undefined {
+  const { problem, operations: [read], history, table } = subject;
+  if (problem.check !== "counter" || !read) return undefined;
+  const { node, invokedAt: atMs, completedAt } = read;
+  const additions = history.filter((operation) =>
+    changesSum(operation) && operation.invokedAt < completedAt
+  );
+  const lastAddition = additions.at(-1);
+  if (!lastAddition || !hasOnlyOwnAdditions(read, additions)) return undefined;
+  if (receivedExpectedSum(node, lastAddition, subject)) return undefined;
+  const accesses = selectCounterAccesses(replayStores(table), read, history);
+  if (accesses.length > 0) return undefined;
+
+  const isSharing = sharesCounts(node, lastAddition, table);
+  return {
+    kind: "no-messages",
+    node,
+    atMs,
+    messages: [],
+    remedy: isSharing ? undefined : { kind: "share-counts" },
+  };
+}
+
+/** Whether an operation on a counter has an amount, and that is not 0. */
+function changesSum({ value }: HistoryEntry): boolean {
+  return (value ?? 0) !== 0;
+}
+
+function hasOnlyOwnAdditions(
+  read: HistoryEntry,
+  additions: readonly HistoryEntry[],
+): boolean {
+  const own = additions.filter(({ node }) => node === read.node);
+  const ownSum = own.reduce((sum, { value }) => sum + Number(value), 0);
+  return read.result === ownSum && own.length < additions.length;
+}
+
+function receivedExpectedSum(
+  node: string,
+  lastAddition: HistoryEntry,
+  { problem, table }: Subject,
+): boolean {
+  const [_result, leastExpectedSum] = problem.values ?? [];
+  return table.internal
+    .filter((message) => message.dest === node && hasArrived(message))
+    .filter((message) => message.sentMs >= lastAddition.invokedAt)
+    .some((message) =>
+      !isError(message) && table.carries(message, leastExpectedSum)
+    );
+}
+
+/** Whether a peer's data reached a node, or any node kept sending after the last addition. */
+function sharesCounts(
+  node: string,
+  lastAddition: HistoryEntry,
+  table: MessageTable,
+): boolean {
+  const sent = table.internal.filter((message) =>
+    isBetweenNodes(message) && !isError(message)
+  );
+  const received = sent.filter((message) =>
+    message.dest === node && hasArrived(message)
+  );
+  const sentLater = sent.filter(({ sentMs }) =>
+    sentMs > lastAddition.invokedAt + REACTION_MS
+  );
+  // A timer's messages count even if they are empty, because the conversion to
+  // JSON may have dropped their data.
+  const periodic = sentLater.filter((message) =>
+    !table.acknowledges(message) && !table.errorOf(message)
+  );
+  if (periodic.length > 1) return true;
+  return sentLater.concat(received).some((message) =>
+    table.hasPayload(message)
+  );
+}

@@ -1,0 +1,83 @@
+/** Finds a program that gives different requests the same `msg_id`. */
+import { canonical } from "../../../util/canonical.ts";
+import { Linker } from "../messages/linker.ts";
+import {
+  isInternal,
+  linkOf,
+  reverseLinkOf,
+  type TracedMessage,
+} from "../messages/message.ts";
+import { contains, dataOf } from "../messages/relevance.ts";
+import type { Subject } from "../messages/subject.ts";
+import type { MessageTable } from "../messages/table.ts";
+import type { ReusedId } from "./cause.ts";
+
+/** Returns the first two different requests to one receiver that share an id. */
+export function findReusedId({ table }: Subject): ReusedId | undefined {
+  const lastUses = new Linker<TracedMessage>();
+  for (const request of listRequests(table)) {
+    const { src: node, sentMs: atMs } = request;
+    const earlier = lastUses.get(request);
+    lastUses.set(request, request);
+    if (!earlier || mayBeRetry(earlier, request, table)) continue;
+    // A restarted node may count from the start again.
+    if (table.findCrash(node, earlier.sentMs, atMs)) continue;
+    // A program that forwards whole bodies doesn't choose their ids.
+    if (isForwarded(request, table)) return undefined;
+    return { kind: "reused-id", node, atMs, messages: [earlier, request] };
+  }
+  return undefined;
+}
+
+/** Lists the nodes' requests, without acknowledgements that echo a peer's id as `msg_id`. */
+function listRequests(table: MessageTable): TracedMessage[] {
+  const requests: TracedMessage[] = [];
+  const usedIds = new Set<string>();
+  for (const message of table.internal) {
+    if (!table.isRequest(message)) continue;
+    const id = message.body.msg_id;
+    usedIds.add(`${linkOf(message)} ${id}`);
+    const mayBeEcho = message.reply === undefined &&
+      usedIds.has(`${reverseLinkOf(message)} ${id}`);
+    if (!mayBeEcho) requests.push(message);
+  }
+  return requests;
+}
+
+/**
+ * A retry may keep its id. It keeps its data, too, but may change a counter or
+ * a clock that looks like data. So one equal field is enough.
+ */
+function mayBeRetry(
+  first: TracedMessage,
+  second: TracedMessage,
+  table: MessageTable,
+): boolean {
+  if (table.contentOf(first) === table.contentOf(second)) return true;
+  if (first.body.type !== second.body.type) return false;
+  const secondPayload = table.payloadOf(second);
+  return Object.entries(table.payloadOf(first)).some(([field, value]) =>
+    canonical(value) === canonical(secondPayload[field])
+  );
+}
+
+/** Whether a request's sender had received one with the same type, id and data. */
+function isForwarded(request: TracedMessage, table: MessageTable): boolean {
+  const { src: node, sentMs, body: { type, msg_id: id } } = request;
+  return table.messages
+    .filter(({ dest, arrivedMs }) => dest === node && arrivedMs <= sentMs)
+    .filter(({ body }) => body.type === type && body.msg_id === id)
+    .some((input) => repeatsData(request, input, table));
+}
+
+function repeatsData(
+  request: TracedMessage,
+  input: TracedMessage,
+  table: MessageTable,
+): boolean {
+  if (isInternal(input)) {
+    return table.contentOf(input) === table.contentOf(request);
+  }
+  const clientValues = Object.values(dataOf(input.body));
+  return clientValues.every((value) => contains(request.body, value));
+}

@@ -1,0 +1,60 @@
+/** Runs the detectors that trace a wrong result to the use of a key-value store. */
+import type { HistoryEntry } from "../../../checkers/history.ts";
+import type { Subject } from "../../messages/subject.ts";
+import { type Access, replayStores, selectUntil } from "./accesses.ts";
+import { selectCounterAccesses } from "./counter_keys.ts";
+import { findIgnoredConflict } from "./ignored_conflict.ts";
+import {
+  type FaultyUpdate,
+  type StoreMisuse,
+  toFaultyUpdate,
+} from "./misuse.ts";
+import { findOverwrite } from "./overwrite.ts";
+import { findStaleAppend, findStaleRead } from "./stale_read.ts";
+import { isAboutCounter } from "./versions.ts";
+
+/** Returns at most one misuse of each kind, among the keys that concern the problem. */
+export function findStoreMisuses(subject: Subject): StoreMisuse[] {
+  const { operations, history, table } = subject;
+  const [failed] = operations;
+  if (failed?.status !== "ok") return [];
+
+  const accesses = replayStores(table);
+  const counterAccesses = exceedsGrowingSum(failed, subject)
+    ? []
+    : selectCounterAccesses(accesses, failed, history);
+  // If the problem's operations overlap, the one that shows it may end first.
+  const lastToComplete = operations
+    .filter(({ status }) => status === "ok")
+    .reduce((a, b) => a.completedAt < b.completedAt ? b : a);
+  const suspects = isAboutCounter(subject)
+    ? counterAccesses
+    : selectUntil(accesses, lastToComplete);
+
+  const staleRead = findStaleRead(failed, suspects, accesses, subject) ??
+    findStaleAppend(accesses, subject);
+  return [
+    findOverwrite(suspects, accesses, subject),
+    staleRead,
+    findStoredNull(counterAccesses),
+    findIgnoredConflict(counterAccesses, subject),
+  ].filter((cause) => cause !== undefined);
+}
+
+/** Whether a counter that only grows is too large. No old or lost version explains that. */
+function exceedsGrowingSum(
+  read: HistoryEntry,
+  { problem, history }: Subject,
+): boolean {
+  const greatestPossibleSum = Number(problem.values?.at(-1));
+  return Number(read.result) > greatestPossibleSum &&
+    !history.some(({ value }) => Number(value) < 0);
+}
+
+/** Finds a stored sum that is missing or `null`, which is how JSON writes `NaN`. */
+function findStoredNull(accesses: readonly Access[]): FaultyUpdate | undefined {
+  const write = accesses.find(({ isStored, value }) =>
+    isStored && (value === undefined || value === null)
+  );
+  return write ? toFaultyUpdate("null-stored", write) : undefined;
+}

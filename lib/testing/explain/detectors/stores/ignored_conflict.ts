@@ -1,0 +1,63 @@
+/** Finds a node that acknowledged an addition to a counter although its `cas` had failed. */
+import type { HistoryEntry } from "../../../checkers/history.ts";
+import type { Subject } from "../../messages/subject.ts";
+import {
+  type Access,
+  findOpenAdditions,
+  isConflict,
+  isDuring,
+  isDuringAny,
+} from "./accesses.ts";
+import { type FaultyUpdate, toFaultyUpdate } from "./misuse.ts";
+import { areEquivalent } from "./versions.ts";
+
+/** The number of conflicts that are examined. Each takes a pass over the run. */
+const MAX_CONFLICTS = 1000;
+
+/**
+ * Returns the first failed `cas` that its node didn't make up for.
+ *
+ * @param accesses The accesses to the counter's keys.
+ */
+export function findIgnoredConflict(
+  accesses: readonly Access[],
+  subject: Subject,
+): FaultyUpdate | undefined {
+  const { history } = subject;
+  const wouldChangeSum = ({ request: { body } }: Access) =>
+    !areEquivalent(body["from"], body["to"], subject);
+  const conflicts = accesses
+    .filter((access) => isConflict(access) && wouldChangeSum(access))
+    .slice(0, MAX_CONFLICTS);
+  // A node that stores its sum in the background may try again after its reply.
+  const storesInBackground = conflicts.some((conflict) =>
+    !isDuringAny(conflict, history)
+  );
+  if (storesInBackground) return undefined;
+
+  for (const conflict of conflicts) {
+    // The `cas` may belong to any of these additions, so all must be lost.
+    const additions = findOpenAdditions(conflict, history);
+    const isIgnored = additions.length > 0 &&
+      additions.every((addition) => isLostAfter(conflict, addition, accesses));
+    if (!isIgnored) continue;
+    return {
+      ...toFaultyUpdate("ignored-conflict", conflict),
+      operations: additions,
+      remedy: { kind: "repeat-cas" },
+    };
+  }
+  return undefined;
+}
+
+/** Whether a node acknowledged an addition without storing anything after a conflict. */
+function isLostAfter(
+  conflict: Access,
+  addition: HistoryEntry,
+  accesses: readonly Access[],
+): boolean {
+  if (addition.status !== "ok" || addition.value === 0) return false;
+  const isRetry = (access: Access) =>
+    access.reply.m > conflict.reply.m && isDuring(access, addition);
+  return !accesses.some((access) => access.isStored && isRetry(access));
+}

@@ -1,0 +1,87 @@
+/**
+ * Decides whether an overwrite or a stale read explains a failed check. Many are
+ * harmless, so the missed version must fit the problem's keys and values.
+ */
+import type { TracedMessage } from "../../messages/message.ts";
+import { contains, isCollection } from "../../messages/relevance.ts";
+import {
+  listInvolvedValues,
+  nameIn,
+  type Subject,
+} from "../../messages/subject.ts";
+import {
+  areEqual,
+  decode,
+  extractEntries,
+  extractNumbers,
+} from "./versions.ts";
+
+/** A request to a store that missed the latest version of its key. */
+export interface MissedVersion {
+  request: TracedMessage;
+  /** The latest version. */
+  missed: unknown;
+  /** The version that the request read or stored instead. */
+  actual: unknown;
+}
+
+/** Whether a missed version can explain a problem with a set, a log, a register or an id. */
+export function explainsProblem(
+  miss: MissedVersion,
+  subject: Subject,
+): boolean {
+  const { request, missed, actual } = miss;
+  const { problem: { kind, keys = [] }, operations } = subject;
+  const keyName = nameIn(request);
+  const isProblemKey = keys.some((key) => `${key}` === keyName);
+  const isOtherKey = keyName !== undefined && keys.length > 0 && !isProblemKey;
+  if (isOtherKey) return false;
+
+  const isList = Array.isArray(extractEntries(missed));
+  if (isList) return dropsInvolvedValue(miss, subject);
+
+  const [result, otherResult] = operations.map(({ result }) => result);
+  const isDuplicate = result !== undefined && result === otherResult;
+  if (isDuplicate) return mayRepeatNumber(miss, Number(result));
+
+  const isRecord = isCollection(decode(missed));
+  if (isRecord) return dropsInvolvedValue(miss, subject);
+
+  // A plain value can match by chance, so the key must match, too.
+  if (!isProblemKey) return false;
+  if (actual === undefined) return dropsInvolvedValue(miss, subject);
+  return kind !== "missing-values" && contains(result, decode(actual));
+}
+
+/** Whether one of the problem's values is only in the missed version. */
+function dropsInvolvedValue(
+  { missed, actual }: MissedVersion,
+  subject: Subject,
+): boolean {
+  const missedEntries = extractEntries(missed);
+  const actualEntries = extractEntries(actual);
+  return listInvolvedValues(subject).some((value) =>
+    contains(missedEntries, value) && !contains(actualEntries, value)
+  );
+}
+
+/**
+ * Whether the key may be a counter from which two operations took the same id
+ * or offset. Both versions must then have a number within 1 of that duplicate.
+ */
+function mayRepeatNumber(
+  { missed, actual }: MissedVersion,
+  duplicate: number,
+): boolean {
+  const missedNumbers = extractNumbers(missed);
+  const actualNumbers = extractNumbers(actual);
+  const versionsDiffer = !areEqual(missedNumbers, actualNumbers);
+  const isNear = (number: number) => Math.abs(number - duplicate) <= 1;
+  return missedNumbers.some((missedNumber, i) => {
+    const actualNumber = actualNumbers[i];
+    // A field that stays the same while another changes is not the counter.
+    if (versionsDiffer && missedNumber === actualNumber) return false;
+    // A counter that doesn't exist yet stands at 0.
+    return isNear(missedNumber) && isNear(actualNumber ?? 0);
+  });
+}

@@ -1,0 +1,246 @@
+/**
+ * Finds a lost update in a key-value store: a node replaced a value that it
+ * didn't know. Typically, two nodes read 5, one writes 6, and the other writes 7.
+ */
+import { canonical } from "../../../../util/canonical.ts";
+import type { TracedFault, TracedMessage } from "../../messages/message.ts";
+import { isCollection } from "../../messages/relevance.ts";
+import type { Subject } from "../../messages/subject.ts";
+import type { Remedy } from "../cause.ts";
+import {
+  type Access,
+  findOpenAdditions,
+  isDuringAny,
+  placeOf,
+} from "./accesses.ts";
+import { explainsProblem } from "./missed_version.ts";
+import { type Overwrite, toStoredVersion } from "./misuse.ts";
+import {
+  areEqual,
+  areEquivalent,
+  extractEntries,
+  isAboutCounter,
+} from "./versions.ts";
+
+/** A write that follows a read later than this may have nothing to do with it. */
+const MAX_READ_AGE_MS = 1000;
+/** Matches JSON with a zero or an empty collection, as in an initial value. */
+const INITIAL_VALUE = /\b0\b|\[\]|\{\}/;
+
+/** A `write` or a `cas` that replaced an earlier value. */
+interface Replacement {
+  write: Access;
+  /** The access that had stored the earlier value. */
+  replaced: Access;
+  /** The writing node's last read of the key. */
+  lastRead: Access | undefined;
+  /** A crash of the writing node since the earlier value was stored. */
+  crash: TracedFault | undefined;
+}
+
+/**
+ * Returns the first overwrite that can explain the problem.
+ *
+ * @param suspects The accesses to search.
+ * @param allAccesses The accesses of the whole run.
+ */
+export function findOverwrite(
+  suspects: readonly Access[],
+  allAccesses: readonly Access[],
+  subject: Subject,
+): Overwrite | undefined {
+  // The clients of registers ask for overwrites.
+  if (subject.history.some(({ f }) => f === "write")) return undefined;
+  for (const replacement of listReplacements(suspects, subject)) {
+    if (!concernsProblem(replacement, subject)) continue;
+    const cause = checkReplacement(replacement, allAccesses, subject);
+    if (cause === undefined) continue;
+    if (isBlind(cause) && mayBeMirror(replacement, subject)) continue;
+    return { ...cause, remedy: chooseRemedy(cause) };
+  }
+  return undefined;
+}
+
+function* listReplacements(
+  accesses: readonly Access[],
+  { table }: Subject,
+): Generator<Replacement> {
+  const lastReads = new Map<string, Access>();
+  for (const access of accesses) {
+    const { request: { src, body, sentMs }, place, latest, isStored } = access;
+    const nodeAndPlace = `${src} ${place}`;
+    if (body.type === "read") lastReads.set(nodeAndPlace, access);
+    if (!isStored || !latest) continue;
+    yield {
+      write: access,
+      replaced: latest,
+      lastRead: lastReads.get(nodeAndPlace),
+      crash: table.findCrash(src, latest.request.sentMs, sentMs),
+    };
+  }
+}
+
+function concernsProblem(
+  { write, replaced }: Replacement,
+  subject: Subject,
+): boolean {
+  if (isAboutCounter(subject)) return true;
+  const { problem, operations } = subject;
+  const isDuringProblem = isDuringAny(write, operations) ||
+    isDuringAny(replaced, operations);
+  // A collection can lose a value long before a read shows that.
+  const mayShowLater = problem.kind === "missing-values" &&
+    storesCollection(replaced);
+  if (!isDuringProblem && !mayShowLater) return false;
+  const { request, value: actual } = write;
+  return explainsProblem({ request, missed: replaced.value, actual }, subject);
+}
+
+/** Returns an overwrite, unless the node knew the replaced value or lost nothing. */
+function checkReplacement(
+  replacement: Replacement,
+  allAccesses: readonly Access[],
+  subject: Subject,
+): Overwrite | undefined {
+  const { write, replaced, lastRead } = replacement;
+  const isLatest = (version: unknown) =>
+    areEquivalent(version, replaced.value, subject);
+
+  // In lww-kv, even a `cas` can succeed against an old value.
+  if (write.request.body.type === "cas") {
+    const seen = write.request.body["from"];
+    return isLatest(seen) ? undefined : { ...toOverwrite(replacement), seen };
+  }
+  if (repeatsOwnCas(replacement)) return undefined;
+
+  const readReply = findPromptingReply(replacement, subject);
+  if (readReply) {
+    const seen = readReply.body["value"];
+    // Several nodes that find no value may all store the same initial one.
+    const initializes = seen === undefined &&
+      INITIAL_VALUE.test(canonical(write.value));
+    if (isLatest(initializes ? write.value : seen)) return undefined;
+    return toOverwriteAfterRead(replacement, readReply);
+  }
+
+  const hasOutdatedRead = lastRead !== undefined && !isLatest(lastRead.value);
+  if (
+    hasOutdatedRead && isBasedOn(lastRead, replacement, allAccesses, subject)
+  ) {
+    return toOverwriteAfterRead(replacement, lastRead.reply);
+  }
+
+  // A transaction may ask for a write without a read.
+  const mayBeRequested = subject.history[0]?.f === "txn";
+  const isHarmless = mayBeRequested || knewReplacedValue(replacement) ||
+    isLatest(write.value);
+  return isHarmless ? undefined : toOverwrite(replacement);
+}
+
+/** Whether a node only wrote the result of its own `cas` once more. */
+function repeatsOwnCas({ write, replaced }: Replacement): boolean {
+  const { src, body } = replaced.request;
+  return src === write.request.src && body.type === "cas" &&
+    areEqual(write.value, replaced.value);
+}
+
+/** Returns the reply to a read of the same key, if the write was the reaction to it. */
+function findPromptingReply(
+  { write, lastRead }: Replacement,
+  subject: Subject,
+): TracedMessage | undefined {
+  const { table, operations } = subject;
+  const { sentMs, after } = write.request;
+  // A program may receive several messages before it reacts to the first. So a
+  // read for a failed operation counts even if it is old, or not the last input.
+  const hasReadForProblem = lastRead !== undefined &&
+    !isAboutCounter(subject) && isDuringAny(lastRead, operations);
+  if (hasReadForProblem && lastRead.reply.arrivedMs <= sentMs) {
+    return lastRead.reply;
+  }
+
+  const lastInput = table.at(after);
+  if (lastInput === undefined) return undefined;
+  const isRecent = sentMs - lastInput.arrivedMs < MAX_READ_AGE_MS;
+  if (!isRecent && !hasReadForProblem) return undefined;
+  const request = table.at(lastInput.request);
+  const answersRead = request?.body.type === "read" &&
+    placeOf(request) === write.place;
+  return answersRead ? lastInput : undefined;
+}
+
+/**
+ * Whether a write builds on an earlier read: both happened during the same
+ * addition, and no node ever uses the key in the background.
+ */
+function isBasedOn(
+  read: Access,
+  { write, crash }: Replacement,
+  allAccesses: readonly Access[],
+  { history }: Subject,
+): boolean {
+  if (crash || read.reply.arrivedMs > write.request.sentMs) return false;
+  if (!isDuringAny(write, findOpenAdditions(read, history))) return false;
+  return allAccesses
+    .filter(({ place }) => place === read.place)
+    .every((access) => isDuringAny(access, history));
+}
+
+/** Whether the node had stored or read the replaced value, and hasn't crashed since. */
+function knewReplacedValue(
+  { write, replaced, lastRead, crash }: Replacement,
+): boolean {
+  if (replaced.request.src === write.request.src && !crash) return true;
+  if (lastRead?.latest !== replaced) return false;
+  return !crash || lastRead.reply.sentMs > crash.fromMs;
+}
+
+/**
+ * Whether the key may only mirror a collection that the nodes keep elsewhere.
+ * Writing such a key without reading it does no harm.
+ */
+function mayBeMirror(
+  { write, replaced, lastRead, crash }: Replacement,
+  subject: Subject,
+): boolean {
+  if (isAboutCounter(subject) || crash) return false;
+  const updatesRecord = lastRead !== undefined &&
+    !Array.isArray(extractEntries(write.value));
+  return storesCollection(replaced) && !updatesRecord;
+}
+
+function storesCollection({ value }: Access): boolean {
+  return isCollection(extractEntries(value));
+}
+
+/** Whether the node wrote without looking. If it found no value, `seen` is present but undefined. */
+function isBlind(cause: Overwrite): boolean {
+  return !("seen" in cause);
+}
+
+function chooseRemedy(cause: Overwrite): Remedy | undefined {
+  const [{ dest, body }] = cause.messages;
+  if (dest === "lww-kv") return { kind: "use-lin-kv" };
+  if (body.type === "write" && !isBlind(cause)) return { kind: "use-cas" };
+  return undefined;
+}
+
+function toOverwrite({ write, replaced, crash }: Replacement): Overwrite {
+  return {
+    kind: "overwrite",
+    node: write.request.src,
+    atMs: write.reply.sentMs,
+    messages: [write.request, replaced.request],
+    latest: toStoredVersion(replaced),
+    crash,
+  };
+}
+
+function toOverwriteAfterRead(
+  replacement: Replacement,
+  readReply: TracedMessage,
+): Overwrite {
+  const cause = toOverwrite(replacement);
+  const seen = readReply.body["value"];
+  return { ...cause, seen, messages: [...cause.messages, readReply] };
+}

@@ -1,0 +1,63 @@
+/**
+ * Looks inside the versions of a key: the values that nodes stored under it.
+ * Each program has its own format. A sum may be `5`, `{ "sum": 5, "by": "n1" }`,
+ * or either of these as JSON in a string.
+ */
+import { canonical } from "../../../../util/canonical.ts";
+import { isObject } from "../../../../util/is_object.ts";
+import { isTooDeep } from "../../../../util/json_depth.ts";
+import { orElse } from "../../../../util/or_else.ts";
+import { isNumeric } from "../../messages/fields.ts";
+import { isCollection } from "../../messages/relevance.ts";
+import type { Subject } from "../../messages/subject.ts";
+
+/** Whether two values are equal as JSON. `undefined` equals `null`. */
+export function areEqual(a: unknown, b: unknown): boolean {
+  return canonical(a) === canonical(b);
+}
+
+/** Whether the problem is a counter's wrong sum. */
+export function isAboutCounter({ problem }: Subject): boolean {
+  return problem.check === "counter";
+}
+
+/** Whether two versions mean the same. For a counter, only their numbers matter. */
+export function areEquivalent(
+  a: unknown,
+  b: unknown,
+  subject: Subject,
+): boolean {
+  return isAboutCounter(subject)
+    ? areEqual(extractNumbers(a), extractNumbers(b))
+    : areEqual(a, b);
+}
+
+/** Parses a version that is JSON in a string. Returns any other version as it is. */
+export function decode(version: unknown): unknown {
+  if (typeof version !== "string" || isTooDeep(version)) return version;
+  return orElse(() => JSON.parse(version), version);
+}
+
+/**
+ * Returns a list if a version holds entries, as a log or a set does. That list
+ * lacks any metadata: `{ items: [7], length: 1 }` becomes `[{ items: [7] }]`.
+ * A plain value or a flat record, such as `{ offset: 3 }`, is only decoded.
+ */
+export function extractEntries(version: unknown): unknown {
+  const value = decode(version);
+  if (!isObject(value)) return value;
+  const entries = Object.entries(value).filter(([name, part]) =>
+    isCollection(part) || isNumeric(name)
+  );
+  return entries.length > 0 ? [Object.fromEntries(entries)] : value;
+}
+
+/** Returns all numbers in a version, ordered by the names of their fields. */
+export function extractNumbers(version: unknown): number[] {
+  const value = decode(version);
+  if (typeof value === "number") return [value];
+  if (!isCollection(value)) return [];
+  return Object.entries(value)
+    .sort(([a], [b]) => a < b ? -1 : 1)
+    .flatMap(([, part]) => extractNumbers(part));
+}

@@ -1,0 +1,104 @@
+/** Explains a request that timed out although the program printed a reply. */
+import { isSetUpClient } from "../../maelstrom/clients.ts";
+import { hasArrived, type TracedMessage } from "../messages/message.ts";
+import type { Subject } from "../messages/subject.ts";
+import type { MessageTable } from "../messages/table.ts";
+import type { LateReply, MisdirectedReply, UnfinishedLine } from "./cause.ts";
+import { findUnansweredRequest } from "./missing_reply.ts";
+
+/** A program flushes its output within this time after its input is closed. */
+const FLUSH_MS = 400;
+
+/** Finds a reply that came too late, or that the client could not recognize. */
+export function findUselessReply(
+  subject: Subject,
+): LateReply | MisdirectedReply | UnfinishedLine | undefined {
+  const { table } = subject;
+  const request = findUnansweredRequest(subject);
+  if (request === undefined) return undefined;
+  const reply = table.at(request.reply);
+  if (reply) return explainLateReply(request, reply, table);
+  return findMisdirectedReply(request, table) ??
+    findUnfinishedLine(request, table);
+}
+
+/** Explains a correct reply that came after the timeout, unless a fault delayed it. */
+function explainLateReply(
+  request: TracedMessage,
+  reply: TracedMessage,
+  table: MessageTable,
+): LateReply | undefined {
+  if (!hasArrived(reply) || !hasSuccessType(reply, request)) return undefined;
+  const { src: node, sentMs } = reply;
+  if (table.disturbs(node, request.sentMs, sentMs)) return undefined;
+  const followsEndOfInput = table.pipeEvents
+    .filter((event) => event.e === "eof" && event.node === node)
+    .some(({ t }) => t <= sentMs && sentMs < t + FLUSH_MS);
+  return {
+    kind: followsEndOfInput ? "buffered" : "slow",
+    node,
+    atMs: request.sentMs,
+    messages: [request, reply],
+    ms: sentMs - request.sentMs,
+  };
+}
+
+/** Searches up to the client's next request for a reply with a wrong id or address. */
+function findMisdirectedReply(
+  request: TracedMessage,
+  table: MessageTable,
+): MisdirectedReply | undefined {
+  const { src: client, dest: node, sentMs: atMs } = request;
+  const later = table.messages.slice(table.messages.indexOf(request) + 1);
+  for (const message of later) {
+    if (message.src === client && table.isRequest(message)) break;
+    const answersOtherRequest = table.at(message.request)?.reply === message.m;
+    if (answersOtherRequest) continue;
+
+    const messages = [request, message] as const;
+    if (message.src === node && message.dest === client) {
+      return { node, atMs, kind: "wrong-id", messages };
+    }
+    const hasRightBody = message.body.in_reply_to === request.body.msg_id &&
+      hasSuccessType(message, request);
+    if (hasRightBody && isMisaddressed(message, request)) {
+      return { node, atMs, kind: "wrong-address", messages };
+    }
+  }
+  return undefined;
+}
+
+/**
+ * Whether a reply goes to the node itself, goes to the client that sent `init`,
+ * or still has the addresses of its request.
+ */
+function isMisaddressed(reply: TracedMessage, request: TracedMessage): boolean {
+  const { src: client, dest: node } = request;
+  if (reply.src === node) {
+    return reply.dest === node || isSetUpClient(reply.dest);
+  }
+  return reply.src === client && reply.dest === node;
+}
+
+function findUnfinishedLine(
+  request: TracedMessage,
+  table: MessageTable,
+): UnfinishedLine | undefined {
+  const unfinished = table.pipeEvents.find(({ e, node }) =>
+    e === "unfinished" && node === request.dest
+  );
+  if (unfinished?.text === undefined) return undefined;
+  const looksLikeMessage = unfinished.text.startsWith("{");
+  return {
+    node: request.dest,
+    atMs: request.sentMs,
+    kind: "no-line-break",
+    messages: [request],
+    text: unfinished.text,
+    remedy: looksLikeMessage ? { kind: "end-line" } : undefined,
+  };
+}
+
+function hasSuccessType(reply: TracedMessage, request: TracedMessage): boolean {
+  return reply.body.type === `${request.body.type}_ok`;
+}

@@ -1,0 +1,177 @@
+/** Chooses the advice for a set's value that was lost on its way, or spread too slowly. */
+import { groupBy } from "../../../util/group_by.ts";
+import { lastItem, type NonEmpty } from "../../../util/non_empty.ts";
+import {
+  isBetweenNodes,
+  isClient,
+  isError,
+  linkOf,
+  type TracedMessage,
+} from "../messages/message.ts";
+import type { MessageTable } from "../messages/table.ts";
+import type { Remedy } from "./cause.ts";
+import { isSentRightAfter, measureGaps } from "./intervals.ts";
+
+/** A node that hasn't retried for this long has stopped, unless it is backing off. */
+export const STOPPED_MS = 5000;
+/** With backoff, the wait between retries grows by at most this factor. */
+const MAX_BACKOFF = 3;
+/** Most nodes that retry do so for the first time within this time. */
+const FIRST_RETRY_MS = 2000;
+/** A node delays a value if it keeps it for this long before passing it on. */
+const MIN_DELAY_MS = 1000;
+
+/** The failed attempts to bring a value to one node. */
+export interface Loss {
+  /** The lost messages, from any senders. */
+  lost: NonEmpty<TracedMessage>;
+  /** The next message, if there is one. It came too late for the read. */
+  retry: TracedMessage | undefined;
+  /** The time of the read that lacks the value. */
+  readMs: number;
+}
+
+/** Returns a remedy if the trace shows what is wrong with the last sender's retries. */
+export function remedyForLoss(
+  { lost, retry, readMs }: Loss,
+  table: MessageTable,
+): Remedy | undefined {
+  const last = lastItem(lost);
+  // A crash or a pause may have kept the node from retrying.
+  if (table.disturbs(last.src, last.sentMs)) return undefined;
+  if (retry) {
+    const hasTriedBefore = lost.some(({ src }) => src === retry.src);
+    return hasTriedBefore ? remedyForLateRetry(retry, table) : undefined;
+  }
+  const tries = lost.filter(({ src }) => src === last.src);
+  if (tries.length > 1) return remedyForGivingUp(last, tries, readMs, table);
+  const neverRetries = hadChanceToRetry(last, readMs, table) &&
+    !repeatsAnyValue(table);
+  return neverRetries ? { kind: "repeat" } : undefined;
+}
+
+/** Recognizes a node that was idle, and retried only when a client's request came. */
+function remedyForLateRetry(
+  retry: TracedMessage,
+  table: MessageTable,
+): Remedy | undefined {
+  const node = retry.src;
+  const request = table.messages.find((input) =>
+    isClient(input.src) && isSentRightAfter(retry, input)
+  );
+  if (request === undefined) return undefined;
+  const lastOutput = table.messages.findLast(({ src, sentMs }) =>
+    src === node && sentMs < request.arrivedMs
+  );
+  if (lastOutput === undefined) return undefined;
+  const idleMs = request.arrivedMs - lastOutput.sentMs;
+  if (idleMs < STOPPED_MS) return undefined;
+  return { kind: "repeat-on-timer", node, ms: idleMs };
+}
+
+/** Recognizes a node that tried several times, and then stopped. */
+function remedyForGivingUp(
+  lastTry: TracedMessage,
+  tries: readonly TracedMessage[],
+  readMs: number,
+  table: MessageTable,
+): Remedy | undefined {
+  const longestGapMs = measureGaps(tries).reduce((a, b) => Math.max(a, b));
+  const longestWaitMs = Math.max(STOPPED_MS, MAX_BACKOFF * longestGapMs);
+  if (readMs - lastTry.sentMs < longestWaitMs) return undefined;
+  return {
+    kind: "keep-repeating",
+    node: lastTry.src,
+    tries: tries.filter(({ body }) => body.type === lastTry.body.type).length,
+    followsOtherReply: isFollowedByOtherReply(lastTry, longestGapMs, table),
+  };
+}
+
+/**
+ * Whether nothing can have prevented the retry of a lost message, or of a
+ * similar one. Even a node that does retry may run out of time, suffer a fault,
+ * or mistake the reply to another message for an acknowledgement.
+ */
+function hadChanceToRetry(
+  lost: TracedMessage,
+  readMs: number,
+  table: MessageTable,
+): boolean {
+  return [lost, ...findSimilarLosses(lost, table)].some((message) =>
+    readMs - message.sentMs >= STOPPED_MS &&
+    !table.disturbs(message.src, message.sentMs) &&
+    !isFollowedByOtherReply(message, FIRST_RETRY_MS, table)
+  );
+}
+
+/** Returns the first lost message of the same type for each sender and receiver. */
+function findSimilarLosses(
+  { body: { type } }: TracedMessage,
+  table: MessageTable,
+): TracedMessage[] {
+  // Requests of another type may be retries that lack the value by mistake.
+  const hasOtherRequests = table.internal.some((message) =>
+    table.isRequest(message) && message.body.type !== type
+  );
+  if (hasOtherRequests) return [];
+  const losses = table.internal.filter(({ lost, body }) =>
+    lost !== undefined && body.type === type
+  );
+  return [...groupBy(losses, linkOf).values()].map(([first]) => first);
+}
+
+/** Whether the sender of a lost message soon got an acknowledgement from the same peer. */
+function isFollowedByOtherReply(
+  lost: TracedMessage,
+  withinMs: number,
+  table: MessageTable,
+): boolean {
+  const untilMs = lost.sentMs + withinMs;
+  return table.messages
+    .filter(({ src, dest }) => src === lost.dest && dest === lost.src)
+    .filter(({ arrivedMs }) => lost.sentMs <= arrivedMs && arrivedMs <= untilMs)
+    .some((message) => table.acknowledges(message) && !isError(message));
+}
+
+/** Whether any node sent any value to the same peer in two messages. */
+function repeatsAnyValue(table: MessageTable): boolean {
+  const firstCarriers = new Map<string, TracedMessage>();
+  const cells = table.values.found.flatMap((field) => field.cells);
+  for (const { message, parts: values } of cells) {
+    if (!isBetweenNodes(message) || table.acknowledges(message)) continue;
+    for (const value of values) {
+      const key = `${linkOf(message)} ${value}`;
+      const first = firstCarriers.get(key);
+      if (first === undefined) firstCarriers.set(key, message);
+      else if (first !== message) return true;
+    }
+  }
+  return false;
+}
+
+/**
+ * Finds a node that kept a value for long, and for at least as long as its
+ * message was then in flight.
+ *
+ * @param carriers The messages with the value, starting with the client's request.
+ */
+export function remedyForDelay(
+  carriers: readonly TracedMessage[],
+  table: MessageTable,
+): Remedy | undefined {
+  const bySender = groupBy(carriers.filter(isBetweenNodes), ({ src }) => src);
+  for (const [node, [firstSent]] of bySender) {
+    // A node that is polled can't answer before it is asked.
+    if (firstSent.request !== undefined) continue;
+    const receivedMs = carriers
+      .filter(({ dest }) => dest === node)
+      .reduce((ms, { arrivedMs }) => Math.min(ms, arrivedMs), Infinity);
+    if (table.disturbs(node, receivedMs)) continue;
+    const keptMs = firstSent.sentMs - receivedMs;
+    const inFlightMs = firstSent.arrivedMs - firstSent.sentMs;
+    if (keptMs >= MIN_DELAY_MS && keptMs >= inFlightMs) {
+      return { kind: "send-sooner", node, ms: keptMs };
+    }
+  }
+  return undefined;
+}

@@ -1,0 +1,160 @@
+/**
+ * The fields of messages that may carry a set's values. Values are usually
+ * small numbers, so in `{ values: [7, 9], seq: 2 }`, both fields are candidates.
+ * This module compares such rivals, and drops those that look like bookkeeping.
+ *
+ * A value's rank is its position in the order in which clients added values.
+ */
+import { groupBy } from "../../../util/group_by.ts";
+import { isNonEmpty, type NonEmpty } from "../../../util/non_empty.ts";
+import type { AddedValues } from "./added_values.ts";
+import { type Cell, type Field, isNumeric } from "./fields.ts";
+import { linkOf, type TracedMessage } from "./message.ts";
+
+/** A field in which every number equals a value that a client added. */
+export interface Candidate {
+  field: Field;
+  /** The messages with a value in this field. Their parts are the values' ranks. */
+  cells: NonEmpty<Cell<number>>;
+  /** All ranks that occur in the cells. */
+  ranks: Set<number>;
+  /** The highest rank plus one: how far the field kept up with the additions. */
+  reach: number;
+}
+
+/** Returns `undefined` if a field has no added value, or has any other number. */
+export function toCandidate(
+  field: Field,
+  added: AddedValues,
+): Candidate | undefined {
+  if (field.type === "error") return undefined;
+  const cells: Cell<number>[] = [];
+  const ranks = new Set<number>();
+  let reach = 0;
+  for (const { message, parts } of field.cells) {
+    const cellRanks: number[] = [];
+    for (const part of parts) {
+      const rank = added.rankOf(part);
+      if (rank !== undefined) {
+        cellRanks.push(rank);
+        ranks.add(rank);
+        reach = Math.max(reach, rank + 1);
+      } else if (isNumeric(part)) {
+        return undefined;
+      }
+    }
+    if (cellRanks.length > 0) cells.push({ message, parts: cellRanks });
+  }
+  return isNonEmpty(cells) ? { field, cells, ranks, reach } : undefined;
+}
+
+/** Drops each candidate that shares a message with a more plausible one. */
+export function dropOutdone(candidates: readonly Candidate[]): Candidate[] {
+  return dropLosers(dropLosers(candidates, isFarBehind), isLessPlausible);
+}
+
+/** Drops candidates that may be the ends of a range, as in `{ from: 3, to: 8 }`. */
+export function dropRangeEnds(candidates: readonly Candidate[]): Candidate[] {
+  return dropLosers(candidates, mayFormRange);
+}
+
+/** Whether no message has more than one value in a field. */
+export function hasSingleValues({ cells }: Candidate): boolean {
+  return cells.every(({ parts }) => parts.length === 1);
+}
+
+/** Whether a field counts a sender's messages from 0 or 1, in total or per receiver. */
+export function isSequenceNumber({ cells }: Candidate): boolean {
+  const [start] = cells[0].parts;
+  if (start !== 0 && start !== 1) return false;
+  return countsUp(cells, start, linkOf) ||
+    countsUp(cells, start, ({ src }) => src);
+}
+
+/** Whether the messages with the same key have the numbers `start`, `start + 1`, … */
+function countsUp(
+  cells: readonly Cell<number>[],
+  start: number,
+  keyOf: (message: TracedMessage) => string,
+): boolean {
+  const nextNumbers = new Map<string, number>();
+  for (const { message, parts } of cells) {
+    const key = keyOf(message);
+    const expected = nextNumbers.get(key) ?? start;
+    if (parts[0] !== expected) return false;
+    nextNumbers.set(key, expected + 1);
+  }
+  return true;
+}
+
+/** Drops each candidate that loses to a rival with which it shares a message. */
+function dropLosers(
+  candidates: readonly Candidate[],
+  losesTo: (candidate: Candidate, rival: Candidate) => boolean,
+): Candidate[] {
+  const remaining: Candidate[] = [];
+  const byType = groupBy(candidates, ({ field }) => field.type);
+  for (const rivals of byType.values()) {
+    for (const candidate of rivals) {
+      const hasLost = rivals.some((rival) =>
+        rival !== candidate && losesTo(candidate, rival) &&
+        shareMessage(candidate, rival)
+      );
+      if (!hasLost) remaining.push(candidate);
+    }
+  }
+  return remaining;
+}
+
+function shareMessage(a: Candidate, b: Candidate): boolean {
+  const messages = new Set(a.cells.map(({ message }) => message));
+  return b.cells.some(({ message }) => messages.has(message));
+}
+
+function isFarBehind(candidate: Candidate, rival: Candidate): boolean {
+  return candidate.reach <= rival.reach / 2;
+}
+
+function isLessPlausible(candidate: Candidate, rival: Candidate): boolean {
+  if (candidate.reach < rival.reach && isSequenceNumber(candidate)) return true;
+  if (rival.reach < candidate.reach && isSequenceNumber(rival)) return false;
+
+  const list = findEnclosingList(candidate);
+  const rivalList = findEnclosingList(rival);
+  if (list === rivalList || rivalList === undefined) {
+    return lagsBehind(candidate, rival);
+  }
+  // A single number beside a list is probably the list's length or offset.
+  if (list === undefined) return !lagsBehind(rival, candidate);
+  return hasSingleValues(candidate) && lagsBehind(candidate, rival);
+}
+
+/** Whether a field is a constant or a count, and has only some of its rival's values. */
+function lagsBehind({ ranks, reach }: Candidate, rival: Candidate): boolean {
+  const isConstant = ranks.size === 1;
+  // A count has every rank below its reach, except that it may skip the first.
+  const isCount = ranks.size >= reach - 1;
+  if (!isConstant && !isCount) return false;
+  return ranks.size < rival.ranks.size &&
+    [...ranks].every((rank) => rival.ranks.has(rank));
+}
+
+/** Whether two fields stand side by side, and differ in some message. */
+function mayFormRange(a: Candidate, b: Candidate): boolean {
+  if (findEnclosingList(a) !== findEnclosingList(b)) return false;
+  const partsInB = new Map(b.cells.map((cell) => [cell.message, cell.parts]));
+  return a.cells.some(({ message, parts }) => {
+    const others = partsInB.get(message);
+    return others !== undefined && others.join() !== parts.join();
+  });
+}
+
+/**
+ * Returns the path of the innermost list or map around a field: ".items[]" for
+ * ".items[].id". The keys and the values of a map get the same path.
+ */
+function findEnclosingList({ field: { path } }: Candidate): string | undefined {
+  const index = path.findLastIndex((step) => !step.startsWith("."));
+  if (index === -1) return undefined;
+  return path.slice(0, index + 1).join("").replace(/keys$/, "values");
+}
