@@ -261,7 +261,10 @@ export class Gossip<D> {
     }
   }
 
-  /** Sends to all peers at the same time, after the delay. With a delay for each peer, updates would take longer. */
+  /**
+   * Sends to all peers at the same time, after the delay. With a delay for each
+   * peer, updates would take longer.
+   */
   #scheduleSend(): void {
     if (this.#isScheduled) return;
     this.#isScheduled = true;

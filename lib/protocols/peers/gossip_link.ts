@@ -2,7 +2,10 @@
 import type { AnyNode } from "../../core/node/node.ts";
 import { isNonEmpty } from "../../util/non_empty.ts";
 
-/** Maximum number of full messages collected for a peer that does not reply. Beyond it, the peer gets the whole state instead. */
+/**
+ * Maximum number of full messages collected for a peer that does not reply.
+ * Beyond it, the peer gets the whole state instead.
+ */
 const MAX_COLLECTED = 10;
 /** Maximum number of unacknowledged messages, if the state needs several. */
 const MAX_IN_FLIGHT = 10;
@@ -99,7 +102,10 @@ export class GossipLink<D> {
     this.#needsState = state.full() !== undefined;
   }
 
-  /** Whether the peer has not acknowledged anything for so long that another node should replace it. */
+  /**
+   * Whether the peer has not acknowledged anything for so long that another
+   * node should replace it.
+   */
   get isUnreachable(): boolean {
     return this.#silentMs >= UNREACHABLE_RETRIES * this.#options.retryMs;
   }

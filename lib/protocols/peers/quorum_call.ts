@@ -62,7 +62,10 @@ export class QuorumCall {
     this.#rpcOptions = rpcOptions;
   }
 
-  /** Sends the request, and resolves with the good replies in order of arrival. At least one must be needed. */
+  /**
+   * Sends the request, and resolves with the good replies in order of arrival.
+   * At least one must be needed.
+   */
   start(): Promise<NonEmpty<Answer>> {
     this.#removeAbortListener = onAbort(this.#signal, () => this.#abort());
     const { dests, hedgeMs } = this.#request;

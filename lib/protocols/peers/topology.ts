@@ -6,7 +6,10 @@ import { FORMS } from "./call_forms.ts";
 export interface GossipPeers {
   /** The ids of the peers. */
   peers: readonly string[];
-  /** The time for which the node collects updates before it sends them, in ms, from 1 to 24 days. */
+  /**
+   * The time for which the node collects updates before it sends them, in ms,
+   * from 1 to 24 days.
+   */
   delayMs: number;
 }
 

@@ -142,7 +142,10 @@ export function checkWorkload(workload: unknown): void {
   }
 }
 
-/** Returns the export for a workload's name, such as `linKvWorkload` for "lin-kv", or else all exports. */
+/**
+ * Returns the export for a workload's name, such as `linKvWorkload` for
+ * "lin-kv", or else all exports.
+ */
 function suggestExports(name: string): string[] {
   const camelCase = name.replace(/-(\w)/g, (_, letter) => letter.toUpperCase());
   const match = `${camelCase}Workload`;

@@ -59,7 +59,10 @@ export interface Exploration {
   states: number;
   /** The number of actions that led to a known state. */
   seenAgain: number;
-  /** The length up to which all schedules have been tried, except those that continue from a state that a shorter one reaches. */
+  /**
+   * The length up to which all schedules have been tried, except those that
+   * continue from a state that a shorter one reaches.
+   */
   depth: number;
   /** Whether all reachable states have been explored. */
   complete: boolean;
@@ -75,7 +78,10 @@ export interface Counterexample {
   problem: string;
 }
 
-/** A schedule as a linked list, so that schedules share their common start. `undefined` is the empty one. */
+/**
+ * A schedule as a linked list, so that schedules share their common start.
+ * `undefined` is the empty one.
+ */
 type Path = { lastAction: string; before: Path } | undefined;
 
 /**

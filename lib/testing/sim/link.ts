@@ -78,7 +78,10 @@ export interface LinkedRun {
 
 /** The version of the format, at the start of a link. */
 const VERSION = 1;
-/** The maximum length of the uncompressed JSON, in bytes. A short link could otherwise exhaust the memory. */
+/**
+ * The maximum length of the uncompressed JSON, in bytes. A short link could
+ * otherwise exhaust the memory.
+ */
 const MAX_BYTES = 1_000_000;
 
 /** Matches an encoded run, and captures its version and its data in base64url. */

@@ -24,7 +24,10 @@ export interface LogEntry extends Partial<LogFacts> {
   text: string;
 }
 
-/** Options of a {@linkcode Simulation}. An unknown option is an error, because it may be a misspelt one. */
+/**
+ * Options of a {@linkcode Simulation}. An unknown option is an error, because
+ * it may be a misspelt one.
+ */
 export interface SimulationOptions {
   /** The seed of all random choices: a whole number from 0 to below 2^53. */
   seed: number;
@@ -44,7 +47,10 @@ export interface SimulationOptions {
    * @default {Node}
    */
   nodeClass?: new (options?: NodeOptions) => AnyNode;
-  /** Adds services to Maelstrom's four, or replaces those with the same id. `null` removes a service. */
+  /**
+   * Adds services to Maelstrom's four, or replaces those with the same id.
+   * `null` removes a service.
+   */
   services?: (random: Random) => Record<string, Service | null>;
   /** Message latencies. */
   network?: NetworkOptions;
@@ -150,7 +156,10 @@ export interface SimulationOptions {
   interventions?: readonly Intervention[];
   /** Called with each line of the trace: JSON without a newline. */
   onTrace?: (line: string) => void;
-  /** Called with each line that a node logs, at all levels. The `log` in `nodeOptions` is called as well. */
+  /**
+   * Called with each line that a node logs, at all levels. The `log` in
+   * `nodeOptions` is called as well.
+   */
   onLog?: (entry: LogEntry) => void;
   /**
    * The maximum number of events. Reaching it is a violation.

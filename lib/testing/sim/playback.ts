@@ -72,7 +72,10 @@ export class Playback {
     return this.#current.simulation;
   }
 
-  /** The lines of the trace up to the latest step reached. The first `events` of a snapshot lie in its past. */
+  /**
+   * The lines of the trace up to the latest step reached. The first `events` of
+   * a snapshot lie in its past.
+   */
   get trace(): readonly string[] {
     return this.#trace;
   }
@@ -82,7 +85,10 @@ export class Playback {
     return this.#log;
   }
 
-  /** The past and future interventions. A simulation with these interventions in its options has the same run. */
+  /**
+   * The past and future interventions. A simulation with these interventions in
+   * its options has the same run.
+   */
   get interventions(): Intervention[] {
     return this.simulation.interventions.map(({ intervention }) =>
       intervention
@@ -190,7 +196,10 @@ export class Playback {
     return added;
   }
 
-  /** Creates a simulation at the start of the run. It skips the lines that another has already recorded. */
+  /**
+   * Creates a simulation at the start of the run. It skips the lines that
+   * another has already recorded.
+   */
   #createReplay(interventions: readonly Intervention[]): Replay {
     const { onTrace, onLog } = this.#options;
     const emitted = { trace: 0, log: 0 };

@@ -5,7 +5,10 @@ import type { SimulationMetrics } from "../checkers/metrics.ts";
 import type { SometimesCounts } from "../checkers/sometimes.ts";
 import type { Fault } from "../trace/fault.ts";
 
-/** The outcome of a simulation. It is "undecided" if a checker could neither prove nor refute something. */
+/**
+ * The outcome of a simulation. It is "undecided" if a checker could neither
+ * prove nor refute something.
+ */
 export type Outcome = "pass" | "fail" | "undecided";
 
 /** A failed check. */
@@ -45,7 +48,10 @@ export interface SimulationCounts {
   reaped: number;
   /** RPCs that were cancelled. */
   cancelled: number;
-  /** Replies that arrived after their RPC had ended, as counted by the nodes that are up at the end. */
+  /**
+   * Replies that arrived after their RPC had ended, as counted by the nodes
+   * that are up at the end.
+   */
   late: number;
   /** Operations that succeeded. */
   ok: number;

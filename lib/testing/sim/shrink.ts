@@ -36,7 +36,10 @@ export interface ShrinkOptions {
    * @default {Infinity}
    */
   maxMs?: number;
-  /** Gets the options of each smaller simulation in which the same check fails. It is kept only if this resolves with `true`. */
+  /**
+   * Gets the options of each smaller simulation in which the same check fails.
+   * It is kept only if this resolves with `true`.
+   */
   accepts?: (options: SimulationOptions) => Promise<boolean>;
   /** Called after each simulation with the smallest one so far. */
   onRun?: (best: ShrunkSoFar) => void;
@@ -233,7 +236,10 @@ class Shrinker {
     );
   }
 
-  /** Runs the simulation with changed options, and keeps them if the same check fails. Returns whether it kept them. */
+  /**
+   * Runs the simulation with changed options, and keeps them if the same check
+   * fails. Returns whether it kept them.
+   */
   async #tryChange(change: Partial<SimulationOptions>): Promise<boolean> {
     if (this.#isOver()) return false;
     this.runs++;

@@ -124,7 +124,10 @@ export class Simulation {
     return this.#engine.loop.steps;
   }
 
-  /** The simulated time, in ms: that of the last step, or the time limit of {@linkcode Simulation.runUntil}. */
+  /**
+   * The simulated time, in ms: that of the last step, or the time limit of
+   * {@linkcode Simulation.runUntil}.
+   */
   get nowMs(): number {
     return this.#reachedUs / 1000;
   }

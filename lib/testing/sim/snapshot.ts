@@ -20,7 +20,10 @@ export interface ClientSnapshot {
 export interface NextEvent {
   /** The simulated time, in ms. */
   atMs: number;
-  /** The event: a message arrives, a node continues, a client's request times out, or something else, such as the start of a fault. */
+  /**
+   * The event: a message arrives, a node continues, a client's request times
+   * out, or something else, such as the start of a fault.
+   */
   kind: "message" | "node" | "client" | "other";
   /** The number of the message that arrives. */
   message?: number;
@@ -40,7 +43,10 @@ export interface ActingFault {
   fault: Fault;
 }
 
-/** The state of a {@linkcode Simulation} at a moment: plain data for `structuredClone` and `postMessage`. */
+/**
+ * The state of a {@linkcode Simulation} at a moment: plain data for
+ * `structuredClone` and `postMessage`.
+ */
 export interface Snapshot {
   /** The simulated time, in ms. */
   nowMs: number;

@@ -17,7 +17,10 @@ const SET_UP: Kind = {
     `a function that adds the node's handlers, such as (node) => node.on("ping", () => ({}))`,
 };
 
-/** The signatures by method. `deliver` and `advance` validate their arguments' values themselves. */
+/**
+ * The signatures by method. `deliver` and `advance` validate their arguments'
+ * values themselves.
+ */
 export const FORMS = {
   create: new CallForm(
     "new TestNode",

@@ -119,17 +119,26 @@ const INIT_CLIENT = "c0";
 /** Replaces the services' random choice among their states with the last, which is the newest. */
 const chooseNewest: Chooser = { int: (count) => count - 1 };
 
-/** A node under test. It only receives the messages that a test delivers, and time only passes when a test advances it. */
+/**
+ * A node under test. It only receives the messages that a test delivers, and
+ * time only passes when a test advances it.
+ */
 export class TestNode {
   /** The node. */
   readonly node: Node;
   /** The node's clock. {@linkcode TestNode.advance} advances it. */
   readonly clock: VirtualClock = new VirtualClock();
-  /** The node's log lines, unless the option `log` is set. Warnings about a wrong use of the library are also printed. */
+  /**
+   * The node's log lines, unless the option `log` is set. Warnings about a
+   * wrong use of the library are also printed.
+   */
   readonly logged: [level: LogLevel, text: string][] = [];
   readonly #services: ReadonlyMap<string, Service | null>;
   readonly #realTimers: RealTimers = new RealTimers();
-  /** Resolves once the node has answered `init`, or its handler of `init` waits for a message or a timer. */
+  /**
+   * Resolves once the node has answered `init`, or its handler of `init` waits
+   * for a message or a timer.
+   */
   readonly #initialized: Promise<void> | undefined;
   #initOk: Message | undefined;
   #serviceRequests: ServiceRequest[] = [];

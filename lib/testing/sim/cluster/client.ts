@@ -49,7 +49,10 @@ export interface PlannedOperation {
   chain?: number;
 }
 
-/** The maximum number of consecutive follow-ups. A node that always has more to say must not occupy a client forever. */
+/**
+ * The maximum number of consecutive follow-ups. A node that always has more to
+ * say must not occupy a client forever.
+ */
 const MAX_CHAIN = 10_000;
 
 /** A request that was sent. */
@@ -91,7 +94,10 @@ export interface ClientTimeouts {
 export class Client {
   /** The client's id, such as "c1". */
   readonly id: string;
-  /** Gives up on the current request. It is a field so that it can be recognized in the event queue. */
+  /**
+   * Gives up on the current request. It is a field so that it can be recognized
+   * in the event queue.
+   */
   readonly timeoutEvent: () => void = () => {
     if (this.#current !== undefined) this.#timeOut(this.#current);
   };
@@ -144,7 +150,10 @@ export class Client {
     this.#sendNext();
   }
 
-  /** Adds an operation. It is sent once the client has started and all earlier operations have ended. */
+  /**
+   * Adds an operation. It is sent once the client has started and all earlier
+   * operations have ended.
+   */
   ask(planned: PlannedOperation): void {
     this.#waiting.push(planned);
     if (this.#isStarted && this.#current === undefined) this.#sendNext();

@@ -16,7 +16,10 @@ export interface Envelope {
   number: number;
   /** The parsed message, if it was needed: see {@linkcode messageOf}. */
   message: Message | undefined;
-  /** The time at which the receiving process could read the line, in ms on its clock. Absent if it read the line at once. */
+  /**
+   * The time at which the receiving process could read the line, in ms on its
+   * clock. Absent if it read the line at once.
+   */
   readonly readableAt?: number;
   /** The time at which the sending process sent the line, in ms on its clock. */
   sentAt?: number;

@@ -28,7 +28,10 @@ export class ExpectedOutput {
   /** The number of dropped replies that have been removed from `#lines`. */
   #removedCount = 0;
 
-  /** @param maxChars The capacity of the buffer, which the process measures in UTF-16 code units. */
+  /**
+   * @param maxChars The capacity of the buffer, which the process measures in
+   * UTF-16 code units.
+   */
   constructor(world: PipesWorld, maxChars: number) {
     this.#world = world;
     this.#maxChars = maxChars;

@@ -19,7 +19,10 @@ export interface MessageInFlight {
   sentAtMs: number;
   /** The time at which it will arrive. It may still be lost then. */
   arrivesAtMs: number;
-  /** Whether it initializes a node, or replies to such a request. It always arrives, and interventions can't change it. */
+  /**
+   * Whether it initializes a node, or replies to such a request. It always
+   * arrives, and interventions can't change it.
+   */
   setsUp: boolean;
 }
 

@@ -10,7 +10,10 @@ import type { Operation } from "../../checkers/history.ts";
 export interface InterventionTime {
   /** The number of steps before it. With `atMs`, it only orders events at that time. */
   step?: number;
-  /** The simulated time in ms, rounded to µs. Without `step`, everything due by then happens first. */
+  /**
+   * The simulated time in ms, rounded to µs. Without `step`, everything due by
+   * then happens first.
+   */
   atMs?: number;
 }
 
@@ -54,7 +57,10 @@ export interface LinkIntervention {
 export interface PartitionIntervention {
   /** The action. */
   kind: "partition";
-  /** The groups. Nodes in no group form another one. A single group of all nodes restores all links. */
+  /**
+   * The groups. Nodes in no group form another one. A single group of all nodes
+   * restores all links.
+   */
   groups: readonly (readonly string[])[];
 }
 

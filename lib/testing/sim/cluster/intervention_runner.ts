@@ -1,4 +1,7 @@
-/** Applies interventions: changes that a user makes to a running simulation, such as dropping a message. */
+/**
+ * Applies interventions: changes that a user makes to a running simulation,
+ * such as dropping a message.
+ */
 import type { Message } from "../../../core/rpc/message.ts";
 import type { Operation } from "../../checkers/history.ts";
 import type { Envelope } from "./envelope.ts";
@@ -271,7 +274,10 @@ export class InterventionRunner {
     this.#begin({ kind: "partition", shape: "links", drops: toDrops(open) });
   }
 
-  /** Restores a link: each partition that cuts it gives way to one that cuts only its other links. */
+  /**
+   * Restores a link: each partition that cuts it gives way to one that cuts
+   * only its other links.
+   */
   #mend(mended: Link): void {
     for (const fault of this.#world.activeFaults()) {
       if (fault.kind !== "partition" || !cutsLink(fault, mended)) continue;

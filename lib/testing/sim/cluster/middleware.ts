@@ -1,4 +1,7 @@
-/** A hook with which a scenario can drop, delay or repeat the requests that a simulated node handles. */
+/**
+ * A hook with which a scenario can drop, delay or repeat the requests that a
+ * simulated node handles.
+ */
 import type { AnyNode, Handler } from "../../../core/node/node.ts";
 
 /** Returns the handler to register in place of the given one. */

@@ -65,7 +65,10 @@ export class Network {
     this.#faults.delete(fault);
   }
 
-  /** Decides whether a kind of fault affects a message. Each active fault of that kind has its chance. */
+  /**
+   * Decides whether a kind of fault affects a message. Each active fault of
+   * that kind has its chance.
+   */
   happens(kind: MessageFault["kind"]): boolean {
     for (const fault of this.#faults) {
       if (fault.kind === kind && this.#random.chance(fault.probability)) {

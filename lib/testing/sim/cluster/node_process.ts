@@ -38,7 +38,10 @@ const TIMER_FIRST_PROBABILITY = 0.5;
 
 /** The environment of a simulated process. */
 export interface ProcessWorld extends ObserverWorld, Scheduler {
-  /** Starts a turn. The world must call {@linkcode NodeProcess.endTurn} once the turn's microtasks have run. */
+  /**
+   * Starts a turn. The world must call {@linkcode NodeProcess.endTurn} once the
+   * turn's microtasks have run.
+   */
   startTurn(process: NodeProcess): void;
   /** Sends a message. */
   send(envelope: Envelope): void;
@@ -68,6 +71,10 @@ export interface ProcessOptions extends ObserverOptions {
  *
  * Messages normally reach the node as whole lines. With the option `bytes`,
  * they pass through simulated pipes and the library's code for stdio instead.
+ *
+ * Each start creates a new node, called an "incarnation". The observer's
+ * "oracle" is an independent model of that node's RPCs. The process tells it
+ * about all input, so that it can check the node after each turn.
  */
 export class NodeProcess implements ObservedProcess {
   /** The node's id. */
@@ -104,13 +111,17 @@ export class NodeProcess implements ObservedProcess {
   /** The unread messages of a process without pipes. */
   #input: Envelope[] = [];
   #pipes: Pipes | undefined;
-  /** Resolved once all input has been read. */
+  /**
+   * Before RPCs time out, a node "catches up": it reads all waiting input, which
+   * may hold their replies. Without pipes, this promise tells it when it is done.
+   */
   #caughtUp: Deferred<void> | undefined;
   #isCatchingUp = false;
   #isPaused = false;
   #wasPaused = false;
   /** The last time on the node's clock at which a pause, other work or backpressure delayed it. */
   #heldUpUntilUs = -Infinity;
+  /** The time of the scheduled turn; `Infinity` if there is none. */
   #wakeAtUs = Infinity;
   #cancelWake: (() => void) | undefined;
   /** Returns the data of {@linkcode SimulatedProcess.show}. */
@@ -124,6 +135,8 @@ export class NodeProcess implements ObservedProcess {
     this.clock = new ProcessClock(() => world.nowUs());
     this.#observer = new ProcessObserver(world, this, options);
   }
+
+  // ---- State ----
 
   /** The node; `undefined` while the process is down. */
   get node(): AnyNode | undefined {
@@ -188,25 +201,6 @@ export class NodeProcess implements ObservedProcess {
     }
   }
 
-  /** Starts the process, with an empty memory. */
-  start(): void {
-    this.incarnation++;
-    if (this.losesDisk) this.journal.wipe();
-    this.losesDisk = false;
-    const firstMsgId = this.#options.firstMsgId();
-    this.#observer.started(firstMsgId);
-    this.timers = new ProcessTimers();
-    this.#show = undefined;
-    this.#input = [];
-    this.#caughtUp = undefined;
-    this.clock.restart();
-    const nodeOptions = this.#createNodeOptions(firstMsgId);
-    this.#node = this.#options.create(nodeOptions, this.#observer);
-    this.#isCatchingUp = false;
-    if (this.#options.bytes) this.#serve(this.#node, this.#options.bytes);
-    else this.#node.connect(this.#createTransport());
-  }
-
   /** Whether a process with pipes is looking for unread replies, before RPCs time out. */
   get isCatchingUp(): boolean {
     return this.#isCatchingUp;
@@ -241,17 +235,33 @@ export class NodeProcess implements ObservedProcess {
     return this.#node !== undefined && this.#pipes?.ending === undefined;
   }
 
+  // ---- Start, end and faults ----
+
+  /** Starts the process, with an empty memory. */
+  start(): void {
+    this.incarnation++;
+    if (this.losesDisk) this.journal.wipe();
+    this.losesDisk = false;
+    const firstMsgId = this.#options.firstMsgId();
+    this.#observer.started(firstMsgId);
+    this.timers = new ProcessTimers();
+    this.#show = undefined;
+    this.#caughtUp = undefined;
+    this.#isCatchingUp = false;
+    this.clock.restart();
+    const nodeOptions = this.#createNodeOptions(firstMsgId);
+    this.#node = this.#options.create(nodeOptions, this.#observer);
+    if (this.#options.bytes) this.#serve(this.#node, this.#options.bytes);
+    else this.#node.connect(this.#createTransport());
+  }
+
   /** Crashes the process. With pipes, it may instead be asked to end, or lose its reader. */
   crash(): void {
     const { random } = this.#options;
-    if (
-      this.#pipes && this.isListening &&
-      random.chance(GRACEFUL_CRASH_PROBABILITY)
-    ) {
-      this.#pipes.end(random.pick(ENDINGS));
-    } else {
-      this.kill();
-    }
+    if (this.#pipes === undefined || !this.isListening) return this.kill();
+    const isGraceful = random.chance(GRACEFUL_CRASH_PROBABILITY);
+    if (isGraceful) this.#pipes.end(random.pick(ENDINGS));
+    else this.kill();
   }
 
   /**
@@ -277,7 +287,10 @@ export class NodeProcess implements ObservedProcess {
     this.#violated("every-line", `the process did not end after "${ending}"`);
   }
 
-  /** Like {@linkcode NodeProcess.checkEnded}, but excuses a process that is paused or needs more time. */
+  /**
+   * Like {@linkcode NodeProcess.checkEnded}, but excuses a process that is
+   * paused or needs more time.
+   */
   checkEndedIfOverdue(): void {
     if (!this.#isPaused && this.#pipes?.isOverdue) this.checkEnded();
   }
@@ -320,6 +333,7 @@ export class NodeProcess implements ObservedProcess {
    */
   setRate(rate: number): void {
     this.clock.rate = rate;
+    // The next timer is now due at another simulated time, possibly a later one.
     this.#cancelWake?.();
     this.#wakeAtUs = Infinity;
     this.#scheduleTurn();
@@ -329,6 +343,8 @@ export class NodeProcess implements ObservedProcess {
   wallNow(): number {
     return this.clock.nowMs + this.wallOffsetMs;
   }
+
+  // ---- Calls of the engine ----
 
   /**
    * Adds a line to the process's input.
@@ -388,6 +404,8 @@ export class NodeProcess implements ObservedProcess {
     if (this.#node === undefined) return undefined;
     return this.#observer.checkDrained(this.#node);
   }
+
+  // ---- The node's environment ----
 
   /** Adds the simulation's clock and listeners to the user's options. */
   #createNodeOptions(firstMsgId: number): NodeOptions {
@@ -509,6 +527,8 @@ export class NodeProcess implements ObservedProcess {
     return cancel;
   }
 
+  // ---- Turns ----
+
   #isFree(): boolean {
     return !this.#isPaused && this.clock.isFree;
   }
@@ -589,8 +609,10 @@ export class NodeProcess implements ObservedProcess {
     if (message?.body.in_reply_to !== undefined) {
       this.#observer.oracle.arrived(message, number);
     }
-    if (garbled && line !== "") this.#observer.oracle.invalid();
-    else if (idOf(node) === undefined && message?.body.type !== "init") {
+    const isInvalid = garbled && line !== ""; // a node ignores empty lines
+    if (isInvalid) {
+      this.#observer.oracle.invalid();
+    } else if (idOf(node) === undefined && message?.body.type !== "init") {
       this.#world.happened("request before init");
     }
     try {

@@ -51,7 +51,10 @@ export interface NodeSnapshot {
   stats?: NodeStats;
   /** Its pending RPCs, oldest first. */
   pending: PendingCallback[];
-  /** The time at which it next looks for expired RPCs, in ms on its clock. Absent if no timer is set. */
+  /**
+   * The time at which it next looks for expired RPCs, in ms on its clock.
+   * Absent if no timer is set.
+   */
   reapsAtMs?: number;
   /** The last RPCs that ended, at most {@linkcode ENDED_KEPT}. */
   ended: EndedCallback[];

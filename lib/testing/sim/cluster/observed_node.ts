@@ -26,10 +26,16 @@ import type {
   RpcEndListener,
 } from "./node_observer.ts";
 
-/** Exposes a protected member of `Node`. A symbol can't clash with the members of a user's subclass. */
+/**
+ * Exposes a protected member of `Node`. A symbol can't clash with the members
+ * of a user's subclass.
+ */
 const nextReap: unique symbol = Symbol("nextReap");
 
-/** Returns the time at which an observed node next looks for expired RPCs; `Infinity` if it has none. */
+/**
+ * Returns the time at which an observed node next looks for expired RPCs;
+ * `Infinity` if it has none.
+ */
 export function nextReapTime(observedNode: AnyNode): number {
   return Reflect.get(observedNode, nextReap);
 }
@@ -195,14 +201,15 @@ export function createObservedClass(
         return repairRpc(this, rpc, arguments) as Promise<R & Body> | number;
       }
       if (overridesSend(this)) this.#observer.sendsThroughOverride();
-      return typeof callbackOrOptions === "function"
-        ? this.#rpcWithCallback(
-          dest,
-          body,
-          callbackOrOptions as RpcCallback,
-          options ?? {},
-        )
-        : this.#rpcWithPromise<R>(dest, body, callbackOrOptions ?? {});
+      if (typeof callbackOrOptions !== "function") {
+        return this.#rpcWithPromise<R>(dest, body, callbackOrOptions ?? {});
+      }
+      return this.#rpcWithCallback(
+        dest,
+        body,
+        callbackOrOptions,
+        options ?? {},
+      );
     }
 
     #rpcWithPromise<R>(
@@ -233,16 +240,16 @@ export function createObservedClass(
       });
     }
 
-    #rpcWithCallback(
+    #rpcWithCallback<R>(
       dest: string,
       body: SendBody,
-      callback: RpcCallback,
+      callback: RpcCallback<R & Body>,
       options: RpcOptions,
     ): number {
       const observer = this.#observer;
       // Replaced once the id is known. No callback runs before `rpc` has returned.
       let ended: RpcEndListener = () => false;
-      const observedCallback: RpcCallback = (error, reply) => {
+      const observedCallback: RpcCallback<R & Body> = (error, reply) => {
         const mustThrow = ended(error, reply);
         const result = callback(error, reply);
         observer.returned(result, () => `the callback of an RPC to ${dest}`);
@@ -254,7 +261,7 @@ export function createObservedClass(
       try {
         id = watching(
           options.signal,
-          () => super.rpc(dest, body, observedCallback, options),
+          () => super.rpc<R>(dest, body, observedCallback, options),
         );
       } catch (error) {
         observer.rpcRefused(error);

@@ -8,7 +8,7 @@ import type { ProcessObserver } from "./process_observer.ts";
 
 /** The process of a node on pipes. */
 export interface PipedProcess {
-  /** Checks what the node does. */
+  /** Checks the node. Its `oracle` predicts the node's RPCs and counters. */
   readonly observer: ProcessObserver;
   /** Whether the process has not ended. */
   isAlive(): boolean;

@@ -149,7 +149,10 @@ export class Pipes {
     return this.#output.byteCount === 0 && this.#askedToEndAtUs < cutoffUs;
   }
 
-  /** Does the first of these that is possible: pass a line to the node, complete a read, run a task. */
+  /**
+   * Does the first of these that is possible: pass a line to the node, complete
+   * a read, run a task.
+   */
   step(): void {
     const releaseLine = this.#releaseLine;
     this.#releaseLine = undefined;
@@ -158,7 +161,10 @@ export class Pipes {
     if (!hasRead) this.#tasks.runNext();
   }
 
-  /** Expects a line that the node has sent on stdout, unless the process drops it after `expiresAt`. */
+  /**
+   * Expects a line that the node has sent on stdout, unless the process drops
+   * it after `expiresAt`.
+   */
   expectOutput(envelope: Envelope, expiresAt = Infinity): void {
     if (this.#ending !== "broken pipe") this.#output.add(envelope, expiresAt);
   }

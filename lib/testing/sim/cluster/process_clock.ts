@@ -47,7 +47,10 @@ export class ProcessClock {
     return this.nowUs / 1000;
   }
 
-  /** The time at which a message that comes now arrives, in ms. It is earlier than `nowMs` while the process is busy. */
+  /**
+   * The time at which a message that comes now arrives, in ms. It is earlier
+   * than `nowMs` while the process is busy.
+   */
   get arrivalMs(): number {
     const passedUs = (this.#worldNowUs() - this.#sinceUs) * this.#rate;
     return (this.#shownUs + Math.floor(passedUs)) / 1000;

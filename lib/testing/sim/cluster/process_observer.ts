@@ -94,14 +94,16 @@ export interface ObserverOptions {
   readonly nodeOptions: NodeOptions;
   /** Present if messages are bytes on stdin and stdout. */
   readonly bytes: object | undefined;
-  /** The source of random choices, such as the callbacks that throw, and the order of timers and input after a pause. */
+  /**
+   * The source of random choices, such as the callbacks that throw, and the
+   * order of timers and input after a pause.
+   */
   readonly random: Random;
 }
 
 /**
- * The longest time that a process needs to find out that stdin is empty.
- * After a late timer it looks eight times, 4 ms apart, and possibly longer if the
- * clock's speed changes.
+ * A process with pipes may delay a timeout by this much, to make sure that
+ * stdin holds no reply.
  */
 const MAX_CATCH_UP_MS = 48;
 

@@ -123,10 +123,9 @@ export class Recovery {
     const kind = "no-progress";
     const operations = last ? [last.index] : [];
     const when = outage ? describeOutage(outage) : "after the faults";
+    const sent = plural(requests, "request");
     const text = `${node} made no progress ${when}. ` +
-      `It was sent ${plural(requests, "request")}; ${
-        describeLastRequest(last)
-      }`;
+      `It was sent ${sent}; ${describeLastRequest(last)}`;
     if (outage === undefined) return { kind, nodes: [node], operations, text };
     const period = { fromMs: outage.at, untilMs: outage.until };
     return { kind, nodes: [node, ...outage.away], operations, period, text };

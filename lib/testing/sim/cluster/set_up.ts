@@ -105,7 +105,10 @@ export class SetUp {
     }
   }
 
-  /** Whether the cluster has been set up, and a node has answered everything since it last started. */
+  /**
+   * Whether the cluster has been set up, and a node has answered everything
+   * since it last started.
+   */
   isReady(node: string): boolean {
     return this.#isComplete && isDone(this.#progress.require(node));
   }

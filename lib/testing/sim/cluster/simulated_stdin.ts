@@ -132,7 +132,10 @@ export class SimulatedStdin {
     return true;
   }
 
-  /** Checks a line that the process passes to the node. Returns the envelope of the line that was due. */
+  /**
+   * Checks a line that the process passes to the node. Returns the envelope of
+   * the line that was due.
+   */
   checkReceived(line: string): Envelope | undefined {
     const expected = this.#expectedLines.shift();
     if (expected?.text !== line) {

@@ -17,7 +17,10 @@ export class ActiveFaults {
   readonly #active: Map<Fault, number> = new Map();
   #nextNumber: number;
 
-  /** @param plannedCount The number of planned faults. Those of interventions get the numbers after them. */
+  /**
+   * @param plannedCount The number of planned faults. Those of interventions
+   * get the numbers after them.
+   */
   constructor(parts: FaultyParts, plannedCount: number) {
     this.#parts = parts;
     this.#nextNumber = plannedCount;

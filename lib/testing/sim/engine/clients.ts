@@ -268,7 +268,10 @@ export class Clients {
     scheduler.at(window.until * 1000, () => recovery.end());
   }
 
-  /** Returns the unhealthy nodes that are down, paused or cut off now. Shrinking may have removed the faults of the others. */
+  /**
+   * Returns the unhealthy nodes that are down, paused or cut off now. Shrinking
+   * may have removed the faults of the others.
+   */
   #unreachableNodes(): string[] {
     const { nodeIds, healthy, network, processes } = this.#parts;
     return nodeIds.filter((id) => {
@@ -298,7 +301,10 @@ export class Clients {
     this.#onceIdle(clients, fromUs, () => {});
   }
 
-  /** Calls a function at a time. While one of the clients is busy, both the call and the simulation's end are postponed. */
+  /**
+   * Calls a function at a time. While one of the clients is busy, both the call
+   * and the simulation's end are postponed.
+   */
   #onceIdle(clients: readonly Client[], atUs: number, fn: () => void): void {
     const { options, scheduler } = this.#parts;
     scheduler.at(atUs, () => {

@@ -355,7 +355,10 @@ export class Engine {
     }
   }
 
-  /** Finds the node and time of the first rejection, in a slower rerun that waits for the runtime after each event. */
+  /**
+   * Finds the node and time of the first rejection, in a slower rerun that
+   * waits for the runtime after each event.
+   */
   async #locateRejection(): Promise<Violation | undefined> {
     const { onTrace: _onTrace, onLog: _onLog, ...options } = this.parts.options;
     const interventions = this.interventions.map(({ intervention }) =>

@@ -15,7 +15,10 @@ import type { UserChecks } from "./user_checks.ts";
  * This is much faster than waiting until no microtask is left.
  */
 const MICROTASK_ROUNDS = 4;
-/** A node gets more rounds while it has async handlers, because a chain of promises may resume one. */
+/**
+ * A node gets more rounds while it has async handlers, because a chain of
+ * promises may resume one.
+ */
 const MICROTASK_ROUNDS_WITH_HANDLERS = 24;
 
 /** The loop stops at the caller's "limit", or at the "end": time is up, or a check has failed. */

@@ -4,7 +4,10 @@ import { usesClient, type Workload } from "../../maelstrom/workload.ts";
 import type { Client, PlannedOperation } from "../cluster/client.ts";
 import type { SharedParts } from "./parts.ts";
 
-/** Operations are scheduled in batches of about this size, because a short event queue is faster. */
+/**
+ * Operations are scheduled in batches of about this size, because a short event
+ * queue is faster.
+ */
 const BATCH_SIZE = 1000;
 /** The operations of a burst start within this time. */
 const BURST_US = 1000;

@@ -24,7 +24,10 @@ export interface SharedParts {
   /** The checks that the user has added. */
   readonly checks: readonly Check[];
   readonly nodeIds: readonly string[];
-  /** The time in which healthy nodes must make progress after the faults; 0 if the workload can't test that. */
+  /**
+   * The time in which healthy nodes must make progress after the faults; 0 if
+   * the workload can't test that.
+   */
   readonly recoveryMs: number;
   /** The simulation's time and events. */
   readonly scheduler: VirtualScheduler;

@@ -11,7 +11,10 @@ import type { UserChecks } from "./user_checks.ts";
 
 /** Limits the waits for pending RPCs, because a handler may send another RPC whenever one ends. */
 const MAX_DRAIN_ROUNDS = 20;
-/** The time limit for processes to exit. Their handlers get a second, and the reader of stdout may stall. */
+/**
+ * The time limit for processes to exit. Their handlers get a second, and the
+ * reader of stdout may stall.
+ */
 const STOP_MS = 10_000;
 
 const COUNTER_BY_STATUS: Record<OperationStatus, keyof SimulationCounts> = {

@@ -22,7 +22,10 @@ const HOLD_BACK_PROBABILITY = 0.4;
 
 const RAFT_TYPES: ReadonlySet<string> = new Set(MESSAGE_TYPES);
 
-/** The first node that ran with each journal. A restart creates a new node, but keeps the journal object. */
+/**
+ * The first node that ran with each journal. A restart creates a new node, but
+ * keeps the journal object.
+ */
 const firstNodes = new WeakMap<SimulatedProcess["journal"], AnyNode>();
 
 /** The period in which a node is disturbed: the first seconds of its first process. */

@@ -19,7 +19,10 @@ export interface ReplicaSnapshot {
   snapshotIndex: number;
   /** The last entries of the log, at most {@linkcode MAX_SNAPSHOT_ENTRIES}. */
   entries: { index: number; entry: Entry }[];
-  /** The time until it starts an election, and the whole timeout, in ms on its clock. Absent for a leader. */
+  /**
+   * The time until it starts an election, and the whole timeout, in ms on its
+   * clock. Absent for a leader.
+   */
   election?: { leftMs: number; ofMs: number };
   /** The node that it has voted for in its term. */
   votedFor?: string;
