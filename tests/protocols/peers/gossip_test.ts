@@ -732,3 +732,11 @@ Deno.test("a restarted node gets its state back from its peers", async () => {
     assertEquals(new Set(sizes).size, 1);
   }
 });
+
+Deno.test("gossip: updates within the delay share one timer", () => {
+  const { test, gossip } = setUp({ maxParts: 1 });
+  const { timers } = test.clock;
+  gossip.add([1]);
+  gossip.add([2]);
+  assertEquals(test.clock.timers, timers + 1);
+});

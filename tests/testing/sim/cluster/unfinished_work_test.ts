@@ -1,0 +1,17 @@
+import { assertEquals } from "@std/assert";
+import { UnfinishedWork } from "../../../../lib/testing/sim/cluster/unfinished_work.ts";
+
+Deno.test("UnfinishedWork: names the oldest promise, and counts the others", () => {
+  const work = new UnfinishedWork();
+  const texts = ["a", "b", "c"].map((name) => {
+    work.add(new Promise(() => {}), name, () => {});
+    return work.describe();
+  });
+  const advice =
+    "Real timers, files and fetches never complete in a simulation: use node.sleep instead of setTimeout";
+  assertEquals(texts, [
+    `a has not ended. ${advice}`,
+    `a has not ended (nor has 1 other). ${advice}`,
+    `a has not ended (nor have 2 others). ${advice}`,
+  ]);
+});
