@@ -116,3 +116,30 @@ Deno.test("storage: rejects the journal of another node and files that are not j
     'line 2 of the journal is not JSON: "{cut"',
   );
 });
+
+Deno.test("storage: a line has only the change, and a new cluster replaces all lines", () => {
+  const journal = new MemoryJournal();
+  const storage = new RaftStorage(journal, "n1/0", ["n1/0"]);
+  const { stored } = storage;
+  const lines = () => journal.read().map((line) => JSON.parse(line));
+  for (const term of [1, 2]) {
+    stored.log.append({ term });
+    storage.save(stored);
+    storage.save(stored);
+  }
+  stored.log.truncate(2);
+  storage.save(stored);
+  const [first, ...changes] = lines();
+  assertEquals(first.format, 2);
+  assertEquals(changes.map(({ same, entries }) => [same, entries]), [
+    [0, [{ term: 1 }]],
+    [1, [{ term: 2 }]],
+    [1, []],
+  ]);
+  storage.enter("n1/a", ["n1/a"]);
+  storage.retry(stored);
+  assertEquals(lines().map(({ format, member }) => [format, member]), [[
+    3,
+    "n1/a",
+  ]]);
+});
