@@ -90,7 +90,10 @@ export function kafka(node: AnyNode): void {
   );
 }
 
-/** A node's copy of all logs. Even its own changes go through the gossip, which passes them to `#merge` at once. */
+/**
+ * A node's copy of all logs. Even its own changes go through the gossip, which
+ * passes them to `#merge` at once.
+ */
 class GossipedLogs {
   /** The committed offset of each log. */
   readonly committed = new Map<string, number>();
@@ -164,7 +167,10 @@ class GossipedLogs {
     return raised;
   }
 
-  /** Gives up this node's unused offsets below the end of a log, so that the log can become complete. */
+  /**
+   * Gives up this node's unused offsets below the end of a log, so that the log
+   * can become complete.
+   */
   #promiseUpToEnd(key: string): void {
     const log = this.#getLog(key);
     const { end } = log;

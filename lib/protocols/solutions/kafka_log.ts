@@ -40,7 +40,10 @@ export class Log {
     return offset < promised ? offset + count : offset;
   }
 
-  /** Adds a segment, or holds it back if the one before it is missing. Returns the part that was added. */
+  /**
+   * Adds a segment, or holds it back if the one before it is missing. Returns
+   * the part that was added.
+   */
   add(segment: Segment): Segment | undefined {
     const from = this.promised(segment.node);
     if (segment.from > from) {

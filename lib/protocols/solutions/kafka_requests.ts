@@ -63,7 +63,10 @@ export function pollReply(
   return { msgs: Object.fromEntries(filled) };
 }
 
-/** Builds the reply to a `list_committed_offsets`. It leaves out logs without a committed offset. */
+/**
+ * Builds the reply to a `list_committed_offsets`. It leaves out logs without a
+ * committed offset.
+ */
 export function committedOffsetsReply(
   keys: readonly string[],
   committed: ReadonlyMap<string, number>,

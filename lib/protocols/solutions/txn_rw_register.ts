@@ -4,7 +4,10 @@ import { chunks, Gossip } from "../peers/gossip.ts";
 import type { AnyNode } from "../../core/node/node.ts";
 import { readOperations } from "./operations.ts";
 
-/** A write, as nodes send it. The write with the latest time wins. At equal times, the greater `writer` wins. */
+/**
+ * A write, as nodes send it. The write with the latest time wins. At equal
+ * times, the greater `writer` wins.
+ */
 type Write = readonly [
   key: unknown,
   value: unknown,

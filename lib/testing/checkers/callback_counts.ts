@@ -5,11 +5,17 @@
  */
 import type { HistoryEntry } from "./history.ts";
 
-/** No callback may expire before this age. It is just under 2 s, to allow for a clock that rounds. */
+/**
+ * No callback may expire before this age. It is just under 2 s, to allow for a
+ * clock that rounds.
+ */
 export const MIN_LIFETIME_MS = 1995;
 /** Every callback must have been removed at this age. */
 export const MAX_LIFETIME_MS = 3000;
-/** A node that expires callbacks before this age is caught before the test sends any late or repeated reply. */
+/**
+ * An expiry before this age is far too early. It would show in the first
+ * seconds of a test, which have no late or repeated replies.
+ */
 export const CLEARLY_EARLY_MS = 1700;
 /** A node with threads may handle a request before a reply that arrived this much earlier. */
 const REORDER_MS = 250;

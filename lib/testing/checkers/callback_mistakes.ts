@@ -15,7 +15,10 @@ import {
 } from "./callback_counts.ts";
 import { type Problem, problem } from "./finding.ts";
 
-/** A reaper counts as stopped if it removes nothing for longer than this. The test's wait before the last count is shorter. */
+/**
+ * A reaper counts as stopped if it removes nothing for longer than this. The
+ * test's wait before the last count is shorter.
+ */
 const STOPPED_MS = 4000;
 /** Ages are printed in tenths of a second, and should not appear as "0.0 s". */
 const MIN_SHOWN_AGE_MS = 100;
@@ -86,6 +89,7 @@ function describeStoppedReaper(counts: NonEmpty<Count>): string | undefined {
     return `expired callbacks are never removed, or only after more than ${duration}`;
   }
   const reaped = ({ reported, unanswered }: Count) => unanswered - reported;
+  // The first count at which the reaper had already removed all that it ever did.
   const idleSince = counts.find((count) => reaped(count) >= reaped(last));
   if (idleSince && msUntilLast(idleSince) > STOPPED_MS) {
     const duration = formatSeconds(msUntilLast(idleSince));
@@ -122,7 +126,10 @@ function omitsOwnCallback({ entry, reported, certain }: Count): boolean {
   return entry.f === "fire" && reported === certain.length - 1;
 }
 
-/** Returns the age in ms of the youngest callback that a low count omits, assuming that the oldest go first. */
+/**
+ * Returns the age in ms of the youngest callback that a low count omits,
+ * assuming that the oldest go first.
+ */
 function ageOfYoungestMissing({ entry, reported, certain }: Count): number {
   const missing = certain.length - reported;
   const youngest = certain[missing - 1];

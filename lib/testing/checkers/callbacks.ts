@@ -76,11 +76,11 @@ export function checkCallbacks(
  */
 function checkCoverage(counts: Count[], nodeIds: readonly string[]): Finding[] {
   const check = "proof";
-  const untested = nodeIds.find((node) =>
-    !counts.some(({ entry, expired }) =>
-      entry.node === node && entry.final && expired.length > 0
-    )
+  const conclusive = counts.filter(({ entry, expired }) =>
+    entry.final && expired.length > 0
   );
+  const tested = new Set(conclusive.map(({ entry }) => entry.node));
+  const untested = nodeIds.find((node) => !tested.has(node));
   if (untested !== undefined) {
     return [undecided(
       check,

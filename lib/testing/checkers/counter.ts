@@ -127,7 +127,10 @@ class ReadChecker {
     return contradiction("stale-read", [read], fact, [this.#finalMinimum]);
   }
 
-  /** Checks that a result lies between the least and the greatest sum that was possible at its time. */
+  /**
+   * Checks that a result lies between the least and the greatest sum that was
+   * possible at its time.
+   */
   #checkRange(read: HistoryEntry, result: number): Problem | undefined {
     const allowed = this.#requested.until(read.completedAt, "inclusive");
     const confirmed = this.#confirmed.get(processOf(read));

@@ -31,7 +31,7 @@ export function possibleSums(
   const byCrashedProcess = new Map<string, HistoryEntry[]>();
   for (const add of adds) {
     const mayBeLost = incarnations !== undefined && !incarnations.isLast(add);
-    const { incarnation = 0 } = add; // known ones count from 1
+    const { incarnation = 0 } = add; // 0 if the process is unknown
     if (mayBeLost && incarnation > 0) {
       addToGroup(byCrashedProcess, processOf(add), add);
     } else if (mayBeLost || add.status !== "ok") uncertain.push(deltaOf(add));
@@ -44,7 +44,10 @@ export function possibleSums(
   ]);
 }
 
-/** Returns all sums of one number from each list. In both, `undefined` stands for too many numbers. */
+/**
+ * Returns all sums of one number from each list: [0, 1] and [0, 5] give 0, 5, 1
+ * and 6. `undefined`, as a list or as the result, stands for too many numbers.
+ */
 function sumChoices(
   lists: readonly (number[] | undefined)[],
 ): Set<number> | undefined {
@@ -82,14 +85,17 @@ function sumsUntilCrash(adds: readonly HistoryEntry[]): number[] | undefined {
   return bits.flatMap((bit, i) => bit === "1" ? [least + i] : []);
 }
 
-/** Returns a bit set of the sums of all additions completed by a time, and any of those in flight. */
+/**
+ * Returns a bit set of the sums of all additions completed by a time, and any
+ * of those in flight.
+ */
 function sumsAt(
   time: number,
   adds: readonly HistoryEntry[],
   least: number,
 ): bigint {
   let lowest = 0;
-  let aboveLowest = 1n;
+  let aboveLowest = 1n; // bit `i` stands for the sum `lowest + i`
   for (const add of adds) {
     if (add.invokedAt > time) continue;
     const delta = deltaOf(add);
@@ -104,7 +110,10 @@ function sumsAt(
   return aboveLowest << BigInt(lowest - least);
 }
 
-/** Returns the times at which the number of additions in flight peaks. Other times allow no further sums. */
+/**
+ * Returns the times at which the number of additions in flight peaks. Other
+ * times allow no further sums.
+ */
 function peakTimes(adds: readonly HistoryEntry[]): number[] {
   const ends = adds.map((add) => ({ at: add.completedAt, isStart: false }));
   const starts = adds.map((add) => ({ at: add.invokedAt, isStart: true }));

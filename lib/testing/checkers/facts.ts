@@ -63,7 +63,10 @@ export type FindingKind =
   | "invalid-output"
   | "misread-output";
 
-/** The kind of a problem, and the things that it concerns. Your own checkers may leave out any of them. */
+/**
+ * The kind of a problem, and the things that it concerns. Your own checkers may
+ * leave out any of them.
+ */
 export interface Facts {
   /** The kind of the problem. */
   kind?: FindingKind;

@@ -9,7 +9,10 @@ import { groupBy } from "../../util/group_by.ts";
 import { problem } from "./finding.ts";
 import { type Finding, type HistoryEntry, requestTypeOf } from "./history.ts";
 
-/** The number of retries of a refused final request. A node may refuse it until it knows a leader. */
+/**
+ * The number of retries of a refused final request. A node may refuse it until
+ * it knows a leader.
+ */
 export const FINAL_REPEATS = 4;
 /** The time over which those retries are spread, in ms. */
 export const FINAL_PATIENCE_MS = 30_000;

@@ -102,7 +102,10 @@ export function undecided(
   return { check, outcome: "unknown", text, kind };
 }
 
-/** The inverse of {@linkcode canonical}. Checkers compare values as JSON, but findings contain the values. */
+/**
+ * The inverse of {@linkcode canonical}. Checkers compare values as JSON, but
+ * findings contain the values.
+ */
 export function parseCanonical(text: string): unknown {
   const bigint = bigintOf(text);
   if (bigint !== undefined) return bigint;

@@ -39,7 +39,10 @@ export interface HistoryEntry extends Operation {
   result?: unknown;
   /** The error's code and text. */
   error?: string;
-  /** Set if the client timed out. "empty-handler" means that the node's handler had returned nothing. */
+  /**
+   * Set if the client timed out. "empty-handler" means that the node's handler
+   * had returned nothing.
+   */
   unanswered?: "timeout" | "empty-handler";
   /** Whether a reply came after the client had timed out. */
   isAnsweredLate?: boolean;
@@ -47,7 +50,10 @@ export interface HistoryEntry extends Operation {
   code?: number;
   /** The other fields of the error reply, such as the leader to ask instead. */
   details?: Readonly<Record<string, unknown>>;
-  /** Whether it is a final operation, sent after the load and the faults have ended and the nodes have had time to recover. */
+  /**
+   * Whether it is a final operation, sent after the load and the faults have
+   * ended and the nodes have had time to recover.
+   */
   final: boolean;
   /**
    * Whether it is a probe: a request that is repeated after the faults, to see
@@ -56,7 +62,10 @@ export interface HistoryEntry extends Operation {
   probe?: boolean;
   /** The `index` of the operation that triggered this one, as a poll triggers a commit. */
   follows?: number;
-  /** The node's incarnation, which grows with each restart. Absent if the node restarted between request and reply. */
+  /**
+   * The node's incarnation, which grows with each restart. Absent if the node
+   * restarted between request and reply.
+   */
   incarnation?: number | undefined;
 }
 
@@ -72,12 +81,18 @@ export interface Finding extends Facts {
   unlisted?: number;
 }
 
-/** Counts requests as Maelstrom counts operations: with the final ones, and without those that follow up another. */
+/**
+ * Counts requests as Maelstrom counts operations: with the final ones, and
+ * without those that follow up another.
+ */
 export function requestsOf(history: readonly HistoryEntry[]): number {
   return history.filter(({ follows }) => follows === undefined).length;
 }
 
-/** Returns the `type` of an operation's request, or the kind of the operation if the history records no requests. */
+/**
+ * Returns the `type` of an operation's request, or the kind of the operation if
+ * the history records no requests.
+ */
 export function requestTypeOf({ request, f }: HistoryEntry): string {
   return request?.type ?? f;
 }

@@ -21,8 +21,12 @@ const REMEMBERED_MESSAGES = 16_384;
  */
 const IDLE_WAKES_PER_RPC = 2;
 
-/** The counters of `node.stats()` that the oracle predicts. */
+/** The counters of `node.stats()` for the start of RPCs, and for the ways in which they end. */
 const RPC_COUNTERS = ["registered", "replied", "reaped", "cancelled"] as const;
+/**
+ * Replies that settle nothing: after a timeout, repeated, from the wrong node,
+ * or to no known RPC.
+ */
 const REPLY_COUNTERS = ["late", "duplicate", "stray", "unknown"] as const;
 type Counter =
   | typeof RPC_COUNTERS[number]
@@ -53,6 +57,7 @@ export class RpcOracle {
   /** The time at which the current reap first waited for input. */
   #reapBeganAt = -Infinity;
   #highestId = -1;
+  /** The number of timers that fired although no RPC had expired. */
   #idleWakes = 0;
   #isClosed = false;
   readonly #counts = {
@@ -372,13 +377,10 @@ export class RpcOracle {
     error: RpcError | undefined,
     reply: Body | undefined,
   ): void {
-    if (error === undefined) {
-      const isSameReply = reply?.type === answer.type &&
-        reply.in_reply_to === rpc.id;
-      if (answer.type !== "error" && isSameReply) return;
-    } else if (answer.type === "error" && error.code === answer["code"]) {
-      return;
-    }
+    const gotError = error !== undefined && error.code === answer["code"];
+    const gotReply = error === undefined && reply?.type === answer.type &&
+      reply.in_reply_to === rpc.id;
+    if (answer.type === "error" ? gotError : gotReply) return;
     this.#world.violated(
       "exactly-once",
       `the callback of RPC ${rpc.id} was not called with the reply that had arrived`,

@@ -57,7 +57,10 @@ export function checkLogs(history: readonly HistoryEntry[]): Finding[] {
   return checkLogsFrom(history, ({ requested }) => requested);
 }
 
-/** Like {@linkcode checkLogs}, but `pollStart` chooses the offset from which a poll must skip nothing. */
+/**
+ * Like {@linkcode checkLogs}, but `pollStart` chooses the offset from which a
+ * poll must skip nothing.
+ */
 export function checkLogsFrom(
   history: readonly HistoryEntry[],
   pollStart: PollStart,

@@ -6,7 +6,10 @@ import type { Finding, HistoryEntry } from "./history.ts";
 import { isPoll, isSend, splitIntoBatches } from "./kafka/operations.ts";
 
 const CHECK = "maelstrom-crash";
-/** Maelstrom needs memory for each offset up to a log's highest, used or not. This many take gigabytes. */
+/**
+ * Maelstrom needs memory for each offset up to a log's highest, used or not.
+ * This many take gigabytes.
+ */
 const MAX_OFFSETS = 1e9;
 
 /** Checks that Maelstrom can find the least and the greatest id. */

@@ -25,7 +25,10 @@ export interface MessageCounts {
   withServices: number;
 }
 
-/** The messages and latencies of the operations that started within the simulation's `durationMs`. */
+/**
+ * The messages and latencies of the operations that started within the
+ * simulation's `durationMs`.
+ */
 export interface SimulationMetrics {
   /** The number of operations. */
   operations: number;

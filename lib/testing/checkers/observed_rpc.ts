@@ -7,7 +7,10 @@ export interface ObservedRpc {
   id: number;
   /** The receiver. */
   dest: string;
-  /** The number of messages that the whole cluster had sent before it. None of those can be its reply. */
+  /**
+   * The number of messages that the whole cluster had sent before it. None of
+   * those can be its reply.
+   */
   since: number;
   /** The time at which it was sent, in ms on the node's clock. */
   registeredAt: number;

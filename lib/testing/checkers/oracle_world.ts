@@ -1,4 +1,7 @@
-/** The invariants of a node's RPCs, and the view of the node's process that is needed to check them. */
+/**
+ * The invariants of a node's RPCs, and the view of the node's process that is
+ * needed to check them.
+ */
 import type { ObservedRpc } from "./observed_rpc.ts";
 import type { Sometimes } from "./sometimes.ts";
 
@@ -37,7 +40,10 @@ export interface OracleWorld {
   messages(): number;
   /** Returns the number of the node's timers. */
   timers(): number;
-  /** Returns the number of timers without a delay, with which the node resumes long work after yielding. */
+  /**
+   * Returns the number of timers without a delay, with which the node resumes
+   * long work after yielding.
+   */
   slices(): number;
   /** Returns the number of timers that belong to `node.every` and `node.after`. */
   periodic(): number;
@@ -45,7 +51,10 @@ export interface OracleWorld {
   waitsInInput(rpc: ObservedRpc): boolean;
   /** Whether the node is checking for unread input before it lets RPCs time out. */
   catchingUp(): boolean;
-  /** Returns the last time at which something kept the process from running, in ms on the node's clock. */
+  /**
+   * Returns the last time at which something kept the process from running, in
+   * ms on the node's clock.
+   */
   heldUpUntil(): number;
   /** Counts a rare event. */
   happened(event: Sometimes): void;
@@ -57,7 +66,10 @@ export interface OracleWorld {
 export interface ObservedLimits {
   /** The maximum number of pending RPCs. */
   maxPending: number;
-  /** The interval at which the node looks for expired RPCs, in ms; 0 if it looks at each deadline. */
+  /**
+   * The interval at which the node looks for expired RPCs, in ms; 0 if it looks
+   * at each deadline.
+   */
   reapIntervalMs: number;
   /** The longest time for which an expired RPC waits for unread input, in ms. */
   inputGraceMs: number;

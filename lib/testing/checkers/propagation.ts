@@ -4,7 +4,10 @@ import { getOrInsert } from "../../util/get_or_insert.ts";
 import type { HistoryEntry } from "./history.ts";
 import { hasListResult, ReadDiffer, type SetRead } from "./read_differ.ts";
 
-/** The spread of a set's elements. An element counts as known from the first reply that acknowledges or contains it. */
+/**
+ * The spread of a set's elements. An element counts as known from the first
+ * reply that acknowledges or contains it.
+ */
 export interface Propagation {
   /**
    * The stable latency of each element that the last read contains, in ms: the time

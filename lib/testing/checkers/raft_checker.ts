@@ -1,4 +1,7 @@
-/** Checks Raft's safety properties. Section numbers refer to the Raft paper (Ongaro and Ousterhout, 2014). */
+/**
+ * Checks Raft's safety properties. Section numbers refer to the Raft paper
+ * (Ongaro and Ousterhout, 2014).
+ */
 import type { Entry, Member, Snapshot } from "../../protocols/raft/messages.ts";
 import type { PendingRead, Raft } from "../../protocols/raft/raft.ts";
 import { show } from "../../core/rpc/message.ts";
@@ -146,7 +149,10 @@ export class RaftChecker {
     );
   }
 
-  /** Checks that a member votes once per term, and only for a log that is at least as up to date as its own (§5.4.1). */
+  /**
+   * Checks that a member votes once per term, and only for a log that is at
+   * least as up to date as its own (§5.4.1).
+   */
   #checkVote(
     { id, role, currentTerm, votedFor, log }: Raft,
     seen: MemberState,
@@ -219,7 +225,10 @@ export class RaftChecker {
     }
   }
 
-  /** Checks that a member's commit index only grows, and that all members commit the same entries. */
+  /**
+   * Checks that a member's commit index only grows, and that all members commit
+   * the same entries.
+   */
   #checkCommitted(
     { log, id, commitIndex, currentTerm }: Raft,
     seen: MemberState,
@@ -298,7 +307,10 @@ export class RaftChecker {
     );
   }
 
-  /** Checks that a leader is the only one of its term, and has all entries that were committed in earlier terms. */
+  /**
+   * Checks that a leader is the only one of its term, and has all entries that
+   * were committed in earlier terms.
+   */
   #checkNewLeader({ log, id, currentTerm }: Raft): void {
     const other = this.#leaders.get(currentTerm);
     if (other !== undefined && other !== id) {

@@ -12,9 +12,15 @@ export function hasListResult(entry: HistoryEntry): entry is SetRead {
   return Array.isArray(entry.result);
 }
 
-/** The elements of a read, as canonical JSON, and how they differ from those of the node's previous read. */
+/**
+ * The elements of a read, as canonical JSON, and how they differ from those of
+ * the node's previous read.
+ */
 export interface ReadDiff {
-  /** The elements of the read. This set is reused, so it is valid only until the node's next read. */
+  /**
+   * The elements of the read. This set is reused, so it is valid only until the
+   * node's next read.
+   */
   readonly elements: ReadonlySet<string>;
   /** The node's previous read. */
   readonly previous: HistoryEntry | undefined;

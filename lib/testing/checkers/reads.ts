@@ -59,7 +59,10 @@ export function noFinalRead(check: string): Finding[] {
   return [undecided(check, "no final read succeeded", "no-final-read")];
 }
 
-/** Maps each read to the last one that its node had answered before, without a restart in between. */
+/**
+ * Maps each read to the last one that its node had answered before, without a
+ * restart in between.
+ */
 export function previousReads(
   history: readonly HistoryEntry[],
 ): ReadonlyMap<HistoryEntry, HistoryEntry> {

@@ -19,9 +19,15 @@ const CALLBACKS_PER_CLOCK_READ = 8;
 export class ReapChecker {
   readonly #world: OracleWorld;
   readonly #limits: ObservedLimits;
-  /** The RPCs that timed out since the last report: their number, and bounds for the age of the oldest. */
+  /**
+   * The RPCs that timed out since the last report: their number, and bounds for
+   * the age of the oldest.
+   */
   #unreported = { count: 0, minAgeMs: 0, maxAgeMs: 0 };
-  /** The report of this turn. It is checked when the turn ends, because promises settle after it. */
+  /**
+   * The report of this turn. It is checked when the turn ends, because promises
+   * settle after it.
+   */
   #report: ReapReport | undefined;
   #lastExpired: ObservedRpc | undefined;
   #expiredInTurn = 0;

@@ -224,7 +224,10 @@ function listElements(read: HistoryEntry): string[] {
   return hasListResult(read) ? read.result.map(canonical) : [];
 }
 
-/** Reports a read, the first of `entries`. `text` continues a sentence that starts with the read's name. */
+/**
+ * Reports a read, the first of `entries`. `text` continues a sentence that
+ * starts with the read's name.
+ */
 function readProblem(
   kind: FindingKind,
   entries: NonEmpty<HistoryEntry>,

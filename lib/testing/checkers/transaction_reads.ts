@@ -18,7 +18,10 @@ export interface TransactionRead {
   latest: HistoryEntry | undefined;
 }
 
-/** Returns the reads of all successful transactions, over registers or lists. Other operations are ignored. */
+/**
+ * Returns the reads of all successful transactions, over registers or lists.
+ * Other operations are ignored.
+ */
 export function transactionReads(
   history: readonly HistoryEntry[],
 ): TransactionRead[] {

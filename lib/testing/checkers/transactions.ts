@@ -41,7 +41,10 @@ export interface TransactionsOptions {
   likeElle?: boolean;
 }
 
-/** These have no check of their own: the first needs lists, and the second is reported as `internal`. */
+/**
+ * These have no check of their own: the first needs lists, and the second is
+ * reported as `internal`.
+ */
 const UNUSED_ANOMALIES: readonly Anomaly[] = [
   "incompatible-order",
   "non-repeatable-read",

@@ -1,4 +1,7 @@
-/** The challenges of Gossip Glomers, Fly.io's course on distributed systems, with their official options and limits. */
+/**
+ * The challenges of Gossip Glomers, Fly.io's course on distributed systems,
+ * with their official options and limits.
+ */
 
 /** The figures that a run must stay below. */
 export interface Limits {
@@ -14,7 +17,10 @@ export interface Challenge {
   options: string;
   /** The limits of its efficiency. They apply only to runs without faults. */
   limits?: Limits;
-  /** Whether to show the number of requests to services, which the challenge asks to reduce but doesn't limit. */
+  /**
+   * Whether to show the number of requests to services, which the challenge
+   * asks to reduce but doesn't limit.
+   */
   showsRequests?: boolean;
 }
 

@@ -4,7 +4,10 @@ import {
   type ConsistencyModel,
 } from "../checkers/consistency.ts";
 
-/** The isolation levels of Adya's thesis, "Weak Consistency" (1999), and Elle's variants of them. */
+/**
+ * The isolation levels of Adya's thesis, "Weak Consistency" (1999), and Elle's
+ * variants of them.
+ */
 const ALIASES: Readonly<Record<string, ConsistencyModel>> = {
   "PL-1": "read-uncommitted",
   "PL-2": "read-committed",
@@ -46,7 +49,10 @@ export const MODEL_NAMES: readonly string[] = [
   ...WITHOUT_RULES,
 ];
 
-/** Resolves aliases, and drops the models without rules. Each name must be one of {@linkcode MODEL_NAMES}. */
+/**
+ * Resolves aliases, and drops the models without rules. Each name must be one
+ * of {@linkcode MODEL_NAMES}.
+ */
 export function modelsNamed(names: readonly string[]): ConsistencyModel[] {
   return names.filter((name) => !WITHOUT_RULES.includes(name))
     .map((name) => ALIASES[name] ?? name as ConsistencyModel);

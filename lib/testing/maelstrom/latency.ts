@@ -3,7 +3,10 @@ import type { Random } from "../../util/random.ts";
 
 /** A distribution of latencies, as in Maelstrom. */
 export interface Latency {
-  /** "constant" is always the mean; "uniform" is from 0 to twice the mean; "exponential" is mostly short and sometimes very long. */
+  /**
+   * "constant" is always the mean; "uniform" is from 0 to twice the mean;
+   * "exponential" is mostly short and sometimes very long.
+   */
   distribution: "constant" | "uniform" | "exponential";
   /** The mean, in ms. */
   meanMs: number;

@@ -26,7 +26,10 @@ export type Schema =
   /** A value that has at least one of the schemas. */
   | { readonly oneOf: readonly Schema[] };
 
-/** The fields of a reply besides `type`, `in_reply_to` and `msg_id`. All are required, and there must be no others. */
+/**
+ * The fields of a reply besides `type`, `in_reply_to` and `msg_id`. All are
+ * required, and there must be no others.
+ */
 export type ReplySchema = Readonly<Record<string, Schema>>;
 
 /** The schemas of replies, by the type of the request. */
@@ -91,7 +94,10 @@ export function malformed(body: Body, schema: ReplySchema): string | undefined {
   return found.length > 0 ? found.join("; ") : undefined;
 }
 
-/** Checks the reply to a `type` of request. Returns `undefined` if it is valid, or has no schema. */
+/**
+ * Checks the reply to a `type` of request. Returns `undefined` if it is valid,
+ * or has no schema.
+ */
 export function malformedReply(
   body: Body,
   type: string,

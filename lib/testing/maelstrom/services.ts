@@ -43,6 +43,7 @@ export class LinKv implements Service {
    * @param request A `read`, `write` or `cas`. Requests of other types get no reply.
    */
   handle(request: Message): SendBody;
+  // The signature above spares callers with a supported request a check for `undefined`.
   handle(request: Message): SendBody | undefined {
     if (!KV_TYPES.has(request.body.type)) return undefined;
     const key = canonical(request.body["key"]);
@@ -62,6 +63,7 @@ export class LinTso implements Service {
    * @param request A `ts`. Requests of other types get no reply.
    */
   handle(request: Message): SendBody;
+  // The signature above spares callers with a supported request a check for `undefined`.
   handle(request: Message): SendBody | undefined {
     if (request.body.type !== "ts") return undefined;
     return { type: "ts_ok", ts: this.#next++ };

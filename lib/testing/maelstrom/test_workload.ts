@@ -21,9 +21,15 @@ export interface WorkloadOptions {
   maxTxnLength: number;
   /** The largest number of writes to a key. Then a new key replaces it. */
   maxWritesPerKey: number;
-  /** Whether the test is too short to rely on rare operations, such as the one that assigns logs to a kafka client. */
+  /**
+   * Whether the test is too short to rely on rare operations, such as the one
+   * that assigns logs to a kafka client.
+   */
   isShort?: boolean;
-  /** Returns the time by which Gyre's own pauses may have delayed a step of a node, in ms. A check of deadlines allows for that. */
+  /**
+   * Returns the time by which Gyre's own pauses may have delayed a step of a
+   * node, in ms. A check of deadlines allows for that.
+   */
   delayMs?: () => number;
 }
 
@@ -55,9 +61,15 @@ export interface PlayedPeer {
 export interface LeakLoad {
   /** Returns an operation that gives a node something new to tell its peers. */
   first(index: number): Operation;
-  /** Whether repeating an operation from `first` changes nothing, so that it may be sent to all nodes. */
+  /**
+   * Whether repeating an operation from `first` changes nothing, so that it may
+   * be sent to all nodes.
+   */
   isIdempotent?: boolean;
-  /** Operations that don't make a correct node's state grow. The node gets them in turn, for the rest of the run. */
+  /**
+   * Operations that don't make a correct node's state grow. The node gets them
+   * in turn, for the rest of the run.
+   */
   repeated: readonly Operation[];
   /** The time after which the workload requires the callback of a lost RPC to be gone, in ms. */
   goneMs?: number;
@@ -81,7 +93,10 @@ export interface TestWorkload extends Workload {
   keepsClient(entry: HistoryEntry): boolean;
   /** Whether a random idle client sends the next request. By default, clients take turns. */
   picksClientsAtRandom?: boolean;
-  /** Whether a failure in an unfinished history could still go away, so that the test must not stop early for it. */
+  /**
+   * Whether a failure in an unfinished history could still go away, so that the
+   * test must not stop early for it.
+   */
   isProvisional?(finding: Finding, history: readonly HistoryEntry[]): boolean;
   /** Whether `check` can prove nothing before the final requests. */
   checksOnlyFinalReads?: boolean;
@@ -96,7 +111,10 @@ export interface TestWorkload extends Workload {
   checkMore?(history: readonly HistoryEntry[]): Finding[];
   /** Says what a valid history shows, such as "all 7 ids are different". */
   summary(history: readonly HistoryEntry[]): string;
-  /** Returns the reason why a valid history proves little, if there is one. It replaces the summary. */
+  /**
+   * Returns the reason why a valid history proves little, if there is one. It
+   * replaces the summary.
+   */
   missingEvidence?(
     history: readonly HistoryEntry[],
   ): MissingEvidence | undefined;

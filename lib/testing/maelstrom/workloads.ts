@@ -16,7 +16,10 @@ import { uniqueIdsTest } from "./workloads/unique_ids.ts";
 /** A workload of the registry. */
 export interface WorkloadEntry {
   create(options: WorkloadOptions): TestWorkload;
-  /** Whether only Gyre has it. A test then doesn't copy Maelstrom's leniency, and doesn't mention Maelstrom. */
+  /**
+   * Whether only Gyre has it. A test then doesn't copy Maelstrom's leniency,
+   * and doesn't mention Maelstrom.
+   */
   isOwn?: boolean;
   /** Command-line arguments that override the defaults of `gyre test`. */
   defaults?: readonly string[];

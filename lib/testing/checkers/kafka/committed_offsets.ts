@@ -98,7 +98,10 @@ function* findStaleAtEnd(
   }
 }
 
-/** Finds listings with a lower offset than their node had confirmed or listed since its last restart. */
+/**
+ * Finds listings with a lower offset than their node had confirmed or listed
+ * since its last restart.
+ */
 function* findDecreases(
   entries: readonly (Commit | Listing)[],
 ): Generator<Problem> {

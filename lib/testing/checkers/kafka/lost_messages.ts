@@ -77,7 +77,10 @@ function collectScans(
   return scans;
 }
 
-/** Whether a poll returned nothing of any log that it asked for. After any message, there may be more. */
+/**
+ * Whether a poll returned nothing of any log that it asked for. After any
+ * message, there may be more.
+ */
 function isEmpty(poll: Poll): boolean {
   return Object.keys(poll.value).every((key) =>
     recordsOf(poll, key).length === 0

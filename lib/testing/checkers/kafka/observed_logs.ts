@@ -19,7 +19,10 @@ import {
   splitIntoBatches,
 } from "./operations.ts";
 
-/** Returns the offset from which a poll must skip nothing, given the requested offset and the first returned one. */
+/**
+ * Returns the offset from which a poll must skip nothing, given the requested
+ * offset and the first returned one.
+ */
 export type PollStart = (
   offsets: { requested: Offset; first: Offset },
 ) => Offset;

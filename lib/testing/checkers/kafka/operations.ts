@@ -97,7 +97,7 @@ export function recordsOf(poll: Poll, key: string): LogRecord[] {
   return poll.result[key] ?? [];
 }
 
-/** Returns the offsets of those messages. */
+/** Returns the offsets that a successful poll returned for a log. */
 export function polledOffsets(poll: Poll, key: string): Offset[] {
   return recordsOf(poll, key).map(([offset]) => offset);
 }

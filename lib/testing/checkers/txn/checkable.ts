@@ -79,7 +79,10 @@ function hasValidReply(
   });
 }
 
-/** Returns a problem for each key to which a value was written twice, by the key's canonical JSON. */
+/**
+ * Returns a problem for each key to which a value was written twice, by the
+ * key's canonical JSON.
+ */
 function findRepeatedWrites(
   history: readonly HistoryEntry[],
 ): Map<string, Problem> {

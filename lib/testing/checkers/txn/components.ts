@@ -1,6 +1,9 @@
 /** Finds the strongly connected components of large directed graphs. */
 
-/** A vertex and its edges. A graph can be searched only once, because the search keeps its state here. */
+/**
+ * A vertex and its edges. A graph can be searched only once, because the search
+ * keeps its state here.
+ */
 export class Vertex<T> {
   readonly value: T;
   readonly successors: Vertex<T>[] = [];

@@ -67,7 +67,11 @@ export function findMostSevereCycle(
   return undefined;
 }
 
-/** Each kind of cycle includes the more severe ones, so the caller must rule those out first. */
+/**
+ * Returns a shortest cycle of one kind, as named by Adya and by Jepsen's checker
+ * Elle. A cycle of a more severe kind may match too, so the caller must rule those
+ * out first.
+ */
 function findShortestCycle(
   name: Cycle,
   dependencies: readonly Dependency[],

@@ -55,7 +55,8 @@ export class Dependencies {
     possible: HistoryEntry[],
     prohibited: ReadonlySet<Anomaly>,
   ): FoundCycle[] {
-    // Every model that respects an order in time prohibits that order's `G0`.
+    // `G0`, a cycle of writes, is prohibited by every model. So its variants tell
+    // which orders in time the models respect.
     const edges: Edges = {
       byData: this.#byData,
       byRealTime: prohibited.has("G0-realtime") ? possible : [],

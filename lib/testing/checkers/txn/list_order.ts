@@ -59,7 +59,10 @@ function* findDivergentReads(
   }
 }
 
-/** Finds elements that a read has in another order than the one in which their transaction appended them. */
+/**
+ * Finds elements that a read has in another order than the one in which their
+ * transaction appended them.
+ */
 function* findSwappedAppends(
   { appends }: List,
   read: ListRead,

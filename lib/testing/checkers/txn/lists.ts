@@ -1,4 +1,7 @@
-/** Indexes the appends and reads of transactions by list. All keys and elements here are canonical JSON. */
+/**
+ * Indexes the appends and reads of transactions by list. All keys and elements
+ * here are canonical JSON.
+ */
 import { canonical } from "../../../util/canonical.ts";
 import { getOrInsert } from "../../../util/get_or_insert.ts";
 import type { FindingKind } from "../facts.ts";

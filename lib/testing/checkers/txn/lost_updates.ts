@@ -1,4 +1,7 @@
-/** Finds lost updates: several transactions read the same value of a key, and then each wrote that key. */
+/**
+ * Finds lost updates: several transactions read the same value of a key, and
+ * then each wrote that key.
+ */
 import { canonical } from "../../../util/canonical.ts";
 import { groupBy } from "../../../util/group_by.ts";
 import type { NonEmpty } from "../../../util/non_empty.ts";

@@ -33,7 +33,8 @@ export function inferDependencies(
 
   const dependencies = new Dependencies();
   addOverwrites("ww", writers, orders, dependencies);
-  // These two are the first kinds of cycle that contain such a dependency.
+  // Reads matter only to models that prohibit circular information flow (G1c), and
+  // overwritten reads only to those that also prohibit read skew (G-single-item).
   if (prohibited.has("G1c")) addReads(accesses, writers, dependencies);
   if (prohibited.has("G-single-item")) {
     addOverwrittenReads(readers, writers, orders, dependencies);
@@ -46,7 +47,10 @@ export function inferDependencies(
   return dependencies;
 }
 
-/** Adds a dependency for each overwritten value. The order comes from data (`ww`) or from real time. */
+/**
+ * Adds a dependency for each overwritten value. The order comes from data
+ * (`ww`) or from real time.
+ */
 function addOverwrites(
   kind: "ww" | "realtime",
   writers: Writers,

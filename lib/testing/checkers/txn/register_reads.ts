@@ -1,4 +1,7 @@
-/** Checks each read of a register against its own transaction, and against the write that it returned. */
+/**
+ * Checks each read of a register against its own transaction, and against the
+ * write that it returned.
+ */
 import { canonical } from "../../../util/canonical.ts";
 import type { Anomaly } from "../consistency.ts";
 import type { FindingKind } from "../facts.ts";

@@ -11,7 +11,10 @@ import { processOf } from "../incarnations.ts";
 import type { Access } from "./accesses.ts";
 import { INITIAL_VALUE, type VersionOrders } from "./version_orders.ts";
 
-/** The first and the last value of an access, as canonical JSON. They differ if it both read and wrote. */
+/**
+ * The first and the last value of an access, as canonical JSON. They differ if
+ * it both read and wrote.
+ */
 interface Step {
   entry: HistoryEntry;
   first: string;
@@ -92,6 +95,7 @@ function precedes(a: Step | Access, b: Step | Access): boolean {
   return a.entry.completedAt < b.entry.invokedAt;
 }
 
+/** Compares each step with the latest one that had ended before it began. */
 function findChanges(steps: readonly Step[]): Change[] {
   const changes: Change[] = [];
   const earlier: Step[] = [];

@@ -14,7 +14,10 @@ interface Boundary<T> {
   isStart: boolean;
 }
 
-/** Returns the starts and ends of operations, ordered by time. An operation without a reply has no end. */
+/**
+ * Returns the starts and ends of operations, ordered by time. An operation
+ * without a reply has no end.
+ */
 export function startsAndEnds<T extends Interval>(
   entries: readonly T[],
 ): Boundary<T>[] {
@@ -54,12 +57,16 @@ export function realTimeOrder<T extends Interval>(
   /** The completed operations that no other completed one follows. */
   const frontier = new Set<T>();
   for (const { entry, isStart } of startsAndEnds(entries)) {
-    for (const before of frontier) {
-      if (isStart) pairs.push([before, entry]);
-      else if (before.completedAt < entry.invokedAt) frontier.delete(before);
-      else break; // the others completed even later
+    if (isStart) {
+      for (const before of frontier) pairs.push([before, entry]);
+      continue;
     }
-    if (!isStart) frontier.add(entry);
+    // The entry replaces those that it follows. The set is in order of completion.
+    for (const before of frontier) {
+      if (before.completedAt >= entry.invokedAt) break;
+      frontier.delete(before);
+    }
+    frontier.add(entry);
   }
   return pairs;
 }

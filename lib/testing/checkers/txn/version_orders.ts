@@ -10,7 +10,10 @@ import type { Access } from "./accesses.ts";
 import { Graph } from "./graph.ts";
 import { realTimeOrder } from "./time_order.ts";
 
-/** A graph for each key, whose edges lead from earlier to later values. Keys and values are canonical JSON. */
+/**
+ * A graph for each key, whose edges lead from earlier to later values. Keys and
+ * values are canonical JSON.
+ */
 export type VersionOrders = ReadonlyMap<string, Graph<string>>;
 
 /** The value of a register before its first write. */
@@ -55,7 +58,10 @@ function reportDisagreement(
   return keyProblem("disagreement", entries, text, parseCanonical(key), values);
 }
 
-/** Puts each written value after the initial one and the one that its transaction read, and before the final one. */
+/**
+ * Puts each written value after the initial one and the one that its
+ * transaction read, and before the final one.
+ */
 export function orderByData(
   accesses: readonly Access[],
   finalValues: ReadonlyMap<string, string>,
@@ -75,7 +81,10 @@ export function orderByData(
   return orders;
 }
 
-/** Orders values on the assumption that each transaction took effect between its request and its reply. */
+/**
+ * Orders values on the assumption that each transaction took effect between its
+ * request and its reply.
+ */
 export function orderByRealTime(accesses: readonly Access[]): VersionOrders {
   const orders = new Map<string, Graph<string>>();
   for (const [key, group] of groupBy(accesses, ({ key }) => key)) {

@@ -1,4 +1,7 @@
-/** The operations that all key-value services share. Maelstrom is written in Clojure, and its error texts show that. */
+/**
+ * The operations that all key-value services share. Maelstrom is written in
+ * Clojure, and its error texts show that.
+ */
 import type { SendBody } from "../../../core/node/node.ts";
 import type { Body } from "../../../core/rpc/message.ts";
 import { canonical } from "../../../util/canonical.ts";

@@ -62,12 +62,14 @@ export class LwwKv implements Service {
    * @param request A `read`, `write` or `cas`. Requests of other types get no reply.
    */
   handle(request: Message): SendBody;
+  // The signature above spares callers with a supported request a check for `undefined`.
   handle(request: Message): SendBody | undefined {
     if (!KV_TYPES.has(request.body.type)) return undefined;
     if (this.#merges) merge(this.#pickReplica(), this.#pickReplica());
     const replica = this.#pickReplica();
     const key = canonical(request.body["key"]);
-    const { create_if_not_exists: _, ...body } = request.body; // Maelstrom ignores it
+    // Maelstrom's `lww-kv` ignores this field.
+    const { create_if_not_exists: _, ...body } = request.body;
     const { reply, write } = evaluate(
       body,
       replica.values.get(key)?.value,

@@ -32,6 +32,7 @@ export class SeqKv implements Service {
   readonly #versions: Map<string, Version[]> = new Map();
   /** The number of the last state that each client saw. */
   readonly #seen: Map<string, number> = new Map();
+  /** The number of the newest state. Each update creates one. */
   #newest = 0;
 
   /**
@@ -49,12 +50,13 @@ export class SeqKv implements Service {
    * @param request A `read`, `write` or `cas`. Requests of other types get no reply.
    */
   handle(request: Message): SendBody;
+  // The signature above spares callers with a supported request a check for `undefined`.
   handle(request: Message): SendBody | undefined {
     if (!KV_TYPES.has(request.body.type)) return undefined;
     const key = canonical(request.body["key"]);
     const seen = this.#seen.get(request.src) ?? 0;
     const picked = seen + this.#random.int(this.#newest - seen + 1);
-    const current = this.#valueIn(this.#remembered(picked), key);
+    const current = this.#valueIn(this.#toRememberedState(picked), key);
     const { reply, write } = evaluate(request.body, current);
     const isUnchanged = write === undefined ||
       (current !== undefined && canonical(write) === canonical(current));
@@ -77,13 +79,13 @@ export class SeqKv implements Service {
     const versions = this.#versions.get(key) ?? [];
     this.#versions.set(key, versions);
     versions.push({ state: this.#newest, value });
-    // No state needs a version whose successor dates from a forgotten state.
+    // Drop the versions that were replaced before the oldest remembered state.
     const lastForgotten = this.#newest - REMEMBERED_STATES;
     while (versions[1] && versions[1].state <= lastForgotten) versions.shift();
   }
 
   /** Maps a forgotten state to the newer one that has taken its slot in Maelstrom's ring buffer. */
-  #remembered(state: number): number {
+  #toRememberedState(state: number): number {
     return this.#newest - (this.#newest - state) % REMEMBERED_STATES;
   }
 

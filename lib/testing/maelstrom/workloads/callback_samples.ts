@@ -2,7 +2,10 @@
 import type { Body } from "../../../core/rpc/message.ts";
 import { type Sample, SAMPLE_TIMEOUT_MS } from "../test_workload.ts";
 
-/** Returns the samples: a new node has no pending callback, and has one after it has sent an RPC. */
+/**
+ * Returns the samples: a new node has no pending callback, and has one after it
+ * has sent an RPC.
+ */
 export function callbackSamples(): Sample[] {
   const initOk = line("n1", "c0", {
     type: "init_ok",

@@ -32,7 +32,10 @@ const REFUSAL = {
   text: "refused by the test",
 };
 
-/** The exercise's samples send to n2, so the target starts at n3 to catch a node that hard-codes it. */
+/**
+ * The exercise's samples send to n2, so the target starts at n3 to catch a node
+ * that hard-codes it.
+ */
 const MIN_NODE_NUMBER = 3;
 
 /** Answers `echo` promptly, slowly, twice, too late or never, and records what it did. */

@@ -42,7 +42,7 @@ export function echoTest(): TestWorkload {
     // requests. A test never does, so it hides the error codes.
     check: (history) =>
       echoWorkload.check(history.map(({ code: _, ...entry }) => entry)),
-    checkCost: 0.2,
+    checkCost: 0.2, // relative to the check of a transaction
     summary(history) {
       const count = countAcknowledged(history);
       return count === 1

@@ -6,7 +6,10 @@ import { pnCounterTest, pnCounterWorkload } from "./pn_counter.ts";
 /** Additions are at least 0, and less than this. */
 const DELTA_LIMIT = 5;
 
-/** The workload `g-counter`: a counter that only grows. At the end, every node must have the right sum. */
+/**
+ * The workload `g-counter`: a counter that only grows. At the end, every node
+ * must have the right sum.
+ */
 export const gCounterWorkload: Workload = {
   ...pnCounterWorkload,
   generate: (random) =>
@@ -15,7 +18,10 @@ export const gCounterWorkload: Workload = {
       : { f: "read" },
 };
 
-/** The workload as `gyre test` runs it. Maelstrom drops the negative additions of `pn-counter`, so two thirds are reads. */
+/**
+ * The workload as `gyre test` runs it. Maelstrom drops the negative additions
+ * of `pn-counter`, so two thirds are reads.
+ */
 export function gCounterTest(options: WorkloadOptions): TestWorkload {
   return {
     ...pnCounterTest(options),

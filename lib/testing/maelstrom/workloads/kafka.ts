@@ -1,4 +1,7 @@
-/** The workload `kafka`. */
+/**
+ * The workload `kafka`. Its operations are "send", "poll", "commit", and "committed",
+ * which lists the committed offsets.
+ */
 import { checkLogs, checkLogsFrom, pollsBehind } from "../../checkers/kafka.ts";
 import type {
   Finding,
@@ -50,7 +53,10 @@ const REPLIES: RepliesOf<KafkaProtocol> = {
   list_committed_offsets: { offsets: { mapOf: "integer" } },
 };
 
-/** Returns one of the logs in use when an operation is generated. They are replaced one at a time, as in Maelstrom. */
+/**
+ * Returns one of the logs in use when an operation is generated. They are
+ * replaced one at a time, as in Maelstrom.
+ */
 function pickLog(random: Random, index: number): string {
   const { atOnce, operations } = LOGS;
   const slot = random.int(atOnce);
@@ -74,15 +80,23 @@ function hasPolledInVain({ history }: WorkloadClient): boolean {
  */
 export const kafkaWorkload: Workload = {
   generate(random, index, _nodes, client) {
-    const log = () => pickLog(random, index);
-    if (random.chance(0.5)) return { f: "send", key: log(), value: index };
+    const randomLog = () => pickLog(random, index);
+    if (random.chance(0.5)) {
+      return { f: "send", key: randomLog(), value: index };
+    }
     if (random.chance(LISTING_SHARE)) {
-      return { f: "committed", value: [...new Set([log(), log()])] };
+      return {
+        f: "committed",
+        value: [...new Set([randomLog(), randomLog()])],
+      };
     }
     const before = client?.history.findLast(isPoll);
     const positions = before ? positionsAfter(before) : {};
     if (random.chance(SAME_LOGS_SHARE)) return { f: "poll", value: positions };
-    return { f: "poll", value: startOffsets([log(), log()], positions) };
+    return {
+      f: "poll",
+      value: startOffsets([randomLog(), randomLog()], positions),
+    };
   },
   request({ f, key, value }) {
     if (f === "send") return { type: f, key, msg: value };

@@ -18,7 +18,10 @@ export function raiseOffset(
   offsets[key] = offset > before ? offset : before;
 }
 
-/** Returns an offset for each of some logs: the client's position if it has one, and otherwise 0. */
+/**
+ * Returns an offset for each of some logs: the client's position if it has one,
+ * and otherwise 0.
+ */
 export function startOffsets(
   keys: readonly string[],
   positions: Offsets = {},

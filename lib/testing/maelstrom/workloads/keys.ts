@@ -2,18 +2,27 @@
 import type { Random } from "../../../util/random.ts";
 import type { WorkloadOptions } from "../test_workload.ts";
 
-/** Probes, which test whether a node has recovered, use keys and values from here on, apart from the regular load. */
+/**
+ * Probes, which test whether a node has recovered, use keys and values from
+ * here on, apart from the regular load.
+ */
 export const PROBED = 1_000_000;
 
 /** A schedule for replacing keys. Checks get slow if one key has too many operations. */
 export interface KeyRotation {
   /** The number of keys in use at any time. */
   atOnce: number;
-  /** The mean number of the workload's operations for each key, after which a new key replaces it. */
+  /**
+   * The mean number of the workload's operations for each key, after which a
+   * new key replaces it.
+   */
   operations: number;
 }
 
-/** Picks a key for the operation with this index. With 3 at once, the keys are 0 to 2, later 3 to 5, and so on. */
+/**
+ * Picks a key for the operation with this index. With 3 at once, the keys are 0
+ * to 2, later 3 to 5, and so on.
+ */
 export function pickKey(
   random: Random,
   index: number,
@@ -75,11 +84,14 @@ export class KeyPool {
   }
 
   #pickSlot(random: Random): Slot {
+    // Of very many slots, the first ones have practically no chance anyway.
     const count = Math.min(this.#slots.length, MAX_WEIGHTED_SLOTS);
-    const skipped = this.#slots.length - count; // their chance is practically 0
-    const totalWeight = 2 ** count - 1; // 1 + 2 + 4 + …
-    const index = Math.floor(Math.log2(1 + random.fraction() * totalWeight));
-    const slot = this.#slots[skipped + index % count]; // rounding can make `index` reach `count`
+    const skipped = this.#slots.length - count;
+    // Slot 0 wins with a ticket from 1 to 2, slot 1 from 2 to 4, slot 2 from 4 to 8, …
+    const ticket = 1 + random.fraction() * (2 ** count - 1);
+    // The remainder guards against a logarithm that rounds up to `count`.
+    const index = Math.floor(Math.log2(ticket)) % count;
+    const slot = this.#slots[skipped + index];
     if (slot) return slot;
     throw new RangeError(`Cannot pick one of ${count} keys`);
   }

@@ -24,7 +24,10 @@ const REPLIES: RepliesOf<CounterProtocol> = {
   read: { value: "integer" },
 };
 
-/** The workload `pn-counter`: a counter with positive and negative additions. At the end, every node must have the right sum. */
+/**
+ * The workload `pn-counter`: a counter with positive and negative additions. At
+ * the end, every node must have the right sum.
+ */
 export const pnCounterWorkload: Workload = {
   generate: (random) =>
     random.chance(ADD_SHARE)
@@ -81,7 +84,10 @@ function summarize(
   return `${readers} returned the sum of all ${additions}, ${sum}`;
 }
 
-/** Checks only the successful final reads, as Maelstrom does. Even a refused addition may have happened. */
+/**
+ * Checks only the successful final reads, as Maelstrom does. Even a refused
+ * addition may have happened.
+ */
 function checkFinalSums(history: readonly HistoryEntry[]): Finding[] {
   const checked = history.filter(({ f, final }) => f === "add" || final)
     .map((entry): HistoryEntry =>

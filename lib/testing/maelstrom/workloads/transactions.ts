@@ -139,6 +139,6 @@ function findMissingEvidence(
   );
   if (!hasWritten) return "no-write";
   const reads = transactionReads(history);
-  const hasReadWrite = reads.some(({ writers }) => writers.length > 0);
-  return hasReadWrite ? undefined : "no-read";
+  const hasSeenOtherWrite = reads.some(({ writers }) => writers.length > 0);
+  return hasSeenOtherWrite ? undefined : "no-read";
 }

@@ -24,7 +24,7 @@ export function uniqueIdsTest(): TestWorkload {
   return {
     ...uniqueIdsWorkload,
     keepsClient: () => true,
-    checkCost: 0.2,
+    checkCost: 0.2, // relative to the check of a transaction
     checkMore: checkIdsComparable,
     missingEvidence: (history) =>
       countAcknowledged(history) === 1 ? "one-id" : undefined,
