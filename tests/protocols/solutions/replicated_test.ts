@@ -99,3 +99,16 @@ Deno.test("txn-rw-register --on raft: reads see earlier writes, also of the same
     12,
   );
 });
+
+Deno.test("lin-kv: errors name the missing key, or both values", async () => {
+  const ask = await alone("lin-kv", {});
+  assertEquals(
+    (await ask({ type: "read", key: "k" }))["text"],
+    'key "k" does not exist',
+  );
+  await ask({ type: "write", key: "k", value: 1 });
+  assertEquals(
+    (await ask({ type: "cas", key: "k", from: 2, to: 3 }))["text"],
+    "the current value is 1, not 2",
+  );
+});

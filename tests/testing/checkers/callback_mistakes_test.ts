@@ -217,3 +217,13 @@ Deno.test("callbacks: a pass lists the cases that no count has covered", () => {
     "proof: repeated replies",
   ]);
 });
+
+Deno.test("callbacks: a count includes its own RPC, but no later one, and none of another node", () => {
+  assertEquals(check([{ ...fire(0, 0), completedAt: 1 }])[0]?.values, [
+    0,
+    1,
+    1,
+  ]);
+  assertEquals(check([count(0, 1), fire(1, 1)])[0]?.values, [1, 0, 0]);
+  assertNoProblems(check([fire(0, 1), { ...count(1, 0), node: "n1" }]));
+});

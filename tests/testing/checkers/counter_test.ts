@@ -4,20 +4,9 @@ import { checkCounter } from "../../../lib/testing/checkers/counter.ts";
 import type { ReadOptions } from "../../../lib/testing/checkers/reads.ts";
 import { historyOf, type Step } from "./history.ts";
 import { assertNoProblems, assertProblems, passTexts } from "./problems.ts";
+import { add, final, read } from "./read_steps.ts";
 
-const add = (value: number, more?: Partial<Step>): Step => ({
-  f: "add",
-  value,
-  ...more,
-});
 const maybeAdd = (value: number) => add(value, { status: "info" });
-const read = (result: unknown, more?: Partial<Step>): Step => ({
-  f: "read",
-  result,
-  ...more,
-});
-const final = (result: unknown, more?: Partial<Step>) =>
-  read(result, { final: true, ...more });
 const check = (steps: Step[], options?: ReadOptions) =>
   checkCounter(historyOf(steps), options);
 
@@ -192,4 +181,14 @@ Deno.test("counter in memory: a malformed read sets no minimum for the final one
     const findings = check([read(result), final(0)], { inMemory: true });
     assertEquals(findings.map(({ kind }) => kind), ["malformed-result"]);
   }
+});
+
+Deno.test("counter in memory: a crash may lose all additions, even those that took no time", () => {
+  assertEquals(
+    allowed([add(-3, { completedAt: 0 })], { inMemory: true }, {
+      final: true,
+      incarnation: 2,
+    }),
+    [-3, 0],
+  );
 });

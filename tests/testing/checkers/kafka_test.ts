@@ -262,3 +262,13 @@ Deno.test("pollsBehind returns the age of the oldest message that each regular p
     0,
   ]);
 });
+
+Deno.test("logs: one node's final polls don't make up for another's", () => {
+  const findings = check(
+    "lost",
+    send("a", 0),
+    poll(0, [[0, "a"]], FINAL),
+    poll(0, [], { ...FINAL, node: "n1" }),
+  );
+  assertEquals(findings[0]?.operations, [2, 0]);
+});

@@ -169,3 +169,31 @@ operation 0 (n0) appended 1 to key 7, followed by the 2 of operation 1;
 operation 1 (n0) appended 2 to key 7, read by operation 2`,
   );
 });
+
+Deno.test("lists: a transaction may read between its own appends", () => {
+  assertNoProblems(
+    check(
+      "serializable",
+      txn([append(7, 1)]),
+      txn([append(7, 2), r(7, [1, 2]), append(7, 3), r(7, [1, 2, 3])]),
+    ),
+  );
+});
+
+Deno.test("lists: a failed transaction, or reads that disagree, order nothing", () => {
+  const crossed = [
+    txn([append(7, 2), append(8, 2)]),
+    txn([r(7, [1, 2]), r(8, [2, 1])]),
+  ];
+  const first = [append(7, 1), append(8, 1)];
+  assertEquals(
+    check("read-uncommitted", txn(first), ...crossed).at(-1)?.kind,
+    "cycle",
+  );
+  assertNoProblems(
+    check("read-uncommitted", txn(first, { status: "fail" }), ...crossed),
+  );
+  assertNoProblems(
+    check("read-uncommitted", txn(first), ...crossed, txn([r(7, [2])])),
+  );
+});

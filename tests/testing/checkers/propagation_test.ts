@@ -24,6 +24,25 @@ const CASES: Record<string, [Step[], latenciesMs: number[], lost: number]> = {
     [],
     1,
   ],
+  "a value that no read lacks": [[add, has], [0], 0],
+  "an unacknowledged value that was read too early": [
+    [has, unsure, has, lacks],
+    [],
+    1,
+  ],
+  "a read that ends first, on another node": [
+    [unsure, { ...has, completedAt: 20 }, { ...has, node: "n2" }, lacks, has],
+    [1],
+    0,
+  ],
+  "reads that are listed out of order": [
+    [add, { ...has, invokedAt: 8, completedAt: 9 }, lacks],
+    [3],
+    0,
+  ],
+  "a value that two nodes lack": [[add, lacks, { ...lacks, node: "n2" }, has], [
+    3,
+  ], 0],
   "a slow read": [[add, { ...lacks, completedAt: 9 }, has], [1], 0],
   "a read before the add": [[has, add, lacks, has], [1], 0],
 };

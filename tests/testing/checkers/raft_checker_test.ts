@@ -215,3 +215,21 @@ Deno.test("RaftChecker: a read reflects the commits before its request, but need
       "a answers a read with the state at index 0, but index 1 was committed before the request",
   });
 });
+
+Deno.test("RaftChecker: all new entries are compared, not only the last", () => {
+  start({ log: logOf(1, 2) }).step("b", { log: logOf(2, 2, 3) }).expect({
+    "log-matching":
+      'entry 2 of term 2 differs between logs: b has {"term":2} after term 2, another member {"term":2} after term 1',
+  });
+});
+
+Deno.test("RaftChecker: a vote is judged by the log with which the candidate began its term", () => {
+  start({ log: logOf(1) }).step("b", {
+    role: "candidate",
+    currentTerm: 2,
+    log: logOf(1),
+  }).step("b", { log: logOf() }).step("b", { votedFor: "b" }).step("a", {
+    currentTerm: 2,
+    votedFor: "b",
+  }).expect();
+});

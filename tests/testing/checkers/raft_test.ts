@@ -12,6 +12,7 @@ import {
   type SimulationOptions,
 } from "../../../lib/testing/sim/mod.ts";
 import { linKv } from "../../../lib/protocols/solutions/lin_kv.ts";
+import { TestNode } from "../../../lib/testing/unit/mod.ts";
 
 /** Delivers a forged message from each other member. */
 function forge(raft: Raft, payload: Payload): void {
@@ -192,4 +193,44 @@ Deno.test("raftChecks: finds a state machine that doesn't restore the saved stat
     faults: [{ kind: "crash", node: "n1", at: 4000, until: 4500 }],
   }).run();
   assertEquals(violations[0]?.check, "state-machine-safety");
+});
+
+Deno.test("raftChecks: at the end, all nodes are members with the same settled state", async () => {
+  const test = new TestNode(linKv, { nodeIds: ["n1"] });
+  await test.advance(1000);
+  const raft = raftOf(test.node);
+  assert(raft);
+  const nodes = new Map<string, AnyNode>([[
+    "plain",
+    new TestNode(() => {}).node,
+  ]]);
+  const checkEnd = () =>
+    raftChecks().flatMap((check) => check.atEnd?.(nodes) ?? []);
+  const summarize = (
+    { currentTerm, leader, commitIndex, log: { lastIndex, lastTerm } }: Raft,
+  ) =>
+    JSON.stringify({ currentTerm, leader, commitIndex, lastIndex, lastTerm });
+  assertEquals(checkEnd(), []);
+  nodes.set("a", test.node);
+  assertEquals(checkEnd(), []);
+
+  const { log, currentTerm: term } = raft;
+  log.truncate(log.lastIndex);
+  log.append({ term, members: ["other"] });
+  assertEquals(checkEnd(), ["at the end, a is not a member of the cluster"]);
+  log.append({ term });
+  const unsettled = summarize(raft);
+  assertEquals(checkEnd(), [
+    `at the end, some entries are not committed, or none of the current term (§8): ${unsettled}`,
+  ]);
+
+  const other = new TestNode(linKv, { nodeIds: ["n1"] });
+  await other.advance(1000);
+  const otherRaft = raftOf(other.node);
+  assert(otherRaft);
+  nodes.set("b", other.node);
+  const states = [raft, otherRaft].map(summarize).join(" and ");
+  assertEquals(checkEnd(), [
+    `at the end, a and b have different states: ${states}`,
+  ]);
 });

@@ -8,6 +8,7 @@ import {
 import { historyOf, type Step } from "./history.ts";
 import type { ReadOptions } from "../../../lib/testing/checkers/reads.ts";
 import { assertNoProblems, assertProblems, passTexts } from "./problems.ts";
+import { add, final, read } from "./read_steps.ts";
 
 Deno.test("set: a read is compared with the node's previous one, in any order", () => {
   const differ = new ReadDiffer();
@@ -39,18 +40,6 @@ Deno.test("set: a read must not lack what its node returned before, even if an o
   assertEquals(findings.map(({ operations }) => operations), [[2, 1], [3, 1]]);
 });
 
-const add = (value: number, more?: Partial<Step>): Step => ({
-  f: "add",
-  value,
-  ...more,
-});
-const read = (result: unknown, more?: Partial<Step>): Step => ({
-  f: "read",
-  result,
-  ...more,
-});
-const final = (result: unknown, more?: Partial<Step>) =>
-  read(result, { final: true, ...more });
 const check = (steps: Step[], options?: ReadOptions) =>
   checkSet(historyOf(steps), options);
 
@@ -122,5 +111,28 @@ Deno.test("set: final reads must agree only with inMemory", () => {
     "n1's final read contains 2, but n0's doesn't",
     "set: disagreement, operations [3,2], values [1]",
     "n0's final read contains 1, but n1's doesn't",
+  );
+});
+
+Deno.test("set: an unsent element is found in every read, whatever was checked before", () => {
+  const wrongReads = (...steps: Step[]) =>
+    check(steps).flatMap(({ operations }) => operations);
+  assertEquals(wrongReads(read([1]), read([1])), [0, 1]);
+  assertEquals(wrongReads(read([1]), add(1), final([1])), [0]);
+});
+
+Deno.test("set: with ownWrites, a read is compared with the last successful read", () => {
+  const start = [
+    add(1, { node: "n1" }),
+    read([1]),
+    add(2),
+    read(undefined, { status: "fail" }),
+  ];
+  assertEquals(
+    check([...start, read([2])], { ownWrites: true })[0]?.operations,
+    [4, 1],
+  );
+  assertNoProblems(
+    check([...start, read([2, 1]), final([1, 2])], { ownWrites: true }),
   );
 });

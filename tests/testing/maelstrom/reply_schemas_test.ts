@@ -249,3 +249,12 @@ Deno.test("the facts of a malformed reply have its missing fields, and the value
       "missing field 'b'; 'msg_id' must be an integer or left out, got null; unknown field 'c'",
   });
 });
+
+Deno.test("every item of a map, a list and a tuple is checked, not only the first", () => {
+  const schema: Schema = { mapOf: { tuple: ["any", { listOf: "integer" }] } };
+  const value = { a: [0, []], b: [0, [1, "2"]] };
+  assertEquals(
+    malformed({ type: "ok", value }, { value: schema }),
+    `'value.b[1][1]' must be an integer, got "2"`,
+  );
+});

@@ -1,0 +1,14 @@
+/** Short notation for the operations on sets and counters. */
+import type { Step } from "./history.ts";
+
+export function add(value: number, more?: Partial<Step>): Step {
+  return { f: "add", value, ...more };
+}
+
+export function read(result: unknown, more?: Partial<Step>): Step {
+  return { f: "read", result, ...more };
+}
+
+export function final(result: unknown, more?: Partial<Step>): Step {
+  return read(result, { final: true, ...more });
+}
