@@ -7,7 +7,7 @@ export function replaced<T extends object>(
     const descriptor = Object.getOwnPropertyDescriptor(target, name);
     Object.defineProperty(target, name, {
       value,
-      configurable: true,
+      configurable: descriptor?.configurable ?? true,
       writable: true,
     });
     return { name, descriptor };

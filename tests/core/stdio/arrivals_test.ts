@@ -85,3 +85,24 @@ Deno.test("stop removes the timer", () => {
   arrivals.stop();
   assertEquals(clock.timers, 0);
 });
+
+Deno.test("a check proves the input empty only if one read has waited since the previous check", () => {
+  const { clock, arrivals, read } = setUp();
+  clock.advance(300);
+  read(1);
+  clock.advance(100);
+  clock.busy(1000);
+  assertEquals(arrivals.end(1, clock.now()), 300);
+  clock.advance(1000); // no read waits
+  arrivals.begin();
+  assertEquals(read(1), 1400);
+});
+
+Deno.test("a stop counts above 450 ms, and an overflow from 48 KiB until a gap above 20 ms", () => {
+  const { clock, read } = setUp();
+  function readAfter(ms: number) {
+    clock.busy(ms);
+    return read(48 * 1024);
+  }
+  assertEquals([451, 20, 21, 450].map(readAfter), [0, 0, 492, 942]);
+});

@@ -1,5 +1,6 @@
 /** Hints for typed and pasted input. */
-import { assertEquals, assertStringIncludes } from "@std/assert";
+import { assert, assertEquals, assertStringIncludes } from "@std/assert";
+import { inputHint } from "../../../lib/core/stdio/input_hint.ts";
 import { callbacks, Node } from "../../../lib/mod.ts";
 import { serve } from "../../../lib/core/stdio/mod.ts";
 import { memoryStreams } from "../../support/memory_streams.ts";
@@ -86,4 +87,20 @@ Deno.test("other invalid lines get no hint", async () => {
     '{"src":"c1","de',
   ];
   assertEquals((await paste(lines.join("\n"), true)).hints, []);
+});
+
+Deno.test("hints: a line of up to 300 characters gets one, with an init for a single node", () => {
+  assertStringIncludes(
+    inputHint("{".padEnd(300), undefined, [])!,
+    '"node_ids":["n1"]',
+  );
+  assertEquals(inputHint("{".padEnd(301), undefined, []), undefined);
+});
+
+Deno.test("hints: init needs no init before it, and a broken envelope needs no new one", () => {
+  assert(!inputHint('{"type":"init"}', undefined, [])!.includes("but first"));
+  assertEquals(
+    inputHint('{"src":"c1","body":{"type":"x"}}', "n1", []),
+    undefined,
+  );
 });

@@ -1,0 +1,91 @@
+/** The log and the exit code of a program whose streams are in memory. */
+import { assertEquals, assertStrictEquals } from "@std/assert";
+import { stderr } from "../../../lib/core/stdio/deno.ts";
+import { run, type RunOptions } from "../../../lib/core/stdio/mod.ts";
+import { Shutdown } from "../../../lib/core/stdio/shutdown.ts";
+import { Node } from "../../../lib/mod.ts";
+import { memoryStreams } from "../../support/memory_streams.ts";
+import { replaced } from "../../support/replaced.ts";
+
+const SUMMARY =
+  "stopped at the end of the input: 0 RPCs: 0 answered, 0 reaped, 0 cancelled; 0 invalid lines";
+
+async function runWith(options: RunOptions) {
+  const log = memoryStreams("");
+  using _stderr = replaced(stderr, log.streams.output);
+  const { log: consoleLog } = console;
+  const setUp = () => assertStrictEquals(console.log, consoleLog); // stdout is not in use
+  const code = await run(setUp, {
+    ...memoryStreams("").streams,
+    args: [],
+    ...options,
+  });
+  return [code, ...log.output().trimEnd().split("\n")];
+}
+
+Deno.test("run: the log has the program's name, its version and a summary", async () => {
+  assertEquals(await runWith({}), [
+    0,
+    "maelstrom-node - info: waiting for init",
+    `maelstrom-node - info: ${SUMMARY}`,
+  ]);
+  assertEquals(
+    (await runWith({ name: "app", version: "2" }))[1],
+    "app - info: version 2, waiting for init",
+  );
+});
+
+Deno.test("run: a help that can't be written gives the exit code 1", async () => {
+  const output = { write: () => Promise.reject(new Error("closed")) };
+  assertEquals(await runWith({ name: "app", args: ["-h"], output }), [
+    1,
+    "app: stdout can't be written to: closed",
+  ]);
+});
+
+/** Shuts down with three unwritten bytes, of which the reader takes some, one at a time. */
+async function shutDown(readBytes: number) {
+  const events: unknown[] = [];
+  const never = new Promise(() => {});
+  const outbox = {
+    waiting: 3,
+    writes: 0,
+    failed: never,
+    flush() {
+      if (this.writes === readBytes) return;
+      this.writes++;
+      this.waiting--;
+    },
+  };
+  const shutdown = new Shutdown({
+    outbox,
+    inbox: { stop() {} },
+    node: {
+      close() {},
+      stats: () => ({ ...new Node().stats(), dropped_replies: 1 }),
+    },
+    runtime: {
+      onSignals: () => ({
+        received: never,
+        stop: () => events.push("signals off"),
+      }),
+      eventLoop: { setTimer: () => () => {} },
+    },
+    log: (_level: string, text: string) => events.push(text),
+  } as never);
+  events.push(await shutdown.after(Promise.resolve()));
+  return events;
+}
+
+Deno.test("shutdown: it waits for a slow reader, but not for a stalled one", async () => {
+  assertEquals(await shutDown(3), [
+    "signals off",
+    `${SUMMARY}; overdue replies dropped: 1`,
+    0,
+  ]);
+  assertEquals(await shutDown(1), [
+    "signals off",
+    "stdout can't be written to: nobody read it for 5000 ms, and 2 bytes are lost",
+    1,
+  ]);
+});
