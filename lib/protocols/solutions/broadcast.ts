@@ -8,8 +8,8 @@ import { type GossipedSet, gossipedSet, type GossipSettings } from "./g_set.ts";
 export type BroadcastAim = "speed" | "thrift";
 
 /**
- * Gossip settings for each aim. With 25 nodes, 100 ms between them and 100
- * operations/s:
+ * Gossip settings for each aim. Both use a star, in which one node, the hub, relays
+ * all updates. With 25 nodes, 100 ms between them and 100 operations/s, they achieve:
  * - speed: at most 0.4 s until all nodes have a message, 1.8 messages per operation
  * - thrift: at most 1.2 s, 0.75 messages per operation
  *

@@ -63,6 +63,8 @@ import { joinUpdates, splitUpdate, type Update } from "./kafka_updates.ts";
 
 /** The time for which nodes collect updates, in ms. */
 const DELAY_MS = 25;
+/** Stands for a log without a committed offset. It is below all real offsets. */
+const NO_OFFSET = -1;
 
 /**
  * Registers the handlers of `send`, `poll`, `commit_offsets` and
@@ -115,20 +117,25 @@ class GossipedLogs {
   /** Appends a message, and returns its offset. */
   append(key: string, msg: unknown): number {
     const offset = this.#getLog(key).nextOffset(this.#node.nodeId);
-    this.#promise(key, offset + 1, [[offset, msg]]);
+    this.#publishSegment(key, offset + 1, [[offset, msg]]);
     return offset;
   }
 
+  /** Returns messages of the complete part of a log, from an offset on. */
   read(key: string, offset: number): readonly Entry[] {
     return this.#logs.get(key)?.readFrom(offset) ?? [];
   }
 
+  /** Raises the committed offsets. An offset below the current one is ignored. */
   commit(offsets: readonly KeyOffset[]): void {
     this.#gossip.add({ segments: [], committed: Object.fromEntries(offsets) });
   }
 
-  /** Promises that this node adds nothing but `entries` to a log below the offset `to`. */
-  #promise(key: string, to: number, entries: readonly Entry[]): void {
+  /**
+   * Publishes this node's next segment of a log: the new `entries`, and the promise
+   * to add nothing else below the offset `to`.
+   */
+  #publishSegment(key: string, to: number, entries: readonly Entry[]): void {
     const node = this.#node.nodeId;
     const from = this.#getLog(key).promised(node);
     const segment = { node, key, from, to, entries };
@@ -143,7 +150,7 @@ class GossipedLogs {
     const changedKeys = new Set(segments.map(({ key }) => key));
     for (const key of changedKeys) this.#addHeldSegments(key);
     const commits = this.#mergeCommits(update);
-    for (const key of changedKeys) this.#promiseUpToEnd(key);
+    for (const key of changedKeys) this.#giveUpUnusedOffsets(key);
     if (segments.length === 0 && commits.length === 0) return undefined;
     return { segments, committed: Object.fromEntries(commits) };
   }
@@ -162,7 +169,9 @@ class GossipedLogs {
   /** Raises the committed offsets, and returns those that have grown. */
   #mergeCommits({ committed }: Update): KeyOffset[] {
     const raised = Object.entries(committed)
-      .filter(([key, offset]) => offset > (this.committed.get(key) ?? -1));
+      .filter(([key, offset]) =>
+        offset > (this.committed.get(key) ?? NO_OFFSET)
+      );
     for (const [key, offset] of raised) this.committed.set(key, offset);
     return raised;
   }
@@ -171,10 +180,12 @@ class GossipedLogs {
    * Gives up this node's unused offsets below the end of a log, so that the log
    * can become complete.
    */
-  #promiseUpToEnd(key: string): void {
+  #giveUpUnusedOffsets(key: string): void {
     const log = this.#getLog(key);
     const { end } = log;
-    if (log.promised(this.#node.nodeId) < end) this.#promise(key, end, []);
+    if (log.promised(this.#node.nodeId) < end) {
+      this.#publishSegment(key, end, []);
+    }
   }
 
   #fullState(): Update | undefined {

@@ -2,7 +2,10 @@
 import { ErrorCode, RpcError } from "../../util/errors.ts";
 import { type Body, show } from "../../core/rpc/message.ts";
 
-/** An operation: a read, or a write of type `F`. */
+/**
+ * A read ("r"), or a write of type `F`. Maelstrom calls an operation's type `f`,
+ * for "function".
+ */
 export type Operation<F extends string> = [
   f: "r" | F,
   key: unknown,
@@ -25,15 +28,19 @@ export function readOperations<F extends string>(
     throw malformed(`'txn' must be a list of operations, got ${show(txn)}`);
   }
   for (const operation of txn) {
-    const isValid = Array.isArray(operation) && operation.length === 3 &&
-      (operation[0] === "r" || operation[0] === write);
-    if (isValid) continue;
+    if (isOperation(operation, write)) continue;
     const actual = JSON.stringify(operation);
     throw malformed(
       `an operation must be ["r", key, null] or ["${write}", key, value], got ${actual}`,
     );
   }
   return txn;
+}
+
+function isOperation(value: unknown, write: string): boolean {
+  if (!Array.isArray(value) || value.length !== 3) return false;
+  const type: unknown = value[0];
+  return type === "r" || type === write;
 }
 
 function malformed(text: string): RpcError {

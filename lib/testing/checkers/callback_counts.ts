@@ -13,8 +13,8 @@ export const MIN_LIFETIME_MS = 1995;
 /** Every callback must have been removed at this age. */
 export const MAX_LIFETIME_MS = 3000;
 /**
- * An expiry before this age is far too early. It would show in the first
- * seconds of a test, which have no late or repeated replies.
+ * A callback that expires before this age is far too early. Such a mistake shows
+ * in the first seconds of a test, before the target sends late or repeated replies.
  */
 export const CLEARLY_EARLY_MS = 1700;
 /** A node with threads may handle a request before a reply that arrived this much earlier. */
@@ -37,6 +37,7 @@ export interface Rpc extends SeenRpc {
 export interface Count {
   /** The operation that returned the count. */
   entry: HistoryEntry;
+  /** The number of pending callbacks according to the node. */
   reported: number;
   /** The RPCs that are certainly pending, oldest first. */
   certain: Rpc[];
@@ -75,22 +76,33 @@ export function classifyRpcs(
     const { fire } = rpc;
     const answeredAt = firstReplyAt(rpc);
     if (fire.invokedAt > completedAt) break;
+
+    // The node took its count at an unknown time between request and reply.
     const isRegistered = fire === entry || fire.completedAt <= invokedAt;
-    if (isRegistered && answeredAt > completedAt) {
+    const isUnanswered = answeredAt > completedAt;
+    if (isRegistered && isUnanswered) {
       count.unanswered++;
-      if (completedAt < fire.invokedAt + MIN_LIFETIME_MS) {
-        count.certain.push(rpc);
-      }
+      if (isTooYoungToExpire(rpc, completedAt)) count.certain.push(rpc);
     }
-    const goneAt = Math.min(
-      fire.completedAt + MAX_LIFETIME_MS,
-      answeredAt + REORDER_MS,
-    );
-    if (invokedAt < goneAt + graceMs) count.possible++;
-    else if (answeredAt > completedAt) count.expired.push(rpc);
+
+    const mayBePending = invokedAt < removalDeadline(rpc) + graceMs;
+    if (mayBePending) count.possible++;
+    else if (isUnanswered) count.expired.push(rpc);
     else count.answered.push(rpc);
   }
   return count;
+}
+
+function isTooYoungToExpire({ fire }: Rpc, time: number): boolean {
+  return time < fire.invokedAt + MIN_LIFETIME_MS;
+}
+
+/** Returns the time by which its reply or its expiry must have removed an RPC's callback. */
+function removalDeadline(rpc: Rpc): number {
+  return Math.min(
+    rpc.fire.completedAt + MAX_LIFETIME_MS,
+    firstReplyAt(rpc) + REORDER_MS,
+  );
 }
 
 /** Returns the time of the first reply to an RPC, or `Infinity` if it got none. */
@@ -103,18 +115,19 @@ export function excessOf({ reported, possible }: Count): number {
   return reported - possible;
 }
 
+/** Whether a node reported more callbacks than can be pending. */
 export function isTooHigh(count: Count): boolean {
   return excessOf(count) > 0;
 }
 
+/** Whether a node reported fewer callbacks than must be pending. */
 export function isTooLow({ reported, certain }: Count): boolean {
   return reported < certain.length;
 }
 
 /** Whether a count leaves out an answered RPC that was too young to expire. */
 export function showsRemovalByReply(count: Count): boolean {
-  return !isTooHigh(count) &&
-    count.answered.some(({ fire }) =>
-      count.entry.completedAt < fire.invokedAt + MIN_LIFETIME_MS
-    );
+  if (isTooHigh(count)) return false;
+  const { answered, entry } = count;
+  return answered.some((rpc) => isTooYoungToExpire(rpc, entry.completedAt));
 }

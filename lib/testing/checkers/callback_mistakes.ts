@@ -1,4 +1,8 @@
-/** Infers a node's mistake from its wrong counts of pending RPC callbacks. */
+/**
+ * Infers a node's mistake from its wrong counts of pending RPC callbacks. A callback
+ * must be removed when its reply arrives. Without a reply, it expires after 2 to 3 s,
+ * and the part of the node that then removes it is called the reaper.
+ */
 import { lastItem, type NonEmpty } from "../../util/non_empty.ts";
 import { plural } from "../../util/plural.ts";
 import {
@@ -16,8 +20,8 @@ import {
 import { type Problem, problem } from "./finding.ts";
 
 /**
- * A reaper counts as stopped if it removes nothing for longer than this. The
- * test's wait before the last count is shorter.
+ * A reaper counts as stopped if it removes nothing for longer than this. The limit
+ * exceeds the pause before the test's last count, so that pause alone is not enough.
  */
 const STOPPED_MS = 4000;
 /** Ages are printed in tenths of a second, and should not appear as "0.0 s". */
@@ -44,6 +48,7 @@ export function findWrongCount(
   return wrongCountProblem(wrong, text);
 }
 
+/** Works out whether a node keeps answered callbacks, expired ones, or either kind. */
 function explainHighCount(wrong: Count, counts: NonEmpty<Count>): Problem {
   const { reported, possible, expired, answered, entry } = wrong;
   const maximum = describePending(possible);
@@ -79,17 +84,23 @@ function explainOverdueCallbacks(counts: NonEmpty<Count>): Problem {
   return overdueProblem(worst, `${tooLate}, or not at all`);
 }
 
-/** Returns `undefined` if the reaper has removed a callback shortly before the last count. */
+/**
+ * Describes a reaper that has never worked, or has stopped. Returns `undefined` if
+ * it removed a callback shortly before the last count.
+ */
 function describeStoppedReaper(counts: NonEmpty<Count>): string | undefined {
   const last = lastItem(counts);
   const msUntilLast = ({ entry }: Count) =>
     last.entry.invokedAt - entry.completedAt;
-  if (counts.every(({ reported, expired }) => reported >= expired.length)) {
+  const keepsAllExpired = counts.every(({ reported, expired }) =>
+    reported >= expired.length
+  );
+  if (keepsAllExpired) {
     const duration = formatSeconds(msUntilLast(counts[0]));
     return `expired callbacks are never removed, or only after more than ${duration}`;
   }
   const reaped = ({ reported, unanswered }: Count) => unanswered - reported;
-  // The first count at which the reaper had already removed all that it ever did.
+  // The reaper has been idle since its total first reached the final value.
   const idleSince = counts.find((count) => reaped(count) >= reaped(last));
   if (idleSince && msUntilLast(idleSince) > STOPPED_MS) {
     const duration = formatSeconds(msUntilLast(idleSince));
@@ -98,6 +109,7 @@ function describeStoppedReaper(counts: NonEmpty<Count>): string | undefined {
   return undefined;
 }
 
+/** Returns the most likely reason why a node counts too few callbacks. */
 function explainLowCount(
   wrong: Count,
   counts: readonly Count[],

@@ -1,7 +1,8 @@
 /**
- * The checker for the exercise of the callback reaper. An operation "fire" asks a
- * node to send an RPC to a target that the test plays. Every operation returns the
- * node's count of pending callbacks, which must agree with what the target saw.
+ * Checks that nodes remove the callbacks of answered and expired RPCs. A "fire"
+ * operation asks a node to send an RPC to a target, which is part of the test. Every
+ * operation returns the node's count of pending callbacks, which must agree with
+ * the RPCs that the target received and answered.
  */
 import { ErrorCode } from "../../util/errors.ts";
 import { groupBy } from "../../util/group_by.ts";
@@ -52,10 +53,7 @@ export function checkCallbacks(
   const countsByNode: Count[][] = [];
   for (const entries of groupBy(history, ({ node }) => node).values()) {
     const fires = entries.filter(({ f }) => f === "fire");
-    const rpcs = fires.flatMap((fire): Rpc[] => {
-      const rpc = seen.get(fire.index);
-      return rpc ? [{ ...rpc, fire }] : [];
-    });
+    const rpcs = matchRpcs(fires, seen);
     const counts = entries.filter(({ status }) => status === "ok")
       .map((entry) => classifyRpcs(entry, rpcs, graceMs));
     countsByNode.push(counts);
@@ -68,6 +66,19 @@ export function checkCallbacks(
     ...finding("callbacks", problems, `${seen.size} RPCs`),
     ...checkCoverage(countsByNode.flat(), nodeIds),
   ];
+}
+
+/** Pairs each "fire" operation with its RPC, if that reached the target. */
+function matchRpcs(
+  fires: readonly HistoryEntry[],
+  seen: ReadonlyMap<unknown, SeenRpc>,
+): Rpc[] {
+  const rpcs: Rpc[] = [];
+  for (const fire of fires) {
+    const rpc = seen.get(fire.index);
+    if (rpc) rpcs.push({ ...rpc, fire });
+  }
+  return rpcs;
 }
 
 /**

@@ -1,4 +1,7 @@
-/** The checker for counters. */
+/**
+ * The checker for counters. A "final read" is sent at the end of a run, after the nodes
+ * have recovered from all faults. A "process" is a node between two of its restarts.
+ */
 import { isNonEmpty, type NonEmpty } from "../../util/non_empty.ts";
 import { plural } from "../../util/plural.ts";
 import { deltaOf, MAX_SUMS, possibleSums } from "./counter_sums.ts";
@@ -59,8 +62,10 @@ class ReadChecker {
   readonly finalSums: ReadonlySet<number> | undefined;
   /** A final read below this has lost something that was read before. */
   readonly #finalMinimum: number = -Infinity;
+  /** The number of additions whose outcome is unknown. */
   readonly #uncertainCount: number;
   readonly #refused: readonly HistoryEntry[];
+  /** The additions that may have happened, by the time of their request. */
   readonly #requested: RunningTotals;
   /** The additions that each process has confirmed. Empty without `ownWrites`. */
   readonly #confirmed = new Map<string, RunningTotals>();
@@ -99,9 +104,13 @@ class ReadChecker {
     if (previous && result < Number(previous.result)) {
       const fact =
         `${read.node} had returned ${previous.result} in operation ${previous.index}`;
-      return contradiction("stale-read", [read, previous], fact, [
-        previous.result,
-      ]);
+      const expected = [previous.result];
+      return reportContradiction(
+        "stale-read",
+        [read, previous],
+        fact,
+        expected,
+      );
     }
     return read.final && this.finalSums
       ? this.#checkFinal(read, result, this.finalSums)
@@ -120,11 +129,13 @@ class ReadChecker {
         fact += `, as ${additions} may or may not have happened`;
       }
       const { least, most } = findRange(sums);
-      return contradiction("wrong-sum", [read], fact, [least, most]);
+      return reportContradiction("wrong-sum", [read], fact, [least, most]);
     }
     if (result >= this.#finalMinimum) return undefined;
     const fact = `${this.#finalMinimum} was returned before`;
-    return contradiction("stale-read", [read], fact, [this.#finalMinimum]);
+    return reportContradiction("stale-read", [read], fact, [
+      this.#finalMinimum,
+    ]);
   }
 
   /**
@@ -136,6 +147,8 @@ class ReadChecker {
     const confirmed = this.#confirmed.get(processOf(read));
     const required = confirmed?.until(read.invokedAt, "exclusive") ??
       ZERO_TOTALS;
+    // The sum is lowest if all requested decreases have taken effect, but only those
+    // increases that this process has confirmed. The opposite gives the highest sum.
     const least = allowed.negative + required.positive;
     const most = allowed.positive + required.negative;
     if (result >= least && result <= most) return undefined;
@@ -143,7 +156,7 @@ class ReadChecker {
     if (this.#refused.some(({ invokedAt }) => invokedAt < read.completedAt)) {
       fact += ", without the additions that were refused";
     }
-    return contradiction("wrong-sum", [read], fact, [least, most]);
+    return reportContradiction("wrong-sum", [read], fact, [least, most]);
   }
 }
 
@@ -152,7 +165,7 @@ function isSafeInteger(value: unknown): value is number {
 }
 
 /** Reports that a read, the first of `entries`, contradicts a fact. */
-function contradiction(
+function reportContradiction(
   kind: "stale-read" | "wrong-sum",
   entries: NonEmpty<HistoryEntry>,
   fact: string,

@@ -31,11 +31,14 @@ export function possibleSums(
   const byCrashedProcess = new Map<string, HistoryEntry[]>();
   for (const add of adds) {
     const mayBeLost = incarnations !== undefined && !incarnations.isLast(add);
-    const { incarnation = 0 } = add; // 0 if the process is unknown
-    if (mayBeLost && incarnation > 0) {
+    const isProcessKnown = add.incarnation !== undefined && add.incarnation > 0;
+    if (mayBeLost && isProcessKnown) {
       addToGroup(byCrashedProcess, processOf(add), add);
-    } else if (mayBeLost || add.status !== "ok") uncertain.push(deltaOf(add));
-    else certainSum += deltaOf(add);
+    } else if (mayBeLost || add.status !== "ok") {
+      uncertain.push(deltaOf(add));
+    } else {
+      certainSum += deltaOf(add);
+    }
   }
   return sumChoices([
     [certainSum],
@@ -81,8 +84,13 @@ function sumsUntilCrash(adds: readonly HistoryEntry[]): number[] | undefined {
 
   let sums = 1n << BigInt(-least); // the initial sum, 0
   for (const time of peakTimes(adds)) sums |= sumsAt(time, adds, least);
-  const bits = [...sums.toString(2)].reverse();
-  return bits.flatMap((bit, i) => bit === "1" ? [least + i] : []);
+  return decodeSums(sums, least);
+}
+
+/** Lists the sums in a bit set. For example, 0b101 with a `least` of -1 holds -1 and 1. */
+function decodeSums(bitSet: bigint, least: number): number[] {
+  const lowestBitFirst = [...bitSet.toString(2)].reverse();
+  return lowestBitFirst.flatMap((bit, i) => bit === "1" ? [least + i] : []);
 }
 
 /**
@@ -102,8 +110,9 @@ function sumsAt(
     if (add.completedAt <= time) {
       lowest += delta;
     } else {
-      // To add -3 or not is the same as to add -3, and then 3 or not.
+      // An optional -3 equals a certain -3 and an optional +3, so all shifts go left.
       lowest += Math.min(0, delta);
+      // Keep each sum so far, and add a copy that includes the optional amount.
       aboveLowest |= aboveLowest << BigInt(Math.abs(delta));
     }
   }
@@ -119,6 +128,9 @@ function peakTimes(adds: readonly HistoryEntry[]): number[] {
   const starts = adds.map((add) => ({ at: add.invokedAt, isStart: true }));
   // The sort is stable, so ends come first at equal times.
   const events = [...ends, ...starts].sort((a, b) => a.at - b.at);
-  return events.filter(({ isStart }, i) => isStart && !events[i + 1]?.isStart)
-    .map(({ at }) => at);
+  // A peak is a start that is directly followed by an end.
+  const peaks = events.filter(({ isStart }, i) =>
+    isStart && !events[i + 1]?.isStart
+  );
+  return peaks.map(({ at }) => at);
 }

@@ -18,7 +18,7 @@ export const FINAL_REPEATS = 4;
 export const FINAL_PATIENCE_MS = 30_000;
 
 /** The errors that can be the correct answer of a healthy node. */
-const ANSWERS: readonly (number | undefined)[] = [
+const LEGITIMATE_ERRORS: readonly (number | undefined)[] = [
   ErrorCode.keyDoesNotExist,
   ErrorCode.keyAlreadyExists,
   ErrorCode.preconditionFailed,
@@ -27,7 +27,7 @@ const ANSWERS: readonly (number | undefined)[] = [
 
 /** Whether a request succeeded, or got an error that may be its right answer. */
 export function isServed({ status, code }: HistoryEntry): boolean {
-  return status === "ok" || ANSWERS.includes(code);
+  return status === "ok" || LEGITIMATE_ERRORS.includes(code);
 }
 
 /** Whether a request got an error that can't be its right answer. */
@@ -37,7 +37,7 @@ export function isRefused(entry: HistoryEntry): boolean {
 
 /** Returns a finding for the first node that has refused all retries of a final request. */
 export function checkFinalErrors(history: readonly HistoryEntry[]): Finding[] {
-  // The history marks retries as probes.
+  // A retry has the flag `probe`. Entries with `follows` are its follow-up requests.
   const retries = history.filter(({ final, probe, follows }) =>
     final && probe && follows === undefined
   );

@@ -60,6 +60,7 @@ export class RpcOracle {
   /** The number of timers that fired although no RPC had expired. */
   #idleWakes = 0;
   #isClosed = false;
+  /** The values that the counters of `node.stats()` should have. */
   readonly #counts = {
     registered: 0,
     replied: 0,
@@ -181,6 +182,7 @@ export class RpcOracle {
     }
   }
 
+  /** Counts a reply whose RPC is not pending. */
   #countUnexpectedReply(id: number, src: string): void {
     const ended = this.#ended.get(id);
     if (ended && ended.dest !== src) {
@@ -196,7 +198,8 @@ export class RpcOracle {
     const now = this.#world.now();
     if (now === rpc.deadline) this.#world.happened("reply on the deadline");
     if (now > rpc.deadline) this.#world.happened("reply past the deadline");
-    if (sequence < rpc.since) {
+    const predatesRpc = sequence < rpc.since;
+    if (predatesRpc) {
       this.#world.violated(
         "replies-checked",
         `RPC ${rpc.id} to ${rpc.dest} is settled by the reply to an earlier RPC with the same number: use another 'firstMsgId' after each restart`,
@@ -371,6 +374,7 @@ export class RpcOracle {
     }
   }
 
+  /** Checks that a callback's arguments, `error` and `reply`, match the `answer` that arrived. */
   #checkReply(
     rpc: ObservedRpc,
     answer: Body,
@@ -380,7 +384,8 @@ export class RpcOracle {
     const gotError = error !== undefined && error.code === answer["code"];
     const gotReply = error === undefined && reply?.type === answer.type &&
       reply.in_reply_to === rpc.id;
-    if (answer.type === "error" ? gotError : gotReply) return;
+    const matchesAnswer = answer.type === "error" ? gotError : gotReply;
+    if (matchesAnswer) return;
     this.#world.violated(
       "exactly-once",
       `the callback of RPC ${rpc.id} was not called with the reply that had arrived`,
@@ -421,12 +426,14 @@ export class RpcOracle {
   /** Checks that the reaper has one timer while RPCs are pending, and none otherwise. */
   #checkTimers(): void {
     const timers = this.#world.timers() - this.#world.periodic();
+    // A process is "held up" while something keeps it from running.
     const isHeldUp = this.#world.heldUpUntil() >= this.#world.now();
     // A timer that was set to wait for input, or to resume a reap, may remain for a moment.
     const mayHaveTimer = this.pending > 0 ||
       this.#reapChecker.hasReapedInTurn || isHeldUp || this.#world.catchingUp();
     const maxTimers = mayHaveTimer ? 1 : 0;
-    if (timers - this.#world.slices() > maxTimers) {
+    const delayedTimers = timers - this.#world.slices();
+    if (delayedTimers > maxTimers) {
       this.#world.violated(
         "in-proportion",
         `${timers} timers are set while ${this.pending} RPCs are pending`,

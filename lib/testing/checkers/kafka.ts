@@ -1,4 +1,4 @@
-/** The checker for logs. */
+/** The checker for Kafka-style logs: clients append messages, poll them, and commit offsets. */
 import { canonical } from "../../util/canonical.ts";
 import { addToGroup, groupBy } from "../../util/group_by.ts";
 import {
@@ -22,6 +22,7 @@ import {
   isPoll,
   isSend,
   offsetAfter,
+  type Poll,
   recordsOf,
   type Send,
   splitIntoBatches,
@@ -105,19 +106,27 @@ export function pollsBehind(history: readonly HistoryEntry[]): number[] {
   const polls = ok.filter(isPoll).filter(({ final, probe }) =>
     !final && !probe
   );
-  return polls.map((poll) => {
-    let oldest = poll.invokedAt;
-    for (const [key, requested] of Object.entries(poll.value)) {
-      const [lastPolled] = recordsOf(poll, key).at(-1) ?? [-Infinity];
-      for (const { result: offset, completedAt } of sendsByLog.get(key) ?? []) {
-        const isMissed = offset >= requested && offset > lastPolled;
-        if (isMissed) oldest = Math.min(oldest, completedAt);
-      }
-    }
-    return poll.invokedAt - oldest;
-  });
+  return polls.map((poll) => measureLag(poll, sendsByLog));
 }
 
+/** Returns the age in ms of the oldest confirmed message beyond a poll's result, or 0. */
+function measureLag(
+  poll: Poll,
+  sendsByLog: ReadonlyMap<string, readonly Send[]>,
+): number {
+  let oldestMissedAt = poll.invokedAt;
+  for (const [key, requested] of Object.entries(poll.value)) {
+    const lastRecord = recordsOf(poll, key).at(-1);
+    const lastOffset = lastRecord ? lastRecord[0] : -Infinity;
+    for (const { result: offset, completedAt } of sendsByLog.get(key) ?? []) {
+      const isMissed = offset >= requested && offset > lastOffset;
+      if (isMissed) oldestMissedAt = Math.min(oldestMissedAt, completedAt);
+    }
+  }
+  return poll.invokedAt - oldestMissedAt;
+}
+
+/** Finds replies that mention a log for which the client didn't ask. */
 function* findUnrequestedKeys(ok: readonly HistoryEntry[]): Generator<Problem> {
   for (const entry of ok) {
     if (!isPoll(entry) && !isListing(entry)) continue;

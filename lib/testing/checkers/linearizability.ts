@@ -1,6 +1,7 @@
 /** The linearizability checker. */
 import { canonical } from "../../util/canonical.ts";
 import { groupBy } from "../../util/group_by.ts";
+import type { NonEmpty } from "../../util/non_empty.ts";
 import { undecided } from "./finding.ts";
 import type { Finding, HistoryEntry } from "./history.ts";
 import {
@@ -18,6 +19,9 @@ import {
 } from "./linearizability/search.ts";
 
 export { type LinearizabilityResult, registerModel, type SequentialModel };
+
+const CHECK = "linearizable";
+const DEFAULT_MAX_STEPS = 1_000_000;
 
 /**
  * Checks whether operations could have happened one after the other, each between
@@ -48,12 +52,13 @@ export { type LinearizabilityResult, registerModel, type SequentialModel };
  *
  * @param history The operations on one object.
  * @param model The object's behaviour.
- * @param maxSteps The maximum number of steps; then the outcome is "unknown".
+ * @param maxSteps The maximum number of steps, by default a million. Beyond it, the
+ *   outcome is "unknown".
  */
 export function isLinearizable<State>(
   history: readonly HistoryEntry[],
   model: SequentialModel<State>,
-  maxSteps = 1_000_000,
+  maxSteps: number = DEFAULT_MAX_STEPS,
 ): LinearizabilityResult {
   const relevant = history.filter((entry) =>
     entry.status !== "fail" || constrainsState(model, entry)
@@ -84,34 +89,37 @@ export interface RegistersOptions {
  */
 export function checkRegisters(
   history: readonly HistoryEntry[],
-  maxSteps = 1_000_000,
+  maxSteps: number = DEFAULT_MAX_STEPS,
   options: RegistersOptions = {},
 ): Finding[] {
-  const check = "linearizable";
   const model = options.checkRefusals ? registerModel : lenientRegisterModel;
   if (history.length === 0) {
-    return [undecided(check, "no operations")];
+    return [undecided(CHECK, "no operations")];
   }
   // A read without a result constrains nothing, and would only widen the search.
   const kept = history.filter(({ f, status }) =>
     f !== "read" || status !== "info"
   );
-  const keys = groupBy(kept, ({ key }) => canonical(key));
-  return [...keys].map(([key, entries]) => {
-    const { outcome, steps, stuckAt } = isLinearizable(
-      entries,
-      model,
-      maxSteps,
-    );
-    if (outcome === "pass") {
-      const text = `key ${key}: ${entries.length} operations in ${steps} steps`;
-      return { check, outcome, text };
-    }
-    if (outcome === "fail" && stuckAt) {
-      return { check, outcome, ...reportConflict(stuckAt, entries) };
-    }
-    const text =
-      `key ${key}: nothing found in ${steps} steps, the limit 'maxSteps'`;
-    return { ...undecided(check, text), keys: [entries[0].key] };
-  });
+  const byKey = groupBy(kept, ({ key }) => canonical(key));
+  return [...byKey].map(([key, entries]) =>
+    toFinding(key, entries, isLinearizable(entries, model, maxSteps))
+  );
+}
+
+/** Describes the result of the search for one register, whose `key` is canonical JSON. */
+function toFinding(
+  key: string,
+  entries: NonEmpty<HistoryEntry>,
+  { outcome, steps, stuckAt }: LinearizabilityResult,
+): Finding {
+  if (outcome === "pass") {
+    const text = `key ${key}: ${entries.length} operations in ${steps} steps`;
+    return { check: CHECK, outcome, text };
+  }
+  if (outcome === "fail" && stuckAt) {
+    return { check: CHECK, outcome, ...reportConflict(stuckAt, entries) };
+  }
+  const text =
+    `key ${key}: nothing found in ${steps} steps, the limit 'maxSteps'`;
+  return { ...undecided(CHECK, text), keys: [entries[0].key] };
 }

@@ -83,10 +83,8 @@ export function checkListAppend(
   options: ListAppendOptions = {},
 ): Finding[] {
   const { realTime = true, likeElle = false } = options;
-  const prohibited = prohibitedBy(
-    options.consistencyModels ??
-      [realTime ? "strict-serializable" : "serializable"],
-  );
+  const defaultModel = realTime ? "strict-serializable" : "serializable";
+  const prohibited = prohibitedBy(options.consistencyModels ?? [defaultModel]);
   const checklist = createChecklist(prohibited, options);
   const { all, committed, possible, malformed, unchecked } = selectCheckable(
     history,
@@ -101,7 +99,10 @@ export function checkListAppend(
 
   const dependencies = new Dependencies();
   for (const list of collectLists(all, committed)) {
-    for (const read of list.reads) checkElements(list, read, checklist);
+    for (const read of list.reads) {
+      checkElements(list, read, checklist);
+      checkLastElement(list, read, checklist);
+    }
     const { order, conflicts } = inferOrder(list, rules);
     checklist.addAll("incompatible-order", conflicts);
     if (order) addListDependencies(list, order, dependencies);
@@ -162,13 +163,21 @@ function checkElements(
       checklist.add("G1a", blame("dirty-read", element, clause, writer));
     }
   }
+}
 
+/** Checks that a read doesn't end between two appends of another transaction (`G1b`). */
+function checkLastElement(
+  { appends }: List,
+  read: ListRead,
+  checklist: Checklist,
+): void {
   const last = read.elements.at(-1);
   if (last === undefined) return;
   const append = appends.get(last);
-  if (append && !append.isLast && append.writer !== read.reader) {
-    const clause =
-      `to which operation ${append.writer.index} appended more at once`;
-    checklist.add("G1b", blame("dirty-read", last, clause, append.writer));
-  }
+  if (append === undefined) return;
+  const { writer, isLast } = append;
+  if (isLast || writer === read.reader) return;
+  const clause = `to which operation ${writer.index} appended more at once`;
+  const values = [parseCanonical(last)];
+  checklist.add("G1b", readProblem("dirty-read", read, clause, values, writer));
 }

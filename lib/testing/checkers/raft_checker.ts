@@ -99,6 +99,7 @@ export class RaftChecker {
   readonly #entries: Map<string, LoggedEntry> = new Map();
   /** The committed entries. Raft counts from 1, so entry `i` is at `i - 1`. */
   readonly #committed: CommittedEntry[] = [];
+  /** The state of each member when it was last checked. */
   readonly #seen: WeakMap<Raft, MemberState> = new WeakMap();
   /** A cache of the entries' JSON. */
   readonly #texts: WeakMap<Entry, string> = new WeakMap();
@@ -118,17 +119,19 @@ export class RaftChecker {
     }
   }
 
+  /** Checks the changes to a member since its last step, and remembers its new state. */
   #checkMember(raft: Raft): void {
     const seen = getOrInsert(this.#seen, raft, createMemberState);
     const committedBefore = this.#committed.length;
     const { currentTerm: term, votedFor, log, id } = raft;
     const isLeader = raft.role === "leader";
     if (seen.term !== term || seen.votedFor !== votedFor) {
-      this.#checkVote(raft, seen);
+      this.#checkSingleVote(raft);
+      this.#checkCandidateLog(raft, seen);
     }
     this.#checkLog(raft, seen);
     this.#checkCommitted(raft, seen);
-    if (log.snapshot !== seen.snapshot) this.#checkState(id, log.snapshot);
+    if (log.snapshot !== seen.snapshot) this.#checkSnapshot(id, log.snapshot);
     if (isLeader && !stillLeads(raft, seen)) this.#checkNewLeader(raft);
     this.#checkFollower(raft);
     this.#checkReads(raft, seen, committedBefore);
@@ -149,14 +152,8 @@ export class RaftChecker {
     );
   }
 
-  /**
-   * Checks that a member votes once per term, and only for a log that is at
-   * least as up to date as its own (§5.4.1).
-   */
-  #checkVote(
-    { id, role, currentTerm, votedFor, log }: Raft,
-    seen: MemberState,
-  ): void {
+  /** Checks that a member votes only once per term (§5.2). */
+  #checkSingleVote({ id, currentTerm, votedFor }: Raft): void {
     const memberAndTerm = `${id} ${currentTerm}`;
     const firstVote = this.#votes.get(memberAndTerm) ?? votedFor;
     if (firstVote !== undefined) this.#votes.set(memberAndTerm, firstVote);
@@ -166,9 +163,17 @@ export class RaftChecker {
         `${id} votes for both ${firstVote} and ${votedFor} in term ${currentTerm}`,
       );
     }
-    if (role === "candidate" && seen.term < currentTerm) {
+  }
+
+  /** Checks that a member votes only for a log that is at least as up to date as its own (§5.4.1). */
+  #checkCandidateLog(
+    { id, role, currentTerm, votedFor, log }: Raft,
+    seen: MemberState,
+  ): void {
+    const startsElection = role === "candidate" && seen.term < currentTerm;
+    if (startsElection) {
       const { lastTerm, lastIndex } = log;
-      this.#candidates.set(memberAndTerm, { lastTerm, lastIndex });
+      this.#candidates.set(`${id} ${currentTerm}`, { lastTerm, lastIndex });
     }
     const end = this.#candidates.get(`${votedFor} ${currentTerm}`);
     if (end === undefined || isUpToDate(end, seen)) return;
@@ -297,7 +302,7 @@ export class RaftChecker {
   }
 
   /** Checks that all snapshots of the same index are equal. */
-  #checkState(id: Member, { index, data }: Snapshot): void {
+  #checkSnapshot(id: Member, { index, data }: Snapshot): void {
     const known = getOrInsert(this.#states, index, () => data);
     if (data === known) return;
     const difference = `${show(data)}, not ${show(known)}`;
@@ -367,9 +372,8 @@ export class RaftChecker {
       const other = members.get(member);
       if (other === undefined || other.currentTerm > currentTerm) continue;
       // A log knows the term of the entry before its first one, but no earlier ones.
-      const firstComparable = Math.max(log.firstIndex, other.log.firstIndex) -
-        1;
-      if (matchIndex < firstComparable) continue;
+      const firstShared = Math.max(log.firstIndex, other.log.firstIndex);
+      if (matchIndex < firstShared - 1) continue;
       const term = log.termAt(matchIndex);
       const otherTerm = other.log.termAt(matchIndex);
       if (term !== undefined && term === otherTerm) continue;

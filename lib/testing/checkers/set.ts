@@ -1,4 +1,8 @@
-/** The checker for sets. It compares elements by their canonical JSON. */
+/**
+ * The checker for sets. It compares elements by their canonical JSON. A "final read"
+ * is sent at the end of a run, after the nodes have recovered from all faults. A
+ * "process" is a node between two of its restarts.
+ */
 import { canonical } from "../../util/canonical.ts";
 import { groupBy } from "../../util/group_by.ts";
 import { isNonEmpty, type NonEmpty } from "../../util/non_empty.ts";
@@ -147,9 +151,7 @@ class ReadChecker {
     { elements, added, previous }: ReadDiff,
   ): Problem[] {
     const isUnsent = (element: string) =>
-      !this.#sent.get(element)?.some((add) =>
-        add.invokedAt <= read.completedAt
-      );
+      !this.#wasSentBy(read.completedAt, element);
     // Elements that passed in an earlier read need no second look.
     const hasPassedEarlier = previous !== undefined &&
       previous.completedAt <= read.completedAt &&
@@ -163,6 +165,12 @@ class ReadChecker {
       const values = [parseCanonical(element)];
       return readProblem("unsent-value", [read], text, values);
     });
+  }
+
+  #wasSentBy(time: number, element: string): boolean {
+    const adds = this.#sent.get(element);
+    return adds !== undefined &&
+      adds.some(({ invokedAt }) => invokedAt <= time);
   }
 
   #explainUnsent(element: string): string {
@@ -242,9 +250,8 @@ function readProblem(
 function findDisagreements(
   [first, ...others]: NonEmpty<HistoryEntry>,
 ): Problem[] {
-  return others.flatMap((
-    read,
-  ) => [findExtra(read, first), findExtra(first, read)])
+  return others
+    .flatMap((read) => [findExtra(read, first), findExtra(first, read)])
     .filter((found) => found !== undefined);
 }
 

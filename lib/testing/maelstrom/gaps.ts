@@ -40,6 +40,7 @@ function findFinalGap(
   history: readonly HistoryEntry[],
   nodeIds: readonly string[],
 ): FinalGap | undefined {
+  // Follow-up requests, such as the commit after a poll, don't count.
   const finals = history.filter(({ final, follows }) =>
     final && follows === undefined
   );

@@ -20,6 +20,12 @@ interface AnsweredPoll {
   failedCommit: HistoryEntry | undefined;
 }
 
+/** A client process that reads one log, and whose last successful poll returned messages. */
+interface Reader {
+  /** The first commit since then whose failure made the client discard messages. */
+  firstFailure?: HistoryEntry;
+}
+
 /**
  * Checks that clients got all messages. A failed commit fails its poll, so the
  * messages of that poll don't count.
@@ -46,8 +52,8 @@ export function checkPolls(history: readonly HistoryEntry[]): Finding[] {
  * For example, if they return the offsets 0, 1 and 2, the client seems to jump from 0 to 2.
  */
 function findSkip(polls: readonly AnsweredPoll[]): Problem[] {
-  /** The readers (a client process and a log) whose last successful poll returned messages. */
-  const readers = new Map<string, { firstFailure?: HistoryEntry }>();
+  /** The readers, by client process and log. */
+  const readers = new Map<string, Reader>();
   for (const { poll, failedCommit } of polls) {
     for (const { key, records } of splitIntoBatches(poll)) {
       const id = `${poll.process} ${key}`;
@@ -56,7 +62,9 @@ function findSkip(polls: readonly AnsweredPoll[]): Problem[] {
       const reader = readers.get(id);
       if (failedCommit) {
         if (reader && records.length > 0) reader.firstFailure ??= failedCommit;
-      } else if (records.length === 0) {
+        continue;
+      }
+      if (records.length === 0) {
         readers.delete(id);
       } else if (reader === undefined) {
         readers.set(id, {});
@@ -83,33 +91,40 @@ function findUnseen(
   const unseen = findUnpolledSends(history, polls);
   if (!isNonEmpty(unseen)) return [];
   const [example] = unseen;
-  const { key, value, result: offset } = example;
+  const { key, value } = example;
   const count = plural(unseen.length, "acknowledged message");
   const messages = `${count}, for example ${value} of key "${key}"`;
-  const report = (
-    entries: HistoryEntry[],
-    text: string,
-  ) => [keyProblem("missing-values", entries, text, key, [value])];
+  const { entries, text } = explainUnseen(example, messages, history, polls);
+  return [keyProblem("missing-values", entries, text, key, [value])];
+}
 
+/**
+ * Says why no client saw a message, and returns the operations that show it.
+ *
+ * @param messages The description of all unseen messages.
+ */
+function explainUnseen(
+  example: Send,
+  messages: string,
+  history: readonly HistoryEntry[],
+  polls: readonly AnsweredPoll[],
+): { entries: HistoryEntry[]; text: string } {
   const failed = history.findLast(({ final, status }) =>
     final && status !== "ok"
   );
   if (failed) {
     const cause = describeFailure(failed);
-    return report(
-      [failed, example],
-      `no successful poll returned ${messages}. ${cause}`,
-    );
+    const text = `no successful poll returned ${messages}. ${cause}`;
+    return { entries: [failed, example], text };
   }
+  const { key, result: offset } = example;
   const fact = `no poll returned ${messages}, at offset ${offset}`;
   const last = polls.findLast(({ poll }) => Object.hasOwn(poll.value, key));
   if (last === undefined) {
-    return report([example], `${fact}. No poll asked for that key`);
+    return { entries: [example], text: `${fact}. No poll asked for that key` };
   }
-  return report(
-    [example, last.poll],
-    `${fact}. ${describeLastPoll(last.poll, key)}`,
-  );
+  const text = `${fact}. ${describeLastPoll(last.poll, key)}`;
+  return { entries: [example, last.poll], text };
 }
 
 function findUnpolledSends(

@@ -55,6 +55,10 @@ export function searchLinearization<State>(
   }
 }
 
+/**
+ * Extends an order by one operation at a time, and backtracks when the model accepts
+ * none of those that may come next. The timeline holds the remaining operations.
+ */
 function search<State>(
   history: readonly HistoryEntry[],
   model: SequentialModel<State>,
@@ -66,6 +70,7 @@ function search<State>(
   const visited = new Set<string>();
   const path: { choice: Choice<State>; taken: Call }[] = [];
   let choice = nextChoice(timeline, model.initial, model, strategy);
+  // The dead end with the longest path is the one to report.
   let deepest = -1;
   let stuckAt: HistoryEntry | undefined;
 
@@ -100,6 +105,7 @@ function search<State>(
   }
 }
 
+/** Collects the operations that may come next: those that start before any other ends. */
 function nextChoice<State>(
   timeline: Timeline,
   state: State,
@@ -114,7 +120,8 @@ function nextChoice<State>(
   }
   const firstToEnd = link && link.time < Infinity ? link.entry : undefined;
 
-  // Taking a possible read-only operation rules out no order of the others.
+  // A read-only operation leaves the state as it is. If one fits here, it is safe
+  // to take it at once, without trying the alternatives.
   const readOnly = candidates.find(({ entry }) =>
     isReadOnly(model, entry) && model.step(state, entry) !== undefined
   );

@@ -41,6 +41,7 @@ export function listAccesses(entry: HistoryEntry): Access[] {
   return [...accesses.values()];
 }
 
+/** Maps each version, that is, each value of a key, to the transaction that wrote it. */
 export function indexWriters(accesses: readonly Access[]): Writers {
   const writers = new Map<string, HistoryEntry>();
   for (const { entry, key, written } of accesses) {
@@ -50,6 +51,7 @@ export function indexWriters(accesses: readonly Access[]): Writers {
   return writers;
 }
 
+/** Groups accesses by the version that they read. */
 export function indexReaders(accesses: readonly Access[]): Readers {
   return groupBy(
     accesses.filter(({ read }) => read !== undefined),

@@ -77,7 +77,8 @@ function findShortestCycle(
   dependencies: readonly Dependency[],
   timeKind: DependencyKind | undefined,
 ): readonly Dependency[] | undefined {
-  const timeAnd = (...kinds: DependencyKind[]) =>
+  // Every kind of cycle may also contain dependencies of `timeKind`.
+  const select = (...kinds: DependencyKind[]) =>
     dependencies.filter(({ kind }) =>
       kind === timeKind || kinds.includes(kind)
     );
@@ -85,15 +86,15 @@ function findShortestCycle(
     dependencies.filter(({ kind }) => kind === "rw");
   switch (name) {
     case "G0":
-      return buildGraph(timeAnd("ww")).shortestCycle();
+      return buildGraph(select("ww")).shortestCycle();
     case "G1c":
-      return buildGraph(timeAnd("ww", "wr")).shortestCycle();
+      return buildGraph(select("ww", "wr")).shortestCycle();
     case "G-single-item":
-      return findSingleCycle(antiDependencies(), timeAnd("ww", "wr"));
+      return findSingleCycle(antiDependencies(), select("ww", "wr"));
     case "G-nonadjacent-item":
-      return findNonadjacentCycle(antiDependencies(), timeAnd("ww", "wr"));
+      return findNonadjacentCycle(antiDependencies(), select("ww", "wr"));
     case "G2-item":
-      return buildGraph(timeAnd("ww", "wr", "rw")).shortestCycle();
+      return buildGraph(select("ww", "wr", "rw")).shortestCycle();
   }
 }
 
@@ -130,7 +131,8 @@ function findNonadjacentCycle(
   const antiBySource = groupBy(antiDependencies, ({ from }) => from);
   const graph = new Graph<HistoryEntry, Dependency[]>();
   for (const other of others) graph.add(other.from, other.to, [other]);
-  // An anti-dependency enters the graph only as the second half of an edge.
+  // Each anti-dependency shares an edge with another kind of dependency before it,
+  // so no path can have two anti-dependencies in a row.
   for (const other of others) {
     for (const anti of antiBySource.get(other.to) ?? []) {
       graph.add(other.from, anti.to, [other, anti]);
@@ -139,10 +141,21 @@ function findNonadjacentCycle(
   return graph.shortestCycle()?.flat();
 }
 
-function describeCycle(cycle: readonly Dependency[]): Problem {
-  // The order in time is transitive, so a chain of such steps is shown as one.
+/**
+ * Keeps only the first of consecutive dependencies by time. That order is transitive,
+ * so "1 before 2, 2 before 3" can be shown as "1 before 3".
+ */
+function collapseTimeChains(cycle: readonly Dependency[]): Dependency[] {
   const isByTime = cycle.map(({ key }) => key === undefined);
-  const steps = cycle.filter((_, i) => !(isByTime[i] && isByTime.at(i - 1)));
+  return cycle.filter((_, i) => {
+    // The predecessor of the first dependency is the last one, at index -1.
+    const continuesChain = isByTime[i] && isByTime.at(i - 1);
+    return !continuesChain;
+  });
+}
+
+function describeCycle(cycle: readonly Dependency[]): Problem {
+  const steps = collapseTimeChains(cycle);
   const entries = steps.map(({ from }) => from);
   const numbers = entries.map(({ index }) => String(index));
   const reasons = steps.map(({ from, label }, i) => {
@@ -152,8 +165,8 @@ function describeCycle(cycle: readonly Dependency[]): Problem {
   const subject = `operations ${listed(numbers)}`;
   const text =
     `${subject} fit no order, as each must come before the next:\n${reasons}`;
-  const keys = new Set(steps.flatMap(({ key }) => key ?? []));
+  const keys = steps.map(({ key }) => key).filter((key) => key !== undefined);
   return problem("cycle", entries, text, {
-    keys: [...keys].map(parseCanonical),
+    keys: [...new Set(keys)].map(parseCanonical),
   });
 }

@@ -49,7 +49,8 @@ export function checkInternal(
       ? findChange(read, value, known, rules)
       : findMissingAppend(read, known);
     if (contradiction) checklist.add("internal", contradiction);
-    // To Elle, this is a cycle of dependencies that has only one transaction.
+    // Elle counts a read of one's own later append as `G1c`, a cycle of reads and
+    // writes, in which the transaction depends on itself.
     const premature = findLaterAppend(read, operations.slice(i));
     if (premature && rules.prohibited.has("G1c")) {
       checklist.add(rules.likeElle ? "G1c" : "internal", premature);

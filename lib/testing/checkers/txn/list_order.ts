@@ -91,7 +91,13 @@ export function addListDependencies(
   order: readonly string[],
   dependencies: Dependencies,
 ): void {
-  const { key, appends, reads } = list;
+  addReadDependencies(list, dependencies);
+  addAppendDependencies(list, order, dependencies);
+}
+
+/** Puts each read after the append of its last element. */
+function addReadDependencies(list: List, dependencies: Dependencies): void {
+  const { key, reads } = list;
   for (const { reader, elements } of reads) {
     const last = elements.at(-1);
     const writer = findWriter(list, last);
@@ -99,9 +105,18 @@ export function addListDependencies(
     const label = `appended ${last} to key ${key}, read by`;
     dependencies.add("wr", writer, reader, label, key);
   }
+}
 
+/** Puts each append after that of the previous element, and after the reads that end there. */
+function addAppendDependencies(
+  list: List,
+  order: readonly string[],
+  dependencies: Dependencies,
+): void {
+  const { key, appends, reads } = list;
   const readsByLast = groupBy(reads, ({ elements }) => elements.at(-1));
-  /** An append follows the append of the previous element, and the reads that end there. */
+
+  /** `previous` is `undefined` for the first element, which follows the empty reads. */
   function addSuccessor(previous: string | undefined, element: string): void {
     const writer = findWriter(list, element);
     if (writer === undefined) return;
@@ -116,6 +131,7 @@ export function addListDependencies(
       dependencies.add("rw", reader, writer, label, key);
     }
   }
+
   order.forEach((element, i) => addSuccessor(order[i - 1], element));
   // An element that nobody has read comes after all that were read.
   const ordered = new Set(order);

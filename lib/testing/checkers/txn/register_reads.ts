@@ -1,6 +1,10 @@
 /**
  * Checks each read of a register against its own transaction, and against the
- * write that it returned.
+ * write that it returned. Anomalies are named as in Elle, Maelstrom's checker:
+ * - `internal`: the read contradicts its own transaction.
+ * - `G1a`: it returned a value of a failed transaction.
+ * - `G1b`: it returned a value that its writer replaced before committing.
+ * - `G1c`: it is part of a cycle of reads and writes.
  */
 import { canonical } from "../../../util/canonical.ts";
 import type { Anomaly } from "../consistency.ts";
@@ -70,7 +74,8 @@ function checkRead(read: Read, rules: ReadRules, checklist: Checklist): void {
     const flaw = judgeChange(known, rules);
     if (flaw) {
       report(read, flaw, checklist);
-      // Elle allows `internal` under weak models, but still checks the source.
+      // One flaw per read is enough. But Elle ignores this one under weak consistency
+      // models, and still checks where the value came from.
       if (!rules.likeElle) return;
     }
   }
@@ -94,28 +99,19 @@ function judgeChange(
 }
 
 /** Judges the write whose value a read has returned. */
-function judgeSource(
-  { reader, key, value, known }: Read,
-  { writes, readers, likeElle }: ReadRules,
-): Flaw | undefined {
+function judgeSource(read: Read, rules: ReadRules): Flaw | undefined {
+  const { reader, key, value } = read;
+  const { writes, likeElle } = rules;
   const version = versionId(canonical(key), canonical(value));
   const write = writes.get(version);
-  if (write === undefined) return unsent("unwritten", "which nobody wrote");
+  if (write === undefined) {
+    return unsentValueFlaw("unwritten", "which nobody wrote");
+  }
   const { writer, isLast } = write;
   if (writer.invokedAt > reader.completedAt && !likeElle) {
-    return unsent("unwritten", "which nobody wrote before");
+    return unsentValueFlaw("unwritten", "which nobody wrote before");
   }
-  if (writer === reader) {
-    const clause = "which it wrote only after that";
-    if (!likeElle) return unsent("internal", clause);
-    // Elle sees a cycle of one transaction here, but only between a first read and
-    // a last write, and only if the value has another reader.
-    const hasOtherReader = readers.get(version)?.some(({ entry }) =>
-      entry !== reader
-    );
-    const isCycle = known === undefined && isLast && hasOtherReader;
-    return isCycle ? unsent("G1c", clause) : undefined;
-  }
+  if (writer === reader) return judgeOwnWrite(read, write, rules);
   if (writer.status === "fail") {
     const clause = `which operation ${writer.index} wrote, and that failed`;
     return { check: "G1a", kind: "dirty-read", clause, writer };
@@ -127,7 +123,23 @@ function judgeSource(
   return undefined;
 }
 
-function unsent(check: Flaw["check"], clause: string): Flaw {
+/** Judges a read of a value that its own transaction wrote only later. */
+function judgeOwnWrite(
+  { reader, known }: Read,
+  { key, value, isLast }: Write,
+  { readers, likeElle }: ReadRules,
+): Flaw | undefined {
+  const clause = "which it wrote only after that";
+  if (!likeElle) return unsentValueFlaw("internal", clause);
+  // Elle sees a cycle of one transaction here, but only between a first read and
+  // a last write, and only if the value has another reader.
+  const reads = readers.get(versionId(key, value));
+  const hasOtherReader = reads?.some(({ entry }) => entry !== reader);
+  const isCycle = known === undefined && isLast && hasOtherReader;
+  return isCycle ? unsentValueFlaw("G1c", clause) : undefined;
+}
+
+function unsentValueFlaw(check: Flaw["check"], clause: string): Flaw {
   return { check, kind: "unsent-value", clause };
 }
 

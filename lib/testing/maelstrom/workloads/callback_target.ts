@@ -23,7 +23,10 @@ const ALL_FATES = [...SIMPLE_FATES, REPEATED, LATE];
 /** RPCs get only simple fates for this long, so that a node's simpler mistakes show first. */
 const SIMPLE_PHASE_MS = 2500;
 
-/** An error must remove a callback, too. The third of every four RPCs gets one. */
+/**
+ * An error reply must remove its callback like any other reply. To test that, the
+ * target refuses the third of every four RPCs.
+ */
 const REFUSAL_PERIOD = 4;
 const REFUSAL_INDEX = 2;
 const REFUSAL = {
@@ -55,6 +58,7 @@ export class CallbackTarget implements PlayedPeer {
     this.#random = new Random(seed, "target");
   }
 
+  /** Records an RPC, and schedules its replies. */
   receive(
     { src, body }: Message,
     time: Scheduler,
@@ -83,7 +87,7 @@ export class CallbackTarget implements PlayedPeer {
     }
   }
 
-  /** @param index The number of earlier RPCs from the same node. */
+  /** Chooses the fate of an RPC. `index` is the number of earlier ones from the same node. */
   #chooseFate(index: number, nowMs: number): Fate {
     this.#firstRpcAtMs ??= nowMs;
     const isSimplePhase = nowMs - this.#firstRpcAtMs < SIMPLE_PHASE_MS;

@@ -55,7 +55,8 @@ const REPLIES: RepliesOf<KafkaProtocol> = {
 
 /**
  * Returns one of the logs in use when an operation is generated. They are
- * replaced one at a time, as in Maelstrom.
+ * replaced one at a time, as in Maelstrom: at first they are 0, 1, 2 and 3. Then 7
+ * replaces 3, later 6 replaces 2, and so on.
  */
 function pickLog(random: Random, index: number): string {
   const { atOnce, operations } = LOGS;
@@ -74,30 +75,38 @@ function hasPolledInVain({ history }: WorkloadClient): boolean {
   return polls.length === MAX_EMPTY_POLLS && requests.size === 1;
 }
 
+/** Generates a send half of the time, and otherwise a poll or a listing of committed offsets. */
+function generateOperation(
+  random: Random,
+  index: number,
+  _nodes: readonly string[],
+  client?: WorkloadClient,
+): Operation {
+  const randomLog = () => pickLog(random, index);
+  if (random.chance(0.5)) {
+    return { f: "send", key: randomLog(), value: index };
+  }
+  if (random.chance(LISTING_SHARE)) {
+    return {
+      f: "committed",
+      value: [...new Set([randomLog(), randomLog()])],
+    };
+  }
+  const lastPoll = client?.history.findLast(isPoll);
+  const positions = lastPoll ? positionsAfter(lastPoll) : {};
+  if (random.chance(SAME_LOGS_SHARE)) return { f: "poll", value: positions };
+  return {
+    f: "poll",
+    value: startOffsets([randomLog(), randomLog()], positions),
+  };
+}
+
 /**
  * The workload `kafka`: logs that lose, duplicate and skip no message. A client
  * polls a few logs, starting after its last poll, and then commits the offsets.
  */
 export const kafkaWorkload: Workload = {
-  generate(random, index, _nodes, client) {
-    const randomLog = () => pickLog(random, index);
-    if (random.chance(0.5)) {
-      return { f: "send", key: randomLog(), value: index };
-    }
-    if (random.chance(LISTING_SHARE)) {
-      return {
-        f: "committed",
-        value: [...new Set([randomLog(), randomLog()])],
-      };
-    }
-    const before = client?.history.findLast(isPoll);
-    const positions = before ? positionsAfter(before) : {};
-    if (random.chance(SAME_LOGS_SHARE)) return { f: "poll", value: positions };
-    return {
-      f: "poll",
-      value: startOffsets([randomLog(), randomLog()], positions),
-    };
-  },
+  generate: generateOperation,
   request({ f, key, value }) {
     if (f === "send") return { type: f, key, msg: value };
     if (f === "poll") return { type: f, offsets: value };
@@ -112,7 +121,8 @@ export const kafkaWorkload: Workload = {
   },
   followUp(entry, client) {
     if (isSend(entry) && entry.probe && entry.status === "ok") {
-      // A probe must try a commit, too, but its poll may return nothing to commit.
+      // Probes test whether a node serves every kind of request again after the faults.
+      // Their poll may return nothing to commit, so commit the offset of the send.
       return [{ f: "commit", value: { [entry.key]: entry.result } }];
     }
     if (!isPoll(entry)) return [];
@@ -182,6 +192,7 @@ export function kafkaTest(options: WorkloadOptions): TestWorkload {
   };
 }
 
+/** Reports only the problems that Maelstrom's own checker would find. */
 function checkLikeMaelstrom(history: readonly HistoryEntry[]): Finding[] {
   // Maelstrom doesn't notice if a client's first poll of a log begins too late.
   const findings = checkLogsFrom(

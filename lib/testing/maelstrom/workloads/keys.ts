@@ -3,8 +3,8 @@ import type { Random } from "../../../util/random.ts";
 import type { WorkloadOptions } from "../test_workload.ts";
 
 /**
- * Probes, which test whether a node has recovered, use keys and values from
- * here on, apart from the regular load.
+ * The lowest key or value of a probe, a request that tests whether a node has
+ * recovered. It is high, to keep probes apart from the regular operations.
  */
 export const PROBED = 1_000_000;
 
@@ -40,7 +40,7 @@ export function splitIntoChunks<T>(items: readonly T[], length: number): T[][] {
   );
 }
 
-/** The weights of more slots than this would add up to `Infinity`. */
+/** The weights of `n` slots add up to `2 ** n - 1`, which overflows beyond this number. */
 const MAX_WEIGHTED_SLOTS = 1023;
 
 /** A key that is in use. */
@@ -84,7 +84,7 @@ export class KeyPool {
   }
 
   #pickSlot(random: Random): Slot {
-    // Of very many slots, the first ones have practically no chance anyway.
+    // If there are too many slots, skip the first ones, whose weights are negligible.
     const count = Math.min(this.#slots.length, MAX_WEIGHTED_SLOTS);
     const skipped = this.#slots.length - count;
     // Slot 0 wins with a ticket from 1 to 2, slot 1 from 2 to 4, slot 2 from 4 to 8, …

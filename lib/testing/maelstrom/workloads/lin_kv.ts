@@ -79,10 +79,11 @@ export function linKvTest(options: WorkloadOptions): TestWorkload {
     picksClientsAtRandom: true,
     checkMore: (history) =>
       checkRegisters(history, undefined, { checkRefusals: true }),
-    missingEvidence: (history) =>
-      countAcknowledged(history) === countAcknowledged(history, "write")
-        ? "no-read"
-        : undefined,
+    missingEvidence(history) {
+      const hasOnlyWrites =
+        countAcknowledged(history) === countAcknowledged(history, "write");
+      return hasOnlyWrites ? "no-read" : undefined;
+    },
     summary(history) {
       const operations = plural(countAcknowledged(history), "operation");
       return `the history of ${operations} is linearizable`;
@@ -130,18 +131,26 @@ class RegisterClients {
   }
 
   generate(random: Random, client: WorkloadClient): Operation {
-    // Ids are c0, c1, …, and the first two per node have served to set the nodes up.
-    const number = Number(client.id.slice(1)) - this.#groupSize;
-    const group = Math.floor(number / this.#groupSize);
+    const index = this.#clientIndex(client);
+    const group = Math.floor(index / this.#groupSize);
     const { key } = this.#useRegister(group, client);
-    const isInFirstHalf = number % this.#groupSize < this.#groupSize / 2;
-    const reads = group < this.#completeGroups
+    const isInFirstHalf = index % this.#groupSize < this.#groupSize / 2;
+    const isRead = group < this.#completeGroups
       ? isInFirstHalf
       : random.chance(0.5);
-    if (reads) return { f: "read", key };
+    if (isRead) return { f: "read", key };
     const value = random.int(VALUE_COUNT);
     if (random.chance(WRITE_SHARE)) return { f: "write", key, value };
     return { f: "cas", key, value: [value, random.int(VALUE_COUNT)] };
+  }
+
+  /**
+   * Returns a client's position among those of the workload, from 0. Ids are "c0",
+   * "c1", …, but the first two per node belong to the clients that set the nodes up.
+   */
+  #clientIndex({ id }: WorkloadClient): number {
+    const setUpClients = this.#groupSize;
+    return Number(id.slice("c".length)) - setUpClients;
   }
 
   /** Counts an operation on a group's register, and returns that register or its replacement. */

@@ -23,11 +23,13 @@ export function txnListAppendTest(options: WorkloadOptions): TestWorkload {
       options,
       checkListAppend,
     ),
+    // A failure is provisional if the rest of the run could still explain it.
     isProvisional({ check }) {
       // A later transaction may still append an element that nobody has written yet.
       if (check === "unwritten") return true;
-      // A cycle of writes goes away if one of its transactions turns out to have
-      // failed, or if later reads disagree. Stronger models fail for that instead.
+      // A cycle of writes (G0) goes away if one of its transactions turns out to have
+      // failed, or if later reads disagree on the order. A model without dirty reads
+      // prohibits both of those too, so there the test fails either way.
       const isWriteCycle = check.startsWith("G0");
       return isWriteCycle && allowsDirtyReads;
     },
