@@ -11,7 +11,7 @@ export interface HeapEntry {
 /** The number of children of an entry. With four, a removal moves half as many entries as with two. */
 const CHILDREN = 4;
 /** V8 keeps the memory that `pop` frees, so arrays that were this long are copied when they have shrunk. */
-const LARGE = 1000;
+const MIN_SIZE_TO_SHRINK = 1000;
 
 /**
  * A min-heap in an array. Each entry knows its position, so adding and removing
@@ -21,7 +21,7 @@ const LARGE = 1000;
  */
 export class DeadlineHeap<Entry extends HeapEntry> {
   #entries: Entry[] = [];
-  /** Their deadlines. In a field of the entry, each would be an object of its own. */
+  /** The entries' deadlines, by position. V8 stores floats unboxed in an array, but not in a field. */
   #deadlines: number[] = [];
   /** The maximum size since the arrays were last copied. */
   #sizeMax = 0;
@@ -52,7 +52,7 @@ export class DeadlineHeap<Entry extends HeapEntry> {
     const deadline = this.#deadlines.pop()!;
     if (last !== entry) this.#place(last, deadline, entry.position);
     entry.position = -1;
-    if (this.#sizeMax >= LARGE && this.size < this.#sizeMax / 4) {
+    if (this.#sizeMax >= MIN_SIZE_TO_SHRINK && this.size < this.#sizeMax / 4) {
       this.#entries = this.#entries.slice();
       this.#deadlines = this.#deadlines.slice();
       this.#sizeMax = this.size;

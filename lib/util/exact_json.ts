@@ -13,7 +13,7 @@ const NUMBER = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/;
 const TOKEN = new RegExp(`${STRING.source}|${NUMBER.source}|[{}]`, "g");
 const INTEGER = /^-?\d+$/;
 
-/** Returns an integer that a number would round as a bigint; `undefined` for any other token. */
+/** Parses an integer beyond the safe range as a bigint; `undefined` for any other token. */
 export function bigintOf(token: string): bigint | undefined {
   const isLargeInteger = INTEGER.test(token) &&
     !Number.isSafeInteger(Number(token));
@@ -74,7 +74,7 @@ function markBigint(_key: string, value: unknown): unknown {
   return typeof value === "bigint" ? NUMBER_MARK + value : value;
 }
 
-/** Returns the start of a text, up to the brace that closes its first one; `undefined` if there is none. */
+/** Returns a text up to the end of its first JSON object; `undefined` if there is none. */
 export function firstObject(text: string): string | undefined {
   let depth = 0;
   for (const { 0: token, index } of text.matchAll(TOKEN)) {

@@ -13,7 +13,7 @@ const PLAIN = String.raw`\p{L}\p{N}_.:/\\-`;
 const PLAIN_WORD = RegExp(`^[${PLAIN}]+$`, "u");
 /** PowerShell may drop `--`, and splits a short option at a dot or a colon. */
 const FRAGILE_OPTION = /^--$|^-[^-].*[.:]/;
-/** Other characters, with the backslashes that would escape a quote before them. */
+/** A run of special characters, and any backslashes before it, which would otherwise escape its opening quote. */
 const SPECIAL = RegExp(String.raw`\\*[^${PLAIN}]+`, "gu");
 /** Variables, which one of the shells expands even in double quotes. */
 const VARIABLE = /\$|%.*%/;
@@ -43,8 +43,9 @@ export function quotedForSh(text: string): string {
 }
 
 /**
- * Quotes an argument for cmd and PowerShell if necessary. If they can't agree, it is right for
- * PowerShell 7, and stays text in cmd. PowerShell doubles the last backslash of a quoted folder,
+ * Quotes an argument for cmd and PowerShell if necessary. If no quoting suits both,
+ * PowerShell 7 gets the exact value, and cmd may get another but doesn't execute it.
+ * PowerShell doubles the last backslash of a quoted folder,
  * and version 5.1 drops inner quotes and empty arguments.
  */
 export function quotedForWindows(text: string): string {

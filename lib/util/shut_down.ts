@@ -22,7 +22,7 @@ export function shuttingDown(operation: string): RpcError {
  */
 export function own(error: RpcError): RpcError {
   if (!Object.isFrozen(error)) return error;
-  // As the options, the original supplies its `cause` and `details`.
+  // Passing the original as the options copies its `cause` and `details`.
   const copy = new RpcError(error.code, error.message, error);
   if (shutDownErrors.has(error)) shutDownErrors.add(copy);
   return copy;

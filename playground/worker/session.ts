@@ -8,7 +8,7 @@ import {
   type SimulationOptions,
   type Snapshot,
 } from "../../lib/testing/sim/mod.ts";
-import { NotConnectedError } from "../../lib/core/node/log_facts.ts";
+import { NotConnectedError } from "../../lib/core/node/sender.ts";
 import { ErrorCode, isRpcError } from "../../lib/util/errors.ts";
 import type { MessageDetails, PanelQuery, Panels } from "../panels.ts";
 import type { Failure } from "../failure.ts";

@@ -15,34 +15,39 @@ import type {
 /**
  * The body parameter of {@linkcode Node.send} and {@linkcode Node.rpc}. With a
  * protocol `P`, `T` is the type of the request, such as `"read"`.
- *
- * The first two members of the union accept the right calls, without and with a
- * protocol. The third exists for the compiler's error if the protocol lacks `T`. For a
- * misspelt type, the error lists the protocol's types. For `rpc<Reply>(…)`, it quotes
- * the sentence below.
  */
 export type CheckedBody<P, T> =
+  // Without a protocol: any body.
   | WithoutProtocol<P, SendBody>
+  // With a protocol: the request of the type `T`.
   | RequestBody<P, T>
+  // This member only improves the compiler's error if the protocol lacks `T`.
   | (IsUntyped<P> extends true ? never
     : [T] extends [keyof P] ? never
+    // For a misspelt type, the error lists the protocol's types.
     : T extends string ? RequestBody<P, RequestType<P>>
+    // For `rpc<Reply>(…)`, the error quotes this sentence.
     : SendBody & {
       type: "a type of the protocol, without a type argument for the reply";
     });
 
 /**
- * The reply to {@linkcode Node.rpc}. If `T` is a type of request in the protocol,
- * the protocol defines it. Otherwise it has the fields of `T`.
+ * The reply to {@linkcode Node.rpc}.
  *
- * The last line supplies the protocol's reply. The conditional type adds `T & Body`
- * in all other cases: without a protocol, and if `T` is unknown or names no request.
+ * | protocol | call                          | reply                          |
+ * | -------- | ----------------------------- | ------------------------------ |
+ * | none     | `rpc<R>(dest, body)`          | `R & Body`                     |
+ * | known    | `rpc(dest, { type: "read" })` | the protocol's reply to `read` |
+ * | known    | `rpc(dest, body as any)`      | any reply of the protocol      |
+ * | generic  | `rpc<R>(dest, body)`          | `R & Body`                     |
+ *
+ * The branches have no names of their own, as each name would have to be exported.
  */
 export type RpcReply<P, T> =
   & (IsUntyped<P> extends true ? T & Body
     : unknown extends T ? T & Body
-    // This is `unknown`. But while `P` or `T` is generic, the compiler skips the
-    // branch with `any` and picks `generic`, so `rpc<R>` returns an `R` there, too.
+    // For concrete types, this lookup gives `unknown`, and adds nothing. While `P` or
+    // `T` is generic, the compiler skips the branch with `any`, and looks up `generic`.
     : [T] extends [keyof P] ? { generic: T & Body; [known: string]: unknown }[
         // deno-lint-ignore no-explicit-any -- see above
         [T] extends [keyof P] ? any : "generic"

@@ -75,7 +75,7 @@ export class Handlers {
       const mayReplyLater = origin.msgId !== undefined &&
         (result === undefined || isThenable(result));
       if (mayReplyLater) {
-        this.#replier.limits.keep(request, origin.readableAt);
+        this.#replier.times.recordOpen(request, origin.readableAt);
       }
       if (isThenable(result)) this.#answerWhenSettled(request, origin, result);
       else this.#replier.answer(request, origin, result, "at once");

@@ -1,11 +1,9 @@
-/** The log lines and errors that tools react to, as data. */
-
-/** The facts of a log line. Its wording may change. */
+/** The structured data of a log line. Tools read this instead of the text, which may change. */
 export interface LogFacts {
   /**
    * - `no-reply`: a handler returned nothing.
    * - `early-read`: the node's ids were read before `init`.
-   * - `mistake`: the program has used the library in a wrong way that is no error.
+   * - `mistake`: the program has misused the library, but can continue.
    * - `timeouts`: `count` RPCs timed out.
    * - `failure`: code threw an error.
    * - `rejection`: nobody has handled a rejected promise.
@@ -19,15 +17,12 @@ export interface LogFacts {
     | "failure"
     | "rejection"
     | "planned-failure";
-  /** The type of the request whose handler returned nothing or failed. */
+  /** For `no-reply`, and for the `failure` of a handler: the type of the request. */
   type?: string;
-  /** The field of the reply that is a promise. */
+  /** For the `failure` of a reply: its field that is a promise, if it has one. */
   field?: string | undefined;
-  /** The line of the user's code that an error comes from, such as "file:///home/me/node.ts:7:11". */
+  /** For errors: their line in the user's code, such as "file:///home/me/node.ts:7:11". */
   place?: string;
-  /** The number of RPCs. */
+  /** For `timeouts`: the number of expired RPCs. */
   count?: number;
 }
-
-/** Thrown if a node sends a message before it has a transport. */
-export class NotConnectedError extends Error {}

@@ -139,19 +139,12 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
       log: output = (...line) => this.#sender.transport?.log?.(...line),
     } = options;
     const log = new NodeLog(output, (facts) => this.beforeLog(facts));
-    const mistakes = new Mistakes((text) => {
-      const hasLog = options.log ?? this.#sender.transport?.log;
-      if (hasLog) log.mistake(text);
-      else CONSOLE_MISTAKES.warn(text, text);
-    });
+    const mistakes = this.#createMistakes(log, options);
     const sender = new Sender(mistakes, options.firstMsgId);
     const identity = this.#identity;
     const parts = { node: this as AnyNode, clock, identity, log, sender };
-    this.random = (...args: unknown[]) => {
-      // `Array.from({ length }, node.random)` passes `undefined` and an index, and is fine.
-      if (args[0] !== undefined) FORMS.random.check(args, this);
-      return random();
-    };
+
+    this.random = this.#wrapRandom(random);
     this.#clock = clock;
     this.#log = log;
     this.#sender = sender;
@@ -166,6 +159,7 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
     this.#rpcSender = rpcSender;
     this.#rpcs = new Rpcs({ ...parts, rpcSender }, options);
     this.#timers = new Timers(clock, log);
+
     reportToWatcher(this.#handlers, this.#rpcs, this.#timers);
     this.#startedAt = clock.now();
     connectHooks(this, {
@@ -177,6 +171,24 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
       uptimeMs: () => this.#uptimeMs,
     });
     setMistakes(this, mistakes);
+  }
+
+  /** Warnings of mistakes go to the console if the node has no log, so that they aren't lost. */
+  #createMistakes(log: NodeLog, options: NodeOptions): Mistakes {
+    return new Mistakes((text) => {
+      const output = options.log ?? this.#sender.transport?.log;
+      if (output) log.mistake(text);
+      else CONSOLE_MISTAKES.warn(text, text);
+    });
+  }
+
+  /** Adds a warning for calls such as `node.random(10)`. */
+  #wrapRandom(random: () => number): () => number {
+    return (...args: unknown[]) => {
+      // `Array.from({ length }, node.random)` passes `undefined` and an index, and is fine.
+      if (args[0] !== undefined) FORMS.random.check(args, this);
+      return random();
+    };
   }
 
   // Receive
@@ -275,7 +287,7 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
   #dispatch(message: Message, readableAt = this.#clock.now()): void {
     const { type, deadline_ms } = message.body;
     const origin = originOf(message, readableAt);
-    this.#replier.limits.heard(message.src, readableAt);
+    this.#replier.times.recordLatest(message.src, readableAt);
     if (type === "init") return this.#init(message, origin);
     if (this.#identity.nodeId === undefined) {
       return this.#replier.refuse(
@@ -363,7 +375,7 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
    */
   send<T extends string>(
     dest: string,
-    // The second type lets a subclass with a protocol override this.
+    // `CheckedBody<Asked, string>` lets a subclass with a protocol override this method.
     body: CheckedBody<Asked, T> | CheckedBody<Asked, string>,
   ): number;
   send(dest: string, body: SendBody): number {
@@ -673,7 +685,8 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
 }
 
 /** A node has the property of {@linkcode NodePeers}. */
-// After `Pick`, the class needn't implement it, but subclasses still see it as abstract.
+// This merges `peers` into the class's type. Through `Pick`, it stays abstract for
+// subclasses, which may thus define it as a field or as a getter.
 export interface Node<Handled = Untyped, Asked = Handled>
   extends Pick<NodePeers, "peers"> {}
 

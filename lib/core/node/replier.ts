@@ -18,6 +18,7 @@ import {
   withTypeFirst,
 } from "./replies.ts";
 import { ReplyLimits, type TimedRequest } from "./reply_limits.ts";
+import { RequestTimes } from "./request_times.ts";
 import type { Sender } from "./sender.ts";
 
 /** The parts of a node that a {@linkcode Replier} uses. */
@@ -34,6 +35,7 @@ type Timing = "at once" | "later";
 /** Sends replies, unless they are overdue. */
 export class Replier {
   readonly limits: ReplyLimits;
+  readonly times: RequestTimes = new RequestTimes();
   readonly #parts: ReplierParts;
   readonly #firstMsgId: number;
   readonly #copy: (body: ReplyBody) => ReplyBody;
@@ -65,7 +67,7 @@ export class Replier {
     request: Message<{ type: string } & BodyIds>,
     body: ReplyBody,
   ): void {
-    this.#reply(originOf(request, this.limits.readableAt(request)), body);
+    this.#send(originOf(request, this.times.readableAt(request)), body);
     this.#answered.add(request);
   }
 
@@ -83,7 +85,7 @@ export class Replier {
     if (result === undefined) return this.#noteUnanswered(request, origin);
     try {
       if (result instanceof Error) this.handlerFailed(origin, result);
-      else this.#reply(origin, result, timing);
+      else this.#send(origin, result, timing);
     } catch (error) {
       // The handler has done its work, so the error must not be definite.
       const field = findPromiseField(result);
@@ -121,7 +123,7 @@ export class Replier {
   ): void {
     const { code, message: text, details } = error;
     try {
-      this.#reply(origin, { ...details, type: "error", code, text });
+      this.#send(origin, { ...details, type: "error", code, text });
     } catch (failure) {
       this.#parts.log.failed("a reply", failure);
       if (Object.keys(details).length === 0) return;
@@ -137,7 +139,7 @@ export class Replier {
   expiryOfSent(dest: string, body: SendBody): number | "overdue" | undefined {
     const { type, in_reply_to } = body;
     if (in_reply_to === undefined || in_reply_to === null) return undefined;
-    const readableAt = this.limits.readableAt({ src: dest });
+    const readableAt = this.times.readableAt({ src: dest });
     const request = { src: dest, type: requestTypeOf(type), readableAt };
     const { nodeIds } = this.#parts.identity;
     const expiresAt = this.limits.expiryOf(request, nodeIds);
@@ -153,7 +155,7 @@ export class Replier {
     return true;
   }
 
-  #reply(origin: Origin, body: unknown, timing: Timing = "later"): void {
+  #send(origin: Origin, body: unknown, timing: Timing = "later"): void {
     checkReplyBody(body);
     if (origin.msgId === undefined) return;
     const { identity, sender } = this.#parts;
@@ -163,7 +165,7 @@ export class Replier {
     const isLeftToTransport = timing === "at once" &&
       sender.transport?.sendReply !== undefined;
     if (!isLeftToTransport && this.#dropIfOverdue(origin, expiresAt)) return;
-    // Completing the copy in place saves a second one. It gets its type below.
+    // The missing fields are set on this copy, to avoid copying the body twice.
     const reply = this.#copy(body) as SendBody & Required<BodyIds>;
     const msgId = sender.takeMsgId();
     // A handler may return the reply to its own RPC, which has an id of this node.

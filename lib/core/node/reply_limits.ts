@@ -1,15 +1,12 @@
 /**
  * Time limits of replies to clients. A reply that misses its limit is overdue.
- * A late reply is something else: one to an RPC of this node that has ended.
+ * In contrast, a late reply answers one of this node's RPCs after that RPC has ended.
  */
 import { isFrom, shown } from "../../util/clock.ts";
 import type { LogLevel } from "./options.ts";
 
 /** The limit for `init_ok`, in ms: Maelstrom waits 10 s for it. */
 const INIT_LIMIT_MS = 9500;
-
-/** Maximum number of clients that are remembered. */
-const MAX_CLIENTS = 10_000;
 
 /** The services that Maelstrom runs beside the nodes. */
 export const SERVICES: ReadonlySet<string> = new Set([
@@ -34,13 +31,6 @@ interface Expiry extends TimedRequest {
   expiresAt: number | undefined;
 }
 
-const NO_EXPIRY: Expiry = {
-  src: "",
-  type: "",
-  readableAt: undefined,
-  expiresAt: undefined,
-};
-
 /** Decides which replies to clients are overdue, and counts and logs them. */
 export class ReplyLimits {
   /** The limit of types without their own, in ms. */
@@ -48,16 +38,8 @@ export class ReplyLimits {
   readonly #log: (level: LogLevel, text: string) => void;
   /** Limits of single types of request. */
   readonly #byType: Map<string, number> = new Map();
-  /** The times at which open requests became readable. A request is open if it was not answered at once. */
-  readonly #open: WeakMap<object, number> = new WeakMap();
-  /** The time at which each client's latest request became readable. */
-  readonly #latestByClient: Map<string, number> = new Map();
-  // Two caches, because a client's requests are often read together, with one time.
-  /** The latest arguments of `heard`. */
-  #lastSrc = "";
-  #lastReadableAt = 0;
-  /** The latest result of `expiryOf`. */
-  #lastExpiry: Expiry = NO_EXPIRY;
+  /** The latest result of `expiryOf`. The requests of one read often share it. */
+  #lastExpiry: Expiry | undefined;
   /** Types of request whose dropped reply has been logged. */
   readonly #droppedTypes: Set<string> = new Set();
   #dropped = 0;
@@ -90,43 +72,7 @@ export class ReplyLimits {
   set(type: string, limitMs: number): void {
     checkReplyLimit(limitMs);
     this.#byType.set(type, limitMs);
-    this.#lastExpiry = NO_EXPIRY;
-  }
-
-  /**
-   * Remembers when a client was last heard from.
-   *
-   * @param src The client.
-   * @param readableAt The time at which its request became readable.
-   */
-  heard(src: string, readableAt: number): void {
-    if (src === this.#lastSrc && readableAt === this.#lastReadableAt) return;
-    this.#lastSrc = src;
-    this.#lastReadableAt = readableAt;
-    this.#latestByClient.set(src, readableAt);
-    if (this.#latestByClient.size <= MAX_CLIENTS) return;
-    const oldest = this.#latestByClient.keys().next();
-    if (!oldest.done) this.#latestByClient.delete(oldest.value);
-  }
-
-  /**
-   * Remembers the time of a request that has no reply yet.
-   *
-   * @param readableAt The time at which it became readable.
-   */
-  keep(request: object, readableAt: number): void {
-    this.#open.set(request, readableAt);
-  }
-
-  /**
-   * Returns when a request became readable. For a copy of a request, this is the
-   * time of the client's latest request: a client that has been silent for longer
-   * than the limit has timed out.
-   *
-   * @returns `undefined` for an unknown client.
-   */
-  readableAt(request: { src: string }): number | undefined {
-    return this.#open.get(request) ?? this.#latestByClient.get(request.src);
+    this.#lastExpiry = undefined;
   }
 
   /**
@@ -142,7 +88,8 @@ export class ReplyLimits {
   ): number | undefined {
     const { src, type, readableAt } = request;
     const cached = this.#lastExpiry;
-    const isCached = readableAt === cached.readableAt && type === cached.type &&
+    const isCached = cached !== undefined && readableAt === cached.readableAt &&
+      type === cached.type &&
       src === cached.src;
     if (isCached) return cached.expiresAt;
     const hasLimit = readableAt !== undefined && !nodeIds.includes(src) &&

@@ -114,9 +114,11 @@ export async function retry<T>(
       const isAtLimit = attempts >= policy.maxAttempts ||
         node.now() + delayMs >= deadline;
       if (!wantsRetry || isAtLimit) {
-        const isDefaultRefusal = !isAtLimit && !options.retryIf;
-        if (isDefaultRefusal && isPlainTimeout(error)) throw notRepeated(error);
-        if (isDefinite && mayHaveHappened) throw indefinite(error);
+        const isStoppedByDefault = !isAtLimit && !options.retryIf;
+        if (isStoppedByDefault && isPlainTimeout(error)) {
+          throw withNotRetriedHint(error);
+        }
+        if (isDefinite && mayHaveHappened) throw toIndefiniteError(error);
         throw error;
       }
       if (!isDefinite && !policy.readOnly) mayHaveHappened = true;
@@ -186,7 +188,7 @@ function isPlainTimeout(error: unknown): error is RpcError {
     error.code === ErrorCode.timeout;
 }
 
-function notRepeated(cause: RpcError): RpcError {
+function withNotRetriedHint(cause: RpcError): RpcError {
   return new RpcError(
     cause.code,
     `${cause.message}; not retried, because the request may have taken effect and isn't marked 'idempotent' or 'readOnly'`,
@@ -194,7 +196,7 @@ function notRepeated(cause: RpcError): RpcError {
   );
 }
 
-function indefinite(cause: RpcError): RpcError {
+function toIndefiniteError(cause: RpcError): RpcError {
   return new RpcError(
     ErrorCode.timeout,
     `an earlier attempt may have succeeded; the last one: ${cause.message}`,

@@ -1,4 +1,4 @@
-/** Joins a node to the table and the reaper: `node.rpc` calls `start`, and each reply goes to `settle`. */
+/** Starts a node's RPCs, matches replies to them, and times them out. `node.rpc` calls `start`, and each reply goes to `settle`. */
 import { AbortGroups } from "../rpc/abort_groups.ts";
 import type { Message } from "../rpc/message.ts";
 import { PendingRpcs, type RpcCallback } from "../rpc/pending_rpcs.ts";

@@ -3,10 +3,12 @@ import { type Body, dropNullIds, encode } from "../rpc/message.ts";
 import { checkLimit } from "../../util/clock.ts";
 import type { Mistakes } from "../../util/mistakes.ts";
 import type { SendBody } from "./handler.ts";
-import { NotConnectedError } from "./log_facts.ts";
 import { warnOfLostContents } from "./lost_contents.ts";
 import { MAX_FIRST_MSG_ID, NODE_DEFAULTS, type Transport } from "./options.ts";
 import { copyOf } from "./replies.ts";
+
+/** Thrown if a node sends a message before it has a transport. */
+export class NotConnectedError extends Error {}
 
 /** Numbers, encodes and counts outgoing messages. */
 export class Sender {

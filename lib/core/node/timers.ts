@@ -93,7 +93,7 @@ export class Timers {
     const { promise, resolve, reject } = deferred<void>();
     const cancel = after(ms, () => {
       resolve();
-      // An override of `after` sees from this that the work goes on in microtasks.
+      // The promise tells an override of `after` that the sleeper resumes asynchronously.
       return promise;
     });
     const stopListening = onAbort(signal, () => reject(signal?.reason));

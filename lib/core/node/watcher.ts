@@ -11,7 +11,7 @@ import type { Handlers } from "./handlers.ts";
 import type { Rpcs } from "./rpcs.ts";
 import type { Timers } from "./timers.ts";
 
-/** The key of that variable. Tools of other versions use it, too, so neither it nor its type may change. */
+/** The key of the watcher on `globalThis`. Tools of other versions use it, too, so neither it nor its type may change. */
 export const WATCHER: unique symbol = Symbol.for("gyre.watcher");
 /** The key under which an operation's options carry its start to all of its RPCs. */
 const START = Symbol("start");
@@ -27,12 +27,12 @@ export interface Watcher<Calls = unknown> {
 }
 
 /** The call stack that started some work, in the tool's form and as the stack of an error. */
-interface Start {
+interface CallSite {
   calls: unknown;
   error: Error;
 }
 
-type Started = RpcOptions & { [START]?: Start };
+type OptionsWithCallSite = RpcOptions & { [START]?: CallSite };
 
 /**
  * Makes a node's parts report to the watcher, if there is one. It wraps their methods,
@@ -70,9 +70,9 @@ function watchTimers(watcher: Watcher, timers: Timers): void {
 
 function watchRpcs(watcher: Watcher, rpcs: Rpcs): void {
   const startRpc = rpcs.start.bind(rpcs);
-  rpcs.start = (dest, body, options: Started, callback) => {
+  rpcs.start = (dest, body, options: OptionsWithCallSite, callback) => {
     const operationStart = options[START];
-    const start = operationStart ?? captureStart(watcher);
+    const start = operationStart ?? captureCallSite(watcher);
     const watched = watchCallback(watcher, start, callback);
     const send = () => startRpc(dest, body, options, watched);
     const startedBy = operationStart?.calls ?? watcher.startedBy;
@@ -82,7 +82,7 @@ function watchRpcs(watcher: Watcher, rpcs: Rpcs): void {
 
 function watchCallback(
   watcher: Watcher,
-  start: Start,
+  start: CallSite,
   callback: RpcCallback,
 ): RpcCallback {
   return (error, reply) => {
@@ -108,14 +108,14 @@ function runOnBehalfOf<T>(watcher: Watcher, calls: unknown, run: () => T): T {
  */
 export function startedHere<T extends RpcOptions>(options: T): T {
   const watcher = currentWatcher();
-  return watcher ? { [START]: captureStart(watcher), ...options } : options;
+  return watcher ? { [START]: captureCallSite(watcher), ...options } : options;
 }
 
 function currentWatcher(): Watcher | undefined {
   return (globalThis as { [WATCHER]?: Watcher })[WATCHER];
 }
 
-function captureStart(watcher: Watcher): Start {
+function captureCallSite(watcher: Watcher): CallSite {
   return { calls: watcher.calls(), error: new Error() };
 }
 
@@ -123,7 +123,7 @@ function captureStart(watcher: Watcher): Start {
  * Gives an error the stack of its RPC's start. Its own stack shows only the reaper,
  * or the arrival of the reply.
  */
-function withStackOf(start: Start, shared: RpcError): RpcError {
+function withStackOf(start: CallSite, shared: RpcError): RpcError {
   const error = own(shared);
   const [_title, ...frames] = String(start.error.stack).split("\n");
   error.stack = [String(error), ...frames].join("\n");

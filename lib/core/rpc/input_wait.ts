@@ -19,7 +19,7 @@ export interface InputWaitOptions {
   graceMs: number;
   /**
    * Calls `then` once the node has handled all input that can be read now.
-   * If the caller's timer was late, reads may be late too, so it looks longer.
+   * If the caller's timer was `lateMs` late, it waits longer, as reads may be late too.
    */
   afterInput: (lateMs: number, then: () => void) => void;
 }

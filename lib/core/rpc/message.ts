@@ -98,8 +98,8 @@ function isMsgId(value: unknown): value is number {
  * {@linkcode MAX_PARTS}. Ids that are `null` are removed.
  *
  * JavaScript numbers can't represent all integers above 2^53. Such an integer is
- * accepted if a number equals it, or is written with the same digits, so a node reads
- * all that a node writes. A message with any other integer is rejected. An accepted
+ * accepted if a number equals it, or is written with the same digits. That includes
+ * every number that JavaScript writes. A message with any other integer is rejected. An accepted
  * integer may be sent on with other digits: 1152921504606846976 becomes
  * 1152921504606847000.
  *

@@ -30,7 +30,7 @@ export const stderr: Output = retryWhileFull((bytes) =>
  * don't, and save about 50 µs per message. But loading `node:net` takes 30 ms, so
  * it is loaded only after this number of small reads.
  */
-const SMALL_READS = 500;
+const READS_BEFORE_SWITCH = 500;
 /** A read of fewer bytes is small. */
 const SMALL_BYTES = 4096;
 
@@ -56,7 +56,7 @@ export function speedUpStreams(
   return { input: streams, output: streams };
 }
 
-/** Stdin and stdout, which switch to sockets after {@linkcode SMALL_READS}. */
+/** Stdin and stdout, which switch to sockets after {@linkcode READS_BEFORE_SWITCH}. */
 class SwitchingStreams implements Input, Output {
   /** Undefined until it is loaded, and again if a stream can't be a socket. */
   #net: typeof Net | undefined;
@@ -72,7 +72,7 @@ class SwitchingStreams implements Input, Output {
     // The switch happens between two reads, because a pending one would take the next input.
     this.#socketInput ??= this.#tryToOpen(pipeInput);
     const reading = (this.#socketInput ?? Deno.stdin).read(buffer);
-    if (this.#smallReads < SMALL_READS) {
+    if (this.#smallReads < READS_BEFORE_SWITCH) {
       // The caller handles a failed read.
       reading.then((bytes) => this.#countRead(bytes), () => {});
     }
@@ -87,7 +87,7 @@ class SwitchingStreams implements Input, Output {
   #countRead(bytes: number | null): void {
     if (bytes === null || bytes >= SMALL_BYTES) return;
     this.#smallReads++;
-    if (this.#smallReads === SMALL_READS) this.#loadModules();
+    if (this.#smallReads === READS_BEFORE_SWITCH) this.#loadModules();
   }
 
   async #loadModules(): Promise<void> {

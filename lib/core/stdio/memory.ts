@@ -13,14 +13,14 @@ export interface MemoryRuntime {
   now(): number;
 }
 
-/** Interval of checks in ms. They begin with an event, and end when the node is idle. */
+/** Interval of checks in ms. They begin after a read or a reap, and end when the node is idle. */
 const CHECK_INTERVAL_MS = 1000;
 /** The node is idle if there were at most so many events since the previous check. */
-const FEW_EVENTS = 100;
+const MAX_IDLE_EVENTS = 100;
 /** Minimum growth in bytes for a collection, which takes about 40 ms. */
 const MIN_GROWTH_BYTES = 12 * 1024 * 1024;
 /** With more pending RPCs than this, the memory is in use. */
-const FEW_PENDING = 1000;
+const MAX_IDLE_PENDING = 1000;
 /** A larger heap takes too long to collect. */
 const MAX_HEAP_BYTES = 128 * 1024 * 1024;
 /** The garbage that an RPC and its callback leave. It doesn't count as heap: collecting it takes no time. */
@@ -69,7 +69,7 @@ export class Memory {
   }
 
   async #check(): Promise<void> {
-    const isBusy = this.#events > FEW_EVENTS;
+    const isBusy = this.#events > MAX_IDLE_EVENTS;
     this.#events = 0;
     if (isBusy || this.#runtime.now() < this.#notBefore) {
       return this.#scheduleCheck();
@@ -83,7 +83,7 @@ export class Memory {
     const hasGrown = rss >= this.#rssAfterCollection + MIN_GROWTH_BYTES;
     const liveBytes = heapUsed - this.#pendingMax * GARBAGE_BYTES_PER_RPC;
     return hasGrown && liveBytes <= MAX_HEAP_BYTES &&
-      this.#pendingCount() <= FEW_PENDING;
+      this.#pendingCount() <= MAX_IDLE_PENDING;
   }
 
   async #collect(): Promise<void> {

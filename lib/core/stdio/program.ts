@@ -1,6 +1,4 @@
 /** Reads the command line of a program that runs a node. */
-import { ErrorCode, RpcError } from "../../util/errors.ts";
-import { addToGroup } from "../../util/group_by.ts";
 import { closestName, didYouMean } from "../../util/suggest.ts";
 import {
   type FlagValues,
@@ -10,6 +8,7 @@ import {
 } from "../../util/usage.ts";
 import type { AnyNode } from "../node/node.ts";
 import type { LogLevel, NodeOptions } from "../node/options.ts";
+import { type Log, refuseOtherWorkloads } from "./other_workloads.ts";
 import {
   collectFlags,
   pickWorkloadValues,
@@ -33,25 +32,25 @@ export interface NodeCommand {
 /** The result of reading a command line: text to print, or a node to run. */
 export type ParsedCommand = { text: string } | NodeCommand;
 
-type Log = (level: LogLevel, text: string) => unknown;
-type About = ProgramOptions & { name: string };
+type NamedProgramOptions = ProgramOptions & { name: string };
 
 /**
  * Reads a command line.
  *
- * @param node The function that sets up the node, or workloads by name. The first argument selects one of them.
+ * @param definition The function that sets up the node, or workloads by name. The first argument selects one of them.
  * @throws {UsageError} The command line is invalid.
  */
 export async function readCommandLine(
-  node: SetUp | Workloads,
+  definition: SetUp | Workloads,
   args: readonly string[],
-  about: About,
+  about: NamedProgramOptions,
 ): Promise<ParsedCommand> {
-  const isHelpCommand = args[0] === "help" && !Object.hasOwn(node, "help");
+  const isHelpCommand = args[0] === "help" &&
+    !Object.hasOwn(definition, "help");
   if (isHelpCommand) args = withHelpFlag(args.slice(1));
-  const program = typeof node === "function"
-    ? singleNodeProgram(node, about)
-    : selectWorkload(node, args, about);
+  const program = typeof definition === "function"
+    ? singleNodeProgram(definition, about)
+    : selectWorkload(definition, args, about);
   const flagArgs = program.named === undefined ? args : args.slice(1);
   const values = await readFlags(program, flagArgs);
   if (values === "help") {
@@ -73,7 +72,7 @@ function withHelpFlag(args: readonly string[]): string[] {
   return [...others, args.find(isHelp) ?? "--help"];
 }
 
-function singleNodeProgram(setUp: SetUp, about: About): Program {
+function singleNodeProgram(setUp: SetUp, about: NamedProgramOptions): Program {
   const workload = { does: "", load: () => setUp };
   return { ...about, workloads: undefined, named: undefined, workload };
 }
@@ -82,7 +81,7 @@ function singleNodeProgram(setUp: SetUp, about: About): Program {
 function selectWorkload(
   workloads: Workloads,
   args: readonly string[],
-  about: About,
+  about: NamedProgramOptions,
 ): Program {
   const byName = new Map(Object.entries(workloads));
   const [first] = args;
@@ -90,11 +89,13 @@ function selectWorkload(
     const workload = byName.get(first);
     if (workload) return { ...about, workloads, named: first, workload };
     const known = Object.keys({ ...about.commands, ...workloads });
-    throw misused(`there is no workload '${first}'${didYouMean(first, known)}`);
+    throw usageErrorWithHint(
+      `there is no workload '${first}'${didYouMean(first, known)}`,
+    );
   }
   const misplaced = args.find((arg) => byName.has(arg));
   if (misplaced) {
-    throw misused(
+    throw usageErrorWithHint(
       `the workload must be the first argument: ${about.name} ${misplaced} …`,
     );
   }
@@ -116,7 +117,7 @@ async function readFlags(
     return parsed === "help" ? parsed : parsed.values;
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
-    throw misused(
+    throw usageErrorWithHint(
       error.message + suggestWorkload(program, error.unknownOption),
     );
   }
@@ -139,7 +140,7 @@ function suggestWorkload(
 }
 
 /** An error that refers to the help. */
-function misused(reason: string): UsageError {
+function usageErrorWithHint(reason: string): UsageError {
   return new UsageError(`${reason} (try --help)`);
 }
 
@@ -166,42 +167,4 @@ async function loadNode(
       refuseOtherWorkloads(node, program, log);
     },
   };
-}
-
-/**
- * Refuses the requests of the other workloads, and logs the first one: the node
- * may have been started with the wrong workload.
- */
-function refuseOtherWorkloads(node: AnyNode, program: Program, log: Log): void {
-  const { name, workloads, workload: { requests: ownTypes } } = program;
-  if (workloads === undefined || ownTypes === undefined) return;
-  const running = program.named ?? Object.keys(workloads)[0];
-  let hasWarned = false;
-  function warnOnce(type: string, owners: readonly string[]): void {
-    if (hasWarned) return;
-    const request = `a request of ${owners.join(" or ")}, '${type}'`;
-    const argument = owners.length === 1 ? owners[0] : "WORKLOAD";
-    const fix = `start it with ${name} ${argument}`;
-    log("warn", `this node runs ${running} but got ${request}: ${fix}`);
-    hasWarned = true;
-  }
-  for (const [type, owners] of findOwners(workloads)) {
-    if (ownTypes.includes(type)) continue;
-    node.on(type, () => {
-      warnOnce(type, owners);
-      throw new RpcError(
-        ErrorCode.notSupported,
-        `${running} does not support requests of type '${type}'`,
-      );
-    });
-  }
-}
-
-/** Returns the names of the workloads that handle each type of request. */
-function findOwners(workloads: Workloads): Map<string, string[]> {
-  const owners = new Map<string, string[]>();
-  for (const [name, { requests = [] }] of Object.entries(workloads)) {
-    for (const type of requests) addToGroup(owners, type, name);
-  }
-  return owners;
 }

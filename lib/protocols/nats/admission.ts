@@ -4,22 +4,9 @@
  */
 import { hostname } from "node:os";
 import process from "node:process";
-import { decode } from "../../core/rpc/message.ts";
 import { deferred } from "../../util/deferred.ts";
-import { ErrorCode } from "../../util/errors.ts";
-import { isNonEmpty, type NonEmpty } from "../../util/non_empty.ts";
-import {
-  describeStandoff,
-  describeStop,
-  processText,
-} from "./conflict_texts.ts";
-import {
-  collides,
-  isOlder,
-  succeeds,
-  type Verdict,
-  verdictOf,
-} from "./conflicts.ts";
+import { ConflictState } from "./conflict_state.ts";
+import { collides, isOlder } from "./conflicts.ts";
 import type { Connection } from "./connection.ts";
 import { clusterOf } from "./election.ts";
 import { Endpoint } from "./endpoint.ts";
@@ -28,8 +15,8 @@ import {
   listen,
   type NodeState,
   type Presence,
-  type Standoff,
 } from "./presence.ts";
+import { type Announcement, Roster } from "./roster.ts";
 import {
   findObjection,
   findRestarted,
@@ -37,18 +24,8 @@ import {
 } from "./objections.ts";
 import type { Subjects } from "./subjects.ts";
 
-/** How long running nodes have to object to a start, in ms. */
+/** The time in which running nodes may object to a start, in ms. */
 const OBJECTION_MS = 500;
-/**
- * A conflict must last for so many rounds of announcements. A process that wakes
- * up first reads old ones, whose senders may be gone.
- */
-const CONFIRMING_ROUNDS = 2;
-/** An announcement counts for so many rounds. */
-const VALID_ROUNDS = 3;
-
-/** An announcement, with the round in which it arrived. */
-type Announcement = Presence & { round: number };
 
 /** The nodes to start, and the launcher's functions. */
 export interface AdmissionOptions extends PlannedStart {
@@ -62,7 +39,7 @@ export interface AdmissionOptions extends PlannedStart {
   onEvicted(id: string, error: Error): void;
 }
 
-/** Announces nodes until the connection closes, and settles their conflicts with others. */
+/** Announces a launcher's local nodes until the connection closes, and settles their conflicts with others. */
 export class Admission {
   readonly #connection: Connection;
   readonly #subjects: Subjects;
@@ -74,18 +51,14 @@ export class Admission {
   readonly #decided = deferred<void>();
   #refusal: Error | undefined;
   #phase: "starting" | "running" | "refused" = "starting";
-  /** The nodes here that have not been evicted. */
-  readonly #ids: Set<string>;
-  /** The number of regular announcements. Unlike time, it stands still while this process is cut off. */
-  #round = 0;
-  /** The latest announcements of other processes, by owner and id. */
-  readonly #peers = new Map<string, Announcement>();
-  /** The nodes here that are about to yield, and the round in which that began. */
-  readonly #yielding = new Map<string, number>();
-  /** The nodes here that had clients without a conflict. Later requests may be for the rival. */
+  readonly #roster = new Roster();
+  /** The local nodes that have not been evicted, by id. */
+  readonly #localNodes = new Map<string, ConflictState>();
+  /**
+   * The local nodes that got a client's request outside a conflict. Requests during a
+   * conflict don't count, because they may be meant for the rival.
+   */
   readonly #used = new Set<string>();
-  /** The nodes here that refuse clients. */
-  readonly #standoffs = new Map<string, Standoff>();
 
   constructor(
     connection: Connection,
@@ -95,54 +68,51 @@ export class Admission {
     this.#connection = connection;
     this.#subjects = subjects;
     this.#options = options;
-    this.#ids = new Set(options.only);
+    for (const id of options.only) this.#addLocalNode(id);
   }
 
-  /** The announcements of all running nodes, here and elsewhere. */
+  #addLocalNode(id: string): void {
+    const state = new ConflictState({
+      id,
+      nodeIds: this.#options.nodeIds,
+      roster: this.#roster,
+      onStandoffChange: (text) => {
+        this.#options.print(text);
+        this.#announce();
+      },
+      onEvicted: (reason) => {
+        this.#localNodes.delete(id);
+        this.#options.onEvicted(id, reason);
+      },
+    });
+    this.#localNodes.set(id, state);
+  }
+
+  /** The announcements of all running nodes, including the local ones. */
   get running(): Announcement[] {
-    const round = this.#round;
-    const own = [...this.#ids].map((id) => ({
-      ...this.#presenceOf(id),
+    const { round, nodes: others } = this.#roster;
+    const local = [...this.#localNodes.keys()].map((id) => ({
+      ...this.#buildPresence(id),
       round,
     }));
-    return [...own, ...this.#peers.values()];
+    return [...local, ...others];
   }
 
-  /** Returns whether a message may reach a node here. Answers the clients that it refuses. */
+  /** Returns whether a message may reach a local node. A refused client gets an error reply. */
   admits(id: string, line: string, endpoint: Endpoint): boolean {
-    if (this.#yielding.has(id) || !this.#ids.has(id)) return false;
-    const standoff = this.#standoffs.get(id);
-    if (standoff === undefined) return true;
-    const { src, body } = decode(line);
-    const isPeer = this.#options.nodeIds.includes(src);
-    if (isPeer || body.in_reply_to !== undefined) return true;
-    // The error is definite, so no other process of this node may execute the request.
-    const twins = [...this.#peers.values()].filter((peer) => peer.id === id);
-    if (twins.some((twin) => !twin.standoff)) return false;
-    const code = ErrorCode.temporarilyUnavailable;
-    const text = `${id} ${describeStandoff(standoff)}`;
-    endpoint.refuse(line, { type: "error", code, text });
-    return false;
+    const state = this.#localNodes.get(id);
+    return state !== undefined && state.admitOrRefuse(line, endpoint);
   }
 
   /**
-   * Begins to announce the nodes.
+   * Begins to announce the nodes, and waits for objections.
    *
-   * @returns The nodes that a running one has had messages from.
+   * @returns The local nodes that have run before, according to their peers.
    * @throws {Error} A running node objects, or this user may not run the nodes.
    */
   async start(): Promise<ReadonlySet<string>> {
     const { client } = this.#connection;
-    for (const id of this.#ids) {
-      const trial = new Endpoint(
-        this.#connection,
-        this.#subjects,
-        id,
-        () => {},
-      );
-      await trial.open(); // throws if this user may not run the node
-      trial.close();
-    }
+    await this.#checkPermissions();
     await this.#listen();
     this.#announce();
     this.#connection.onReconnect(() => this.#announce());
@@ -158,14 +128,26 @@ export class Admission {
     return this.#restarted;
   }
 
+  /** Subscribes to each node's messages for a moment, so that the server can refuse that. */
+  async #checkPermissions(): Promise<void> {
+    for (const id of this.#localNodes.keys()) {
+      const trial = new Endpoint(
+        this.#connection,
+        this.#subjects,
+        id,
+        () => {},
+      );
+      await trial.open();
+      trial.close();
+    }
+  }
+
   async #listen(): Promise<void> {
-    const hear = (other: Presence | undefined) => {
-      const isRollCall = other === undefined;
-      if (isRollCall) this.#announce();
-      else this.#hear(other);
-    };
     const listenTo = (id: string) =>
-      listen(this.#connection, this.#subjects, id, hear);
+      listen(this.#connection, this.#subjects, id, {
+        onAnnouncement: (other) => this.#handleAnnouncement(other),
+        onRollCall: () => this.#announce(),
+      });
     if (await listenTo("*")) return;
     const subject = this.#subjects.presence("*");
     this.#options.print(
@@ -174,7 +156,7 @@ export class Admission {
     await Promise.all(this.#options.only.map(listenTo));
   }
 
-  #presenceOf(id: string): Presence {
+  #buildPresence(id: string): Presence {
     const { nodeIds, workload, isNew, source, stateOf } = this.#options;
     return {
       id,
@@ -184,7 +166,7 @@ export class Admission {
       source,
       ...stateOf(id),
       hasClients: this.#used.has(id),
-      standoff: this.#standoffs.get(id),
+      standoff: this.#localNodes.get(id)?.standoff,
       owner: this.#owner,
       ownerPid: process.pid,
       host: hostname(),
@@ -196,29 +178,26 @@ export class Admission {
   #announce(): void {
     const { isUp, client } = this.#connection;
     if (this.#phase === "refused" || !isUp || client.isClosed()) return;
-    for (const id of this.#ids) {
+    for (const id of this.#localNodes.keys()) {
       const subject = this.#subjects.presence(id);
-      client.publish(subject, JSON.stringify(this.#presenceOf(id)));
+      client.publish(subject, JSON.stringify(this.#buildPresence(id)));
     }
   }
 
   #nextRound(): void {
     if (!this.#connection.isUp) return;
-    this.#round++;
-    for (const [key, { round }] of this.#peers) {
-      if (round + VALID_ROUNDS < this.#round) this.#peers.delete(key);
-    }
+    this.#roster.nextRound();
     this.#noteClients();
     this.update();
   }
 
   /** Settles conflicts, and announces the nodes. Call it when one of them has a new cluster or leader. */
   update(): void {
-    this.#settle();
+    this.#resolveConflicts();
     this.#announce();
   }
 
-  #hear(other: Presence): void {
+  #handleAnnouncement(other: Presence): void {
     if (other.owner === this.#owner || this.#phase === "refused") return;
     if (!other.isStarting) this.#remember(other);
     const ownStart = { startedAt: this.#startedAt, owner: this.#owner };
@@ -230,77 +209,34 @@ export class Admission {
 
   /** Stores a running node's announcement, and settles conflicts at once if it may change them. */
   #remember(other: Presence): void {
-    const key = `${other.owner} ${other.id}`;
-    const known = this.#peers.get(key);
+    const known = this.#roster.findPrevious(other);
     if (!known) this.#noteClients(); // before the newcomer counts as a rival
-    this.#peers.set(key, { ...other, round: this.#round });
+    this.#roster.add(other);
     const isNews = !known || clusterOf(known) !== clusterOf(other) ||
       JSON.stringify(known.spent) !== JSON.stringify(other.spent);
-    const isTwin = this.#ids.has(other.id);
-    if (isNews || isTwin) this.#settle();
+    const isTwin = this.#localNodes.has(other.id);
+    if (isNews || isTwin) this.#resolveConflicts();
   }
 
-  /** Marks the nodes here as used that have clients and no rival. */
+  /** Marks each local node as used if it has clients and no rival. */
   #noteClients(): void {
-    for (const id of this.#ids) {
+    for (const id of this.#localNodes.keys()) {
       if (this.#used.has(id) || !this.#options.stateOf(id).hasClients) continue;
-      const own = this.#presenceOf(id);
-      const hasRival = [...this.#peers.values()].some((peer) =>
-        collides(own, peer)
-      );
+      const own = this.#buildPresence(id);
+      const hasRival = this.#roster.nodes.some((peer) => collides(own, peer));
       if (!hasRival) this.#used.add(id);
     }
   }
 
-  /** Applies the verdicts on conflicts to each node here. */
-  #settle(): void {
+  /** Applies the verdicts on conflicts to each local node. */
+  #resolveConflicts(): void {
     if (this.#phase !== "running") return;
     const { running } = this;
     const ownNodes = running.filter(({ owner }) => owner === this.#owner);
     for (const own of ownNodes) {
       this.#options.observe?.(own, running);
-      const rivalsWith = (verdict: Verdict) =>
-        running.filter((other) => verdictOf(own, other, running) === verdict);
-      const winners = rivalsWith("stop");
-      if (isNonEmpty(winners)) {
-        this.#yieldTo(own, winners);
-        continue;
-      }
-      this.#yielding.delete(own.id);
-      const [rival] = rivalsWith("refuse");
-      if (rival) this.#refuseClients(own, rival);
-      else this.#acceptClients(own);
+      this.#localNodes.get(own.id)?.update(own, running);
     }
-  }
-
-  /** Mutes a node that must stop, and evicts it once the conflict is confirmed. */
-  #yieldTo(own: Presence, winners: NonEmpty<Announcement>): void {
-    const since = this.#yielding.get(own.id) ?? this.#round;
-    this.#yielding.set(own.id, since);
-    const isConfirmed = winners.some(({ round }) =>
-      round >= since + CONFIRMING_ROUNDS
-    );
-    if (!isConfirmed) return;
-    this.#ids.delete(own.id);
-    this.#options.onEvicted(own.id, new Error(describeStop(own, winners)));
-  }
-
-  #refuseClients(own: Presence, rival: Presence): void {
-    const standoff = {
-      rival: `${rival.id} (${processText(rival)})`,
-      isReplaced: succeeds(rival, own),
-    };
-    this.#standoffs.set(own.id, standoff);
-    if (own.standoff) return; // it has said so before
-    this.#options.print(`${own.id} ${describeStandoff(standoff)}`);
-    this.#announce();
-  }
-
-  #acceptClients(own: Presence): void {
-    this.#standoffs.delete(own.id);
-    if (!own.standoff) return;
-    this.#options.print(`${own.id} accepts clients again`);
-    this.#announce();
   }
 
   #checkStart(other: Presence): void {

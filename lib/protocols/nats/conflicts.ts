@@ -17,6 +17,7 @@ interface Side {
   hasQuorum: boolean;
   /** Whether it has data, several nodes and a quorum. */
   isEstablished: boolean;
+  /** Whether it answers clients now. */
   serves: boolean;
 }
 
@@ -41,11 +42,11 @@ export function collides(own: Presence, other: Presence): boolean {
  *
  * 1. Both are established (they have data, several nodes and a quorum): both refuse.
  * 2. `--recover` has made one from the other: the old one loses.
- * 3. They share a node id, or their settings differ: the lower rank loses.
- * 4. Otherwise only a stray loses: a cluster without a quorum, beside one that
- *    serves with several nodes.
+ * 3. They have the same settings and different ids: only a stray loses. That is a
+ *    cluster without a quorum, beside one that serves with several nodes.
+ * 4. They share a node id, or their settings differ: the lower rank loses.
  *
- * The loser stops if it is a stray, or in case 3 if it has no data. Otherwise it
+ * The loser stops if it is a stray, or in case 4 if it has no data. Otherwise it
  * refuses. Both nodes compute the same order, so at most one of them stops.
  *
  * @param running All running nodes, including these two.
@@ -67,12 +68,15 @@ export function verdictOf(
 
   const ours = examineSide(own, other, running);
   const theirs = examineSide(other, own, running);
+  // Case 1
   if (ours.isEstablished && theirs.isEstablished) return "refuse";
-  if (succeeds(own, other)) return "continue";
   const isStray = !ours.hasQuorum && theirs.serves && theirs.size > 1;
+  // Case 2
+  if (succeeds(own, other)) return "continue";
   if (succeeds(other, own)) return isStray ? "stop" : "refuse";
+  // Case 3
   if (!isCollision) return isStray ? "stop" : "continue";
-
+  // Case 4
   const order = compareRanks(ours, theirs);
   const loses = order === 0 ? losesTie(own, other) : order < 0;
   if (!loses) return "continue";

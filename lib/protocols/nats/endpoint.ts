@@ -15,7 +15,7 @@ export interface Recipient {
   msgId: number | undefined;
 }
 
-/** Asks whether an endpoint is open, and its answer. Without a `src`, earlier versions ignore both. */
+/** A probe whether an endpoint is open, and its reply. They have no `src`, so earlier versions ignore them. */
 const PING = '{"ping":true}';
 const PONG = '{"pong":true}';
 
@@ -26,7 +26,7 @@ const MAX_SHOWN_LENGTH = 40;
 export class Endpoint {
   /** The nodes from which it has had messages. */
   readonly heard: Set<string> = new Set();
-  /** Whether it has had a message from anyone else. */
+  /** Whether it has had a message from a sender that is no node. */
   hasClients = false;
   readonly #nodeIds: ReadonlySet<string>;
   readonly #connection: Connection;
@@ -72,7 +72,7 @@ export class Endpoint {
         callback: (error, message) => {
           if (error) refusal = error;
           // An error in this callback would make the client stop reading.
-          else guard(() => this.#take(message), () => {});
+          else guard(() => this.#handleMessage(message), () => {});
         },
       },
     );
@@ -155,7 +155,7 @@ export class Endpoint {
     );
   }
 
-  #take({ subject, data }: Msg): void {
+  #handleMessage({ subject, data }: Msg): void {
     if (this.#subscription === undefined) return;
     const { src, msgId } = this.#subjects.parse(subject);
     const isNoticeOfUndelivered = msgId !== undefined;

@@ -25,8 +25,8 @@ export function initLine(
   nodeIds: readonly string[],
   { isRestarted, isNew, maxMessageBytes }: InitOptions,
 ): string {
-  // Under Maelstrom, a low message number marks a new run. A node that gets one
-  // sets its old journal aside.
+  // Under Maelstrom, a low message number marks a new run. The nodes of `gyre`
+  // then set the journal of their option --journal aside.
   const startsNewRun = isNew && !isRestarted;
   return JSON.stringify({
     id: startsNewRun ? 0 : undefined,

@@ -1,6 +1,6 @@
 /**
  * Running nodes announce themselves. The server stores nothing, and nobody waits
- * for an answer: a subscriber may be a watcher, or a machine without power.
+ * for an answer: a subscriber may only be observing, or its machine may be down.
  */
 import type { Settings } from "../raft/settings.ts";
 import type { RaftState, ReplicaStatus } from "../raft/status.ts";
@@ -36,7 +36,7 @@ export interface NodeState {
 
 /** The nodes that `--recover` waits for. */
 export interface RecoveryWait {
-  /** So many of the `awaited` nodes must still start with the option. */
+  /** The number of `awaited` nodes that must still start with the option. */
   missing: number;
   awaited: readonly string[];
   /** The awaited nodes that run in another cluster, so that the option has no effect on them. */
@@ -80,18 +80,23 @@ const DEFAULTS = {
   isNew: false,
 };
 
+interface Listener {
+  onAnnouncement(presence: Presence): void;
+  /** Called when someone uses {@linkcode callRoll}. */
+  onRollCall?(): void;
+}
+
 /**
  * Subscribes to announcements, until the connection closes.
  *
  * @param id The node whose announcements to get, or "*" for all.
- * @param hear Gets each one, and `undefined` for a call of {@linkcode callRoll}.
  * @returns Whether the server allows it.
  */
 export async function listen(
   connection: Connection,
   subjects: Subjects,
   id: string,
-  hear: (presence: Presence | undefined) => void,
+  listener: Listener,
 ): Promise<boolean> {
   let isAllowed = true;
   connection.client.subscribe(subjects.presence(id), {
@@ -102,10 +107,10 @@ export async function listen(
       }
       // Earlier versions send requests on these subjects. Those are no announcements.
       if (message.reply) return;
-      if (message.data.length === 0) return hear(undefined);
+      if (message.data.length === 0) return listener.onRollCall?.();
       const presence = parsePresence(message.string());
       const id = subjects.parse(message.subject).src;
-      if (presence) hear({ ...presence, id });
+      if (presence) listener.onAnnouncement({ ...presence, id });
     },
   });
   await connection.flush(); // a refusal has arrived by then

@@ -22,8 +22,8 @@ export function maybeApplied(text: string): RpcError {
 }
 
 /**
- * Makes the node log an error and count it in its statistics. A node does that for
- * the errors of its timers, so the caller can carry on.
+ * Makes the node log an error and count it in its statistics. It throws the error
+ * in a timer, where the node catches it, so that the caller can carry on.
  */
 export function report(node: AnyNode, error: unknown): void {
   node.after(1, () => {

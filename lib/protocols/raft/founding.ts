@@ -46,30 +46,34 @@ interface Peer extends Introduction {
  * Finds the cluster of a blank node: one without state, which may be new or may
  * have lost its disk. Such a node takes no part in Raft. It joins a cluster that
  * has a leader. It founds one only if all nodes are blank, or if a majority was
- * told to start a new cluster. Silence never decides anything.
+ * told to start a new cluster. A silent peer never counts as blank.
  */
 export class Founding {
   /** The launcher's settings, once it has sent them. */
   launch: Launch = { isNew: false };
   readonly #node: AnyNode;
-  readonly #member: JournaledRaft;
+  readonly #journaled: JournaledRaft;
   readonly #silentMs: number;
   #peers: Map<string, Peer> = new Map();
 
   /** Registers the handler of `raft_introduction`. */
-  constructor(node: AnyNode, member: JournaledRaft, electionTimeoutMs: number) {
+  constructor(
+    node: AnyNode,
+    journaled: JournaledRaft,
+    electionTimeoutMs: number,
+  ) {
     this.#node = node;
-    this.#member = member;
+    this.#journaled = journaled;
     this.#silentMs = SILENT_TIMEOUTS * electionTimeoutMs;
     node.on<Introduction>("raft_introduction", ({ src, body }) => {
       checkPeer(node, src);
-      member.attempt(() => this.#handle(src, body));
+      journaled.attempt(() => this.#handle(src, body));
     });
   }
 
   /** The reason why a blank node has no cluster yet. */
   get waiting(): string | undefined {
-    if (!this.#member.isBlank) return undefined;
+    if (!this.#journaled.isBlank) return undefined;
     const { nodeId, nodeIds } = this.#node;
     const peers = this.#recentPeers;
     for (const peer of peers) {
@@ -101,7 +105,7 @@ export class Founding {
 
   /** The reason why this node can't take part: a majority is in another cluster. */
   get refusal(): string | undefined {
-    const { cluster, isBlank, raft } = this.#member;
+    const { cluster, isBlank, raft } = this.#journaled;
     if (isBlank || raft.leader !== undefined) return undefined;
     const isStranger = (peer: Peer) =>
       peer.founders && peer.hasLeader && !this.#describeMismatch(peer) &&
@@ -120,25 +124,28 @@ export class Founding {
         this.#recentPeers.map((peer) => [peer.nodeId, peer]),
       );
     }
-    if (this.#member.isBlank) this.#tryToFound();
-    if (this.#member.raft.leader === undefined) this.#introduceToAll();
+    if (this.#journaled.isBlank) this.#tryToFound();
+    if (this.#journaled.raft.leader === undefined) this.#introduceToAll();
   }
 
   /** Joins a cluster whose leader runs an earlier version, which has no introductions. */
   heard({ type, cluster }: RaftMessage): void {
     const isFromLeader = type === "appendEntries" || type === "installSnapshot";
-    if (!this.#member.isBlank || cluster !== undefined || !isFromLeader) return;
-    this.#member.enter(this.#node.nodeIds.map(firstMemberOf));
+    if (!this.#journaled.isBlank || cluster !== undefined || !isFromLeader) {
+      return;
+    }
+    this.#journaled.enter(this.#node.nodeIds.map(firstMemberOf));
   }
 
   #handle(src: string, peer: Introduction): void {
     const candidatesBefore = this.#ownIntroduction.candidates;
     this.#peers.set(src, { ...peer, nodeId: src, heardAtMs: this.#node.now() });
     if (!this.#describeMismatch(peer)) {
-      if (peer.founders) this.#meet(peer.founders, peer.hasLeader);
-      else if (this.#member.isBlank) this.#tryToFound();
+      if (peer.founders) this.#joinIfSafe(peer.founders, peer.hasLeader);
+      else if (this.#journaled.isBlank) this.#tryToFound();
     }
-    // The others wait for two changes, so those are announced at once.
+    // The others wait until this node knows all candidates, and until it has entered
+    // the cluster. They hear of both at once.
     const { candidates } = this.#ownIntroduction;
     const knowsAll = candidates.length === this.#node.nodeIds.length;
     const hasEntered = candidates.length === 0;
@@ -148,22 +155,24 @@ export class Founding {
   }
 
   /** Enters the cluster of another node, if that is safe. */
-  #meet(founders: readonly Member[], hasLeader: boolean): void {
-    const { isBlank, cluster, raft } = this.#member;
+  #joinIfSafe(founders: readonly Member[], hasLeader: boolean): void {
+    const { isBlank, cluster, raft } = this.#journaled;
     if (isBlank) {
-      if (hasLeader || founders.includes(raft.id)) this.#member.enter(founders);
+      if (hasLeader || founders.includes(raft.id)) {
+        this.#journaled.enter(founders);
+      }
       return;
     }
     const isUnused = raft.log.lastIndex === 0 && raft.leader === undefined;
     if (isUnused && hasLeader && clusterIdOf(founders) !== cluster) {
       // Two foundings have overlapped, and the other one got the majority.
-      this.#member.enterAsNewMember(founders);
+      this.#journaled.enterAsNewMember(founders);
     }
   }
 
   /**
-   * Founds a cluster if all candidates know exactly each other. Each of them was
-   * then still blank when all of them existed, so no late message can mislead.
+   * Founds a cluster if all candidates know exactly each other. Equal lists prove
+   * that all were blank at the same time, which delayed introductions can't fake.
    */
   #tryToFound(): void {
     const { candidates } = this.#ownIntroduction;
@@ -176,7 +185,7 @@ export class Founding {
       );
       return candidate ?? memberOf(nodeId, ABSENT);
     });
-    this.#member.enter(founders);
+    this.#journaled.enter(founders);
   }
 
   get #mayFound(): boolean {
@@ -223,8 +232,8 @@ export class Founding {
   }
 
   get #ownIntroduction(): Introduction {
-    const { writtenRaft: { id, leader }, isBlank, founders, starts } =
-      this.#member;
+    const { id, leader } = this.#journaled.ensureWritten();
+    const { isBlank, founders, starts } = this.#journaled;
     const others = this.#blankPeers.map(({ member }) => member);
     return {
       ...this.launch,

@@ -2,7 +2,7 @@
 import { Random } from "../../util/random.ts";
 import { type Member, memberOf, serverOf } from "./messages.ts";
 
-/** Random bits in an incarnation and in a cluster's id. */
+/** The size of a name, in bits. How many of them are random depends on the generator. */
 const BITS = 48;
 
 /** Returns a name that no other process chooses. */

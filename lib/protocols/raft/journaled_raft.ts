@@ -10,8 +10,8 @@ import type { ReplicaSettings } from "./options.ts";
 import { Raft, type StoredState } from "./raft.ts";
 import { RaftStorage } from "./storage.ts";
 
-/** Returns a journal whose lines are set aside and ignored. */
-function withoutLines(journal: Journal): Journal {
+/** Sets a journal's lines aside, and returns a view of it that reads as empty. */
+function setAsideAndStartEmpty(journal: Journal): Journal {
   journal.setAside?.();
   return {
     read: () => [],
@@ -27,6 +27,9 @@ const JOURNAL_RETRY_MS = 1000;
  * The Raft of a node. If the node has a journal, the Raft continues with the
  * state in it, and every change is written to it. While the journal fails, the
  * node doesn't take part in the cluster.
+ *
+ * The node's id is unknown before `init`, so the journal is opened on first use. The
+ * getters of the Raft and its cluster do that, and throw if it fails.
  */
 export class JournaledRaft {
   readonly #node: AnyNode;
@@ -55,15 +58,19 @@ export class JournaledRaft {
     this.#onStart = onStart;
   }
 
-  /** The Raft, created on first use: the node's id is unknown before `init`. */
-  get raft(): Raft {
+  /** Opens the journal and creates the Raft, unless that has been done. */
+  open(): Raft {
     this.#raft ??= this.#start();
     return this.#raft;
   }
 
-  /** The Raft, with all its state in the journal. Throws while the journal fails. */
-  get writtenRaft(): Raft {
-    const { raft } = this;
+  get raft(): Raft {
+    return this.open();
+  }
+
+  /** Repeats a write that has failed, and returns the Raft. Throws while the journal fails. */
+  ensureWritten(): Raft {
+    const raft = this.open();
     this.#useJournal(() => this.#storage?.retry(raft.stored));
     return raft;
   }
@@ -82,14 +89,14 @@ export class JournaledRaft {
     return startsIndependently ? Math.floor(nodeIds.length / 2) + 1 : 1;
   }
 
-  /** Whether the node's state is in a journal. */
+  /** Whether the node's state is in a journal; `false` until that is open. */
   get hasJournal(): boolean {
     return this.#storage !== undefined;
   }
 
   /** The cluster's initial configuration; empty while the node is blank. */
   get founders(): readonly Member[] {
-    this.#raft ??= this.#start();
+    this.open();
     return this.#founders;
   }
 
@@ -120,7 +127,7 @@ export class JournaledRaft {
     this.enter(founders, this.#newMember());
   }
 
-  /** Number of processes that have used the journal; 1 without a journal. */
+  /** Number of processes that have used the journal; 1 without an open journal. */
   get starts(): number {
     return this.#starts;
   }
@@ -168,8 +175,8 @@ export class JournaledRaft {
     if (!journal) return this.#create(id, founders);
     const storage = this.#useJournal(() => {
       const opened = journal(nodeId);
-      const lines = isJournalOutdated ? withoutLines(opened) : opened;
-      return new RaftStorage(lines, id, founders, nodeIds);
+      const usable = isJournalOutdated ? setAsideAndStartEmpty(opened) : opened;
+      return new RaftStorage(usable, id, founders, nodeIds);
     });
     this.#storage = storage;
     this.#starts = storage.starts;

@@ -15,16 +15,16 @@ const REPORT_MS = 250;
  */
 export class LauncherLink {
   readonly #node: AnyNode;
-  readonly #member: JournaledRaft;
+  readonly #journaled: JournaledRaft;
   readonly #founding: Founding;
   #isAnswered = false;
   #leader: string | undefined;
   #last: { summary: string; atMs: number } | undefined;
 
   /** Registers the handler of `raft_launch`. */
-  constructor(node: AnyNode, member: JournaledRaft, founding: Founding) {
+  constructor(node: AnyNode, journaled: JournaledRaft, founding: Founding) {
     this.#node = node;
-    this.#member = member;
+    this.#journaled = journaled;
     this.#founding = founding;
     node.on<Launch>("raft_launch", ({ src, body }) => {
       if (src !== LAUNCHER) return;
@@ -40,7 +40,7 @@ export class LauncherLink {
    * acknowledged, or a restart with the same value could discard that write.
    */
   reportLeader(): void {
-    const { leader } = this.#member.raft;
+    const { leader } = this.#journaled.raft;
     if (!this.#isAnswered || leader === this.#leader) return;
     this.#leader = leader;
     this.report();
@@ -60,11 +60,11 @@ export class LauncherLink {
 
   #status(): ReplicaStatus {
     const pendingRpcs = this.#node.pendingCount;
-    const { journalError } = this.#member;
+    const { journalError } = this.#journaled;
     if (journalError !== undefined) return { journalError, pendingRpcs };
     const { waiting, refusal } = this.#founding;
     if (waiting !== undefined) return { waiting, pendingRpcs };
-    const { founders, raft, cluster, hasJournal } = this.#member;
+    const { founders, raft, cluster, hasJournal } = this.#journaled;
     const { id: member, role, currentTerm: term, leader, commitIndex } = raft;
     const { members, lastTerm, lastIndex } = raft.log;
     return {

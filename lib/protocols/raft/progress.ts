@@ -65,7 +65,8 @@ export class Progress {
   acknowledged(index: number): void {
     this.matchIndex = Math.max(this.matchIndex, index);
     this.nextIndex = Math.max(this.nextIndex, this.matchIndex + 1);
-    // Entries of a probe from `nextIndex` on are sent again.
+    // Acknowledged messages have arrived. A probe that reaches `nextIndex` no longer
+    // counts either, because its entries will be sent again.
     this.#inFlight = this.#inFlight.filter((last) =>
       last > this.matchIndex && last < this.nextIndex
     );

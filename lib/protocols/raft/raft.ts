@@ -1,7 +1,7 @@
 /**
  * Raft as a pure state machine. Its input is messages, ticks and proposals. Its
  * output is messages, entries to apply and reads to answer
- * ({@linkcode Raft.ready}). It has no I/O, clock, timers or random numbers.
+ * ({@linkcode Raft.ready}). The caller supplies I/O, time and random numbers.
  *
  * The names and the order of the state follow figure 2 of "In Search of an
  * Understandable Consensus Algorithm" (Ongaro and Ousterhout, 2014). § refers to
@@ -150,7 +150,7 @@ export class Raft {
   #transferee: Member | undefined;
   #transferElapsed = 0;
   #reads: PendingRead[] = [];
-  #lastRead = 0;
+  #lastReadId = 0;
   #round = 0;
   #confirmedRound = 0;
   // Output of the next `ready`.
@@ -311,7 +311,7 @@ export class Raft {
    */
   read(): number | undefined {
     if (this.#role !== "leader") return undefined;
-    const id = ++this.#lastRead;
+    const id = ++this.#lastReadId;
     this.#reads.push({ id, index: undefined, round: Infinity });
     return id;
   }
@@ -405,7 +405,7 @@ export class Raft {
    * @param message A message to this member.
    */
   step(message: RaftMessage): void {
-    if (message.term < this.#currentTerm) return this.#refuse(message); // §5.1
+    if (message.term < this.#currentTerm) return this.#rejectStaleTerm(message); // §5.1
     if (message.term > this.#currentTerm) {
       if (this.#isDisruptive(message)) return;
       if (!hasPlannedTerm(message)) this.#becomeFollower(message.term); // §5.1
@@ -481,8 +481,8 @@ export class Raft {
     }
     this.#role = "follower";
     this.#leader = leader;
-    // Without pre-votes, a candidate that can't win would delay the others
-    // with each of its terms.
+    // Without pre-votes, the timer keeps running. Otherwise a candidate that can't win
+    // would reset it with each of its terms, and delay those that can.
     if (this.#options.plainElections && !hasLed && leader === undefined) return;
     this.#resetElectionTimer();
   }
@@ -779,8 +779,13 @@ export class Raft {
   /** Commits the entries that a majority has, if the last one is of this term (§5.3, §5.4.2). */
   #advanceCommitIndex(): void {
     const { minCopies } = this.#options;
-    this.#commitIndex = this.#advance(this.#commitIndex, minCopies);
-    if (minCopies > 1) this.#agreedIndex = this.#advance(this.#agreedIndex, 1);
+    this.#commitIndex = this.#findCommittableIndex(
+      this.#commitIndex,
+      minCopies,
+    );
+    if (minCopies > 1) {
+      this.#agreedIndex = this.#findCommittableIndex(this.#agreedIndex, 1);
+    }
     // A leader steps down once its own removal is committed (§4.2.2 of the thesis).
     if (this.#log.membersIndex <= this.#commitIndex && !this.#isMember) {
       this.#becomeFollower(this.#currentTerm);
@@ -788,7 +793,7 @@ export class Raft {
   }
 
   /** Returns the index that a quorum has reached, if it is higher and of this term; otherwise `index`. */
-  #advance(index: number, minCopies: number): number {
+  #findCommittableIndex(index: number, minCopies: number): number {
     const reached = this.#reachedByQuorum(
       "matchIndex",
       this.#log.lastIndex,
@@ -1018,7 +1023,7 @@ export class Raft {
   }
 
   /** Answers a request of an older term with the current term. */
-  #refuse(message: RaftMessage): void {
+  #rejectStaleTerm(message: RaftMessage): void {
     const { from, type } = message;
     if (type === "requestVote") {
       const { preVote } = message;

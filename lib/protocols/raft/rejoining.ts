@@ -31,7 +31,7 @@ interface Welcome {
  */
 export class Rejoining {
   readonly #node: AnyNode;
-  readonly #member: JournaledRaft;
+  readonly #journaled: JournaledRaft;
   readonly #onAdmit: () => void;
   /** Index of the latest configuration that the leader announced; set only while rejoining. */
   #membersIndex: number | undefined;
@@ -39,12 +39,12 @@ export class Rejoining {
   /**
    * Registers the handlers of `raft_hello` and `raft_welcome`.
    *
-   * @param member The node's Raft.
+   * @param journaled The node's Raft.
    * @param onAdmit Called when the leader has continued to add a member.
    */
-  constructor(node: AnyNode, member: JournaledRaft, onAdmit: () => void) {
+  constructor(node: AnyNode, journaled: JournaledRaft, onAdmit: () => void) {
     this.#node = node;
-    this.#member = member;
+    this.#journaled = journaled;
     this.#onAdmit = onAdmit;
     node.on<Hello>("raft_hello", (message) => this.#handleHello(message));
     node.on<Welcome>("raft_welcome", (message) => this.#handleWelcome(message));
@@ -56,7 +56,7 @@ export class Rejoining {
    * journal may have replaced it.
    */
   sayHello(): void {
-    const { raft: { id, leader, commitIndex, log }, cluster } = this.#member;
+    const { raft: { id, leader, commitIndex, log }, cluster } = this.#journaled;
     // The next leader may not have an uncommitted configuration.
     const isAdmitted = log.members.includes(id) &&
       log.membersIndex <= commitIndex;
@@ -77,8 +77,8 @@ export class Rejoining {
   #handleWelcome({ src, body }: Message<Welcome>): void {
     const { to, membersIndex, cluster } = body;
     checkPeer(this.#node, src);
-    if (!this.#member.isOwn({ cluster })) return;
-    if (to !== this.#member.raft.id) return; // it is for an earlier incarnation
+    if (!this.#journaled.isOwn({ cluster })) return;
+    if (to !== this.#journaled.raft.id) return; // it is for an earlier incarnation
     if (membersIndex === this.#membersIndex) return; // it is a duplicate
     this.#membersIndex = membersIndex;
     this.sayHello();
@@ -86,10 +86,10 @@ export class Rejoining {
 
   /** Admits a server that knows the latest configuration, and tells any other about it. */
   #handleHello({ src, body: hello }: Message<Hello>): void {
-    const raft = this.#member.writtenRaft;
+    const raft = this.#journaled.ensureWritten();
     const { role, agreedIndex, log: { membersIndex } } = raft;
     checkPeer(this.#node, src);
-    if (!this.#member.isOwn(hello)) return;
+    if (!this.#journaled.isOwn(hello)) return;
     const isChangePending = membersIndex > agreedIndex;
     if (role !== "leader" || isChangePending) return;
     if (hello.membersIndex === membersIndex) {

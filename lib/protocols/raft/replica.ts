@@ -4,6 +4,8 @@ import type { AnyNode, RpcOptions } from "../../core/node/node.ts";
 import { orNoOptions } from "../../util/call_form.ts";
 import { FORMS } from "./call_forms.ts";
 import { notApplied, report } from "./errors.ts";
+import { Forwarder } from "./forwarder.ts";
+import { notifyOfTick, registerRaft } from "./inspection.ts";
 import { Founding } from "./founding.ts";
 import { clusterIdOf, uniqueName } from "./identity.ts";
 import { JournaledRaft } from "./journaled_raft.ts";
@@ -22,7 +24,6 @@ import {
   replicaSettings,
 } from "./options.ts";
 import { checkPeer, sendToPeer } from "./peers.ts";
-import type { Raft } from "./raft.ts";
 import { Rejoining } from "./rejoining.ts";
 import {
   type Result,
@@ -33,6 +34,7 @@ import {
 import { captureResult, type StateMachine } from "./state_machine.ts";
 
 export type { ReplicaOptions, StateMachine };
+export { clusterOf, onReplicaTick, raftOf } from "./inspection.ts";
 
 /**
  * The former name of {@linkcode StateMachine}.
@@ -59,35 +61,6 @@ const KEPT_SHARE = 0.25;
 /** Each process that uses a journal gets its own range of this many command numbers. */
 const COMMANDS_PER_PROCESS = 2 ** 32;
 
-const rafts = new WeakMap<
-  AnyNode,
-  { raft: Raft; cluster: string | undefined }
->();
-
-/**
- * The Raft of a node with a {@linkcode Replica}, for checks and displays.
- *
- * @returns `undefined` for a node without a replica, and before `init`.
- */
-export function raftOf(node: AnyNode): Raft | undefined {
-  return rafts.get(node)?.raft;
-}
-
-/** The id of the cluster of a node with a {@linkcode Replica}, if it has one. */
-export function clusterOf(node: AnyNode): string | undefined {
-  return rafts.get(node)?.cluster;
-}
-
-const tickListeners = new WeakMap<AnyNode, () => void>();
-
-/**
- * Calls a function before each tick of a node's {@linkcode Replica}. The
- * simulator uses this to show the time that is left until an election.
- */
-export function onReplicaTick(node: AnyNode, listener: () => void): void {
-  tickListeners.set(node, listener);
-}
-
 /**
  * A node's copy of a replicated state machine. All nodes apply the same commands
  * in the same order. Commands and queries are linearizable on every node.
@@ -102,13 +75,14 @@ export class Replica<Command, Query> {
   readonly #machine: StateMachine<Command, Query>;
   readonly #settings: ReplicaSettings;
   readonly #sessions = new Sessions();
-  readonly #member: JournaledRaft;
+  readonly #journaled: JournaledRaft;
   readonly #requests: LeaderRequests;
+  readonly #forwarder: Forwarder;
   readonly #rejoining: Rejoining;
   readonly #founding: Founding;
   readonly #launcher: LauncherLink;
   /** The name of this process in its commands, if nodes start independently. */
-  #process: string | undefined;
+  #processName: string | undefined;
   #ticks = 0;
   #hasTickedRaft = false;
   #isFlushScheduled = false;
@@ -135,45 +109,57 @@ export class Replica<Command, Query> {
     this.#node = node;
     this.#machine = machine;
     this.#settings = settings;
-    const member = new JournaledRaft(node, settings, (raft, members) => {
+    const journaled = new JournaledRaft(node, settings, (raft, members) => {
       this.#sessions.setMembers(members);
-      rafts.set(node, { raft, cluster: clusterIdOf(members) });
+      registerRaft(node, raft, clusterIdOf(members));
     });
-    this.#member = member;
-    if (settings.journal) {
-      // Writes the member's id to the journal at once. Otherwise a crash of all
-      // nodes could leave a cluster of which no server is a member.
-      // Unlike `after`, `every` waits for `init`. The first use of the Raft opens the journal.
-      const stop = node.every(1, () => {
-        stop();
-        member.attempt(() => member.raft);
-      });
-    }
-    this.#founding = new Founding(node, member, settings.electionTimeoutMs);
-    this.#launcher = new LauncherLink(node, member, this.#founding);
-    node.every(settings.heartbeatMs, () => {
-      tickListeners.get(node)?.();
-      member.attempt(() => this.#tick());
+    this.#journaled = journaled;
+    if (settings.journal) this.#openJournalAfterInit();
+    const founding = new Founding(node, journaled, settings.electionTimeoutMs);
+    this.#founding = founding;
+    this.#launcher = new LauncherLink(node, journaled, founding);
+    this.#feedRaft();
+
+    const flushSoon = () => this.#flushSoon();
+    const parts = { node, journaled, settings };
+    this.#rejoining = new Rejoining(node, journaled, flushSoon);
+    const requests = new LeaderRequests({
+      ...parts,
+      sessions: this.#sessions,
+      onAccept: flushSoon,
+    });
+    this.#requests = requests;
+    this.#forwarder = new Forwarder({ ...parts, founding, requests });
+  }
+
+  /**
+   * Stores the member's id as early as possible. If all nodes crashed before that, each
+   * would restart with a new id, and none could vote.
+   */
+  #openJournalAfterInit(): void {
+    // Unlike `after`, `every` waits for `init`.
+    const stop = this.#node.every(1, () => {
+      stop();
+      this.#journaled.attempt(() => this.#journaled.open());
+    });
+  }
+
+  /** Passes the node's ticks and messages on to the Raft. */
+  #feedRaft(): void {
+    const node = this.#node;
+    const journaled = this.#journaled;
+    node.every(this.#settings.heartbeatMs, () => {
+      notifyOfTick(node);
+      journaled.attempt(() => this.#tick());
       if (node.startsIndependently) {
-        member.attempt(() => this.#launcher.report());
+        journaled.attempt(() => this.#launcher.report());
       }
     });
     for (const type of MESSAGE_TYPES) {
-      node.on<RaftMessage>(
-        type,
-        (message) => member.attempt(() => this.#receive(message)),
-      );
+      node.on<RaftMessage>(type, (message) => {
+        journaled.attempt(() => this.#receive(message));
+      });
     }
-    const flushSoon = () => this.#flushSoon();
-    this.#rejoining = new Rejoining(node, member, flushSoon);
-    this.#requests = new LeaderRequests(
-      node,
-      member,
-      this.#founding,
-      this.#sessions,
-      settings,
-      flushSoon,
-    );
   }
 
   /**
@@ -187,7 +173,7 @@ export class Replica<Command, Query> {
     FORMS.command.check(arguments, this.#node);
     const number = this.#nextNumber++;
     this.#unsettled.add(number);
-    return this.#requests.send(
+    return this.#forwarder.send(
       () => ({ command: this.#toSessionCommand(command, number) }),
       { ...orNoOptions(limits), idempotent: true },
     ).finally(() => this.#unsettled.delete(number));
@@ -195,7 +181,7 @@ export class Replica<Command, Query> {
 
   /** Adds the fields by which the cluster recognizes a duplicate of a command. */
   #toSessionCommand(command: Command, number: number): SessionCommand {
-    const { raft, starts } = this.#member;
+    const { raft, starts } = this.#journaled;
     const session = raft.id;
     if (!raft.log.members.includes(session)) {
       throw notApplied(`${session} is not a member of the cluster yet`);
@@ -206,8 +192,8 @@ export class Replica<Command, Query> {
     if (!this.#node.startsIndependently) {
       return { session, ...numbers, command };
     }
-    this.#process ??= uniqueName(this.#node.random);
-    return { session, ...numbers, process: this.#process, command };
+    this.#processName ??= uniqueName(this.#node.random);
+    return { session, ...numbers, process: this.#processName, command };
   }
 
   /**
@@ -220,7 +206,7 @@ export class Replica<Command, Query> {
    */
   read(query: Query, limits: RpcOptions = {}): Promise<unknown> {
     FORMS.read.check(arguments, this.#node);
-    return this.#requests.send(
+    return this.#forwarder.send(
       () => ({ query }),
       { ...orNoOptions(limits), readOnly: true },
     );
@@ -229,8 +215,8 @@ export class Replica<Command, Query> {
   // ---- Input of the Raft ----
 
   #tick(): void {
-    const { isBlank } = this.#member;
-    const raft = this.#member.writtenRaft;
+    const { isBlank } = this.#journaled;
+    const raft = this.#journaled.ensureWritten();
     if (!this.#mayContactPeers) return;
     const isHelloDue = this.#ticks % HELLO_TICKS === 0;
     this.#ticks++;
@@ -239,7 +225,7 @@ export class Replica<Command, Query> {
       if (isBlank || this.#node.startsIndependently) this.#founding.tick();
     }
     if (isBlank) return;
-    if (!this.#hasTickedRaft && this.#leadsFirst) raft.campaign();
+    if (!this.#hasTickedRaft && this.#startsFirstElection) raft.campaign();
     else raft.tick();
     this.#hasTickedRaft = true;
     this.#flush();
@@ -248,9 +234,9 @@ export class Replica<Command, Query> {
   #receive({ src, body: message }: Message<RaftMessage>): void {
     checkPeer(this.#node, src);
     this.#founding.heard(message);
-    if (!this.#member.isOwn(message)) return;
-    if (message.to !== this.#member.raft.id) return; // to an earlier incarnation
-    this.#member.writtenRaft.step(message);
+    if (!this.#journaled.isOwn(message)) return;
+    if (message.to !== this.#journaled.raft.id) return; // to an earlier incarnation
+    this.#journaled.ensureWritten().step(message);
     this.#flushSoon();
   }
 
@@ -270,9 +256,9 @@ export class Replica<Command, Query> {
    * for a timeout. If the others may have started long before, it does so only in
    * term 1, as a higher term would depose their leader.
    */
-  get #leadsFirst(): boolean {
+  get #startsFirstElection(): boolean {
     const { isRestarted, startsIndependently } = this.#node;
-    const { starts, raft } = this.#member;
+    const { starts, raft } = this.#journaled;
     const isFirstProcess = !isRestarted && starts === 1;
     const mayDeposeLeader = startsIndependently && raft.currentTerm > 0;
     return this.#isFirst && isFirstProcess && !mayDeposeLeader;
@@ -282,19 +268,20 @@ export class Replica<Command, Query> {
 
   /** Flushes after the current event, so that its messages leave together. */
   #flushSoon(): void {
-    this.#requests.updateLeadership();
+    this.#forwarder.updateLeadership();
     if (this.#isFlushScheduled) return;
     this.#isFlushScheduled = true;
-    Promise.resolve().then(() => this.#member.attempt(() => this.#flush()));
+    Promise.resolve().then(() => this.#journaled.attempt(() => this.#flush()));
   }
 
   #flush(): void {
     this.#isFlushScheduled = false;
-    this.#requests.updateLeadership();
+    this.#forwarder.updateLeadership();
     // The state must be durable before any output. If this throws, the output waits.
-    this.#member.save();
+    this.#journaled.save();
     this.#launcher.reportLeader();
-    const { snapshot, committed, reads, messages } = this.#member.raft.ready();
+    const { snapshot, committed, reads, messages } = this.#journaled.raft
+      .ready();
     if (snapshot) this.#restore(snapshot);
     for (const { entry } of committed) this.#apply(entry);
     for (const id of reads) {
@@ -303,7 +290,7 @@ export class Replica<Command, Query> {
         (query) => this.#runMachine(() => this.#machine.read(query as Query)),
       );
     }
-    const { cluster } = this.#member;
+    const { cluster } = this.#journaled;
     for (const message of messages) {
       const body = cluster ? { ...message, cluster } : { ...message };
       sendToPeer(this.#node, serverOf(message.to), body);
@@ -335,7 +322,7 @@ export class Replica<Command, Query> {
 
   /** Replaces applied entries with a snapshot if there are enough of them. */
   #compact(): void {
-    const { raft } = this.#member;
+    const { raft } = this.#journaled;
     const { commitIndex, log: { snapshot } } = raft;
     const interval = Math.max(
       this.#settings.compactAfter,

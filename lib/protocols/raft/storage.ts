@@ -52,25 +52,25 @@ export class RaftStorage {
   readonly #journal: Journal;
   /** The state that the journal contains. */
   readonly #written: PersistentState;
-  /** Whether the journal's last line is complete. */
-  #isComplete = false;
+  /** False if the next save must rewrite the journal, as after a failed write. */
+  #mayAppend = false;
 
   /**
    * Reads the journal, and counts this process in it.
    *
    * @param member The member's id if the journal is empty.
-   * @param members The initial configuration if the journal is empty.
+   * @param founders The initial configuration if the journal is empty.
    * @param nodeIds The ids of all nodes.
    * @throws {Error} The journal has a line that is not JSON, belongs to another node, or has a newer format. It is not changed.
    */
   constructor(
     journal: Journal,
     member: Member,
-    members: readonly Member[],
-    nodeIds: readonly string[] = members.map(serverOf),
+    founders: readonly Member[],
+    nodeIds: readonly string[] = founders.map(serverOf),
   ) {
     this.#journal = journal;
-    const log = new Log(members);
+    const log = new Log(founders);
     const owner = formatOwner(serverOf(member), nodeIds);
     const defaultFounders = nodeIds.map(firstMemberOf);
     this.#written = replay(journal.read(), owner) ?? {
@@ -78,7 +78,7 @@ export class RaftStorage {
       starts: 0,
       node: owner,
       member,
-      founders: isSameList(members, defaultFounders) ? undefined : members,
+      founders: isSameList(founders, defaultFounders) ? undefined : founders,
       currentTerm: 0,
       snapshot: log.snapshot,
       entries: [],
@@ -105,7 +105,7 @@ export class RaftStorage {
   /** Changes the member and its cluster. The next write replaces the whole state. */
   enter(member: Member, founders: readonly Member[]): void {
     Object.assign(this.#written, { member, founders });
-    this.#isComplete = false;
+    this.#mayAppend = false;
   }
 
   /**
@@ -117,7 +117,7 @@ export class RaftStorage {
   save({ currentTerm, votedFor, log }: StoredState): void {
     const written = this.#written;
     const { snapshot } = log;
-    if (!this.#isComplete || snapshot !== written.snapshot) {
+    if (!this.#mayAppend || snapshot !== written.snapshot) {
       const entries = log.slice(snapshot.index + 1);
       Object.assign(written, { currentTerm, votedFor, snapshot, entries });
       return this.#replace();
@@ -130,19 +130,19 @@ export class RaftStorage {
     if (isLogWritten && isVoteWritten) return;
     const entries = log.slice(snapshot.index + same + 1);
     const change: Change = { currentTerm, votedFor, same, entries };
-    this.#isComplete = false;
+    this.#mayAppend = false;
     this.#journal.append(JSON.stringify(change));
-    this.#isComplete = true;
+    this.#mayAppend = true;
     applyChange(written, change);
   }
 
   /**
-   * Writes the state if the last attempt failed.
+   * Writes the state only if the journal must be rewritten.
    *
    * @param state The member's state.
    */
   retry(state: StoredState): void {
-    if (!this.#isComplete) this.save(state);
+    if (!this.#mayAppend) this.save(state);
   }
 
   /** Returns the number of entries after the snapshot that the log and the journal share. */
@@ -158,13 +158,13 @@ export class RaftStorage {
   }
 
   #replace(): void {
-    this.#isComplete = false;
+    this.#mayAppend = false;
     // Earlier versions can still read a journal that needs nothing new.
     this.#written.format = this.#written.founders
       ? FORMAT
       : FORMAT_WITHOUT_FOUNDERS;
     this.#journal.replace(JSON.stringify(this.#written));
-    this.#isComplete = true;
+    this.#mayAppend = true;
   }
 }
 

@@ -71,11 +71,13 @@ export async function statusOf(
 ): Promise<ClusterStatus> {
   const found = new Map<string, Presence>();
   const { promise: complete, resolve } = deferred<void>();
-  const isAllowed = await listen(connection, subjects, "*", (presence) => {
-    if (presence === undefined || presence.isStarting) return;
-    found.set(`${presence.owner} ${presence.id}`, presence);
-    const all = [...found.values()];
-    if (idsOf(all).every((id) => all.some((one) => one.id === id))) resolve();
+  const isAllowed = await listen(connection, subjects, "*", {
+    onAnnouncement(presence) {
+      if (presence.isStarting) return;
+      found.set(`${presence.owner} ${presence.id}`, presence);
+      const all = [...found.values()];
+      if (idsOf(all).every((id) => all.some((one) => one.id === id))) resolve();
+    },
   });
   if (!isAllowed) {
     throw new Error(

@@ -1,32 +1,31 @@
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { ReplyLimits } from "../../../lib/core/node/reply_limits.ts";
+import { RequestTimes } from "../../../lib/core/node/request_times.ts";
 import { TestNode } from "../../../lib/testing/unit/mod.ts";
 
-const create = () => new ReplyLimits(100, () => {});
-
 Deno.test("reply limits: an open request keeps its time, and a copy has the client's latest", () => {
-  const limits = create();
+  const times = new RequestTimes();
   const request = { src: "c1" };
-  limits.heard("c1", 1);
-  limits.keep(request, 1);
-  limits.heard("c1", 2);
+  times.recordLatest("c1", 1);
+  times.recordOpen(request, 1);
+  times.recordLatest("c1", 2);
   assertEquals(
-    [limits.readableAt(request), limits.readableAt({ ...request })],
+    [times.readableAt(request), times.readableAt({ ...request })],
     [1, 2],
   );
 });
 
 Deno.test("reply limits: only the latest 10,000 clients are remembered", () => {
-  const limits = create();
-  for (let i = 0; i <= 10_000; i++) limits.heard(`c${i}`, 7);
-  assertEquals(["c0", "c1"].map((src) => limits.readableAt({ src })), [
+  const times = new RequestTimes();
+  for (let i = 0; i <= 10_000; i++) times.recordLatest(`c${i}`, 7);
+  assertEquals(["c0", "c1"].map((src) => times.readableAt({ src })), [
     undefined,
     7,
   ]);
 });
 
 Deno.test("reply limits: a new limit and the ids from init apply at once", () => {
-  const limits = create();
+  const limits = new ReplyLimits(100, () => {});
   const expiry = (src: string, nodeIds = ["n2"]) =>
     limits.expiryOf({ src, type: "read", readableAt: 1 }, nodeIds);
   assertEquals([expiry("n2", []), expiry("n2"), expiry("c1")], [

@@ -10,7 +10,10 @@ async function listening() {
       client.connection,
       SUBJECTS,
       "*",
-      (presence) => heard.push(presence),
+      {
+        onAnnouncement: (presence) => heard.push(presence),
+        onRollCall: () => heard.push("roll call"),
+      },
     ),
   );
   return { client, heard };
@@ -53,5 +56,5 @@ Deno.test("presence: a roll call is an empty announcement of a client", async ()
   const { subject, text } = client.take()[0]!;
   assertStringIncludes(subject, "gyre.up.c");
   client.deliver(subject, text);
-  assertEquals(heard, [undefined]);
+  assertEquals(heard, ["roll call"]);
 });
