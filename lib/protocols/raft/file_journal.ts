@@ -71,6 +71,10 @@ export class FileJournal implements Journal {
 
   append(line: string): void {
     const before = this.#checkVersion();
+    // A new file would have this line without the earlier ones.
+    if (this.#version && !before) {
+      throw new Error(`${this.#path} has been removed`);
+    }
     this.#version = undefined; // an error may leave a part of the line
     this.#write(this.#path, "a", line);
     const after = this.#readVersion();
@@ -110,6 +114,7 @@ export class FileJournal implements Journal {
     const copy = findUnusedPath(`${this.#path}.old`);
     if (line === undefined) {
       withPermissionHint(() => renameSync(this.#path, copy));
+      this.#version = undefined;
     } else {
       withPermissionHint(() => copyFileSync(this.#path, copy));
       syncToDisk(copy, "r+");

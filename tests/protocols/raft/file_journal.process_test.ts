@@ -94,3 +94,17 @@ test("file journal: `setAside` keeps the old lines until the new one is written"
   assertEquals([read("n1"), read("n1.old.2")], [["new"], ["old"]]);
   Deno.removeSync(dir, { recursive: true });
 });
+
+test("file journal: after its file is removed, only `replace` creates a new one", () => {
+  const path = Deno.makeTempFileSync();
+  const journal = new FileJournal(path);
+  journal.replace("state");
+  Deno.removeSync(path);
+  assertThrows(() => journal.append("change"), Error, "has been removed");
+  journal.replace("whole state");
+  assertEquals(journal.read(), ["whole state"]);
+  journal.setAside(() => {}); // is no loss
+  journal.append("first");
+  assertEquals(journal.read(), ["first"]);
+  for (const file of [path, `${path}.old`]) Deno.removeSync(file);
+});
