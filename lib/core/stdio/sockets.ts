@@ -23,6 +23,7 @@ export function socketInput(
   let waiting: WaitingRead | undefined;
   /** A result that arrived while no read was waiting. Its bytes are still in `received`. */
   let ahead: { count: number | null } | undefined;
+  let failure: Error | undefined;
 
   /** Passes on the socket's result, which is `null` at the end. Returns whether a read took it. */
   function deliver(count: number | null): boolean {
@@ -44,10 +45,14 @@ export function socketInput(
     onread: { buffer: received, callback: deliver },
   });
   socket.on("end", () => deliver(null));
-  socket.on("error", (error) => waiting?.reject(error));
+  socket.on("error", (error) => {
+    failure = error;
+    waiting?.reject(error);
+  });
 
   function read(buffer: Uint8Array): Promise<number | null> {
     if (ahead === undefined) {
+      if (failure) return Promise.reject(failure);
       return new Promise((resolve, reject) => {
         waiting = { buffer, resolve, reject };
       });

@@ -80,3 +80,11 @@ Deno.test("retryWhileFull: it repeats a write only after EAGAIN", async () => {
   await assertRejects(() => write(new Uint8Array(1)), Error, "EPIPE");
   assertEquals(await write(new Uint8Array(1)), 1);
 });
+
+Deno.test("sockets: an error between two reads fails the read after the last bytes", async () => {
+  const { socket, arrive, read } = fakeStdin();
+  arrive([1]);
+  socket.emit("error", new Error("reset"));
+  assertEquals(await read(), [1]);
+  await assertRejects(read, Error, "reset");
+});
