@@ -43,12 +43,14 @@ export function parseExact(
   text: string,
   toExact: (token: string) => unknown = toExactNumber,
 ): unknown {
-  if (isPlain(text)) return JSON.parse(text); // nearly always
+  // This also checks the syntax, as marks would make a valid key of a number.
+  const plain = JSON.parse(text);
+  if (isPlain(text)) return plain; // nearly always
   const marked = text.replace(TOKEN, (token) => {
     if (toExact(token) === undefined) return token;
     return JSON.stringify(NUMBER_MARK + token);
   });
-  if (marked === text) return JSON.parse(text); // a reviver is slow
+  if (marked === text) return plain; // a reviver is slow
   return JSON.parse(marked, (_key, value) => {
     const isMarked = typeof value === "string" && value.startsWith(NUMBER_MARK);
     if (!isMarked) return value;
