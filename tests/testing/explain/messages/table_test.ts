@@ -1,9 +1,11 @@
 /** What the table of messages learns from a run. */
 import { assert, assertEquals } from "@std/assert";
-import { splitIntoFields } from "../../../lib/testing/explain/messages/fields.ts";
-import { typesOf } from "../../../lib/testing/explain/messages/message_types.ts";
-import { Filter } from "../../../lib/tools/debugging/filter.ts";
-import { tableOf } from "../../../lib/tools/runner/trace.ts";
+import { splitIntoFields } from "../../../../lib/testing/explain/messages/fields.ts";
+import { typesOf } from "../../../../lib/testing/explain/messages/message_types.ts";
+import { MessageTable } from "../../../../lib/testing/explain/messages/table.ts";
+import { Filter } from "../../../../lib/tools/debugging/filter.ts";
+import { tableOf } from "../../../../lib/tools/runner/trace.ts";
+import { createMessage, Run, upTo } from "../scripted_run.ts";
 
 type Sent = [src: string, dest: string, body: object, travelMs?: number];
 
@@ -22,7 +24,6 @@ function tableWith(...all: Sent[]) {
 const add = (
   message: number,
 ): Sent => ["c1", "n0", { type: "broadcast", message }];
-const upTo = (length: number) => Array.from({ length }, (_, i) => i);
 
 Deno.test("the lists in a map are one field, and reading them leaves the body unchanged", () => {
   const byNode = { n0: [1], n1: [2, 3] };
@@ -124,4 +125,44 @@ Deno.test("a value may be a map, with its keys in any order", () => {
       false,
     ], type);
   }
+});
+
+Deno.test("the payload of a request to a store has only the fields that the store reads", () => {
+  const fields = { key: 1, value: 2, from: 3, to: 4 };
+  const payload = (type: string, dest = "lin-kv") =>
+    new MessageTable().payloadOf(createMessage({ type, ...fields }, { dest }));
+  assertEquals(payload("read"), { key: 1 });
+  assertEquals(payload("write"), { key: 1, value: 2 });
+  assertEquals(payload("cas"), { key: 1, from: 3, to: 4 });
+  assertEquals([payload("other"), payload("read", "lin-tso")], [
+    fields,
+    fields,
+  ]);
+});
+
+Deno.test("outside sets, a value is carried in a result or a payload, also as text", () => {
+  const run = new Run();
+  run.operation({ f: "read", result: 7 });
+  for (const a of [7, "7", 8, [[7]]]) run.send("n0", "n1", { a });
+  const table = run.table();
+  const findCarriers = (value: unknown) =>
+    table.messages.filter((message) => table.carries(message, value)).map((
+      { m },
+    ) => m);
+  assertEquals(findCarriers(7), [1, 2, 3, 5]);
+  assertEquals(findCarriers([[7]]), [5]);
+});
+
+Deno.test("data may encode a set's values if no fields have them, or the reads are unexplained", () => {
+  const run = new Run();
+  const mayEncode = (body: object = { bits: "x" }) =>
+    run.table().mayEncode(createMessage(body));
+  assert(!mayEncode());
+  run.broadcast(5);
+  assertEquals([mayEncode(), mayEncode({})], [true, false]);
+  run.send("n0", "n1", { value: 5 });
+  assert(!mayEncode());
+  run.operation({ f: "read", node: "n2", result: [5] });
+  assert(mayEncode());
+  assertEquals(run.table().routeTo("n1", 5), []);
 });

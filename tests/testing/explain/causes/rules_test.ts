@@ -1,0 +1,159 @@
+import { assertEquals } from "@std/assert";
+import { ALL_RULES } from "../../../../lib/testing/explain/causes/programs.ts";
+import {
+  listKinds,
+  type Rule,
+} from "../../../../lib/testing/explain/causes/rule.ts";
+import {
+  findCauses,
+  RULES,
+} from "../../../../lib/testing/explain/causes/rules.ts";
+import { VALUE_RULES } from "../../../../lib/testing/explain/causes/values.ts";
+import type {
+  AnyCause,
+  Cause,
+} from "../../../../lib/testing/explain/detectors/cause.ts";
+import { explain } from "../../../../lib/testing/explain/explain.ts";
+import { lackValue, loseValue } from "../detectors/lacking_set.ts";
+import { playOnKey } from "../detectors/stores/scripted_key.ts";
+import { timeOut } from "../detectors/timeout.ts";
+import { upTo } from "../scripted_run.ts";
+
+type Kind = AnyCause["kind"];
+const KINDS = listKinds(ALL_RULES);
+
+/** Returns the kinds whose rules have a certain value in a field. */
+function kindsWith<Name extends keyof Rule>(
+  key: Name,
+  value: Rule[Name],
+): Kind[] {
+  return KINDS.filter((kind) => ALL_RULES[kind][key] === value);
+}
+
+const STORE_KINDS: Kind[] = [
+  "overwrite",
+  "ignored-conflict",
+  "null-stored",
+  "stale-read",
+];
+
+Deno.test("a cause hides its effects, and gets its rule's remedy", () => {
+  const subject = timeOut((run) => {
+    run.ask("n0", "n1");
+    run.send("n0", "c1");
+  });
+  assertEquals(findCauses<Cause>(RULES, subject).map(({ kind }) => kind), [
+    "waiting",
+  ]);
+  assertEquals(
+    findCauses(ALL_RULES, subject).map(({ kind, remedy }) => [kind, remedy]),
+    [["wrong-id", { kind: "copy-msg-id" }]],
+  );
+});
+
+Deno.test("a rule without a remedy keeps the one from its detector", () => {
+  assertEquals(
+    findCauses(ALL_RULES, lackValue(loseValue)).map(({ remedy }) => remedy),
+    [{ kind: "repeat" }],
+  );
+});
+
+Deno.test("each cause hides the kinds that may be its effects", () => {
+  const { storm, overwrite, slow, buffered } = ALL_RULES;
+  assertEquals(storm.hides, ["value-ignored", "waiting", "silent"]);
+  assertEquals(overwrite.hides, [...listKinds(VALUE_RULES), "no-messages"]);
+  assertEquals(buffered.hides, [...listKinds(RULES), "reused-id"]);
+  assertEquals(["circle", "storm", ...slow.hides], buffered.hides);
+  assertEquals(ALL_RULES["kept-callback"].hides, [
+    ...buffered.hides,
+    "late-input",
+  ]);
+  assertEquals(ALL_RULES["late-input"].hides, ["no-messages"]);
+});
+
+Deno.test("facts and hints are not labelled as causes", () => {
+  assertEquals(kindsWith("label", "Hint"), [
+    "rounded-id",
+    "unsynced-read",
+    "reused-id",
+  ]);
+  assertEquals(kindsWith("label", "Seen"), [
+    "kept-callback",
+    "late-input",
+    "no-messages",
+    "waiting",
+    "silent",
+    "conflict",
+    "same-id",
+  ]);
+  assertEquals(kindsWith("label", undefined), ["operations"]);
+});
+
+Deno.test("only causes that no delay can produce prove a bug on a busy machine", () => {
+  assertEquals(kindsWith("proves", "always"), [
+    "circle",
+    "wrong-id",
+    "wrong-address",
+    "no-line-break",
+    ...STORE_KINDS,
+    "value-forgotten",
+    "value-as-string",
+  ]);
+  assertEquals(kindsWith("proves", "after-recovery"), [
+    "value-lost",
+    "value-ignored",
+    "value-not-sent",
+    "no-messages",
+  ]);
+});
+
+Deno.test("a misused store or a lost value outranks an error, and a storm comes last", () => {
+  assertEquals(kindsWith("outranksError", "always"), STORE_KINDS);
+  assertEquals(kindsWith("outranksError", "elsewhere"), ["value-lost"]);
+  assertEquals(kindsWith("comesLast", true), ["storm"]);
+});
+
+Deno.test("a report shows the code and the extras that fit the cause", () => {
+  assertEquals(kindsWith("code", "frequent"), ["circle", "storm"]);
+  assertEquals(kindsWith("code", "stuck"), ["waiting", "silent", "operations"]);
+  assertEquals(kindsWith("code", "senders"), ["stale-read"]);
+  assertEquals(kindsWith("drawsOperations", true), ["conflict"]);
+  assertEquals(kindsWith("pitfall", "rounding"), ["rounded-id"]);
+});
+
+Deno.test("some kinds always have the same remedy", () => {
+  const fixed = KINDS.filter((kind) => ALL_RULES[kind].remedy).map((
+    kind,
+  ) => [kind, ALL_RULES[kind].remedy?.kind]);
+  assertEquals(Object.fromEntries(fixed), {
+    "wrong-id": "copy-msg-id",
+    "wrong-address": "swap-addresses",
+    "buffered": "answer-at-once",
+    "no-type": "add-type",
+    "unsynced-read": "sync",
+    "reused-id": "new-msg-id",
+    "value-as-string": "keep-numbers",
+  });
+});
+
+Deno.test("explain: orders causes by time, and puts mere facts last", () => {
+  const run = playOnKey((key, run) => {
+    key.write("n1", 6);
+    run.at(1).operation({ f: "read", result: 5 }, () => {
+      run.at(2);
+      key.read("n0", 5);
+    });
+    upTo(100).forEach(() => run.send("n0", "n1"));
+  });
+  const findings = [run.subject({ check: "counter" }).problem];
+  const causes = explain({
+    findings,
+    history: run.history,
+    trace: run.trace(),
+  });
+  assertEquals(causes.map(({ kind, atMs }) => `${kind} at ${atMs}`), [
+    "stale-read at 2",
+    "storm at 3",
+    "operations at 1",
+  ]);
+});

@@ -1,0 +1,30 @@
+import { assertEquals } from "@std/assert";
+import {
+  bodyText,
+  operationText,
+  stepLine,
+} from "../../../lib/testing/explain/evidence_lines.ts";
+import { historyOf } from "../checkers/history.ts";
+
+Deno.test("a line of a timeline starts with a right-aligned time", () => {
+  assertEquals(stepLine(1500, "n0 crashed"), "   1.50 s  n0 crashed");
+});
+
+Deno.test("an operation's line has its request, and its result or error", () => {
+  const history = historyOf([
+    { f: "add", request: { type: "add", delta: 2 } },
+    { f: "read", result: [2] },
+    { f: "read", status: "fail", code: 11, error: "11: busy" },
+    { f: "read", status: "info" },
+  ]);
+  assertEquals(history.map((operation) => operationText(operation, String)), [
+    'operation 0: c1 sent add {"delta":2} to n0, result at 1: ok',
+    "operation 1: c1 sent read to n0, result at 3: [2]",
+    "operation 2: c1 sent read to n0, result at 5: error 11: busy",
+    "operation 3: c1 sent read to n0, result: no reply",
+  ]);
+});
+
+Deno.test("a body without a type says so", () => {
+  assertEquals(bodyText({}), "a message without 'type'");
+});

@@ -1,0 +1,31 @@
+import { assertEquals } from "@std/assert";
+import {
+  writersOf,
+  wrongValuesOf,
+} from "../../../../lib/testing/explain/messages/focus.ts";
+import { Run } from "../scripted_run.ts";
+
+Deno.test("the wrong values are the first two, or the first difference of two lists", () => {
+  const among = (...values: unknown[]) =>
+    wrongValuesOf(new Run().subject({ values }));
+  assertEquals(among(1, 2, 3), [1, 2]);
+  assertEquals(among([1], null), [[1]]);
+  assertEquals(among([1, 2, 4], [1, 3, 5]), [2, 3]);
+  assertEquals(among([1, 2], [1]), [2]);
+  assertEquals(among([1], [1, 2]), []);
+  assertEquals(wrongValuesOf(new Run().subject()), []);
+});
+
+Deno.test("only a disagreement about a key has writers", () => {
+  const run = new Run();
+  ["poll", "send", "txn"].forEach((f, msg) =>
+    run.operation({ f, request: { type: f, key: 9, msg } })
+  );
+  const find = (problem: object) =>
+    writersOf(run.subject({ kind: "disagreement", values: [2, 1], ...problem }))
+      .map(({ f }) => f);
+  assertEquals(find({ keys: [9] }), ["txn", "send"]);
+  assertEquals(find({ keys: [9], values: [0, 1] }), ["send"]);
+  assertEquals(find({ keys: [9], kind: "duplicate" }), []);
+  assertEquals(find({}), []);
+});

@@ -1,0 +1,39 @@
+import { assertEquals } from "@std/assert";
+import {
+  listInvolvedValues,
+  nameIn,
+  subjectOf,
+} from "../../../../lib/testing/explain/messages/subject.ts";
+import { createMessage, play, Run, upTo } from "../scripted_run.ts";
+
+Deno.test("the subject is the first finding that didn't pass and has a kind", () => {
+  const run = play((run) =>
+    upTo(2).forEach(() => run.operation({ f: "read" }))
+  );
+  const { problem, operations, isTruncated } = subjectOf(run.table(), [
+    { check: "passed", kind: "cycle", outcome: "pass" },
+    { check: "vague" },
+    { check: "failed", kind: "cycle", operations: [1, 9, 0] },
+  ]);
+  assertEquals([problem.check, isTruncated], ["failed", false]);
+  assertEquals(operations, run.history.toReversed());
+  assertEquals(subjectOf(run.table()).problem, { check: "" });
+});
+
+Deno.test("a key is named by its first number that is no node's id or version", () => {
+  const names = ["n12/v2/log/73/0", 5, "sum"].map((key) =>
+    nameIn(createMessage({ key }))
+  );
+  assertEquals(names, ["73", "5", undefined]);
+});
+
+Deno.test("a problem involves its first value, and all that its operations sent", () => {
+  const run = new Run();
+  run.operation({ f: "txn", value: [["w", 9, 16]] });
+  run.operation({ f: "read" });
+  assertEquals(listInvolvedValues(run.subject()), []);
+  assertEquals(
+    listInvolvedValues(run.subject({ values: [1, 2], operations: [0] })),
+    [1, "w", 9, 16],
+  );
+});
