@@ -1,4 +1,7 @@
-/** Lays out the texts of a diagram: banners across its whole width, and notes on lanes. */
+/**
+ * Lays out the texts of a diagram: banners across its whole width, and notes on
+ * lanes.
+ */
 import type { FaultEvent } from "../trace/known_event.ts";
 import { announce } from "./banner_text.ts";
 import type { Lanes } from "./lanes.ts";

@@ -1,4 +1,7 @@
-/** The texts that run across a whole diagram, to announce a fault or a failed check. */
+/**
+ * The texts that run across a whole diagram, to announce a fault or a failed
+ * check.
+ */
 import { describeFault } from "../trace/fault.ts";
 import type { FaultEvent, ViolationEvent } from "../trace/known_event.ts";
 import { BANNER_MARGIN, estimateTextWidth, TEXT_FONT_SIZE } from "./metrics.ts";
@@ -11,7 +14,9 @@ export function announce(event: FaultEvent | ViolationEvent): string {
   return `${event.t} ms: ${description}`;
 }
 
-/** Breaks a text into lines that fit a diagram's width, at spaces if possible. */
+/**
+ * Breaks a text into lines that fit a diagram's width, at spaces if possible.
+ */
 export function wrapBanner(text: string, diagramWidth: number): string[] {
   const room = diagramWidth - 2 * BANNER_MARGIN;
   const maxLength = Math.floor(room / estimateTextWidth(1, TEXT_FONT_SIZE));

@@ -1,4 +1,6 @@
-/** Lays out the bars along a node's lane: its pending RPCs, crashes and pauses. */
+/**
+ * Lays out the bars along a node's lane: its pending RPCs, crashes and pauses.
+ */
 import type {
   FaultEvent,
   HealEvent,

@@ -1,4 +1,6 @@
-/** Draws the messages of a diagram as arrows between lanes. All sizes are in px. */
+/**
+ * Draws the messages of a diagram as arrows between lanes. All sizes are in px.
+ */
 import type { Arrow, Layout } from "./layout.ts";
 import { FAILED } from "./message_colours.ts";
 import {
@@ -21,9 +23,13 @@ import {
 
 const NORMAL_SIZES = { stroke: 1.3, head: 6 };
 const DENSE_SIZES = { stroke: 1, head: 5 };
-/** A lost message ends this far before its receiver, but gets at least halfway. */
+/**
+ * A lost message ends this far before its receiver, but gets at least halfway.
+ */
 const LOSS_DISTANCE = 14;
-/** A message in flight covers this share of its way, and descends by this much. */
+/**
+ * A message in flight covers this share of its way, and descends by this much.
+ */
 const IN_FLIGHT = { share: 0.45, descent: 8 };
 /** The leftward bulge of a node's message to itself. */
 const LOOP_WIDTH = 26;
@@ -47,7 +53,10 @@ export const CROSS = element("path", {
   "stroke-width": 2,
 });
 
-/** The place of a label. The point is the end of its baseline that is nearer to the sender. */
+/**
+ * The place of a label. The point is the end of its baseline that is nearer to
+ * the sender.
+ */
 interface LabelBox extends Point {
   left: number;
   width: number;
@@ -147,7 +156,10 @@ function measureProgress({ fromX, toX, end, lossReason }: Arrow): number {
   return Math.max(1 / 2, 1 - LOSS_DISTANCE / Math.abs(toX - fromX));
 }
 
-/** Places a label near the start of its arrow, or further along if another label is there. */
+/**
+ * Places a label near the start of its arrow, or further along if another label
+ * is there.
+ */
 function placeLabel(arrow: Arrow, placed: readonly LabelBox[]): LabelBox {
   const arrowWidth = Math.abs(arrow.toX - arrow.fromX);
   let distance = pointsRight(arrow) ? LABEL_DISTANCE : LEFT_LABEL_DISTANCE;

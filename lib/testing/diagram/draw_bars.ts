@@ -1,6 +1,7 @@
 /**
- * Draws the bars of a diagram. A wide one covers a node's lane during a crash or
- * a pause, and a thin one beside the lane is a pending RPC. All sizes are in px.
+ * Draws the bars of a diagram. A wide one covers a node's lane during a crash
+ * or a pause, and a thin one beside the lane is a pending RPC. All sizes are in
+ * px.
  */
 import type { Bar, RpcState } from "./bars.ts";
 import { type Attributes, element, round, title } from "./svg.ts";
@@ -26,7 +27,10 @@ const MIN_HEIGHT = 1.5;
 /** The bars of concurrent RPCs lie side by side, in columns of this width. */
 const COLUMN_WIDTH = 5;
 const MAX_COLUMN = 9;
-/** The part of the gap between lanes that is reserved for outages and the first column. */
+/**
+ * The part of the gap between lanes that is reserved for outages and the first
+ * column.
+ */
 const RESERVED_WIDTH = 14;
 
 /** Draws a bar with its tooltip. `laneGap` is the distance to the next lane. */

@@ -1,4 +1,7 @@
-/** Chooses the lanes of a diagram: a vertical line for each client, node and service. */
+/**
+ * Chooses the lanes of a diagram: a vertical line for each client, node and
+ * service.
+ */
 import { show } from "../../core/rpc/message.ts";
 import { OptionError } from "../../util/option_error.ts";
 import { isClient } from "../explain/messages/message.ts";

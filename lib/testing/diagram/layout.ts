@@ -28,9 +28,15 @@ import { type Frame, placeRows, type Row } from "./rows.ts";
 const DEFAULT_LANE_GAP = 150;
 /** The minimum distance between lanes that leaves room for labels. */
 const MIN_LABELLED_GAP = 100;
-/** The distance from the time axis to the first lane, with and without room for labels. */
+/**
+ * The distance from the time axis to the first lane, with and without room for
+ * labels.
+ */
 const INDENT = { wide: 80, narrow: 30 };
-/** The clearance at the right edge: after a label, or before the place of a further lane. */
+/**
+ * The clearance at the right edge: after a label, or before the place of a
+ * further lane.
+ */
 const EDGE_CLEARANCE = 10;
 /** With more messages than this, arrows are smaller and have no labels. */
 const MAX_LABELLED_MESSAGES = 300;
@@ -141,7 +147,10 @@ function styleMessages(
   return messages;
 }
 
-/** Returns the length of the longest label, allowing for a reply to each kind of message. */
+/**
+ * Returns the length of the longest label, allowing for a reply to each kind of
+ * message.
+ */
 function measureLongestText(
   messages: Iterable<StyledMessage>,
   kinds: Iterable<string>,
@@ -152,7 +161,9 @@ function measureLongestText(
   return longest;
 }
 
-/** Returns a width that fits the lanes, their names, the labels and the legend. */
+/**
+ * Returns a width that fits the lanes, their names, the labels and the legend.
+ */
 function measureWidth(
   { lanes, laneGap, isLabelled }: Omit<Frame, "width" | "isDense">,
   textLength: number,

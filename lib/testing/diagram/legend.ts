@@ -1,4 +1,6 @@
-/** Draws the legend, which explains the colours and marks that a diagram uses. */
+/**
+ * Draws the legend, which explains the colours and marks that a diagram uses.
+ */
 import { CROSS, referToArrowhead } from "./draw_arrows.ts";
 import { OUTAGE_BAR, RPC_BAR_WIDTH, RPC_BARS } from "./draw_bars.ts";
 import type { Layout } from "./layout.ts";

@@ -27,16 +27,17 @@ export const COLOURS: readonly string[] = [
 ];
 
 /**
- * Whether a message is drawn as a reply, to an RPC or to a message of Raft. This
- * looks only at the body, because the request may lie outside the picture.
+ * Whether a message is drawn as a reply, to an RPC or to a message of Raft.
+ * This looks only at the body, because the request may lie outside the picture.
  */
 export function looksLikeReply(body: TracedBody): boolean {
   return isAnswer({ body }) || body.type.endsWith("Reply");
 }
 
 /**
- * Returns the type of a message's request. A reply has the colour of its request.
- * Raft's replies have no `in_reply_to`, but a name such as `requestVoteReply`.
+ * Returns the type of a message's request. A reply has the colour of its
+ * request. Raft's replies have no `in_reply_to`, but a name such as
+ * `requestVoteReply`.
  */
 export function baseType(type: string): string {
   return type.replace(/(_ok|Reply)$/, "");

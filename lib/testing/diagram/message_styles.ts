@@ -18,9 +18,15 @@ export interface MessageStyle {
   isReply: boolean;
 }
 
-/** Assigns colours to the kinds of messages, in the order in which it meets them. */
+/**
+ * Assigns colours to the kinds of messages, in the order in which it meets
+ * them.
+ */
 export class MessageStyler {
-  /** The colour of each kind so far. By default, a kind is the type of a request. */
+  /**
+   * The colour of each kind so far. By default, a kind is the type of a
+   * request.
+   */
   readonly colours = new Map<string, string>();
   readonly #describe: DiagramOptions["describe"];
   readonly #palette = cycle(COLOURS);

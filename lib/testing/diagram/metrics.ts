@@ -1,4 +1,7 @@
-/** The sizes that both the layout and the drawing of a diagram need. All are in px. */
+/**
+ * The sizes that both the layout and the drawing of a diagram need. All are in
+ * px.
+ */
 
 /** The width of the time axis at the left. */
 export const AXIS_WIDTH = 80;
@@ -6,7 +9,10 @@ export const AXIS_WIDTH = 80;
 export const MARGIN = 20;
 /** The margin on both sides of a text that runs across the whole diagram. */
 export const BANNER_MARGIN = 12;
-/** The distance from a lane to a label on its right. The bars of RPCs lie in between. */
+/**
+ * The distance from a lane to a label on its right. The bars of RPCs lie in
+ * between.
+ */
 export const LABEL_DISTANCE = 58;
 /** The height of a line of text. */
 export const LINE_HEIGHT = 16;
@@ -23,7 +29,9 @@ const CHARACTER_WIDTH_EM = 0.62;
 const LEGEND_SYMBOL_WIDTH = 40;
 const LEGEND_CHARACTER_WIDTH = 7;
 
-/** Estimates the width of a text. The real width depends on the viewer's fonts. */
+/**
+ * Estimates the width of a text. The real width depends on the viewer's fonts.
+ */
 export function estimateTextWidth(
   characters: number,
   fontSize: number,

@@ -38,8 +38,8 @@ export interface DiagramOptions {
    */
   lanes?: readonly string[] | undefined;
   /**
-   * Message types in the order of their colours. Pass those of the whole trace to
-   * get its colours for a part of it.
+   * Message types in the order of their colours. Pass those of the whole trace
+   * to get its colours for a part of it.
    *
    * @default in order of appearance
    */

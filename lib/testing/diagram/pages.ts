@@ -32,11 +32,16 @@ const MAX_PAGE_HEIGHT = 32_767;
 /** The height of the strip with the lanes' names. */
 const NAMES_HEIGHT = 24;
 const BOTTOM_MARGIN = 12;
-/** The lanes' names recur at this distance, so that readers needn't scroll back. */
+/**
+ * The lanes' names recur at this distance, so that readers needn't scroll back.
+ */
 const NAMES_INTERVAL = 1200;
 /** The names don't recur this close to the bottom of a page. */
 const NAMES_CLEARANCE = 200;
-/** A banner's text stands above its rule, and may reach this far into the page before. */
+/**
+ * A banner's text stands above its rule, and may reach this far into the page
+ * before.
+ */
 const BANNER_REACH = 100;
 /** The margin on both sides of a banner's rule. */
 const RULE_MARGIN = 8;

@@ -18,7 +18,9 @@ const DENSE_ROW_HEIGHT = 4;
 const LABEL_ROOM = 4;
 /** The start or the end of an RPC takes only a part of a row. */
 const RPC_EVENTS_PER_ROW = 3;
-/** A pause gets one more row whenever its duration has doubled this many times. */
+/**
+ * A pause gets one more row whenever its duration has doubled this many times.
+ */
 const DOUBLINGS_PER_ROW = 3;
 const MAX_PAUSE_ROWS = 3;
 
@@ -37,12 +39,17 @@ export interface Frame {
 /** An event and its position. */
 export interface Row {
   event: KnownEvent;
-  /** Events before the excerpt lie at its top, and those after it at its bottom. */
+  /**
+   * Events before the excerpt lie at its top, and those after it at its bottom.
+   */
   y: number;
   part: "before" | "inside" | "after";
 }
 
-/** Returns a row for each event, except for those of messages that are not drawn. */
+/**
+ * Returns a row for each event, except for those of messages that are not
+ * drawn.
+ */
 export function placeRows(
   events: readonly KnownEvent[],
   excerpt: Excerpt,
@@ -101,7 +108,8 @@ function measureEvent(event: KnownEvent, frame: Frame): number {
     case "fault":
       return measureBanner(announce(event), frame);
     case "violation":
-      // Half a line more, so that it doesn't cover the time of the event before.
+      // Half a line more, so that it doesn't cover the time of the event
+      // before.
       return measureBanner(announce(event), frame) + LINE_HEIGHT / 2;
     default:
       return 0;

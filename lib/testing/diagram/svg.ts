@@ -13,7 +13,10 @@ export interface Point {
   y: number;
 }
 
-/** Returns an element. Pass any text from outside through {@linkcode escapeXml} first. */
+/**
+ * Returns an element. Pass any text from outside through {@linkcode escapeXml}
+ * first.
+ */
 export function element(
   name: string,
   attributes: Attributes,
@@ -58,7 +61,10 @@ export function translate({ x, y }: Point, content: string): string {
   return element("g", { transform: `translate(${x} ${round(y)})` }, content);
 }
 
-/** Returns the style of a white outline, which keeps a text readable on top of lines. */
+/**
+ * Returns the style of a white outline, which keeps a text readable on top of
+ * lines.
+ */
 export function halo({ width }: { width: number }): Attributes {
   return { "paint-order": "stroke", stroke: "#fff", "stroke-width": width };
 }
@@ -68,7 +74,10 @@ export function round(value: number): number {
   return Math.round(value * 10) / 10;
 }
 
-/** Escapes a text. Control characters become "?", as XML forbids most even if escaped. */
+/**
+ * Escapes a text. Control characters become "?", as XML forbids most even if
+ * escaped.
+ */
 export function escapeXml(text: string): string {
   return escape(text).replaceAll(">", "&gt;").replace(CONTROL_CHARACTERS, "?");
 }

@@ -1,20 +1,30 @@
-/** Draws the times at the left of a diagram, each with a grid line. All sizes are in px. */
+/**
+ * Draws the times at the left of a diagram, each with a grid line. All sizes
+ * are in px.
+ */
 import { AXIS_WIDTH, MARGIN } from "./metrics.ts";
 import type { Frame, Row } from "./rows.ts";
 import { element, line, round } from "./svg.ts";
 
-/** The events that can get a tick. Faults and violations state their own times. */
+/**
+ * The events that can get a tick. Faults and violations state their own times.
+ */
 const TICKED_EVENTS = new Set(["send", "recv", "lost", "end", "note"]);
 const MIN_TICK_GAP = 22;
 const MIN_DENSE_TICK_GAP = 30;
 /** From this time on, ticks show whole ms. */
 const WHOLE_FROM_MS = 10_000;
-/** The position of a time's right end, relative to the start of its grid line. */
+/**
+ * The position of a time's right end, relative to the start of its grid line.
+ */
 const TEXT_OFFSET = { x: -6, y: 4 };
 const TEXT_COLOUR = "#5f6368";
 const GRID_COLOUR = "#f0f1f3";
 
-/** Draws a tick for each row that has a new time, and is far enough from the last tick. */
+/**
+ * Draws a tick for each row that has a new time, and is far enough from the
+ * last tick.
+ */
 export function drawTimeAxis(rows: readonly Row[], frame: Frame): string[] {
   const minGap = frame.isDense ? MIN_DENSE_TICK_GAP : MIN_TICK_GAP;
   const ticks: Row[] = [];

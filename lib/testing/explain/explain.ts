@@ -10,7 +10,10 @@ import { MessageTable } from "./messages/table.ts";
 
 /** The record of a simulation, or of a test with real programs. */
 export interface ExplainedRun {
-  /** Findings or violations, the most important first. Passed checks are ignored. */
+  /**
+   * Findings or violations, the most important first. Passed checks are
+   * ignored.
+   */
   findings: readonly (Facts & { check: string; outcome?: string })[];
   /** The clients' operations. */
   history: readonly HistoryEntry[];
@@ -30,8 +33,8 @@ export interface ExplainedRun {
  * show. If the trace shows no cause, the result has the problem's operations. A
  * message storm is reported even if all checks have passed.
  *
- * It follows values and keys that appear in messages as JSON, but not ranges or bit
- * sets. A finding of your own checker needs a `kind` and `operations`.
+ * It follows values and keys that appear in messages as JSON, but not ranges or
+ * bit sets. A finding of your own checker needs a `kind` and `operations`.
  *
  * @example
  * ```ts

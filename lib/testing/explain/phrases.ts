@@ -1,10 +1,15 @@
-/** Builds the sentences that describe a run, for the terminal and for web pages. */
+/**
+ * Builds the sentences that describe a run, for the terminal and for web pages.
+ */
 import type { HistoryEntry } from "../checkers/history.ts";
 import { canonicalStart } from "../../util/canonical.ts";
 import type { TracedMessage } from "./messages/message.ts";
 import { shorten } from "../../util/shorten.ts";
 
-/** A part of a sentence. A page links it to a time, or to the message with the number `m`. */
+/**
+ * A part of a sentence. A page links it to a time, or to the message with the
+ * number `m`.
+ */
 export type Phrase = string | { atMs: number } | { text: string; m: number };
 
 /** The maximum length of a value in a sentence. */
@@ -78,7 +83,9 @@ export function typeText(message: TracedMessage | undefined): string {
   return shown(message?.body.type ?? "(no type)");
 }
 
-/** Says that a message was lost, and names a partition or a crash as the reason. */
+/**
+ * Says that a message was lost, and names a partition or a crash as the reason.
+ */
 export function describeLoss({ m, lost }: TracedMessage): Phrase[] {
   let reason = "";
   if (lost === "partition") reason = " in a partition";

@@ -8,7 +8,8 @@
  * - `lost`: it carried the missing value, and was lost.
  * - `carrier`: it carried the missing value, and arrived.
  * - `receipt`: it acknowledged the missing value, or another input of the node.
- * - `reply`: it answered a failed operation, or an operation that contradicts it.
+ * - `reply`: it answered a failed operation, or an operation that contradicts
+ *   it.
  * - `write`, `read`: it went to a service during such an operation. A `write`
  *   may also have stored the value that the operation read.
  * - `call`: it went to a peer during such an operation, or it was the last
@@ -20,7 +21,8 @@
  * - `kept`: it is an RPC whose callback the node never removed.
  * - `slow`: it was the longest step of the value that spread most slowly.
  * - `rejected`: Maelstrom doesn't accept it.
- * - `evidence`: it shows the cause, but the source line that sent it doesn't matter.
+ * - `evidence`: it shows the cause, but the source line that sent it doesn't
+ *   matter.
  * - `context`: it only helps to follow the others.
  */
 export type Role =
@@ -69,7 +71,9 @@ export interface Mark {
   labels: readonly Label[];
   /** The `index` of the message's operation, if that is certain. */
   operation?: number | undefined;
-  /** The numbers of further messages of the same type that this mark stands for. */
+  /**
+   * The numbers of further messages of the same type that this mark stands for.
+   */
   alike?: readonly number[] | undefined;
 }
 
@@ -105,8 +109,8 @@ export interface Blame {
   /** The messages of the cause, by their numbers in `messages.jsonl`. */
   messages: readonly number[];
   /**
-   * The behaviour to look for in a replay. It is undefined if replaying one node
-   * can't reproduce the failure, for example if a reply was merely late.
+   * The behaviour to look for in a replay. It is undefined if replaying one
+   * node can't reproduce the failure, for example if a reply was merely late.
    */
   symptom?: ReplayCheck | undefined;
   /**
@@ -116,9 +120,14 @@ export interface Blame {
   isRace?: boolean;
 }
 
-/** The filters of `gyre show`. An event must meet all conditions that are given. */
+/**
+ * The filters of `gyre show`. An event must meet all conditions that are given.
+ */
 export interface Conditions {
-  /** The ids of nodes, clients or services. An event must involve at least one of them. */
+  /**
+   * The ids of nodes, clients or services. An event must involve at least one
+   * of them.
+   */
   ends?: readonly string[] | undefined;
   /** The `index` of each operation to show. */
   operations?: readonly number[] | undefined;

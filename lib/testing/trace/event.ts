@@ -1,6 +1,12 @@
-/** The events of a trace, which simulations and `gyre test` record in the same format. */
+/**
+ * The events of a trace, which simulations and `gyre test` record in the same
+ * format.
+ */
 
-/** The body of a message in a trace. A faulty node may send any value in any field. */
+/**
+ * The body of a message in a trace. A faulty node may send any value in any
+ * field.
+ */
 export interface TracedBody {
   /** The message's type. */
   type: string;
@@ -12,7 +18,10 @@ export interface TracedBody {
   [field: string]: unknown;
 }
 
-/** A parsed line of a trace. `docs/nodes/testing.md` lists the fields of each event. */
+/**
+ * A parsed line of a trace. `docs/nodes/testing.md` lists the fields of each
+ * event.
+ */
 export interface TraceEvent {
   /** The time, in ms. */
   t: number;
@@ -46,6 +55,9 @@ export interface TraceEvent {
   check?: string;
   /** The texts of a note, by the id of the node that each is about. */
   texts?: Record<string, string>;
-  /** The text of a violation, of an unfinished line, or of the error that ended a program. */
+  /**
+   * The text of a violation, of an unfinished line, or of the error that ended
+   * a program.
+   */
   text?: string;
 }

@@ -11,8 +11,8 @@ export interface FaultWindow {
 
 /**
  * A fault of messages: some are lost, delivered twice, reordered or corrupted.
- * "stray" delivers a reply a second time, from the wrong sender. "refusal" makes
- * a node's `rpc` and `send` fail, as if its output were full.
+ * "stray" delivers a reply a second time, from the wrong sender. "refusal"
+ * makes a node's `rpc` and `send` fail, as if its output were full.
  */
 export interface MessageFault extends FaultWindow {
   /** The kind of fault. */
@@ -46,7 +46,8 @@ export interface PartitionFault extends FaultWindow {
   /** The shape of the partition; "links" if only `drops` defines it. */
   shape: PartitionShape | "links";
   /**
-   * The lost messages: for each receiving node, the senders that are cut off from it.
+   * The lost messages: for each receiving node, the senders that are cut off
+   * from it.
    *
    * @default the shape, applied to the nodes in the order of their ids
    */
@@ -70,15 +71,18 @@ export type PartitionShape =
   | "single"
   | "apart";
 
-/** A node crashes, loses its memory and restarts at the end of the fault; or it pauses until then. */
+/**
+ * A node crashes, loses its memory and restarts at the end of the fault; or it
+ * pauses until then.
+ */
 export interface NodeFault extends FaultWindow {
   /** The kind of fault. */
   kind: "crash" | "pause";
   /** The node. */
   node: string;
   /**
-   * Whether a crash also loses the node's disk. All nodes of such a simulation are
-   * initialized as by `gyre up`, and none is told that it has restarted.
+   * Whether a crash also loses the node's disk. All nodes of such a simulation
+   * are initialized as by `gyre up`, and none is told that it has restarted.
    */
   wipe?: boolean;
 }
@@ -140,7 +144,10 @@ export type Fault =
  */
 export type FaultKind = Fault["kind"] | "wipe";
 
-/** The kinds of faults that a seed may choose: all except "wipe", which changes how nodes start. */
+/**
+ * The kinds of faults that a seed may choose: all except "wipe", which changes
+ * how nodes start.
+ */
 export const FAULT_KINDS: readonly FaultKind[] = [
   "loss",
   "duplication",

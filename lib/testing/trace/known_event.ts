@@ -81,7 +81,9 @@ interface StartEvent {
   node: string;
 }
 
-/** A trace has further kinds of events, which readers of this type must skip. */
+/**
+ * A trace has further kinds of events, which readers of this type must skip.
+ */
 export type KnownEvent =
   | SendEvent
   | DeliveryEvent

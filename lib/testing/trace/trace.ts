@@ -19,7 +19,10 @@ const LOW_FACTOR = 0x01000193;
 const HIGH_SEED = 0x9747b28c;
 const HIGH_FACTOR = 0x5bd1e995;
 
-/** A trace: one JSON object per line. It passes the lines on, and only keeps their hash. */
+/**
+ * A trace: one JSON object per line. It passes the lines on, and only keeps
+ * their hash.
+ */
 export class Trace {
   readonly #sink: ((line: string) => void) | undefined;
   readonly #encoder = new TextEncoder();
@@ -43,7 +46,8 @@ export class Trace {
 
   /**
    * The hash of all lines, as 16 hex digits. It is not cryptographic. Read it
-   * only at the end: reading ends a chunk, which changes the hash of later lines.
+   * only at the end: reading ends a chunk, which changes the hash of later
+   * lines.
    */
   get hash(): string {
     this.#flush();

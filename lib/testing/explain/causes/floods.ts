@@ -2,11 +2,7 @@
  * The rules for too many messages. In a circle, nodes pass a message around
  * without end. In a storm, a node keeps repeating a message.
  */
-import {
-  isNonEmpty,
-  lastItem,
-  type NonEmpty,
-} from "../../../util/non_empty.ts";
+import { lastItem, type NonEmpty } from "../../../util/non_empty.ts";
 import type { Circle, Flood, Storm } from "../detectors/flood.ts";
 import { findSimulatedFlood } from "../detectors/storm.ts";
 import {
@@ -47,8 +43,10 @@ export const FLOOD_RULES: Rules<Flood> = {
     ...FLOOD_DEFAULTS,
     proves: "always",
     words: describeCircle,
-    marks: ({ messages }, subject) =>
-      markRepeats(messages.slice(0, MAX_EVIDENCE), subject, { laterCopies: 1 }),
+    marks({ messages: [first, ...rest] }, subject) {
+      const nextHops = rest.slice(0, MAX_EVIDENCE - 1);
+      return markRepeats([first, ...nextHops], subject, { laterCopies: 1 });
+    },
   },
   storm: {
     ...FLOOD_DEFAULTS,
@@ -91,11 +89,10 @@ function describeStorm(storm: Storm): Phrase[] {
  * it. Also marks the client's request that started the flood.
  */
 function markRepeats(
-  round: readonly TracedMessage[],
+  round: Readonly<NonEmpty<TracedMessage>>,
   subject: Subject,
   { laterCopies }: { laterCopies: number },
 ): Mark[] {
-  if (!isNonEmpty(round)) return [];
   const [first, ...rest] = round;
   const later = findLaterCopies(round, subject.table).slice(0, laterCopies);
   const repeats = [...rest, ...later].flatMap((copy) =>
@@ -119,7 +116,10 @@ function findLaterCopies(
     );
 }
 
-/** Returns the request of a recent addition whose value a message carries to a peer. */
+/**
+ * Returns the request of a recent addition whose value a message carries to a
+ * peer.
+ */
 function findClientRequest(
   message: TracedMessage,
   { history, table }: Subject,

@@ -11,7 +11,10 @@ interface MarkDetails extends Pick<Mark, "alike"> {
   label?: Label | undefined;
 }
 
-/** Returns a list with the mark for a message, or an empty list if there is no message. */
+/**
+ * Returns a list with the mark for a message, or an empty list if there is no
+ * message.
+ */
 export function mark(
   message: TracedMessage | undefined,
   role: Role,

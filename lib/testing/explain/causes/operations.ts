@@ -1,4 +1,6 @@
-/** The rules that state facts about operations whose reply is missing or wrong. */
+/**
+ * The rules that state facts about operations whose reply is missing or wrong.
+ */
 import { lastItem } from "../../../util/non_empty.ts";
 import type { HistoryEntry } from "../../checkers/history.ts";
 import { collectFacts, type OperationFacts } from "../detectors/facts.ts";
@@ -31,7 +33,10 @@ import type { Rule, RuleBlame, Rules } from "./rule.ts";
 
 const SAME_ID: Label = { kind: "same-id", text: "the same id" };
 
-/** The defaults for a rule that proves nothing, and points to the failed operations. */
+/**
+ * The defaults for a rule that proves nothing, and points to the failed
+ * operations.
+ */
 export const FACT_DEFAULTS: Omit<Rule, "find" | "words"> = {
   hides: [],
   label: "Seen",
@@ -41,7 +46,9 @@ export const FACT_DEFAULTS: Omit<Rule, "find" | "words"> = {
   blame: (_, subject) => blameOperations(subject),
 };
 
-/** The rules for missing replies, and for wrong ones whose cause may be unknown. */
+/**
+ * The rules for missing replies, and for wrong ones whose cause may be unknown.
+ */
 export const OPERATION_RULES: Rules<OwnSum | MissingReply | OperationFacts> = {
   "no-messages": {
     ...FACT_DEFAULTS,
@@ -150,7 +157,8 @@ function describeDuplicateId(
     const got = `${clientOf(operation)} got ${shown(result)}`;
     return say`${got} from ${origin}${relay} at ${at(completedAt)}`;
   });
-  // The duplicate is the first operation, but it reads better after the original.
+  // The duplicate is the first operation, but it reads better after the
+  // original.
   return sentences.reduce((later, earlier) => say`${earlier}. ${later}`);
 }
 
@@ -159,9 +167,9 @@ function describeConflict({ operations }: OperationFacts): Phrase[] {
   const [failed, contradicted] = operations;
   const { node, key, invokedAt } = failed;
   const { action, precondition } = describeAction(failed);
-  const start = say`${node} ${action} for key ${shown(key)} at ${
-    at(invokedAt)
-  }`;
+  const time = at(invokedAt);
+  const keyText = shown(key);
+  const start = say`${node} ${action} for key ${keyText} at ${time}`;
   if (contradicted === undefined) {
     return say`${start}, but no client had stored ${precondition}`;
   }
@@ -172,7 +180,10 @@ function describeConflict({ operations }: OperationFacts): Phrase[] {
     : say`${start}, which fits no order of the concurrent operations, such as ${other}`;
 }
 
-/** Says what a node did, and what a client must have stored for that to be right. */
+/**
+ * Says what a node did, and what a client must have stored for that to be
+ * right.
+ */
 function describeAction(
   operation: HistoryEntry,
 ): { action: string; precondition: string } {

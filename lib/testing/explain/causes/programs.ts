@@ -23,7 +23,10 @@ import { STORE_RULES } from "./stores.ts";
 import { VALUE_RULES } from "./values.ts";
 import { weighCircle, weighStorm } from "./weigh_floods.ts";
 
-/** The defaults for a reply that the node printed, but that its client couldn't use. */
+/**
+ * The defaults for a reply that the node printed, but that its client couldn't
+ * use.
+ */
 const REPLY_DEFAULTS: Omit<Rule<ProgramCause>, "words"> = {
   ...FACT_DEFAULTS,
   find: findUselessReply,
@@ -80,8 +83,10 @@ const PROGRAM_RULES: Rules<ProgramCause> = {
   },
   "no-line-break": {
     ...REPLY_DEFAULTS,
-    words: ({ node, text }) =>
-      say`${node} printed no line break after ${excerpt(text, 0, MAX_BODY)}`,
+    words({ node, text }) {
+      const start = excerpt(text, 0, MAX_BODY);
+      return say`${node} printed no line break after ${start}`;
+    },
   },
   "buffered": {
     ...REPLY_DEFAULTS,
@@ -107,7 +112,8 @@ const PROGRAM_RULES: Rules<ProgramCause> = {
       const hasFailed = subject.problem.kind !== undefined;
       return hasFailed ? findLateInput(subject) : undefined;
     },
-    // A node that doesn't read its peers' messages also returns only its own sum.
+    // A node that doesn't read its peers' messages also returns only its own
+    // sum.
     hides: ["no-messages"],
     words: ({ node, atMs, ms, messages: [request] }) => [
       `${node} acted on a line only when the next one came: `,

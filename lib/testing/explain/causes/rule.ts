@@ -1,4 +1,7 @@
-/** A rule declares how one kind of cause is found, described and shown in a report. */
+/**
+ * A rule declares how one kind of cause is found, described and shown in a
+ * report.
+ */
 import type { AnyCause, Remedy } from "../detectors/cause.ts";
 import type { Subject } from "../messages/subject.ts";
 import type { Phrase } from "../phrases.ts";
@@ -11,9 +14,14 @@ import type { Blame, Conditions, Mark } from "../pointers.ts";
  * @typeParam Found The results of its detector, which may include other kinds.
  */
 export interface Rule<C = AnyCause, Found = C> {
-  /** The detector. If several rules share the same function, it runs only once. */
+  /**
+   * The detector. If several rules share the same function, it runs only once.
+   */
   find(subject: Subject): Found | Found[] | undefined;
-  /** The kinds that are left out if this one is found, as they may only be its effects. */
+  /**
+   * The kinds that are left out if this one is found, as they may only be its
+   * effects.
+   */
   hides: readonly AnyCause["kind"][];
   /**
    * The word before the description in a report. A "Cause" is proven, "Seen"
@@ -21,7 +29,10 @@ export interface Rule<C = AnyCause, Found = C> {
    * the report shows only the evidence.
    */
   label: "Cause" | "Seen" | "Hint" | undefined;
-  /** Judges whether the cause concerns the failure. Returns `undefined` to drop it. */
+  /**
+   * Judges whether the cause concerns the failure. Returns `undefined` to drop
+   * it.
+   */
   weigh?(
     cause: C,
     subject: Subject,
@@ -38,7 +49,10 @@ export interface Rule<C = AnyCause, Found = C> {
   pitfall?: "rounding";
   /** Set if a report draws the cause's operations on a time axis. */
   drawsOperations?: true;
-  /** The fix for all causes of this kind. If it depends on the run, `find` supplies it. */
+  /**
+   * The fix for all causes of this kind. If it depends on the run, `find`
+   * supplies it.
+   */
   remedy?: Remedy;
   /** Describes the cause in one sentence, without a full stop. */
   words(cause: C): Phrase[];
@@ -89,6 +103,8 @@ export interface WeighOptions {
 
 /** Overrides for the default blame, which has the cause's own node and time. */
 export interface RuleBlame extends Partial<Blame> {
-  /** The filter for `gyre show`. By default, it selects the failed operations. */
+  /**
+   * The filter for `gyre show`. By default, it selects the failed operations.
+   */
   filter?: Conditions;
 }

@@ -1,4 +1,7 @@
-/** The rules for the causes that simulations can have, and the search that applies rules. */
+/**
+ * The rules for the causes that simulations can have, and the search that
+ * applies rules.
+ */
 import type { AnyCause, Cause } from "../detectors/cause.ts";
 import type { Subject } from "../messages/subject.ts";
 import { type Phrase, textOf } from "../phrases.ts";
@@ -16,7 +19,10 @@ export const RULES: Readonly<Record<Cause["kind"], Rule<Cause>>> = {
   ...OPERATION_RULES,
 };
 
-/** Returns the causes of a problem that are worth reporting, in the order of their rules. */
+/**
+ * Returns the causes of a problem that are worth reporting, in the order of
+ * their rules.
+ */
 export function findCauses<C extends AnyCause>(
   rules: Readonly<Record<C["kind"], Rule<C>>>,
   subject: Subject,
@@ -37,7 +43,9 @@ export function findCauses<C extends AnyCause>(
   );
 }
 
-/** Runs each detector once. The causes from one detector are ordered by time. */
+/**
+ * Runs each detector once. The causes from one detector are ordered by time.
+ */
 function runDetectors<C extends AnyCause>(
   rules: readonly Rule<C>[],
   subject: Subject,
@@ -55,7 +63,8 @@ function runDetectors<C extends AnyCause>(
 }
 
 /**
- * Describes a cause in one sentence, without a full stop. The wording may change.
+ * Describes a cause in one sentence, without a full stop. The wording may
+ * change.
  *
  * @param cause A result of {@linkcode explain}.
  */
@@ -63,7 +72,9 @@ export function describeCause(cause: Cause): string {
   return textOf(phrasesOf(cause));
 }
 
-/** Like {@linkcode describeCause}, but keeps times and messages apart for links. */
+/**
+ * Like {@linkcode describeCause}, but keeps times and messages apart for links.
+ */
 export function phrasesOf(cause: Cause): Phrase[] {
   return RULES[cause.kind].words(cause);
 }

@@ -26,13 +26,17 @@ const STORE_DEFAULTS: Omit<Rule<StoreMisuse>, "words" | "marks"> = {
   blame: blameKey,
 };
 
-/** In each of these causes, the first message is the faulty request to the store. */
+/**
+ * In each of these causes, the first message is the faulty request to the
+ * store.
+ */
 export const STORE_RULES: Rules<StoreMisuse> = {
   "overwrite": {
     ...STORE_DEFAULTS,
     words: describeOverwrite,
     marks(cause, subject) {
-      const text = `overwrites ${shown(cause.latest.value, MAX_WORD)}`;
+      const replaced = shown(cause.latest.value, MAX_WORD);
+      const text = `overwrites ${replaced}`;
       return markAccess(cause, subject, {
         request: { kind: cause.kind, text },
       });
@@ -105,14 +109,20 @@ function describeOverwrite(cause: Overwrite): Phrase[] {
     : say`${read}, then ${writer} ${bothWrites}`;
 }
 
-/** Whether the store answered the node's read after it had confirmed the other write. */
+/**
+ * Whether the store answered the node's read after it had confirmed the other
+ * write.
+ */
 function wasReadStale({ messages }: Overwrite): boolean {
   const [, replacedWrite, readReply] = messages;
   if (!readReply || replacedWrite.reply === undefined) return false;
   return readReply.m > replacedWrite.reply;
 }
 
-/** Marks the faulty request, its reply, any write that it replaced, and the replies to clients. */
+/**
+ * Marks the faulty request, its reply, any write that it replaced, and the
+ * replies to clients.
+ */
 function markAccess(
   cause: StoreMisuse,
   subject: Subject,
@@ -131,7 +141,9 @@ function markAccess(
   ];
 }
 
-/** Points to the key, in the period that the cause's requests and replies span. */
+/**
+ * Points to the key, in the period that the cause's requests and replies span.
+ */
 function blameKey({ messages }: StoreMisuse, { table }: Subject): RuleBlame {
   const { key } = messages[0].body;
   const timesMs = messages

@@ -1,4 +1,7 @@
-/** The rules for a value that a client added to a set, and that a node's read lacks. */
+/**
+ * The rules for a value that a client added to a set, and that a node's read
+ * lacks.
+ */
 import { listed } from "../../../util/listed.ts";
 import { lastItem, type NonEmpty } from "../../../util/non_empty.ts";
 import { plural } from "../../../util/plural.ts";
@@ -15,7 +18,9 @@ import type { Conditions, Label, Mark } from "../pointers.ts";
 import { mark, markReceipt, markReplies } from "./marks.ts";
 import type { RuleBlame, Rules } from "./rule.ts";
 
-/** If a value reached more nodes than this, a sentence gives only their number. */
+/**
+ * If a value reached more nodes than this, a sentence gives only their number.
+ */
 const MAX_NAMED_NODES = 4;
 
 const VALUE_DEFAULTS = {
@@ -129,7 +134,10 @@ function describeUnsentValue(cause: MissingValue): Phrase[] {
   return phrases;
 }
 
-/** Returns the nodes that the value reached, starting with the one where it was added. */
+/**
+ * Returns the nodes that the value reached, starting with the one where it was
+ * added.
+ */
 function listHolders(
   { messages, operations: [addition] }: MissingValue,
 ): NonEmpty<string> {
@@ -139,7 +147,10 @@ function listHolders(
   return [addition.node, ...receivers];
 }
 
-/** Marks the hops that brought the value to the sender of the cause's first message. */
+/**
+ * Marks the hops that brought the value to the sender of the cause's first
+ * message.
+ */
 function markRouteToSender(
   { messages, value }: SentValue,
   { table }: Subject,
@@ -148,7 +159,10 @@ function markRouteToSender(
   return route.flatMap((hop) => mark(hop, "context"));
 }
 
-/** Marks the message that brought the value, and the replies that lack it nonetheless. */
+/**
+ * Marks the message that brought the value, and the replies that lack it
+ * nonetheless.
+ */
 function markArrival(cause: SentValue, subject: Subject): Mark[] {
   const { table } = subject;
   const { node, messages: [arrival], operations: [, ...reads] } = cause;
@@ -196,7 +210,10 @@ function blameReceiver(cause: MissingValue): RuleBlame {
   return { symptom: { kind: "messages" }, filter };
 }
 
-/** Blames the only node that had the value, or one that talks to the node that lacks it. */
+/**
+ * Blames the only node that had the value, or one that talks to the node that
+ * lacks it.
+ */
 function blameHolder(cause: MissingValue, { table }: Subject): RuleBlame {
   const { node, value, operations: [addition] } = cause;
   const holders = listHolders(cause);
@@ -212,7 +229,10 @@ function blameHolder(cause: MissingValue, { table }: Subject): RuleBlame {
   };
 }
 
-/** Selects the events of some nodes with the value, up to the end of the evidence. */
+/**
+ * Selects the events of some nodes with the value, up to the end of the
+ * evidence.
+ */
 function createFilter(cause: MissingValue, nodes: string[]): Conditions {
   const { value, messages, operations: [addition] } = cause;
   const timesMs = [addition.invokedAt, addition.completedAt];

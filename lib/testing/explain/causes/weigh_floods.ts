@@ -60,7 +60,9 @@ function concernsProblem(message: TracedMessage, subject: Subject): boolean {
   );
 }
 
-/** An operation on several logs has their keys in its value, as in `{ "7": 0 }`. */
+/**
+ * An operation on several logs has their keys in its value, as in `{ "7": 0 }`.
+ */
 function usesKey({ key, value }: HistoryEntry, name: string): boolean {
   return `${key}` === name || Object.hasOwn(value ?? {}, name);
 }

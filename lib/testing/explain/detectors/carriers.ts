@@ -57,7 +57,10 @@ export function findArrivalBefore(
   return firstSinceCrash ?? last;
 }
 
-/** Whether an added value may have been sent to a node in a form that Gyre can't follow. */
+/**
+ * Whether an added value may have been sent to a node in a form that Gyre can't
+ * follow.
+ */
 export function mayHaveHiddenCarrier(
   addition: HistoryEntry,
   node: string,
@@ -69,13 +72,15 @@ export function mayHaveHiddenCarrier(
 
   return table.internal.some((message) => {
     if (message.sentMs < addition.invokedAt || isError(message)) return false;
-    // If no field is known to carry values, any data between nodes may encode them.
+    // If no field is known to carry values, any data between nodes may encode
+    // them.
     if (!knowsValueFields && isBetweenNodes(message)) {
       return table.hasPayload(message);
     }
     if (message.dest !== node) return false;
     const parts = Object.values(table.payloadOf(message)).flat();
-    // If the fields with values are known, a plain number elsewhere is no value.
+    // If the fields with values are known, a plain number elsewhere is no
+    // value.
     const suspects = knowsValueFields
       ? parts.filter((part) => !isNumeric(part))
       : parts;

@@ -23,9 +23,10 @@ export interface Evidence {
 
 /**
  * The reason why `node`'s set lacks a `value`. The first operation added the
- * value, and the messages carry it. If the finding is about another node's read,
- * the second operation is `node`'s own read.
- * - `value-lost`: all messages to the node were lost, or came too late after a loss.
+ * value, and the messages carry it. If the finding is about another node's
+ * read, the second operation is `node`'s own read.
+ * - `value-lost`: all messages to the node were lost, or came too late after a
+ *   loss.
  * - `value-forgotten`: the last message arrived, and the node crashed later.
  * - `value-ignored`: the last message arrived before the node's read.
  * - `value-as-string`: the node returned a number as a string.
@@ -43,17 +44,24 @@ export interface ValueCause extends Evidence {
     | "value-not-sent";
   /** The missing value. */
   value: unknown;
-  /** The time at which a lost value was sent again, too late for the read, in ms. */
+  /**
+   * The time at which a lost value was sent again, too late for the read, in
+   * ms.
+   */
   retriedMs?: number | undefined;
 }
 
 /**
- * A wrong use of a key-value store. The first message is `node`'s request to it.
- * - `overwrite`: it replaced the `latest` value, although the node had only `seen` another one, or none.
- *   The second message stored that value. A third one is the reply that the node had read.
+ * A wrong use of a key-value store. The first message is `node`'s request to
+ * it.
+ * - `overwrite`: the request replaced the `latest` value, although the node had
+ *   `seen` only another value, or none. The second message is the request that
+ *   had stored the replaced value. A third, if present, is the reply to the
+ *   node's read.
  * - `stale-read`: the node has `seen` an older value than the `latest`.
- * - `ignored-conflict`: this `cas` failed, and the node acknowledged the operation.
- * - `null-stored`: it stored `null` or nothing as a sum.
+ * - `ignored-conflict`: the request is a `cas` that failed, but the node
+ *   acknowledged the client's operation.
+ * - `null-stored`: the request stored `null`, or no value, as a counter's sum.
  */
 export interface StoreCause extends Evidence {
   /** The kind of cause. */
@@ -72,19 +80,24 @@ export interface StoreCause extends Evidence {
  * A cause that its messages and operations describe.
  *
  * Causes of too many messages:
- * - `circle`: each message repeats the one before it, as soon as that has arrived. Or errors answer errors.
- * - `storm`: the nodes sent `perRequest` messages per request, and the first one `count` times. Replies follow their requests.
- *   An endless loop of retries has no `perRequest`, and neither has a run without requests.
+ * - `circle`: nodes pass the same message around without end, or answer errors
+ *   with errors. The messages are one round.
+ * - `storm`: a node sent the same message `count` times. The messages are its
+ *   first copies, each followed by its reply. `perRequest` is missing for an
+ *   endless loop of retries, and in a run without clients' requests.
  *
  * Causes of a missing reply. The first message is the client's request:
  * - `undelivered`: the last message, the request or its reply, was lost.
- * - `waiting`: the node never answered. It sent the second message, possibly for another request. A third one is its reply.
+ * - `waiting`: the node never answered. The second message is an RPC that the
+ *   node sent meanwhile, possibly for another request. A third, if present, is
+ *   the reply to that RPC.
  * - `silent`: the node sent nothing after the request.
  *
- * Facts, if the trace shows no more:
+ * Observations that don't prove a cause:
  * - `no-messages`: the node returned the sum of its own additions.
  * - `conflict`: the first operation contradicts the others on a register.
- * - `same-id`: both operations got the same id. Each message is the reply that it first appeared in.
+ * - `same-id`: both operations got the same id. The messages are the replies in
+ *   which each copy of the id first appeared.
  * - `operations`: the operations of a finding.
  */
 export interface PlainCause extends Evidence {
@@ -99,7 +112,7 @@ export interface PlainCause extends Evidence {
     | "conflict"
     | "same-id"
     | "operations";
-  /** The number of such messages. */
+  /** In a storm, the number of copies of the repeated message. */
   count?: number;
   /** The number of messages between nodes, and with services, per request. */
   perRequest?: number | undefined;
@@ -142,7 +155,9 @@ export interface LateInput extends Evidence {
   ms: number;
 }
 
-/** The node still counted the callback of an RPC when it should have removed it. */
+/**
+ * The node still counted the callback of an RPC when it should have removed it.
+ */
 export interface KeptCallback extends Evidence {
   kind: "kept-callback";
   /** The reply is included if it was sent before the count. */
@@ -176,7 +191,10 @@ export interface UnsyncedRead extends Evidence {
   messages: readonly [read: TracedMessage, reply: TracedMessage];
 }
 
-/** A cause that Gyre looks for only in tests of real programs, not in simulations. */
+/**
+ * A cause that Gyre looks for only in tests of real programs, not in
+ * simulations.
+ */
 export type ProgramCause =
   | MisdirectedReply
   | LateReply
@@ -192,42 +210,63 @@ export type ProgramCause =
 export type AnyCause = (Cause | ProgramCause) & {
   /** Whether its messages have nothing to do with the failed operations. */
   isUnrelated?: boolean;
-  /** Whether it is only an observation: the run doesn't prove that it caused the failure. */
+  /**
+   * Whether it is only an observation: the run doesn't prove that it caused the
+   * failure.
+   */
   isFact?: boolean;
 };
 
 /**
- * A change that removes a cause. A cause has one only if the trace shows that the
- * node doesn't behave that way yet. Each kind states its condition. Later versions
- * may add kinds.
+ * A change that removes a cause. A cause has one only if the trace shows that
+ * the node doesn't behave that way yet. Each kind states its condition. Later
+ * versions may add kinds.
  */
 export type Remedy =
   /** A value was lost, and no node ever sent a value twice to the same peer. */
   | { kind: "repeat" }
-  /** `node` stopped repeating a lost value, possibly just after the reply to another message. Its `tries` had one type. */
+  /**
+   * `node` stopped repeating a lost value after `tries` messages of one type.
+   * If `followsOtherReply` is true, it stopped just after a reply to another
+   * message.
+   */
   | {
     kind: "keep-repeating";
     node: string;
     tries: number;
     followsOtherReply: boolean;
   }
-  /** `node` was idle for `ms`, and repeated a lost value just when a client's request came. */
+  /**
+   * `node` was idle for `ms`, and repeated a lost value just when a client's
+   * request came.
+   */
   | { kind: "repeat-on-timer"; node: string; ms: number }
   /** `node` kept a value for `ms` before it first passed it on. */
   | { kind: "send-sooner"; node: string; ms: number }
-  /** `node` repeats a message at an interval that is shorter than its reply takes. */
+  /**
+   * `node` repeats a message at an interval that is shorter than its reply
+   * takes.
+   */
   | { kind: "wait-for-reply"; node: string; everyMs: number; replyMs: number }
-  /** `node` repeats a message at a short interval, or although it is answered. */
+  /**
+   * `node` repeats a message at a short interval, or although it is answered.
+   */
   | { kind: "repeat-less"; node: string; everyMs: number; isAnswered: boolean }
   /** Nodes forward each copy of a message that they get. */
   | { kind: "forward-once" }
   /** Two nodes answer each other's errors with errors. */
   | { kind: "ignore-replies" }
-  /** A node passed a value on, in vain, before its overdue reply to the client. */
+  /**
+   * A node tried in vain to pass a value on before it replied, so its client
+   * timed out.
+   */
   | { kind: "reply-first" }
   /** A read returned a number as a string. */
   | { kind: "keep-numbers" }
-  /** No peer's data reached a counter's node, and no node sends messages periodically. */
+  /**
+   * No peer's data reached a counter's node, and no node sends messages
+   * periodically.
+   */
   | { kind: "share-counts" }
   /** A node read a key, and then replaced another value with `write`. */
   | { kind: "use-cas" }
@@ -235,27 +274,43 @@ export type Remedy =
   | { kind: "repeat-cas" }
   /** A node repeats a failed `cas` with the value of an old read. */
   | { kind: "read-again" }
-  /** A node repeats a failed `cas` without end, and not because of an old read. */
+  /**
+   * A node repeats a failed `cas` without end, and not because of an old read.
+   */
   | { kind: "check-from" }
   /** A node read from seq-kv without writing a new value first. */
   | { kind: "sync" }
   /** lww-kv lost a write, or returned an old value. */
   | { kind: "use-lin-kv" }
-  /** A node gave up, or retried without end, when a store answered a read with error 20. */
+  /**
+   * A node gave up, or retried without end, when a store answered a read with
+   * error 20.
+   */
   | { kind: "start-empty" }
-  /** A node gave up, or retried without end, when a store answered a `cas` with error 20. */
+  /**
+   * A node gave up, or retried without end, when a store answered a `cas` with
+   * error 20.
+   */
   | { kind: "create-key" }
   /** Two nodes made the same id, and nothing suggests rounding. */
   | { kind: "own-ids" }
-  /** One node returned an id twice, and all large ids look like printed floats. */
+  /**
+   * One node returned an id twice, and all large ids look like printed floats.
+   */
   | { kind: "id-as-string" }
   /** A node gave different requests to one receiver the same `msg_id`. */
   | { kind: "new-msg-id" }
   /** A reply's `in_reply_to` is missing or wrong. */
   | { kind: "copy-msg-id" }
-  /** A node crashed at a peer's reply of this `type` that has no `in_reply_to`, and all its requests had a `msg_id`. */
+  /**
+   * A node crashed at a peer's reply of this `type` that has no `in_reply_to`,
+   * and all its requests had a `msg_id`.
+   */
   | { kind: "add-in-reply-to"; type: string }
-  /** A node crashed at a peer's reply of this `type`, and none of its requests had a `msg_id`. */
+  /**
+   * A node crashed at a peer's reply of this `type`, and none of its requests
+   * had a `msg_id`.
+   */
   | { kind: "handle-reply"; type: string }
   /** A reply's `src` or `dest` is wrong. */
   | { kind: "swap-addresses" }
@@ -265,5 +320,8 @@ export type Remedy =
   | { kind: "answer-at-once" }
   /** A node printed a message without a line break. */
   | { kind: "end-line" }
-  /** Two lines arrived together, and the node acted on the second only when a third came. */
+  /**
+   * Two lines arrived together, and the node acted on the second only when a
+   * third came.
+   */
   | { kind: "read-unbuffered" };

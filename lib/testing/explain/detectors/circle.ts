@@ -26,7 +26,10 @@ import { findSteadyInterval } from "./intervals.ts";
 
 /** A copy counts as forwarded if it leaves within this time of an arrival. */
 const FORWARDING_MS = 10;
-/** A circle needs this many forwarded copies, as a fast timer can keep up for a while. */
+/**
+ * A circle needs this many forwarded copies, as a fast timer can keep up for a
+ * while.
+ */
 const MIN_FORWARDED = 250;
 /** The minimum share of forwarded copies among all paired ones. */
 const MIN_FORWARDED_SHARE = 0.9;
@@ -37,11 +40,15 @@ const MIN_FORWARDED_SHARE = 0.9;
 const MIN_FORWARDED_ON_LINK = 8;
 /** The largest number of nodes in a circle. */
 const MAX_NODES = 64;
-/** The timers of more nodes than this hardly ever fire in the order of a circle. */
+/**
+ * The timers of more nodes than this hardly ever fire in the order of a circle.
+ */
 const MAX_TIMER_NODES = 3;
 /** No timer has a shorter interval. */
 const MIN_TIMER_MS = 0.9;
-/** On average, a copy waits for a timer for at least this share of its interval. */
+/**
+ * On average, a copy waits for a timer for at least this share of its interval.
+ */
 const MIN_TIMER_WAIT_SHARE = 0.05;
 
 /** One copy of the message. */
@@ -84,7 +91,10 @@ export function findCircle(
   return undefined;
 }
 
-/** Whether many copies follow a client's request, for at least half of the remaining run. */
+/**
+ * Whether many copies follow a client's request, for at least half of the
+ * remaining run.
+ */
 function mayBeEndless(
   copies: NonEmpty<TracedMessage>,
   table: MessageTable,
@@ -175,10 +185,14 @@ function sortIntoInboxes(hops: readonly Hop[]): Map<string, Hop[]> {
   return groupBy(arrived, ({ message }) => message.dest);
 }
 
-/** Follows a copy back to one that its receiver sent, and returns the round from there. */
+/**
+ * Follows a copy back to one that its receiver sent, and returns the round from
+ * there.
+ */
 function traceRound(last: Hop): NonEmpty<TracedMessage> | undefined {
   const { src, dest } = last.message;
-  // A node's message to itself is a circle only if it forwards another such message.
+  // A node's message to itself is a circle only if it forwards another such
+  // message.
   if (src === dest && last.previous?.message.src !== src) return undefined;
   const round: NonEmpty<TracedMessage> = [last.message];
   let hop = last;

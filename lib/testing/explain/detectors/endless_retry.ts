@@ -1,4 +1,7 @@
-/** Explains a test that was stopped because a node kept retrying a request to a store. */
+/**
+ * Explains a test that was stopped because a node kept retrying a request to a
+ * store.
+ */
 import { ErrorCode } from "../../../util/errors.ts";
 import { groupBy } from "../../../util/group_by.ts";
 import type { NonEmpty } from "../../../util/non_empty.ts";

@@ -1,9 +1,18 @@
-/** Finds two nodes that answer each other's errors with errors, which never ends. */
+/**
+ * Finds two nodes that answer each other's errors with errors, which never
+ * ends.
+ */
 import { groupBy } from "../../../util/group_by.ts";
 
-/** An ordinary message can cause this many errors, because the network may duplicate it. */
+/**
+ * An ordinary message can cause this many errors, because the network may
+ * duplicate it.
+ */
 const ERRORS_PER_MESSAGE = 2;
-/** In a loop, each node sends at least this many errors that no ordinary message explains. */
+/**
+ * In a loop, each node sends at least this many errors that no ordinary message
+ * explains.
+ */
 const MIN_UNEXPLAINED = 5;
 
 interface Addressed {
@@ -13,7 +22,8 @@ interface Addressed {
 
 /**
  * Returns the first error of such a loop, and the next one in the opposite
- * direction. It goes by their number, because errors may lack ids that link them.
+ * direction. It goes by their number, because errors may lack ids that link
+ * them.
  *
  * @param messages The messages between nodes, from the start of a run.
  */
@@ -43,7 +53,10 @@ function toPairKey({ src, dest }: Addressed): string {
   return src < dest ? `${src} ${dest}` : `${dest} ${src}`;
 }
 
-/** Counts a node's errors beyond those that the ordinary messages to it can explain. */
+/**
+ * Counts a node's errors beyond those that the ordinary messages to it can
+ * explain.
+ */
 function countUnexplained(
   node: string,
   errors: readonly Addressed[],

@@ -1,4 +1,6 @@
-/** Collects the operations of a problem, which help even if no cause is found. */
+/**
+ * Collects the operations of a problem, which help even if no cause is found.
+ */
 import { isNonEmpty, type NonEmpty } from "../../../util/non_empty.ts";
 import type { HistoryEntry } from "../../checkers/history.ts";
 import { isInternal, type TracedMessage } from "../messages/message.ts";
@@ -40,7 +42,10 @@ export function collectFacts(subject: Subject): OperationFacts | undefined {
   return isDuplicateId ? traceDuplicateId(facts, subject) : facts;
 }
 
-/** Points to the nodes that made a duplicate id, instead of those that relayed it. */
+/**
+ * Points to the nodes that made a duplicate id, instead of those that relayed
+ * it.
+ */
 function traceDuplicateId(
   facts: OperationFacts,
   { history, table }: Subject,
@@ -57,7 +62,9 @@ function traceDuplicateId(
   };
 }
 
-/** Returns the reply from which a node took an id, or else the node's own reply. */
+/**
+ * Returns the reply from which a node took an id, or else the node's own reply.
+ */
 function findOrigin(
   id: unknown,
   reply: TracedMessage,

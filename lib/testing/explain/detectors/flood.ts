@@ -13,7 +13,9 @@ export interface Circle extends PlainCause {
 /** A node sends the same message again and again. */
 export interface Storm extends PlainCause {
   kind: "storm";
-  /** The first copies of the message, each followed by its reply if it has one. */
+  /**
+   * The first copies of the message, each followed by its reply if it has one.
+   */
   messages: Readonly<NonEmpty<TracedMessage>>;
 }
 

@@ -1,9 +1,15 @@
 /** Measures the rhythm in which a node sends messages. */
 import type { TracedMessage } from "../messages/message.ts";
 
-/** A message that leaves within this time of an input is attributed to it, not to a timer. */
+/**
+ * A message that leaves within this time of an input is attributed to it, not
+ * to a timer.
+ */
 const IMMEDIATE_MS = 20;
-/** Gaps are steady if their interquartile range is below this share of their median. */
+/**
+ * Gaps are steady if their interquartile range is below this share of their
+ * median.
+ */
 const MAX_JITTER = 0.25;
 
 /** Returns the times between the sending of consecutive messages, in ms. */
@@ -17,7 +23,9 @@ export function measureGaps(messages: readonly TracedMessage[]): number[] {
   return gapsMs;
 }
 
-/** Returns the quartiles of some numbers. Without any numbers, all three are 0. */
+/**
+ * Returns the quartiles of some numbers. Without any numbers, all three are 0.
+ */
 export function computeQuartiles(
   numbers: readonly number[],
 ): { lower: number; median: number; upper: number } {
@@ -26,7 +34,10 @@ export function computeQuartiles(
   return { lower: at(0.25), median: at(0.5), upper: at(0.75) };
 }
 
-/** Returns the median time between messages in ms, if it is as steady as a timer. */
+/**
+ * Returns the median time between messages in ms, if it is as steady as a
+ * timer.
+ */
 export function findSteadyInterval(
   messages: readonly TracedMessage[],
 ): number | undefined {

@@ -15,7 +15,10 @@ import type { LateInput } from "./cause.ts";
 
 /** The node must have been idle for at least this long. */
 const MIN_IDLE_MS = 1000;
-/** The number of late replies that are examined. Each takes a pass over the trace. */
+/**
+ * The number of late replies that are examined. Each takes a pass over the
+ * trace.
+ */
 const MAX_EXAMINED = 20;
 
 /** A client's request that succeeded. */
@@ -71,7 +74,9 @@ function listExchanges(table: MessageTable): Exchange[] {
   return exchanges;
 }
 
-/** Returns the client's request that reached a node just before it sent a reply. */
+/**
+ * Returns the client's request that reached a node just before it sent a reply.
+ */
 function findTrigger(
   reply: TracedMessage,
   table: MessageTable,
@@ -83,7 +88,10 @@ function findTrigger(
   return input.arrivedMs <= reply.sentMs ? input : undefined;
 }
 
-/** Whether the node was active before the trigger, waited for an RPC, or suffered a fault. */
+/**
+ * Whether the node was active before the trigger, waited for an RPC, or
+ * suffered a fault.
+ */
 function hadReasonToWait(
   trigger: TracedMessage,
   reply: TracedMessage,
@@ -111,7 +119,9 @@ function isUnanswered(message: TracedMessage, table: MessageTable): boolean {
   return reply === undefined || !hasArrived(reply);
 }
 
-/** Whether the node may have read a request together with the line before it. */
+/**
+ * Whether the node may have read a request together with the line before it.
+ */
 function arrivedRightBehindAnother(
   request: TracedMessage,
   table: MessageTable,

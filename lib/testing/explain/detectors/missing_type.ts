@@ -5,10 +5,15 @@ import type { MissingType } from "./cause.ts";
 
 /** Matches errors such as `KeyError: 'type'` and `No handler for …`. */
 const TYPE_COMPLAINT = /["'`]type["'`]|no handler/i;
-/** Matches a quoted message that does have a type, such as `{"type":"read"}`. */
+/**
+ * Matches a quoted message that does have a type, such as `{"type":"read"}`.
+ */
 const MESSAGE_WITH_TYPE = /"type":\s*"\w/;
 
-/** Explains the first crash, if its error is about a type that the last message lacked. */
+/**
+ * Explains the first crash, if its error is about a type that the last message
+ * lacked.
+ */
 export function findMissingType({ table }: Subject): MissingType | undefined {
   const exit = table.pipeEvents.find(({ e }) => e === "exit");
   if (exit?.text === undefined) return undefined;

@@ -1,4 +1,7 @@
-/** Explains why a node's set lacks a value, by following it from the client that added it. */
+/**
+ * Explains why a node's set lacks a value, by following it from the client that
+ * added it.
+ */
 import { canonical } from "../../../util/canonical.ts";
 import { groupBy } from "../../../util/group_by.ts";
 import {
@@ -42,13 +45,18 @@ interface StuckValue extends ValueEvidence {
   messages: readonly TracedMessage[];
 }
 
-/** The node returned the value as a string. The message is its reply, if the trace has it. */
+/**
+ * The node returned the value as a string. The message is its reply, if the
+ * trace has it.
+ */
 interface ValueAsString extends ValueEvidence {
   kind: "value-as-string";
   messages: readonly TracedMessage[];
 }
 
-/** A {@linkcode ValueCause}, with the evidence that each kind is sure to have. */
+/**
+ * A {@linkcode ValueCause}, with the evidence that each kind is sure to have.
+ */
 export type MissingValue = SentValue | StuckValue | ValueAsString;
 
 /** An added value, and a read that lacks it. */
@@ -61,7 +69,10 @@ interface Omission {
 /** The messages with the value, starting with the client's request. */
 type Carriers = readonly TracedMessage[];
 
-/** Returns the operation that added a value, if the problem is that a set lacks it. */
+/**
+ * Returns the operation that added a value, if the problem is that a set lacks
+ * it.
+ */
 export function findMissingAddition(
   { problem, history }: Subject,
 ): HistoryEntry | undefined {
@@ -142,7 +153,9 @@ function explainAsDropped(
   };
 }
 
-/** Finds a node to which the value was sent, lost, and not sent again in time. */
+/**
+ * Finds a node to which the value was sent, lost, and not sent again in time.
+ */
 function explainAsLost(
   omission: Omission,
   carriers: Carriers,
@@ -179,7 +192,10 @@ function isOverdue(
     retry.sentMs - lastLost.sentMs >= STOPPED_MS;
 }
 
-/** Explains a value that didn't reach the node in time, although no loss is to blame. */
+/**
+ * Explains a value that didn't reach the node in time, although no loss is to
+ * blame.
+ */
 function explainAsStuck(
   omission: Omission,
   carriers: Carriers,
@@ -215,7 +231,10 @@ function isStillSpreading(
     lastToNewNode.sentMs > read.invokedAt - SPREADING_MS;
 }
 
-/** Finds another node that received the value and dropped it, and so couldn't pass it on. */
+/**
+ * Finds another node that received the value and dropped it, and so couldn't
+ * pass it on.
+ */
 function explainAsDroppedElsewhere(
   { addition, read, table }: Omission,
   carriers: Carriers,

@@ -1,4 +1,6 @@
-/** Finds a node of a counter that never learned of the other nodes' additions. */
+/**
+ * Finds a node of a counter that never learned of the other nodes' additions.
+ */
 import type { HistoryEntry } from "../../checkers/history.ts";
 import { hasArrived, isBetweenNodes, isError } from "../messages/message.ts";
 import type { Subject } from "../messages/subject.ts";
@@ -13,7 +15,10 @@ export interface OwnSum extends PlainCause {
   kind: "no-messages";
 }
 
-/** Explains a wrong sum, unless the node got the right one or took its sum from a store. */
+/**
+ * Explains a wrong sum, unless the node got the right one or took its sum from
+ * a store.
+ */
 export function findOwnSum(subject: Subject): OwnSum | undefined {
   const { problem, operations: [read], history, table } = subject;
   if (problem.check !== "counter" || !read) return undefined;
@@ -65,7 +70,10 @@ function receivedExpectedSum(
     );
 }
 
-/** Whether a peer's data reached a node, or any node kept sending after the last addition. */
+/**
+ * Whether a peer's data reached a node, or any node kept sending after the last
+ * addition.
+ */
 function sharesCounts(
   node: string,
   lastAddition: HistoryEntry,

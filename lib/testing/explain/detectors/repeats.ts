@@ -18,7 +18,9 @@ const MIN_COPIES = 5;
 /** Copies that are all sent within a shorter time may be a single burst. */
 const MIN_SPAN_MS = 250;
 
-/** The equal messages from one node to one receiver, in the order of sending. */
+/**
+ * The equal messages from one node to one receiver, in the order of sending.
+ */
 type Copies = Readonly<NonEmpty<TracedMessage>>;
 
 /** Returns a remedy if the copies show why the node repeats its message. */
@@ -72,7 +74,9 @@ function remedyForTimer(
   return undefined;
 }
 
-/** Whether each of the last copies left just after an equal message had arrived. */
+/**
+ * Whether each of the last copies left just after an equal message had arrived.
+ */
 function mayBeForwarded(copies: Copies, table: MessageTable): boolean {
   const content = table.contentOf(copies[0]);
   return copies.slice(-MIN_COPIES).every((copy) =>
@@ -84,7 +88,8 @@ function mayBeForwarded(copies: Copies, table: MessageTable): boolean {
 
 /**
  * Whether a node read a key, and then repeated a failing `cas` mostly without
- * reading again. This excludes a `cas` that waits for a lock, which follows no read.
+ * reading again. This excludes a `cas` that waits for a lock, which follows no
+ * read.
  */
 function isStaleCas(copies: Copies, table: MessageTable): boolean {
   const [first] = copies;

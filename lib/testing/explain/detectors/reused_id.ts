@@ -12,7 +12,9 @@ import type { Subject } from "../messages/subject.ts";
 import type { MessageTable } from "../messages/table.ts";
 import type { ReusedId } from "./cause.ts";
 
-/** Returns the first two different requests to one receiver that share an id. */
+/**
+ * Returns the first two different requests to one receiver that share an id.
+ */
 export function findReusedId({ table }: Subject): ReusedId | undefined {
   const lastUses = new Linker<TracedMessage>();
   for (const request of listRequests(table)) {
@@ -29,7 +31,10 @@ export function findReusedId({ table }: Subject): ReusedId | undefined {
   return undefined;
 }
 
-/** Lists the nodes' requests, without acknowledgements that echo a peer's id as `msg_id`. */
+/**
+ * Lists the nodes' requests, without acknowledgements that echo a peer's id as
+ * `msg_id`.
+ */
 function listRequests(table: MessageTable): TracedMessage[] {
   const requests: TracedMessage[] = [];
   const usedIds = new Set<string>();
@@ -61,7 +66,9 @@ function mayBeRetry(
   );
 }
 
-/** Whether a request's sender had received one with the same type, id and data. */
+/**
+ * Whether a request's sender had received one with the same type, id and data.
+ */
 function isForwarded(request: TracedMessage, table: MessageTable): boolean {
   const { src: node, sentMs, body: { type, msg_id: id } } = request;
   return table.messages

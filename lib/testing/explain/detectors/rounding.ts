@@ -1,4 +1,6 @@
-/** Recognizes unique ids that lost their last digits by passing through a float. */
+/**
+ * Recognizes unique ids that lost their last digits by passing through a float.
+ */
 import type { HistoryEntry } from "../../checkers/history.ts";
 import type { Subject } from "../messages/subject.ts";
 import type { RoundedId } from "./cause.ts";
@@ -12,7 +14,8 @@ const TRAILING_ZEROS = /0+$/;
 
 /**
  * Whether an id is too large for a float, and all such ids look like printed
- * floats. For example, a float prints 1234567890123456789 as 1234567890123456800.
+ * floats. For example, a float prints 1234567890123456789 as
+ * 1234567890123456800.
  */
 export function isRounded(
   id: unknown,

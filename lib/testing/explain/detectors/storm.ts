@@ -26,15 +26,25 @@ export const STORM_PER_REQUEST = 100;
 const MAX_PER_PAIR = 10;
 /** The average message may reasonably be sent this many times. */
 const MAX_MEAN_COPIES = 5;
-/** With more replies than this per other message, the replies answer each other. */
+/**
+ * With more replies than this per other message, the replies answer each other.
+ */
 const MAX_REPLIES_PER_MESSAGE = 2;
-/** In a loop of retries, the request that fails says more than those that succeed. */
+/**
+ * In a loop of retries, the request that fails says more than those that
+ * succeed.
+ */
 const FAILURE_WEIGHT = 2;
-/** A node is busy if it sends and receives more messages than this in such a period. */
+/**
+ * A node is busy if it sends and receives more messages than this in such a
+ * period.
+ */
 const BUSY = { messages: 200, periodMs: 1000 };
 /** The number of a simulation's messages that are searched for a circle. */
 const MAX_SEARCHED = 20_000;
-/** In a simulation's circle, a node sends the same message at least this often. */
+/**
+ * In a simulation's circle, a node sends the same message at least this often.
+ */
 const MIN_ROUNDS = 4;
 
 /** Equal messages with the same sender, receiver and error code. */
@@ -45,7 +55,9 @@ export function findSimulatedFlood(subject: Subject): Flood | undefined {
   return findFlood(subject, findSimulatedCircle);
 }
 
-/** Explains a flood among real programs, which take time to forward a message. */
+/**
+ * Explains a flood among real programs, which take time to forward a message.
+ */
 export function findProgramFlood(subject: Subject): Flood | undefined {
   return findFlood(subject, findCircle);
 }
@@ -67,7 +79,10 @@ function findFlood(
   return findStorm(areRepliesSuspect ? table.internal : calls, subject);
 }
 
-/** Returns the messages per request, or their total if the flood preceded all requests. */
+/**
+ * Returns the messages per request, or their total if the flood preceded all
+ * requests.
+ */
 function countPerRequest({ perRequest, internal }: MessageTable): number {
   return perRequest > 0 ? Math.round(perRequest) : internal.length;
 }
@@ -91,7 +106,10 @@ function findErrorCircle(table: MessageTable): Circle | undefined {
   };
 }
 
-/** Returns the most repeated message, unless the size of the cluster explains the traffic. */
+/**
+ * Returns the most repeated message, unless the size of the cluster explains
+ * the traffic.
+ */
 function findStorm(
   messages: readonly TracedMessage[],
   subject: Subject,
@@ -107,7 +125,8 @@ function findStorm(
 
   const [copies] = groups;
   const [first, second] = copies;
-  // While clients wait in vain, even slow gossip adds up to many messages per request.
+  // While clients wait in vain, even slow gossip adds up to many messages per
+  // request.
   const mayDelayReplies = table.errorOf(first) !== undefined ||
     isBusy(first.src, table);
   if (findUnansweredRequest(subject) && !mayDelayReplies) return undefined;
@@ -126,7 +145,9 @@ function findStorm(
   };
 }
 
-/** Groups the copies of each message, and returns the most telling group first. */
+/**
+ * Groups the copies of each message, and returns the most telling group first.
+ */
 function rankCopies(
   messages: readonly TracedMessage[],
   table: MessageTable,
@@ -175,17 +196,8 @@ export function circleEndingIn(
   contentOf: (message: TracedMessage) => string,
 ): Circle | undefined {
   if (!isInternal(last) || isReply(last)) return undefined;
-  const earlier: TracedMessage[] = [];
-  let copy = last;
-  while (true) {
-    const input = table.at(copy.after);
-    if (!input || input.arrivedMs < copy.sentMs) return undefined;
-    if (isClient(input.src)) break;
-    if (contentOf(input) !== contentOf(last)) return undefined;
-    earlier.unshift(input);
-    copy = input;
-  }
-
+  const earlier = traceBackToClient(last, table, contentOf);
+  if (earlier === undefined) return undefined;
   const startsRound = ({ src }: TracedMessage) => src === last.src;
   const timesSent = earlier.filter(startsRound).length + 1;
   const lastRound = earlier.slice(earlier.findLastIndex(startsRound));
@@ -197,4 +209,25 @@ export function circleEndingIn(
     messages: lastRound,
     remedy: { kind: "forward-once" },
   };
+}
+
+/**
+ * Returns the earlier copies of a message, if nodes have forwarded it without a
+ * pause ever since a client's request.
+ */
+function traceBackToClient(
+  last: TracedMessage,
+  table: MessageTable,
+  contentOf: (message: TracedMessage) => string,
+): TracedMessage[] | undefined {
+  const earlier: TracedMessage[] = [];
+  let copy = last;
+  while (true) {
+    const input = table.at(copy.after);
+    if (!input || input.arrivedMs < copy.sentMs) return undefined;
+    if (isClient(input.src)) return earlier;
+    if (contentOf(input) !== contentOf(last)) return undefined;
+    earlier.unshift(input);
+    copy = input;
+  }
 }

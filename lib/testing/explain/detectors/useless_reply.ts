@@ -22,7 +22,10 @@ export function findUselessReply(
     findUnfinishedLine(request, table);
 }
 
-/** Explains a correct reply that came after the timeout, unless a fault delayed it. */
+/**
+ * Explains a correct reply that came after the timeout, unless a fault delayed
+ * it.
+ */
 function explainLateReply(
   request: TracedMessage,
   reply: TracedMessage,
@@ -43,7 +46,10 @@ function explainLateReply(
   };
 }
 
-/** Searches up to the client's next request for a reply with a wrong id or address. */
+/**
+ * Searches up to the client's next request for a reply with a wrong id or
+ * address.
+ */
 function findMisdirectedReply(
   request: TracedMessage,
   table: MessageTable,

@@ -1,4 +1,7 @@
-/** Chooses the advice for a set's value that was lost on its way, or spread too slowly. */
+/**
+ * Chooses the advice for a set's value that was lost on its way, or spread too
+ * slowly.
+ */
 import { groupBy } from "../../../util/group_by.ts";
 import { lastItem, type NonEmpty } from "../../../util/non_empty.ts";
 import {
@@ -12,7 +15,10 @@ import type { MessageTable } from "../messages/table.ts";
 import type { Remedy } from "./cause.ts";
 import { isSentRightAfter, measureGaps } from "./intervals.ts";
 
-/** A node that hasn't retried for this long has stopped, unless it is backing off. */
+/**
+ * A node that hasn't retried for this long has stopped, unless it is backing
+ * off.
+ */
 export const STOPPED_MS = 5000;
 /** With backoff, the wait between retries grows by at most this factor. */
 const MAX_BACKOFF = 3;
@@ -31,7 +37,10 @@ export interface Loss {
   readMs: number;
 }
 
-/** Returns a remedy if the trace shows what is wrong with the last sender's retries. */
+/**
+ * Returns a remedy if the trace shows what is wrong with the last sender's
+ * retries.
+ */
 export function remedyForLoss(
   { lost, retry, readMs }: Loss,
   table: MessageTable,
@@ -50,7 +59,10 @@ export function remedyForLoss(
   return neverRetries ? { kind: "repeat" } : undefined;
 }
 
-/** Recognizes a node that was idle, and retried only when a client's request came. */
+/**
+ * Recognizes a node that was idle, and retried only when a client's request
+ * came.
+ */
 function remedyForLateRetry(
   retry: TracedMessage,
   table: MessageTable,
@@ -104,7 +116,9 @@ function hadChanceToRetry(
   );
 }
 
-/** Returns the first lost message of the same type for each sender and receiver. */
+/**
+ * Returns the first lost message of the same type for each sender and receiver.
+ */
 function findSimilarLosses(
   { body: { type } }: TracedMessage,
   table: MessageTable,
@@ -120,7 +134,10 @@ function findSimilarLosses(
   return [...groupBy(losses, linkOf).values()].map(([first]) => first);
 }
 
-/** Whether the sender of a lost message soon got an acknowledgement from the same peer. */
+/**
+ * Whether the sender of a lost message soon got an acknowledgement from the
+ * same peer.
+ */
 function isFollowedByOtherReply(
   lost: TracedMessage,
   withinMs: number,
@@ -153,7 +170,8 @@ function repeatsAnyValue(table: MessageTable): boolean {
  * Finds a node that kept a value for long, and for at least as long as its
  * message was then in flight.
  *
- * @param carriers The messages with the value, starting with the client's request.
+ * @param carriers The messages with the value, starting with the client's
+ * request.
  */
 export function remedyForDelay(
   carriers: readonly TracedMessage[],

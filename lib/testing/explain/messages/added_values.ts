@@ -1,4 +1,7 @@
-/** The values that clients added to a set, as in the broadcast and g-set workloads. */
+/**
+ * The values that clients added to a set, as in the broadcast and g-set
+ * workloads.
+ */
 import { canonical } from "../../../util/canonical.ts";
 import type { HistoryEntry } from "../../checkers/history.ts";
 import type { Cell } from "./fields.ts";
@@ -18,7 +21,9 @@ export function isSetRead(
  * it. Unlike values, which may be any JSON, ranks can index an array.
  */
 export class AddedValues {
-  /** The requests that add a value, in order, each with the rank of its value. */
+  /**
+   * The requests that add a value, in order, each with the rank of its value.
+   */
   readonly requests: Cell<number>[] = [];
   /** Unlike a `Map`, an object treats 7 and "7" as the same key. */
   readonly #ranks: Record<string, number> = Object.create(null);

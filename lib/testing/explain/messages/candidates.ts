@@ -1,7 +1,8 @@
 /**
  * The fields of messages that may carry a set's values. Values are usually
- * small numbers, so in `{ values: [7, 9], seq: 2 }`, both fields are candidates.
- * This module compares such rivals, and drops those that look like bookkeeping.
+ * small numbers, so in `{ values: [7, 9], seq: 2 }`, both fields are
+ * candidates. This module compares such rivals, and drops those that look like
+ * bookkeeping.
  *
  * A value's rank is its position in the order in which clients added values.
  */
@@ -14,15 +15,21 @@ import { linkOf, type TracedMessage } from "./message.ts";
 /** A field in which every number equals a value that a client added. */
 export interface Candidate {
   field: Field;
-  /** The messages with a value in this field. Their parts are the values' ranks. */
+  /**
+   * The messages with a value in this field. Their parts are the values' ranks.
+   */
   cells: NonEmpty<Cell<number>>;
   /** All ranks that occur in the cells. */
   ranks: Set<number>;
-  /** The highest rank plus one: how far the field kept up with the additions. */
+  /**
+   * The highest rank plus one: how far the field kept up with the additions.
+   */
   reach: number;
 }
 
-/** Returns `undefined` if a field has no added value, or has any other number. */
+/**
+ * Returns `undefined` if a field has no added value, or has any other number.
+ */
 export function toCandidate(
   field: Field,
   added: AddedValues,
@@ -53,7 +60,9 @@ export function dropOutdone(candidates: readonly Candidate[]): Candidate[] {
   return dropLosers(dropLosers(candidates, isFarBehind), isLessPlausible);
 }
 
-/** Drops candidates that may be the ends of a range, as in `{ from: 3, to: 8 }`. */
+/**
+ * Drops candidates that may be the ends of a range, as in `{ from: 3, to: 8 }`.
+ */
 export function dropRangeEnds(candidates: readonly Candidate[]): Candidate[] {
   return dropLosers(candidates, mayFormRange);
 }
@@ -63,7 +72,10 @@ export function hasSingleValues({ cells }: Candidate): boolean {
   return cells.every(({ parts }) => parts.length === 1);
 }
 
-/** Whether a field counts a sender's messages from 0 or 1, in total or per receiver. */
+/**
+ * Whether a field counts a sender's messages from 0 or 1, in total or per
+ * receiver.
+ */
 export function isSequenceNumber({ cells }: Candidate): boolean {
   const [start] = cells[0].parts;
   if (start !== 0 && start !== 1) return false;
@@ -71,7 +83,10 @@ export function isSequenceNumber({ cells }: Candidate): boolean {
     countsUp(cells, start, ({ src }) => src);
 }
 
-/** Whether the messages with the same key have the numbers `start`, `start + 1`, … */
+/**
+ * Whether the messages with the same key have the numbers `start`, `start + 1`,
+ * …
+ */
 function countsUp(
   cells: readonly Cell<number>[],
   start: number,
@@ -87,7 +102,9 @@ function countsUp(
   return true;
 }
 
-/** Drops each candidate that loses to a rival with which it shares a message. */
+/**
+ * Drops each candidate that loses to a rival with which it shares a message.
+ */
 function dropLosers(
   candidates: readonly Candidate[],
   losesTo: (candidate: Candidate, rival: Candidate) => boolean,
@@ -111,11 +128,14 @@ function shareMessage(a: Candidate, b: Candidate): boolean {
   return b.cells.some(({ message }) => messages.has(message));
 }
 
+/** Whether a field never gets beyond the older half of its rival's values. */
 function isFarBehind(candidate: Candidate, rival: Candidate): boolean {
   return candidate.reach <= rival.reach / 2;
 }
 
 function isLessPlausible(candidate: Candidate, rival: Candidate): boolean {
+  // Values that are sent in order look like a sequence number, too, so that
+  // counts only against the field that is behind.
   if (candidate.reach < rival.reach && isSequenceNumber(candidate)) return true;
   if (rival.reach < candidate.reach && isSequenceNumber(rival)) return false;
 
@@ -126,13 +146,18 @@ function isLessPlausible(candidate: Candidate, rival: Candidate): boolean {
   }
   // A single number beside a list is probably the list's length or offset.
   if (list === undefined) return !lagsBehind(rival, candidate);
+  // Separate lists may both carry values, unless one only wraps a single
+  // number.
   return hasSingleValues(candidate) && lagsBehind(candidate, rival);
 }
 
-/** Whether a field is a constant or a count, and has only some of its rival's values. */
+/**
+ * Whether a field is a constant or a count, and has only some of its rival's
+ * values.
+ */
 function lagsBehind({ ranks, reach }: Candidate, rival: Candidate): boolean {
   const isConstant = ranks.size === 1;
-  // A count has every rank below its reach, except that it may skip the first.
+  // A count has no gaps. One rank may be missing, because it may start at 1.
   const isCount = ranks.size >= reach - 1;
   if (!isConstant && !isCount) return false;
   return ranks.size < rival.ranks.size &&

@@ -68,7 +68,8 @@ export function findTypesWithoutIds(
   messages: readonly TracedMessage[],
 ): Set<string> {
   return selectTypes(messages, (messagesOfType) => {
-    // A sender's first id may really be 0, so it takes a second message to tell.
+    // A sender's first id may really be 0, so it takes a second message to
+    // tell.
     const senders = new Set(messagesOfType.map(({ src }) => src));
     const hasSecondMessage = senders.size < messagesOfType.length;
     return hasSecondMessage && messagesOfType.every(mayLackId);

@@ -37,7 +37,8 @@ export interface Field {
   type: string;
   /**
    * The steps from the body to the field: ".name" for a property, ".0" for an
-   * item of a tuple, "[]" for all items of a list, "keys" or "values" for a map.
+   * item of a tuple, "[]" for all items of a list, "keys" or "values" for a
+   * map.
    */
   path: readonly string[];
   /** A cell for each message that has the field, in the order of sending. */
@@ -108,7 +109,8 @@ function splitOneLevel({ path, cells }: Field, isData: DataTest): CellsByStep {
   function isMapEntry(key: string, value: unknown): boolean {
     if (steps.has(`.${key}`)) return false;
     if (isNumeric(key) || steps.size > MAX_KEYS) return true;
-    // In a vector clock such as `{ n1: 3 }`, each node's number is its own field.
+    // In a vector clock such as `{ n1: 3 }`, each node's number is its own
+    // field.
     return isData(key) && !isNumeric(value);
   }
 

@@ -1,4 +1,7 @@
-/** Finds the values that a failed check is about, and the operations that wrote them. */
+/**
+ * Finds the values that a failed check is about, and the operations that wrote
+ * them.
+ */
 import type { HistoryEntry } from "../../checkers/history.ts";
 import { canonical } from "../../../util/canonical.ts";
 import { holds } from "./relevance.ts";
@@ -20,7 +23,10 @@ export function wrongValuesOf({ problem }: Subject): unknown[] {
   return wrongValues.filter((value) => value !== undefined && value !== null);
 }
 
-/** Returns the first item of `a` that differs from its counterpart in `b`, and that counterpart. */
+/**
+ * Returns the first item of `a` that differs from its counterpart in `b`, and
+ * that counterpart.
+ */
 function findFirstDifference(a: unknown[], b: unknown[]): unknown[] {
   for (const [i, item] of a.entries()) {
     if (canonical(item) !== canonical(b[i])) return [item, b[i]];
@@ -28,7 +34,9 @@ function findFirstDifference(a: unknown[], b: unknown[]): unknown[] {
   return [];
 }
 
-/** Returns the operations that wrote the values on which two results disagree. */
+/**
+ * Returns the operations that wrote the values on which two results disagree.
+ */
 export function writersOf(subject: Subject): HistoryEntry[] {
   const { problem, history } = subject;
   const key = problem.keys?.[0];

@@ -23,7 +23,9 @@ export function isNonZeroId(id: unknown): boolean {
   return Boolean(id);
 }
 
-/** Whether a message is linked to a request, or has a non-zero `in_reply_to`. */
+/**
+ * Whether a message is linked to a request, or has a non-zero `in_reply_to`.
+ */
 export function isReply(
   { body, request }: Pick<Linked, "body" | "request">,
 ): boolean {
@@ -70,7 +72,10 @@ export class Linker<Value> {
     return request;
   }
 
-  /** Returns the value of the last request with the same sender, receiver and `msg_id`. */
+  /**
+   * Returns the value of the last request with the same sender, receiver and
+   * `msg_id`.
+   */
   get({ src, dest, body }: AddressedBody): Value | undefined {
     return this.#requestsBetween(src, dest).get(normalizeId(body.msg_id));
   }

@@ -27,15 +27,27 @@ import { isAtOrBefore } from "./timing.ts";
 export interface RunFacts {
   /** The clients' operations. */
   history?: readonly HistoryEntry[];
-  /** The nodes' ids. By default, all ids except those of clients and of Maelstrom's services. */
+  /**
+   * The nodes' ids. By default, all ids except those of clients and of
+   * Maelstrom's services.
+   */
   nodes?: readonly string[] | undefined;
-  /** The total number of messages that involve no client, if the trace may lack some. */
+  /**
+   * The total number of messages that involve no client, if the trace may lack
+   * some.
+   */
   messagesBetweenNodes?: number;
-  /** Before the message with this number, the trace has only the clients' requests. */
+  /**
+   * Before the message with this number, the trace has only the clients'
+   * requests.
+   */
   gapUntil?: number;
 }
 
-/** A program's input was closed, it exited, or it left a line of output unfinished. */
+/**
+ * A program's input was closed, it exited, or it left a line of output
+ * unfinished.
+ */
 const PIPE_EVENTS: readonly string[] = ["eof", "exit", "unfinished"];
 
 /**
@@ -55,7 +67,9 @@ export class Links {
   readonly history: readonly HistoryEntry[];
   readonly facts: RunFacts;
   readonly faults: TracedFault[] = [];
-  /** The events "eof", "exit" and "unfinished", which only real programs have. */
+  /**
+   * The events "eof", "exit" and "unfinished", which only real programs have.
+   */
   readonly pipeEvents: TraceEvent[] = [];
   readonly #nodes: ReadonlySet<string> | undefined;
   readonly #messageByNumber: TracedMessage[] = [];
@@ -135,7 +149,9 @@ export class Links {
     return !this.#typesWithoutIds.has(message.body.type);
   }
 
-  /** Whether a message answers another one. It need not have an `in_reply_to`. */
+  /**
+   * Whether a message answers another one. It need not have an `in_reply_to`.
+   */
   acknowledges(message: TracedMessage): boolean {
     if (isAnswer(message)) return true;
     this.#acknowledgementTypes ??= findAcknowledgementTypes(this.internal);
@@ -148,14 +164,18 @@ export class Links {
     return body?.type === "error" ? body : undefined;
   }
 
-  /** Whether a fault, such as a crash or a pause, affected a node in a period. */
+  /**
+   * Whether a fault, such as a crash or a pause, affected a node in a period.
+   */
   disturbs(node: string, fromMs: number, untilMs = Infinity): boolean {
     return this.faults.some((fault) =>
       fault.node === node && fault.fromMs < untilMs && fault.untilMs > fromMs
     );
   }
 
-  /** Returns a node's first crash in a period, which includes both of its ends. */
+  /**
+   * Returns a node's first crash in a period, which includes both of its ends.
+   */
   findCrash(
     node: string,
     fromMs: number,
@@ -167,7 +187,10 @@ export class Links {
     );
   }
 
-  /** Reads the next event, or its line of JSON. For a "send", returns the new message. */
+  /**
+   * Reads the next event, or its line of JSON. For a "send", returns the new
+   * message.
+   */
   add(line: string | TraceEvent): TracedMessage | undefined {
     const event: TraceEvent = typeof line === "string"
       ? JSON.parse(line)

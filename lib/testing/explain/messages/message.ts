@@ -7,7 +7,7 @@ import type { TracedBody } from "../../trace/event.ts";
 export interface TracedFault {
   /** Its kind, such as "crash". */
   kind: string;
-  /** Its node, unless it affects the network. */
+  /** The affected node; `undefined` for a fault of the network. */
   node: string | undefined;
   /** Its start, in ms. */
   fromMs: number;
@@ -82,7 +82,9 @@ export function isLost({ lost, arrivals }: TracedMessage): boolean {
   return lost !== undefined && arrivals === 0;
 }
 
-/** Returns a body's type for display. A message between nodes may lack a type. */
+/**
+ * Returns a body's type for display. A message between nodes may lack a type.
+ */
 export function labelOf({ type }: { type?: unknown }): string {
   return typeof type === "string" ? type : "(no type)";
 }
@@ -93,12 +95,17 @@ export function clientOf({ process }: HistoryEntry): string {
   return dot === -1 ? process : process.slice(0, dot);
 }
 
-/** Returns a key for a message's link: the direction from its sender to its receiver. */
+/**
+ * Returns a key for a message's link: the direction from its sender to its
+ * receiver.
+ */
 export function linkOf({ src, dest }: Ends): string {
   return `${src} ${dest}`;
 }
 
-/** Returns the key of the link in the opposite direction, which a reply takes. */
+/**
+ * Returns the key of the link in the opposite direction, which a reply takes.
+ */
 export function reverseLinkOf({ src, dest }: Ends): string {
   return `${dest} ${src}`;
 }

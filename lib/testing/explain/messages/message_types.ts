@@ -5,7 +5,10 @@ import { hasArrived, labelOf, type TracedMessage } from "./message.ts";
 import type { SetValues } from "./set_values.ts";
 import type { MessageTable } from "./table.ts";
 
-/** The figures for one type of message. Each service's requests count separately. */
+/**
+ * The figures for one type of message. Each service's requests count
+ * separately.
+ */
 export interface MessageType {
   type: string;
   /** The receiver, if the messages are requests to a service. */
@@ -14,9 +17,15 @@ export interface MessageType {
   count: number;
   /** The number of messages that got an error as their reply. */
   failed: number;
-  /** The total number of a set's values in the messages. Absent if none were found. */
+  /**
+   * The total number of a set's values in the messages. Absent if none were
+   * found.
+   */
   values?: number;
-  /** The number of messages that arrived with no value that was new to their receiver. */
+  /**
+   * The number of messages that arrived with no value that was new to their
+   * receiver.
+   */
   nothingNew?: number;
 }
 

@@ -37,7 +37,9 @@ interface ClientInput {
   numberCount: number;
 }
 
-/** Returns the payloads of the messages among nodes and services that have one. */
+/**
+ * Returns the payloads of the messages among nodes and services that have one.
+ */
 export function extractPayloads(table: Links, values: SetValues): Payloads {
   const { fields, found, isClear } = values;
   const payloads: Payloads = new Map();
@@ -128,7 +130,8 @@ function selectDataFields(
   );
   const data = varying.filter((field) => !isCounter(field, numberCount));
   if (data.length > 0) return data;
-  // All fields change like counters, but a text or a list may hold data as well.
+  // All fields change like counters, but a text or a list may hold data as
+  // well.
   return varying.filter(({ cells }) => !cells.every(isSingleNumber));
 }
 
@@ -143,7 +146,10 @@ function isConstant(field: Field, writes: readonly TracedMessage[]): boolean {
     links.some((cells) => spansWrite(cells, writes));
 }
 
-/** Whether a sender got a write between its first and its last message on a link. */
+/**
+ * Whether a sender got a write between its first and its last message on a
+ * link.
+ */
 function spansWrite(
   cells: NonEmpty<Cell>,
   writes: readonly TracedMessage[],
@@ -167,7 +173,8 @@ function isTimestamp({ cells }: Field): boolean {
  */
 function isCounter(field: Field, clientNumberCount: number): boolean {
   if (clientNumberCount === 0) return false;
-  // Data has an initial state, and at most one more for each number from a client.
+  // Data has an initial state, and at most one more for each number from a
+  // client.
   const maxDataStates = clientNumberCount + 1;
   return groupByLink(field.cells).some((cells) => {
     const instants = new Set(

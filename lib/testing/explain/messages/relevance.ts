@@ -1,4 +1,7 @@
-/** Searches the bodies of messages for keys and values, whatever their structure. */
+/**
+ * Searches the bodies of messages for keys and values, whatever their
+ * structure.
+ */
 import { canonical } from "../../../util/canonical.ts";
 import type { TracedMessage } from "./message.ts";
 
@@ -22,7 +25,10 @@ export function hasData({ body }: TracedMessage): boolean {
   return Object.keys(dataOf(body)).length > 0;
 }
 
-/** Returns a text that is equal for messages whose bodies differ only in their ids. */
+/**
+ * Returns a text that is equal for messages whose bodies differ only in their
+ * ids.
+ */
 export function exactContentOf({ body }: TracedMessage): string {
   return canonical([body.type, dataOf(body)]);
 }

@@ -15,7 +15,9 @@ export interface RetryLoop {
   pattern: string;
   /** The number of failed requests. */
   tries: number;
-  /** The number of requests that clients had sent to the node before the loop. */
+  /**
+   * The number of requests that clients had sent to the node before the loop.
+   */
   requestsBefore: number;
   /** The time of the first reply on the machine's clock, in µs. */
   firstUs: number;
@@ -27,7 +29,10 @@ export interface RetryLoop {
 export type RetryPatterns = {
   /** Covers the store, the type and the key. */
   loose: string;
-  /** Also covers the `from` of a `cas`, which changes if a loop reads the key again. */
+  /**
+   * Also covers the `from` of a `cas`, which changes if a loop reads the key
+   * again.
+   */
   exact: string;
 };
 

@@ -29,10 +29,15 @@ import {
   type TracedMessage,
 } from "./message.ts";
 
-/** For each node and each rank, the first message that brought that value there. */
+/**
+ * For each node and each rank, the first message that brought that value there.
+ */
 type FirstArrivals = Map<string, (TracedMessage | undefined)[]>;
 
-/** The assumption that certain fields carry the values, and what follows from it. */
+/**
+ * The assumption that certain fields carry the values, and what follows from
+ * it.
+ */
 interface Hypothesis {
   candidates: Candidate[];
   firstArrivals: FirstArrivals;
@@ -85,7 +90,10 @@ export class SetValues {
     return this.#added.rankOf(value) !== undefined;
   }
 
-  /** Returns the requests that added a value and the messages that surely carry it, in order. */
+  /**
+   * Returns the requests that added a value and the messages that surely carry
+   * it, in order.
+   */
   findCarriers(value: unknown): ReadonlySet<TracedMessage> {
     const rank = this.#added.rankOf(value);
     if (rank === undefined) return new Set();
@@ -135,7 +143,8 @@ export class SetValues {
   #looksLikeBookkeeping(candidate: Candidate): boolean {
     const { cells, reach } = candidate;
     const last = lastItem(cells).message;
-    // `reach` is the highest rank in the field, plus one.
+    // The field has only values among the first `reach`. It lacks the newer
+    // half if clients had added twice as many before its last message.
     const lacksNewerHalf = this.#added.wasAddedBefore(2 * reach - 1, last.m);
     if (lacksNewerHalf) return true;
     const lacksNewest = this.#added.wasAddedBefore(reach, last.m);
@@ -179,7 +188,9 @@ export class SetValues {
     return this.#added.requests.concat(...candidates.map(({ cells }) => cells));
   }
 
-  /** Whether each sender had received all the values that it put into a field. */
+  /**
+   * Whether each sender had received all the values that it put into a field.
+   */
   #isKnownToSenders(
     { cells }: Candidate,
     firstArrivals: FirstArrivals,
@@ -196,7 +207,9 @@ export class SetValues {
     });
   }
 
-  /** Whether each added value that a read returned had reached the node by then. */
+  /**
+   * Whether each added value that a read returned had reached the node by then.
+   */
   #explainsReads(firstArrivals: FirstArrivals): boolean {
     const allReads = this.#table.history.filter(isSetRead);
     for (const [node, reads] of groupBy(allReads, (read) => read.node)) {

@@ -13,7 +13,10 @@ export interface Hop {
   travelMs: number;
 }
 
-/** The route of a value from the node where it was added to the node that it reached last. */
+/**
+ * The route of a value from the node where it was added to the node that it
+ * reached last.
+ */
 export interface Route {
   value: unknown;
   /** The time at which the value reached its first node. */

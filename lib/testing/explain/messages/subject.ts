@@ -12,7 +12,10 @@ const KEY_NUMBER = /(?<![nv\d])\d+/;
 export interface Subject {
   /** The problem. It has no kind if all checks have passed. */
   problem: Facts & { check: string };
-  /** The operation that shows the problem, followed by those that it contradicts. */
+  /**
+   * The operation that shows the problem, followed by those that it
+   * contradicts.
+   */
   operations: readonly HistoryEntry[];
   /** All operations of the run. */
   history: readonly HistoryEntry[];
@@ -54,7 +57,10 @@ export function nameIn({ body }: TracedMessage): string | undefined {
   return KEY_NUMBER.exec(canonical(body["key"]))?.[0];
 }
 
-/** Returns the first value of a problem, and the values that its operations sent. */
+/**
+ * Returns the first value of a problem, and the values that its operations
+ * sent.
+ */
 export function listInvolvedValues(
   { problem: { values = [] }, operations }: Subject,
 ): unknown[] {

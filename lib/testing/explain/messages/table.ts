@@ -28,13 +28,18 @@ export class MessageTable extends Links {
   #values: SetValues | undefined;
   #payloads: Map<TracedMessage, Payload> | undefined;
 
-  /** The values that clients added to a set, if any, and the fields that carry them. */
+  /**
+   * The values that clients added to a set, if any, and the fields that carry
+   * them.
+   */
   get values(): SetValues {
     this.#values ??= new SetValues(this);
     return this.#values;
   }
 
-  /** Returns a message's data without bookkeeping such as ids and timestamps. */
+  /**
+   * Returns a message's data without bookkeeping such as ids and timestamps.
+   */
   payloadOf(message: TracedMessage): Payload {
     if (isBetweenNodes(message)) {
       this.#payloads ??= extractPayloads(this, this.values);
@@ -51,12 +56,16 @@ export class MessageTable extends Links {
     return Object.keys(this.payloadOf(message)).length > 0;
   }
 
-  /** Returns a text that is equal for messages with the same type and payload. */
+  /**
+   * Returns a text that is equal for messages with the same type and payload.
+   */
   contentOf(message: TracedMessage): string {
     return canonical([message.body.type, this.payloadOf(message)]);
   }
 
-  /** Whether a message carries a value from a client. False if that is unclear. */
+  /**
+   * Whether a message carries a value from a client. False if that is unclear.
+   */
   carries(message: TracedMessage, value: unknown): boolean {
     if (isClient(message.dest)) {
       return contains(this.operationOf(message)?.result, value);
@@ -70,7 +79,9 @@ export class MessageTable extends Links {
     return contains(payload, value) || contains(payload, `${value}`);
   }
 
-  /** Whether a message may carry a set's values in a form that Gyre can't read. */
+  /**
+   * Whether a message may carry a set's values in a form that Gyre can't read.
+   */
   mayEncode(message: TracedMessage): boolean {
     const { isClear, found, firstArrivals } = this.values;
     const hasValuesButNoFields = firstArrivals.size > 0 && found.length === 0;

@@ -1,4 +1,7 @@
-/** Replays the requests to key-value stores, to learn each key's value at each moment. */
+/**
+ * Replays the requests to key-value stores, to learn each key's value at each
+ * moment.
+ */
 import { canonical } from "../../../../util/canonical.ts";
 import { ErrorCode } from "../../../../util/errors.ts";
 import type { HistoryEntry } from "../../../checkers/history.ts";
@@ -21,7 +24,9 @@ export interface Access {
   latest: Access | undefined;
 }
 
-/** Returns the accesses of a run, in the order in which the stores handled them. */
+/**
+ * Returns the accesses of a run, in the order in which the stores handled them.
+ */
 export function replayStores(table: MessageTable): Access[] {
   const accesses: Access[] = [];
   const latestByPlace = new Map<string, Access>();
@@ -38,7 +43,10 @@ export function replayStores(table: MessageTable): Access[] {
   return accesses;
 }
 
-/** Whether a reply is a success, or an error that says something about the key's value. */
+/**
+ * Whether a reply is a success, or an error that says something about the key's
+ * value.
+ */
 function revealsState({ body: { code } }: TracedMessage): boolean {
   return code === undefined || code === ErrorCode.keyDoesNotExist ||
     code === ErrorCode.preconditionFailed;
@@ -66,12 +74,16 @@ export function placeOf({ dest, body }: TracedMessage): string {
   return `${dest} ${canonical(body["key"])}`;
 }
 
-/** Whether an access is a `cas` that failed because the key had another value. */
+/**
+ * Whether an access is a `cas` that failed because the key had another value.
+ */
 export function isConflict({ reply }: Access): boolean {
   return reply.body["code"] === ErrorCode.preconditionFailed;
 }
 
-/** Returns the last earlier access that stored the same value in the same place. */
+/**
+ * Returns the last earlier access that stored the same value in the same place.
+ */
 export function findSource({ value, latest }: Access): Access | undefined {
   let earlier = latest;
   while (earlier && !areEqual(earlier.value, value)) earlier = earlier.latest;
@@ -84,7 +96,9 @@ export function lastPerPlace(accesses: readonly Access[]): Access[] {
   return [...byPlace.values()];
 }
 
-/** Returns the accesses that the stores had handled when an operation completed. */
+/**
+ * Returns the accesses that the stores had handled when an operation completed.
+ */
 export function selectUntil(
   accesses: readonly Access[],
   { completedAt }: HistoryEntry,
@@ -98,7 +112,9 @@ export function isDuring(access: Access, operation: HistoryEntry): boolean {
     access.reply.sentMs <= operation.completedAt;
 }
 
-/** Whether a node made an access while it was serving any of some operations. */
+/**
+ * Whether a node made an access while it was serving any of some operations.
+ */
 export function isDuringAny(
   access: Access,
   operations: readonly HistoryEntry[],

@@ -49,7 +49,10 @@ export function selectCounterAccesses(
   return accesses.filter(({ place }) => places.has(place));
 }
 
-/** Returns the keys that the node read for its client, or else all that it has ever read. */
+/**
+ * Returns the keys that the node read for its client, or else all that it has
+ * ever read.
+ */
 function findConsultedKeys(
   accesses: readonly Access[],
   read: HistoryEntry,
@@ -86,7 +89,10 @@ function isAuxiliary(
   return read.final && changes.some((change) => isDuring(change, read));
 }
 
-/** If a node got a single number and returned another, the store is not to blame. */
+/**
+ * If a node got a single number and returned another, the store is not to
+ * blame.
+ */
 function mayYield(keys: readonly ConsultedKey[], result: number): boolean {
   // A key without a value stands for 0.
   const numbers = keys.flatMap(({ value }) => extractNumbers(value ?? 0));

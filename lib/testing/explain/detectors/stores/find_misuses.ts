@@ -1,4 +1,6 @@
-/** Runs the detectors that trace a wrong result to the use of a key-value store. */
+/**
+ * Runs the detectors that trace a wrong result to the use of a key-value store.
+ */
 import type { HistoryEntry } from "../../../checkers/history.ts";
 import type { Subject } from "../../messages/subject.ts";
 import { type Access, replayStores, selectUntil } from "./accesses.ts";
@@ -13,7 +15,10 @@ import { findOverwrite } from "./overwrite.ts";
 import { findStaleAppend, findStaleRead } from "./stale_read.ts";
 import { isAboutCounter } from "./versions.ts";
 
-/** Returns at most one misuse of each kind, among the keys that concern the problem. */
+/**
+ * Returns at most one misuse of each kind, among the keys that concern the
+ * problem.
+ */
 export function findStoreMisuses(subject: Subject): StoreMisuse[] {
   const { operations, history, table } = subject;
   const [failed] = operations;
@@ -41,7 +46,10 @@ export function findStoreMisuses(subject: Subject): StoreMisuse[] {
   ].filter((cause) => cause !== undefined);
 }
 
-/** Whether a counter that only grows is too large. No old or lost version explains that. */
+/**
+ * Whether a counter that only grows is too large. No old or lost version
+ * explains that.
+ */
 function exceedsGrowingSum(
   read: HistoryEntry,
   { problem, history }: Subject,
@@ -51,7 +59,9 @@ function exceedsGrowingSum(
     !history.some(({ value }) => Number(value) < 0);
 }
 
-/** Finds a stored sum that is missing or `null`, which is how JSON writes `NaN`. */
+/**
+ * Finds a stored sum that is missing or `null`, which is how JSON writes `NaN`.
+ */
 function findStoredNull(accesses: readonly Access[]): FaultyUpdate | undefined {
   const write = accesses.find(({ isStored, value }) =>
     isStored && (value === undefined || value === null)

@@ -1,4 +1,7 @@
-/** Finds a node that acknowledged an addition to a counter although its `cas` had failed. */
+/**
+ * Finds a node that acknowledged an addition to a counter although its `cas`
+ * had failed.
+ */
 import type { HistoryEntry } from "../../../checkers/history.ts";
 import type { Subject } from "../../messages/subject.ts";
 import {
@@ -11,7 +14,9 @@ import {
 import { type FaultyUpdate, toFaultyUpdate } from "./misuse.ts";
 import { areEquivalent } from "./versions.ts";
 
-/** The number of conflicts that are examined. Each takes a pass over the run. */
+/**
+ * The number of conflicts that are examined. Each takes a pass over the run.
+ */
 const MAX_CONFLICTS = 1000;
 
 /**
@@ -50,7 +55,10 @@ export function findIgnoredConflict(
   return undefined;
 }
 
-/** Whether a node acknowledged an addition without storing anything after a conflict. */
+/**
+ * Whether a node acknowledged an addition without storing anything after a
+ * conflict.
+ */
 function isLostAfter(
   conflict: Access,
   addition: HistoryEntry,

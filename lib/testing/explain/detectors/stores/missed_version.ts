@@ -1,6 +1,6 @@
 /**
- * Decides whether an overwrite or a stale read explains a failed check. Many are
- * harmless, so the missed version must fit the problem's keys and values.
+ * Decides whether an overwrite or a stale read explains a failed check. Many
+ * are harmless, so the missed version must fit the problem's keys and values.
  */
 import type { TracedMessage } from "../../messages/message.ts";
 import { contains, isCollection } from "../../messages/relevance.ts";
@@ -25,7 +25,10 @@ export interface MissedVersion {
   actual: unknown;
 }
 
-/** Whether a missed version can explain a problem with a set, a log, a register or an id. */
+/**
+ * Whether a missed version can explain a problem with a set, a log, a register
+ * or an id.
+ */
 export function explainsProblem(
   miss: MissedVersion,
   subject: Subject,

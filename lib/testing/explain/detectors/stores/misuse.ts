@@ -1,4 +1,7 @@
-/** The ways to misuse a key-value store, with the evidence that each is sure to have. */
+/**
+ * The ways to misuse a key-value store, with the evidence that each is sure to
+ * have.
+ */
 import type { TracedMessage } from "../../messages/message.ts";
 import type { StoreCause } from "../cause.ts";
 import type { Access } from "./accesses.ts";
@@ -9,7 +12,9 @@ type StoredVersion = NonNullable<StoreCause["latest"]>;
 /** A node replaced a value that it didn't know. */
 export interface Overwrite extends StoreCause {
   kind: "overwrite";
-  /** The last message, if any, is the reply in which the node saw another value. */
+  /**
+   * The last message, if any, is the reply in which the node saw another value.
+   */
   messages: readonly [
     write: TracedMessage,
     replacedWrite: TracedMessage,

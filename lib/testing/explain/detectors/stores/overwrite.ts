@@ -1,6 +1,7 @@
 /**
  * Finds a lost update in a key-value store: a node replaced a value that it
- * didn't know. Typically, two nodes read 5, one writes 6, and the other writes 7.
+ * didn't know. Typically, two nodes read 5, one writes 6, and the other writes
+ * 7.
  */
 import { canonical } from "../../../../util/canonical.ts";
 import type { TracedFault, TracedMessage } from "../../messages/message.ts";
@@ -22,7 +23,9 @@ import {
   isAboutCounter,
 } from "./versions.ts";
 
-/** A write that follows a read later than this may have nothing to do with it. */
+/**
+ * A write that follows a read later than this may have nothing to do with it.
+ */
 const MAX_READ_AGE_MS = 1000;
 /** Matches JSON with a zero or an empty collection, as in an initial value. */
 const INITIAL_VALUE = /\b0\b|\[\]|\{\}/;
@@ -96,13 +99,16 @@ function concernsProblem(
   return explainsProblem({ request, missed: replaced.value, actual }, subject);
 }
 
-/** Returns an overwrite, unless the node knew the replaced value or lost nothing. */
+/**
+ * Returns an overwrite, unless the node knew the replaced value or lost
+ * nothing.
+ */
 function checkReplacement(
   replacement: Replacement,
   allAccesses: readonly Access[],
   subject: Subject,
 ): Overwrite | undefined {
-  const { write, replaced, lastRead } = replacement;
+  const { write, replaced } = replacement;
   const isLatest = (version: unknown) =>
     areEquivalent(version, replaced.value, subject);
 
@@ -123,12 +129,8 @@ function checkReplacement(
     return toOverwriteAfterRead(replacement, readReply);
   }
 
-  const hasOutdatedRead = lastRead !== undefined && !isLatest(lastRead.value);
-  if (
-    hasOutdatedRead && isBasedOn(lastRead, replacement, allAccesses, subject)
-  ) {
-    return toOverwriteAfterRead(replacement, lastRead.reply);
-  }
+  const basis = findEarlierBasis(replacement, allAccesses, subject);
+  if (basis) return toOverwriteAfterRead(replacement, basis.reply);
 
   // A transaction may ask for a write without a read.
   const mayBeRequested = subject.history[0]?.f === "txn";
@@ -144,7 +146,10 @@ function repeatsOwnCas({ write, replaced }: Replacement): boolean {
     areEqual(write.value, replaced.value);
 }
 
-/** Returns the reply to a read of the same key, if the write was the reaction to it. */
+/**
+ * Returns the reply to a read of the same key, if the write was the reaction to
+ * it.
+ */
 function findPromptingReply(
   { write, lastRead }: Replacement,
   subject: Subject,
@@ -152,7 +157,8 @@ function findPromptingReply(
   const { table, operations } = subject;
   const { sentMs, after } = write.request;
   // A program may receive several messages before it reacts to the first. So a
-  // read for a failed operation counts even if it is old, or not the last input.
+  // read for a failed operation counts even if it is old, or not the last
+  // input.
   const hasReadForProblem = lastRead !== undefined &&
     !isAboutCounter(subject) && isDuringAny(lastRead, operations);
   if (hasReadForProblem && lastRead.reply.arrivedMs <= sentMs) {
@@ -170,23 +176,30 @@ function findPromptingReply(
 }
 
 /**
- * Whether a write builds on an earlier read: both happened during the same
- * addition, and no node ever uses the key in the background.
+ * Returns the node's last read if it saw another value than the replaced one,
+ * and the write builds on it despite other input in between. That is assumed if
+ * both served the same addition, and no node uses the key in the background.
  */
-function isBasedOn(
-  read: Access,
-  { write, crash }: Replacement,
+function findEarlierBasis(
+  { write, replaced, lastRead, crash }: Replacement,
   allAccesses: readonly Access[],
-  { history }: Subject,
-): boolean {
-  if (crash || read.reply.arrivedMs > write.request.sentMs) return false;
-  if (!isDuringAny(write, findOpenAdditions(read, history))) return false;
-  return allAccesses
-    .filter(({ place }) => place === read.place)
-    .every((access) => isDuringAny(access, history));
+  subject: Subject,
+): Access | undefined {
+  if (lastRead === undefined || crash) return undefined;
+  if (lastRead.reply.arrivedMs > write.request.sentMs) return undefined;
+  if (areEquivalent(lastRead.value, replaced.value, subject)) return undefined;
+  const additions = findOpenAdditions(lastRead, subject.history);
+  if (!isDuringAny(write, additions)) return undefined;
+  const hasBackgroundUse = allAccesses.some((access) =>
+    access.place === write.place && !isDuringAny(access, subject.history)
+  );
+  return hasBackgroundUse ? undefined : lastRead;
 }
 
-/** Whether the node had stored or read the replaced value, and hasn't crashed since. */
+/**
+ * Whether the node had stored or read the replaced value, and hasn't crashed
+ * since.
+ */
 function knewReplacedValue(
   { write, replaced, lastRead, crash }: Replacement,
 ): boolean {
@@ -213,7 +226,10 @@ function storesCollection({ value }: Access): boolean {
   return isCollection(extractEntries(value));
 }
 
-/** Whether the node wrote without looking. If it found no value, `seen` is present but undefined. */
+/**
+ * Whether the node wrote without looking. If it found no value, `seen` is
+ * present but undefined.
+ */
 function isBlind(cause: Overwrite): boolean {
   return !("seen" in cause);
 }

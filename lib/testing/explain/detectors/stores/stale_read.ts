@@ -1,4 +1,6 @@
-/** Finds a node that relied on an old value, which seq-kv and lww-kv may return. */
+/**
+ * Finds a node that relied on an old value, which seq-kv and lww-kv may return.
+ */
 import type { HistoryEntry } from "../../../checkers/history.ts";
 import { writersOf, wrongValuesOf } from "../../messages/focus.ts";
 import { holds } from "../../messages/relevance.ts";
@@ -108,7 +110,8 @@ function chooseRemedy(
   accesses: readonly Access[],
 ): Remedy | undefined {
   if (stale.request.dest === "lww-kv") return { kind: "use-lin-kv" };
-  // A node catches up with seq-kv by storing a value that the key has never had.
+  // A node catches up with seq-kv by storing a value that the key has never
+  // had.
   const hasSynced = listPreparations(stale, operation, accesses)
     .some((access) => access.isStored && !findSource(access));
   return hasSynced ? undefined : { kind: "sync" };

@@ -8,7 +8,10 @@ import type { UnsyncedRead } from "../cause.ts";
 import { type Access, isDuring, replayStores } from "./accesses.ts";
 import { selectCounterAccesses } from "./counter_keys.ts";
 
-/** Finds a client's final read for which a node only read, and got another node's value. */
+/**
+ * Finds a client's final read for which a node only read, and got another
+ * node's value.
+ */
 export function findUnsyncedRead(
   { problem, history, table }: Subject,
 ): UnsyncedRead | undefined {

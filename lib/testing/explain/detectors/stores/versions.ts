@@ -1,7 +1,7 @@
 /**
  * Looks inside the versions of a key: the values that nodes stored under it.
- * Each program has its own format. A sum may be `5`, `{ "sum": 5, "by": "n1" }`,
- * or either of these as JSON in a string.
+ * Each program has its own format. A sum may be `5`,
+ * `{ "sum": 5, "by": "n1" }`, or either of these as JSON in a string.
  */
 import { canonical } from "../../../../util/canonical.ts";
 import { isObject } from "../../../../util/is_object.ts";
@@ -21,7 +21,9 @@ export function isAboutCounter({ problem }: Subject): boolean {
   return problem.check === "counter";
 }
 
-/** Whether two versions mean the same. For a counter, only their numbers matter. */
+/**
+ * Whether two versions mean the same. For a counter, only their numbers matter.
+ */
 export function areEquivalent(
   a: unknown,
   b: unknown,
@@ -32,7 +34,10 @@ export function areEquivalent(
     : areEqual(a, b);
 }
 
-/** Parses a version that is JSON in a string. Returns any other version as it is. */
+/**
+ * Parses a version that is JSON in a string. Returns any other version as it
+ * is.
+ */
 export function decode(version: unknown): unknown {
   if (typeof version !== "string" || isTooDeep(version)) return version;
   return orElse(() => JSON.parse(version), version);
