@@ -7,8 +7,9 @@ import { FORMS } from "./call_forms.ts";
 import { type GossipBody, GossipLink } from "./gossip_link.ts";
 import { star, type Topology } from "./topology.ts";
 
-/** The default of `maxParts`. */
-const MAX_PARTS = 1000;
+const DEFAULT_ACK_MS = 500;
+const DEFAULT_RETRY_MS = 800;
+const DEFAULT_MAX_PARTS = 1000;
 /** The delay of an acknowledgement that the peer is waiting for. */
 const URGENT_ACK_MS = 1;
 
@@ -178,9 +179,9 @@ export class Gossip<D> {
     const {
       topology = star(),
       type = "gossip",
-      ackMs = 500,
-      retryMs = 800,
-      maxParts = MAX_PARTS,
+      ackMs = DEFAULT_ACK_MS,
+      retryMs = DEFAULT_RETRY_MS,
+      maxParts = DEFAULT_MAX_PARTS,
     } = options;
     if (!Number.isSafeInteger(maxParts) || maxParts < 1) {
       throw new RangeError(
@@ -250,7 +251,8 @@ export class Gossip<D> {
   }
 
   #merge(delta: D, from: GossipLink<D> | undefined): void {
-    // Create the links first: one that finds a non-empty state sends all of it.
+    // Create the links before merging, because a new link sends the whole state
+    // unless that is empty.
     this.#ensureLinks();
     const added = this.#options.merge(delta);
     if (added === undefined) return;
@@ -290,7 +292,8 @@ export class Gossip<D> {
     const { peers, delayMs } = this.#topology(nodeId, reachable);
     checkDuration(delayMs, "delayMs");
     this.#delayMs = delayMs;
-    const all = new Set([...this.#topology(nodeId, nodeIds).peers, ...peers]);
+    const regularPeers = this.#topology(nodeId, nodeIds).peers;
+    const all = new Set([...regularPeers, ...peers]);
     for (const peer of all) this.#getOrCreateLink(peer);
     for (const [peer, link] of this.#links) {
       link.isPeer = all.has(peer);

@@ -44,7 +44,6 @@ export class QuorumCall {
   readonly #pendingRpcs = new AbortController();
   readonly #answers: Answer[] = [];
   readonly #failures: Error[] = [];
-  readonly #unasked: Iterator<string, undefined>;
   #askedCount = 0;
   #isOver = false;
   #cancelHedge: (() => void) | undefined;
@@ -56,7 +55,6 @@ export class QuorumCall {
     const { isGood = () => true, signal, ...rpcOptions } = options;
     this.#node = node;
     this.#request = request;
-    this.#unasked = Array.from(request.dests).values();
     this.#isGood = isGood;
     this.#signal = signal;
     this.#rpcOptions = rpcOptions;
@@ -75,9 +73,10 @@ export class QuorumCall {
   }
 
   #askNext(): void {
-    const { body, hedgeMs } = this.#request;
-    const { done, value: dest } = this.#unasked.next();
-    if (done || this.#isOver) return;
+    const { dests, body, hedgeMs } = this.#request;
+    if (this.#isOver || this.#askedCount === dests.length) return;
+    // The caller may change `dests` during the call. `rpc` rejects a missing id.
+    const dest = dests[this.#askedCount] as string;
     this.#askedCount++;
     if (hedgeMs !== undefined) {
       this.#cancelHedge?.();

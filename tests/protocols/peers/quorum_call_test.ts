@@ -25,3 +25,13 @@ Deno.test("QuorumCall: rejects an unknown option", () => {
     "an RPC to several nodes",
   );
 });
+
+Deno.test("QuorumCall: a hedged call also asks a node that is added to `dests` later", async () => {
+  const test = new TestNode(() => {});
+  const dests = ["n2"];
+  const request = { ...REQUEST, dests, hedgeMs: 10 };
+  void new QuorumCall(test.node, request, {}).start();
+  dests.push("n3");
+  await test.advance(10);
+  assertEquals(test.sent().map(({ dest }) => dest), ["n2", "n3"]);
+});
