@@ -63,7 +63,7 @@ const SIMULATION_OPTIONS: Checks<SimulationOptions> = {
   bytes: objectWithFields(BYTES_OPTIONS),
   faults: checkFaults,
   needs: wholeNumber(1),
-  crashes: (value, name) => checkCrashes(value ?? "all", name),
+  crashes: (value, name) => checkCrashes(value ?? "all", name), // allows `null`
   recoveryMs: checkDuration,
   workload: orFunction(checkWorkload),
   topology: oneOf(TOPOLOGY_SHAPES),

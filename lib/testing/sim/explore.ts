@@ -3,6 +3,7 @@
  * to a problem. Such an order is called a schedule.
  */
 import { Random } from "../../util/random.ts";
+import { hashState } from "./hash_state.ts";
 
 /**
  * A system in which several actions may be possible at a time. It is created anew
@@ -165,7 +166,7 @@ class BreadthFirstSearch {
     if (problem !== undefined) {
       this.result.counterexample = { schedule: [], problem };
     }
-    this.#seen.add(hash(system.state()));
+    this.#seen.add(hashState(system.state()));
   }
 
   /** Tries all schedules that are one action longer than the longest so far. */
@@ -192,7 +193,7 @@ class BreadthFirstSearch {
       if (i > 0) system = this.#recreate(schedule);
       result.counterexample = tryAction(system, action, schedule);
       if (result.counterexample !== undefined) return "stop";
-      const state = hash(system.state());
+      const state = hashState(system.state());
       if (this.#seen.has(state)) {
         result.seenAgain++;
         continue;
@@ -325,28 +326,4 @@ function toSchedule(path: Path): string[] {
     schedule.push(rest.lastAction);
   }
   return schedule.reverse();
-}
-
-const FNV_OFFSET_BASIS = 0x811c9dc5;
-const FNV_PRIME = 0x01000193;
-const MURMUR_SEED = 0x9747b28c;
-const MURMUR_MULTIPLIER = 0x5bd1e995;
-
-/**
- * Hashes a text to 53 bits, the most that a number holds exactly. It combines two
- * multiplicative hashes of 32 bits, and is not cryptographic.
- */
-function hash(text: string): number {
-  let low = FNV_OFFSET_BASIS;
-  let high = MURMUR_SEED;
-  for (let i = 0; i < text.length; i++) {
-    const unit = text.charCodeAt(i);
-    // A product carries changes only to higher bits. The shifts bring them back down.
-    low = Math.imul(low ^ unit, FNV_PRIME);
-    low ^= low >>> 15;
-    high = Math.imul(high ^ unit, MURMUR_MULTIPLIER);
-    high ^= high >>> 13;
-  }
-  const upper21Bits = high >>> 11;
-  return upper21Bits * 2 ** 32 + (low >>> 0);
 }

@@ -162,9 +162,11 @@ function checkLimits(
   }
 }
 
+type FailingRun = Pick<ShrunkSoFar, "options" | "result">;
+
 /** Tries smaller simulations, and keeps the smallest in which one check still fails. */
 class Shrinker {
-  best: { options: SimulationOptions; result: SimulationResult };
+  best: FailingRun;
   runs = 1;
   cutShort: string | undefined;
   readonly #check: string;
@@ -175,7 +177,7 @@ class Shrinker {
     check: string,
     limits: ShrinkOptions,
     startedAt: number,
-    best: Shrinker["best"],
+    best: FailingRun,
   ) {
     this.#check = check;
     this.#limits = limits;
@@ -200,7 +202,7 @@ class Shrinker {
     }
   }
 
-  /** Removes faults. Returns whether it could. */
+  /** Removes faults. Returns whether it removed any. */
   async removeFaults(): Promise<boolean> {
     const all = this.best.result.faults.map((_, index) => index);
     return await this.#reduce(
@@ -223,7 +225,7 @@ class Shrinker {
     );
   }
 
-  /** Reduces a list, if the simulation fails with all of it. Returns whether it could. */
+  /** Removes items from a list with which the run fails. Returns whether it removed any. */
   async #reduce(
     list: readonly number[],
     fails: (list: readonly number[]) => Promise<boolean>,
@@ -245,11 +247,12 @@ class Shrinker {
     this.runs++;
     const options = { ...this.best.options, ...change };
     const result = await new Simulation(options).run();
-    const isSmaller = byImportance(result)[0]?.check === this.#check &&
-      (await this.#limits.accepts?.(options) ?? true);
-    if (isSmaller) this.best = { options, result };
+    const failsSameCheck = byImportance(result)[0]?.check === this.#check;
+    let isKept = false;
+    if (failsSameCheck) isKept = await this.#limits.accepts?.(options) ?? true;
+    if (isKept) this.best = { options, result };
     this.#limits.onRun?.({ ...this.best, runs: this.runs });
-    return isSmaller;
+    return isKept;
   }
 
   /** Returns whether a limit is reached, and names it in `cutShort`. */

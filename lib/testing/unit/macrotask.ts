@@ -33,7 +33,8 @@ export function microtaskTurns(count: number): Promise<void> {
 
 /** Resolves once no microtask is left. */
 export async function nextMacrotask(): Promise<void> {
-  // Continue in a microtask: a tick that is scheduled elsewhere would run first.
+  // Enter a microtask first. If `nextTick` is called outside of one, its callback
+  // may run before the pending microtasks.
   await null;
   return new Promise((resolve) => schedule(resolve));
 }

@@ -78,7 +78,8 @@ export class ScriptedNemesis {
     const copies = network.happens("duplication") ? 2 : 1;
     return Array.from(
       { length: copies },
-      () => network.latencyUs(src, dest, false, MAX_SLOW_US) - this.#latencyUs,
+      () =>
+        network.latencyUs(src, dest, "cluster", MAX_SLOW_US) - this.#latencyUs,
     );
   }
 

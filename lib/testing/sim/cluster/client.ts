@@ -2,7 +2,6 @@
 import { isDefinite } from "../../../util/errors.ts";
 import type { Body, Message } from "../../../core/rpc/message.ts";
 import type { SendBody } from "../../../core/node/node.ts";
-import { malformedReply } from "../../maelstrom/reply_schema.ts";
 import type { Facts } from "../../checkers/facts.ts";
 import type { HistoryEntry, Operation } from "../../checkers/history.ts";
 import type { Workload, WorkloadClient } from "../../maelstrom/workload.ts";
@@ -11,6 +10,12 @@ import {
   type HandledRequest,
   type Handling,
 } from "./node_observer.ts";
+import {
+  describeLateReply,
+  describeRepeatedReply,
+  findFormatProblem,
+  type ReplyProblem,
+} from "./reply_problems.ts";
 import type { Scheduler } from "../../../util/scheduler.ts";
 
 /** The environment of a {@linkcode Client}. */
@@ -33,7 +38,7 @@ export interface ClientWorld extends Scheduler {
 
 /** An operation that a client will send. */
 export interface PlannedOperation {
-  /** Its number. */
+  /** The operation's number in the history. */
   index: number;
   /** The operation, or a function that generates it when the client is free. */
   operation: Operation | ((client: WorkloadClient) => Operation);
@@ -50,8 +55,8 @@ export interface PlannedOperation {
 }
 
 /**
- * The maximum number of consecutive follow-ups. A node that always has more to
- * say must not occupy a client forever.
+ * The maximum number of consecutive follow-ups. Without it, a client would never
+ * finish if each of a node's replies led to another follow-up.
  */
 const MAX_CHAIN = 10_000;
 
@@ -89,7 +94,8 @@ export interface ClientTimeouts {
  * under another process name, like Jepsen's.
  *
  * An operation ends as "ok", as "fail" if it certainly had no effect, or as
- * "info" if it may have had one.
+ * "info" if it may have had one. The workload may react to the result with further
+ * operations, called "follow-ups", which the client sends next.
  */
 export class Client {
   /** The client's id, such as "c1". */
@@ -188,18 +194,7 @@ export class Client {
     const { replyMs } = this.#timeouts;
     const tookMs = sentAt - request.arrivedAt;
     if (tookMs <= replyMs) return;
-    const { type, entry: { index } } = request;
-    const lateMs = Math.ceil(tookMs - replyMs);
-    const text = `${src} replied to operation ${index}, "${type}", ` +
-      `after ${Math.round(tookMs)} ms, ` +
-      `which is ${lateMs} ms after the client's timeout: ` +
-      `Maelstrom then ignores all further output of ${src}; ` +
-      `send no reply later than ${replyMs} ms after the request`;
-    this.#world.violated("late-reply", text, src, {
-      kind: "overdue-reply",
-      operations: [index],
-      type,
-    });
+    this.#report(request, describeLateReply(request, tookMs, replyMs));
   }
 
   /** Called when the handler of a request has returned nothing, or the node has called `reply`. */
@@ -236,40 +231,11 @@ export class Client {
     const isCopy = this.#world.mayRepeat &&
       request.firstReplyId === reply.msg_id;
     if (request.replyCount === 1 || isCopy) return;
-    const { index, node } = request.entry;
-    const text = `${node} replied to operation ${index} more than once`;
-    this.#world.violated("answered-once", text, node, {
-      kind: "repeated-reply",
-      operations: [index],
-      type: request.type,
-    });
+    this.#report(request, describeRepeatedReply(request));
   }
 
-  /** Reports a reply that Maelstrom's clients would reject, and returns the problem. */
-  #checkFormat({ entry, type }: SentRequest, body: Body): string | undefined {
-    const { node, index } = entry;
-    const operations = [index];
-    if (body.type !== `${type}_ok`) {
-      const text =
-        `${node} replied to operation ${index}, "${type}", with "${body.type}" instead of "${type}_ok"`;
-      const detail = `'type' must be "${type}_ok", got "${body.type}"`;
-      this.#world.violated("reply-type", text, node, {
-        kind: "malformed-reply",
-        operations,
-        type,
-        detail,
-      });
-      return text;
-    }
-    const facts = malformedReply(body, type, this.#workload.replies);
-    if (facts === undefined) return undefined;
-    const text =
-      `${node}'s reply to operation ${index}, "${type}", is malformed: ${facts.detail}`;
-    this.#world.violated("malformed-reply", text, node, {
-      ...facts,
-      operations,
-    });
-    return text;
+  #report({ entry }: SentRequest, { check, text, facts }: ReplyProblem): void {
+    this.#world.violated(check, text, entry.node, facts);
   }
 
   #sendNext(): void {
@@ -334,9 +300,10 @@ export class Client {
 
   #handleResult(request: SentRequest, body: Body): void {
     const { entry } = request;
-    const problem = this.#checkFormat(request, body);
+    const problem = findFormatProblem(request, body, this.#workload);
     if (problem !== undefined) {
-      entry.error = problem;
+      this.#report(request, problem);
+      entry.error = problem.text;
       return this.#end(request, "info");
     }
     entry.result = this.#workload.result
@@ -386,7 +353,7 @@ export class Client {
     if (!this.busy) this.#sendNext();
   }
 
-  /** Puts the operations with which the workload reacts to a result first in line. */
+  /** Queues the follow-ups of an operation ahead of all other waiting operations. */
   #planFollowUps(entry: HistoryEntry, chain: number): void {
     if (this.#workload.followUp === undefined) return;
     const { index, node, final, probe = false } = entry;

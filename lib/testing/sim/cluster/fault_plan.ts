@@ -10,10 +10,12 @@ import {
   type FaultKind,
   type FaultWindow,
   type NodeFault,
-  type PartitionShape,
   SHAPES,
 } from "../../trace/fault.ts";
 import type { SimulationOptions } from "../options.ts";
+import { majoritySize, partitionDrops } from "./partition_drops.ts";
+
+export { partitionDrops };
 
 const MAX_FAULTS_PER_KIND = 3;
 /** The latest start of a fault, as a share of the period with faults. */
@@ -21,8 +23,8 @@ const LATEST_START_SHARE = 0.9;
 /** The longest duration of a fault, as a share of the same period. */
 const MAX_LENGTH_SHARE = 0.4;
 /**
- * With wipes, faults end after this share of the period. Founding a cluster takes
- * all nodes, so they need some time together before a minority fails again.
+ * With wipes, faults end after this share of the period. Raft needs all nodes to
+ * form a cluster, so they must all be up for a while before a minority fails again.
  */
 const WIPES_SHARE = 0.65;
 
@@ -46,78 +48,6 @@ const OUTAGE_KINDS = ["crash", "pause", "partition"] as const;
 
 function draw(random: Random, { min, max }: Range): number {
   return min + random.int(max - min + 1);
-}
-
-function majoritySize(count: number): number {
-  return Math.floor(count / 2) + 1;
-}
-
-/**
- * Returns the links that a partition cuts: for each receiving node, the senders
- * that are cut off from it.
- *
- * @example
- * ```ts
- * import { partitionDrops } from "@gyre/node/sim";
- * import { assertEquals } from "@std/assert";
- *
- * assertEquals(partitionDrops("single", ["n0", "n1", "n2"]), {
- *   n0: ["n1", "n2"],
- *   n1: ["n0"],
- *   n2: ["n0"],
- * });
- * ```
- *
- * @param nodes The nodes, in the order in which the shape applies to them.
- */
-export function partitionDrops(
-  shape: PartitionShape,
-  nodes: readonly string[],
-): Record<string, string[]> {
-  const drops = new Map<string, string[]>();
-  for (const [to, node] of nodes.entries()) {
-    const cutOff = nodes.filter((_, from) =>
-      from !== to && !isLinkOpen(shape, from, to, nodes.length)
-    );
-    if (cutOff.length > 0) drops.set(node, cutOff);
-  }
-  return Object.fromEntries(drops);
-}
-
-/** Whether messages pass between two of `count` nodes, which are given by their indexes. */
-function isLinkOpen(
-  shape: PartitionShape,
-  from: number,
-  to: number,
-  count: number,
-): boolean {
-  // The nodes before this index form one side, and the rest form the other.
-  const boundary = shape === "single" ? 1 : Math.floor(count / 2);
-  const isSameSide = (to < boundary) === (from < boundary);
-  switch (shape) {
-    case "majorities-ring":
-      return isRingNeighbour(from, to, count);
-    case "one-way":
-      return isSameSide || from < boundary;
-    case "bridge":
-      return isSameSide || to === boundary || from === boundary;
-    case "apart":
-      return false;
-    default:
-      return isSameSide;
-  }
-}
-
-/**
- * In a ring, each node hears just enough neighbours to form a majority. With
- * seven nodes, those are the two after it and the one before it.
- */
-function isRingNeighbour(from: number, to: number, count: number): boolean {
-  const neighbours = majoritySize(count) - 1;
-  const stepsAhead = (from - to + count) % count;
-  const stepsBehind = count - stepsAhead;
-  return stepsAhead <= Math.ceil(neighbours / 2) ||
-    stepsBehind <= Math.floor(neighbours / 2);
 }
 
 /**
@@ -200,8 +130,9 @@ function planFault(
     case "crash":
       return planCrash(random, node, window);
     case "wipe": {
-      const crash = planCrash(random, drawTarget(random, nodes).node, window);
-      return { ...crash, wipe: true };
+      // The second draw is redundant, but known seeds depend on it.
+      const target = drawTarget(random, nodes);
+      return { ...planCrash(random, target.node, window), wipe: true };
     }
     case "pause":
       return { kind, ...window, node };
@@ -229,9 +160,10 @@ type FaultPlanOptions = Pick<
 
 /** Whether nodes may lose their disks. */
 export function hasWipes(faults: FaultPlanOptions["faults"] = []): boolean {
-  return faults.some((fault) =>
-    typeof fault === "string" ? fault === "wipe" : "wipe" in fault && fault.wipe
-  );
+  return faults.some((fault) => {
+    if (typeof fault === "string") return fault === "wipe";
+    return "wipe" in fault && fault.wipe;
+  });
 }
 
 /** The planned faults of a simulation. */

@@ -7,6 +7,13 @@ import type { Operation } from "../../checkers/history.ts";
 import type { Envelope } from "./envelope.ts";
 import type { Fault, FaultWindow } from "../../trace/fault.ts";
 import type { InFlightMessages } from "./in_flight_messages.ts";
+import {
+  affectedLinks,
+  cutsLink,
+  type Link,
+  toDrops,
+  toLinks,
+} from "./links.ts";
 import type { NodeMap } from "./node_map.ts";
 import type { NodeProcess } from "./node_process.ts";
 import type {
@@ -54,12 +61,6 @@ export interface InterventionWorld {
 /** The first `msg_id` of messages sent by interventions, far from those of the clients. */
 const FIRST_MSG_ID = 1_000_000_000;
 
-/** One direction of a connection. */
-interface Link {
-  src: string;
-  dest: string;
-}
-
 /** Applies interventions one after the other, and records their outcomes. */
 export class InterventionRunner {
   readonly #world: InterventionWorld;
@@ -73,7 +74,7 @@ export class InterventionRunner {
     interventions: readonly Intervention[],
   ) {
     this.#world = world;
-    this.#outcomes = interventions.map(upcoming);
+    this.#outcomes = interventions.map(toPendingOutcome);
   }
 
   /** The next intervention; `undefined` if there is none. */
@@ -88,7 +89,11 @@ export class InterventionRunner {
 
   /** Adds an intervention before all future ones. */
   insert(intervention: Intervention): void {
-    this.#outcomes.splice(this.#appliedCount, 0, upcoming(intervention));
+    this.#outcomes.splice(
+      this.#appliedCount,
+      0,
+      toPendingOutcome(intervention),
+    );
   }
 
   /**
@@ -97,7 +102,9 @@ export class InterventionRunner {
    * @param interventions All interventions. Those that have happened already are skipped.
    */
   replan(interventions: readonly Intervention[]): void {
-    const future = interventions.slice(this.#appliedCount).map(upcoming);
+    const future = interventions.slice(this.#appliedCount).map(
+      toPendingOutcome,
+    );
     this.#outcomes.splice(this.#appliedCount, Infinity, ...future);
   }
 
@@ -193,7 +200,7 @@ export class InterventionRunner {
       case "deliver":
       case "delay":
       case "duplicate":
-        return this.#divert(action);
+        return this.#applyToMessage(action);
       case "cut":
         return this.#cut(affectedLinks(action));
       case "mend":
@@ -219,7 +226,7 @@ export class InterventionRunner {
     }
   }
 
-  #divert({ kind, message, copy, ms = 0 }: MessageIntervention): void {
+  #applyToMessage({ kind, message, copy, ms = 0 }: MessageIntervention): void {
     const { inFlight } = this.#world;
     const found = inFlight.find(message, copy);
     if (found === undefined) {
@@ -275,7 +282,7 @@ export class InterventionRunner {
   }
 
   /**
-   * Restores a link: each partition that cuts it gives way to one that cuts
+   * Restores a link: each partition that cuts it is replaced by one that cuts
    * only its other links.
    */
   #mend(mended: Link): void {
@@ -331,33 +338,6 @@ export class InterventionRunner {
 /** Omits the times from each member of a union of faults. */
 type WithoutTimes<F> = F extends Fault ? Omit<F, keyof FaultWindow> : never;
 
-/** The links that a partition cuts: for each receiver, the senders that can't reach it. */
-type Drops = Record<string, string[]>;
-
-function upcoming(intervention: Intervention): InterventionOutcome {
+function toPendingOutcome(intervention: Intervention): InterventionOutcome {
   return { intervention, outcome: "to come" };
-}
-
-function affectedLinks({ src, dest, oneWay }: LinkIntervention): Link[] {
-  return oneWay ? [{ src, dest }] : [{ src, dest }, { src: dest, dest: src }];
-}
-
-function cutsLink(fault: Fault, { src, dest }: Link): boolean {
-  return fault.kind === "partition" &&
-    fault.drops?.[dest]?.includes(src) === true;
-}
-
-function toDrops(links: readonly Link[]): Drops {
-  const drops: Drops = {};
-  for (const { src, dest } of links) {
-    drops[dest] ??= [];
-    drops[dest].push(src);
-  }
-  return drops;
-}
-
-function toLinks(drops: Drops = {}): Link[] {
-  return Object.entries(drops).flatMap(([dest, senders]) =>
-    senders.map((src) => ({ src, dest }))
-  );
 }

@@ -38,7 +38,10 @@ export class LineEncoder {
   readonly #random: Random;
   readonly #maxLineBytes: number;
   readonly #usesCrlf: boolean;
-  /** The first line gets no mark and no padding, because the stream's own mark may precede it. */
+  /**
+   * The first line gets no byte order mark and no padding, because the stream
+   * may already start with such a mark.
+   */
   #isFirstLine = true;
 
   constructor(random: Random, maxLineBytes: number) {
@@ -57,6 +60,7 @@ export class LineEncoder {
     this.#isFirstLine = false;
     if (!isPadded && !endsWithReturn) return content;
 
+    // Padding takes a valid line exactly to the limit, and a garbled one beyond it.
     const excess = envelope.garbled
       ? 1 + this.#random.int(this.#maxLineBytes)
       : 0;

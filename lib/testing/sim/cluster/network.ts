@@ -20,6 +20,9 @@ export interface NetworkOptions {
   clientLatency?: Latency;
 }
 
+/** A message goes to or from a "client", or stays in the "cluster" of nodes and services. */
+export type Route = "client" | "cluster";
+
 /** The default latency between nodes, and between nodes and services. */
 export const DEFAULT_LATENCY: Latency = {
   distribution: "exponential",
@@ -67,7 +70,7 @@ export class Network {
 
   /**
    * Decides whether a kind of fault affects a message. Each active fault of
-   * that kind has its chance.
+   * that kind is tried with its own probability.
    */
   happens(kind: MessageFault["kind"]): boolean {
     for (const fault of this.#faults) {
@@ -91,16 +94,15 @@ export class Network {
   /**
    * Returns a random latency of a message, in µs.
    *
-   * @param involvesClient Whether the sender or the receiver is a client.
    * @param maxSlowUs The highest latency that slow links may cause, in µs.
    */
   latencyUs(
     src: string,
     dest: string,
-    involvesClient: boolean,
+    route: Route,
     maxSlowUs: number,
   ): number {
-    const latency = involvesClient ? this.#clientLatency : this.#latency;
+    const latency = route === "client" ? this.#clientLatency : this.#latency;
     let us = drawLatencyUs(latency, this.#random);
     if (this.#faults.size === 0) return us;
     const maxUs = Math.max(us, maxSlowUs);
@@ -109,7 +111,7 @@ export class Network {
         us = Math.min(us * fault.factor, maxUs);
       }
     }
-    if (!involvesClient && this.happens("reordering")) {
+    if (route === "cluster" && this.happens("reordering")) {
       const meanUs = Math.max(
         MIN_REORDERING_MEAN_US,
         this.#latency.meanMs * 1000,

@@ -1,7 +1,5 @@
 /** A simulated process that runs a node. */
 import type { LogFacts } from "../../../core/node/log_facts.ts";
-import { decode } from "../../../core/rpc/message.ts";
-import { idOf } from "../../../core/node/hooks.ts";
 import type {
   AnyNode,
   LogLevel,
@@ -9,16 +7,15 @@ import type {
   Transport,
 } from "../../../core/node/node.ts";
 import { MemoryJournal } from "../../../protocols/raft/journal.ts";
-import { type Clock, MAX_DELAY_MS } from "../../../util/clock.ts";
-import { type Deferred, deferred } from "../../../util/deferred.ts";
+import type { Clock } from "../../../util/clock.ts";
 import type { Scheduler } from "../../../util/scheduler.ts";
 import type { Invariant } from "../../checkers/invariants.ts";
-import { mayAnswer, type ObservedRpc } from "../../checkers/observed_rpc.ts";
 import type { Envelope } from "./envelope.ts";
 import type { NodeSnapshot } from "./node_snapshot.ts";
 import type { NodeObserver } from "./node_observer.ts";
-import { nextReapTime } from "./observed_node.ts";
-import { runOnPipes } from "./piped_node.ts";
+import { LineIo } from "./line_io.ts";
+import { PipeIo } from "./pipe_io.ts";
+import type { ProcessIo } from "./process_io.ts";
 import type { FullBytesOptions } from "./bytes_options.ts";
 import { ENDINGS, Pipes } from "./pipes.ts";
 import type { PipesWorld } from "./pipes_world.ts";
@@ -30,11 +27,11 @@ import {
   ProcessObserver,
 } from "./process_observer.ts";
 import { ProcessTimers } from "./process_timers.ts";
+import { ProcessTurns } from "./process_turns.ts";
+import { snapshotNode } from "./snapshot_node.ts";
 
 /** The probability that a crash asks a process with pipes to end, instead of killing it. */
 const GRACEFUL_CRASH_PROBABILITY = 0.75;
-/** The probability that a timer goes first if input is waiting as well. */
-const TIMER_FIRST_PROBABILITY = 0.5;
 
 /** The environment of a simulated process. */
 export interface ProcessWorld extends ObserverWorld, Scheduler {
@@ -81,9 +78,9 @@ export class NodeProcess implements ObservedProcess {
   readonly id: string;
   /** The number of times that the process has started. */
   incarnation = 0;
-  /** The time it takes for a message, in ms. */
+  /** The time that handling a message takes, in ms. */
   messageMs = 0;
-  /** The time it takes for an RPC's callback, in ms. */
+  /** The time that an RPC's callback takes, in ms. */
   callbackMs = 0;
   /** The probability that an RPC's callback throws. */
   throwProbability = 0;
@@ -99,32 +96,17 @@ export class NodeProcess implements ObservedProcess {
   readonly clock: ProcessClock;
   /** The timers of this incarnation. */
   timers: ProcessTimers = new ProcessTimers();
-  /** Takes the next turn. It is public so that a snapshot can recognize it in the event queue. */
-  readonly wakeEvent: () => void = () => {
-    this.#wakeAtUs = Infinity;
-    this.#takeTurn();
-  };
+  /** Decides when the node runs, and can pause it. */
+  readonly turns: ProcessTurns;
   readonly #world: ProcessWorld;
   readonly #options: ProcessOptions;
   #node: AnyNode | undefined;
   readonly #observer: ProcessObserver;
-  /** The unread messages of a process without pipes. */
-  #input: Envelope[] = [];
+  /** The input while the process has no pipes. */
+  readonly #lines: LineIo;
   #pipes: Pipes | undefined;
-  /**
-   * Before RPCs time out, a node "catches up": it reads all waiting input, which
-   * may hold their replies. Without pipes, this promise tells it when it is done.
-   */
-  #caughtUp: Deferred<void> | undefined;
-  #isCatchingUp = false;
-  #isPaused = false;
-  #wasPaused = false;
-  /** The last time on the node's clock at which a pause, other work or backpressure delayed it. */
-  #heldUpUntilUs = -Infinity;
-  /** The time of the scheduled turn; `Infinity` if there is none. */
-  #wakeAtUs = Infinity;
-  #cancelWake: (() => void) | undefined;
-  /** Returns the data of {@linkcode SimulatedProcess.show}. */
+  #io: ProcessIo;
+  /** Returns the data that the user adds to snapshots. */
   #show: (() => unknown) | undefined;
 
   /** Creates a process that is down until {@linkcode NodeProcess.start} is called. */
@@ -134,6 +116,15 @@ export class NodeProcess implements ObservedProcess {
     this.id = options.id;
     this.clock = new ProcessClock(() => world.nowUs());
     this.#observer = new ProcessObserver(world, this, options);
+    this.turns = new ProcessTurns({
+      world,
+      process: this,
+      observer: this.#observer,
+      random: options.random,
+      onStart: () => world.startTurn(this),
+    });
+    this.#lines = new LineIo(this.turns);
+    this.#io = this.#lines;
   }
 
   // ---- State ----
@@ -143,21 +134,17 @@ export class NodeProcess implements ObservedProcess {
     return this.#node;
   }
 
+  /** The current input and output. A process that is down has no pipes. */
+  get io(): ProcessIo {
+    return this.#io;
+  }
+
   /** Whether the process is paused. */
   get isPaused(): boolean {
-    return this.#isPaused;
+    return this.turns.isPaused;
   }
 
-  /** Whether the process has been paused since it last started. */
-  get wasPaused(): boolean {
-    return this.#wasPaused;
-  }
-
-  /**
-   * Adds data to the node's snapshots.
-   *
-   * @param fn Returns the data.
-   */
+  /** Adds the result of a function to the node's snapshots. */
   show(fn: () => unknown): void {
     this.#show = fn;
   }
@@ -171,63 +158,21 @@ export class NodeProcess implements ObservedProcess {
       clockMs: this.clock.nowMs,
       clockRate: this.clock.rate,
       wallOffsetMs: this.wallOffsetMs,
-      unread: this.#pipes?.stdin.unreadLines ?? this.#input.length,
-      ...this.#snapshotNode(),
+      unread: this.#io.unreadLines,
+      ...snapshotNode(this.#node, this.#show),
       ...this.#observer.snapshotRpcs(),
     };
   }
 
   get #state(): NodeSnapshot["state"] {
     if (this.#node === undefined) return "down";
-    if (this.#isPaused) return "paused";
+    if (this.isPaused) return "paused";
     return this.messageMs > 0 || this.callbackMs > 0 ? "slow" : "up";
-  }
-
-  /** Returns the fields of a snapshot that only a running node has. */
-  #snapshotNode(): Partial<NodeSnapshot> {
-    if (this.#node === undefined) return {};
-    const fields: Partial<NodeSnapshot> = { stats: this.#node.stats() };
-    const reapsAtMs = nextReapTime(this.#node);
-    if (reapsAtMs !== Infinity) fields.reapsAtMs = reapsAtMs;
-    return { ...fields, ...this.#readShownData() };
-  }
-
-  #readShownData(): Pick<NodeSnapshot, "shown" | "shownError"> {
-    if (this.#show === undefined) return {};
-    try {
-      return { shown: structuredClone(this.#show()) };
-    } catch (error) {
-      return { shownError: String(error) };
-    }
-  }
-
-  /** Whether a process with pipes is looking for unread replies, before RPCs time out. */
-  get isCatchingUp(): boolean {
-    return this.#isCatchingUp;
-  }
-
-  /** Whether expired RPCs wait until all input has been read, with or without pipes. */
-  get isReapWaiting(): boolean {
-    return this.#caughtUp !== undefined || this.#isCatchingUp;
-  }
-
-  /** Whether some output is unwritten. */
-  get isWriting(): boolean {
-    return this.#pipes?.isWriting ?? false;
   }
 
   /** Returns the last time at which something kept the process from running, in ms on its clock. */
   heldUpUntilMs(): number {
-    if (this.#pipes?.hasBackpressure) this.#markHeldUp();
-    return this.#heldUpUntilUs / 1000;
-  }
-
-  /** Whether the reply to an RPC has arrived but is unread. */
-  hasUnreadReply(rpc: ObservedRpc): boolean {
-    if (this.#pipes) return this.#pipes.stdin.holdsReplyTo(rpc);
-    return this.#input.some(({ message }) =>
-      message?.body.in_reply_to === rpc.id && mayAnswer(rpc, message.src)
-    );
+    return this.turns.heldUpUntilMs();
   }
 
   /** Whether messages can arrive. */
@@ -246,8 +191,7 @@ export class NodeProcess implements ObservedProcess {
     this.#observer.started(firstMsgId);
     this.timers = new ProcessTimers();
     this.#show = undefined;
-    this.#caughtUp = undefined;
-    this.#isCatchingUp = false;
+    this.#lines.abandonWait();
     this.clock.restart();
     const nodeOptions = this.#createNodeOptions(firstMsgId);
     this.#node = this.#options.create(nodeOptions, this.#observer);
@@ -272,7 +216,7 @@ export class NodeProcess implements ObservedProcess {
    */
   stop(last: Envelope): void {
     if (this.#pipes === undefined || !this.isListening) return;
-    this.resume();
+    this.turns.resume();
     const { stdin } = this.#pipes;
     const ending = this.#options.random.pick(ENDINGS);
     if (ending === "end of input") stdin.deliver(last, "unterminated");
@@ -292,7 +236,7 @@ export class NodeProcess implements ObservedProcess {
    * paused or needs more time.
    */
   checkEndedIfOverdue(): void {
-    if (!this.#isPaused && this.#pipes?.isOverdue) this.checkEnded();
+    if (!this.isPaused && this.#pipes?.isOverdue) this.checkEnded();
   }
 
   /** Ends the process at once. Its memory, input and timers are lost. */
@@ -303,27 +247,10 @@ export class NodeProcess implements ObservedProcess {
     this.#node = undefined;
     this.#pipes?.kill();
     this.#pipes = undefined;
-    this.#isPaused = false;
-    this.#wasPaused = false;
-    this.#input = [];
+    this.#io = this.#lines;
+    this.#lines.clear();
+    this.turns.forgetPauses();
     this.timers = new ProcessTimers();
-  }
-
-  /** Pauses the process, like a garbage collection or SIGSTOP. */
-  pause(): void {
-    this.#isPaused = true;
-    this.#wasPaused = true;
-  }
-
-  /** Resumes the process. */
-  resume(): void {
-    if (!this.#isPaused) return;
-    this.#isPaused = false;
-    if (this.#observer.oracle.due) {
-      this.#world.happened("pause across a deadline");
-    }
-    this.#markHeldUp();
-    this.#scheduleTurn();
   }
 
   /**
@@ -334,9 +261,7 @@ export class NodeProcess implements ObservedProcess {
   setRate(rate: number): void {
     this.clock.rate = rate;
     // The next timer is now due at another simulated time, possibly a later one.
-    this.#cancelWake?.();
-    this.#wakeAtUs = Infinity;
-    this.#scheduleTurn();
+    this.turns.reschedule();
   }
 
   /** Returns the time of the wall clock, in ms. Faults may set it back. */
@@ -344,7 +269,7 @@ export class NodeProcess implements ObservedProcess {
     return this.clock.nowMs + this.wallOffsetMs;
   }
 
-  // ---- Calls of the engine ----
+  // ---- Input and turns ----
 
   /**
    * Adds a line to the process's input.
@@ -355,12 +280,12 @@ export class NodeProcess implements ObservedProcess {
     if (!this.isListening) return;
     if (this.#pipes) {
       this.#pipes.stdin.deliver(this.#withArrivalTime(envelope));
-    } else if (this.#isFree()) {
-      this.#input.push(envelope);
-      this.#takeTurn();
+    } else if (this.turns.isFree) {
+      this.#lines.push(envelope);
+      this.turns.take();
     } else {
-      this.#input.push(this.#withArrivalTime(envelope));
-      this.#scheduleTurn();
+      this.#lines.push(this.#withArrivalTime(envelope));
+      this.turns.schedule();
     }
   }
 
@@ -371,18 +296,15 @@ export class NodeProcess implements ObservedProcess {
   /** Ends a turn: checks its results, and schedules the next one. */
   endTurn(): void {
     if (this.#node === undefined) return;
-    if (this.#input.length === 0 && this.#caughtUp !== undefined) {
-      this.#markHeldUp();
-      this.#caughtUp.resolve();
-      this.#caughtUp = undefined;
-      this.#startAsyncTurn(); // for the code that awaits this promise
+    if (this.#lines.resumeIfDrained()) {
+      this.turns.markHeldUp();
+      this.turns.startAsync(); // the node continues in a microtask
       return;
     }
-    this.clock.endTurn();
-    if (this.#hasBacklog() || !this.#isFree()) this.#markHeldUp();
+    this.turns.end();
     this.#observer.turnEnded(this.#node);
     this.#pipes?.checkIdle();
-    this.#scheduleTurn();
+    this.turns.schedule();
   }
 
   /** Whether async handlers or other async work of the node is unfinished. */
@@ -440,7 +362,7 @@ export class NodeProcess implements ObservedProcess {
       now: () => this.clock.nowMs,
       setTimer: (fn, delayMs) =>
         incarnation === this.incarnation
-          ? this.#setTimer(fn, delayMs)
+          ? this.turns.setTimer(fn, delayMs)
           : () => {},
     };
   }
@@ -452,21 +374,16 @@ export class NodeProcess implements ObservedProcess {
     const world = this.#createPipesWorld(isAlive);
     const pipes = new Pipes(world, random, bytes, stallsUntilUs);
     this.#pipes = pipes;
-    const exited = runOnPipes(node, pipes, {
+    const io = new PipeIo(pipes, {
       observer: this.#observer,
+      turns: this.turns,
       isAlive,
-      read: (envelope) => this.#read(node, envelope),
-      startCatchingUp: () => {
-        this.#isCatchingUp = true;
-      },
-      stopCatchingUp: () => {
-        this.#isCatchingUp = false;
-      },
     });
-    exited.then((code) => {
+    this.#io = io;
+    io.run(node).then((code) => {
       if (isAlive()) this.#handleExit(code, pipes);
     });
-    this.#startAsyncTurn();
+    this.turns.startAsync();
   }
 
   #createPipesWorld(isAlive: () => boolean): PipesWorld {
@@ -479,7 +396,7 @@ export class NodeProcess implements ObservedProcess {
         return world.schedule(world.nowUs() + delayUs, fn);
       },
       wake: () => {
-        if (isAlive()) this.#scheduleTurn();
+        if (isAlive()) this.turns.schedule();
       },
       send: (envelope) => world.send(envelope),
       transferred: (direction, count) =>
@@ -507,146 +424,12 @@ export class NodeProcess implements ObservedProcess {
       },
       caughtUp: () => {
         this.#observer.oracle.waitsForInput();
-        if (this.#input.length === 0) return undefined;
-        this.#caughtUp ??= deferred();
-        return this.#caughtUp.promise;
+        return this.#lines.waitUntilDrained();
       },
     };
   }
 
-  #setTimer(fn: () => void, delayMs: number): () => void {
-    if (!Number.isInteger(delayMs) || delayMs < 0 || delayMs > MAX_DELAY_MS) {
-      this.#violated(
-        "in-proportion",
-        `the node set a timer with an invalid delay: ${delayMs}`,
-      );
-    }
-    const { nowUs } = this.clock;
-    const cancel = this.timers.set(fn, nowUs, delayMs * 1000);
-    this.#scheduleTurn();
-    return cancel;
-  }
-
-  // ---- Turns ----
-
-  #isFree(): boolean {
-    return !this.#isPaused && this.clock.isFree;
-  }
-
-  /** Whether there is something to do besides the node's timers. */
-  #hasIo(): boolean {
-    return this.#pipes ? this.#pipes.canStep : this.#input.length > 0;
-  }
-
-  /** Whether the process is behind with its input. */
-  #hasBacklog(): boolean {
-    if (this.#pipes === undefined) return this.#input.length > 0;
-    return this.#pipes.isReading || this.#pipes.hasBackpressure;
-  }
-
-  /** Records that the process is delayed now, which excuses a timeout that fires late. */
-  #markHeldUp(): void {
-    this.#heldUpUntilUs = this.clock.nowUs;
-  }
-
-  /** Schedules the next turn, unless an earlier one is scheduled. */
-  #scheduleTurn(): void {
-    if (this.#node === undefined || this.#isPaused) return;
-    const at = this.#nextTurnUs();
-    if (at >= this.#wakeAtUs) return;
-    this.#cancelWake?.();
-    this.#wakeAtUs = at;
-    this.#cancelWake = this.#world.schedule(at, this.wakeEvent);
-  }
-
-  #nextTurnUs(): number {
-    if (this.#hasIo()) return this.clock.nextTurnUs;
-    const due = this.timers.nextTime;
-    return due === Infinity ? Infinity : this.clock.whenShows(due);
-  }
-
-  #takeTurn(): void {
-    if (this.#node === undefined || this.#isPaused) return;
-    if (!this.#isFree()) return this.#scheduleTurn();
-    // This turn may write the output that has kept the process from reading.
-    if (this.#pipes?.hasBackpressure) this.#markHeldUp();
-    if (this.#isTimerNext()) this.#fireTimer();
-    else if (this.#hasIo()) this.#handleIo(this.#node);
-    else this.#scheduleTurn();
-  }
-
-  /** Decides whether this turn fires a timer. */
-  #isTimerNext(): boolean {
-    if (this.timers.nextTime > this.clock.nowUs) return false;
-    // In a real process, a line that was read reaches the node in a microtask.
-    if (this.#pipes?.hasLineForNode) return false;
-    return !this.#hasIo() ||
-      this.#options.random.chance(TIMER_FIRST_PROBABILITY);
-  }
-
-  #handleIo(node: AnyNode): void {
-    const envelope = this.#input.shift();
-    if (envelope) {
-      this.#world.startTurn(this);
-      this.#read(node, envelope);
-    } else if (this.#pipes) {
-      this.#startAsyncTurn();
-      this.#pipes.step();
-    }
-  }
-
-  /** Starts a turn that lasts until no microtask is left. */
-  #startAsyncTurn(): void {
-    this.#world.startTurn(this);
-    this.#world.continueTurn();
-  }
-
-  /** Passes a line to the node, and tells the observer about it. */
-  #read(node: AnyNode, envelope: Envelope): void {
-    const { line, number, message, garbled, readableAt } = envelope;
-    this.clock.compute(this.messageMs);
-    // The envelope of a reply always has the parsed message.
-    if (message?.body.in_reply_to !== undefined) {
-      this.#observer.oracle.arrived(message, number);
-    }
-    const isInvalid = garbled && line !== ""; // a node ignores empty lines
-    if (isInvalid) {
-      this.#observer.oracle.invalid();
-    } else if (idOf(node) === undefined && message?.body.type !== "init") {
-      this.#world.happened("request before init");
-    }
-    try {
-      node.receive(line, readableAt);
-    } catch (error) {
-      const invariant = isMessage(line) ? "failures-contained" : "bad-input";
-      this.#violated(invariant, `the node threw ${error} at ${line}`);
-    }
-  }
-
-  #fireTimer(): void {
-    this.#world.startTurn(this);
-    this.#observer.timerFires();
-    const timer = this.timers.take();
-    try {
-      timer();
-    } catch (error) {
-      this.#violated(
-        "failures-contained",
-        `a timer of the node threw ${error}`,
-      );
-    }
-  }
-
   #violated(invariant: Invariant, text: string): void {
     this.#world.violated(invariant, text, this.id);
-  }
-}
-
-function isMessage(line: string): boolean {
-  try {
-    decode(line);
-    return true;
-  } catch {
-    return false;
   }
 }

@@ -22,7 +22,7 @@ export class ProcessClock {
     this.#worldNowUs = worldNowUs;
   }
 
-  /** The speed: 1 is correct. */
+  /** The speed relative to simulated time. At 2, the clock runs twice as fast. */
   get rate(): number {
     return this.#rate;
   }
@@ -48,8 +48,8 @@ export class ProcessClock {
   }
 
   /**
-   * The time at which a message that comes now arrives, in ms. It is earlier
-   * than `nowMs` while the process is busy.
+   * The timestamp for a message that arrives now, in ms. While the process is
+   * busy, it is earlier than `nowMs`, which has jumped to the end of the work.
    */
   get arrivalMs(): number {
     const passedUs = (this.#worldNowUs() - this.#sinceUs) * this.#rate;

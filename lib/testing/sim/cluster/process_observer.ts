@@ -7,6 +7,7 @@ import type {
 import { NODE_DEFAULTS } from "../../../core/node/options.ts";
 import { ErrorCode, RpcError } from "../../../util/errors.ts";
 import { isThenable } from "../../../util/guard.ts";
+import { isTooDeep, TOO_DEEP } from "../../../util/json_depth.ts";
 import type { Random } from "../../../util/random.ts";
 import { type Invariant, RpcOracle } from "../../checkers/invariants.ts";
 import type { ObservedRpc } from "../../checkers/observed_rpc.ts";
@@ -28,9 +29,9 @@ import type {
   TimerKind,
 } from "./node_observer.ts";
 import type { ProcessClock } from "./process_clock.ts";
+import type { ProcessIo } from "./process_io.ts";
 import type { ProcessTimers } from "./process_timers.ts";
 import { UnfinishedWork } from "./unfinished_work.ts";
-import { isTooDeep, TOO_DEEP } from "../../../util/json_depth.ts";
 
 /** The environment of a {@linkcode ProcessObserver}. */
 export interface ObserverWorld {
@@ -70,22 +71,18 @@ export interface ObservedProcess {
   readonly clock: ProcessClock;
   /** The timers of this incarnation. */
   readonly timers: ProcessTimers;
-  /** The time it takes for an RPC's callback, in ms. */
+  /** The time that handling a message takes, in ms. */
+  readonly messageMs: number;
+  /** The time that an RPC's callback takes, in ms. */
   readonly callbackMs: number;
   /** The probability that an RPC's callback throws. */
   readonly throwProbability: number;
   /** Whether the simulation is ending. Periodic work no longer runs then. */
   readonly isWindingDown: boolean;
-  /** Whether a process with pipes is looking for unread replies, before RPCs time out. */
-  readonly isCatchingUp: boolean;
-  /** Whether expired RPCs wait until all input has been read, with or without pipes. */
-  readonly isReapWaiting: boolean;
-  /** Whether some output is unwritten. */
-  readonly isWriting: boolean;
+  /** The input and output. */
+  readonly io: ProcessIo;
   /** Returns the last time at which something kept the process from running, in ms on its clock. */
   heldUpUntilMs(): number;
-  /** Whether the reply to an RPC has arrived but is unread. */
-  hasUnreadReply(rpc: ObservedRpc): boolean;
 }
 
 /** Options of a {@linkcode ProcessObserver}. */
@@ -180,12 +177,12 @@ export class ProcessObserver implements NodeObserver {
 
   /** Called when a turn starts with a timer. */
   timerFires(): void {
-    this.#isReaperTurn = true;
+    this.#isReaperTurn = true; // `timerDue` resets this if the timer is the user's
   }
 
   /** Compares the node with the oracle at the end of a turn. */
   turnEnded(node: AnyNode): void {
-    const hasReaped = this.#isReaperTurn && !this.#process.isReapWaiting;
+    const hasReaped = this.#isReaperTurn && !this.#process.io.isReapWaiting;
     this.#oracle.turnEnded(node, hasReaped);
     this.#isReaperTurn = false;
   }
@@ -292,11 +289,14 @@ export class ProcessObserver implements NodeObserver {
     };
   }
 
-  /** A node may refuse an RPC as "temporarily unavailable" only if its table or output is full. */
+  /**
+   * A node may refuse an RPC as "temporarily unavailable" only if it has too many
+   * pending RPCs, or if its output is full.
+   */
   rpcRefused(error: unknown): void {
     const { full: isTableFull, pending } = this.#oracle;
     const isJustified = isTableFull || this.#wasRefusedByFault ||
-      this.#process.isWriting;
+      this.#process.io.isWriting;
     this.#wasRefusedByFault = false;
     if (!isTemporarilyUnavailable(error)) return;
     if (isTableFull) this.#world.happened("full table");
@@ -357,8 +357,8 @@ export class ProcessObserver implements NodeObserver {
       timers: () => process.timers.size,
       slices: () => process.timers.immediate,
       periodic: () => this.#timerCounts.every + this.#timerCounts.after,
-      waitsInInput: (rpc) => process.hasUnreadReply(rpc),
-      catchingUp: () => process.isCatchingUp,
+      waitsInInput: (rpc) => process.io.hasUnreadReply(rpc),
+      catchingUp: () => process.io.isCatchingUp,
       heldUpUntil: () => process.heldUpUntilMs(),
       happened: (event) => this.#world.happened(event),
       violated: (invariant, text) => this.#violated(invariant, text),

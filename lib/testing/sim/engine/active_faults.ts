@@ -62,7 +62,7 @@ export class ActiveFaults {
     recorder.event("fault", { fault: number, ...details });
     network.begin(fault);
     if (fault.kind === "crash") this.#crash(fault);
-    else if (fault.kind === "pause") processes.get(fault.node)?.pause();
+    else if (fault.kind === "pause") processes.get(fault.node)?.turns.pause();
     else this.#adjustProcesses();
     scheduler.at(Math.max(scheduler.us, until * 1000), () => this.end(fault));
   }
@@ -78,7 +78,7 @@ export class ActiveFaults {
     if (fault.kind === "crash" && !this.#isActive("crash", fault.node)) {
       this.#restart(fault.node);
     } else if (fault.kind === "pause" && !this.#isActive("pause", fault.node)) {
-      processes.get(fault.node)?.resume();
+      processes.get(fault.node)?.turns.resume();
     } else {
       this.#adjustProcesses();
     }

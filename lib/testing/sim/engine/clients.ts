@@ -12,11 +12,11 @@ import type { HistoryEntry, Operation } from "../../checkers/history.ts";
 import { Client, type ClientTimeouts } from "../cluster/client.ts";
 import { type Envelope, seal } from "../cluster/envelope.ts";
 import { DEFAULT_LATENCY } from "../cluster/network.ts";
-import { NodeMap } from "../cluster/node_map.ts";
-import { Recovery, type StuckNode } from "../cluster/recovery.ts";
+import type { Recovery, StuckNode } from "../cluster/recovery.ts";
 import type { Workload } from "../../maelstrom/workload.ts";
 import { OperationPlanner, type Target } from "./operation_planner.ts";
 import type { SharedParts } from "./parts.ts";
+import { planRecovery } from "./plan_recovery.ts";
 
 /** The pause before a final operation that a node has refused is sent again. */
 const FINAL_RETRY_MS = FINAL_PATIENCE_MS / FINAL_REPEATS;
@@ -52,7 +52,7 @@ export class Clients {
   /** The number of the next operation. */
   #nextIndex = 0;
   /** The number of operations of the load that have not ended. */
-  #unfinished = 0;
+  #unfinishedLoad = 0;
   #recovery: Recovery | undefined;
   /** The number of times that each final operation has been repeated, by node and request. */
   readonly #repeats: Map<string, number> = new Map();
@@ -80,7 +80,7 @@ export class Clients {
   get areSendingLoad(): boolean {
     if (!this.#areStarted) return false;
     const { scheduler, options } = this.#parts;
-    return scheduler.us < options.durationMs * 1000 || this.#unfinished > 0;
+    return scheduler.us < options.durationMs * 1000 || this.#unfinishedLoad > 0;
   }
 
   /** Starts the clients. */
@@ -106,7 +106,7 @@ export class Clients {
    * @param node The node's id.
    */
   ask(client: string, node: string, operation: Operation): void {
-    this.#unfinished++;
+    this.#unfinishedLoad++;
     this.getOrCreate(client).ask({
       index: this.#nextIndex++,
       operation,
@@ -128,8 +128,12 @@ export class Clients {
     const parts = { ...this.#parts, workload, targets, random };
     new OperationPlanner(parts).scheduleFrom(0);
     this.#nextIndex = operations;
-    this.#unfinished = onlyOperations?.length ?? operations;
-    this.#planRecovery(workload);
+    this.#unfinishedLoad = onlyOperations?.length ?? operations;
+    this.#recovery = planRecovery({
+      ...this.#parts,
+      createClient: () => this.#createNext(),
+      nextIndex: () => this.#nextIndex++,
+    });
     const finalUs = (durationMs + recoveryMs + quietMs) * 1000;
     const askFinal = () => this.#askFinal(workload, loadClients);
     this.#onceIdle(loadClients, finalUs, askFinal);
@@ -159,6 +163,7 @@ export class Clients {
     return this.#create(clientId(this.#clients.size));
   }
 
+  /** A reply is too late only once Maelstrom would have removed the client, if it ever does. */
   #timeouts(workload: Workload): ClientTimeouts {
     const { network, clientTimeoutMs } = this.#parts.options;
     const { meanMs } = network?.latency ?? DEFAULT_LATENCY;
@@ -178,8 +183,8 @@ export class Clients {
         schedule: (us, fn) => scheduler.schedule(us, fn),
         request: (message) => send(seal(message)),
         recorded: (entry) => this.#record(entry),
-        numberFollowUp: ({ final, probe }) => {
-          if (!final && !probe) this.#unfinished++;
+        numberFollowUp: (entry) => {
+          if (isLoad(entry)) this.#unfinishedLoad++;
           return this.#nextIndex++;
         },
         incarnation: (node) => processes.require(node).incarnation,
@@ -202,9 +207,10 @@ export class Clients {
       return recorder.rawEvent("invoke", formatInvocation(entry));
     }
     recorder.rawEvent("complete", formatCompletion(entry));
+    const isFollowUp = entry.follows !== undefined;
     if (entry.final) this.#repeatIfRefused(entry);
-    else if (!entry.probe) this.#unfinished--;
-    else if (entry.follows === undefined) this.#recovery?.ended(entry);
+    else if (isLoad(entry)) this.#unfinishedLoad--;
+    else if (!isFollowUp) this.#recovery?.ended(entry);
   }
 
   /** Repeats a refused final operation after a pause, and postpones the simulation's end for it. */
@@ -226,60 +232,6 @@ export class Clients {
       client.ask({ index, operation, node, final: true, probe: true });
     });
     this.#keepRunningWhileBusy([client], endUs);
-  }
-
-  /** Plans probes of the healthy nodes after the faults, until they make progress. */
-  #planRecovery(workload: Workload): void {
-    const { options, scheduler, nodeIds, healthy, recoveryMs } = this.#parts;
-    const probe = workload.probe?.bind(workload);
-    if (probe === undefined || recoveryMs === 0) return;
-    const fromMs = options.durationMs;
-    const window = { at: fromMs, until: fromMs + recoveryMs };
-    const probed = nodeIds.filter((node) => healthy.includes(node));
-    const clients = new NodeMap<Client>();
-    for (const node of probed) clients.set(node, this.#createNext());
-    const recovery = new Recovery(
-      {
-        after: (ms, fn) => scheduler.at(scheduler.us + ms * 1000, fn),
-        ask: (node, operation) =>
-          clients.require(node).ask({
-            index: this.#nextIndex++,
-            operation,
-            node,
-            final: false,
-            probe: true,
-          }),
-      },
-      probed,
-      (node, attempt) => {
-        const uniqueNumber = nodeIds.indexOf(node) + attempt * nodeIds.length;
-        return probe(node, uniqueNumber);
-      },
-    );
-    this.#recovery = recovery;
-    // Wait one microsecond, so that the faults that end at this time have ended.
-    scheduler.at(window.at * 1000 + 1, () => {
-      recovery.begin({
-        away: this.#unreachableNodes(),
-        count: nodeIds.length,
-        ...window,
-      });
-    });
-    scheduler.at(window.until * 1000, () => recovery.end());
-  }
-
-  /**
-   * Returns the unhealthy nodes that are down, paused or cut off now. Shrinking
-   * may have removed the faults of the others.
-   */
-  #unreachableNodes(): string[] {
-    const { nodeIds, healthy, network, processes } = this.#parts;
-    return nodeIds.filter((id) => {
-      if (healthy.includes(id)) return false;
-      const { isListening, isPaused } = processes.require(id);
-      if (!isListening || isPaused) return true;
-      return healthy.some((peer) => network.separates(id, peer));
-    });
   }
 
   /** Sends the final operations to every node. The simulation lasts until they have ended. */
@@ -314,6 +266,10 @@ export class Clients {
       this.#onceIdle(clients, atUs + laterUs, fn);
     });
   }
+}
+
+function isLoad({ final, probe }: HistoryEntry): boolean {
+  return !final && !probe;
 }
 
 /** Returns "c1" for the index 0, and so on. */

@@ -143,8 +143,9 @@ export class Delivery {
   #drawLatencyUs({ src, dest }: Envelope): number {
     const { network, scheduler, clients } = this.#parts;
     const involvesClient = clients.has(src) || clients.has(dest);
+    const route = involvesClient ? "client" : "cluster";
     const maxSlowUs = this.#recoveredAtUs - scheduler.us;
-    return network.latencyUs(src, dest, involvesClient, maxSlowUs);
+    return network.latencyUs(src, dest, route, maxSlowUs);
   }
 
   #measure(src: string, dest: string): void {
@@ -161,6 +162,7 @@ export class Delivery {
     const { network, processes } = this.#parts;
     const isReply = message?.body.in_reply_to !== undefined;
     if (!isReply || !processes.has(dest) || !network.happens("stray")) return;
+    // The sender must differ from the real one, even if a service is named "nobody".
     const wrongSender = message.src === NOBODY ? "no one" : NOBODY;
     const stray = seal({ ...message, src: wrongSender });
     this.#record(stray);
@@ -255,7 +257,8 @@ export class Delivery {
     if (result === undefined) return;
     if (STORED.test(result.type)) this.hasStored = true;
     const reply: Body = { ...result };
-    if (body.msg_id !== undefined) reply.in_reply_to = body.msg_id;
+    if (body.msg_id === undefined) delete reply.in_reply_to;
+    else reply.in_reply_to = body.msg_id;
     this.send(seal({ src: dest, dest: src, body: reply }));
   }
 }

@@ -108,11 +108,7 @@ export class Engine {
       plannedFaults: plan.faults,
     });
 
-    const { interventions } = options;
-    if (interventions !== undefined) {
-      for (const action of interventions) this.checkIntervention(action);
-      this.loop.interventions = this.#createInterventionRunner(interventions);
-    }
+    if (options.interventions) this.#setInterventions(options.interventions);
   }
 
   /** The result; `undefined` until the simulation has ended. */
@@ -120,7 +116,7 @@ export class Engine {
     return this.#result;
   }
 
-  /** Whether a node has answered its first requests since it last started. */
+  /** Whether a node has answered `init` and any other set-up request since it last started. */
   hasAnswered(node: string): boolean {
     return this.#setUp.isReady(node);
   }
@@ -200,13 +196,18 @@ export class Engine {
         failed: (text, node, facts) =>
           recorder.violated("set-up", text, node, facts),
         after: (us, fn) => scheduler.schedule(scheduler.us + us, fn),
-        wasPaused: (node) => processes.require(node).wasPaused,
+        wasPaused: (node) => processes.require(node).turns.wasPaused,
       },
       nodeIds,
       workload?.prepare?.(topology(options.topology, nodeIds)),
       // A node that has lost its disk can't know that it has run before.
       hasWipes(options.faults) ? { restarted: false } : {},
     );
+  }
+
+  #setInterventions(interventions: readonly Intervention[]): void {
+    for (const action of interventions) this.checkIntervention(action);
+    this.loop.interventions = this.#createInterventionRunner(interventions);
   }
 
   #createInterventionRunner(
@@ -275,6 +276,7 @@ export class Engine {
     this.#setUp.started(id);
   }
 
+  /** Continues while no other simulation runs, and creates the result at the end. */
   async #continueAlone(limit: StepLimit | undefined): Promise<void> {
     if (this.#result !== undefined) return;
     await this.#simulate(limit);
@@ -294,7 +296,8 @@ export class Engine {
   /** Runs all phases, or until the limit is reached. */
   async #simulate(limit?: StepLimit): Promise<void> {
     this.#plan();
-    await nextMacrotask(); // no real event can happen from here on
+    // From here on, real timers and I/O can't interrupt the run.
+    await nextMacrotask();
     while (!this.isOver) {
       const stop = await this.loop.run(limit);
       if (stop === "limit") return;

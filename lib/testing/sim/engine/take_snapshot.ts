@@ -59,8 +59,8 @@ function identifyEvent(
   if (copy) {
     return { kind: "message", message: copy.envelope.number, copy: copy.index };
   }
-  for (const { id, wakeEvent } of parts.processes.values()) {
-    if (wakeEvent === event) return { kind: "node", node: id };
+  for (const { id, turns } of parts.processes.values()) {
+    if (turns.wakeEvent === event) return { kind: "node", node: id };
   }
   for (const { id, timeoutEvent } of clients.all) {
     if (timeoutEvent === event) return { kind: "client", client: id };

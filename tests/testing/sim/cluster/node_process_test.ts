@@ -35,9 +35,9 @@ Deno.test("NodeProcess: a crash loses the input, the timers, the RPCs and the pa
   const test = await TestProcess.start();
   const { process } = test;
   test.rpc();
-  process.pause();
+  process.turns.pause();
   await test.deliver({ type: "before" });
-  assertEquals([process.snapshot().unread, process.wasPaused], [1, true]);
+  assertEquals([process.snapshot().unread, process.turns.wasPaused], [1, true]);
   process.crash();
   process.crash();
   await test.deliver({ type: "after" });
@@ -54,7 +54,7 @@ Deno.test("NodeProcess: a crash loses the input, the timers, the RPCs and the pa
   });
   assertEquals([
     process.isPaused,
-    process.wasPaused,
+    process.turns.wasPaused,
     process.timers.size,
     process.drainsInMs,
   ], [false, false, 0, 0]);
@@ -98,7 +98,7 @@ Deno.test("NodeProcess: a reply that arrives during a pause beats the RPC's time
   for (const test of [plain, (await startOnPipes()).test]) {
     const { process } = test;
     const reply = test.node.rpc("n1", { type: "ask" }, { timeoutMs: 10 });
-    process.pause();
+    process.turns.pause();
     process.arrive(envelope("junk", { garbled: true }));
     await test.deliver({ type: "ask_ok", in_reply_to: 1 });
     const rpcs = [
@@ -106,18 +106,22 @@ Deno.test("NodeProcess: a reply that arrives during a pause beats the RPC's time
       pendingRpc(2, "n1"),
       pendingRpc(1, "n2"),
     ];
-    assertEquals(rpcs.map((rpc) => process.hasUnreadReply(rpc)), [
+    assertEquals(rpcs.map((rpc) => process.io.hasUnreadReply(rpc)), [
       true,
       false,
       false,
     ]);
     await test.advance(20);
-    process.resume();
+    process.turns.resume();
     assertEquals([process.heldUpUntilMs(), test.rareEvents], [20, [
       "pause across a deadline",
     ]]);
     await test.advance(100);
-    assertEquals([(await reply).type, process.isReapWaiting, test.violations], [
+    assertEquals([
+      (await reply).type,
+      process.io.isReapWaiting,
+      test.violations,
+    ], [
       "ask_ok",
       false,
       [],
@@ -128,18 +132,18 @@ Deno.test("NodeProcess: a reply that arrives during a pause beats the RPC's time
 Deno.test("NodeProcess: is held up by work and by pauses, but not while it keeps up", async () => {
   const test = await TestProcess.start();
   const { process } = test;
-  process.resume();
+  process.turns.resume();
   assertEquals([
     process.heldUpUntilMs(),
-    process.isWriting,
-    process.isCatchingUp,
+    process.io.isWriting,
+    process.io.isCatchingUp,
   ], [-Infinity, false, false]);
   process.messageMs = 3;
   await test.deliver({ type: "a" });
   await test.advance(10);
   assertEquals(process.heldUpUntilMs(), 3);
-  process.pause();
-  process.resume();
+  process.turns.pause();
+  process.turns.resume();
   assertEquals([process.heldUpUntilMs(), test.rareEvents], [10, []]);
 });
 
@@ -194,7 +198,7 @@ Deno.test("NodeProcess: the user's `onReap` still gets its reports", async () =>
 Deno.test("NodeProcess: on pipes, `stop` ends even a paused process in each way", async () => {
   for (const ending of ENDINGS) {
     const { test, process, endBy } = await startOnPipes();
-    process.pause();
+    process.turns.pause();
     endBy(ending);
     process.stop(LAST);
     process.stop(LAST);
@@ -220,10 +224,10 @@ Deno.test("NodeProcess: on pipes, a process that doesn't end is reported once it
   process.crash();
   process.checkEndedIfOverdue();
   await test.advance(4000);
-  process.pause();
+  process.turns.pause();
   process.checkEndedIfOverdue();
   assertEquals(test.violations, []);
-  process.resume();
+  process.turns.resume();
   process.checkEndedIfOverdue();
   assertEquals(test.violations, [
     'every-line: the process did not end after "SIGTERM"',
@@ -247,12 +251,15 @@ Deno.test("NodeProcess: on pipes, a timeout waits while the process looks for in
   const reply = test.node.rpc("n1", { type: "ask" }, { timeoutMs: 10 }).catch(
     () => "timeout",
   );
-  assert(process.isWriting);
+  assert(process.io.isWriting);
   await test.advance(0);
   test.time.runTo(10_000); // fires the timer, but doesn't end its turn
-  assertEquals([process.isCatchingUp, process.isReapWaiting], [true, true]);
+  assertEquals([process.io.isCatchingUp, process.io.isReapWaiting], [
+    true,
+    true,
+  ]);
   await test.advance(48);
-  assertEquals([process.isCatchingUp, await reply, test.violations], [
+  assertEquals([process.io.isCatchingUp, await reply, test.violations], [
     false,
     "timeout",
     [],

@@ -19,7 +19,7 @@ Deno.test("ProcessObserver: a snapshot has the share of each timeout that is lef
     left: 0.75,
   }]);
   assertEquals(reapsAtMs, 10);
-  test.process.pause();
+  test.process.turns.pause();
   await test.advance(20);
   assertEquals(test.process.snapshot().pending[0]?.left, 0);
 });

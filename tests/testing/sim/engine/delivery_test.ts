@@ -111,3 +111,21 @@ Deno.test("delivery: counts corrupted messages", async () => {
     1,
   );
 });
+
+Deno.test("delivery: a service's answer to a message without a `msg_id` has no `in_reply_to`", async () => {
+  const { simulation, n0 } = await idleRun({
+    services: () => ({
+      custom: {
+        handle: ({ body }) => {
+          delete body.msg_id;
+          return { type: "news", in_reply_to: 7 };
+        },
+      },
+    }),
+  });
+  const bodies: unknown[] = [];
+  n0.on("news", ({ body }) => void bodies.push(body));
+  n0.send("custom", { type: "request" });
+  await simulation.run();
+  assertEquals(bodies, [{ type: "news" }]);
+});

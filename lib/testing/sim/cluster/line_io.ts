@@ -1,0 +1,88 @@
+/** The input of a simulated process that has no pipes. */
+import type { AnyNode } from "../../../core/node/node.ts";
+import { type Deferred, deferred } from "../../../util/deferred.ts";
+import { mayAnswer, type ObservedRpc } from "../../checkers/observed_rpc.ts";
+import type { Envelope } from "./envelope.ts";
+import type { ProcessIo } from "./process_io.ts";
+import type { ProcessTurns } from "./process_turns.ts";
+
+/**
+ * Passes messages to a node as whole lines, one per turn. The node's own messages
+ * go straight to the network, so no output is ever buffered.
+ */
+export class LineIo implements ProcessIo {
+  readonly hasBackpressure = false;
+  readonly hasLineForNode = false;
+  readonly isWriting = false;
+  readonly isCatchingUp = false;
+  readonly #turns: ProcessTurns;
+  #unread: Envelope[] = [];
+  /** Present while the node waits for all input to be read. */
+  #drained: Deferred<void> | undefined;
+
+  constructor(turns: ProcessTurns) {
+    this.#turns = turns;
+  }
+
+  get unreadLines(): number {
+    return this.#unread.length;
+  }
+
+  get canStep(): boolean {
+    return this.#unread.length > 0;
+  }
+
+  get hasBacklog(): boolean {
+    return this.canStep;
+  }
+
+  get isReapWaiting(): boolean {
+    return this.#drained !== undefined;
+  }
+
+  hasUnreadReply(rpc: ObservedRpc): boolean {
+    return this.#unread.some(({ message }) =>
+      message?.body.in_reply_to === rpc.id && mayAnswer(rpc, message.src)
+    );
+  }
+
+  step(node: AnyNode): void {
+    const envelope = this.#unread.shift();
+    if (envelope === undefined) return;
+    this.#turns.start();
+    this.#turns.passLine(node, envelope);
+  }
+
+  /** Adds a line to the input. */
+  push(envelope: Envelope): void {
+    this.#unread.push(envelope);
+  }
+
+  /** Discards the unread lines. */
+  clear(): void {
+    this.#unread = [];
+  }
+
+  /**
+   * Waits until all input has been read, or returns `undefined` if there is none.
+   * A node calls this before RPCs time out, because their replies may be unread.
+   */
+  waitUntilDrained(): Promise<void> | undefined {
+    if (this.#unread.length === 0) return undefined;
+    this.#drained ??= deferred();
+    return this.#drained.promise;
+  }
+
+  /** Resumes a waiting node if all input has been read. Returns whether it did. */
+  resumeIfDrained(): boolean {
+    if (this.#unread.length > 0 || this.#drained === undefined) return false;
+    this.#drained.resolve();
+    this.#drained = undefined;
+    return true;
+  }
+
+  /** Forgets a waiting node, which then never resumes. */
+  abandonWait(): void {
+    this.#drained = undefined;
+  }
+}

@@ -1,0 +1,137 @@
+/** Runs a node on simulated pipes, with the code that reads stdin and writes stdout. */
+import type { AnyNode, Transport } from "../../../core/node/node.ts";
+import { pipe } from "../../../core/stdio/pipe.ts";
+import type { ServedNode } from "../../../core/stdio/pipe_parts.ts";
+import type { ObservedRpc } from "../../checkers/observed_rpc.ts";
+import type { Pipes } from "./pipes.ts";
+import type { ProcessObserver } from "./process_observer.ts";
+import type { ProcessIo } from "./process_io.ts";
+import type { ProcessTurns } from "./process_turns.ts";
+
+/** The parts of a process that a {@linkcode PipeIo} needs. */
+export interface PipedProcess {
+  /** Checks the node. Its `oracle` predicts the node's RPCs and counters. */
+  readonly observer: ProcessObserver;
+  /** Runs the node's code, one message or timer at a time. */
+  readonly turns: ProcessTurns;
+  /** Whether the process still runs on these pipes. */
+  isAlive(): boolean;
+}
+
+/** The input and output of a process on pipes, from one start until it ends. */
+export class PipeIo implements ProcessIo {
+  readonly #pipes: Pipes;
+  readonly #process: PipedProcess;
+  /** Whether the process is looking for unread replies, before RPCs time out. */
+  #isCatchingUp = false;
+
+  constructor(pipes: Pipes, process: PipedProcess) {
+    this.#pipes = pipes;
+    this.#process = process;
+  }
+
+  get unreadLines(): number {
+    return this.#pipes.stdin.unreadLines;
+  }
+
+  get hasBacklog(): boolean {
+    return this.#pipes.isReading || this.#pipes.hasBackpressure;
+  }
+
+  get canStep(): boolean {
+    return this.#pipes.canStep;
+  }
+
+  get hasBackpressure(): boolean {
+    return this.#pipes.hasBackpressure;
+  }
+
+  get hasLineForNode(): boolean {
+    return this.#pipes.hasLineForNode;
+  }
+
+  get isWriting(): boolean {
+    return this.#pipes.isWriting;
+  }
+
+  get isCatchingUp(): boolean {
+    return this.#isCatchingUp;
+  }
+
+  get isReapWaiting(): boolean {
+    return this.#isCatchingUp;
+  }
+
+  hasUnreadReply(rpc: ObservedRpc): boolean {
+    return this.#pipes.stdin.holdsReplyTo(rpc);
+  }
+
+  step(): void {
+    this.#process.turns.startAsync();
+    this.#pipes.step();
+  }
+
+  /** Runs a node until it ends, and resolves with the exit code. */
+  run(node: AnyNode): Promise<number> {
+    const pipes = this.#pipes;
+    const process = this.#process;
+    const served: ServedNode = {
+      connect: (transport) => node.connect(this.#observeTransport(transport)),
+      // The envelope has the exact time of arrival, so the process's estimate is ignored.
+      receive: (line) => {
+        if (!process.isAlive()) return;
+        const envelope = pipes.stdin.checkReceived(line);
+        if (envelope) process.turns.passLine(node, { ...envelope, line });
+      },
+      reject: (start, error) => {
+        if (!process.isAlive()) return;
+        pipes.stdin.checkSkipped(start);
+        process.observer.oracle.invalid();
+        node.reject(start, error);
+      },
+      close: (graceMs) => node.close(graceMs),
+      stats: () => node.stats(),
+      now: () => node.now(),
+    };
+    const { runtime } = pipes;
+    const { lines, ...limits } = pipes.createServeOptions();
+    const settings = { ...limits, runtime, log: () => {} };
+    return pipe(runtime.stdin, lines, served, runtime.stdout, settings);
+  }
+
+  /** Wraps the real transport, so that the simulation can refuse and check the node's messages. */
+  #observeTransport(transport: Transport): Transport {
+    const { observer, isAlive } = this.#process;
+    const { sendReply, caughtUp } = transport;
+    if (sendReply === undefined || caughtUp === undefined) {
+      throw new TypeError(
+        "a transport on pipes needs 'sendReply' and 'caughtUp'",
+      );
+    }
+    const countDropped = () => transport.droppedReplies ?? 0;
+    const send = (line: string, write: () => void, expiresAt?: number) => {
+      if (!isAlive()) return;
+      observer.throwIfRefused(line);
+      write();
+      const envelope = observer.readSentLine(line);
+      if (envelope) this.#pipes.expectOutput(envelope, expiresAt);
+    };
+    this.#pipes.trackDroppedReplies(countDropped);
+    return {
+      send: (line) => send(line, () => transport.send(line)),
+      sendReply: (line, expiresAt) =>
+        send(line, () => sendReply.call(transport, line, expiresAt), expiresAt),
+      get droppedReplies() {
+        return countDropped();
+      },
+      caughtUp: (lateMs) => {
+        observer.oracle.waitsForInput();
+        const inputRead = caughtUp.call(transport, lateMs);
+        this.#isCatchingUp = inputRead !== undefined;
+        return inputRead?.then(() => {
+          this.#isCatchingUp = false;
+        });
+      },
+    };
+  }
+}

@@ -1,0 +1,237 @@
+/** Decides when a simulated process runs, and what it does next. */
+import { decode } from "../../../core/rpc/message.ts";
+import { idOf } from "../../../core/node/hooks.ts";
+import type { AnyNode } from "../../../core/node/node.ts";
+import { MAX_DELAY_MS } from "../../../util/clock.ts";
+import type { Random } from "../../../util/random.ts";
+import type { Scheduler } from "../../../util/scheduler.ts";
+import type { Invariant } from "../../checkers/invariants.ts";
+import type { Envelope } from "./envelope.ts";
+import type {
+  ObservedProcess,
+  ObserverWorld,
+  ProcessObserver,
+} from "./process_observer.ts";
+
+/** The probability that a timer goes first if input is waiting as well. */
+const TIMER_FIRST_PROBABILITY = 0.5;
+
+/** Options of {@linkcode ProcessTurns}. */
+export interface TurnOptions {
+  world: ObserverWorld & Scheduler;
+  process: ObservedProcess;
+  /** Checks the node. Its `oracle` predicts the node's RPCs and counters. */
+  observer: ProcessObserver;
+  /** Chooses between a timer and input if both are ready. */
+  random: Random;
+  /** Tells the simulation that a turn has started. */
+  onStart: () => void;
+}
+
+/**
+ * The event loop of a simulated process. In each "turn", the process fires one
+ * timer or does one step of I/O. It takes no turn while it is down, paused, or
+ * still busy with the previous one.
+ */
+export class ProcessTurns {
+  /** Takes the next turn. It is public so that a snapshot can recognize it in the event queue. */
+  readonly wakeEvent: () => void = () => {
+    this.#wakeAtUs = Infinity;
+    this.take();
+  };
+  readonly #world: TurnOptions["world"];
+  readonly #process: ObservedProcess;
+  readonly #observer: ProcessObserver;
+  readonly #random: Random;
+  readonly #onStart: () => void;
+  #isPaused = false;
+  #wasPaused = false;
+  /** The last time on the node's clock at which a pause, other work or backpressure delayed it. */
+  #heldUpUntilUs = -Infinity;
+  /** The time of the scheduled turn; `Infinity` if there is none. */
+  #wakeAtUs = Infinity;
+  #cancelWake: (() => void) | undefined;
+
+  constructor({ world, process, observer, random, onStart }: TurnOptions) {
+    this.#world = world;
+    this.#process = process;
+    this.#observer = observer;
+    this.#random = random;
+    this.#onStart = onStart;
+  }
+
+  /** Whether the process is paused. */
+  get isPaused(): boolean {
+    return this.#isPaused;
+  }
+
+  /** Whether the process has been paused since it last started. */
+  get wasPaused(): boolean {
+    return this.#wasPaused;
+  }
+
+  /** Whether the process is neither paused nor busy. */
+  get isFree(): boolean {
+    return !this.#isPaused && this.#process.clock.isFree;
+  }
+
+  /** Pauses the process, like a garbage collection or SIGSTOP. */
+  pause(): void {
+    this.#isPaused = true;
+    this.#wasPaused = true;
+  }
+
+  /** Resumes the process. */
+  resume(): void {
+    if (!this.#isPaused) return;
+    this.#isPaused = false;
+    if (this.#observer.oracle.due) {
+      this.#world.happened("pause across a deadline");
+    }
+    this.markHeldUp();
+    this.schedule();
+  }
+
+  /** Clears the pause of a process that has ended. */
+  forgetPauses(): void {
+    this.#isPaused = false;
+    this.#wasPaused = false;
+  }
+
+  /** Returns the last time at which something kept the process from running, in ms on its clock. */
+  heldUpUntilMs(): number {
+    if (this.#process.io.hasBackpressure) this.markHeldUp();
+    return this.#heldUpUntilUs / 1000;
+  }
+
+  /** Records that the process is delayed now, which excuses a timeout that fires late. */
+  markHeldUp(): void {
+    this.#heldUpUntilUs = this.#process.clock.nowUs;
+  }
+
+  /** Schedules the next turn, unless an earlier one is scheduled. */
+  schedule(): void {
+    if (this.#process.node === undefined || this.#isPaused) return;
+    const at = this.#nextTurnUs();
+    if (at >= this.#wakeAtUs) return;
+    this.#cancelWake?.();
+    this.#wakeAtUs = at;
+    this.#cancelWake = this.#world.schedule(at, this.wakeEvent);
+  }
+
+  /** Schedules the next turn anew, even if that makes it later. */
+  reschedule(): void {
+    this.#cancelWake?.();
+    this.#wakeAtUs = Infinity;
+    this.schedule();
+  }
+
+  /** Sets a timer of the node, and returns a function that cancels it. */
+  setTimer(fn: () => void, delayMs: number): () => void {
+    if (!Number.isInteger(delayMs) || delayMs < 0 || delayMs > MAX_DELAY_MS) {
+      this.#violated(
+        "in-proportion",
+        `the node set a timer with an invalid delay: ${delayMs}`,
+      );
+    }
+    const { nowUs } = this.#process.clock;
+    const cancel = this.#process.timers.set(fn, nowUs, delayMs * 1000);
+    this.schedule();
+    return cancel;
+  }
+
+  /** Takes a turn now, or schedules one if the process is busy or has nothing to do yet. */
+  take(): void {
+    const { node, io } = this.#process;
+    if (node === undefined || this.#isPaused) return;
+    if (!this.isFree) return this.schedule();
+    // This turn may write the output that has kept the process from reading.
+    if (io.hasBackpressure) this.markHeldUp();
+    if (this.#isTimerNext()) this.#fireTimer();
+    else if (io.canStep) io.step(node);
+    else this.schedule();
+  }
+
+  /** Starts a turn. */
+  start(): void {
+    this.#onStart();
+  }
+
+  /** Starts a turn that lasts until no microtask is left. */
+  startAsync(): void {
+    this.start();
+    this.#world.continueTurn();
+  }
+
+  /** Ends a turn. The process stays busy for the time that its work has taken. */
+  end(): void {
+    const { clock, io } = this.#process;
+    clock.endTurn();
+    if (io.hasBacklog || !this.isFree) this.markHeldUp();
+  }
+
+  /** Passes a line to the node, and tells the observer about it. */
+  passLine(node: AnyNode, envelope: Envelope): void {
+    const { line, number, message, garbled, readableAt } = envelope;
+    this.#process.clock.compute(this.#process.messageMs);
+    // The envelope of a reply always has the parsed message.
+    if (message?.body.in_reply_to !== undefined) {
+      this.#observer.oracle.arrived(message, number);
+    }
+    const isInvalid = garbled && line !== ""; // a node ignores empty lines
+    if (isInvalid) {
+      this.#observer.oracle.invalid();
+    } else if (idOf(node) === undefined && message?.body.type !== "init") {
+      this.#world.happened("request before init");
+    }
+    try {
+      node.receive(line, readableAt);
+    } catch (error) {
+      const invariant = isMessage(line) ? "failures-contained" : "bad-input";
+      this.#violated(invariant, `the node threw ${error} at ${line}`);
+    }
+  }
+
+  #nextTurnUs(): number {
+    const { clock, timers, io } = this.#process;
+    if (io.canStep) return clock.nextTurnUs;
+    const due = timers.nextTime;
+    return due === Infinity ? Infinity : clock.whenShows(due);
+  }
+
+  /** Decides whether this turn fires a timer. */
+  #isTimerNext(): boolean {
+    const { clock, timers, io } = this.#process;
+    if (timers.nextTime > clock.nowUs) return false;
+    // In a real process, a line that was read reaches the node in a microtask.
+    if (io.hasLineForNode) return false;
+    return !io.canStep || this.#random.chance(TIMER_FIRST_PROBABILITY);
+  }
+
+  #fireTimer(): void {
+    this.start();
+    this.#observer.timerFires();
+    const timer = this.#process.timers.take();
+    try {
+      timer();
+    } catch (error) {
+      this.#violated(
+        "failures-contained",
+        `a timer of the node threw ${error}`,
+      );
+    }
+  }
+
+  #violated(invariant: Invariant, text: string): void {
+    this.#world.violated(invariant, text, this.#process.id);
+  }
+}
+
+function isMessage(line: string): boolean {
+  try {
+    decode(line);
+    return true;
+  } catch {
+    return false;
+  }
+}
