@@ -21,6 +21,7 @@ import {
   translate,
 } from "./svg.ts";
 
+/** The width of a line, and the size of its arrowhead. */
 const NORMAL_SIZES = { stroke: 1.3, head: 6 };
 const DENSE_SIZES = { stroke: 1, head: 5 };
 /**
@@ -28,7 +29,8 @@ const DENSE_SIZES = { stroke: 1, head: 5 };
  */
 const LOSS_DISTANCE = 14;
 /**
- * A message in flight covers this share of its way, and descends by this much.
+ * The arrow of a message that is still in flight when the trace ends covers
+ * `share` of the distance to its receiver, and drops by `descent`.
  */
 const IN_FLIGHT = { share: 0.45, descent: 8 };
 /** The leftward bulge of a node's message to itself. */
@@ -86,6 +88,7 @@ export function referToArrowhead(colour: string): string {
   return `url(#${toArrowheadId(colour)})`;
 }
 
+/** Turns "#1f6fb4" into "a1f6fb4", as an XML id can't start with a digit. */
 function toArrowheadId(colour: string): string {
   return colour.replace("#", "a");
 }

@@ -34,8 +34,8 @@ const MIN_LABELLED_GAP = 100;
  */
 const INDENT = { wide: 80, narrow: 30 };
 /**
- * The clearance at the right edge: after a label, or before the place of a
- * further lane.
+ * The right edge of the diagram lies at least this far beyond the last label.
+ * It may also lie this far short of a full gap after the last lane.
  */
 const EDGE_CLEARANCE = 10;
 /** With more messages than this, arrows are smaller and have no labels. */
@@ -48,7 +48,7 @@ interface StyledMessage extends MessageStyle {
   toX: number;
 }
 
-/** One copy of a message. */
+/** The arrow of a message. A duplicated message has one for each copy. */
 export interface Arrow extends StyledMessage {
   fromY: number;
   toY: number;
@@ -148,8 +148,8 @@ function styleMessages(
 }
 
 /**
- * Returns the length of the longest label, allowing for a reply to each kind of
- * message.
+ * Returns the length of the longest label. For each kind of message, such as
+ * "read", the label of its reply, "read_ok", counts too.
  */
 function measureLongestText(
   messages: Iterable<StyledMessage>,

@@ -1,7 +1,7 @@
 /**
  * Places the events of a diagram on its vertical axis. Time is not to scale:
- * each event gets the height that it needs, and a pause adds only a little.
- * All sizes are in px.
+ * each event gets the height that it needs, and the idle time between two
+ * events adds only a little. All sizes are in px.
  */
 import type { KnownEvent } from "../trace/known_event.ts";
 import { announce, wrapBanner } from "./banner_text.ts";
@@ -19,10 +19,11 @@ const LABEL_ROOM = 4;
 /** The start or the end of an RPC takes only a part of a row. */
 const RPC_EVENTS_PER_ROW = 3;
 /**
- * A pause gets one more row whenever its duration has doubled this many times.
+ * Idle time is drawn on a logarithmic scale: it gets one more row whenever it
+ * has doubled this many times.
  */
 const DOUBLINGS_PER_ROW = 3;
-const MAX_PAUSE_ROWS = 3;
+const MAX_IDLE_ROWS = 3;
 
 /** The properties of a diagram that are known before its events are placed. */
 export interface Frame {
@@ -62,12 +63,13 @@ export function placeRows(
   let previousMs: number | undefined;
   const rows: Row[] = [];
   for (const [index, event] of events.entries()) {
-    if ("m" in event && !excerpt.messages.has(event.m)) continue;
+    const isHiddenMessage = "m" in event && !excerpt.messages.has(event.m);
+    if (isHiddenMessage) continue;
     const part = locate(index, excerpt);
     const height = part === "inside" ? measureEvent(event, frame) : 0;
     if (height > 0) {
-      const pauseMs = previousMs === undefined ? 0 : event.t - previousMs;
-      y += measurePause(pauseMs, frame) + height;
+      const idleMs = previousMs === undefined ? 0 : event.t - previousMs;
+      y += measureIdleTime(idleMs, frame) + height;
       previousMs = event.t;
     }
     const padding = index > excerpt.last ? BOTTOM_PADDING : 0;
@@ -85,10 +87,10 @@ function rowHeightOf({ isDense }: Frame): number {
   return isDense ? DENSE_ROW_HEIGHT : ROW_HEIGHT;
 }
 
-function measurePause(pauseMs: number, frame: Frame): number {
+function measureIdleTime(idleMs: number, frame: Frame): number {
   const rowHeight = rowHeightOf(frame);
-  const height = rowHeight * Math.log2(1 + pauseMs) / DOUBLINGS_PER_ROW;
-  return Math.min(height, MAX_PAUSE_ROWS * rowHeight);
+  const height = rowHeight * Math.log2(1 + idleMs) / DOUBLINGS_PER_ROW;
+  return Math.min(height, MAX_IDLE_ROWS * rowHeight);
 }
 
 function measureEvent(event: KnownEvent, frame: Frame): number {
@@ -108,8 +110,7 @@ function measureEvent(event: KnownEvent, frame: Frame): number {
     case "fault":
       return measureBanner(announce(event), frame);
     case "violation":
-      // Half a line more, so that it doesn't cover the time of the event
-      // before.
+      // The extra half line keeps the banner clear of the previous time label.
       return measureBanner(announce(event), frame) + LINE_HEIGHT / 2;
     default:
       return 0;

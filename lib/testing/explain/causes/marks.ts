@@ -13,7 +13,7 @@ interface MarkDetails extends Pick<Mark, "alike"> {
 
 /**
  * Returns a list with the mark for a message, or an empty list if there is no
- * message.
+ * message. Callers can thus spread the result without a check.
  */
 export function mark(
   message: TracedMessage | undefined,
@@ -41,8 +41,9 @@ export function markReceipt(subject: Subject): Mark[] {
 }
 
 /**
- * Returns the numbers of a message's request, the message, and its reply. The
- * message's own number stands in for one that doesn't exist.
+ * Returns the numbers of a message's request, the message itself, and its
+ * reply. If it has no request or no reply, its own number takes that place: for
+ * the request 4 with the reply 7, the result is `[4, 4, 7]`.
  */
 export function listExchange({ m, request, reply }: TracedMessage): number[] {
   return [request ?? m, m, reply ?? m];

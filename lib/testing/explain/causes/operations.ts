@@ -112,16 +112,12 @@ export const OPERATION_RULES: Rules<OwnSum | MissingReply | OperationFacts> = {
     find: collectFacts,
     label: undefined,
     code: "stuck",
-    words: ({ operations }) =>
-      operations.flatMap(({ index, invokedAt }, i) => [
-        i === 0 ? "Operation" : ", operation",
-        ...say` ${index} began at ${at(invokedAt)}`,
-      ]),
+    words: describeStartTimes,
   },
 };
 
 function blameOperations(subject: Subject): RuleBlame {
-  // If the messages don't show where a value got stuck, start where it came in.
+  // For a missing value, debugging starts at the node where a client added it.
   const addition = findMissingAddition(subject);
   if (addition) {
     return {
@@ -145,6 +141,14 @@ function describeRpcOutcome(
   if (!reply || !hasArrived(reply)) return say`and got no reply`;
   const answer = isError(reply) ? describeError(reply) : "the reply";
   return say`and got ${answer}`;
+}
+
+/** Returns, say, "Operation 4 began at 9 ms, operation 2 began at 5 ms". */
+function describeStartTimes({ operations }: OperationFacts): Phrase[] {
+  return operations.flatMap(({ index, invokedAt }, i) => [
+    i === 0 ? "Operation" : ", operation",
+    ...say` ${index} began at ${at(invokedAt)}`,
+  ]);
 }
 
 function describeDuplicateId(
@@ -181,8 +185,8 @@ function describeConflict({ operations }: OperationFacts): Phrase[] {
 }
 
 /**
- * Says what a node did, and what a client must have stored for that to be
- * right.
+ * Returns the two variable parts of the sentence "n1 `action`, but no client
+ * had stored `precondition`".
  */
 function describeAction(
   operation: HistoryEntry,

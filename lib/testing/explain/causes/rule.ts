@@ -19,8 +19,8 @@ export interface Rule<C = AnyCause, Found = C> {
    */
   find(subject: Subject): Found | Found[] | undefined;
   /**
-   * The kinds that are left out if this one is found, as they may only be its
-   * effects.
+   * The kinds of causes that a report omits if this cause is found, because
+   * they may be mere effects of it.
    */
   hides: readonly AnyCause["kind"][];
   /**
@@ -41,8 +41,9 @@ export interface Rule<C = AnyCause, Found = C> {
   /** Set if this is the main cause only when there is no other. */
   comesLast?: true;
   /**
-   * Normally, a node's uncaught error is blamed before any cause. This cause
-   * takes precedence "always", or "elsewhere": if it blames another node.
+   * By default, a report blames a node's uncaught error rather than a cause.
+   * With "always", it blames this cause instead. With "elsewhere", it does so
+   * only if the cause blames another node than the one with the error.
    */
   outranksError?: "always" | "elsewhere";
   /** A pitfall of programming languages for which the report adds advice. */
@@ -95,8 +96,9 @@ export function listKinds<Kind extends string>(
 /** Options of {@linkcode Rule.weigh}. */
 export interface WeighOptions {
   /**
-   * Whether the number of messages per request is meaningful. A shrunk run has
-   * few requests, but all of its background messages.
+   * Whether the number of messages per request is meaningful. It is inflated in
+   * a run that was reduced to the few requests that reproduce a failure,
+   * because the nodes still send all their background messages.
    */
   hasRatio: boolean;
 }

@@ -37,7 +37,9 @@ export function findCauses<C extends AnyCause>(
   const causes = found.filter(({ kind }) => !hiddenKinds.includes(kind));
   // A cause without a label only lists operations, which adds nothing if an
   // earlier cause has operations of its own.
-  const firstWithOperations = causes.find(({ operations }) => operations);
+  const firstWithOperations = causes.find(({ operations }) =>
+    operations !== undefined
+  );
   return causes.filter((cause) =>
     ruleFor(cause).label !== undefined || cause === firstWithOperations
   );
@@ -73,7 +75,8 @@ export function describeCause(cause: Cause): string {
 }
 
 /**
- * Like {@linkcode describeCause}, but keeps times and messages apart for links.
+ * Like {@linkcode describeCause}, but returns the parts of the sentence, so
+ * that a web page can turn its times and messages into links.
  */
 export function phrasesOf(cause: Cause): Phrase[] {
   return RULES[cause.kind].words(cause);

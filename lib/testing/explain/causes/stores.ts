@@ -27,8 +27,8 @@ const STORE_DEFAULTS: Omit<Rule<StoreMisuse>, "words" | "marks"> = {
 };
 
 /**
- * In each of these causes, the first message is the faulty request to the
- * store.
+ * The rule for each misuse of a store. A cause's first message is always the
+ * faulty request.
  */
 export const STORE_RULES: Rules<StoreMisuse> = {
   "overwrite": {
@@ -79,10 +79,21 @@ export const STORE_RULES: Rules<StoreMisuse> = {
   },
 };
 
-/** Returns the phrases that the sentences about stores have in common. */
+/** The phrases that the sentences about stores have in common. */
+interface AccessPhrases {
+  /** The node's read, such as "n1 read 5". */
+  read: Phrase;
+  /** The key and its store, such as "key 7 of seq-kv". */
+  key: Phrase;
+  /** The time of the faulty access. */
+  time: Phrase;
+  /** The value that the key really had at that time. */
+  newest: Phrase;
+}
+
 function describeAccess(
   { node, seen, latest, atMs, messages: [request] }: StoreMisuse,
-): Record<"read" | "key" | "time" | "newest", Phrase> {
+): AccessPhrases {
   return {
     read: `${node} read ${seen === undefined ? "no value" : shown(seen)}`,
     key: `key ${shown(request.body["key"])} of ${request.dest}`,
@@ -91,16 +102,21 @@ function describeAccess(
   };
 }
 
+/**
+ * Returns a sentence such as "n1 read 5, then n2 stored 6 in key 0 of lin-kv.
+ * At 9 ms, n1 overwrote that with 7".
+ */
 function describeOverwrite(cause: Overwrite): Phrase[] {
-  const { node, seen, latest, crash, messages: [{ body }, , readReply] } =
-    cause;
+  const { node, seen, latest, crash } = cause;
+  const [{ body }, _replacedWrite, readReply] = cause.messages;
   const { read, key, time, newest } = describeAccess(cause);
   const racesWithItself = latest.writer === node && !crash;
   const writer = racesWithItself ? "another of its requests" : latest.writer;
   const value = shown(body.type === "cas" ? body["to"] : body["value"]);
   const bothWrites =
     say`stored ${newest} in ${key}. At ${time}, ${node} overwrote that with ${value}`;
-  if (seen === undefined && readReply === undefined) {
+  const isBlindWrite = seen === undefined && readReply === undefined;
+  if (isBlindWrite) {
     const when = crash ? " after its crash" : "";
     return say`${writer} ${bothWrites} without reading it${when}`;
   }
@@ -142,7 +158,8 @@ function markAccess(
 }
 
 /**
- * Points to the key, in the period that the cause's requests and replies span.
+ * Directs the user to the messages about the misused key, from the cause's
+ * first request to its last reply.
  */
 function blameKey({ messages }: StoreMisuse, { table }: Subject): RuleBlame {
   const { key } = messages[0].body;

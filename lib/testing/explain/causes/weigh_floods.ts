@@ -23,7 +23,10 @@ export function weighCircle(circle: Circle, subject: Subject): AnyCause {
   return { ...circle, isUnrelated, isFact: isUnrelated };
 }
 
-/** Judges a message that a node keeps repeating. */
+/**
+ * Judges a message that a node keeps repeating. Returns `undefined`, which
+ * drops the storm, if the number of messages per request is meaningless.
+ */
 export function weighStorm(
   storm: Storm,
   subject: Subject,
@@ -32,7 +35,8 @@ export function weighStorm(
   if (!hasRatio) return undefined;
   const [repeated] = storm.messages;
   const isUnrelated = !mayExplainFailure(repeated, subject);
-  // If Gyre can't read the values, it can't tell a storm from a circle.
+  // If the message encodes its values, for example as ranges, the storm may
+  // really be a circle. It is then reported without advice.
   const isFact = isUnrelated || subject.table.mayEncode(repeated);
   const remedy = isFact ? undefined : storm.remedy;
   return { ...storm, remedy, isUnrelated, isFact };
@@ -40,8 +44,9 @@ export function weighStorm(
 
 function mayExplainFailure(repeated: TracedMessage, subject: Subject): boolean {
   const { problem, operations: [failed], table } = subject;
-  // If a node doesn't finish its set-up although its requests don't fail, the
-  // handler probably runs the sending loop itself. The storm is then an effect.
+  // If a node never answered a set-up request such as `init`, and the repeated
+  // message gets no error, the handler of that request probably runs the
+  // sending loop. The storm is then a symptom, not the cause.
   if (problem.kind === "no-set-up" && !table.errorOf(repeated)) return false;
   if (failed === undefined) return true;
   // A storm can delay a reply, but doesn't show why a reply is wrong.
@@ -61,7 +66,8 @@ function concernsProblem(message: TracedMessage, subject: Subject): boolean {
 }
 
 /**
- * An operation on several logs has their keys in its value, as in `{ "7": 0 }`.
+ * Whether an operation uses a key. An operation on several logs has their keys
+ * in its value, as in `{ "7": 0 }`.
  */
 function usesKey({ key, value }: HistoryEntry, name: string): boolean {
   return `${key}` === name || Object.hasOwn(value ?? {}, name);

@@ -58,8 +58,8 @@ export function findArrivalBefore(
 }
 
 /**
- * Whether an added value may have been sent to a node in a form that Gyre can't
- * follow.
+ * Whether an added value may have been sent to a node in a form that {@linkcode
+ * listCarriers} misses, such as 7 inside the string "3,7".
  */
 export function mayHaveHiddenCarrier(
   addition: HistoryEntry,
@@ -67,8 +67,7 @@ export function mayHaveHiddenCarrier(
   table: MessageTable,
 ): boolean {
   const knowsValueFields = table.values.found.length > 0;
-  const mentionsValue = (part: unknown) =>
-    canonical(part).split(SEPARATORS).includes(`${addition.value}`);
+  const mentionsValue = (part: unknown) => hasToken(part, `${addition.value}`);
 
   return table.internal.some((message) => {
     if (message.sentMs < addition.invokedAt || isError(message)) return false;
@@ -79,11 +78,16 @@ export function mayHaveHiddenCarrier(
     }
     if (message.dest !== node) return false;
     const parts = Object.values(table.payloadOf(message)).flat();
-    // If the fields with values are known, a plain number elsewhere is no
-    // value.
+    // The fields that carry values are searched elsewhere. If any are known, a
+    // plain number in another field equals the value only by chance.
     const suspects = knowsValueFields
       ? parts.filter((part) => !isNumeric(part))
       : parts;
     return suspects.some(mentionsValue);
   });
+}
+
+/** Whether a token occurs in a value's JSON: "3,17" has "17", but not "7". */
+function hasToken(value: unknown, token: string): boolean {
+  return canonical(value).split(SEPARATORS).includes(token);
 }

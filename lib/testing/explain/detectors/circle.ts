@@ -41,7 +41,8 @@ const MIN_FORWARDED_ON_LINK = 8;
 /** The largest number of nodes in a circle. */
 const MAX_NODES = 64;
 /**
- * The timers of more nodes than this hardly ever fire in the order of a circle.
+ * Only a circle of at most this many nodes is checked for timers. The timers of
+ * more nodes are unlikely to fire in just the order of a circle.
  */
 const MAX_TIMER_NODES = 3;
 /** No timer has a shorter interval. */
@@ -62,7 +63,9 @@ interface Hop {
 interface Link {
   /** The position in the sender's inbox of the next copy to forward. */
   position: number;
+  /** The number of copies that the sender has forwarded to the receiver. */
   forwarded: number;
+  /** Whether the network has lost any of the copies so far. */
   hasLoss: boolean;
 }
 
@@ -92,16 +95,16 @@ export function findCircle(
 }
 
 /**
- * Whether many copies follow a client's request, for at least half of the
- * remaining run.
+ * Whether a client's request set off many copies, and nodes were still sending
+ * them halfway between that request and the end of the run.
  */
 function mayBeEndless(
   copies: NonEmpty<TracedMessage>,
   table: MessageTable,
 ): boolean {
   if (copies.length < MIN_FORWARDED) return false;
-  // Content that first follows a peer's message has changed on its way, as a
-  // hop count does. Such messages die out by themselves.
+  // If a peer's message triggered the first copy, the content changes from hop
+  // to hop, as with a hop count. Such messages die out by themselves.
   const trigger = table.at(copies[0].after);
   const lastOfRun = table.messages.at(-1);
   if (!trigger || !lastOfRun || !isClient(trigger.src)) return false;
@@ -114,8 +117,10 @@ function findFirstRound(
 ): NonEmpty<TracedMessage> | undefined {
   // Many nodes don't return a message to its sender. Try that first, so that a
   // circle of two is reported only if nothing else fits.
-  let hops = pairCopies(copies, { skipsSender: true });
-  if (hops === "impossible") hops = pairCopies(copies, { skipsSender: false });
+  let hops = pairCopies(copies, { neverSendsBack: true });
+  if (hops === "impossible") {
+    hops = pairCopies(copies, { neverSendsBack: false });
+  }
   if (hops === "impossible" || !isNonEmpty(hops)) return undefined;
 
   const round = hops.map(traceRound).find((round) => round !== undefined);
@@ -127,12 +132,15 @@ function findFirstRound(
  * Pairs sent copies with received ones, until enough of them were forwarded and
  * the last one closes a circle.
  *
+ * With `neverSendsBack`, it assumes that a node doesn't forward a copy to the
+ * peer that it came from.
+ *
  * @returns The hops up to that point, or none if it never comes. "impossible"
  * means that a node sent more copies than it had received.
  */
 function pairCopies(
   copies: NonEmpty<TracedMessage>,
-  { skipsSender }: { skipsSender: boolean },
+  { neverSendsBack }: { neverSendsBack: boolean },
 ): Hop[] | "impossible" {
   const hops = copies.map((message): Hop => ({ message }));
   const inboxes = sortIntoInboxes(hops);
@@ -148,14 +156,11 @@ function pairCopies(
     if (forwardsClientRequest) continue;
 
     const inbox = inboxes.get(src) ?? [];
-    while (skipsSender && inbox[link.position]?.message.src === dest) {
-      link.position++;
-    }
+    if (neverSendsBack) skipCopiesFrom(dest, inbox, link);
     const received = inbox[link.position];
     if (received === undefined || received.message.arrivedMs > sentMs) {
-      const reverseLink = links.get(reverseLinkOf(hop.message));
-      const mayBeRetry = link.hasLoss || reverseLink?.hasLoss;
-      if (mayBeRetry) continue;
+      // The sender had nothing to forward. Only a retry can explain this copy.
+      if (followsLoss(hop.message, links)) continue;
       return "impossible";
     }
     link.position++;
@@ -171,6 +176,23 @@ function pairCopies(
     if (isEnough && traceRound(hop)) return hops.slice(0, i + 1);
   }
   return [];
+}
+
+/**
+ * Advances a link past a peer's copies at its current position in the inbox.
+ */
+function skipCopiesFrom(peer: string, inbox: readonly Hop[], link: Link): void {
+  while (inbox[link.position]?.message.src === peer) link.position++;
+}
+
+/** Whether a copy was lost between a message's two nodes, in any direction. */
+function followsLoss(
+  message: TracedMessage,
+  links: ReadonlyMap<string, Link>,
+): boolean {
+  const forward = links.get(linkOf(message));
+  const backward = links.get(reverseLinkOf(message));
+  return forward?.hasLoss === true || backward?.hasLoss === true;
 }
 
 function createLink(): Link {
@@ -205,8 +227,9 @@ function traceRound(last: Hop): NonEmpty<TracedMessage> | undefined {
 }
 
 /**
- * The timers of a few nodes may fire in turn, which looks like forwarding. But
- * timers have a steady interval, and a copy has to wait for the next tick.
+ * Whether the copies may be periodic gossip. The timers of a few nodes may fire
+ * in turn, which looks like forwarding. But timers have a steady interval, and
+ * a copy has to wait for the next tick.
  */
 function mayComeFromTimers(hops: NonEmpty<Hop>): boolean {
   const lastLink = linkOf(lastItem(hops).message);

@@ -12,7 +12,10 @@ import type { Remedy } from "./cause.ts";
 import type { Storm } from "./flood.ts";
 import { remedyForRepeats } from "./repeats.ts";
 
-/** Returns `undefined` if the table lacks the loop's messages. */
+/**
+ * Describes a retry loop by its most frequent failed request, and suggests a
+ * fix. Returns `undefined` if the table lacks the loop's messages.
+ */
 export function explainRetryLoop(
   loop: RetryLoop,
   table: MessageTable,
@@ -48,7 +51,8 @@ function findCommonestFailure(
     const code = table.errorOf(request)?.["code"];
     return `${patternsOf(request).exact} ${code}`;
   });
-  return [...groups.values()].sort((a, b) => b.length - a.length)[0];
+  const [largest] = [...groups.values()].sort((a, b) => b.length - a.length);
+  return largest;
 }
 
 function matches(request: TracedMessage, pattern: string): boolean {

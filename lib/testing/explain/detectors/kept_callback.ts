@@ -11,22 +11,23 @@ export function findKeptCallback(
   { problem, operations, table }: Subject,
 ): KeptCallback | undefined {
   const { kind, keys: suspectedIds = [] } = problem;
-  const [count] = operations;
-  if (kind !== "kept-callback" || count === undefined) return undefined;
+  const [countQuery] = operations;
+  if (kind !== "kept-callback" || countQuery === undefined) return undefined;
   const rpc = table.internal.find(({ src, body }) =>
-    src === count.node && body.msg_id === suspectedIds.at(-1)
+    src === countQuery.node && body.msg_id === suspectedIds.at(-1)
   );
   if (rpc === undefined) return undefined;
 
   const reply = table.at(rpc.reply);
-  const wasAnswered = reply !== undefined && reply.sentMs < count.invokedAt;
+  const wasAnswered = reply !== undefined &&
+    reply.sentMs < countQuery.invokedAt;
   return {
     kind,
-    node: count.node,
+    node: countQuery.node,
     atMs: rpc.sentMs,
     messages: wasAnswered ? [rpc, reply] : [rpc],
     operations,
-    ms: count.invokedAt - rpc.sentMs,
+    ms: countQuery.invokedAt - rpc.sentMs,
     isCertain: suspectedIds.length === 1,
   };
 }

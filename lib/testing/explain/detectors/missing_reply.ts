@@ -85,10 +85,11 @@ export function explainMissingReply(
 }
 
 /**
- * Follows the chain of RPCs that a node sent right after a request, and then
- * right after each reply. Returns the first that got no reply, one that keeps
- * failing, or else the last. This goes by timing alone, so the RPC may belong
- * to another request.
+ * Follows the chain of RPCs that a request set off: the node sent each of them
+ * right after the request, or right after the reply to an earlier one. The
+ * chain ends early at an RPC without a reply, or after too many errors. Returns
+ * its last RPC. Only timing links the chain, so that RPC may belong to another
+ * request.
  */
 function followRpcs(
   request: TracedMessage,

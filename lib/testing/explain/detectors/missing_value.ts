@@ -1,6 +1,9 @@
 /**
  * Explains why a node's set lacks a value, by following it from the client that
  * added it.
+ *
+ * A carrier is a message that contains the value. A final read is made at the
+ * end of a run, after the nodes have had time to catch up.
  */
 import { canonical } from "../../../util/canonical.ts";
 import { groupBy } from "../../../util/group_by.ts";
@@ -29,7 +32,10 @@ import { remedyForDelay, remedyForLoss, STOPPED_MS } from "./value_remedies.ts";
 const SPREADING_MS = 5000;
 
 interface ValueEvidence extends Omit<ValueCause, "kind" | "messages"> {
-  /** The read of `node` follows, unless it is the problem's own operation. */
+  /**
+   * The operation that added the value. If the checker complained about another
+   * node's read, the read of `node` follows.
+   */
   operations: readonly [addition: HistoryEntry, ...read: HistoryEntry[]];
 }
 
@@ -39,7 +45,9 @@ export interface SentValue extends ValueEvidence {
   messages: Readonly<NonEmpty<TracedMessage>>;
 }
 
-/** The value got no further in time than these messages took it. */
+/**
+ * The value didn't reach the node in time. The messages show how far it got.
+ */
 interface StuckValue extends ValueEvidence {
   kind: "value-spreading" | "value-not-sent";
   messages: readonly TracedMessage[];
@@ -95,7 +103,9 @@ export function explainMissingValue(
   if (addition === undefined || read === undefined) return undefined;
   const omission = { addition, read, table };
   const asString = explainAsString(omission);
-  if (asString || isTruncated) return asString;
+  if (asString) return asString;
+  // The other causes can only be proven with a complete trace.
+  if (isTruncated) return undefined;
 
   const carriers = listCarriers(addition.value, table);
   const dropped = explainAsDropped(omission, carriers);
@@ -115,6 +125,10 @@ function toEvidence({ addition, read }: Omission): ValueEvidence {
   };
 }
 
+/**
+ * Whether it is certain which messages carried the value to the reading node.
+ * Fields are recognized by their contents, so some can remain in doubt.
+ */
 function areAllCarriersKnown({ addition, read, table }: Omission): boolean {
   const doubtful = table.values.findDoubtfulCarriers(addition.value);
   const mayHaveReachedNode = doubtful.some((message) =>
@@ -241,7 +255,8 @@ function explainAsDroppedElsewhere(
 ): MissingValue | undefined {
   // The client's node is to blame only if it acknowledged the value, passed it
   // on to nobody, and didn't crash.
-  const mayBlameOrigin = addition.status === "ok" && carriers.length === 1 &&
+  const hasOnlyClientRequest = carriers.length === 1;
+  const mayBlameOrigin = addition.status === "ok" && hasOnlyClientRequest &&
     !table.findCrash(addition.node, 0, read.invokedAt);
   const incompleteReads = table.history.filter(({ final, result }) =>
     final && Array.isArray(result) && !contains(result, addition.value)

@@ -16,8 +16,9 @@ export interface OwnSum extends PlainCause {
 }
 
 /**
- * Explains a wrong sum, unless the node got the right one or took its sum from
- * a store.
+ * Explains a read that returned only the sum of its own node's additions.
+ * Returns `undefined` if a message had told the node the correct sum, or if the
+ * node keeps its sum in a store, because the bug then lies elsewhere.
  */
 export function findOwnSum(subject: Subject): OwnSum | undefined {
   const { problem, operations: [read], history, table } = subject;
@@ -61,6 +62,7 @@ function receivedExpectedSum(
   lastAddition: HistoryEntry,
   { problem, table }: Subject,
 ): boolean {
+  // The checker lists the wrong result, followed by the sums that it expected.
   const [_result, leastExpectedSum] = problem.values ?? [];
   return table.internal
     .filter((message) => message.dest === node && hasArrived(message))
@@ -88,8 +90,8 @@ function sharesCounts(
   const sentLater = sent.filter(({ sentMs }) =>
     sentMs > lastAddition.invokedAt + REACTION_MS
   );
-  // A timer's messages count even if they are empty, because the conversion to
-  // JSON may have dropped their data.
+  // Several late messages suggest a timer. They count even if they are empty,
+  // because JSON may have dropped their data: a `Map` becomes `{}`.
   const periodic = sentLater.filter((message) =>
     !table.acknowledges(message) && !table.errorOf(message)
   );

@@ -44,7 +44,8 @@ export function remedyForRepeats(
 function findTimerInterval(copies: Copies): number | undefined {
   const intervalMs = findSteadyInterval(copies);
   if (intervalMs === undefined) return undefined;
-  // Bursts have steady gaps, too, but those cover less than half of the time.
+  // The gaps within bursts are steady, too. But unlike a timer's intervals,
+  // they add up to less than half of the time from the first copy to the last.
   const spanMs = lastItem(copies).sentMs - copies[0].sentMs;
   const hasLongPauses = intervalMs * copies.length < spanMs / 2;
   return spanMs < MIN_SPAN_MS || hasLongPauses ? undefined : intervalMs;

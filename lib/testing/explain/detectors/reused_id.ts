@@ -16,6 +16,7 @@ import type { ReusedId } from "./cause.ts";
  * Returns the first two different requests to one receiver that share an id.
  */
 export function findReusedId({ table }: Subject): ReusedId | undefined {
+  // The last request with each combination of sender, receiver and `msg_id`.
   const lastUses = new Linker<TracedMessage>();
   for (const request of listRequests(table)) {
     const { src: node, sentMs: atMs } = request;
@@ -50,8 +51,9 @@ function listRequests(table: MessageTable): TracedMessage[] {
 }
 
 /**
- * A retry may keep its id. It keeps its data, too, but may change a counter or
- * a clock that looks like data. So one equal field is enough.
+ * Whether the second request may be a retry of the first, and so may keep its
+ * id. A retry can update fields such as a counter or a timestamp, so the same
+ * type and one equal field are enough.
  */
 function mayBeRetry(
   first: TracedMessage,

@@ -4,14 +4,7 @@
  */
 import { groupBy } from "../../../util/group_by.ts";
 import { isNonEmpty, type NonEmpty } from "../../../util/non_empty.ts";
-import { isReply } from "../messages/linker.ts";
-import {
-  isClient,
-  isError,
-  isInternal,
-  linkOf,
-  type TracedMessage,
-} from "../messages/message.ts";
+import { isError, linkOf, type TracedMessage } from "../messages/message.ts";
 import type { Subject } from "../messages/subject.ts";
 import type { MessageTable } from "../messages/table.ts";
 import { findCircle } from "./circle.ts";
@@ -19,6 +12,9 @@ import { findErrorLoop } from "./error_loop.ts";
 import type { Circle, Flood, Storm } from "./flood.ts";
 import { findUnansweredRequest } from "./missing_reply.ts";
 import { remedyForRepeats } from "./repeats.ts";
+import { findSimulatedCircle } from "./simulated_circle.ts";
+
+export { circleEndingIn } from "./simulated_circle.ts";
 
 /** With fewer messages per client request than this, a run has no storm. */
 export const STORM_PER_REQUEST = 100;
@@ -27,25 +23,17 @@ const MAX_PER_PAIR = 10;
 /** The average message may reasonably be sent this many times. */
 const MAX_MEAN_COPIES = 5;
 /**
- * With more replies than this per other message, the replies answer each other.
+ * If replies outnumber the other messages by more than this factor, nodes are
+ * probably replying to replies.
  */
 const MAX_REPLIES_PER_MESSAGE = 2;
 /**
- * In a loop of retries, the request that fails says more than those that
- * succeed.
+ * When the most repeated message is chosen, a failed request counts this many
+ * times. In a retry loop, it says more than the requests that succeed.
  */
 const FAILURE_WEIGHT = 2;
-/**
- * A node is busy if it sends and receives more messages than this in such a
- * period.
- */
+/** A node is busy if its traffic exceeds `messages` within `periodMs`. */
 const BUSY = { messages: 200, periodMs: 1000 };
-/** The number of a simulation's messages that are searched for a circle. */
-const MAX_SEARCHED = 20_000;
-/**
- * In a simulation's circle, a node sends the same message at least this often.
- */
-const MIN_ROUNDS = 4;
 
 /** Equal messages with the same sender, receiver and error code. */
 type Copies = NonEmpty<TracedMessage>;
@@ -90,7 +78,8 @@ function countPerRequest({ perRequest, internal }: MessageTable): number {
 /** Finds two nodes that answer each other's errors with errors. */
 function findErrorCircle(table: MessageTable): Circle | undefined {
   if (!table.internal.some(isError)) return undefined;
-  // An error that answers an ordinary request would be poor evidence.
+  // Leave out ordinary requests that failed, and the errors that answer them.
+  // They are not part of a loop.
   const suspects = table.internal.filter((message) => {
     const request = table.at(message.request) ?? message;
     return isError(request) || !table.errorOf(request);
@@ -114,19 +103,18 @@ function findStorm(
   messages: readonly TracedMessage[],
   subject: Subject,
 ): Storm | undefined {
-  const { problem, history, table } = subject;
+  const { table } = subject;
   const groups = rankCopies(messages, table);
+  if (!isNonEmpty(groups)) return undefined;
   const perRequest = countPerRequest(table);
-  const nodeCount = new Set(history.map(({ node }) => node)).size;
-  const isExcessive = messages.length > MAX_MEAN_COPIES * groups.length ||
-    perRequest > MAX_PER_PAIR * nodeCount ** 2 ||
-    problem.kind === "no-final-read";
-  if (!isExcessive || !isNonEmpty(groups)) return undefined;
+  const isRepetitive = messages.length > MAX_MEAN_COPIES * groups.length;
+  if (!isRepetitive && !isExcessive(perRequest, subject)) return undefined;
 
   const [copies] = groups;
   const [first, second] = copies;
-  // While clients wait in vain, even slow gossip adds up to many messages per
-  // request.
+  // Clients send few requests while they wait for a reply, so even slow gossip
+  // then yields many messages per request. Blame it for the missing reply only
+  // if the repeated message fails, or its sender is busy.
   const mayDelayReplies = table.errorOf(first) !== undefined ||
     isBusy(first.src, table);
   if (findUnansweredRequest(subject) && !mayDelayReplies) return undefined;
@@ -143,6 +131,19 @@ function findStorm(
     perRequest: hasRequests ? perRequest : undefined,
     remedy: remedyForRepeats(copies, table),
   };
+}
+
+/**
+ * Whether the number of messages per request is too high for the cluster's
+ * size, or may have kept the nodes from answering the reads at the end.
+ */
+function isExcessive(
+  perRequest: number,
+  { problem, history }: Subject,
+): boolean {
+  if (problem.kind === "no-final-read") return true;
+  const nodeCount = new Set(history.map(({ node }) => node)).size;
+  return perRequest > MAX_PER_PAIR * nodeCount ** 2;
 }
 
 /**
@@ -169,65 +170,4 @@ function isBusy(node: string, table: MessageTable): boolean {
     const later = traffic[i + BUSY.messages];
     return later !== undefined && later.sentMs - sentMs <= BUSY.periodMs;
   });
-}
-
-function findSimulatedCircle(
-  messages: readonly TracedMessage[],
-  table: MessageTable,
-): Circle | undefined {
-  const contentOf = (message: TracedMessage) => table.contentOf(message);
-  for (const message of messages.slice(0, MAX_SEARCHED)) {
-    const circle = circleEndingIn(message, table, contentOf);
-    if (circle) return circle;
-  }
-  return undefined;
-}
-
-/**
- * Returns the circle that a message closes in a simulation. Periodic gossip
- * repeats messages, too, so a circle must start at a client's request, and each
- * node must forward the message at the instant of its arrival.
- *
- * @param contentOf Returns the same text for all copies of a message.
- */
-export function circleEndingIn(
-  last: TracedMessage,
-  table: MessageTable,
-  contentOf: (message: TracedMessage) => string,
-): Circle | undefined {
-  if (!isInternal(last) || isReply(last)) return undefined;
-  const earlier = traceBackToClient(last, table, contentOf);
-  if (earlier === undefined) return undefined;
-  const startsRound = ({ src }: TracedMessage) => src === last.src;
-  const timesSent = earlier.filter(startsRound).length + 1;
-  const lastRound = earlier.slice(earlier.findLastIndex(startsRound));
-  if (timesSent < MIN_ROUNDS || !isNonEmpty(lastRound)) return undefined;
-  return {
-    kind: "circle",
-    node: last.src,
-    atMs: last.sentMs,
-    messages: lastRound,
-    remedy: { kind: "forward-once" },
-  };
-}
-
-/**
- * Returns the earlier copies of a message, if nodes have forwarded it without a
- * pause ever since a client's request.
- */
-function traceBackToClient(
-  last: TracedMessage,
-  table: MessageTable,
-  contentOf: (message: TracedMessage) => string,
-): TracedMessage[] | undefined {
-  const earlier: TracedMessage[] = [];
-  let copy = last;
-  while (true) {
-    const input = table.at(copy.after);
-    if (!input || input.arrivedMs < copy.sentMs) return undefined;
-    if (isClient(input.src)) return earlier;
-    if (contentOf(input) !== contentOf(last)) return undefined;
-    earlier.unshift(input);
-    copy = input;
-  }
 }

@@ -100,9 +100,9 @@ function remedyForGivingUp(
 }
 
 /**
- * Whether nothing can have prevented the retry of a lost message, or of a
- * similar one. Even a node that does retry may run out of time, suffer a fault,
- * or mistake the reply to another message for an acknowledgement.
+ * Whether the sender of a lost message, or of a similar one, had a fair chance
+ * to retry. It had none if the read came too soon, if it suffered a fault, or
+ * if it may have mistaken another reply for the acknowledgement.
  */
 function hadChanceToRetry(
   lost: TracedMessage,
@@ -123,7 +123,8 @@ function findSimilarLosses(
   { body: { type } }: TracedMessage,
   table: MessageTable,
 ): TracedMessage[] {
-  // Requests of another type may be retries that lack the value by mistake.
+  // If there are requests of another type, those may be faulty retries that
+  // lack the value. Other losses then don't prove that the nodes never retry.
   const hasOtherRequests = table.internal.some((message) =>
     table.isRequest(message) && message.body.type !== type
   );
@@ -153,6 +154,7 @@ function isFollowedByOtherReply(
 /** Whether any node sent any value to the same peer in two messages. */
 function repeatsAnyValue(table: MessageTable): boolean {
   const firstCarriers = new Map<string, TracedMessage>();
+  // A cell holds the values in one field of one message.
   const cells = table.values.found.flatMap((field) => field.cells);
   for (const { message, parts: values } of cells) {
     if (!isBetweenNodes(message) || table.acknowledges(message)) continue;

@@ -22,13 +22,15 @@ export interface Candidate {
   /** All ranks that occur in the cells. */
   ranks: Set<number>;
   /**
-   * The highest rank plus one: how far the field kept up with the additions.
+   * The highest rank plus one. If clients added 100 values, a field that
+   * carries them has a reach near 100, whereas a hop count has a small one.
    */
   reach: number;
 }
 
 /**
- * Returns `undefined` if a field has no added value, or has any other number.
+ * Makes a candidate of a field. Returns `undefined` if the field has no added
+ * value, or has a number that no client added.
  */
 export function toCandidate(
   field: Field,
@@ -83,10 +85,7 @@ export function isSequenceNumber({ cells }: Candidate): boolean {
     countsUp(cells, start, ({ src }) => src);
 }
 
-/**
- * Whether the messages with the same key have the numbers `start`, `start + 1`,
- * …
- */
+/** Whether the messages with the same key count up by one from `start`. */
 function countsUp(
   cells: readonly Cell<number>[],
   start: number,
@@ -133,29 +132,33 @@ function isFarBehind(candidate: Candidate, rival: Candidate): boolean {
   return candidate.reach <= rival.reach / 2;
 }
 
+/** Whether a field is less likely to carry the values than its rival. */
 function isLessPlausible(candidate: Candidate, rival: Candidate): boolean {
-  // Values that are sent in order look like a sequence number, too, so that
-  // counts only against the field that is behind.
+  // Real values look like a sequence number, too, if they are sent in order. So
+  // only the field with the smaller reach is suspected of being one.
   if (candidate.reach < rival.reach && isSequenceNumber(candidate)) return true;
   if (rival.reach < candidate.reach && isSequenceNumber(rival)) return false;
 
   const list = findEnclosingList(candidate);
   const rivalList = findEnclosingList(rival);
   if (list === rivalList || rivalList === undefined) {
-    return lagsBehind(candidate, rival);
+    return isTrivialSubset(candidate, rival);
   }
   // A single number beside a list is probably the list's length or offset.
-  if (list === undefined) return !lagsBehind(rival, candidate);
+  if (list === undefined) return !isTrivialSubset(rival, candidate);
   // Separate lists may both carry values, unless one only wraps a single
   // number.
-  return hasSingleValues(candidate) && lagsBehind(candidate, rival);
+  return hasSingleValues(candidate) && isTrivialSubset(candidate, rival);
 }
 
 /**
  * Whether a field is a constant or a count, and has only some of its rival's
  * values.
  */
-function lagsBehind({ ranks, reach }: Candidate, rival: Candidate): boolean {
+function isTrivialSubset(
+  { ranks, reach }: Candidate,
+  rival: Candidate,
+): boolean {
   const isConstant = ranks.size === 1;
   // A count has no gaps. One rank may be missing, because it may start at 1.
   const isCount = ranks.size >= reach - 1;
@@ -179,6 +182,7 @@ function mayFormRange(a: Candidate, b: Candidate): boolean {
  * ".items[].id". The keys and the values of a map get the same path.
  */
 function findEnclosingList({ field: { path } }: Candidate): string | undefined {
+  // A step is ".name" for a property, and "[]", "keys" or "values" otherwise.
   const index = path.findLastIndex((step) => !step.startsWith("."));
   if (index === -1) return undefined;
   return path.slice(0, index + 1).join("").replace(/keys$/, "values");

@@ -45,7 +45,7 @@ export interface Field {
   cells: NonEmpty<Cell>;
 }
 
-/** Tells data, such as a node's id, from the structure around it. */
+/** Whether a part is data, such as a node's id, rather than structure. */
 type DataTest = (part: unknown) => boolean;
 type CellsByStep = Map<string, NonEmpty<Cell>>;
 
@@ -81,11 +81,14 @@ function splitField(field: Field, isData: DataTest): Field[] {
   });
 }
 
+/** Opens a field's collections, and groups their contents by the next step. */
 function splitOneLevel({ path, cells }: Field, isData: DataTest): CellsByStep {
   const steps: CellsByStep = new Map();
-  // Short lists can be ambiguous, and are then split in both ways.
+  // `[1, 2]` may be a tuple or a batch of two values. If both are plausible, it
+  // is split in both ways. Inside another list, it is only taken for a tuple.
   const isTuple = mayBeTuples(cells);
-  const isList = !isTuple || (!path.includes("[]") && mayBeBatches(cells));
+  const isInsideList = path.includes("[]");
+  const isList = !isTuple || (!isInsideList && mayBeBatches(cells));
 
   function addItems(message: TracedMessage, items: unknown[]): void {
     if (isTuple) {
@@ -106,6 +109,7 @@ function splitOneLevel({ path, cells }: Field, isData: DataTest): CellsByStep {
     }
   }
 
+  /** Whether a key is data, rather than the name of a property. */
   function isMapEntry(key: string, value: unknown): boolean {
     if (steps.has(`.${key}`)) return false;
     if (isNumeric(key) || steps.size > MAX_KEYS) return true;

@@ -92,9 +92,12 @@ export class Linker<Value> {
     const key = normalizeId(id);
     const request = this.#requestsBetween(dest, src).get(key);
     // A client doesn't accept "1" in reply to 1.
-    if (isClient(dest)) return key === id ? request : undefined;
+    const isExactId = key === id;
+    if (isClient(dest)) return isExactId ? request : undefined;
     if (isNonZeroId(id) || hasReplyType(body)) return request;
 
+    // The id is zero, and may just be unset. Trust it only as long as every
+    // such message of this type has matched a request.
     if (request === undefined) this.#typesWithUnsetId.add(type);
     return this.#typesWithUnsetId.has(type) ? undefined : request;
   }

@@ -38,15 +38,15 @@ export interface RunFacts {
    */
   messagesBetweenNodes?: number;
   /**
-   * Before the message with this number, the trace has only the clients'
-   * requests.
+   * Set if the start of the trace is incomplete: before the message with this
+   * number, it has only the clients' requests.
    */
   gapUntil?: number;
 }
 
 /**
- * A program's input was closed, it exited, or it left a line of output
- * unfinished.
+ * The events that report that a program's input was closed, that it exited, or
+ * that it left a line of output unfinished.
  */
 const PIPE_EVENTS: readonly string[] = ["eof", "exit", "unfinished"];
 
@@ -237,15 +237,13 @@ export class Links {
     this.#lastReceived.set(message.dest, m);
   }
 
-  #addLoss({ t, m, why }: DeliveryEvent): void {
-    const message = this.at(m);
+  #addLoss(loss: DeliveryEvent): void {
+    const message = this.at(loss.m);
     if (message === undefined) return;
-    message.lost = why;
-    message.fault = this.faults.findLast(({ kind, node, untilMs }) => {
-      if (untilMs < t) return false;
-      if (why === "down") return kind === "crash" && node === message.dest;
-      return kind === why;
-    });
+    message.lost = loss.why;
+    message.fault = this.faults.findLast((fault) =>
+      explainsLoss(fault, loss, message.dest)
+    );
   }
 
   #startFault(event: FaultEvent): void {
@@ -259,4 +257,18 @@ export class Links {
     const fault = this.#faultByNumber.get(event.fault);
     if (fault) fault.untilMs = event.t;
   }
+}
+
+/**
+ * Whether a fault can have caused the loss of a message. The reason for a loss
+ * names the kind of fault, except that "down" stands for the receiver's crash.
+ */
+function explainsLoss(
+  { kind, node, untilMs }: TracedFault,
+  loss: DeliveryEvent,
+  receiver: string,
+): boolean {
+  if (untilMs < loss.t) return false;
+  if (loss.why === "down") return kind === "crash" && node === receiver;
+  return kind === loss.why;
 }

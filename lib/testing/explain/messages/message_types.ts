@@ -71,13 +71,17 @@ function serviceOf(
 /** Counts a set's values in messages. A value in several fields counts once. */
 class ValueCounter {
   readonly #firstArrivals: SetValues["firstArrivals"];
-  /** For each message number, the ranks that identify the message's values. */
+  /**
+   * The values in each message, by its number. A value is represented by its
+   * rank: its position in the order in which clients added values.
+   */
   readonly #ranks: (number[] | undefined)[] = [];
 
   constructor({ found, firstArrivals }: SetValues) {
     this.#firstArrivals = firstArrivals;
     for (const { cells } of found) {
-      // Numbers that always come in pairs may be the ends of ranges.
+      // Skip numbers that always come in pairs. They may be the ends of ranges,
+      // which stand for more values than two.
       if (cells.every(({ parts }) => parts.length % 2 === 0)) continue;
       for (const { message: { m }, parts } of cells) {
         const others = this.#ranks[m];

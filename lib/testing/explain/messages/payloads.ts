@@ -24,6 +24,7 @@ const ISO_TIME = /^\d{4}-\d\d-\d\d[T ]\d/;
 const UNIX_TIME = /^[12]\d{9}(\d{3})*(\.\d+)?$/;
 /** Digits that are not part of a name such as "n1". */
 const NUMBERS = /\b\d+/g;
+const DIGIT = /\d/;
 
 /** The fields of a message that are not bookkeeping, by their paths. */
 export type Payload = Record<string, unknown>;
@@ -43,6 +44,7 @@ interface ClientInput {
 export function extractPayloads(table: Links, values: SetValues): Payloads {
   const { fields, found, isClear } = values;
   const payloads: Payloads = new Map();
+  // The fields with a set's values are payload, if they are known for certain.
   const valueFields = new Set(isClear ? found.map(({ field }) => field) : []);
   for (const field of valueFields) addField(payloads, field);
 
@@ -91,7 +93,7 @@ function mayAffectRouting(
   if (parts.length > MAX_ROUTING_VALUES) return false;
   if (groupByLink(field.cells).every(areAllEqual)) return false;
   const isName = (part: unknown) =>
-    table.ids.has(part) || !/\d/.test(`${part}`);
+    table.ids.has(part) || !DIGIT.test(`${part}`);
   if (parts.every(isName)) return true;
   return areConsecutive(parts.map(Number)) && !isTimestamp(field) &&
     behavesLikeHopCount(field, table, payloads);
@@ -102,8 +104,9 @@ function areConsecutive(distinct: readonly number[]): boolean {
 }
 
 /**
- * A hop count starts at the same number for every payload. So does a count of
- * attempts, but that never has the same number twice for a payload on one link.
+ * Whether a field counts hops, rather than attempts. Both kinds of count start
+ * at the same number for every payload. But only a hop count can have the same
+ * number twice for one payload on one link.
  */
 function behavesLikeHopCount(
   { cells }: Field,
@@ -130,14 +133,15 @@ function selectDataFields(
   );
   const data = varying.filter((field) => !isCounter(field, numberCount));
   if (data.length > 0) return data;
-  // All fields change like counters, but a text or a list may hold data as
-  // well.
+  // Every varying field looks like a counter. Keep the texts and the lists,
+  // because they may combine a counter with data.
   return varying.filter(({ cells }) => !cells.every(isSingleNumber));
 }
 
 /**
- * Whether a field is a constant on each link. Data can stay the same, too, so
- * the field must also be trivial, or survive new input from a client.
+ * Whether a field is a constant on each link. Real data can stay the same, too.
+ * So the field must also be empty, hold only an address of its message, or stay
+ * the same after a client has given the sender new data.
  */
 function isConstant(field: Field, writes: readonly TracedMessage[]): boolean {
   const links = groupByLink(field.cells);
@@ -168,8 +172,9 @@ function isTimestamp({ cells }: Field): boolean {
 }
 
 /**
- * Whether a field changes on some link more often than the clients' numbers can
- * explain, and in most of the milliseconds in which it is sent.
+ * Whether a field is a counter or a clock. On some link, it must have more
+ * different values than the clients' input can explain. It must also change in
+ * most of the milliseconds in which it is sent.
  */
 function isCounter(field: Field, clientNumberCount: number): boolean {
   if (clientNumberCount === 0) return false;

@@ -57,6 +57,7 @@ export class SetValues {
    * nodes send ranges, or compress their values.
    */
   readonly isClear: boolean;
+  /** The messages that first brought each value to each node. */
   readonly firstArrivals: FirstArrivals;
   readonly #table: Links;
   readonly #added: AddedValues;
@@ -73,7 +74,7 @@ export class SetValues {
       .filter((candidate) => candidate !== undefined);
     const widest = this.#assume(candidates);
     const plausible = dropOutdone(widest.candidates);
-    const chosen = this.#choose(dropRangeEnds(plausible), widest);
+    const chosen = this.#chooseHypothesis(dropRangeEnds(plausible), widest);
 
     this.found = chosen.candidates;
     this.firstArrivals = chosen.firstArrivals;
@@ -118,13 +119,16 @@ export class SetValues {
   }
 
   /**
-   * Starts without the fields that look like bookkeeping, and admits them only
-   * if the reads can't be explained otherwise. Acknowledgements come last.
+   * Returns the first of these hypotheses that explains the reads, or else the
+   * last:
+   * 1. Only the fields that don't look like bookkeeping carry values.
+   * 2. So do the other fields, except those of acknowledgements.
+   * 3. All candidates carry values.
    *
    * @param widest The hypothesis with all possible fields. It is reused if none
    * of them has been dropped.
    */
-  #choose(candidates: Candidate[], widest: Hypothesis): Hypothesis {
+  #chooseHypothesis(candidates: Candidate[], widest: Hypothesis): Hypothesis {
     const likely = candidates.filter((candidate) =>
       !this.#looksLikeBookkeeping(candidate)
     );
@@ -143,8 +147,8 @@ export class SetValues {
   #looksLikeBookkeeping(candidate: Candidate): boolean {
     const { cells, reach } = candidate;
     const last = lastItem(cells).message;
-    // The field has only values among the first `reach`. It lacks the newer
-    // half if clients had added twice as many before its last message.
+    // All ranks in the field are below `reach`. If clients had added twice that
+    // many values before its last message, it never carried the newer half.
     const lacksNewerHalf = this.#added.wasAddedBefore(2 * reach - 1, last.m);
     if (lacksNewerHalf) return true;
     const lacksNewest = this.#added.wasAddedBefore(reach, last.m);

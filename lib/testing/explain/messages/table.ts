@@ -80,12 +80,15 @@ export class MessageTable extends Links {
   }
 
   /**
-   * Whether a message may carry a set's values in a form that Gyre can't read.
+   * Whether a message may carry a set's values in a form that the table can't
+   * follow, such as ranges or compressed text.
    */
   mayEncode(message: TracedMessage): boolean {
     const { isClear, found, firstArrivals } = this.values;
-    const hasValuesButNoFields = firstArrivals.size > 0 && found.length === 0;
-    return (!isClear || hasValuesButNoFields) && hasData(message);
+    const hasAddedValues = firstArrivals.size > 0;
+    const lacksValueFields = hasAddedValues && found.length === 0;
+    const hasUntracedValues = !isClear || lacksValueFields;
+    return hasUntracedValues && hasData(message);
   }
 
   /**

@@ -1,6 +1,6 @@
 /**
  * Replays the requests to key-value stores, to learn each key's value at each
- * moment.
+ * moment. A place is one key of one store.
  */
 import { canonical } from "../../../../util/canonical.ts";
 import { ErrorCode } from "../../../../util/errors.ts";
@@ -52,6 +52,10 @@ function revealsState({ body: { code } }: TracedMessage): boolean {
     code === ErrorCode.preconditionFailed;
 }
 
+/**
+ * Determines whether a request stored a value, and which value it stored or
+ * read.
+ */
 function interpret(
   request: TracedMessage,
   reply: TracedMessage,
@@ -63,7 +67,8 @@ function interpret(
     return { isStored: false, value: reply.body["value"] };
   }
   if (type !== "cas") return { isStored: true, value };
-  // seq-kv may apply a `cas` that changes nothing to an old state, like a read.
+  // seq-kv may check a `cas` whose `from` equals its `to` against an old value.
+  // Such a `cas` counts as a read, because it leaves the latest value in place.
   const isLikeRead = reply.src === "seq-kv" && latest !== undefined &&
     areEqual(from, to);
   return { isStored: !isLikeRead, value: to };

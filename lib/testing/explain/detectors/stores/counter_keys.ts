@@ -38,7 +38,7 @@ export function selectCounterAccesses(
   const additionCount = history.filter(({ f }) => f === "add").length;
   const keys = findConsultedKeys(accesses, read)
     .filter((key) => !isAuxiliary(key, read, additionCount));
-  if (!mayYield(keys, result)) return [];
+  if (!mayAccountFor(keys, result)) return [];
 
   // If a shared key has the whole result, no other key contributes to it.
   const totals = keys.filter((key) =>
@@ -86,14 +86,15 @@ function isAuxiliary(
 ): boolean {
   // A sum changes once when it is created, and then at most once per addition.
   if (changes.length > additionCount + 1) return true;
+  // Nothing is added during the final reads, which end the run.
   return read.final && changes.some((change) => isDuring(change, read));
 }
 
 /**
- * If a node got a single number and returned another, the store is not to
- * blame.
+ * Whether a node may have computed its result from the keys' values. Several
+ * numbers could be combined in any way, but a single one must equal the result.
  */
-function mayYield(keys: readonly ConsultedKey[], result: number): boolean {
+function mayAccountFor(keys: readonly ConsultedKey[], result: number): boolean {
   // A key without a value stands for 0.
   const numbers = keys.flatMap(({ value }) => extractNumbers(value ?? 0));
   return numbers.length > 1 || numbers[0] === result;

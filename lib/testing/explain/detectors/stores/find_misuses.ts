@@ -28,7 +28,8 @@ export function findStoreMisuses(subject: Subject): StoreMisuse[] {
   const counterAccesses = exceedsGrowingSum(failed, subject)
     ? []
     : selectCounterAccesses(accesses, failed, history);
-  // If the problem's operations overlap, the one that shows it may end first.
+  // An operation that contradicts the failed one may complete after it, so
+  // search the accesses up to the end of the last one.
   const lastToComplete = operations
     .filter(({ status }) => status === "ok")
     .reduce((a, b) => a.completedAt < b.completedAt ? b : a);
@@ -47,13 +48,14 @@ export function findStoreMisuses(subject: Subject): StoreMisuse[] {
 }
 
 /**
- * Whether a counter that only grows is too large. No old or lost version
- * explains that.
+ * Whether a read returned too large a sum, although no addition was negative. A
+ * stale read or a lost update could only have made that sum too small.
  */
 function exceedsGrowingSum(
   read: HistoryEntry,
   { problem, history }: Subject,
 ): boolean {
+  // The checker lists the wrong result, followed by the sums that it expected.
   const greatestPossibleSum = Number(problem.values?.at(-1));
   return Number(read.result) > greatestPossibleSum &&
     !history.some(({ value }) => Number(value) < 0);

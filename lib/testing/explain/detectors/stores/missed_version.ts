@@ -1,6 +1,7 @@
 /**
  * Decides whether an overwrite or a stale read explains a failed check. Many
- * are harmless, so the missed version must fit the problem's keys and values.
+ * are harmless, so the missed version must fit the problem's keys and values. A
+ * version is one of the values that a key of a store has had.
  */
 import type { TracedMessage } from "../../messages/message.ts";
 import { contains, isCollection } from "../../messages/relevance.ts";
@@ -40,20 +41,25 @@ export function explainsProblem(
   const isOtherKey = keyName !== undefined && keys.length > 0 && !isProblemKey;
   if (isOtherKey) return false;
 
+  // The key holds a log or a set.
   const isList = Array.isArray(extractEntries(missed));
   if (isList) return dropsInvolvedValue(miss, subject);
 
+  // Two operations got the same id or offset.
   const [result, otherResult] = operations.map(({ result }) => result);
   const isDuplicate = result !== undefined && result === otherResult;
   if (isDuplicate) return mayRepeatNumber(miss, Number(result));
 
+  // The key holds a flat object, such as `{ offset: 3 }`.
   const isRecord = isCollection(decode(missed));
   if (isRecord) return dropsInvolvedValue(miss, subject);
 
   // A plain value can match by chance, so the key must match, too.
   if (!isProblemKey) return false;
   if (actual === undefined) return dropsInvolvedValue(miss, subject);
-  return kind !== "missing-values" && contains(result, decode(actual));
+  if (kind === "missing-values") return false;
+  // The wrong version matters if the node passed it on to its client.
+  return contains(result, decode(actual));
 }
 
 /** Whether one of the problem's values is only in the missed version. */
@@ -71,6 +77,7 @@ function dropsInvolvedValue(
 /**
  * Whether the key may be a counter from which two operations took the same id
  * or offset. Both versions must then have a number within 1 of that duplicate.
+ * The tolerance allows for counters that store either the last or the next id.
  */
 function mayRepeatNumber(
   { missed, actual }: MissedVersion,

@@ -52,7 +52,7 @@ export function findOverwrite(
   allAccesses: readonly Access[],
   subject: Subject,
 ): Overwrite | undefined {
-  // The clients of registers ask for overwrites.
+  // If clients send writes, as they do to a register, overwriting is intended.
   if (subject.history.some(({ f }) => f === "write")) return undefined;
   for (const replacement of listReplacements(suspects, subject)) {
     if (!concernsProblem(replacement, subject)) continue;
@@ -109,34 +109,47 @@ function checkReplacement(
   subject: Subject,
 ): Overwrite | undefined {
   const { write, replaced } = replacement;
-  const isLatest = (version: unknown) =>
+  const equalsReplaced = (version: unknown) =>
     areEquivalent(version, replaced.value, subject);
 
-  // In lww-kv, even a `cas` can succeed against an old value.
+  // In lww-kv, the last-write-wins store, a `cas` can match an outdated value.
   if (write.request.body.type === "cas") {
     const seen = write.request.body["from"];
-    return isLatest(seen) ? undefined : { ...toOverwrite(replacement), seen };
+    return equalsReplaced(seen)
+      ? undefined
+      : { ...toOverwrite(replacement), seen };
   }
   if (repeatsOwnCas(replacement)) return undefined;
 
   const readReply = findPromptingReply(replacement, subject);
-  if (readReply) {
-    const seen = readReply.body["value"];
-    // Several nodes that find no value may all store the same initial one.
-    const initializes = seen === undefined &&
-      INITIAL_VALUE.test(canonical(write.value));
-    if (isLatest(initializes ? write.value : seen)) return undefined;
-    return toOverwriteAfterRead(replacement, readReply);
-  }
+  if (readReply) return checkWriteAfterRead(replacement, readReply, subject);
 
-  const basis = findEarlierBasis(replacement, allAccesses, subject);
-  if (basis) return toOverwriteAfterRead(replacement, basis.reply);
+  const outdatedRead = findOutdatedRead(replacement, allAccesses, subject);
+  if (outdatedRead) {
+    return toOverwriteAfterRead(replacement, outdatedRead.reply);
+  }
 
   // A transaction may ask for a write without a read.
   const mayBeRequested = subject.history[0]?.f === "txn";
   const isHarmless = mayBeRequested || knewReplacedValue(replacement) ||
-    isLatest(write.value);
+    equalsReplaced(write.value);
   return isHarmless ? undefined : toOverwrite(replacement);
+}
+
+/** Returns an overwrite if a write was based on a read of an outdated value. */
+function checkWriteAfterRead(
+  replacement: Replacement,
+  readReply: TracedMessage,
+  subject: Subject,
+): Overwrite | undefined {
+  const { write, replaced } = replacement;
+  const seen = readReply.body["value"];
+  // Several nodes that find no value may all store the same initial one.
+  const initializes = seen === undefined &&
+    INITIAL_VALUE.test(canonical(write.value));
+  const assumed = initializes ? write.value : seen;
+  if (areEquivalent(assumed, replaced.value, subject)) return undefined;
+  return toOverwriteAfterRead(replacement, readReply);
 }
 
 /** Whether a node only wrote the result of its own `cas` once more. */
@@ -176,11 +189,12 @@ function findPromptingReply(
 }
 
 /**
- * Returns the node's last read if it saw another value than the replaced one,
- * and the write builds on it despite other input in between. That is assumed if
- * both served the same addition, and no node uses the key in the background.
+ * Finds an outdated read on which a write was based, although the node received
+ * other messages in between. The two are taken to belong together if the node
+ * made both while it served the same addition, and nodes use the key only while
+ * they serve clients.
  */
-function findEarlierBasis(
+function findOutdatedRead(
   { write, replaced, lastRead, crash }: Replacement,
   allAccesses: readonly Access[],
   subject: Subject,
@@ -204,7 +218,8 @@ function knewReplacedValue(
   { write, replaced, lastRead, crash }: Replacement,
 ): boolean {
   if (replaced.request.src === write.request.src && !crash) return true;
-  if (lastRead?.latest !== replaced) return false;
+  const hasReadSince = lastRead !== undefined && lastRead.latest === replaced;
+  if (!hasReadSince) return false;
   return !crash || lastRead.reply.sentMs > crash.fromMs;
 }
 
@@ -227,8 +242,8 @@ function storesCollection({ value }: Access): boolean {
 }
 
 /**
- * Whether the node wrote without looking. If it found no value, `seen` is
- * present but undefined.
+ * Whether the node wrote the key without reading it first. This tests for the
+ * property, because `seen` is also `undefined` after a read of a missing key.
  */
 function isBlind(cause: Overwrite): boolean {
   return !("seen" in cause);

@@ -1,5 +1,7 @@
 /**
- * Finds a node that relied on an old value, which seq-kv and lww-kv may return.
+ * Finds a node that relied on an outdated value from a key-value store. The
+ * sequential store, seq-kv, and the last-write-wins store, lww-kv, may both
+ * return such values.
  */
 import type { HistoryEntry } from "../../../checkers/history.ts";
 import { writersOf, wrongValuesOf } from "../../messages/focus.ts";
@@ -53,6 +55,7 @@ export function findStaleAppend(
   if (!values.every(Array.isArray)) return undefined;
   const [key] = keys;
   for (const append of writersOf(subject)) {
+    // This is the value that the other node appended: 2 in the example.
     const displaced = wrongValuesOf(subject).find((value) =>
       !holds(append.request, key, value)
     );
@@ -130,7 +133,8 @@ function listPreparations(
   if (isDuring(read, operation)) {
     return earlier.filter((access) => isDuring(access, operation));
   }
-  // The node polls in the background, so take all since it last used the key.
+  // The read served no client, so the node polls the key. Return its accesses
+  // since the previous poll.
   const previous = earlier.findLastIndex(({ place }) => place === read.place);
   return earlier.slice(previous + 1);
 }

@@ -44,13 +44,15 @@ export function decode(version: unknown): unknown {
 }
 
 /**
- * Returns a list if a version holds entries, as a log or a set does. That list
- * lacks any metadata: `{ items: [7], length: 1 }` becomes `[{ items: [7] }]`.
- * A plain value or a flat record, such as `{ offset: 3 }`, is only decoded.
+ * Strips the metadata from a version that holds entries, as a log or a set
+ * does. The result is then always an array, by which callers recognize such a
+ * version: `{ items: [7], length: 1 }` becomes `[{ items: [7] }]`. A plain
+ * value or a flat record, such as `{ offset: 3 }`, is only decoded.
  */
 export function extractEntries(version: unknown): unknown {
   const value = decode(version);
   if (!isObject(value)) return value;
+  // Entries are in nested collections, or under numeric keys such as offsets.
   const entries = Object.entries(value).filter(([name, part]) =>
     isCollection(part) || isNumeric(name)
   );
