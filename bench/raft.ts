@@ -2,7 +2,7 @@
 /** Measures the latency, messages and downtime of `lin-kv` on Raft. */
 import { markdownTable } from "npm:markdown-table@3.1.0";
 import { type AnyNode, linKv, Node } from "../lib/mod.ts";
-import { raftOf } from "../lib/protocols/raft/replica.ts";
+import { raftOf } from "../lib/protocols/raft/inspection.ts";
 import {
   type Fault,
   type Latency,

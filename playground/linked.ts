@@ -1,5 +1,5 @@
 /** Explanations with links, which the worker sends to the page. */
-import { type Phrase, textOf } from "../lib/testing/explain/phrases.ts";
+import { joinPhrases, type Phrase } from "../lib/testing/explain/phrases.ts";
 
 /** A part of an explanation. It may link to a time, a message or a lesson. */
 export type Linked = Phrase | { lesson: number };
@@ -8,5 +8,5 @@ export type Linked = Phrase | { lesson: number };
 export function wordsOf(part: Linked): string {
   return typeof part === "object" && "lesson" in part
     ? `lesson ${part.lesson}`
-    : textOf([part]);
+    : joinPhrases([part]);
 }

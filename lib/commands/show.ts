@@ -10,7 +10,7 @@ import {
   openRun,
   readMessageTable,
 } from "../tools/debugging/stored_run.ts";
-import { SERVICES } from "../core/node/reply_limits.ts";
+import { SERVICES } from "../core/node/services.ts";
 import type { StoredEvent } from "../tools/report/store/messages_file.ts";
 import { readTable } from "../tools/report/store/tables.ts";
 import {

@@ -3,12 +3,12 @@ import { readFileSync } from "node:fs";
 import type { ChosenChallenge } from "../tools/diagnosis/analysis/summary.ts";
 import { isClient } from "../testing/explain/messages/message.ts";
 import { workloadOf } from "../testing/maelstrom/challenges.ts";
-import { modelsNamed } from "../testing/maelstrom/consistency_names.ts";
+import { resolveModels } from "../testing/maelstrom/consistency_names.ts";
 import {
   isOwnWorkload,
   WORKLOAD_NAMES,
 } from "../testing/maelstrom/workloads.ts";
-import { SERVICES } from "../core/node/reply_limits.ts";
+import { SERVICES } from "../core/node/services.ts";
 import type { Pace } from "../tools/process/machine.ts";
 import { firstOfMonth } from "../tools/process/node_clock.ts";
 import { NEMESIS_FAULTS, type TestOptions } from "../tools/runner/options.ts";
@@ -130,7 +130,7 @@ export function testCommandOf(
       nemesisIntervalMs: values["nemesis-interval"] * 1000,
       topology: values.topology,
       availability: values.availability,
-      consistencyModels: modelsNamed(values["consistency-models"]),
+      consistencyModels: resolveModels(values["consistency-models"]),
       keyCount: values["key-count"],
       maxTxnLength: values["max-txn-length"],
       maxWritesPerKey: values["max-writes-per-key"],

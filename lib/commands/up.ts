@@ -5,7 +5,7 @@ import { parseArgs } from "node:util";
 import { Host, type HostOptions } from "../tools/up/host.ts";
 import { readLogin, sameLogin } from "../protocols/nats/login.ts";
 import {
-  parseValue,
+  parseRecoverValue,
   type RecoverValue,
 } from "../protocols/nats/recover_value.ts";
 import { findProgram, withExtension } from "../tools/process/find_program.ts";
@@ -177,7 +177,7 @@ function ids(text: string, label: string): string[] {
 }
 
 function parseSource(text: string): RecoverValue {
-  const value = parseValue(text);
+  const value = parseRecoverValue(text);
   if (value) return value;
   throw new UsageError(
     `--recover must be a node and the id of its cluster, such as n2@k3x9, got '${text}': start the nodes without it, and gyre status prints the value`,

@@ -21,7 +21,10 @@ const recordings = new WeakMap<AbortSignal, Recording>();
  *
  * @param signal The RPC's signal, if it has one.
  */
-export function watching<T>(signal: AbortSignal | undefined, send: () => T): T {
+export function recordAddedListeners<T>(
+  signal: AbortSignal | undefined,
+  send: () => T,
+): T {
   if (signal === undefined) return send();
   const recording = getOrInsert(recordings, signal, () => instrument(signal));
   const countBefore = callbacksOf(signal).size;
@@ -40,7 +43,7 @@ export function watching<T>(signal: AbortSignal | undefined, send: () => T): T {
 }
 
 /** Returns the number of listeners that RPCs have added to a signal, and not removed. */
-export function listenersOf(signal: AbortSignal): number {
+export function countRpcListeners(signal: AbortSignal): number {
   const recording = recordings.get(signal);
   if (recording === undefined) return 0;
   const rpcCallbacks = [...callbacksOf(signal)]

@@ -14,7 +14,7 @@ const TOKEN = new RegExp(`${STRING.source}|${NUMBER.source}|[{}]`, "g");
 const INTEGER = /^-?\d+$/;
 
 /** Parses an integer beyond the safe range as a bigint; `undefined` for any other token. */
-export function bigintOf(token: string): bigint | undefined {
+export function parseUnsafeInteger(token: string): bigint | undefined {
   const isLargeInteger = INTEGER.test(token) &&
     !Number.isSafeInteger(Number(token));
   return isLargeInteger ? BigInt(token) : undefined;
@@ -22,13 +22,13 @@ export function bigintOf(token: string): bigint | undefined {
 
 /** Returns a number as a bigint or a {@linkcode WholeFloat}; `undefined` if a plain number is exact. */
 function toExactNumber(token: string): bigint | WholeFloat | undefined {
-  if (INTEGER.test(token)) return bigintOf(token);
+  if (INTEGER.test(token)) return parseUnsafeInteger(token);
   const value = Number(token);
   return Number.isInteger(value) ? new WholeFloat(value) : undefined;
 }
 
 /** Whether a text surely has no number that `JSON.parse` would change. */
-export function isPlain(text: string): boolean {
+export function parsesExactly(text: string): boolean {
   return !MANY_DIGITS.test(text) && !WHOLE_FLOAT.test(text);
 }
 
@@ -45,7 +45,7 @@ export function parseExact(
 ): unknown {
   // This also checks the syntax, as marks would make a valid key of a number.
   const plain = JSON.parse(text);
-  if (isPlain(text)) return plain; // nearly always
+  if (parsesExactly(text)) return plain; // nearly always
   const marked = text.replace(TOKEN, (token) => {
     if (toExact(token) === undefined) return token;
     return JSON.stringify(NUMBER_MARK + token);

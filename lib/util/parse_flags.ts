@@ -8,8 +8,8 @@ import {
   type FlagValues,
   HELP_FLAG,
   isOption,
+  parseValues,
   UsageError,
-  valuesOf,
 } from "./usage.ts";
 
 /** The arguments that a command accepts. */
@@ -112,7 +112,7 @@ export function parseFlags<T extends Flags>(
     else addOption(token);
   }
   if (texts.has("help")) return "help";
-  const values = valuesOf(syntax.flags, texts, labels);
+  const values = parseValues(syntax.flags, texts, labels);
   return { values, given: [...texts.keys()], labels, positionals, rest };
 }
 

@@ -14,7 +14,7 @@ const ESCAPED_BY_GO = /[<>&]/g;
  * Returns the spellings of a value that must be hidden wherever they occur. It may
  * be escaped twice: a node may log it as JSON, and a report embeds that log in JSON.
  */
-export function spellingsOf(value: string): string[] {
+export function listSpellings(value: string): string[] {
   if (value.length < MIN_LENGTH) return [];
   const json = escapeForJson(value);
   const logged = [

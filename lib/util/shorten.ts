@@ -2,7 +2,7 @@
  * Cuts the texts that come from a node. A report can only hide whole secrets,
  * so each cut first hides a secret that it would split.
  */
-import { HIDDEN, spellingsOf } from "./secrets.ts";
+import { HIDDEN, listSpellings } from "./secrets.ts";
 
 /** The secrets of this thread's runs. Texts are cut at every stage of a run, and few of those know its options. */
 const secrets = new Set<string>();
@@ -13,7 +13,7 @@ export function protectFromCuts(
 ): void {
   for (const [name, value] of Object.entries(env)) {
     if (!value) continue;
-    const spellings = spellingsOf(value);
+    const spellings = listSpellings(value);
     // A short value has no spellings of its own, and is a secret only after its name.
     if (spellings.length === 0) secrets.add(`${name}=${value}`);
     for (const spelling of spellings) secrets.add(spelling);

@@ -9,7 +9,7 @@ const shutDownErrors = new WeakSet<object>();
  *
  * @param operation The operation, such as "RPC".
  */
-export function shuttingDown(operation: string): RpcError {
+export function createShutdownError(operation: string): RpcError {
   const text = `${operation} cancelled: the node is shutting down`;
   const error = Object.freeze(new RpcError(ErrorCode.crash, text));
   shutDownErrors.add(error);
@@ -20,7 +20,7 @@ export function shuttingDown(operation: string): RpcError {
  * Returns an error that the caller may change. Callbacks share frozen errors, which
  * this copies, because each promise must reject with an error of its own.
  */
-export function own(error: RpcError): RpcError {
+export function copyIfFrozen(error: RpcError): RpcError {
   if (!Object.isFrozen(error)) return error;
   // Passing the original as the options copies its `cause` and `details`.
   const copy = new RpcError(error.code, error.message, error);
@@ -29,7 +29,7 @@ export function own(error: RpcError): RpcError {
 }
 
 /** Whether an operation failed only because its node was closing. */
-export function isShutDown(error: unknown): boolean {
+export function isShutdownError(error: unknown): boolean {
   try {
     return comesFromShutDown(error);
   } catch { // reading the error or one of its causes throws

@@ -38,7 +38,7 @@ interface UnhandledOptions {
  * @param report Called with the reason of each rejection.
  * @returns Stops the reports.
  */
-export function hearUnhandled(
+export function onUnhandledRejection(
   report: (reason: unknown) => void,
   options: UnhandledOptions = {},
 ): () => void {

@@ -77,7 +77,7 @@ export function isOption(arg: string): boolean {
  * @param labels The spelling of each flag that was given.
  * @throws {UsageError} A value is invalid.
  */
-export function valuesOf<T extends Flags>(
+export function parseValues<T extends Flags>(
   flags: T,
   texts: ReadonlyMap<string, readonly string[]>,
   labels: Readonly<Record<string, string>> = {},

@@ -1,6 +1,6 @@
 /** Looks for a circle of messages while a run plays. */
 import { describeCause } from "../../lib/testing/explain/causes/rules.ts";
-import { circleEndingIn } from "../../lib/testing/explain/detectors/storm.ts";
+import { findCircleEndingIn } from "../../lib/testing/explain/detectors/simulated_circle.ts";
 import { exactContentOf } from "../../lib/testing/explain/messages/relevance.ts";
 import { MessageTable } from "../../lib/testing/explain/messages/table.ts";
 import type { Failure } from "../failure.ts";
@@ -21,7 +21,8 @@ export class Circles {
   within(lines: number): Failure | undefined {
     while (!this.#found && this.#read < lines) {
       const sent = this.#table.add(this.#trace[this.#read++]!);
-      const circle = sent && circleEndingIn(sent, this.#table, exactContentOf);
+      const circle = sent &&
+        findCircleEndingIn(sent, this.#table, exactContentOf);
       this.#found = circle && {
         message: `${
           describeCause(circle)

@@ -1,7 +1,7 @@
 /** Makes a run longer. */
 import type { LinkedRun } from "../../lib/testing/sim/mod.ts";
 import { planAllFaults } from "../../lib/testing/sim/cluster/fault_plan.ts";
-import { optionsOf } from "../../lib/testing/sim/scenarios/linked_run.ts";
+import { toSimulationOptions } from "../../lib/testing/sim/scenarios/linked_run.ts";
 import { activeUntil } from "../runs.ts";
 
 /**
@@ -16,9 +16,10 @@ export function extended(run: LinkedRun, untilMs: number): LinkedRun {
   const times = Math.ceil(untilMs / durationMs);
   const nodeIds = Array.from({ length: nodes }, (_, i) => `n${i}`);
   // Random faults would be others in a longer run.
-  const planned = faults.length === 0
-    ? {}
-    : { faults: planAllFaults(optionsOf(run), nodeIds, durationMs, 0).faults };
+  const planned = faults.length === 0 ? {} : {
+    faults:
+      planAllFaults(toSimulationOptions(run), nodeIds, durationMs, 0).faults,
+  };
   return {
     ...run,
     options: {

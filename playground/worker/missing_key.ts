@@ -1,6 +1,6 @@
 /** Notices nodes that ask a store for a key again and again, although nobody creates it. */
 import { isClient } from "../../lib/testing/explain/messages/message.ts";
-import { STORED } from "../../lib/testing/maelstrom/services.ts";
+import { STORED_REPLY_TYPE } from "../../lib/testing/maelstrom/services.ts";
 import { ErrorCode } from "../../lib/util/errors.ts";
 import type { Failure } from "../failure.ts";
 import { callLine, updateLine } from "./own_handlers.ts";
@@ -33,7 +33,7 @@ export function missingKeyIn(
     const { e, src, dest, body }: TraceEvent = JSON.parse(line);
     if (e !== "send") continue;
     const isStore = STORE.test(src!);
-    if (isStore && STORED.test(body!.type)) return undefined;
+    if (isStore && STORED_REPLY_TYPE.test(body!.type)) return undefined;
     if (body!.code !== ErrorCode.keyDoesNotExist) continue;
     if (isStore) {
       refused++;

@@ -1,6 +1,7 @@
 /** Replaces `setTimeout` and `setInterval` in the user's code, so that they follow the simulated time. */
 import type { Node } from "../../lib/mod.ts";
-import { isFrom, MAX_DELAY_MS } from "../../lib/util/clock.ts";
+import { MAX_DELAY_MS } from "../../lib/util/clock.ts";
+import { isInRange } from "../../lib/util/check_range.ts";
 
 /** The functions for timers that browsers and Deno have. */
 export interface OwnTimers {
@@ -31,7 +32,7 @@ export function timersOf(
     const id = ++lastId;
     const delayMs = Number(ms);
     // Like browsers, but with a minimum of 1 ms: simulated time must pass.
-    const validMs = isFrom(1, delayMs, MAX_DELAY_MS) ? delayMs : 1;
+    const validMs = isInRange(delayMs, 1, MAX_DELAY_MS) ? delayMs : 1;
     const cancel = node?.[name](validMs, () => {
       if (name === "after") cancels.delete(id);
       return fn(...args);

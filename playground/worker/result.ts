@@ -1,6 +1,6 @@
 /** Describes failed checks for learners. */
-import { phrasesOf } from "../../lib/testing/explain/causes/rules.ts";
-import { say, shown } from "../../lib/testing/explain/phrases.ts";
+import { describeCauseInPhrases } from "../../lib/testing/explain/causes/rules.ts";
+import { formatValue, say } from "../../lib/testing/explain/phrases.ts";
 import type {
   Cause,
   Facts,
@@ -66,18 +66,21 @@ export function titleOf(
       if (entry.f === "cas") {
         return [
           "Wrong cas",
-          `key ${shown(keys[0])} was changed from ${
-            shown(value)
+          `key ${formatValue(keys[0])} was changed from ${
+            formatValue(value)
           }, but its value was another one`,
         ];
       }
       return value === null ||
-          values.slice(1).some((one) => shown(one) === shown(value))
-        ? ["Stale read", `a client got an old value of key ${shown(keys[0])}`]
+          values.slice(1).some((one) => formatValue(one) === formatValue(value))
+        ? [
+          "Stale read",
+          `a client got an old value of key ${formatValue(keys[0])}`,
+        ]
         : [
           "Wrong read",
-          `a client got ${shown(value)} from key ${
-            shown(keys[0])
+          `a client got ${formatValue(value)} from key ${
+            formatValue(keys[0])
           }, which no client had written`,
         ];
     case "no-progress":
@@ -97,7 +100,9 @@ export function titleOf(
         }`,
       ];
     case "unknown-receiver":
-      return [`${node} sent a message to ${shown(value)}, which doesn’t exist`];
+      return [
+        `${node} sent a message to ${formatValue(value)}, which doesn’t exist`,
+      ];
     case "unsupported":
       return [
         `${node} has no handler for "${type}"`,
@@ -116,10 +121,10 @@ export function titleOf(
       return ["Transactions were mixed", "no order explains their results"];
   }
   if (check === "counter" && kind && values.length > 0) {
-    return [meaning, `${node} returned ${shown(value)}`];
+    return [meaning, `${node} returned ${formatValue(value)}`];
   }
   if (check === "unique-ids" && kind === "duplicate") {
-    return [meaning, `${shown(value)} was handed out twice`];
+    return [meaning, `${formatValue(value)} was handed out twice`];
   }
   if (check !== "set") return [meaning];
   if (kind === "missing-values") {
@@ -175,7 +180,11 @@ function explanationOf(
   ) return [[text]];
   const repeatsText = "value" in cause || cause.kind === "conflict" ||
     cause.kind === "same-id";
-  return [repeatsText ? [] : [text], phrasesOf(cause), adviceOn(cause)];
+  return [
+    repeatsText ? [] : [text],
+    describeCauseInPhrases(cause),
+    adviceOn(cause),
+  ];
 }
 
 /** Returns the details of a violation that its facts explain. */

@@ -14,8 +14,8 @@ import type { MessageDetails, PanelQuery, Panels } from "../panels.ts";
 import type { Failure } from "../failure.ts";
 import type { Frame } from "../frame.ts";
 import type { Intervened, Point, Session } from "../protocol.ts";
-import { optionsOf } from "../../lib/testing/sim/scenarios/linked_run.ts";
-import { workloadOf } from "../../lib/testing/maelstrom/workload.ts";
+import { toSimulationOptions } from "../../lib/testing/sim/scenarios/linked_run.ts";
+import { resolveWorkload } from "../../lib/testing/maelstrom/workload.ts";
 import { endOf, isReplicated } from "../runs.ts";
 import { askedByHand } from "./asked.ts";
 
@@ -108,7 +108,7 @@ export class SimulatedSession implements Session {
     return this.#inTurn(async () => {
       const output = new OwnConsole();
       const replicated = isReplicated(run);
-      const options = optionsOf(run);
+      const options = toSimulationOptions(run);
       if (script !== undefined) {
         options.setUp = loadAloud(script, output);
         options.checks = []; // the scenario's own checks need the library's nodes
@@ -294,7 +294,7 @@ export class SimulatedSession implements Session {
           ],
           circle: there.circles.within(events),
           isFlood: this.#floods(snapshot),
-          workload: workloadOf(options.workload!),
+          workload: resolveWorkload(options.workload!),
         }),
       };
     });

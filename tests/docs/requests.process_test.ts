@@ -1,7 +1,7 @@
 /** The reference of requests is current, and agrees with the workloads and the library. */
 import { assert, assertEquals } from "@std/assert";
 import type { SendBody } from "../../lib/core/node/node.ts";
-import { malformed } from "../../lib/testing/maelstrom/reply_schema.ts";
+import { findSchemaErrors } from "../../lib/testing/maelstrom/reply_schema.ts";
 import { WORKLOAD_NAMES } from "../../lib/testing/maelstrom/workloads.ts";
 import { Random } from "../../lib/util/random.ts";
 import { test } from "../support/permissions.ts";
@@ -43,7 +43,7 @@ Deno.test("clients send exactly the described requests, with the described field
     assertEquals(types, new Set(Object.keys(requests)), name);
     for (const body of sent) {
       const { fields } = requests[body.type]!;
-      assertEquals(malformed(body, fields), undefined, name);
+      assertEquals(findSchemaErrors(body, fields), undefined, name);
     }
   }
 });
@@ -55,8 +55,8 @@ Deno.test("the examples of requests and replies fit their schemas", () => {
       if (example === undefined) continue;
       const request = { type, ...example.request };
       const reply = { type: `${type}_ok`, ...example.reply };
-      assertEquals(malformed(request, fields), undefined, name);
-      assertEquals(malformed(reply, replies![type]!), undefined, name);
+      assertEquals(findSchemaErrors(request, fields), undefined, name);
+      assertEquals(findSchemaErrors(reply, replies![type]!), undefined, name);
     }
   }
 });

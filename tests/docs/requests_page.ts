@@ -4,7 +4,7 @@ import {
   workloadOf,
 } from "../../lib/testing/maelstrom/challenges.ts";
 import {
-  brief,
+  formatSchema,
   type ReplySchemas,
   type Schema,
 } from "../../lib/testing/maelstrom/reply_schema.ts";
@@ -103,7 +103,7 @@ function tabulateRequests(
 
 function listFields(fields: Fields<Schema>): string {
   const items = Object.entries(fields)
-    .map(([name, schema]) => `\`${name}\`: ${brief(schema)}`);
+    .map(([name, schema]) => `\`${name}\`: ${formatSchema(schema)}`);
   return items.join("; ") || "none";
 }
 

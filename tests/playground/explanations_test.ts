@@ -7,7 +7,7 @@ import {
   Simulation,
   type SimulationOptions,
 } from "../../lib/testing/sim/mod.ts";
-import { optionsOf } from "../../lib/testing/sim/scenarios/linked_run.ts";
+import { toSimulationOptions } from "../../lib/testing/sim/scenarios/linked_run.ts";
 import { wordsOf } from "../../playground/linked.ts";
 import { runOf } from "../../playground/runs.ts";
 import { brokenOf } from "../../playground/worker/result.ts";
@@ -21,7 +21,7 @@ async function brokenIn(
 ) {
   const trace: string[] = [];
   const { violations, history } = await new Simulation({
-    ...optionsOf(runOf(workload, { nodes: 3 })),
+    ...toSimulationOptions(runOf(workload, { nodes: 3 })),
     checks: [],
     onTrace: (line) => trace.push(line),
     ...options,
@@ -114,7 +114,7 @@ Deno.test("a silent node leads to the time at which others were out of reach, un
 Deno.test("log lines carry the facts that place an error in the code", async () => {
   const log: LogEntry[] = [];
   await new Simulation({
-    ...optionsOf(runOf("g-counter", { nodes: 1 })),
+    ...toSimulationOptions(runOf("g-counter", { nodes: 1 })),
     onLog: (entry) => log.push(entry),
     setUp(node) {
       node.on("add", () => {});
@@ -132,7 +132,7 @@ Deno.test("log lines carry the facts that place an error in the code", async () 
 Deno.test("a callback that throws because of a fault is no failure of the code", async () => {
   const kinds = new Set<unknown>();
   await new Simulation({
-    ...optionsOf(runOf("callbacks", { nodes: 2 })),
+    ...toSimulationOptions(runOf("callbacks", { nodes: 2 })),
     faults: [{ kind: "throw", probability: 1, at: 0, until: 20_000 }],
     onLog: ({ level, kind }) => level === "error" && kinds.add(kind),
   }).run();

@@ -1,7 +1,7 @@
 /** Mistakes that the playground finds in the user's handlers. */
 import { assertEquals } from "@std/assert";
 import type { HistoryEntry, LogEntry } from "../../lib/testing/sim/mod.ts";
-import { optionsOf } from "../../lib/testing/sim/scenarios/linked_run.ts";
+import { toSimulationOptions } from "../../lib/testing/sim/scenarios/linked_run.ts";
 import { runOf } from "../../playground/runs.ts";
 import { Circles } from "../../playground/worker/circles.ts";
 import { explainSet } from "../../playground/worker/lost_set.ts";
@@ -21,7 +21,7 @@ import {
 import { wrongMemberIn } from "../../playground/worker/wrong_member.ts";
 
 Deno.test("a handler that returned nothing is reported at its line, with the reply's fields", () => {
-  const { workload } = optionsOf(runOf("broadcast"));
+  const { workload } = toSimulationOptions(runOf("broadcast"));
   const entry = (
     type: string,
     atMs: number,

@@ -8,7 +8,7 @@ import {
   type LinkedRun,
   Simulation,
 } from "../../lib/testing/sim/mod.ts";
-import { optionsOf } from "../../lib/testing/sim/scenarios/linked_run.ts";
+import { toSimulationOptions } from "../../lib/testing/sim/scenarios/linked_run.ts";
 
 /** The time limit for anything that a page does. Several pages share the processor. */
 export const TIMEOUT_MS = 60_000;
@@ -278,7 +278,7 @@ export async function assertSameHash(
 ): Promise<void> {
   const [shown, { hash }] = await Promise.all([
     playground.hash(),
-    new Simulation(optionsOf(run)).run(),
+    new Simulation(toSimulationOptions(run)).run(),
   ]);
   assertEquals(shown, hash, run.workload);
 }

@@ -31,7 +31,7 @@ import {
   runOf,
   WORKLOADS,
 } from "../../playground/runs.ts";
-import { optionsOf } from "../../lib/testing/sim/scenarios/linked_run.ts";
+import { toSimulationOptions } from "../../lib/testing/sim/scenarios/linked_run.ts";
 import type { ReplicaSnapshot } from "../../lib/testing/sim/scenarios/replica_snapshot.ts";
 import { REPLICATED as ALL_REPLICATED } from "../../lib/testing/sim/scenarios/replicas.ts";
 import { SCENARIOS } from "../../lib/testing/sim/scenarios/scenarios.ts";
@@ -527,7 +527,7 @@ Deno.test("new runs of the library's nodes are calm: one leader, and no request 
     for (let seed = 1; seed <= 8; seed++) {
       const options = { ...OPENING.options, seed };
       const run = { workload: "lin-kv", options, isCalm };
-      const simulation = new Simulation(optionsOf(run));
+      const simulation = new Simulation(toSimulationOptions(run));
       await simulation.runUntil({ atMs: 3000 });
       for (const { shown } of simulation.snapshot().nodes) {
         term = Math.max(term, (shown as ReplicaSnapshot).term);
@@ -546,7 +546,7 @@ Deno.test("new runs of the library's nodes are calm: one leader, and no request 
       options: { ...options, seed },
       isCalm: true,
     };
-    const simulation = new Simulation(optionsOf(run));
+    const simulation = new Simulation(toSimulationOptions(run));
     for (let atMs = 500; atMs <= 5000; atMs += 500) {
       await simulation.runUntil({ atMs });
       for (const { pending } of simulation.snapshot().nodes) {
@@ -689,7 +689,7 @@ for (const seed of [1, 2, 3, 4]) {
   Deno.test(`a run stops at the first event that violates a check, and marks it: seed ${seed}`, async () => {
     const run = runOf("g-counter", { nodes: 3, seed, faults: ["duplication"] });
     // Check after each single step, which is slow.
-    const simulation = new Simulation(optionsOf(run));
+    const simulation = new Simulation(toSimulationOptions(run));
     simulation.snapshot();
     const isWrong = () =>
       simulation.verdicts().some(({ outcome }) => outcome === "fail");
@@ -821,7 +821,7 @@ Deno.test("a longer run has the same past, also with random faults", async () =>
   const sent = await Promise.all([run, longer].map(async (run) => {
     const lines: string[] = [];
     const onTrace = (line: string) => void lines.push(line);
-    const simulation = new Simulation({ ...optionsOf(run), onTrace });
+    const simulation = new Simulation({ ...toSimulationOptions(run), onTrace });
     await simulation.runUntil({ atMs: 19_999 });
     return lines.filter((line) => line.includes('"e":"send"'));
   }));
@@ -830,10 +830,10 @@ Deno.test("a longer run has the same past, also with random faults", async () =>
 });
 
 Deno.test("one step back uses a recorded state, which is the same as the simulated one", async () => {
-  const fresh = new Simulation(optionsOf(OPENING));
+  const fresh = new Simulation(toSimulationOptions(OPENING));
   await fresh.runUntil({ step: 299 });
   const output = new OwnConsole();
-  const run = new ShownRun(optionsOf(OPENING), output, () => {});
+  const run = new ShownRun(toSimulationOptions(OPENING), output, () => {});
   await run.goTo({ step: 300 });
   await run.goTo({ step: 299 });
   assert(run.isPast); // the simulation is still at step 300
@@ -867,7 +867,7 @@ Deno.test("help: lists all requests and replies of all workloads", async () => {
       const { type, msg_id: _, in_reply_to: __, ...fields } = body;
       if (!/^(init|error)/.test(type)) seen[type] = Object.keys(fields).sort();
     };
-    await new Simulation({ ...optionsOf(run), onTrace }).run();
+    await new Simulation({ ...toSimulationOptions(run), onTrace }).run();
     const told = EXCHANGES[workload]!.flatMap(({ request, reply }) => {
       const { type, ...fields } = request;
       return [[type, fields], [`${type}_ok`, reply]] as const;
@@ -1294,7 +1294,7 @@ Deno.test("a node that asks for a missing key again and again is reported", () =
 
 Deno.test("lesson 8: the numbers of the news have no gaps", async () => {
   const { run } = LESSONS.find(({ id }) => id === "gossip")!;
-  const { history } = await new Simulation(optionsOf(run)).run();
+  const { history } = await new Simulation(toSimulationOptions(run)).run();
   const news = history.filter(({ f }) => f === "add").map(({ value }) => value);
   assertEquals(
     news.slice(0, 100).toSorted((a, b) => Number(a) - Number(b)),

@@ -1,8 +1,8 @@
 import { assertEquals, assertThrows } from "@std/assert";
 import {
   firstObject,
-  isPlain,
   parseExact,
+  parsesExactly,
   stringifyExact,
   tryParseExact,
 } from "../../lib/util/exact_json.ts";
@@ -31,10 +31,10 @@ Deno.test("a float without a fraction stays a float", () => {
   }
 });
 
-Deno.test("isPlain: 16 digits, a fraction of zeros and an exponent need exact parsing", () => {
+Deno.test("parsesExactly: 16 digits, a fraction of zeros and an exponent need exact parsing", () => {
   const plain = ["123456789012345", "1.5", "1.001", "true"];
   const others = ["1234567890123456", "1.0", "1.00", "1e3", "1E+3"];
-  assertEquals([...plain, ...others].filter(isPlain), plain);
+  assertEquals([...plain, ...others].filter(parsesExactly), plain);
 });
 
 Deno.test("tryParseExact: a text that is not JSON gives undefined", () => {

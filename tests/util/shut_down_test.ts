@@ -1,20 +1,24 @@
-import { isShutDown, own, shuttingDown } from "../../lib/util/shut_down.ts";
+import {
+  copyIfFrozen,
+  createShutdownError,
+  isShutdownError,
+} from "../../lib/util/shut_down.ts";
 import { assertEquals } from "@std/assert";
 
-Deno.test("isShutDown recognizes shutdown errors, also as `cause` or in an AggregateError", () => {
-  const shutDown = shuttingDown("RPC");
+Deno.test("isShutdownError recognizes shutdown errors, also as `cause` or in an AggregateError", () => {
+  const shutDown = createShutdownError("RPC");
   const other = new Error("other");
   const because = (cause: unknown) => new Error("because", { cause });
   const all = (...errors: unknown[]) => because(new AggregateError(errors));
   for (
     const error of [
       shutDown,
-      own(shutDown),
+      copyIfFrozen(shutDown),
       because(shutDown),
       all(shutDown, shutDown),
     ]
   ) {
-    assertEquals(isShutDown(error), true);
+    assertEquals(isShutdownError(error), true);
   }
   for (
     const error of [
@@ -25,14 +29,16 @@ Deno.test("isShutDown recognizes shutdown errors, also as `cause` or in an Aggre
       undefined,
     ]
   ) {
-    assertEquals(isShutDown(error), false);
+    assertEquals(isShutdownError(error), false);
   }
 });
 
-Deno.test("isShutDown returns false for an unreadable error and one that is its own `cause`", () => {
+Deno.test("isShutdownError returns false for an unreadable error and one that is its own `cause`", () => {
   const { proxy, revoke } = Proxy.revocable(new Error(), {});
   revoke();
   const circle = new Error("circle");
   circle.cause = circle;
-  for (const error of [proxy, circle]) assertEquals(isShutDown(error), false);
+  for (const error of [proxy, circle]) {
+    assertEquals(isShutdownError(error), false);
+  }
 });

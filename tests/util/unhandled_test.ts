@@ -1,6 +1,6 @@
 import { assertEquals } from "@std/assert";
 import { EventEmitter } from "node:events";
-import { hearUnhandled } from "../../lib/util/unhandled.ts";
+import { onUnhandledRejection } from "../../lib/util/unhandled.ts";
 import { replaced } from "../support/replaced.ts";
 
 /** Listens as in a runtime with these globals, and without `Deno`. */
@@ -11,7 +11,7 @@ function listenWith(globals: object, options?: { alone: boolean }) {
     ...globals,
   });
   Reflect.deleteProperty(globalThis, "Deno");
-  const stop = hearUnhandled((reason) => reasons.push(reason), options);
+  const stop = onUnhandledRejection((reason) => reasons.push(reason), options);
   return { reasons, stop, ...environment };
 }
 

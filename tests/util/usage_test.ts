@@ -4,8 +4,8 @@ import {
   listOf,
   nonEmpty,
   numberIn,
+  parseValues,
   UsageError,
-  valuesOf,
   withTrait,
 } from "../../lib/util/usage.ts";
 
@@ -42,9 +42,9 @@ Deno.test("nonEmpty: the error names the flag", () => {
 
 Deno.test("flags: an error has the user's spelling, or else the long name", () => {
   const texts = new Map([["cups", ["0"]]]);
-  assertThrows(() => valuesOf(FLAGS, texts), UsageError, "--cups must");
+  assertThrows(() => parseValues(FLAGS, texts), UsageError, "--cups must");
   assertThrows(
-    () => valuesOf(FLAGS, texts, { cups: "-c" }),
+    () => parseValues(FLAGS, texts, { cups: "-c" }),
     UsageError,
     "-c must",
   );

@@ -1,5 +1,5 @@
 /** The lines below the verdict of `gyre test --samples`. */
-import { shown } from "../../testing/explain/phrases.ts";
+import { formatValue } from "../../testing/explain/phrases.ts";
 import { commonCode } from "../../tools/diagnosis/analysis/error_replies.ts";
 import type { Reservation } from "../../tools/diagnosis/analysis/reservations.ts";
 import { mainQualifier } from "../../tools/diagnosis/words/ending_words.ts";
@@ -171,7 +171,7 @@ function cutOffHint({ outcome, doubt }: Judged): string | undefined {
 }
 
 function describeRequest({ type, line }: Request, sample: number): string {
-  const name = visible(shown(type));
+  const name = visible(formatValue(type));
   return `the request ${name} in line ${line} of sample ${sample}`;
 }
 

@@ -1,7 +1,7 @@
 /** A node's handlers, and the requests that they are working on. */
 import type { Message } from "../rpc/message.ts";
 import { checkNames } from "../../util/check_names.ts";
-import { checkLimit } from "../../util/clock.ts";
+import { checkLimit } from "../../util/check_range.ts";
 import { ErrorCode } from "../../util/errors.ts";
 import { isThenable } from "../../util/guard.ts";
 import type { RpcOptions } from "./call_options.ts";
@@ -78,7 +78,7 @@ export class Handlers {
         this.#replier.times.recordOpen(request, origin.readableAt);
       }
       if (isThenable(result)) this.#answerWhenSettled(request, origin, result);
-      else this.#replier.answer(request, origin, result, "at once");
+      else this.#replier.replyWithResult(request, origin, result, "at once");
     } catch (error) {
       this.#replier.handlerFailed(origin, error);
     }
@@ -92,7 +92,7 @@ export class Handlers {
     const run: Promise<void> = Promise.resolve(promise).then(
       (result) => {
         this.#running.delete(run);
-        this.#replier.answer(request, origin, result, "later");
+        this.#replier.replyWithResult(request, origin, result, "later");
       },
       (error) => {
         this.#running.delete(run);

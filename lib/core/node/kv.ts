@@ -10,7 +10,7 @@ import type {
 } from "./call_options.ts";
 import { KV_FORMS } from "./kv_forms.ts";
 import { retry } from "./retry.ts";
-import { startedHere } from "./watcher.ts";
+import { withCallSite } from "./watcher.ts";
 
 /** Maelstrom's key-value stores. */
 export type KvService = "lin-kv" | "seq-kv" | "lww-kv";
@@ -86,7 +86,7 @@ export class Kv<V = unknown> {
    */
   async read(key: Key, options: ReadOptions = {}): Promise<V> {
     KV_FORMS.read.check(arguments, this.#node);
-    const { sync = false, ...limits } = startedHere(orNoOptions(options));
+    const { sync = false, ...limits } = withCallSite(orNoOptions(options));
     if (sync) await this.#catchUp(limits);
     const { value } = await this.#ask<{ value: V }>(
       { type: "read", key },
@@ -201,7 +201,7 @@ export class Kv<V = unknown> {
     const attempt = (limits: RpcOptions) =>
       this.#tryUpdate(key, compute, limits);
     return await retry(this.#node, attempt, {
-      ...startedHere(options),
+      ...withCallSite(options),
       retryIf: (error, byDefault) =>
         error !== errorOfFn && retryIf(error, byDefault),
     });

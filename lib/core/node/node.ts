@@ -13,7 +13,8 @@ import {
 import type { RpcCallback } from "../rpc/pending_rpcs.ts";
 import { orNoOptions } from "../../util/call_form.ts";
 import { checkNames } from "../../util/check_names.ts";
-import { type Clock, isFrom, MAX_DELAY_MS, shown } from "../../util/clock.ts";
+import { type Clock, MAX_DELAY_MS } from "../../util/clock.ts";
+import { isInRange, quoteIfString } from "../../util/check_range.ts";
 import { deferred } from "../../util/deferred.ts";
 import { ErrorCode } from "../../util/errors.ts";
 import {
@@ -21,7 +22,7 @@ import {
   Mistakes,
   setMistakes,
 } from "../../util/mistakes.ts";
-import { isShutDown, own } from "../../util/shut_down.ts";
+import { copyIfFrozen, isShutdownError } from "../../util/shut_down.ts";
 import { FORMS, isUsualReceive, isUsualSend } from "./call_forms.ts";
 import type { RpcOptions } from "./call_options.ts";
 import type { CheckedBody, RpcReply } from "./call_types.ts";
@@ -384,10 +385,15 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
     }
     const rpcId = this.#rpcSender.sendPassedOn(dest, body);
     if (rpcId !== undefined) return rpcId;
-    const expiresAt = this.#replier.expiryOfSent(dest, body);
+    const expiresAt = this.#replier.applyTimeLimit(dest, body);
     // A dropped reply takes no message id. The negated count of drops is unique, too.
     if (expiresAt === "overdue") return -this.#replier.limits.dropped;
-    return this.#sender.send(this.#identity.nodeId, dest, body, expiresAt);
+    return this.#sender.sendOneWay(
+      this.#identity.nodeId,
+      dest,
+      body,
+      expiresAt,
+    );
   }
 
   // RPC
@@ -451,7 +457,7 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
         dest,
         body,
         callbackOrOptions ?? {},
-        (error, reply) => error ? reject(own(error)) : resolve(reply),
+        (error, reply) => error ? reject(copyIfFrozen(error)) : resolve(reply),
       );
     } catch (error) {
       reject(error);
@@ -641,7 +647,7 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
    */
   unhandled(reason: unknown): void {
     FORMS.unhandled.check(arguments, this);
-    if (isShutDown(reason)) return;
+    if (isShutdownError(reason)) return;
     this.#log.failed("a promise that nobody handles", reason);
   }
 
@@ -655,9 +661,11 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
    */
   async close(graceMs = 1000): Promise<void> {
     FORMS.close.check(arguments, this);
-    if (!isFrom(0, graceMs, MAX_DELAY_MS) && graceMs !== Infinity) {
+    if (!isInRange(graceMs, 0, MAX_DELAY_MS) && graceMs !== Infinity) {
       const range = `from 0 to ${MAX_DELAY_MS} ms (24 days), or Infinity`;
-      throw new RangeError(`'graceMs' must be ${range}, got ${shown(graceMs)}`);
+      throw new RangeError(
+        `'graceMs' must be ${range}, got ${quoteIfString(graceMs)}`,
+      );
     }
     if (this.#closing === undefined) {
       const { promise, resolve } = deferred<void>();

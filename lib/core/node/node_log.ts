@@ -1,5 +1,7 @@
 /** A node's log, and its count of failures. */
-import { describe, errorLocation, guard, stackOf } from "../../util/guard.ts";
+import { guard } from "../../util/guard.ts";
+import { errorLocation } from "../../util/error_location.ts";
+import { describeError, stackOf } from "../../util/describe_error.ts";
 import { MISTAKE_PREFIX } from "../../util/mistakes.ts";
 import type { LogFacts } from "./log_facts.ts";
 import type { LogLevel } from "./options.ts";
@@ -49,8 +51,8 @@ export class NodeLog {
     facts: LogFacts = { kind: "failure" },
   ): void {
     this.#failures++;
-    const text = `${culprit} failed: ${describe(error)}`;
-    const [place] = errorLocation(error);
+    const text = `${culprit} failed: ${describeError(error)}`;
+    const place = errorLocation(error);
     if (place) this.writeWithFacts({ ...facts, place }, "error", text, place);
     else this.writeWithFacts(facts, "error", text);
     const stack = stackOf(error);

@@ -2,7 +2,8 @@
 import type { PendingRpcs } from "../rpc/pending_rpcs.ts";
 import { Reaper } from "../rpc/reaper.ts";
 import type { ReapReport } from "../rpc/rpc_stats.ts";
-import { checkDuration, type Clock } from "../../util/clock.ts";
+import type { Clock } from "../../util/clock.ts";
+import { checkDuration } from "../../util/check_range.ts";
 import { isThenable } from "../../util/guard.ts";
 import { plural } from "../../util/plural.ts";
 import type { NodeLog } from "./node_log.ts";

@@ -2,7 +2,7 @@
 import type { Message } from "../rpc/message.ts";
 import type { Clock } from "../../util/clock.ts";
 import { ErrorCode, isRpcError, RpcError } from "../../util/errors.ts";
-import { describe } from "../../util/guard.ts";
+import { describeError } from "../../util/describe_error.ts";
 import type { ReplyBody, SendBody } from "./handler.ts";
 import type { Identity } from "./init.ts";
 import type { NodeLog } from "./node_log.ts";
@@ -76,7 +76,7 @@ export class Replier {
    *
    * @param origin The request's fields from before the handler could change them.
    */
-  answer(
+  replyWithResult(
     request: Message,
     origin: Origin,
     result: unknown,
@@ -95,13 +95,13 @@ export class Replier {
         error,
         field,
       );
-      this.error(origin, crash);
+      this.replyWithError(origin, crash);
     }
   }
 
   /** Replies with the error that a handler threw. */
   handlerFailed(origin: Origin, error: unknown): void {
-    this.error(origin, this.toRpcError(origin.type, error));
+    this.replyWithError(origin, this.toRpcError(origin.type, error));
   }
 
   /** Converts a handler's error for the client. Any error but an {@linkcode RpcError} is counted as a failure. */
@@ -113,11 +113,11 @@ export class Replier {
 
   /** Refuses a request that no handler gets. It creates no `Error`, whose stack is costly. */
   refuse(origin: Origin, code: number, message: string): void {
-    this.error(origin, { code, message, details: {} });
+    this.replyWithError(origin, { code, message, details: {} });
   }
 
   /** Replies with an error. */
-  error(
+  replyWithError(
     origin: Origin,
     error: Pick<RpcError, "code" | "message" | "details">,
   ): void {
@@ -128,7 +128,7 @@ export class Replier {
       this.#parts.log.failed("a reply", failure);
       if (Object.keys(details).length === 0) return;
       // `details` may not be serializable: retry without them.
-      this.error(origin, new RpcError(code, text));
+      this.replyWithError(origin, new RpcError(code, text));
     }
   }
 
@@ -136,7 +136,7 @@ export class Replier {
    * Applies the time limit to a body of `Node.send`, which may be a reply to a
    * client. Returns the time at which it expires, or `undefined` if it never does.
    */
-  expiryOfSent(dest: string, body: SendBody): number | "overdue" | undefined {
+  applyTimeLimit(dest: string, body: SendBody): number | "overdue" | undefined {
     const { type, in_reply_to } = body;
     if (in_reply_to === undefined || in_reply_to === null) return undefined;
     const readableAt = this.times.readableAt({ src: dest });
@@ -151,7 +151,7 @@ export class Replier {
     if (expiresAt === Infinity) return false;
     const now = this.#parts.clock.now();
     if (expiresAt >= now) return false;
-    this.limits.drop(request, now - expiresAt);
+    this.limits.reportDropped(request, now - expiresAt);
     return true;
   }
 
@@ -177,7 +177,7 @@ export class Replier {
     // A body that was copied from the request still has the request's time limit.
     if (reply["deadline_ms"] !== undefined) reply["deadline_ms"] = undefined;
     const src = identity.nodeId ?? origin.dest;
-    sender.transmit(src, origin.src, reply, msgId, expiresAt);
+    sender.writeOrReleaseId(src, origin.src, reply, msgId, expiresAt);
   }
 
   /**
@@ -207,7 +207,7 @@ export class Replier {
   ): RpcError {
     const facts = { kind: "failure", type, field } as const;
     this.#parts.log.failed(`${culprit} ${JSON.stringify(type)}`, error, facts);
-    return new RpcError(ErrorCode.crash, describe(error));
+    return new RpcError(ErrorCode.crash, describeError(error));
   }
 }
 

@@ -2,19 +2,12 @@
  * Time limits of replies to clients. A reply that misses its limit is overdue.
  * In contrast, a late reply answers one of this node's RPCs after that RPC has ended.
  */
-import { isFrom, shown } from "../../util/clock.ts";
+import { isInRange, quoteIfString } from "../../util/check_range.ts";
 import type { LogLevel } from "./options.ts";
+import { SERVICES } from "./services.ts";
 
 /** The limit for `init_ok`, in ms: Maelstrom waits 10 s for it. */
 const INIT_LIMIT_MS = 9500;
-
-/** The services that Maelstrom runs beside the nodes. */
-export const SERVICES: ReadonlySet<string> = new Set([
-  "lin-kv",
-  "seq-kv",
-  "lww-kv",
-  "lin-tso",
-]);
 
 /** The fields of a request that its time limit depends on. */
 export interface TimedRequest {
@@ -107,7 +100,7 @@ export class ReplyLimits {
    *
    * @param overdueMs The time since the reply has expired.
    */
-  drop({ src, type }: TimedRequest, overdueMs: number): void {
+  reportDropped({ src, type }: TimedRequest, overdueMs: number): void {
     this.#dropped++;
     if (this.#droppedTypes.has(type)) return;
     this.#droppedTypes.add(type);
@@ -126,9 +119,9 @@ export class ReplyLimits {
 }
 
 function checkReplyLimit(limitMs: number): void {
-  if (isFrom(1, limitMs, Infinity)) return;
+  if (isInRange(limitMs, 1, Infinity)) return;
   const range = "a number of ms from 1, or Infinity for no limit";
   throw new RangeError(
-    `'replyLimitMs' must be ${range}, got ${shown(limitMs)}`,
+    `'replyLimitMs' must be ${range}, got ${quoteIfString(limitMs)}`,
   );
 }

@@ -11,7 +11,8 @@ import {
   OPTIONS,
   orNoOptions,
 } from "../../util/call_form.ts";
-import { isFrom, MAX_DELAY_MS, shown } from "../../util/clock.ts";
+import { MAX_DELAY_MS } from "../../util/clock.ts";
+import { isInRange, quoteIfString } from "../../util/check_range.ts";
 import { ErrorCode, RpcError } from "../../util/errors.ts";
 import { NODE } from "./call_forms.ts";
 import { warnOfWallClock } from "./wall_clock.ts";
@@ -176,9 +177,9 @@ function checkRange(
   min: number,
   max: number,
 ): void {
-  if (isFrom(min, value, max)) return;
+  if (isInRange(value, min, max)) return;
   throw new RangeError(
-    `'${name}' must be from ${min} to ${max}, got ${shown(value)}`,
+    `'${name}' must be from ${min} to ${max}, got ${quoteIfString(value)}`,
   );
 }
 

@@ -1,6 +1,7 @@
 /** The two forms of `node.rpc`, and the repair of other calls, so that no callback is lost. */
 import { CallForm, FUNCTION, isOptions } from "../../util/call_form.ts";
-import { isFrom, MAX_DELAY_MS } from "../../util/clock.ts";
+import { MAX_DELAY_MS } from "../../util/clock.ts";
+import { isInRange } from "../../util/check_range.ts";
 import type { RpcError } from "../../util/errors.ts";
 import { isObject } from "../../util/is_object.ts";
 import { mistakesOf } from "../../util/mistakes.ts";
@@ -85,7 +86,7 @@ export function repairRpc(
 /** Reads a number as the timeout, and ignores any other value that isn't options. */
 function toOptions(value: unknown): RpcOptions {
   if (isOptions(value)) return value;
-  return isFrom(1, value, MAX_DELAY_MS) ? { timeoutMs: Number(value) } : {};
+  return isInRange(value, 1, MAX_DELAY_MS) ? { timeoutMs: Number(value) } : {};
 }
 
 function isCallback(value: unknown): value is RpcCallback {

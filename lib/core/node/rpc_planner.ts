@@ -1,5 +1,10 @@
 /** Checks the arguments of an RPC, and works out its timeout. */
-import { checkDuration, type Clock, isFrom, shown } from "../../util/clock.ts";
+import type { Clock } from "../../util/clock.ts";
+import {
+  checkDuration,
+  isInRange,
+  quoteIfString,
+} from "../../util/check_range.ts";
 import { ErrorCode, RpcError } from "../../util/errors.ts";
 import { type RpcOptions, warnOfUnknownOptions } from "./call_options.ts";
 import type { SendBody } from "./handler.ts";
@@ -58,11 +63,11 @@ export class RpcPlanner {
 
 /** Returns the time until a deadline, in ms. */
 function timeLeft(deadline: number, now: number): number {
-  if (!isFrom(-Infinity, deadline, Infinity)) {
+  if (!isInRange(deadline, -Infinity, Infinity)) {
     const expected =
       "a time on the node's clock in ms, such as node.now() + 500";
     throw new RangeError(
-      `'deadline' must be ${expected}, got ${shown(deadline)}`,
+      `'deadline' must be ${expected}, got ${quoteIfString(deadline)}`,
     );
   }
   return deadline - now;

@@ -55,7 +55,7 @@ export class RpcSender {
       const replier = mayForward ? undefined : dest;
       this.#callOverride(dest, body, { id, replier, state: "unused" });
     } else {
-      sender.transmit(identity.nodeId, dest, withId(body, id), id);
+      sender.writeOrReleaseId(identity.nodeId, dest, withId(body, id), id);
     }
     this.#latestId = id;
   }

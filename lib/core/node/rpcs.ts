@@ -5,8 +5,8 @@ import { PendingRpcs, type RpcCallback } from "../rpc/pending_rpcs.ts";
 import type { Reaper } from "../rpc/reaper.ts";
 import { aborted } from "../rpc/rpc_errors.ts";
 import type { PendingRpcsStats, ReplyOutcome } from "../rpc/rpc_stats.ts";
-import { checkLimit } from "../../util/clock.ts";
-import { shuttingDown } from "../../util/shut_down.ts";
+import { checkLimit } from "../../util/check_range.ts";
+import { createShutdownError } from "../../util/shut_down.ts";
 import { runInTimeSlices } from "../../util/time_slices.ts";
 import type { RpcOptions } from "./call_options.ts";
 import type { SendBody } from "./handler.ts";
@@ -57,7 +57,7 @@ export class Rpcs {
     const { sender, rpcSender, log } = this.#parts;
     const { request, now, timeoutMs } = this.#planner.plan(dest, body, options);
     const { signal, mayForward } = options;
-    if (this.#isClosed) throw shuttingDown("RPC");
+    if (this.#isClosed) throw createShutdownError("RPC");
     if (signal?.aborted) throw aborted(signal);
     const id = sender.takeMsgId();
     if (signal) callback = this.#aborts.leaveOnCall(signal, id, callback);
@@ -93,7 +93,7 @@ export class Rpcs {
   async close(): Promise<void> {
     this.#isClosed = true; // before callbacks run
     this.#reaper.stop();
-    const reason = shuttingDown("RPC");
+    const reason = createShutdownError("RPC");
     await new Promise<void>((done) =>
       runInTimeSlices(
         this.#parts.clock,

@@ -1,6 +1,6 @@
 /** Hands a node's messages to its transport. */
 import { type Body, dropNullIds, encode } from "../rpc/message.ts";
-import { checkLimit } from "../../util/clock.ts";
+import { checkLimit } from "../../util/check_range.ts";
 import type { Mistakes } from "../../util/mistakes.ts";
 import type { SendBody } from "./handler.ts";
 import { warnOfLostContents } from "./lost_contents.ts";
@@ -46,14 +46,14 @@ export class Sender {
   }
 
   /** Sends a message that expects no reply. It uses up an id, which is returned but not sent. */
-  send(
+  sendOneWay(
     src: string | undefined,
     dest: string,
     body: SendBody,
     expiresAt: number | undefined,
   ): number {
     const msgId = this.takeMsgId();
-    this.transmit(src, dest, withId(body, undefined), msgId, expiresAt);
+    this.writeOrReleaseId(src, dest, withId(body, undefined), msgId, expiresAt);
     return msgId;
   }
 
@@ -62,7 +62,7 @@ export class Sender {
    *
    * @param msgId The result of `takeMsgId`.
    */
-  transmit(
+  writeOrReleaseId(
     src: string | undefined,
     dest: string,
     body: SendBody,

@@ -1,8 +1,9 @@
 /** A node's periodic and delayed work. */
-import { checkDuration, type Clock } from "../../util/clock.ts";
+import type { Clock } from "../../util/clock.ts";
+import { checkDuration } from "../../util/check_range.ts";
 import { deferred } from "../../util/deferred.ts";
 import { onAbort } from "../../util/on_abort.ts";
-import { shuttingDown } from "../../util/shut_down.ts";
+import { createShutdownError } from "../../util/shut_down.ts";
 import type { NodeLog } from "./node_log.ts";
 
 /** The timers of a node: see {@linkcode Node.every}, {@linkcode Node.after} and {@linkcode Node.sleep}. */
@@ -33,7 +34,7 @@ export class Timers {
     this.#isStopped = true;
     for (const work of this.#periodic) work.stop();
     for (const cancel of this.#delayed) cancel();
-    for (const reject of this.#sleeping) reject(shuttingDown("sleep"));
+    for (const reject of this.#sleeping) reject(createShutdownError("sleep"));
   }
 
   /** See {@linkcode Node.every}. */
@@ -89,7 +90,7 @@ export class Timers {
   ): Promise<void> {
     checkDuration(ms, "ms", 0);
     signal?.throwIfAborted();
-    if (this.#isStopped) throw shuttingDown("sleep");
+    if (this.#isStopped) throw createShutdownError("sleep");
     const { promise, resolve, reject } = deferred<void>();
     const cancel = after(ms, () => {
       resolve();

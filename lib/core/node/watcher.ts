@@ -4,7 +4,7 @@
  * it, the node's parts stay as they are.
  */
 import type { RpcError } from "../../util/errors.ts";
-import { own } from "../../util/shut_down.ts";
+import { copyIfFrozen } from "../../util/shut_down.ts";
 import type { RpcCallback } from "../rpc/pending_rpcs.ts";
 import type { RpcOptions } from "./call_options.ts";
 import type { Handlers } from "./handlers.ts";
@@ -106,7 +106,7 @@ function runOnBehalfOf<T>(watcher: Watcher, calls: unknown, run: () => T): T {
  * Adds the current call stack to the options of an operation such as `kv.update`,
  * which sends RPCs after the user's call has returned.
  */
-export function startedHere<T extends RpcOptions>(options: T): T {
+export function withCallSite<T extends RpcOptions>(options: T): T {
   const watcher = currentWatcher();
   return watcher ? { [START]: captureCallSite(watcher), ...options } : options;
 }
@@ -124,7 +124,7 @@ function captureCallSite(watcher: Watcher): CallSite {
  * or the arrival of the reply.
  */
 function withStackOf(start: CallSite, shared: RpcError): RpcError {
-  const error = own(shared);
+  const error = copyIfFrozen(shared);
   const [_title, ...frames] = String(start.error.stack).split("\n");
   error.stack = [String(error), ...frames].join("\n");
   return error;

@@ -116,7 +116,7 @@ function isMsgId(value: unknown): value is number {
  * @throws {InvalidMessageError} The line is not a valid message.
  */
 export function decode(line: string): Message {
-  const excess = excessOf(line);
+  const excess = findExceededLimit(line);
   if (excess !== undefined) {
     throw new InvalidMessageError(excess, parseEnvelope(line));
   }
@@ -126,7 +126,7 @@ export function decode(line: string): Message {
   } catch (error) {
     throw new InvalidMessageError(`not JSON: ${(error as Error).message}`);
   }
-  const problem = problemOf(message) ?? findIntegerProblem(line);
+  const problem = findShapeProblem(message) ?? findIntegerProblem(line);
   if (problem !== undefined) throw new InvalidMessageError(problem, message);
   dropNullIds(message.body);
   return message;
@@ -143,7 +143,7 @@ export function encode(
   message: Message,
   onEmptyObject?: (body: Body) => void,
 ): string {
-  const problem = problemOf(message);
+  const problem = findShapeProblem(message);
   if (problem !== undefined) throw new TypeError(`Cannot send as ${problem}`);
   const { toJSON } = message.body;
   if (typeof toJSON === "function") { // its result may not be a valid body
@@ -161,7 +161,7 @@ export function encode(
     hasObjects = true;
   }
   const line = JSON.stringify(message);
-  const excess = excessOf(line);
+  const excess = findExceededLimit(line);
   if (excess !== undefined) throw new RangeError(`Cannot send as ${excess}`);
   if (hasObjects && line.includes("{}")) onEmptyObject?.(message.body);
   return line;
@@ -189,7 +189,7 @@ export function show(value: unknown): string {
  *
  * @param message Any value.
  */
-export function problemOf(message: unknown): string | undefined {
+export function findShapeProblem(message: unknown): string | undefined {
   if (!isObject(message)) return "the message is not an object";
   const { src, dest, body } = message;
   if (!isId(src)) return "'src' is not a non-empty string";
@@ -215,7 +215,7 @@ function findIntegerProblem(line: string): string | undefined {
 }
 
 /** Returns the reason why a line of JSON is too large to be parsed; `undefined` if it is not. */
-export function excessOf(line: string): string | undefined {
+export function findExceededLimit(line: string): string | undefined {
   const isTooDeep = mayHaveMore(line, "[{", MAX_DEPTH) &&
     pruneBelow(line, MAX_DEPTH) !== line;
   if (isTooDeep) return `the message is nested deeper than ${MAX_DEPTH} levels`;
@@ -228,6 +228,6 @@ export function excessOf(line: string): string | undefined {
 /** Parses only the outer levels of a line, to find its sender; `undefined` if that is impossible. */
 function parseEnvelope(line: string): unknown {
   const envelope = pruneBelow(line, ENVELOPE_DEPTH);
-  if (excessOf(envelope) !== undefined) return undefined;
+  if (findExceededLimit(envelope) !== undefined) return undefined;
   return orElse(() => JSON.parse(envelope), undefined);
 }

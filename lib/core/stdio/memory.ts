@@ -1,7 +1,7 @@
 /** Forces a garbage collection when the node is idle: V8 collects only while code runs. */
 import type { EventLoop } from "./event_loop.ts";
 
-/** The runtime functions that {@linkcode Memory} needs. */
+/** The runtime functions that {@linkcode IdleCollector} needs. */
 export interface MemoryRuntime {
   /** Memory usage in bytes. */
   memoryUsage(): { rss: number; heapUsed: number };
@@ -29,7 +29,7 @@ const GARBAGE_BYTES_PER_RPC = 300;
 const PAUSE_FACTOR = 100;
 
 /** Collects garbage when the process has grown and the node is idle. */
-export class Memory {
+export class IdleCollector {
   readonly #pendingCount: () => number;
   readonly #runtime: MemoryRuntime;
   #rssAfterCollection: number;
@@ -50,7 +50,7 @@ export class Memory {
   }
 
   /** Reports an event that may use or free memory. */
-  used(): void {
+  recordActivity(): void {
     this.#events++;
     this.#pendingMax = Math.max(this.#pendingMax, this.#pendingCount());
     if (this.#cancelTimer === undefined) this.#scheduleCheck();

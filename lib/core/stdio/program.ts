@@ -3,8 +3,8 @@ import { closestName, didYouMean } from "../../util/suggest.ts";
 import {
   type FlagValues,
   isOption,
+  parseValues,
   UsageError,
-  valuesOf,
 } from "../../util/usage.ts";
 import type { AnyNode } from "../node/node.ts";
 import type { LogLevel, NodeOptions } from "../node/options.ts";
@@ -110,7 +110,7 @@ async function readFlags(
 ): Promise<FlagValues<ProgramFlags> | "help"> {
   const flags = collectFlags(program);
   // Deno takes 10 ms to load `node:util`, which the parser needs.
-  if (args.length === 0) return valuesOf(flags, new Map());
+  if (args.length === 0) return parseValues(flags, new Map());
   const { parseFlags } = await import("../../util/parse_flags.ts");
   try {
     const parsed = parseFlags({ flags }, args);

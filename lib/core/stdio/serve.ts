@@ -1,13 +1,13 @@
 /** Prepares a process for a node: its log, console, memory and unhandled rejections. */
 import { idOf } from "../node/hooks.ts";
 import type { AnyNode } from "../node/node.ts";
-import { hearUnhandled } from "../../util/unhandled.ts";
+import { onUnhandledRejection } from "../../util/unhandled.ts";
 import { consoleToStderr } from "./console.ts";
 import { currentProcess } from "./current_process.ts";
 import { nextTurn } from "./event_loop.ts";
 import { inputHint } from "./input_hint.ts";
 import { filteredLog, stderrLog } from "./log.ts";
-import { Memory } from "./memory.ts";
+import { IdleCollector } from "./memory.ts";
 import { SERVE_DEFAULTS, type ServeOptions } from "./options.ts";
 import { pipe } from "./pipe.ts";
 import type { ServedNode, Settings } from "./pipe_parts.ts";
@@ -42,7 +42,7 @@ export async function serveNode(
   options: Omit<ServeOptions, "input" | "lines">,
   connect: Connect,
 ): Promise<number> {
-  const listen = () => hearUnhandled((reason) => node.unhandled(reason));
+  const listen = () => onUnhandledRejection((reason) => node.unhandled(reason));
   // The node's set-up may have left a rejected promise, so this precedes the first await.
   // An explicit output can be recognized as stdout only once the runtime is loaded.
   let stopListening = options.output === undefined ? listen() : undefined;
@@ -68,7 +68,7 @@ async function serveIn(
   const { log, flush } = options.log
     ? { log: filteredLog(options.log, logLevel), flush: () => {} }
     : stderrLog(logLevel, () => idOf(node) ?? "node");
-  const memory = new Memory(() => node.pendingCount, {
+  const memory = new IdleCollector(() => node.pendingCount, {
     ...process,
     collect: process.collect ?? collect,
     now: () => performance.now(),
@@ -81,7 +81,7 @@ async function serveIn(
       ...process,
       writesLoneReplyAtOnce: true,
       hintFor: inputHint,
-      collectGarbageWhenIdle: () => memory.used(),
+      collectGarbageWhenIdle: () => memory.recordActivity(),
     };
     return await connect(node, { ...options, log, runtime });
   } finally {

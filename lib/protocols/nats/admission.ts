@@ -99,7 +99,7 @@ export class Admission {
   }
 
   /** Returns whether a message may reach a local node. A refused client gets an error reply. */
-  admits(id: string, line: string, endpoint: Endpoint): boolean {
+  admitOrRefuse(id: string, line: string, endpoint: Endpoint): boolean {
     const state = this.#localNodes.get(id);
     return state !== undefined && state.admitOrRefuse(line, endpoint);
   }

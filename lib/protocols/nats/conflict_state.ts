@@ -3,11 +3,11 @@ import { decode } from "../../core/rpc/message.ts";
 import { ErrorCode } from "../../util/errors.ts";
 import { isNonEmpty, type NonEmpty } from "../../util/non_empty.ts";
 import {
+  describeProcess,
   describeStandoff,
   describeStop,
-  processText,
 } from "./conflict_texts.ts";
-import { succeeds, type Verdict, verdictOf } from "./conflicts.ts";
+import { isRecoveredFrom, judgeConflict, type Verdict } from "./conflicts.ts";
 import type { Endpoint } from "./endpoint.ts";
 import type { Presence, Standoff } from "./presence.ts";
 import type { Announcement, Roster } from "./roster.ts";
@@ -46,7 +46,7 @@ export class ConflictState {
   /** Judges the node, whose announcement is `own`, against each running node. */
   update(own: Presence, running: readonly Announcement[]): void {
     const rivalsWith = (verdict: Verdict) =>
-      running.filter((other) => verdictOf(own, other, running) === verdict);
+      running.filter((other) => judgeConflict(own, other, running) === verdict);
     const winners = rivalsWith("stop");
     if (isNonEmpty(winners)) return this.#yieldTo(own, winners);
     this.#mutedSinceRound = undefined;
@@ -86,8 +86,8 @@ export class ConflictState {
     const { id, onStandoffChange } = this.#options;
     const isNew = this.#standoff === undefined;
     this.#standoff = {
-      rival: `${rival.id} (${processText(rival)})`,
-      isReplaced: succeeds(rival, own),
+      rival: `${rival.id} (${describeProcess(rival)})`,
+      isReplaced: isRecoveredFrom(rival, own),
     };
     if (isNew) onStandoffChange(`${id} ${describeStandoff(this.#standoff)}`);
   }

@@ -1,20 +1,23 @@
 /** Tells the operator why a node doesn't start, refuses clients or stops, and what to do. */
 import { listed } from "../../util/listed.ts";
 import type { NonEmpty } from "../../util/non_empty.ts";
-import { differenceOf, type Settings } from "../raft/settings.ts";
-import { collides, succeeds } from "./conflicts.ts";
+import { findDifference, type Settings } from "../raft/settings.ts";
+import { collides, isRecoveredFrom } from "./conflicts.ts";
 import { clusterOf, sourceOf } from "./election.ts";
 import type { Presence, Standoff } from "./presence.ts";
-import { nextValue } from "./recover_value.ts";
+import { suggestRecoverValue } from "./recover_value.ts";
 
 /** Names the process that must end for a node to stop. That is its launcher, which would restart the node. */
-export function processText({ ownerPid, pid, host }: Presence): string {
+export function describeProcess({ ownerPid, pid, host }: Presence): string {
   return `process ${ownerPid ?? pid} on ${host}`;
 }
 
 /** Describes how the settings of another node differ, if they do, and the fix. */
-export function mismatchOf(own: Settings, other: Presence): string | undefined {
-  const difference = differenceOf(own, other);
+export function describeMismatch(
+  own: Settings,
+  other: Presence,
+): string | undefined {
+  const difference = findDifference(own, other);
   if (difference === undefined) return undefined;
   const fix = difference.setting === "workload"
     ? "the same workload"
@@ -38,14 +41,15 @@ export function describeStop(
   const { id } = own;
   const rival = rivals.find((other) => collides(own, other)) ?? rivals[0];
   const source = sourceOf(rival);
-  if (source && succeeds(rival, own)) {
+  if (source && isRecoveredFrom(rival, own)) {
     // A node joins with any value that it doesn't itself know to be spent.
-    const value = nextValue(source, [own]);
+    const value = suggestRecoverValue(source, [own]);
     return `the cluster has continued from the journal of ${source.id}, without that of ${id}. The journal of ${id} may hold acknowledged writes that the cluster lacks. If you can do without them: add --recover ${value}, which sets it aside and joins`;
   }
   if (collides(own, rival)) {
-    return mismatchOf(own, rival) ??
-      `${id} has been started again as ${processText(rival)}: this one stops`;
+    const process = describeProcess(rival);
+    return describeMismatch(own, rival) ??
+      `${id} has been started again as ${process}: this one stops`;
   }
   const others = listed(rivals.map(({ id }) => id).sort());
   const problem = `${id} has the data of another cluster than ${others}`;
@@ -53,6 +57,6 @@ export function describeStop(
   if (cluster === undefined || !own.replica?.raft?.hasJournal) {
     return `${problem}: to join them, start it again`;
   }
-  const value = nextValue({ id, cluster }, [own, ...rivals]);
+  const value = suggestRecoverValue({ id, cluster }, [own, ...rivals]);
   return `${problem}: to join them, start it with another directory. To continue from its data instead of theirs, stop all nodes, give the others new directories, and start all with --recover ${value}`;
 }

@@ -1,7 +1,7 @@
 /** Decides which of two running nodes gives way, if they contradict each other. */
 import { isSameList } from "../../util/is_same_list.ts";
-import { differenceOf } from "../raft/settings.ts";
-import { clusterOf, clustersOf, serves, sourceOf } from "./election.ts";
+import { findDifference } from "../raft/settings.ts";
+import { clusterOf, examineClusters, serves, sourceOf } from "./election.ts";
 import type { Presence } from "./presence.ts";
 
 /** A node goes on, stays up but refuses clients, or stops. */
@@ -51,7 +51,7 @@ export function collides(own: Presence, other: Presence): boolean {
  *
  * @param running All running nodes, including these two.
  */
-export function verdictOf(
+export function judgeConflict(
   own: Presence,
   other: Presence,
   running: readonly Presence[],
@@ -72,8 +72,8 @@ export function verdictOf(
   if (ours.isEstablished && theirs.isEstablished) return "refuse";
   const isStray = !ours.hasQuorum && theirs.serves && theirs.size > 1;
   // Case 2
-  if (succeeds(own, other)) return "continue";
-  if (succeeds(other, own)) return isStray ? "stop" : "refuse";
+  if (isRecoveredFrom(own, other)) return "continue";
+  if (isRecoveredFrom(other, own)) return isStray ? "stop" : "refuse";
   // Case 3
   if (!isCollision) return isStray ? "stop" : "continue";
   // Case 4
@@ -121,7 +121,7 @@ function examineSide(
   const usesRaft = allies.some((ally) => clusterOf(ally) !== undefined);
   // A cluster between two leaders counts, as it may serve at any moment.
   const hasQuorum = usesRaft
-    ? clustersOf(allies).some(({ canElect }) => canElect)
+    ? examineClusters(allies).some(({ canElect }) => canElect)
     : 2 * size > node.nodeIds.length;
   const isEstablished = hasData && size > 1 && hasQuorum;
   return { size, hasData, hasQuorum, isEstablished, serves: serves(allies) };
@@ -150,14 +150,17 @@ function holdsData(node: Presence): boolean {
 }
 
 /** Whether `--recover` has made the first node's cluster from that of the second. */
-export function succeeds(successor: Presence, predecessor: Presence): boolean {
+export function isRecoveredFrom(
+  successor: Presence,
+  predecessor: Presence,
+): boolean {
   const source = sourceOf(successor);
   return source !== undefined && source.cluster === clusterOf(predecessor) &&
     haveSameSettings(successor, predecessor);
 }
 
 function haveSameSettings(own: Presence, other: Presence): boolean {
-  return differenceOf(own, other) === undefined;
+  return findDifference(own, other) === undefined;
 }
 
 function logLengthOf({ replica }: Presence): number {

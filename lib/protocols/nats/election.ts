@@ -1,12 +1,12 @@
 /** Finds the clusters that running nodes are in, whether they serve, and why they elect no leader. */
 import { groupBy } from "../../util/group_by.ts";
 import type { NonEmpty } from "../../util/non_empty.ts";
-import { clusterNameOf } from "../raft/journal_contents.ts";
+import { clusterNameOf } from "../raft/identity.ts";
 import { type Member, serverOf } from "../raft/messages.ts";
-import { type Source, sourceIn } from "../raft/successor.ts";
+import { findRecoverySource, type Source } from "../raft/successor.ts";
 import type { RaftState } from "../raft/status.ts";
 import type { Presence } from "./presence.ts";
-import { nextValue } from "./recover_value.ts";
+import { suggestRecoverValue } from "./recover_value.ts";
 
 /**
  * Whether a member can vote. If not, its node is not running, can't use its journal,
@@ -55,13 +55,14 @@ export function clusterOf({ replica }: Presence): string | undefined {
 
 /** Returns the journal that a node's cluster continues from, if `--recover` has made it. */
 export function sourceOf({ replica }: Presence): Source | undefined {
-  return sourceIn(replica?.raft?.founders);
+  return findRecoverySource(replica?.raft?.founders);
 }
 
 /** Whether nodes serve clients. With Raft, exactly one of their clusters must. Without it, all nodes must run and accept clients. */
 export function serves(running: readonly Presence[]): boolean {
   if (running.some(({ replica }) => replica)) {
-    return clustersOf(running).filter((cluster) => cluster.serves).length === 1;
+    return examineClusters(running).filter((cluster) => cluster.serves)
+      .length === 1;
   }
   const accepting = running.filter((node) => !node.standoff).map(({ id }) =>
     id
@@ -71,7 +72,7 @@ export function serves(running: readonly Presence[]): boolean {
 }
 
 /** Examines each cluster by itself: the terms and logs of two can't be compared. */
-export function clustersOf(running: readonly Presence[]): RaftCluster[] {
+export function examineClusters(running: readonly Presence[]): RaftCluster[] {
   const nodes: RaftNode[] = [];
   for (const presence of running) {
     const raft = presence.replica?.raft;
@@ -151,5 +152,8 @@ function suggestRecovery(
     raft.hasJournal && log.lastIndex > 0
   );
   if (source === undefined) return undefined;
-  return nextValue({ id: serverOf(source.raft.member), cluster }, running);
+  return suggestRecoverValue(
+    { id: serverOf(source.raft.member), cluster },
+    running,
+  );
 }

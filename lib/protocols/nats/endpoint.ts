@@ -25,7 +25,7 @@ const MAX_SHOWN_LENGTH = 40;
 /** The address of a node, a service or a client in a cluster. */
 export class Endpoint {
   /** The nodes from which it has had messages. */
-  readonly heard: Set<string> = new Set();
+  readonly heardFrom: Set<string> = new Set();
   /** Whether it has had a message from a sender that is no node. */
   hasClients = false;
   readonly #nodeIds: ReadonlySet<string>;
@@ -42,7 +42,7 @@ export class Endpoint {
    * @param subjects The cluster's subjects.
    * @param id The id of the node, service or client.
    * @param receive Gets each message.
-   * @param nodeIds The senders to record in `heard`.
+   * @param nodeIds The senders to record in `heardFrom`.
    */
   constructor(
     connection: Connection,
@@ -168,7 +168,7 @@ export class Endpoint {
     if (line === PING) return this.send(PONG, { dest: src, msgId: undefined });
     if (line === PONG) return this.#onPong();
     if (hasForgedSender(line, src)) return;
-    if (this.#nodeIds.has(src)) this.heard.add(src);
+    if (this.#nodeIds.has(src)) this.heardFrom.add(src);
     else this.hasClients = true;
     this.#receive(line);
   }

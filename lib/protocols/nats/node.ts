@@ -12,7 +12,7 @@ import { currentProcess } from "../../core/stdio/current_process.ts";
 import { stderrLog } from "../../core/stdio/log.ts";
 import { SERVE_DEFAULTS } from "../../core/stdio/options.ts";
 import { checkNames } from "../../util/check_names.ts";
-import { hearUnhandled } from "../../util/unhandled.ts";
+import { onUnhandledRejection } from "../../util/unhandled.ts";
 import { connectTo } from "./connection.ts";
 import { readLogin } from "./login.ts";
 import { Participant } from "./participant.ts";
@@ -181,7 +181,9 @@ export async function serve(
   options: ClusterOptions,
 ): Promise<number> {
   checkNames(options, CLUSTER_OPTIONS, "serve");
-  const stopListening = hearUnhandled((reason) => node.unhandled(reason));
+  const stopListening = onUnhandledRejection((reason) =>
+    node.unhandled(reason)
+  );
   const { id } = options;
   const stderr = stderrLog(SERVE_DEFAULTS.logLevel, () => idOf(node) ?? id);
   const { log = stderr.log } = options;

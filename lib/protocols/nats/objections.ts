@@ -1,8 +1,12 @@
 /** Decides whether a running node forbids the start of others. */
 import type { Settings } from "../raft/settings.ts";
-import { mismatchOf, processText } from "./conflict_texts.ts";
+import { describeMismatch, describeProcess } from "./conflict_texts.ts";
 import type { Presence } from "./presence.ts";
-import { isSpent, type RecoverValue, showValue } from "./recover_value.ts";
+import {
+  formatRecoverValue,
+  isSpent,
+  type RecoverValue,
+} from "./recover_value.ts";
 
 /** The nodes that a launcher is about to start. */
 export interface PlannedStart extends Settings {
@@ -25,9 +29,10 @@ export function findObjection(
   running: readonly Presence[],
 ): string | undefined {
   if (start.only.includes(other.id)) {
-    return `${other.id} is already running: ${processText(other)}`;
+    return `${other.id} is already running: ${describeProcess(other)}`;
   }
-  return mismatchOf(start, other) ?? objectToRecovery(start, other, running) ??
+  return describeMismatch(start, other) ??
+    objectToRecovery(start, other, running) ??
     objectToNewCluster(start, other);
 }
 
@@ -52,7 +57,7 @@ function objectToRecovery(
     theirs.number === ours.number;
   if (!isSameFailure || theirs.id === ours.id) return undefined;
   if (isSpent(ours, running)) return undefined;
-  const value = showValue(theirs);
+  const value = formatRecoverValue(theirs);
   return `${other.id} runs with --recover ${value}: use the same value on all machines`;
 }
 
@@ -63,7 +68,7 @@ function objectToNewCluster(
   if (!start.isNew || !isServing(other)) return undefined;
   // With --new on all machines, the last ones may find the others serving.
   if (other.isNew && findRestarted(start, other).length === 0) return undefined;
-  const process = processText(other);
+  const process = describeProcess(other);
   return `--new is refused while ${other.id} is running (${process}): leave it out to join the cluster, or stop all nodes first`;
 }
 

@@ -113,8 +113,9 @@ export class Participant {
 
   #receive(line: string): void {
     const { id } = this.#options;
-    const isAdmitted = this.#admission?.admits(id, line, this.#endpoint) ??
-      true;
+    const isAdmitted =
+      this.#admission?.admitOrRefuse(id, line, this.#endpoint) ??
+        true;
     if (isAdmitted) this.#node.receive(line);
   }
 
@@ -135,7 +136,7 @@ export class Participant {
     return {
       ...this.#watch.state,
       pid: process.pid,
-      heard: [...this.#endpoint.heard],
+      heard: [...this.#endpoint.heardFrom],
       hasClients: this.#endpoint.hasClients,
       pendingRpcs: this.#node.pendingCount,
       uptimeMs: this.#isInitialized ? uptimeMs : undefined,

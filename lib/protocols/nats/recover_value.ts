@@ -20,14 +20,16 @@ type Witnesses = readonly { spent?: Spent | undefined }[];
 const VALUE = /^(?<id>[\w-]+)@(?<cluster>\w+?)(?:_(?<number>[1-9]\d{0,8}))?$/;
 
 /** Returns `undefined` if the text is not a value. */
-export function parseValue(text: string): RecoverValue | undefined {
+export function parseRecoverValue(text: string): RecoverValue | undefined {
   const { id, cluster, number = "1" } = VALUE.exec(text)?.groups ?? {};
   if (id === undefined || cluster === undefined) return undefined;
   return { id, cluster, number: Number(number) };
 }
 
 /** Returns a value as the user types it. */
-export function showValue({ id, cluster, number }: RecoverValue): string {
+export function formatRecoverValue(
+  { id, cluster, number }: RecoverValue,
+): string {
   const suffix = number > 1 ? `_${number}` : "";
   return `${id}@${cluster}${suffix}`;
 }
@@ -41,8 +43,11 @@ export function isSpent(
 }
 
 /** Returns the first value for a journal that is not spent, as far as the nodes know. */
-export function nextValue(source: Source, nodes: Witnesses): string {
-  return showValue({ ...source, number: lastSpent(source.cluster, nodes) + 1 });
+export function suggestRecoverValue(source: Source, nodes: Witnesses): string {
+  return formatRecoverValue({
+    ...source,
+    number: lastSpent(source.cluster, nodes) + 1,
+  });
 }
 
 function lastSpent(cluster: string, nodes: Witnesses): number {

@@ -6,7 +6,7 @@ import type {
   RpcOptions,
 } from "../../core/node/call_options.ts";
 import { orNoOptions } from "../../util/call_form.ts";
-import { checkDuration } from "../../util/clock.ts";
+import { checkDuration } from "../../util/check_range.ts";
 import type { Body } from "../../core/rpc/message.ts";
 import type { AnyNode, AskingNode, SendBody } from "../../core/node/node.ts";
 import type {

@@ -1,7 +1,7 @@
 /** Gossip: updates that reach every node of the cluster. */
 import type { Message } from "../../core/rpc/message.ts";
 import type { AnyNode } from "../../core/node/node.ts";
-import { checkDuration } from "../../util/clock.ts";
+import { checkDuration } from "../../util/check_range.ts";
 import { ErrorCode, RpcError } from "../../util/errors.ts";
 import { FORMS } from "./call_forms.ts";
 import { type GossipBody, GossipLink } from "./gossip_link.ts";

@@ -25,7 +25,7 @@ export function maybeApplied(text: string): RpcError {
  * Makes the node log an error and count it in its statistics. It throws the error
  * in a timer, where the node catches it, so that the caller can carry on.
  */
-export function report(node: AnyNode, error: unknown): void {
+export function logFailure(node: AnyNode, error: unknown): void {
   node.after(1, () => {
     throw error;
   });

@@ -19,7 +19,7 @@ import {
 import { dirname, join, resolve } from "node:path";
 import { platform } from "node:process";
 import type { Journal } from "./journal.ts";
-import { contentsOf } from "./journal_contents.ts";
+import { summarizeJournal } from "./journal_contents.ts";
 
 /** The state of a file: an append changes its size, and a replacement its inode. */
 interface FileVersion {
@@ -120,7 +120,7 @@ export class FileJournal implements Journal {
       syncToDisk(copy, "r+");
       this.replace(line);
     }
-    const raft = contentsOf(new FileJournal(copy));
+    const raft = summarizeJournal(new FileJournal(copy));
     const about = raft
       ? ` (cluster ${raft.cluster}, last entry ${raft.entries})`
       : "";

@@ -11,7 +11,7 @@ import {
   serverOf,
 } from "./messages.ts";
 import { checkPeer, sendToPeer } from "./peers.ts";
-import { differenceOf } from "./settings.ts";
+import { findDifference } from "./settings.ts";
 import type { Launch } from "./status.ts";
 
 /** A node counts as silent after this many election timeouts. */
@@ -67,7 +67,7 @@ export class Founding {
     this.#silentMs = SILENT_TIMEOUTS * electionTimeoutMs;
     node.on<Introduction>("raft_introduction", ({ src, body }) => {
       checkPeer(node, src);
-      journaled.attempt(() => this.#handle(src, body));
+      journaled.ignoreJournalErrors(() => this.#handle(src, body));
     });
   }
 
@@ -129,7 +129,7 @@ export class Founding {
   }
 
   /** Joins a cluster whose leader runs an earlier version, which has no introductions. */
-  heard({ type, cluster }: RaftMessage): void {
+  joinLegacyCluster({ type, cluster }: RaftMessage): void {
     const isFromLeader = type === "appendEntries" || type === "installSnapshot";
     if (!this.#journaled.isBlank || cluster !== undefined || !isFromLeader) {
       return;
@@ -227,7 +227,10 @@ export class Founding {
 
   /** Says how a peer's node ids or workload differ from this node's, if they do. */
   #describeMismatch(peer: Introduction): string | undefined {
-    return differenceOf({ ...this.launch, nodeIds: this.#sortedNodeIds }, peer)
+    return findDifference(
+      { ...this.launch, nodeIds: this.#sortedNodeIds },
+      peer,
+    )
       ?.text;
   }
 

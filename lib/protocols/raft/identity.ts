@@ -31,3 +31,8 @@ export function clusterIdOf(founders: readonly Member[]): string | undefined {
   const random = new Random(0, founders.join());
   return uniqueName(() => random.fraction());
 }
+
+/** Returns the name of a cluster for operators. Clusters of earlier versions have no id. */
+export function clusterNameOf(clusterId: string | undefined): string {
+  return clusterId ?? "0";
+}

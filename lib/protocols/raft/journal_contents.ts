@@ -1,21 +1,16 @@
 /** Reads a journal without changing it. */
-import { clusterIdOf } from "./identity.ts";
+import { clusterIdOf, clusterNameOf } from "./identity.ts";
 import { type Journal, MemoryJournal } from "./journal.ts";
 import { memberOf } from "./messages.ts";
 import type { RaftState } from "./status.ts";
 import { RaftStorage, readOwner } from "./storage.ts";
-
-/** Returns the name of a cluster for operators. Clusters of earlier versions have no id. */
-export function clusterNameOf(clusterId: string | undefined): string {
-  return clusterId ?? "0";
-}
 
 /**
  * Opens a copy of a node's journal, because opening the original would write to it.
  *
  * @throws {Error} The lines are damaged, or those of another node.
  */
-export function storageIn(
+export function openJournalCopy(
   lines: readonly string[],
   id: string,
   nodeIds: readonly string[],
@@ -27,7 +22,7 @@ export function storageIn(
 }
 
 /** Returns the state with which a node would start; `undefined` if it has no cluster. */
-export function stateIn(
+export function toRaftState(
   { id: member, founders, stored }: RaftStorage,
 ): RaftState | undefined {
   if (founders.length === 0) return undefined;
@@ -52,7 +47,7 @@ export interface JournalContents {
 }
 
 /** Examines the journal of any node; `undefined` if it has no cluster, or can't be read. */
-export function contentsOf(
+export function summarizeJournal(
   journal: Journal,
 ): JournalContents | undefined {
   try {
@@ -60,7 +55,7 @@ export function contentsOf(
     const [firstLine] = lines;
     if (firstLine === undefined) return undefined;
     const { id, nodeIds } = readOwner(firstLine);
-    const { founders, stored } = storageIn(lines, id, nodeIds);
+    const { founders, stored } = openJournalCopy(lines, id, nodeIds);
     if (founders.length === 0) return undefined;
     const cluster = clusterNameOf(clusterIdOf(founders));
     return { cluster, entries: stored.log.lastIndex };

@@ -1,7 +1,7 @@
 /** Connects a node's Raft to the node's journal. */
-import { describe } from "../../util/guard.ts";
+import { describeError } from "../../util/describe_error.ts";
 import type { AnyNode } from "../../core/node/node.ts";
-import { maybeApplied, report } from "./errors.ts";
+import { logFailure, maybeApplied } from "./errors.ts";
 import { clusterIdOf, firstMemberOf, uniqueName } from "./identity.ts";
 import type { Journal } from "./journal.ts";
 import { charsPerMessage } from "./message_size.ts";
@@ -111,7 +111,7 @@ export class JournaledRaft {
   }
 
   /** Whether a message with a cluster's id is from this node's cluster. */
-  isOwn({ cluster }: { cluster?: string | undefined }): boolean {
+  isFromOwnCluster({ cluster }: { cluster?: string | undefined }): boolean {
     return !this.isBlank && cluster === this.#cluster;
   }
 
@@ -151,7 +151,7 @@ export class JournaledRaft {
   }
 
   /** Runs a background step. While the journal fails, its error is ignored, as that is already logged. */
-  attempt(step: () => void): void {
+  ignoreJournalErrors(step: () => void): void {
     try {
       step();
     } catch (error) {
@@ -215,10 +215,10 @@ export class JournaledRaft {
       return result;
     } catch (error) {
       const { nodeId } = this.#node;
-      const reason = describe(error);
+      const reason = describeError(error);
       const text =
         `${nodeId} can't use its journal and stays out of the cluster until it can: ${reason}`;
-      if (text !== this.#journalError) report(this.#node, new Error(text));
+      if (text !== this.#journalError) logFailure(this.#node, new Error(text));
       this.#journalError = text;
       this.#retryAt = this.#node.now() + JOURNAL_RETRY_MS;
       throw maybeApplied(text);

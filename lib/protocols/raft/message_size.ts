@@ -1,6 +1,6 @@
 /** Keeps Raft's messages within the limits of the network and of the other nodes. */
 import type { AnyNode } from "../../core/node/node.ts";
-import { excessOf } from "../../core/rpc/message.ts";
+import { findExceededLimit } from "../../core/rpc/message.ts";
 import { ErrorCode, RpcError } from "../../util/errors.ts";
 import { type Member, memberOf } from "./messages.ts";
 import type { SessionCommand } from "./sessions.ts";
@@ -68,7 +68,7 @@ function findSizeProblem(
     maxMessageBytes >= BYTES_PER_CHAR * SMALL_COMMAND_CHARS;
   if (isSmall && smallCommandsFit) return undefined;
   const line = buildLargestMessage(node, command);
-  const excess = excessOf(line);
+  const excess = findExceededLimit(line);
   if (excess !== undefined) return excess;
   const bytes = encoder.encode(line).length;
   if (bytes <= maxMessageBytes) return undefined;

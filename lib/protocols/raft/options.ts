@@ -1,6 +1,6 @@
 /** Options of a `Replica`, and their defaults. */
 import { checkNames } from "../../util/check_names.ts";
-import { checkDuration, checkLimit } from "../../util/clock.ts";
+import { checkDuration, checkLimit } from "../../util/check_range.ts";
 import { show } from "../../core/rpc/message.ts";
 import type { Journal } from "./journal.ts";
 

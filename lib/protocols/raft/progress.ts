@@ -22,7 +22,7 @@ export class Progress {
   /** The latest round of reads that the member has confirmed. */
   round = 0;
   /** For a server that is joining: the index that it must reach to become a member. */
-  goal = Infinity;
+  catchUpIndex = Infinity;
   /** The snapshot that is being sent. It is set exactly in the state `snapshot`. */
   snapshot: Snapshot | undefined;
   /** How much of the snapshot's data the member has. */
@@ -52,7 +52,7 @@ export class Progress {
    *
    * @param lastIndex The index of the last one.
    */
-  sent(lastIndex: number): void {
+  recordSent(lastIndex: number): void {
     this.#inFlight.push(lastIndex);
     if (this.state === "replicate") this.nextIndex = lastIndex + 1;
   }
@@ -62,7 +62,7 @@ export class Progress {
    *
    * @param index The index up to which the member's log matches.
    */
-  acknowledged(index: number): void {
+  recordMatch(index: number): void {
     this.matchIndex = Math.max(this.matchIndex, index);
     this.nextIndex = Math.max(this.nextIndex, this.matchIndex + 1);
     // Acknowledged messages have arrived. A probe that reaches `nextIndex` no longer
@@ -105,7 +105,7 @@ export class Progress {
   }
 
   /** Starts to send a snapshot. */
-  send(snapshot: Snapshot): void {
+  becomeSnapshot(snapshot: Snapshot): void {
     this.state = "snapshot";
     this.snapshot = snapshot;
     this.offset = 0;

@@ -340,8 +340,8 @@ export class Raft {
     this.#progress.set(joiner, progress);
     // A round of §4.2.1 of the thesis. The goal stays the same, as a slow
     // server would never reach a moving one.
-    progress.goal = Math.min(progress.goal, this.agreedIndex);
-    if (progress.matchIndex < progress.goal) return;
+    progress.catchUpIndex = Math.min(progress.catchUpIndex, this.agreedIndex);
+    if (progress.matchIndex < progress.catchUpIndex) return;
     this.#changeMembers([...members, joiner]);
   }
 
@@ -641,7 +641,7 @@ export class Raft {
   #replicate(member: Member, progress: Progress): void {
     const needsSnapshot = progress.nextIndex < this.#log.firstIndex;
     if (needsSnapshot && progress.state !== "snapshot") {
-      progress.send(this.#log.snapshot);
+      progress.becomeSnapshot(this.#log.snapshot);
       return this.#sendChunk(member, this.#log.snapshot, 0);
     }
     while (progress.maySend && progress.nextIndex <= this.#log.lastIndex) {
@@ -651,7 +651,7 @@ export class Raft {
         this.#options.maxMessageSize,
       );
       this.#sendEntries(member, progress.nextIndex - 1, entries);
-      progress.sent(progress.nextIndex + entries.length - 1);
+      progress.recordSent(progress.nextIndex + entries.length - 1);
     }
   }
 
@@ -771,7 +771,7 @@ export class Raft {
   }
 
   #recordMatch(from: Member, progress: Progress, index: number): void {
-    progress.acknowledged(index);
+    progress.recordMatch(index);
     this.#advanceCommitIndex();
     if (from === this.#transferee) this.#handOver();
   }

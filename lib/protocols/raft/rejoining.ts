@@ -77,7 +77,7 @@ export class Rejoining {
   #handleWelcome({ src, body }: Message<Welcome>): void {
     const { to, membersIndex, cluster } = body;
     checkPeer(this.#node, src);
-    if (!this.#journaled.isOwn({ cluster })) return;
+    if (!this.#journaled.isFromOwnCluster({ cluster })) return;
     if (to !== this.#journaled.raft.id) return; // it is for an earlier incarnation
     if (membersIndex === this.#membersIndex) return; // it is a duplicate
     this.#membersIndex = membersIndex;
@@ -89,7 +89,7 @@ export class Rejoining {
     const raft = this.#journaled.ensureWritten();
     const { role, agreedIndex, log: { membersIndex } } = raft;
     checkPeer(this.#node, src);
-    if (!this.#journaled.isOwn(hello)) return;
+    if (!this.#journaled.isFromOwnCluster(hello)) return;
     const isChangePending = membersIndex > agreedIndex;
     if (role !== "leader" || isChangePending) return;
     if (hello.membersIndex === membersIndex) {

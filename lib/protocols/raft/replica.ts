@@ -3,7 +3,7 @@ import type { Message } from "../../core/rpc/message.ts";
 import type { AnyNode, RpcOptions } from "../../core/node/node.ts";
 import { orNoOptions } from "../../util/call_form.ts";
 import { FORMS } from "./call_forms.ts";
-import { notApplied, report } from "./errors.ts";
+import { logFailure, notApplied } from "./errors.ts";
 import { Forwarder } from "./forwarder.ts";
 import { notifyOfTick, registerRaft } from "./inspection.ts";
 import { Founding } from "./founding.ts";
@@ -34,7 +34,6 @@ import {
 import { captureResult, type StateMachine } from "./state_machine.ts";
 
 export type { ReplicaOptions, StateMachine };
-export { clusterOf, onReplicaTick, raftOf } from "./inspection.ts";
 
 /**
  * The former name of {@linkcode StateMachine}.
@@ -140,7 +139,7 @@ export class Replica<Command, Query> {
     // Unlike `after`, `every` waits for `init`.
     const stop = this.#node.every(1, () => {
       stop();
-      this.#journaled.attempt(() => this.#journaled.open());
+      this.#journaled.ignoreJournalErrors(() => this.#journaled.open());
     });
   }
 
@@ -150,14 +149,14 @@ export class Replica<Command, Query> {
     const journaled = this.#journaled;
     node.every(this.#settings.heartbeatMs, () => {
       notifyOfTick(node);
-      journaled.attempt(() => this.#tick());
+      journaled.ignoreJournalErrors(() => this.#tick());
       if (node.startsIndependently) {
-        journaled.attempt(() => this.#launcher.report());
+        journaled.ignoreJournalErrors(() => this.#launcher.report());
       }
     });
     for (const type of MESSAGE_TYPES) {
       node.on<RaftMessage>(type, (message) => {
-        journaled.attempt(() => this.#receive(message));
+        journaled.ignoreJournalErrors(() => this.#receive(message));
       });
     }
   }
@@ -233,8 +232,8 @@ export class Replica<Command, Query> {
 
   #receive({ src, body: message }: Message<RaftMessage>): void {
     checkPeer(this.#node, src);
-    this.#founding.heard(message);
-    if (!this.#journaled.isOwn(message)) return;
+    this.#founding.joinLegacyCluster(message);
+    if (!this.#journaled.isFromOwnCluster(message)) return;
     if (message.to !== this.#journaled.raft.id) return; // to an earlier incarnation
     this.#journaled.ensureWritten().step(message);
     this.#flushSoon();
@@ -271,7 +270,9 @@ export class Replica<Command, Query> {
     this.#forwarder.updateLeadership();
     if (this.#isFlushScheduled) return;
     this.#isFlushScheduled = true;
-    Promise.resolve().then(() => this.#journaled.attempt(() => this.#flush()));
+    Promise.resolve().then(() =>
+      this.#journaled.ignoreJournalErrors(() => this.#flush())
+    );
   }
 
   #flush(): void {
@@ -311,7 +312,7 @@ export class Replica<Command, Query> {
   }
 
   #runMachine(method: () => unknown): Result {
-    return captureResult(method, (error) => report(this.#node, error));
+    return captureResult(method, (error) => logFailure(this.#node, error));
   }
 
   #restore({ data }: Snapshot): void {

@@ -15,7 +15,7 @@ export interface Difference {
 }
 
 /** Compares another node's settings with these. Its `nodeIds` are empty if it runs an older Gyre. */
-export function differenceOf(
+export function findDifference(
   own: Settings,
   { nodeIds, workload }: Settings,
 ): Difference | undefined {

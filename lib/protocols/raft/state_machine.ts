@@ -1,6 +1,7 @@
 /** The interface of a replicated state machine. */
 import { ErrorCode, isRpcError } from "../../util/errors.ts";
-import { describe, isThenable } from "../../util/guard.ts";
+import { isThenable } from "../../util/guard.ts";
+import { describeError } from "../../util/describe_error.ts";
 import type { Result } from "./sessions.ts";
 
 /**
@@ -46,6 +47,6 @@ export function captureResult(
   } catch (error) {
     if (isRpcError(error)) return { code: error.code, text: error.message };
     onFailure(error);
-    return { code: ErrorCode.crash, text: describe(error) };
+    return { code: ErrorCode.crash, text: describeError(error) };
   }
 }

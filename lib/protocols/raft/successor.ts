@@ -2,9 +2,8 @@
  * A successor is a cluster that continues from one journal of another. The name of its
  * only founder records that: "n2/abc@k3x9" continues from n2's journal of cluster k3x9.
  */
-import { clusterIdOf, uniqueName } from "./identity.ts";
+import { clusterIdOf, clusterNameOf, uniqueName } from "./identity.ts";
 import { MemoryJournal } from "./journal.ts";
-import { clusterNameOf } from "./journal_contents.ts";
 import { Log } from "./log.ts";
 import { type Member, memberOf, serverOf } from "./messages.ts";
 import { RaftStorage } from "./storage.ts";
@@ -18,7 +17,7 @@ export interface Source {
 }
 
 /** Returns the source of a cluster with these founders, if it is a successor. */
-export function sourceIn(
+export function findRecoverySource(
   founders: readonly Member[] = [],
 ): Source | undefined {
   const [founder] = founders;
@@ -28,7 +27,7 @@ export function sourceIn(
 }
 
 /** Returns the text of a successor's journal. It has the old log, and this node as its only member. */
-export function continued(
+export function buildSuccessorJournal(
   { stored, founders }: RaftStorage,
   id: string,
   nodeIds: readonly string[],

@@ -48,11 +48,11 @@ export interface BroadcastOptions {
  * others back within 0.4 s of its first request, or 10 s after its `init`.
  */
 export function broadcast(node: AnyNode, options: BroadcastOptions = {}): void {
-  messagesOf(node, options);
+  serveBroadcast(node, options);
 }
 
 /** Does the same as {@linkcode broadcast}, and returns the node's set of messages. */
-export function messagesOf(
+export function serveBroadcast(
   node: AnyNode,
   options: BroadcastOptions = {},
 ): GossipedSet {

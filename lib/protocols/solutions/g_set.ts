@@ -60,11 +60,11 @@ export function gossipedSet(
  * last 0.2 s. After a restart it gets all others from its peers.
  */
 export function gSet(node: AnyNode): void {
-  setOf(node);
+  serveGSet(node);
 }
 
 /** Does the same as {@linkcode gSet}, and returns the set. */
-export function setOf(node: AnyNode): GossipedSet {
+export function serveGSet(node: AnyNode): GossipedSet {
   const set = gossipedSet(node);
   node.on("add", ({ body: { element } }) => {
     if (element === undefined) {

@@ -30,7 +30,7 @@ const DELAY_MS = 300;
  * state. A `delta` that is not an integer is refused as malformed.
  */
 export function pnCounter(node: AnyNode): void {
-  counter(node);
+  serveCounter(node);
 }
 
 /**
@@ -39,7 +39,7 @@ export function pnCounter(node: AnyNode): void {
  * @param lowest The lowest accepted `delta`, if there is a limit.
  * @returns A function that returns the counter's value, as far as this node knows.
  */
-export function counter(node: AnyNode, lowest?: number): () => number {
+export function serveCounter(node: AnyNode, lowest?: number): () => number {
   const incarnation = node.random();
   const counts = new Map<string, Sums>();
   const gossip = new Gossip<Counts>(node, {

@@ -18,7 +18,7 @@ import {
   showsRemovalByReply,
 } from "./callback_counts.ts";
 import { findWrongCount } from "./callback_mistakes.ts";
-import { finding, type Problem, problem, undecided } from "./finding.ts";
+import { type Problem, problem, toFindings, undecided } from "./finding.ts";
 import { type Finding, type HistoryEntry, requestTypeOf } from "./history.ts";
 
 /** The cases that a short run may miss. Each function tells whether a count covers its case. */
@@ -63,7 +63,7 @@ export function checkCallbacks(
     if (mistake) problems.push(mistake);
   }
   return [
-    ...finding("callbacks", problems, `${seen.size} RPCs`),
+    ...toFindings("callbacks", problems, `${seen.size} RPCs`),
     ...checkCoverage(countsByNode.flat(), nodeIds),
   ];
 }

@@ -6,10 +6,10 @@ import { isNonEmpty, type NonEmpty } from "../../util/non_empty.ts";
 import { plural } from "../../util/plural.ts";
 import { deltaOf, MAX_SUMS, possibleSums } from "./counter_sums.ts";
 import {
-  finding,
   type Problem,
   problem,
   toFailures,
+  toFindings,
   undecided,
 } from "./finding.ts";
 import type { Finding, HistoryEntry } from "./history.ts";
@@ -53,7 +53,7 @@ export function checkCounter(
   const finals = finalReads(history);
   if (!isNonEmpty(finals)) return noFinalRead(CHECK);
   const disagreements = options.inMemory ? findDisagreements(finals) : [];
-  return finding(CHECK, disagreements, plural(finals.length, "final read"));
+  return toFindings(CHECK, disagreements, plural(finals.length, "final read"));
 }
 
 /** Compares single reads with the rest of a history. */

@@ -1,7 +1,7 @@
 /** The checker for echoes. */
 import { canonical } from "../../util/canonical.ts";
 import { ErrorCode } from "../../util/errors.ts";
-import { finding, type Problem, problem } from "./finding.ts";
+import { type Problem, problem, toFindings } from "./finding.ts";
 import type { Finding, HistoryEntry } from "./history.ts";
 
 /** Options of {@linkcode checkEcho}. */
@@ -32,7 +32,11 @@ export function checkEcho(
   const answered = echoes.filter(({ status }) => status === "ok");
   const changed = answered.filter(isChanged).map(reportChange);
   const refused = refusable ? [] : echoes.filter(isRefused).map(reportRefusal);
-  return finding("echo", [...changed, ...refused], `${answered.length} echoes`);
+  return toFindings(
+    "echo",
+    [...changed, ...refused],
+    `${answered.length} echoes`,
+  );
 }
 
 function isChanged({ value, result }: HistoryEntry): boolean {

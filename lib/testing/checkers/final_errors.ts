@@ -13,9 +13,9 @@ import { type Finding, type HistoryEntry, requestTypeOf } from "./history.ts";
  * The number of retries of a refused final request. A node may refuse it until
  * it knows a leader.
  */
-export const FINAL_REPEATS = 4;
+export const FINAL_RETRIES = 4;
 /** The time over which those retries are spread, in ms. */
-export const FINAL_PATIENCE_MS = 30_000;
+export const FINAL_RETRY_WINDOW_MS = 30_000;
 
 /** The errors that can be the correct answer of a healthy node. */
 const LEGITIMATE_ERRORS: readonly (number | undefined)[] = [
@@ -46,11 +46,11 @@ export function checkFinalErrors(history: readonly HistoryEntry[]): Finding[] {
     ({ node, request }) => `${node} ${canonical(request)}`,
   );
   const last = [...byRequest.values()]
-    .map((attempts) => attempts[FINAL_REPEATS - 1])
+    .map((attempts) => attempts[FINAL_RETRIES - 1])
     .find((attempt) => attempt !== undefined && isRefused(attempt));
   if (last === undefined) return [];
   const type = requestTypeOf(last);
-  const attempts = 1 + FINAL_REPEATS;
+  const attempts = 1 + FINAL_RETRIES;
   const text =
     `${last.node} refused its final "${type}" ${attempts} times on a healthy network: ${last.error}`;
   const facts = problem("unavailable", [last], text, { type });

@@ -1,6 +1,6 @@
 /** Turns the problems that a checker found into findings. */
 import { canonical } from "../../util/canonical.ts";
-import { bigintOf } from "../../util/exact_json.ts";
+import { parseUnsafeInteger } from "../../util/exact_json.ts";
 import type { Facts, FindingKind } from "./facts.ts";
 import type { Finding, HistoryEntry } from "./history.ts";
 
@@ -69,7 +69,7 @@ export function splitByShape(
 }
 
 /** Returns the failures of a check, or a pass with `passText` if it found no problem. */
-export function finding(
+export function toFindings(
   check: string,
   problems: readonly Problem[],
   passText: string,
@@ -107,7 +107,7 @@ export function undecided(
  * findings contain the values.
  */
 export function parseCanonical(text: string): unknown {
-  const bigint = bigintOf(text);
+  const bigint = parseUnsafeInteger(text);
   if (bigint !== undefined) return bigint;
   // `JSON.parse` would reject "Infinity" and "NaN".
   const number = Number(text);

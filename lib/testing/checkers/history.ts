@@ -85,7 +85,7 @@ export interface Finding extends Facts {
  * Counts requests as Maelstrom counts operations: with the final ones, and
  * without those that follow up another.
  */
-export function requestsOf(history: readonly HistoryEntry[]): number {
+export function countRequests(history: readonly HistoryEntry[]): number {
   return history.filter(({ follows }) => follows === undefined).length;
 }
 

@@ -2,11 +2,11 @@
 import { canonical } from "../../util/canonical.ts";
 import { addToGroup, groupBy } from "../../util/group_by.ts";
 import {
-  finding,
   keyProblem,
   type Problem,
   problem,
   splitByShape,
+  toFindings,
   undecided,
 } from "./finding.ts";
 import { type Finding, type HistoryEntry, requestTypeOf } from "./history.ts";
@@ -75,7 +75,7 @@ export function checkLogsFrom(
   const sends = ok.filter(isSend);
   const logs = new ObservedLogs(history, ok);
   const report = (check: string, problems: Iterable<Problem>) =>
-    finding(check, [...problems], `${ok.length} operations`);
+    toFindings(check, [...problems], `${ok.length} operations`);
   const lost = findLostMessages(history, ok);
   const unfinished =
     "no node answered its final polls until there was nothing more";

@@ -1,7 +1,7 @@
 /** Finds correct results on which Maelstrom's own checkers crash. */
 import { canonical } from "../../util/canonical.ts";
 import { WholeFloat } from "../../util/whole_float.ts";
-import { finding, type Problem, problem } from "./finding.ts";
+import { type Problem, problem, toFindings } from "./finding.ts";
 import type { Finding, HistoryEntry } from "./history.ts";
 import { isPoll, isSend, splitIntoBatches } from "./kafka/operations.ts";
 
@@ -16,7 +16,11 @@ const MAX_OFFSETS = 1e9;
 export function checkIdsComparable(
   history: readonly HistoryEntry[],
 ): Finding[] {
-  return finding(CHECK, findIncomparableIds(history), "the ids are comparable");
+  return toFindings(
+    CHECK,
+    findIncomparableIds(history),
+    "the ids are comparable",
+  );
 }
 
 function findIncomparableIds(history: readonly HistoryEntry[]): Problem[] {
@@ -83,7 +87,7 @@ function toScalar(value: unknown): string | number | boolean | undefined {
 
 /** Checks that the offsets of all logs fit into Maelstrom's memory. */
 export function checkOffsetsSmall(history: readonly HistoryEntry[]): Finding[] {
-  return finding(CHECK, findHugeOffset(history), "the offsets are small");
+  return toFindings(CHECK, findHugeOffset(history), "the offsets are small");
 }
 
 function findHugeOffset(history: readonly HistoryEntry[]): Problem[] {
@@ -106,7 +110,11 @@ function findHugeOffset(history: readonly HistoryEntry[]): Problem[] {
 
 /** Checks that each log which a poll returns has a message in some poll. */
 export function checkLogsFilled(history: readonly HistoryEntry[]): Finding[] {
-  return finding(CHECK, findEmptyLog(history), "each polled log has a message");
+  return toFindings(
+    CHECK,
+    findEmptyLog(history),
+    "each polled log has a message",
+  );
 }
 
 function findEmptyLog(history: readonly HistoryEntry[]): Problem[] {

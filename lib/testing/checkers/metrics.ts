@@ -1,7 +1,7 @@
 /** Messages and latencies of a run. */
 import { addToGroup } from "../../util/group_by.ts";
 import type { HistoryEntry } from "./history.ts";
-import { propagationOf, roundToMicroseconds } from "./propagation.ts";
+import { measurePropagation, roundToMicroseconds } from "./propagation.ts";
 
 /** A summary of latencies. */
 export interface LatencySummary {
@@ -44,7 +44,7 @@ function isMeasured({ final, probe }: HistoryEntry): boolean {
 }
 
 /** Returns the latencies of successful operations, in ms, by kind. */
-export function latenciesOf(
+export function collectLatencies(
   history: readonly HistoryEntry[],
 ): Record<string, number[]> {
   const latencies = new Map<string, number[]>();
@@ -81,7 +81,7 @@ function quantile(sorted: Float64Array, fraction: number): number {
  *
  * @param latencies The latencies by name, in ms.
  */
-export function metricsOf(
+export function computeMetrics(
   history: readonly HistoryEntry[],
   messages: MessageCounts,
   latencies: Readonly<Record<string, readonly number[]>>,
@@ -107,7 +107,7 @@ export function metricsOf(
  * @param history Operations `add` and `read`.
  */
 export function stableLatencies(history: readonly HistoryEntry[]): number[] {
-  return propagationOf(
+  return measurePropagation(
     history.filter((entry) => entry.f === "read" || isMeasured(entry)),
   ).latenciesMs;
 }

@@ -11,7 +11,7 @@ export interface ObservedRpc {
    * The number of messages that the whole cluster had sent before it. None of
    * those can be its reply.
    */
-  since: number;
+  messagesBefore: number;
   /** The time at which it was sent, in ms on the node's clock. */
   registeredAt: number;
   /** The deadline, in ms on the node's clock. */

@@ -44,13 +44,13 @@ export interface OracleWorld {
    * Returns the number of timers without a delay, with which the node resumes
    * long work after yielding.
    */
-  slices(): number;
+  immediateTimers(): number;
   /** Returns the number of timers that belong to `node.every` and `node.after`. */
-  periodic(): number;
+  userTimers(): number;
   /** Whether the reply to an RPC has arrived but is unread. */
-  waitsInInput(rpc: ObservedRpc): boolean;
+  hasUnreadReply(rpc: ObservedRpc): boolean;
   /** Whether the node is checking for unread input before it lets RPCs time out. */
-  catchingUp(): boolean;
+  isCatchingUp(): boolean;
   /**
    * Returns the last time at which something kept the process from running, in
    * ms on the node's clock.
@@ -76,5 +76,5 @@ export interface ObservedLimits {
   /** The `msg_id` of its first message. */
   firstMsgId: number;
   /** The longest time needed to find out whether there is unread input, in ms. */
-  lookMs: number;
+  inputCheckMs: number;
 }

@@ -23,7 +23,9 @@ export interface Propagation {
  *
  * @param history Operations `add`, each with a value of its own, and `read`.
  */
-export function propagationOf(history: readonly HistoryEntry[]): Propagation {
+export function measurePropagation(
+  history: readonly HistoryEntry[],
+): Propagation {
   const adds = new Map(
     history.filter(({ f }) => f === "add")
       .map((add) => [canonical(add.value), add]),

@@ -2,7 +2,7 @@
 import type { AnyNode } from "../../core/node/node.ts";
 import type { Member } from "../../protocols/raft/messages.ts";
 import type { Raft } from "../../protocols/raft/raft.ts";
-import { raftOf } from "../../protocols/raft/replica.ts";
+import { raftOf } from "../../protocols/raft/inspection.ts";
 import type { Check } from "./check.ts";
 import { PROPERTIES, RaftChecker } from "./raft_checker.ts";
 

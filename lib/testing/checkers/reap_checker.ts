@@ -111,14 +111,14 @@ export class ReapChecker {
 
   #checkTime(rpc: ObservedRpc): void {
     const now = this.#world.now();
-    const { reapIntervalMs, inputGraceMs, lookMs } = this.#limits;
+    const { reapIntervalMs, inputGraceMs, inputCheckMs } = this.#limits;
     if (now < rpc.deadline) {
       this.#world.violated(
         "never-early",
         `RPC ${rpc.id} timed out ${rpc.deadline - now} ms before its deadline`,
       );
     }
-    if (now < rpc.deadline + inputGraceMs && this.#world.waitsInInput(rpc)) {
+    if (now < rpc.deadline + inputGraceMs && this.#world.hasUnreadReply(rpc)) {
       this.#world.violated(
         "never-early",
         `RPC ${rpc.id} timed out while its reply could be read`,
@@ -127,7 +127,7 @@ export class ReapChecker {
     const earliest = Math.max(rpc.deadline, this.#world.heldUpUntil());
     const lateMs = now - earliest - this.#callbackMsInTurn;
     const toleranceMs = TIMER_RESOLUTION_MS + EPSILON_MS;
-    if (lateMs > reapIntervalMs + lookMs + toleranceMs) {
+    if (lateMs > reapIntervalMs + inputCheckMs + toleranceMs) {
       this.#world.violated(
         "exactly-once",
         `RPC ${rpc.id} timed out ${lateMs} ms late for no reason`,

@@ -9,12 +9,12 @@ import { isNonEmpty, type NonEmpty } from "../../util/non_empty.ts";
 import { plural } from "../../util/plural.ts";
 import type { FindingKind } from "./facts.ts";
 import {
-  finding,
   MAX_LISTED,
   parseCanonical,
   type Problem,
   problem,
   toFailures,
+  toFindings,
 } from "./finding.ts";
 import type { Finding, HistoryEntry } from "./history.ts";
 import { confirmedByProcess, Incarnations, processOf } from "./incarnations.ts";
@@ -60,7 +60,7 @@ export function checkSet(
   if (!isNonEmpty(finals)) return noFinalRead(CHECK);
   const disagreements = options.inMemory ? findDisagreements(finals) : [];
   const text = `every final read has all ${required.length} confirmed elements`;
-  return finding(CHECK, disagreements, text);
+  return toFindings(CHECK, disagreements, text);
 }
 
 /** Returns the elements that every final read must contain. */

@@ -4,7 +4,7 @@ import {
   type ConsistencyModel,
   prohibitedBy,
 } from "./consistency.ts";
-import { finding } from "./finding.ts";
+import { toFindings } from "./finding.ts";
 import type { Finding, HistoryEntry } from "./history.ts";
 import { noFinalRead } from "./reads.ts";
 import { indexReaders, listAccesses } from "./txn/accesses.ts";
@@ -117,7 +117,7 @@ export function checkTransactions(
     checklist.addAll("monotonic", reversals);
     checklist.addAll("own-writes", findMissedOwnWrites(accesses, orders));
     agreement = committed.some(({ final }) => final)
-      ? finding("agreement", disagreements, passText)
+      ? toFindings("agreement", disagreements, passText)
       : noFinalRead("agreement");
   }
 

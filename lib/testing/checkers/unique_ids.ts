@@ -1,6 +1,6 @@
 /** The checker for unique ids. */
 import { canonical } from "../../util/canonical.ts";
-import { finding, type Problem, problem } from "./finding.ts";
+import { type Problem, problem, toFindings } from "./finding.ts";
 import type { Finding, HistoryEntry } from "./history.ts";
 
 /**
@@ -33,5 +33,5 @@ export function checkUniqueIds(history: readonly HistoryEntry[]): Finding[] {
     const text = `operations ${owner.index} and ${index} both got ${id}`;
     problems.push(problem("duplicate", both, text, { values: [result] }));
   }
-  return finding("unique-ids", problems, `${owners.size} ids`);
+  return toFindings("unique-ids", problems, `${owners.size} ids`);
 }

@@ -5,7 +5,7 @@
 import type { FaultEvent } from "../trace/known_event.ts";
 import { announce } from "./banner_text.ts";
 import type { Lanes } from "./lanes.ts";
-import { FAILED } from "./message_colours.ts";
+import { FAILED_COLOUR } from "./message_colours.ts";
 import { LINE_HEIGHT } from "./metrics.ts";
 import type { Row } from "./rows.ts";
 
@@ -37,7 +37,7 @@ export function layOutBanners(rows: readonly Row[]): Banner[] {
   for (const row of rows) {
     const { event } = row;
     if (event.e === "violation") {
-      add(row, announce(event), FAILED);
+      add(row, announce(event), FAILED_COLOUR);
     } else if (event.e === "fault") {
       activeFaults.set(event.fault, event);
       add(row, announce(event), FAULT_COLOUR);

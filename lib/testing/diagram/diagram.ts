@@ -4,8 +4,6 @@ import { layOut } from "./layout.ts";
 import type { DiagramOptions } from "./options.ts";
 import { drawPages } from "./pages.ts";
 
-export type { Described, DiagramOptions } from "./options.ts";
-
 /**
  * Draws a trace as SVG. Time runs downwards. Each client, node and service has
  * a lane, and each message is an arrow with the colour of its type. A lost

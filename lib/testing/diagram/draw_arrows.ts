@@ -2,7 +2,7 @@
  * Draws the messages of a diagram as arrows between lanes. All sizes are in px.
  */
 import type { Arrow, Layout } from "./layout.ts";
-import { FAILED } from "./message_colours.ts";
+import { FAILED_COLOUR } from "./message_colours.ts";
 import {
   estimateTextWidth,
   LABEL_DISTANCE,
@@ -51,7 +51,7 @@ const RECEIVER_ABSENT: ReadonlySet<string | undefined> = new Set([
 /** The mark at the end of a lost message, centred on the origin. */
 export const CROSS = element("path", {
   d: "M-3.5 -3.5L3.5 3.5M3.5 -3.5L-3.5 3.5",
-  stroke: FAILED,
+  stroke: FAILED_COLOUR,
   "stroke-width": 2,
 });
 

@@ -4,7 +4,7 @@
 import { CROSS, referToArrowhead } from "./draw_arrows.ts";
 import { OUTAGE_BAR, RPC_BAR_WIDTH, RPC_BARS } from "./draw_bars.ts";
 import type { Layout } from "./layout.ts";
-import { FAILED, REFUSED } from "./message_colours.ts";
+import { FAILED_COLOUR, REFUSED_COLOUR } from "./message_colours.ts";
 import { estimateLegendWidth, MARGIN } from "./metrics.ts";
 import {
   type Attributes,
@@ -25,8 +25,8 @@ const SYMBOL_CENTRE = { x: SYMBOL_WIDTH / 2, y: -4 };
 const CAPTION_X = 28;
 
 const ERROR_COLOURS = new Map([
-  ["refused", REFUSED],
-  ["failed, or result unknown", FAILED],
+  ["refused", REFUSED_COLOUR],
+  ["failed, or result unknown", FAILED_COLOUR],
 ]);
 
 /** A drawn legend. */

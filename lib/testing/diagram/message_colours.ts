@@ -3,11 +3,11 @@ import { isAnswer } from "../explain/messages/linker.ts";
 import type { TracedBody } from "../trace/event.ts";
 
 /** The colour of an indefinite error, after which the outcome is unknown. */
-export const FAILED = "#d93025";
+export const FAILED_COLOUR = "#d93025";
 /**
  * The colour of a definite error, which means that the request had no effect.
  */
-export const REFUSED = "#b06000";
+export const REFUSED_COLOUR = "#b06000";
 /**
  * The palette for message types. Its colours are distinct from each other, and
  * from the red and green bars of RPCs.

@@ -5,9 +5,9 @@ import { getOrInsert } from "../../util/get_or_insert.ts";
 import {
   baseType,
   COLOURS,
-  FAILED,
+  FAILED_COLOUR,
   looksLikeReply,
-  REFUSED,
+  REFUSED_COLOUR,
 } from "./message_colours.ts";
 import type { Described, DiagramOptions } from "./options.ts";
 
@@ -48,8 +48,10 @@ export class MessageStyler {
   }
 
   #chooseColour({ kind, answer }: Described, { code }: Body): string {
-    if (kind === "error") return isDefinite(Number(code)) ? REFUSED : FAILED;
-    return answer === "no" ? REFUSED : this.#assignColour(kind);
+    if (kind === "error") {
+      return isDefinite(Number(code)) ? REFUSED_COLOUR : FAILED_COLOUR;
+    }
+    return answer === "no" ? REFUSED_COLOUR : this.#assignColour(kind);
   }
 
   #assignColour(kind: string): string {

@@ -5,7 +5,7 @@ import type { TraceEvent } from "../trace/event.ts";
 import { findCauses, RULES } from "./causes/rules.ts";
 import type { Cause } from "./detectors/cause.ts";
 import { collectFacts } from "./detectors/facts.ts";
-import { subjectOf } from "./messages/subject.ts";
+import { createSubject } from "./messages/subject.ts";
 import { MessageTable } from "./messages/table.ts";
 
 /** The record of a simulation, or of a test with real programs. */
@@ -65,7 +65,7 @@ export interface ExplainedRun {
 export function explain(run: ExplainedRun): Cause[] {
   const { findings, history, trace, isTruncated } = run;
   const table = new MessageTable(trace, { history });
-  const subject = subjectOf(table, findings, { isTruncated });
+  const subject = createSubject(table, findings, { isTruncated });
   const causes = findCauses<Cause>(RULES, subject);
   causes.sort((a, b) => a.atMs - b.atMs);
   const explanations = causes.filter((cause) => !isMereFact(cause));

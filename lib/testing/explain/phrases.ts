@@ -13,11 +13,11 @@ import { shorten } from "../../util/shorten.ts";
 export type Phrase = string | { atMs: number } | { text: string; m: number };
 
 /** The maximum length of a value in a sentence. */
-const MAX_VALUE = 80;
+const MAX_VALUE_LENGTH = 80;
 /** The maximum length of a type, and of a value in a mark's label. */
-export const MAX_WORD = 40;
+export const MAX_WORD_LENGTH = 40;
 /** The maximum length of a line that a node printed. */
-export const MAX_LINE = 300;
+export const MAX_QUOTED_LINE_LENGTH = 300;
 
 /**
  * A template tag that builds a sentence as phrases, so that a page can turn its
@@ -38,9 +38,9 @@ export function say(
 }
 
 /** Joins the parts of a sentence into plain text. */
-export function textOf(
+export function joinPhrases(
   phrases: readonly Phrase[],
-  formatTime: (ms: number) => string = milliseconds,
+  formatTime: (ms: number) => string = formatMilliseconds,
 ): string {
   const texts = phrases.map((phrase) => {
     if (typeof phrase === "string") return phrase;
@@ -50,17 +50,17 @@ export function textOf(
 }
 
 /** Formats a time in whole ms. */
-function milliseconds(ms: number): string {
+function formatMilliseconds(ms: number): string {
   return `${Math.round(ms)} ms`;
 }
 
 /** Formats a time in seconds, such as "3.37 s". */
-export function seconds(ms: number): string {
+export function formatSeconds(ms: number): string {
   return `${(ms / 1000).toFixed(2)} s`;
 }
 
 /** Formats a time in seconds with three decimals, such as "0.042 s". */
-export function preciseSeconds(ms: number): string {
+export function formatPreciseSeconds(ms: number): string {
   if (!Number.isFinite(ms)) return `${ms} s`;
   // Inserting the decimal point by hand is five times as fast as `toFixed`.
   const digits = String(Math.round(Math.abs(ms))).padStart(4, "0");
@@ -69,7 +69,10 @@ export function preciseSeconds(ms: number): string {
 }
 
 /** Formats a value as JSON, and cuts it off if it is too long. */
-export function shown(value: unknown, maxLength: number = MAX_VALUE): string {
+export function formatValue(
+  value: unknown,
+  maxLength: number = MAX_VALUE_LENGTH,
+): string {
   return shorten(canonicalStart(value, maxLength), maxLength);
 }
 
@@ -79,8 +82,8 @@ export function at(atMs: number): Phrase {
 }
 
 /** Formats a message's type, in quotes. */
-export function typeText(message: TracedMessage | undefined): string {
-  return shown(message?.body.type ?? "(no type)");
+export function formatType(message: TracedMessage | undefined): string {
+  return formatValue(message?.body.type ?? "(no type)");
 }
 
 /**
@@ -100,15 +103,15 @@ export function describeError({ body: { code, text } }: TracedMessage): string {
 }
 
 /** Names an operation on a register, such as "the write of 1". */
-export function registerOperationText(
+export function describeRegisterOperation(
   { f, value, result, status }: HistoryEntry,
 ): string {
   if (f === "read") {
-    return status === "ok" ? `a read of ${shown(result)}` : "a read";
+    return status === "ok" ? `a read of ${formatValue(result)}` : "a read";
   }
   if (f === "cas" && Array.isArray(value)) {
     const [from, to] = value;
-    return `the cas from ${shown(from)} to ${shown(to)}`;
+    return `the cas from ${formatValue(from)} to ${formatValue(to)}`;
   }
-  return `the ${f} of ${shown(value)}`;
+  return `the ${f} of ${formatValue(value)}`;
 }

@@ -53,7 +53,7 @@ export const MODEL_NAMES: readonly string[] = [
  * Resolves aliases, and drops the models without rules. Each name must be one
  * of {@linkcode MODEL_NAMES}.
  */
-export function modelsNamed(names: readonly string[]): ConsistencyModel[] {
+export function resolveModels(names: readonly string[]): ConsistencyModel[] {
   return names.filter((name) => !WITHOUT_RULES.includes(name))
     .map((name) => ALIASES[name] ?? name as ConsistencyModel);
 }

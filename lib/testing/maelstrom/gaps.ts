@@ -23,7 +23,7 @@ export interface FinalGap {
 export type Gap = FinalGap | { kind: MissingEvidence | "no-request" };
 
 /** Returns the most serious gap of a valid history, if it has one. */
-export function gapOf(
+export function findGap(
   workload: TestWorkload,
   history: readonly HistoryEntry[],
   nodeIds: readonly string[],

@@ -67,12 +67,12 @@ const IS_OF_TYPE: Readonly<
  *
  * @example
  * ```ts
- * import { malformed } from "./reply_schema.ts";
+ * import { findSchemaErrors } from "./reply_schema.ts";
  * import { assertEquals } from "@std/assert";
  *
  * const reply = { type: "read_ok", in_reply_to: 1, value: "7", node: "n1" };
  * assertEquals(
- *   malformed(reply, { value: "integer" }),
+ *   findSchemaErrors(reply, { value: "integer" }),
  *   `'value' must be an integer, got "7"; unknown field 'node'`,
  * );
  * ```
@@ -80,7 +80,10 @@ const IS_OF_TYPE: Readonly<
  * @param schema The fields that it must have.
  * @returns The problems, each with the name of the field; `undefined` if there are none.
  */
-export function malformed(body: Body, schema: ReplySchema): string | undefined {
+export function findSchemaErrors(
+  body: Body,
+  schema: ReplySchema,
+): string | undefined {
   const problems = Object.entries(schema).map(([name, field]) =>
     Object.hasOwn(body, name)
       ? checkValue(body[name], field, name)
@@ -98,14 +101,14 @@ export function malformed(body: Body, schema: ReplySchema): string | undefined {
  * Checks the reply to a `type` of request. Returns `undefined` if it is valid,
  * or has no schema.
  */
-export function malformedReply(
+export function checkReplySchema(
   body: Body,
   type: string,
   schemas: ReplySchemas | undefined,
 ): Facts | undefined {
   const schema = schemas?.[type];
   if (schema === undefined) return undefined;
-  const detail = malformed(body, schema);
+  const detail = findSchemaErrors(body, schema);
   if (detail === undefined) return undefined;
   const names = Object.keys(schema);
   const missing = names.filter((name) => !Object.hasOwn(body, name));
@@ -214,19 +217,19 @@ function describe(schema: Schema): string {
   if ("listOf" in schema) {
     return schema.listOf === "any"
       ? "a list"
-      : `a list of ${brief(schema.listOf)}`;
+      : `a list of ${formatSchema(schema.listOf)}`;
   }
-  if ("mapOf" in schema) return `an object of ${brief(schema.mapOf)}`;
-  return brief(schema);
+  if ("mapOf" in schema) return `an object of ${formatSchema(schema.mapOf)}`;
+  return formatSchema(schema);
 }
 
 /** Returns a schema in few words, such as "list of integer". */
-export function brief(schema: Schema): string {
+export function formatSchema(schema: Schema): string {
   if (typeof schema === "string") return schema;
   if ("literal" in schema) return JSON.stringify(schema.literal);
-  if ("listOf" in schema) return `list of ${brief(schema.listOf)}`;
-  if ("mapOf" in schema) return `object of ${brief(schema.mapOf)}`;
+  if ("listOf" in schema) return `list of ${formatSchema(schema.listOf)}`;
+  if ("mapOf" in schema) return `object of ${formatSchema(schema.mapOf)}`;
   return "tuple" in schema
-    ? `[${schema.tuple.map(brief).join(", ")}]`
-    : schema.oneOf.map(brief).join(" or ");
+    ? `[${schema.tuple.map(formatSchema).join(", ")}]`
+    : schema.oneOf.map(formatSchema).join(" or ");
 }

@@ -125,7 +125,7 @@ export interface TestWorkload extends Workload {
   /** The types of requests that need not ever succeed. */
   optional?: readonly string[];
   /** Returns a further final operation of a client, which it sends after a short pause. */
-  finalAgain?(client: string): Operation | undefined;
+  nextFinal?(client: string): Operation | undefined;
   /**
    * Copies an operation so that it can be sent again. Values that must be unique are
    * replaced, because a node may ignore a value that it already has.

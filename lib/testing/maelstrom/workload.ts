@@ -152,6 +152,8 @@ export function requireClient(
  *
  * @param workload The workload, or a function that creates it with its own state.
  */
-export function workloadOf(workload: Workload | (() => Workload)): Workload {
+export function resolveWorkload(
+  workload: Workload | (() => Workload),
+): Workload {
   return typeof workload === "function" ? workload() : workload;
 }

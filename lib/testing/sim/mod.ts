@@ -47,12 +47,8 @@ export type { ReadOptions } from "../checkers/reads.ts";
 export { checkSet } from "../checkers/set.ts";
 export { checkSucceeded } from "../checkers/succeeded.ts";
 export { checkUniqueIds } from "../checkers/unique_ids.ts";
-export {
-  type Described,
-  diagram,
-  type DiagramOptions,
-  diagrams,
-} from "../diagram/diagram.ts";
+export { diagram, diagrams } from "../diagram/diagram.ts";
+export type { Described, DiagramOptions } from "../diagram/options.ts";
 export {
   type BusyFault,
   describeFault,
@@ -69,7 +65,8 @@ export {
   type ThrowFault,
   type WallClockFault,
 } from "../trace/fault.ts";
-export { partitionDrops, planFaults } from "./cluster/fault_plan.ts";
+export { planFaults } from "./cluster/fault_plan.ts";
+export { partitionDrops } from "./cluster/partition_drops.ts";
 export type {
   Finding,
   HistoryEntry,
@@ -92,7 +89,7 @@ export type {
 export { describeCause } from "../explain/causes/rules.ts";
 export type { TracedBody, TraceEvent } from "../trace/event.ts";
 export type { Facts, FindingKind } from "../checkers/facts.ts";
-export { type Invariant, INVARIANTS } from "../checkers/invariants.ts";
+export { type Invariant, INVARIANTS } from "../checkers/oracle_world.ts";
 export type {
   AskIntervention,
   ClockIntervention,

@@ -62,7 +62,7 @@ export async function shrink(
   const startedAt = performance.now();
   const { onTrace: _onTrace, onLog: _onLog, ...quiet } = options;
   const result = await new Simulation(quiet).run();
-  const check = byImportance(result)[0]?.check;
+  const check = rankViolations(result)[0]?.check;
   if (check === undefined) {
     throw new Error(
       `Cannot shrink: seed ${options.seed} has no violation with these options`,
@@ -85,7 +85,7 @@ export async function shrink(
  * Returns the violations of a simulation, the most important first: those of the
  * workload's checks, which affect clients, and then all others.
  */
-export function byImportance(
+export function rankViolations(
   { violations, findings }: SimulationResult,
 ): Violation[] {
   const byWorkload = new Set(findings.map(({ check }) => check));
@@ -104,7 +104,7 @@ export function byImportance(
  * @param width The maximum number of candidates per call, which can run in parallel.
  * @returns Whether anything was removed.
  */
-export async function fewer(
+export async function reduceList(
   list: readonly number[],
   firstFailing: (candidates: Readonly<NonEmpty<number[]>>) => Promise<number>,
   isOver: () => boolean,
@@ -231,7 +231,7 @@ class Shrinker {
     fails: (list: readonly number[]) => Promise<boolean>,
   ): Promise<boolean> {
     if (list.length === 0 || !await fails(list)) return false;
-    return await fewer(
+    return await reduceList(
       list,
       async ([rest]) => await fails(rest) ? 0 : -1,
       () => this.#isOver(),
@@ -247,7 +247,7 @@ class Shrinker {
     this.runs++;
     const options = { ...this.best.options, ...change };
     const result = await new Simulation(options).run();
-    const failsSameCheck = byImportance(result)[0]?.check === this.#check;
+    const failsSameCheck = rankViolations(result)[0]?.check === this.#check;
     let isKept = false;
     if (failsSameCheck) isKept = await this.#limits.accepts?.(options) ?? true;
     if (isKept) this.best = { options, result };

@@ -2,6 +2,7 @@
  * Building blocks for tables that validate options. Each check throws a
  * `TypeError` or a `RangeError` that names the option and its value.
  */
+import { isInRange } from "../../util/check_range.ts";
 import { show } from "../../core/rpc/message.ts";
 import { checkObject } from "../unit/check_options.ts";
 import { checkNames } from "../../util/check_names.ts";
@@ -44,10 +45,6 @@ export function between(
   expected: string = `from ${min} to ${max}`,
 ): Check {
   return satisfying(expected, (value) => isInRange(value, min, max));
-}
-
-function isInRange(value: unknown, min: number, max: number): boolean {
-  return typeof value === "number" && value >= min && value <= max;
 }
 
 /** Accepts one of some words. */

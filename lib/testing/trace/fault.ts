@@ -201,7 +201,7 @@ function describeDetails(fault: Fault): string {
     case "pause":
       return `node ${fault.node}${fault.wipe ? " loses its disk" : ""}`;
     case "partition":
-      return `${fault.shape}: ${partitionText(fault.drops ?? {})}`;
+      return `${fault.shape}: ${describePartition(fault.drops ?? {})}`;
     case "slow":
       return `messages from ${fault.src} to ${fault.dest} take ${fault.factor} times as long`;
     case "drift":
@@ -232,7 +232,7 @@ const AFFECTED: Readonly<Record<MessageFault["kind"] | "throw", string>> = {
 };
 
 /** Describes which nodes are cut off from which. */
-export function partitionText(drops: Record<string, string[]>): string {
+export function describePartition(drops: Record<string, string[]>): string {
   // Receivers that are cut off from the same senders share a clause.
   const receiversBySenders = new Map<string, string[]>();
   for (const [receiver, senders] of Object.entries(drops)) {

@@ -43,7 +43,7 @@ export async function nextMacrotask(): Promise<void> {
  * Resolves in the next turn of the event loop. The runtime has reported all
  * unhandled rejections by then. Timers and other real events may come first.
  */
-export async function nextTurn(): Promise<void> {
+export async function nextEventLoopTurn(): Promise<void> {
   if (setImmediate !== undefined) {
     return new Promise((resolve) => setImmediate(resolve));
   }

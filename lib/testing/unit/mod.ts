@@ -26,8 +26,8 @@ import { MemoryJournal } from "../../protocols/raft/journal.ts";
 import {
   type Body,
   decode,
+  findShapeProblem,
   type Message,
-  problemOf,
   show,
 } from "../../core/rpc/message.ts";
 import { idOf } from "../../core/node/hooks.ts";
@@ -268,7 +268,7 @@ export class TestNode {
     // In plain JavaScript, `delivery` may be `null`, which is reported below.
     const dest = delivery?.dest ?? nodeId ?? DEFAULT_NODE_ID;
     const message = { ...delivery, dest };
-    const problem = problemOf(message);
+    const problem = findShapeProblem(message);
     if (problem !== undefined) {
       const json = JSON.stringify(delivery);
       throw new TypeError(

@@ -13,7 +13,7 @@ import type {
 } from "../report/store/messages_file.ts";
 import { logText } from "../diagnosis/words/event_words.ts";
 import { canonical } from "../../util/canonical.ts";
-import { bigintOf } from "../../util/exact_json.ts";
+import { parseUnsafeInteger } from "../../util/exact_json.ts";
 
 /**
  * Decides which events match. It tracks open requests, so it must be given the
@@ -50,7 +50,7 @@ export class Filter {
     this.#unanswered = new Set(conditions.operations);
     this.#value = value === undefined ? undefined : wordPattern(value);
     this.#forms = value && /^-?\d+$/.test(value)
-      ? [bigintOf(value) ?? Number(value), value]
+      ? [parseUnsafeInteger(value) ?? Number(value), value]
       : [value];
     this.#key = key === undefined ? undefined : wordPattern(key);
   }
@@ -153,7 +153,7 @@ function isBookkeeping(
     return !contains(read, `${value}`);
   }
   return values.isClear && values.found.length > 0 &&
-    (table.acknowledges(message) ||
+    (table.isAcknowledgement(message) ||
       !values.doubtful.some(({ field }) => field.type === body.type));
 }
 

@@ -1,7 +1,7 @@
 /** Turns the events of a run into the lines of `gyre show`. */
 import { type Linked, Linker } from "../../testing/explain/messages/linker.ts";
-import { stepLine } from "../../testing/explain/evidence_lines.ts";
-import { preciseSeconds } from "../../testing/explain/phrases.ts";
+import { formatTimelineLine } from "../../testing/explain/evidence_lines.ts";
+import { formatPreciseSeconds } from "../../testing/explain/phrases.ts";
 import type {
   RunHeader,
   StoredEvent,
@@ -24,7 +24,7 @@ import { placeNamer } from "../report/source/place_namer.ts";
 
 /** Formats a line with its time in ms. */
 export function timedLine(t: number, text: string): string {
-  return stepLine(t, plainText(text), preciseSeconds);
+  return formatTimelineLine(t, plainText(text), formatPreciseSeconds);
 }
 
 /** Finds the operations that requests and replies belong to. */
@@ -86,7 +86,9 @@ export class Listing {
       );
     }
     if (!this.#filter.overlaps(t, event.until ?? Infinity)) return;
-    const end = event.until === null ? "the end" : preciseSeconds(event.until);
+    const end = event.until === null
+      ? "the end"
+      : formatPreciseSeconds(event.until);
     const fault = { ...event, at: t } as Fault;
     this.#print(timedLine(t, `until ${end}, ${faultText(fault)}`));
   }
@@ -117,7 +119,7 @@ export class Listing {
     const fate = fateOf({ lost, arrivals: arrived.length });
     const arrival = first - t < 1
       ? ""
-      : `, arrived at ${preciseSeconds(first)}`;
+      : `, arrived at ${formatPreciseSeconds(first)}`;
     this.#line(
       t,
       linked.label + sentText(linked) + (fate && `, ${fate}`) + arrival + notes,

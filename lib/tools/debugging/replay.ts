@@ -8,7 +8,7 @@ import {
   asksForReply,
 } from "../../testing/explain/messages/linker.ts";
 import { isClient } from "../../testing/explain/messages/message.ts";
-import { SERVICES } from "../../core/node/reply_limits.ts";
+import { SERVICES } from "../../core/node/services.ts";
 import { LineProcess } from "../process/line_process.ts";
 import type { ProcessExit } from "../process/machine.ts";
 import {

@@ -3,11 +3,11 @@ import type { ReplayCheck } from "../../testing/explain/pointers.ts";
 import type { AddressedBody } from "../../testing/explain/messages/linker.ts";
 import { isClient } from "../../testing/explain/messages/message.ts";
 import {
-  MAX_LINE,
-  preciseSeconds,
-  shown,
+  formatPreciseSeconds,
+  formatValue,
+  MAX_QUOTED_LINE_LENGTH,
 } from "../../testing/explain/phrases.ts";
-import { SERVICES } from "../../core/node/reply_limits.ts";
+import { SERVICES } from "../../core/node/services.ts";
 import { exitText, type ProcessExit } from "../process/machine.ts";
 import { type Paint, PLAIN } from "../report/terminal/verdict_colour.ts";
 import {
@@ -184,7 +184,11 @@ export class ReplayView implements ReplayListener {
     this.#counts.misprinted++;
     this.#recurrence.printed(line);
     this.#rejected?.check(line);
-    this.note(`${NO_TIME}${this.#node} printed ${line.slice(0, MAX_LINE)}`);
+    this.note(
+      `${NO_TIME}${this.#node} printed ${
+        line.slice(0, MAX_QUOTED_LINE_LENGTH)
+      }`,
+    );
     this.note(`${NO_TIME}That is ${problem}.`);
   }
 
@@ -245,7 +249,9 @@ export class ReplayView implements ReplayListener {
     const error = this.#recurrence.errors.ofCrash()?.text;
     this.#lines.reveal();
     this.note(`${this.#node} ${exitText(exit)}${last}.`);
-    if (error) this.note(`Its log says: ${error.slice(0, 2 * MAX_LINE)}`);
+    if (error) {
+      this.note(`Its log says: ${error.slice(0, 2 * MAX_QUOTED_LINE_LENGTH)}`);
+    }
   }
 
   /** Says where the node's messages have left the stored run. */
@@ -357,7 +363,7 @@ function failureText(
     ? " with the same messages"
     : blame.symptom?.kind === "withheld"
     ? `: ${node} sent ${
-      shown(blame.symptom.value)
+      formatValue(blame.symptom.value)
     } to ${blame.symptom.dest} more often than in the run`
     : "";
   return hasRecurred === false
@@ -378,7 +384,7 @@ function symptomText(symptom: ReplayCheck): string {
       return `did not answer the marked request ${within}`;
     case "withheld":
       return `sent no further message with ${
-        shown(symptom.value)
+        formatValue(symptom.value)
       } to ${symptom.dest} ${within}`;
   }
 }
@@ -388,7 +394,7 @@ function requestLabel({ op, body }: TimedMessage): string {
 }
 
 function describe(stored: TimedMessage): string {
-  return `message ${stored.m}: at ${preciseSeconds(stored.t)}, ${
+  return `message ${stored.m}: at ${formatPreciseSeconds(stored.t)}, ${
     sentText(stored)
   }`;
 }
@@ -406,7 +412,7 @@ function setChanges(stored: TracedBody, now: TracedBody): string {
   if (!before || !after) return "";
   const only = (some: unknown[], others: unknown[]) => {
     const known = new Set(others.map(canonical));
-    return shown(some.filter((value) => !known.has(canonical(value))));
+    return formatValue(some.filter((value) => !known.has(canonical(value))));
   };
   return `; only then: ${only(before, after)}, only now: ${
     only(after, before)

@@ -20,7 +20,7 @@ import {
 import { readResults, storedRuns } from "../report/store/store.ts";
 import { plainText } from "../diagnosis/words/event_words.ts";
 import { UsageError } from "../../util/command_line.ts";
-import { isPlain, tryParseExact } from "../../util/exact_json.ts";
+import { parsesExactly, tryParseExact } from "../../util/exact_json.ts";
 import { orElse } from "../../util/or_else.ts";
 import { didYouMean } from "../../util/suggest.ts";
 
@@ -253,7 +253,7 @@ function isWhole(event: StoredEvent): boolean {
  */
 function allParsed(lines: readonly string[]): unknown[] {
   const text = `[${lines.join()}]`;
-  const all = isPlain(text) && orElse(() => JSON.parse(text), undefined);
+  const all = parsesExactly(text) && orElse(() => JSON.parse(text), undefined);
   return Array.isArray(all) && all.length === lines.length
     ? all
     : lines.map(tryParseExact);

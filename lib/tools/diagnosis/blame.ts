@@ -11,7 +11,7 @@ import { ALL_RULES } from "../../testing/explain/causes/programs.ts";
 import type { AnyCause } from "../../testing/explain/detectors/cause.ts";
 import { clientOf, isClient } from "../../testing/explain/messages/message.ts";
 import {
-  entriesOf,
+  lookUpOperations,
   type Subject,
 } from "../../testing/explain/messages/subject.ts";
 import { MAX_OPERATIONS } from "./selection.ts";
@@ -125,7 +125,7 @@ function filterOf(
   const operations = blame.operations.slice(0, MAX_OPERATIONS).sort((a, b) =>
     a - b
   );
-  const entries = entriesOf(history, operations);
+  const entries = lookUpOperations(history, operations);
   if (entries.length === 0) return { ends: [blame.node] };
   // `--operation` prints events until the reply. Without one, stop at the client's timeout.
   return entries.some(({ unanswered }) => unanswered) && rejections.length === 0

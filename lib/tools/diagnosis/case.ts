@@ -12,9 +12,9 @@ import { explainRetryLoop } from "../../testing/explain/detectors/endless_retry.
 import { findProgramFlood } from "../../testing/explain/detectors/storm.ts";
 import type { TracedMessage } from "../../testing/explain/messages/message.ts";
 import {
-  entriesOf,
+  createSubject,
+  lookUpOperations,
   type Subject,
-  subjectOf,
 } from "../../testing/explain/messages/subject.ts";
 import { type Owners, ownersOf } from "./owners.ts";
 import { NO_TRAIL, type Trail, trailOf } from "./trail/trail.ts";
@@ -45,7 +45,7 @@ export function caseOf(result: TestResult): Case {
     ...rejection ?? problemsOf(result)[0] ?? result.hints[0],
   };
   const numbers = problem.operations?.slice(0, MAX_FAILED);
-  const operations = entriesOf(history, numbers);
+  const operations = lookUpOperations(history, numbers);
   const run = { ...subject, problem, operations };
   const isExplained = result.outcome === "valid" || isOutweighed ||
     main && isProven(main);
@@ -81,7 +81,7 @@ export function hadFlood({ causes }: Pick<Case, "causes">): boolean {
 
 function subjectIn(result: TestResult): Subject {
   const isTruncated = result.messages.length < result.messageCount;
-  return subjectOf(tableOf(result), problemsOf(result), { isTruncated });
+  return createSubject(tableOf(result), problemsOf(result), { isTruncated });
 }
 
 export function causesOf(
@@ -97,10 +97,10 @@ export function causesOf(
   const { causes = programCauses(result, subject) } = result;
   // Shrinking removes requests but not background messages, so a short run can
   // look like a storm. Report a storm there only if the run has no verdict.
-  const hasRatio = !isShort || outcome === "unknown";
+  const isRatioMeaningful = !isShort || outcome === "unknown";
   return causes.flatMap((cause) => {
     const { weigh } = ALL_RULES[cause.kind];
-    return weigh ? weigh(cause, subject, { hasRatio }) ?? [] : cause;
+    return weigh ? weigh(cause, subject, { isRatioMeaningful }) ?? [] : cause;
   });
 }
 
@@ -134,7 +134,7 @@ function overdueCauses(result: TestResult, whole: Subject): AnyCause[] {
   const before = messages.filter((one) => one.sentUs <= sentUs);
   const overdue = { sentUs, line, ...parsed.message, src: nodes[0] };
   const table = tableOf({ ...result, messages: [...before, overdue] });
-  const subject = subjectOf(table, [], { isTruncated: whole.isTruncated });
+  const subject = createSubject(table, [], { isTruncated: whole.isTruncated });
   // The rejected line is not among the test's messages, so a cause can't show it.
   const stored = (one: TracedMessage) =>
     one === table.messages.at(-1) ? [] : whole.table.at(one.m)!;

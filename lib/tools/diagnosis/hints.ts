@@ -7,7 +7,7 @@ import { listed } from "../../util/listed.ts";
 import type { Case } from "./case.ts";
 import { hintOf, mistakeNotes } from "./notes.ts";
 import { hint, type Note } from "./words/note.ts";
-import { shown } from "../../testing/explain/phrases.ts";
+import { formatValue } from "../../testing/explain/phrases.ts";
 import { MAX_SHOWN, rejectionsOf } from "./words/problem_words.ts";
 import { STACK_RULES } from "./stacks/rules.ts";
 
@@ -72,7 +72,7 @@ function heldBackHint({ heldBack }: TestResult): Hint {
   const { src, dest, body: { type } } = heldBack;
   return [
     `${src} sent ${
-      shown(type)
+      formatValue(type)
     } to ${dest} before ${dest} had answered "init". Gyre held it back, but Maelstrom doesn't: make sure that a node handles other messages only after "init"`,
   ];
 }

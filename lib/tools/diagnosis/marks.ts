@@ -23,7 +23,7 @@ import { waitingMarks } from "./node_facts.ts";
 import { callsOf } from "./owners.ts";
 import { roleOf } from "./trail/calls.ts";
 import { type BlamedCase, choose, lostCopies } from "./selection.ts";
-import { MAX_WORD, shown } from "../../testing/explain/phrases.ts";
+import { formatValue, MAX_WORD_LENGTH } from "../../testing/explain/phrases.ts";
 import { isSentDuring } from "../../testing/explain/messages/timing.ts";
 
 export const LOST: Label = { kind: "lost", text: "lost" };
@@ -124,7 +124,7 @@ function defectOf(message: TracedMessage, subject: BlamedCase): Label[] {
     entry === subject.cause?.operations?.[1] &&
       !subject.operations.includes(entry);
   if (!add || !isFailed) return [];
-  const text = `lacks the value ${shown(add.value, MAX_WORD)}`;
+  const text = `lacks the value ${formatValue(add.value, MAX_WORD_LENGTH)}`;
   return [{ kind: "lacks-value", text }];
 }
 

@@ -6,7 +6,7 @@ import {
   findUnansweredRequest,
 } from "../../testing/explain/detectors/missing_reply.ts";
 import { isSentDuring } from "../../testing/explain/messages/timing.ts";
-import { typeText } from "../../testing/explain/phrases.ts";
+import { formatType } from "../../testing/explain/phrases.ts";
 import type { Mark } from "../../testing/explain/pointers.ts";
 import { type Case, isProven } from "./case.ts";
 import type { Note } from "./words/note.ts";
@@ -42,7 +42,7 @@ function neverAnswered({ table, operations }: Case): string | undefined {
   );
   const alike = got.filter(({ body }) => body.type === request.body.type);
   const goesOn = got.some(({ m, reply }) => m > request.m && reply);
-  const all = `${alike.length} ${typeText(request)} requests`;
+  const all = `${alike.length} ${formatType(request)} requests`;
   return goesOn && alike.length > 1 && !alike.some(({ reply }) => reply)
     ? `${request.dest} answered other requests, but none of its ${all}.`
     : undefined;

@@ -13,10 +13,10 @@ import type { Trail } from "./trail/trail.ts";
 import { fixNotes, fixText } from "./words/fix_words.ts";
 import { type Note, notesOf } from "./words/note.ts";
 import {
-  preciseSeconds,
-  seconds,
-  textOf,
-  typeText,
+  formatPreciseSeconds,
+  formatSeconds,
+  formatType,
+  joinPhrases,
 } from "../../testing/explain/phrases.ts";
 import { STACK_RULES } from "./stacks/rules.ts";
 
@@ -54,10 +54,10 @@ function rankNote({ kind, label }: Note): number {
 export function causeNotes(cause: AnyCause, result?: TestResult): Note[] {
   const { kind, isFact, remedy } = cause;
   const { label, words } = ALL_RULES[kind];
-  const timeOf = result ? preciseSeconds : seconds;
+  const timeOf = result ? formatPreciseSeconds : formatSeconds;
   if (label === undefined) return [];
   if (label === "Hint") return [hintOf(cause)];
-  const text = `${textOf(words(cause), timeOf)}.`;
+  const text = `${joinPhrases(words(cause), timeOf)}.`;
   return [
     { label: isFact ? "Seen" : label, kind, text },
     ...fixNotes(remedy, result?.causes !== undefined),
@@ -67,7 +67,7 @@ export function causeNotes(cause: AnyCause, result?: TestResult): Note[] {
 /** Describes a cause and its fix in one line. */
 export function hintOf(cause: AnyCause): Note {
   const { kind, remedy } = cause;
-  const sentence = textOf(ALL_RULES[kind].words(cause), seconds);
+  const sentence = joinPhrases(ALL_RULES[kind].words(cause), formatSeconds);
   const fix = remedy ? ` Fix: ${fixText(remedy)}.` : "";
   return { label: "Hint", kind, text: `${sentence}.${fix}` };
 }
@@ -85,7 +85,7 @@ export function mistakeNotes({ mistakes = [] }: TestResult): Note[] {
 function lossNotes({ losses }: Trail): Note[] {
   if (!losses?.isFinal) return [];
   const { messages: [first], count, sum } = losses;
-  const what = `${typeText(first)} message`;
+  const what = `${formatType(first)} message`;
   const [lost, whose] = count === 1
     ? [`a ${what} to ${first!.dest} was`, "Its amount is"]
     : [`${count} ${what}s to ${first!.dest} were`, "Their amounts add up to"];

@@ -1,9 +1,9 @@
 /** The checks at the end of a test. */
 import { problem } from "../../testing/checkers/finding.ts";
 import {
+  countRequests,
   type Finding,
   type HistoryEntry,
-  requestsOf,
 } from "../../testing/checkers/history.ts";
 import { checkSucceeded } from "../../testing/checkers/succeeded.ts";
 import type { TestWorkload } from "../../testing/maelstrom/test_workload.ts";
@@ -120,7 +120,7 @@ function checkAvailability(
 ): Finding {
   const check = "availability";
   const failed = history.filter(({ status }) => status !== "ok");
-  const requests = requestsOf(history); // a failed commit counts for its poll
+  const requests = countRequests(history); // a failed commit counts for its poll
   const count = `${failed.length} of ${requests} requests failed`;
   if (requests - failed.length >= availability * requests) {
     return { check, outcome: "pass", text: count };

@@ -94,7 +94,7 @@ function areTooMany(
   const earlier = messages.slice(0, -WINDOW).filter(({ src }) => isClient(src));
   const events = eventsOf(earlier.concat(messages.slice(-WINDOW)), []);
   const table = new MessageTable(events, { gapUntil: earlier.length });
-  const asked = table.internal.filter((one) => !table.acknowledges(one));
+  const asked = table.internal.filter((one) => !table.isAcknowledgement(one));
   const standsStill = perSecond >= STANDSTILL_PER_SECOND &&
     (repeatsFast(messages, asked, table) || explodes(messages, requests));
   return standsStill || findCircle(asked, table) !== undefined;

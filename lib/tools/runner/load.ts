@@ -1,7 +1,7 @@
 /** The clients of a test, and the rate at which they send requests. */
 import {
-  FINAL_PATIENCE_MS,
-  FINAL_REPEATS,
+  FINAL_RETRIES,
+  FINAL_RETRY_WINDOW_MS,
   isRefused,
 } from "../../testing/checkers/final_errors.ts";
 import type {
@@ -107,7 +107,7 @@ export class Load {
 
   /** The number of clients that wait for a reply. */
   get busy(): number {
-    return this.#workers.filter(({ client }) => client.busy).length;
+    return this.#workers.filter(({ client }) => client.isBusy).length;
   }
 
   /** Connects the clients, and sends requests until {@linkcode Load.stop} is called. */
@@ -130,7 +130,7 @@ export class Load {
    */
   killed(node: string): void {
     for (const { client, node: asked } of this.#workers) {
-      if (asked === node && client.busy) client.timeoutEvent();
+      if (asked === node && client.isBusy) client.timeoutEvent();
     }
   }
 
@@ -166,18 +166,18 @@ export class Load {
   ): Promise<void> {
     const { time, random, workload } = this.#context;
     const { node } = worker;
-    const { resends, patienceMs = FINAL_PATIENCE_MS } = this.#options;
-    const pauseUs = Math.round(patienceMs / FINAL_REPEATS * 1000);
+    const { resends, patienceMs = FINAL_RETRY_WINDOW_MS } = this.#options;
+    const pauseUs = Math.round(patienceMs / FINAL_RETRIES * 1000);
     const ask = (operation: Operation, probe = false) => {
       const client = this.#clientOf(worker);
       const index = this.#operations++;
       client.ask({ index, operation, node, final: true, probe });
       const entry = client.current;
-      return this.#until(() => !client.busy).then(() => entry);
+      return this.#until(() => !client.isBusy).then(() => entry);
     };
     for (const operation of operations) {
       let entry = await ask(operation);
-      for (let left = FINAL_REPEATS; left > 0; left--) {
+      for (let left = FINAL_RETRIES; left > 0; left--) {
         if (!resends || !entry || !isRefused(entry)) break;
         await this.#sleepUntil(time.nowUs() + pauseUs);
         untilUs += pauseUs;
@@ -186,7 +186,7 @@ export class Load {
     }
     // A new client would not know where to continue.
     while (worker.fatal === undefined) {
-      const next = workload.finalAgain?.(worker.client.id);
+      const next = workload.nextFinal?.(worker.client.id);
       if (next === undefined) return;
       const us = time.nowUs() + random.int(2 * FINAL_PAUSE_MS * 1000);
       if (us > untilUs) return;
@@ -229,7 +229,7 @@ export class Load {
     this.#queued = this.#queued.filter(({ request, untilUs }) => {
       const worker = this.#workers[request.client]!;
       if (time.nowUs() > untilUs) return false;
-      if (worker.client.busy || !isReady(worker.node)) return true;
+      if (worker.client.isBusy || !isReady(worker.node)) return true;
       this.origins.set(this.#operations, request);
       this.#send(worker, new Random(request.seed, "operation"));
       return false;
@@ -282,7 +282,8 @@ export class Load {
   #nextWorker(): Worker | undefined {
     const { random, isReady, workload } = this.#context;
     const workers = this.#workers;
-    const isIdle = ({ client, node }: Worker) => !client.busy && isReady(node);
+    const isIdle = ({ client, node }: Worker) =>
+      !client.isBusy && isReady(node);
     if (workload.picksClientsAtRandom) {
       const idle = workers.filter(isIdle);
       return idle.length === 0 ? undefined : random.pick(idle);

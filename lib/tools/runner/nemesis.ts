@@ -1,7 +1,7 @@
 /** Causes faults while clients send requests. */
 import type { Scheduler } from "../../util/scheduler.ts";
 import type { Random } from "../../util/random.ts";
-import { partitionDrops } from "../../testing/sim/cluster/fault_plan.ts";
+import { partitionDrops } from "../../testing/sim/cluster/partition_drops.ts";
 import type { Fault } from "../../testing/trace/fault.ts";
 import type { NemesisFault, TestOptions } from "./options.ts";
 

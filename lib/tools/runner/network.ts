@@ -11,7 +11,7 @@ import type { SendBody } from "../../core/node/node.ts";
 import type { Message } from "../../core/rpc/message.ts";
 import type { TracedBody } from "../../testing/trace/event.ts";
 import { type Deferred, deferred } from "../../util/deferred.ts";
-import { isPlain, stringifyExact } from "../../util/exact_json.ts";
+import { parsesExactly, stringifyExact } from "../../util/exact_json.ts";
 import { getOrInsert } from "../../util/get_or_insert.ts";
 import type { Random } from "../../util/random.ts";
 import type { Scheduler } from "../../util/scheduler.ts";
@@ -245,7 +245,7 @@ export class TestNetwork {
       dest,
       line,
       printed,
-      body: kept && isPlain(line) ? kept as TracedBody : undefined,
+      body: kept && parsesExactly(line) ? kept as TracedBody : undefined,
     };
     this.#options.onSend(sent);
     const mailbox = this.#mailboxes.get(dest);

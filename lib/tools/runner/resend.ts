@@ -2,7 +2,7 @@
 import { problem } from "../../testing/checkers/finding.ts";
 import type { Finding, HistoryEntry } from "../../testing/checkers/history.ts";
 import type { TestWorkload } from "../../testing/maelstrom/test_workload.ts";
-import { PROBED } from "../../testing/maelstrom/workloads/keys.ts";
+import { FIRST_PROBE_KEY } from "../../testing/maelstrom/workloads/keys.ts";
 import { canonical } from "../../util/canonical.ts";
 import type { Scheduler } from "../../util/scheduler.ts";
 import type { TestNetwork } from "./network.ts";
@@ -41,7 +41,7 @@ export class Resender {
   readonly #context: ResendContext;
   readonly #patienceMs: number;
   #lateReplies = 0;
-  #nextValue = PROBED;
+  #nextValue = FIRST_PROBE_KEY;
 
   constructor(context: ResendContext) {
     this.#context = context;

@@ -7,8 +7,8 @@
  */
 import type { HistoryEntry } from "../../testing/checkers/history.ts";
 import {
-  patternsOf,
   type RetryLoop,
+  toRetryPatterns,
 } from "../../testing/explain/messages/retry_loop.ts";
 import type { SendBody } from "../../core/node/node.ts";
 import { CLIENT_TIMEOUT_MS } from "../../core/node/options.ts";
@@ -54,7 +54,7 @@ export class RetryLoops {
   /** Counts a store's reply, and returns the time for which it must wait, in µs. */
   add(request: Message, reply: SendBody, nowUs: number): number {
     if (nowUs - this.#sweptUs > IDLE_US) this.#sweep(nowUs);
-    const { exact, loose } = patternsOf(request);
+    const { exact, loose } = toRetryPatterns(request);
     const hasFailed = reply.type === "error";
     if (!hasFailed) this.#succeeded.add(exact);
     // The node has succeeded, or has only lost a race against an equal request.

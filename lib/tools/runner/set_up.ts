@@ -1,6 +1,6 @@
 /** The steps before a test's first operation: starts, `init`, and the workload's own request, such as `topology`. */
 import {
-  malformed,
+  findSchemaErrors,
   type ReplySchema,
 } from "../../testing/maelstrom/reply_schema.ts";
 import type { SendBody } from "../../core/node/node.ts";
@@ -109,6 +109,6 @@ function problemWith(
   if (reply.type !== `${type}_ok`) {
     return `"${reply.type}" instead of "${type}_ok"`;
   }
-  const detail = schema && malformed(reply, schema);
+  const detail = schema && findSchemaErrors(reply, schema);
   return detail && `a malformed "${type}_ok": ${detail}`;
 }

@@ -4,7 +4,11 @@ import { labelOf } from "../../testing/explain/messages/message.ts";
 import { MessageTable } from "../../testing/explain/messages/table.ts";
 import type { TracedBody, TraceEvent } from "../../testing/trace/event.ts";
 import type { Fault } from "../../testing/trace/fault.ts";
-import { bigintOf, parseExact, stringifyExact } from "../../util/exact_json.ts";
+import {
+  parseExact,
+  parseUnsafeInteger,
+  stringifyExact,
+} from "../../util/exact_json.ts";
 import type { CausedFault } from "./nemesis.ts";
 import type { SentMessage } from "./network.ts";
 
@@ -30,7 +34,8 @@ export function tableOf(run: TabledRun): MessageTable {
 
 /** Returns the body of a message. Callers must not change it. */
 export function bodyOf({ body, line }: SentMessage): TracedBody {
-  return body ?? (parseExact(line, bigintOf) as { body: TracedBody }).body;
+  return body ??
+    (parseExact(line, parseUnsafeInteger) as { body: TracedBody }).body;
 }
 
 /** Returns the events of a trace, in order. It ends with the last message. */

@@ -12,7 +12,7 @@ import {
 } from "../diagnosis/analysis/error_replies.ts";
 import { cautionsOf, checkHints } from "../diagnosis/hints.ts";
 import type { Note } from "../diagnosis/words/note.ts";
-import { type FinalGap, gapOf } from "../../testing/maelstrom/gaps.ts";
+import { type FinalGap, findGap } from "../../testing/maelstrom/gaps.ts";
 import { WORKLOADS } from "../../testing/maelstrom/workloads.ts";
 import { joinCoverage } from "./blind_spots.ts";
 import { problemText } from "./short_run.ts";
@@ -278,7 +278,7 @@ export class Seeds {
     // Without a challenge, the simulator makes this check itself, and returns no history.
     if (history.length === 0) return;
     const workload = WORKLOADS[options.workload]?.create(options);
-    const gap = workload && gapOf(workload, history, options.nodeIds);
+    const gap = workload && findGap(workload, history, options.nodeIds);
     const isLowest = seed < (this.unread?.seed ?? Infinity);
     if (gap?.kind === "no-final-read" && isLowest) this.unread = { seed, gap };
     if (!needsSuccesses(this.#plan)) return;

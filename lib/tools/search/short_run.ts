@@ -1,7 +1,7 @@
 /** Describes and compares the runs of `gyre sim`, for both engines. */
 import { natureOf } from "../diagnosis/analysis/problems.ts";
 import { STORM_PER_REQUEST } from "../../testing/explain/detectors/storm.ts";
-import { MAX_LINE } from "../../testing/explain/phrases.ts";
+import { MAX_QUOTED_LINE_LENGTH } from "../../testing/explain/phrases.ts";
 import { problemWords } from "../diagnosis/words/problem_words.ts";
 import type { TestOptions } from "../runner/options.ts";
 import type { TestResult } from "../runner/result.ts";
@@ -77,7 +77,7 @@ export function differenceLines(
       message === undefined
         ? "no further message"
         : `${(message.sentUs / 1e6).toFixed(6)} s  ${
-          excerpt(message.line, 0, MAX_LINE)
+          excerpt(message.line, 0, MAX_QUOTED_LINE_LENGTH)
         }`
     }`
   );

@@ -11,7 +11,7 @@ import {
   dataOf,
   isCollection,
 } from "../../testing/explain/messages/relevance.ts";
-import { entriesOf } from "../../testing/explain/messages/subject.ts";
+import { lookUpOperations } from "../../testing/explain/messages/subject.ts";
 import type { Mark, Role } from "../../testing/explain/pointers.ts";
 import { groupBy } from "../../util/group_by.ts";
 import type { Failed } from "../diagnosis/examine.ts";
@@ -41,7 +41,7 @@ export function leadsOf(run: Failed): Lead[] {
   const { contrast } = run.problems;
   const handling = (entry: HistoryEntry | undefined) =>
     leadTo("handled", entry && table.requestOf(entry));
-  const wrong = entriesOf(
+  const wrong = lookUpOperations(
     history,
     contrast?.found.map(({ operation }) => operation),
   );

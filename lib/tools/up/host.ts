@@ -100,7 +100,7 @@ export class Host {
         ...options,
         id,
         print: (text) => log(id, text),
-        admits: admission.admits.bind(admission, id),
+        admits: admission.admitOrRefuse.bind(admission, id),
         onChange: () => admission.update(),
       })
     );
@@ -109,7 +109,7 @@ export class Host {
       for (const id of only) labelJournal(journals, id, workload, isNew);
     }
     if (only.includes(nodeIds[0]!)) {
-      const admits = admission.admits.bind(admission, nodeIds[0]!);
+      const admits = admission.admitOrRefuse.bind(admission, nodeIds[0]!);
       const services = await serveServices(connection, subjects, admits);
       if (only.length < nodeIds.length) {
         options.report(

@@ -92,7 +92,7 @@ export class Launcher {
     const uptimeMs = Math.round(performance.now() - this.#startedAt);
     return {
       pid: this.#process?.pid ?? process.pid,
-      heard: [...this.#endpoint.heard],
+      heard: [...this.#endpoint.heardFrom],
       hasClients: this.#endpoint.hasClients,
       dropped: this.#dropped,
       ...this.#isInitialized && { uptimeMs, ...this.#watch?.state },

@@ -5,16 +5,19 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { journalsIn } from "../../protocols/raft/file_journal.ts";
 import {
-  clusterNameOf,
-  stateIn,
-  storageIn,
+  openJournalCopy,
+  toRaftState,
 } from "../../protocols/raft/journal_contents.ts";
+import { clusterNameOf } from "../../protocols/raft/identity.ts";
 import type { RaftStorage } from "../../protocols/raft/storage.ts";
-import { continued, sourceIn } from "../../protocols/raft/successor.ts";
+import {
+  buildSuccessorJournal,
+  findRecoverySource,
+} from "../../protocols/raft/successor.ts";
 import { listed } from "../../util/listed.ts";
 import {
   clusterOf,
-  clustersOf,
+  examineClusters,
   sourceOf,
 } from "../../protocols/nats/election.ts";
 import type {
@@ -61,7 +64,7 @@ function oldCluster({ cluster }: RecoverValue, running: readonly Presence[]) {
   const started = running.map(({ journal: raft, ...one }) =>
     raft ? { ...one, replica: { raft, pendingRpcs: 0, ageMs: 0 } } : one
   );
-  return clustersOf(started).find(({ id }) => id === cluster);
+  return examineClusters(started).find(({ id }) => id === cluster);
 }
 
 /**
@@ -120,7 +123,7 @@ export class Recovery {
   constructor(options: RecoveryOptions) {
     const { id, source } = this.#options = options;
     try {
-      this.#stored = stateIn(this.#read());
+      this.#stored = toRaftState(this.#read());
     } catch (error) {
       if (id === source.id) throw error; // other nodes report it themselves
     }
@@ -139,11 +142,12 @@ export class Recovery {
     const isSource = id === source.id;
     const skip = (why: string) => print(`--recover has no effect, as ${why}`);
     if (this.#stored && !state.journal) {
-      const advice = sourceIn(this.#stored.founders)?.cluster === source.cluster
-        ? ": the recovery is done, so leave it out"
-        : isSource || isSpent(source, running())
-        ? ""
-        : `: to give up its data for that of ${source.id}, start ${id} with a new directory and the same --recover`;
+      const advice =
+        findRecoverySource(this.#stored.founders)?.cluster === source.cluster
+          ? ": the recovery is done, so leave it out"
+          : isSource || isSpent(source, running())
+          ? ""
+          : `: to give up its data for that of ${source.id}, start ${id} with a new directory and the same --recover`;
       const cluster = clusterNameOf(this.#stored.cluster);
       return skip(
         `the journal is of cluster ${cluster}, not ${source.cluster}${advice}`,
@@ -185,8 +189,11 @@ export class Recovery {
   #continue(newest: string | undefined): void {
     const { id, directory, nodeIds, print } = this.#options;
     const old = this.#read();
-    journalsIn(directory)(id).setAside(print, continued(old, id, nodeIds));
-    this.state.journal = stateIn(this.#read());
+    journalsIn(directory)(id).setAside(
+      print,
+      buildSuccessorJournal(old, id, nodeIds),
+    );
+    this.state.journal = toRaftState(this.#read());
     const { lastIndex, lastTerm } = old.stored.log;
     const [other = id] = newest?.split("@") ?? [];
     const newer = other === id ? "" : `, although that of ${other} is newer`;
@@ -198,6 +205,6 @@ export class Recovery {
   /** Reads the journal without changing it. */
   #read(): RaftStorage {
     const { id, directory, nodeIds } = this.#options;
-    return storageIn(journalsIn(directory)(id).read(), id, nodeIds);
+    return openJournalCopy(journalsIn(directory)(id).read(), id, nodeIds);
   }
 }

@@ -6,14 +6,14 @@ import { join } from "node:path";
 import { FileJournal } from "../../protocols/raft/file_journal.ts";
 import {
   clusterOf,
-  clustersOf,
+  examineClusters,
   sourceOf,
 } from "../../protocols/nats/election.ts";
 import type { Presence } from "../../protocols/nats/presence.ts";
 import {
+  formatRecoverValue,
   isSpent,
   type RecoverValue,
-  showValue,
   type Spent,
 } from "../../protocols/nats/recover_value.ts";
 
@@ -66,7 +66,7 @@ export class SpentValues {
     this.#add({ [cluster]: last });
     if (!isSpent(source, [{ spent: this.numbers }])) return;
     this.#isExplained = true;
-    const value = showValue(source);
+    const value = formatRecoverValue(source);
     print(
       `--recover ${value} is spent, because the cluster has served since it was given. It has no effect any more: leave it out. After another failure, gyre status prints a new value`,
     );
@@ -119,5 +119,7 @@ function seesServing(
   if (leader && 2 * size > own.nodeIds.length) {
     if ([clusterOf(own), sourceOf(own)?.cluster].includes(cluster)) return true;
   }
-  return clustersOf(running).some(({ id, serves }) => serves && id === cluster);
+  return examineClusters(running).some(({ id, serves }) =>
+    serves && id === cluster
+  );
 }

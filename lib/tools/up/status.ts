@@ -6,7 +6,7 @@ import { deferred } from "../../util/deferred.ts";
 import { describeStandoff } from "../../protocols/nats/conflict_texts.ts";
 import {
   clusterOf,
-  clustersOf,
+  examineClusters,
   type RaftCluster,
   serves,
 } from "../../protocols/nats/election.ts";
@@ -108,7 +108,7 @@ function summarize(found: readonly Presence[]): ClusterStatus {
   );
   const running = ids.flatMap(processesOf)
     .filter((one) => stateOf(one) === "running");
-  const clusters = clustersOf(running);
+  const clusters = examineClusters(running);
   return {
     canServe: serves(running),
     nodes,

@@ -4,7 +4,7 @@ import { match } from "node:assert/strict";
 import type { Node } from "../../../lib/core/node/node.ts";
 import { WATCHER } from "../../../lib/core/node/watcher.ts";
 import { TestNode } from "../../../lib/testing/unit/mod.ts";
-import { errorLocation } from "../../../lib/util/guard.ts";
+import { errorLocation } from "../../../lib/util/error_location.ts";
 
 /** Stands for the calls of the user's code. */
 let present = "";
@@ -103,5 +103,5 @@ Deno.test("watcher: the error of an RPC has the stack of its call, but only whil
   assertEquals(errors[1]!.stack!.includes("asksPeer"), false);
   // `retry` and the stores wrap such an error.
   const wrapped = { cause: { cause: errors[0] } };
-  match(errorLocation(wrapped)[0]!, /watcher_test\.ts:\d+/);
+  match(errorLocation(wrapped)!, /watcher_test\.ts:\d+/);
 });

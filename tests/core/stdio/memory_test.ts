@@ -1,6 +1,6 @@
 /** Garbage collection of an idle process, in virtual time with simulated memory usage. */
 import { assertEquals } from "@std/assert";
-import { Memory } from "../../../lib/core/stdio/memory.ts";
+import { IdleCollector } from "../../../lib/core/stdio/memory.ts";
 import { VirtualClock } from "../../../lib/testing/unit/virtual_clock.ts";
 
 const MIB = 1024 * 1024;
@@ -10,7 +10,7 @@ function setUp() {
   const clock = new VirtualClock();
   const process = { rss: 50 * MIB, heapUsed: 10 * MIB, pending: 0 };
   let collections = 0;
-  const memory = new Memory(() => process.pending, {
+  const memory = new IdleCollector(() => process.pending, {
     memoryUsage: () => process,
     collect: () => {
       collections++;
@@ -23,7 +23,7 @@ function setUp() {
   });
   /** Handles some events, then lets a second pass; returns the number of collections. */
   async function second(events: number): Promise<number> {
-    for (let i = 0; i < events; i++) memory.used();
+    for (let i = 0; i < events; i++) memory.recordActivity();
     clock.advance(1000);
     await new Promise((resolve) => setTimeout(resolve, 0));
     return collections;
@@ -61,7 +61,7 @@ Deno.test("memory: the pause between collections is 100 times the duration of th
   assertEquals(await second(1), 1);
   for (let i = 0; i < 2; i++) assertEquals(await second(0), 1);
   assertEquals(await second(0), 2);
-  memory.used();
+  memory.recordActivity();
   memory.stop();
   assertEquals(clock.timers, 0);
 });

@@ -10,7 +10,7 @@ import type { ReplicaOptions } from "../../../lib/protocols/raft/replica.ts";
 import { oneOf } from "../../../lib/util/usage.ts";
 import { readTask } from "../../../scripts/options.ts";
 import { describe, KINDS, roles } from "./raft.ts";
-import { replica } from "../../../lib/testing/sim/scenarios/replicas.ts";
+import { createReplicaSetUp } from "../../../lib/testing/sim/scenarios/replicas.ts";
 import { plan, runPlanned } from "../../../lib/tools/search/nodes/plan.ts";
 
 /** A run to draw. */
@@ -100,7 +100,7 @@ function raftOptions(
 ): Partial<SimulationOptions> {
   return {
     network: { latency: { distribution: "constant", meanMs: 5 } },
-    setUp: replica(workload, { compactAfter: 1000, ...options }),
+    setUp: createReplicaSetUp(workload, { compactAfter: 1000, ...options }),
     checks: [roles(trace)],
   };
 }

@@ -7,7 +7,7 @@ import type {
   RequestVote,
   RequestVoteReply,
 } from "../../../lib/protocols/raft/messages.ts";
-import { raftOf } from "../../../lib/protocols/raft/replica.ts";
+import { raftOf } from "../../../lib/protocols/raft/inspection.ts";
 import type { Check, Described } from "../../../lib/testing/sim/mod.ts";
 
 const ENTRIES = "entries, or a heartbeat";

@@ -55,7 +55,7 @@ async function starting(client = new FakeClient()) {
     },
     admits(src: string, ids: object = { msg_id: 1 }) {
       const message = { src, dest: "n1", body: { type: "read", ...ids } };
-      return admission.admits("n1", JSON.stringify(message), endpoint);
+      return admission.admitOrRefuse("n1", JSON.stringify(message), endpoint);
     },
   };
 }

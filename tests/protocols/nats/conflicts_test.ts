@@ -1,6 +1,6 @@
 /** The verdicts on two sides in a conflict. */
 import { assertEquals } from "@std/assert";
-import { verdictOf } from "../../../lib/protocols/nats/conflicts.ts";
+import { judgeConflict } from "../../../lib/protocols/nats/conflicts.ts";
 import { serves } from "../../../lib/protocols/nats/election.ts";
 import type { Presence } from "../../../lib/protocols/nats/presence.ts";
 import {
@@ -113,7 +113,7 @@ const CASES: Record<string, [Group, Group, string]> = {
 /** Returns the different verdicts that apply to the nodes of a side. */
 function verdicts(side: Presence[], all: Presence[]): string {
   const each = side.map((own) => {
-    const found = all.map((other) => verdictOf(own, other, all));
+    const found = all.map((other) => judgeConflict(own, other, all));
     return (["stop", "refuse"] as const).find((one) => found.includes(one)) ??
       "continue";
   });

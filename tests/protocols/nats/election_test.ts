@@ -1,7 +1,10 @@
 import { assert, assertEquals } from "@std/assert";
-import { clustersOf, serves } from "../../../lib/protocols/nats/election.ts";
+import {
+  examineClusters,
+  serves,
+} from "../../../lib/protocols/nats/election.ts";
 import type { Presence } from "../../../lib/protocols/nats/presence.ts";
-import { parseValue } from "../../../lib/protocols/nats/recover_value.ts";
+import { parseRecoverValue } from "../../../lib/protocols/nats/recover_value.ts";
 import { announced, FIVE, THREE } from "../../tools/up/announcements.ts";
 
 const STANDOFF = { standoff: { rival: "n9", isReplaced: false } };
@@ -19,7 +22,7 @@ Deno.test("election: each member that can't vote has a reason", () => {
     ...member(id),
     replica: { pendingRpcs: 0, ageMs: 0, ...status },
   });
-  const [cluster] = clustersOf([
+  const [cluster] = examineClusters([
     member("n1", {}, all),
     member("n2", { member: "n2/new" }, all),
     member("n3", { cluster: "other" }, all),
@@ -81,7 +84,7 @@ Deno.test("election: recovery is suggested from the newest journal, by term and 
     log: { members, lastTerm, lastIndex },
   });
   const suggest = (...rafts: object[]) =>
-    clustersOf(rafts.map((raft, i) => member(`n${i + 1}`, raft, FIVE)))[0]!
+    examineClusters(rafts.map((raft, i) => member(`n${i + 1}`, raft, FIVE)))[0]!
       .recover;
   assertEquals(suggest(log(1, 9), log(2, 1)), "n2@k");
   assertEquals(suggest(log(1, 1), log(1, 2)), "n2@k");
@@ -91,13 +94,17 @@ Deno.test("election: recovery is suggested from the newest journal, by term and 
 });
 
 Deno.test("recover values: the failure's number is optional, and nothing may surround a value", () => {
-  assertEquals(parseValue("n-1@k3"), { id: "n-1", cluster: "k3", number: 1 });
-  assertEquals(parseValue("n1@k3_120"), {
+  assertEquals(parseRecoverValue("n-1@k3"), {
+    id: "n-1",
+    cluster: "k3",
+    number: 1,
+  });
+  assertEquals(parseRecoverValue("n1@k3_120"), {
     id: "n1",
     cluster: "k3",
     number: 120,
   });
   for (const text of ["n1", "n1@", " n1@k", "n1@k "]) {
-    assertEquals(parseValue(text), undefined);
+    assertEquals(parseRecoverValue(text), undefined);
   }
 });

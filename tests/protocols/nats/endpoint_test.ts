@@ -75,7 +75,7 @@ Deno.test("endpoint: it records the nodes that it has heard, and whether it has 
   client.deliver("gyre.n1.n2", '{"src":"n2"}');
   assertEquals(endpoint.hasClients, false);
   client.deliver("gyre.n1.c1", '{"src":"c1"}');
-  assertEquals([[...endpoint.heard], endpoint.hasClients], [["n2"], true]);
+  assertEquals([[...endpoint.heardFrom], endpoint.hasClients], [["n2"], true]);
 });
 
 Deno.test("endpoint: it answers pings by itself", async () => {

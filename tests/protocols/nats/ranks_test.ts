@@ -4,7 +4,10 @@ import {
   describeStandoff,
   describeStop,
 } from "../../../lib/protocols/nats/conflict_texts.ts";
-import { isOlder, verdictOf } from "../../../lib/protocols/nats/conflicts.ts";
+import {
+  isOlder,
+  judgeConflict,
+} from "../../../lib/protocols/nats/conflicts.ts";
 import type { Presence } from "../../../lib/protocols/nats/presence.ts";
 import { announced, type Group } from "../../tools/up/announcements.ts";
 
@@ -17,7 +20,9 @@ function judge(
   const [a, b] = [announced(older, 1), announced(newer, 2)];
   a.forEach(changeOlder);
   const running = [...a, ...b];
-  return `${verdictOf(a[0], b[0], running)}, ${verdictOf(b[0], a[0], running)}`;
+  return `${judgeConflict(a[0], b[0], running)}, ${
+    judgeConflict(b[0], a[0], running)
+  }`;
 }
 
 const withRaft = (fields: object) => (node: Presence) =>

@@ -10,14 +10,14 @@ import {
   type SendBody,
 } from "../../../lib/mod.ts";
 import { MemoryJournal } from "../../../lib/protocols/raft/journal.ts";
-import { storageIn } from "../../../lib/protocols/raft/journal_contents.ts";
+import { openJournalCopy } from "../../../lib/protocols/raft/journal_contents.ts";
 import type { Raft } from "../../../lib/protocols/raft/raft.ts";
-import { raftOf } from "../../../lib/protocols/raft/replica.ts";
+import { raftOf } from "../../../lib/protocols/raft/inspection.ts";
 import {
   type Launch as Settings,
   LAUNCHER,
 } from "../../../lib/protocols/raft/status.ts";
-import { continued } from "../../../lib/protocols/raft/successor.ts";
+import { buildSuccessorJournal } from "../../../lib/protocols/raft/successor.ts";
 import type { HistoryEntry } from "../../../lib/testing/checkers/history.ts";
 import { nextMacrotask } from "../../../lib/testing/unit/macrotask.ts";
 import { VirtualClock } from "../../../lib/testing/unit/virtual_clock.ts";
@@ -139,8 +139,8 @@ export class Cluster {
   /** Replaces the journal of a stopped node with that of a successor, as `gyre up --recover` does. */
   recover(id: string, nodeIds: readonly string[]): void {
     const journal = this.journal(id);
-    const old = storageIn(journal.read(), id, nodeIds);
-    journal.replace(continued(old, id, nodeIds));
+    const old = openJournalCopy(journal.read(), id, nodeIds);
+    journal.replace(buildSuccessorJournal(old, id, nodeIds));
   }
 
   /** Ends the process of a node. */

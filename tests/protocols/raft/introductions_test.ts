@@ -2,7 +2,7 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { linKv } from "../../../lib/mod.ts";
 import { clusterIdOf } from "../../../lib/protocols/raft/identity.ts";
-import { clusterOf, raftOf } from "../../../lib/protocols/raft/replica.ts";
+import { clusterOf, raftOf } from "../../../lib/protocols/raft/inspection.ts";
 import {
   LAUNCHER,
   type ReplicaStatus,

@@ -2,7 +2,7 @@
 import { assertEquals, assertThrows } from "@std/assert";
 import { Node, Replica, type ReplicaOptions } from "../../../lib/mod.ts";
 import { MemoryJournal } from "../../../lib/protocols/raft/journal.ts";
-import { clusterOf, raftOf } from "../../../lib/protocols/raft/replica.ts";
+import { clusterOf, raftOf } from "../../../lib/protocols/raft/inspection.ts";
 import { RaftStorage } from "../../../lib/protocols/raft/storage.ts";
 import { TestNode } from "../../../lib/testing/unit/mod.ts";
 import { DEFAULTS } from "./lone_member.ts";

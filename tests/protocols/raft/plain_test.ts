@@ -2,7 +2,7 @@
 import { assert, assertEquals, assertThrows } from "@std/assert";
 import { linKv, Node } from "../../../lib/mod.ts";
 import { Simulation } from "../../../lib/testing/sim/mod.ts";
-import { optionsOf } from "../../../lib/testing/sim/scenarios/linked_run.ts";
+import { toSimulationOptions } from "../../../lib/testing/sim/scenarios/linked_run.ts";
 
 Deno.test("plainElections must be true or false", () => {
   assertThrows(
@@ -17,7 +17,7 @@ for (const hasDisks of [true, false]) {
     const terms = new Set<string>();
     for (let seed = 1; seed <= 4; seed++) {
       let trace = "";
-      const options = optionsOf({
+      const options = toSimulationOptions({
         workload: "lin-kv",
         options: {
           seed,

@@ -5,13 +5,13 @@ const SNAPSHOT = { index: 9, term: 1, members: [], data: "" };
 
 function replicating() {
   const progress = new Progress(5, 2);
-  progress.acknowledged(4);
+  progress.recordMatch(4);
   return progress;
 }
 
 Deno.test("progress: a probe is sent alone, until the next heartbeat", () => {
   const progress = new Progress(5, 2);
-  progress.sent(6);
+  progress.recordSent(6);
   assertEquals([progress.maySend, progress.nextIndex, progress.active], [
     false,
     5,
@@ -23,16 +23,16 @@ Deno.test("progress: a probe is sent alone, until the next heartbeat", () => {
 
 Deno.test("progress: in replication, only an acknowledgement makes room for a message", () => {
   const progress = replicating();
-  progress.sent(5);
-  progress.sent(6);
+  progress.recordSent(5);
+  progress.recordSent(6);
   progress.retry();
-  progress.acknowledged(3);
+  progress.recordMatch(3);
   assertEquals([progress.maySend, progress.matchIndex, progress.nextIndex], [
     false,
     4,
     7,
   ]);
-  progress.acknowledged(5);
+  progress.recordMatch(5);
   assert(progress.maySend);
 });
 
@@ -42,14 +42,14 @@ Deno.test("progress: a refusal counts only beyond the match, and only for the la
   assertEquals(counted(), [5, 6]);
   progress.probe(7);
   assertEquals(counted(), [6]);
-  progress.send(SNAPSHOT);
+  progress.becomeSnapshot(SNAPSHOT);
   assertEquals(counted(), []);
 });
 
 Deno.test("progress: a probe starts afresh, but never before the match", () => {
   const progress = replicating();
-  progress.send(SNAPSHOT);
-  progress.sent(5);
+  progress.becomeSnapshot(SNAPSHOT);
+  progress.recordSent(5);
   progress.probe(1);
   assertEquals([progress.nextIndex, progress.maySend, progress.snapshot], [
     5,
@@ -61,9 +61,9 @@ Deno.test("progress: a probe starts afresh, but never before the match", () => {
 Deno.test("progress: no entries are sent until the whole snapshot is acknowledged", () => {
   const progress = replicating();
   progress.offset = 30;
-  progress.send(SNAPSHOT);
-  progress.acknowledged(8);
+  progress.becomeSnapshot(SNAPSHOT);
+  progress.recordMatch(8);
   assertEquals([progress.maySend, progress.offset], [false, 0]);
-  progress.acknowledged(9);
+  progress.recordMatch(9);
   assertEquals([progress.maySend, progress.snapshot], [true, undefined]);
 });

@@ -2,12 +2,15 @@ import { assertEquals } from "@std/assert";
 import { clusterIdOf } from "../../../lib/protocols/raft/identity.ts";
 import { MemoryJournal } from "../../../lib/protocols/raft/journal.ts";
 import {
-  contentsOf,
-  stateIn,
-  storageIn,
+  openJournalCopy,
+  summarizeJournal,
+  toRaftState,
 } from "../../../lib/protocols/raft/journal_contents.ts";
 import { RaftStorage } from "../../../lib/protocols/raft/storage.ts";
-import { continued, sourceIn } from "../../../lib/protocols/raft/successor.ts";
+import {
+  buildSuccessorJournal,
+  findRecoverySource,
+} from "../../../lib/protocols/raft/successor.ts";
 
 const NODE_IDS = ["n1", "n2"];
 const FOUNDERS = ["n1/0", "n2/0"];
@@ -25,14 +28,15 @@ function journalOfN1({ isCompacted = false } = {}) {
   return journal;
 }
 
-const open = (lines: readonly string[]) => storageIn(lines, "n1", NODE_IDS);
+const open = (lines: readonly string[]) =>
+  openJournalCopy(lines, "n1", NODE_IDS);
 const successorOf = (journal: MemoryJournal) =>
-  open([continued(open(journal.read()), "n1", NODE_IDS)]);
+  open([buildSuccessorJournal(open(journal.read()), "n1", NODE_IDS)]);
 
 Deno.test("journal contents: a node would start as a follower, with its snapshot committed", () => {
   const journal = journalOfN1({ isCompacted: true });
-  assertEquals(contentsOf(journal), { cluster: "0", entries: 2 });
-  assertEquals(stateIn(open(journal.read())), {
+  assertEquals(summarizeJournal(journal), { cluster: "0", entries: 2 });
+  assertEquals(toRaftState(open(journal.read())), {
     member: "n1/0",
     founders: FOUNDERS,
     cluster: undefined,
@@ -47,14 +51,14 @@ Deno.test("journal contents: a node would start as a follower, with its snapshot
 
 Deno.test("journal contents: an empty, blank or damaged journal has no cluster", () => {
   const journal = new MemoryJournal();
-  assertEquals([contentsOf(journal), stateIn(open([]))], [
+  assertEquals([summarizeJournal(journal), toRaftState(open([]))], [
     undefined,
     undefined,
   ]);
   new RaftStorage(journal, "n1/a", [], NODE_IDS);
-  assertEquals(contentsOf(journal), undefined);
+  assertEquals(summarizeJournal(journal), undefined);
   journal.replace("{");
-  assertEquals(contentsOf(journal), undefined);
+  assertEquals(summarizeJournal(journal), undefined);
 });
 
 Deno.test("successor: its log has the old members, the old entries, and itself in a new term", () => {
@@ -64,11 +68,14 @@ Deno.test("successor: its log has the old members, the old entries, and itself i
     term: 5,
     members: [id],
   }]);
-  assertEquals([founders, FOUNDERS, undefined].map((list) => sourceIn(list)), [
-    { id: "n1", cluster: "0" },
-    undefined,
-    undefined,
-  ]);
+  assertEquals(
+    [founders, FOUNDERS, undefined].map((list) => findRecoverySource(list)),
+    [
+      { id: "n1", cluster: "0" },
+      undefined,
+      undefined,
+    ],
+  );
 });
 
 Deno.test("successor: it keeps a snapshot", () => {

@@ -1,6 +1,6 @@
 import { assert, assertEquals } from "@std/assert";
 import type { AnyNode } from "../../../lib/core/node/node.ts";
-import { raftOf } from "../../../lib/protocols/raft/replica.ts";
+import { raftOf } from "../../../lib/protocols/raft/inspection.ts";
 import {
   type Check,
   type Fault,

@@ -20,7 +20,7 @@ import {
   type SimulationOptions,
   type Violation,
 } from "../../../lib/testing/sim/mod.ts";
-import { optionsOf } from "../../../lib/testing/sim/scenarios/linked_run.ts";
+import { toSimulationOptions } from "../../../lib/testing/sim/scenarios/linked_run.ts";
 
 async function firstViolation(
   options: Partial<SimulationOptions>,
@@ -568,6 +568,6 @@ Deno.test("a timeout may be late while nobody reads the process's output", async
     ],
   };
   const workload = "lin-kv-proxy";
-  const run = optionsOf({ workload, leavesOut: true, options });
+  const run = toSimulationOptions({ workload, leavesOut: true, options });
   assertEquals((await new Simulation(run).run()).violations, []);
 });

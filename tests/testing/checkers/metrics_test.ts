@@ -1,9 +1,9 @@
 /** The messages and latencies of a run. */
 import { assertEquals } from "@std/assert";
-import { requestsOf } from "../../../lib/testing/checkers/history.ts";
+import { countRequests } from "../../../lib/testing/checkers/history.ts";
 import {
-  latenciesOf,
-  metricsOf,
+  collectLatencies,
+  computeMetrics,
   stableLatencies,
   summarize,
 } from "../../../lib/testing/checkers/metrics.ts";
@@ -18,7 +18,7 @@ const HISTORY = historyOf([
 ]);
 
 Deno.test("metrics: latencies are those of the regular load's successful operations", () => {
-  assertEquals(latenciesOf(HISTORY), { add: [0.5] });
+  assertEquals(collectLatencies(HISTORY), { add: [0.5] });
   assertEquals(stableLatencies(HISTORY), [3.5]);
 });
 
@@ -34,14 +34,17 @@ Deno.test("metrics: quantiles use the nearest rank, and are rounded to µs", () 
 
 Deno.test("metrics: messages are divided by the regular operations, if there are any", () => {
   const messages = { all: 10, betweenNodes: 4, withServices: 1 };
-  assertEquals(metricsOf(HISTORY, messages, { add: [1], read: [] }), {
+  assertEquals(computeMetrics(HISTORY, messages, { add: [1], read: [] }), {
     operations: 2,
     messagesPerOperation: { all: 5, betweenNodes: 2, withServices: 0.5 },
     latencies: { add: summarize([1]) },
   });
-  assertEquals(metricsOf([], messages, {}).messagesPerOperation, undefined);
+  assertEquals(
+    computeMetrics([], messages, {}).messagesPerOperation,
+    undefined,
+  );
 });
 
 Deno.test("metrics: a follow-up doesn't count as a request", () => {
-  assertEquals(requestsOf(HISTORY), 4);
+  assertEquals(countRequests(HISTORY), 4);
 });

@@ -1,7 +1,7 @@
 /** An {@linkcode RpcOracle} whose process is played by a test. */
 import { assertEquals } from "@std/assert";
 import type { AnyNode } from "../../../lib/core/node/node.ts";
-import { RpcOracle } from "../../../lib/testing/checkers/invariants.ts";
+import { RpcOracle } from "../../../lib/testing/checkers/rpc_oracle.ts";
 import type { ObservedRpc } from "../../../lib/testing/checkers/observed_rpc.ts";
 import type { ObservedLimits } from "../../../lib/testing/checkers/oracle_world.ts";
 import { ErrorCode, RpcError } from "../../../lib/util/errors.ts";
@@ -34,10 +34,10 @@ export class PlayedProcess {
       now: () => this.nowMs,
       messages: () => 5,
       timers: () => this.timers.all,
-      slices: () => this.timers.immediate,
-      periodic: () => this.timers.periodic,
-      waitsInInput: () => this.hasUnreadReply,
-      catchingUp: () => this.isCatchingUp,
+      immediateTimers: () => this.timers.immediate,
+      userTimers: () => this.timers.periodic,
+      hasUnreadReply: () => this.hasUnreadReply,
+      isCatchingUp: () => this.isCatchingUp,
       heldUpUntil: () => this.heldUpUntilMs,
       happened: (event) => this.#events.push(event),
       violated: (invariant, text) => this.#events.push(`${invariant}: ${text}`),
@@ -46,7 +46,7 @@ export class PlayedProcess {
       reapIntervalMs: 0,
       inputGraceMs: 0,
       firstMsgId: 1,
-      lookMs: 0,
+      inputCheckMs: 0,
       ...limits,
     });
   }

@@ -1,6 +1,6 @@
 /** Stable latencies and counts, by the rules of Jepsen's `set-full`. */
 import { assertEquals } from "@std/assert";
-import { propagationOf } from "../../../lib/testing/checkers/propagation.ts";
+import { measurePropagation } from "../../../lib/testing/checkers/propagation.ts";
 import { figuresOfSet } from "../../../lib/tools/diagnosis/analysis/figures.ts";
 import { historyOf, type Step } from "./history.ts";
 
@@ -49,7 +49,7 @@ const CASES: Record<string, [Step[], latenciesMs: number[], lost: number]> = {
 
 for (const [name, [steps, latenciesMs, lost]] of Object.entries(CASES)) {
   Deno.test(`propagation: ${name}`, () =>
-    assertEquals(propagationOf(historyOf(steps)), { latenciesMs, lost }));
+    assertEquals(measurePropagation(historyOf(steps)), { latenciesMs, lost }));
 }
 
 Deno.test("propagation: a value is stale from exactly 1 ms on", () => {

@@ -3,7 +3,8 @@ import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import type { AnyNode } from "../../../lib/core/node/node.ts";
 import type { Payload } from "../../../lib/protocols/raft/messages.ts";
 import type { Raft } from "../../../lib/protocols/raft/raft.ts";
-import { raftOf, Replica } from "../../../lib/protocols/raft/replica.ts";
+import { Replica } from "../../../lib/protocols/raft/replica.ts";
+import { raftOf } from "../../../lib/protocols/raft/inspection.ts";
 import {
   linKvWorkload,
   pnCounterWorkload,

@@ -5,7 +5,7 @@ import { PlayedProcess } from "./oracle.ts";
 function timeOutIn(state: Partial<PlayedProcess>): PlayedProcess {
   const process = new PlayedProcess({
     reapIntervalMs: 4,
-    lookMs: 2,
+    inputCheckMs: 2,
     inputGraceMs: 3,
   });
   const rpc = process.send(1);

@@ -1,7 +1,7 @@
 /** The model of a node's RPCs, driven step by step. */
 import { assertEquals, assertThrows } from "@std/assert";
 import type { Body } from "../../../lib/core/rpc/message.ts";
-import { watching } from "../../../lib/util/abort_listeners.ts";
+import { recordAddedListeners } from "../../../lib/util/abort_listeners.ts";
 import { RpcError } from "../../../lib/util/errors.ts";
 import { PlayedProcess } from "./oracle.ts";
 
@@ -10,7 +10,7 @@ Deno.test("oracle: knows the pending RPCs, their limit, and when the last must h
     maxPending: 1,
     reapIntervalMs: 1,
     inputGraceMs: 2,
-    lookMs: 4,
+    inputCheckMs: 4,
   });
   const { oracle } = process;
   assertEquals(oracle.drainsInMs, 0);
@@ -18,9 +18,9 @@ Deno.test("oracle: knows the pending RPCs, their limit, and when the last must h
   process.expect("bounded: RPC 2 was sent with 1 pending (limit: 1)");
   assertEquals([oracle.list(), oracle.drainsInMs], [rpcs, 37]);
   process.nowMs = 110;
-  assertEquals(oracle.due, false);
+  assertEquals(oracle.hasOverdueRpc, false);
   process.nowMs = 111;
-  assertEquals(oracle.due, true);
+  assertEquals(oracle.hasOverdueRpc, true);
 });
 
 Deno.test("oracle: classifies and counts the replies that settle nothing", () => {
@@ -139,7 +139,10 @@ Deno.test("oracle: only a signal or closing may cancel an RPC", () => {
 Deno.test("oracle: a signal keeps no listener after its last RPC", () => {
   const process = new PlayedProcess();
   const { signal } = new AbortController();
-  watching(signal, () => signal.addEventListener("abort", () => {}));
+  recordAddedListeners(
+    signal,
+    () => signal.addEventListener("abort", () => {}),
+  );
   process.oracle.closing();
   const last = process.send(3, 0, signal);
   process.timeOut(process.send(1, 0, signal));
@@ -208,7 +211,7 @@ Deno.test("oracle: two timers per RPC may fire in vain, or any number with a rea
 
 Deno.test("oracle: at the end nothing is pending, and the node's counters are right", () => {
   const process = new PlayedProcess();
-  process.oracle.invalid();
+  process.oracle.gotInvalidLine();
   process.oracle.threw();
   process.endRun({ pending: 1, reaped: 1, late: 1 });
   process.expect(

@@ -1,6 +1,6 @@
 import { assertEquals } from "@std/assert";
 import { layOutBanners } from "../../../lib/testing/diagram/annotations.ts";
-import { FAILED } from "../../../lib/testing/diagram/message_colours.ts";
+import { FAILED_COLOUR } from "../../../lib/testing/diagram/message_colours.ts";
 import {
   heal,
   layOutPair,
@@ -21,7 +21,7 @@ Deno.test("banners: faults and violations inside the time span are announced", (
   assertEquals(layOutPair(events, { toMs: 0 }).banners, [
     { y: 20, text: "0 ms: pause: node n0", colour: "#7a4b00" },
     { y: 36, text: "0 ms: pause ends", colour: "#5f6368" },
-    { y: 76, text: "0 ms: set: wrong", colour: FAILED },
+    { y: 76, text: "0 ms: set: wrong", colour: FAILED_COLOUR },
   ]);
 });
 

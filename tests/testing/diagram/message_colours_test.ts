@@ -2,14 +2,14 @@ import { assertEquals } from "@std/assert";
 import {
   baseType,
   COLOURS,
-  FAILED,
+  FAILED_COLOUR,
   inColourOrder,
   looksLikeReply,
-  REFUSED,
+  REFUSED_COLOUR,
 } from "../../../lib/testing/diagram/message_colours.ts";
 
 Deno.test("colours: the palette has only distinct colours, and none of an error", () => {
-  const all = [...COLOURS, FAILED, REFUSED];
+  const all = [...COLOURS, FAILED_COLOUR, REFUSED_COLOUR];
   assertEquals(
     [...new Set(all)].filter((colour) => /^#[0-9a-f]{6}$/.test(colour)),
     all,

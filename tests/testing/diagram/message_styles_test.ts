@@ -1,8 +1,8 @@
 import { assertEquals } from "@std/assert";
 import {
   COLOURS,
-  FAILED,
-  REFUSED,
+  FAILED_COLOUR,
+  REFUSED_COLOUR,
 } from "../../../lib/testing/diagram/message_colours.ts";
 import { MessageStyler } from "../../../lib/testing/diagram/message_styles.ts";
 
@@ -17,8 +17,8 @@ Deno.test("styles: a reply has its request's colour, and an error that of its ce
     COLOURS[0],
     COLOURS[1],
     COLOURS[0],
-    REFUSED,
-    FAILED,
+    REFUSED_COLOUR,
+    FAILED_COLOUR,
   ]);
   assertEquals(styles.map(({ isReply }) => isReply), [
     false,

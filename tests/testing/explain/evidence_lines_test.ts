@@ -1,13 +1,13 @@
 import { assertEquals } from "@std/assert";
 import {
-  bodyText,
-  operationText,
-  stepLine,
+  formatBody,
+  formatOperation,
+  formatTimelineLine,
 } from "../../../lib/testing/explain/evidence_lines.ts";
 import { historyOf } from "../checkers/history.ts";
 
 Deno.test("a line of a timeline starts with a right-aligned time", () => {
-  assertEquals(stepLine(1500, "n0 crashed"), "   1.50 s  n0 crashed");
+  assertEquals(formatTimelineLine(1500, "n0 crashed"), "   1.50 s  n0 crashed");
 });
 
 Deno.test("an operation's line has its request, and its result or error", () => {
@@ -17,7 +17,7 @@ Deno.test("an operation's line has its request, and its result or error", () => 
     { f: "read", status: "fail", code: 11, error: "11: busy" },
     { f: "read", status: "info" },
   ]);
-  assertEquals(history.map((operation) => operationText(operation, String)), [
+  assertEquals(history.map((operation) => formatOperation(operation, String)), [
     'operation 0: c1 sent add {"delta":2} to n0, result at 1: ok',
     "operation 1: c1 sent read to n0, result at 3: [2]",
     "operation 2: c1 sent read to n0, result at 5: error 11: busy",
@@ -26,5 +26,5 @@ Deno.test("an operation's line has its request, and its result or error", () => 
 });
 
 Deno.test("a body without a type says so", () => {
-  assertEquals(bodyText({}), "a message without 'type'");
+  assertEquals(formatBody({}), "a message without 'type'");
 });

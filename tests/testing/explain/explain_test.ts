@@ -12,7 +12,7 @@ import {
   type SimulationOptions,
   uniqueIdsWorkload,
 } from "../../../lib/testing/sim/mod.ts";
-import { byImportance } from "../../../lib/testing/sim/shrink.ts";
+import { rankViolations } from "../../../lib/testing/sim/shrink.ts";
 import { peers, tellOnce } from "../../fixtures/verdicts/variant.ts";
 import {
   assertSameCauses,
@@ -37,7 +37,7 @@ async function causesOf(
       onTrace,
     }).run();
     if (result.outcome === "pass") continue;
-    const findings = [...byImportance(result), ...result.findings];
+    const findings = [...rankViolations(result), ...result.findings];
     const causes = explain({
       findings,
       history: result.history,

@@ -3,13 +3,13 @@ import {
   at,
   describeError,
   describeLoss,
-  preciseSeconds,
-  registerOperationText,
+  describeRegisterOperation,
+  formatPreciseSeconds,
+  formatSeconds,
+  formatType,
+  formatValue,
+  joinPhrases,
   say,
-  seconds,
-  shown,
-  textOf,
-  typeText,
 } from "../../../lib/testing/explain/phrases.ts";
 import { historyOf } from "../checkers/history.ts";
 import { createMessage } from "./scripted_run.ts";
@@ -18,12 +18,12 @@ Deno.test("say: keeps times and messages apart, and flattens inner sentences", (
   const link = { text: "it", m: 3 };
   const phrases = say`${2} at ${at(1.6)}: ${[link, "!"]}`;
   assertEquals(phrases, ["", "2", " at ", { atMs: 1.6 }, ": ", link, "!", ""]);
-  assertEquals(textOf(phrases), "2 at 2 ms: it!");
+  assertEquals(joinPhrases(phrases), "2 at 2 ms: it!");
 });
 
 Deno.test("times in seconds have two or three decimals", () => {
-  assertEquals(seconds(3371), "3.37 s");
-  assertEquals([0, 41.6, -5, 12_345, Infinity].map(preciseSeconds), [
+  assertEquals(formatSeconds(3371), "3.37 s");
+  assertEquals([0, 41.6, -5, 12_345, Infinity].map(formatPreciseSeconds), [
     "0.000 s",
     "0.042 s",
     "-0.005 s",
@@ -33,16 +33,16 @@ Deno.test("times in seconds have two or three decimals", () => {
 });
 
 Deno.test("a value in a sentence is cut after 80 characters", () => {
-  assertEquals(shown("x".repeat(90)), `"${"x".repeat(79)}…`);
+  assertEquals(formatValue("x".repeat(90)), `"${"x".repeat(79)}…`);
 });
 
 Deno.test("a message that is missing has no type", () => {
-  assertEquals(typeText(undefined), '"(no type)"');
+  assertEquals(formatType(undefined), '"(no type)"');
 });
 
 Deno.test("describeLoss: names a partition or a crash, but no other reason", () => {
   const describe = (lost: string) =>
-    textOf(describeLoss(createMessage({}, { lost })));
+    joinPhrases(describeLoss(createMessage({}, { lost })));
   assertEquals(["partition", "down", "loss"].map(describe), [
     "that message was lost in a partition",
     "that message was lost: its receiver was down",
@@ -65,7 +65,7 @@ Deno.test("an operation on a register is named with its values", () => {
     { f: "cas", value: [1, 2] },
     { f: "write", value: [1, 2] },
   ]);
-  assertEquals(history.map(registerOperationText), [
+  assertEquals(history.map(describeRegisterOperation), [
     "a read of 1",
     "a read",
     "the cas from 1 to 2",

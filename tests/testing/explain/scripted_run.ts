@@ -7,11 +7,11 @@ import type { AnyCause } from "../../../lib/testing/explain/detectors/cause.ts";
 import type { RunFacts } from "../../../lib/testing/explain/messages/links.ts";
 import type { TracedMessage } from "../../../lib/testing/explain/messages/message.ts";
 import {
+  createSubject,
   type Subject,
-  subjectOf,
 } from "../../../lib/testing/explain/messages/subject.ts";
 import { MessageTable } from "../../../lib/testing/explain/messages/table.ts";
-import { textOf } from "../../../lib/testing/explain/phrases.ts";
+import { joinPhrases } from "../../../lib/testing/explain/phrases.ts";
 import type { TraceEvent } from "../../../lib/testing/trace/event.ts";
 import type { SendEvent } from "../../../lib/testing/trace/known_event.ts";
 import type { Step } from "../checkers/history.ts";
@@ -139,7 +139,7 @@ export class Run {
   /** By default, the last operation has a wrong result. */
   subject(problem: Partial<Subject["problem"]> = {}): Subject {
     const operations = [this.history.length - 1];
-    return subjectOf(this.table(), [{
+    return createSubject(this.table(), [{
       check: "",
       kind: "wrong-value",
       operations,
@@ -186,7 +186,7 @@ export function nameMessage({ src, dest, body }: TracedMessage): string {
 /** Puts a cause into words, followed by the kind of its remedy. */
 export function tell(cause: AnyCause | undefined): string | undefined {
   if (cause === undefined) return undefined;
-  const sentence = textOf(ALL_RULES[cause.kind].words(cause));
+  const sentence = joinPhrases(ALL_RULES[cause.kind].words(cause));
   return cause.remedy ? `${sentence} [${cause.remedy.kind}]` : sentence;
 }
 

@@ -1,11 +1,11 @@
 /** Gaps in the evidence of a test that has passed. */
 import { assertEquals } from "@std/assert";
-import { type FinalGap, gapOf } from "../../../lib/testing/maelstrom/gaps.ts";
+import { type FinalGap, findGap } from "../../../lib/testing/maelstrom/gaps.ts";
 import { create } from "./workloads/support.ts";
 import { historyOf, type Step } from "../checkers/history.ts";
 
 const gapIn = (...steps: Step[]) =>
-  gapOf(create("g-set"), historyOf(steps), ["n0", "n1"]);
+  findGap(create("g-set"), historyOf(steps), ["n0", "n1"]);
 const add: Step = { f: "add", value: 1 };
 const served = (node: string): Step => ({ f: "read", final: true, node });
 const refused = (node: string): Step => ({ ...served(node), status: "fail" });
@@ -28,7 +28,7 @@ Deno.test("gaps: there is none if each node served a final request, or if there 
     undefined,
   );
   assertEquals(
-    gapOf(create("echo"), historyOf([{ f: "echo" }]), ["n0", "n1"]),
+    findGap(create("echo"), historyOf([{ f: "echo" }]), ["n0", "n1"]),
     undefined,
   );
 });

@@ -15,8 +15,8 @@ import {
   uniqueIds,
 } from "../../../lib/mod.ts";
 import {
-  malformed,
-  malformedReply,
+  checkReplySchema,
+  findSchemaErrors,
   type Schema,
 } from "../../../lib/testing/maelstrom/reply_schema.ts";
 import {
@@ -134,7 +134,9 @@ Deno.test("null is accepted instead of an empty list, as in Maelstrom", async ()
 
 Deno.test("malformed names the first invalid part of a field", () => {
   const problem = (value: unknown, schema: Schema) =>
-    malformed({ type: "x_ok", in_reply_to: 1, value }, { value: schema });
+    findSchemaErrors({ type: "x_ok", in_reply_to: 1, value }, {
+      value: schema,
+    });
   const pairs = { mapOf: { listOf: { tuple: ["integer", "any"] } } } as const;
   assertEquals(problem({ a: [[1, null], [2, {}]], b: null }, pairs), undefined);
   for (
@@ -169,7 +171,7 @@ Deno.test("malformed names the first invalid part of a field", () => {
     ] as const
   ) assertEquals(problem(value, schema), text);
   assertEquals(
-    malformed({ type: "x_ok", msg_id: "1" as unknown as number }, {}),
+    findSchemaErrors({ type: "x_ok", msg_id: "1" as unknown as number }, {}),
     `'msg_id' must be an integer, got "1"`,
   );
 });
@@ -179,7 +181,7 @@ Deno.test("malformed mentions a Set, which is {} in JSON", () => {
     JSON.stringify({ type: "read_ok", messages: new Set([1]) }),
   );
   assertEquals(
-    malformed(body, { messages: { listOf: "any" } }),
+    findSchemaErrors(body, { messages: { listOf: "any" } }),
     "'messages' must be a list, got {}, which is an empty map, or a set printed as one",
   );
 });
@@ -228,7 +230,7 @@ Deno.test("a mismatch describes its schema, and hints at a promise or a set", ()
   ];
   for (const [schema, valid, invalid, text] of cases) {
     const check = (value: unknown) =>
-      malformed({ type: "ok", value }, { value: schema });
+      findSchemaErrors({ type: "ok", value }, { value: schema });
     assertEquals([check(valid), check(invalid)], [
       undefined,
       `'value' must be ${text}`,
@@ -240,21 +242,24 @@ Deno.test("the facts of a malformed reply have its missing fields, and the value
   const body = JSON.parse(
     '{"type": "read_ok", "msg_id": null, "a": 1, "c": null}',
   );
-  assertEquals(malformedReply(body, "read", { read: { a: "any", b: "any" } }), {
-    kind: "malformed-reply",
-    type: "read",
-    keys: ["b"],
-    values: [1],
-    detail:
-      "missing field 'b'; 'msg_id' must be an integer or left out, got null; unknown field 'c'",
-  });
+  assertEquals(
+    checkReplySchema(body, "read", { read: { a: "any", b: "any" } }),
+    {
+      kind: "malformed-reply",
+      type: "read",
+      keys: ["b"],
+      values: [1],
+      detail:
+        "missing field 'b'; 'msg_id' must be an integer or left out, got null; unknown field 'c'",
+    },
+  );
 });
 
 Deno.test("every item of a map, a list and a tuple is checked, not only the first", () => {
   const schema: Schema = { mapOf: { tuple: ["any", { listOf: "integer" }] } };
   const value = { a: [0, []], b: [0, [1, "2"]] };
   assertEquals(
-    malformed({ type: "ok", value }, { value: schema }),
+    findSchemaErrors({ type: "ok", value }, { value: schema }),
     `'value.b[1][1]' must be an integer, got "2"`,
   );
 });

@@ -7,8 +7,8 @@ import {
 } from "../../../lib/testing/maelstrom/test_workload.ts";
 import {
   requireClient,
+  resolveWorkload,
   usesClient,
-  workloadOf,
 } from "../../../lib/testing/maelstrom/workload.ts";
 import {
   isOwnWorkload,
@@ -185,7 +185,10 @@ Deno.test("describeFinalReaders says whether all nodes have answered", () => {
 
 Deno.test("workloads: a factory is called, and an unknown name or a missing client throws", () => {
   const echo = create("echo");
-  assertEquals([workloadOf(echo), workloadOf(() => echo)], [echo, echo]);
+  assertEquals([resolveWorkload(echo), resolveWorkload(() => echo)], [
+    echo,
+    echo,
+  ]);
   assertThrows(() => create("other"), RangeError, 'Unknown workload "other"');
   assertThrows(
     () => requireClient(undefined),

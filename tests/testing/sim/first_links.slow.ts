@@ -28,7 +28,7 @@ import { strip } from "../../../playground/editor/strip.ts";
 import { describes, lessonOf } from "../../../playground/lessons/of_run.ts";
 import { runOf, WORKLOADS } from "../../../playground/runs.ts";
 import { exampleOf } from "../../../playground/views/examples.ts";
-import { optionsOf } from "../../../lib/testing/sim/scenarios/linked_run.ts";
+import { toSimulationOptions } from "../../../lib/testing/sim/scenarios/linked_run.ts";
 import { Trace } from "../../../lib/testing/trace/trace.ts";
 import { replayed } from "../../../lib/tools/search/nodes/plan.ts";
 import firstLinks from "./first_links.json" with { type: "json" };
@@ -90,7 +90,9 @@ for (const [name, link] of Object.entries(links["deno task sim"])) {
 
 for (const [name, link] of Object.entries(links.playground)) {
   Deno.test(`first links: playground: ${name}`, async () => {
-    const simulation = new Simulation(optionsOf(await decodeLink(link)));
+    const simulation = new Simulation(
+      toSimulationOptions(await decodeLink(link)),
+    );
     simulation.snapshot();
     await simulation.runUntil({ atMs: 8000 });
     assertEquals(simulation.snapshot().violations, []);
@@ -105,7 +107,7 @@ for (const [name, link] of Object.entries(links.playground)) {
 for (const [name, link] of Object.entries(links.lessons)) {
   Deno.test(`first links: lesson: ${name}`, async () => {
     const run: LinkedRun = await decodeLink(link);
-    const options = optionsOf(run);
+    const options = toSimulationOptions(run);
     const { source } = run;
     const [{ counts }, hash] = await hashRequests({
       ...options,
@@ -136,7 +138,9 @@ Deno.test("first links: the run of each lesson opens with the lesson, or offers 
 
 for (const workload of WORKLOADS) {
   Deno.test(`playground: the example for ${workload} sends replies that Maelstrom accepts`, async () => {
-    const options = optionsOf(runOf(workload, { nodes: 2, durationMs: 5000 }));
+    const options = toSimulationOptions(
+      runOf(workload, { nodes: 2, durationMs: 5000 }),
+    );
     const { violations, counts } = await new Simulation({
       ...options,
       setUp: setUpOf(exampleOf(workload)),

@@ -9,7 +9,7 @@ import {
   type LinkedRun,
   Simulation,
 } from "../../../lib/testing/sim/mod.ts";
-import { optionsOf } from "../../../lib/testing/sim/scenarios/linked_run.ts";
+import { toSimulationOptions } from "../../../lib/testing/sim/scenarios/linked_run.ts";
 
 const SHORT = {
   operations: 12,
@@ -36,7 +36,10 @@ function testSeed(
       ...run,
       options: { ...SHORT, ...options },
     };
-    assertEquals((await new Simulation(optionsOf(link)).run()).hash, hash);
+    assertEquals(
+      (await new Simulation(toSimulationOptions(link)).run()).hash,
+      hash,
+    );
   });
 }
 

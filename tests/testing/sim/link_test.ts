@@ -9,7 +9,7 @@ import {
   Playback,
   Simulation,
 } from "../../../lib/testing/sim/mod.ts";
-import { optionsOf } from "../../../lib/testing/sim/scenarios/linked_run.ts";
+import { toSimulationOptions } from "../../../lib/testing/sim/scenarios/linked_run.ts";
 import { SCENARIOS } from "../../../lib/testing/sim/scenarios/scenarios.ts";
 import {
   linkOf,
@@ -93,7 +93,7 @@ Deno.test("link: decodeLink returns the encoded run, and needs no URL escapes", 
 });
 
 Deno.test("link: a run from the playground has the same hash on the command line", async () => {
-  const options = optionsOf(RUN);
+  const options = toSimulationOptions(RUN);
   const playback = new Playback(options);
   await playback.goTo({ atMs: 2000 });
   await playback.intervene({ kind: "cut", src: "n2", dest: "n3" });

@@ -6,8 +6,8 @@ import {
   type SimulationResult,
 } from "../../../lib/testing/sim/mod.ts";
 import {
-  byImportance,
-  fewer,
+  rankViolations,
+  reduceList,
   shrink,
 } from "../../../lib/testing/sim/shrink.ts";
 import { SMALL_RUN } from "./small_run.ts";
@@ -31,7 +31,7 @@ const FAILING: SimulationOptions = {
 /** Reduces a list of digits that fails while it has the needed ones. Returns each batch of candidates. */
 async function reduce(digits: string, needed: number[], width = 1) {
   const tried: string[] = [];
-  const hasRemoved = await fewer(
+  const hasRemoved = await reduceList(
     [...digits].map(Number),
     (lists) => {
       tried.push(lists.map((list) => list.join("")).join(" "));
@@ -70,12 +70,15 @@ Deno.test("shrinking a list in batches continues after the first candidate that 
 });
 
 Deno.test("shrinking a list tries nothing once it is over", async () => {
-  assertEquals(await fewer([1], () => Promise.resolve(0), () => true), false);
+  assertEquals(
+    await reduceList([1], () => Promise.resolve(0), () => true),
+    false,
+  );
 });
 
 Deno.test("violations of the workload's checks are the most important", () => {
   const violations = ["a", "mine", "b"].map((check) => ({ check }));
-  const ranked = byImportance(
+  const ranked = rankViolations(
     { violations, findings: [FAILURE] } as SimulationResult,
   );
   assertEquals(ranked.map(({ check }) => check), ["mine", "a", "b"]);

@@ -26,7 +26,7 @@ import {
   TOPOLOGY_SHAPES,
   type Workload,
 } from "../../../lib/testing/sim/mod.ts";
-import { nextTurn } from "../../../lib/testing/unit/macrotask.ts";
+import { nextEventLoopTurn } from "../../../lib/testing/unit/macrotask.ts";
 import { drawLatencyUs } from "../../../lib/testing/maelstrom/latency.ts";
 import { SCENARIOS } from "../../../lib/testing/sim/scenarios/scenarios.ts";
 
@@ -1248,7 +1248,7 @@ Deno.test("unhandled rejections outside of simulations still reach the process",
   }).run();
   assertEquals((await run).violations.length, 1);
   void Promise.reject("after");
-  await nextTurn();
+  await nextEventLoopTurn();
   const texts = process.heard.filter((reason) => typeof reason === "string");
   assertEquals(texts, ["before", "after"]);
 });

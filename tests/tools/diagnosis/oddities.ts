@@ -6,7 +6,7 @@ import { findCauses } from "../../../lib/testing/explain/causes/rules.ts";
 import type { AnyCause } from "../../../lib/testing/explain/detectors/cause.ts";
 import type { ExplainedRun } from "../../../lib/testing/explain/explain.ts";
 import { isClient } from "../../../lib/testing/explain/messages/message.ts";
-import { subjectOf } from "../../../lib/testing/explain/messages/subject.ts";
+import { createSubject } from "../../../lib/testing/explain/messages/subject.ts";
 import { MessageTable } from "../../../lib/testing/explain/messages/table.ts";
 import { causeNotes } from "../../../lib/tools/diagnosis/notes.ts";
 import type { TestResult } from "../../../lib/tools/runner/result.ts";
@@ -110,7 +110,7 @@ export function causeLines(causes: readonly AnyCause[]) {
 function claimsOn(run: ExplainedRun): string[] {
   const { trace, history, findings, isTruncated } = run;
   const table = new MessageTable(trace, { history });
-  const subject = subjectOf(table, findings, { isTruncated });
+  const subject = createSubject(table, findings, { isTruncated });
   return causeLines(findCauses(ALL_RULES, subject))
     .filter((line) => /^(Cause| {2}Fix): /.test(line))
     .map((line) => line.replace(/\d+ messages per request/, ""));

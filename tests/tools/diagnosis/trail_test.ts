@@ -4,7 +4,7 @@ import { diagnosed } from "./diagnosed.ts";
 import { assertEquals } from "@std/assert";
 import type { Mark } from "../../../lib/testing/explain/pointers.ts";
 import { caseOf } from "../../../lib/tools/diagnosis/case.ts";
-import { holds } from "../../../lib/testing/explain/messages/relevance.ts";
+import { containsUnderKey } from "../../../lib/testing/explain/messages/relevance.ts";
 import { tableOf } from "../../../lib/tools/runner/trace.ts";
 import type { FakeProgram } from "../runner/fake_machine.ts";
 import { testProgram } from "../runner/test_program.ts";
@@ -94,13 +94,13 @@ Deno.test("trail: a body holds a value under a key in any usual form, but not th
     key: "9",
     msg: "16",
   }];
-  assertEquals(forms.filter((body) => !holds(body, 9, 16)), []);
+  assertEquals(forms.filter((body) => !containsUnderKey(body, 9, 16)), []);
   const others = [{ 16: 9 }, [["w", 16, 9]], [[9, 1], [2, 16]], {
     key: 9,
     msg_id: 16,
   }];
-  assertEquals(others.filter((body) => holds(body, 9, 16)), []);
-  assertEquals(holds({ key: "7", msg: 4 }, "4"), false);
+  assertEquals(others.filter((body) => containsUnderKey(body, 9, 16)), []);
+  assertEquals(containsUnderKey({ key: "7", msg: 4 }, "4"), false);
 });
 
 Deno.test("trail: the losses of a peer that keeps sending its whole state are not shown", async () => {

@@ -4,7 +4,7 @@ import { doesNotMatch, match } from "node:assert/strict";
 import fc from "fast-check";
 import { jsonOf, tableLines } from "../../../lib/commands/challenges/table.ts";
 import { lastLine } from "../../../lib/commands/watch/last_line.ts";
-import { partitionDrops } from "../../../lib/testing/sim/cluster/fault_plan.ts";
+import { partitionDrops } from "../../../lib/testing/sim/cluster/partition_drops.ts";
 import { samplesVerdict } from "../../../lib/commands/samples/verdict.ts";
 import { joinReplyCounts } from "../../../lib/tools/diagnosis/analysis/missing_replies.ts";
 import { stuckText } from "../../../lib/tools/diagnosis/words/ending_words.ts";

@@ -1,7 +1,7 @@
 /** Endless retries end a test in virtual time. Contention that resolves doesn't. */
 import { assert, assertEquals } from "@std/assert";
 import { match } from "node:assert/strict";
-import { patternsOf } from "../../../lib/testing/explain/messages/retry_loop.ts";
+import { toRetryPatterns } from "../../../lib/testing/explain/messages/retry_loop.ts";
 import { RetryLoops } from "../../../lib/tools/runner/retry_loops.ts";
 import { NEVER } from "../report/advice_nodes.ts";
 import type { FakeNode, FakeProgram } from "./fake_machine.ts";
@@ -65,7 +65,7 @@ for (const [fix, add] of Object.entries(ENDLESS)) {
     match(text, RegExp(`no verdict.* n0 .*again and again[^]*Fix: ${fix}`));
     assert(result.endlessLoop!.tries < 1300 && result.elapsedMs < 6000);
     // The loop of equal requests ends the test first, and a looser one must not replace it.
-    const { exact, loose } = patternsOf(
+    const { exact, loose } = toRetryPatterns(
       JSON.parse(result.messages.at(-1)!.line),
     );
     const changesFrom = fix.includes("'from'");

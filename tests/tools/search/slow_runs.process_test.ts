@@ -10,7 +10,7 @@ import { LIVE } from "../../../lib/tools/search/programs/live_run.ts";
 import { playRun } from "../../../lib/tools/search/programs/play_run.ts";
 import { Seeds } from "../../../lib/tools/search/seeds.ts";
 import { stepText } from "../../../lib/tools/search/words.ts";
-import { nextTurn } from "../../../lib/testing/unit/macrotask.ts";
+import { nextEventLoopTurn } from "../../../lib/testing/unit/macrotask.ts";
 import { fakeMachine, type FakeProgram } from "../runner/fake_machine.ts";
 import { test } from "../../support/permissions.ts";
 import { stopClock } from "../../support/stopped_clock.ts";
@@ -25,7 +25,7 @@ function withEndlessRuns(isEndless: (run: ScriptedRun) => boolean) {
   const ends: (string | undefined)[] = [];
   const engine = new ProgramEngine(space, async (run) => {
     const waits = isEndless(run);
-    while (waits && !run.live![LIVE.isDropped]) await nextTurn();
+    while (waits && !run.live![LIVE.isDropped]) await nextEventLoopTurn();
     const program: FakeProgram = run.seed === 1
       ? () => ({ echo }) => ({ echo })
       : wrongEcho;
@@ -53,7 +53,7 @@ test("shrinking drops its attempts when its time is over", async () => {
     signal,
     onAttempt() {},
   });
-  await nextTurn();
+  await nextEventLoopTurn();
   assertEquals(engine.slowRun(), undefined);
   clock.skip(45_000);
   assertEquals(

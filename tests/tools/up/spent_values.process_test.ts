@@ -1,11 +1,11 @@
 /** A value of `--recover` is for one failure. */
 import { assertEquals, assertStringIncludes, assertThrows } from "@std/assert";
 import { describeStop } from "../../../lib/protocols/nats/conflict_texts.ts";
-import { clustersOf } from "../../../lib/protocols/nats/election.ts";
+import { examineClusters } from "../../../lib/protocols/nats/election.ts";
 import type { Presence } from "../../../lib/protocols/nats/presence.ts";
 import {
-  parseValue,
-  showValue,
+  formatRecoverValue,
+  parseRecoverValue,
 } from "../../../lib/protocols/nats/recover_value.ts";
 import { SpentValues } from "../../../lib/tools/up/spent_values.ts";
 import { test } from "../../support/permissions.ts";
@@ -21,7 +21,7 @@ function disk() {
     /** Starts n1, with a value or without. */
     start: (value = "") =>
       new SpentValues({
-        ...{ id: "n1", directory, source: parseValue(value) },
+        ...{ id: "n1", directory, source: parseRecoverValue(value) },
         print: (text) => log.push(text),
       }),
     [Symbol.dispose]: () => Deno.removeSync(directory, { recursive: true }),
@@ -41,7 +41,7 @@ const SPENT = { old: 1 };
 /** Returns n1 while it waits with a value and its journal of the old cluster. */
 function waiting(value: string): Presence {
   const [{ replica, ...n1 }] = nodes({ ...OLD, ids: "n1" }) as [Presence];
-  return { ...n1, source: parseValue(value), journal: replica!.raft };
+  return { ...n1, source: parseRecoverValue(value), journal: replica!.raft };
 }
 
 /** The value of n1, the running nodes with n1 first, and the numbers that n1 has after a restart. */
@@ -162,8 +162,11 @@ test("a node that can't record a spent value says so, and goes on", () => {
 Deno.test("advice names a value that is not spent", () => {
   const [n1] = nodes({ ...OLD, ids: "n1" }, { old: 1 }) as [Presence];
   const blank = nodes({ ids: "n2" }, { old: 2 });
-  assertEquals(clustersOf(nodes({ ...OLD, ids: "n1" }))[0]!.recover, "n1@old");
-  assertEquals(clustersOf([n1, ...blank])[0]!.recover, "n1@old_3");
+  assertEquals(
+    examineClusters(nodes({ ...OLD, ids: "n1" }))[0]!.recover,
+    "n1@old",
+  );
+  assertEquals(examineClusters([n1, ...blank])[0]!.recover, "n1@old_3");
   const successor = announced({ ...SUCCESSOR, ids: "n2,n3" });
   assertStringIncludes(
     describeStop(n1, successor),
@@ -175,7 +178,7 @@ Deno.test("advice names a value that is not spent", () => {
 
 Deno.test("values of --recover with and without a number", () => {
   const first = { id: "n_1", cluster: "0", number: 1 };
-  assertEquals(parseValue("n_1@0"), first);
-  assertEquals(parseValue("n_1@0_12"), { ...first, number: 12 });
-  assertEquals(showValue(first), "n_1@0");
+  assertEquals(parseRecoverValue("n_1@0"), first);
+  assertEquals(parseRecoverValue("n_1@0_12"), { ...first, number: 12 });
+  assertEquals(formatRecoverValue(first), "n_1@0");
 });

@@ -1,7 +1,7 @@
 /** Checks of logs for clients that poll and commit in one operation, as Maelstrom's do. */
 import { isNonEmpty } from "../../../util/non_empty.ts";
 import { plural } from "../../../util/plural.ts";
-import { finding, keyProblem, type Problem, problem } from "../finding.ts";
+import { keyProblem, type Problem, problem, toFindings } from "../finding.ts";
 import { type Finding, type HistoryEntry, requestTypeOf } from "../history.ts";
 import {
   isCommit,
@@ -42,8 +42,8 @@ export function checkPolls(history: readonly HistoryEntry[]): Finding[] {
     .map((poll) => ({ poll, failedCommit: failedCommits.get(poll.index) }));
   const passText = `${polls.length} polls`;
   return [
-    ...finding("refused-commit", findSkip(polls), passText),
-    ...finding("unseen", findUnseen(history, polls), passText),
+    ...toFindings("refused-commit", findSkip(polls), passText),
+    ...toFindings("unseen", findUnseen(history, polls), passText),
   ];
 }
 

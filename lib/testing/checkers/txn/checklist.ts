@@ -1,5 +1,5 @@
 /** Collects the problems of several checks, of which only some may be enabled. */
-import { finding, type Problem } from "../finding.ts";
+import { type Problem, toFindings } from "../finding.ts";
 import type { Finding } from "../history.ts";
 
 /** The enabled checks of a history, and the problems that each has found. */
@@ -25,7 +25,7 @@ export class Checklist {
   /** Returns the findings of all enabled checks. Those without a problem pass with `passText`. */
   toFindings(passText: string): Finding[] {
     return [...this.#problems].flatMap(([check, problems]) =>
-      finding(check, problems, passText)
+      toFindings(check, problems, passText)
     );
   }
 }

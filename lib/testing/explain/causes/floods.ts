@@ -14,7 +14,7 @@ import {
 } from "../messages/message.ts";
 import type { Subject } from "../messages/subject.ts";
 import type { MessageTable } from "../messages/table.ts";
-import { describeError, type Phrase, typeText } from "../phrases.ts";
+import { describeError, formatType, type Phrase } from "../phrases.ts";
 import type { Label, Mark } from "../pointers.ts";
 import { mark, MAX_EVIDENCE } from "./marks.ts";
 import type { Rule, Rules } from "./rule.ts";
@@ -63,7 +63,7 @@ function describeCircle({ node, messages }: Circle): Phrase[] {
   const [first] = messages;
   const opening = isError(first)
     ? "Errors answer errors without end: "
-    : `The same ${typeText(first)} goes round and round: `;
+    : `The same ${formatType(first)} goes round and round: `;
   const senders = messages.map(({ src }) => src);
   return [opening, [...senders, node].join(" → ")];
 }
@@ -75,7 +75,7 @@ function describeStorm(storm: Storm): Phrase[] {
     sentences.push(`The nodes sent ${perRequest} messages per request`);
   }
   if (count > 1) {
-    const message = `the same ${typeText(first)} to ${first.dest}`;
+    const message = `the same ${formatType(first)} to ${first.dest}`;
     sentences.push(`${node} sent ${message} at least ${count} times`);
   }
   const outcome = next && isError(next)

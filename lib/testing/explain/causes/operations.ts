@@ -21,11 +21,11 @@ import {
   at,
   describeError,
   describeLoss,
+  describeRegisterOperation,
+  formatType,
+  formatValue,
   type Phrase,
-  registerOperationText,
   say,
-  shown,
-  typeText,
 } from "../phrases.ts";
 import type { Label } from "../pointers.ts";
 import { mark, markReceipt, markReplies } from "./marks.ts";
@@ -62,7 +62,7 @@ export const OPERATION_RULES: Rules<OwnSum | MissingReply | OperationFacts> = {
     label: "Cause",
     words({ messages }) {
       const lost = lastItem(messages);
-      const sent = `${lost.src} sent ${typeText(lost)} to ${lost.dest}`;
+      const sent = `${lost.src} sent ${formatType(lost)} to ${lost.dest}`;
       return say`${sent}, but ${describeLoss(lost)}`;
     },
     blame: () => ({}),
@@ -74,9 +74,9 @@ export const OPERATION_RULES: Rules<OwnSum | MissingReply | OperationFacts> = {
     words({ node, atMs, messages: [request, rpc, reply] }) {
       const outcome = describeRpcOutcome(rpc, reply);
       return [
-        ...say`${node} got ${typeText(request)} at ${at(atMs)}`,
+        ...say`${node} got ${formatType(request)} at ${at(atMs)}`,
         ", and never answered. Meanwhile, the node ",
-        ...say`sent ${typeText(rpc)} to ${rpc.dest}, ${outcome}`,
+        ...say`sent ${formatType(rpc)} to ${rpc.dest}, ${outcome}`,
       ];
     },
     marks: ({ messages: [, rpc] }) => mark(rpc, "last"),
@@ -86,7 +86,7 @@ export const OPERATION_RULES: Rules<OwnSum | MissingReply | OperationFacts> = {
     find: explainMissingReply,
     code: "stuck",
     words({ node, atMs, messages: [request], crash }) {
-      const phrases = say`${node} got ${typeText(request)} at ${at(atMs)}`;
+      const phrases = say`${node} got ${formatType(request)} at ${at(atMs)}`;
       phrases.push(", and sent nothing afterwards");
       if (crash) phrases.push(...say`. It crashed at ${at(crash.fromMs)}`);
       return phrases;
@@ -158,7 +158,7 @@ function describeDuplicateId(
     const { node, result, completedAt } = operation;
     const origin = messages[i]?.src ?? node;
     const relay = origin === node ? "" : ` through ${node}`;
-    const got = `${clientOf(operation)} got ${shown(result)}`;
+    const got = `${clientOf(operation)} got ${formatValue(result)}`;
     return say`${got} from ${origin}${relay} at ${at(completedAt)}`;
   });
   // The duplicate is the first operation, but it reads better after the
@@ -172,12 +172,12 @@ function describeConflict({ operations }: OperationFacts): Phrase[] {
   const { node, key, invokedAt } = failed;
   const { action, precondition } = describeAction(failed);
   const time = at(invokedAt);
-  const keyText = shown(key);
+  const keyText = formatValue(key);
   const start = say`${node} ${action} for key ${keyText} at ${time}`;
   if (contradicted === undefined) {
     return say`${start}, but no client had stored ${precondition}`;
   }
-  const otherAction = registerOperationText(contradicted);
+  const otherAction = describeRegisterOperation(contradicted);
   const other = `${otherAction} at ${contradicted.node}`;
   return contradicted.completedAt < invokedAt
     ? say`${start}, but ${other} had completed before`
@@ -192,13 +192,13 @@ function describeAction(
   operation: HistoryEntry,
 ): { action: string; precondition: string } {
   const { f, status, result, error } = operation;
-  const name = registerOperationText(operation);
+  const name = describeRegisterOperation(operation);
   if (status === "fail") {
     const action = `refused ${name} with error ${error}`;
     return { action, precondition: "a value" };
   }
   if (f === "read") {
-    return { action: `read ${shown(result)}`, precondition: "it" };
+    return { action: `read ${formatValue(result)}`, precondition: "it" };
   }
   return {
     action: `accepted ${name}`,

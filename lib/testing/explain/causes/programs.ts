@@ -12,8 +12,8 @@ import { findRoundedId } from "../detectors/rounding.ts";
 import { findUnsyncedRead } from "../detectors/stores/unsynced_read.ts";
 import { findProgramFlood } from "../detectors/storm.ts";
 import { findUselessReply } from "../detectors/useless_reply.ts";
-import { MAX_BODY } from "../evidence_lines.ts";
-import { at, say, shown, typeText } from "../phrases.ts";
+import { MAX_BODY_LENGTH } from "../evidence_lines.ts";
+import { at, formatType, formatValue, say } from "../phrases.ts";
 import { FLOOD_RULES } from "./floods.ts";
 import { mark } from "./marks.ts";
 import { FACT_DEFAULTS, OPERATION_RULES } from "./operations.ts";
@@ -48,7 +48,7 @@ const PROGRAM_RULES: Rules<ProgramCause> = {
     words(cause) {
       const { node, messages: [rpc, reply], ms } = cause;
       return [
-        `the RPC with the 'msg_id' ${shown(rpc.body.msg_id)} `,
+        `the RPC with the 'msg_id' ${formatValue(rpc.body.msg_id)} `,
         reply ? "was answered" : "got no reply",
         `, and ${node} still counted ${nameCallback(cause)} `,
         ...say`${at(ms)} after sending it`,
@@ -65,10 +65,10 @@ const PROGRAM_RULES: Rules<ProgramCause> = {
     words({ node, messages: [request, reply] }) {
       const { in_reply_to: id } = reply.body;
       return [
-        `${node}'s reply to ${typeText(request)} has `,
+        `${node}'s reply to ${formatType(request)} has `,
         id === undefined
           ? "no 'in_reply_to'"
-          : `the 'in_reply_to' ${shown(id)}`,
+          : `the 'in_reply_to' ${formatValue(id)}`,
         `, but the request's 'msg_id' is ${request.body.msg_id}`,
       ];
     },
@@ -84,7 +84,7 @@ const PROGRAM_RULES: Rules<ProgramCause> = {
   "no-line-break": {
     ...REPLY_DEFAULTS,
     words({ node, text }) {
-      const start = excerpt(text, 0, MAX_BODY);
+      const start = excerpt(text, 0, MAX_BODY_LENGTH);
       return say`${node} printed no line break after ${start}`;
     },
   },
@@ -93,7 +93,7 @@ const PROGRAM_RULES: Rules<ProgramCause> = {
     remedy: { kind: "answer-at-once" },
     proves: "never",
     words({ node, messages: [request] }) {
-      const type = typeText(request);
+      const type = formatType(request);
       return say`${node} printed its reply to ${type} only when its input was closed`;
     },
   },
@@ -103,7 +103,7 @@ const PROGRAM_RULES: Rules<ProgramCause> = {
     hides: REPLY_DEFAULTS.hides.filter((kind) => !(kind in FLOOD_RULES)),
     proves: "never",
     words: ({ node, ms, messages: [request] }) =>
-      say`${node} replied to ${typeText(request)} only after ${at(ms)}`,
+      say`${node} replied to ${formatType(request)} only after ${at(ms)}`,
     blame: () => ({}),
   },
   "late-input": {
@@ -117,7 +117,7 @@ const PROGRAM_RULES: Rules<ProgramCause> = {
     hides: ["no-messages"],
     words: ({ node, atMs, ms, messages: [request] }) => [
       `${node} acted on a line only when the next one came: `,
-      ...say`it got ${typeText(request)} at ${at(atMs)}, `,
+      ...say`it got ${formatType(request)} at ${at(atMs)}, `,
       ...say`and replied ${at(ms)} later, right after its next input`,
     ],
     marks: REPLY_DEFAULTS.marks,
@@ -144,7 +144,7 @@ const PROGRAM_RULES: Rules<ProgramCause> = {
     find: findUnsyncedRead,
     words: ({ node, messages: [read] }) => [
       `${node}'s final read was correct, but it only read `,
-      `${shown(read.body["key"])}, which another node had written`,
+      `${formatValue(read.body["key"])}, which another node had written`,
     ],
   },
   "reused-id": {

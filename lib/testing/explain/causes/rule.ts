@@ -100,7 +100,7 @@ export interface WeighOptions {
    * a run that was reduced to the few requests that reproduce a failure,
    * because the nodes still send all their background messages.
    */
-  hasRatio: boolean;
+  isRatioMeaningful: boolean;
 }
 
 /** Overrides for the default blame, which has the cause's own node and time. */

@@ -4,7 +4,7 @@
  */
 import type { AnyCause, Cause } from "../detectors/cause.ts";
 import type { Subject } from "../messages/subject.ts";
-import { type Phrase, textOf } from "../phrases.ts";
+import { joinPhrases, type Phrase } from "../phrases.ts";
 import { FLOOD_RULES } from "./floods.ts";
 import { OPERATION_RULES } from "./operations.ts";
 import type { Rule } from "./rule.ts";
@@ -71,13 +71,13 @@ function runDetectors<C extends AnyCause>(
  * @param cause A result of {@linkcode explain}.
  */
 export function describeCause(cause: Cause): string {
-  return textOf(phrasesOf(cause));
+  return joinPhrases(describeCauseInPhrases(cause));
 }
 
 /**
  * Like {@linkcode describeCause}, but returns the parts of the sentence, so
  * that a web page can turn its times and messages into links.
  */
-export function phrasesOf(cause: Cause): Phrase[] {
+export function describeCauseInPhrases(cause: Cause): Phrase[] {
   return RULES[cause.kind].words(cause);
 }

@@ -6,10 +6,10 @@ import type { Subject } from "../messages/subject.ts";
 import {
   at,
   describeError,
-  MAX_WORD,
+  formatValue,
+  MAX_WORD_LENGTH,
   type Phrase,
   say,
-  shown,
 } from "../phrases.ts";
 import type { Label, Mark } from "../pointers.ts";
 import { listExchange, mark, markReplies } from "./marks.ts";
@@ -35,7 +35,7 @@ export const STORE_RULES: Rules<StoreMisuse> = {
     ...STORE_DEFAULTS,
     words: describeOverwrite,
     marks(cause, subject) {
-      const replaced = shown(cause.latest.value, MAX_WORD);
+      const replaced = formatValue(cause.latest.value, MAX_WORD_LENGTH);
       const text = `overwrites ${replaced}`;
       return markAccess(cause, subject, {
         request: { kind: cause.kind, text },
@@ -72,7 +72,7 @@ export const STORE_RULES: Rules<StoreMisuse> = {
       return say`${read} from ${key} at ${time}, although ${writer} had stored ${newest}`;
     },
     marks(cause, subject) {
-      const newest = shown(cause.latest.value, MAX_WORD);
+      const newest = formatValue(cause.latest.value, MAX_WORD_LENGTH);
       const text = `stale: the value was ${newest}`;
       return markAccess(cause, subject, { reply: { kind: cause.kind, text } });
     },
@@ -95,10 +95,10 @@ function describeAccess(
   { node, seen, latest, atMs, messages: [request] }: StoreMisuse,
 ): AccessPhrases {
   return {
-    read: `${node} read ${seen === undefined ? "no value" : shown(seen)}`,
-    key: `key ${shown(request.body["key"])} of ${request.dest}`,
+    read: `${node} read ${seen === undefined ? "no value" : formatValue(seen)}`,
+    key: `key ${formatValue(request.body["key"])} of ${request.dest}`,
     time: at(atMs),
-    newest: shown(latest?.value),
+    newest: formatValue(latest?.value),
   };
 }
 
@@ -112,7 +112,7 @@ function describeOverwrite(cause: Overwrite): Phrase[] {
   const { read, key, time, newest } = describeAccess(cause);
   const racesWithItself = latest.writer === node && !crash;
   const writer = racesWithItself ? "another of its requests" : latest.writer;
-  const value = shown(body.type === "cas" ? body["to"] : body["value"]);
+  const value = formatValue(body.type === "cas" ? body["to"] : body["value"]);
   const bothWrites =
     say`stored ${newest} in ${key}. At ${time}, ${node} overwrote that with ${value}`;
   const isBlindWrite = seen === undefined && readReply === undefined;

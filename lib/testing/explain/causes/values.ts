@@ -13,7 +13,7 @@ import {
 import { hasArrived, isBetweenNodes } from "../messages/message.ts";
 import { isCollection } from "../messages/relevance.ts";
 import type { Subject } from "../messages/subject.ts";
-import { at, describeLoss, type Phrase, say, shown } from "../phrases.ts";
+import { at, describeLoss, formatValue, type Phrase, say } from "../phrases.ts";
 import type { Conditions, Label, Mark } from "../pointers.ts";
 import { mark, markReceipt, markReplies } from "./marks.ts";
 import type { RuleBlame, Rules } from "./rule.ts";
@@ -68,7 +68,7 @@ export const VALUE_RULES: Rules<MissingValue> = {
     remedy: { kind: "keep-numbers" },
     proves: "always",
     words({ node, value }) {
-      const text = shown(value);
+      const text = formatValue(value);
       return say`${node} returned ${text} as a string, "${text}"`;
     },
     marks: (_, subject) => [...markReplies(subject), ...markReceipt(subject)],
@@ -78,7 +78,7 @@ export const VALUE_RULES: Rules<MissingValue> = {
     ...VALUE_DEFAULTS,
     proves: "never",
     words({ node, value, atMs }) {
-      const text = shown(value);
+      const text = formatValue(value);
       const time = at(atMs);
       return say`${text} was still spreading when ${node} was read at ${time}`;
     },
@@ -104,7 +104,7 @@ function describeLostValue(cause: SentValue): Phrase[] {
     ? `, like ${plural(later.length, "later message")} with that value`
     : "";
   const phrases = [
-    ...say`${first.src} sent the value ${shown(value)} to ${node}, but `,
+    ...say`${first.src} sent the value ${formatValue(value)} to ${node}, but `,
     ...say`${describeLoss(first)}${laterLosses}. No node tried again`,
   ];
   const senders = new Set(messages.map(({ src }) => src));
@@ -115,7 +115,7 @@ function describeLostValue(cause: SentValue): Phrase[] {
 }
 
 function describeArrival({ node, value, messages }: SentValue): string {
-  return `${node} got ${shown(value)} from ${messages[0].src}`;
+  return `${node} got ${formatValue(value)} from ${messages[0].src}`;
 }
 
 function describeUnsentValue(cause: MissingValue): Phrase[] {
@@ -125,7 +125,7 @@ function describeUnsentValue(cause: MissingValue): Phrase[] {
     ? `${others.length} others`
     : listed(others);
   const phrases: Phrase[] = [
-    `${origin} got ${shown(value)}`,
+    `${origin} got ${formatValue(value)}`,
     code === undefined ? "" : ` and answered with error ${error}`,
     `, but no message with it was sent to ${node}`,
     others.length > 0 ? `, although it reached ${reached}` : "",
@@ -191,7 +191,7 @@ function markLastHop(cause: MissingValue, subject: Subject): Mark[] {
   // The value never left its first node, so show what that node sent instead.
   const lastCall = table.internal.findLast((message) =>
     message.src === addition.node && hasArrived(message) &&
-    !table.acknowledges(message)
+    !table.isAcknowledgement(message)
   );
   return [...mark(lastCall, "call"), ...markReceipt(subject)];
 }

@@ -7,8 +7,8 @@ import type { AnyCause } from "../detectors/cause.ts";
 import type { Circle, Storm } from "../detectors/flood.ts";
 import { isStore, type TracedMessage } from "../messages/message.ts";
 import {
+  guessKeyName,
   listInvolvedValues,
-  nameIn,
   type Subject,
 } from "../messages/subject.ts";
 import type { WeighOptions } from "./rule.ts";
@@ -30,14 +30,14 @@ export function weighCircle(circle: Circle, subject: Subject): AnyCause {
 export function weighStorm(
   storm: Storm,
   subject: Subject,
-  { hasRatio }: WeighOptions,
+  { isRatioMeaningful }: WeighOptions,
 ): AnyCause | undefined {
-  if (!hasRatio) return undefined;
+  if (!isRatioMeaningful) return undefined;
   const [repeated] = storm.messages;
   const isUnrelated = !mayExplainFailure(repeated, subject);
   // If the message encodes its values, for example as ranges, the storm may
   // really be a circle. It is then reported without advice.
-  const isFact = isUnrelated || subject.table.mayEncode(repeated);
+  const isFact = isUnrelated || subject.table.mayEncodeValues(repeated);
   const remedy = isFact ? undefined : storm.remedy;
   return { ...storm, remedy, isUnrelated, isFact };
 }
@@ -56,7 +56,7 @@ function mayExplainFailure(repeated: TracedMessage, subject: Subject): boolean {
 /** Whether a message has a key or a value of the failed operations. */
 function concernsProblem(message: TracedMessage, subject: Subject): boolean {
   const { operations, table } = subject;
-  const keyName = isStore(message.dest) ? nameIn(message) : undefined;
+  const keyName = isStore(message.dest) ? guessKeyName(message) : undefined;
   if (keyName !== undefined) {
     return operations.some((operation) => usesKey(operation, keyName));
   }

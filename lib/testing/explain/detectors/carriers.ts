@@ -29,7 +29,7 @@ export function listCarriers(
   for (const message of table.values.findCarriers(value)) {
     usedLinks.add(linkOf(message));
     const isEcho = usedLinks.has(reverseLinkOf(message)) &&
-      isBetweenNodes(message) && table.acknowledges(message);
+      isBetweenNodes(message) && table.isAcknowledgement(message);
     if (!isEcho || table.findCrash(message.dest, 0, message.sentMs)) {
       carriers.push(message);
     }

@@ -6,7 +6,7 @@ import { ErrorCode } from "../../../util/errors.ts";
 import { groupBy } from "../../../util/group_by.ts";
 import type { NonEmpty } from "../../../util/non_empty.ts";
 import type { TracedMessage } from "../messages/message.ts";
-import { patternsOf, type RetryLoop } from "../messages/retry_loop.ts";
+import { type RetryLoop, toRetryPatterns } from "../messages/retry_loop.ts";
 import type { MessageTable } from "../messages/table.ts";
 import type { Remedy } from "./cause.ts";
 import type { Storm } from "./flood.ts";
@@ -49,14 +49,14 @@ function findCommonestFailure(
     .filter((request) => table.errorOf(request));
   const groups = groupBy(failed, (request) => {
     const code = table.errorOf(request)?.["code"];
-    return `${patternsOf(request).exact} ${code}`;
+    return `${toRetryPatterns(request).exact} ${code}`;
   });
   const [largest] = [...groups.values()].sort((a, b) => b.length - a.length);
   return largest;
 }
 
 function matches(request: TracedMessage, pattern: string): boolean {
-  const { loose, exact } = patternsOf(request);
+  const { loose, exact } = toRetryPatterns(request);
   return pattern === loose || pattern === exact;
 }
 

@@ -110,7 +110,7 @@ function hadReasonToWait(
     rpc.src === node && rpc.sentMs < untilMs && isUnanswered(rpc, table)
   );
   return hadInput || hadOutput || hadPendingRpc ||
-    table.disturbs(node, fromMs, reply.sentMs);
+    table.hadFault(node, fromMs, reply.sentMs);
 }
 
 function isUnanswered(message: TracedMessage, table: MessageTable): boolean {

@@ -132,7 +132,7 @@ function toEvidence({ addition, read }: Omission): ValueEvidence {
 function areAllCarriersKnown({ addition, read, table }: Omission): boolean {
   const doubtful = table.values.findDoubtfulCarriers(addition.value);
   const mayHaveReachedNode = doubtful.some((message) =>
-    message.dest === read.node && !table.acknowledges(message)
+    message.dest === read.node && !table.isAcknowledgement(message)
   );
   return table.values.isClear && !mayHaveReachedNode;
 }

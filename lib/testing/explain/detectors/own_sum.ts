@@ -93,7 +93,7 @@ function sharesCounts(
   // Several late messages suggest a timer. They count even if they are empty,
   // because JSON may have dropped their data: a `Map` becomes `{}`.
   const periodic = sentLater.filter((message) =>
-    !table.acknowledges(message) && !table.errorOf(message)
+    !table.isAcknowledgement(message) && !table.errorOf(message)
   );
   if (periodic.length > 1) return true;
   return sentLater.concat(received).some((message) =>

@@ -29,7 +29,9 @@ export function remedyForRepeats(
   table: MessageTable,
 ): Remedy | undefined {
   const [first] = copies;
-  if (copies.length < MIN_COPIES || table.acknowledges(first)) return undefined;
+  if (copies.length < MIN_COPIES || table.isAcknowledgement(first)) {
+    return undefined;
+  }
   if (isStore(first.dest)) {
     return isStaleCas(copies, table) ? { kind: "read-again" } : undefined;
   }

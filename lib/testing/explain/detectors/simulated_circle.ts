@@ -25,7 +25,7 @@ export function findSimulatedCircle(
 ): Circle | undefined {
   const contentOf = (message: TracedMessage) => table.contentOf(message);
   for (const message of messages.slice(0, MAX_SEARCHED)) {
-    const circle = circleEndingIn(message, table, contentOf);
+    const circle = findCircleEndingIn(message, table, contentOf);
     if (circle) return circle;
   }
   return undefined;
@@ -38,7 +38,7 @@ export function findSimulatedCircle(
  *
  * @param contentOf Returns the same text for all copies of a message.
  */
-export function circleEndingIn(
+export function findCircleEndingIn(
   last: TracedMessage,
   table: MessageTable,
   contentOf: (message: TracedMessage) => string,

@@ -14,8 +14,6 @@ import { findUnansweredRequest } from "./missing_reply.ts";
 import { remedyForRepeats } from "./repeats.ts";
 import { findSimulatedCircle } from "./simulated_circle.ts";
 
-export { circleEndingIn } from "./simulated_circle.ts";
-
 /** With fewer messages per client request than this, a run has no storm. */
 export const STORM_PER_REQUEST = 100;
 /** A request may reasonably cause this many messages for each pair of nodes. */
@@ -59,7 +57,7 @@ function findFlood(
   if (errorCircle) return errorCircle;
   if (countPerRequest(table) < STORM_PER_REQUEST) return undefined;
 
-  const calls = table.internal.filter((sent) => !table.acknowledges(sent));
+  const calls = table.internal.filter((sent) => !table.isAcknowledgement(sent));
   const circle = searchForCircle(calls, table);
   if (circle) return circle;
   const replyCount = table.internal.length - calls.length;

@@ -33,7 +33,7 @@ function explainLateReply(
 ): LateReply | undefined {
   if (!hasArrived(reply) || !hasSuccessType(reply, request)) return undefined;
   const { src: node, sentMs } = reply;
-  if (table.disturbs(node, request.sentMs, sentMs)) return undefined;
+  if (table.hadFault(node, request.sentMs, sentMs)) return undefined;
   const followsEndOfInput = table.pipeEvents
     .filter((event) => event.e === "eof" && event.node === node)
     .some(({ t }) => t <= sentMs && sentMs < t + FLUSH_MS);

@@ -47,7 +47,7 @@ export function remedyForLoss(
 ): Remedy | undefined {
   const last = lastItem(lost);
   // A crash or a pause may have kept the node from retrying.
-  if (table.disturbs(last.src, last.sentMs)) return undefined;
+  if (table.hadFault(last.src, last.sentMs)) return undefined;
   if (retry) {
     const hasTriedBefore = lost.some(({ src }) => src === retry.src);
     return hasTriedBefore ? remedyForLateRetry(retry, table) : undefined;
@@ -111,7 +111,7 @@ function hadChanceToRetry(
 ): boolean {
   return [lost, ...findSimilarLosses(lost, table)].some((message) =>
     readMs - message.sentMs >= STOPPED_MS &&
-    !table.disturbs(message.src, message.sentMs) &&
+    !table.hadFault(message.src, message.sentMs) &&
     !isFollowedByOtherReply(message, FIRST_RETRY_MS, table)
   );
 }
@@ -148,7 +148,7 @@ function isFollowedByOtherReply(
   return table.messages
     .filter(({ src, dest }) => src === lost.dest && dest === lost.src)
     .filter(({ arrivedMs }) => lost.sentMs <= arrivedMs && arrivedMs <= untilMs)
-    .some((message) => table.acknowledges(message) && !isError(message));
+    .some((message) => table.isAcknowledgement(message) && !isError(message));
 }
 
 /** Whether any node sent any value to the same peer in two messages. */
@@ -157,7 +157,7 @@ function repeatsAnyValue(table: MessageTable): boolean {
   // A cell holds the values in one field of one message.
   const cells = table.values.found.flatMap((field) => field.cells);
   for (const { message, parts: values } of cells) {
-    if (!isBetweenNodes(message) || table.acknowledges(message)) continue;
+    if (!isBetweenNodes(message) || table.isAcknowledgement(message)) continue;
     for (const value of values) {
       const key = `${linkOf(message)} ${value}`;
       const first = firstCarriers.get(key);
@@ -186,7 +186,7 @@ export function remedyForDelay(
     const receivedMs = carriers
       .filter(({ dest }) => dest === node)
       .reduce((ms, { arrivedMs }) => Math.min(ms, arrivedMs), Infinity);
-    if (table.disturbs(node, receivedMs)) continue;
+    if (table.hadFault(node, receivedMs)) continue;
     const keptMs = firstSent.sentMs - receivedMs;
     const inFlightMs = firstSent.arrivedMs - firstSent.sentMs;
     if (keptMs >= MIN_DELAY_MS && keptMs >= inFlightMs) {

@@ -4,7 +4,7 @@
  */
 import type { HistoryEntry } from "../../checkers/history.ts";
 import { canonical } from "../../../util/canonical.ts";
-import { holds } from "./relevance.ts";
+import { containsUnderKey } from "./relevance.ts";
 import type { Subject } from "./subject.ts";
 
 /** The operations that store values under a key. */
@@ -15,7 +15,7 @@ const WRITES: readonly string[] = ["send", "txn"];
  * two lists, these are the first items that differ: 2 and 3 for `[1, 2]` and
  * `[1, 3]`.
  */
-export function wrongValuesOf({ problem }: Subject): unknown[] {
+export function findWrongValues({ problem }: Subject): unknown[] {
   const [first, second] = problem.values ?? [];
   const wrongValues = Array.isArray(first) && Array.isArray(second)
     ? findFirstDifference(first, second)
@@ -37,12 +37,14 @@ function findFirstDifference(a: unknown[], b: unknown[]): unknown[] {
 /**
  * Returns the operations that wrote the values on which two results disagree.
  */
-export function writersOf(subject: Subject): HistoryEntry[] {
+export function findWriters(subject: Subject): HistoryEntry[] {
   const { problem, history } = subject;
   const key = problem.keys?.[0];
   if (problem.kind !== "disagreement" || key === undefined) return [];
   const writes = history.filter(({ f }) => WRITES.includes(f));
-  return wrongValuesOf(subject)
-    .map((value) => writes.find(({ request }) => holds(request, key, value)))
+  return findWrongValues(subject)
+    .map((value) =>
+      writes.find(({ request }) => containsUnderKey(request, key, value))
+    )
     .filter((writer) => writer !== undefined);
 }

@@ -1,6 +1,6 @@
 /** The messages and faults of a trace, linked to each other. */
-import { SERVICES } from "../../../core/node/reply_limits.ts";
-import { type HistoryEntry, requestsOf } from "../../checkers/history.ts";
+import { SERVICES } from "../../../core/node/services.ts";
+import { countRequests, type HistoryEntry } from "../../checkers/history.ts";
 import type { TracedBody, TraceEvent } from "../../trace/event.ts";
 import {
   type DeliveryEvent,
@@ -102,7 +102,7 @@ export class Links {
       isAtOrBefore(invokedAt, untilMs)
     );
     const requestCount = operations
-      ? requestsOf(operations)
+      ? countRequests(operations)
       : this.messages.filter(({ src }) => isClient(src)).length;
     return requestCount === 0 ? 0 : messageCount / requestCount;
   }
@@ -152,7 +152,7 @@ export class Links {
   /**
    * Whether a message answers another one. It need not have an `in_reply_to`.
    */
-  acknowledges(message: TracedMessage): boolean {
+  isAcknowledgement(message: TracedMessage): boolean {
     if (isAnswer(message)) return true;
     this.#acknowledgementTypes ??= findAcknowledgementTypes(this.internal);
     return this.#acknowledgementTypes.has(message.body.type);
@@ -167,7 +167,7 @@ export class Links {
   /**
    * Whether a fault, such as a crash or a pause, affected a node in a period.
    */
-  disturbs(node: string, fromMs: number, untilMs = Infinity): boolean {
+  hadFault(node: string, fromMs: number, untilMs = Infinity): boolean {
     return this.faults.some((fault) =>
       fault.node === node && fault.fromMs < untilMs && fault.untilMs > fromMs
     );

@@ -1,6 +1,6 @@
 /** The messages and faults of a trace, and simple questions about a message. */
 import type { HistoryEntry } from "../../checkers/history.ts";
-import { SERVICES } from "../../../core/node/reply_limits.ts";
+import { SERVICES } from "../../../core/node/services.ts";
 import type { TracedBody } from "../../trace/event.ts";
 
 /** A fault in a trace. */

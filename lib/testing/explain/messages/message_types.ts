@@ -34,7 +34,7 @@ export interface MessageType {
  *
  * @param values The values of a set, if those are to be counted, too.
  */
-export function typesOf(
+export function countMessageTypes(
   table: MessageTable,
   values?: SetValues,
 ): MessageType[] {

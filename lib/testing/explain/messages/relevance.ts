@@ -64,7 +64,11 @@ export function contains(body: unknown, value: unknown): boolean {
  *
  * @param value If it is omitted, any value will do.
  */
-export function holds(body: unknown, key: unknown, value?: unknown): boolean {
+export function containsUnderKey(
+  body: unknown,
+  key: unknown,
+  value?: unknown,
+): boolean {
   const isKey = (part: unknown) => part === key || part === `${key}`;
   const hasValue = (part: unknown) =>
     value === undefined || contains(part, value) || contains(part, `${value}`);

@@ -37,7 +37,7 @@ export type RetryPatterns = {
 };
 
 /** Returns the patterns of a request to a store. */
-export function patternsOf(
+export function toRetryPatterns(
   { dest, body }: { dest: string; body: Readonly<Record<string, unknown>> },
 ): RetryPatterns {
   const loose = canonical([dest, body["type"], body["key"]]);

@@ -138,7 +138,7 @@ export class SetValues {
 
     const likelyOrUnprompted = candidates.filter((candidate) =>
       likely.includes(candidate) ||
-      !this.#table.acknowledges(candidate.cells[0].message)
+      !this.#table.isAcknowledgement(candidate.cells[0].message)
     );
     const wider = this.#assume(likelyOrUnprompted);
     return wider.explainsReads ? wider : this.#assume(candidates);
@@ -155,7 +155,7 @@ export class SetValues {
     if (lacksNewest && isSequenceNumber(candidate)) return true;
     // A single number in an acknowledgement may be an id or a count.
     return hasSingleValues(candidate) && isBetweenNodes(last) &&
-      this.#table.acknowledges(last);
+      this.#table.isAcknowledgement(last);
   }
 
   /**

@@ -30,7 +30,7 @@ export interface Route {
  * Returns the route of each acknowledged value, the fastest first. Returns no
  * routes at all if some value never reached some node.
  */
-export function routesOf(
+export function findRoutes(
   table: MessageTable,
   nodes: readonly string[],
 ): Route[] {

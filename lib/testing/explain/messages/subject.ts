@@ -25,7 +25,7 @@ export interface Subject {
 }
 
 /** Makes a subject of the first finding that didn't pass and has a kind. */
-export function subjectOf(
+export function createSubject(
   table: MessageTable,
   findings: readonly (Subject["problem"] & { outcome?: string })[] = [],
   { isTruncated = false }: { isTruncated?: boolean | undefined } = {},
@@ -35,12 +35,12 @@ export function subjectOf(
     outcome !== "pass" && kind !== undefined
   );
   const problem = failure ?? { check: "" };
-  const operations = entriesOf(history, problem.operations);
+  const operations = lookUpOperations(history, problem.operations);
   return { problem, operations, history, table, isTruncated };
 }
 
 /** Looks operations up by their `index`, and skips those that don't exist. */
-export function entriesOf(
+export function lookUpOperations(
   history: readonly HistoryEntry[],
   indices: readonly number[] = [],
 ): HistoryEntry[] {
@@ -53,7 +53,7 @@ export function entriesOf(
  * Guesses which of the workload's logs or registers a request to a store is
  * about. Their names are numbers, so this returns "7" for the key "n1/log/7/0".
  */
-export function nameIn({ body }: TracedMessage): string | undefined {
+export function guessKeyName({ body }: TracedMessage): string | undefined {
   return KEY_NUMBER.exec(canonical(body["key"]))?.[0];
 }
 

@@ -83,7 +83,7 @@ export class MessageTable extends Links {
    * Whether a message may carry a set's values in a form that the table can't
    * follow, such as ranges or compressed text.
    */
-  mayEncode(message: TracedMessage): boolean {
+  mayEncodeValues(message: TracedMessage): boolean {
     const { isClear, found, firstArrivals } = this.values;
     const hasAddedValues = firstArrivals.size > 0;
     const lacksValueFields = hasAddedValues && found.length === 0;

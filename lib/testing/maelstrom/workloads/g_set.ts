@@ -14,7 +14,7 @@ import {
   type TestWorkload,
   type WorkloadOptions,
 } from "../test_workload.ts";
-import { PROBED } from "./keys.ts";
+import { FIRST_PROBE_KEY } from "./keys.ts";
 
 /** The share of a simulation's operations that add an element. */
 const ADD_SHARE = 0.8;
@@ -32,7 +32,10 @@ export const gSetWorkload: Workload = {
     f === "add" ? { type: "add", element: value } : { type: "read" },
   replies: REPLIES,
   result: ({ f }, { value }) => f === "read" ? value ?? [] : undefined,
-  probe: (_, number) => [{ f: "add", value: PROBED + number }, { f: "read" }],
+  probe: (
+    _,
+    number,
+  ) => [{ f: "add", value: FIRST_PROBE_KEY + number }, { f: "read" }],
   final: () => [{ f: "read" }],
   latencies: (history) => ({ "until all know": stableLatencies(history) }),
   check: (history) => checkSet(history),

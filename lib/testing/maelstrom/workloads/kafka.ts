@@ -32,7 +32,7 @@ import {
 } from "../test_workload.ts";
 import { KafkaClients } from "./kafka_clients.ts";
 import { commitAfter, positionsAfter, startOffsets } from "./kafka_offsets.ts";
-import { type KeyRotation, PROBED, splitIntoChunks } from "./keys.ts";
+import { FIRST_PROBE_KEY, type KeyRotation, splitIntoChunks } from "./keys.ts";
 
 /** The largest number of logs in one final request. */
 const MAX_LOGS = 4;
@@ -131,9 +131,9 @@ export const kafkaWorkload: Workload = {
     return [{ f: "poll", value: positionsAfter(entry) }];
   },
   probe(_, number) {
-    const key = String(PROBED + number);
+    const key = String(FIRST_PROBE_KEY + number);
     return [
-      { f: "send", key, value: PROBED + number },
+      { f: "send", key, value: FIRST_PROBE_KEY + number },
       { f: "poll", value: { [key]: 0 } },
       { f: "committed", value: [key] },
     ];
@@ -160,7 +160,7 @@ export function kafkaTest(options: WorkloadOptions): TestWorkload {
       clients.generate(random, requireClient(client)),
     followUp: (entry, { id }) => clients.followUp(entry, id),
     final: () => clients.firstFinal(),
-    finalAgain: (id) => clients.nextFinal(id),
+    nextFinal: (id) => clients.nextFinal(id),
     keepsClient: (entry) => hadNoEffect(entry, "committed"),
     withNewValues: (operation, newValue) =>
       operation.f === "send" ? { ...operation, value: newValue() } : operation,

@@ -6,7 +6,7 @@ import type { WorkloadOptions } from "../test_workload.ts";
  * The lowest key or value of a probe, a request that tests whether a node has
  * recovered. It is high, to keep probes apart from the regular operations.
  */
-export const PROBED = 1_000_000;
+export const FIRST_PROBE_KEY = 1_000_000;
 
 /** A schedule for replacing keys. Checks get slow if one key has too many operations. */
 export interface KeyRotation {

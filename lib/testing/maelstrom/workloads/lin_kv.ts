@@ -15,7 +15,7 @@ import {
   type TestWorkload,
   type WorkloadOptions,
 } from "../test_workload.ts";
-import { type KeyRotation, pickKey, PROBED } from "./keys.ts";
+import { FIRST_PROBE_KEY, type KeyRotation, pickKey } from "./keys.ts";
 
 /** The number of different values. With few of them, a compare-and-set often matches. */
 const VALUE_COUNT = 5;
@@ -54,7 +54,7 @@ export const linKvWorkload: Workload = {
   timeoutMs: (meanLatencyMs) =>
     Math.max(MIN_TIMEOUT_MS, TIMEOUT_LATENCIES * meanLatencyMs),
   probe(_, number) {
-    const key = PROBED + number;
+    const key = FIRST_PROBE_KEY + number;
     return [
       { f: "write", key, value: 1 },
       { f: "read", key },

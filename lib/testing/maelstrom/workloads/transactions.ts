@@ -17,10 +17,10 @@ import {
   type WorkloadOptions,
 } from "../test_workload.ts";
 import {
+  FIRST_PROBE_KEY,
   KeyPool,
   type KeyRotation,
   pickKey,
-  PROBED,
   splitIntoChunks,
 } from "./keys.ts";
 
@@ -68,7 +68,7 @@ export function transactionsWorkload(
     keepsClients: true,
     result: (_, reply) => reply["txn"],
     probe: (_, number) => {
-      const key = PROBED + number;
+      const key = FIRST_PROBE_KEY + number;
       // Probes are repeated, so they must not write.
       return [{ f: "txn", value: [["r", key, null], ["r", key, null]] }];
     },

@@ -146,7 +146,7 @@ export class Client {
   }
 
   /** Whether it waits for a reply. */
-  get busy(): boolean {
+  get isBusy(): boolean {
     return this.#current !== undefined;
   }
 
@@ -350,7 +350,7 @@ export class Client {
     this.#history.push(entry);
     if (chain < MAX_CHAIN) this.#planFollowUps(entry, chain + 1);
     this.#world.recorded(entry); // may call `ask`, which sends the next request
-    if (!this.busy) this.#sendNext();
+    if (!this.isBusy) this.#sendNext();
   }
 
   /** Queues the follow-ups of an operation ahead of all other waiting operations. */

@@ -15,8 +15,6 @@ import {
 import type { SimulationOptions } from "../options.ts";
 import { majoritySize, partitionDrops } from "./partition_drops.ts";
 
-export { partitionDrops };
-
 const MAX_FAULTS_PER_KIND = 3;
 /** The latest start of a fault, as a share of the period with faults. */
 const LATEST_START_SHARE = 0.9;

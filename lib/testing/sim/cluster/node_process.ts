@@ -9,7 +9,7 @@ import type {
 import { MemoryJournal } from "../../../protocols/raft/journal.ts";
 import type { Clock } from "../../../util/clock.ts";
 import type { Scheduler } from "../../../util/scheduler.ts";
-import type { Invariant } from "../../checkers/invariants.ts";
+import type { Invariant } from "../../checkers/oracle_world.ts";
 import type { Envelope } from "./envelope.ts";
 import type { NodeSnapshot } from "./node_snapshot.ts";
 import type { NodeObserver } from "./node_observer.ts";

@@ -18,7 +18,7 @@ import { latestRpcIdOf } from "../../../core/node/hooks.ts";
 import type { RpcCallback } from "../../../core/rpc/pending_rpcs.ts";
 import type { LogFacts } from "../../../core/node/log_facts.ts";
 import type { BodyIds } from "../../../core/node/protocol.ts";
-import { watching } from "../../../util/abort_listeners.ts";
+import { recordAddedListeners } from "../../../util/abort_listeners.ts";
 import { applyMiddleware } from "./middleware.ts";
 import type {
   HandledRequest,
@@ -220,7 +220,7 @@ export function createObservedClass(
       const observer = this.#observer;
       // The promise doesn't show the RPC's id, or whether it was sent at all.
       const previousId = latestRpcIdOf(this);
-      const promise = watching(
+      const promise = recordAddedListeners(
         options.signal,
         () => super.rpc<R>(dest, body, options),
       );
@@ -259,7 +259,7 @@ export function createObservedClass(
       };
       let id: number;
       try {
-        id = watching(
+        id = recordAddedListeners(
           options.signal,
           () => super.rpc<R>(dest, body, observedCallback, options),
         );

@@ -86,7 +86,7 @@ export class PipeIo implements ProcessIo {
       reject: (start, error) => {
         if (!process.isAlive()) return;
         pipes.stdin.checkSkipped(start);
-        process.observer.oracle.invalid();
+        process.observer.oracle.gotInvalidLine();
         node.reject(start, error);
       },
       close: (graceMs) => node.close(graceMs),

@@ -9,7 +9,8 @@ import { ErrorCode, RpcError } from "../../../util/errors.ts";
 import { isThenable } from "../../../util/guard.ts";
 import { isTooDeep, TOO_DEEP } from "../../../util/json_depth.ts";
 import type { Random } from "../../../util/random.ts";
-import { type Invariant, RpcOracle } from "../../checkers/invariants.ts";
+import { RpcOracle } from "../../checkers/rpc_oracle.ts";
+import type { Invariant } from "../../checkers/oracle_world.ts";
 import type { ObservedRpc } from "../../checkers/observed_rpc.ts";
 import type { Sometimes } from "../../checkers/sometimes.ts";
 import type { Envelope } from "./envelope.ts";
@@ -294,7 +295,7 @@ export class ProcessObserver implements NodeObserver {
    * pending RPCs, or if its output is full.
    */
   rpcRefused(error: unknown): void {
-    const { full: isTableFull, pending } = this.#oracle;
+    const { isFull: isTableFull, pending } = this.#oracle;
     const isJustified = isTableFull || this.#wasRefusedByFault ||
       this.#process.io.isWriting;
     this.#wasRefusedByFault = false;
@@ -355,10 +356,10 @@ export class ProcessObserver implements NodeObserver {
       now: () => process.clock.nowMs,
       messages: () => this.#world.messages(),
       timers: () => process.timers.size,
-      slices: () => process.timers.immediate,
-      periodic: () => this.#timerCounts.every + this.#timerCounts.after,
-      waitsInInput: (rpc) => process.io.hasUnreadReply(rpc),
-      catchingUp: () => process.io.isCatchingUp,
+      immediateTimers: () => process.timers.immediate,
+      userTimers: () => this.#timerCounts.every + this.#timerCounts.after,
+      hasUnreadReply: (rpc) => process.io.hasUnreadReply(rpc),
+      isCatchingUp: () => process.io.isCatchingUp,
       heldUpUntil: () => process.heldUpUntilMs(),
       happened: (event) => this.#world.happened(event),
       violated: (invariant, text) => this.#violated(invariant, text),
@@ -367,7 +368,7 @@ export class ProcessObserver implements NodeObserver {
       reapIntervalMs,
       inputGraceMs,
       firstMsgId,
-      lookMs: this.#options.bytes ? MAX_CATCH_UP_MS : 0,
+      inputCheckMs: this.#options.bytes ? MAX_CATCH_UP_MS : 0,
     });
   }
 

@@ -5,7 +5,7 @@ import type { AnyNode } from "../../../core/node/node.ts";
 import { MAX_DELAY_MS } from "../../../util/clock.ts";
 import type { Random } from "../../../util/random.ts";
 import type { Scheduler } from "../../../util/scheduler.ts";
-import type { Invariant } from "../../checkers/invariants.ts";
+import type { Invariant } from "../../checkers/oracle_world.ts";
 import type { Envelope } from "./envelope.ts";
 import type {
   ObservedProcess,
@@ -85,7 +85,7 @@ export class ProcessTurns {
   resume(): void {
     if (!this.#isPaused) return;
     this.#isPaused = false;
-    if (this.#observer.oracle.due) {
+    if (this.#observer.oracle.hasOverdueRpc) {
       this.#world.happened("pause across a deadline");
     }
     this.markHeldUp();
@@ -180,7 +180,7 @@ export class ProcessTurns {
     }
     const isInvalid = garbled && line !== ""; // a node ignores empty lines
     if (isInvalid) {
-      this.#observer.oracle.invalid();
+      this.#observer.oracle.gotInvalidLine();
     } else if (idOf(node) === undefined && message?.body.type !== "init") {
       this.#world.happened("request before init");
     }

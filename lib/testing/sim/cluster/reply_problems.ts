@@ -1,6 +1,6 @@
 /** Describes the replies that Maelstrom's clients would not accept. */
 import type { Body } from "../../../core/rpc/message.ts";
-import { malformedReply } from "../../maelstrom/reply_schema.ts";
+import { checkReplySchema } from "../../maelstrom/reply_schema.ts";
 import type { Facts } from "../../checkers/facts.ts";
 import type { HistoryEntry } from "../../checkers/history.ts";
 import type { Workload } from "../../maelstrom/workload.ts";
@@ -65,7 +65,7 @@ export function findFormatProblem(
       facts: { kind: "malformed-reply", operations: [index], type, detail },
     };
   }
-  const facts = malformedReply(reply, type, workload.replies);
+  const facts = checkReplySchema(reply, type, workload.replies);
   if (facts === undefined) return undefined;
   return {
     check: "malformed-reply",

@@ -3,8 +3,8 @@ import type { Random } from "../../../util/random.ts";
 import { CLIENT_TIMEOUT_MS } from "../../../core/node/options.ts";
 import { canonical } from "../../../util/canonical.ts";
 import {
-  FINAL_PATIENCE_MS,
-  FINAL_REPEATS,
+  FINAL_RETRIES,
+  FINAL_RETRY_WINDOW_MS,
   isRefused,
 } from "../../checkers/final_errors.ts";
 import { clientOf } from "../../explain/messages/message.ts";
@@ -19,7 +19,7 @@ import type { SharedParts } from "./parts.ts";
 import { planRecovery } from "./plan_recovery.ts";
 
 /** The pause before a final operation that a node has refused is sent again. */
-const FINAL_RETRY_MS = FINAL_PATIENCE_MS / FINAL_REPEATS;
+const FINAL_RETRY_MS = FINAL_RETRY_WINDOW_MS / FINAL_RETRIES;
 
 /** The workload of clients that only send messages of interventions. */
 const NO_WORKLOAD: Workload = {
@@ -220,7 +220,7 @@ export class Clients {
     if (!workload?.repeatsFinal || follows !== undefined) return;
     const id = `${node} ${canonical(request)}`;
     const repeats = this.#repeats.get(id) ?? 0;
-    if (!isRefused(entry) || repeats === FINAL_REPEATS) return;
+    if (!isRefused(entry) || repeats === FINAL_RETRIES) return;
     this.#repeats.set(id, repeats + 1);
     const client = this.getOrCreate(clientOf(entry));
     const atUs = scheduler.us + FINAL_RETRY_MS * 1000;
@@ -260,7 +260,7 @@ export class Clients {
   #onceIdle(clients: readonly Client[], atUs: number, fn: () => void): void {
     const { options, scheduler } = this.#parts;
     scheduler.at(atUs, () => {
-      if (!clients.some(({ busy }) => busy)) return fn();
+      if (!clients.some(({ isBusy }) => isBusy)) return fn();
       const laterUs = Math.max(1, options.quietMs) * 1000;
       scheduler.endUs += laterUs;
       this.#onceIdle(clients, atUs + laterUs, fn);

@@ -1,7 +1,7 @@
 /** Delivers the messages between nodes, clients and services. */
 import { isSetUpClient } from "../../maelstrom/clients.ts";
-import { malformedReply } from "../../maelstrom/reply_schema.ts";
-import { type Service, STORED } from "../../maelstrom/services.ts";
+import { checkReplySchema } from "../../maelstrom/reply_schema.ts";
+import { type Service, STORED_REPLY_TYPE } from "../../maelstrom/services.ts";
 import type { Body, Message } from "../../../core/rpc/message.ts";
 import { Random } from "../../../util/random.ts";
 import type { MessageCounts } from "../../checkers/metrics.ts";
@@ -184,7 +184,7 @@ export class Delivery {
     const { recorder, workload } = this.#parts;
     if (!body.type.endsWith("_ok")) return;
     const type = body.type.slice(0, -"_ok".length);
-    const facts = malformedReply(body, type, workload?.replies);
+    const facts = checkReplySchema(body, type, workload?.replies);
     if (facts === undefined) return;
     const text = `${src}'s reply to "${type}" is malformed: ${facts.detail}`;
     recorder.violated("malformed-reply", text, src, facts);
@@ -255,7 +255,7 @@ export class Delivery {
     if (body.in_reply_to !== undefined) return;
     const result = service.handle(request);
     if (result === undefined) return;
-    if (STORED.test(result.type)) this.hasStored = true;
+    if (STORED_REPLY_TYPE.test(result.type)) this.hasStored = true;
     const reply: Body = { ...result };
     if (body.msg_id === undefined) delete reply.in_reply_to;
     else reply.in_reply_to = body.msg_id;

@@ -1,12 +1,12 @@
 /** Runs a simulation from the start of its nodes to its result. */
-import { describe } from "../../../util/guard.ts";
+import { describeError } from "../../../util/describe_error.ts";
 import { Random } from "../../../util/random.ts";
 import type { Finding, HistoryEntry } from "../../checkers/history.ts";
-import { latenciesOf, metricsOf } from "../../checkers/metrics.ts";
+import { collectLatencies, computeMetrics } from "../../checkers/metrics.ts";
 import type { SometimesCounts } from "../../checkers/sometimes.ts";
 import { topology } from "../../maelstrom/topology.ts";
 import type { Fault } from "../../trace/fault.ts";
-import { nextMacrotask, nextTurn } from "../../unit/macrotask.ts";
+import { nextEventLoopTurn, nextMacrotask } from "../../unit/macrotask.ts";
 import { checkIntervention } from "../check_intervention.ts";
 import { checkOptions, checkSelections } from "../check_options.ts";
 import { seal } from "../cluster/envelope.ts";
@@ -284,7 +284,7 @@ export class Engine {
     const counts = { ...this.parts.counts };
     const sometimes = { ...this.parts.sometimes };
     this.parts.recorder.isClosed = this.isOver;
-    await nextTurn(); // lets the runtime report unhandled rejections
+    await nextEventLoopTurn(); // lets the runtime report unhandled rejections
     if (!this.isOver) return this.loop.reportRejection();
     const hasRejections = this.#rejections.reasons.length > 0;
     if (hasRejections && this.#findReportedRejection() === undefined) {
@@ -324,8 +324,8 @@ export class Engine {
       faults: this.#plannedFaults,
       counts,
       sometimes,
-      metrics: metricsOf(history, this.#delivery.measured, {
-        ...latenciesOf(history),
+      metrics: computeMetrics(history, this.#delivery.measured, {
+        ...collectLatencies(history),
         ...workload?.latencies?.(history),
       }),
       simulatedMs: scheduler.nowMs,
@@ -371,9 +371,9 @@ export class Engine {
     rerun.loop.checksRejections = true;
     await rerun.#rejections.during(() => rerun.#simulate());
     // The rerun also catches rejections of code outside the simulation. Raise those again.
-    const own = new Set(this.#rejections.reasons.map(describe));
+    const own = new Set(this.#rejections.reasons.map(describeError));
     for (const reason of rerun.#rejections.reasons) {
-      if (!own.has(describe(reason))) void Promise.reject(reason);
+      if (!own.has(describeError(reason))) void Promise.reject(reason);
     }
     return rerun.#findReportedRejection();
   }

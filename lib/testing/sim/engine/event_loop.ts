@@ -1,8 +1,8 @@
 /** Runs the events of a simulation one after the other. */
 import {
   microtaskTurns,
+  nextEventLoopTurn,
   nextMacrotask,
-  nextTurn,
 } from "../../unit/macrotask.ts";
 import type { InterventionRunner } from "../cluster/intervention_runner.ts";
 import type { NodeProcess } from "../cluster/node_process.ts";
@@ -102,7 +102,7 @@ export class EventLoop {
         userChecks.turnEnded(process.id);
       }
       if (this.checksRejections && this.actingNode !== undefined) {
-        await nextTurn(); // lets the runtime report unhandled rejections
+        await nextEventLoopTurn(); // lets the runtime report unhandled rejections
         this.reportRejection();
       }
     }

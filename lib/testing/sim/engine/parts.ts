@@ -1,6 +1,6 @@
 /** The parts of a simulation that several others need. */
 import { maelstromServices, type Service } from "../../maelstrom/services.ts";
-import { type Workload, workloadOf } from "../../maelstrom/workload.ts";
+import { resolveWorkload, type Workload } from "../../maelstrom/workload.ts";
 import {
   nothingHappened,
   type SometimesCounts,
@@ -54,7 +54,7 @@ export function createSharedParts(options: FullSimulationOptions): SharedParts {
   const { seed, nodes, checks = [] } = options;
   const workload = options.workload === undefined
     ? undefined
-    : workloadOf(options.workload);
+    : resolveWorkload(options.workload);
   if (workload !== undefined) checkWorkload(workload);
   const scheduler = new VirtualScheduler();
   return {

@@ -1,8 +1,9 @@
 /** Detects promise rejections that a simulated node does not handle. */
-import { nextTurn } from "../../unit/macrotask.ts";
-import { describe, errorLocation, stackOf } from "../../../util/guard.ts";
-import { isShutDown } from "../../../util/shut_down.ts";
-import { hearUnhandled } from "../../../util/unhandled.ts";
+import { nextEventLoopTurn } from "../../unit/macrotask.ts";
+import { errorLocation } from "../../../util/error_location.ts";
+import { describeError, stackOf } from "../../../util/describe_error.ts";
+import { isShutdownError } from "../../../util/shut_down.ts";
+import { onUnhandledRejection } from "../../../util/unhandled.ts";
 import type { LogEntry } from "../options.ts";
 
 /** The name of the check that an unhandled rejection fails. */
@@ -19,7 +20,7 @@ let latestRun: Promise<unknown> = Promise.resolve();
  */
 export function runAlone<T>(run: () => Promise<T>): Promise<T> {
   const result = latestRun.then(async () => {
-    await nextTurn(); // lets the runtime report the rejections of earlier code first
+    await nextEventLoopTurn(); // lets the runtime report the rejections of earlier code first
     return await run();
   });
   latestRun = result.catch(() => {});
@@ -33,8 +34,8 @@ export class Rejections {
 
   /** Collects rejections while a function runs. */
   async during<T>(run: () => Promise<T>): Promise<T> {
-    const stop = hearUnhandled((reason) => {
-      if (!isShutDown(reason)) this.reasons.push(reason);
+    const stop = onUnhandledRejection((reason) => {
+      if (!isShutdownError(reason)) this.reasons.push(reason);
     }, { alone: true });
     try {
       return await run();
@@ -46,7 +47,7 @@ export class Rejections {
 
 /** Describes an unhandled rejection. */
 export function rejectionText(reason: unknown): string {
-  const error = describe(reason);
+  const error = describeError(reason);
   return `a promise was rejected that nobody handles: ${error}; await it, or give it a .catch()`;
 }
 
@@ -55,9 +56,9 @@ type LogLine = Omit<LogEntry, "atMs" | "node">;
 
 /** Returns the log lines about an unhandled rejection: the error, and its stack if it has one. */
 export function rejectionLogEntries(reason: unknown): LogLine[] {
-  const text = `a promise that nobody handles failed: ${describe(reason)}`;
+  const text = `a promise that nobody handles failed: ${describeError(reason)}`;
   const error: LogLine = { level: "error", kind: "rejection", text };
-  const [place] = errorLocation(reason);
+  const place = errorLocation(reason);
   if (place) error.place = place;
   const stack = stackOf(reason);
   if (stack === undefined) return [error];

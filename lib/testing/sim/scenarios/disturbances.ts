@@ -5,7 +5,7 @@
 import type { AnyNode } from "../../../core/node/node.ts";
 import { MESSAGE_TYPES } from "../../../protocols/raft/messages.ts";
 import type { Raft } from "../../../protocols/raft/raft.ts";
-import { clusterOf, raftOf } from "../../../protocols/raft/replica.ts";
+import { clusterOf, raftOf } from "../../../protocols/raft/inspection.ts";
 import { getOrInsert } from "../../../util/get_or_insert.ts";
 import type { SimulatedProcess } from "../../unit/simulated_process.ts";
 import { addMiddleware } from "../cluster/middleware.ts";

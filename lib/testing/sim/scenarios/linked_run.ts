@@ -8,7 +8,7 @@ import {
 import { callbacks } from "../../../protocols/solutions/callbacks.ts";
 import { memoized } from "../../../util/memoized.ts";
 import { usesClient } from "../../maelstrom/workload.ts";
-import { replica, REPLICATED, seededReplicas } from "./replicas.ts";
+import { createReplicaSetUp, REPLICATED, seededReplicas } from "./replicas.ts";
 import type { Scenario } from "./scenario.ts";
 import { SCENARIOS } from "./scenarios.ts";
 
@@ -45,7 +45,7 @@ export function withFewerKinds(workload: Workload, seed: number): Workload {
  * @param run The decoded link.
  * @throws {Error} There is no scenario with the link's workload.
  */
-export function optionsOf(run: LinkedRun): SimulationOptions {
+export function toSimulationOptions(run: LinkedRun): SimulationOptions {
   const { options, leavesOut } = run;
   const scenario = findScenario(run.workload);
   const { workload, checks } = scenario;
@@ -80,7 +80,7 @@ function chooseNodes(
 function calmSetUp(run: LinkedRun, scenario: Scenario): Scenario["setUp"] {
   if (run.workload === "callbacks") return callbacks;
   if (!REPLICATED.has(run.workload)) return scenario.setUp;
-  return replica(run.workload, {
+  return createReplicaSetUp(run.workload, {
     compactAfter: CALM_COMPACT_AFTER,
     plainElections: run.hasPlainElections,
     hasDisk: run.hasDisks,

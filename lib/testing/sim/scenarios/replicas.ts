@@ -63,7 +63,7 @@ export interface SimulatedReplicaOptions extends ReplicaOptions {
  *
  * @param workload The workload's name, one of {@linkcode REPLICATED}.
  */
-export function replica(
+export function createReplicaSetUp(
   workload: string,
   { hasDisk, ...options }: SimulatedReplicaOptions = {},
 ): SetUp {
@@ -124,7 +124,7 @@ export function seededReplicas(
   if (hasStorm) options.maxMessageSize = SINGLE_ENTRY_SIZE;
   const latencyMs = Math.max(FAST_LATENCY_MS, meanMs);
 
-  let setUp = replica(workload, options);
+  let setUp = createReplicaSetUp(workload, options);
   if (hasStorm) setUp = withLateMessages(setUp, latencyMs);
   if (hasElections) {
     setUp = withElections(setUp, {

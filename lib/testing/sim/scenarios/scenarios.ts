@@ -1,11 +1,14 @@
 /** The scenarios of `deno task sim` and the playground. */
 import type { AnyNode } from "../../../core/node/node.ts";
-import { messagesOf } from "../../../protocols/solutions/broadcast.ts";
+import { serveBroadcast } from "../../../protocols/solutions/broadcast.ts";
 import { callbacks } from "../../../protocols/solutions/callbacks.ts";
 import { echo } from "../../../protocols/solutions/echo.ts";
-import { type GossipedSet, setOf } from "../../../protocols/solutions/g_set.ts";
+import {
+  type GossipedSet,
+  serveGSet,
+} from "../../../protocols/solutions/g_set.ts";
 import { kafka } from "../../../protocols/solutions/kafka.ts";
-import { counter } from "../../../protocols/solutions/pn_counter.ts";
+import { serveCounter } from "../../../protocols/solutions/pn_counter.ts";
 import { txnRwRegister } from "../../../protocols/solutions/txn_rw_register.ts";
 import { uniqueIds } from "../../../protocols/solutions/unique_ids.ts";
 import {
@@ -34,7 +37,7 @@ import {
   linKvProxy,
   txnListAppendProxy,
 } from "./nodes.ts";
-import { replica } from "./replicas.ts";
+import { createReplicaSetUp } from "./replicas.ts";
 import type { Scenario, SetUp } from "./scenario.ts";
 
 /** The faults that a node tolerates if it would execute a duplicated request twice. */
@@ -67,7 +70,7 @@ function showSetSize(create: (node: AnyNode) => GossipedSet): SetUp {
 function counterScenario(workload: Workload, lowest?: number): Scenario {
   return {
     setUp: (node, { show }) => {
-      const value = counter(node, lowest);
+      const value = serveCounter(node, lowest);
       show(() => `counter ${value()}`);
     },
     workload: allowLossInCrashes(workload, checkCounter),
@@ -77,7 +80,7 @@ function counterScenario(workload: Workload, lowest?: number): Scenario {
 
 function raftScenario(name: string, workload: Workload): Scenario {
   return {
-    setUp: replica(name),
+    setUp: createReplicaSetUp(name),
     workload,
     faults: FAULT_KINDS,
     crashes: "minority",
@@ -117,12 +120,12 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     faults: WITHOUT_DUPLICATION,
   },
   "g-set": {
-    setUp: showSetSize(setOf),
+    setUp: showSetSize(serveGSet),
     workload: allowLossInCrashes(gSetWorkload, checkSet),
     faults: FAULT_KINDS,
   },
   broadcast: {
-    setUp: showSetSize(messagesOf),
+    setUp: showSetSize(serveBroadcast),
     workload: allowLossInCrashes(broadcastWorkload, checkSet),
     faults: FAULT_KINDS,
   },

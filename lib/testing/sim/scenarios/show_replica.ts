@@ -2,7 +2,7 @@
 import type { AnyNode } from "../../../core/node/node.ts";
 import { serverOf } from "../../../protocols/raft/messages.ts";
 import type { Raft } from "../../../protocols/raft/raft.ts";
-import { onReplicaTick, raftOf } from "../../../protocols/raft/replica.ts";
+import { onReplicaTick, raftOf } from "../../../protocols/raft/inspection.ts";
 import type { SimulatedProcess } from "../../unit/simulated_process.ts";
 import {
   MAX_SNAPSHOT_ENTRIES,

@@ -1,9 +1,9 @@
 /** The figures of a test, computed as Maelstrom computes them. */
 import {
+  countRequests,
   type HistoryEntry,
-  requestsOf,
 } from "../../../testing/checkers/history.ts";
-import { propagationOf } from "../../../testing/checkers/propagation.ts";
+import { measurePropagation } from "../../../testing/checkers/propagation.ts";
 import { isComplete } from "../../runner/load.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { tableOf } from "../../runner/trace.ts";
@@ -49,7 +49,7 @@ export function figuresOf(
   const having = (status: string) =>
     history.filter((entry) => entry.status === status);
   const succeeded = having("ok");
-  const operations = requestsOf(history);
+  const operations = countRequests(history);
   // A Kafka poll and its commit count as one operation, which fails if the
   // commit does.
   const [fail, info] = [having("fail").length, having("info").length];
@@ -74,7 +74,7 @@ export function figuresOf(
 export function figuresOfSet(
   history: readonly HistoryEntry[],
 ): Pick<Figures, "stableLatenciesMs" | "values"> {
-  const { latenciesMs, lost } = propagationOf(history);
+  const { latenciesMs, lost } = measurePropagation(history);
   const wholeMs = latenciesMs.map(Math.floor);
   const stale = wholeMs.filter((ms) => ms > 0).length;
   return {

@@ -11,7 +11,7 @@ import { WORKLOADS } from "../../../testing/maelstrom/workloads.ts";
 import { type Figures, figuresOf } from "./figures.ts";
 import { isClearMiss, type LateRun, lateRunOf } from "./lag.ts";
 import { stuckOf } from "./stuck.ts";
-import { gapOf } from "../../../testing/maelstrom/gaps.ts";
+import { findGap } from "../../../testing/maelstrom/gaps.ts";
 import { errorRepliesOf } from "./error_replies.ts";
 import { onlyMissing, replyCountsOf } from "./missing_replies.ts";
 import { splitOf } from "../../runner/splits.ts";
@@ -91,7 +91,7 @@ export function summaryOf(
     rejectedOutput: result.rejections.slice(0, MAX_REJECTED),
     hints: [],
     gap: isValid && tested
-      ? gapOf(tested, result.history, options.nodeIds)
+      ? findGap(tested, result.history, options.nodeIds)
       : undefined,
     errorReplies: isValid ? errorRepliesOf(result) : undefined,
     missingReplies: isValid ? onlyMissing(replyCountsOf(result)) : undefined,

@@ -2,16 +2,16 @@
  * Breaks a test's messages down by type, and traces how values spread, to
  * explain the test's figures.
  */
-import { requestsOf } from "../../../testing/checkers/history.ts";
+import { countRequests } from "../../../testing/checkers/history.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { tableOf } from "../../runner/trace.ts";
 import {
+  countMessageTypes,
   type MessageType,
-  typesOf,
 } from "../../../testing/explain/messages/message_types.ts";
 import {
+  findRoutes,
   type Route,
-  routesOf,
 } from "../../../testing/explain/messages/spread.ts";
 
 /** The largest number of types in the results. A faulty node may invent one for each message. */
@@ -58,13 +58,13 @@ export function trafficOf(
     history.filter(({ f }) => f === "add").length >= MIN_VALUES &&
     !causedFaults.some(({ kind }) => kind === "kill" || kind === "crash");
   const values = follows && table.values.isClear ? table.values : undefined;
-  const routes = values && routesOf(table, nodes);
+  const routes = values && findRoutes(table, nodes);
   const isNode = (id: string) => table.roleOf(id) === "node";
   const counted = history.filter(({ invokedAt }) => invokedAt <= untilMs);
   return {
-    ...!isShort && { operations: requestsOf(counted) },
+    ...!isShort && { operations: countRequests(counted) },
     ...isCut && { untilMs },
-    types: typesOf(table, values).slice(0, MAX_TYPES),
+    types: countMessageTypes(table, values).slice(0, MAX_TYPES),
     betweenNodes:
       table.internal.filter(({ src, dest }) => isNode(src) && isNode(dest))
         .length,

@@ -3,7 +3,7 @@ import type {
   Finding,
   HistoryEntry,
 } from "../../../testing/checkers/history.ts";
-import { entriesOf } from "../../../testing/explain/messages/subject.ts";
+import { lookUpOperations } from "../../../testing/explain/messages/subject.ts";
 import { briefFields } from "../story/brief_body.ts";
 import { CALLBACKS, COUNTER, ECHO, IDS, REGISTER, SET } from "./simple.ts";
 import type { Expectation, Expectations } from "./expectation.ts";
@@ -36,7 +36,10 @@ export function contrastOf(
   { check, kind, operations, keys: [key] = [], values }: Finding,
   history: readonly HistoryEntry[],
 ): Contrast | undefined {
-  const [first, other = first] = entriesOf(history, operations?.slice(0, 2));
+  const [first, other = first] = lookUpOperations(
+    history,
+    operations?.slice(0, 2),
+  );
 
   if (!first || !other || !kind) return undefined;
   const rules = rulesOf(check, first);

@@ -1,7 +1,7 @@
 /** The declaration of the rule that a kind of problem breaks. */
 import type { FindingKind } from "../../../testing/checkers/facts.ts";
 import type { HistoryEntry } from "../../../testing/checkers/history.ts";
-import { shown } from "../../../testing/explain/phrases.ts";
+import { formatValue } from "../../../testing/explain/phrases.ts";
 
 /** The largest length of a value, in characters. */
 const MAX_VALUE = 30;
@@ -33,5 +33,5 @@ export type Expectations = Readonly<
 >;
 
 export function brief(value: unknown): string {
-  return shown(value, MAX_VALUE);
+  return formatValue(value, MAX_VALUE);
 }

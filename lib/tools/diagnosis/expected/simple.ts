@@ -1,7 +1,7 @@
 /** The rules for echoes, ids, sets, counters and registers. */
 import { canonical } from "../../../util/canonical.ts";
 import { plural } from "../../../util/plural.ts";
-import { registerOperationText } from "../../../testing/explain/phrases.ts";
+import { describeRegisterOperation } from "../../../testing/explain/phrases.ts";
 import { briefValue } from "../story/brief_body.ts";
 import {
   type Breach,
@@ -87,7 +87,9 @@ export const REGISTER: Expectations = {
     rule: "each operation takes effect at one moment, for all nodes",
     found: [...new Set([other, first])].map((one) => [
       one,
-      one.code === undefined ? registerOperationText(one) : `error ${one.code}`,
+      one.code === undefined
+        ? describeRegisterOperation(one)
+        : `error ${one.code}`,
     ]),
   }),
 };

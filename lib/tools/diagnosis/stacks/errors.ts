@@ -12,7 +12,7 @@ import type { Period, SourceMark } from "../story/story.ts";
 import { fileAndLine } from "../words/thread_lines.ts";
 import type { NodeErrors } from "../../runner/result.ts";
 import { type Note, notesOf } from "../words/note.ts";
-import { seconds } from "../../../testing/explain/phrases.ts";
+import { formatSeconds } from "../../../testing/explain/phrases.ts";
 import { loggedErrorOf } from "../analysis/problems.ts";
 
 type NodeError = Omit<ThreadError, "atMs">;
@@ -127,7 +127,7 @@ export function repeatErrorNotes({ result, lines }: StackedRun): Note[] {
 export function errorNote({ node, text }: NodeError, atMs?: number): Note {
   let intro = `a thread or task of ${node} had an uncaught error or a panic`;
   if (atMs !== undefined) {
-    intro += atMs < 0 ? " during the set-up" : ` at ${seconds(atMs)}`;
+    intro += atMs < 0 ? " during the set-up" : ` at ${formatSeconds(atMs)}`;
   }
   const whole = `${intro}: ${shortened(text)}`;
   return { label: "Seen", kind: "thread-error", text: whole, intro };

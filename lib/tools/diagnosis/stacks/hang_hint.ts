@@ -7,13 +7,13 @@ import { plural } from "../../../util/plural.ts";
 import { hasIgnoredNode, lockWaitsOf } from "../analysis/stuck.ts";
 import { explainMissingReply } from "../../../testing/explain/detectors/missing_reply.ts";
 import { isInternal } from "../../../testing/explain/messages/message.ts";
-import { subjectOf } from "../../../testing/explain/messages/subject.ts";
+import { createSubject } from "../../../testing/explain/messages/subject.ts";
 import {
-  bodyText,
-  operationText,
-  stepLine,
+  formatBody,
+  formatOperation,
+  formatTimelineLine,
 } from "../../../testing/explain/evidence_lines.ts";
-import { shown } from "../../../testing/explain/phrases.ts";
+import { formatValue } from "../../../testing/explain/phrases.ts";
 import { stacksLines } from "../words/thread_lines.ts";
 
 /**
@@ -41,7 +41,7 @@ export function hangLines(result: TestResult): string[] {
 
 function headingOf({ entries, isStuck }: Unanswered): string {
   const { node, index, request } = entries[0]!;
-  const type = shown(request!.type);
+  const type = formatValue(request!.type);
   const later = entries.length - 1;
   if (isStuck) {
     const since = later === 0
@@ -55,16 +55,16 @@ function headingOf({ entries, isStuck }: Unanswered): string {
 
 /** Shows a request, and the RPC at which it got stuck. */
 function messageLines(entry: HistoryEntry, result: TestResult): string[] {
-  const subject = { ...subjectOf(tableOf(result)), operations: [entry] };
+  const subject = { ...createSubject(tableOf(result)), operations: [entry] };
   const messages = explainMissingReply(subject)?.messages.filter(isInternal) ??
     [];
   return [
-    stepLine(entry.invokedAt, operationText(entry)),
+    formatTimelineLine(entry.invokedAt, formatOperation(entry)),
     ...messages.map(({ sentMs, src, dest, body, lost }) => {
       const fate = lost === undefined ? "" : `; it was lost (${lost})`;
-      return stepLine(
+      return formatTimelineLine(
         sentMs,
-        `${src} sent ${bodyText(body)} to ${dest}${fate}`,
+        `${src} sent ${formatBody(body)} to ${dest}${fate}`,
       );
     }),
   ];

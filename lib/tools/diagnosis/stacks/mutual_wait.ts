@@ -9,7 +9,7 @@ import {
   type TracedMessage,
 } from "../../../testing/explain/messages/message.ts";
 import type { Note } from "../words/note.ts";
-import { typeText } from "../../../testing/explain/phrases.ts";
+import { formatType } from "../../../testing/explain/phrases.ts";
 import type { StackRule } from "./rule.ts";
 
 /** A node has stopped if it has sent nothing for this long at the end of a run, in ms. */
@@ -44,7 +44,7 @@ function mutualWaitNotes(result: TestResult, label: "Seen" | "Hint"): Note[] {
   const circle = nodes.map((node) => circleFrom(result, node)).find(Boolean);
   if (circle === undefined) return [];
   const sends = circle.map((one) =>
-    `${one.src} sent ${typeText(one)} to ${one.dest}`
+    `${one.src} sent ${formatType(one)} to ${one.dest}`
   );
   const text = `${
     listed(circle.map(({ src }) => src))

@@ -7,7 +7,7 @@ import {
   type SourceLines,
   type StuckAt,
 } from "../analysis/source_lines.ts";
-import { shown } from "../../../testing/explain/phrases.ts";
+import { formatValue } from "../../../testing/explain/phrases.ts";
 import { RUNTIMES } from "../../languages/runtimes.ts";
 import type { Stack } from "../../languages/shared/observer.ts";
 import type { Place } from "../../languages/shared/place.ts";
@@ -103,7 +103,7 @@ function itemsOf({ stuck, sent, frequent }: SourceLines): Item[] {
       stack: one.stack,
     })),
     ...frequent.map(({ type, count, share, stack }, i): Item => {
-      const text = `${thousands(count)} messages ${shown(type)}, ${
+      const text = `${thousands(count)} messages ${formatValue(type)}, ${
         Math.round(100 * share)
       } % of the nodes' traffic`;
       const brief = `Sent ${text}`;
@@ -126,11 +126,13 @@ function briefOf({ type, isEarlierCopy, stack: [place] }: SentBy): string {
     return "This handler ended with an error";
   }
   if (place?.isHandler) {
-    return `This handler returned ${type ? shown(type) : "the wrong reply"}`;
+    return `This handler returned ${
+      type ? formatValue(type) : "the wrong reply"
+    }`;
   }
   return type === undefined
     ? "Printed the wrong output"
-    : `Sent ${shown(type)}`;
+    : `Sent ${formatValue(type)}`;
 }
 
 function stuckItem({ node, isRunning, stack, sent, handles }: StuckAt): Item {
@@ -138,12 +140,14 @@ function stuckItem({ node, isRunning, stack, sent, handles }: StuckAt): Item {
     return {
       kind: "handles",
       label: "Handled here",
-      text: `${node} did not reply to ${shown(handles)}`,
+      text: `${node} did not reply to ${formatValue(handles)}`,
       brief: "This handler sent no reply",
       stack,
     };
   }
-  const after = sent === undefined ? "" : `, after sending ${shown(sent)}`;
+  const after = sent === undefined
+    ? ""
+    : `, after sending ${formatValue(sent)}`;
   return {
     kind: isRunning ? "runs" : "waits",
     label: isRunning ? "Still runs here" : "Waits here",
@@ -171,7 +175,7 @@ function fitted(items: readonly Item[], room: number): Item[] {
 function messageText(
   { role, src, dest, type, operation, isEarlierCopy }: SentBy,
 ): string {
-  const message = `${shown(type)} from ${src} to ${dest}`;
+  const message = `${formatValue(type)} from ${src} to ${dest}`;
   switch (role) {
     case "lost":
     case "missed":
@@ -183,7 +187,7 @@ function messageText(
     case "reply":
       return operation === undefined
         ? `The reply ${message}`
-        : `The reply ${shown(type)} to operation ${operation}`;
+        : `The reply ${formatValue(type)} to operation ${operation}`;
     case "write":
     case "read":
     case "call":

@@ -8,7 +8,10 @@ import {
   type TracedMessage,
 } from "../../../testing/explain/messages/message.ts";
 import type { MessageTable } from "../../../testing/explain/messages/table.ts";
-import { MAX_WORD, shown } from "../../../testing/explain/phrases.ts";
+import {
+  formatValue,
+  MAX_WORD_LENGTH,
+} from "../../../testing/explain/phrases.ts";
 import { canonical } from "../../../util/canonical.ts";
 import { fateOf, plainText } from "../words/event_words.ts";
 import { briefFields, briefValue, type Focus, focusOn } from "./brief_body.ts";
@@ -63,9 +66,9 @@ export function arrowsOf(run: Examination, senders?: Senders): Arrow[] {
       arrivedMs: arrivals > 0 ? message.arrivedMs : undefined,
       src,
       dest,
-      type: plainText(excerpt(labelOf(body), 0, MAX_WORD)),
+      type: plainText(excerpt(labelOf(body), 0, MAX_WORD_LENGTH)),
       fields: plainText(fields),
-      body: plainText(shown(body, MAX_BODY)),
+      body: plainText(formatValue(body, MAX_BODY)),
       meaning: isStore(src) ? STORE_ERRORS[`${body["code"]}`] : undefined,
       fate: fateOf(message),
       isReply: isReply(message),

@@ -4,10 +4,10 @@ import {
   dataOf,
   isCollection,
 } from "../../../testing/explain/messages/relevance.ts";
-import { shown } from "../../../testing/explain/phrases.ts";
+import { formatValue } from "../../../testing/explain/phrases.ts";
 import { canonical } from "../../../util/canonical.ts";
 import type { Subject } from "../../../testing/explain/messages/subject.ts";
-import { wrongValuesOf } from "../../../testing/explain/messages/focus.ts";
+import { findWrongValues } from "../../../testing/explain/messages/focus.ts";
 import type { Finding } from "../../../testing/checkers/history.ts";
 import { shortened } from "../analysis/node_error.ts";
 import { excerpt, shortenMiddle } from "../../../util/shorten.ts";
@@ -33,7 +33,7 @@ export interface Focus {
 
 export function focusOn(subject: Subject): Focus {
   const { kind, values = [], keys = [] } = subject.problem;
-  const wrong = values.some(Array.isArray) ? wrongValuesOf(subject) : values;
+  const wrong = values.some(Array.isArray) ? findWrongValues(subject) : values;
   return {
     values: [...wrong.slice(0, 3), ...keys.slice(0, 1)],
     // A value that nobody sent may stem from any key.
@@ -70,7 +70,7 @@ export function briefValue(
   depth = 1,
 ): string {
   if (typeof part === "string") return stringText(part, versions);
-  if (!isCollection(part)) return shown(part, MAX_SCALAR);
+  if (!isCollection(part)) return formatValue(part, MAX_SCALAR);
   const isList = Array.isArray(part);
   if (depth > MAX_DEPTH) return isList ? "[…]" : "{…}";
   const others = versions.filter(isCollection) as Record<string, unknown>[];
@@ -107,7 +107,7 @@ function keptOf(
   const names = isList ? [] : Object.keys(collection);
   const all = [...items.keys()];
   const named = key === undefined ? -1 : names.indexOf(`${key}`);
-  const isLong = named >= 0 && shown(collection).length > MAX_MAP;
+  const isLong = named >= 0 && formatValue(collection).length > MAX_MAP;
   if (all.length <= MAX_ENTRIES && !isLong) return all;
   if (named >= 0) return [named];
   const wanted = all.filter((i) => {
@@ -170,7 +170,7 @@ export function withoutHuge(data: unknown, field = ""): unknown {
   if (["command", "program", "blame"].includes(field)) return data;
   if (typeof data === "string") return isHuge(data) ? shortened(data) : data;
   if (["keys", "values"].includes(field) && Array.isArray(data)) {
-    return data.map((value) => isHuge(value) ? shown(value) : value);
+    return data.map((value) => isHuge(value) ? formatValue(value) : value);
   }
   if (Array.isArray(data)) return data.map((item) => withoutHuge(item));
   if (data?.constructor !== Object) return data;
@@ -180,5 +180,5 @@ export function withoutHuge(data: unknown, field = ""): unknown {
 }
 
 function isHuge(value: unknown): boolean {
-  return shown(value, MAX_TEXT).length > MAX_TEXT;
+  return formatValue(value, MAX_TEXT).length > MAX_TEXT;
 }

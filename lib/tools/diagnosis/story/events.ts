@@ -6,8 +6,11 @@ import { isMistake } from "../../runner/logged_mistakes.ts";
 import type { Aside, Story } from "./story.ts";
 import { arrowsOf } from "./arrows.ts";
 import { periodsOf } from "./periods.ts";
-import { operationText } from "../../../testing/explain/evidence_lines.ts";
-import { MAX_LINE, preciseSeconds } from "../../../testing/explain/phrases.ts";
+import { formatOperation } from "../../../testing/explain/evidence_lines.ts";
+import {
+  formatPreciseSeconds,
+  MAX_QUOTED_LINE_LENGTH,
+} from "../../../testing/explain/phrases.ts";
 import { shorten } from "../../../util/shorten.ts";
 import { REACTION_MS } from "../../../testing/explain/messages/timing.ts";
 
@@ -43,7 +46,10 @@ export function eventsOf(
 /** Shows the operations whose messages came too late in a long run to be kept. */
 function unstoredOperations({ involved, table }: Examination): Aside[] {
   return involved.filter((entry) => !table.requestOf(entry)).map((entry) => (
-    { atMs: entry.invokedAt, text: operationText(entry, preciseSeconds) }
+    {
+      atMs: entry.invokedAt,
+      text: formatOperation(entry, formatPreciseSeconds),
+    }
   ));
 }
 
@@ -80,7 +86,7 @@ function relatedLogs(
     return {
       atMs,
       sent,
-      text: `${node} logged: ${shorten(readable, MAX_LINE)}`,
+      text: `${node} logged: ${shorten(readable, MAX_QUOTED_LINE_LENGTH)}`,
     };
   });
 }

@@ -7,11 +7,14 @@ import {
   type TracedMessage,
 } from "../../../testing/explain/messages/message.ts";
 import {
-  bodyText,
-  operationText,
-  stepLine,
+  formatBody,
+  formatOperation,
+  formatTimelineLine,
 } from "../../../testing/explain/evidence_lines.ts";
-import { MAX_LINE, preciseSeconds } from "../../../testing/explain/phrases.ts";
+import {
+  formatPreciseSeconds,
+  MAX_QUOTED_LINE_LENGTH,
+} from "../../../testing/explain/phrases.ts";
 import { waitText } from "../stacks/thread_switch.ts";
 import { isSetUpClient } from "../../../testing/maelstrom/clients.ts";
 import type { CausedFault } from "../../runner/nemesis.ts";
@@ -145,7 +148,7 @@ function folded(steps: readonly Step[], level: number): Step[] {
 
 function lineOf(step: Step): string {
   const { atMs, text, folded = [] } = step;
-  const timeOf = (ms: number) => ms < 0 ? "set-up" : preciseSeconds(ms);
+  const timeOf = (ms: number) => ms < 0 ? "set-up" : formatPreciseSeconds(ms);
   // Count folded steps separately if they involve other nodes or receivers, so
   // that the line doesn't attribute them to the nodes that it names.
   const kindOf = ({ node, dest }: Step) =>
@@ -162,13 +165,13 @@ function lineOf(step: Step): string {
     return `${steps.length} ${kind}${until}`;
   });
   const more = counts.length === 0 ? "" : ` (${counts.join("; ")})`;
-  return stepLine(atMs, plainText(text) + more, timeOf);
+  return formatTimelineLine(atMs, plainText(text) + more, timeOf);
 }
 
 function faultStep({ fromUs, untilUs, nodes, scripted }: CausedFault): Step {
   const what = faultText(scripted!);
   const end = untilUs < Infinity ? untilUs / 1000 : scripted!.until;
-  const text = `until ${preciseSeconds(end)}, ${what}`;
+  const text = `until ${formatPreciseSeconds(end)}, ${what}`;
   const { kind } = scripted!;
   const keys = [text, what, kind] as const;
   const weight = kind === "pause" ? UNUSUAL : RELATED;
@@ -184,7 +187,7 @@ function remarkStep(atMs: number, text: string, weight: number): Step {
 
 function silenceStep({ node, fromMs, untilMs }: Silence): Step {
   const text = `until ${
-    preciseSeconds(untilMs)
+    formatPreciseSeconds(untilMs)
   }, ${node} sent nothing, while other nodes kept sending`;
   return remarkStep(fromMs, text, RELATED);
 }
@@ -196,7 +199,7 @@ function switchSteps({ threadSwitch }: TestResult): Step[] {
   return waits.map(({ fromMs, untilMs }) => ({
     atMs: fromMs,
     order: Infinity,
-    text: `until ${preciseSeconds(untilMs)}, ${what}`,
+    text: `until ${formatPreciseSeconds(untilMs)}, ${what}`,
     keys: [what, what, what],
     alike: MAX_WAITS,
     weight: RELATED,
@@ -250,12 +253,12 @@ function operationStep(
   const fate = fateOf(message);
   const phase = final ? "final " : probe ? "probing " : "";
   const shape = `${phase}${request?.type} ${status} ${entry.code} ${fate}`;
-  const values = bodyText({ type: shape, ...{ request, result, error } });
+  const values = formatBody({ type: shape, ...{ request, result, error } });
   return {
     atMs: entry.invokedAt,
     order: message.m,
     node,
-    text: phase + operationText(entry, preciseSeconds) +
+    text: phase + formatOperation(entry, formatPreciseSeconds) +
       (fate && `; request ${fate}`),
     keys: [`${node} ${values}`, `${node} ${shape}`, shape],
     alike: phase ? 1 : 3,
@@ -292,7 +295,7 @@ function logSteps(logs: readonly LogLine[], startMs: number): Step[] {
       sent === (before.sent ?? 0);
     burst = isInRow ? burst + 1 : 0;
     if (burst >= MAX_BURST) return [];
-    const words = excerpt(logText(whole), 0, MAX_LINE);
+    const words = excerpt(logText(whole), 0, MAX_QUOTED_LINE_LENGTH);
     const text = `${node} logged: ${words}`;
     const shape = `log ${words.replace(/[[{].*[\]}]|\d+/g, "0")}`;
     const isSetUp = atMs < startMs && sent > 0 || atMs <= Math.min(0, startMs);

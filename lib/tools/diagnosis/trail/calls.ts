@@ -8,7 +8,7 @@ import {
   type Access,
   findSource,
 } from "../../../testing/explain/detectors/stores/accesses.ts";
-import { wrongValuesOf } from "../../../testing/explain/messages/focus.ts";
+import { findWrongValues } from "../../../testing/explain/messages/focus.ts";
 import {
   isStore,
   linkOf,
@@ -16,12 +16,12 @@ import {
 } from "../../../testing/explain/messages/message.ts";
 import {
   contains,
+  containsUnderKey,
   exactContentOf,
   hasData,
-  holds,
 } from "../../../testing/explain/messages/relevance.ts";
 import {
-  nameIn,
+  guessKeyName,
   type Subject,
 } from "../../../testing/explain/messages/subject.ts";
 
@@ -109,19 +109,19 @@ function callsDuring(
   const needsAnswer = isWrong && !table.errorOf(request);
   const sent = table.internal.filter((one) =>
     first < one.m && one.m < last && one.src === node &&
-    one.sentMs >= arrivedMs && !table.acknowledges(one) &&
+    one.sentMs >= arrivedMs && !table.isAcknowledgement(one) &&
     (isStore(one.dest) || !needsAnswer || (one.reply ?? Infinity) < last)
   );
   const hasKey = (one: TracedMessage) =>
     isStore(one.dest)
-      ? nameIn(one) === `${key}` ||
+      ? guessKeyName(one) === `${key}` ||
         valuesIn(one, table.at(one.reply)).some((value) =>
           !Array.isArray(value) && Object.hasOwn(Object(value), `${key}`)
         )
-      : holds(one.body, key);
+      : containsUnderKey(one.body, key);
   if (key !== undefined && sent.some(hasKey)) {
     return sent.filter((one) =>
-      hasKey(one) || own.includes(one) && nameIn(one) === undefined
+      hasKey(one) || own.includes(one) && guessKeyName(one) === undefined
     );
   }
   return sent.filter((one) => isStore(one.dest) || key === undefined);
@@ -142,7 +142,7 @@ function folded(
   subject: Subject,
 ): Map<TracedMessage, number[]> {
   const { table } = subject;
-  const values = wrongValuesOf(subject);
+  const values = findWrongValues(subject);
   const shapeOf = (call: TracedMessage) =>
     canonical([
       call.src,

@@ -3,7 +3,7 @@ import type { HistoryEntry } from "../../../testing/checkers/history.ts";
 import { groupBy } from "../../../util/group_by.ts";
 import type { Mark } from "../../../testing/explain/pointers.ts";
 import { mark } from "../../../testing/explain/causes/marks.ts";
-import { wrongValuesOf } from "../../../testing/explain/messages/focus.ts";
+import { findWrongValues } from "../../../testing/explain/messages/focus.ts";
 import {
   byArrival,
   isBetweenNodes,
@@ -11,7 +11,10 @@ import {
   isStore,
   type TracedMessage,
 } from "../../../testing/explain/messages/message.ts";
-import { hasData, holds } from "../../../testing/explain/messages/relevance.ts";
+import {
+  containsUnderKey,
+  hasData,
+} from "../../../testing/explain/messages/relevance.ts";
 import type { MessageTable } from "../../../testing/explain/messages/table.ts";
 import type { Subject } from "../../../testing/explain/messages/subject.ts";
 
@@ -71,13 +74,15 @@ export function inputMarks(entry: HistoryEntry, subject: Subject): InputMarks {
     table.operationOf(one)?.f === (WRITES[entry.f] ?? entry.f)
   );
   // The reply has such a value, or should have had it.
-  const values = wrongValuesOf(subject).filter((value) =>
-    kind !== "disagreement" || holds(reply, key, value)
+  const values = findWrongValues(subject).filter((value) =>
+    kind !== "disagreement" || containsUnderKey(reply, key, value)
   );
-  const hasKey = ({ body }: TracedMessage) => holds(body, key);
+  const hasKey = ({ body }: TracedMessage) => containsUnderKey(body, key);
   return {
     withValue: values.flatMap((value) =>
-      marksOf(fromPeers.findLast(({ body }) => holds(body, key, value)))
+      marksOf(
+        fromPeers.findLast(({ body }) => containsUnderKey(body, key, value)),
+      )
     ),
     latest: [fromPeers, writes].flatMap((all) => marksOf(all.findLast(hasKey))),
   };
@@ -88,7 +93,9 @@ function preferRequests(
   messages: readonly TracedMessage[],
   table: MessageTable,
 ): readonly TracedMessage[] {
-  const requests = messages.filter((message) => !table.acknowledges(message));
+  const requests = messages.filter((message) =>
+    !table.isAcknowledgement(message)
+  );
   const hasPayload = requests.some((request) => table.hasPayload(request));
   return hasPayload ? requests : messages;
 }

@@ -2,15 +2,15 @@
 import type { FindingKind } from "../../../testing/checkers/facts.ts";
 import type { HistoryEntry } from "../../../testing/checkers/history.ts";
 import { groupBy } from "../../../util/group_by.ts";
-import { wrongValuesOf } from "../../../testing/explain/messages/focus.ts";
+import { findWrongValues } from "../../../testing/explain/messages/focus.ts";
 import {
   isBetweenNodes,
   isLost,
   type TracedMessage,
 } from "../../../testing/explain/messages/message.ts";
 import {
+  containsUnderKey,
   hasData,
-  holds,
   isCollection,
 } from "../../../testing/explain/messages/relevance.ts";
 import type { Subject } from "../../../testing/explain/messages/subject.ts";
@@ -52,8 +52,10 @@ export function lossesOf(
     one.m < last && one.dest === entry.node && isBetweenNodes(one) &&
     hasData(one)
   );
-  const relevant = key === undefined ? [sent] : wrongValuesOf(subject)
-    .map((value) => sent.filter(({ body }) => holds(body, key, value)))
+  const relevant = key === undefined ? [sent] : findWrongValues(subject)
+    .map((value) =>
+      sent.filter(({ body }) => containsUnderKey(body, key, value))
+    )
     .filter((carriers) => carriers.every(isLost));
   const all = relevant.flatMap((messages) =>
     [...groupBy(messages, ({ body }) => body.type).values()]

@@ -4,7 +4,7 @@ import type { HistoryEntry } from "../../../testing/checkers/history.ts";
 import type { Label, Mark } from "../../../testing/explain/pointers.ts";
 import { mark } from "../../../testing/explain/causes/marks.ts";
 import { replayStores } from "../../../testing/explain/detectors/stores/accesses.ts";
-import { writersOf } from "../../../testing/explain/messages/focus.ts";
+import { findWriters } from "../../../testing/explain/messages/focus.ts";
 import type { Subject } from "../../../testing/explain/messages/subject.ts";
 import { callsOf, type Owners } from "../owners.ts";
 import { callMarks } from "./calls.ts";
@@ -32,7 +32,9 @@ export function trailOf(subject: Subject, owners: Owners): Trail {
     mark(table.replyTo(entry), "reply", { label });
   const marksOf = (entry: HistoryEntry) =>
     callMarks(entry, callsOf(entry, owners), subject, accesses);
-  const writers = writersOf(subject).filter((one) => !operations.includes(one));
+  const writers = findWriters(subject).filter((one) =>
+    !operations.includes(one)
+  );
   const losses = excess ? undefined : lossesOf(first, subject);
   const [firstLost, ...laterLost] = losses?.messages ?? [];
   const lost = mark(firstLost, "missed", {

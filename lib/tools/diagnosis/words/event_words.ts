@@ -5,13 +5,13 @@ import {
   isReply,
   type Linked,
 } from "../../../testing/explain/messages/linker.ts";
-import { bodyText } from "../../../testing/explain/evidence_lines.ts";
-import { MAX_LINE } from "../../../testing/explain/phrases.ts";
+import { formatBody } from "../../../testing/explain/evidence_lines.ts";
+import { MAX_QUOTED_LINE_LENGTH } from "../../../testing/explain/phrases.ts";
 import type { TracedBody } from "../../../testing/trace/event.ts";
 import {
   describeFault,
+  describePartition,
   type Fault,
-  partitionText,
 } from "../../../testing/trace/fault.ts";
 import { excerpt } from "../../../util/shorten.ts";
 
@@ -65,7 +65,7 @@ export function plainText(text: string): string {
 export function contentText(
   { msg_id: _, in_reply_to: __, ...content }: TracedBody,
 ): string {
-  return bodyText(content);
+  return formatBody(content);
 }
 
 export function verbOf(message: Linked): string {
@@ -92,12 +92,12 @@ export function fateOf(
 /** Describes a fault, without its times. */
 export function faultText(fault: Fault): string {
   return fault.kind === "partition" && fault.shape === "links"
-    ? `partition: ${partitionText(fault.drops ?? {})}`
+    ? `partition: ${describePartition(fault.drops ?? {})}`
     : describeFault(fault);
 }
 
 export function rejectionText(node: string, line: string): string {
-  const start = excerpt(line, 0, MAX_LINE);
+  const start = excerpt(line, 0, MAX_QUOTED_LINE_LENGTH);
   return `${node} printed ${start}, and is ignored from now on`;
 }
 

@@ -10,8 +10,8 @@ import { canonical } from "../../../util/canonical.ts";
 import { groupBy } from "../../../util/group_by.ts";
 import { plural } from "../../../util/plural.ts";
 import { loggedErrorOf, problemsOf } from "../analysis/problems.ts";
-import { entriesOf } from "../../../testing/explain/messages/subject.ts";
-import { MAX_LINE } from "../../../testing/explain/phrases.ts";
+import { lookUpOperations } from "../../../testing/explain/messages/subject.ts";
+import { MAX_QUOTED_LINE_LENGTH } from "../../../testing/explain/phrases.ts";
 import type { Summary } from "../analysis/summary.ts";
 import { briefText } from "../story/brief_body.ts";
 import type { TestOptions } from "../../runner/options.ts";
@@ -91,7 +91,9 @@ export function problemWords(result: TestResult): ProblemWords {
   const logged = loggedErrorOf(result);
   if (logged) {
     lines.push(
-      `The log of ${logged.node}: ${excerpt(logged.text, 0, MAX_LINE)}`,
+      `The log of ${logged.node}: ${
+        excerpt(logged.text, 0, MAX_QUOTED_LINE_LENGTH)
+      }`,
     );
   }
   const [text = "", ...details] = lines;
@@ -127,7 +129,7 @@ function describeMissing(
   { nodes, values = [], operations = [] }: Finding,
   history: readonly HistoryEntry[],
 ): string {
-  const [read] = entriesOf(history, operations);
+  const [read] = lookUpOperations(history, operations);
   const untilMs = read?.final === false ? read.invokedAt : Infinity;
   const adds = history.filter(({ f, status, completedAt }) =>
     f === "add" && status === "ok" && completedAt <= untilMs
@@ -150,6 +152,9 @@ export function rejectionsOf(rejections: readonly Rejection[]): string[][] {
     const printers = new Set(group.map(({ nodes }) => nodes[0]));
     const where = printers.size > 1 ? `, in ${printers.size} nodes` : "";
     const more = group.length > 1 ? ` (${group.length} times${where})` : "";
-    return [text + more, ...line === "" ? [] : [excerpt(line, 0, MAX_LINE)]];
+    return [
+      text + more,
+      ...line === "" ? [] : [excerpt(line, 0, MAX_QUOTED_LINE_LENGTH)],
+    ];
   });
 }

@@ -10,7 +10,7 @@ import {
 } from "../analysis/missing_replies.ts";
 import { type Note, notesOf } from "./note.ts";
 import type { CheckedLimit, Summary } from "../analysis/summary.ts";
-import { shown } from "../../../testing/explain/phrases.ts";
+import { formatValue } from "../../../testing/explain/phrases.ts";
 import { CHALLENGES } from "../../../testing/maelstrom/challenges.ts";
 import { plural } from "../../../util/plural.ts";
 import type { HistoryEntry } from "../../../testing/checkers/history.ts";
@@ -55,7 +55,7 @@ export function shortfallNotes(
 function errorsText(errors: readonly ErrorReplies[]): string | undefined {
   if (errors.length === 0) return undefined;
   const kinds = errors.slice(0, MAX_KINDS).map(({ count, type, example }) =>
-    `${count} "${type}" (${count > 1 ? "such as " : ""}${shown(example)})`
+    `${count} "${type}" (${count > 1 ? "such as " : ""}${formatValue(example)})`
   );
   const rest = totalOf(errors.slice(MAX_KINDS));
   if (rest > 0) kinds.push(`and ${rest} more`);

@@ -3,7 +3,7 @@
  * messages to measure.
  */
 import { findProgramFlood } from "../../../testing/explain/detectors/storm.ts";
-import { subjectOf } from "../../../testing/explain/messages/subject.ts";
+import { createSubject } from "../../../testing/explain/messages/subject.ts";
 import { MessageLog } from "../../runner/message_log.ts";
 import type { SentMessage } from "../../runner/network.ts";
 import { tableOf } from "../../runner/trace.ts";
@@ -55,7 +55,7 @@ export class Traffic {
       messages: this.#limit,
       flows: flowsOf(this.#last),
       cause: findProgramFlood(
-        subjectOf(tableOf({ messages: this.#round.kept })),
+        createSubject(tableOf({ messages: this.#round.kept })),
       ),
     });
   }

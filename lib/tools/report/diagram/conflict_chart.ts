@@ -1,7 +1,7 @@
 /** Draws operations on a register as bars, from their requests to their replies. */
 import type { HistoryEntry } from "../../../testing/checkers/history.ts";
 import { clientOf } from "../../../testing/explain/messages/message.ts";
-import { registerOperationText } from "../../../testing/explain/phrases.ts";
+import { describeRegisterOperation } from "../../../testing/explain/phrases.ts";
 import { shortened } from "../../diagnosis/analysis/node_error.ts";
 import { escape } from "../../../util/html.ts";
 
@@ -49,7 +49,7 @@ function barOf(
     fail: `, refused: ${error}`,
     info: ", outcome unknown",
   };
-  const label = `operation ${index}: ${registerOperationText(entry)}${
+  const label = `operation ${index}: ${describeRegisterOperation(entry)}${
     end[status]
   }`;
   const [x, anchor] = from < WIDTH / 2 ? [from, "start"] : [to, "end"];

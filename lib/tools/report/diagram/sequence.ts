@@ -3,8 +3,8 @@
  * Unlike an SVG, it keeps its text legible at any width.
  */
 import { isClient } from "../../../testing/explain/messages/message.ts";
-import { preciseSeconds } from "../../../testing/explain/phrases.ts";
-import { SERVICES } from "../../../core/node/reply_limits.ts";
+import { formatPreciseSeconds } from "../../../testing/explain/phrases.ts";
+import { SERVICES } from "../../../core/node/services.ts";
 import { type Content, type Html, markup } from "../../../util/html.ts";
 import type { Arrow, Period } from "../../diagnosis/story/story.ts";
 
@@ -92,7 +92,7 @@ class Lanes {
 }
 
 function timeText(ms: number): string {
-  return ms < 0 ? "set-up" : preciseSeconds(ms);
+  return ms < 0 ? "set-up" : formatPreciseSeconds(ms);
 }
 
 /** Returns the class of a bar in the row in which its period starts or ends. */

@@ -1,8 +1,8 @@
 /** The player in a report: it shows the messages of a test in an animated picture of the network. */
 import { gzipSync } from "node:zlib";
 import { endsOf } from "../../diagnosis/selection.ts";
-import { entriesOf } from "../../../testing/explain/messages/subject.ts";
-import { MAX_LINE } from "../../../testing/explain/phrases.ts";
+import { lookUpOperations } from "../../../testing/explain/messages/subject.ts";
+import { MAX_QUOTED_LINE_LENGTH } from "../../../testing/explain/phrases.ts";
 import { readAsset } from "../../process/assets.ts";
 import type { SentMessage } from "../../runner/network.ts";
 import type { TestResult } from "../../runner/result.ts";
@@ -93,7 +93,7 @@ export function focusOf(
 ): { startMs: number; lanes: string[] } {
   const table = tableOf(result);
   const marked = marks.map(({ m }) => table.at(m)!);
-  const entries = entriesOf(result.history, operations);
+  const entries = lookUpOperations(result.history, operations);
   const [firstMs = (result.messages[0]?.sentUs ?? 0) / 1000] = [
     ...marked.map(({ sentMs }) => sentMs).filter((ms) => ms >= 0),
     ...entries.map(({ invokedAt }) => invokedAt),
@@ -118,7 +118,7 @@ function logsDuring(
     .slice(0, MAX_MESSAGES).map(({ atMs, node, text }) => ({
       atMs,
       node,
-      text: excerpt(logText(text), 0, MAX_LINE),
+      text: excerpt(logText(text), 0, MAX_QUOTED_LINE_LENGTH),
     }));
 }
 

@@ -16,7 +16,7 @@ import { type Content, Html, markup } from "../../../util/html.ts";
 import { trafficParts } from "./traffic_part.ts";
 import { chartsOf } from "./charts.ts";
 import type { Story } from "../../diagnosis/story/story.ts";
-import { entriesOf } from "../../../testing/explain/messages/subject.ts";
+import { lookUpOperations } from "../../../testing/explain/messages/subject.ts";
 import { conflictChart } from "../diagram/conflict_chart.ts";
 import type { EndedRun } from "../../diagnosis/examine.ts";
 
@@ -83,7 +83,7 @@ export async function reportPage(
 
 /** Draws the operations that are not linearizable. */
 function conflictPart({ history }: TestResult, story: Story): Content {
-  const operations = entriesOf(history, story.drawnOperations);
+  const operations = lookUpOperations(history, story.drawnOperations);
   return operations.length > 0 &&
     markup`<p>Each operation must take effect at one moment between its request and its reply.
 No such moment explains the red one. Time is not to scale.</p>

@@ -3,10 +3,10 @@
  * too, as the commands that Gyre suggests pass on a script's variables in that way.
  */
 import { WORKLOADS } from "../../../testing/maelstrom/workloads.ts";
-import { SERVICES } from "../../../core/node/reply_limits.ts";
+import { SERVICES } from "../../../core/node/services.ts";
 import type { NodeCommand } from "../../languages/runtime.ts";
 import { quoted } from "../../../util/shell.ts";
-import { HIDDEN, spellingsOf } from "../../../util/secrets.ts";
+import { HIDDEN, listSpellings } from "../../../util/secrets.ts";
 
 /** A part of this length is hidden, too, because a node may shorten what it prints. */
 const PART_LENGTH = 12;
@@ -36,7 +36,7 @@ export function hiderOf(variables: Variables): Hide | undefined {
   const secrets = findSecrets(variables);
   if (secrets.length === 0) return undefined;
   const parts = new Set(
-    secrets.flatMap(({ value }) => spellingsOf(value)).flatMap(partsOf),
+    secrets.flatMap(({ value }) => listSpellings(value)).flatMap(partsOf),
   );
   return (text) => {
     for (const { name, value } of secrets) {

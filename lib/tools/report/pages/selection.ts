@@ -1,7 +1,7 @@
 /** The views that replace the failure's lines while a message is selected: its body, and the code that sent it. */
 import { isClient } from "../../../testing/explain/messages/message.ts";
-import { preciseSeconds } from "../../../testing/explain/phrases.ts";
-import { SERVICES } from "../../../core/node/reply_limits.ts";
+import { formatPreciseSeconds } from "../../../testing/explain/phrases.ts";
+import { SERVICES } from "../../../core/node/services.ts";
 import { plainText } from "../../diagnosis/words/event_words.ts";
 import type { Excerpts } from "./excerpts.ts";
 import { type Html, markup } from "../../../util/html.ts";
@@ -37,8 +37,8 @@ ${await excerpts.show(senders, room - BODY_ROWS)}</div>`,
 function timesOf({ atMs, arrivedMs, fate }: Arrow): string {
   if (atMs < 0) return "sent during the set-up";
   return [
-    `sent at ${preciseSeconds(atMs)}`,
-    arrivedMs !== undefined && `arrived at ${preciseSeconds(arrivedMs)}`,
+    `sent at ${formatPreciseSeconds(atMs)}`,
+    arrivedMs !== undefined && `arrived at ${formatPreciseSeconds(arrivedMs)}`,
     fate,
   ].filter(Boolean).join(", ");
 }

@@ -13,7 +13,7 @@ import type { NodeCommand } from "../../languages/runtime.ts";
 import type { Fault } from "../../../testing/trace/fault.ts";
 import { parseExact, stringifyExact } from "../../../util/exact_json.ts";
 import type { TimedLogs } from "./timed_logs.ts";
-import { MAX_LINE } from "../../../testing/explain/phrases.ts";
+import { MAX_QUOTED_LINE_LENGTH } from "../../../testing/explain/phrases.ts";
 import { shorten } from "../../../util/shorten.ts";
 
 export const MESSAGES_FILE = "messages.jsonl";
@@ -121,7 +121,7 @@ export function writeMessages(
         t,
         e,
         node,
-        text: text && shorten(text, MAX_LINE),
+        text: text && shorten(text, MAX_QUOTED_LINE_LENGTH),
       })),
     leftOut: {
       messages: result.messageCount - result.messages.length,

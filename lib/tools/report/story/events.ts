@@ -2,7 +2,7 @@
 import type { Place } from "../../languages/shared/place.ts";
 import type { Arrow, Period, Story } from "../../diagnosis/story/story.ts";
 import { isClient } from "../../../testing/explain/messages/message.ts";
-import { preciseSeconds } from "../../../testing/explain/phrases.ts";
+import { formatPreciseSeconds } from "../../../testing/explain/phrases.ts";
 
 export interface TimelineEvent {
   atMs: number;
@@ -85,6 +85,6 @@ function periodEvent({ kind, fromMs, end, text }: Period): TimelineEvent {
     atMs: fromMs,
     // A fault affects the messages of its first moment, but a thread has to get one first.
     order: kind === "fault" ? -1 : Infinity,
-    text: isEnded ? `until ${preciseSeconds(end.atMs)}, ${text}` : text,
+    text: isEnded ? `until ${formatPreciseSeconds(end.atMs)}, ${text}` : text,
   };
 }

@@ -1,5 +1,5 @@
 /** Lays the timeline of a failure out in columns: time, sender and receiver, contents, and origin. */
-import { preciseSeconds } from "../../../testing/explain/phrases.ts";
+import { formatPreciseSeconds } from "../../../testing/explain/phrases.ts";
 import { plainText } from "../../diagnosis/words/event_words.ts";
 import type { TimelineEvent } from "./events.ts";
 import { type Style, widthOf, wrapped } from "./style.ts";
@@ -21,7 +21,7 @@ export function timelineRows(
 ): string[] {
   const { paint } = style;
   const times = events.map(({ atMs }) =>
-    atMs < 0 ? "set-up" : preciseSeconds(atMs)
+    atMs < 0 ? "set-up" : formatPreciseSeconds(atMs)
   );
   const origins = originsOf(events);
   const timeWidth = widest(times);

@@ -6,7 +6,7 @@ import type { TrafficFigures } from "../../diagnosis/analysis/traffic_figures.ts
 import type { MessageType } from "../../../testing/explain/messages/message_types.ts";
 import type { Route } from "../../../testing/explain/messages/spread.ts";
 import type { CheckedLimit } from "../../diagnosis/analysis/summary.ts";
-import { seconds } from "../../../testing/explain/phrases.ts";
+import { formatSeconds } from "../../../testing/explain/phrases.ts";
 import type { Limits } from "../../../testing/maelstrom/challenges.ts";
 import { alignColumns } from "../../../util/columns.ts";
 import { listed } from "../../../util/listed.ts";
@@ -74,9 +74,11 @@ export function lackLines({ hasValues, untilMs }: TrafficFigures): string[] {
     ...hasValues === false
       ? ["Gyre can't find the values in the messages, so it can't follow them."]
       : [],
-    ...untilMs === undefined
-      ? []
-      : [`Only the messages until ${seconds(untilMs)} were kept and analysed.`],
+    ...untilMs === undefined ? [] : [
+      `Only the messages until ${
+        formatSeconds(untilMs)
+      } were kept and analysed.`,
+    ],
   ];
 }
 

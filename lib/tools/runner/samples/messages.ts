@@ -1,6 +1,6 @@
 /** Reads the messages of a sample, and pairs its requests with their replies. */
 import { canonical } from "../../../util/canonical.ts";
-import { bigintOf, parseExact } from "../../../util/exact_json.ts";
+import { parseExact, parseUnsafeInteger } from "../../../util/exact_json.ts";
 import { groupBy } from "../../../util/group_by.ts";
 import { isObject } from "../../../util/is_object.ts";
 import { orElse } from "../../../util/or_else.ts";
@@ -23,7 +23,7 @@ export interface Request {
 /** Returns `undefined` for text. JSON that is nested too deeply counts as text. */
 export function readJson(line: string): unknown {
   if (isTooDeep(line)) return undefined;
-  return orElse(() => parseExact(line, bigintOf), undefined);
+  return orElse(() => parseExact(line, parseUnsafeInteger), undefined);
 }
 
 /** Returns `undefined` for a line that is neither a message nor a body. */

@@ -1,6 +1,6 @@
 /** Checks a workload's own samples before its test. */
 import { join } from "node:path";
-import { finding, type Problem } from "../../../testing/checkers/finding.ts";
+import { type Problem, toFindings } from "../../../testing/checkers/finding.ts";
 import type { Finding } from "../../../testing/checkers/history.ts";
 import type { Sample } from "../../../testing/maelstrom/test_workload.ts";
 import type { TestOptions } from "../options.ts";
@@ -49,5 +49,5 @@ export function sampleFindings(results: readonly SampleResult[]): Finding[] {
     const text = [headline, ...evidenceLines(result)].join("\n");
     return [{ kind: "wrong-value", values: [found, expected], text }];
   });
-  return finding(SAMPLES_CHECK, problems, `${results.length} sample cases`);
+  return toFindings(SAMPLES_CHECK, problems, `${results.length} sample cases`);
 }

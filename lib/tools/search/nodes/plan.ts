@@ -15,7 +15,7 @@ import {
   type TopologyShape,
 } from "../../../testing/sim/mod.ts";
 import {
-  optionsOf,
+  toSimulationOptions,
   withFewerKinds,
 } from "../../../testing/sim/scenarios/linked_run.ts";
 import {
@@ -333,7 +333,7 @@ export async function replayed(link: string): Promise<Planned> {
       "it contains the code of a node, which only the playground runs. Save the code to a file and use --node",
     );
   }
-  const options = optionsOf(run);
+  const options = toSimulationOptions(run);
   new Simulation(options); // checks the options
   const kinds = (options.faults ?? []).map((fault) =>
     typeof fault === "string" ? fault : fault.kind

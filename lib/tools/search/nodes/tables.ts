@@ -1,6 +1,9 @@
 /** The tables of simulations: counts, messages per operation, latencies and rare events. */
-import { latenciesOf, summarize } from "../../../testing/checkers/metrics.ts";
-import { workloadOf } from "../../../testing/maelstrom/workload.ts";
+import {
+  collectLatencies,
+  summarize,
+} from "../../../testing/checkers/metrics.ts";
+import { resolveWorkload } from "../../../testing/maelstrom/workload.ts";
 import {
   describeFault,
   type FaultKind,
@@ -72,9 +75,9 @@ export function seedResult(
   return {
     ...{ outcome, counts, sometimes, metrics, workload, faults },
     latencies: {
-      ...latenciesOf(named),
+      ...collectLatencies(named),
       ...options.workload &&
-        workloadOf(options.workload).latencies?.(result.history),
+        resolveWorkload(options.workload).latencies?.(result.history),
     },
     above: [
       `Seed ${seed}: workload ${workload}, ${plural(nodes, "node")}, ${

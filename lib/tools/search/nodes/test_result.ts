@@ -9,7 +9,7 @@ import {
   type SimulationOptions,
   type SimulationResult,
 } from "../../../testing/sim/mod.ts";
-import { byImportance } from "../../../testing/sim/shrink.ts";
+import { rankViolations } from "../../../testing/sim/shrink.ts";
 import type { TraceEvent } from "../../../testing/trace/event.ts";
 import { FLOOD } from "./flood_limit.ts";
 
@@ -83,7 +83,7 @@ function findingsOf(result: SimulationResult): Finding[] {
       ? one
       : { ...one, text: `${one.check}: ${one.text}` }
   );
-  const violated = byImportance(result)
+  const violated = rankViolations(result)
     .filter(({ check }) => !found.some((one) => one.check === check))
     .map(({ event, atMs, node, ...violation }): Finding => ({
       ...violation,

@@ -11,7 +11,7 @@ import {
   Simulation,
   type SimulationOptions,
 } from "../../../testing/sim/mod.ts";
-import { nextTurn } from "../../../testing/unit/macrotask.ts";
+import { nextEventLoopTurn } from "../../../testing/unit/macrotask.ts";
 import { joinParent } from "../../process/worker_thread.ts";
 import { type Answer, WorkerError } from "../watched_worker.ts";
 import { FLOOD, withFloodLimit } from "./flood_limit.ts";
@@ -226,7 +226,7 @@ async function answer(task: Task): Promise<unknown> {
   switch (task.task) {
     case "load":
       await plan(task.choices);
-      return await nextTurn(); // a module may go on after it has been loaded
+      return await nextEventLoopTurn(); // a module may go on after it has been loaded
     case "run":
       return await run(task);
     case "follow":

@@ -1,5 +1,5 @@
 /** Reduces a failing run of a program to a smaller one. */
-import { fewer } from "../../../testing/sim/shrink.ts";
+import { reduceList } from "../../../testing/sim/shrink.ts";
 import type { Cut, Played } from "../engine.ts";
 import { cutRun, partsOf } from "./cut_run.ts";
 import type { ScriptedRun } from "./draw_run.ts";
@@ -86,7 +86,7 @@ class RunShrinker {
 
   /** Removes nodes, requests or faults. Returns whether it could. */
   fewer(part: Part): Promise<boolean> {
-    return fewer(
+    return reduceList(
       this.left(part),
       (rests) => this.first(rests.map((rest) => ({ [part]: rest }))),
       this.#context.isOver,

@@ -1,7 +1,7 @@
 /** A cluster of `lin-kv` nodes with journals in a directory, in virtual time. */
 import { FileJournal } from "../../../../lib/protocols/raft/file_journal.ts";
 import { type Body, linKv, Node, type SendBody } from "../../../../lib/mod.ts";
-import { raftOf } from "../../../../lib/protocols/raft/replica.ts";
+import { raftOf } from "../../../../lib/protocols/raft/inspection.ts";
 import { nextMacrotask } from "../../../../lib/testing/unit/macrotask.ts";
 import { VirtualClock } from "../../../../lib/testing/unit/virtual_clock.ts";
 

@@ -20,7 +20,7 @@ function judge(subject: Subject): string[] {
   } as const;
   const circle = weighCircle({ ...flood, kind: "circle" }, subject);
   const storm = weighStorm({ ...flood, kind: "storm" }, subject, {
-    hasRatio: true,
+    isRatioMeaningful: true,
   });
   assert(storm);
   assertEquals(storm.remedy, storm.isFact ? undefined : flood.remedy);
@@ -95,7 +95,7 @@ Deno.test("a storm is dropped if the messages per request mean nothing", () => {
     messages: [createMessage()],
   };
   assertEquals(
-    weighStorm(storm, new Run().subject(), { hasRatio: false }),
+    weighStorm(storm, new Run().subject(), { isRatioMeaningful: false }),
     undefined,
   );
 });

@@ -1,7 +1,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { explainRetryLoop } from "../../../../lib/testing/explain/detectors/endless_retry.ts";
 import type { Storm } from "../../../../lib/testing/explain/detectors/flood.ts";
-import { patternsOf } from "../../../../lib/testing/explain/messages/retry_loop.ts";
+import { toRetryPatterns } from "../../../../lib/testing/explain/messages/retry_loop.ts";
 import {
   errorBody,
   play,
@@ -16,7 +16,7 @@ function explainLoop(
   script: Script,
   { type = "cas", tries = 99, isExact = false } = {},
 ): Storm | undefined {
-  const { exact, loose } = patternsOf({
+  const { exact, loose } = toRetryPatterns({
     dest: "lin-kv",
     body: { type, key: "k", from: 1 },
   });

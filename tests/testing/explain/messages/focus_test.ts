@@ -1,19 +1,19 @@
 import { assertEquals } from "@std/assert";
 import {
-  writersOf,
-  wrongValuesOf,
+  findWriters,
+  findWrongValues,
 } from "../../../../lib/testing/explain/messages/focus.ts";
 import { Run } from "../scripted_run.ts";
 
 Deno.test("the wrong values are the first two, or the first difference of two lists", () => {
   const among = (...values: unknown[]) =>
-    wrongValuesOf(new Run().subject({ values }));
+    findWrongValues(new Run().subject({ values }));
   assertEquals(among(1, 2, 3), [1, 2]);
   assertEquals(among([1], null), [[1]]);
   assertEquals(among([1, 2, 4], [1, 3, 5]), [2, 3]);
   assertEquals(among([1, 2], [1]), [2]);
   assertEquals(among([1], [1, 2]), []);
-  assertEquals(wrongValuesOf(new Run().subject()), []);
+  assertEquals(findWrongValues(new Run().subject()), []);
 });
 
 Deno.test("only a disagreement about a key has writers", () => {
@@ -22,7 +22,9 @@ Deno.test("only a disagreement about a key has writers", () => {
     run.operation({ f, request: { type: f, key: 9, msg } })
   );
   const find = (problem: object) =>
-    writersOf(run.subject({ kind: "disagreement", values: [2, 1], ...problem }))
+    findWriters(
+      run.subject({ kind: "disagreement", values: [2, 1], ...problem }),
+    )
       .map(({ f }) => f);
   assertEquals(find({ keys: [9] }), ["txn", "send"]);
   assertEquals(find({ keys: [9], values: [0, 1] }), ["send"]);

@@ -42,9 +42,9 @@ Deno.test("a loss is linked to the active partition, or to its receiver's crash"
 
 Deno.test("a fault affects only its node, in periods that overlap it", () => {
   const table = play((run) => run.at(5).fault("pause", "n0", 2)).table();
-  assertEquals([5, 6].map((ms) => table.disturbs("n0", 0, ms)), [false, true]);
-  assertEquals([6, 7].map((ms) => table.disturbs("n0", ms)), [true, false]);
-  assert(!table.disturbs("n1", 0));
+  assertEquals([5, 6].map((ms) => table.hadFault("n0", 0, ms)), [false, true]);
+  assertEquals([6, 7].map((ms) => table.hadFault("n0", ms)), [true, false]);
+  assert(!table.hadFault("n1", 0));
   assert(!table.findCrash("n0", 0, 9));
 });
 

@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { typesOf } from "../../../../lib/testing/explain/messages/message_types.ts";
+import { countMessageTypes } from "../../../../lib/testing/explain/messages/message_types.ts";
 import { errorBody, LOST, Run, upTo } from "../scripted_run.ts";
 
 Deno.test("types are counted for each service, and ordered by frequency and then by first use", () => {
@@ -8,7 +8,7 @@ Deno.test("types are counted for each service, and ordered by frequency and then
   run.call("n0", "lin-kv", { type: "read" }, errorBody(20));
   run.send("n0", "n1");
   run.send("n0", "n2");
-  assertEquals(typesOf(run.table()), [
+  assertEquals(countMessageTypes(run.table()), [
     { type: "tell", count: 2, failed: 0 },
     { type: "read", count: 1, failed: 0 },
     { type: "read", service: "lin-kv", count: 1, failed: 1 },
@@ -24,7 +24,7 @@ Deno.test("a value counts once per message, and not if values always come in pai
   run.send("n0", "n1");
   run.send("n0", "n1", { type: "ranges", ends: upTo(6) });
   const table = run.table();
-  assertEquals(typesOf(table, table.values), [
+  assertEquals(countMessageTypes(table, table.values), [
     { type: "tell", count: 4, failed: 0, values: 5, nothingNew: 1 },
     { type: "ranges", count: 1, failed: 0 },
   ]);

@@ -1,9 +1,9 @@
 import { assert, assertEquals } from "@std/assert";
 import {
   contains,
+  containsUnderKey,
   exactContentOf,
   hasData,
-  holds,
 } from "../../../../lib/testing/explain/messages/relevance.ts";
 import { createMessage } from "../scripted_run.ts";
 
@@ -16,7 +16,7 @@ Deno.test("the type and the ids of a message are not its data", () => {
     '["tell",{"a":0}]',
   );
   assert(!contains({ type: 1, ...ids }, 1));
-  assert(!holds({ ...ids, a: 2 }, 1));
+  assert(!containsUnderKey({ ...ids, a: 2 }, 1));
 });
 
 Deno.test("contains: finds a value at any depth, and as a key", () => {
@@ -34,7 +34,7 @@ Deno.test("contains: takes neither an index nor a text for the value", () => {
 });
 
 Deno.test("a value is under a key in a map, after it in a list, or beside it in a record", () => {
-  const isMatch = (body: unknown) => holds(body, 9, 16);
+  const isMatch = (body: unknown) => containsUnderKey(body, 9, 16);
   const matches = [{ 9: [16] }, { txn: [["w", 9, 0, 16]] }, {
     msg: "16",
     key: "9",
@@ -54,7 +54,7 @@ Deno.test("a value is under a key in a map, after it in a list, or beside it in 
 });
 
 Deno.test("a key is not its own value, and any value will do if none is given", () => {
-  assert(!holds({ key: 9 }, 9, 9));
-  assert(!holds([9], 9, 9));
-  assert(holds({ 9: 1 }, 9));
+  assert(!containsUnderKey({ key: 9 }, 9, 9));
+  assert(!containsUnderKey([9], 9, 9));
+  assert(containsUnderKey({ 9: 1 }, 9));
 });

@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { routesOf } from "../../../../lib/testing/explain/messages/spread.ts";
+import { findRoutes } from "../../../../lib/testing/explain/messages/spread.ts";
 import type { MessageTable } from "../../../../lib/testing/explain/messages/table.ts";
 import { Run } from "../scripted_run.ts";
 
@@ -17,7 +17,7 @@ function spreadTwoValues(): MessageTable {
 }
 
 Deno.test("each acknowledged value has a route to its last node, the fastest first", () => {
-  assertEquals(routesOf(spreadTwoValues(), ["n0", "n1", "n2"]), [
+  assertEquals(findRoutes(spreadTwoValues(), ["n0", "n1", "n2"]), [
     {
       value: 80,
       startMs: 20,
@@ -40,9 +40,9 @@ Deno.test("each acknowledged value has a route to its last node, the fastest fir
 });
 
 Deno.test("a single node needs no hops, and an unreached node leaves no routes", () => {
-  assertEquals(routesOf(spreadTwoValues(), ["n0"]).map(({ hops }) => hops), [
+  assertEquals(findRoutes(spreadTwoValues(), ["n0"]).map(({ hops }) => hops), [
     [],
     [],
   ]);
-  assertEquals(routesOf(spreadTwoValues(), ["n0", "n3"]), []);
+  assertEquals(findRoutes(spreadTwoValues(), ["n0", "n3"]), []);
 });

@@ -1,8 +1,8 @@
 import { assertEquals } from "@std/assert";
 import {
+  createSubject,
+  guessKeyName,
   listInvolvedValues,
-  nameIn,
-  subjectOf,
 } from "../../../../lib/testing/explain/messages/subject.ts";
 import { createMessage, play, Run, upTo } from "../scripted_run.ts";
 
@@ -10,19 +10,19 @@ Deno.test("the subject is the first finding that didn't pass and has a kind", ()
   const run = play((run) =>
     upTo(2).forEach(() => run.operation({ f: "read" }))
   );
-  const { problem, operations, isTruncated } = subjectOf(run.table(), [
+  const { problem, operations, isTruncated } = createSubject(run.table(), [
     { check: "passed", kind: "cycle", outcome: "pass" },
     { check: "vague" },
     { check: "failed", kind: "cycle", operations: [1, 9, 0] },
   ]);
   assertEquals([problem.check, isTruncated], ["failed", false]);
   assertEquals(operations, run.history.toReversed());
-  assertEquals(subjectOf(run.table()).problem, { check: "" });
+  assertEquals(createSubject(run.table()).problem, { check: "" });
 });
 
 Deno.test("a key is named by its first number that is no node's id or version", () => {
   const names = ["n12/v2/log/73/0", 5, "sum"].map((key) =>
-    nameIn(createMessage({ key }))
+    guessKeyName(createMessage({ key }))
   );
   assertEquals(names, ["73", "5", undefined]);
 });

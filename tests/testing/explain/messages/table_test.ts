@@ -1,7 +1,7 @@
 /** What the table of messages learns from a run. */
 import { assert, assertEquals } from "@std/assert";
 import { splitIntoFields } from "../../../../lib/testing/explain/messages/fields.ts";
-import { typesOf } from "../../../../lib/testing/explain/messages/message_types.ts";
+import { countMessageTypes } from "../../../../lib/testing/explain/messages/message_types.ts";
 import { MessageTable } from "../../../../lib/testing/explain/messages/table.ts";
 import { Filter } from "../../../../lib/tools/debugging/filter.ts";
 import { tableOf } from "../../../../lib/tools/runner/trace.ts";
@@ -45,7 +45,7 @@ Deno.test("a message brings nothing new if only a counter in it looked like a ne
       round,
     ): Sent => ["n0", "n1", { list, round }]),
   );
-  const [type] = typesOf(table, table.values);
+  const [type] = countMessageTypes(table, table.values);
   assertEquals([type!.values, type!.nothingNew], [22, 1]);
 });
 
@@ -88,7 +88,7 @@ Deno.test("an acknowledgement needs neither an id nor a certain name", () => {
     "n1",
     {},
   ]);
-  assertEquals(table.messages.map((one) => table.acknowledges(one)), [
+  assertEquals(table.messages.map((one) => table.isAcknowledgement(one)), [
     false,
     true,
     false,
@@ -156,7 +156,7 @@ Deno.test("outside sets, a value is carried in a result or a payload, also as te
 Deno.test("data may encode a set's values if no fields have them, or the reads are unexplained", () => {
   const run = new Run();
   const mayEncode = (body: object = { bits: "x" }) =>
-    run.table().mayEncode(createMessage(body));
+    run.table().mayEncodeValues(createMessage(body));
   assert(!mayEncode());
   run.broadcast(5);
   assertEquals([mayEncode(), mayEncode({})], [true, false]);

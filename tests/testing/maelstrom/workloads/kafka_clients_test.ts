@@ -81,9 +81,9 @@ Deno.test("kafka clients: at the end, a client polls until it is past the end of
   complete(test, send("b", 1), send("a", 0), commit(0));
   assertEquals(test.final?.(), [pollFrom({ k: 0 })]);
   complete(test, poll(1, [], { ...FINAL, ...LOST }));
-  assertEquals(test.finalAgain?.("c1"), pollFrom({ k: 1 }));
+  assertEquals(test.nextFinal?.("c1"), pollFrom({ k: 1 }));
   complete(test, poll(1, [[1, "b"]], FINAL));
-  assertEquals(test.finalAgain?.("c1"), undefined);
+  assertEquals(test.nextFinal?.("c1"), undefined);
   complete(test, send("c", 0, { key: "l" }));
-  assertEquals(test.finalAgain?.("c1"), pollFrom({ k: 2 }));
+  assertEquals(test.nextFinal?.("c1"), pollFrom({ k: 2 }));
 });

@@ -9,7 +9,7 @@ import {
   type Message,
   type Workload,
 } from "../../../../lib/testing/sim/mod.ts";
-import { malformedReply } from "../../../../lib/testing/maelstrom/reply_schema.ts";
+import { checkReplySchema } from "../../../../lib/testing/maelstrom/reply_schema.ts";
 import { FakeTime } from "./fakes.ts";
 
 const OPERATION = {
@@ -222,7 +222,7 @@ Deno.test("Client: a reply that breaks its schema is a violation", () => {
   const { client, entry, violations } = setUp();
   const body = { type: "echo_ok", in_reply_to: 1 };
   client.receive({ ...reply(), body });
-  const facts = malformedReply(body, "echo", echoWorkload.replies);
+  const facts = checkReplySchema(body, "echo", echoWorkload.replies);
   const text =
     `n0's reply to operation 4, "echo", is malformed: ${facts?.detail}`;
   assertEquals(entry.error, text);

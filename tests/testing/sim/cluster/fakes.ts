@@ -98,7 +98,7 @@ export function pendingRpc(id: number, dest: string): ObservedRpc {
   return {
     id,
     dest,
-    since: 0,
+    messagesBefore: 0,
     registeredAt: 0,
     deadline: 1,
     signal: undefined,

@@ -1,10 +1,10 @@
 import { assert, assertEquals } from "@std/assert";
 import {
   hasWipes,
-  partitionDrops,
   planAllFaults,
   planFaults,
 } from "../../../../lib/testing/sim/cluster/fault_plan.ts";
+import { partitionDrops } from "../../../../lib/testing/sim/cluster/partition_drops.ts";
 import type {
   Fault,
   FaultKind,

@@ -5,7 +5,8 @@ import {
   type LogEntry,
   type SimulationOptions,
 } from "../../../../lib/testing/sim/mod.ts";
-import { errorLocation, stackOf } from "../../../../lib/util/guard.ts";
+import { errorLocation } from "../../../../lib/util/error_location.ts";
+import { stackOf } from "../../../../lib/util/describe_error.ts";
 import { smallRun } from "../small_run.ts";
 
 const REASON =
@@ -83,6 +84,6 @@ Deno.test("a rejection that a rerun doesn't repeat has no node, and the time of 
 Deno.test("the log of a rejected error has its place and its stack", () => {
   const error = new Error("oops");
   const [first, second] = rejectionLogEntries(error);
-  assertEquals(first?.place, errorLocation(error)[0]);
+  assertEquals(first?.place, errorLocation(error));
   assertEquals(second, { level: "debug", text: stackOf(error)! });
 });

@@ -3,9 +3,9 @@ import { Node, type NodeOptions, type SendBody } from "../../../../lib/mod.ts";
 import { ErrorCode, RpcError } from "../../../../lib/util/errors.ts";
 import type { Clock } from "../../../../lib/util/clock.ts";
 import type { Explorable, Message } from "../../../../lib/testing/sim/mod.ts";
-import { RpcOracle } from "../../../../lib/testing/checkers/invariants.ts";
+import { RpcOracle } from "../../../../lib/testing/checkers/rpc_oracle.ts";
 import type { ObservedRpc } from "../../../../lib/testing/checkers/observed_rpc.ts";
-import { watching } from "../../../../lib/util/abort_listeners.ts";
+import { recordAddedListeners } from "../../../../lib/util/abort_listeners.ts";
 import { VirtualClock } from "../../../../lib/testing/unit/virtual_clock.ts";
 
 /** A class of nodes. */
@@ -265,10 +265,10 @@ class Host {
       now: () => clock.now(),
       messages: () => world.messages(),
       timers: () => this.#clock.timers,
-      slices: () => 0,
-      periodic: () => 0,
-      waitsInInput: () => false,
-      catchingUp: () => false,
+      immediateTimers: () => 0,
+      userTimers: () => 0,
+      hasUnreadReply: () => false,
+      isCatchingUp: () => false,
       heldUpUntil: () => world.heldUntil(),
       happened: () => {},
       violated: (invariant, text) => world.violated(`${invariant}: ${text}`),
@@ -277,7 +277,7 @@ class Host {
       reapIntervalMs: 0,
       inputGraceMs: 0,
       firstMsgId: 0,
-      lookMs: 0,
+      inputCheckMs: 0,
     });
     const node = this.#node;
     node.on("ask", ({ body }) => ({ answer: body["number"] }));
@@ -311,7 +311,7 @@ class Host {
     signal: AbortSignal | undefined,
     then: (error?: RpcError, reply?: Message["body"]) => void = () => {},
   ): void {
-    const id = watching(
+    const id = recordAddedListeners(
       signal,
       () =>
         this.#node.rpc(dest, body, (error, reply) => {

@@ -7,13 +7,13 @@ import {
   type Workload,
 } from "../../../../lib/testing/sim/mod.ts";
 import {
-  optionsOf,
+  toSimulationOptions,
   withFewerKinds,
 } from "../../../../lib/testing/sim/scenarios/linked_run.ts";
 import { SCENARIOS } from "../../../../lib/testing/sim/scenarios/scenarios.ts";
 
 const resolve = (workload: string, run: Partial<LinkedRun> = {}) =>
-  optionsOf({ workload, options: { seed: 1 }, ...run });
+  toSimulationOptions({ workload, options: { seed: 1 }, ...run });
 
 Deno.test("withFewerKinds: draws up to twenty more times for about a fifth of the kinds", () => {
   const drawsByKind = Array.from({ length: 50 }, (_, kind) => {

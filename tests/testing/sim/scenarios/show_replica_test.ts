@@ -7,12 +7,12 @@ import {
   MAX_SNAPSHOT_ENTRIES,
   type ReplicaSnapshot,
 } from "../../../../lib/testing/sim/scenarios/replica_snapshot.ts";
-import { replica } from "../../../../lib/testing/sim/scenarios/replicas.ts";
+import { createReplicaSetUp } from "../../../../lib/testing/sim/scenarios/replicas.ts";
 import { smallRun } from "../small_run.ts";
 
 function start(options: Partial<SimulationOptions> = {}) {
   const simulation = smallRun({
-    setUp: replica("lin-kv", {
+    setUp: createReplicaSetUp("lin-kv", {
       heartbeatMs: 50,
       electionTimeoutMs: 200,
       compactAfter: 1000,

@@ -6,8 +6,8 @@
 import type { TracedMessage } from "../../messages/message.ts";
 import { contains, isCollection } from "../../messages/relevance.ts";
 import {
+  guessKeyName,
   listInvolvedValues,
-  nameIn,
   type Subject,
 } from "../../messages/subject.ts";
 import {
@@ -36,7 +36,7 @@ export function explainsProblem(
 ): boolean {
   const { request, missed, actual } = miss;
   const { problem: { kind, keys = [] }, operations } = subject;
-  const keyName = nameIn(request);
+  const keyName = guessKeyName(request);
   const isProblemKey = keys.some((key) => `${key}` === keyName);
   const isOtherKey = keyName !== undefined && keys.length > 0 && !isProblemKey;
   if (isOtherKey) return false;

@@ -4,8 +4,8 @@
  * return such values.
  */
 import type { HistoryEntry } from "../../../checkers/history.ts";
-import { writersOf, wrongValuesOf } from "../../messages/focus.ts";
-import { holds } from "../../messages/relevance.ts";
+import { findWriters, findWrongValues } from "../../messages/focus.ts";
+import { containsUnderKey } from "../../messages/relevance.ts";
 import type { Subject } from "../../messages/subject.ts";
 import type { Remedy } from "../cause.ts";
 import { type Access, findSource, isDuring, lastPerPlace } from "./accesses.ts";
@@ -54,14 +54,14 @@ export function findStaleAppend(
   const { keys = [], values = [] } = subject.problem;
   if (!values.every(Array.isArray)) return undefined;
   const [key] = keys;
-  for (const append of writersOf(subject)) {
+  for (const append of findWriters(subject)) {
     // This is the value that the other node appended: 2 in the example.
-    const displaced = wrongValuesOf(subject).find((value) =>
-      !holds(append.request, key, value)
+    const displaced = findWrongValues(subject).find((value) =>
+      !containsUnderKey(append.request, key, value)
     );
     if (displaced === undefined) continue;
     const hasDisplaced = ({ value }: Access) =>
-      holds(decode(value), key, displaced);
+      containsUnderKey(decode(value), key, displaced);
     const sources = accesses.filter((access) => isDuring(access, append));
     const stale = selectStale(sources, subject).find((read) =>
       hasDisplaced(read.latest) && !hasDisplaced(read)

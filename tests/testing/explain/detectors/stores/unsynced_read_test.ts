@@ -2,8 +2,8 @@ import { assert, assertEquals } from "@std/assert";
 import type { UnsyncedRead } from "../../../../../lib/testing/explain/detectors/cause.ts";
 import { findUnsyncedRead } from "../../../../../lib/testing/explain/detectors/stores/unsynced_read.ts";
 import {
+  createSubject,
   type Subject,
-  subjectOf,
 } from "../../../../../lib/testing/explain/messages/subject.ts";
 import { Key, type KeyScript, playOnKey } from "./scripted_key.ts";
 import { tell } from "../../scripted_run.ts";
@@ -21,7 +21,7 @@ function find(
       () => during(key, run),
     );
   });
-  return findUnsyncedRead(subjectOf(run.table(), findings));
+  return findUnsyncedRead(createSubject(run.table(), findings));
 }
 
 const read: KeyScript = (key) => key.read("n0", 5);

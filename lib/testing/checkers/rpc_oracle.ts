@@ -6,12 +6,10 @@ import { ErrorCode, type RpcError } from "../../util/errors.ts";
 import type { Body, Message } from "../../core/rpc/message.ts";
 import type { AnyNode } from "../../core/node/node.ts";
 import type { ReapReport } from "../../core/rpc/rpc_stats.ts";
-import { listenersOf } from "../../util/abort_listeners.ts";
+import { countRpcListeners } from "../../util/abort_listeners.ts";
 import { mayAnswer, type ObservedRpc } from "./observed_rpc.ts";
 import type { Invariant, ObservedLimits, OracleWorld } from "./oracle_world.ts";
 import { ReapChecker, TIMER_RESOLUTION_MS } from "./reap_checker.ts";
-
-export { type Invariant, INVARIANTS } from "./oracle_world.ts";
 
 /** A node must recognize late and duplicate replies to this many of its latest messages. */
 const REMEMBERED_MESSAGES = 16_384;
@@ -94,17 +92,17 @@ export class RpcOracle {
   /** The longest time for which RPCs may still be pending if no more are sent, in ms. */
   get drainsInMs(): number {
     if (this.pending === 0) return 0;
-    const { reapIntervalMs, inputGraceMs, lookMs } = this.#limits;
+    const { reapIntervalMs, inputGraceMs, inputCheckMs } = this.#limits;
     const now = this.#world.now();
     let last = now;
     for (const { deadline } of this.#pending.values()) {
       last = Math.max(last, deadline);
     }
-    return last - now + reapIntervalMs + inputGraceMs + lookMs;
+    return last - now + reapIntervalMs + inputGraceMs + inputCheckMs;
   }
 
   /** Whether the deadline of a pending RPC has passed. */
-  get due(): boolean {
+  get hasOverdueRpc(): boolean {
     const now = this.#world.now();
     for (const { deadline } of this.#pending.values()) {
       if (deadline < now) return true;
@@ -119,7 +117,7 @@ export class RpcOracle {
   }
 
   /** Whether the maximum number of RPCs is pending. */
-  get full(): boolean {
+  get isFull(): boolean {
     return this.#pending.size >= this.#limits.maxPending;
   }
 
@@ -140,7 +138,7 @@ export class RpcOracle {
     const rpc: ObservedRpc = {
       id,
       dest,
-      since: this.#world.messages(),
+      messagesBefore: this.#world.messages(),
       registeredAt: this.#world.now(),
       deadline: this.#world.now() + timeoutMs,
       signal,
@@ -148,7 +146,7 @@ export class RpcOracle {
       answer: undefined,
       done: false,
     };
-    if (this.full) {
+    if (this.isFull) {
       this.#world.violated(
         "bounded",
         `RPC ${id} was sent with ${this.pending} pending (limit: ${this.#limits.maxPending})`,
@@ -198,7 +196,7 @@ export class RpcOracle {
     const now = this.#world.now();
     if (now === rpc.deadline) this.#world.happened("reply on the deadline");
     if (now > rpc.deadline) this.#world.happened("reply past the deadline");
-    const predatesRpc = sequence < rpc.since;
+    const predatesRpc = sequence < rpc.messagesBefore;
     if (predatesRpc) {
       this.#world.violated(
         "replies-checked",
@@ -283,7 +281,7 @@ export class RpcOracle {
   }
 
   /** Called when the node gets an invalid line. */
-  invalid(): void {
+  gotInvalidLine(): void {
     this.#counts.invalid_lines++;
   }
 
@@ -318,7 +316,7 @@ export class RpcOracle {
     this.#checkListeners();
     if (isTimerTurn && !hasReapedInTurn) this.#countIdleWake();
     this.#reapChecker.checkStall();
-    if (hasReapedInTurn && this.due) {
+    if (hasReapedInTurn && this.hasOverdueRpc) {
       this.#world.happened("reap cut by its slice");
     }
     if (!this.#isClosed) this.#checkTimers();
@@ -414,7 +412,7 @@ export class RpcOracle {
     for (const [signal, count] of this.#signals) {
       if (count > 0) continue;
       this.#signals.delete(signal);
-      const listeners = listenersOf(signal);
+      const listeners = countRpcListeners(signal);
       if (listeners === 0 || signal.aborted) continue;
       this.#world.violated(
         "nothing-leaks",
@@ -425,14 +423,15 @@ export class RpcOracle {
 
   /** Checks that the reaper has one timer while RPCs are pending, and none otherwise. */
   #checkTimers(): void {
-    const timers = this.#world.timers() - this.#world.periodic();
+    const timers = this.#world.timers() - this.#world.userTimers();
     // A process is "held up" while something keeps it from running.
     const isHeldUp = this.#world.heldUpUntil() >= this.#world.now();
     // A timer that was set to wait for input, or to resume a reap, may remain for a moment.
     const mayHaveTimer = this.pending > 0 ||
-      this.#reapChecker.hasReapedInTurn || isHeldUp || this.#world.catchingUp();
+      this.#reapChecker.hasReapedInTurn || isHeldUp ||
+      this.#world.isCatchingUp();
     const maxTimers = mayHaveTimer ? 1 : 0;
-    const delayedTimers = timers - this.#world.slices();
+    const delayedTimers = timers - this.#world.immediateTimers();
     if (delayedTimers > maxTimers) {
       this.#world.violated(
         "in-proportion",
