@@ -22,10 +22,18 @@ export function canonicalStart(value: unknown, length: number): string {
   return unmark(json ?? "null"); // `undefined` has no JSON
 }
 
-/** Copies a value, sorts the keys of its objects, and shortens its lists. */
+/**
+ * Copies a value, sorts the keys of its objects, and shortens its lists. This is one
+ * function, because each further stack frame would lower the depth that it can handle.
+ */
 function normalize(value: unknown, maxItems: number): unknown {
   if (typeof value === "bigint") return NUMBER_MARK + value;
-  if (Array.isArray(value)) return normalizeList(value, maxItems);
+  if (Array.isArray(value)) {
+    const items = value.length > maxItems ? value.slice(0, maxItems) : value;
+    // Long lists usually have only numbers, and then need no copy.
+    if (items.every((item) => typeof item === "number")) return items;
+    return items.map((item) => normalize(item, maxItems));
+  }
   if (!isObject(value)) return value;
   if (typeof value["toJSON"] === "function") {
     return normalize(value["toJSON"](), maxItems);
@@ -34,11 +42,4 @@ function normalize(value: unknown, maxItems: number): unknown {
   return Object.fromEntries(
     keys.map((key) => [key, normalize(value[key], maxItems)]),
   );
-}
-
-function normalizeList(list: unknown[], maxItems: number): unknown[] {
-  const items = list.length > maxItems ? list.slice(0, maxItems) : list;
-  // Long lists usually have only numbers, and then need no copy.
-  if (items.every((item) => typeof item === "number")) return items;
-  return items.map((item) => normalize(item, maxItems));
 }

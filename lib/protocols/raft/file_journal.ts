@@ -25,6 +25,8 @@ import { summarizeJournal } from "./journal_contents.ts";
 interface FileVersion {
   inode: number;
   size: number;
+  /** Whether this process has moved the file away, and thus expects it to be missing. */
+  isSetAside?: boolean;
 }
 
 /**
@@ -72,7 +74,7 @@ export class FileJournal implements Journal {
   append(line: string): void {
     const before = this.#checkVersion();
     // A new file would have this line without the earlier ones.
-    if (this.#version && !before) {
+    if (!before && this.#version && !this.#version.isSetAside) {
       throw new Error(`${this.#path} has been removed`);
     }
     this.#version = undefined; // an error may leave a part of the line
@@ -114,7 +116,7 @@ export class FileJournal implements Journal {
     const copy = findUnusedPath(`${this.#path}.old`);
     if (line === undefined) {
       withPermissionHint(() => renameSync(this.#path, copy));
-      this.#version = undefined;
+      if (this.#version) this.#version.isSetAside = true;
     } else {
       withPermissionHint(() => copyFileSync(this.#path, copy));
       syncToDisk(copy, "r+");
