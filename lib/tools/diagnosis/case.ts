@@ -58,7 +58,8 @@ function mainOf(causes: readonly AnyCause[]): AnyCause | undefined {
   const related = causes.filter(({ kind, isUnrelated }) =>
     !isUnrelated && ALL_RULES[kind].label !== "Hint"
   );
-  return related.find(({ kind }) => !ALL_RULES[kind].comesLast) ?? related[0];
+  return related.find(({ kind }) => !ALL_RULES[kind].isLastResort) ??
+    related[0];
 }
 
 /** Returns the kind of the cause that a run's messages prove. A smaller run must still show it. */
@@ -72,7 +73,7 @@ export function isProven({ kind, isFact }: AnyCause): boolean {
 
 /** Whether a cause is one of too many messages. */
 export function isFlood({ kind }: AnyCause): boolean {
-  return ALL_RULES[kind].code === "frequent";
+  return ALL_RULES[kind].sourceToShow === "frequent";
 }
 
 export function hadFlood({ causes }: Pick<Case, "causes">): boolean {

@@ -53,11 +53,11 @@ function rankNote({ kind, label }: Note): number {
 /** Returns the statement of a cause, and its fix. */
 export function causeNotes(cause: AnyCause, result?: TestResult): Note[] {
   const { kind, isFact, remedy } = cause;
-  const { label, words } = ALL_RULES[kind];
+  const { label, describe } = ALL_RULES[kind];
   const timeOf = result ? formatPreciseSeconds : formatSeconds;
   if (label === undefined) return [];
   if (label === "Hint") return [hintOf(cause)];
-  const text = `${joinPhrases(words(cause), timeOf)}.`;
+  const text = `${joinPhrases(describe(cause), timeOf)}.`;
   return [
     { label: isFact ? "Seen" : label, kind, text },
     ...fixNotes(remedy, result?.causes !== undefined),
@@ -67,7 +67,7 @@ export function causeNotes(cause: AnyCause, result?: TestResult): Note[] {
 /** Describes a cause and its fix in one line. */
 export function hintOf(cause: AnyCause): Note {
   const { kind, remedy } = cause;
-  const sentence = joinPhrases(ALL_RULES[kind].words(cause), formatSeconds);
+  const sentence = joinPhrases(ALL_RULES[kind].describe(cause), formatSeconds);
   const fix = remedy ? ` Fix: ${fixText(remedy)}.` : "";
   return { label: "Hint", kind, text: `${sentence}.${fix}` };
 }

@@ -50,7 +50,7 @@ export function symptomsOf(run: Case, summary: Summary): Symptoms | undefined {
       : { key: "latency limit", isSlow: true };
   }
   if (!summary.stuck && (summary.passed || summary.undecided)) return undefined;
-  const code = cause ? ALL_RULES[cause.kind].code : "stuck";
+  const code = cause ? ALL_RULES[cause.kind].sourceToShow : "stuck";
   const isCutShort = outcome === "unknown" && problemsOf(result).length === 0;
   if (
     code === "frequent" ||

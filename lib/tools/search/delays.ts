@@ -80,9 +80,9 @@ function provesMistake(
       )
     ) ||
     causesOf(result).some(({ kind, isUnrelated }) => {
-      const { label, proves } = ALL_RULES[kind];
+      const { label, holdsDespiteDelays } = ALL_RULES[kind];
       return isValid && label === "Hint" ||
-        proves === "always" && !isUnrelated ||
-        proves === "after-recovery" && hadTime;
+        holdsDespiteDelays === "always" && !isUnrelated ||
+        holdsDespiteDelays === "after-recovery" && hadTime;
     });
 }

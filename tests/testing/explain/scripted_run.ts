@@ -186,7 +186,7 @@ export function nameMessage({ src, dest, body }: TracedMessage): string {
 /** Puts a cause into words, followed by the kind of its remedy. */
 export function tell(cause: AnyCause | undefined): string | undefined {
   if (cause === undefined) return undefined;
-  const sentence = joinPhrases(ALL_RULES[cause.kind].words(cause));
+  const sentence = joinPhrases(ALL_RULES[cause.kind].describe(cause));
   return cause.remedy ? `${sentence} [${cause.remedy.kind}]` : sentence;
 }
 

@@ -1,6 +1,7 @@
 /**
- * The rules for too many messages. In a circle, nodes pass a message around
- * without end. In a storm, a node keeps repeating a message.
+ * Rules for floods: runs with far too many messages. A flood is either a
+ * circle, in which nodes forward a message to each other forever, or a storm,
+ * in which one node keeps resending a message.
  */
 import { lastItem, type NonEmpty } from "../../../util/non_empty.ts";
 import type { Circle, Flood, Storm } from "../detectors/flood.ts";
@@ -19,19 +20,23 @@ import type { Label, Mark } from "../pointers.ts";
 import { mark, MAX_EVIDENCE } from "./marks.ts";
 import type { Rule, Rules } from "./rule.ts";
 
-/** The number of later messages that are searched for copies. */
-const SEARCHED_MESSAGES = 5000;
-/** The number of earlier additions that are searched for the repeated value. */
-const SEARCHED_ADDITIONS = 10;
+/** Limits the search for later copies of the repeated message. */
+const MAX_SEARCHED_MESSAGES = 5000;
+/** Limits the search for the `add` operation that started the flood. */
+const MAX_SEARCHED_ADDITIONS = 10;
 
-const SAME_AGAIN: Label = { kind: "same-again", text: "the same again" };
+const REPEAT_LABEL: Label = { kind: "same-again", text: "the same again" };
 
-const FLOOD_DEFAULTS: Omit<Rule<Flood>, "words" | "marks" | "proves"> = {
+const FLOOD_DEFAULTS: Omit<
+  Rule<Flood>,
+  "describe" | "marks" | "holdsDespiteDelays"
+> = {
   find: findSimulatedFlood,
-  // In a flood, a message that has arrived may still wait in the node's input.
+  // During a flood, a delivered message may still be queued in the node's
+  // input, so the node only appears to ignore it.
   hides: ["value-ignored", "waiting", "silent"],
   label: "Cause",
-  code: "frequent",
+  sourceToShow: "frequent",
   blame({ messages: [{ body, sentMs }] }) {
     return { atMs: sentMs, filter: { types: [labelOf(body)], fromMs: sentMs } };
   },
@@ -41,21 +46,21 @@ const FLOOD_DEFAULTS: Omit<Rule<Flood>, "words" | "marks" | "proves"> = {
 export const FLOOD_RULES: Rules<Flood> = {
   circle: {
     ...FLOOD_DEFAULTS,
-    proves: "always",
-    words: describeCircle,
+    holdsDespiteDelays: "always",
+    describe: describeCircle,
     marks({ messages: [first, ...rest] }, subject) {
       const nextHops = rest.slice(0, MAX_EVIDENCE - 1);
-      return markRepeats([first, ...nextHops], subject, { laterCopies: 1 });
+      return markRepeats([first, ...nextHops], subject, { maxLaterCopies: 1 });
     },
   },
   storm: {
     ...FLOOD_DEFAULTS,
-    proves: "never",
+    holdsDespiteDelays: "never",
     // A storm may have nothing to do with the failure.
-    comesLast: true,
-    words: describeStorm,
+    isLastResort: true,
+    describe: describeStorm,
     marks: ({ messages: [first] }, subject) =>
-      markRepeats([first], subject, { laterCopies: 2 }),
+      markRepeats([first], subject, { maxLaterCopies: 2 }),
   },
 };
 
@@ -69,7 +74,7 @@ function describeCircle({ node, messages }: Circle): Phrase[] {
 }
 
 function describeStorm(storm: Storm): Phrase[] {
-  const { node, perRequest = 0, count = 0, messages: [first, next] } = storm;
+  const { node, perRequest = 0, count, messages: [first, next] } = storm;
   const sentences: string[] = [];
   if (perRequest > 0) {
     sentences.push(`The nodes sent ${perRequest} messages per request`);
@@ -85,23 +90,30 @@ function describeStorm(storm: Storm): Phrase[] {
 }
 
 /**
- * Marks the repeats of a round's first message, both within the round and after
- * it. Also marks the client's request that started the flood.
+ * Marks the copies of the repeated message, and the client request that started
+ * the flood.
+ *
+ * @param round One trip around a circle, or the first message of a storm. All
+ * its messages but the first are marked, followed by up to `maxLaterCopies`
+ * copies that were sent after the round.
  */
 function markRepeats(
   round: Readonly<NonEmpty<TracedMessage>>,
   subject: Subject,
-  { laterCopies }: { laterCopies: number },
+  { maxLaterCopies }: { maxLaterCopies: number },
 ): Mark[] {
   const [first, ...rest] = round;
-  const later = findLaterCopies(round, subject.table).slice(0, laterCopies);
+  const later = findLaterCopies(round, subject.table).slice(0, maxLaterCopies);
   const repeats = [...rest, ...later].flatMap((copy) =>
-    mark(copy, "evidence", { label: SAME_AGAIN })
+    mark(copy, "evidence", { label: REPEAT_LABEL })
   );
   return [...repeats, ...mark(findClientRequest(first, subject), "context")];
 }
 
-/** Returns the messages after a round that start it again. */
+/**
+ * Returns the copies of a round's first message that were sent after the round,
+ * with the same sender and receiver.
+ */
 function findLaterCopies(
   round: Readonly<NonEmpty<TracedMessage>>,
   table: MessageTable,
@@ -110,15 +122,15 @@ function findLaterCopies(
   const content = table.contentOf(round[0]);
   const start = lastItem(round).m + 1;
   return table.messages
-    .slice(start, start + SEARCHED_MESSAGES)
+    .slice(start, start + MAX_SEARCHED_MESSAGES)
     .filter((copy) =>
       linkOf(copy) === link && table.contentOf(copy) === content
     );
 }
 
 /**
- * Returns the request of a recent addition whose value a message carries to a
- * peer.
+ * Returns the client request that recently added one of the values in
+ * `message`. Returns `undefined` for messages to a key-value store.
  */
 function findClientRequest(
   message: TracedMessage,
@@ -127,7 +139,7 @@ function findClientRequest(
   if (isStore(message.dest)) return undefined;
   const addition = history
     .filter(({ f, invokedAt }) => f === "add" && invokedAt <= message.sentMs)
-    .slice(-SEARCHED_ADDITIONS)
+    .slice(-MAX_SEARCHED_ADDITIONS)
     .find(({ value }) => table.carries(message, value));
   return addition ? table.requestOf(addition) : undefined;
 }

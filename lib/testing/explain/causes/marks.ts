@@ -4,7 +4,7 @@ import type { TracedMessage } from "../messages/message.ts";
 import type { Subject } from "../messages/subject.ts";
 import type { Label, Mark, Role } from "../pointers.ts";
 
-/** The largest number of a cause's messages that are marked as evidence. */
+/** The maximum number of messages to mark as evidence for one cause. */
 export const MAX_EVIDENCE = 6;
 
 interface MarkDetails extends Pick<Mark, "alike"> {
@@ -25,7 +25,7 @@ export function mark(
   return [{ m: message.m, role, labels, ...details }];
 }
 
-/** Marks the replies to some operations. */
+/** Marks the reply that the client received for each operation. */
 export function markReplies(
   { operations, table }: Pick<Subject, "operations" | "table">,
 ): Mark[] {
@@ -34,16 +34,20 @@ export function markReplies(
   );
 }
 
-/** If a set lacks a value, marks the reply to the client that added it. */
+/**
+ * If the problem is a value missing from a set, marks the value's receipt: the
+ * reply to the client that added the value.
+ */
 export function markReceipt(subject: Subject): Mark[] {
   const addition = findMissingAddition(subject);
   return addition ? mark(subject.table.replyTo(addition), "receipt") : [];
 }
 
 /**
- * Returns the numbers of a message's request, the message itself, and its
- * reply. If it has no request or no reply, its own number takes that place: for
- * the request 4 with the reply 7, the result is `[4, 4, 7]`.
+ * Returns three indexes into the trace: the request that a message answers, the
+ * message itself, and its reply. The message's own index stands in for a
+ * missing request or reply. For example, request 4 with reply 7 yields
+ * `[4, 4, 7]`.
  */
 export function listExchange({ m, request, reply }: TracedMessage): number[] {
   return [request ?? m, m, reply ?? m];

@@ -1,6 +1,4 @@
-/**
- * The rules that state facts about operations whose reply is missing or wrong.
- */
+/** Rules that describe client operations with a missing or wrong reply. */
 import { lastItem } from "../../../util/non_empty.ts";
 import type { HistoryEntry } from "../../checkers/history.ts";
 import { collectFacts, type OperationFacts } from "../detectors/facts.ts";
@@ -31,36 +29,36 @@ import type { Label } from "../pointers.ts";
 import { mark, markReceipt, markReplies } from "./marks.ts";
 import type { Rule, RuleBlame, Rules } from "./rule.ts";
 
-const SAME_ID: Label = { kind: "same-id", text: "the same id" };
+const SAME_ID_LABEL: Label = { kind: "same-id", text: "the same id" };
 
 /**
- * The defaults for a rule that proves nothing, and points to the failed
- * operations.
+ * Defaults for rules that report an observation rather than a proven cause.
+ * Such rules point the user to the failed operations.
  */
-export const FACT_DEFAULTS: Omit<Rule, "find" | "words"> = {
+export const FACT_DEFAULTS: Omit<Rule, "find" | "describe"> = {
   hides: [],
   label: "Seen",
-  code: "unused",
-  proves: "never",
+  sourceToShow: "unused",
+  holdsDespiteDelays: "never",
   marks: (_, subject) => [...markReplies(subject), ...markReceipt(subject)],
   blame: (_, subject) => blameOperations(subject),
 };
 
-/**
- * The rules for missing replies, and for wrong ones whose cause may be unknown.
- */
+/** Rules for missing replies, and for wrong replies with no known cause. */
 export const OPERATION_RULES: Rules<OwnSum | MissingReply | OperationFacts> = {
   "no-messages": {
     ...FACT_DEFAULTS,
     find: findOwnSum,
-    proves: "after-recovery",
-    words: ({ node }) => [`${node} returned only the sum of its own additions`],
+    holdsDespiteDelays: "after-recovery",
+    describe: (
+      { node },
+    ) => [`${node} returned only the sum of its own additions`],
   },
   "undelivered": {
     ...FACT_DEFAULTS,
     find: explainMissingReply,
     label: "Cause",
-    words({ messages }) {
+    describe({ messages }) {
       const lost = lastItem(messages);
       const sent = `${lost.src} sent ${formatType(lost)} to ${lost.dest}`;
       return say`${sent}, but ${describeLoss(lost)}`;
@@ -70,8 +68,8 @@ export const OPERATION_RULES: Rules<OwnSum | MissingReply | OperationFacts> = {
   "waiting": {
     ...FACT_DEFAULTS,
     find: explainMissingReply,
-    code: "stuck",
-    words({ node, atMs, messages: [request, rpc, reply] }) {
+    sourceToShow: "stuck",
+    describe({ node, atMs, messages: [request, rpc, reply] }) {
       const outcome = describeRpcOutcome(rpc, reply);
       return [
         ...say`${node} got ${formatType(request)} at ${at(atMs)}`,
@@ -84,8 +82,8 @@ export const OPERATION_RULES: Rules<OwnSum | MissingReply | OperationFacts> = {
   "silent": {
     ...FACT_DEFAULTS,
     find: explainMissingReply,
-    code: "stuck",
-    words({ node, atMs, messages: [request], crash }) {
+    sourceToShow: "stuck",
+    describe({ node, atMs, messages: [request], crash }) {
       const phrases = say`${node} got ${formatType(request)} at ${at(atMs)}`;
       phrases.push(", and sent nothing afterwards");
       if (crash) phrases.push(...say`. It crashed at ${at(crash.fromMs)}`);
@@ -95,24 +93,26 @@ export const OPERATION_RULES: Rules<OwnSum | MissingReply | OperationFacts> = {
   "conflict": {
     ...FACT_DEFAULTS,
     find: collectFacts,
-    words: describeConflict,
+    describe: describeConflict,
     drawsOperations: true,
   },
   "same-id": {
     ...FACT_DEFAULTS,
     find: collectFacts,
-    words: describeDuplicateId,
+    describe: describeDuplicateId,
     marks: ({ messages }, subject) => [
       ...markReplies(subject),
-      ...messages.flatMap((reply) => mark(reply, "reply", { label: SAME_ID })),
+      ...messages.flatMap((reply) =>
+        mark(reply, "reply", { label: SAME_ID_LABEL })
+      ),
     ],
   },
   "operations": {
     ...FACT_DEFAULTS,
     find: collectFacts,
     label: undefined,
-    code: "stuck",
-    words: describeStartTimes,
+    sourceToShow: "stuck",
+    describe: describeStartTimes,
   },
 };
 
@@ -132,7 +132,9 @@ function blameOperations(subject: Subject): RuleBlame {
   return { symptom: { kind: hasReply ? "messages" : "silence" } };
 }
 
-/** Continues a sentence about an RPC of a node that left its client waiting. */
+/**
+ * Describes what happened to an RPC, in a clause such as "and got no reply".
+ */
 function describeRpcOutcome(
   rpc: TracedMessage,
   reply: TracedMessage | undefined,
@@ -143,7 +145,7 @@ function describeRpcOutcome(
   return say`and got ${answer}`;
 }
 
-/** Returns, say, "Operation 4 began at 9 ms, operation 2 began at 5 ms". */
+/** Example: "Operation 4 began at 9 ms, operation 2 began at 5 ms". */
 function describeStartTimes({ operations }: OperationFacts): Phrase[] {
   return operations.flatMap(({ index, invokedAt }, i) => [
     i === 0 ? "Operation" : ", operation",
@@ -158,15 +160,15 @@ function describeDuplicateId(
     const { node, result, completedAt } = operation;
     const origin = messages[i]?.src ?? node;
     const relay = origin === node ? "" : ` through ${node}`;
-    const got = `${clientOf(operation)} got ${formatValue(result)}`;
-    return say`${got} from ${origin}${relay} at ${at(completedAt)}`;
+    const clientResult = `${clientOf(operation)} got ${formatValue(result)}`;
+    return say`${clientResult} from ${origin}${relay} at ${at(completedAt)}`;
   });
-  // The duplicate is the first operation, but it reads better after the
-  // original.
+  // `operations` lists the duplicate before the original. Join the sentences in
+  // reverse, so that the original comes first.
   return sentences.reduce((later, earlier) => say`${earlier}. ${later}`);
 }
 
-/** Describes an operation on a register, and the one that it contradicts. */
+/** Describes a register operation and the operation that it contradicts. */
 function describeConflict({ operations }: OperationFacts): Phrase[] {
   const [failed, contradicted] = operations;
   const { node, key, invokedAt } = failed;

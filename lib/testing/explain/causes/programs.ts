@@ -24,20 +24,22 @@ import { VALUE_RULES } from "./values.ts";
 import { weighCircle, weighStorm } from "./weigh_floods.ts";
 
 /**
- * The defaults for a reply that the node printed, but that its client couldn't
- * use.
+ * Defaults for rules about a reply that the node printed but the client
+ * couldn't use.
  */
-const REPLY_DEFAULTS: Omit<Rule<ProgramCause>, "words"> = {
+const REPLY_DEFAULTS: Omit<Rule<ProgramCause>, "describe"> = {
   ...FACT_DEFAULTS,
   find: findUselessReply,
-  // The node did reply, so no other reason for the timeout counts.
+  // The node did reply, which rules out the other explanations for a timeout.
   hides: [...listKinds(RULES), "reused-id"],
   label: "Cause",
-  proves: "always",
+  holdsDespiteDelays: "always",
   marks: ({ messages: [, reply] }) => mark(reply, "reply"),
 };
 
-/** The defaults for a risk that need not have caused the failure. */
+/**
+ * Defaults for rules about risky behaviour that may not have caused a failure.
+ */
 const HINT_DEFAULTS = { ...FACT_DEFAULTS, label: "Hint" } as const;
 
 const PROGRAM_RULES: Rules<ProgramCause> = {
@@ -45,24 +47,27 @@ const PROGRAM_RULES: Rules<ProgramCause> = {
     ...FACT_DEFAULTS,
     find: findKeptCallback,
     hides: [...REPLY_DEFAULTS.hides, "late-input"],
-    words(cause) {
+    describe(cause) {
       const { node, messages: [rpc, reply], ms } = cause;
       return [
         `the RPC with the 'msg_id' ${formatValue(rpc.body.msg_id)} `,
         reply ? "was answered" : "got no reply",
-        `, and ${node} still counted ${nameCallback(cause)} `,
+        `, and ${node} still counted ${describeCallback(cause)} `,
         ...say`${at(ms)} after sending it`,
       ];
     },
     marks(cause) {
-      const label = { kind: cause.kind, text: `${nameCallback(cause)} stays` };
+      const label = {
+        kind: cause.kind,
+        text: `${describeCallback(cause)} stays`,
+      };
       return mark(cause.messages[0], "kept", { label });
     },
   },
   "wrong-id": {
     ...REPLY_DEFAULTS,
     remedy: { kind: "copy-msg-id" },
-    words({ node, messages: [request, reply] }) {
+    describe({ node, messages: [request, reply] }) {
       const { in_reply_to: id } = reply.body;
       return [
         `${node}'s reply to ${formatType(request)} has `,
@@ -76,14 +81,14 @@ const PROGRAM_RULES: Rules<ProgramCause> = {
   "wrong-address": {
     ...REPLY_DEFAULTS,
     remedy: { kind: "swap-addresses" },
-    words: ({ node, messages: [request, reply] }) => [
+    describe: ({ node, messages: [request, reply] }) => [
       `${node}'s reply to ${request.src} has `,
       `the 'src' ${reply.src} and the 'dest' ${reply.dest}`,
     ],
   },
   "no-line-break": {
     ...REPLY_DEFAULTS,
-    words({ node, text }) {
+    describe({ node, text }) {
       const start = excerpt(text, 0, MAX_BODY_LENGTH);
       return say`${node} printed no line break after ${start}`;
     },
@@ -91,18 +96,18 @@ const PROGRAM_RULES: Rules<ProgramCause> = {
   "buffered": {
     ...REPLY_DEFAULTS,
     remedy: { kind: "answer-at-once" },
-    proves: "never",
-    words({ node, messages: [request] }) {
+    holdsDespiteDelays: "never",
+    describe({ node, messages: [request] }) {
       const type = formatType(request);
       return say`${node} printed its reply to ${type} only when its input was closed`;
     },
   },
   "slow": {
     ...REPLY_DEFAULTS,
-    // Too many messages may be the reason why the reply was slow.
+    // Keep reporting floods, because a flood may be why the reply was slow.
     hides: REPLY_DEFAULTS.hides.filter((kind) => !(kind in FLOOD_RULES)),
-    proves: "never",
-    words: ({ node, ms, messages: [request] }) =>
+    holdsDespiteDelays: "never",
+    describe: ({ node, ms, messages: [request] }) =>
       say`${node} replied to ${formatType(request)} only after ${at(ms)}`,
     blame: () => ({}),
   },
@@ -112,10 +117,10 @@ const PROGRAM_RULES: Rules<ProgramCause> = {
       const hasFailed = subject.problem.kind !== undefined;
       return hasFailed ? findLateInput(subject) : undefined;
     },
-    // A node that doesn't read its peers' messages also returns only its own
-    // sum.
+    // Unread messages from peers also explain why a counter node returns only
+    // the sum of its own additions.
     hides: ["no-messages"],
-    words: ({ node, atMs, ms, messages: [request] }) => [
+    describe: ({ node, atMs, ms, messages: [request] }) => [
       `${node} acted on a line only when the next one came: `,
       ...say`it got ${formatType(request)} at ${at(atMs)}, `,
       ...say`and replied ${at(ms)} later, right after its next input`,
@@ -128,21 +133,21 @@ const PROGRAM_RULES: Rules<ProgramCause> = {
     remedy: { kind: "add-type" },
     find: findMissingType,
     label: "Cause",
-    words: ({ node, messages: [untyped] }) =>
+    describe: ({ node, messages: [untyped] }) =>
       say`${untyped.src} sent ${node} a message without 'type'`,
   },
   "rounded-id": {
     ...HINT_DEFAULTS,
     find: findRoundedId,
     pitfall: "rounding",
-    words: () =>
+    describe: () =>
       say`The ids above ${Number.MAX_SAFE_INTEGER} have only the digits of a float, so they seem to be rounded`,
   },
   "unsynced-read": {
     ...HINT_DEFAULTS,
     remedy: { kind: "sync" },
     find: findUnsyncedRead,
-    words: ({ node, messages: [read] }) => [
+    describe: ({ node, messages: [read] }) => [
       `${node}'s final read was correct, but it only read `,
       `${formatValue(read.body["key"])}, which another node had written`,
     ],
@@ -151,7 +156,7 @@ const PROGRAM_RULES: Rules<ProgramCause> = {
     ...HINT_DEFAULTS,
     remedy: { kind: "new-msg-id" },
     find: findReusedId,
-    words: ({ node, messages: [request] }) => [
+    describe: ({ node, messages: [request] }) => [
       `${node} gave different requests to ${request.dest} `,
       `the same 'msg_id', ${request.body.msg_id}`,
     ],
@@ -168,6 +173,6 @@ export const ALL_RULES: Readonly<Record<AnyCause["kind"], Rule>> = {
   ...OPERATION_RULES,
 };
 
-function nameCallback({ isCertain }: { isCertain: boolean }): string {
+function describeCallback({ isCertain }: { isCertain: boolean }): string {
   return isCertain ? "its callback" : "its callback, or an earlier one,";
 }

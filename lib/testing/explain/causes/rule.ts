@@ -8,55 +8,58 @@ import type { Phrase } from "../phrases.ts";
 import type { Blame, Conditions, Mark } from "../pointers.ts";
 
 /**
- * Everything that Gyre knows about one kind of cause.
+ * Defines how to detect and report one kind of cause.
  *
- * @typeParam C The causes of this kind.
- * @typeParam Found The results of its detector, which may include other kinds.
+ * @typeParam C The type of cause that the rule handles.
+ * @typeParam Found The type that `find` returns. It is wider than `C` if the
+ * detector also finds other kinds of causes.
  */
 export interface Rule<C = AnyCause, Found = C> {
   /**
-   * The detector. If several rules share the same function, it runs only once.
+   * Searches a run for the cause. A detector function that several rules share
+   * is called only once.
    */
   find(subject: Subject): Found | Found[] | undefined;
   /**
-   * The kinds of causes that a report omits if this cause is found, because
-   * they may be mere effects of it.
+   * The kinds of causes to omit from the report when this cause is found,
+   * because they may only be its symptoms.
    */
   hides: readonly AnyCause["kind"][];
   /**
-   * The word before the description in a report. A "Cause" is proven, "Seen"
-   * states a fact, and a "Hint" need not concern the problem. Without a label,
-   * the report shows only the evidence.
+   * The prefix of the description in a report. "Cause" introduces a proven
+   * cause, "Seen" an observation, and "Hint" a risk that may be unrelated to
+   * the failure. Without a label, the report shows only the evidence.
    */
   label: "Cause" | "Seen" | "Hint" | undefined;
   /**
-   * Judges whether the cause concerns the failure. Returns `undefined` to drop
-   * it.
+   * Assesses whether the cause is relevant to the failure. The result replaces
+   * the cause in the report, and may, for example, be flagged as unrelated or
+   * lack the remedy. Returning `undefined` drops the cause.
    */
   weigh?(
     cause: C,
     subject: Subject,
     options: WeighOptions,
   ): AnyCause | undefined;
-  /** Set if this is the main cause only when there is no other. */
-  comesLast?: true;
+  /** If set, any other relevant cause is preferred as the main cause. */
+  isLastResort?: true;
   /**
-   * By default, a report blames a node's uncaught error rather than a cause.
-   * With "always", it blames this cause instead. With "elsewhere", it does so
-   * only if the cause blames another node than the one with the error.
+   * By default, a node's uncaught error takes precedence when a report assigns
+   * blame. With "always", this cause takes precedence instead. With
+   * "elsewhere", it does so only if the blamed node is not the node that threw.
    */
   outranksError?: "always" | "elsewhere";
-  /** A pitfall of programming languages for which the report adds advice. */
+  /** Selects language-specific advice to add to the report. */
   pitfall?: "rounding";
   /** Set if a report draws the cause's operations on a time axis. */
   drawsOperations?: true;
   /**
-   * The fix for all causes of this kind. If it depends on the run, `find`
-   * supplies it.
+   * The fix for every cause of this kind. Omit it if the fix depends on the
+   * run, and have `find` set the cause's `remedy` instead.
    */
   remedy?: Remedy;
   /** Describes the cause in one sentence, without a full stop. */
-  words(cause: C): Phrase[];
+  describe(cause: C): Phrase[];
   /**
    * Returns the messages to highlight, the most important first. The cause's
    * other messages are marked as plain evidence.
@@ -65,18 +68,20 @@ export interface Rule<C = AnyCause, Found = C> {
   /** Returns the place at which to start debugging. */
   blame(cause: C, subject: Subject): RuleBlame;
   /**
-   * The user's source code that a report shows:
+   * Selects the parts of the user's source code that a report shows:
    * - "senders": the lines that sent the marked messages.
-   * - "unused": those lines, and the code that never ran.
-   * - "stuck": all that, and the place at which a silent node is stuck.
+   * - "unused": like "senders", plus the code that never ran.
+   * - "stuck": like "unused", plus the line where an unresponsive node is
+   *   stuck.
    * - "frequent": the lines that sent the most messages.
    */
-  code: "senders" | "unused" | "stuck" | "frequent";
+  sourceToShow: "senders" | "unused" | "stuck" | "frequent";
   /**
-   * Whether the cause proves a bug even if a busy machine delayed the nodes.
-   * "after-recovery" means that it does if they had time to catch up.
+   * Whether the cause still proves a bug when an overloaded machine has delayed
+   * the nodes. With "after-recovery", it proves a bug only if the nodes had
+   * time to catch up.
    */
-  proves: "always" | "after-recovery" | "never";
+  holdsDespiteDelays: "always" | "after-recovery" | "never";
 }
 
 /** A rule for each kind in a union of causes. */
@@ -103,7 +108,9 @@ export interface WeighOptions {
   isRatioMeaningful: boolean;
 }
 
-/** Overrides for the default blame, which has the cause's own node and time. */
+/**
+ * Overrides for the default blame, which points to the cause's node and time.
+ */
 export interface RuleBlame extends Partial<Blame> {
   /**
    * The filter for `gyre show`. By default, it selects the failed operations.

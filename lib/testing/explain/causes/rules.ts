@@ -1,6 +1,6 @@
 /**
- * The rules for the causes that simulations can have, and the search that
- * applies rules.
+ * Collects the rules that apply to simulations, and uses rules to find and
+ * describe the causes of a failure.
  */
 import type { AnyCause, Cause } from "../detectors/cause.ts";
 import type { Subject } from "../messages/subject.ts";
@@ -20,8 +20,9 @@ export const RULES: Readonly<Record<Cause["kind"], Rule<Cause>>> = {
 };
 
 /**
- * Returns the causes of a problem that are worth reporting, in the order of
- * their rules.
+ * Runs the rules' detectors and returns the causes in rule order, except for
+ * causes that another cause hides. If a rule has a `remedy`, it is attached to
+ * that rule's causes.
  */
 export function findCauses<C extends AnyCause>(
   rules: Readonly<Record<C["kind"], Rule<C>>>,
@@ -79,5 +80,5 @@ export function describeCause(cause: Cause): string {
  * that a web page can turn its times and messages into links.
  */
 export function describeCauseInPhrases(cause: Cause): Phrase[] {
-  return RULES[cause.kind].words(cause);
+  return RULES[cause.kind].describe(cause);
 }

@@ -1,4 +1,4 @@
-/** The rules for the causes that lie in a node's use of a key-value store. */
+/** Rules for bugs in the way a node uses a key-value store. */
 import { canonical } from "../../../util/canonical.ts";
 import { findStoreMisuses } from "../detectors/stores/find_misuses.ts";
 import type { Overwrite, StoreMisuse } from "../detectors/stores/misuse.ts";
@@ -16,12 +16,12 @@ import { listExchange, mark, markReplies } from "./marks.ts";
 import { listKinds, type Rule, type RuleBlame, type Rules } from "./rule.ts";
 import { VALUE_RULES } from "./values.ts";
 
-const STORE_DEFAULTS: Omit<Rule<StoreMisuse>, "words" | "marks"> = {
+const STORE_DEFAULTS: Omit<Rule<StoreMisuse>, "describe" | "marks"> = {
   find: findStoreMisuses,
   hides: [...listKinds(VALUE_RULES), "no-messages"],
   label: "Cause",
-  code: "unused",
-  proves: "always",
+  sourceToShow: "unused",
+  holdsDespiteDelays: "always",
   outranksError: "always",
   blame: blameKey,
 };
@@ -33,7 +33,7 @@ const STORE_DEFAULTS: Omit<Rule<StoreMisuse>, "words" | "marks"> = {
 export const STORE_RULES: Rules<StoreMisuse> = {
   "overwrite": {
     ...STORE_DEFAULTS,
-    words: describeOverwrite,
+    describe: describeOverwrite,
     marks(cause, subject) {
       const replaced = formatValue(cause.latest.value, MAX_WORD_LENGTH);
       const text = `overwrites ${replaced}`;
@@ -44,7 +44,7 @@ export const STORE_RULES: Rules<StoreMisuse> = {
   },
   "ignored-conflict": {
     ...STORE_DEFAULTS,
-    words(cause) {
+    describe(cause) {
       const { node, messages: [, reply] } = cause;
       const { key, time } = describeAccess(cause);
       const error = describeError(reply);
@@ -57,7 +57,7 @@ export const STORE_RULES: Rules<StoreMisuse> = {
   },
   "null-stored": {
     ...STORE_DEFAULTS,
-    words(cause) {
+    describe(cause) {
       const { key, time } = describeAccess(cause);
       return say`${cause.node} stored no number in ${key} at ${time}`;
     },
@@ -65,15 +65,15 @@ export const STORE_RULES: Rules<StoreMisuse> = {
   },
   "stale-read": {
     ...STORE_DEFAULTS,
-    code: "senders",
-    words(cause) {
-      const { read, key, time, newest } = describeAccess(cause);
+    sourceToShow: "senders",
+    describe(cause) {
+      const { read, key, time, latestValue } = describeAccess(cause);
       const { writer } = cause.latest;
-      return say`${read} from ${key} at ${time}, although ${writer} had stored ${newest}`;
+      return say`${read} from ${key} at ${time}, although ${writer} had stored ${latestValue}`;
     },
     marks(cause, subject) {
-      const newest = formatValue(cause.latest.value, MAX_WORD_LENGTH);
-      const text = `stale: the value was ${newest}`;
+      const latestValue = formatValue(cause.latest.value, MAX_WORD_LENGTH);
+      const text = `stale: the value was ${latestValue}`;
       return markAccess(cause, subject, { reply: { kind: cause.kind, text } });
     },
   },
@@ -87,8 +87,8 @@ interface AccessPhrases {
   key: Phrase;
   /** The time of the faulty access. */
   time: Phrase;
-  /** The value that the key really had at that time. */
-  newest: Phrase;
+  /** The key's actual value at the time of the faulty access. */
+  latestValue: Phrase;
 }
 
 function describeAccess(
@@ -98,7 +98,7 @@ function describeAccess(
     read: `${node} read ${seen === undefined ? "no value" : formatValue(seen)}`,
     key: `key ${formatValue(request.body["key"])} of ${request.dest}`,
     time: at(atMs),
-    newest: formatValue(latest?.value),
+    latestValue: formatValue(latest?.value),
   };
 }
 
@@ -109,12 +109,12 @@ function describeAccess(
 function describeOverwrite(cause: Overwrite): Phrase[] {
   const { node, seen, latest, crash } = cause;
   const [{ body }, _replacedWrite, readReply] = cause.messages;
-  const { read, key, time, newest } = describeAccess(cause);
+  const { read, key, time, latestValue } = describeAccess(cause);
   const racesWithItself = latest.writer === node && !crash;
   const writer = racesWithItself ? "another of its requests" : latest.writer;
   const value = formatValue(body.type === "cas" ? body["to"] : body["value"]);
   const bothWrites =
-    say`stored ${newest} in ${key}. At ${time}, ${node} overwrote that with ${value}`;
+    say`stored ${latestValue} in ${key}. At ${time}, ${node} overwrote that with ${value}`;
   const isBlindWrite = seen === undefined && readReply === undefined;
   if (isBlindWrite) {
     const when = crash ? " after its crash" : "";
@@ -126,8 +126,8 @@ function describeOverwrite(cause: Overwrite): Phrase[] {
 }
 
 /**
- * Whether the store answered the node's read after it had confirmed the other
- * write.
+ * Whether the store answered the node's read after acknowledging the write that
+ * the node went on to overwrite.
  */
 function wasReadStale({ messages }: Overwrite): boolean {
   const [, replacedWrite, readReply] = messages;

@@ -1,6 +1,6 @@
 /**
- * The rules for a value that a client added to a set, and that a node's read
- * lacks.
+ * Rules for a value that a client added to a set, but that is missing from a
+ * later read.
  */
 import { listed } from "../../../util/listed.ts";
 import { lastItem, type NonEmpty } from "../../../util/non_empty.ts";
@@ -19,7 +19,7 @@ import { mark, markReceipt, markReplies } from "./marks.ts";
 import type { RuleBlame, Rules } from "./rule.ts";
 
 /**
- * If a value reached more nodes than this, a sentence gives only their number.
+ * A description lists up to this many nodes by name, and otherwise counts them.
  */
 const MAX_NAMED_NODES = 4;
 
@@ -27,16 +27,19 @@ const VALUE_DEFAULTS = {
   find: explainMissingValue,
   hides: [],
   label: "Cause",
-  code: "unused",
+  sourceToShow: "unused",
 } as const;
 
-/** In each of these causes, `node` is the node that lacks the value. */
+/**
+ * The rule for each way in which a value can go missing. A cause's `node` is
+ * always the node that lacks the value.
+ */
 export const VALUE_RULES: Rules<MissingValue> = {
   "value-lost": {
     ...VALUE_DEFAULTS,
-    proves: "after-recovery",
+    holdsDespiteDelays: "after-recovery",
     outranksError: "elsewhere",
-    words: describeLostValue,
+    describe: describeLostValue,
     marks: (cause, subject) => [
       ...cause.messages.flatMap((message) => mark(message, "lost")),
       ...markRouteToSender(cause, subject),
@@ -45,8 +48,8 @@ export const VALUE_RULES: Rules<MissingValue> = {
   },
   "value-forgotten": {
     ...VALUE_DEFAULTS,
-    proves: "always",
-    words(cause) {
+    holdsDespiteDelays: "always",
+    describe(cause) {
       const arrival = describeArrival(cause);
       return say`${arrival}, but crashed at ${at(cause.atMs)} and forgot it`;
     },
@@ -55,8 +58,8 @@ export const VALUE_RULES: Rules<MissingValue> = {
   },
   "value-ignored": {
     ...VALUE_DEFAULTS,
-    proves: "after-recovery",
-    words(cause) {
+    holdsDespiteDelays: "after-recovery",
+    describe(cause) {
       const arrival = describeArrival(cause);
       return say`${arrival} at ${at(cause.atMs)}, but its later reply lacks it`;
     },
@@ -66,8 +69,8 @@ export const VALUE_RULES: Rules<MissingValue> = {
   "value-as-string": {
     ...VALUE_DEFAULTS,
     remedy: { kind: "keep-numbers" },
-    proves: "always",
-    words({ node, value }) {
+    holdsDespiteDelays: "always",
+    describe({ node, value }) {
       const text = formatValue(value);
       return say`${node} returned ${text} as a string, "${text}"`;
     },
@@ -76,8 +79,8 @@ export const VALUE_RULES: Rules<MissingValue> = {
   },
   "value-spreading": {
     ...VALUE_DEFAULTS,
-    proves: "never",
-    words({ node, value, atMs }) {
+    holdsDespiteDelays: "never",
+    describe({ node, value, atMs }) {
       const text = formatValue(value);
       const time = at(atMs);
       return say`${text} was still spreading when ${node} was read at ${time}`;
@@ -90,8 +93,8 @@ export const VALUE_RULES: Rules<MissingValue> = {
   },
   "value-not-sent": {
     ...VALUE_DEFAULTS,
-    proves: "after-recovery",
-    words: describeUnsentValue,
+    holdsDespiteDelays: "after-recovery",
+    describe: describeUnsentValue,
     marks: markLastHop,
     blame: blameHolder,
   },
@@ -135,8 +138,8 @@ function describeUnsentValue(cause: MissingValue): Phrase[] {
 }
 
 /**
- * Returns the nodes that the value reached, starting with the one where it was
- * added.
+ * Returns the nodes that received the value, starting with the node at which
+ * the client added it.
  */
 function listHolders(
   { messages, operations: [addition] }: MissingValue,
@@ -160,8 +163,8 @@ function markRouteToSender(
 }
 
 /**
- * Marks the message that brought the value, and the replies that lack it
- * nonetheless.
+ * Marks the message that delivered the value to the node, the route that led
+ * there, and the later replies that still lack the value.
  */
 function markArrival(cause: SentValue, subject: Subject): Mark[] {
   const { table } = subject;
@@ -176,7 +179,10 @@ function markArrival(cause: SentValue, subject: Subject): Mark[] {
   ];
 }
 
-/** Marks the last message that delivered the value anywhere. */
+/**
+ * Marks the last message that delivered the value to any node, along with its
+ * reply and the reply to the client that added the value.
+ */
 function markLastHop(cause: MissingValue, subject: Subject): Mark[] {
   const { table } = subject;
   const { messages, operations: [addition] } = cause;
@@ -211,8 +217,9 @@ function blameReceiver(cause: MissingValue): RuleBlame {
 }
 
 /**
- * Blames the only node that had the value, or one that talks to the node that
- * lacks it.
+ * Blames a node that had the value and should have forwarded it. If several
+ * nodes had the value, picks the first that ever sent a message to the node
+ * that lacks it. Falls back to the node at which the value was added.
  */
 function blameHolder(cause: MissingValue, { table }: Subject): RuleBlame {
   const { node, value, operations: [addition] } = cause;
@@ -224,14 +231,15 @@ function blameHolder(cause: MissingValue, { table }: Subject): RuleBlame {
     node: culprit ?? addition.node,
     atMs: addition.invokedAt,
     symptom: culprit ? { kind: "withheld", value, dest: node } : undefined,
-    // Any node may have held the value up, so the filter names none.
+    // Any node may have delayed the value, so don't filter by node.
     filter: createFilter(cause, []),
   };
 }
 
 /**
- * Selects the events of some nodes with the value, up to the end of the
- * evidence.
+ * Creates a `gyre show` filter for the messages that carry the value to or from
+ * `nodes`, up to the time of the cause's last evidence. An empty list of nodes
+ * matches all nodes.
  */
 function createFilter(cause: MissingValue, nodes: string[]): Conditions {
   const { value, messages, operations: [addition] } = cause;

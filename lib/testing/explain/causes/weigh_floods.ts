@@ -1,6 +1,8 @@
 /**
- * Judges whether too many messages caused a run's failure, or merely occurred
- * in the same run. A report states the latter as a fact, not as the cause.
+ * Decides whether a flood of messages caused a run's failure or only coincided
+ * with it. The result is recorded in two flags: `isUnrelated` if the flood has
+ * no link to the failed operations, and `isFact` if the report should present
+ * the flood as an observation rather than as the cause.
  */
 import type { HistoryEntry } from "../../checkers/history.ts";
 import type { AnyCause } from "../detectors/cause.ts";
@@ -13,7 +15,10 @@ import {
 } from "../messages/subject.ts";
 import type { WeighOptions } from "./rule.ts";
 
-/** Judges a message that nodes pass around without end. */
+/**
+ * Assesses a circle, in which nodes forward a message forever. Returns a copy
+ * with `isUnrelated` and `isFact` filled in.
+ */
 export function weighCircle(circle: Circle, subject: Subject): AnyCause {
   const [failed] = subject.operations;
   // A circle delays all replies, so it can explain any timeout.
@@ -24,8 +29,10 @@ export function weighCircle(circle: Circle, subject: Subject): AnyCause {
 }
 
 /**
- * Judges a message that a node keeps repeating. Returns `undefined`, which
- * drops the storm, if the number of messages per request is meaningless.
+ * Assesses a storm, in which a node keeps resending a message. Returns a copy
+ * with `isUnrelated` and `isFact` filled in, and without the remedy if the
+ * storm is only an observation. Returns `undefined` to drop the storm if the
+ * run's ratio of messages to requests is not meaningful.
  */
 export function weighStorm(
   storm: Storm,
@@ -53,7 +60,9 @@ function mayExplainFailure(repeated: TracedMessage, subject: Subject): boolean {
   return failed.unanswered !== undefined && concernsProblem(repeated, subject);
 }
 
-/** Whether a message has a key or a value of the failed operations. */
+/**
+ * Whether a message mentions a key or value that the failed operations involve.
+ */
 function concernsProblem(message: TracedMessage, subject: Subject): boolean {
   const { operations, table } = subject;
   const keyName = isStore(message.dest) ? guessKeyName(message) : undefined;
@@ -66,8 +75,8 @@ function concernsProblem(message: TracedMessage, subject: Subject): boolean {
 }
 
 /**
- * Whether an operation uses a key. An operation on several logs has their keys
- * in its value, as in `{ "7": 0 }`.
+ * Whether an operation uses the named key. An operation on several logs lists
+ * its keys in `value`, as in `{ "7": 0 }`.
  */
 function usesKey({ key, value }: HistoryEntry, name: string): boolean {
   return `${key}` === name || Object.hasOwn(value ?? {}, name);

@@ -1,4 +1,6 @@
-/** Finds the carriers of a set's value: the messages that pass it on. */
+/**
+ * Finds carriers: the messages that contain a value that was added to a set.
+ */
 import { canonical } from "../../../util/canonical.ts";
 import type { HistoryEntry } from "../../checkers/history.ts";
 import { isNumeric } from "../messages/fields.ts";
@@ -16,9 +18,9 @@ import type { MessageTable } from "../messages/table.ts";
 const SEPARATORS = /[^\w.-]+/;
 
 /**
- * Returns the request that added a value, and the messages that pass it on. An
- * acknowledgement that echoes the value tells its receiver nothing new, so it
- * counts only if the receiver has crashed before.
+ * Returns the client request that added a value, and the messages that forward
+ * the value. An acknowledgement that merely echoes the value is skipped, unless
+ * its receiver has crashed and may have forgotten the value.
  */
 export function listCarriers(
   value: unknown,
@@ -38,8 +40,9 @@ export function listCarriers(
 }
 
 /**
- * Returns the carrier from which a node learned a value before a read. That is
- * the first to arrive, unless the node crashed and then got the value again.
+ * Returns the carrier from which a node learned a value before a read. This is
+ * normally the first carrier to arrive. If the node crashed and then received
+ * the value again, it is the first carrier after that crash.
  */
 export function findArrivalBefore(
   { node, invokedAt }: HistoryEntry,
@@ -58,8 +61,8 @@ export function findArrivalBefore(
 }
 
 /**
- * Whether an added value may have been sent to a node in a form that {@linkcode
- * listCarriers} misses, such as 7 inside the string "3,7".
+ * Whether an added value may have been sent to a node in a form that
+ * {@linkcode listCarriers} misses, such as 7 inside the string "3,7".
  */
 export function mayHaveHiddenCarrier(
   addition: HistoryEntry,
@@ -71,15 +74,16 @@ export function mayHaveHiddenCarrier(
 
   return table.internal.some((message) => {
     if (message.sentMs < addition.invokedAt || isError(message)) return false;
-    // If no field is known to carry values, any data between nodes may encode
-    // them.
+    // If no field is known to carry values, any payload between nodes may
+    // contain the value in encoded form.
     if (!knowsValueFields && isBetweenNodes(message)) {
       return table.hasPayload(message);
     }
     if (message.dest !== node) return false;
     const parts = Object.values(table.payloadOf(message)).flat();
-    // The fields that carry values are searched elsewhere. If any are known, a
-    // plain number in another field equals the value only by chance.
+    // `listCarriers` already covers the fields that are known to carry values.
+    // If there are such fields, a matching number in any other field is a
+    // coincidence.
     const suspects = knowsValueFields
       ? parts.filter((part) => !isNumeric(part))
       : parts;

@@ -7,31 +7,33 @@ import type { TracedFault, TracedMessage } from "../messages/message.ts";
 
 /** The part of a run that shows a cause. */
 export interface Evidence {
-  /** The time at which it happened, in ms. */
+  /** The time at which the cause occurred, in ms. */
   atMs: number;
-  /** The node that it concerns. */
+  /** The id of the affected node. */
   node: string;
-  /** The messages that show it. Each kind of cause defines their order. */
+  /**
+   * The messages that show the cause. Each kind of cause defines their order.
+   */
   messages: readonly TracedMessage[];
-  /** The operations that it affected. */
+  /** The affected client operations. */
   operations?: readonly HistoryEntry[];
-  /** A crash that played a part. */
+  /** A node crash that contributed to the cause. */
   crash?: TracedFault | undefined;
-  /** A change that helps, if the trace shows one. */
+  /** The suggested fix, if the trace supports one. */
   remedy?: Remedy | undefined;
 }
 
 /**
- * The reason why `node`'s set lacks a `value`. The first operation added the
- * value, and the messages carry it. If the finding is about another node's
- * read, the second operation is `node`'s own read.
- * - `value-lost`: all messages to the node were lost, or came too late after a
- *   loss.
- * - `value-forgotten`: the last message arrived, and the node crashed later.
- * - `value-ignored`: the last message arrived before the node's read.
+ * The reason why `value` is missing from `node`'s set. The first operation
+ * added the value, and the messages carry it. If the checker reported a
+ * different node's read, the second operation is `node`'s own read.
+ * - `value-lost`: every message that carried the value to the node was lost, or
+ *   was a retry that came too late.
+ * - `value-forgotten`: the node received the value, but then crashed.
+ * - `value-ignored`: the node received the value, but left it out of a read.
  * - `value-as-string`: the node returned a number as a string.
- * - `value-spreading`: it was still reaching new nodes at the end.
- * - `value-not-sent`: it reached only other nodes, or none.
+ * - `value-spreading`: the value was still propagating when the run ended.
+ * - `value-not-sent`: the value was never sent to the node.
  */
 export interface ValueCause extends Evidence {
   /** The kind of cause. */
@@ -44,16 +46,13 @@ export interface ValueCause extends Evidence {
     | "value-not-sent";
   /** The missing value. */
   value: unknown;
-  /**
-   * The time at which a lost value was sent again, too late for the read, in
-   * ms.
-   */
+  /** The time in ms at which a lost value was resent, too late for the read. */
   retriedMs?: number | undefined;
 }
 
 /**
- * A wrong use of a key-value store. The first message is `node`'s request to
- * it.
+ * A misuse of a key-value store. The first message is `node`'s request to the
+ * store.
  * - `overwrite`: the request replaced the `latest` value, although the node had
  *   `seen` only another value, or none. The second message is the request that
  *   had stored the replaced value. A third, if present, is the reply to the
@@ -72,24 +71,24 @@ export interface StoreCause extends Evidence {
     | "null-stored";
   /** The value that the node had read; `undefined` if it had read none. */
   seen?: unknown;
-  /** The key's value at that time, and the node that had stored it. */
+  /** The key's actual value at the time of the request, and its writer. */
   latest?: { value: unknown; writer: string };
 }
 
 /**
- * A cause that its messages and operations describe.
+ * A cause that is not specific to a set's value or to a key-value store.
  *
  * Causes of too many messages:
- * - `circle`: nodes pass the same message around without end, or answer errors
+ * - `circle`: nodes pass the same message around forever, or answer errors
  *   with errors. The messages are one round.
  * - `storm`: a node sent the same message `count` times. The messages are its
  *   first copies, each followed by its reply. `perRequest` is missing for an
- *   endless loop of retries, and in a run without clients' requests.
+ *   endless loop of retries, and in a run without client requests.
  *
  * Causes of a missing reply. The first message is the client's request:
  * - `undelivered`: the last message, the request or its reply, was lost.
  * - `waiting`: the node never answered. The second message is an RPC that the
- *   node sent meanwhile, possibly for another request. A third, if present, is
+ *   node sent afterwards, possibly for another request. A third, if present, is
  *   the reply to that RPC.
  * - `silent`: the node sent nothing after the request.
  *
@@ -114,7 +113,7 @@ export interface PlainCause extends Evidence {
     | "operations";
   /** In a storm, the number of copies of the repeated message. */
   count?: number;
-  /** The number of messages between nodes, and with services, per request. */
+  /** The number of messages among nodes and services per client request. */
   perRequest?: number | undefined;
 }
 
@@ -128,8 +127,8 @@ export interface MisdirectedReply extends Evidence {
 }
 
 /**
- * The reply came after the client had timed out. It was "buffered" if it came
- * just when the program's input was closed.
+ * The reply came after the client had timed out. The kind is "buffered" if the
+ * reply appeared right after the program's stdin was closed.
  */
 export interface LateReply extends Evidence {
   kind: "buffered" | "slow";
@@ -147,7 +146,7 @@ export interface UnfinishedLine extends Evidence {
 
 /**
  * The node replied only when its next input arrived. The messages are the
- * request, the reply if the run has stored it, and that input.
+ * request, the reply (if it was recorded), and the next input.
  */
 export interface LateInput extends Evidence {
   kind: "late-input";
@@ -156,13 +155,14 @@ export interface LateInput extends Evidence {
 }
 
 /**
- * The node still counted the callback of an RPC when it should have removed it.
+ * The node leaked an RPC's callback: when a client asked for the number of
+ * pending callbacks, the answer included an RPC that had already ended.
  */
 export interface KeptCallback extends Evidence {
   kind: "kept-callback";
-  /** The reply is included if it was sent before the count. */
+  /** The RPC, and its reply if the reply preceded the client's query. */
   messages: readonly [rpc: TracedMessage, ...reply: TracedMessage[]];
-  /** The time from the RPC to the count. */
+  /** The time from the RPC to the client's query. */
   ms: number;
   /** False if the node may have kept an earlier RPC's callback instead. */
   isCertain: boolean;
@@ -180,7 +180,7 @@ export interface ReusedId extends Evidence {
   messages: readonly [earlier: TracedMessage, later: TracedMessage];
 }
 
-/** An id that should have been unique has the digits of a printed float. */
+/** A duplicate id appears to have been rounded to floating-point precision. */
 export interface RoundedId extends Evidence {
   kind: "rounded-id";
 }
@@ -208,27 +208,28 @@ export type ProgramCause =
 
 /** A cause in a simulation, or in a test of real programs. */
 export type AnyCause = (Cause | ProgramCause) & {
-  /** Whether its messages have nothing to do with the failed operations. */
+  /** Whether the cause's messages are unrelated to the failed operations. */
   isUnrelated?: boolean;
   /**
-   * Whether it is only an observation: the run doesn't prove that it caused the
-   * failure.
+   * Whether to report the cause as a mere observation, because the run doesn't
+   * prove that it led to the failure.
    */
   isFact?: boolean;
 };
 
 /**
- * A change that removes a cause. A cause has one only if the trace shows that
- * the node doesn't behave that way yet. Each kind states its condition. Later
- * versions may add kinds.
+ * A suggested fix for a cause. A fix is suggested only if the trace shows that
+ * the node doesn't implement it already. `kind` names the fix, and the comment
+ * on each variant describes the behaviour that calls for it. Later versions may
+ * add kinds.
  */
 export type Remedy =
   /** A value was lost, and no node ever sent a value twice to the same peer. */
   | { kind: "repeat" }
   /**
-   * `node` stopped repeating a lost value after `tries` messages of one type.
-   * If `followsOtherReply` is true, it stopped just after a reply to another
-   * message.
+   * `node` gave up resending a lost value after `tries` messages of one type.
+   * If `followsOtherReply` is true, the node gave up right after receiving a
+   * reply to a different message.
    */
   | {
     kind: "keep-repeating";
@@ -237,45 +238,43 @@ export type Remedy =
     followsOtherReply: boolean;
   }
   /**
-   * `node` was idle for `ms`, and repeated a lost value just when a client's
-   * request came.
+   * `node` was idle for `ms`, and resent a lost value only when a client
+   * request arrived.
    */
   | { kind: "repeat-on-timer"; node: string; ms: number }
-  /** `node` kept a value for `ms` before it first passed it on. */
+  /** `node` held a value for `ms` before first forwarding it. */
   | { kind: "send-sooner"; node: string; ms: number }
   /**
-   * `node` repeats a message at an interval that is shorter than its reply
-   * takes.
+   * `node` resends a message every `everyMs`, without waiting for the reply,
+   * which takes `replyMs`.
    */
   | { kind: "wait-for-reply"; node: string; everyMs: number; replyMs: number }
-  /**
-   * `node` repeats a message at a short interval, or although it is answered.
-   */
+  /** `node` resends a message too rapidly, or even after getting a reply. */
   | { kind: "repeat-less"; node: string; everyMs: number; isAnswered: boolean }
   /** Nodes forward each copy of a message that they get. */
   | { kind: "forward-once" }
   /** Two nodes answer each other's errors with errors. */
   | { kind: "ignore-replies" }
   /**
-   * A node tried in vain to pass a value on before it replied, so its client
-   * timed out.
+   * A client timed out because the node put off its reply while it tried, and
+   * failed, to forward the value.
    */
   | { kind: "reply-first" }
   /** A read returned a number as a string. */
   | { kind: "keep-numbers" }
   /**
-   * No peer's data reached a counter's node, and no node sends messages
+   * A counter node received no data from its peers, and no node sends messages
    * periodically.
    */
   | { kind: "share-counts" }
-  /** A node read a key, and then replaced another value with `write`. */
+  /** A node read a key, and then overwrote a newer value with `write`. */
   | { kind: "use-cas" }
   /** A node acknowledged an addition after its `cas` had failed. */
   | { kind: "repeat-cas" }
-  /** A node repeats a failed `cas` with the value of an old read. */
+  /** A node retries a failed `cas` without reading the key again. */
   | { kind: "read-again" }
   /**
-   * A node repeats a failed `cas` without end, and not because of an old read.
+   * A node retries a failed `cas` forever, but no outdated read explains it.
    */
   | { kind: "check-from" }
   /** A node read from seq-kv without writing a new value first. */
@@ -283,40 +282,40 @@ export type Remedy =
   /** lww-kv lost a write, or returned an old value. */
   | { kind: "use-lin-kv" }
   /**
-   * A node gave up, or retried without end, when a store answered a read with
-   * error 20.
+   * A node gave up, or retried forever, when a read failed with error 20 (key
+   * does not exist).
    */
   | { kind: "start-empty" }
   /**
-   * A node gave up, or retried without end, when a store answered a `cas` with
-   * error 20.
+   * A node gave up, or retried forever, when a `cas` failed with error 20 (key
+   * does not exist).
    */
   | { kind: "create-key" }
-  /** Two nodes made the same id, and nothing suggests rounding. */
+  /** Two nodes generated the same id, and nothing suggests rounding. */
   | { kind: "own-ids" }
   /**
    * One node returned an id twice, and all large ids look like printed floats.
    */
   | { kind: "id-as-string" }
-  /** A node gave different requests to one receiver the same `msg_id`. */
+  /** A node used one `msg_id` for different requests to the same receiver. */
   | { kind: "new-msg-id" }
   /** A reply's `in_reply_to` is missing or wrong. */
   | { kind: "copy-msg-id" }
   /**
-   * A node crashed at a peer's reply of this `type` that has no `in_reply_to`,
-   * and all its requests had a `msg_id`.
+   * A node crashed on a peer's reply of this `type`. The reply had no
+   * `in_reply_to`, although all of the node's requests had a `msg_id`.
    */
   | { kind: "add-in-reply-to"; type: string }
   /**
-   * A node crashed at a peer's reply of this `type`, and none of its requests
-   * had a `msg_id`.
+   * A node crashed on a peer's reply of this `type`, and none of the node's
+   * requests had a `msg_id`.
    */
   | { kind: "handle-reply"; type: string }
   /** A reply's `src` or `dest` is wrong. */
   | { kind: "swap-addresses" }
-  /** A node crashed at a message without a type. */
+  /** A node crashed on a message without a type. */
   | { kind: "add-type" }
-  /** A reply came only at the end of the input. */
+  /** A reply appeared only when the program's stdin was closed. */
   | { kind: "answer-at-once" }
   /** A node printed a message without a line break. */
   | { kind: "end-line" }

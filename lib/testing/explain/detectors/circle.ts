@@ -1,10 +1,13 @@
 /**
- * Finds a message that real programs forward to each other without end.
+ * Detects a circle in a test of real programs: a message that nodes forward to
+ * each other forever. A round is one trip around the circle.
  *
- * A program reads several messages at once, so the last one that it received
- * need not be the one that it forwards. This module pairs them by counting: the
- * nth copy that a node sends to a peer forwards the nth copy that it received.
- * Nodes that gossip on a timer break that count, or send long after an arrival.
+ * A program reads messages in batches, so the message that it forwards is not
+ * necessarily the last that it received. This module therefore pairs copies by
+ * position: the nth copy that a node sends to a peer is assumed to forward the
+ * nth copy that the node received. Periodic gossip doesn't fit this pattern,
+ * because nodes then send more copies than they receive, or send them long
+ * after an arrival.
  */
 import { getOrInsert } from "../../../util/get_or_insert.ts";
 import { groupBy } from "../../../util/group_by.ts";
@@ -24,31 +27,33 @@ import type { MessageTable } from "../messages/table.ts";
 import type { Circle } from "./flood.ts";
 import { findSteadyInterval } from "./intervals.ts";
 
-/** A copy counts as forwarded if it leaves within this time of an arrival. */
-const FORWARDING_MS = 10;
+/** A copy counts as forwarded if it is sent within this time of an arrival. */
+const MAX_FORWARDING_DELAY_MS = 10;
 /**
- * A circle needs this many forwarded copies, as a fast timer can keep up for a
- * while.
+ * The minimum number of forwarded copies in a circle. It is high because a fast
+ * timer can look like forwarding for a while.
  */
-const MIN_FORWARDED = 250;
-/** The minimum share of forwarded copies among all paired ones. */
+const MIN_FORWARDED_COPIES = 250;
+/** The minimum fraction of paired copies that must count as forwarded. */
 const MIN_FORWARDED_SHARE = 0.9;
 /**
- * One node must forward this many copies to the same peer. A large cluster has
- * many copies even if each node forwards only its first.
+ * Some node must forward this many copies to the same peer. The total alone is
+ * not enough, because a large cluster sends many copies even if each node
+ * forwards the message only once.
  */
 const MIN_FORWARDED_ON_LINK = 8;
 /** The largest number of nodes in a circle. */
-const MAX_NODES = 64;
+const MAX_CIRCLE_NODES = 64;
 /**
- * Only a circle of at most this many nodes is checked for timers. The timers of
- * more nodes are unlikely to fire in just the order of a circle.
+ * Only circles of up to this many nodes are checked for periodic gossip. With
+ * more nodes, timers are unlikely to fire in exactly the order of a circle.
  */
 const MAX_TIMER_NODES = 3;
-/** No timer has a shorter interval. */
-const MIN_TIMER_MS = 0.9;
+/** Intervals shorter than this are assumed not to come from a timer. */
+const MIN_TIMER_INTERVAL_MS = 0.9;
 /**
- * On average, a copy waits for a timer for at least this share of its interval.
+ * If a timer sends the copies, the mean delay between receiving and sending is
+ * at least this fraction of the timer's interval.
  */
 const MIN_TIMER_WAIT_SHARE = 0.05;
 
@@ -60,19 +65,20 @@ interface Hop {
 }
 
 /** The state of the pairing for one sender and one receiver. */
-interface Link {
+interface LinkState {
   /** The position in the sender's inbox of the next copy to forward. */
   position: number;
   /** The number of copies that the sender has forwarded to the receiver. */
-  forwarded: number;
+  forwardedCount: number;
   /** Whether the network has lost any of the copies so far. */
   hasLoss: boolean;
 }
 
 /**
- * Returns the first round of a circle.
+ * Returns a circle with its first round as evidence, or `undefined` if there is
+ * no circle.
  *
- * @param messages The messages between nodes, without replies.
+ * @param messages The messages between nodes, excluding replies.
  */
 export function findCircle(
   messages: readonly TracedMessage[],
@@ -102,7 +108,7 @@ function mayBeEndless(
   copies: NonEmpty<TracedMessage>,
   table: MessageTable,
 ): boolean {
-  if (copies.length < MIN_FORWARDED) return false;
+  if (copies.length < MIN_FORWARDED_COPIES) return false;
   // If a peer's message triggered the first copy, the content changes from hop
   // to hop, as with a hop count. Such messages die out by themselves.
   const trigger = table.at(copies[0].after);
@@ -115,8 +121,9 @@ function mayBeEndless(
 function findFirstRound(
   copies: NonEmpty<TracedMessage>,
 ): NonEmpty<TracedMessage> | undefined {
-  // Many nodes don't return a message to its sender. Try that first, so that a
-  // circle of two is reported only if nothing else fits.
+  // Many programs don't forward a message back to its sender. Try that
+  // assumption first, so that a two-node circle is reported only if nothing
+  // else fits.
   let hops = pairCopies(copies, { neverSendsBack: true });
   if (hops === "impossible") {
     hops = pairCopies(copies, { neverSendsBack: false });
@@ -129,14 +136,14 @@ function findFirstRound(
 }
 
 /**
- * Pairs sent copies with received ones, until enough of them were forwarded and
- * the last one closes a circle.
+ * Pairs each sent copy with the received copy that it forwards. Stops at the
+ * first copy that closes a circle once enough copies have been forwarded.
  *
- * With `neverSendsBack`, it assumes that a node doesn't forward a copy to the
- * peer that it came from.
+ * `neverSendsBack` assumes that nodes don't forward a copy to its sender.
  *
- * @returns The hops up to that point, or none if it never comes. "impossible"
- * means that a node sent more copies than it had received.
+ * @returns The hops up to and including the closing copy, or an empty array if
+ * no copy qualifies. Returns "impossible" if a node sent more copies than it
+ * had received.
  */
 function pairCopies(
   copies: NonEmpty<TracedMessage>,
@@ -144,14 +151,14 @@ function pairCopies(
 ): Hop[] | "impossible" {
   const hops = copies.map((message): Hop => ({ message }));
   const inboxes = sortIntoInboxes(hops);
-  const links = new Map<string, Link>();
-  let paired = 0;
-  let forwarded = 0;
+  const links = new Map<string, LinkState>();
+  let pairedCount = 0;
+  let forwardedCount = 0;
   for (const [i, hop] of hops.entries()) {
     const { src, dest, sentMs, lost } = hop.message;
     const key = linkOf(hop.message);
     const forwardsClientRequest = src === copies[0].src && !links.has(key);
-    const link = getOrInsert(links, key, createLink);
+    const link = getOrInsert(links, key, createLinkState);
     if (lost !== undefined) link.hasLoss = true;
     if (forwardsClientRequest) continue;
 
@@ -164,39 +171,44 @@ function pairCopies(
       return "impossible";
     }
     link.position++;
-    paired++;
-    if (sentMs - received.message.arrivedMs > FORWARDING_MS) continue;
+    pairedCount++;
+    if (sentMs - received.message.arrivedMs > MAX_FORWARDING_DELAY_MS) continue;
 
     hop.previous = received;
-    link.forwarded++;
-    forwarded++;
-    const isEnough = forwarded >= MIN_FORWARDED &&
-      forwarded >= MIN_FORWARDED_SHARE * paired &&
-      link.forwarded >= MIN_FORWARDED_ON_LINK;
-    if (isEnough && traceRound(hop)) return hops.slice(0, i + 1);
+    link.forwardedCount++;
+    forwardedCount++;
+    const hasEnoughEvidence = forwardedCount >= MIN_FORWARDED_COPIES &&
+      forwardedCount >= MIN_FORWARDED_SHARE * pairedCount &&
+      link.forwardedCount >= MIN_FORWARDED_ON_LINK;
+    if (hasEnoughEvidence && traceRound(hop)) return hops.slice(0, i + 1);
   }
   return [];
 }
 
-/**
- * Advances a link past a peer's copies at its current position in the inbox.
- */
-function skipCopiesFrom(peer: string, inbox: readonly Hop[], link: Link): void {
+/** Advances `link.position` past any consecutive copies from `peer`. */
+function skipCopiesFrom(
+  peer: string,
+  inbox: readonly Hop[],
+  link: LinkState,
+): void {
   while (inbox[link.position]?.message.src === peer) link.position++;
 }
 
-/** Whether a copy was lost between a message's two nodes, in any direction. */
+/**
+ * Whether a copy was lost in either direction between the message's sender and
+ * receiver.
+ */
 function followsLoss(
   message: TracedMessage,
-  links: ReadonlyMap<string, Link>,
+  links: ReadonlyMap<string, LinkState>,
 ): boolean {
   const forward = links.get(linkOf(message));
   const backward = links.get(reverseLinkOf(message));
   return forward?.hasLoss === true || backward?.hasLoss === true;
 }
 
-function createLink(): Link {
-  return { position: 0, forwarded: 0, hasLoss: false };
+function createLinkState(): LinkState {
+  return { position: 0, forwardedCount: 0, hasLoss: false };
 }
 
 /** Returns the copies that each node received, in the order of arrival. */
@@ -208,8 +220,9 @@ function sortIntoInboxes(hops: readonly Hop[]): Map<string, Hop[]> {
 }
 
 /**
- * Follows a copy back to one that its receiver sent, and returns the round from
- * there.
+ * Follows the forwarding chain backwards from `last` until it reaches a copy
+ * that the receiver of `last` sent. Returns that round in sending order, or
+ * `undefined` if the chain doesn't form a circle.
  */
 function traceRound(last: Hop): NonEmpty<TracedMessage> | undefined {
   const { src, dest } = last.message;
@@ -219,7 +232,7 @@ function traceRound(last: Hop): NonEmpty<TracedMessage> | undefined {
   const round: NonEmpty<TracedMessage> = [last.message];
   let hop = last;
   while (hop.message.src !== dest) {
-    if (!hop.previous || round.length === MAX_NODES) return undefined;
+    if (!hop.previous || round.length === MAX_CIRCLE_NODES) return undefined;
     hop = hop.previous;
     round.unshift(hop.message);
   }
@@ -237,7 +250,9 @@ function mayComeFromTimers(hops: NonEmpty<Hop>): boolean {
     .map(({ message }) => message)
     .filter((message) => linkOf(message) === lastLink);
   const intervalMs = findSteadyInterval(copiesOnLink);
-  if (intervalMs === undefined || intervalMs < MIN_TIMER_MS) return false;
+  if (intervalMs === undefined || intervalMs < MIN_TIMER_INTERVAL_MS) {
+    return false;
+  }
 
   const waitsMs: number[] = [];
   for (const { message, previous } of hops) {

@@ -14,13 +14,13 @@ import { remedyForRepeats } from "./repeats.ts";
 
 /**
  * Describes a retry loop by its most frequent failed request, and suggests a
- * fix. Returns `undefined` if the table lacks the loop's messages.
+ * fix. Returns `undefined` if the loop's messages were not recorded.
  */
 export function explainRetryLoop(
   loop: RetryLoop,
   table: MessageTable,
 ): Storm | undefined {
-  const copies = findCommonestFailure(loop, table);
+  const copies = findMostFrequentFailure(loop, table);
   if (copies === undefined) return undefined;
   const [first] = copies;
   const error = table.at(first.reply);
@@ -36,15 +36,18 @@ export function explainRetryLoop(
 }
 
 /**
- * Returns the largest group of equal requests with equal errors. Both the
- * `from` of a `cas` and the error may change during a loop.
+ * Returns the largest group of identical requests that failed with the same
+ * error code. A loop can have several groups, because both the `from` field of
+ * a `cas` and the error may change between attempts.
  */
-function findCommonestFailure(
+function findMostFrequentFailure(
   { node, pattern, tries }: RetryLoop,
   table: MessageTable,
 ): NonEmpty<TracedMessage> | undefined {
   const failed = table.internal
-    .filter((request) => request.src === node && matches(request, pattern))
+    .filter((request) =>
+      request.src === node && matchesPattern(request, pattern)
+    )
     .slice(-tries)
     .filter((request) => table.errorOf(request));
   const groups = groupBy(failed, (request) => {
@@ -55,7 +58,7 @@ function findCommonestFailure(
   return largest;
 }
 
-function matches(request: TracedMessage, pattern: string): boolean {
+function matchesPattern(request: TracedMessage, pattern: string): boolean {
   const { loose, exact } = toRetryPatterns(request);
   return pattern === loose || pattern === exact;
 }

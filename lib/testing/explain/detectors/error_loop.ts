@@ -1,19 +1,19 @@
 /**
- * Finds two nodes that answer each other's errors with errors, which never
- * ends.
+ * Detects an error loop: two nodes that keep replying to each other's errors
+ * with more errors.
  */
 import { groupBy } from "../../../util/group_by.ts";
 
 /**
- * An ordinary message can cause this many errors, because the network may
- * duplicate it.
+ * The maximum number of error replies to one ordinary (non-error) message. It
+ * exceeds 1 because the network may duplicate the message.
  */
-const ERRORS_PER_MESSAGE = 2;
+const MAX_ERRORS_PER_MESSAGE = 2;
 /**
- * In a loop, each node sends at least this many errors that no ordinary message
- * explains.
+ * To count as a loop, each node must send at least this many errors that can't
+ * be replies to ordinary messages.
  */
-const MIN_UNEXPLAINED = 5;
+const MIN_EXCESS_ERRORS = 5;
 
 interface Addressed {
   src: string;
@@ -21,9 +21,9 @@ interface Addressed {
 }
 
 /**
- * Returns the first error of such a loop, and the next one in the opposite
- * direction. It goes by their number, because errors may lack ids that link
- * them.
+ * Returns the first error of an error loop, and the next error in the opposite
+ * direction. Loops are detected by counting errors, because errors may lack the
+ * ids needed to match them to requests.
  *
  * @param messages The messages between nodes, from the start of a run.
  */
@@ -41,7 +41,7 @@ export function findErrorLoop<Message extends Addressed>(
 
     const ordinary = conversation.filter((message) => !isError(message));
     const isLoop = [first.src, first.dest].every((node) =>
-      countUnexplained(node, errors, ordinary) >= MIN_UNEXPLAINED
+      countExcessErrors(node, errors, ordinary) >= MIN_EXCESS_ERRORS
     );
     if (isLoop) return [first, answer];
   }
@@ -54,15 +54,15 @@ function toPairKey({ src, dest }: Addressed): string {
 }
 
 /**
- * Counts a node's errors beyond those that the ordinary messages to it can
- * explain.
+ * Returns how many more errors a node sent than the ordinary messages that it
+ * received can account for. The result may be negative.
  */
-function countUnexplained(
+function countExcessErrors(
   node: string,
   errors: readonly Addressed[],
   ordinary: readonly Addressed[],
 ): number {
   const sent = errors.filter(({ src }) => src === node);
   const received = ordinary.filter(({ dest }) => dest === node);
-  return sent.length - ERRORS_PER_MESSAGE * received.length;
+  return sent.length - MAX_ERRORS_PER_MESSAGE * received.length;
 }

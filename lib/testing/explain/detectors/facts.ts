@@ -1,5 +1,6 @@
 /**
- * Collects the operations of a problem, which help even if no cause is found.
+ * Collects the operations involved in a failed check, so that a report has
+ * evidence to show even if no cause is found.
  */
 import { isNonEmpty, type NonEmpty } from "../../../util/non_empty.ts";
 import type { HistoryEntry } from "../../checkers/history.ts";
@@ -10,14 +11,20 @@ import type { MessageTable } from "../messages/table.ts";
 import type { PlainCause } from "./cause.ts";
 import { isRounded } from "./rounding.ts";
 
-/** The operations of a problem, with their replies as the messages. */
+/**
+ * The operations involved in a failed check. `messages` holds their replies.
+ */
 export interface OperationFacts extends PlainCause {
   kind: "conflict" | "same-id" | "operations";
   /** The first operation shows the problem, and contradicts the others. */
   operations: Readonly<NonEmpty<HistoryEntry>>;
 }
 
-/** Returns the problem's operations, and any crash between the first two. */
+/**
+ * Returns the operations involved in the problem, and any crash of the earlier
+ * operation's node before the failed operation began. A duplicate id is also
+ * traced back to the nodes that generated it.
+ */
 export function collectFacts(subject: Subject): OperationFacts | undefined {
   const { problem, operations, table } = subject;
   if (!isNonEmpty(operations)) return undefined;
@@ -43,8 +50,9 @@ export function collectFacts(subject: Subject): OperationFacts | undefined {
 }
 
 /**
- * Points to the nodes that made a duplicate id, instead of those that relayed
- * it.
+ * Replaces the replies in `facts` with the messages in which the duplicate id
+ * originated, since the replying nodes may only have relayed the id. Suggests
+ * per-node ids if different nodes generated it and it doesn't look rounded.
  */
 function traceDuplicateId(
   facts: OperationFacts,
@@ -52,8 +60,8 @@ function traceDuplicateId(
 ): OperationFacts {
   const id = facts.operations[0].result;
   const origins = facts.messages.map((reply) => findOrigin(id, reply, table));
-  const makers = new Set(origins.map(({ src }) => src));
-  const needsOwnIds = makers.size > 1 && !isRounded(id, history);
+  const generatingNodes = new Set(origins.map(({ src }) => src));
+  const needsOwnIds = generatingNodes.size > 1 && !isRounded(id, history);
   return {
     ...facts,
     kind: "same-id",
@@ -63,7 +71,8 @@ function traceDuplicateId(
 }
 
 /**
- * Returns the reply from which a node took an id, or else the node's own reply.
+ * Returns the RPC reply that supplied the id, if the node received one just
+ * before it sent `reply` to its client. Otherwise, returns `reply` itself.
  */
 function findOrigin(
   id: unknown,

@@ -1,23 +1,25 @@
-/** The two causes of too many messages. */
+/** Types for floods: runs in which the nodes send far too many messages. */
 import type { NonEmpty } from "../../../util/non_empty.ts";
 import type { TracedMessage } from "../messages/message.ts";
 import type { PlainCause } from "./cause.ts";
 
-/** Nodes pass a message around without end. */
+/** Nodes forward a message to each other forever. */
 export interface Circle extends PlainCause {
   kind: "circle";
-  /** One round, which starts and ends at `node`. */
+  /** One trip around the circle, starting and ending at `node`. */
   messages: Readonly<NonEmpty<TracedMessage>>;
 }
 
 /** A node sends the same message again and again. */
 export interface Storm extends PlainCause {
   kind: "storm";
+  /** The number of times that the node sent the message. */
+  count: number;
   /**
    * The first copies of the message, each followed by its reply if it has one.
    */
   messages: Readonly<NonEmpty<TracedMessage>>;
 }
 
-/** A cause of too many messages. */
+/** An explanation for excessive traffic. */
 export type Flood = Circle | Storm;

@@ -1,18 +1,20 @@
-/** Measures the rhythm in which a node sends messages. */
+/**
+ * Measures message timing, to tell periodic messages from reactions to input.
+ */
 import type { TracedMessage } from "../messages/message.ts";
 
 /**
- * A message that leaves within this time of an input is attributed to it, not
- * to a timer.
+ * A message sent within this time of an input is considered a reaction to that
+ * input rather than to a timer.
  */
-const IMMEDIATE_MS = 20;
+const MAX_REACTION_DELAY_MS = 20;
 /**
- * Gaps are steady if their interquartile range is below this share of their
- * median.
+ * The gaps between messages count as steady if their interquartile range is
+ * below this fraction of their median.
  */
 const MAX_JITTER = 0.25;
 
-/** Returns the times between the sending of consecutive messages, in ms. */
+/** Returns the gaps between the send times of consecutive messages, in ms. */
 export function measureGaps(messages: readonly TracedMessage[]): number[] {
   const gapsMs: number[] = [];
   let previousMs: number | undefined;
@@ -23,20 +25,23 @@ export function measureGaps(messages: readonly TracedMessage[]): number[] {
   return gapsMs;
 }
 
-/**
- * Returns the quartiles of some numbers. Without any numbers, all three are 0.
- */
+/** Returns the quartiles of `numbers`. All three are 0 for an empty array. */
 export function computeQuartiles(
   numbers: readonly number[],
 ): { lower: number; median: number; upper: number } {
   const sorted = numbers.toSorted((a, b) => a - b);
-  const at = (share: number) => sorted[Math.floor(sorted.length * share)] ?? 0;
-  return { lower: at(0.25), median: at(0.5), upper: at(0.75) };
+  const quantile = (fraction: number) =>
+    sorted[Math.floor(sorted.length * fraction)] ?? 0;
+  return {
+    lower: quantile(0.25),
+    median: quantile(0.5),
+    upper: quantile(0.75),
+  };
 }
 
 /**
- * Returns the median time between messages in ms, if it is as steady as a
- * timer.
+ * Returns the median gap between messages in ms, or `undefined` if the gaps are
+ * too irregular to come from a timer.
  */
 export function findSteadyInterval(
   messages: readonly TracedMessage[],
@@ -51,5 +56,5 @@ export function isSentRightAfter(
   input: TracedMessage,
 ): boolean {
   return input.dest === src && input.arrivedMs <= sentMs &&
-    sentMs < input.arrivedMs + IMMEDIATE_MS;
+    sentMs < input.arrivedMs + MAX_REACTION_DELAY_MS;
 }

@@ -6,7 +6,10 @@
 import type { Subject } from "../messages/subject.ts";
 import type { KeptCallback } from "./cause.ts";
 
-/** Returns the last of the RPCs whose callback the node may have kept. */
+/**
+ * Returns the evidence for a leaked callback. If the checker suspects several
+ * RPCs, reports the last of them and sets `isCertain` to false.
+ */
 export function findKeptCallback(
   { problem, operations, table }: Subject,
 ): KeptCallback | undefined {

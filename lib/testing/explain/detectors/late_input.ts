@@ -1,7 +1,7 @@
 /**
- * Finds a node that acted on a request only when its next input came. That
+ * Detects a node that handled a request only when its next input arrived. This
  * happens if a program reads two lines into a buffer, handles the first, and
- * then waits for the pipe again.
+ * then blocks on stdin although the second line is still buffered.
  */
 import {
   hasArrived,
@@ -13,15 +13,14 @@ import type { MessageTable } from "../messages/table.ts";
 import { REACTION_MS } from "../messages/timing.ts";
 import type { LateInput } from "./cause.ts";
 
-/** The node must have been idle for at least this long. */
-const MIN_IDLE_MS = 1000;
 /**
- * The number of late replies that are examined. Each takes a pass over the
- * trace.
+ * A reply counts as late if the node was idle for this long before sending it.
  */
-const MAX_EXAMINED = 20;
+const MIN_IDLE_MS = 1000;
+/** Limits the search, because each late reply costs a pass over the trace. */
+const MAX_EXAMINED_REPLIES = 20;
 
-/** A client's request that succeeded. */
+/** A client request and its successful reply. */
 interface Exchange {
   request: TracedMessage;
   reply: TracedMessage;
@@ -30,26 +29,27 @@ interface Exchange {
 }
 
 /**
- * Returns the first such request. A timer can also fire just when an input
- * arrives, so other requests of the same type must have been answered quickly,
- * and the node must have had no other reason to wait.
+ * Finds the first request that was answered only when the next input arrived.
+ * Such timing could be a coincidence, so another request of the same type must
+ * have been answered quickly, and the node must have had no reason to wait.
  */
 export function findLateInput(
   { table, isTruncated }: Subject,
 ): LateInput | undefined {
   if (isTruncated) return undefined;
-  const late: Exchange[] = [];
-  const quickTypes = new Set<string>();
+  const lateExchanges: Exchange[] = [];
+  const quicklyAnsweredTypes = new Set<string>();
   for (const exchange of listExchanges(table)) {
-    if (exchange.delayMs >= MIN_IDLE_MS) late.push(exchange);
-    else quickTypes.add(exchange.request.body.type);
+    if (exchange.delayMs >= MIN_IDLE_MS) lateExchanges.push(exchange);
+    else quicklyAnsweredTypes.add(exchange.request.body.type);
   }
 
-  for (const { request, reply, delayMs } of late.slice(0, MAX_EXAMINED)) {
-    if (!quickTypes.has(request.body.type)) continue;
+  const candidates = lateExchanges.slice(0, MAX_EXAMINED_REPLIES);
+  for (const { request, reply, delayMs } of candidates) {
+    if (!quicklyAnsweredTypes.has(request.body.type)) continue;
     const trigger = findTrigger(reply, table);
     if (!trigger || hadReasonToWait(trigger, reply, table)) continue;
-    const mayBeBuffered = arrivedRightBehindAnother(request, table);
+    const mayBeBuffered = arrivedWithPreviousInput(request, table);
     return {
       kind: "late-input",
       node: request.dest,
@@ -75,7 +75,7 @@ function listExchanges(table: MessageTable): Exchange[] {
 }
 
 /**
- * Returns the client's request that reached a node just before it sent a reply.
+ * Returns the client request that reached the node just before it sent `reply`.
  */
 function findTrigger(
   reply: TracedMessage,
@@ -89,8 +89,9 @@ function findTrigger(
 }
 
 /**
- * Whether the node was active before the trigger, waited for an RPC, or
- * suffered a fault.
+ * Whether something else can explain the late reply: the node was active
+ * shortly before `trigger` arrived, had an RPC in flight, or was affected by an
+ * injected fault.
  */
 function hadReasonToWait(
   trigger: TracedMessage,
@@ -122,7 +123,7 @@ function isUnanswered(message: TracedMessage, table: MessageTable): boolean {
 /**
  * Whether the node may have read a request together with the line before it.
  */
-function arrivedRightBehindAnother(
+function arrivedWithPreviousInput(
   request: TracedMessage,
   table: MessageTable,
 ): boolean {

@@ -11,8 +11,10 @@ import type { MessageTable } from "../messages/table.ts";
 import { REACTION_MS } from "../messages/timing.ts";
 import type { PlainCause } from "./cause.ts";
 
-/** A handler is stuck in retries once its RPCs have got this many errors. */
-const MAX_ERRORS = 10;
+/**
+ * After this many failed RPCs, a handler is considered stuck in a retry loop.
+ */
+const MAX_FAILED_RPCS = 10;
 
 /** A request, followed by its reply if it has one. */
 type Exchange = NonEmpty<TracedMessage>;
@@ -38,7 +40,10 @@ interface Silent extends PlainCause {
 /** A reason why a client got no reply. */
 export type MissingReply = Undelivered | Waiting | Silent;
 
-/** Returns the client's request, if the problem is that it got no reply. */
+/**
+ * Returns the client request that timed out, or `undefined` if the problem is
+ * not a missing reply.
+ */
 export function findUnansweredRequest(
   { problem, operations, history, table }: Subject,
 ): TracedMessage | undefined {
@@ -72,7 +77,7 @@ export function explainMissingReply(
   }
   if (reply || isTruncated || !hasArrived(request)) return undefined;
 
-  const lastRpc = followRpcs(request, table);
+  const lastRpc = findLastRpc(request, table);
   if (lastRpc) {
     return { ...evidence, kind: "waiting", messages: [request, ...lastRpc] };
   }
@@ -85,13 +90,15 @@ export function explainMissingReply(
 }
 
 /**
- * Follows the chain of RPCs that a request set off: the node sent each of them
- * right after the request, or right after the reply to an earlier one. The
- * chain ends early at an RPC without a reply, or after too many errors. Returns
- * its last RPC. Only timing links the chain, so that RPC may belong to another
- * request.
+ * Returns the last RPC in the chain that a request triggered. An RPC belongs to
+ * the chain if the node sent it right after receiving the request, or the reply
+ * to an earlier RPC in the chain. The search stops early at an unanswered RPC,
+ * or after too many errors.
+ *
+ * The chain is inferred from timing alone, so the result may actually belong to
+ * a different request.
  */
-function followRpcs(
+function findLastRpc(
   request: TracedMessage,
   table: MessageTable,
 ): Exchange | undefined {
@@ -107,7 +114,7 @@ function followRpcs(
     if (reply === undefined) return [rpc];
     last = [rpc, reply];
     if (isError(reply)) errorCount++;
-    if (!hasArrived(reply) || errorCount === MAX_ERRORS) break;
+    if (!hasArrived(reply) || errorCount === MAX_FAILED_RPCS) break;
     inputs.add(reply);
   }
   return last;

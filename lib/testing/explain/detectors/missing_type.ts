@@ -4,20 +4,20 @@ import type { Subject } from "../messages/subject.ts";
 import type { MissingType } from "./cause.ts";
 
 /** Matches errors such as `KeyError: 'type'` and `No handler for …`. */
-const TYPE_COMPLAINT = /["'`]type["'`]|no handler/i;
+const MISSING_TYPE_ERROR = /["'`]type["'`]|no handler/i;
 /**
  * Matches a quoted message that does have a type, such as `{"type":"read"}`.
  */
 const MESSAGE_WITH_TYPE = /"type":\s*"\w/;
 
 /**
- * Explains the first crash, if its error is about a type that the last message
- * lacked.
+ * Explains the run's first crash if the error output complains about a message
+ * type, and the last message that the node received from a peer had no `type`.
  */
 export function findMissingType({ table }: Subject): MissingType | undefined {
   const exit = table.pipeEvents.find(({ e }) => e === "exit");
   if (exit?.text === undefined) return undefined;
-  if (!TYPE_COMPLAINT.test(exit.text)) return undefined;
+  if (!MISSING_TYPE_ERROR.test(exit.text)) return undefined;
   if (MESSAGE_WITH_TYPE.test(exit.text)) return undefined;
 
   const lastInput = table.internal.findLast((message) =>

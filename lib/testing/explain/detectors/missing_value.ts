@@ -1,6 +1,6 @@
 /**
- * Explains why a node's set lacks a value, by following it from the client that
- * added it.
+ * Explains why a value is missing from a node's set, by tracing the value from
+ * the client that added it.
  *
  * A carrier is a message that contains the value. A final read is made at the
  * end of a run, after the nodes have had time to catch up.
@@ -23,23 +23,27 @@ import {
   mayHaveHiddenCarrier,
 } from "./carriers.ts";
 import type { ValueCause } from "./cause.ts";
-import { remedyForDelay, remedyForLoss, STOPPED_MS } from "./value_remedies.ts";
+import {
+  MAX_RETRY_WAIT_MS,
+  remedyForDelay,
+  remedyForLoss,
+} from "./value_remedies.ts";
 
 /**
- * A value is still spreading if it reaches a new node more than this long after
- * its addition, and less than this long before the read.
+ * A value counts as still spreading if it was last sent to a new node within
+ * this window before the read, but not within this window after it was added.
  */
-const SPREADING_MS = 5000;
+const SPREADING_WINDOW_MS = 5000;
 
 interface ValueEvidence extends Omit<ValueCause, "kind" | "messages"> {
   /**
-   * The operation that added the value. If the checker complained about another
-   * node's read, the read of `node` follows.
+   * The operation that added the value. If the checker reported a different
+   * node's read, the second element is `node`'s own read.
    */
   operations: readonly [addition: HistoryEntry, ...read: HistoryEntry[]];
 }
 
-/** The value was sent to the node, in these messages. */
+/** The value was sent to the node. `messages` holds the relevant carriers. */
 export interface SentValue extends ValueEvidence {
   kind: "value-lost" | "value-forgotten" | "value-ignored";
   messages: Readonly<NonEmpty<TracedMessage>>;
@@ -54,8 +58,8 @@ interface StuckValue extends ValueEvidence {
 }
 
 /**
- * The node returned the value as a string. The message is its reply, if the
- * trace has it.
+ * The node returned the value as a string. `messages` holds the node's reply,
+ * if the reply was recorded.
  */
 interface ValueAsString extends ValueEvidence {
   kind: "value-as-string";
@@ -63,7 +67,7 @@ interface ValueAsString extends ValueEvidence {
 }
 
 /**
- * A {@linkcode ValueCause}, with the evidence that each kind is sure to have.
+ * A {@linkcode ValueCause}, narrowed to the evidence that each kind guarantees.
  */
 export type MissingValue = SentValue | StuckValue | ValueAsString;
 
@@ -78,8 +82,8 @@ interface Omission {
 type Carriers = readonly TracedMessage[];
 
 /**
- * Returns the operation that added a value, if the problem is that a set lacks
- * it.
+ * Returns the operation that added the first missing value, or `undefined` if
+ * the problem is not about a value missing from a set.
  */
 export function findMissingAddition(
   { problem, history }: Subject,
@@ -94,7 +98,7 @@ export function findMissingAddition(
   );
 }
 
-/** Finds out what became of the first value that the problem's read lacks. */
+/** Explains what happened to the first value that is missing from the read. */
 export function explainMissingValue(
   subject: Subject,
 ): MissingValue | undefined {
@@ -126,8 +130,9 @@ function toEvidence({ addition, read }: Omission): ValueEvidence {
 }
 
 /**
- * Whether it is certain which messages carried the value to the reading node.
- * Fields are recognized by their contents, so some can remain in doubt.
+ * Whether all messages that carried the value to the reading node are known.
+ * The fields that carry values are inferred from their contents, and that
+ * inference can be inconclusive.
  */
 function areAllCarriersKnown({ addition, read, table }: Omission): boolean {
   const doubtful = table.values.findDoubtfulCarriers(addition.value);
@@ -168,19 +173,20 @@ function explainAsDropped(
 }
 
 /**
- * Finds a node to which the value was sent, lost, and not sent again in time.
+ * Finds a node that missed the value because the network lost the carriers, and
+ * no sender retried in time.
  */
 function explainAsLost(
   omission: Omission,
   carriers: Carriers,
 ): SentValue | undefined {
   const { read, table } = omission;
-  const toReader = carriers.filter(({ dest }) => dest === read.node);
+  const carriersToReader = carriers.filter(({ dest }) => dest === read.node);
   // If nothing was sent to the reading node, an earlier hop may have been lost.
-  const suspects = toReader.length > 0 ? toReader : carriers;
-  for (const [node, tries] of groupBy(suspects, ({ dest }) => dest)) {
-    const retry = tries.find(({ lost }) => lost === undefined);
-    const lost = retry ? tries.slice(0, tries.indexOf(retry)) : tries;
+  const suspects = carriersToReader.length > 0 ? carriersToReader : carriers;
+  for (const [node, attempts] of groupBy(suspects, ({ dest }) => dest)) {
+    const retry = attempts.find(({ lost }) => lost === undefined);
+    const lost = retry ? attempts.slice(0, attempts.indexOf(retry)) : attempts;
     if (isStore(node) || !isNonEmpty(lost)) continue;
     if (retry && !isOverdue(retry, lastItem(lost), read)) continue;
     return {
@@ -196,14 +202,17 @@ function explainAsLost(
   return undefined;
 }
 
-/** Whether a retry missed its receiver's final read because of a long pause. */
+/**
+ * Whether a retry missed its receiver's final read because the sender waited
+ * too long after the last lost attempt.
+ */
 function isOverdue(
   retry: TracedMessage,
   lastLost: TracedMessage,
   read: HistoryEntry,
 ): boolean {
   return read.final && retry.dest === read.node &&
-    retry.sentMs - lastLost.sentMs >= STOPPED_MS;
+    retry.sentMs - lastLost.sentMs >= MAX_RETRY_WAIT_MS;
 }
 
 /**
@@ -216,7 +225,8 @@ function explainAsStuck(
 ): MissingValue | undefined {
   const { addition, read, table } = omission;
   const isSpreading = isStillSpreading(omission, carriers);
-  // Only a final read leaves values time to spread. Any other may be too early.
+  // Only a final read is guaranteed to allow time for propagation. An earlier
+  // read may simply have come too soon.
   if (isSpreading && !read.final) return undefined;
   const dropped = explainAsDroppedElsewhere(omission, carriers);
   if (dropped) return dropped;
@@ -241,8 +251,8 @@ function isStillSpreading(
     message === table.values.firstArrivalAt(message.dest, addition.value)
   );
   if (lastToNewNode === undefined) return false;
-  return lastToNewNode.sentMs > addition.invokedAt + SPREADING_MS &&
-    lastToNewNode.sentMs > read.invokedAt - SPREADING_MS;
+  return lastToNewNode.sentMs > addition.invokedAt + SPREADING_WINDOW_MS &&
+    lastToNewNode.sentMs > read.invokedAt - SPREADING_WINDOW_MS;
 }
 
 /**
@@ -253,8 +263,8 @@ function explainAsDroppedElsewhere(
   { addition, read, table }: Omission,
   carriers: Carriers,
 ): MissingValue | undefined {
-  // The client's node is to blame only if it acknowledged the value, passed it
-  // on to nobody, and didn't crash.
+  // The node at which the value was added is to blame only if it acknowledged
+  // the value, never forwarded it, and didn't crash.
   const hasOnlyClientRequest = carriers.length === 1;
   const mayBlameOrigin = addition.status === "ok" && hasOnlyClientRequest &&
     !table.findCrash(addition.node, 0, read.invokedAt);

@@ -1,6 +1,4 @@
-/**
- * Finds a node of a counter that never learned of the other nodes' additions.
- */
+/** Detects a counter node that never learned of the other nodes' additions. */
 import type { HistoryEntry } from "../../checkers/history.ts";
 import { hasArrived, isBetweenNodes, isError } from "../messages/message.ts";
 import type { Subject } from "../messages/subject.ts";
@@ -43,7 +41,7 @@ export function findOwnSum(subject: Subject): OwnSum | undefined {
   };
 }
 
-/** Whether an operation on a counter has an amount, and that is not 0. */
+/** Whether an operation adds a non-zero amount to the counter. */
 function changesSum({ value }: HistoryEntry): boolean {
   return (value ?? 0) !== 0;
 }
@@ -73,8 +71,8 @@ function receivedExpectedSum(
 }
 
 /**
- * Whether a peer's data reached a node, or any node kept sending after the last
- * addition.
+ * Whether the nodes appear to share their counts: either `node` received data
+ * from a peer, or some node kept sending after the last addition.
  */
 function sharesCounts(
   node: string,
@@ -90,8 +88,8 @@ function sharesCounts(
   const sentLater = sent.filter(({ sentMs }) =>
     sentMs > lastAddition.invokedAt + REACTION_MS
   );
-  // Several late messages suggest a timer. They count even if they are empty,
-  // because JSON may have dropped their data: a `Map` becomes `{}`.
+  // Several late messages suggest periodic gossip. Even empty messages count,
+  // because serialization may have dropped their data: a `Map` becomes `{}`.
   const periodic = sentLater.filter((message) =>
     !table.isAcknowledgement(message) && !table.errorOf(message)
   );

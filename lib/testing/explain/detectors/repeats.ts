@@ -13,14 +13,14 @@ import {
 
 /** An interval below this is too short even for retries that get no reply. */
 const SHORT_INTERVAL_MS = 50;
-/** Fewer copies than this show no pattern. */
+/** The minimum number of copies needed to recognize a pattern. */
 const MIN_COPIES = 5;
-/** Copies that are all sent within a shorter time may be a single burst. */
+/**
+ * Copies that span less time than this may be one burst rather than periodic.
+ */
 const MIN_SPAN_MS = 250;
 
-/**
- * The equal messages from one node to one receiver, in the order of sending.
- */
+/** Identical messages with the same sender and receiver, in sending order. */
 type Copies = Readonly<NonEmpty<TracedMessage>>;
 
 /** Returns a remedy if the copies show why the node repeats its message. */
@@ -42,12 +42,15 @@ export function remedyForRepeats(
   return remedyForTimer(copies, everyMs, table);
 }
 
-/** Returns the interval of the timer that sends the copies, if a timer does. */
+/**
+ * Returns the interval between the copies in ms, or `undefined` if they don't
+ * appear to be sent by a timer.
+ */
 function findTimerInterval(copies: Copies): number | undefined {
   const intervalMs = findSteadyInterval(copies);
   if (intervalMs === undefined) return undefined;
-  // The gaps within bursts are steady, too. But unlike a timer's intervals,
-  // they add up to less than half of the time from the first copy to the last.
+  // Bursts also have a steady median gap. Recognize them by the pauses between
+  // bursts, which take up more than half of the total time.
   const spanMs = lastItem(copies).sentMs - copies[0].sentMs;
   const hasLongPauses = intervalMs * copies.length < spanMs / 2;
   return spanMs < MIN_SPAN_MS || hasLongPauses ? undefined : intervalMs;
@@ -78,7 +81,8 @@ function remedyForTimer(
 }
 
 /**
- * Whether each of the last copies left just after an equal message had arrived.
+ * Whether the node may be forwarding rather than retrying: it sent each of the
+ * last few copies right after receiving an identical message.
  */
 function mayBeForwarded(copies: Copies, table: MessageTable): boolean {
   const content = table.contentOf(copies[0]);
@@ -90,9 +94,9 @@ function mayBeForwarded(copies: Copies, table: MessageTable): boolean {
 }
 
 /**
- * Whether a node read a key, and then repeated a failing `cas` mostly without
- * reading again. This excludes a `cas` that waits for a lock, which follows no
- * read.
+ * Whether a node read a key, and then kept retrying a failing `cas`, mostly
+ * without rereading the key. Requiring the initial read excludes a node that
+ * spins on a lock with `cas`.
  */
 function isStaleCas(copies: Copies, table: MessageTable): boolean {
   const [first] = copies;

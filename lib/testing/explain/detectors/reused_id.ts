@@ -13,17 +13,18 @@ import type { MessageTable } from "../messages/table.ts";
 import type { ReusedId } from "./cause.ts";
 
 /**
- * Returns the first two different requests to one receiver that share an id.
+ * Finds the first two distinct requests with the same sender, receiver and
+ * `msg_id`. Gives up if the second request was merely forwarded.
  */
 export function findReusedId({ table }: Subject): ReusedId | undefined {
   // The last request with each combination of sender, receiver and `msg_id`.
-  const lastUses = new Linker<TracedMessage>();
+  const lastRequestById = new Linker<TracedMessage>();
   for (const request of listRequests(table)) {
     const { src: node, sentMs: atMs } = request;
-    const earlier = lastUses.get(request);
-    lastUses.set(request, request);
+    const earlier = lastRequestById.get(request);
+    lastRequestById.set(request, request);
     if (!earlier || mayBeRetry(earlier, request, table)) continue;
-    // A restarted node may count from the start again.
+    // A restart may reset the node's id counter.
     if (table.findCrash(node, earlier.sentMs, atMs)) continue;
     // A program that forwards whole bodies doesn't choose their ids.
     if (isForwarded(request, table)) return undefined;
@@ -33,8 +34,8 @@ export function findReusedId({ table }: Subject): ReusedId | undefined {
 }
 
 /**
- * Lists the nodes' requests, without acknowledgements that echo a peer's id as
- * `msg_id`.
+ * Lists the requests that nodes sent. Skips messages that may really be
+ * acknowledgements that echo the peer's id in `msg_id`.
  */
 function listRequests(table: MessageTable): TracedMessage[] {
   const requests: TracedMessage[] = [];
@@ -51,9 +52,9 @@ function listRequests(table: MessageTable): TracedMessage[] {
 }
 
 /**
- * Whether the second request may be a retry of the first, and so may keep its
- * id. A retry can update fields such as a counter or a timestamp, so the same
- * type and one equal field are enough.
+ * Whether `second` may be a retry of `first`, in which case reusing the id is
+ * legitimate. A retry can update fields such as a counter or a timestamp, so
+ * the same type and one equal field are enough.
  */
 function mayBeRetry(
   first: TracedMessage,
@@ -69,7 +70,8 @@ function mayBeRetry(
 }
 
 /**
- * Whether a request's sender had received one with the same type, id and data.
+ * Whether the sender of `request` had earlier received a message with the same
+ * type, id and data.
  */
 function isForwarded(request: TracedMessage, table: MessageTable): boolean {
   const { src: node, sentMs, body: { type, msg_id: id } } = request;

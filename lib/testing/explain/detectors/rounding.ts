@@ -1,27 +1,27 @@
 /**
- * Recognizes unique ids that lost their last digits by passing through a float.
+ * Detects ids that collide because a conversion to floating point rounded them.
  */
 import type { HistoryEntry } from "../../checkers/history.ts";
 import type { Subject } from "../messages/subject.ts";
 import type { RoundedId } from "./cause.ts";
 
 /**
- * A printed float has about this many significant digits. An id from a clock
- * that counts whole ms may also end in zeros, but has fewer digits before them.
+ * A printed float has about this many significant digits. An id derived from a
+ * millisecond clock may also end in zeros, but has fewer significant digits.
  */
 const FLOAT_DIGITS = 16;
 const TRAILING_ZEROS = /0+$/;
 
 /**
- * Whether an id is too large for a float, and all such ids look like printed
- * floats. For example, a float prints 1234567890123456789 as
- * 1234567890123456800.
+ * Whether an id appears to be rounded: it is too large for a float to hold
+ * exactly, and all large ids in the history look like printed floats. For
+ * example, 1234567890123456789 as a float prints as 1234567890123456800.
  */
 export function isRounded(
   id: unknown,
   history: readonly HistoryEntry[],
 ): boolean {
-  // The history has a bigint for each integer that a number could round.
+  // The history stores integers outside the safe range as bigints.
   if (typeof id !== "bigint") return false;
   const largeIds = history
     .filter(({ result }) => typeof result === "bigint")

@@ -1,7 +1,7 @@
 /**
- * Finds a circle in a simulation: a message that nodes forward to each other
- * without end. Each copy is traced back to the last message that its sender had
- * received.
+ * Detects a circle in a simulation: a message that nodes forward to each other
+ * forever. Each copy is assumed to be a reaction to the last message that its
+ * sender received.
  */
 import { isNonEmpty } from "../../../util/non_empty.ts";
 import { isReply } from "../messages/linker.ts";
@@ -13,18 +13,18 @@ import {
 import type { MessageTable } from "../messages/table.ts";
 import type { Circle } from "./flood.ts";
 
-/** Only this many messages, from the start of a run, are searched. */
-const MAX_SEARCHED = 20_000;
+/** The search covers only this many messages from the start of a run. */
+const MAX_SEARCHED_MESSAGES = 20_000;
 /** In a circle, a node sends the same message at least this many times. */
 const MIN_ROUNDS = 4;
 
-/** Returns the first circle that one of the messages closes. */
+/** Returns the first circle that any of `messages` completes. */
 export function findSimulatedCircle(
   messages: readonly TracedMessage[],
   table: MessageTable,
 ): Circle | undefined {
   const contentOf = (message: TracedMessage) => table.contentOf(message);
-  for (const message of messages.slice(0, MAX_SEARCHED)) {
+  for (const message of messages.slice(0, MAX_SEARCHED_MESSAGES)) {
     const circle = findCircleEndingIn(message, table, contentOf);
     if (circle) return circle;
   }
@@ -32,11 +32,11 @@ export function findSimulatedCircle(
 }
 
 /**
- * Returns the circle that a message closes in a simulation. Periodic gossip
- * repeats messages, too, so a circle must start at a client's request, and each
- * node must forward the message at the instant of its arrival.
+ * Returns the circle that `last` completes, if any. To rule out periodic
+ * gossip, which also repeats messages, the chain must start with a client
+ * request, and each node must forward the message the instant it arrives.
  *
- * @param contentOf Returns the same text for all copies of a message.
+ * @param contentOf Returns a key that is equal for all copies of a message.
  */
 export function findCircleEndingIn(
   last: TracedMessage,
@@ -44,11 +44,13 @@ export function findCircleEndingIn(
   contentOf: (message: TracedMessage) => string,
 ): Circle | undefined {
   if (!isInternal(last) || isReply(last)) return undefined;
-  const earlier = traceBackToClient(last, table, contentOf);
-  if (earlier === undefined) return undefined;
+  const earlierCopies = traceBackToClient(last, table, contentOf);
+  if (earlierCopies === undefined) return undefined;
   const startsRound = ({ src }: TracedMessage) => src === last.src;
-  const timesSent = earlier.filter(startsRound).length + 1;
-  const lastRound = earlier.slice(earlier.findLastIndex(startsRound));
+  const timesSent = earlierCopies.filter(startsRound).length + 1;
+  const lastRound = earlierCopies.slice(
+    earlierCopies.findLastIndex(startsRound),
+  );
   if (timesSent < MIN_ROUNDS || !isNonEmpty(lastRound)) return undefined;
   return {
     kind: "circle",
@@ -60,22 +62,23 @@ export function findCircleEndingIn(
 }
 
 /**
- * Returns the earlier copies of a message, if nodes have forwarded it without a
- * pause ever since a client's request.
+ * Returns the chain of copies that led to `last`, oldest first. Returns
+ * `undefined` unless the chain starts with a client request and every copy was
+ * forwarded without delay.
  */
 function traceBackToClient(
   last: TracedMessage,
   table: MessageTable,
   contentOf: (message: TracedMessage) => string,
 ): TracedMessage[] | undefined {
-  const earlier: TracedMessage[] = [];
+  const earlierCopies: TracedMessage[] = [];
   let copy = last;
   while (true) {
     const input = table.at(copy.after);
     if (!input || input.arrivedMs < copy.sentMs) return undefined;
-    if (isClient(input.src)) return earlier;
+    if (isClient(input.src)) return earlierCopies;
     if (contentOf(input) !== contentOf(last)) return undefined;
-    earlier.unshift(input);
+    earlierCopies.unshift(input);
     copy = input;
   }
 }

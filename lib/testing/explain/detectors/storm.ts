@@ -1,6 +1,7 @@
 /**
- * Explains a flood: a run with far too many messages. In a circle, nodes pass a
- * message around without end. In a storm, a node keeps repeating a message.
+ * Explains a flood: a run with far too many messages. A flood is either a
+ * circle, in which nodes forward a message to each other forever, or a storm,
+ * in which one node keeps resending a message.
  */
 import { groupBy } from "../../../util/group_by.ts";
 import { isNonEmpty, type NonEmpty } from "../../../util/non_empty.ts";
@@ -14,11 +15,13 @@ import { findUnansweredRequest } from "./missing_reply.ts";
 import { remedyForRepeats } from "./repeats.ts";
 import { findSimulatedCircle } from "./simulated_circle.ts";
 
-/** With fewer messages per client request than this, a run has no storm. */
+/** The minimum number of messages per client request that counts as a storm. */
 export const STORM_PER_REQUEST = 100;
 /** A request may reasonably cause this many messages for each pair of nodes. */
-const MAX_PER_PAIR = 10;
-/** The average message may reasonably be sent this many times. */
+const MAX_MESSAGES_PER_NODE_PAIR = 10;
+/**
+ * Traffic is repetitive if the mean number of copies per message exceeds this.
+ */
 const MAX_MEAN_COPIES = 5;
 /**
  * If replies outnumber the other messages by more than this factor, nodes are
@@ -26,14 +29,19 @@ const MAX_MEAN_COPIES = 5;
  */
 const MAX_REPLIES_PER_MESSAGE = 2;
 /**
- * When the most repeated message is chosen, a failed request counts this many
- * times. In a retry loop, it says more than the requests that succeed.
+ * The weight of a failed request when ranking repeated messages. In a retry
+ * loop, the failing request is more informative than the successful requests.
  */
 const FAILURE_WEIGHT = 2;
-/** A node is busy if its traffic exceeds `messages` within `periodMs`. */
-const BUSY = { messages: 200, periodMs: 1000 };
+/**
+ * A node is busy if it sends or receives more than `messageCount` messages
+ * within `periodMs`.
+ */
+const BUSY_THRESHOLD = { messageCount: 200, periodMs: 1000 };
 
-/** Equal messages with the same sender, receiver and error code. */
+/**
+ * Identical messages with the same sender, receiver and resulting error code.
+ */
 type Copies = NonEmpty<TracedMessage>;
 
 /** Explains a flood in a simulation. */
@@ -55,21 +63,26 @@ function findFlood(
   const { table } = subject;
   const errorCircle = findErrorCircle(table);
   if (errorCircle) return errorCircle;
-  if (countPerRequest(table) < STORM_PER_REQUEST) return undefined;
+  if (countMessagesPerRequest(table) < STORM_PER_REQUEST) return undefined;
 
-  const calls = table.internal.filter((sent) => !table.isAcknowledgement(sent));
-  const circle = searchForCircle(calls, table);
+  const nonReplies = table.internal.filter((sent) =>
+    !table.isAcknowledgement(sent)
+  );
+  const circle = searchForCircle(nonReplies, table);
   if (circle) return circle;
-  const replyCount = table.internal.length - calls.length;
-  const areRepliesSuspect = replyCount > MAX_REPLIES_PER_MESSAGE * calls.length;
-  return findStorm(areRepliesSuspect ? table.internal : calls, subject);
+  const replyCount = table.internal.length - nonReplies.length;
+  const areRepliesSuspect =
+    replyCount > MAX_REPLIES_PER_MESSAGE * nonReplies.length;
+  return findStorm(areRepliesSuspect ? table.internal : nonReplies, subject);
 }
 
 /**
- * Returns the messages per request, or their total if the flood preceded all
- * requests.
+ * Returns the number of internal messages per client request, or the total
+ * number of internal messages if no client has sent a request yet.
  */
-function countPerRequest({ perRequest, internal }: MessageTable): number {
+function countMessagesPerRequest(
+  { perRequest, internal }: MessageTable,
+): number {
   return perRequest > 0 ? Math.round(perRequest) : internal.length;
 }
 
@@ -94,8 +107,8 @@ function findErrorCircle(table: MessageTable): Circle | undefined {
 }
 
 /**
- * Returns the most repeated message, unless the size of the cluster explains
- * the traffic.
+ * Reports the most repeated message as a storm. Returns `undefined` if the
+ * traffic is reasonable for the cluster's size, or can't explain a timeout.
  */
 function findStorm(
   messages: readonly TracedMessage[],
@@ -104,15 +117,15 @@ function findStorm(
   const { table } = subject;
   const groups = rankCopies(messages, table);
   if (!isNonEmpty(groups)) return undefined;
-  const perRequest = countPerRequest(table);
+  const perRequest = countMessagesPerRequest(table);
   const isRepetitive = messages.length > MAX_MEAN_COPIES * groups.length;
   if (!isRepetitive && !isExcessive(perRequest, subject)) return undefined;
 
   const [copies] = groups;
   const [first, second] = copies;
   // Clients send few requests while they wait for a reply, so even slow gossip
-  // then yields many messages per request. Blame it for the missing reply only
-  // if the repeated message fails, or its sender is busy.
+  // then yields many messages per request. Blame the traffic for a missing
+  // reply only if the repeated message fails or its sender is busy.
   const mayDelayReplies = table.errorOf(first) !== undefined ||
     isBusy(first.src, table);
   if (findUnansweredRequest(subject) && !mayDelayReplies) return undefined;
@@ -141,11 +154,12 @@ function isExcessive(
 ): boolean {
   if (problem.kind === "no-final-read") return true;
   const nodeCount = new Set(history.map(({ node }) => node)).size;
-  return perRequest > MAX_PER_PAIR * nodeCount ** 2;
+  return perRequest > MAX_MESSAGES_PER_NODE_PAIR * nodeCount ** 2;
 }
 
 /**
- * Groups the copies of each message, and returns the most telling group first.
+ * Groups identical messages, and sorts the groups by descending size. Failed
+ * requests get extra weight.
  */
 function rankCopies(
   messages: readonly TracedMessage[],
@@ -165,7 +179,8 @@ function isBusy(node: string, table: MessageTable): boolean {
     src === node || dest === node
   );
   return traffic.some(({ sentMs }, i) => {
-    const later = traffic[i + BUSY.messages];
-    return later !== undefined && later.sentMs - sentMs <= BUSY.periodMs;
+    const later = traffic[i + BUSY_THRESHOLD.messageCount];
+    return later !== undefined &&
+      later.sentMs - sentMs <= BUSY_THRESHOLD.periodMs;
   });
 }

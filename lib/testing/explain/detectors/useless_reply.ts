@@ -6,8 +6,10 @@ import type { MessageTable } from "../messages/table.ts";
 import type { LateReply, MisdirectedReply, UnfinishedLine } from "./cause.ts";
 import { findUnansweredRequest } from "./missing_reply.ts";
 
-/** A program flushes its output within this time after its input is closed. */
-const FLUSH_MS = 400;
+/**
+ * Output within this time after stdin closes is attributed to a final flush.
+ */
+const FLUSH_WINDOW_MS = 400;
 
 /** Finds a reply that came too late, or that the client could not recognize. */
 export function findUselessReply(
@@ -23,8 +25,8 @@ export function findUselessReply(
 }
 
 /**
- * Explains a correct reply that came after the timeout, unless a fault delayed
- * it.
+ * Explains a correct reply that came after the timeout. Returns `undefined` if
+ * an injected fault may have delayed the reply.
  */
 function explainLateReply(
   request: TracedMessage,
@@ -36,7 +38,7 @@ function explainLateReply(
   if (table.hadFault(node, request.sentMs, sentMs)) return undefined;
   const followsEndOfInput = table.pipeEvents
     .filter((event) => event.e === "eof" && event.node === node)
-    .some(({ t }) => t <= sentMs && sentMs < t + FLUSH_MS);
+    .some(({ t }) => t <= sentMs && sentMs < t + FLUSH_WINDOW_MS);
   return {
     kind: followsEndOfInput ? "buffered" : "slow",
     node,
@@ -47,8 +49,8 @@ function explainLateReply(
 }
 
 /**
- * Searches up to the client's next request for a reply with a wrong id or
- * address.
+ * Looks for a reply with the wrong id or address, among the messages between
+ * `request` and the same client's next request.
  */
 function findMisdirectedReply(
   request: TracedMessage,
@@ -75,8 +77,8 @@ function findMisdirectedReply(
 }
 
 /**
- * Whether a reply goes to the node itself, goes to the client that sent `init`,
- * or still has the addresses of its request.
+ * Whether a reply is addressed to the node itself or to the client that sent
+ * `init`, or copies the request's `src` and `dest` without swapping them.
  */
 function isMisaddressed(reply: TracedMessage, request: TracedMessage): boolean {
   const { src: client, dest: node } = request;

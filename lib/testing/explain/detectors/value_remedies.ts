@@ -1,6 +1,6 @@
 /**
- * Chooses the advice for a set's value that was lost on its way, or spread too
- * slowly.
+ * Suggests a fix when a value that was added to a set was lost in transit or
+ * propagated too slowly.
  */
 import { groupBy } from "../../../util/group_by.ts";
 import { lastItem, type NonEmpty } from "../../../util/non_empty.ts";
@@ -16,22 +16,24 @@ import type { Remedy } from "./cause.ts";
 import { isSentRightAfter, measureGaps } from "./intervals.ts";
 
 /**
- * A node that hasn't retried for this long has stopped, unless it is backing
- * off.
+ * A node that hasn't retried for this long is assumed to have given up, unless
+ * it is backing off.
  */
-export const STOPPED_MS = 5000;
+export const MAX_RETRY_WAIT_MS = 5000;
 /** With backoff, the wait between retries grows by at most this factor. */
-const MAX_BACKOFF = 3;
-/** Most nodes that retry do so for the first time within this time. */
+const MAX_BACKOFF_FACTOR = 3;
+/** The time within which a typical node sends its first retry. */
 const FIRST_RETRY_MS = 2000;
-/** A node delays a value if it keeps it for this long before passing it on. */
+/** Holding a value for this long before forwarding it counts as a delay. */
 const MIN_DELAY_MS = 1000;
 
-/** The failed attempts to bring a value to one node. */
+/** The failed attempts to deliver a value to one node. */
 export interface Loss {
   /** The lost messages, from any senders. */
   lost: NonEmpty<TracedMessage>;
-  /** The next message, if there is one. It came too late for the read. */
+  /**
+   * The first attempt that wasn't lost, if any. It came too late for the read.
+   */
   retry: TracedMessage | undefined;
   /** The time of the read that lacks the value. */
   readMs: number;
@@ -77,7 +79,7 @@ function remedyForLateRetry(
   );
   if (lastOutput === undefined) return undefined;
   const idleMs = request.arrivedMs - lastOutput.sentMs;
-  if (idleMs < STOPPED_MS) return undefined;
+  if (idleMs < MAX_RETRY_WAIT_MS) return undefined;
   return { kind: "repeat-on-timer", node, ms: idleMs };
 }
 
@@ -89,7 +91,10 @@ function remedyForGivingUp(
   table: MessageTable,
 ): Remedy | undefined {
   const longestGapMs = measureGaps(tries).reduce((a, b) => Math.max(a, b));
-  const longestWaitMs = Math.max(STOPPED_MS, MAX_BACKOFF * longestGapMs);
+  const longestWaitMs = Math.max(
+    MAX_RETRY_WAIT_MS,
+    MAX_BACKOFF_FACTOR * longestGapMs,
+  );
   if (readMs - lastTry.sentMs < longestWaitMs) return undefined;
   return {
     kind: "keep-repeating",
@@ -100,9 +105,10 @@ function remedyForGivingUp(
 }
 
 /**
- * Whether the sender of a lost message, or of a similar one, had a fair chance
- * to retry. It had none if the read came too soon, if it suffered a fault, or
- * if it may have mistaken another reply for the acknowledgement.
+ * Whether the sender of `lost`, or of another lost message of the same type,
+ * had a fair chance to retry. A sender is excused if the read came too soon, if
+ * it crashed or was paused, or if it may have mistaken another reply for the
+ * acknowledgement.
  */
 function hadChanceToRetry(
   lost: TracedMessage,
@@ -110,7 +116,7 @@ function hadChanceToRetry(
   table: MessageTable,
 ): boolean {
   return [lost, ...findSimilarLosses(lost, table)].some((message) =>
-    readMs - message.sentMs >= STOPPED_MS &&
+    readMs - message.sentMs >= MAX_RETRY_WAIT_MS &&
     !table.hadFault(message.src, message.sentMs) &&
     !isFollowedByOtherReply(message, FIRST_RETRY_MS, table)
   );
@@ -136,8 +142,8 @@ function findSimilarLosses(
 }
 
 /**
- * Whether the sender of a lost message soon got an acknowledgement from the
- * same peer.
+ * Whether the sender of a lost message received an acknowledgement for some
+ * other message from the same peer within `withinMs`.
  */
 function isFollowedByOtherReply(
   lost: TracedMessage,
@@ -169,11 +175,12 @@ function repeatsAnyValue(table: MessageTable): boolean {
 }
 
 /**
- * Finds a node that kept a value for long, and for at least as long as its
- * message was then in flight.
+ * Suggests sending sooner if a node held a value for a long time before
+ * forwarding it. The delay must be at least as long as the network latency of
+ * the forwarded message.
  *
- * @param carriers The messages with the value, starting with the client's
- * request.
+ * @param carriers The messages that contain the value, starting with the
+ * client's request.
  */
 export function remedyForDelay(
   carriers: readonly TracedMessage[],
@@ -181,16 +188,16 @@ export function remedyForDelay(
 ): Remedy | undefined {
   const bySender = groupBy(carriers.filter(isBetweenNodes), ({ src }) => src);
   for (const [node, [firstSent]] of bySender) {
-    // A node that is polled can't answer before it is asked.
+    // Skip replies, because a node that is polled doesn't choose when to send.
     if (firstSent.request !== undefined) continue;
     const receivedMs = carriers
       .filter(({ dest }) => dest === node)
       .reduce((ms, { arrivedMs }) => Math.min(ms, arrivedMs), Infinity);
     if (table.hadFault(node, receivedMs)) continue;
-    const keptMs = firstSent.sentMs - receivedMs;
+    const heldMs = firstSent.sentMs - receivedMs;
     const inFlightMs = firstSent.arrivedMs - firstSent.sentMs;
-    if (keptMs >= MIN_DELAY_MS && keptMs >= inFlightMs) {
-      return { kind: "send-sooner", node, ms: keptMs };
+    if (heldMs >= MIN_DELAY_MS && heldMs >= inFlightMs) {
+      return { kind: "send-sooner", node, ms: heldMs };
     }
   }
   return undefined;

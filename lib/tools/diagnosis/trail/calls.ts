@@ -6,7 +6,7 @@ import type { Mark, Role } from "../../../testing/explain/pointers.ts";
 import { mark } from "../../../testing/explain/causes/marks.ts";
 import {
   type Access,
-  findSource,
+  findWriteOfSameValue,
 } from "../../../testing/explain/detectors/stores/accesses.ts";
 import { findWrongValues } from "../../../testing/explain/messages/focus.ts";
 import {
@@ -60,14 +60,14 @@ export function callMarks(
     [...calls].reverse(),
     ([call]) => roleOf(call) !== "read" || !!table.errorOf(call),
   );
-  const read = accesses.findLast(({ request, isStored }) =>
-    !isStored && calls.has(request)
+  const read = accesses.findLast(({ request, didWrite }) =>
+    !didWrite && calls.has(request)
   );
   const hasItsKey = ({ body }: TracedMessage) =>
     canonical(body["key"]) === canonical(read?.request.body["key"]);
-  const write = read && (findSource(read) ??
-    accesses.findLast(({ request, reply, isStored }) =>
-      isStored && reply.m < read.reply.m && hasItsKey(request)
+  const write = read && (findWriteOfSameValue(read) ??
+    accesses.findLast(({ request, reply, didWrite }) =>
+      didWrite && reply.m < read.reply.m && hasItsKey(request)
     ));
   return {
     decisive: (groups.get(true) ?? [])

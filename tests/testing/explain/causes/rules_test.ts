@@ -90,7 +90,7 @@ Deno.test("facts and hints are not labelled as causes", () => {
 });
 
 Deno.test("only causes that no delay can produce prove a bug on a busy machine", () => {
-  assertEquals(kindsWith("proves", "always"), [
+  assertEquals(kindsWith("holdsDespiteDelays", "always"), [
     "circle",
     "wrong-id",
     "wrong-address",
@@ -99,7 +99,7 @@ Deno.test("only causes that no delay can produce prove a bug on a busy machine",
     "value-forgotten",
     "value-as-string",
   ]);
-  assertEquals(kindsWith("proves", "after-recovery"), [
+  assertEquals(kindsWith("holdsDespiteDelays", "after-recovery"), [
     "value-lost",
     "value-ignored",
     "value-not-sent",
@@ -110,13 +110,17 @@ Deno.test("only causes that no delay can produce prove a bug on a busy machine",
 Deno.test("a misused store or a lost value outranks an error, and a storm comes last", () => {
   assertEquals(kindsWith("outranksError", "always"), STORE_KINDS);
   assertEquals(kindsWith("outranksError", "elsewhere"), ["value-lost"]);
-  assertEquals(kindsWith("comesLast", true), ["storm"]);
+  assertEquals(kindsWith("isLastResort", true), ["storm"]);
 });
 
 Deno.test("a report shows the code and the extras that fit the cause", () => {
-  assertEquals(kindsWith("code", "frequent"), ["circle", "storm"]);
-  assertEquals(kindsWith("code", "stuck"), ["waiting", "silent", "operations"]);
-  assertEquals(kindsWith("code", "senders"), ["stale-read"]);
+  assertEquals(kindsWith("sourceToShow", "frequent"), ["circle", "storm"]);
+  assertEquals(kindsWith("sourceToShow", "stuck"), [
+    "waiting",
+    "silent",
+    "operations",
+  ]);
+  assertEquals(kindsWith("sourceToShow", "senders"), ["stale-read"]);
   assertEquals(kindsWith("drawsOperations", true), ["conflict"]);
   assertEquals(kindsWith("pitfall", "rounding"), ["rounded-id"]);
 });

@@ -19,7 +19,7 @@ function judge(subject: Subject): string[] {
     remedy: { kind: "forward-once" },
   } as const;
   const circle = weighCircle({ ...flood, kind: "circle" }, subject);
-  const storm = weighStorm({ ...flood, kind: "storm" }, subject, {
+  const storm = weighStorm({ ...flood, kind: "storm", count: 1 }, subject, {
     isRatioMeaningful: true,
   });
   assert(storm);
@@ -90,6 +90,7 @@ Deno.test("a storm of encoded values is only a fact", () => {
 Deno.test("a storm is dropped if the messages per request mean nothing", () => {
   const storm: Storm = {
     kind: "storm",
+    count: 1,
     node: "n0",
     atMs: 0,
     messages: [createMessage()],

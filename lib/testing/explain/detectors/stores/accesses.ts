@@ -1,6 +1,6 @@
 /**
- * Replays the requests to key-value stores, to learn each key's value at each
- * moment. A place is one key of one store.
+ * Replays the requests to key-value stores, to reconstruct the value of each
+ * key over time.
  */
 import { canonical } from "../../../../util/canonical.ts";
 import { ErrorCode } from "../../../../util/errors.ts";
@@ -14,14 +14,14 @@ import { areEqual } from "./versions.ts";
 export interface Access {
   request: TracedMessage;
   reply: TracedMessage;
-  /** Identifies the store and the key. */
-  place: string;
-  /** Whether the request stored a value. */
-  isStored: boolean;
-  /** The value that it stored or read; `undefined` if there is none. */
+  /** The key, prefixed with the name of its store. */
+  storeKey: string;
+  /** Whether the request was a `write` or `cas` that took effect. */
+  didWrite: boolean;
+  /** The value that the request wrote or read, if any. */
   value: unknown;
-  /** The last earlier access that stored a value in the same place. */
-  latest: Access | undefined;
+  /** The most recent write to the same key before this access. */
+  lastWrite: Access | undefined;
 }
 
 /**
@@ -29,16 +29,16 @@ export interface Access {
  */
 export function replayStores(table: MessageTable): Access[] {
   const accesses: Access[] = [];
-  const latestByPlace = new Map<string, Access>();
+  const lastWriteByKey = new Map<string, Access>();
   for (const reply of table.internal) {
     const request = table.at(reply.request);
     if (!request || !isStore(reply.src) || !revealsState(reply)) continue;
-    const place = placeOf(request);
-    const latest = latestByPlace.get(place);
-    const { isStored, value } = interpret(request, reply, latest);
-    const access = { request, reply, place, isStored, value, latest };
+    const storeKey = toStoreKey(request);
+    const lastWrite = lastWriteByKey.get(storeKey);
+    const { didWrite, value } = determineEffect(request, reply, lastWrite);
+    const access = { request, reply, storeKey, didWrite, value, lastWrite };
     accesses.push(access);
-    if (isStored) latestByPlace.set(place, access);
+    if (didWrite) lastWriteByKey.set(storeKey, access);
   }
   return accesses;
 }
@@ -56,26 +56,27 @@ function revealsState({ body: { code } }: TracedMessage): boolean {
  * Determines whether a request stored a value, and which value it stored or
  * read.
  */
-function interpret(
+function determineEffect(
   request: TracedMessage,
   reply: TracedMessage,
-  latest: Access | undefined,
-): Pick<Access, "isStored" | "value"> {
+  lastWrite: Access | undefined,
+): Pick<Access, "didWrite" | "value"> {
   const { type, from, to, value } = request.body;
   const hasFailed = reply.body["code"] !== undefined;
   if (hasFailed || type === "read") {
-    return { isStored: false, value: reply.body["value"] };
+    return { didWrite: false, value: reply.body["value"] };
   }
-  if (type !== "cas") return { isStored: true, value };
-  // seq-kv may check a `cas` whose `from` equals its `to` against an old value.
-  // Such a `cas` counts as a read, because it leaves the latest value in place.
-  const isLikeRead = reply.src === "seq-kv" && latest !== undefined &&
+  if (type !== "cas") return { didWrite: true, value };
+  // seq-kv may evaluate a no-op `cas`, whose `from` equals its `to`, against a
+  // stale value. Treat such a `cas` as a read, because it leaves the latest
+  // value unchanged.
+  const isNoOpCas = reply.src === "seq-kv" && lastWrite !== undefined &&
     areEqual(from, to);
-  return { isStored: !isLikeRead, value: to };
+  return { didWrite: !isNoOpCas, value: to };
 }
 
-/** Returns a text that identifies the store and the key of a request. */
-export function placeOf({ dest, body }: TracedMessage): string {
+/** Returns a request's key, prefixed with the name of its store. */
+export function toStoreKey({ dest, body }: TracedMessage): string {
   return `${dest} ${canonical(body["key"])}`;
 }
 
@@ -86,19 +87,23 @@ export function isConflict({ reply }: Access): boolean {
   return reply.body["code"] === ErrorCode.preconditionFailed;
 }
 
-/**
- * Returns the last earlier access that stored the same value in the same place.
- */
-export function findSource({ value, latest }: Access): Access | undefined {
-  let earlier = latest;
-  while (earlier && !areEqual(earlier.value, value)) earlier = earlier.latest;
+/** Returns the most recent earlier write of the same value to the same key. */
+export function findWriteOfSameValue(
+  { value, lastWrite }: Access,
+): Access | undefined {
+  let earlier = lastWrite;
+  while (earlier && !areEqual(earlier.value, value)) {
+    earlier = earlier.lastWrite;
+  }
   return earlier;
 }
 
-/** Returns the last access to each place. */
-export function lastPerPlace(accesses: readonly Access[]): Access[] {
-  const byPlace = new Map(accesses.map((access) => [access.place, access]));
-  return [...byPlace.values()];
+/** Returns the last access to each key of each store. */
+export function selectLastPerKey(accesses: readonly Access[]): Access[] {
+  const lastAccessByKey = new Map(
+    accesses.map((access) => [access.storeKey, access]),
+  );
+  return [...lastAccessByKey.values()];
 }
 
 /**
@@ -111,15 +116,15 @@ export function selectUntil(
   return accesses.filter(({ reply }) => reply.sentMs <= completedAt);
 }
 
-/** Whether an operation's node made an access while the client was waiting. */
+/**
+ * Whether the node that served `operation` made the access while serving it.
+ */
 export function isDuring(access: Access, operation: HistoryEntry): boolean {
   return isSentDuring(access.request, operation) &&
     access.reply.sentMs <= operation.completedAt;
 }
 
-/**
- * Whether a node made an access while it was serving any of some operations.
- */
+/** Whether a node made the access while serving any of `operations`. */
 export function isDuringAny(
   access: Access,
   operations: readonly HistoryEntry[],
@@ -128,13 +133,14 @@ export function isDuringAny(
 }
 
 /**
- * Returns the additions that a node was serving during an access. Returns none
- * if it was also serving another operation, to which the access may belong.
+ * Returns the `add` operations that a node was serving during an access.
+ * Returns an empty array if the node was also serving another kind of
+ * operation, because the access may belong to that operation instead.
  */
-export function findOpenAdditions(
+export function findPendingAdditions(
   access: Access,
   history: readonly HistoryEntry[],
 ): HistoryEntry[] {
-  const open = history.filter((operation) => isDuring(access, operation));
-  return open.every(({ f }) => f === "add") ? open : [];
+  const pending = history.filter((operation) => isDuring(access, operation));
+  return pending.every(({ f }) => f === "add") ? pending : [];
 }

@@ -1,6 +1,7 @@
 /**
- * Finds the keys in which nodes keep a counter. They may share one key or have
- * one each, and they may use further keys, such as locks, that hold no sum.
+ * Finds the store keys that hold a counter's value. Nodes may share one key or
+ * have a key each. They may also use auxiliary keys, such as locks, which must
+ * be ignored.
  */
 import { groupBy } from "../../../../util/group_by.ts";
 import type { HistoryEntry } from "../../../checkers/history.ts";
@@ -8,24 +9,25 @@ import {
   type Access,
   isConflict,
   isDuring,
-  lastPerPlace,
+  selectLastPerKey,
   selectUntil,
 } from "./accesses.ts";
 import { areEqual, extractNumbers } from "./versions.ts";
 
 /** A key that the reading node consulted. */
 interface ConsultedKey {
-  /** Identifies the store and the key. */
-  place: string;
-  /** The last value that the node read or stored there. */
+  /** The key, prefixed with the name of its store. */
+  storeKey: string;
+  /** The last value that the node read from or wrote to the key. */
   value: unknown;
-  /** The accesses of all nodes that changed the key's value. */
+  /** The writes, by any node, that changed the key's value. */
   changes: readonly Access[];
 }
 
 /**
- * Returns all nodes' accesses, up to a client's read, to the keys from which
- * the result of that read may have been computed.
+ * Identifies the keys from which the result of a client's `read` may have been
+ * computed. Returns every node's accesses to these keys until the read
+ * completed.
  */
 export function selectCounterAccesses(
   allAccesses: readonly Access[],
@@ -40,42 +42,46 @@ export function selectCounterAccesses(
     .filter((key) => !isAuxiliary(key, read, additionCount));
   if (!mayAccountFor(keys, result)) return [];
 
-  // If a shared key has the whole result, no other key contributes to it.
-  const totals = keys.filter((key) =>
+  // If a shared key holds the whole result, no other key contributes to it.
+  const keysWithTotal = keys.filter((key) =>
     extractNumbers(key.value).includes(result) && hasSeveralWriters(key)
   );
-  const counterKeys = totals.length > 0 ? totals : keys;
-  const places = new Set(counterKeys.map(({ place }) => place));
-  return accesses.filter(({ place }) => places.has(place));
+  const counterKeys = keysWithTotal.length > 0 ? keysWithTotal : keys;
+  const storeKeys = new Set(counterKeys.map(({ storeKey }) => storeKey));
+  return accesses.filter(({ storeKey }) => storeKeys.has(storeKey));
 }
 
 /**
- * Returns the keys that the node read for its client, or else all that it has
- * ever read.
+ * Returns the keys that the node read while serving `read`. If there are none,
+ * the node may have cached its result, so returns all keys that it read
+ * earlier.
  */
 function findConsultedKeys(
   accesses: readonly Access[],
   read: HistoryEntry,
 ): ConsultedKey[] {
-  const own = accesses.filter((access) =>
+  const ownAccesses = accesses.filter((access) =>
     access.request.src === read.node && !isConflict(access)
   );
-  const lookups = own.filter(({ isStored }) => !isStored);
+  const lookups = ownAccesses.filter(({ didWrite }) => !didWrite);
   const freshLookups = lookups.filter((access) => isDuring(access, read));
   const consulted = freshLookups.length > 0 ? freshLookups : lookups;
-  const places = new Set(consulted.map(({ place }) => place));
-  const changes = groupBy(accesses.filter(isChange), ({ place }) => place);
-  return lastPerPlace(own)
-    .filter(({ place }) => places.has(place))
-    .map(({ place, value }) => ({
-      place,
+  const storeKeys = new Set(consulted.map(({ storeKey }) => storeKey));
+  const changes = groupBy(
+    accesses.filter(isChange),
+    ({ storeKey }) => storeKey,
+  );
+  return selectLastPerKey(ownAccesses)
+    .filter(({ storeKey }) => storeKeys.has(storeKey))
+    .map(({ storeKey, value }) => ({
+      storeKey,
       value,
-      changes: changes.get(place) ?? [],
+      changes: changes.get(storeKey) ?? [],
     }));
 }
 
-function isChange({ isStored, value, latest }: Access): boolean {
-  return isStored && !areEqual(value, latest?.value);
+function isChange({ didWrite, value, lastWrite }: Access): boolean {
+  return didWrite && !areEqual(value, lastWrite?.value);
 }
 
 /** Whether a key changes even when nothing is added, as a lock does. */
@@ -91,8 +97,9 @@ function isAuxiliary(
 }
 
 /**
- * Whether a node may have computed its result from the keys' values. Several
- * numbers could be combined in any way, but a single one must equal the result.
+ * Whether a node may have computed `result` from the keys' values. If the keys
+ * hold just one number, that number must equal the result. Several numbers are
+ * always accepted, because the node could combine them in any way.
  */
 function mayAccountFor(keys: readonly ConsultedKey[], result: number): boolean {
   // A key without a value stands for 0.

@@ -1,5 +1,5 @@
 /**
- * Runs the detectors that trace a wrong result to the use of a key-value store.
+ * Runs the detectors that trace a wrong result to misuse of a key-value store.
  */
 import type { HistoryEntry } from "../../../checkers/history.ts";
 import type { Subject } from "../../messages/subject.ts";
@@ -25,11 +25,11 @@ export function findStoreMisuses(subject: Subject): StoreMisuse[] {
   if (failed?.status !== "ok") return [];
 
   const accesses = replayStores(table);
-  const counterAccesses = exceedsGrowingSum(failed, subject)
+  const counterAccesses = overcountsGrowOnlySum(failed, subject)
     ? []
     : selectCounterAccesses(accesses, failed, history);
-  // An operation that contradicts the failed one may complete after it, so
-  // search the accesses up to the end of the last one.
+  // The failed operation may be contradicted by an operation that completes
+  // later, so search the accesses until all involved operations have completed.
   const lastToComplete = operations
     .filter(({ status }) => status === "ok")
     .reduce((a, b) => a.completedAt < b.completedAt ? b : a);
@@ -51,7 +51,7 @@ export function findStoreMisuses(subject: Subject): StoreMisuse[] {
  * Whether a read returned too large a sum, although no addition was negative. A
  * stale read or a lost update could only have made that sum too small.
  */
-function exceedsGrowingSum(
+function overcountsGrowOnlySum(
   read: HistoryEntry,
   { problem, history }: Subject,
 ): boolean {
@@ -62,11 +62,12 @@ function exceedsGrowingSum(
 }
 
 /**
- * Finds a stored sum that is missing or `null`, which is how JSON writes `NaN`.
+ * Finds a write whose sum is missing or `null`. JSON serializes `NaN` as
+ * `null`.
  */
 function findStoredNull(accesses: readonly Access[]): FaultyUpdate | undefined {
-  const write = accesses.find(({ isStored, value }) =>
-    isStored && (value === undefined || value === null)
+  const write = accesses.find(({ didWrite, value }) =>
+    didWrite && (value === undefined || value === null)
   );
   return write ? toFaultyUpdate("null-stored", write) : undefined;
 }

@@ -6,7 +6,7 @@ import type { HistoryEntry } from "../../../checkers/history.ts";
 import type { Subject } from "../../messages/subject.ts";
 import {
   type Access,
-  findOpenAdditions,
+  findPendingAdditions,
   isConflict,
   isDuring,
   isDuringAny,
@@ -14,13 +14,12 @@ import {
 import { type FaultyUpdate, toFaultyUpdate } from "./misuse.ts";
 import { areEquivalent } from "./versions.ts";
 
-/**
- * The number of conflicts that are examined. Each takes a pass over the run.
- */
-const MAX_CONFLICTS = 1000;
+/** Limits the search, because each conflict costs a pass over the run. */
+const MAX_EXAMINED_CONFLICTS = 1000;
 
 /**
- * Returns the first failed `cas` that its node didn't make up for.
+ * Finds the first failed `cas` after which the node acknowledged the addition
+ * without a successful retry.
  *
  * @param accesses The accesses to the counter's keys.
  */
@@ -33,16 +32,18 @@ export function findIgnoredConflict(
     !areEquivalent(body["from"], body["to"], subject);
   const conflicts = accesses
     .filter((access) => isConflict(access) && wouldChangeSum(access))
-    .slice(0, MAX_CONFLICTS);
-  // A node that stores its sum in the background may try again after its reply.
+    .slice(0, MAX_EXAMINED_CONFLICTS);
+  // A node that stores its sum in the background may retry after it has replied
+  // to the client.
   const storesInBackground = conflicts.some((conflict) =>
     !isDuringAny(conflict, history)
   );
   if (storesInBackground) return undefined;
 
   for (const conflict of conflicts) {
-    // The `cas` may belong to any of these additions, so all must be lost.
-    const additions = findOpenAdditions(conflict, history);
+    // The `cas` may belong to any of these additions, so report it only if all
+    // of them were lost.
+    const additions = findPendingAdditions(conflict, history);
     const isIgnored = additions.length > 0 &&
       additions.every((addition) => isLostAfter(conflict, addition, accesses));
     if (!isIgnored) continue;
@@ -67,5 +68,5 @@ function isLostAfter(
   if (addition.status !== "ok" || addition.value === 0) return false;
   const isRetry = (access: Access) =>
     access.reply.m > conflict.reply.m && isDuring(access, addition);
-  return !accesses.some((access) => access.isStored && isRetry(access));
+  return !accesses.some((access) => access.didWrite && isRetry(access));
 }

@@ -1,7 +1,9 @@
 /**
- * Decides whether an overwrite or a stale read explains a failed check. Many
- * are harmless, so the missed version must fit the problem's keys and values. A
- * version is one of the values that a key of a store has had.
+ * Decides whether an overwrite or a stale read explains a failed check.
+ *
+ * A version is a value that a store's key held at some point. Missing the
+ * latest version is often harmless, so it is reported only if the version
+ * matches the keys and values that the checker complained about.
  */
 import type { TracedMessage } from "../../messages/message.ts";
 import { contains, isCollection } from "../../messages/relevance.ts";
@@ -20,7 +22,7 @@ import {
 /** A request to a store that missed the latest version of its key. */
 export interface MissedVersion {
   request: TracedMessage;
-  /** The latest version. */
+  /** The latest version, which the request overwrote or failed to read. */
   missed: unknown;
   /** The version that the request read or stored instead. */
   actual: unknown;
@@ -48,7 +50,7 @@ export function explainsProblem(
   // Two operations got the same id or offset.
   const [result, otherResult] = operations.map(({ result }) => result);
   const isDuplicate = result !== undefined && result === otherResult;
-  if (isDuplicate) return mayRepeatNumber(miss, Number(result));
+  if (isDuplicate) return mayExplainDuplicate(miss, Number(result));
 
   // The key holds a flat object, such as `{ offset: 3 }`.
   const isRecord = isCollection(decode(missed));
@@ -62,7 +64,10 @@ export function explainsProblem(
   return contains(result, decode(actual));
 }
 
-/** Whether one of the problem's values is only in the missed version. */
+/**
+ * Whether a value involved in the problem occurs in `missed` but not in
+ * `actual`.
+ */
 function dropsInvolvedValue(
   { missed, actual }: MissedVersion,
   subject: Subject,
@@ -79,7 +84,7 @@ function dropsInvolvedValue(
  * or offset. Both versions must then have a number within 1 of that duplicate.
  * The tolerance allows for counters that store either the last or the next id.
  */
-function mayRepeatNumber(
+function mayExplainDuplicate(
   { missed, actual }: MissedVersion,
   duplicate: number,
 ): boolean {
@@ -91,7 +96,7 @@ function mayRepeatNumber(
     const actualNumber = actualNumbers[i];
     // A field that stays the same while another changes is not the counter.
     if (versionsDiffer && missedNumber === actualNumber) return false;
-    // A counter that doesn't exist yet stands at 0.
+    // A counter that doesn't exist yet is treated as 0.
     return isNear(missedNumber) && isNear(actualNumber ?? 0);
   });
 }

@@ -1,6 +1,6 @@
 /**
- * The ways to misuse a key-value store, with the evidence that each is sure to
- * have.
+ * Types for the misuses of a key-value store. Each narrows `StoreCause` to the
+ * evidence that its detector guarantees.
  */
 import type { TracedMessage } from "../../messages/message.ts";
 import type { StoreCause } from "../cause.ts";
@@ -9,12 +9,10 @@ import type { Access } from "./accesses.ts";
 /** A key's value, and the node that stored it. */
 type StoredVersion = NonNullable<StoreCause["latest"]>;
 
-/** A node replaced a value that it didn't know. */
+/** A node overwrote a value that it had never seen. */
 export interface Overwrite extends StoreCause {
   kind: "overwrite";
-  /**
-   * The last message, if any, is the reply in which the node saw another value.
-   */
+  /** `readReply` is present if the write was based on an outdated read. */
   messages: readonly [
     write: TracedMessage,
     replacedWrite: TracedMessage,
@@ -23,7 +21,7 @@ export interface Overwrite extends StoreCause {
   latest: StoredVersion;
 }
 
-/** A node read an old value. */
+/** A store answered a node's read with an outdated value. */
 export interface StaleRead extends StoreCause {
   kind: "stale-read";
   messages: readonly [
@@ -51,7 +49,7 @@ export function toStoredVersion({ value, request }: Access): StoredVersion {
 /** Returns a cause that blames a single access. */
 export function toFaultyUpdate(
   kind: FaultyUpdate["kind"],
-  { request, reply, latest }: Access,
+  { request, reply, lastWrite }: Access,
 ): FaultyUpdate {
   const cause: FaultyUpdate = {
     kind,
@@ -59,6 +57,6 @@ export function toFaultyUpdate(
     atMs: reply.sentMs,
     messages: [request, reply],
   };
-  if (latest) cause.latest = toStoredVersion(latest);
+  if (lastWrite) cause.latest = toStoredVersion(lastWrite);
   return cause;
 }

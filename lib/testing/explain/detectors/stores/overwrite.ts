@@ -1,7 +1,7 @@
 /**
- * Finds a lost update in a key-value store: a node replaced a value that it
- * didn't know. Typically, two nodes read 5, one writes 6, and the other writes
- * 7.
+ * Detects a lost update in a key-value store: a node overwrote a value that it
+ * had never seen. For example, two nodes both read 5, and then one writes 6 and
+ * the other writes 7.
  */
 import { canonical } from "../../../../util/canonical.ts";
 import type { TracedFault, TracedMessage } from "../../messages/message.ts";
@@ -10,9 +10,9 @@ import type { Subject } from "../../messages/subject.ts";
 import type { Remedy } from "../cause.ts";
 import {
   type Access,
-  findOpenAdditions,
+  findPendingAdditions,
   isDuringAny,
-  placeOf,
+  toStoreKey,
 } from "./accesses.ts";
 import { explainsProblem } from "./missed_version.ts";
 import { type Overwrite, toStoredVersion } from "./misuse.ts";
@@ -23,9 +23,7 @@ import {
   isAboutCounter,
 } from "./versions.ts";
 
-/**
- * A write that follows a read later than this may have nothing to do with it.
- */
+/** A read older than this may be unrelated to the write that follows it. */
 const MAX_READ_AGE_MS = 1000;
 /** Matches JSON with a zero or an empty collection, as in an initial value. */
 const INITIAL_VALUE = /\b0\b|\[\]|\{\}/;
@@ -58,7 +56,7 @@ export function findOverwrite(
     if (!concernsProblem(replacement, subject)) continue;
     const cause = checkReplacement(replacement, allAccesses, subject);
     if (cause === undefined) continue;
-    if (isBlind(cause) && mayBeMirror(replacement, subject)) continue;
+    if (isBlindWrite(cause) && mayBeMirror(replacement, subject)) continue;
     return { ...cause, remedy: chooseRemedy(cause) };
   }
   return undefined;
@@ -70,15 +68,16 @@ function* listReplacements(
 ): Generator<Replacement> {
   const lastReads = new Map<string, Access>();
   for (const access of accesses) {
-    const { request: { src, body, sentMs }, place, latest, isStored } = access;
-    const nodeAndPlace = `${src} ${place}`;
-    if (body.type === "read") lastReads.set(nodeAndPlace, access);
-    if (!isStored || !latest) continue;
+    const { request: { src, body, sentMs }, storeKey, lastWrite, didWrite } =
+      access;
+    const nodeAndKey = `${src} ${storeKey}`;
+    if (body.type === "read") lastReads.set(nodeAndKey, access);
+    if (!didWrite || !lastWrite) continue;
     yield {
       write: access,
-      replaced: latest,
-      lastRead: lastReads.get(nodeAndPlace),
-      crash: table.findCrash(src, latest.request.sentMs, sentMs),
+      replaced: lastWrite,
+      lastRead: lastReads.get(nodeAndKey),
+      crash: table.findCrash(src, lastWrite.request.sentMs, sentMs),
     };
   }
 }
@@ -91,7 +90,7 @@ function concernsProblem(
   const { problem, operations } = subject;
   const isDuringProblem = isDuringAny(write, operations) ||
     isDuringAny(replaced, operations);
-  // A collection can lose a value long before a read shows that.
+  // A collection can lose a value long before a read reveals the loss.
   const mayShowLater = problem.kind === "missing-values" &&
     storesCollection(replaced);
   if (!isDuringProblem && !mayShowLater) return false;
@@ -100,8 +99,8 @@ function concernsProblem(
 }
 
 /**
- * Returns an overwrite, unless the node knew the replaced value or lost
- * nothing.
+ * Reports a replacement as an overwrite, unless the node had seen the replaced
+ * value or no data was lost.
  */
 function checkReplacement(
   replacement: Replacement,
@@ -121,7 +120,7 @@ function checkReplacement(
   }
   if (repeatsOwnCas(replacement)) return undefined;
 
-  const readReply = findPromptingReply(replacement, subject);
+  const readReply = findTriggeringReply(replacement, subject);
   if (readReply) return checkWriteAfterRead(replacement, readReply, subject);
 
   const outdatedRead = findOutdatedRead(replacement, allAccesses, subject);
@@ -144,15 +143,16 @@ function checkWriteAfterRead(
 ): Overwrite | undefined {
   const { write, replaced } = replacement;
   const seen = readReply.body["value"];
-  // Several nodes that find no value may all store the same initial one.
-  const initializes = seen === undefined &&
+  // Several nodes that find the key missing may all write the same initial
+  // value, which is harmless.
+  const isInitialization = seen === undefined &&
     INITIAL_VALUE.test(canonical(write.value));
-  const assumed = initializes ? write.value : seen;
-  if (areEquivalent(assumed, replaced.value, subject)) return undefined;
+  const assumedValue = isInitialization ? write.value : seen;
+  if (areEquivalent(assumedValue, replaced.value, subject)) return undefined;
   return toOverwriteAfterRead(replacement, readReply);
 }
 
-/** Whether a node only wrote the result of its own `cas` once more. */
+/** Whether the write merely repeats the value of the node's own `cas`. */
 function repeatsOwnCas({ write, replaced }: Replacement): boolean {
   const { src, body } = replaced.request;
   return src === write.request.src && body.type === "cas" &&
@@ -160,18 +160,18 @@ function repeatsOwnCas({ write, replaced }: Replacement): boolean {
 }
 
 /**
- * Returns the reply to a read of the same key, if the write was the reaction to
- * it.
+ * Returns the store's reply to a read of the same key, if that reply appears to
+ * have triggered the write.
  */
-function findPromptingReply(
+function findTriggeringReply(
   { write, lastRead }: Replacement,
   subject: Subject,
 ): TracedMessage | undefined {
   const { table, operations } = subject;
   const { sentMs, after } = write.request;
-  // A program may receive several messages before it reacts to the first. So a
-  // read for a failed operation counts even if it is old, or not the last
-  // input.
+  // A program may receive several messages before it reacts to the first. A
+  // read made while serving a failed operation therefore counts even if its
+  // reply is old, or is not the node's latest input.
   const hasReadForProblem = lastRead !== undefined &&
     !isAboutCounter(subject) && isDuringAny(lastRead, operations);
   if (hasReadForProblem && lastRead.reply.arrivedMs <= sentMs) {
@@ -184,15 +184,15 @@ function findPromptingReply(
   if (!isRecent && !hasReadForProblem) return undefined;
   const request = table.at(lastInput.request);
   const answersRead = request?.body.type === "read" &&
-    placeOf(request) === write.place;
+    toStoreKey(request) === write.storeKey;
   return answersRead ? lastInput : undefined;
 }
 
 /**
- * Finds an outdated read on which a write was based, although the node received
- * other messages in between. The two are taken to belong together if the node
- * made both while it served the same addition, and nodes use the key only while
- * they serve clients.
+ * Finds an outdated read on which a write was based, even though the node
+ * received other messages in between. The read and the write are assumed to be
+ * related if both were made while serving the same addition, and no node
+ * accesses the key in the background.
  */
 function findOutdatedRead(
   { write, replaced, lastRead, crash }: Replacement,
@@ -202,10 +202,10 @@ function findOutdatedRead(
   if (lastRead === undefined || crash) return undefined;
   if (lastRead.reply.arrivedMs > write.request.sentMs) return undefined;
   if (areEquivalent(lastRead.value, replaced.value, subject)) return undefined;
-  const additions = findOpenAdditions(lastRead, subject.history);
+  const additions = findPendingAdditions(lastRead, subject.history);
   if (!isDuringAny(write, additions)) return undefined;
   const hasBackgroundUse = allAccesses.some((access) =>
-    access.place === write.place && !isDuringAny(access, subject.history)
+    access.storeKey === write.storeKey && !isDuringAny(access, subject.history)
   );
   return hasBackgroundUse ? undefined : lastRead;
 }
@@ -218,7 +218,8 @@ function knewReplacedValue(
   { write, replaced, lastRead, crash }: Replacement,
 ): boolean {
   if (replaced.request.src === write.request.src && !crash) return true;
-  const hasReadSince = lastRead !== undefined && lastRead.latest === replaced;
+  const hasReadSince = lastRead !== undefined &&
+    lastRead.lastWrite === replaced;
   if (!hasReadSince) return false;
   return !crash || lastRead.reply.sentMs > crash.fromMs;
 }
@@ -245,14 +246,14 @@ function storesCollection({ value }: Access): boolean {
  * Whether the node wrote the key without reading it first. This tests for the
  * property, because `seen` is also `undefined` after a read of a missing key.
  */
-function isBlind(cause: Overwrite): boolean {
+function isBlindWrite(cause: Overwrite): boolean {
   return !("seen" in cause);
 }
 
 function chooseRemedy(cause: Overwrite): Remedy | undefined {
   const [{ dest, body }] = cause.messages;
   if (dest === "lww-kv") return { kind: "use-lin-kv" };
-  if (body.type === "write" && !isBlind(cause)) return { kind: "use-cas" };
+  if (body.type === "write" && !isBlindWrite(cause)) return { kind: "use-cas" };
   return undefined;
 }
 

@@ -8,16 +8,22 @@ import { findWriters, findWrongValues } from "../../messages/focus.ts";
 import { containsUnderKey } from "../../messages/relevance.ts";
 import type { Subject } from "../../messages/subject.ts";
 import type { Remedy } from "../cause.ts";
-import { type Access, findSource, isDuring, lastPerPlace } from "./accesses.ts";
+import {
+  type Access,
+  findWriteOfSameValue,
+  isDuring,
+  selectLastPerKey,
+} from "./accesses.ts";
 import { explainsProblem } from "./missed_version.ts";
 import { type StaleRead, toStoredVersion } from "./misuse.ts";
 import { areEquivalent, decode, isAboutCounter } from "./versions.ts";
 
-/** A read whose `value` differs from the one that `latest` had stored. */
-type StaleAccess = Access & { latest: Access };
+/** A read that returned something other than the value of the last write. */
+type StaleAccess = Access & { lastWrite: Access };
 
 /**
- * Finds an old value among the last ones that a node read for an operation.
+ * Finds a stale read that explains the result of `operation`. Only the node's
+ * last access to each key is considered.
  *
  * @param suspects The accesses to search.
  * @param allAccesses The accesses of the whole run.
@@ -31,13 +37,13 @@ export function findStaleRead(
   const isCounter = isAboutCounter(subject);
   let sources = suspects.filter((access) => isDuring(access, operation));
   if (isCounter && sources.length === 0) {
-    // The node may have kept a sum from earlier reads.
+    // The node may have cached a sum from earlier reads.
     sources = suspects.filter(({ reply }) =>
       reply.dest === operation.node && reply.arrivedMs <= operation.invokedAt
     );
   }
   const stale = selectStale(sources, subject).find((access) => {
-    const { request, value: actual, latest: { value: missed } } = access;
+    const { request, value: actual, lastWrite: { value: missed } } = access;
     return isCounter || explainsProblem({ request, missed, actual }, subject);
   });
   return stale ? toStaleRead(stale, operation, allAccesses) : undefined;
@@ -64,7 +70,7 @@ export function findStaleAppend(
       containsUnderKey(decode(value), key, displaced);
     const sources = accesses.filter((access) => isDuring(access, append));
     const stale = selectStale(sources, subject).find((read) =>
-      hasDisplaced(read.latest) && !hasDisplaced(read)
+      hasDisplaced(read.lastWrite) && !hasDisplaced(read)
     );
     if (stale) {
       return { ...toStaleRead(stale, append, accesses), operations: [append] };
@@ -73,21 +79,23 @@ export function findStaleAppend(
   return undefined;
 }
 
-/** Returns the last access to each key, if it read an old value. */
+/**
+ * Takes the last access to each key, and returns the stale reads among them.
+ */
 function selectStale(
   accesses: readonly Access[],
   subject: Subject,
 ): StaleAccess[] {
   const isStale = (access: Access): access is StaleAccess =>
-    access.latest !== undefined &&
-    !areEquivalent(access.value, access.latest.value, subject);
-  return lastPerPlace(accesses).filter(isRead).filter(isStale);
+    access.lastWrite !== undefined &&
+    !areEquivalent(access.value, access.lastWrite.value, subject);
+  return selectLastPerKey(accesses).filter(isRead).filter(isStale);
 }
 
 /** Whether an access is a `read`, or a `cas` that only confirmed a value. */
-function isRead({ request, reply, isStored }: Access): boolean {
+function isRead({ request, reply, didWrite }: Access): boolean {
   if (request.body.type === "read") return true;
-  return !isStored && reply.body.type === "cas_ok";
+  return !didWrite && reply.body.type === "cas_ok";
 }
 
 function toStaleRead(
@@ -95,13 +103,13 @@ function toStaleRead(
   operation: HistoryEntry,
   accesses: readonly Access[],
 ): StaleRead {
-  const { request, reply, value, latest } = stale;
+  const { request, reply, value, lastWrite } = stale;
   return {
     kind: "stale-read",
     node: request.src,
     atMs: reply.sentMs,
-    messages: [request, latest.request, reply],
-    latest: toStoredVersion(latest),
+    messages: [request, lastWrite.request, reply],
+    latest: toStoredVersion(lastWrite),
     seen: value,
     remedy: chooseRemedy(stale, operation, accesses),
   };
@@ -113,15 +121,15 @@ function chooseRemedy(
   accesses: readonly Access[],
 ): Remedy | undefined {
   if (stale.request.dest === "lww-kv") return { kind: "use-lin-kv" };
-  // A node catches up with seq-kv by storing a value that the key has never
-  // had.
-  const hasSynced = listPreparations(stale, operation, accesses)
-    .some((access) => access.isStored && !findSource(access));
+  // A node forces seq-kv to return current values by first writing a value that
+  // the written key has never held.
+  const hasSynced = listPrecedingAccesses(stale, operation, accesses)
+    .some((access) => access.didWrite && !findWriteOfSameValue(access));
   return hasSynced ? undefined : { kind: "sync" };
 }
 
 /** Returns the node's accesses to the same store that led up to a read. */
-function listPreparations(
+function listPrecedingAccesses(
   read: Access,
   operation: HistoryEntry,
   accesses: readonly Access[],
@@ -133,8 +141,10 @@ function listPreparations(
   if (isDuring(read, operation)) {
     return earlier.filter((access) => isDuring(access, operation));
   }
-  // The read served no client, so the node polls the key. Return its accesses
-  // since the previous poll.
-  const previous = earlier.findLastIndex(({ place }) => place === read.place);
-  return earlier.slice(previous + 1);
+  // The read happened outside the operation, so assume that the node polls the
+  // key. Return the node's accesses since the previous poll.
+  const previousPollIndex = earlier.findLastIndex(({ storeKey }) =>
+    storeKey === read.storeKey
+  );
+  return earlier.slice(previousPollIndex + 1);
 }

@@ -9,8 +9,9 @@ import { type Access, isDuring, replayStores } from "./accesses.ts";
 import { selectCounterAccesses } from "./counter_keys.ts";
 
 /**
- * Finds a client's final read for which a node only read, and got another
- * node's value.
+ * Searches a passing run for a final read that could have been stale: the node
+ * read a key that another node had written, without writing to seq-kv itself.
+ * Final reads are the client reads that check the counter at the end of a run.
  */
 export function findUnsyncedRead(
   { problem, history, table }: Subject,
@@ -19,18 +20,22 @@ export function findUnsyncedRead(
   if (!hasPassed || !table.ids.has("seq-kv")) return undefined;
   const accesses = replayStores(table);
   for (const read of history.filter(isFinalRead)) {
-    const own = accesses.filter((access) =>
+    const ownAccesses = accesses.filter((access) =>
       access.reply.src === "seq-kv" && isDuring(access, read)
     );
-    if (own.some(({ request }) => request.body.type !== "read")) continue;
-    const risky = selectCounterAccesses(accesses, read, history)
-      .find((access) => own.includes(access) && followsOtherWriter(access));
-    if (risky === undefined) continue;
+    if (ownAccesses.some(({ request }) => request.body.type !== "read")) {
+      continue;
+    }
+    const riskyRead = selectCounterAccesses(accesses, read, history)
+      .find((access) =>
+        ownAccesses.includes(access) && followsOtherWriter(access)
+      );
+    if (riskyRead === undefined) continue;
     return {
       kind: "unsynced-read",
       node: read.node,
       atMs: read.invokedAt,
-      messages: [risky.request, risky.reply],
+      messages: [riskyRead.request, riskyRead.reply],
     };
   }
   return undefined;
@@ -41,6 +46,6 @@ function isFinalRead({ f, final, status }: HistoryEntry): boolean {
 }
 
 /** Whether another node had stored the key's latest value. */
-function followsOtherWriter({ request, latest }: Access): boolean {
-  return latest !== undefined && latest.request.src !== request.src;
+function followsOtherWriter({ request, lastWrite }: Access): boolean {
+  return lastWrite !== undefined && lastWrite.request.src !== request.src;
 }

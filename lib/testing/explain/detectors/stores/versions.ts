@@ -1,7 +1,7 @@
 /**
- * Looks inside the versions of a key: the values that nodes stored under it.
- * Each program has its own format. A sum may be `5`,
- * `{ "sum": 5, "by": "n1" }`, or either of these as JSON in a string.
+ * Parses and compares versions: the values that nodes have stored under a key.
+ * Each program has its own format. For example, a sum may be `5`,
+ * `{ "sum": 5, "by": "n1" }`, or either of these encoded as a JSON string.
  */
 import { canonical } from "../../../../util/canonical.ts";
 import { isObject } from "../../../../util/is_object.ts";
@@ -22,7 +22,8 @@ export function isAboutCounter({ problem }: Subject): boolean {
 }
 
 /**
- * Whether two versions mean the same. For a counter, only their numbers matter.
+ * Whether two versions are equivalent. For a counter, only the numbers that
+ * they contain are compared.
  */
 export function areEquivalent(
   a: unknown,
@@ -34,20 +35,18 @@ export function areEquivalent(
     : areEqual(a, b);
 }
 
-/**
- * Parses a version that is JSON in a string. Returns any other version as it
- * is.
- */
+/** Parses a JSON-encoded string. Returns any other version unchanged. */
 export function decode(version: unknown): unknown {
   if (typeof version !== "string" || isTooDeep(version)) return version;
   return orElse(() => JSON.parse(version), version);
 }
 
 /**
- * Strips the metadata from a version that holds entries, as a log or a set
- * does. The result is then always an array, by which callers recognize such a
- * version: `{ items: [7], length: 1 }` becomes `[{ items: [7] }]`. A plain
- * value or a flat record, such as `{ offset: 3 }`, is only decoded.
+ * Strips the metadata from a version that holds entries, such as a log or a
+ * set. For such a version, the result is always an array, so callers can test
+ * for it with `Array.isArray`. For example, `{ items: [7], length: 1 }` becomes
+ * `[{ items: [7] }]`. A primitive or a flat record, such as `{ offset: 3 }`, is
+ * only decoded.
  */
 export function extractEntries(version: unknown): unknown {
   const value = decode(version);

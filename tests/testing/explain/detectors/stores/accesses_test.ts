@@ -1,7 +1,7 @@
 import { assertEquals } from "@std/assert";
 import {
-  findOpenAdditions,
-  findSource,
+  findPendingAdditions,
+  findWriteOfSameValue,
   replayStores,
   selectUntil,
 } from "../../../../../lib/testing/explain/detectors/stores/accesses.ts";
@@ -12,9 +12,9 @@ import { errorBody, Run } from "../../scripted_run.ts";
 /** Describes each access, and the key's value before it. */
 function replay(script: KeyScript, store?: string): string[] {
   return replayStores(playOnKey(script, store).table()).map(
-    ({ isStored, value, latest }) => {
-      const verb = isStored ? "stores" : "sees";
-      return `${verb} ${value ?? "-"} after ${latest?.value ?? "-"}`;
+    ({ didWrite, value, lastWrite }) => {
+      const verb = didWrite ? "stores" : "sees";
+      return `${verb} ${value ?? "-"} after ${lastWrite?.value ?? "-"}`;
     },
   );
 }
@@ -70,7 +70,7 @@ Deno.test("an access belongs to an operation only if the store answered in time"
     [0, 1],
   );
   assertEquals(
-    accesses.flatMap((access) => findOpenAdditions(access, operations)),
+    accesses.flatMap((access) => findPendingAdditions(access, operations)),
     operations.slice(1),
   );
 });
@@ -80,7 +80,9 @@ Deno.test("the source of a value is the last access that stored it", () => {
     key.write("n1", 5).write("n2", 6).read("n0", 5)
   );
   assertEquals(
-    replayStores(run.table()).map((access) => findSource(access)?.request.src),
+    replayStores(run.table()).map((access) =>
+      findWriteOfSameValue(access)?.request.src
+    ),
     [undefined, undefined, "n1"],
   );
 });
