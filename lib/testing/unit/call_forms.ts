@@ -1,7 +1,7 @@
 /**
- * The signatures of `TestNode`'s methods, which are checked at run time for users
- * of plain JavaScript. A wrong argument throws if it is "essential", and causes a
- * warning otherwise.
+ * The signatures of `TestNode`'s methods, which are checked at run time for
+ * users of plain JavaScript. A wrong argument throws if it is "essential", and
+ * causes a warning otherwise.
  */
 import {
   ANYTHING,
@@ -11,20 +11,20 @@ import {
   OPTIONS,
 } from "../../util/call_form.ts";
 
-const SET_UP: Kind = {
+const SET_UP_FUNCTION: Kind = {
   ...FUNCTION,
   name:
     `a function that adds the node's handlers, such as (node) => node.on("ping", () => ({}))`,
 };
 
 /**
- * The signatures by method. `deliver` and `advance` validate their arguments'
- * values themselves.
+ * The signatures by method. `deliver` and `advance` validate argument values
+ * themselves.
  */
 export const FORMS = {
   create: new CallForm(
     "new TestNode",
-    ["setUp", SET_UP, "essential"],
+    ["setUp", SET_UP_FUNCTION, "essential"],
     ["options", OPTIONS, "optional"],
   ),
   deliver: new CallForm("test.deliver", ["message", ANYTHING, "essential"]),

@@ -3,19 +3,26 @@ import type { Service } from "../maelstrom/services.ts";
 import { NODE_OPTIONS as ALL_NODE_OPTIONS } from "../../core/node/options.ts";
 import { show } from "../../core/rpc/message.ts";
 
-/** An object with a field for each option of a type, which the compiler keeps complete. */
+/**
+ * The option names of `T`, as the keys of an object. Unlike with an array, the
+ * compiler reports a missing name.
+ */
 export type Names<T> = Readonly<Record<keyof Required<T>, true>>;
 
-const { clock: _, ...names } = ALL_NODE_OPTIONS;
-
-/** The names of a node's options, except `clock`: tests and simulations have their own. */
-export const NODE_OPTIONS: Omit<typeof ALL_NODE_OPTIONS, "clock"> = names;
+const { clock: _, ...optionsWithoutClock } = ALL_NODE_OPTIONS;
 
 /**
- * Checks an option `services`.
+ * The names of a node's options, except `clock`: tests and simulations supply
+ * their own clock.
+ */
+export const NODE_OPTIONS: Omit<typeof ALL_NODE_OPTIONS, "clock"> =
+  optionsWithoutClock;
+
+/**
+ * Checks the `services` option.
  *
- * @param services Services by id. `null` removes one.
- * @throws {TypeError} A service has no method `handle`.
+ * @param services Services by id. `null` removes a default service.
+ * @throws {TypeError} A service has no `handle` method.
  */
 export function checkServices(
   services: Record<string, Service | null> | undefined,

@@ -1,4 +1,4 @@
-/** Waits until all promises that can settle have settled. */
+/** Portable ways to wait for microtasks and for the event loop. */
 
 type Schedule = (fn: () => void) => unknown;
 
@@ -10,19 +10,19 @@ const { process, setImmediate } = globalThis as {
 /**
  * Calls a function once no microtask is left.
  *
- * Deno, Node.js and Bun have `process.nextTick`. It runs before real events such
- * as timers, which therefore can't interrupt a simulation. Browsers use a
- * `MessageChannel`, because their `setTimeout` takes 4 ms. Deno can't do the same,
- * because it may deliver a message before all microtasks have run.
+ * Deno, Node.js and Bun have `process.nextTick`. It runs before real events
+ * such as timers, which therefore can't interrupt a simulation. Browsers use a
+ * `MessageChannel`, because their `setTimeout` takes 4 ms. A channel would not
+ * work in Deno, which may deliver a message before all microtasks have run.
  */
-const schedule: Schedule = process?.nextTick?.bind(process) ??
-  setImmediate ?? afterMessage;
+const afterMicrotasks: Schedule = process?.nextTick?.bind(process) ??
+  setImmediate ?? queueTask;
 
 /**
- * Resolves after a number of microtask turns. Chained promises take half the time
- * of as many awaits.
+ * Resolves after a number of microtask turns. Chaining promises is twice as
+ * fast as awaiting in a loop.
  *
- * @param count The number, from 1.
+ * @param count The number of turns, at least 1.
  */
 export function microtaskTurns(count: number): Promise<void> {
   let turns = Promise.resolve();
@@ -36,7 +36,7 @@ export async function nextMacrotask(): Promise<void> {
   // Enter a microtask first. If `nextTick` is called outside of one, its callback
   // may run before the pending microtasks.
   await null;
-  return new Promise((resolve) => schedule(resolve));
+  return new Promise((resolve) => afterMicrotasks(resolve));
 }
 
 /**
@@ -48,26 +48,29 @@ export async function nextEventLoopTurn(): Promise<void> {
     return new Promise((resolve) => setImmediate(resolve));
   }
   // A browser reports rejections in a task, which it may queue behind the first
-  // of these two.
+  // task that we queue. So wait for two tasks.
   await nextTask();
   await nextTask();
 }
 
 function nextTask(): Promise<void> {
-  return new Promise(afterMessage);
+  return new Promise(queueTask);
 }
 
-/** Created on first use, because an open channel would keep a Deno or Node.js process alive. */
+/**
+ * Created on first use, because an open channel would keep a Deno or Node.js
+ * process alive.
+ */
 let channel: MessageChannel | undefined;
 /** One function for each message that the channel has yet to deliver. */
-const waiting: (() => void)[] = [];
+const queuedTasks: (() => void)[] = [];
 
 /** Calls a function in a task of its own. */
-function afterMessage(fn: () => void): void {
+function queueTask(fn: () => void): void {
   if (channel === undefined) {
     channel = new MessageChannel();
-    channel.port1.onmessage = () => waiting.shift()?.();
+    channel.port1.onmessage = () => queuedTasks.shift()?.();
   }
-  waiting.push(fn);
+  queuedTasks.push(fn);
   channel.port2.postMessage(undefined);
 }

@@ -59,7 +59,10 @@ export type {
 export { LinKv, LinTso, LwwKv, SeqKv } from "../maelstrom/services.ts";
 export { VirtualClock };
 
-/** Options of a {@linkcode TestNode}: those of a node, and its place in the cluster. */
+/**
+ * Options of a {@linkcode TestNode}: the usual node options, and the node's
+ * place in the cluster.
+ */
 export interface TestNodeOptions extends Omit<NodeOptions, "clock"> {
   /**
    * The node's id.
@@ -75,14 +78,15 @@ export interface TestNodeOptions extends Omit<NodeOptions, "clock"> {
   nodeIds?: string[] | undefined;
   /**
    * Whether to initialize the node at once. {@linkcode TestNode.sent} doesn't
-   * return its `init_ok`.
+   * return the `init_ok` reply.
    *
    * @default {true}
    */
   init?: boolean | undefined;
   /**
-   * Adds services to Maelstrom's four, or replaces those with the same id. `null`
-   * removes a service. Maelstrom's services return the newest data here.
+   * Adds services to Maelstrom's four built-in services, or replaces a service
+   * with the same id. `null` removes a service. In a test, the built-in
+   * services never return stale data.
    */
   services?: Record<string, Service | null> | undefined;
   /**
@@ -93,7 +97,7 @@ export interface TestNodeOptions extends Omit<NodeOptions, "clock"> {
   seed?: number | undefined;
 }
 
-const OPTIONS: Readonly<Record<keyof TestNodeOptions, true>> = {
+const OPTION_NAMES: Readonly<Record<keyof TestNodeOptions, true>> = {
   nodeId: true,
   nodeIds: true,
   init: true,
@@ -116,7 +120,10 @@ const DEFAULT_CLUSTER = ["n1", "n2", "n3"];
 /** The client that sends `init`. */
 const INIT_CLIENT = "c0";
 
-/** Replaces the services' random choice among their states with the last, which is the newest. */
+/**
+ * A weakly consistent service picks one of its states at random. Always picking
+ * the last state prevents stale reads.
+ */
 const chooseNewest: Chooser = { int: (count) => count - 1 };
 
 /**
@@ -124,35 +131,37 @@ const chooseNewest: Chooser = { int: (count) => count - 1 };
  * time only passes when a test advances it.
  */
 export class TestNode {
-  /** The node. */
+  /** The node under test. */
   readonly node: Node;
   /** The node's clock. {@linkcode TestNode.advance} advances it. */
   readonly clock: VirtualClock = new VirtualClock();
   /**
-   * The node's log lines, unless the option `log` is set. Warnings about a
-   * wrong use of the library are also printed.
+   * The node's log lines, unless the option `log` is set. Warnings about misuse
+   * of the library are also printed.
    */
   readonly logged: [level: LogLevel, text: string][] = [];
   readonly #services: ReadonlyMap<string, Service | null>;
   readonly #realTimers: RealTimers = new RealTimers();
   /**
-   * Resolves once the node has answered `init`, or its handler of `init` waits
-   * for a message or a timer.
+   * Resolves once the node has answered `init`, or its `init` handler is
+   * waiting for a message or a timer.
    */
   readonly #initialized: Promise<void> | undefined;
   #initOk: Message | undefined;
   #serviceRequests: ServiceRequest[] = [];
   readonly #messages: Message[] = [];
-  /** The number of messages that {@linkcode TestNode.sent} has returned. */
-  #taken = 0;
+  /** The index in `#messages` at which the next call of `sent` starts. */
+  #nextUnreadIndex = 0;
 
   /**
    * Creates a node and initializes it. {@linkcode TestNode.deliver} and
-   * {@linkcode TestNode.advance} wait for an async handler of `init`.
+   * {@linkcode TestNode.advance} wait for an async `init` handler.
    *
-   * @param setUp Adds the node's handlers. Use the same function as your `main.ts`.
+   * @param setUp Adds the node's handlers. Use the same function as your
+   *   `main.ts`.
    * @throws {RangeError} An option of the node is out of range.
-   * @throws {TypeError} An option doesn't exist or has the wrong type, or `nodeIds` doesn't contain `nodeId`.
+   * @throws {TypeError} An option doesn't exist or has the wrong type, or
+   *   `nodeIds` doesn't contain `nodeId`.
    */
   constructor(
     setUp: (node: AnyNode, process: SimulatedProcess) => void,
@@ -160,7 +169,7 @@ export class TestNode {
   ) {
     FORMS.create.check(arguments);
     options = orNoOptions(options);
-    checkNames(options, OPTIONS, "a TestNode");
+    checkNames(options, OPTION_NAMES, "a TestNode");
     const {
       nodeId = DEFAULT_NODE_ID,
       nodeIds = [...new Set([nodeId, ...DEFAULT_CLUSTER])].sort(),
@@ -201,11 +210,12 @@ export class TestNode {
   }
 
   /**
-   * Delivers a message to the node. Synchronous handlers have run when this method
-   * returns. Await the promise if handlers are async.
+   * Delivers a message to the node. Synchronous handlers have run when this
+   * method returns. Await the promise if handlers are async.
    *
    * @param message The message, or a line of text, which may be invalid.
-   * @throws {TypeError} The message is invalid, for example without `src`, or is for another node.
+   * @throws {TypeError} The message is invalid, for example without `src`, or
+   *   is for another node.
    */
   deliver(message: Delivery | string): Promise<void> {
     FORMS.deliver.check(arguments);
@@ -220,16 +230,18 @@ export class TestNode {
   }
 
   /**
-   * Returns the messages that the node has sent since the last call, except its `init_ok`.
+   * Returns the messages that the node has sent since the last call, except its
+   * `init_ok`.
    *
-   * @throws {Error} There are none because a handler waits for a real timer.
+   * @throws {Error} No message was sent, and a handler is waiting for a real
+   *   timer.
    */
   sent(): Message[] {
     FORMS.sent.check(arguments);
-    const sent = this.#messages.slice(this.#taken);
-    this.#taken = this.#messages.length;
+    const sent = this.#messages.slice(this.#nextUnreadIndex);
+    this.#nextUnreadIndex = this.#messages.length;
     const messages = sent.filter((message) => message !== this.#initOk);
-    if (messages.length === 0) this.#checkTimers();
+    if (messages.length === 0) this.#checkRealTimers();
     return messages;
   }
 
@@ -237,8 +249,9 @@ export class TestNode {
    * Advances the node's clock, and fires its timers.
    *
    * @param ms The time to advance by, in ms.
-   * @throws {RangeError} `ms` is not a finite number from 0.
-   * @throws {Error} A handler waits for a real timer, which doesn't fire.
+   * @throws {RangeError} `ms` is negative or not a finite number.
+   * @throws {Error} A handler waits for a real timer, which virtual time can't
+   *   fire.
    */
   async advance(ms: number): Promise<void> {
     FORMS.advance.check(arguments);
@@ -246,7 +259,7 @@ export class TestNode {
     await this.#realTimers.run(() =>
       this.clock.advanceSettled(ms, () => this.#settle())
     );
-    this.#checkTimers();
+    this.#checkRealTimers();
   }
 
   #log(level: LogLevel, text: string): void {
@@ -259,7 +272,7 @@ export class TestNode {
   }
 
   /** Throws if a handler waits for a real timer. */
-  #checkTimers(): void {
+  #checkRealTimers(): void {
     if (this.node.stats().running > 0) this.#realTimers.check();
   }
 

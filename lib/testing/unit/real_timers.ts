@@ -1,4 +1,7 @@
-/** Detects real timers that a node under test sets: virtual time doesn't fire them. */
+/**
+ * Detects real timers that a node under test sets: virtual time doesn't fire
+ * them.
+ */
 
 /** The part of Node.js's `AsyncLocalStorage` that this module uses. */
 interface Context {
@@ -7,13 +10,15 @@ interface Context {
 }
 
 /**
- * Tells which node's code is running, even after an `await`. It is `undefined` in
- * runtimes without `AsyncLocalStorage`, such as browsers, where real timers go
- * unnoticed.
+ * Identifies which node's code is running, even after an `await`. It is
+ * `undefined` in runtimes without `AsyncLocalStorage`, such as browsers, where
+ * real timers go unnoticed.
  */
 const context: Context | undefined = createContext();
 
-/** Loads `node:async_hooks` without an import, which would fail in a browser. */
+/**
+ * Loads `node:async_hooks` without an import, which would fail in a browser.
+ */
 function createContext(): Context | undefined {
   const { process } = globalThis as {
     process?: { getBuiltinModule?: (id: string) => unknown };
@@ -24,23 +29,24 @@ function createContext(): Context | undefined {
   return hooks === undefined ? undefined : new hooks.AsyncLocalStorage();
 }
 
-let arePatched = false;
+let areGlobalsPatched = false;
 
 /**
- * Replaces the global `setTimeout` and `clearTimeout`, once, with functions that
- * track each timer of a node until it fires or is cleared. Runtimes have no other
- * common way to observe timers. Those of other code pass through unchanged.
+ * Replaces the global `setTimeout` and `clearTimeout`, once, with functions
+ * that track each timer of a node until it fires or is cleared. Runtimes have
+ * no other common way to observe timers. Timers set by other code pass through
+ * unchanged.
  */
 function patchGlobalTimers(): void {
-  if (arePatched || context === undefined) return;
-  arePatched = true;
+  if (areGlobalsPatched || context === undefined) return;
+  areGlobalsPatched = true;
   const { setTimeout, clearTimeout } = globalThis;
   const owners = new Map<unknown, RealTimers>();
-  const forget = (timer: unknown) => {
-    owners.get(timer)?.pending.delete(timer);
+  const untrack = (timer: unknown) => {
+    owners.get(timer)?.pendingDelays.delete(timer);
     owners.delete(timer);
   };
-  const watched = (
+  const trackingSetTimeout = (
     fn: (...args: unknown[]) => void,
     ms?: number,
     ...args: unknown[]
@@ -48,21 +54,21 @@ function patchGlobalTimers(): void {
     const owner = context.getStore();
     if (owner === undefined) return setTimeout(fn, ms, ...args);
     const timer = setTimeout(() => {
-      forget(timer);
+      untrack(timer);
       fn(...args);
     }, ms);
     owners.set(timer, owner);
-    owner.pending.set(timer, ms ?? 0);
+    owner.pendingDelays.set(timer, ms ?? 0);
     return timer;
   };
-  // Node.js has properties on setTimeout, such as its form that returns a promise.
+  // Keep the properties of Node.js's `setTimeout`, such as its promisified form.
   Object.defineProperties(
-    watched,
+    trackingSetTimeout,
     Object.getOwnPropertyDescriptors(setTimeout),
   );
-  globalThis.setTimeout = watched as typeof setTimeout;
+  globalThis.setTimeout = trackingSetTimeout as typeof setTimeout;
   globalThis.clearTimeout = (timer) => {
-    forget(timer);
+    untrack(timer);
     clearTimeout(timer);
   };
 }
@@ -70,14 +76,17 @@ function patchGlobalTimers(): void {
 /** The real timers that one node's code has set. */
 export class RealTimers {
   /** The delay in ms of each timer that has not fired yet. */
-  readonly pending: Map<unknown, number> = new Map();
+  readonly pendingDelays: Map<unknown, number> = new Map();
 
-  /** Starts to watch `setTimeout`. */
+  /** The first instance permanently patches the global timer functions. */
   constructor() {
     patchGlobalTimers();
   }
 
-  /** Runs the node's code. Timers that it sets, now or after an `await`, are noted. */
+  /**
+   * Runs the node's code. Timers that it sets, now or after an `await`, are
+   * tracked.
+   */
   run<T>(fn: () => T): T {
     return context ? context.run(this, fn) : fn();
   }
@@ -85,10 +94,11 @@ export class RealTimers {
   /**
    * Checks that the node has no real timer.
    *
-   * @throws {Error} A timer is pending. The message shows how to wait in virtual time instead.
+   * @throws {Error} A timer is pending. The message shows how to wait in
+   *   virtual time instead.
    */
   check(): void {
-    const [ms] = this.pending.values();
+    const [ms] = this.pendingDelays.values();
     if (ms === undefined) return;
     throw new Error(
       `the node waits for setTimeout(…, ${ms}), which runs in real time: use \`await node.sleep(${ms})\` or \`node.after(${ms}, …)\`, which the test's clock moves`,

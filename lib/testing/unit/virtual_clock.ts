@@ -34,10 +34,11 @@ export class VirtualClock implements Clock {
   /**
    * Sets a timer.
    *
-   * @param fn Called when it fires.
+   * @param fn Called when the timer fires.
    * @param delayMs The delay: a whole number of ms, from 0 to 24 days.
    * @returns A function that cancels the timer.
-   * @throws {RangeError} The delay is out of range. A real timer would change it.
+   * @throws {RangeError} The delay is out of range. A real timer would silently
+   *   adjust such a delay.
    */
   setTimer(fn: () => void, delayMs: number): () => void {
     if (
@@ -61,31 +62,33 @@ export class VirtualClock implements Clock {
   }
 
   /**
-   * Advances the time. A timer may advance it further with {@linkcode VirtualClock.busy}.
+   * Advances the time, and fires the timers that become due. A timer's callback
+   * may advance the time further with {@linkcode VirtualClock.busy}.
    *
    * @param ms The time to advance by, in ms.
-   * @throws {RangeError} `ms` is not a finite number from 0.
+   * @throws {RangeError} `ms` is negative or not a finite number.
    */
   advance(ms: number): void {
-    checkElapsed(ms);
+    checkDuration(ms);
     const end = this.#now + ms;
     while (this.nextTime <= end) this.fireNext(end);
     this.#now = Math.max(this.#now, end);
   }
 
   /**
-   * Advances the time. The async consequences of a timer happen before the next
+   * Advances the time. Async work started by a timer settles before the next
    * timer fires.
    *
    * @param ms The time to advance by, in ms.
-   * @param settle Resolves once all async code has finished or waits for a timer.
-   * @throws {RangeError} `ms` is not a finite number from 0.
+   * @param settle Resolves once all async code has finished or waits for a
+   *   timer.
+   * @throws {RangeError} `ms` is negative or not a finite number.
    */
   async advanceSettled(
     ms: number,
     settle: () => Promise<void>,
   ): Promise<void> {
-    checkElapsed(ms);
+    checkDuration(ms);
     const end = this.#now + ms;
     await settle(); // async code may still set timers
     while (this.fireNext(end)) await settle();
@@ -93,9 +96,10 @@ export class VirtualClock implements Clock {
   }
 
   /**
-   * Advances the time to the next timer and fires it, if there is one.
+   * Advances the time to the next timer and fires it, if that timer is due by
+   * `end`.
    *
-   * @param end The latest time.
+   * @param end The latest time to advance to, in ms.
    * @returns Whether a timer fired.
    */
   fireNext(end: number): boolean {
@@ -107,24 +111,20 @@ export class VirtualClock implements Clock {
   }
 
   /**
-   * Advances the time without firing timers, like a handler that computes for a while.
+   * Advances the time without firing timers, like a handler that computes for a
+   * while.
    *
    * @param ms The time to advance by, in ms.
-   * @throws {RangeError} `ms` is not a finite number from 0.
+   * @throws {RangeError} `ms` is negative or not a finite number.
    */
   busy(ms: number): void {
-    checkElapsed(ms);
+    checkDuration(ms);
     this.#now += ms;
   }
 }
 
-/**
- * Checks a time to advance by.
- *
- * @param ms The time, in ms.
- * @throws {RangeError} It is not a finite number from 0.
- */
-function checkElapsed(ms: number): void {
+/** Throws a `RangeError` unless `ms` is a finite, non-negative number. */
+function checkDuration(ms: number): void {
   if (!Number.isFinite(ms) || ms < 0) {
     throw new RangeError(
       `'ms' must be a finite number from 0, got ${show(ms)}`,

@@ -9,8 +9,8 @@ Deno.test("RealTimers: a timer gets its arguments, and is forgotten once it fire
       setTimeout(resolve, 0, "fired");
     })
   );
-  assertEquals(timers.pending.size, 1);
-  assertEquals([await fired, timers.pending.size], ["fired", 0]);
+  assertEquals(timers.pendingDelays.size, 1);
+  assertEquals([await fired, timers.pendingDelays.size], ["fired", 0]);
 });
 
 Deno.test("RealTimers: patches setTimeout only once", () => {

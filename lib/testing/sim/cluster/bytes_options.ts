@@ -15,15 +15,18 @@ export interface BytesOptions {
    */
   maxLineBytes?: number;
   /**
-   * Maximum number of unwritten bytes. Beyond it, sending fails with error 11.
-   * Beyond half of it, no input is read.
+   * Capacity of the output buffer, in bytes. Sending fails with error 11
+   * (temporarily unavailable) when the buffer is full. The process stops
+   * reading input while the buffer is more than half full.
    *
    * @default {524_288}
    */
   maxOutputBytes?: number;
 }
 
-/** {@linkcode BytesOptions} with a `lines` function. */
-export type FullBytesOptions =
+/**
+ * {@linkcode BytesOptions} after the default for `lines` has been filled in.
+ */
+export type ResolvedBytesOptions =
   & BytesOptions
   & Required<Pick<BytesOptions, "lines">>;

@@ -6,7 +6,7 @@ import type { Facts } from "../../checkers/facts.ts";
 import type { HistoryEntry, Operation } from "../../checkers/history.ts";
 import type { Workload, WorkloadClient } from "../../maelstrom/workload.ts";
 import {
-  explainSilence,
+  explainMissingReply,
   type HandledRequest,
   type Handling,
 } from "./node_observer.ts";
@@ -24,85 +24,101 @@ export interface ClientWorld extends Scheduler {
   request(message: Message): void;
   /** Returns the number of times that a node has started. */
   incarnation(node: string): number;
-  /** Returns the number of a new operation that follows up a completed one. */
+  /** Allocates the history index for a follow-up of a completed operation. */
   numberFollowUp(entry: HistoryEntry): number;
-  /** Called when an operation was sent, and when it has ended. */
+  /** Called twice per operation: when it is sent, and when it ends. */
   recorded(entry: HistoryEntry): void;
   /** Reports a node's reply that Maelstrom would not accept. */
   violated(check: string, text: string, node: string, facts: Facts): void;
   /** Whether the network may deliver a reply twice. */
   readonly mayRepeat: boolean;
-  /** Whether a reply may come from another node than the one that was asked, as in Maelstrom. */
+  /**
+   * Whether to accept a reply from any node, as Maelstrom does. Otherwise only
+   * the node that received the request may reply.
+   */
   readonly acceptsAnySender?: boolean;
 }
 
 /** An operation that a client will send. */
 export interface PlannedOperation {
-  /** The operation's number in the history. */
+  /** The operation's index in the history. */
   index: number;
   /** The operation, or a function that generates it when the client is free. */
   operation: Operation | ((client: WorkloadClient) => Operation);
-  /** The node that receives it. */
+  /** The node to send the request to. */
   node: string;
-  /** Whether it reads the final state at the end of the run. */
+  /** Whether the operation reads the final state at the end of the run. */
   final: boolean;
-  /** Whether it tests that the node makes progress after the faults. */
+  /**
+   * Whether the operation tests that the node makes progress after the faults.
+   */
   probe?: boolean;
-  /** For a follow-up: the number of the operation whose result led to it. */
+  /** For a follow-up, the index of the operation that triggered it. */
   follows?: number;
-  /** Its position in a chain of follow-ups: 1 for the first follow-up. */
-  chain?: number;
+  /** The position in a chain of follow-ups, starting at 1. */
+  followUpDepth?: number;
 }
 
 /**
- * The maximum number of consecutive follow-ups. Without it, a client would never
- * finish if each of a node's replies led to another follow-up.
+ * The maximum number of consecutive follow-ups. Without a limit, a client would
+ * never finish if each of a node's replies led to another follow-up.
  */
-const MAX_CHAIN = 10_000;
+const MAX_FOLLOW_UP_DEPTH = 10_000;
 
 /** A request that was sent. */
 interface SentRequest {
   readonly entry: HistoryEntry;
   /** The request's type. */
   readonly type: string;
-  /** Its position in a chain of follow-ups; 0 if it is not a follow-up. */
-  readonly chain: number;
+  /** The position in a chain of follow-ups; 0 for an ordinary operation. */
+  readonly followUpDepth: number;
   replyCount: number;
   /** The `msg_id` of the first reply that has one. */
   firstReplyId: number | undefined;
-  /** Whether the network duplicated the request, so that two replies are correct. */
+  /**
+   * Whether the network duplicated the request, so that two replies are
+   * correct.
+   */
   isDuplicated: boolean;
-  /** The time at which it last reached the node, in ms on the node's clock. */
+  /**
+   * The time at which the request last reached the node, in ms on the node's
+   * clock.
+   */
   arrivedAt: number | undefined;
-  /** Whether the node has called `reply`. The network may still lose that reply. */
+  /**
+   * Whether the node has called `reply`. The network may still lose that reply.
+   */
   hasNodeReplied: boolean;
   /** The reason why the request may get no reply, if known. */
-  silence: string | undefined;
+  noReplyReason: string | undefined;
 }
 
 /** Timeouts of a client, in ms. */
 export interface ClientTimeouts {
-  /** The timeout of its requests. */
+  /** The time that the client waits for each reply. */
   requestMs: number;
-  /** The time after which Maelstrom has removed the client, so that a node must not reply. */
+  /**
+   * The time limit for a node to send its reply. A later reply is a violation,
+   * because Maelstrom has removed the client by then.
+   */
   replyMs: number;
 }
 
 /**
  * A client that waits for each reply before it sends the next request. After a
  * timeout, the result of the operation is unknown. The client then continues
- * under another process name, like Jepsen's.
+ * under a new process name, as a Jepsen client does.
  *
  * An operation ends as "ok", as "fail" if it certainly had no effect, or as
- * "info" if it may have had one. The workload may react to the result with further
- * operations, called "follow-ups", which the client sends next.
+ * "info" if it may have had one. The workload may react to the result with
+ * further operations, called "follow-ups", which the client sends next.
  */
 export class Client {
   /** The client's id, such as "c1". */
   readonly id: string;
   /**
-   * Gives up on the current request. It is a field so that it can be recognized
-   * in the event queue.
+   * Times out the request in flight. This is a field so that the simulation can
+   * identify the callback in its event queue.
    */
   readonly timeoutEvent: () => void = () => {
     if (this.#current !== undefined) this.#timeOut(this.#current);
@@ -110,16 +126,16 @@ export class Client {
   readonly #world: ClientWorld;
   readonly #workload: Workload;
   readonly #timeouts: ClientTimeouts;
-  readonly #waiting: PlannedOperation[] = [];
+  readonly #queue: PlannedOperation[] = [];
   readonly #history: HistoryEntry[] = [];
-  /** The request that awaits its reply. */
+  /** The request in flight, if any. */
   #current: SentRequest | undefined;
   #gaveUp = false;
   /** The requests that were sent, by `msg_id`. */
-  readonly #sent: Map<number, SentRequest> = new Map();
+  readonly #sentRequests: Map<number, SentRequest> = new Map();
   #cancelTimeout: () => void = () => {};
   #isStarted = false;
-  #msgId = 0;
+  #lastMsgId = 0;
   #processNumber = 0;
 
   /** Creates a client. It sends requests once it has been started. */
@@ -135,17 +151,17 @@ export class Client {
     this.#timeouts = timeouts;
   }
 
-  /** The operation that it waits for; `undefined` if there is none. */
+  /** The operation in flight, if any. */
   get current(): HistoryEntry | undefined {
     return this.#current?.entry;
   }
 
-  /** Whether its latest request has timed out. */
+  /** Whether the latest request has timed out. */
   get gaveUp(): boolean {
     return this.#gaveUp;
   }
 
-  /** Whether it waits for a reply. */
+  /** Whether the client is waiting for a reply. */
   get isBusy(): boolean {
     return this.#current !== undefined;
   }
@@ -157,15 +173,18 @@ export class Client {
   }
 
   /**
-   * Adds an operation. It is sent once the client has started and all earlier
+   * Queues an operation. It is sent once the client has started and all earlier
    * operations have ended.
    */
   ask(planned: PlannedOperation): void {
-    this.#waiting.push(planned);
+    this.#queue.push(planned);
     if (this.#isStarted && this.#current === undefined) this.#sendNext();
   }
 
-  /** Called when the network duplicates a request. The node may then reply twice. */
+  /**
+   * Called when the network duplicates a request. The node may then reply
+   * twice.
+   */
   duplicated({ body }: Message): void {
     const request = this.#findRequest(body.msg_id);
     if (request) request.isDuplicated = true;
@@ -182,11 +201,13 @@ export class Client {
   }
 
   /**
-   * Checks the time of a reply. Maelstrom removes clients that have timed out,
-   * and stops reading the output of a node that sends one of them a message.
-   * Only the time at the node counts, as Maelstrom's clients have no latency.
+   * Reports a violation if a reply was sent too late. Maelstrom removes clients
+   * that have timed out, and stops reading the output of a node that sends one
+   * of them a message. Only the time at the node counts, as Maelstrom's clients
+   * have no latency.
    *
-   * @param sentAt The time at which the node sent it, in ms on the node's clock.
+   * @param sentAt The time at which the node sent the reply, in ms on the
+   *   node's clock.
    */
   checkReplyTime({ src, body }: Message, sentAt: number): void {
     const request = this.#findRequest(body.in_reply_to);
@@ -197,15 +218,21 @@ export class Client {
     this.#report(request, describeLateReply(request, tookMs, replyMs));
   }
 
-  /** Called when the handler of a request has returned nothing, or the node has called `reply`. */
+  /**
+   * Called when the handler of a request has returned nothing, or the node has
+   * called `reply`.
+   */
   handled(handled: HandledRequest, handling: Handling): void {
     const request = this.#findRequest(handled.msgId);
     if (request === undefined) return;
     if (handling === "replied") request.hasNodeReplied = true;
-    else request.silence ??= explainSilence(handled);
+    else request.noReplyReason ??= explainMissingReply(handled);
   }
 
-  /** Receives a message. Only the reply to the current request ends an operation. */
+  /**
+   * Receives a message. Only the reply to the current request ends an
+   * operation.
+   */
   receive({ src, body }: Message): void {
     const request = this.#findRequest(body.in_reply_to);
     if (request === undefined) return;
@@ -220,10 +247,13 @@ export class Client {
   }
 
   #findRequest(msgId: number | undefined): SentRequest | undefined {
-    return msgId === undefined ? undefined : this.#sent.get(msgId);
+    return msgId === undefined ? undefined : this.#sentRequests.get(msgId);
   }
 
-  /** The network may repeat a reply, but a node must not send two. */
+  /**
+   * Counts a reply, and reports a violation if the node has replied twice.
+   * Duplicates that the network created don't count.
+   */
   #checkAnsweredOnce(request: SentRequest, reply: Body): void {
     if (request.isDuplicated) return;
     request.replyCount++;
@@ -239,7 +269,7 @@ export class Client {
   }
 
   #sendNext(): void {
-    const planned = this.#waiting.shift();
+    const planned = this.#queue.shift();
     if (planned === undefined) return;
     const operation = typeof planned.operation === "function"
       ? planned.operation(this.#viewForWorkload(planned.node))
@@ -247,20 +277,20 @@ export class Client {
     const body = this.#workload.request(operation);
     const nowUs = this.#world.nowUs();
     const entry = this.#createEntry(planned, operation, body, nowUs);
-    const msgId = ++this.#msgId;
+    const msgId = ++this.#lastMsgId;
     this.#gaveUp = false;
     this.#current = {
       entry,
       type: body.type,
-      chain: planned.chain ?? 0,
+      followUpDepth: planned.followUpDepth ?? 0,
       replyCount: 0,
       firstReplyId: undefined,
       isDuplicated: false,
       arrivedAt: undefined,
       hasNodeReplied: false,
-      silence: undefined,
+      noReplyReason: undefined,
     };
-    this.#sent.set(msgId, this.#current);
+    this.#sentRequests.set(msgId, this.#current);
     this.#world.recorded(entry);
     const deadlineUs = nowUs + Math.round(this.#timeouts.requestMs * 1000);
     this.#cancelTimeout = this.#world.schedule(deadlineUs, this.timeoutEvent);
@@ -325,19 +355,22 @@ export class Client {
   }
 
   #timeOut(request: SentRequest): void {
-    const { entry, silence, hasNodeReplied } = request;
-    if (silence === undefined || hasNodeReplied) {
+    const { entry, noReplyReason, hasNodeReplied } = request;
+    if (noReplyReason === undefined || hasNodeReplied) {
       entry.error = "no reply";
       entry.unanswered = "timeout";
     } else {
-      entry.error = `no reply: ${silence}`;
+      entry.error = `no reply: ${noReplyReason}`;
       entry.unanswered = "empty-handler";
     }
     this.#gaveUp = true;
     this.#end(request, "info");
   }
 
-  #end({ entry, chain }: SentRequest, status: HistoryEntry["status"]): void {
+  #end(
+    { entry, followUpDepth }: SentRequest,
+    status: HistoryEntry["status"],
+  ): void {
     this.#cancelTimeout();
     this.#current = undefined;
     entry.status = status;
@@ -348,13 +381,18 @@ export class Client {
     if (status === "info") this.#processNumber++;
     else entry.completedAt = this.#world.nowUs() / 1000;
     this.#history.push(entry);
-    if (chain < MAX_CHAIN) this.#planFollowUps(entry, chain + 1);
+    if (followUpDepth < MAX_FOLLOW_UP_DEPTH) {
+      this.#planFollowUps(entry, followUpDepth + 1);
+    }
     this.#world.recorded(entry); // may call `ask`, which sends the next request
     if (!this.isBusy) this.#sendNext();
   }
 
-  /** Queues the follow-ups of an operation ahead of all other waiting operations. */
-  #planFollowUps(entry: HistoryEntry, chain: number): void {
+  /**
+   * Queues the follow-ups of an operation ahead of all other waiting
+   * operations.
+   */
+  #planFollowUps(entry: HistoryEntry, followUpDepth: number): void {
     if (this.#workload.followUp === undefined) return;
     const { index, node, final, probe = false } = entry;
     const operations = this.#workload.followUp(
@@ -368,8 +406,8 @@ export class Client {
       final,
       probe,
       follows: index,
-      chain,
+      followUpDepth,
     }));
-    this.#waiting.unshift(...planned);
+    this.#queue.unshift(...planned);
   }
 }

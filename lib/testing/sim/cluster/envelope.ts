@@ -10,31 +10,33 @@ export interface Envelope {
   readonly src: string;
   /** The receiver. */
   readonly dest: string;
-  /** The line. */
+  /** The serialized message, without a line break. */
   readonly line: string;
   /** The message's number in the trace, or {@linkcode UNSENT}. */
   number: number;
-  /** The parsed message, if it was needed: see {@linkcode messageOf}. */
+  /** Caches the parsed line. {@linkcode messageOf} fills it in on demand. */
   message: Message | undefined;
   /**
    * The time at which the receiving process could read the line, in ms on its
-   * clock. Absent if it read the line at once.
+   * clock. Absent if the line was read as soon as it arrived.
    */
   readonly readableAt?: number;
-  /** The time at which the sending process sent the line, in ms on its clock. */
+  /**
+   * The time at which the sending process sent the line, in ms on its clock.
+   */
   sentAt?: number;
   /** Whether the network corrupted the line, so that it is not a message. */
   readonly garbled?: boolean;
 }
 
-/** Returns the message in an envelope. It is parsed only once. */
+/** Parses an envelope's line, and caches the message in the envelope. */
 export function messageOf(envelope: Envelope): Message {
   envelope.message ??= JSON.parse(envelope.line) as Message;
   return envelope.message;
 }
 
-/** Puts a message into an envelope. */
-export function seal(message: Message): Envelope {
+/** Serializes a message into an unsent envelope. */
+export function toEnvelope(message: Message): Envelope {
   const { src, dest } = message;
   return { src, dest, line: JSON.stringify(message), number: UNSENT, message };
 }

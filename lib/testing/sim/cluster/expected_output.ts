@@ -1,28 +1,41 @@
-/** Checks that a simulated process writes exactly the lines that its node has sent. */
+/**
+ * Checks that a simulated process writes exactly the lines that its node has
+ * sent.
+ */
 import type { Envelope } from "./envelope.ts";
 import { type PipesWorld, quoteLine } from "./pipes_world.ts";
 
-/** A line that the node has sent, and that the process has not completely written. */
+/**
+ * A line that the node has sent, and that the process has not completely
+ * written.
+ */
 interface UnwrittenLine {
   envelope: Envelope;
   /** The encoded line, including its line feed. */
   bytes: Uint8Array;
-  /** The time after which the process drops the line. */
+  /** The time after which the process may drop the line. */
   expiresAt: number;
 }
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
 
-/** Mirrors the output buffer of a process, and compares it with the bytes on stdout. */
+/**
+ * Mirrors the output buffer of a process, and compares it with the bytes on
+ * stdout.
+ */
 export class ExpectedOutput {
-  /** Returns the number of expired replies that the process has dropped from its buffer. */
+  /**
+   * Returns the total number of expired replies that the process has dropped
+   * from its buffer. The owner replaces this function once the node is
+   * connected.
+   */
   countDropped: () => number = () => 0;
   readonly #world: PipesWorld;
   readonly #maxChars: number;
   #lines: UnwrittenLine[] = [];
   /** The number of bytes of the first line that have been written. */
-  #offset = 0;
+  #firstLineOffset = 0;
   #byteCount = 0;
   #charCount = 0;
   /** The number of dropped replies that have been removed from `#lines`. */
@@ -47,7 +60,10 @@ export class ExpectedOutput {
     return this.#byteCount;
   }
 
-  /** Adds a line that the node has sent. The process may drop it after `expiresAt`. */
+  /**
+   * Adds a line that the node has sent. The process may drop the line after
+   * `expiresAt`. Reports a violation if the buffer is now over capacity.
+   */
   add(envelope: Envelope, expiresAt: number): void {
     const bytes = encoder.encode(envelope.line + "\n");
     this.#lines.push({ envelope, bytes, expiresAt });
@@ -61,8 +77,9 @@ export class ExpectedOutput {
   }
 
   /**
-   * Removes the replies that the process has dropped since the last call. It
-   * reports only their number, but they must be those that expire first.
+   * Removes the replies that the process has dropped since the last call. The
+   * process reports only a count, so this assumes that it dropped the replies
+   * with the earliest expiry times.
    */
   removeDropped(): void {
     const count = this.countDropped() - this.#removedCount;
@@ -77,7 +94,10 @@ export class ExpectedOutput {
     }
   }
 
-  /** Checks bytes from stdout, and passes each line that they complete to the network. */
+  /**
+   * Compares bytes from stdout with the expected output, and reports a
+   * violation if they differ. Forwards each completed line to the network.
+   */
   consume(bytes: Uint8Array): void {
     let start = 0;
     while (start < bytes.length) {
@@ -85,15 +105,15 @@ export class ExpectedOutput {
       if (line === undefined) {
         return this.#reportMismatch(bytes.subarray(start));
       }
-      const end = this.#offset + bytes.length - start;
-      const expected = line.bytes.subarray(this.#offset, end);
+      const end = this.#firstLineOffset + bytes.length - start;
+      const expected = line.bytes.subarray(this.#firstLineOffset, end);
       const isMatch = expected.every((byte, i) => byte === bytes[start + i]);
       if (!isMatch) return this.#reportMismatch(bytes.subarray(start));
       start += expected.length;
-      this.#offset += expected.length;
+      this.#firstLineOffset += expected.length;
       this.#byteCount -= expected.length;
-      if (this.#offset < line.bytes.length) return;
-      this.#offset = 0;
+      if (this.#firstLineOffset < line.bytes.length) return;
+      this.#firstLineOffset = 0;
       this.#lines.shift();
       this.#charCount -= countChars(line.envelope);
       this.#world.send(line.envelope);

@@ -2,7 +2,8 @@
  * Plans the faults of a simulation from its seed. A "wipe" is a crash in which
  * the node also loses its disk.
  *
- * Users keep seeds, so the order and number of random draws must not change.
+ * Users save seeds to replay runs, so the order and number of random draws must
+ * not change.
  */
 import { Random } from "../../../util/random.ts";
 import {
@@ -16,15 +17,16 @@ import type { SimulationOptions } from "../options.ts";
 import { majoritySize, partitionDrops } from "./partition_drops.ts";
 
 const MAX_FAULTS_PER_KIND = 3;
-/** The latest start of a fault, as a share of the period with faults. */
-const LATEST_START_SHARE = 0.9;
-/** The longest duration of a fault, as a share of the same period. */
-const MAX_LENGTH_SHARE = 0.4;
+/** The latest start of a fault, as a fraction of the fault period. */
+const LATEST_START_FRACTION = 0.9;
+/** The longest duration of a fault, as a fraction of the fault period. */
+const MAX_LENGTH_FRACTION = 0.4;
 /**
- * With wipes, faults end after this share of the period. Raft needs all nodes to
- * form a cluster, so they must all be up for a while before a minority fails again.
+ * If disks may be wiped, random faults end after this fraction of the fault
+ * period. Raft needs every node in order to form a cluster, so all nodes must
+ * be up for a while before the recovery period takes a minority down again.
  */
-const WIPES_SHARE = 0.65;
+const PERIOD_FRACTION_WITH_WIPES = 0.65;
 
 /** A range of whole numbers, including both ends. */
 interface Range {
@@ -41,7 +43,7 @@ const WALL_CLOCK_OFFSET_MS: Range = { min: -1e9, max: 1e9 - 1 };
 const BUSY_MESSAGE_MS: Range = { min: 0, max: 19 };
 const BUSY_CALLBACK_MS: Range = { min: 0, max: 3 };
 
-/** The kinds of fault that can keep a node out of reach. */
+/** The kinds of fault that can make a node unreachable. */
 const OUTAGE_KINDS = ["crash", "pause", "partition"] as const;
 
 function draw(random: Random, { min, max }: Range): number {
@@ -72,14 +74,17 @@ export function planFaults(
 }
 
 function drawWindow(random: Random, durationMs: number): FaultWindow {
-  const latestStart = Math.floor(durationMs * LATEST_START_SHARE);
-  const maxLength = Math.floor(durationMs * MAX_LENGTH_SHARE) + 1;
+  const latestStart = Math.floor(durationMs * LATEST_START_FRACTION);
+  const maxLength = Math.floor(durationMs * MAX_LENGTH_FRACTION) + 1;
   const at = draw(random, { min: 0, max: latestStart });
   const length = draw(random, { min: 1, max: maxLength });
   return { at, until: Math.min(at + length, durationMs) };
 }
 
-/** Draws the values that every fault starts with, whether its kind uses them or not. */
+/**
+ * Draws a node and a probability. Both are drawn for every fault, even if
+ * unused, to keep the random sequence stable.
+ */
 function drawTarget(
   random: Random,
   nodes: readonly string[],
@@ -88,7 +93,10 @@ function drawTarget(
   return { node, probability: draw(random, AFFECTED_PERCENT) / 100 };
 }
 
-/** Half of the crashes are so short that messages to the old process reach the new one. */
+/**
+ * Plans a crash. Half of all crashes are so short that messages to the old
+ * process reach the new one.
+ */
 function planCrash(
   random: Random,
   node: string,
@@ -150,7 +158,7 @@ function planFault(
   }
 }
 
-/** The options that the faults of a simulation follow from. */
+/** The options that determine a simulation's faults. */
 type FaultPlanOptions = Pick<
   SimulationOptions,
   "seed" | "faults" | "needs" | "crashes"
@@ -166,18 +174,21 @@ export function hasWipes(faults: FaultPlanOptions["faults"] = []): boolean {
 
 /** The planned faults of a simulation. */
 export interface FaultPlan {
-  /** The faults, ordered by start. */
+  /** The faults. Randomly planned faults are ordered by start time. */
   faults: Fault[];
   /** The nodes that are healthy after `durationMs`. */
   healthy: readonly string[];
 }
 
 /**
- * Returns the faults of a simulation: the given ones, or random ones of the given kinds.
+ * Plans all faults of a simulation. If `faults` names kinds of fault, this
+ * draws random faults of those kinds, and may add outages for the recovery
+ * period. Otherwise it uses the listed faults.
  *
- * @param durationMs The length of the period with faults, in ms.
- * @param recoveryMs The length of the recovery period that follows, in ms. In it,
- *   the healthy nodes must make progress while the others are out of reach.
+ * @param durationMs The length of the fault period, in ms.
+ * @param recoveryMs The length of the recovery period that follows, in ms.
+ *   During recovery, the healthy nodes must make progress while the other nodes
+ *   are unreachable.
  */
 export function planAllFaults(
   { seed, faults = [], needs, crashes = "all" }: FaultPlanOptions,
@@ -191,14 +202,14 @@ export function planAllFaults(
     const complete = given.map((fault) => withDrops(fault, nodeIds));
     return { faults: complete, healthy: nodeIds };
   }
-  const faultyMs = hasWipes(kinds)
-    ? Math.floor(WIPES_SHARE * durationMs)
+  const faultPeriodMs = hasWipes(kinds)
+    ? Math.floor(PERIOD_FRACTION_WITH_WIPES * durationMs)
     : durationMs;
   const drawn = planFaults(
     new Random(seed, "faults"),
     kinds,
     nodeIds,
-    faultyMs,
+    faultPeriodMs,
   );
 
   const random = new Random(seed, "recovery");
@@ -211,6 +222,7 @@ export function planAllFaults(
   if (recoveryMs === 0 || outageKinds.length === 0) {
     return { faults: planned, healthy: nodeIds };
   }
+  // `needs` is the number of nodes that the system requires to make progress.
   const healthyCount = needs ?? majority;
   const window = { at: durationMs, until: durationMs + recoveryMs };
   for (const node of shuffled.slice(healthyCount)) {
@@ -225,7 +237,7 @@ function withDrops(fault: Fault, nodeIds: readonly string[]): Fault {
   return { drops: partitionDrops(fault.shape, nodeIds), ...fault };
 }
 
-/** Returns a fault that keeps one node out of reach. */
+/** Returns a fault that makes one node unreachable. */
 function planOutage(
   kind: typeof OUTAGE_KINDS[number],
   node: string,
@@ -239,9 +251,10 @@ function planOutage(
 }
 
 /**
- * Moves every wipe to a node of the minority, so that a majority keeps its data.
- * With `crashes: "minority"`, it moves the other crashes as well. One or two
- * nodes have no minority, so these faults are then left out.
+ * Moves every wipe to a node of the minority, so that a majority keeps its
+ * data. With `crashes: "minority"`, it moves the other crashes as well. A
+ * cluster of one or two nodes has no minority, so such faults are omitted
+ * there.
  */
 function confineCrashes(
   faults: readonly Fault[],

@@ -1,13 +1,13 @@
-/** The messages in flight. */
+/** Tracks messages that have been sent but have not arrived yet. */
 import { type Envelope, messageOf } from "./envelope.ts";
 import type { Scheduler } from "../../../util/scheduler.ts";
 import type { Message } from "../../../core/rpc/message.ts";
 
 /** A message in flight, as shown in a {@linkcode Snapshot}. */
 export interface MessageInFlight {
-  /** Its number in the trace. */
+  /** The message's number in the trace. */
   message: number;
-  /** The number of its copy, from 0. */
+  /** Distinguishes duplicates of the message. The original is 0. */
   copy: number;
   /** The sender. */
   src: string;
@@ -15,30 +15,33 @@ export interface MessageInFlight {
   dest: string;
   /** The message's body. */
   body: Message["body"];
-  /** The time at which it was sent, in ms of simulated time. */
+  /** The time at which the message was sent, in ms of simulated time. */
   sentAtMs: number;
-  /** The time at which it will arrive. It may still be lost then. */
+  /**
+   * The scheduled arrival time. A fault may still drop the message on arrival.
+   */
   arrivesAtMs: number;
   /**
-   * Whether it initializes a node, or replies to such a request. It always
-   * arrives, and interventions can't change it.
+   * Whether this is a set-up request, such as `init`, or the reply to one.
+   * Set-up messages always arrive, and interventions can't change them.
    */
   setsUp: boolean;
 }
 
 /**
- * The treatment of a message on its way:
+ * Determines which faults can affect a message:
  *
- * - "corruptible": faults may lose or corrupt it.
- * - "intact": faults may lose it, but not corrupt it.
- * - "set-up": it initializes a node or replies to that, and always arrives.
+ * - "corruptible": faults may drop or corrupt the message.
+ * - "intact": faults may drop the message, but not corrupt it.
+ * - "set-up": the message is part of a node's initialization, and always
+ *   arrives.
  */
-export type Transit = "corruptible" | "intact" | "set-up";
+export type DeliveryMode = "corruptible" | "intact" | "set-up";
 
 /** The environment of {@linkcode InFlightMessages}. */
 export interface InFlightWorld extends Scheduler {
   /** Called when a message arrives. */
-  arrive(envelope: Envelope, transit: Transit): void;
+  arrive(envelope: Envelope, deliveryMode: DeliveryMode): void;
 }
 
 /** One copy of a message in flight. Only a duplicated message has several. */
@@ -48,7 +51,7 @@ export interface MessageCopy {
   readonly index: number;
   readonly sentAtUs: number;
   arrivesAtUs: number;
-  transit: Transit;
+  deliveryMode: DeliveryMode;
   /** The scheduled function that delivers this copy. */
   readonly arrive: () => void;
   cancelArrival?: () => void;
@@ -56,7 +59,8 @@ export interface MessageCopy {
 
 /**
  * Keeps track of the messages in flight, so that snapshots can list them and
- * interventions can change them. A plain run does without, which is faster.
+ * interventions can change them. Runs that need neither skip this tracking for
+ * speed.
  */
 export class InFlightMessages {
   readonly #world: InFlightWorld;
@@ -68,7 +72,11 @@ export class InFlightMessages {
   }
 
   /** Adds a copy of a message, and schedules its arrival. */
-  depart(envelope: Envelope, latencyUs: number, transit: Transit): void {
+  depart(
+    envelope: Envelope,
+    latencyUs: number,
+    deliveryMode: DeliveryMode,
+  ): void {
     const sentAtUs = this.#world.nowUs();
     const copies = this.#copiesOf(envelope.number);
     const latest = copies.at(-1);
@@ -77,10 +85,10 @@ export class InFlightMessages {
       index: latest === undefined ? 0 : latest.index + 1,
       sentAtUs,
       arrivesAtUs: sentAtUs + latencyUs,
-      transit,
+      deliveryMode,
       arrive: () => {
         this.#remove(copy);
-        this.#world.arrive(envelope, copy.transit);
+        this.#world.arrive(envelope, copy.deliveryMode);
       },
     };
     copies.push(copy);
@@ -88,18 +96,20 @@ export class InFlightMessages {
     this.reschedule(copy, copy.arrivesAtUs);
   }
 
-  /** Returns the copy that a scheduled function delivers, if it delivers one. */
+  /**
+   * Returns the copy that a scheduled function delivers, if it delivers one.
+   */
   findByEvent(event: () => void): MessageCopy | undefined {
-    return this.#all().find(({ arrive }) => arrive === event);
+    return this.#allCopies().find(({ arrive }) => arrive === event);
   }
 
   /**
    * Returns a copy of a message; `undefined` if it is not in flight.
    *
-   * @param index Selects the copy. By default, it is the one that arrives next.
+   * @param index Selects the copy. Defaults to the copy that arrives next.
    */
-  find(message: number, index?: number): MessageCopy | undefined {
-    const copies = this.#copiesOf(message);
+  find(messageNumber: number, index?: number): MessageCopy | undefined {
+    const copies = this.#copiesOf(messageNumber);
     if (index !== undefined) return copies.find((copy) => copy.index === index);
     return copies.toSorted((a, b) => a.arrivesAtUs - b.arrivesAtUs)[0];
   }
@@ -118,25 +128,33 @@ export class InFlightMessages {
   }
 
   /**
-   * Adds a copy that arrives `delayUs` after the given one. All copies then stay
-   * intact: otherwise a node could reject one and execute another.
+   * Adds a copy that arrives `delayUs` after the given one. All copies become
+   * exempt from corruption, because a node could otherwise reject one copy and
+   * execute another.
    */
   duplicate({ envelope, arrivesAtUs }: MessageCopy, delayUs: number): void {
-    for (const copy of this.#copiesOf(envelope.number)) copy.transit = "intact";
+    for (const copy of this.#copiesOf(envelope.number)) {
+      copy.deliveryMode = "intact";
+    }
     const latencyUs = arrivesAtUs + delayUs - this.#world.nowUs();
     this.depart(envelope, latencyUs, "intact");
   }
 
-  /** Returns all copies as plain data, in the order in which the messages were sent. */
+  /**
+   * Returns all copies as plain data, in the order in which the messages were
+   * sent.
+   */
   list(): MessageInFlight[] {
-    return this.#all().map(toPlainData).sort((a, b) => a.message - b.message);
+    return this.#allCopies().map(toPlainData).sort((a, b) =>
+      a.message - b.message
+    );
   }
 
-  #copiesOf(message: number): MessageCopy[] {
-    return this.#copies.get(message) ?? [];
+  #copiesOf(messageNumber: number): MessageCopy[] {
+    return this.#copies.get(messageNumber) ?? [];
   }
 
-  #all(): MessageCopy[] {
+  #allCopies(): MessageCopy[] {
     return [...this.#copies.values()].flat();
   }
 
@@ -160,6 +178,6 @@ function toPlainData(copy: MessageCopy): MessageInFlight {
     body,
     sentAtMs: copy.sentAtUs / 1000,
     arrivesAtMs: copy.arrivesAtUs / 1000,
-    setsUp: copy.transit === "set-up",
+    setsUp: copy.deliveryMode === "set-up",
   };
 }

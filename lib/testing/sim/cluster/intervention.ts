@@ -4,11 +4,15 @@ import type { Operation } from "../../checkers/history.ts";
 
 /**
  * The time of an intervention. {@linkcode Simulation.intervene} returns both
- * fields. Together they are exact, even if earlier interventions change later
- * events. Without either field the intervention happens at once.
+ * fields. Together they identify the moment exactly, even if earlier
+ * interventions change later events. Without either field the intervention
+ * happens at once.
  */
 export interface InterventionTime {
-  /** The number of steps before it. With `atMs`, it only orders events at that time. */
+  /**
+   * The number of steps that run before the intervention. If `atMs` is also
+   * set, `step` only orders the intervention among the events at that time.
+   */
   step?: number;
   /**
    * The simulated time in ms, rounded to µs. Without `step`, everything due by
@@ -24,7 +28,7 @@ export interface MessageIntervention {
   /** The message's number in the trace. */
   message: number;
   /**
-   * The number of the message's copy, from 0.
+   * Selects one copy of a duplicated message. The original is 0.
    *
    * @default the copy that arrives next
    */
@@ -53,13 +57,16 @@ export interface LinkIntervention {
   oneWay?: boolean;
 }
 
-/** Divides the nodes into groups that can't reach each other. Replaces all earlier cuts. */
+/**
+ * Divides the nodes into groups that can't reach each other. Replaces all
+ * earlier cuts.
+ */
 export interface PartitionIntervention {
   /** The action. */
   kind: "partition";
   /**
-   * The groups. Nodes in no group form another one. A single group of all nodes
-   * restores all links.
+   * The groups. Unlisted nodes form one additional group. A single group of all
+   * nodes restores all links.
    */
   groups: readonly (readonly string[])[];
 }
@@ -78,10 +85,10 @@ export interface SlowIntervention {
   kind: "slow";
   /** The node. */
   node: string;
-  /** The time it takes for a message, in ms. */
+  /** The time that the node takes to handle a message, in ms. */
   messageMs: number;
   /**
-   * The time it takes for an RPC's callback, in ms.
+   * The time that the node takes to run an RPC's callback, in ms.
    *
    * @default {0}
    */
@@ -94,20 +101,20 @@ export interface ClockIntervention {
   kind: "clock";
   /** The node. */
   node: string;
-  /** The speed of its monotonic clock, above 0: 1 is correct. */
+  /** The speed of the monotonic clock. Must be positive; 1 is normal speed. */
   rate?: number;
-  /** The offset of its wall clock, in ms. */
+  /** The offset of the wall clock, in ms. */
   wallOffsetMs?: number;
 }
 
 /**
- * Sends a message from a client. The workload's checker doesn't know about it:
- * problems found afterwards are reported as undecided.
+ * Sends a message from a client. The workload's checker doesn't know about this
+ * message, so problems found afterwards are reported as undecided.
  */
 export interface SendIntervention {
   /** The action. */
   kind: "send";
-  /** The client's id. A client with a new id is created. */
+  /** The client's id. The client is created if it doesn't exist. */
   src: string;
   /** The node. */
   dest: string;
@@ -119,7 +126,7 @@ export interface SendIntervention {
 export interface AskIntervention {
   /** The action. */
   kind: "ask";
-  /** The client's id. A client with a new id is created. */
+  /** The client's id. The client is created if it doesn't exist. */
   client: string;
   /** The node. */
   node: string;
@@ -139,8 +146,9 @@ export type InterventionAction =
   | AskIntervention;
 
 /**
- * A change to a simulation, and its time: plain data. Faults that it causes end
- * at `durationMs`, like all faults. Later interventions are not possible.
+ * A change to a simulation and the time to apply it, as plain data. Like all
+ * faults, those caused by an intervention end at `durationMs`. From then on,
+ * interventions have no effect.
  */
 export type Intervention = InterventionTime & InterventionAction;
 
@@ -151,8 +159,8 @@ export type InterventionKind = InterventionAction["kind"];
 export interface InterventionOutcome {
   /** The intervention. */
   intervention: Intervention;
-  /** Its outcome. */
+  /** The outcome. "to come" means that the intervention is still pending. */
   outcome: "done" | "without effect" | "to come";
-  /** The reason if it had no effect. */
+  /** The reason why the intervention had no effect, if it had none. */
   why?: string;
 }

@@ -39,7 +39,7 @@ export interface InterventionWorld {
   /** The messages in flight. */
   readonly inFlight: InFlightMessages;
   /** Returns the number of messages sent so far. */
-  messages(): number;
+  sentMessageCount(): number;
   /** Returns the active faults. */
   activeFaults(): Fault[];
   /** Starts a fault, and schedules its end. */
@@ -52,13 +52,16 @@ export interface InterventionWorld {
   duplicated(envelope: Envelope): void;
   /** Sends a client's message. */
   send(message: Message): void;
-  /** Adds an operation of a client. */
+  /** Queues an operation for a client to send. */
   ask(client: string, node: string, operation: Operation): void;
   /** Records an event in the trace. */
   trace(name: string, fields: object): void;
 }
 
-/** The first `msg_id` of messages sent by interventions, far from those of the clients. */
+/**
+ * The first `msg_id` of messages sent by interventions. It is high enough not
+ * to collide with the clients' own ids.
+ */
 const FIRST_MSG_ID = 1_000_000_000;
 
 /** Applies interventions one after the other, and records their outcomes. */
@@ -87,7 +90,7 @@ export class InterventionRunner {
     return this.#outcomes;
   }
 
-  /** Adds an intervention before all future ones. */
+  /** Inserts an intervention so that it is applied next. */
   insert(intervention: Intervention): void {
     this.#outcomes.splice(
       this.#appliedCount,
@@ -97,9 +100,10 @@ export class InterventionRunner {
   }
 
   /**
-   * Replaces the future interventions.
+   * Replaces the pending interventions.
    *
-   * @param interventions All interventions. Those that have happened already are skipped.
+   * @param interventions The complete list, starting with the interventions
+   *   that have already been applied, which are skipped.
    */
   replan(interventions: readonly Intervention[]): void {
     const future = interventions.slice(this.#appliedCount).map(
@@ -122,7 +126,10 @@ export class InterventionRunner {
     if (why === undefined) this.#apply(action);
   }
 
-  /** Returns the reason why an intervention would have no effect now, if there is one. */
+  /**
+   * Returns the reason why an intervention would have no effect now, if there
+   * is one.
+   */
   findObstacle(action: InterventionAction): string | undefined {
     const { healsAtMs } = this.#world;
     if (this.#world.nowUs() >= healsAtMs * 1000) {
@@ -154,11 +161,11 @@ export class InterventionRunner {
     const subject = copy === undefined
       ? `message ${message}`
       : `message ${message}, copy ${copy},`;
-    if (found?.transit === "set-up") {
+    if (found?.deliveryMode === "set-up") {
       return `${subject} initializes a node, so it always arrives`;
     }
     if (found !== undefined) return undefined;
-    return message < this.#world.messages()
+    return message < this.#world.sentMessageCount()
       ? `${subject} has arrived, or was lost`
       : `${subject} has not been sent yet`;
   }
@@ -210,11 +217,11 @@ export class InterventionRunner {
         return this.#partition(action.groups);
       case "crash":
       case "pause":
-        return this.#begin({ kind: action.kind, node: action.node });
+        return this.#beginFault({ kind: action.kind, node: action.node });
       case "restart":
-        return this.#end("crash", action.node);
+        return this.#endFaults("crash", action.node);
       case "resume":
-        return this.#end("pause", action.node);
+        return this.#endFaults("pause", action.node);
       case "slow":
         return this.#setSpeed(action);
       case "clock":
@@ -232,7 +239,7 @@ export class InterventionRunner {
     if (found === undefined) {
       throw new Error(`message ${message} is not in flight`);
     }
-    const us = Math.round(ms * 1000);
+    const delayUs = Math.round(ms * 1000);
     switch (kind) {
       case "drop":
         inFlight.drop(found);
@@ -240,28 +247,28 @@ export class InterventionRunner {
       case "deliver":
         return inFlight.reschedule(found, this.#world.nowUs());
       case "delay":
-        return inFlight.reschedule(found, found.arrivesAtUs + us);
+        return inFlight.reschedule(found, found.arrivesAtUs + delayUs);
       case "duplicate":
-        inFlight.duplicate(found, us);
+        inFlight.duplicate(found, delayUs);
         return this.#world.duplicated(found.envelope);
     }
   }
 
   #setSpeed({ node, messageMs, callbackMs = 0 }: SlowIntervention): void {
-    this.#end("busy", node);
+    this.#endFaults("busy", node);
     if (messageMs > 0 || callbackMs > 0) {
-      this.#begin({ kind: "busy", node, messageMs, callbackMs });
+      this.#beginFault({ kind: "busy", node, messageMs, callbackMs });
     }
   }
 
   #setClock({ node, rate, wallOffsetMs: byMs }: ClockIntervention): void {
     if (rate !== undefined) {
-      this.#end("drift", node);
-      if (rate !== 1) this.#begin({ kind: "drift", node, rate });
+      this.#endFaults("drift", node);
+      if (rate !== 1) this.#beginFault({ kind: "drift", node, rate });
     }
     if (byMs !== undefined) {
-      this.#end("wall-clock", node);
-      if (byMs !== 0) this.#begin({ kind: "wall-clock", node, byMs });
+      this.#endFaults("wall-clock", node);
+      if (byMs !== 0) this.#beginFault({ kind: "wall-clock", node, byMs });
     }
   }
 
@@ -274,11 +281,15 @@ export class InterventionRunner {
     return this.#world.activeFaults().some((fault) => cutsLink(fault, link));
   }
 
-  /** Cuts those of the links that are still open. */
+  /** Cuts the given links, skipping any that are already cut. */
   #cut(links: readonly Link[]): void {
     const open = links.filter((link) => !this.#isCut(link));
     if (open.length === 0) return;
-    this.#begin({ kind: "partition", shape: "links", drops: toDrops(open) });
+    this.#beginFault({
+      kind: "partition",
+      shape: "links",
+      drops: toDrops(open),
+    });
   }
 
   /**
@@ -317,12 +328,12 @@ export class InterventionRunner {
   }
 
   /** Starts a fault that lasts until all faults end. */
-  #begin(fault: WithoutTimes<Fault>): void {
+  #beginFault(fault: WithoutTimes<Fault>): void {
     const at = this.#world.nowUs() / 1000;
     this.#world.begin({ ...fault, at, until: this.#world.healsAtMs });
   }
 
-  #end(kind: Fault["kind"], node: string): void {
+  #endFaults(kind: Fault["kind"], node: string): void {
     for (const fault of this.#activeFaultsOf(kind, node)) {
       this.#world.end(fault);
     }

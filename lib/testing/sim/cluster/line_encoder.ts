@@ -1,4 +1,7 @@
-/** Encodes the lines of a simulated stdin, with the oddities that real input may have. */
+/**
+ * Encodes the lines of a simulated stdin, with the oddities that real input may
+ * have.
+ */
 import type { Random } from "../../../util/random.ts";
 import type { Envelope } from "./envelope.ts";
 
@@ -9,7 +12,10 @@ const INVALID_BYTE = 0xff;
 const CARRIAGE_RETURN = 0x0d;
 const SPACE = 0x20;
 
-/** Lines are padded to the length limit only if it is this low, because long lines are slow. */
+/**
+ * Padding is disabled if the line length limit is above this size, because very
+ * long lines slow the simulation down.
+ */
 const MAX_PADDED_BYTES = 100_000;
 
 const PROBABILITIES = {
@@ -18,7 +24,7 @@ const PROBABILITIES = {
   /** A valid line is padded to exactly the length limit. */
   fullLength: 0.01,
   /** A garbled line starts with a byte order mark. */
-  strayMark: 0.2,
+  strayByteOrderMark: 0.2,
   /** A garbled line is not UTF-8. */
   invalidByte: 0.3,
   /** A garbled line exceeds the length limit. */
@@ -50,7 +56,10 @@ export class LineEncoder {
     this.#usesCrlf = random.chance(PROBABILITIES.crlf);
   }
 
-  /** Returns the bytes of a line up to its `\n`. They include the `\r`, if there is one. */
+  /**
+   * Returns the bytes of a line up to its `\n`. The result includes the `\r`,
+   * if there is one.
+   */
   encode(envelope: Envelope, termination: Termination): Uint8Array {
     const content = envelope.garbled
       ? this.#damage(envelope.line)
@@ -74,9 +83,11 @@ export class LineEncoder {
 
   #damage(line: string): Uint8Array {
     const random = this.#random;
-    const hasMark = !this.#isFirstLine &&
-      random.chance(PROBABILITIES.strayMark);
-    const bytes = encoder.encode(hasMark ? BYTE_ORDER_MARK + line : line);
+    const hasByteOrderMark = !this.#isFirstLine &&
+      random.chance(PROBABILITIES.strayByteOrderMark);
+    const bytes = encoder.encode(
+      hasByteOrderMark ? BYTE_ORDER_MARK + line : line,
+    );
     if (random.chance(PROBABILITIES.invalidByte)) {
       bytes[random.int(bytes.length)] = INVALID_BYTE;
     }

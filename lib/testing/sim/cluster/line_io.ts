@@ -7,8 +7,9 @@ import type { ProcessIo } from "./process_io.ts";
 import type { ProcessTurns } from "./process_turns.ts";
 
 /**
- * Passes messages to a node as whole lines, one per turn. The node's own messages
- * go straight to the network, so no output is ever buffered.
+ * Passes messages to a node as whole lines, one per turn of the event loop. The
+ * node's own messages go straight to the network, so no output is ever
+ * buffered.
  */
 export class LineIo implements ProcessIo {
   readonly hasBackpressure = false;
@@ -17,14 +18,14 @@ export class LineIo implements ProcessIo {
   readonly isCatchingUp = false;
   readonly #turns: ProcessTurns;
   #unread: Envelope[] = [];
-  /** Present while the node waits for all input to be read. */
+  /** Set while the node is waiting for the input queue to drain. */
   #drained: Deferred<void> | undefined;
 
   constructor(turns: ProcessTurns) {
     this.#turns = turns;
   }
 
-  get unreadLines(): number {
+  get unreadLineCount(): number {
     return this.#unread.length;
   }
 
@@ -36,7 +37,7 @@ export class LineIo implements ProcessIo {
     return this.canStep;
   }
 
-  get isReapWaiting(): boolean {
+  get isExpiryDeferred(): boolean {
     return this.#drained !== undefined;
   }
 
@@ -64,8 +65,9 @@ export class LineIo implements ProcessIo {
   }
 
   /**
-   * Waits until all input has been read, or returns `undefined` if there is none.
-   * A node calls this before RPCs time out, because their replies may be unread.
+   * Returns a promise that `resumeIfDrained` resolves once all input has been
+   * read, or `undefined` if no input is queued. A node calls this before RPCs
+   * time out, because their replies may be unread.
    */
   waitUntilDrained(): Promise<void> | undefined {
     if (this.#unread.length === 0) return undefined;
@@ -73,7 +75,9 @@ export class LineIo implements ProcessIo {
     return this.#drained.promise;
   }
 
-  /** Resumes a waiting node if all input has been read. Returns whether it did. */
+  /**
+   * Resumes a waiting node if all input has been read. Returns whether it did.
+   */
   resumeIfDrained(): boolean {
     if (this.#unread.length > 0 || this.#drained === undefined) return false;
     this.#drained.resolve();
@@ -81,7 +85,7 @@ export class LineIo implements ProcessIo {
     return true;
   }
 
-  /** Forgets a waiting node, which then never resumes. */
+  /** Abandons the promise from `waitUntilDrained`, which will never settle. */
   abandonWait(): void {
     this.#drained = undefined;
   }

@@ -1,4 +1,7 @@
-/** Converts between single network links and the table of links that a partition cuts. */
+/**
+ * Converts between single network links and the table of links that a partition
+ * cuts.
+ */
 import type { Fault } from "../../trace/fault.ts";
 import type { LinkIntervention } from "./intervention.ts";
 
@@ -8,7 +11,10 @@ export interface Link {
   dest: string;
 }
 
-/** The links that a partition cuts: for each receiver, the senders that can't reach it. */
+/**
+ * The links that a partition cuts: for each receiver, the senders that are
+ * blocked.
+ */
 export type Drops = Record<string, string[]>;
 
 /** Returns the one or two directions that an intervention cuts or restores. */
@@ -32,7 +38,7 @@ export function toDrops(links: readonly Link[]): Drops {
   return drops;
 }
 
-/** Lists the links of a partition. */
+/** Lists the links that a partition cuts. */
 export function toLinks(drops: Drops = {}): Link[] {
   return Object.entries(drops).flatMap(([dest, senders]) =>
     senders.map((src) => ({ src, dest }))

@@ -1,5 +1,5 @@
 /**
- * A hook with which a scenario can drop, delay or repeat the requests that a
+ * A hook that lets a scenario drop, delay or repeat the requests that a
  * simulated node handles.
  */
 import type { AnyNode, Handler } from "../../../core/node/node.ts";
@@ -18,7 +18,9 @@ export function addMiddleware(node: AnyNode, middleware: Middleware): void {
   middlewareByNode.set(node, [...earlier, middleware]);
 }
 
-/** Wraps a handler in a node's middleware. Simulated nodes call this in `on`. */
+/**
+ * Wraps a handler in a node's middleware. Simulated nodes call this in `on`.
+ */
 export function applyMiddleware<B>(
   node: AnyNode,
   type: string,

@@ -1,4 +1,4 @@
-/** The simulated network: latencies, and faults of messages. */
+/** The simulated network: message latencies and injected faults. */
 import type { Fault, MessageFault } from "../../trace/fault.ts";
 import { drawLatencyUs, type Latency } from "../../maelstrom/latency.ts";
 import type { Random } from "../../../util/random.ts";
@@ -12,15 +12,18 @@ export interface NetworkOptions {
    */
   latency?: Latency;
   /**
-   * The latency of messages to and from clients. The default is Maelstrom's: a
-   * latency here would hide problems between the nodes.
+   * The latency of messages to and from clients. The default is zero, as in
+   * Maelstrom, because client latency would hide problems between the nodes.
    *
    * @default {constant, 0 ms}
    */
   clientLatency?: Latency;
 }
 
-/** A message goes to or from a "client", or stays in the "cluster" of nodes and services. */
+/**
+ * The route is "client" for a message to or from a client, and "cluster" for a
+ * message between nodes or services.
+ */
 export type Route = "client" | "cluster";
 
 /** The default latency between nodes, and between nodes and services. */
@@ -28,9 +31,14 @@ export const DEFAULT_LATENCY: Latency = {
   distribution: "exponential",
   meanMs: 5,
 };
-/** Reordering holds a message back for up to this many times the mean latency. */
+/**
+ * Reordering holds a message back for up to this many times the mean latency.
+ */
 const REORDERING_FACTOR = 20;
-/** Reordering assumes at least this mean latency, so that it also affects an instant network. */
+/**
+ * Reordering assumes at least this mean latency, so that it also affects an
+ * instant network.
+ */
 const MIN_REORDERING_MEAN_US = 1000;
 
 /** The ways to corrupt a line. */
@@ -38,13 +46,15 @@ const CORRUPTIONS = ["junk prefix", "numeric type", "truncation"] as const;
 /** Matches the start of a body whose first field is its type. */
 const BODY_WITH_TYPE = /"body":\{"type":"[^"]*"/;
 
-/** Decides on the latency of messages, and which are lost, duplicated or corrupted. */
+/**
+ * Decides each message's latency, and which messages are lost, duplicated or
+ * corrupted.
+ */
 export class Network {
   readonly #random: Random;
   readonly #latency: Latency;
   readonly #clientLatency: Latency;
-  /** The active faults. */
-  readonly #faults: Set<Fault> = new Set();
+  readonly #activeFaults: Set<Fault> = new Set();
 
   /** Creates a network without faults. */
   constructor(random: Random, options: NetworkOptions = {}) {
@@ -55,25 +65,23 @@ export class Network {
   }
 
   /**
-   * Starts a fault.
-   *
-   * @param fault The fault. Only faults of messages have an effect here.
+   * Activates a fault. Faults that don't concern the network have no effect.
    */
   begin(fault: Fault): void {
-    this.#faults.add(fault);
+    this.#activeFaults.add(fault);
   }
 
   /** Ends a fault. */
   end(fault: Fault): void {
-    this.#faults.delete(fault);
+    this.#activeFaults.delete(fault);
   }
 
   /**
-   * Decides whether a kind of fault affects a message. Each active fault of
-   * that kind is tried with its own probability.
+   * Decides at random whether a kind of fault affects a message. Each active
+   * fault of that kind is tried with its own probability.
    */
   happens(kind: MessageFault["kind"]): boolean {
-    for (const fault of this.#faults) {
+    for (const fault of this.#activeFaults) {
       if (fault.kind === kind && this.#random.chance(fault.probability)) {
         return true;
       }
@@ -81,9 +89,9 @@ export class Network {
     return false;
   }
 
-  /** Whether a partition separates two ids now. */
+  /** Whether an active partition blocks messages from `src` to `dest`. */
   separates(src: string, dest: string): boolean {
-    for (const fault of this.#faults) {
+    for (const fault of this.#activeFaults) {
       if (fault.kind === "partition" && fault.drops?.[dest]?.includes(src)) {
         return true;
       }
@@ -92,7 +100,8 @@ export class Network {
   }
 
   /**
-   * Returns a random latency of a message, in µs.
+   * Draws a message's latency in µs, including delays from slow links and
+   * reordering.
    *
    * @param maxSlowUs The highest latency that slow links may cause, in µs.
    */
@@ -103,12 +112,12 @@ export class Network {
     maxSlowUs: number,
   ): number {
     const latency = route === "client" ? this.#clientLatency : this.#latency;
-    let us = drawLatencyUs(latency, this.#random);
-    if (this.#faults.size === 0) return us;
-    const maxUs = Math.max(us, maxSlowUs);
-    for (const fault of this.#faults) {
+    let latencyUs = drawLatencyUs(latency, this.#random);
+    if (this.#activeFaults.size === 0) return latencyUs;
+    const maxUs = Math.max(latencyUs, maxSlowUs);
+    for (const fault of this.#activeFaults) {
       if (fault.kind === "slow" && fault.src === src && fault.dest === dest) {
-        us = Math.min(us * fault.factor, maxUs);
+        latencyUs = Math.min(latencyUs * fault.factor, maxUs);
       }
     }
     if (route === "cluster" && this.happens("reordering")) {
@@ -116,14 +125,14 @@ export class Network {
         MIN_REORDERING_MEAN_US,
         this.#latency.meanMs * 1000,
       );
-      us += this.#random.int(Math.round(meanUs) * REORDERING_FACTOR);
+      latencyUs += this.#random.int(Math.round(meanUs) * REORDERING_FACTOR);
     }
-    return us;
+    return latencyUs;
   }
 
   /**
-   * Corrupts a line so that it is not a message: cuts it off, adds characters, or
-   * replaces the type by a number.
+   * Makes a line invalid by truncating it, prepending junk, or replacing the
+   * message's type with a number.
    *
    * @param line A message's JSON.
    */

@@ -14,13 +14,19 @@ export interface HandledRequest {
   msgId: number | undefined;
 }
 
-/** A node has either called `node.reply` for a request, or its handler has returned `undefined`. */
+/**
+ * A step in handling a request: the node called `node.reply`, or the handler
+ * returned `undefined`.
+ */
 export type Handling = "replied" | "returned nothing";
 
 /** The way in which the sender of an RPC gets the result. */
 export type RpcStyle = "callback" | "promise";
 
-/** Receives the result of an RPC. Returns whether a fault makes the RPC's callback throw. */
+/**
+ * Receives the result of an RPC. Returns `true` if the RPC's callback must
+ * throw, as an injected fault.
+ */
 export type RpcEndListener = (
   error: RpcError | undefined,
   reply: Body | undefined,
@@ -32,9 +38,15 @@ export interface NodeObserver {
   readonly incarnation: number;
   /** Structured data about the node's next log line. The node sets it. */
   logFacts: LogFacts | undefined;
-  /** Called before an RPC passes through a `send` method that the user has overridden. */
+  /**
+   * Called before an RPC passes through a `send` method that the user has
+   * overridden.
+   */
   sendsThroughOverride(): void;
-  /** Called when the node has sent an RPC whose `msg_id` is `id`. */
+  /**
+   * Called when the node has sent an RPC whose `msg_id` is `id`. Returns the
+   * listener that the node must call when the RPC ends.
+   */
   rpcSent(
     id: number,
     dest: string,
@@ -43,28 +55,41 @@ export interface NodeObserver {
   ): RpcEndListener;
   /** Called when sending an RPC has failed. */
   rpcRefused(error: unknown): void;
-  /** Called when the node has queued microtasks that the simulation must wait for. */
+  /**
+   * Called when the node has queued microtasks that the simulation must wait
+   * for.
+   */
   continueTurn(): void;
   /**
    * Called when a handler, callback or timer has returned. If the result is a
    * promise, it must settle before the simulation ends.
    *
-   * @param describe Returns a name for the function, such as "the callback of an RPC to n1".
+   * @param describe Returns a name for the function, such as "the callback of
+   *   an RPC to n1".
    * @param onValue Called with the result, or with the value of the promise.
    */
-  returned(
+  trackResult(
     result: unknown,
     describe: () => string,
     onValue?: (value: unknown) => void,
   ): void;
-  /** Called with facts that can explain why a request got no reply. */
+  /**
+   * Called when the node replies to a request, or a handler returns nothing.
+   * The simulation uses this to explain missing replies.
+   */
   handled(request: HandledRequest, handling: Handling): void;
   /** Called for each `node.every` and `node.after`. */
   timerAdded(kind: TimerKind): void;
-  /** Called once when such a timer is cancelled, or has fired for the last time. */
+  /**
+   * Called once when an `every` or `after` timer is cancelled, or has fired for
+   * the last time.
+   */
   timerRemoved(kind: TimerKind): void;
-  /** Called when such a timer is due. Returns whether its function may run. */
-  timerDue(kind: TimerKind): boolean;
+  /**
+   * Records that an `every` or `after` timer is due, and returns whether its
+   * callback may run.
+   */
+  admitUserTimer(kind: TimerKind): boolean;
   /** Called when the node is closing. */
   closing(): void;
 }
@@ -73,6 +98,6 @@ export interface NodeObserver {
 export type TimerKind = "every" | "after";
 
 /** Explains why a request has no reply although its handler has returned. */
-export function explainSilence({ type }: HandledRequest): string {
+export function explainMissingReply({ type }: HandledRequest): string {
   return `the handler of ${JSON.stringify(type)} returned nothing`;
 }

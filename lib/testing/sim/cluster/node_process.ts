@@ -16,7 +16,7 @@ import type { NodeObserver } from "./node_observer.ts";
 import { LineIo } from "./line_io.ts";
 import { PipeIo } from "./pipe_io.ts";
 import type { ProcessIo } from "./process_io.ts";
-import type { FullBytesOptions } from "./bytes_options.ts";
+import type { ResolvedBytesOptions } from "./bytes_options.ts";
 import { ENDINGS, Pipes } from "./pipes.ts";
 import type { PipesWorld } from "./pipes_world.ts";
 import { ProcessClock } from "./process_clock.ts";
@@ -30,7 +30,10 @@ import { ProcessTimers } from "./process_timers.ts";
 import { ProcessTurns } from "./process_turns.ts";
 import { snapshotNode } from "./snapshot_node.ts";
 
-/** The probability that a crash asks a process with pipes to end, instead of killing it. */
+/**
+ * The probability that a crash asks a process with pipes to end, instead of
+ * killing it.
+ */
 const GRACEFUL_CRASH_PROBABILITY = 0.75;
 
 /** The environment of a simulated process. */
@@ -42,21 +45,24 @@ export interface ProcessWorld extends ObserverWorld, Scheduler {
   startTurn(process: NodeProcess): void;
   /** Sends a message. */
   send(envelope: Envelope): void;
-  /** Called with each log line of a node; `undefined` if log lines are not needed. */
-  logged:
+  /**
+   * Called with each log line of a node; `undefined` if log lines are not
+   * needed.
+   */
+  onLog:
     | ((node: string, level: LogLevel, text: string, facts?: LogFacts) => void)
     | undefined;
 }
 
 /** Options of a {@linkcode NodeProcess}. */
-export interface ProcessOptions extends ObserverOptions {
+export interface ProcessOptions extends Omit<ObserverOptions, "usesPipes"> {
   /** The node's id. */
   id: string;
   /** Creates the node. Called at each start. */
   create: (options: NodeOptions, observer: NodeObserver) => AnyNode;
-  /** Present if messages are bytes on stdin and stdout. */
-  bytes: FullBytesOptions | undefined;
-  /** The time until which the reader of stdout may stop for a while, in µs. */
+  /** Options for simulated pipes; `undefined` to pass whole lines instead. */
+  bytes: ResolvedBytesOptions | undefined;
+  /** The time until which the reader of stdout may stall, in µs. */
   stallsUntilUs: number;
   /** Returns the first `msg_id` of a new incarnation. */
   firstMsgId: () => number;
@@ -64,14 +70,14 @@ export interface ProcessOptions extends ObserverOptions {
 
 /**
  * A process that runs one node, with its input, timers and clock. It runs in
- * turns: in each, it either handles a message or fires a timer.
+ * turns: in each turn, the process either handles a message or fires a timer.
  *
  * Messages normally reach the node as whole lines. With the option `bytes`,
  * they pass through simulated pipes and the library's code for stdio instead.
  *
  * Each start creates a new node, called an "incarnation". The observer's
- * "oracle" is an independent model of that node's RPCs. The process tells it
- * about all input, so that it can check the node after each turn.
+ * "oracle" is an independent model of that node's RPCs. The process reports all
+ * input to the oracle, which can then check the node after each turn.
  */
 export class NodeProcess implements ObservedProcess {
   /** The node's id. */
@@ -86,11 +92,11 @@ export class NodeProcess implements ObservedProcess {
   throwProbability = 0;
   /** The offset of the wall clock, in ms. */
   wallOffsetMs = 0;
-  /** Whether the simulation is ending. Periodic work no longer runs then. */
+  /** Whether the simulation is ending, which stops periodic timers. */
   isWindingDown = false;
   /** The disk. It survives crashes. */
   readonly journal: MemoryJournal = new MemoryJournal();
-  /** Whether the disk is lost before the next start. */
+  /** Whether the disk will be wiped at the next start. */
   losesDisk = false;
   /** The monotonic clock. */
   readonly clock: ProcessClock;
@@ -103,19 +109,26 @@ export class NodeProcess implements ObservedProcess {
   #node: AnyNode | undefined;
   readonly #observer: ProcessObserver;
   /** The input while the process has no pipes. */
-  readonly #lines: LineIo;
+  readonly #lineIo: LineIo;
   #pipes: Pipes | undefined;
   #io: ProcessIo;
   /** Returns the data that the user adds to snapshots. */
-  #show: (() => unknown) | undefined;
+  #getUserData: (() => unknown) | undefined;
 
-  /** Creates a process that is down until {@linkcode NodeProcess.start} is called. */
+  /**
+   * Creates a process that is down until {@linkcode NodeProcess.start} is
+   * called.
+   */
   constructor(world: ProcessWorld, options: ProcessOptions) {
     this.#world = world;
     this.#options = options;
     this.id = options.id;
     this.clock = new ProcessClock(() => world.nowUs());
-    this.#observer = new ProcessObserver(world, this, options);
+    this.#observer = new ProcessObserver(world, this, {
+      nodeOptions: options.nodeOptions,
+      random: options.random,
+      usesPipes: options.bytes !== undefined,
+    });
     this.turns = new ProcessTurns({
       world,
       process: this,
@@ -123,8 +136,8 @@ export class NodeProcess implements ObservedProcess {
       random: options.random,
       onStart: () => world.startTurn(this),
     });
-    this.#lines = new LineIo(this.turns);
-    this.#io = this.#lines;
+    this.#lineIo = new LineIo(this.turns);
+    this.#io = this.#lineIo;
   }
 
   // ---- State ----
@@ -144,12 +157,15 @@ export class NodeProcess implements ObservedProcess {
     return this.turns.isPaused;
   }
 
-  /** Adds the result of a function to the node's snapshots. */
+  /** Sets the function that supplies the user's data for snapshots. */
   show(fn: () => unknown): void {
-    this.#show = fn;
+    this.#getUserData = fn;
   }
 
-  /** Returns the state of the node, except for cut links. */
+  /**
+   * Returns the node's state. The caller adds `unheard`, the senders that are
+   * cut off from the node, because a process doesn't know about partitions.
+   */
   snapshot(): Omit<NodeSnapshot, "unheard"> {
     return {
       id: this.id,
@@ -158,8 +174,8 @@ export class NodeProcess implements ObservedProcess {
       clockMs: this.clock.nowMs,
       clockRate: this.clock.rate,
       wallOffsetMs: this.wallOffsetMs,
-      unread: this.#io.unreadLines,
-      ...snapshotNode(this.#node, this.#show),
+      unread: this.#io.unreadLineCount,
+      ...snapshotNode(this.#node, this.#getUserData),
       ...this.#observer.snapshotRpcs(),
     };
   }
@@ -170,7 +186,10 @@ export class NodeProcess implements ObservedProcess {
     return this.messageMs > 0 || this.callbackMs > 0 ? "slow" : "up";
   }
 
-  /** Returns the last time at which something kept the process from running, in ms on its clock. */
+  /**
+   * Returns the last time at which the process was blocked, in ms on its clock.
+   * Ongoing backpressure first advances that time to now.
+   */
   heldUpUntilMs(): number {
     return this.turns.heldUpUntilMs();
   }
@@ -182,7 +201,7 @@ export class NodeProcess implements ObservedProcess {
 
   // ---- Start, end and faults ----
 
-  /** Starts the process, with an empty memory. */
+  /** Starts the process with a new node. Only the disk keeps its data. */
   start(): void {
     this.incarnation++;
     if (this.losesDisk) this.journal.wipe();
@@ -190,16 +209,20 @@ export class NodeProcess implements ObservedProcess {
     const firstMsgId = this.#options.firstMsgId();
     this.#observer.started(firstMsgId);
     this.timers = new ProcessTimers();
-    this.#show = undefined;
-    this.#lines.abandonWait();
+    this.#getUserData = undefined;
+    this.#lineIo.abandonWait();
     this.clock.restart();
     const nodeOptions = this.#createNodeOptions(firstMsgId);
     this.#node = this.#options.create(nodeOptions, this.#observer);
-    if (this.#options.bytes) this.#serve(this.#node, this.#options.bytes);
-    else this.#node.connect(this.#createTransport());
+    if (this.#options.bytes) {
+      this.#connectPipes(this.#node, this.#options.bytes);
+    } else this.#node.connect(this.#createTransport());
   }
 
-  /** Crashes the process. With pipes, it may instead be asked to end, or lose its reader. */
+  /**
+   * Crashes the process. A process with pipes may instead shut down gracefully,
+   * after the end of its input, a SIGTERM or a broken pipe.
+   */
   crash(): void {
     const { random } = this.#options;
     if (this.#pipes === undefined || !this.isListening) return this.kill();
@@ -209,31 +232,38 @@ export class NodeProcess implements ObservedProcess {
   }
 
   /**
-   * Asks a process with pipes to end.
+   * Asks a process with pipes to exit, in a randomly chosen way. Resumes the
+   * process first if it is paused.
    *
-   * @param last The last line of its input. Without one, the process may not
-   *   notice that nobody reads its output.
+   * @param finalRequest A final request, delivered unless the process gets SIGTERM. It
+   *   triggers a write, which is how a process detects a broken pipe.
    */
-  stop(last: Envelope): void {
+  stop(finalRequest: Envelope): void {
     if (this.#pipes === undefined || !this.isListening) return;
     this.turns.resume();
     const { stdin } = this.#pipes;
     const ending = this.#options.random.pick(ENDINGS);
-    if (ending === "end of input") stdin.deliver(last, "unterminated");
-    if (ending === "broken pipe") stdin.deliver(last);
+    if (ending === "end of input") stdin.deliver(finalRequest, "unterminated");
+    if (ending === "broken pipe") stdin.deliver(finalRequest);
     this.#pipes.end(ending);
   }
 
-  /** Reports a violation if a process with pipes still runs although it was asked to end. */
+  /**
+   * Reports a violation if a process with pipes still runs although it was
+   * asked to end.
+   */
   checkEnded(): void {
     const ending = this.#pipes?.ending;
     if (ending === undefined) return;
-    this.#violated("every-line", `the process did not end after "${ending}"`);
+    this.#reportViolation(
+      "every-line",
+      `the process did not end after "${ending}"`,
+    );
   }
 
   /**
-   * Like {@linkcode NodeProcess.checkEnded}, but excuses a process that is
-   * paused or needs more time.
+   * Like {@linkcode NodeProcess.checkEnded}, but skips a process that is paused
+   * or needs more time.
    */
   checkEndedIfOverdue(): void {
     if (!this.isPaused && this.#pipes?.isOverdue) this.checkEnded();
@@ -247,18 +277,18 @@ export class NodeProcess implements ObservedProcess {
     this.#node = undefined;
     this.#pipes?.kill();
     this.#pipes = undefined;
-    this.#io = this.#lines;
-    this.#lines.clear();
-    this.turns.forgetPauses();
+    this.#io = this.#lineIo;
+    this.#lineIo.clear();
+    this.turns.resetPauseState();
     this.timers = new ProcessTimers();
   }
 
   /**
    * Sets the speed of the monotonic clock.
    *
-   * @param rate The speed: 1 is correct.
+   * @param rate A factor, where 1 is normal speed.
    */
-  setRate(rate: number): void {
+  setClockRate(rate: number): void {
     this.clock.rate = rate;
     // The next timer is now due at another simulated time, possibly a later one.
     this.turns.reschedule();
@@ -272,19 +302,18 @@ export class NodeProcess implements ObservedProcess {
   // ---- Input and turns ----
 
   /**
-   * Adds a line to the process's input.
-   *
-   * @param envelope The line. If garbled, it is not a message.
+   * Adds a line to the process's input. An idle process without pipes takes a
+   * turn immediately. A process that isn't listening drops the line.
    */
   arrive(envelope: Envelope): void {
     if (!this.isListening) return;
     if (this.#pipes) {
       this.#pipes.stdin.deliver(this.#withArrivalTime(envelope));
     } else if (this.turns.isFree) {
-      this.#lines.push(envelope);
+      this.#lineIo.push(envelope);
       this.turns.take();
     } else {
-      this.#lines.push(this.#withArrivalTime(envelope));
+      this.#lineIo.push(this.#withArrivalTime(envelope));
       this.turns.schedule();
     }
   }
@@ -293,10 +322,14 @@ export class NodeProcess implements ObservedProcess {
     return { ...envelope, readableAt: this.clock.arrivalMs };
   }
 
-  /** Ends a turn: checks its results, and schedules the next one. */
+  /**
+   * Ends a turn: checks its results, and schedules the next turn. If the node
+   * was waiting for its input to drain and can now resume, the turn is extended
+   * instead, and the world calls this method again.
+   */
   endTurn(): void {
     if (this.#node === undefined) return;
-    if (this.#lines.resumeIfDrained()) {
+    if (this.#lineIo.resumeIfDrained()) {
       this.turns.markHeldUp();
       this.turns.startAsync(); // the node continues in a microtask
       return;
@@ -307,20 +340,23 @@ export class NodeProcess implements ObservedProcess {
     this.turns.schedule();
   }
 
-  /** Whether async handlers or other async work of the node is unfinished. */
-  get isHandling(): boolean {
-    return this.#observer.isHandling;
+  /** Whether an async handler, callback or timer function is still running. */
+  get hasUnfinishedWork(): boolean {
+    return this.#observer.hasUnfinishedWork;
   }
 
-  /** The longest time for which RPCs may still be pending, or handlers wait for a timer, in ms. */
+  /**
+   * The time to wait, in ms, until all pending RPCs have ended and the next
+   * timer that a handler may be awaiting has fired.
+   */
   get drainsInMs(): number {
     return this.#node === undefined ? 0 : this.#observer.drainsInMs;
   }
 
   /**
-   * Checks at the end that nothing is pending.
+   * Checks that no RPC or async work is left when the process or run ends.
    *
-   * @returns The problem, if async work is unfinished.
+   * @returns A description of the unfinished async work, if any.
    */
   checkDrained(): string | undefined {
     if (this.#node === undefined) return undefined;
@@ -344,10 +380,10 @@ export class NodeProcess implements ObservedProcess {
         nodeOptions.onReap?.(report);
       },
     };
-    const { logged } = this.#world;
-    if (logged !== undefined) {
+    const { onLog } = this.#world;
+    if (onLog !== undefined) {
       options.log = (level, text) => {
-        logged(this.id, level, text, this.#observer.logFacts);
+        onLog(this.id, level, text, this.#observer.logFacts);
         this.#observer.logFacts = undefined;
         return nodeOptions.log?.(level, text);
       };
@@ -355,7 +391,10 @@ export class NodeProcess implements ObservedProcess {
     return options;
   }
 
-  /** Creates the node's clock. After a crash, code that still runs can't set timers. */
+  /**
+   * Creates the node's clock. It ignores new timers once the process has
+   * restarted.
+   */
   #createNodeClock(): Clock {
     const { incarnation } = this;
     return {
@@ -368,7 +407,7 @@ export class NodeProcess implements ObservedProcess {
   }
 
   /** Connects the node to pipes. */
-  #serve(node: AnyNode, bytes: FullBytesOptions): void {
+  #connectPipes(node: AnyNode, bytes: ResolvedBytesOptions): void {
     const { random, stallsUntilUs } = this.#options;
     const isAlive = (): boolean => this.#pipes === pipes;
     const world = this.#createPipesWorld(isAlive);
@@ -401,7 +440,7 @@ export class NodeProcess implements ObservedProcess {
       send: (envelope) => world.send(envelope),
       transferred: (direction, count) =>
         world.trace(direction, `"node":"${this.id}","bytes":${count}`),
-      violated: (text) => this.#violated("every-line", text),
+      violated: (text) => this.#reportViolation("every-line", text),
     };
   }
 
@@ -424,12 +463,12 @@ export class NodeProcess implements ObservedProcess {
       },
       caughtUp: () => {
         this.#observer.oracle.waitsForInput();
-        return this.#lines.waitUntilDrained();
+        return this.#lineIo.waitUntilDrained();
       },
     };
   }
 
-  #violated(invariant: Invariant, text: string): void {
+  #reportViolation(invariant: Invariant, text: string): void {
     this.#world.violated(invariant, text, this.id);
   }
 }

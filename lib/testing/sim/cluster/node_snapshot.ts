@@ -11,7 +11,10 @@ export interface PendingCallback {
   registeredAtMs: number;
   /** The deadline. */
   deadlineMs: number;
-  /** The remaining part of its timeout: from 1 when it is sent to 0 at the deadline. */
+  /**
+   * The remaining fraction of the timeout: 1 when the RPC is sent, and 0 at the
+   * deadline.
+   */
   left: number;
 }
 
@@ -31,36 +34,45 @@ export interface EndedCallback {
 export interface NodeSnapshot {
   /** The node's id. */
   id: string;
-  /** The state of its process. A "slow" one takes time for each message or callback. */
+  /**
+   * The state of the node's process. A "slow" process takes time for each
+   * message or callback.
+   */
   state: "up" | "slow" | "paused" | "down";
-  /** Whether it has answered its first requests, such as `init`, since its process started. */
+  /**
+   * Whether the node has answered its set-up requests, such as `init`, since
+   * its process started.
+   */
   ready?: boolean;
-  /** The number of times its process has started. */
+  /** The number of times the node's process has started. */
   incarnation: number;
-  /** The nodes, clients and services whose messages don't reach it. */
+  /**
+   * The nodes, clients and services that a partition keeps from reaching this
+   * node.
+   */
   unheard: string[];
-  /** Its monotonic clock, in ms. */
+  /** The time on the node's monotonic clock, in ms. */
   clockMs: number;
-  /** The speed of that clock: 1 is correct. */
+  /** The speed of the monotonic clock, where 1 is normal speed. */
   clockRate: number;
-  /** The offset of its wall clock, in ms. */
+  /** The offset of the node's wall clock, in ms. */
   wallOffsetMs: number;
   /** The number of messages that have arrived and are still unread. */
   unread: number;
-  /** Its counters. Absent while it is down. */
+  /** The node's counters. Absent while the node is down. */
   stats?: NodeStats;
-  /** Its pending RPCs, oldest first. */
+  /** The pending RPCs, oldest first. */
   pending: PendingCallback[];
   /**
-   * The time at which it next looks for expired RPCs, in ms on its clock.
+   * The time at which the node next looks for expired RPCs, in ms on its clock.
    * Absent if no timer is set.
    */
   reapsAtMs?: number;
-  /** The last RPCs that ended, at most {@linkcode ENDED_KEPT}. */
+  /** The most recently ended RPCs, at most {@linkcode ENDED_KEPT}. */
   ended: EndedCallback[];
-  /** The data of {@linkcode SimulatedProcess.show}. */
+  /** The user's data from {@linkcode SimulatedProcess.show}. */
   shown?: unknown;
-  /** The error if that data could not be read. */
+  /** The error message if computing or cloning `shown` failed. */
   shownError?: string;
 }
 

@@ -27,20 +27,20 @@ import type {
 } from "./node_observer.ts";
 
 /**
- * Exposes a protected member of `Node`. A symbol can't clash with the members
- * of a user's subclass.
+ * The key of a getter that exposes the protected `Node.nextReapAt`. A symbol
+ * can't clash with the members of a user's subclass.
  */
-const nextReap: unique symbol = Symbol("nextReap");
+const nextReapKey: unique symbol = Symbol("nextReap");
 
 /**
  * Returns the time at which an observed node next looks for expired RPCs;
- * `Infinity` if it has none.
+ * `Infinity` if no check is scheduled.
  */
 export function nextReapTime(observedNode: AnyNode): number {
-  return Reflect.get(observedNode, nextReap);
+  return Reflect.get(observedNode, nextReapKey);
 }
 
-/** Thrown by callbacks because of the fault "throw". */
+/** The error that the "throw" fault injects into RPC callbacks. */
 class PlannedError extends Error {
   override name = "PlannedError";
 }
@@ -58,8 +58,11 @@ export function createObservedClass(
 ): new (options: NodeOptions, observer: NodeObserver) => Node {
   return class ObservedNode extends Base {
     readonly #observer: NodeObserver;
-    /** Whether a callback has just thrown because of a fault. */
-    #hasThrown = false;
+    /**
+     * Set when a callback throws an injected error, so that the resulting log
+     * line is not blamed on the user's code.
+     */
+    #hasThrownInjectedError = false;
 
     constructor(options: NodeOptions, observer: NodeObserver) {
       super(options);
@@ -68,8 +71,9 @@ export function createObservedClass(
 
     /**
      * A real node infers a restart from Maelstrom's message numbers, which a
-     * simulation lacks. In a run that wipes disks, nodes start independently,
-     * and must believe an `init` that says that they are new.
+     * simulation lacks, so this counts the process's starts instead. The
+     * exception is a run that wipes disks, where nodes start independently: a
+     * node must then trust its `init` message, even if that declares it new.
      */
     override get isRestarted(): boolean {
       if (this.startsIndependently) return super.isRestarted;
@@ -86,7 +90,7 @@ export function createObservedClass(
       super.on<B>(type, (request: Message<B & Body>, limits) => {
         const summary = summarize(request); // the handler may change the request
         const result = handle(request, limits);
-        this.#observer.returned(
+        this.#observer.trackResult(
           result,
           () => describeHandler(type, summary),
           (value) => {
@@ -110,9 +114,9 @@ export function createObservedClass(
     override every(ms: number, fn: () => unknown): () => void {
       FORMS.every.check(arguments, this);
       const stop = super.every(ms, () => {
-        if (!this.#observer.timerDue("every")) return;
+        if (!this.#observer.admitUserTimer("every")) return;
         const result = fn();
-        this.#observer.returned(
+        this.#observer.trackResult(
           result,
           () => `the function of node.every(${ms}, …)`,
         );
@@ -136,9 +140,9 @@ export function createObservedClass(
       };
       const cancel = super.after(ms, () => {
         deactivate();
-        if (!this.#observer.timerDue("after")) return;
+        if (!this.#observer.admitUserTimer("after")) return;
         const result = fn();
-        this.#observer.returned(
+        this.#observer.trackResult(
           result,
           () => `the function of node.after(${ms}, …)`,
         );
@@ -151,15 +155,15 @@ export function createObservedClass(
       };
     }
 
-    get [nextReap](): number {
+    get [nextReapKey](): number {
       return this.nextReapAt;
     }
 
     protected override beforeLog(facts: LogFacts): void {
-      this.#observer.logFacts = this.#hasThrown
+      this.#observer.logFacts = this.#hasThrownInjectedError
         ? { kind: "planned-failure" }
         : facts;
-      this.#hasThrown = false;
+      this.#hasThrownInjectedError = false;
     }
 
     override close(...args: Parameters<Node["close"]>): Promise<void> {
@@ -170,7 +174,8 @@ export function createObservedClass(
 
     /**
      * Leaves the fields of a reply in the handler's order. The network corrupts
-     * the text of a line, so reordering them would change the runs of known seeds.
+     * the text of a line, so reordering the fields would change the runs of
+     * known seeds.
      */
     protected override get ordersReplies(): boolean {
       return false;
@@ -218,7 +223,8 @@ export function createObservedClass(
       options: RpcOptions,
     ): Promise<R & Body> {
       const observer = this.#observer;
-      // The promise doesn't show the RPC's id, or whether it was sent at all.
+      // The promise reveals neither the RPC's id nor whether the RPC was sent, so
+      // compare the node's latest RPC id before and after the call.
       const previousId = latestRpcIdOf(this);
       const promise = recordAddedListeners(
         options.signal,
@@ -228,14 +234,14 @@ export function createObservedClass(
       const id = latestRpcIdOf(this);
       const wasRefused = id === undefined || id === previousId;
       if (wasRefused) return promise;
-      const ended = observer.rpcSent(id, dest, options, "promise");
+      const onRpcEnd = observer.rpcSent(id, dest, options, "promise");
       return promise.then((reply) => {
         observer.continueTurn();
-        ended(undefined, reply);
+        onRpcEnd(undefined, reply);
         return reply;
       }, (error) => {
         observer.continueTurn();
-        ended(error, undefined);
+        onRpcEnd(error, undefined);
         throw error;
       });
     }
@@ -248,12 +254,12 @@ export function createObservedClass(
     ): number {
       const observer = this.#observer;
       // Replaced once the id is known. No callback runs before `rpc` has returned.
-      let ended: RpcEndListener = () => false;
+      let onRpcEnd: RpcEndListener = () => false;
       const observedCallback: RpcCallback<R & Body> = (error, reply) => {
-        const mustThrow = ended(error, reply);
+        const mustThrow = onRpcEnd(error, reply);
         const result = callback(error, reply);
-        observer.returned(result, () => `the callback of an RPC to ${dest}`);
-        this.#hasThrown = mustThrow;
+        observer.trackResult(result, () => `the callback of an RPC to ${dest}`);
+        this.#hasThrownInjectedError = mustThrow;
         if (mustThrow) throw new PlannedError("a callback throws, as planned");
         return result;
       };
@@ -267,7 +273,7 @@ export function createObservedClass(
         observer.rpcRefused(error);
         throw error;
       }
-      ended = observer.rpcSent(id, dest, options, "callback");
+      onRpcEnd = observer.rpcSent(id, dest, options, "callback");
       return id;
     }
   };

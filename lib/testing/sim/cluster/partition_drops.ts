@@ -1,9 +1,9 @@
 /** Computes the links that each shape of partition cuts. */
 import type { PartitionShape } from "../../trace/fault.ts";
 
-/** Returns the smallest number that is more than half of `count`. */
-export function majoritySize(count: number): number {
-  return Math.floor(count / 2) + 1;
+/** Returns the smallest number that is more than half of `nodeCount`. */
+export function majoritySize(nodeCount: number): number {
+  return Math.floor(nodeCount / 2) + 1;
 }
 
 /**
@@ -22,7 +22,7 @@ export function majoritySize(count: number): number {
  * });
  * ```
  *
- * @param nodes The nodes, in the order in which the shape applies to them.
+ * @param nodes The nodes' ids. Order matters: "single" isolates the first node.
  */
 export function partitionDrops(
   shape: PartitionShape,
@@ -38,19 +38,22 @@ export function partitionDrops(
   return Object.fromEntries(drops);
 }
 
-/** Whether messages pass between two of `count` nodes, which are given by their indexes. */
+/**
+ * Whether messages pass between two of `nodeCount` nodes, which are given by their
+ * indexes.
+ */
 function isLinkOpen(
   shape: PartitionShape,
   from: number,
   to: number,
-  count: number,
+  nodeCount: number,
 ): boolean {
   // The nodes before this index form one side, and the rest form the other.
-  const boundary = shape === "single" ? 1 : Math.floor(count / 2);
+  const boundary = shape === "single" ? 1 : Math.floor(nodeCount / 2);
   const isSameSide = (to < boundary) === (from < boundary);
   switch (shape) {
     case "majorities-ring":
-      return isRingNeighbour(from, to, count);
+      return isRingNeighbour(from, to, nodeCount);
     case "one-way": // messages cross only from the first side to the second
       return isSameSide || from < boundary;
     case "bridge": // the node at the boundary is connected to both sides
@@ -63,13 +66,14 @@ function isLinkOpen(
 }
 
 /**
- * In a ring, each node hears just enough neighbours to form a majority. With
- * seven nodes, those are the two after it and the one before it.
+ * Whether node `to` receives messages from node `from` in a ring. Each node
+ * receives from just enough neighbours to form a majority. With seven nodes,
+ * these are the next two nodes and the previous node.
  */
-function isRingNeighbour(from: number, to: number, count: number): boolean {
-  const neighbours = majoritySize(count) - 1;
-  const stepsAhead = (from - to + count) % count;
-  const stepsBehind = count - stepsAhead;
+function isRingNeighbour(from: number, to: number, nodeCount: number): boolean {
+  const neighbours = majoritySize(nodeCount) - 1;
+  const stepsAhead = (from - to + nodeCount) % nodeCount;
+  const stepsBehind = nodeCount - stepsAhead;
   return stepsAhead <= Math.ceil(neighbours / 2) ||
     stepsBehind <= Math.floor(neighbours / 2);
 }

@@ -1,4 +1,4 @@
-/** Runs a node on simulated pipes, with the code that reads stdin and writes stdout. */
+/** Runs a node on simulated pipes, using the library's real stdio code. */
 import type { AnyNode, Transport } from "../../../core/node/node.ts";
 import { pipe } from "../../../core/stdio/pipe.ts";
 import type { ServedNode } from "../../../core/stdio/pipe_parts.ts";
@@ -22,7 +22,9 @@ export interface PipedProcess {
 export class PipeIo implements ProcessIo {
   readonly #pipes: Pipes;
   readonly #process: PipedProcess;
-  /** Whether the process is looking for unread replies, before RPCs time out. */
+  /**
+   * Whether the process is checking stdin for replies before it expires RPCs.
+   */
   #isCatchingUp = false;
 
   constructor(pipes: Pipes, process: PipedProcess) {
@@ -30,8 +32,8 @@ export class PipeIo implements ProcessIo {
     this.#process = process;
   }
 
-  get unreadLines(): number {
-    return this.#pipes.stdin.unreadLines;
+  get unreadLineCount(): number {
+    return this.#pipes.stdin.unreadLineCount;
   }
 
   get hasBacklog(): boolean {
@@ -58,12 +60,12 @@ export class PipeIo implements ProcessIo {
     return this.#isCatchingUp;
   }
 
-  get isReapWaiting(): boolean {
+  get isExpiryDeferred(): boolean {
     return this.#isCatchingUp;
   }
 
   hasUnreadReply(rpc: ObservedRpc): boolean {
-    return this.#pipes.stdin.holdsReplyTo(rpc);
+    return this.#pipes.stdin.hasUnreadReply(rpc);
   }
 
   step(): void {
@@ -75,7 +77,7 @@ export class PipeIo implements ProcessIo {
   run(node: AnyNode): Promise<number> {
     const pipes = this.#pipes;
     const process = this.#process;
-    const served: ServedNode = {
+    const servedNode: ServedNode = {
       connect: (transport) => node.connect(this.#observeTransport(transport)),
       // The envelope has the exact time of arrival, so the process's estimate is ignored.
       receive: (line) => {
@@ -83,11 +85,11 @@ export class PipeIo implements ProcessIo {
         const envelope = pipes.stdin.checkReceived(line);
         if (envelope) process.turns.passLine(node, { ...envelope, line });
       },
-      reject: (start, error) => {
+      reject: (linePrefix, error) => {
         if (!process.isAlive()) return;
-        pipes.stdin.checkSkipped(start);
+        pipes.stdin.checkSkipped(linePrefix);
         process.observer.oracle.gotInvalidLine();
-        node.reject(start, error);
+        node.reject(linePrefix, error);
       },
       close: (graceMs) => node.close(graceMs),
       stats: () => node.stats(),
@@ -96,10 +98,13 @@ export class PipeIo implements ProcessIo {
     const { runtime } = pipes;
     const { lines, ...limits } = pipes.createServeOptions();
     const settings = { ...limits, runtime, log: () => {} };
-    return pipe(runtime.stdin, lines, served, runtime.stdout, settings);
+    return pipe(runtime.stdin, lines, servedNode, runtime.stdout, settings);
   }
 
-  /** Wraps the real transport, so that the simulation can refuse and check the node's messages. */
+  /**
+   * Wraps the real transport, so that the simulation can inject send failures
+   * and validate the node's messages.
+   */
   #observeTransport(transport: Transport): Transport {
     const { observer, isAlive } = this.#process;
     const { sendReply, caughtUp } = transport;

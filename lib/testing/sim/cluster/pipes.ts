@@ -1,9 +1,12 @@
-/** A simulated runtime for the library's real code that reads stdin and writes stdout. */
+/**
+ * A simulated runtime for the library's real code that reads stdin and writes
+ * stdout.
+ */
 import type { ServeOptions } from "../../../core/stdio/options.ts";
 import type { PipeHost } from "../../../core/stdio/pipe_parts.ts";
 import { deferred } from "../../../util/deferred.ts";
 import type { Random } from "../../../util/random.ts";
-import type { BytesOptions, FullBytesOptions } from "./bytes_options.ts";
+import type { BytesOptions, ResolvedBytesOptions } from "./bytes_options.ts";
 import type { Envelope } from "./envelope.ts";
 import { ExpectedOutput } from "./expected_output.ts";
 import type { PipesWorld } from "./pipes_world.ts";
@@ -11,7 +14,10 @@ import { SimulatedStdin } from "./simulated_stdin.ts";
 import { SimulatedStdout } from "./simulated_stdout.ts";
 import { TaskQueue } from "./task_queue.ts";
 
-/** Ways to ask a process to end. "broken pipe" means that nobody reads its output any more. */
+/**
+ * Ways to ask a process to end. "broken pipe" means that nobody reads its
+ * output any more.
+ */
 export const ENDINGS = ["end of input", "SIGTERM", "broken pipe"] as const;
 
 /** One of the {@linkcode ENDINGS}. */
@@ -23,47 +29,56 @@ const DEFAULT_LIMITS = {
 };
 
 /**
- * The time limit for an idle process to exit. It waits one second for its
- * handlers, which takes two on a slow clock. The third second is a margin.
+ * The time limit for an idle process to exit. The process gives its handlers
+ * one second, which lasts two seconds if its clock runs at half speed. The
+ * third second is a margin.
  */
 const EXIT_TIMEOUT_US = 3_000_000;
 
 /**
  * The stdin, stdout, signals and event loop of one process. Nothing happens by
- * itself: the simulation calls {@linkcode Pipes.step} whenever the process may run.
+ * itself: the simulation calls {@linkcode Pipes.step} whenever the process may
+ * run.
  */
 export class Pipes {
   readonly stdin: SimulatedStdin;
   readonly #stdout: SimulatedStdout;
-  readonly #output: ExpectedOutput;
+  readonly #expectedOutput: ExpectedOutput;
   readonly #tasks: TaskQueue;
   readonly #world: PipesWorld;
   readonly #options: Required<BytesOptions>;
   readonly #signal = deferred<string>();
-  /** Passes the next line to the node. It is set while a line that was read waits for its step. */
+  /**
+   * Passes the next line to the node. Set while a line that has been read is
+   * held back until the next step.
+   */
   #releaseLine: (() => void) | undefined;
   #ending: Ending | undefined;
   #askedToEndAtUs = 0;
 
   /**
-   * @param random Chooses the chunks of the input, and the delays of the output.
-   * @param stallsUntilUs The time until which the reader of stdout may stall for seconds.
+   * @param random Chooses input chunk sizes and output delays.
+   * @param stallsUntilUs The time until which the reader of stdout may stall
+   *   for seconds.
    */
   constructor(
     world: PipesWorld,
     random: Random,
-    options: FullBytesOptions,
+    options: ResolvedBytesOptions,
     stallsUntilUs: number,
   ) {
     this.#world = world;
     this.#options = { ...DEFAULT_LIMITS, ...options };
     this.#tasks = new TaskQueue(world);
-    this.#output = new ExpectedOutput(world, this.#options.maxOutputBytes);
+    this.#expectedOutput = new ExpectedOutput(
+      world,
+      this.#options.maxOutputBytes,
+    );
     this.#stdout = new SimulatedStdout({
       world,
       random,
       tasks: this.#tasks,
-      expected: this.#output,
+      expected: this.#expectedOutput,
       stallsUntilUs,
     });
     this.stdin = new SimulatedStdin(world, random, this.#options.maxLineBytes);
@@ -73,6 +88,7 @@ export class Pipes {
   get runtime(): PipeHost {
     return {
       isSimulated: true,
+      // `prompt` declares that reads don't depend on another thread.
       stdin: { prompt: true, read: (buffer) => this.#read(buffer) },
       stdout: { write: (bytes) => this.#stdout.write(bytes) },
       onSignals: () => ({ received: this.#signal.promise, stop: () => {} }),
@@ -85,7 +101,10 @@ export class Pipes {
     };
   }
 
-  /** Returns the process's limits, and a line splitter that releases one line per step. */
+  /**
+   * Returns the process's limits, and a line splitter that releases one line
+   * per step.
+   */
   createServeOptions(): ServeOptions & {
     lines: TransformStream<string, string>;
   } {
@@ -120,15 +139,21 @@ export class Pipes {
     return this.#releaseLine !== undefined;
   }
 
-  /** Whether the process has stopped reading because too much output is unwritten. */
+  /**
+   * Whether the process has stopped reading because too much output is
+   * unwritten.
+   */
   get hasBackpressure(): boolean {
     return !this.stdin.hasPendingRead && this.isWriting;
   }
 
-  /** Whether the process has unwritten output. */
+  /**
+   * Whether the process has unwritten output. First removes any replies that
+   * the process has dropped from the expected output.
+   */
   get isWriting(): boolean {
-    this.#output.removeDropped();
-    return this.#output.byteCount > 0 || this.#stdout.isWriting;
+    this.#expectedOutput.removeDropped();
+    return this.#expectedOutput.byteCount > 0 || this.#stdout.isWriting;
   }
 
   /** The way in which the process was asked to end, if it was. */
@@ -136,9 +161,13 @@ export class Pipes {
     return this.#ending;
   }
 
-  /** Whether a process that was asked to end has had enough time, and has nothing to wait for. */
+  /**
+   * Whether a process that was asked to end should have exited by now: it is
+   * idle, and the exit timeout has passed. First removes any dropped replies
+   * from the expected output.
+   */
   get isOverdue(): boolean {
-    this.#output.removeDropped();
+    this.#expectedOutput.removeDropped();
     if (this.canStep || this.stdin.hasChunksInFlight) return false;
     const cutoffUs = this.#world.nowUs() - EXIT_TIMEOUT_US;
     if (this.#ending === "broken pipe") {
@@ -146,7 +175,8 @@ export class Pipes {
       const { failedAtUs } = this.#stdout;
       return failedAtUs !== undefined && failedAtUs < cutoffUs;
     }
-    return this.#output.byteCount === 0 && this.#askedToEndAtUs < cutoffUs;
+    return this.#expectedOutput.byteCount === 0 &&
+      this.#askedToEndAtUs < cutoffUs;
   }
 
   /**
@@ -162,23 +192,28 @@ export class Pipes {
   }
 
   /**
-   * Expects a line that the node has sent on stdout, unless the process drops
-   * it after `expiresAt`.
+   * Records that a line that the node has sent must appear on stdout. The
+   * process may drop the line instead once `expiresAt` has passed.
    */
   expectOutput(envelope: Envelope, expiresAt = Infinity): void {
-    if (this.#ending !== "broken pipe") this.#output.add(envelope, expiresAt);
+    if (this.#ending !== "broken pipe") {
+      this.#expectedOutput.add(envelope, expiresAt);
+    }
   }
 
-  /** Sets the function that returns the number of expired replies that the process has dropped. */
-  trackDroppedReplies(count: () => number): void {
-    this.#output.countDropped = count;
+  /**
+   * Sets the function that returns the number of expired replies that the
+   * process has dropped.
+   */
+  trackDroppedReplies(countDropped: () => number): void {
+    this.#expectedOutput.countDropped = countDropped;
   }
 
-  /** Checks that an idle process writes its output and reads its input. */
+  /** Reports a violation if an idle process has stopped writing or reading. */
   checkIdle(): void {
-    this.#output.removeDropped();
+    this.#expectedOutput.removeDropped();
     if (this.canStep || this.#ending !== undefined) return;
-    const { lineCount, byteCount } = this.#output;
+    const { lineCount, byteCount } = this.#expectedOutput;
     if (lineCount > 0 && !this.#stdout.isWaitingForReader) {
       this.#world.violated(
         `the idle process doesn't write ${lineCount} pending lines`,
@@ -199,7 +234,7 @@ export class Pipes {
     this.#world.wake();
   }
 
-  /** Discards the unwritten output and future tasks of a process that is gone. */
+  /** Discards the unwritten output and future tasks of a killed process. */
   kill(): void {
     this.#tasks.close();
   }
@@ -207,42 +242,45 @@ export class Pipes {
   /**
    * Checks that the process had a reason to exit, and has left nothing undone.
    *
-   * @param nodeTimers The number of timers that its node still has.
+   * @param nodeTimerCount The number of timers that its node still has.
    */
-  checkExit(code: number, nodeTimers: number): void {
-    const exit = `the process ended with exit code ${code}`;
+  checkExit(code: number, nodeTimerCount: number): void {
+    const exitText = `the process ended with exit code ${code}`;
     const expectedCode = this.#ending === "broken pipe" ? 1 : 0;
     if (this.#ending === undefined) {
-      this.#world.violated(`${exit} although nothing asked it to end`);
+      this.#world.violated(`${exitText} although nothing asked it to end`);
     } else if (code !== expectedCode) {
-      this.#world.violated(`${exit} after "${this.#ending}"`);
+      this.#world.violated(`${exitText} after "${this.#ending}"`);
     }
-    const leftovers = this.#describeLeftovers(nodeTimers);
+    const leftovers = this.#describeLeftovers(nodeTimerCount);
     if (leftovers !== undefined) {
       this.#world.violated(`after the process had ended, ${leftovers}`);
     }
   }
 
-  #describeLeftovers(nodeTimers: number): string | undefined {
-    this.#output.removeDropped();
-    const unread = this.stdin.unreadLines + this.stdin.linesToSkip;
+  #describeLeftovers(nodeTimerCount: number): string | undefined {
+    this.#expectedOutput.removeDropped();
+    const unread = this.stdin.unreadLineCount + this.stdin.pendingSkipCount;
     if (this.#ending === "end of input" && unread > 0) {
       return `the node had not got ${unread} lines`;
     }
-    const unwritten = this.#output.lineCount;
+    const unwritten = this.#expectedOutput.lineCount;
     if (this.#ending !== "broken pipe" && unwritten > 0) {
       return `${unwritten} lines were unwritten`;
     }
     const { timerCount } = this.#tasks;
     if (timerCount > 0) return `${timerCount} timers were still set`;
-    if (nodeTimers > 0) return "timers of the node were still set";
+    if (nodeTimerCount > 0) return "timers of the node were still set";
     return undefined;
   }
 
-  /** Starts a read, which a process must not do while its output buffer is more than half full. */
+  /**
+   * Starts a read. Reports a violation if the output buffer is more than half
+   * full, because the process must then apply backpressure.
+   */
   #read(buffer: Uint8Array): Promise<number | null> {
-    this.#output.removeDropped();
-    const { byteCount } = this.#output;
+    this.#expectedOutput.removeDropped();
+    const { byteCount } = this.#expectedOutput;
     const limit = this.#options.maxOutputBytes / 2;
     if (byteCount > limit && this.#ending !== "broken pipe") {
       this.#world.violated(

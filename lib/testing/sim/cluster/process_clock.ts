@@ -1,19 +1,22 @@
 /** The clock of a simulated process. */
 
 /**
- * A clock that may run too fast or too slow. It also counts the time that the
- * process computes: a turn, in which it handles one message or timer, takes no
- * simulated time. Instead, this clock jumps ahead during the turn, and the
- * process is busy until the simulation has caught up.
+ * A clock that may run too fast or too slow. It also models CPU time. A turn,
+ * in which the process handles one message or timer, takes no simulated time.
+ * Instead, this clock jumps ahead during the turn, and the process is busy
+ * until the simulation has caught up.
  */
 export class ProcessClock {
   readonly #worldNowUs: () => number;
-  /** The clock showed `#shownUs` at the time `#sinceUs`, and has run at `#rate` since. */
-  #shownUs = 0;
-  #sinceUs = 0;
+  /**
+   * The clock read `#baseLocalUs` at the simulated time `#baseWorldUs`, and has
+   * run at `#rate` since then.
+   */
+  #baseLocalUs = 0;
+  #baseWorldUs = 0;
   #rate = 1;
-  /** The time that the current turn has spent computing. */
-  #computedUs = 0;
+  /** The CPU time that the current turn has used. */
+  #turnWorkUs = 0;
   /** The simulated time until which the process is busy. */
   #freeAtUs = 0;
 
@@ -22,38 +25,41 @@ export class ProcessClock {
     this.#worldNowUs = worldNowUs;
   }
 
-  /** The speed relative to simulated time. At 2, the clock runs twice as fast. */
+  /**
+   * The speed relative to simulated time. At 2, the clock runs twice as fast.
+   */
   get rate(): number {
     return this.#rate;
   }
 
   set rate(rate: number) {
     const now = this.#worldNowUs();
-    // While the process is busy, its time has already been counted.
-    if (now > this.#sinceUs) {
-      this.#shownUs = this.#shownAt(now);
-      this.#sinceUs = now;
+    // While the process is busy, the base is already at the end of its work.
+    if (now > this.#baseWorldUs) {
+      this.#baseLocalUs = this.#toLocalUs(now);
+      this.#baseWorldUs = now;
     }
     this.#rate = rate;
   }
 
-  /** The time that the process reads, in whole µs. */
+  /** The current time on this clock, in whole µs. */
   get nowUs(): number {
-    return this.#shownAt(this.#worldNowUs()) + this.#computedUs;
+    return this.#toLocalUs(this.#worldNowUs()) + this.#turnWorkUs;
   }
 
-  /** The time that the process reads, in ms. */
+  /** The current time on this clock, in ms. */
   get nowMs(): number {
     return this.nowUs / 1000;
   }
 
   /**
    * The timestamp for a message that arrives now, in ms. While the process is
-   * busy, it is earlier than `nowMs`, which has jumped to the end of the work.
+   * busy, the timestamp is earlier than `nowMs`, which has jumped to the end of
+   * the work.
    */
   get arrivalMs(): number {
-    const passedUs = (this.#worldNowUs() - this.#sinceUs) * this.#rate;
-    return (this.#shownUs + Math.floor(passedUs)) / 1000;
+    const elapsedUs = (this.#worldNowUs() - this.#baseWorldUs) * this.#rate;
+    return (this.#baseLocalUs + Math.floor(elapsedUs)) / 1000;
   }
 
   /** Whether the process can take a turn. */
@@ -61,46 +67,51 @@ export class ProcessClock {
     return this.#worldNowUs() >= this.#freeAtUs;
   }
 
-  /** The earliest simulated time at which the process can take a turn, in µs. */
+  /**
+   * The earliest simulated time at which the process can take a turn, in µs.
+   */
   get nextTurnUs(): number {
     return Math.max(this.#worldNowUs(), this.#freeAtUs);
   }
 
-  /** Frees the process, because a restart abandons its work. */
+  /** Marks the process as idle after a restart. The time is not reset. */
   restart(): void {
     this.#freeAtUs = this.#worldNowUs();
   }
 
-  /** Advances the clock by the time that some work in the current turn takes. */
-  compute(ms: number): void {
-    this.#computedUs += ms * 1000;
+  /**
+   * Advances the clock by the time that some work in the current turn takes.
+   */
+  addWorkTime(ms: number): void {
+    this.#turnWorkUs += ms * 1000;
   }
 
-  /** Ends the turn. The process then stays busy for as long as it has computed. */
+  /**
+   * Ends the turn. The process then stays busy for the CPU time that the turn
+   * used.
+   */
   endTurn(): void {
-    if (this.#computedUs === 0) return;
-    this.#freeAtUs = this.#worldNowUs() + this.#computedUs;
-    this.#shownUs = this.nowUs;
-    this.#sinceUs = this.#freeAtUs;
-    this.#computedUs = 0;
+    if (this.#turnWorkUs === 0) return;
+    this.#freeAtUs = this.#worldNowUs() + this.#turnWorkUs;
+    this.#baseLocalUs = this.nowUs;
+    this.#baseWorldUs = this.#freeAtUs;
+    this.#turnWorkUs = 0;
   }
 
   /**
    * Returns the earliest simulated time, in whole µs, at which the process can
-   * take a turn and its clock shows a given time.
-   *
-   * @param shownUs The time on this clock, in µs.
+   * take a turn and its clock has reached `localUs`.
    */
-  whenShows(shownUs: number): number {
-    const passedUs = Math.ceil((shownUs - this.#shownUs) / this.#rate);
-    let at = Math.max(this.nextTurnUs, this.#sinceUs + passedUs);
+  nextTurnUsAt(localUs: number): number {
+    const elapsedUs = Math.ceil((localUs - this.#baseLocalUs) / this.#rate);
+    let worldUs = Math.max(this.nextTurnUs, this.#baseWorldUs + elapsedUs);
     // Floating-point rounding may leave the clock just short of the time.
-    while (this.#shownAt(at) < shownUs) at++;
-    return at;
+    while (this.#toLocalUs(worldUs) < localUs) worldUs++;
+    return worldUs;
   }
 
-  #shownAt(us: number): number {
-    const passedUs = Math.max(0, us - this.#sinceUs);
-    return this.#shownUs + Math.floor(passedUs * this.#rate);
+  #toLocalUs(worldUs: number): number {
+    const elapsedUs = Math.max(0, worldUs - this.#baseWorldUs);
+    return this.#baseLocalUs + Math.floor(elapsedUs * this.#rate);
   }
 }

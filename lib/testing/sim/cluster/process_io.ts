@@ -9,24 +9,38 @@ import type { ObservedRpc } from "../../checkers/observed_rpc.ts";
  * may hold their replies.
  */
 export interface ProcessIo {
-  /** The number of lines that have arrived, and that the node has yet to receive. */
-  readonly unreadLines: number;
+  /**
+   * The number of lines that have arrived, and that the node has yet to
+   * receive.
+   */
+  readonly unreadLineCount: number;
   /** Whether {@linkcode ProcessIo.step} has anything to do. */
   readonly canStep: boolean;
-  /** Whether the process is behind with its input. */
+  /**
+   * Whether the process has input ready to handle, or is under backpressure.
+   */
   readonly hasBacklog: boolean;
-  /** Whether the process has stopped reading because too much output is unwritten. */
+  /**
+   * Whether the process has stopped reading because too much output is
+   * unwritten.
+   */
   readonly hasBackpressure: boolean;
   /** Whether the process has read a line that the node has yet to receive. */
   readonly hasLineForNode: boolean;
   /** Whether some output is unwritten. */
   readonly isWriting: boolean;
-  /** Whether expired RPCs are waiting for the node to catch up. */
-  readonly isReapWaiting: boolean;
-  /** Whether the node is catching up on pipes, where even finding no input takes time. */
+  /** Whether the node is deferring RPC timeouts until it has caught up. */
+  readonly isExpiryDeferred: boolean;
+  /**
+   * Whether the node is catching up on pipes, where it takes time even to
+   * confirm that stdin is empty. Always `false` without pipes.
+   */
   readonly isCatchingUp: boolean;
   /** Whether the reply to an RPC has arrived but is unread. */
   hasUnreadReply(rpc: ObservedRpc): boolean;
-  /** Starts a turn of the process, and does one piece of work in it, such as reading a line. */
+  /**
+   * Starts a turn of the process, and does one piece of work in it, such as
+   * reading a line.
+   */
   step(node: AnyNode): void;
 }

@@ -41,10 +41,13 @@ export interface ObserverWorld {
   /** Called when the process's turn continues asynchronously. */
   continueTurn(): void;
   /** Returns the number of messages sent so far, by anyone. */
-  messages(): number;
-  /** Whether sending a request fails, because of a fault. */
-  refuses(): boolean;
-  /** Records an event: its name, and its other fields as the inside of a JSON object. */
+  sentMessageCount(): number;
+  /** Decides at random whether an injected fault makes this send fail. */
+  shouldRefuseRequest(): boolean;
+  /**
+   * Records a trace event. `fields` is JSON without the enclosing braces, such
+   * as `"node":"n1","id":7`.
+   */
   trace(name: string, fields: string): void;
   /** Called when an RPC was sent. */
   rpcSent(): void;
@@ -54,7 +57,9 @@ export interface ObserverWorld {
   isInspected(): boolean;
   /** Counts a rare event. */
   happened(event: Sometimes): void;
-  /** Called when a handler has returned nothing, or its node has called `reply`. */
+  /**
+   * Called when a handler has returned nothing, or its node has called `reply`.
+   */
   handled(node: string, request: HandledRequest, handling: Handling): void;
   /** Reports a broken invariant. */
   violated(invariant: Invariant, text: string, node: string): void;
@@ -68,7 +73,7 @@ export interface ObservedProcess {
   readonly incarnation: number;
   /** The node; `undefined` while the process is down. */
   readonly node: AnyNode | undefined;
-  /** The clock. */
+  /** The process's monotonic clock. */
   readonly clock: ProcessClock;
   /** The timers of this incarnation. */
   readonly timers: ProcessTimers;
@@ -78,11 +83,13 @@ export interface ObservedProcess {
   readonly callbackMs: number;
   /** The probability that an RPC's callback throws. */
   readonly throwProbability: number;
-  /** Whether the simulation is ending. Periodic work no longer runs then. */
+  /** Whether the simulation is ending, which stops periodic timers. */
   readonly isWindingDown: boolean;
   /** The input and output. */
   readonly io: ProcessIo;
-  /** Returns the last time at which something kept the process from running, in ms on its clock. */
+  /**
+   * Returns the last time at which the process was blocked, in ms on its clock.
+   */
   heldUpUntilMs(): number;
 }
 
@@ -90,8 +97,8 @@ export interface ObservedProcess {
 export interface ObserverOptions {
   /** The node's options. */
   readonly nodeOptions: NodeOptions;
-  /** Present if messages are bytes on stdin and stdout. */
-  readonly bytes: object | undefined;
+  /** Whether messages travel as bytes through a simulated stdin and stdout. */
+  readonly usesPipes: boolean;
   /**
    * The source of random choices, such as the callbacks that throw, and the
    * order of timers and input after a pause.
@@ -100,15 +107,16 @@ export interface ObserverOptions {
 }
 
 /**
- * A process with pipes may delay a timeout by this much, to make sure that
- * stdin holds no reply.
+ * The extra delay that the oracle tolerates in an RPC timeout on pipes, where
+ * the process first polls stdin for the reply. It allows for eight polls, 4 ms
+ * apart, plus a 16 ms margin for changes in the clock's speed.
  */
-const MAX_CATCH_UP_MS = 48;
+const INPUT_CHECK_MS = 48;
 
 /**
- * Observes a node's messages, RPCs, timers and async work. It feeds an "oracle":
- * an independent model of the pending RPCs, which reports a violation whenever
- * the node disagrees with it.
+ * Observes a node's messages, RPCs, timers and async work. It feeds an
+ * "oracle": an independent model of the pending RPCs, which reports a violation
+ * whenever the node disagrees with it.
  */
 export class ProcessObserver implements NodeObserver {
   logFacts: NodeObserver["logFacts"];
@@ -116,21 +124,20 @@ export class ProcessObserver implements NodeObserver {
   readonly #process: ObservedProcess;
   readonly #options: ObserverOptions;
   #oracle: RpcOracle;
-  #reader: SentLineReader;
-  #unfinished = new UnfinishedWork();
+  #sentLineReader: SentLineReader;
+  #unfinishedWork = new UnfinishedWork();
   /** The number of active timers of `node.every` and `node.after`. */
   #timerCounts: Record<TimerKind, number> = { every: 0, after: 0 };
-  /** Whether the last message was refused because of a fault. */
+  /** Whether the last message was refused by an injected fault. */
   #wasRefusedByFault = false;
-  /** Whether the turn began with a timer that is not the user's, and thus expires RPCs. */
-  #isReaperTurn = false;
-  /** The last RPCs that ended, if someone inspects the simulation. */
-  readonly #ended: EndedCallback[] = [];
-
   /**
-   * @param process The process, which has not started yet.
-   * @param options The node's options, and how its messages are sent.
+   * Whether the turn began with the timer of the reaper, which expires RPCs.
    */
+  #isReaperTurn = false;
+  /** The most recently ended RPCs. Recorded only if snapshots may be taken. */
+  readonly #recentlyEndedRpcs: EndedCallback[] = [];
+
+  /** Creates the observer of a process that has not started yet. */
   constructor(
     world: ObserverWorld,
     process: ObservedProcess,
@@ -140,7 +147,7 @@ export class ProcessObserver implements NodeObserver {
     this.#process = process;
     this.#options = options;
     this.#oracle = this.#createOracle(0);
-    this.#reader = new SentLineReader(process.id);
+    this.#sentLineReader = new SentLineReader(process.id);
   }
 
   /** The expected state of the node's RPCs. */
@@ -148,66 +155,70 @@ export class ProcessObserver implements NodeObserver {
     return this.#oracle;
   }
 
-  /** Whether async handlers or other async work of the node is unfinished. */
-  get isHandling(): boolean {
-    return this.#unfinished.size > 0;
+  /** Whether an async handler, callback or timer function is still running. */
+  get hasUnfinishedWork(): boolean {
+    return this.#unfinishedWork.size > 0;
   }
 
-  /** The longest time for which RPCs may still be pending, or handlers wait for a timer, in ms. */
+  /**
+   * The time to wait, in ms, until all pending RPCs have ended and the next
+   * timer that a handler may be awaiting has fired.
+   */
   get drainsInMs(): number {
     const { timers, clock } = this.#process;
     const hasOneShotTimer = timers.size > this.#timerCounts.every;
-    const mayAwaitTimer = this.isHandling && hasOneShotTimer;
+    const mayAwaitTimer = this.hasUnfinishedWork && hasOneShotTimer;
     // The extra millisecond lets the timer fire before the wait ends.
     const timerMs = (timers.nextTime - clock.nowUs) / 1000 + 1;
     return Math.max(this.#oracle.drainsInMs, mayAwaitTimer ? timerMs : 0);
   }
 
   /**
-   * Called when the process starts.
+   * Resets the observer for a new node. Called whenever the process starts.
    *
    * @param firstMsgId The `msg_id` of the node's first message.
    */
   started(firstMsgId: number): void {
     this.#oracle = this.#createOracle(firstMsgId);
-    this.#reader = new SentLineReader(this.#process.id, firstMsgId);
-    this.#unfinished = new UnfinishedWork();
+    this.#sentLineReader = new SentLineReader(this.#process.id, firstMsgId);
+    this.#unfinishedWork = new UnfinishedWork();
     this.#timerCounts = { every: 0, after: 0 };
-    this.#ended.length = 0;
+    this.#recentlyEndedRpcs.length = 0;
   }
 
   /** Called when a turn starts with a timer. */
-  timerFires(): void {
-    this.#isReaperTurn = true; // `timerDue` resets this if the timer is the user's
+  timerTurnStarted(): void {
+    // Assume that this is the reaper's timer until `admitUserTimer` is called.
+    this.#isReaperTurn = true;
   }
 
   /** Compares the node with the oracle at the end of a turn. */
   turnEnded(node: AnyNode): void {
-    const hasReaped = this.#isReaperTurn && !this.#process.io.isReapWaiting;
+    const hasReaped = this.#isReaperTurn && !this.#process.io.isExpiryDeferred;
     this.#oracle.turnEnded(node, hasReaped);
     this.#isReaperTurn = false;
   }
 
   /**
-   * Checks at the end that nothing is pending.
+   * Checks that no RPC or async work is left when the process or run ends.
    *
-   * @returns The problem, if async work is unfinished.
+   * @returns A description of the unfinished async work, if any.
    */
   checkDrained(node: AnyNode): string | undefined {
     this.#oracle.drained(node);
-    return this.#unfinished.describe();
+    return this.#unfinishedWork.describe();
   }
 
   /**
-   * Refuses some requests because of a fault. Replies are never refused, as
-   * their requests may have had an effect.
+   * Simulates a full output buffer if an injected fault hits this message.
+   * Replies are never refused, as their requests may have had an effect.
    *
    * @param line The message that the node sends.
    * @throws {RpcError} The message is refused.
    */
   throwIfRefused(line: string): void {
     const isReply = line.includes('"in_reply_to":');
-    this.#wasRefusedByFault = !isReply && this.#world.refuses();
+    this.#wasRefusedByFault = !isReply && this.#world.shouldRefuseRequest();
     if (!this.#wasRefusedByFault) return;
     throw new RpcError(
       ErrorCode.temporarilyUnavailable,
@@ -216,31 +227,33 @@ export class ProcessObserver implements NodeObserver {
   }
 
   /**
-   * Reads a message that the node has sent. An invalid one is a violation.
-   *
-   * @returns `undefined` if it is invalid.
+   * Wraps a line that the node has sent in a timestamped envelope. If the line
+   * is invalid, reports a violation and returns `undefined`.
    */
   readSentLine(line: string): Envelope | undefined {
-    const envelope = this.#reader.read(line);
+    const envelope = this.#sentLineReader.read(line);
     if (isTooDeep(line)) {
-      this.#violated("bad-input", `the node sent ${TOO_DEEP}`);
+      this.#reportViolation("bad-input", `the node sent ${TOO_DEEP}`);
       return undefined;
     }
     if (envelope === undefined) {
-      this.#violated("bad-input", `the node sent an invalid message: ${line}`);
+      this.#reportViolation(
+        "bad-input",
+        `the node sent an invalid message: ${line}`,
+      );
       return undefined;
     }
     envelope.sentAt = this.#process.clock.nowMs;
     return envelope;
   }
 
-  /** Returns the node's RPCs for a snapshot: the pending ones, and the last that have ended. */
+  /** Returns the node's pending and recently ended RPCs for a snapshot. */
   snapshotRpcs(): Pick<NodeSnapshot, "pending" | "ended"> {
     const { node, clock: { nowMs } } = this.#process;
     const pending = node === undefined ? [] : this.#oracle.list();
     return {
       pending: pending.map((rpc) => snapshotPendingRpc(rpc, nowMs)),
-      ended: [...this.#ended],
+      ended: [...this.#recentlyEndedRpcs],
     };
   }
 
@@ -251,7 +264,7 @@ export class ProcessObserver implements NodeObserver {
   }
 
   sendsThroughOverride(): void {
-    this.#reader.acceptAnyId();
+    this.#sentLineReader.acceptAnyId();
   }
 
   rpcSent(
@@ -291,8 +304,8 @@ export class ProcessObserver implements NodeObserver {
   }
 
   /**
-   * A node may refuse an RPC as "temporarily unavailable" only if it has too many
-   * pending RPCs, or if its output is full.
+   * A node may refuse an RPC as "temporarily unavailable" only if it has too
+   * many pending RPCs, or if its output is full.
    */
   rpcRefused(error: unknown): void {
     const { isFull: isTableFull, pending } = this.#oracle;
@@ -302,7 +315,10 @@ export class ProcessObserver implements NodeObserver {
     if (!isTemporarilyUnavailable(error)) return;
     if (isTableFull) this.#world.happened("full table");
     if (!isJustified) {
-      this.#violated("bounded", `an RPC was refused with ${pending} pending`);
+      this.#reportViolation(
+        "bounded",
+        `an RPC was refused with ${pending} pending`,
+      );
     }
   }
 
@@ -310,7 +326,7 @@ export class ProcessObserver implements NodeObserver {
     this.#world.continueTurn();
   }
 
-  returned(
+  trackResult(
     result: unknown,
     describe: () => string,
     onValue: (value: unknown) => void = () => {},
@@ -319,7 +335,7 @@ export class ProcessObserver implements NodeObserver {
     this.#world.continueTurn();
     if (!(result instanceof Promise)) return; // calling `then` could have side effects
     const description = `${describe()} at ${this.#world.nowUs() / 1000} ms`;
-    this.#unfinished.add(result, description, onValue);
+    this.#unfinishedWork.add(result, description, onValue);
   }
 
   handled(request: HandledRequest, handling: Handling): void {
@@ -334,11 +350,11 @@ export class ProcessObserver implements NodeObserver {
     this.#timerCounts[kind]--;
   }
 
-  timerDue(kind: TimerKind): boolean {
+  admitUserTimer(kind: TimerKind): boolean {
     this.#isReaperTurn = false;
     if (!this.#process.isWindingDown) return true;
-    // At the end, a timer fires only if unfinished work may be waiting for it.
-    return kind === "after" && this.isHandling;
+    // While winding down, a timer fires only if unfinished work may be waiting for it.
+    return kind === "after" && this.hasUnfinishedWork;
   }
 
   closing(): void {
@@ -354,25 +370,28 @@ export class ProcessObserver implements NodeObserver {
     } = this.#options.nodeOptions;
     return new RpcOracle({
       now: () => process.clock.nowMs,
-      messages: () => this.#world.messages(),
+      messages: () => this.#world.sentMessageCount(),
       timers: () => process.timers.size,
-      immediateTimers: () => process.timers.immediate,
+      immediateTimers: () => process.timers.immediateCount,
       userTimers: () => this.#timerCounts.every + this.#timerCounts.after,
       hasUnreadReply: (rpc) => process.io.hasUnreadReply(rpc),
       isCatchingUp: () => process.io.isCatchingUp,
       heldUpUntil: () => process.heldUpUntilMs(),
       happened: (event) => this.#world.happened(event),
-      violated: (invariant, text) => this.#violated(invariant, text),
+      violated: (invariant, text) => this.#reportViolation(invariant, text),
     }, {
       maxPending,
       reapIntervalMs,
       inputGraceMs,
       firstMsgId,
-      inputCheckMs: this.#options.bytes ? MAX_CATCH_UP_MS : 0,
+      inputCheckMs: this.#options.usesPipes ? INPUT_CHECK_MS : 0,
     });
   }
 
-  /** Returns the timeout that the node must give an RPC: a deadline may shorten it. */
+  /**
+   * Returns the timeout that the node must give an RPC: a deadline may shorten
+   * it.
+   */
   #expectedTimeoutMs({ timeoutMs, deadline }: RpcOptions): number {
     const requestedMs = timeoutMs ?? this.#options.nodeOptions.rpcTimeoutMs ??
       NODE_DEFAULTS.rpcTimeoutMs;
@@ -380,32 +399,39 @@ export class ProcessObserver implements NodeObserver {
     return leftMs < requestedMs ? Math.ceil(leftMs) : requestedMs;
   }
 
-  #rpcEnded({ id, dest }: ObservedRpc, how: EndedCallback["how"]): void {
+  #rpcEnded({ id, dest }: ObservedRpc, outcome: EndedCallback["how"]): void {
     const { id: node, clock, callbackMs } = this.#process;
     // Further RPCs may expire in microtasks of the same turn.
-    if (how !== "replied") this.#world.continueTurn();
-    clock.compute(callbackMs);
-    this.#world.trace("end", `"node":"${node}","id":${id},"how":"${how}"`);
-    this.#world.rpcEnded(how);
+    if (outcome !== "replied") this.#world.continueTurn();
+    clock.addWorkTime(callbackMs);
+    this.#world.trace("end", `"node":"${node}","id":${id},"how":"${outcome}"`);
+    this.#world.rpcEnded(outcome);
     if (!this.#world.isInspected()) return;
-    this.#ended.push({ id, dest, how, atMs: this.#world.nowUs() / 1000 });
-    if (this.#ended.length > ENDED_KEPT) this.#ended.shift();
+    this.#recentlyEndedRpcs.push({
+      id,
+      dest,
+      how: outcome,
+      atMs: this.#world.nowUs() / 1000,
+    });
+    if (this.#recentlyEndedRpcs.length > ENDED_KEPT) {
+      this.#recentlyEndedRpcs.shift();
+    }
   }
 
-  #violated(invariant: Invariant, text: string): void {
+  #reportViolation(invariant: Invariant, text: string): void {
     this.#world.violated(invariant, text, this.#process.id);
   }
 }
 
 function snapshotPendingRpc(rpc: ObservedRpc, nowMs: number): PendingCallback {
   const { id, dest, registeredAt, deadline } = rpc;
-  const shareLeft = (deadline - nowMs) / (deadline - registeredAt);
+  const fractionLeft = (deadline - nowMs) / (deadline - registeredAt);
   return {
     id,
     dest,
     registeredAtMs: registeredAt,
     deadlineMs: deadline,
-    left: Math.max(0, Math.min(1, shareLeft)),
+    left: Math.max(0, Math.min(1, fractionLeft)),
   };
 }
 

@@ -1,10 +1,13 @@
 /** The timers of a simulated process. */
 import { EventQueue } from "../../../util/event_queue.ts";
 
-/** The timers that a process has set since it last started. Times are in µs on its clock. */
+/**
+ * The timers that a process has set since it last started. Times are in µs on
+ * its clock.
+ */
 export class ProcessTimers {
   readonly #queue = new EventQueue();
-  #immediate = 0;
+  #immediateCount = 0;
 
   /** The number of timers. */
   get size(): number {
@@ -12,8 +15,8 @@ export class ProcessTimers {
   }
 
   /** The number of timers that were set without a delay. */
-  get immediate(): number {
-    return this.#immediate;
+  get immediateCount(): number {
+    return this.#immediateCount;
   }
 
   /** The time of the next timer; `Infinity` if there is none. */
@@ -24,16 +27,16 @@ export class ProcessTimers {
   /**
    * Sets a timer.
    *
-   * @param fn Called when it fires.
-   * @returns A function that cancels it.
+   * @param fn Called when the timer fires.
+   * @returns A function that cancels the timer.
    */
   set(fn: () => void, nowUs: number, delayUs: number): () => void {
-    let isSet = true;
+    let isArmed = true;
     const disarm = () => {
-      if (isSet && delayUs === 0) this.#immediate--;
-      isSet = false;
+      if (isArmed && delayUs === 0) this.#immediateCount--;
+      isArmed = false;
     };
-    if (delayUs === 0) this.#immediate++;
+    if (delayUs === 0) this.#immediateCount++;
     const cancel = this.#queue.schedule(nowUs + delayUs, () => {
       disarm();
       fn();
@@ -44,7 +47,7 @@ export class ProcessTimers {
     };
   }
 
-  /** Removes the next timer, and returns the function that it calls. */
+  /** Removes the next timer, and returns its callback without calling it. */
   take(): () => void {
     return this.#queue.take();
   }

@@ -34,7 +34,10 @@ export interface TurnOptions {
  * still busy with the previous one.
  */
 export class ProcessTurns {
-  /** Takes the next turn. It is public so that a snapshot can recognize it in the event queue. */
+  /**
+   * Takes the next turn. It is public so that a snapshot can recognize it in
+   * the event queue.
+   */
   readonly wakeEvent: () => void = () => {
     this.#wakeAtUs = Infinity;
     this.take();
@@ -46,7 +49,10 @@ export class ProcessTurns {
   readonly #onStart: () => void;
   #isPaused = false;
   #wasPaused = false;
-  /** The last time on the node's clock at which a pause, other work or backpressure delayed it. */
+  /**
+   * The last time on the node's clock at which a pause, other work or
+   * backpressure blocked the process.
+   */
   #heldUpUntilUs = -Infinity;
   /** The time of the scheduled turn; `Infinity` if there is none. */
   #wakeAtUs = Infinity;
@@ -92,19 +98,25 @@ export class ProcessTurns {
     this.schedule();
   }
 
-  /** Clears the pause of a process that has ended. */
-  forgetPauses(): void {
+  /** Resets `isPaused` and `wasPaused` when the process ends. */
+  resetPauseState(): void {
     this.#isPaused = false;
     this.#wasPaused = false;
   }
 
-  /** Returns the last time at which something kept the process from running, in ms on its clock. */
+  /**
+   * Returns the last time at which the process was blocked, in ms on its clock.
+   * Ongoing backpressure first advances that time to now.
+   */
   heldUpUntilMs(): number {
     if (this.#process.io.hasBackpressure) this.markHeldUp();
     return this.#heldUpUntilUs / 1000;
   }
 
-  /** Records that the process is delayed now, which excuses a timeout that fires late. */
+  /**
+   * Records that the process was blocked until now, so that the oracle doesn't
+   * blame the node for a late timeout.
+   */
   markHeldUp(): void {
     this.#heldUpUntilUs = this.#process.clock.nowUs;
   }
@@ -119,17 +131,20 @@ export class ProcessTurns {
     this.#cancelWake = this.#world.schedule(at, this.wakeEvent);
   }
 
-  /** Schedules the next turn anew, even if that makes it later. */
+  /** Replaces the scheduled turn, even if the new time is later. */
   reschedule(): void {
     this.#cancelWake?.();
     this.#wakeAtUs = Infinity;
     this.schedule();
   }
 
-  /** Sets a timer of the node, and returns a function that cancels it. */
+  /**
+   * Sets a timer of the node, and returns a function that cancels the timer. An
+   * invalid delay is reported as a violation.
+   */
   setTimer(fn: () => void, delayMs: number): () => void {
     if (!Number.isInteger(delayMs) || delayMs < 0 || delayMs > MAX_DELAY_MS) {
-      this.#violated(
+      this.#reportViolation(
         "in-proportion",
         `the node set a timer with an invalid delay: ${delayMs}`,
       );
@@ -140,19 +155,22 @@ export class ProcessTurns {
     return cancel;
   }
 
-  /** Takes a turn now, or schedules one if the process is busy or has nothing to do yet. */
+  /**
+   * Takes a turn now, or schedules one if the process is busy or has nothing to
+   * do yet.
+   */
   take(): void {
     const { node, io } = this.#process;
     if (node === undefined || this.#isPaused) return;
     if (!this.isFree) return this.schedule();
     // This turn may write the output that has kept the process from reading.
     if (io.hasBackpressure) this.markHeldUp();
-    if (this.#isTimerNext()) this.#fireTimer();
+    if (this.#shouldFireTimer()) this.#fireTimer();
     else if (io.canStep) io.step(node);
     else this.schedule();
   }
 
-  /** Starts a turn. */
+  /** Tells the simulation that a turn has started. The caller does the work. */
   start(): void {
     this.#onStart();
   }
@@ -163,17 +181,22 @@ export class ProcessTurns {
     this.#world.continueTurn();
   }
 
-  /** Ends a turn. The process stays busy for the time that its work has taken. */
+  /**
+   * Ends a turn. The process stays busy for the time that its work has taken.
+   */
   end(): void {
     const { clock, io } = this.#process;
     clock.endTurn();
     if (io.hasBacklog || !this.isFree) this.markHeldUp();
   }
 
-  /** Passes a line to the node, and tells the observer about it. */
+  /**
+   * Passes a line to the node, and informs the oracle. Advances the clock by
+   * the handling time, and reports a violation if the node throws.
+   */
   passLine(node: AnyNode, envelope: Envelope): void {
     const { line, number, message, garbled, readableAt } = envelope;
-    this.#process.clock.compute(this.#process.messageMs);
+    this.#process.clock.addWorkTime(this.#process.messageMs);
     // The envelope of a reply always has the parsed message.
     if (message?.body.in_reply_to !== undefined) {
       this.#observer.oracle.arrived(message, number);
@@ -188,19 +211,22 @@ export class ProcessTurns {
       node.receive(line, readableAt);
     } catch (error) {
       const invariant = isMessage(line) ? "failures-contained" : "bad-input";
-      this.#violated(invariant, `the node threw ${error} at ${line}`);
+      this.#reportViolation(invariant, `the node threw ${error} at ${line}`);
     }
   }
 
   #nextTurnUs(): number {
     const { clock, timers, io } = this.#process;
     if (io.canStep) return clock.nextTurnUs;
-    const due = timers.nextTime;
-    return due === Infinity ? Infinity : clock.whenShows(due);
+    const dueUs = timers.nextTime;
+    return dueUs === Infinity ? Infinity : clock.nextTurnUsAt(dueUs);
   }
 
-  /** Decides whether this turn fires a timer. */
-  #isTimerNext(): boolean {
+  /**
+   * Decides whether this turn fires a timer. The choice is random if both a
+   * timer and I/O are ready.
+   */
+  #shouldFireTimer(): boolean {
     const { clock, timers, io } = this.#process;
     if (timers.nextTime > clock.nowUs) return false;
     // In a real process, a line that was read reaches the node in a microtask.
@@ -210,19 +236,19 @@ export class ProcessTurns {
 
   #fireTimer(): void {
     this.start();
-    this.#observer.timerFires();
+    this.#observer.timerTurnStarted();
     const timer = this.#process.timers.take();
     try {
       timer();
     } catch (error) {
-      this.#violated(
+      this.#reportViolation(
         "failures-contained",
         `a timer of the node threw ${error}`,
       );
     }
   }
 
-  #violated(invariant: Invariant, text: string): void {
+  #reportViolation(invariant: Invariant, text: string): void {
     this.#world.violated(invariant, text, this.#process.id);
   }
 }

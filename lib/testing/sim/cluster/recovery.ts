@@ -8,18 +8,21 @@ import { NodeMap } from "./node_map.ts";
 
 /** The environment of a {@linkcode Recovery}. */
 export interface RecoveryWorld {
-  /** Sends an operation to a node. The caller passes its result to {@linkcode Recovery.ended}. */
+  /**
+   * Sends an operation to a node. The caller passes its result to
+   * {@linkcode Recovery.ended}.
+   */
   ask(node: string, operation: Operation): void;
   /** Calls a function after a delay in ms. */
   after(ms: number, fn: () => void): void;
 }
 
-/** A recovery period, and the nodes that stay out of reach in it. */
+/** A recovery period, and the nodes that are unreachable during that period. */
 export interface Outage extends FaultWindow {
-  /** The ids of these nodes. */
-  away: readonly string[];
-  /** The number of all nodes. */
-  count: number;
+  /** The ids of the unreachable nodes. */
+  unreachable: readonly string[];
+  /** The size of the cluster. */
+  nodeCount: number;
 }
 
 /** A node that has made no progress. */
@@ -28,8 +31,8 @@ export interface StuckNode {
   problem: Problem;
 }
 
-/** The pause after a failed operation, in ms. */
-const RETRY_MS = 100;
+/** The delay before retrying after a failed operation, in ms. */
+const RETRY_DELAY_MS = 100;
 
 /** A longer list of nodes is shortened, as in "n0, n1, n2 and 5 others". */
 const MAX_NAMED_NODES = 4;
@@ -39,24 +42,26 @@ interface Progress {
   /** The operations that must succeed one after the other. */
   operations: readonly Operation[];
   /** The number of attempts, each starting with the first operation. */
-  attempts: number;
+  attemptCount: number;
   /** The number of operations that have succeeded in this attempt. */
-  succeeded: number;
+  successCount: number;
   /** The number of operations sent in all attempts. */
-  requests: number;
-  /** The operation that ended last. */
-  last: HistoryEntry | undefined;
+  requestCount: number;
+  lastEnded: HistoryEntry | undefined;
 }
 
 /**
- * Sends operations to each healthy node. If one fails, the node gets the first
- * operation again. A node makes progress once all operations of an attempt have
- * succeeded.
+ * Sends operations to each healthy node. If an operation fails, a new attempt
+ * starts from the first operation. A node makes progress once all operations of
+ * an attempt have succeeded.
  */
 export class Recovery {
   readonly #world: RecoveryWorld;
-  readonly #nodes: readonly string[];
-  readonly #probe: (node: string, attempt: number) => readonly Operation[];
+  readonly #healthyNodes: readonly string[];
+  readonly #planAttempt: (
+    node: string,
+    attempt: number,
+  ) => readonly Operation[];
   readonly #progress = new NodeMap<Progress>();
   #outage: Outage | undefined;
   #isOver = false;
@@ -65,86 +70,106 @@ export class Recovery {
    * Creates a recovery period. It starts with {@linkcode Recovery.begin}.
    *
    * @param nodes The ids of the healthy nodes.
-   * @param probe Returns the operations of an attempt.
+   * @param planAttempt Returns the operations of an attempt.
    */
   constructor(
     world: RecoveryWorld,
     nodes: readonly string[],
-    probe: (node: string, attempt: number) => readonly Operation[],
+    planAttempt: (node: string, attempt: number) => readonly Operation[],
   ) {
     this.#world = world;
-    this.#nodes = nodes;
-    this.#probe = probe;
+    this.#healthyNodes = nodes;
+    this.#planAttempt = planAttempt;
   }
 
   /** Sends the first operations. */
   begin(outage: Outage): void {
-    if (outage.away.length > 0) this.#outage = outage;
-    for (const node of this.#nodes) {
+    if (outage.unreachable.length > 0) this.#outage = outage;
+    for (const node of this.#healthyNodes) {
       this.#progress.set(node, {
-        operations: this.#probe(node, 0),
-        attempts: 1,
-        succeeded: 0,
-        requests: 0,
-        last: undefined,
+        operations: this.#planAttempt(node, 0),
+        attemptCount: 1,
+        successCount: 0,
+        requestCount: 0,
+        lastEnded: undefined,
       });
-      this.#ask(node);
+      this.#sendNext(node);
     }
   }
 
-  /** Called when an operation has ended. */
+  /**
+   * Records an operation's result. Sends the next operation after a success,
+   * and schedules a new attempt after a failure.
+   */
   ended(entry: HistoryEntry): void {
     const { node, status } = entry;
     const progress = this.#progress.require(node);
-    progress.last = entry;
+    progress.lastEnded = entry;
     if (status === "ok") {
-      progress.succeeded++;
-      this.#ask(node);
+      progress.successCount++;
+      this.#sendNext(node);
     } else {
-      progress.succeeded = 0;
-      progress.operations = this.#probe(node, progress.attempts++);
-      this.#world.after(RETRY_MS, () => this.#ask(node));
+      progress.successCount = 0;
+      progress.operations = this.#planAttempt(node, progress.attemptCount++);
+      this.#world.after(RETRY_DELAY_MS, () => this.#sendNext(node));
     }
   }
 
-  /** Ends the period, and returns the problem of each node that made no progress. */
+  /**
+   * Ends the period, and returns the problem of each node that made no
+   * progress.
+   */
   end(): StuckNode[] {
     this.#isOver = true;
     return [...this.#progress]
-      .filter(([, { succeeded, operations }]) => succeeded < operations.length)
+      .filter(([, { successCount, operations }]) =>
+        successCount < operations.length
+      )
       .map(([node, progress]) => ({
         node,
         problem: this.#describeProblem(node, progress),
       }));
   }
 
-  #describeProblem(node: string, { requests, last }: Progress): Problem {
+  #describeProblem(
+    node: string,
+    { requestCount, lastEnded }: Progress,
+  ): Problem {
     const outage = this.#outage;
     const kind = "no-progress";
-    const operations = last ? [last.index] : [];
+    const operations = lastEnded ? [lastEnded.index] : [];
     const when = outage ? describeOutage(outage) : "after the faults";
-    const sent = plural(requests, "request");
+    const sent = plural(requestCount, "request");
     const text = `${node} made no progress ${when}. ` +
-      `It was sent ${sent}; ${describeLastRequest(last)}`;
+      `It was sent ${sent}; ${describeLastRequest(lastEnded)}`;
     if (outage === undefined) return { kind, nodes: [node], operations, text };
     const period = { fromMs: outage.at, untilMs: outage.until };
-    return { kind, nodes: [node, ...outage.away], operations, period, text };
+    return {
+      kind,
+      nodes: [node, ...outage.unreachable],
+      operations,
+      period,
+      text,
+    };
   }
 
   /** Sends a node its next operation, unless it is done. */
-  #ask(node: string): void {
+  #sendNext(node: string): void {
     const progress = this.#progress.require(node);
-    const operation = progress.operations[progress.succeeded];
+    const operation = progress.operations[progress.successCount];
     if (operation === undefined || this.#isOver) return;
-    progress.requests++;
+    progress.requestCount++;
     this.#world.ask(node, operation);
   }
 }
 
-function describeOutage({ away, count, at, until }: Outage): string {
-  const subject = `${listNodes(away)} ${away.length === 1 ? "was" : "were"}`;
-  const healthy = count - away.length;
-  return `while ${subject} out of reach (${at} to ${until} ms), although ${healthy} of ${count} nodes must be enough`;
+function describeOutage(
+  { unreachable, nodeCount, at, until }: Outage,
+): string {
+  const verb = unreachable.length === 1 ? "was" : "were";
+  const subject = `${listNodes(unreachable)} ${verb}`;
+  const healthyCount = nodeCount - unreachable.length;
+  return `while ${subject} out of reach (${at} to ${until} ms), although ${healthyCount} of ${nodeCount} nodes must be enough`;
 }
 
 function listNodes(nodes: readonly string[]): string {
@@ -155,8 +180,8 @@ function listNodes(nodes: readonly string[]): string {
 
 function describeLastRequest(lastEnded: HistoryEntry | undefined): string {
   if (lastEnded === undefined) return "the last one has no reply yet";
-  const { f, request, index, error, unanswered } = lastEnded;
-  const operation = `${request?.type ?? f} (operation ${index})`;
+  const { f: operationName, request, index, error, unanswered } = lastEnded;
+  const operation = `${request?.type ?? operationName} (operation ${index})`;
   if (error === undefined) {
     return `the last one has no reply yet. ${operation} before it succeeded`;
   }

@@ -26,12 +26,12 @@ export interface ReplyProblem {
 /** Describes a reply that took longer than the client's timeout. */
 export function describeLateReply(
   { entry: { node, index }, type }: AnsweredRequest,
-  tookMs: number,
+  elapsedMs: number,
   timeoutMs: number,
 ): ReplyProblem {
-  const lateMs = Math.ceil(tookMs - timeoutMs);
+  const lateMs = Math.ceil(elapsedMs - timeoutMs);
   const text = `${node} replied to operation ${index}, "${type}", ` +
-    `after ${Math.round(tookMs)} ms, ` +
+    `after ${Math.round(elapsedMs)} ms, ` +
     `which is ${lateMs} ms after the client's timeout: ` +
     `Maelstrom then ignores all further output of ${node}; ` +
     `send no reply later than ${timeoutMs} ms after the request`;
@@ -50,7 +50,10 @@ export function describeRepeatedReply(
   };
 }
 
-/** Returns the problem of a successful reply whose type or fields are wrong, if it has one. */
+/**
+ * Checks the type and fields of a non-error reply. Returns `undefined` if the
+ * reply is well-formed.
+ */
 export function findFormatProblem(
   { entry: { node, index }, type }: AnsweredRequest,
   reply: Body,

@@ -16,7 +16,7 @@ export class SentLineReader {
 
   /**
    * @param src The node's id.
-   * @param firstId The `msg_id` of its first message.
+   * @param firstId The `msg_id` of the node's first message.
    */
   constructor(src: string, firstId = 0) {
     this.#src = src;
@@ -24,12 +24,18 @@ export class SentLineReader {
     this.#prefix = `{"src":${JSON.stringify(src)},"dest":"`;
   }
 
-  /** Stops checking ids, because an override of `send` may drop, delay or repeat a request. */
+  /**
+   * Stops checking ids, because an override of `send` may drop, delay or repeat
+   * a request.
+   */
   acceptAnyId(): void {
     this.#checksIds = false;
   }
 
-  /** Returns a line's envelope; `undefined` unless it is a valid next message of this node. */
+  /**
+   * Returns a line's envelope, and advances the expected `msg_id`. Returns
+   * `undefined` if the line is malformed, or has the wrong sender or `msg_id`.
+   */
   read(line: string): Envelope | undefined {
     const envelope = this.#scanRequest(line) ?? this.#parse(line);
     if (envelope !== undefined) this.#nextId++;
@@ -37,8 +43,8 @@ export class SentLineReader {
   }
 
   /**
-   * Recognizes a request in the usual layout without parsing it, which would take
-   * half of a simulation's time:
+   * The fast path. Parsing every line would take half of a simulation's time,
+   * so requests in this usual layout are recognized without parsing:
    *
    *     {"src":"n0","dest":"n1","body":{"type":"ping","msg_id":7}}
    */

@@ -7,7 +7,7 @@ import type { SendBody } from "../../../core/node/node.ts";
 import { SET_UP_CLIENT } from "../../maelstrom/clients.ts";
 import { NodeMap } from "./node_map.ts";
 import {
-  explainSilence,
+  explainMissingReply,
   type HandledRequest,
   type Handling,
 } from "./node_observer.ts";
@@ -20,14 +20,14 @@ const INIT_TIMEOUT_US = 10_000_000;
 
 /** The environment of a {@linkcode SetUp}. */
 export interface SetUpWorld {
-  /** Sends a request. It must always arrive. */
+  /** Sends a request. The network must not drop it. */
   request(message: Message): void;
   /** Called once all nodes have been initialized. */
   ready(): void;
-  /** Called when a node has refused a request. */
+  /** Called when a node replies with an error or the wrong type. */
   failed(text: string, node: string, facts: Facts): void;
-  /** Calls `fn` after `us` µs, and returns a function that cancels the call. */
-  after(us: number, fn: () => void): () => void;
+  /** Calls `fn` after `delayUs` µs, and returns a function that cancels the call. */
+  after(delayUs: number, fn: () => void): () => void;
   /** Whether a node's process has been paused since it last started. */
   wasPaused(node: string): boolean;
 }
@@ -35,26 +35,28 @@ export interface SetUpWorld {
 /** The progress of a node. */
 interface Progress {
   readonly node: string;
-  /** The requests that it must answer, in order. */
+  /** The requests that the node must answer, in order. */
   readonly requests: readonly SendBody[];
-  /** The number of requests that it has answered since it last started. */
-  answered: number;
-  /** Whether it has ever answered all of them. */
+  /**
+   * The number of requests that the node has answered since it last started.
+   */
+  answeredCount: number;
+  /** Whether the node has ever completed its set-up. */
   wasSetUp: boolean;
   /** The client that has sent the latest request. */
-  client?: string;
-  /** The reason why it may never reply, if known. */
-  silence?: string | undefined;
+  latestClient?: string;
+  /** The reason why the node may never reply, if known. */
+  noReplyReason?: string | undefined;
   /** Cancels the timer that repeats the latest request. */
   cancelRetry?: () => void;
 }
 
-function isDone({ requests, answered }: Progress): boolean {
-  return answered === requests.length;
+function isDone({ requests, answeredCount }: Progress): boolean {
+  return answeredCount === requests.length;
 }
 
 function unansweredRequest(progress: Progress): SendBody | undefined {
-  return progress.requests[progress.answered];
+  return progress.requests[progress.answeredCount];
 }
 
 /**
@@ -63,10 +65,10 @@ function unansweredRequest(progress: Progress): SendBody | undefined {
  * answered that, the workload's clients begin. Each request comes from a new
  * client, whose first `msg_id` is 1.
  *
- * A restarted node gets `init` again, but not the workload's request. If it
- * doesn't reply in time, it gets another `init`: it must not reply to the first
- * one any more. On the first start, only a node that was paused is asked again, as
- * Maelstrom gives up on a node that is too slow.
+ * A restarted node gets `init` again, but not the workload's request. If the
+ * node doesn't reply in time, the request has expired, so a new `init` is sent.
+ * On a node's first start, a request is retried only if the node was paused,
+ * because Maelstrom gives up on a node that is simply too slow.
  */
 export class SetUp {
   readonly #world: SetUpWorld;
@@ -78,13 +80,13 @@ export class SetUp {
   /**
    * Creates the set-up of nodes that have not started yet.
    *
-   * @param prepare The workload's request to each node, if there is one.
-   * @param launch Further fields of `init`.
+   * @param workloadRequest The workload's request to each node, if there is one.
+   * @param launch Additional fields of `init`.
    */
   constructor(
     world: SetUpWorld,
     nodeIds: readonly string[],
-    prepare: SendBody | undefined,
+    workloadRequest: SendBody | undefined,
     launch: LaunchInfo = {},
   ) {
     this.#world = world;
@@ -95,19 +97,21 @@ export class SetUp {
         node_ids: nodeIds,
         ...launch,
       };
-      const requests = prepare === undefined ? [init] : [init, prepare];
+      const requests = workloadRequest === undefined
+        ? [init]
+        : [init, workloadRequest];
       this.#progress.set(node, {
         node,
         requests,
-        answered: 0,
+        answeredCount: 0,
         wasSetUp: false,
       });
     }
   }
 
   /**
-   * Whether the cluster has been set up, and a node has answered everything
-   * since it last started.
+   * Whether the cluster has been set up, and the given node has answered its
+   * set-up requests since it last started.
    */
   isReady(node: string): boolean {
     return this.#isComplete && isDone(this.#progress.require(node));
@@ -119,32 +123,37 @@ export class SetUp {
     const request = unansweredRequest(progress);
     if (request === undefined) return undefined;
     const text = `${node} has not replied to "${request.type}"`;
-    return progress.silence === undefined
+    return progress.noReplyReason === undefined
       ? text
-      : `${text}: ${progress.silence}`;
+      : `${text}: ${progress.noReplyReason}`;
   }
 
-  /** Called when a node's handler has returned nothing, or the node has called `reply`. */
+  /**
+   * Called when a node's handler has returned nothing, or the node has called
+   * `reply`.
+   */
   handled(node: string, request: HandledRequest, handling: Handling): void {
     const progress = this.#progress.require(node);
-    if (request.src !== progress.client) return;
-    progress.silence = handling === "replied"
+    if (request.src !== progress.latestClient) return;
+    progress.noReplyReason = handling === "replied"
       ? undefined
-      : explainSilence(request);
+      : explainMissingReply(request);
   }
 
-  /** Called when a node's process has started. */
+  /** Sends `init` to a node whose process has just started. */
   started(node: string): void {
     const progress = this.#progress.require(node);
-    progress.answered = 0;
-    this.#ask(progress);
+    progress.answeredCount = 0;
+    this.#sendNext(progress);
   }
 
-  /** Receives the reply to a node's latest request. Other messages are ignored. */
+  /**
+   * Receives the reply to a node's latest request. Other messages are ignored.
+   */
   receive(message: Message): void {
     const { src, dest, body } = message;
     const progress = this.#progress.get(src);
-    if (progress?.client !== dest || body.in_reply_to !== MSG_ID) return;
+    if (progress?.latestClient !== dest || body.in_reply_to !== MSG_ID) return;
     const type = unansweredRequest(progress)?.type;
     if (type === undefined) return;
     if (body.type === `${type}_ok`) this.#advance(progress);
@@ -152,21 +161,24 @@ export class SetUp {
     else this.#reportWrongType(message, type);
   }
 
-  /** Records a node's reply, and sends the requests that have waited for it. */
+  /**
+   * Records a node's reply, and sends any requests that the reply unblocks.
+   * Notifies the world once all nodes are set up.
+   */
   #advance(progress: Progress): void {
     // A restarted node gets only `init`.
-    if (progress.wasSetUp) progress.answered = progress.requests.length;
-    else progress.answered++;
+    if (progress.wasSetUp) progress.answeredCount = progress.requests.length;
+    else progress.answeredCount++;
     progress.wasSetUp = isDone(progress);
 
-    const all = [...this.#progress.values()];
+    const allNodes = [...this.#progress.values()];
     if (this.#haveAllAnsweredInit) {
-      this.#ask(progress);
-    } else if (all.every(({ answered }) => answered > 0)) {
+      this.#sendNext(progress);
+    } else if (allNodes.every(({ answeredCount }) => answeredCount > 0)) {
       this.#haveAllAnsweredInit = true;
-      for (const waiting of all) this.#ask(waiting);
+      for (const waiting of allNodes) this.#sendNext(waiting);
     }
-    if (!this.#isComplete && all.every(isDone)) {
+    if (!this.#isComplete && allNodes.every(isDone)) {
       this.#isComplete = true;
       this.#world.ready();
     }
@@ -192,18 +204,23 @@ export class SetUp {
     this.#world.failed(text, src, { kind: "no-set-up", type });
   }
 
-  /** Sends a node its next request from a new client, unless it has answered all. */
-  #ask(progress: Progress): void {
+  /**
+   * Sends a node its next request from a new client, and sets the retry timer.
+   * Sends nothing if no request is left.
+   */
+  #sendNext(progress: Progress): void {
     const { node } = progress;
     progress.cancelRetry?.();
     const request = unansweredRequest(progress);
     if (request === undefined) return;
-    progress.client = `${SET_UP_CLIENT}${this.#clientCount++}`;
-    progress.silence = undefined;
+    progress.latestClient = `${SET_UP_CLIENT}${this.#clientCount++}`;
+    progress.noReplyReason = undefined;
     const body = { ...request, msg_id: MSG_ID };
-    this.#world.request({ src: progress.client, dest: node, body });
+    this.#world.request({ src: progress.latestClient, dest: node, body });
     progress.cancelRetry = this.#world.after(INIT_TIMEOUT_US, () => {
-      if (progress.wasSetUp || this.#world.wasPaused(node)) this.#ask(progress);
+      if (progress.wasSetUp || this.#world.wasPaused(node)) {
+        this.#sendNext(progress);
+      }
     });
   }
 }

@@ -10,14 +10,14 @@ import {
 import { type PipesWorld, quoteLine } from "./pipes_world.ts";
 
 /** The probability that the stream starts with a byte order mark. */
-const MARK_PROBABILITY = 0.1;
+const BYTE_ORDER_MARK_PROBABILITY = 0.1;
 /** The probability that the rest of a line arrives in one chunk. */
 const SINGLE_CHUNK_PROBABILITY = 0.7;
 /** The probability that a chunk follows the previous one without a delay. */
 const NO_DELAY_PROBABILITY = 0.5;
 const MAX_CHUNK_DELAY_US = 1000;
 /** A process reports this many bytes of a line that it skips. */
-const REPORTED_BYTES = 100;
+const SKIPPED_PREFIX_BYTES = 100;
 const LINE_FEED = 0x0a;
 
 const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
@@ -36,9 +36,9 @@ interface PendingRead {
 }
 
 /**
- * Delivers lines in chunks of random size, and checks that the process puts
- * them together again. It must pass each line to the node in order, except that
- * it must skip those that are too long or not UTF-8.
+ * Delivers lines in chunks of random size, and checks that the process
+ * reassembles the lines. The process must pass each line to the node in order,
+ * but skip lines that are too long or not valid UTF-8.
  */
 export class SimulatedStdin {
   readonly #world: PipesWorld;
@@ -46,7 +46,7 @@ export class SimulatedStdin {
   readonly #maxLineBytes: number;
   readonly #encoder: LineEncoder;
   /** The chunks that have arrived and are unread. */
-  readonly #chunks: Uint8Array[] = [];
+  readonly #unreadChunks: Uint8Array[] = [];
   readonly #expectedLines: ExpectedLine[] = [];
   /** The start of each line that the process has yet to skip. */
   readonly #expectedSkips: string[] = [];
@@ -60,18 +60,21 @@ export class SimulatedStdin {
     this.#random = random;
     this.#maxLineBytes = maxLineBytes;
     this.#encoder = new LineEncoder(random, maxLineBytes);
-    if (random.chance(MARK_PROBABILITY)) {
-      this.#chunks.push(new TextEncoder().encode(BYTE_ORDER_MARK));
+    if (random.chance(BYTE_ORDER_MARK_PROBABILITY)) {
+      this.#unreadChunks.push(new TextEncoder().encode(BYTE_ORDER_MARK));
     }
   }
 
-  /** The number of lines that have arrived, and that the node has yet to receive. */
-  get unreadLines(): number {
+  /**
+   * The number of lines that have arrived, and that the node has yet to
+   * receive.
+   */
+  get unreadLineCount(): number {
     return this.#expectedLines.length;
   }
 
   /** The number of lines that the process has yet to skip. */
-  get linesToSkip(): number {
+  get pendingSkipCount(): number {
     return this.#expectedSkips.length;
   }
 
@@ -86,11 +89,11 @@ export class SimulatedStdin {
   /** Whether a read is pending, and would get bytes or the end of the input. */
   get canCompleteRead(): boolean {
     const isAtEnd = this.#isClosed && !this.hasChunksInFlight;
-    return this.hasPendingRead && (this.#chunks.length > 0 || isAtEnd);
+    return this.hasPendingRead && (this.#unreadChunks.length > 0 || isAtEnd);
   }
 
   /** Whether an unread line is the reply to an RPC. */
-  holdsReplyTo(rpc: ObservedRpc): boolean {
+  hasUnreadReply(rpc: ObservedRpc): boolean {
     return this.#expectedLines.some(({ envelope: { src, message } }) =>
       message?.body.in_reply_to === rpc.id && mayAnswer(rpc, src)
     );
@@ -101,7 +104,9 @@ export class SimulatedStdin {
     const line = this.#encoder.encode(envelope, termination);
     const bytes = termination === "terminated" ? appendLineFeed(line) : line;
     if (line.length > this.#maxLineBytes || !isUtf8(line)) {
-      this.#expectedSkips.push(decodeLine(line.subarray(0, REPORTED_BYTES)));
+      this.#expectedSkips.push(
+        decodeLine(line.subarray(0, SKIPPED_PREFIX_BYTES)),
+      );
       this.#sendInChunks(bytes);
     } else {
       this.#sendInChunks(bytes, { envelope, text: decodeLine(line) });
@@ -113,7 +118,10 @@ export class SimulatedStdin {
     this.#isClosed = true;
   }
 
-  /** Starts a read. It resolves with the number of bytes, or `null` at the end of the input. */
+  /**
+   * Starts a read. It resolves with the number of bytes, or `null` at the end
+   * of the input.
+   */
   read(buffer: Uint8Array): Promise<number | null> {
     return new Promise((resolve) => {
       this.#pendingRead = { buffer, resolve };
@@ -133,27 +141,33 @@ export class SimulatedStdin {
   }
 
   /**
-   * Checks a line that the process passes to the node. Returns the envelope of
-   * the line that was due.
+   * Consumes the next expected line, and returns its envelope. Reports a
+   * violation if the node received a different line.
    */
   checkReceived(line: string): Envelope | undefined {
     const expected = this.#expectedLines.shift();
     if (expected?.text !== line) {
-      const due = quoteLine(expected?.text);
+      const quotedExpected = quoteLine(expected?.text);
+      const quotedActual = quoteLine(line);
       this.#world.violated(
-        `the node got ${quoteLine(line)} from stdin instead of ${due}`,
+        `the node got ${quotedActual} from stdin instead of ${quotedExpected}`,
       );
     }
     return expected?.envelope;
   }
 
-  /** Checks the start of a line that the process has skipped. */
+  /**
+   * Consumes the next expected skip. Reports a violation unless it matches
+   * `start`, the beginning of the line that the process skipped.
+   */
   checkSkipped(start: string): void {
     const expected = this.#expectedSkips.shift();
-    if (expected !== undefined && trim(expected) === trim(start)) return;
-    const due = quoteLine(expected);
+    if (
+      expected !== undefined && stripFraming(expected) === stripFraming(start)
+    ) return;
+    const quotedExpected = quoteLine(expected);
     this.#world.violated(
-      `the process skipped ${quoteLine(start)} instead of ${due}`,
+      `the process skipped ${quoteLine(start)} instead of ${quotedExpected}`,
     );
   }
 
@@ -169,13 +183,13 @@ export class SimulatedStdin {
     }
   }
 
-  /** Lets a chunk arrive after all earlier ones. */
+  /** Delivers a chunk after a random delay, preserving the order of chunks. */
   #sendChunk(chunk: Uint8Array, completedLine: ExpectedLine | undefined): void {
     const delayUs = this.#random.chance(NO_DELAY_PROBABILITY)
       ? 0
       : this.#random.int(MAX_CHUNK_DELAY_US);
     const arrive = () => {
-      this.#chunks.push(chunk);
+      this.#unreadChunks.push(chunk);
       if (completedLine) this.#expectedLines.push(completedLine);
       this.#world.wake();
     };
@@ -192,17 +206,17 @@ export class SimulatedStdin {
     });
   }
 
-  /** Moves as many bytes as fit into a buffer, and returns their number. */
+  /** Moves as many bytes as fit into a buffer, and returns the byte count. */
   #fill(buffer: Uint8Array): number {
     let count = 0;
     while (count < buffer.length) {
-      const chunk = this.#chunks.shift();
+      const chunk = this.#unreadChunks.shift();
       if (chunk === undefined) break;
       const head = chunk.subarray(0, buffer.length - count);
       buffer.set(head, count);
       count += head.length;
       if (head.length < chunk.length) {
-        this.#chunks.unshift(chunk.subarray(head.length));
+        this.#unreadChunks.unshift(chunk.subarray(head.length));
       }
     }
     return count;
@@ -222,7 +236,7 @@ function decodeLine(bytes: Uint8Array): string {
 }
 
 /** Removes a leading byte order mark and a final carriage return. */
-function trim(line: string): string {
+function stripFraming(line: string): string {
   return line.replace(/^\ufeff|\r$/g, "");
 }
 

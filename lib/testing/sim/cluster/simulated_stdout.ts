@@ -5,11 +5,11 @@ import type { PipesWorld } from "./pipes_world.ts";
 import type { TaskQueue } from "./task_queue.ts";
 
 /**
- * The kinds of reader. A "quick" one takes all bytes at once. A "piecewise" one
- * takes some of them after a short delay. A "stalling" one takes all of them,
- * but sometimes only after seconds.
+ * The kinds of reader. A "quick" reader consumes a whole write immediately. A
+ * "piecewise" reader consumes part of a write after a short delay. A "stalling"
+ * reader consumes a whole write, but sometimes only after seconds.
  */
-const READERS = ["quick", "piecewise", "stalling"] as const;
+const READER_KINDS = ["quick", "piecewise", "stalling"] as const;
 const MAX_DELAY_US = 1000;
 const MAX_STALL_US = 3_000_000;
 const STALL_PROBABILITY = 0.1;
@@ -21,7 +21,7 @@ export interface StdoutOptions {
   random: Random;
   /** Runs the callbacks of completed writes. */
   tasks: TaskQueue;
-  /** Checks the bytes that the reader takes. */
+  /** Checks the bytes that the reader consumes. */
   expected: ExpectedOutput;
   /** The time from which the reader no longer stalls. */
   stallsUntilUs: number;
@@ -34,10 +34,13 @@ interface PendingWrite {
   reject: (error: Error) => void;
 }
 
-/** A pipe whose reader may be slow, or go away. It allows one write at a time. */
+/**
+ * A pipe whose reader may be slow, or disconnect. Callers must wait for each
+ * write before starting the next.
+ */
 export class SimulatedStdout {
   readonly #options: StdoutOptions;
-  readonly #reader: typeof READERS[number];
+  readonly #readerKind: typeof READER_KINDS[number];
   #pendingWrite: PendingWrite | undefined;
   #isWriting = false;
   #isBroken = false;
@@ -45,7 +48,7 @@ export class SimulatedStdout {
 
   constructor(options: StdoutOptions) {
     this.#options = options;
-    this.#reader = options.random.pick(READERS);
+    this.#readerKind = options.random.pick(READER_KINDS);
   }
 
   /** Whether the process has yet to learn the result of a write. */
@@ -62,7 +65,10 @@ export class SimulatedStdout {
     return this.#failedAtUs;
   }
 
-  /** Starts a write. It resolves with the number of bytes that the reader has taken. */
+  /**
+   * Starts a write. It resolves with the number of bytes that the reader has
+   * consumed.
+   */
   write(bytes: Uint8Array): Promise<number> {
     this.#options.expected.removeDropped();
     this.#isWriting = true;
@@ -70,34 +76,36 @@ export class SimulatedStdout {
       const write = { bytes, resolve, reject };
       this.#pendingWrite = write;
       if (this.#isBroken) this.#fail(write);
-      else if (this.#reader === "quick") this.#take(write, bytes.length);
-      else this.#takeLater(write);
+      else if (this.#readerKind === "quick") this.#consume(write, bytes.length);
+      else this.#consumeLater(write);
     });
   }
 
-  /** Removes the reader, so that the pending write and all later ones fail. */
+  /**
+   * Disconnects the reader, so that the pending write and all later ones fail.
+   */
   breakPipe(): void {
     this.#isBroken = true;
     if (this.#pendingWrite) this.#fail(this.#pendingWrite);
   }
 
-  #takeLater(write: PendingWrite): void {
+  #consumeLater(write: PendingWrite): void {
     const { world, random, tasks, stallsUntilUs } = this.#options;
     const nowUs = world.nowUs();
-    const mayStall = this.#reader === "stalling" && nowUs < stallsUntilUs;
+    const mayStall = this.#readerKind === "stalling" && nowUs < stallsUntilUs;
     const stalls = mayStall && random.chance(STALL_PROBABILITY);
     const delayUs = random.int(stalls ? MAX_STALL_US : MAX_DELAY_US);
     const { length } = write.bytes;
-    const count = this.#reader === "piecewise"
+    const count = this.#readerKind === "piecewise"
       ? 1 + random.int(length)
       : length;
     world.schedule(nowUs + delayUs, () => {
       const isPending = !tasks.isClosed && this.#pendingWrite === write;
-      if (isPending) this.#take(write, count);
+      if (isPending) this.#consume(write, count);
     });
   }
 
-  #take({ bytes, resolve }: PendingWrite, count: number): void {
+  #consume({ bytes, resolve }: PendingWrite, count: number): void {
     const { world, expected } = this.#options;
     world.transferred("write", count);
     expected.consume(bytes.subarray(0, count));

@@ -10,21 +10,25 @@ type NodeFields = Pick<
 >;
 
 /**
- * Returns a node's counters, its next check for expired RPCs, and the user's data.
+ * Returns a node's counters, the time of its next check for expired RPCs, and
+ * the user's data.
  *
  * @param node The node; `undefined` while its process is down.
- * @param show The user's function, if any. Its error becomes part of the snapshot.
+ * @param getUserData Returns the user's data. If it throws, or the data can't be
+ *   cloned, the error is stored in `shownError`.
  */
 export function snapshotNode(
   node: AnyNode | undefined,
-  show: (() => unknown) | undefined,
+  getUserData: (() => unknown) | undefined,
 ): NodeFields {
   if (node === undefined) return {};
   const fields: NodeFields = { stats: node.stats() };
   const reapsAtMs = nextReapTime(node);
   if (reapsAtMs !== Infinity) fields.reapsAtMs = reapsAtMs;
   try {
-    if (show !== undefined) fields.shown = structuredClone(show());
+    if (getUserData !== undefined) {
+      fields.shown = structuredClone(getUserData());
+    }
   } catch (error) {
     fields.shownError = String(error);
   }

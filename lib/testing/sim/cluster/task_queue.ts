@@ -27,7 +27,7 @@ export class TaskQueue {
     return this.#timerCount;
   }
 
-  /** Whether the process is gone. */
+  /** Whether the queue ignores new tasks, because the process has ended. */
   get isClosed(): boolean {
     return this.#isClosed;
   }
@@ -37,12 +37,17 @@ export class TaskQueue {
     this.#add(this.#completions, task);
   }
 
-  /** Adds a callback for the next turn of the event loop, like `setImmediate`. */
+  /**
+   * Adds a callback for the next turn of the event loop, like `setImmediate`.
+   */
   addImmediate(task: Task): void {
     this.#add(this.#immediates, task);
   }
 
-  /** Sets a timer. The returned function cancels it, even if its task is already queued. */
+  /**
+   * Sets a timer. The returned function cancels it, even if its task is already
+   * queued.
+   */
   setTimer(task: Task, delayMs: number): () => void {
     this.#timerCount++;
     let isArmed = true;

@@ -6,40 +6,41 @@ const ADVICE =
 
 /** Promises of handlers, callbacks and periodic work that have not settled. */
 export class UnfinishedWork {
-  readonly #work: Map<Promise<unknown>, string> = new Map();
+  readonly #descriptions: Map<Promise<unknown>, string> = new Map();
 
-  /** The number of promises. */
+  /** The number of unsettled promises. */
   get size(): number {
-    return this.#work.size;
+    return this.#descriptions.size;
   }
 
   /**
-   * Adds a promise until it settles.
+   * Tracks a promise until it settles.
    *
-   * @param description The work, such as "the handler of …".
-   * @param fulfilled Called with the promise's value.
+   * @param description Names the work in error messages, such as "the handler
+   *   of …".
+   * @param onFulfilled Called with the promise's value.
    */
   add(
     promise: Promise<unknown>,
     description: string,
-    fulfilled: (value: unknown) => void,
+    onFulfilled: (value: unknown) => void,
   ): void {
-    const ended = () => void this.#work.delete(promise);
-    this.#work.set(promise, description);
+    const untrack = () => void this.#descriptions.delete(promise);
+    this.#descriptions.set(promise, description);
     promise.then((value) => {
-      ended();
-      fulfilled(value);
-    }, ended);
+      untrack();
+      onFulfilled(value);
+    }, untrack);
   }
 
   /** Describes the problem if work is unfinished at the end of a simulation. */
   describe(): string | undefined {
-    const [first] = this.#work.values();
+    const [first] = this.#descriptions.values();
     if (first === undefined) return undefined;
-    const others = this.size - 1;
-    if (others === 0) return `${first} has not ended. ${ADVICE}`;
-    const verb = others === 1 ? "has" : "have";
-    const rest = plural(others, "other");
+    const otherCount = this.size - 1;
+    if (otherCount === 0) return `${first} has not ended. ${ADVICE}`;
+    const verb = otherCount === 1 ? "has" : "have";
+    const rest = plural(otherCount, "other");
     return `${first} has not ended (nor ${verb} ${rest}). ${ADVICE}`;
   }
 }

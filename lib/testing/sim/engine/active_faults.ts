@@ -130,6 +130,6 @@ export class ActiveFaults {
         process.callbackMs = fault.callbackMs;
       }
     }
-    process.setRate(rate);
+    process.setClockRate(rate);
   }
 }

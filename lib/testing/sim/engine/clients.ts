@@ -10,7 +10,7 @@ import {
 import { clientOf } from "../../explain/messages/message.ts";
 import type { HistoryEntry, Operation } from "../../checkers/history.ts";
 import { Client, type ClientTimeouts } from "../cluster/client.ts";
-import { type Envelope, seal } from "../cluster/envelope.ts";
+import { type Envelope, toEnvelope } from "../cluster/envelope.ts";
 import { DEFAULT_LATENCY } from "../cluster/network.ts";
 import type { Recovery, StuckNode } from "../cluster/recovery.ts";
 import type { Workload } from "../../maelstrom/workload.ts";
@@ -181,7 +181,7 @@ export class Clients {
       {
         nowUs: () => scheduler.us,
         schedule: (us, fn) => scheduler.schedule(us, fn),
-        request: (message) => send(seal(message)),
+        request: (message) => send(toEnvelope(message)),
         recorded: (entry) => this.#record(entry),
         numberFollowUp: (entry) => {
           if (isLoad(entry)) this.#unfinishedLoad++;

@@ -5,10 +5,10 @@ import { type Service, STORED_REPLY_TYPE } from "../../maelstrom/services.ts";
 import type { Body, Message } from "../../../core/rpc/message.ts";
 import { Random } from "../../../util/random.ts";
 import type { MessageCounts } from "../../checkers/metrics.ts";
-import { type Envelope, messageOf, seal } from "../cluster/envelope.ts";
+import { type Envelope, messageOf, toEnvelope } from "../cluster/envelope.ts";
 import {
+  type DeliveryMode,
   InFlightMessages,
-  type Transit,
 } from "../cluster/in_flight_messages.ts";
 import type { NodeProcess } from "../cluster/node_process.ts";
 import { LAUNCHER } from "../../../protocols/raft/status.ts";
@@ -16,11 +16,20 @@ import type { SetUp } from "../cluster/set_up.ts";
 import type { Clients } from "./clients.ts";
 import type { SharedParts } from "./parts.ts";
 
-/** The highest latency of `init`, of the other set-up messages, and of their replies. */
+/**
+ * The highest latency of `init`, of the other set-up messages, and of their
+ * replies.
+ */
 const SET_UP_LATENCY_MS = 50;
-/** A restarted node waits longer for `init`, so that messages of its peers often come first. */
+/**
+ * A restarted node waits longer for `init`, so that messages of its peers often
+ * come first.
+ */
 const RESTART_LATENCY_MS = 1000;
-/** An id that doesn't exist, but that nodes may write to. Stray replies come from it. */
+/**
+ * An id that doesn't exist, but that nodes may write to. Stray replies come
+ * from it.
+ */
 const NOBODY = "nobody";
 
 /** The parts of a simulation that send and receive messages. */
@@ -42,9 +51,15 @@ export class Delivery {
   hasStored = false;
   readonly #parts: DeliveryParts;
   readonly #setUpRandom: Random;
-  /** The end of the recovery from all faults. Messages on slow links arrive by then. */
+  /**
+   * The end of the recovery from all faults. Messages on slow links arrive by
+   * then.
+   */
   readonly #recoveredAtUs: number;
-  /** Tracking messages is slow, so this exists only for snapshots and interventions. */
+  /**
+   * Tracking messages is slow, so this exists only for snapshots and
+   * interventions.
+   */
   #inFlight: InFlightMessages | undefined;
 
   constructor(parts: DeliveryParts) {
@@ -65,7 +80,7 @@ export class Delivery {
     this.#inFlight ??= new InFlightMessages({
       nowUs: () => scheduler.us,
       schedule: (us, fn) => scheduler.schedule(us, fn),
-      arrive: (envelope, transit) => this.#arrive(envelope, transit),
+      arrive: (envelope, deliveryMode) => this.#arrive(envelope, deliveryMode),
     });
     return this.#inFlight;
   }
@@ -94,13 +109,18 @@ export class Delivery {
     }
   }
 
-  /** Sends a request that initializes a node, or its reply. Both always arrive. */
+  /**
+   * Sends a request that initializes a node, or its reply. Both always arrive.
+   */
   sendSetUp(envelope: Envelope): void {
     this.#record(envelope);
     this.#depart(envelope, "set-up");
   }
 
-  /** Records that a message arrives twice, so that its client accepts two replies. */
+  /**
+   * Records that a message arrives twice, so that its client accepts two
+   * replies.
+   */
   recordDuplicate(envelope: Envelope): void {
     const { counts, clients } = this.#parts;
     counts.duplicated++;
@@ -124,13 +144,15 @@ export class Delivery {
   }
 
   /** Schedules the arrival of a message after a random latency. */
-  #depart(envelope: Envelope, transit: Transit): void {
-    const us = transit === "set-up"
+  #depart(envelope: Envelope, deliveryMode: DeliveryMode): void {
+    const us = deliveryMode === "set-up"
       ? this.#drawSetUpLatencyUs(envelope)
       : this.#drawLatencyUs(envelope);
-    if (this.#inFlight) return this.#inFlight.depart(envelope, us, transit);
+    if (this.#inFlight) {
+      return this.#inFlight.depart(envelope, us, deliveryMode);
+    }
     const { scheduler } = this.#parts;
-    scheduler.at(scheduler.us + us, () => this.#arrive(envelope, transit));
+    scheduler.at(scheduler.us + us, () => this.#arrive(envelope, deliveryMode));
   }
 
   #drawSetUpLatencyUs({ dest }: Envelope): number {
@@ -157,14 +179,17 @@ export class Delivery {
     this.measured[isWithService ? "withServices" : "betweenNodes"]++;
   }
 
-  /** During the fault "stray", a node may get a copy of a reply from a wrong sender. */
+  /**
+   * During the fault "stray", a node may get a copy of a reply from a wrong
+   * sender.
+   */
   #maybeSendStray({ dest, message }: Envelope): void {
     const { network, processes } = this.#parts;
     const isReply = message?.body.in_reply_to !== undefined;
     if (!isReply || !processes.has(dest) || !network.happens("stray")) return;
     // The sender must differ from the real one, even if a service is named "nobody".
     const wrongSender = message.src === NOBODY ? "no one" : NOBODY;
-    const stray = seal({ ...message, src: wrongSender });
+    const stray = toEnvelope({ ...message, src: wrongSender });
     this.#record(stray);
     this.#depart(stray, "intact");
   }
@@ -179,7 +204,10 @@ export class Delivery {
     setUp.receive(message);
   }
 
-  /** Checks the reply to the workload's request to new nodes, such as `topology`. */
+  /**
+   * Checks the reply to the workload's request to new nodes, such as
+   * `topology`.
+   */
   #checkSetUpReply({ src, body }: Message): void {
     const { recorder, workload } = this.#parts;
     if (!body.type.endsWith("_ok")) return;
@@ -190,14 +218,14 @@ export class Delivery {
     recorder.violated("malformed-reply", text, src, facts);
   }
 
-  #arrive(envelope: Envelope, transit: Transit): void {
-    if (transit === "set-up") return this.#arriveSetUp(envelope);
+  #arrive(envelope: Envelope, deliveryMode: DeliveryMode): void {
+    if (deliveryMode === "set-up") return this.#arriveSetUp(envelope);
     const { recorder, network, processes, clients, services } = this.#parts;
     const { src, dest, number } = envelope;
     if (network.separates(src, dest)) return this.lose(envelope, "partition");
     const process = processes.get(dest);
     if (process?.isListening) {
-      return this.#arriveAtNode(envelope, process, transit);
+      return this.#arriveAtNode(envelope, process, deliveryMode);
     }
     const client = clients.get(dest);
     const service = services.get(dest);
@@ -212,7 +240,7 @@ export class Delivery {
   #arriveAtNode(
     envelope: Envelope,
     process: NodeProcess,
-    transit: Transit,
+    deliveryMode: DeliveryMode,
   ): void {
     const { recorder, network, clients, counts, setUp } = this.#parts;
     const { src, dest, line, number } = envelope;
@@ -221,7 +249,7 @@ export class Delivery {
       if (!setUp.isReady(dest)) return this.lose(envelope, "starting");
       client.arrived(messageOf(envelope), process.clock.arrivalMs);
     }
-    if (transit === "corruptible" && network.happens("corruption")) {
+    if (deliveryMode === "corruptible" && network.happens("corruption")) {
       counts.garbled++;
       recorder.rawEvent("recv", `"m":${number},"garbled":true`);
       const garbled = network.garble(line);
@@ -236,7 +264,10 @@ export class Delivery {
     process.arrive(envelope);
   }
 
-  /** Maelstrom stops reading the output of a node that sends a message to an unknown id. */
+  /**
+   * Maelstrom stops reading the output of a node that sends a message to an
+   * unknown id.
+   */
   #checkUnknownReceiver(src: string, dest: string): void {
     const { processes, services } = this.#parts;
     const isRemovedService = services.has(dest);
@@ -259,6 +290,6 @@ export class Delivery {
     const reply: Body = { ...result };
     if (body.msg_id === undefined) delete reply.in_reply_to;
     else reply.in_reply_to = body.msg_id;
-    this.send(seal({ src: dest, dest: src, body: reply }));
+    this.send(toEnvelope({ src: dest, dest: src, body: reply }));
   }
 }

@@ -9,7 +9,7 @@ import type { Fault } from "../../trace/fault.ts";
 import { nextEventLoopTurn, nextMacrotask } from "../../unit/macrotask.ts";
 import { checkIntervention } from "../check_intervention.ts";
 import { checkOptions, checkSelections } from "../check_options.ts";
-import { seal } from "../cluster/envelope.ts";
+import { toEnvelope } from "../cluster/envelope.ts";
 import { hasWipes, planAllFaults } from "../cluster/fault_plan.ts";
 import type { InFlightMessages } from "../cluster/in_flight_messages.ts";
 import type {
@@ -191,7 +191,7 @@ export class Engine {
       this.parts;
     return new SetUp(
       {
-        request: (message) => this.#delivery.sendSetUp(seal(message)),
+        request: (message) => this.#delivery.sendSetUp(toEnvelope(message)),
         ready: () => this.#startClientsAndFaults(),
         failed: (text, node, facts) =>
           recorder.violated("set-up", text, node, facts),
@@ -219,7 +219,7 @@ export class Engine {
       healsAtMs: options.durationMs,
       processes,
       inFlight: this.recordInFlight(),
-      messages: () => counts.messages,
+      sentMessageCount: () => counts.messages,
       activeFaults: () => this.faults.faults,
       begin: (fault) => this.faults.begin(fault),
       end: (fault) => this.faults.end(fault),
@@ -228,7 +228,7 @@ export class Engine {
       send: (message) => {
         this.#hasForeignMessages = true;
         this.clients.getOrCreate(message.src);
-        this.#delivery.send(seal(message));
+        this.#delivery.send(toEnvelope(message));
       },
       ask: (client, node, operation) =>
         this.clients.ask(client, node, operation),

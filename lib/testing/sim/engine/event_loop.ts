@@ -173,6 +173,6 @@ export class EventLoop {
   }
 }
 
-function roundsFor({ isHandling }: NodeProcess): number {
-  return isHandling ? MICROTASK_ROUNDS_WITH_HANDLERS : MICROTASK_ROUNDS;
+function roundsFor({ hasUnfinishedWork }: NodeProcess): number {
+  return hasUnfinishedWork ? MICROTASK_ROUNDS_WITH_HANDLERS : MICROTASK_ROUNDS;
 }

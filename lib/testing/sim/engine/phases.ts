@@ -1,7 +1,7 @@
 /** Takes a simulation from its last request to its end. */
 import { SET_UP_CLIENT } from "../../maelstrom/clients.ts";
 import type { Finding, OperationStatus } from "../../checkers/history.ts";
-import { seal } from "../cluster/envelope.ts";
+import { toEnvelope } from "../cluster/envelope.ts";
 import type { NodeProcess } from "../cluster/node_process.ts";
 import type { SetUp } from "../cluster/set_up.ts";
 import type { SimulationCounts } from "../result.ts";
@@ -122,7 +122,7 @@ export class Phases {
     for (const process of this.#processes) {
       // The reply to this request lets a process notice a broken pipe.
       const body = { type: "last", msg_id: 0 };
-      process.stop(seal({ src: SET_UP_CLIENT, dest: process.id, body }));
+      process.stop(toEnvelope({ src: SET_UP_CLIENT, dest: process.id, body }));
     }
     this.#parts.scheduler.endUs += STOP_MS * 1000;
   }

@@ -34,8 +34,8 @@ export function planRecovery(parts: RecoveryParts): Recovery | undefined {
   const until = at + recoveryMs;
   // Wait one microsecond, so that the faults that end at this time have ended.
   scheduler.at(at * 1000 + 1, () => {
-    const away = findUnreachableNodes(parts);
-    recovery.begin({ away, count: nodeIds.length, at, until });
+    const unreachable = findUnreachableNodes(parts);
+    recovery.begin({ unreachable, nodeCount: nodeIds.length, at, until });
   });
   scheduler.at(until * 1000, () => recovery.end());
   return recovery;

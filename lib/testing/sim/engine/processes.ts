@@ -84,8 +84,8 @@ function createWorld(parts: ProcessParts): ProcessWorld {
     schedule: (us, fn) => scheduler.schedule(us, fn),
     startTurn: (process) => loop.startTurn(process),
     continueTurn: () => loop.continueTurn(),
-    messages: () => counts.messages,
-    refuses: () => network.happens("refusal"),
+    sentMessageCount: () => counts.messages,
+    shouldRefuseRequest: () => network.happens("refusal"),
     send: (envelope) => {
       // A message from a promise's callback may be followed by more of them.
       if (!loop.isInSyncTurn) loop.continueTurn();
@@ -100,7 +100,7 @@ function createWorld(parts: ProcessParts): ProcessWorld {
       clients.get(request.src)?.handled(request, handling);
       if (isSetUpClient(request.src)) setUp.handled(node, request, handling);
     },
-    logged: createLogListener(parts),
+    onLog: createLogListener(parts),
     violated: (invariant, text, node) =>
       recorder.violated(invariant, text, node),
   };
@@ -108,7 +108,7 @@ function createWorld(parts: ProcessParts): ProcessWorld {
 
 function createLogListener(
   { options: { onLog }, scheduler }: SharedParts,
-): ProcessWorld["logged"] {
+): ProcessWorld["onLog"] {
   if (onLog === undefined) return undefined;
   return (node, level, text, facts) =>
     onLog({ atMs: scheduler.nowMs, node, level, text, ...facts });

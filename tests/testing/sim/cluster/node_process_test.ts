@@ -1,6 +1,6 @@
 import { assert, assertEquals, assertThrows } from "@std/assert";
 import { TextLineStream } from "../../../../lib/core/stdio/text_line_stream.ts";
-import { seal } from "../../../../lib/testing/sim/cluster/envelope.ts";
+import { toEnvelope } from "../../../../lib/testing/sim/cluster/envelope.ts";
 import {
   type Ending,
   ENDINGS,
@@ -9,7 +9,11 @@ import { MAX_DELAY_MS } from "../../../../lib/util/clock.ts";
 import { envelope, pendingRpc, ScriptedRandom } from "./fakes.ts";
 import { TestProcess } from "./test_process.ts";
 
-const LAST = seal({ src: "n1", dest: "n0", body: { type: "last", msg_id: 0 } });
+const LAST = toEnvelope({
+  src: "n1",
+  dest: "n0",
+  body: { type: "last", msg_id: 0 },
+});
 
 /** Starts a process on pipes that have no delays. */
 async function startOnPipes() {
@@ -119,7 +123,7 @@ Deno.test("NodeProcess: a reply that arrives during a pause beats the RPC's time
     await test.advance(100);
     assertEquals([
       (await reply).type,
-      process.io.isReapWaiting,
+      process.io.isExpiryDeferred,
       test.violations,
     ], [
       "ask_ok",
@@ -254,7 +258,7 @@ Deno.test("NodeProcess: on pipes, a timeout waits while the process looks for in
   assert(process.io.isWriting);
   await test.advance(0);
   test.time.runTo(10_000); // fires the timer, but doesn't end its turn
-  assertEquals([process.io.isCatchingUp, process.io.isReapWaiting], [
+  assertEquals([process.io.isCatchingUp, process.io.isExpiryDeferred], [
     true,
     true,
   ]);

@@ -5,7 +5,7 @@ import { FakeTime } from "./fakes.ts";
 Deno.test("ProcessClock: jumps ahead by the time computed, and waits for the simulation", () => {
   const time = new FakeTime();
   const clock = new ProcessClock(time.nowUs);
-  clock.compute(5);
+  clock.addWorkTime(5);
   clock.endTurn();
   time.runTo(2000);
   clock.rate = 1;
@@ -16,7 +16,7 @@ Deno.test("ProcessClock: jumps ahead by the time computed, and waits for the sim
 
 Deno.test("ProcessClock: a restart frees a busy process", () => {
   const clock = new ProcessClock(() => 0);
-  clock.compute(5);
+  clock.addWorkTime(5);
   clock.endTurn();
   clock.restart();
   assert(clock.isFree);
@@ -28,15 +28,15 @@ Deno.test("ProcessClock: a new rate applies from now on", () => {
   time.runTo(1000);
   clock.rate = 2;
   time.runTo(2000);
-  assertEquals([clock.nowMs, clock.arrivalMs, clock.whenShows(5000)], [
+  assertEquals([clock.nowMs, clock.arrivalMs, clock.nextTurnUsAt(5000)], [
     3,
     3,
     3000,
   ]);
 });
 
-Deno.test("ProcessClock: `whenShows` makes up for rounding", () => {
+Deno.test("ProcessClock: `nextTurnUsAt` makes up for rounding", () => {
   const clock = new ProcessClock(() => 0);
   clock.rate = 0.7;
-  assertEquals(clock.whenShows(63), 91); // 90 * 0.7 is just below 63
+  assertEquals(clock.nextTurnUsAt(63), 91); // 90 * 0.7 is just below 63
 });

@@ -114,13 +114,16 @@ Deno.test("ProcessObserver: at the end, only timers that a handler may await sti
   await test.advance(5);
   assertEquals([fired, test.violations], [["with a handler"], []]);
   process.start();
-  assertEquals(process.isHandling, false);
+  assertEquals(process.hasUnfinishedWork, false);
 });
 
 Deno.test("ProcessObserver: waits for a thenable's microtasks, but doesn't call it", () => {
   const test = new TestProcess();
-  test.observer.returned({ then: () => assert(false) }, () => "a thenable");
-  assertEquals([test.continuations, test.process.isHandling], [1, false]);
+  test.observer.trackResult({ then: () => assert(false) }, () => "a thenable");
+  assertEquals([test.continuations, test.process.hasUnfinishedWork], [
+    1,
+    false,
+  ]);
 });
 
 Deno.test("ProcessObserver: finds a timer that belongs to no RPC and no work, also after others have ended", async () => {

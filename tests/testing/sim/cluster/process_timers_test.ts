@@ -6,12 +6,12 @@ Deno.test("ProcessTimers: a timer without a delay is immediate until it fires or
   const cancelFirst = timers.set(() => {}, 10, 0);
   const cancelSecond = timers.set(() => {}, 10, 0);
   const cancelDelayed = timers.set(() => {}, 10, 5);
-  assertEquals([timers.size, timers.immediate], [3, 2]);
+  assertEquals([timers.size, timers.immediateCount], [3, 2]);
   timers.take()();
-  assertEquals([timers.size, timers.immediate], [2, 1]);
+  assertEquals([timers.size, timers.immediateCount], [2, 1]);
   cancelFirst();
   cancelSecond();
-  assertEquals([timers.nextTime, timers.immediate], [15, 0]);
+  assertEquals([timers.nextTime, timers.immediateCount], [15, 0]);
   cancelDelayed();
-  assertEquals([timers.size, timers.immediate], [0, 0]);
+  assertEquals([timers.size, timers.immediateCount], [0, 0]);
 });

@@ -4,7 +4,7 @@ import type { HistoryEntry } from "../../../../lib/testing/sim/mod.ts";
 import { VirtualClock } from "../../../../lib/testing/unit/mod.ts";
 
 /** Begins a recovery in which n0 must write and then read. */
-function setUp(away: string[] = []) {
+function setUp(unreachable: string[] = []) {
   const clock = new VirtualClock();
   const asked: string[] = [];
   const recovery = new Recovery(
@@ -15,7 +15,7 @@ function setUp(away: string[] = []) {
     ["n0"],
     (_, attempt) => [{ f: `write ${attempt}` }, { f: `read ${attempt}` }],
   );
-  recovery.begin({ away, count: 9, at: 10, until: 20 });
+  recovery.begin({ unreachable, nodeCount: 9, at: 10, until: 20 });
   const end = (entry: Partial<HistoryEntry>) =>
     recovery.ended(
       {
@@ -82,11 +82,11 @@ Deno.test("Recovery: the problem names up to four nodes that were out of reach",
     abcd: "a, b, c and d were",
     abcde: "a, b, c and 2 others were",
   };
-  for (const [[...away], subject] of Object.entries(subjects)) {
-    const healthy = 9 - away.length;
-    assertEquals(setUp(away).recovery.end()[0]?.problem, {
+  for (const [[...unreachable], subject] of Object.entries(subjects)) {
+    const healthy = 9 - unreachable.length;
+    assertEquals(setUp(unreachable).recovery.end()[0]?.problem, {
       kind: "no-progress",
-      nodes: ["n0", ...away],
+      nodes: ["n0", ...unreachable],
       operations: [],
       period: { fromMs: 10, untilMs: 20 },
       text:

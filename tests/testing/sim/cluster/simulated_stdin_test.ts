@@ -1,5 +1,5 @@
 import { assert, assertEquals } from "@std/assert";
-import { seal } from "../../../../lib/testing/sim/cluster/envelope.ts";
+import { toEnvelope } from "../../../../lib/testing/sim/cluster/envelope.ts";
 import { SimulatedStdin } from "../../../../lib/testing/sim/cluster/simulated_stdin.ts";
 import {
   envelope,
@@ -49,11 +49,11 @@ Deno.test("SimulatedStdin: chunks keep their order, and a line counts once its l
   stdin.deliver(envelope("d"));
   stdin.close();
   world.runTo(149);
-  assertEquals([await read(), stdin.unreadLines], ["ab", 0]);
+  assertEquals([await read(), stdin.unreadLineCount], ["ab", 0]);
   const count = stdin.read(new Uint8Array(10));
   assertEquals(stdin.completeRead(), false);
   world.runTo(150);
-  assertEquals([stdin.completeRead(), await count, stdin.unreadLines], [
+  assertEquals([stdin.completeRead(), await count, stdin.unreadLineCount], [
     true,
     4,
     2,
@@ -79,7 +79,7 @@ Deno.test("SimulatedStdin: the process must skip a line beyond the limit, and re
   for (const length of [120, 121, 121]) {
     stdin.deliver(envelope("a".repeat(length)));
   }
-  assertEquals([stdin.unreadLines, stdin.linesToSkip], [1, 2]);
+  assertEquals([stdin.unreadLineCount, stdin.pendingSkipCount], [1, 2]);
   const start = "a".repeat(100);
   stdin.checkSkipped(`\ufeff${start}\r`);
   stdin.checkSkipped(`\r${start}`);
@@ -93,7 +93,7 @@ Deno.test("SimulatedStdin: the process must skip a line beyond the limit, and re
 Deno.test("SimulatedStdin: a line that isn't UTF-8 arrives, but must be skipped", async () => {
   const { stdin, read } = setUp();
   stdin.deliver(envelope("ab", { garbled: true }));
-  assertEquals([await read(), stdin.unreadLines, stdin.linesToSkip], [
+  assertEquals([await read(), stdin.unreadLineCount, stdin.pendingSkipCount], [
     "\ufffdb\n",
     0,
     1,
@@ -104,10 +104,10 @@ Deno.test("SimulatedStdin: finds an unread reply by its id and sender", () => {
   const { stdin } = setUp();
   stdin.deliver(envelope("other"));
   stdin.deliver(
-    seal({ src: "n1", dest: "n0", body: { type: "ok", in_reply_to: 7 } }),
+    toEnvelope({ src: "n1", dest: "n0", body: { type: "ok", in_reply_to: 7 } }),
   );
   const rpcs = [pendingRpc(7, "n1"), pendingRpc(8, "n1"), pendingRpc(7, "n2")];
-  assertEquals(rpcs.map((rpc) => stdin.holdsReplyTo(rpc)), [
+  assertEquals(rpcs.map((rpc) => stdin.hasUnreadReply(rpc)), [
     true,
     false,
     false,

@@ -3,7 +3,7 @@ import { type AnyNode, Node } from "../../../../lib/core/node/node.ts";
 import type { Body } from "../../../../lib/core/rpc/message.ts";
 import {
   messageOf,
-  seal,
+  toEnvelope,
 } from "../../../../lib/testing/sim/cluster/envelope.ts";
 import type { NodeObserver } from "../../../../lib/testing/sim/cluster/node_observer.ts";
 import {
@@ -40,9 +40,9 @@ export class TestProcess {
       startTurn: () => this.#isInTurn = true,
       continueTurn: () => this.continuations++,
       send: (envelope) => this.sent.push(messageOf(envelope).body),
-      logged: (_node, _level, _text, facts) => this.logKinds.push(facts?.kind),
-      messages: () => 0,
-      refuses: () => this.refuses,
+      onLog: (_node, _level, _text, facts) => this.logKinds.push(facts?.kind),
+      sentMessageCount: () => 0,
+      shouldRefuseRequest: () => this.refuses,
       trace: () => {},
       rpcSent: () => {},
       rpcEnded: () => {},
@@ -88,7 +88,7 @@ export class TestProcess {
   /** Delivers a message from n1. */
   deliver(body: Body): Promise<void> {
     this.process.arrive({
-      ...seal({ src: "n1", dest: "n0", body }),
+      ...toEnvelope({ src: "n1", dest: "n0", body }),
       number: 0,
     });
     return this.advance(0);
