@@ -120,13 +120,12 @@ export class ObservedLogs {
     message: unknown,
   ): void {
     const json = canonical(message);
-    const observation = { entry, key, offset, message, json };
     const log = this.#getLog(key);
     const first = log.get(offset);
+    if (first?.json === json) return; // most polls repeat what is already known
+    const observation = { entry, key, offset, message, json };
     if (first === undefined) log.set(offset, observation);
-    else if (first.json !== json) {
-      this.conflicts.push(reportConflict(first, observation));
-    }
+    else this.conflicts.push(reportConflict(first, observation));
     this.#countCopy(observation);
   }
 
