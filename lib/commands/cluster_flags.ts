@@ -53,7 +53,7 @@ export async function withCluster(
   const print = (text: string) => console.error(`${command}: ${text}`);
   let connection: Connection | undefined;
   try {
-    connection = await connectTo(login, { print, isPatient: false });
+    connection = await connectTo(login, { print, waitsForServer: false });
     return await use(connection, new Subjects(cluster)) ? 0 : 1;
   } catch (error) {
     const isUnreachable = error instanceof ConnectionFailure &&

@@ -1,5 +1,5 @@
 /** `gyre status`: shows the nodes of `gyre up`. */
-import type { RaftCluster, Vote } from "../protocols/nats/election.ts";
+import type { RaftCluster, VoterStatus } from "../protocols/nats/election.ts";
 import {
   type ClusterStatus,
   type NodeStatus,
@@ -50,7 +50,7 @@ const COLUMNS: Record<
 };
 
 /** The reasons why a node can't vote. */
-const OBSTACLES: Record<Exclude<Vote, "able">, string> = {
+const OBSTACLES: Record<Exclude<VoterStatus, "able">, string> = {
   absent:
     "is not running, or doesn't answer: its journal may be the one to keep",
   journalError: "can't use its journal",

@@ -3,7 +3,7 @@ import { resolve } from "node:path";
 import process from "node:process";
 import { parseArgs } from "node:util";
 import { Host, type HostOptions } from "../tools/up/host.ts";
-import { readLogin, sameLogin } from "../protocols/nats/login.ts";
+import { buildLoginInstructions, readLogin } from "../protocols/nats/login.ts";
 import {
   parseRecoverValue,
   type RecoverValue,
@@ -150,7 +150,11 @@ function summaryOf(
   only: readonly string[],
   command: string,
 ): [string, string][] {
-  const { options, variables } = sameLogin(nats, user, process.env);
+  const { options, variables } = buildLoginInstructions(
+    nats,
+    user,
+    process.env,
+  );
   const isDefault = cluster === FLAGS.cluster.default;
   const flags = Object.entries({
     ...options,

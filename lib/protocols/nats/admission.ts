@@ -1,6 +1,7 @@
 /**
- * Refuses nodes that contradict running ones. This catches mistakes early, but
- * silent nodes can't object: the safety of Raft rests on `lib/protocols/raft/founding.ts`.
+ * Refuses to start nodes that conflict with running nodes. This check only catches
+ * mistakes early, because unreachable nodes can't object. Raft's safety relies on
+ * `lib/protocols/raft/founding.ts` instead.
  */
 import { hostname } from "node:os";
 import process from "node:process";
@@ -11,7 +12,7 @@ import type { Connection } from "./connection.ts";
 import { clusterOf } from "./election.ts";
 import { Endpoint } from "./endpoint.ts";
 import {
-  ANNOUNCE_MS,
+  ANNOUNCE_INTERVAL_MS,
   listen,
   type NodeState,
   type Presence,
@@ -25,17 +26,20 @@ import {
 import type { Subjects } from "./subjects.ts";
 
 /** The time in which running nodes may object to a start, in ms. */
-const OBJECTION_MS = 500;
+const OBJECTION_WINDOW_MS = 500;
 
-/** The nodes to start, and the launcher's functions. */
+/** The local nodes to start, and the launcher's callbacks. */
 export interface AdmissionOptions extends PlannedStart {
-  /** Returns the state of one of these nodes. */
+  /** Returns the current state of a local node. */
   stateOf(id: string): NodeState;
-  /** Prints a line about the cluster. */
+  /** Logs a message about the cluster. */
   print(text: string): void;
-  /** Gets the announcement of one of these nodes and those of all, each round and after a change. */
+  /**
+   * Called for each local node, in every announcement round and after changes,
+   * with the node's own announcement and the announcements of all running nodes.
+   */
   observe?(own: Presence, running: readonly Presence[]): void;
-  /** Called if one of these nodes must stop. */
+  /** Called when a local node has lost a conflict and must stop. */
   onEvicted(id: string, error: Error): void;
 }
 
@@ -44,11 +48,11 @@ export class Admission {
   readonly #connection: Connection;
   readonly #subjects: Subjects;
   readonly #options: AdmissionOptions;
-  readonly #owner: string = crypto.randomUUID();
+  readonly #launcherId: string = crypto.randomUUID();
   readonly #startedAt = Date.now();
-  readonly #restarted = new Set<string>();
-  /** Resolves when the time for objections is over, or at the first one. */
-  readonly #decided = deferred<void>();
+  readonly #restartedIds = new Set<string>();
+  /** Resolves at the first objection, or when the objection window closes. */
+  readonly #startDecided = deferred<void>();
   #refusal: Error | undefined;
   #phase: "starting" | "running" | "refused" = "starting";
   readonly #roster = new Roster();
@@ -58,7 +62,7 @@ export class Admission {
    * The local nodes that got a client's request outside a conflict. Requests during a
    * conflict don't count, because they may be meant for the rival.
    */
-  readonly #used = new Set<string>();
+  readonly #idsWithClients = new Set<string>();
 
   constructor(
     connection: Connection,
@@ -116,19 +120,25 @@ export class Admission {
     await this.#listen();
     this.#announce();
     this.#connection.onReconnect(() => this.#announce());
-    const announcing = setInterval(() => this.#nextRound(), ANNOUNCE_MS);
-    client.closed().then(() => clearInterval(announcing));
-    const timer = setTimeout(this.#decided.resolve, OBJECTION_MS);
-    await this.#decided.promise;
+    const announceTimer = setInterval(
+      () => this.#nextRound(),
+      ANNOUNCE_INTERVAL_MS,
+    );
+    client.closed().then(() => clearInterval(announceTimer));
+    const timer = setTimeout(this.#startDecided.resolve, OBJECTION_WINDOW_MS);
+    await this.#startDecided.promise;
     clearTimeout(timer);
     await this.#connection.flush(); // reads the objections that have arrived
     if (this.#refusal) throw this.#refusal;
     this.#phase = "running";
     this.update();
-    return this.#restarted;
+    return this.#restartedIds;
   }
 
-  /** Subscribes to each node's messages for a moment, so that the server can refuse that. */
+  /**
+   * Briefly subscribes to each local node's messages. Throws if the server denies
+   * a subscription.
+   */
   async #checkPermissions(): Promise<void> {
     for (const id of this.#localNodes.keys()) {
       const trial = new Endpoint(
@@ -165,9 +175,9 @@ export class Admission {
       isNew,
       source,
       ...stateOf(id),
-      hasClients: this.#used.has(id),
+      hasClients: this.#idsWithClients.has(id),
       standoff: this.#localNodes.get(id)?.standoff,
-      owner: this.#owner,
+      owner: this.#launcherId,
       ownerPid: process.pid,
       host: hostname(),
       startedAt: this.#startedAt,
@@ -176,8 +186,8 @@ export class Admission {
   }
 
   #announce(): void {
-    const { isUp, client } = this.#connection;
-    if (this.#phase === "refused" || !isUp || client.isClosed()) return;
+    const { isConnected, client } = this.#connection;
+    if (this.#phase === "refused" || !isConnected || client.isClosed()) return;
     for (const id of this.#localNodes.keys()) {
       const subject = this.#subjects.presence(id);
       client.publish(subject, JSON.stringify(this.#buildPresence(id)));
@@ -185,46 +195,58 @@ export class Admission {
   }
 
   #nextRound(): void {
-    if (!this.#connection.isUp) return;
+    if (!this.#connection.isConnected) return;
     this.#roster.nextRound();
-    this.#noteClients();
+    this.#recordNodesWithClients();
     this.update();
   }
 
-  /** Settles conflicts, and announces the nodes. Call it when one of them has a new cluster or leader. */
+  /**
+   * Resolves conflicts, and announces the local nodes. Call this when a local
+   * node's cluster or leader changes.
+   */
   update(): void {
     this.#resolveConflicts();
     this.#announce();
   }
 
   #handleAnnouncement(other: Presence): void {
-    if (other.owner === this.#owner || this.#phase === "refused") return;
-    if (!other.isStarting) this.#remember(other);
-    const ownStart = { startedAt: this.#startedAt, owner: this.#owner };
+    if (other.owner === this.#launcherId || this.#phase === "refused") return;
+    if (!other.isStarting) this.#recordAnnouncement(other);
+    const ownStart = { startedAt: this.#startedAt, owner: this.#launcherId };
     const wasHereFirst = this.#phase === "running" || !isOlder(other, ownStart);
-    // The later launcher checks its start against the earlier one's announcement.
+    // The launcher that started later does the check, so the earlier launcher only
+    // announces itself.
     if (other.isStarting && wasHereFirst) this.#announce();
     else if (this.#phase === "starting") this.#checkStart(other);
   }
 
-  /** Stores a running node's announcement, and settles conflicts at once if it may change them. */
-  #remember(other: Presence): void {
+  /**
+   * Stores a running node's announcement. Re-evaluates conflicts immediately if
+   * the announcement could change a verdict.
+   */
+  #recordAnnouncement(other: Presence): void {
     const known = this.#roster.findPrevious(other);
-    if (!known) this.#noteClients(); // before the newcomer counts as a rival
+    if (!known) this.#recordNodesWithClients(); // before the newcomer counts as a rival
     this.#roster.add(other);
-    const isNews = !known || clusterOf(known) !== clusterOf(other) ||
+    const hasChanged = !known || clusterOf(known) !== clusterOf(other) ||
       JSON.stringify(known.spent) !== JSON.stringify(other.spent);
-    const isTwin = this.#localNodes.has(other.id);
-    if (isNews || isTwin) this.#resolveConflicts();
+    const duplicatesLocalNode = this.#localNodes.has(other.id);
+    if (hasChanged || duplicatesLocalNode) this.#resolveConflicts();
   }
 
-  /** Marks each local node as used if it has clients and no rival. */
-  #noteClients(): void {
+  /**
+   * Records which local nodes have had clients, skipping nodes that currently have
+   * a rival.
+   */
+  #recordNodesWithClients(): void {
     for (const id of this.#localNodes.keys()) {
-      if (this.#used.has(id) || !this.#options.stateOf(id).hasClients) continue;
+      if (
+        this.#idsWithClients.has(id) || !this.#options.stateOf(id).hasClients
+      ) continue;
       const own = this.#buildPresence(id);
       const hasRival = this.#roster.nodes.some((peer) => collides(own, peer));
-      if (!hasRival) this.#used.add(id);
+      if (!hasRival) this.#idsWithClients.add(id);
     }
   }
 
@@ -232,23 +254,24 @@ export class Admission {
   #resolveConflicts(): void {
     if (this.#phase !== "running") return;
     const { running } = this;
-    const ownNodes = running.filter(({ owner }) => owner === this.#owner);
+    const ownNodes = running.filter(({ owner }) => owner === this.#launcherId);
     for (const own of ownNodes) {
       this.#options.observe?.(own, running);
       this.#localNodes.get(own.id)?.update(own, running);
     }
   }
 
+  /** Refuses the start if it conflicts with `other`. Otherwise records restarted nodes. */
   #checkStart(other: Presence): void {
     const objection = findObjection(this.#options, other, this.running);
     if (objection === undefined) {
       for (const id of findRestarted(this.#options, other)) {
-        this.#restarted.add(id);
+        this.#restartedIds.add(id);
       }
       return;
     }
     this.#phase = "refused";
     this.#refusal = new Error(objection);
-    this.#decided.resolve();
+    this.#startDecided.resolve();
   }
 }

@@ -1,20 +1,22 @@
-// deno-lint-ignore-file no-import-prefix -- the transport's class is no export of the package
-/** Loads the NATS client only when it is needed: it is an optional package. */
+// deno-lint-ignore-file no-import-prefix -- the package doesn't export its transport class
+/** Loads the NATS client library lazily, because it is an optional dependency. */
 import { createRequire } from "node:module";
 import process from "node:process";
-import { correctTls, type Transport } from "./tls.ts";
+import { patchTls, type Transport } from "./tls.ts";
 
-/** The NATS client. */
-export type Client = typeof import("@nats-io/transport-node");
+/** The exports of the NATS client library. */
+export type NatsLibrary = typeof import("@nats-io/transport-node");
 
 /**
- * Loads the client.
+ * Imports the client library, and patches its TLS handling. In a compiled binary,
+ * also defines a global `require`.
  *
- * @throws {Error} It is not installed.
+ * @throws {Error} The package is not installed.
  */
-export async function importClient(): Promise<Client> {
+export async function importNatsLibrary(): Promise<NatsLibrary> {
   const global = globalThis as { Deno?: { build: { standalone?: boolean } } };
-  // In the minified bundle of a binary, the client's CommonJS finds no `require`.
+  // The library is CommonJS and needs `require`, which a binary's minified bundle
+  // lacks.
   if (global.Deno?.build.standalone && !("require" in global)) {
     Object.assign(global, { require: createRequire(import.meta.url) });
   }
@@ -25,40 +27,44 @@ export async function importClient(): Promise<Client> {
       import("npm:@nats-io/transport-node@3.4.0/lib/node_transport.js"),
     ),
   ]);
-  // The corrections use members that the package's types don't declare in this form.
-  correctTls(NodeTransport.prototype as unknown as Transport);
+  // The patches use members that the package's types declare differently.
+  patchTls(NodeTransport.prototype as unknown as Transport);
   return client;
 }
 
-/** Awaits the import of a module. If Gyre's folder lacks it, it may be in the program's project. */
+/**
+ * Awaits a module's import. If the module is not installed next to Gyre, falls
+ * back to the running program's project.
+ */
 async function loadModule<T>(
   name: string,
   loading: Promise<T & { default?: T }>,
 ): Promise<T> {
   try {
     const module = await loading;
-    return module.default ?? module; // in a bundle, CommonJS has only the default
+    return module.default ?? module; // bundled CommonJS has only a default export
   } catch (error) {
-    if (!isMissing(error)) throw error;
+    if (!isModuleNotFound(error)) throw error;
   }
   try {
     return requireFromProject(name);
   } catch (error) {
-    if (!isMissing(error)) throw error;
+    if (!isModuleNotFound(error)) throw error;
     throw new Error(
       "the NATS client is missing: run npm install @nats-io/transport-node@3.4.0",
     );
   }
 }
 
-function isMissing(error: unknown): boolean {
+function isModuleNotFound(error: unknown): boolean {
   const { code } = error as { code?: string };
   return code === "ERR_MODULE_NOT_FOUND" || code === "MODULE_NOT_FOUND";
 }
 
 /**
- * Loads a package of the running program's project. `npm install ../gyre` links to
- * the checkout, and Node.js looks for packages there, not in the project.
+ * Loads a package from the running program's project. `npm install ../gyre`
+ * creates a symlink, so Node.js resolves Gyre's imports from the checkout instead
+ * of the project.
  */
 function requireFromProject<T>(name: string): T {
   const require = createRequire(import.meta.url);

@@ -1,4 +1,4 @@
-/** Applies the verdicts on conflicts to one node of this launcher. */
+/** Enforces the outcome of conflicts with other nodes on one local node. */
 import { decode } from "../../core/rpc/message.ts";
 import { ErrorCode } from "../../util/errors.ts";
 import { isNonEmpty, type NonEmpty } from "../../util/non_empty.ts";
@@ -13,22 +13,26 @@ import type { Presence, Standoff } from "./presence.ts";
 import type { Announcement, Roster } from "./roster.ts";
 
 /**
- * A node is evicted only if its rival still announces itself after this many rounds. A
- * process that wakes up first reads old announcements, whose senders may be gone.
+ * A node is evicted only if its rival is still announcing itself this many rounds
+ * later. A process that resumes after a pause first reads stale announcements,
+ * whose senders may have exited.
  */
-const CONFIRMING_ROUNDS = 2;
+const EVICTION_DELAY_ROUNDS = 2;
 
 interface ConflictStateOptions {
   id: string;
   nodeIds: readonly string[];
   roster: Roster;
-  /** Called with a log line when the node begins or ceases to refuse clients. */
+  /** Called with a log message when the node starts or stops refusing clients. */
   onStandoffChange(text: string): void;
   /** Called when the node must stop. */
   onEvicted(reason: Error): void;
 }
 
-/** A node works normally, refuses clients, or is muted because it is about to be evicted. */
+/**
+ * Tracks whether a node works normally, refuses clients (a standoff), or is muted.
+ * A muted node receives no messages while its eviction is being confirmed.
+ */
 export class ConflictState {
   readonly #options: ConflictStateOptions;
   #mutedSinceRound: number | undefined;
@@ -43,26 +47,35 @@ export class ConflictState {
     return this.#standoff;
   }
 
-  /** Judges the node, whose announcement is `own`, against each running node. */
+  /**
+   * Compares the node's announcement, `own`, with each running node. Mutes or
+   * evicts the node, or starts or ends a standoff, according to the verdicts.
+   */
   update(own: Presence, running: readonly Announcement[]): void {
     const rivalsWith = (verdict: Verdict) =>
       running.filter((other) => judgeConflict(own, other, running) === verdict);
     const winners = rivalsWith("stop");
-    if (isNonEmpty(winners)) return this.#yieldTo(own, winners);
+    if (isNonEmpty(winners)) return this.#muteOrEvict(own, winners);
     this.#mutedSinceRound = undefined;
     const [rival] = rivalsWith("refuse");
     if (rival) this.#refuseClients(own, rival);
     else this.#acceptClients();
   }
 
-  /** Returns whether a message may reach the node. A refused client gets an error reply. */
+  /**
+   * Returns whether a message may reach the node. During a standoff, also sends an
+   * error reply to a client's request, unless another process may serve the
+   * request.
+   */
   admitOrRefuse(line: string, endpoint: Endpoint): boolean {
     const { id, nodeIds, roster } = this.#options;
     if (this.#mutedSinceRound !== undefined) return false;
     if (this.#standoff === undefined) return true;
     const { src, body } = decode(line);
     if (nodeIds.includes(src) || body.in_reply_to !== undefined) return true;
-    // Another process of this node may execute the request. A definite error would then be false.
+    // Another process with this node's id may execute the request. Stay silent in
+    // that case, because a definite error would wrongly claim that the request had
+    // no effect.
     const hasServingTwin = roster.nodes.some((other) =>
       other.id === id && !other.standoff
     );
@@ -73,23 +86,25 @@ export class ConflictState {
     return false;
   }
 
-  #yieldTo(own: Presence, winners: NonEmpty<Announcement>): void {
+  #muteOrEvict(own: Presence, winners: NonEmpty<Announcement>): void {
     const { roster, onEvicted } = this.#options;
     this.#mutedSinceRound ??= roster.round;
-    const confirmingRound = this.#mutedSinceRound + CONFIRMING_ROUNDS;
-    if (winners.some(({ round }) => round >= confirmingRound)) {
+    const evictionRound = this.#mutedSinceRound + EVICTION_DELAY_ROUNDS;
+    if (winners.some(({ round }) => round >= evictionRound)) {
       onEvicted(new Error(describeStop(own, winners)));
     }
   }
 
   #refuseClients(own: Presence, rival: Presence): void {
     const { id, onStandoffChange } = this.#options;
-    const isNew = this.#standoff === undefined;
+    const isNewStandoff = this.#standoff === undefined;
     this.#standoff = {
       rival: `${rival.id} (${describeProcess(rival)})`,
       isReplaced: isRecoveredFrom(rival, own),
     };
-    if (isNew) onStandoffChange(`${id} ${describeStandoff(this.#standoff)}`);
+    if (isNewStandoff) {
+      onStandoffChange(`${id} ${describeStandoff(this.#standoff)}`);
+    }
   }
 
   #acceptClients(): void {

@@ -3,16 +3,22 @@ import { listed } from "../../util/listed.ts";
 import type { NonEmpty } from "../../util/non_empty.ts";
 import { findDifference, type Settings } from "../raft/settings.ts";
 import { collides, isRecoveredFrom } from "./conflicts.ts";
-import { clusterOf, sourceOf } from "./election.ts";
+import { clusterOf, recoverySourceOf } from "./election.ts";
 import type { Presence, Standoff } from "./presence.ts";
 import { suggestRecoverValue } from "./recover_value.ts";
 
-/** Names the process that must end for a node to stop. That is its launcher, which would restart the node. */
+/**
+ * Names the process that the operator must end to stop a node. This is the
+ * launcher if known, because the launcher would restart a killed node.
+ */
 export function describeProcess({ ownerPid, pid, host }: Presence): string {
   return `process ${ownerPid ?? pid} on ${host}`;
 }
 
-/** Describes how the settings of another node differ, if they do, and the fix. */
+/**
+ * Describes how another node's settings differ and how to fix that; `undefined` if
+ * they match.
+ */
 export function describeMismatch(
   own: Settings,
   other: Presence,
@@ -33,16 +39,17 @@ export function describeStandoff({ rival, isReplaced }: Standoff): string {
   return `refuses clients during a conflict: ${rival} is in ${cluster}. Stop all nodes of the cluster that you give up, then start the missing ones with new directories`;
 }
 
-/** Says why a node stops for its rivals, and what to do. */
+/** Explains why a node stops after losing a conflict with `rivals`, and what to do. */
 export function describeStop(
   own: Presence,
   rivals: NonEmpty<Presence>,
 ): string {
   const { id } = own;
   const rival = rivals.find((other) => collides(own, other)) ?? rivals[0];
-  const source = sourceOf(rival);
+  const source = recoverySourceOf(rival);
   if (source && isRecoveredFrom(rival, own)) {
-    // A node joins with any value that it doesn't itself know to be spent.
+    // To join, the node only needs a `--recover` value that its own records don't
+    // list as spent.
     const value = suggestRecoverValue(source, [own]);
     return `the cluster has continued from the journal of ${source.id}, without that of ${id}. The journal of ${id} may hold acknowledged writes that the cluster lacks. If you can do without them: add --recover ${value}, which sets it aside and joins`;
   }

@@ -1,28 +1,36 @@
-/** Decides which of two running nodes gives way, if they contradict each other. */
+/**
+ * Resolves conflicts between running nodes: duplicate ids, mismatched settings, or
+ * separate Raft clusters under one name.
+ */
 import { isSameList } from "../../util/is_same_list.ts";
 import { findDifference } from "../raft/settings.ts";
-import { clusterOf, examineClusters, serves, sourceOf } from "./election.ts";
+import {
+  canServeClients,
+  clusterOf,
+  examineClusters,
+  recoverySourceOf,
+} from "./election.ts";
 import type { Presence } from "./presence.ts";
 
-/** A node goes on, stays up but refuses clients, or stops. */
+/** The outcome for a node: keep working, stay up but refuse clients, or stop. */
 export type Verdict = "continue" | "refuse" | "stop";
 
-type Start = Pick<Presence, "startedAt" | "owner">;
+type LauncherStart = Pick<Presence, "startedAt" | "owner">;
 
 /** The running nodes on one side of a conflict. */
 interface Side {
-  /** The number of different node ids. */
-  size: number;
+  /** The number of distinct node ids. */
+  nodeCount: number;
   hasData: boolean;
   hasQuorum: boolean;
-  /** Whether it has data, several nodes and a quorum. */
+  /** Whether the side has data, several nodes and a quorum. */
   isEstablished: boolean;
-  /** Whether it answers clients now. */
+  /** Whether the side currently answers clients. */
   serves: boolean;
 }
 
 /** Whether the first launcher was started before the second. */
-export function isOlder(first: Start, second: Start): boolean {
+export function isOlder(first: LauncherStart, second: LauncherStart): boolean {
   if (first.startedAt === second.startedAt) return first.owner < second.owner;
   return first.startedAt < second.startedAt;
 }
@@ -33,7 +41,7 @@ export function collides(own: Presence, other: Presence): boolean {
 }
 
 /**
- * Decides whether a node goes on beside another one, refuses clients, or stops.
+ * Decides whether a node continues, refuses clients or stops, given another node.
  * The rule is that at most one of two clusters answers clients, and that Gyre
  * leaves the choice to the operator if both are established.
  *
@@ -41,9 +49,9 @@ export function collides(own: Presence, other: Presence): boolean {
  * clusters, the first match applies:
  *
  * 1. Both are established (they have data, several nodes and a quorum): both refuse.
- * 2. `--recover` has made one from the other: the old one loses.
- * 3. They have the same settings and different ids: only a stray loses. That is a
- *    cluster without a quorum, beside one that serves with several nodes.
+ * 2. `--recover` created one cluster from the other: the old cluster loses.
+ * 3. They have the same settings and different ids: only a stray loses. A stray is a
+ *    cluster without a quorum whose rival is serving with several nodes.
  * 4. They share a node id, or their settings differ: the lower rank loses.
  *
  * The loser stops if it is a stray, or in case 4 if it has no data. Otherwise it
@@ -61,7 +69,8 @@ export function judgeConflict(
     return isTwin && yieldsToTwin(own, other) ? "stop" : "continue";
   }
   const isCollision = collides(own, other);
-  // A node with an empty log joins the other cluster by itself.
+  // A node with an empty log is no rival: it joins the other cluster
+  // automatically.
   const isInRivalCluster = logLengthOf(own) > 0 &&
     clusterOf(other) !== undefined;
   if (!isCollision && !isInRivalCluster) return "continue";
@@ -70,7 +79,7 @@ export function judgeConflict(
   const theirs = examineSide(other, own, running);
   // Case 1
   if (ours.isEstablished && theirs.isEstablished) return "refuse";
-  const isStray = !ours.hasQuorum && theirs.serves && theirs.size > 1;
+  const isStray = !ours.hasQuorum && theirs.serves && theirs.nodeCount > 1;
   // Case 2
   if (isRecoveredFrom(own, other)) return "continue";
   if (isRecoveredFrom(other, own)) return isStray ? "stop" : "refuse";
@@ -84,8 +93,9 @@ export function judgeConflict(
 }
 
 /**
- * Of two processes of one node, the one that follows a leader stays. If both do, or
- * neither, the newer one stays, because it was started as a replacement.
+ * Whether a process must stop in favour of its twin: another process with the same
+ * node id. The process that follows a leader wins. On a tie the newer process
+ * wins, because it was started as a replacement.
  */
 function yieldsToTwin(own: Presence, twin: Presence): boolean {
   if (followsLeader(own) === followsLeader(twin)) return isOlder(own, twin);
@@ -95,15 +105,16 @@ function yieldsToTwin(own: Presence, twin: Presence): boolean {
 /** Returns a negative number if the first side ranks lower, and 0 for a tie. */
 function compareRanks(a: Side, b: Side): number {
   if (a.isEstablished !== b.isEstablished) return a.isEstablished ? 1 : -1;
-  if (a.size !== b.size) return a.size - b.size;
+  if (a.nodeCount !== b.nodeCount) return a.nodeCount - b.nodeCount;
   if (a.hasData !== b.hasData) return a.hasData ? 1 : -1;
   if (a.hasData && a.hasQuorum !== b.hasQuorum) return a.hasQuorum ? 1 : -1;
   return 0;
 }
 
 /**
- * With the same settings, the newer process is a replacement, and wins. With other
- * settings it loses, just as its start would have been refused.
+ * Breaks a tie by start time. If the settings match, the newer process is a
+ * replacement and wins. If they differ, the newer process loses, as it would have
+ * at startup.
  */
 function losesTie(own: Presence, other: Presence): boolean {
   const isOwnOlder = isOlder(own, other);
@@ -116,45 +127,60 @@ function examineSide(
   running: readonly Presence[],
 ): Side {
   const allies = findAllies(node, rival, running);
-  const { size } = new Set(allies.map(({ id }) => id));
+  const nodeCount = new Set(allies.map(({ id }) => id)).size;
   const hasData = allies.some(holdsData);
   const usesRaft = allies.some((ally) => clusterOf(ally) !== undefined);
-  // A cluster between two leaders counts, as it may serve at any moment.
+  // A cluster that is still electing a leader has a quorum too: it may serve at
+  // any moment.
   const hasQuorum = usesRaft
     ? examineClusters(allies).some(({ canElect }) => canElect)
-    : 2 * size > node.nodeIds.length;
-  const isEstablished = hasData && size > 1 && hasQuorum;
-  return { size, hasData, hasQuorum, isEstablished, serves: serves(allies) };
+    : 2 * nodeCount > node.nodeIds.length;
+  const isEstablished = hasData && nodeCount > 1 && hasQuorum;
+  return {
+    nodeCount,
+    hasData,
+    hasQuorum,
+    isEstablished,
+    serves: canServeClients(allies),
+  };
 }
 
-/** Returns the nodes on a node's side. If the rival has the same settings, only their cluster tells the sides apart. */
+/**
+ * Returns the nodes on `node`'s side of a conflict: the nodes that share its
+ * settings. If the rival shares the settings too, allies must also be in the same
+ * Raft cluster.
+ */
 function findAllies(
   node: Presence,
   rival: Presence,
   running: readonly Presence[],
 ): Presence[] {
-  const alike = running.filter(({ nodeIds, workload, replica }) => {
+  const withSameSettings = running.filter(({ nodeIds, workload, replica }) => {
     if (replica && !replica.raft) return false; // it has no cluster yet
     return workload === node.workload &&
       isSameList(nodeIds, node.nodeIds);
   });
-  if (!haveSameSettings(node, rival)) return alike;
-  return alike.filter((ally) => clusterOf(ally) === clusterOf(node));
+  if (!haveSameSettings(node, rival)) return withSameSettings;
+  return withSameSettings.filter((ally) => clusterOf(ally) === clusterOf(node));
 }
 
 function holdsData(node: Presence): boolean {
   const reported = node.replica?.raft?.hasData;
   if (reported !== undefined) return reported;
-  // Earlier versions report only the log's length. An election adds the first entry.
+  // Older Gyre versions report only the log's length. The first entry is a
+  // leader's no-op, not data.
   return node.hasClients === true || logLengthOf(node) > 1;
 }
 
-/** Whether `--recover` has made the first node's cluster from that of the second. */
+/**
+ * Whether `--recover` created the cluster of `successor` from the cluster of
+ * `predecessor`.
+ */
 export function isRecoveredFrom(
   successor: Presence,
   predecessor: Presence,
 ): boolean {
-  const source = sourceOf(successor);
+  const source = recoverySourceOf(successor);
   return source !== undefined && source.cluster === clusterOf(predecessor) &&
     haveSameSettings(successor, predecessor);
 }

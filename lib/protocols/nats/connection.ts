@@ -3,15 +3,15 @@ import type {
   ConnectionOptions,
   NatsConnection,
 } from "@nats-io/transport-node";
-import { type Client, importClient } from "./client.ts";
+import { importNatsLibrary, type NatsLibrary } from "./client.ts";
 import { type Login, showServers } from "./login.ts";
 import { isToken } from "./subjects.ts";
 
-/** How long to wait before another attempt to reach a server, in ms. */
-const RETRY_MS = 500;
+/** The delay between attempts to make the initial connection, in ms. */
+const RETRY_DELAY_MS = 500;
 
-/** Codes and names of errors after which a server may still come. */
-const UNREACHABLE: ReadonlySet<string> = new Set([
+/** The codes and names of retryable errors, which mean that no server was reached. */
+const UNREACHABLE_ERRORS: ReadonlySet<string> = new Set([
   "EAI_AGAIN",
   "ECONNREFUSED",
   "ECONNRESET",
@@ -22,20 +22,21 @@ const UNREACHABLE: ReadonlySet<string> = new Set([
   "TimeoutError",
 ]);
 
-// Each runtime has its own words for these errors of TLS.
+// Each runtime words these TLS errors differently.
 const WRONG_HOST_NAME = /altnames|not valid for name|NotValidForName/i;
 const UNTRUSTED_CERTIFICATE = /certificate|issuer|self.signed/i;
 
-/** The client's options for staying connected. Times are in ms. */
-const STAY_CONNECTED: ConnectionOptions = {
+/** Options for detecting disconnects and reconnecting forever. Times are in ms. */
+const RECONNECT_OPTIONS: ConnectionOptions = {
   timeout: 3000,
   maxReconnectAttempts: -1, // no limit
   reconnectTimeWait: 200,
-  ignoreAuthErrorAbort: true, // a server may start again with other users
+  ignoreAuthErrorAbort: true, // a restarted server may accept the login
   pingInterval: 1000, // a frozen server is noticed after 2 to 3 s
   maxPingOut: 2,
   ignoreClusterUpdates: true,
-  // By default, the client would first try the server again that doesn't answer.
+  // Pick the least recently tried server. By default, the client would first retry
+  // the server that has just stopped responding.
   reconnectToServer: (servers) =>
     servers.reduce((oldest, server) =>
       server.lastConnect < oldest.lastConnect ? server : oldest
@@ -55,7 +56,7 @@ export class ConnectionFailure extends Error {
   constructor(login: Login, error: Error & { code?: string }) {
     super(describeFailure(login, error));
     const { code } = (error.cause ?? error) as { code?: string };
-    this.isUnreachable = UNREACHABLE.has(code ?? error.name);
+    this.isUnreachable = UNREACHABLE_ERRORS.has(code ?? error.name);
   }
 }
 
@@ -81,22 +82,25 @@ function describeCause({ name, message }: Error): string {
     : line;
 }
 
-/** A connection to a NATS server that is never given up. */
+/** A connection to a NATS server that reconnects until it is closed. */
 export class Connection {
-  /** The client. */
+  /** The underlying connection of the NATS library, for publishing and subscribing. */
   readonly client: NatsConnection;
-  readonly #onReconnect: (() => void)[] = [];
-  #isUp = true;
+  readonly #reconnectListeners: (() => void)[] = [];
+  #isConnected = true;
 
-  /** @param print Prints a line when the server is gone or back, and what it refuses. */
+  /** @param print Logs disconnects, reconnects and server errors. */
   constructor(client: NatsConnection, print: (text: string) => void) {
     this.client = client;
-    this.#watch(print);
+    this.#watchStatus(print);
   }
 
-  /** Whether the server is connected. Messages are lost while it is not. */
-  get isUp(): boolean {
-    return this.#isUp;
+  /**
+   * False between a disconnect and the next reconnect. Messages are lost during
+   * that time.
+   */
+  get isConnected(): boolean {
+    return this.#isConnected;
   }
 
   /** The size of the longest message that the server accepts, in bytes. */
@@ -104,38 +108,39 @@ export class Connection {
     return this.client.info?.max_payload ?? Infinity;
   }
 
-  /** Calls a function whenever the server is back. */
-  onReconnect(fn: () => void): void {
-    this.#onReconnect.push(fn);
+  /** Registers a listener that runs after every reconnect. */
+  onReconnect(listener: () => void): void {
+    this.#reconnectListeners.push(listener);
   }
 
-  async #watch(print: (text: string) => void): Promise<void> {
-    let last = "";
-    const printOnce = (text: string) => {
-      if (text !== last) print(text); // the client tries to log in again and again
-      last = text;
+  async #watchStatus(print: (text: string) => void): Promise<void> {
+    let lastPrinted = "";
+    const printUnlessRepeated = (text: string) => {
+      if (text !== lastPrinted) print(text); // each login retry reports the same error
+      lastPrinted = text;
     };
     for await (const status of this.client.status()) {
       if (status.type === "disconnect") {
-        this.#isUp = false;
-        printOnce(
+        this.#isConnected = false;
+        printUnlessRepeated(
           "the connection is lost: messages are dropped until it is back",
         );
       } else if (status.type === "reconnect") {
-        this.#isUp = true;
-        printOnce("connected again");
-        for (const fn of this.#onReconnect) fn();
+        this.#isConnected = true;
+        printUnlessRepeated("connected again");
+        for (const listener of this.#reconnectListeners) listener();
       } else if (
         status.type === "error" && !isSubscriptionError(status.error)
       ) {
-        printOnce(status.error.message);
+        printUnlessRepeated(status.error.message);
       }
     }
   }
 
   /**
-   * Waits for a round trip to the server. All earlier messages in both directions have
-   * then arrived. It also resolves if the server is away.
+   * Waits for a round trip to the server, after which all earlier messages in both
+   * directions have arrived. Never rejects: on a disconnect, it resolves without
+   * that guarantee.
    */
   flush(): Promise<void> {
     return this.client.flush().catch(() => {});
@@ -147,61 +152,64 @@ export class Connection {
   }
 }
 
-/** Whether the server has refused a subscription. Its callback gets the same error. */
+/**
+ * Whether an error is a denied subscription. The subscription's own callback
+ * handles such errors.
+ */
 function isSubscriptionError(error: Error & { operation?: string }): boolean {
   return error.operation === "subscription";
 }
 
 /** Options of {@linkcode connectTo}. */
 export interface ConnectOptions {
-  /** Prints a line when the server is gone or back, and what it refuses. */
+  /** Logs disconnects, reconnects and server errors. */
   print: (text: string) => void;
-  /** Whether to wait for a server that can't be reached yet. */
-  isPatient: boolean;
+  /** Whether to keep retrying while no server is reachable. */
+  waitsForServer: boolean;
 }
 
 /**
- * Connects to a server.
+ * Connects to one of the login's servers.
  *
- * @param login The servers and the login.
- * @param options Waiting, and the log.
- * @throws {ConnectionFailure} There is no server, or it refuses the login.
+ * @throws {ConnectionFailure} The login or the TLS handshake fails, or no server is reachable and `waitsForServer` is false.
  */
 export async function connectTo(
   login: Login,
-  { print, isPatient }: ConnectOptions,
+  { print, waitsForServer }: ConnectOptions,
 ): Promise<Connection> {
-  const client = await importClient();
-  for (let isFirst = true;; isFirst = false) {
+  const library = await importNatsLibrary();
+  for (let isFirstAttempt = true;; isFirstAttempt = false) {
     try {
-      return new Connection(await connectOnce(client, login), print);
+      return new Connection(await connectOnce(library, login), print);
     } catch (error) {
-      // The client's own option `waitOnFirstConnect` also retries wrong certificates.
+      // Retry here, because the library's `waitOnFirstConnect` would also retry
+      // certificate errors.
       const failure = new ConnectionFailure(login, error as Error);
-      if (!isPatient || !failure.isUnreachable) throw failure;
-      if (isFirst) {
+      if (!waitsForServer || !failure.isUnreachable) throw failure;
+      if (isFirstAttempt) {
         print(
           `${failure.message}; trying again. Start it, or set NATS_URL to its address`,
         );
       }
-      await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
+      await new Promise((resolve) => setTimeout(resolve, RETRY_DELAY_MS));
     }
   }
 }
 
-/** Makes one attempt to connect, and fails with the client's own error. */
+/** Makes a single attempt to connect. Rejects with the library's unwrapped error. */
 export async function connectOnce(
-  { connect, credsAuthenticator }: Client,
+  { connect, credsAuthenticator }: NatsLibrary,
   login: Login,
 ): Promise<NatsConnection> {
   const { servers, user, password, token, credentials, tls } = login;
   const options: ConnectionOptions = {
-    ...STAY_CONNECTED,
+    ...RECONNECT_OPTIONS,
     servers: [...servers],
   };
   if (user !== undefined) {
     options.user = user;
-    // Permissions can then keep other users from reading the replies to this one.
+    // A per-user inbox lets the server's permissions hide this user's replies from
+    // other users.
     if (isToken(user)) options.inboxPrefix = `_INBOX.${user}`;
   }
   if (password !== undefined) options.pass = password;
@@ -213,6 +221,7 @@ export async function connectOnce(
     );
   }
   const client = await connect(options);
-  client.setServers([...servers]); // it has forgotten those that were down
+  // Restore the full list: the library drops servers that were unreachable.
+  client.setServers([...servers]);
   return client;
 }

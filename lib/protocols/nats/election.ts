@@ -1,18 +1,26 @@
-/** Finds the clusters that running nodes are in, whether they serve, and why they elect no leader. */
+/**
+ * Groups running nodes by Raft cluster, and diagnoses whether each cluster serves
+ * clients and can elect a leader.
+ */
 import { groupBy } from "../../util/group_by.ts";
 import type { NonEmpty } from "../../util/non_empty.ts";
 import { clusterNameOf } from "../raft/identity.ts";
 import { type Member, serverOf } from "../raft/messages.ts";
-import { findRecoverySource, type Source } from "../raft/successor.ts";
+import { findRecoverySource, type RecoverySource } from "../raft/successor.ts";
 import type { RaftState } from "../raft/status.ts";
 import type { Presence } from "./presence.ts";
 import { suggestRecoverValue } from "./recover_value.ts";
 
 /**
- * Whether a member can vote. If not, its node is not running, can't use its journal,
- * has no data, is in another cluster, or is another member of this one.
+ * A member's ability to vote, according to the state of its node:
+ * - `able`: the node runs as this member.
+ * - `absent`: the node is not running, or reports no replica.
+ * - `journalError`: the node can't use its journal.
+ * - `blank`: the node has no data.
+ * - `otherCluster`: the node belongs to a different cluster.
+ * - `otherMember`: the node runs in this cluster under a different member id.
  */
-export type Vote =
+export type VoterStatus =
   | "able"
   | "absent"
   | "journalError"
@@ -23,7 +31,7 @@ export type Vote =
 /** A Raft cluster, according to the newest log of its running nodes. */
 export interface RaftCluster {
   id: string;
-  /** Its running nodes. */
+  /** The ids of the cluster's running nodes. */
   nodes: string[];
   /** The length of the log, including the entries in a snapshot. */
   entries: number;
@@ -31,10 +39,10 @@ export interface RaftCluster {
   serves: boolean;
   /** The number of votes that a leader needs. */
   needed: number;
-  /** The members, by the id of their node. */
-  votes: Record<string, Vote>;
+  /** Each member's ability to vote, by node id. */
+  votes: Record<string, VoterStatus>;
   canElect: boolean;
-  /** If it can't elect: the value for `gyre up --recover` with its newest journal. */
+  /** The suggested `gyre up --recover` value, if the cluster can't elect a leader. */
   recover?: string | undefined;
 }
 
@@ -45,33 +53,45 @@ interface RaftNode {
   log: NonNullable<RaftState["log"]>;
 }
 
-/** Stands for the log of an earlier version, which doesn't announce it. */
+/** A placeholder for nodes on older Gyre versions, which don't announce their log. */
 const UNKNOWN_LOG: RaftNode["log"] = { members: [], lastTerm: 0, lastIndex: 0 };
 
-/** Returns the id of a node's cluster; `undefined` without Raft, or before it has a cluster. */
+/**
+ * Returns the id of a node's cluster; `undefined` if the node doesn't use Raft or
+ * has not joined a cluster.
+ */
 export function clusterOf({ replica }: Presence): string | undefined {
   return replica?.raft ? clusterNameOf(replica.raft.cluster) : undefined;
 }
 
-/** Returns the journal that a node's cluster continues from, if `--recover` has made it. */
-export function sourceOf({ replica }: Presence): Source | undefined {
+/** Returns the journal from which `--recover` created a node's cluster, if any. */
+export function recoverySourceOf(
+  { replica }: Presence,
+): RecoverySource | undefined {
   return findRecoverySource(replica?.raft?.founders);
 }
 
-/** Whether nodes serve clients. With Raft, exactly one of their clusters must. Without it, all nodes must run and accept clients. */
-export function serves(running: readonly Presence[]): boolean {
+/**
+ * Whether the running nodes can serve clients. With Raft, exactly one cluster must
+ * be serving. Without Raft, every node must be running and accepting clients.
+ */
+export function canServeClients(running: readonly Presence[]): boolean {
   if (running.some(({ replica }) => replica)) {
     return examineClusters(running).filter((cluster) => cluster.serves)
       .length === 1;
   }
-  const accepting = running.filter((node) => !node.standoff).map(({ id }) =>
+  const acceptingIds = running.filter((node) => !node.standoff).map(({ id }) =>
     id
   );
-  const expected = running.flatMap(({ nodeIds }) => nodeIds);
-  return accepting.length > 0 && expected.every((id) => accepting.includes(id));
+  const expectedIds = running.flatMap(({ nodeIds }) => nodeIds);
+  return acceptingIds.length > 0 &&
+    expectedIds.every((id) => acceptingIds.includes(id));
 }
 
-/** Examines each cluster by itself: the terms and logs of two can't be compared. */
+/**
+ * Examines each cluster separately, because terms and logs are not comparable
+ * across clusters.
+ */
 export function examineClusters(running: readonly Presence[]): RaftCluster[] {
   const nodes: RaftNode[] = [];
   for (const presence of running) {
@@ -79,31 +99,44 @@ export function examineClusters(running: readonly Presence[]): RaftCluster[] {
     if (raft) nodes.push({ presence, raft, log: raft.log ?? UNKNOWN_LOG });
   }
   const clusters = groupBy(nodes, ({ raft }) => clusterNameOf(raft.cluster));
-  return [...clusters].map(([id, own]) => examineCluster(id, own, running));
+  return [...clusters].map(([id, clusterNodes]) =>
+    examineCluster(id, clusterNodes, running)
+  );
 }
 
 function examineCluster(
   id: string,
-  own: NonEmpty<RaftNode>,
+  clusterNodes: NonEmpty<RaftNode>,
   running: readonly Presence[],
 ): RaftCluster {
-  const nodes = own.map(({ presence }) => presence.id);
-  const newestFirst: NonEmpty<RaftNode> = [...own];
+  const nodes = clusterNodes.map(({ presence }) => presence.id);
+  const newestFirst: NonEmpty<RaftNode> = [...clusterNodes];
   newestFirst.sort(byNewestLog);
   const { members, lastIndex: entries } = newestFirst[0].log;
   const votes = Object.fromEntries(
     members.toSorted().map((
       member,
-    ) => [serverOf(member), classifyVote(member, own, running)]),
+    ) => [serverOf(member), classifyVoter(member, clusterNodes, running)]),
   );
   const needed = Math.floor(members.length / 2) + 1;
   const able = Object.values(votes).filter((vote) => vote === "able");
-  const serves = own.some((node) => leadsMajority(node, own));
-  const canElect = serves || able.length >= needed;
+  const isServing = clusterNodes.some((node) =>
+    leadsMajority(node, clusterNodes)
+  );
+  const canElect = isServing || able.length >= needed;
   const recover = canElect
     ? undefined
     : suggestRecovery(id, newestFirst, running);
-  return { id, nodes, entries, serves, needed, votes, canElect, recover };
+  return {
+    id,
+    nodes,
+    entries,
+    serves: isServing,
+    needed,
+    votes,
+    canElect,
+    recover,
+  };
 }
 
 function byNewestLog({ log: a }: RaftNode, { log: b }: RaftNode): number {
@@ -128,14 +161,16 @@ function leadsMajority(
   return 2 * followers.size > leader.presence.nodeIds.length;
 }
 
-function classifyVote(
+function classifyVoter(
   member: Member,
   cluster: readonly RaftNode[],
   running: readonly Presence[],
-): Vote {
+): VoterStatus {
   const id = serverOf(member);
-  const insider = cluster.find(({ presence }) => presence.id === id);
-  if (insider) return insider.raft.member === member ? "able" : "otherMember";
+  const clusterNode = cluster.find(({ presence }) => presence.id === id);
+  if (clusterNode) {
+    return clusterNode.raft.member === member ? "able" : "otherMember";
+  }
   const replica = running.find((node) => node.id === id)?.replica;
   if (replica === undefined) return "absent";
   if (replica.raft) return "otherCluster";

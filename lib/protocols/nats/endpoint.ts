@@ -7,7 +7,7 @@ import { guard } from "../../util/guard.ts";
 import type { Connection } from "./connection.ts";
 import { isToken, notRunning, type Subjects } from "./subjects.ts";
 
-/** The receiver of a message, and the id of a request. */
+/** The routing information of an outgoing message. */
 export interface Recipient {
   /** The id of the receiver. */
   dest: string;
@@ -15,18 +15,21 @@ export interface Recipient {
   msgId: number | undefined;
 }
 
-/** A probe whether an endpoint is open, and its reply. They have no `src`, so earlier versions ignore them. */
+/**
+ * A liveness probe and its reply. Neither has a `src`, so older Gyre versions
+ * ignore both.
+ */
 const PING = '{"ping":true}';
 const PONG = '{"pong":true}';
 
-/** The number of an invalid id's characters that an error shows. */
-const MAX_SHOWN_LENGTH = 40;
+/** Error messages truncate an invalid id to this many characters. */
+const MAX_SHOWN_ID_LENGTH = 40;
 
-/** The address of a node, a service or a client in a cluster. */
+/** The mailbox of a node, service or client in a cluster. */
 export class Endpoint {
-  /** The nodes from which it has had messages. */
+  /** The ids of the nodes that have sent a message to this endpoint. */
   readonly heardFrom: Set<string> = new Set();
-  /** Whether it has had a message from a sender that is no node. */
+  /** Whether a message has arrived from a sender outside `nodeIds`. */
   hasClients = false;
   readonly #nodeIds: ReadonlySet<string>;
   readonly #connection: Connection;
@@ -41,7 +44,7 @@ export class Endpoint {
    * @param connection The connection to the server.
    * @param subjects The cluster's subjects.
    * @param id The id of the node, service or client.
-   * @param receive Gets each message.
+   * @param receive Called with the JSON text of each incoming message.
    * @param nodeIds The senders to record in `heardFrom`.
    */
   constructor(
@@ -59,10 +62,10 @@ export class Endpoint {
   }
 
   /**
-   * Begins to receive messages. Until then, requests get the error that it is not
-   * running.
+   * Subscribes to this endpoint's messages. Until then, requests to the endpoint
+   * fail with a "not running" error.
    *
-   * @throws {Error} The server refuses it.
+   * @throws {Error} The server denies the subscription.
    */
   async open(): Promise<void> {
     let refusal: Error | undefined;
@@ -71,12 +74,13 @@ export class Endpoint {
       {
         callback: (error, message) => {
           if (error) refusal = error;
-          // An error in this callback would make the client stop reading.
+          // An exception in this callback would stop the NATS client's read loop.
           else guard(() => this.#handleMessage(message), () => {});
         },
       },
     );
-    // A server that is away gets the subscription later.
+    // Wait for a possible denial. While disconnected, the client subscribes on
+    // reconnect.
     await this.#connection.flush();
     if (refusal === undefined) return;
     throw new Error(
@@ -94,18 +98,18 @@ export class Endpoint {
    * Sends a message.
    *
    * @param line The message as JSON.
-   * @param recipient Its receiver and id.
-   * @throws {RpcError} It was certainly not sent: there is no connection (code 11), or it is too long or has an invalid receiver (12).
+   * @param recipient The destination, and the `msg_id` of a request.
+   * @throws {RpcError} The message was definitely not sent: there is no connection (code 11), or it is too long or has an invalid receiver (12).
    */
   send(line: string, { dest, msgId }: Recipient): void {
-    if (!this.#connection.isUp) {
+    if (!this.#connection.isConnected) {
       throw new RpcError(
         ErrorCode.temporarilyUnavailable,
         "there is no connection to the NATS server",
       );
     }
     if (!isToken(dest)) {
-      const id = JSON.stringify(dest.slice(0, MAX_SHOWN_LENGTH));
+      const id = JSON.stringify(dest.slice(0, MAX_SHOWN_ID_LENGTH));
       throw new RpcError(
         ErrorCode.malformedRequest,
         `the receiver's id must consist of letters, digits, - and _, got ${id}`,
@@ -120,7 +124,10 @@ export class Endpoint {
     client.publish(subject, line, { reply });
   }
 
-  /** Answers a message in place of its receiver, if it is a request. */
+  /**
+   * Replies to a request with an error, on behalf of the node. Ignores other
+   * messages.
+   */
   refuse(line: string, error: SendBody): void {
     const { src, body: { msg_id, in_reply_to } } = decode(line);
     if (msg_id === undefined || in_reply_to !== undefined) return;
@@ -134,8 +141,11 @@ export class Endpoint {
   }
 
   /**
-   * Resolves when another endpoint has confirmed that it is open. If the server
-   * knows that it isn't, a reply with error 1 arrives instead.
+   * Resolves when `dest` confirms that it is open. If `dest` has no subscriber,
+   * the promise stays pending, and `receive` gets a "not running" error instead.
+   *
+   * Only one ping can be in flight: after another call, the earlier promise never
+   * settles.
    */
   ping(dest: string): Promise<void> {
     this.send(PING, { dest, msgId: 0 });
@@ -158,8 +168,8 @@ export class Endpoint {
   #handleMessage({ subject, data }: Msg): void {
     if (this.#subscription === undefined) return;
     const { src, msgId } = this.#subjects.parse(subject);
-    const isNoticeOfUndelivered = msgId !== undefined;
-    if (isNoticeOfUndelivered) {
+    const isDeliveryFailure = msgId !== undefined;
+    if (isDeliveryFailure) {
       const body = { ...notRunning(src), in_reply_to: msgId };
       this.#receive(JSON.stringify({ src, dest: this.#id, body }));
       return;
@@ -175,16 +185,17 @@ export class Endpoint {
 }
 
 /**
- * Whether a message names another sender than its subject does. The server's
- * permissions apply only to subjects.
+ * Whether a message's `src` differs from the sender in its subject. Only the
+ * subject can be trusted, because the server's permissions don't cover payloads.
  */
 function hasForgedSender(line: string, src: string): boolean {
-  // This shortcut decides nearly all messages, in a tenth of the time. A second
-  // "src" would override the first, and could be spelt with escapes.
-  const start = `{"src":"${src}",`;
-  const mayRepeatSrc = line.includes('"src"', start.length) ||
+  // Fast path: avoid parsing if the message starts with the expected sender. A
+  // second "src" key would override the first, and could be hidden by Unicode
+  // escapes.
+  const expectedPrefix = `{"src":"${src}",`;
+  const mayRepeatSrc = line.includes('"src"', expectedPrefix.length) ||
     line.includes("\\u");
-  if (line.startsWith(start) && !mayRepeatSrc) return false;
+  if (line.startsWith(expectedPrefix) && !mayRepeatSrc) return false;
   try {
     return JSON.parse(line)?.src !== src;
   } catch {

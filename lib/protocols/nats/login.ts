@@ -3,12 +3,11 @@ import { readFileSync } from "node:fs";
 import type { TlsOptions } from "@nats-io/transport-node";
 import { UsageError } from "../../util/command_line.ts";
 
-/** The server that is used, and started if necessary, by default. */
+/** The default server address. `gyre up` starts a server there if necessary. */
 export const DEFAULT_SERVER = "127.0.0.1:4222";
-/** The port of an address without one. */
 const DEFAULT_PORT = "4222";
 
-/** Servers and a login. */
+/** The server addresses, credentials and TLS settings of a connection. */
 export interface Login {
   /** Host and port of each server. */
   servers: readonly string[];
@@ -21,7 +20,10 @@ export interface Login {
   tls: TlsOptions | undefined;
 }
 
-/** The environment variables of a login: those of the program `nats`. */
+/**
+ * The environment variables of a login. The `nats` command-line tool uses the same
+ * names.
+ */
 const VARIABLES = {
   url: "NATS_URL",
   user: "NATS_USER",
@@ -38,8 +40,8 @@ type Environment = Readonly<Record<string, string | undefined>>;
 const MAX_PORT = 65_535;
 
 /** `nats://user:password@host:port`; everything but the host is optional. */
-const ADDRESS =
-  /^(?:(?<scheme>nats|tls):\/\/)?(?:(?<secret>[^@\s]*)@)?(?<host>\[[\da-f:.]+\]|[^:/?#@\s]+)(?::(?<port>\d+))?\/?$/i;
+const ADDRESS_PATTERN =
+  /^(?:(?<scheme>nats|tls):\/\/)?(?:(?<userInfo>[^@\s]*)@)?(?<host>\[[\da-f:.]+\]|[^:/?#@\s]+)(?::(?<port>\d+))?\/?$/i;
 
 /**
  * Reads the servers from the option `--nats` and the rest of the login from
@@ -62,7 +64,7 @@ export function readLogin(
   }
   const source = natsOption === undefined ? VARIABLES.url : "--nats";
   const text = natsOption ?? readVariable("url", env) ?? DEFAULT_SERVER;
-  const addresses = readAddresses(source, text);
+  const addresses = parseAddresses(source, text);
   const fromUrl = addresses[0]?.login;
   return {
     servers: addresses.map(({ server }) => server),
@@ -74,7 +76,7 @@ export function readLogin(
   };
 }
 
-/** An empty variable counts as unset. */
+/** Reads an environment variable, treating an empty value as unset. */
 function readVariable(
   name: keyof typeof VARIABLES,
   env: Environment,
@@ -82,7 +84,10 @@ function readVariable(
   return env[VARIABLES[name]] || undefined;
 }
 
-/** Reads the file that an environment variable names, if it does. */
+/**
+ * Reads the file that an environment variable names; `undefined` if the variable
+ * is unset.
+ */
 function readFile(
   name: keyof typeof VARIABLES,
   env: Environment,
@@ -99,7 +104,10 @@ function readFile(
   }
 }
 
-/** An address with `tls://` turns on encryption, and so does any file for TLS. */
+/**
+ * Returns TLS options if an address starts with `tls://` or any TLS file is
+ * configured.
+ */
 function readTls(
   addresses: readonly Address[],
   env: Environment,
@@ -120,27 +128,37 @@ interface Address {
   server: string;
   isEncrypted: boolean;
   /** The text before the `@`. */
-  secret: string | undefined;
+  userInfo: string | undefined;
   login: Partial<Pick<Login, "user" | "password" | "token">>;
 }
 
-/** Reads addresses with commas between them. */
-function readAddresses(source: string, text: string): Address[] {
+/**
+ * Parses comma-separated addresses. `source` names the option or variable, for
+ * errors.
+ */
+function parseAddresses(source: string, text: string): Address[] {
   const addresses: Address[] = [];
   for (const part of text.split(",")) {
-    const address = readAddress(part.trim());
-    if (address === undefined) throw invalidAddress(source, text, part.trim());
+    const address = parseAddress(part.trim());
+    if (address === undefined) {
+      throw invalidAddressError(source, text, part.trim());
+    }
     addresses.push(address);
-    // A comma in a password splits it into parts that may look like addresses.
-    const hasOwnLogin = address.secret !== undefined &&
-      address.secret !== addresses[0]?.secret;
-    if (hasOwnLogin) throw invalidAddress(source, text, part);
+    // An unescaped comma splits a password into parts that may look like
+    // addresses. Catch that by rejecting any login that differs from the first
+    // address's login.
+    const hasDifferentLogin = address.userInfo !== undefined &&
+      address.userInfo !== addresses[0]?.userInfo;
+    if (hasDifferentLogin) throw invalidAddressError(source, text, part);
   }
   return addresses;
 }
 
-/** The error quotes the invalid part only if the text can't contain a password. */
-function invalidAddress(
+/**
+ * Creates the error for an invalid address. Quotes `part` only if `text` can't
+ * contain a password.
+ */
+function invalidAddressError(
   source: string,
   text: string,
   part: string,
@@ -151,51 +169,54 @@ function invalidAddress(
   return new UsageError(`${source} must be ${expected}`);
 }
 
-function readAddress(text: string): Address | undefined {
-  const { scheme, secret, host, port = DEFAULT_PORT } =
-    ADDRESS.exec(text)?.groups ?? {};
+function parseAddress(text: string): Address | undefined {
+  const { scheme, userInfo, host, port = DEFAULT_PORT } =
+    ADDRESS_PATTERN.exec(text)?.groups ?? {};
   if (host === undefined || Number(port) > MAX_PORT) return undefined;
   try {
     return {
       server: `${host}:${port}`,
       isEncrypted: scheme?.toLowerCase() === "tls",
-      secret,
-      login: decodeSecret(secret),
+      userInfo,
+      login: parseUserInfo(userInfo),
     };
   } catch {
-    return undefined; // a % without two digits
+    return undefined; // malformed percent-encoding
   }
 }
 
-/** Reads "user:password". Like all NATS clients, it takes a text without a colon for a token. */
-function decodeSecret(secret = ""): Address["login"] {
-  const [name, ...passwordParts] = secret.split(":").map(decodeURIComponent);
+/** Parses "user:password". As in other NATS clients, text without a colon is a token. */
+function parseUserInfo(userInfo = ""): Address["login"] {
+  const [name, ...passwordParts] = userInfo.split(":").map(decodeURIComponent);
   if (!name) return {};
   if (passwordParts.length === 0) return { token: name };
   return { user: name, password: passwordParts.join(":") };
 }
 
-/** The options and variables with which another command logs in as this one does. */
-export interface SameLogin {
-  /** Its options, without secrets. */
+/**
+ * The options and environment variables that another command needs to reuse this
+ * login.
+ */
+export interface LoginInstructions {
+  /** Command-line options, which never contain secrets. */
   options: Readonly<Record<string, string>>;
-  /** The environment variables that it needs, too. */
+  /** The names of the environment variables that must also be set. */
   variables: readonly string[];
 }
 
 /**
- * Returns how a command in another terminal, without this one's environment
- * variables, logs in to the same server.
+ * Returns the options and variables that a command in another terminal needs to
+ * log in to the same server.
  *
  * @param natsOption The value of `--nats`, if there is one.
  * @param user The value of `--user`, if there is one.
  * @param env The environment variables.
  */
-export function sameLogin(
+export function buildLoginInstructions(
   natsOption: string | undefined,
   user: string | undefined,
   env: Environment,
-): SameLogin {
+): LoginInstructions {
   const { url, user: userVariable, ...others } = VARIABLES;
   const options: Record<string, string> = {};
   const needed: string[] = [];
@@ -208,8 +229,8 @@ export function sameLogin(
   return { options, variables: needed.filter((name) => env[name]) };
 }
 
-/** Whether a login consists of more than an address. */
-export function hasSecret(login: Login): boolean {
+/** Whether a login has a user name, credentials or TLS settings. */
+export function hasCredentialsOrTls(login: Login): boolean {
   const { user, password, token, credentials, tls } = login;
   return [user, password, token, credentials, tls]
     .some((part) => part !== undefined);
@@ -221,8 +242,8 @@ export function showServers({ servers }: Login): string {
 }
 
 /**
- * Removes the login from the environment variables, so that programs started
- * from now on don't get it.
+ * Deletes the login's environment variables, so that child processes don't inherit
+ * them.
  *
  * @param env The environment variables.
  */

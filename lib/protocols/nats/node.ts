@@ -1,7 +1,6 @@
 /**
- * Connects a node directly to a cluster that `gyre up` runs over NATS, without a
- * process of its own, and connects clients. Needs the npm package
- * `@nats-io/transport-node`.
+ * Connects a node or client in the current process to a NATS cluster, such as one
+ * that `gyre up` runs. Needs the npm package `@nats-io/transport-node`.
  *
  * @module
  */
@@ -41,7 +40,7 @@ export interface ClusterOptions {
    */
   server?: string | undefined;
   /**
-   * The user's name at the server.
+   * The user name for the NATS server.
    *
    * @default the environment variable `NATS_USER`
    */
@@ -63,12 +62,12 @@ export interface ClusterOptions {
   /**
    * Has no effect.
    *
-   * @deprecated Nodes find out by themselves whether their cluster goes on.
+   * @deprecated Nodes detect an existing cluster automatically.
    */
   hasJournal?: boolean | undefined;
   /**
-   * Receives log lines about the connection, and those of a node without a `log`
-   * option.
+   * Receives log lines about the connection, and the node's log lines unless the
+   * node has its own `log` option.
    *
    * @default stderr
    */
@@ -93,8 +92,8 @@ export interface Membership {
   /** Closes the node, sends its last messages, and closes the connection. */
   close(): Promise<void>;
   /**
-   * Resolves with the reason if the node was closed because it must not go on,
-   * for example because another process has replaced it.
+   * Resolves with the reason if the node was closed after losing a conflict, for
+   * example because another process has replaced it.
    */
   readonly evicted: Promise<Error>;
 }
@@ -115,7 +114,7 @@ export interface Membership {
  * await membership.close();
  * ```
  *
- * @param options Its id, the cluster and the server.
+ * @param options The node's id, the cluster and the server.
  * @throws {Error} The server refuses the login or the node, a running node objects, or its `init` has failed.
  * @throws {TypeError} An option is unknown, or `nodeIds` lacks the `id`.
  */
@@ -140,7 +139,7 @@ export async function connect(
   const login = readLogin(server, user, process.env);
   const connection = await connectTo(
     { ...login, password: options.password ?? login.password },
-    { print, isPatient: true },
+    { print, waitsForServer: true },
   );
   try {
     const participant = new Participant(
@@ -172,8 +171,8 @@ export async function connect(
  * Deno.exit(await serve(node, { id: "n1", nodeIds: ["n1", "n2", "n3"] }));
  * ```
  *
- * @param options Its id, the cluster and the server.
- * @returns The exit code: 0, or 1 if the node can't be connected or must not go on.
+ * @param options The node's id, the cluster and the server.
+ * @returns The exit code: 0, or 1 if the node can't be connected or is evicted.
  * @throws {TypeError} An option is unknown.
  */
 export async function serve(
@@ -181,7 +180,7 @@ export async function serve(
   options: ClusterOptions,
 ): Promise<number> {
   checkNames(options, CLUSTER_OPTIONS, "serve");
-  const stopListening = onUnhandledRejection((reason) =>
+  const removeRejectionListener = onUnhandledRejection((reason) =>
     node.unhandled(reason)
   );
   const { id } = options;
@@ -205,7 +204,7 @@ export async function serve(
     return 1;
   } finally {
     signals.stop();
-    stopListening();
+    removeRejectionListener();
     await stderr.flush();
   }
 }

@@ -1,4 +1,7 @@
-/** Decides whether a running node forbids the start of others. */
+/**
+ * Checks whether the nodes that a launcher is about to start conflict with a
+ * running node.
+ */
 import type { Settings } from "../raft/settings.ts";
 import { describeMismatch, describeProcess } from "./conflict_texts.ts";
 import type { Presence } from "./presence.ts";
@@ -10,7 +13,7 @@ import {
 
 /** The nodes that a launcher is about to start. */
 export interface PlannedStart extends Settings {
-  /** The nodes to start here. */
+  /** The ids of the nodes that this launcher starts (`--only`). */
   only: readonly string[];
   /** Whether the user wants an empty cluster. */
   isNew: boolean;
@@ -19,9 +22,9 @@ export interface PlannedStart extends Settings {
 }
 
 /**
- * Returns the reason why a start contradicts another node, if it does.
+ * Returns an error message if the planned start conflicts with the node `other`.
  *
- * @param running All known nodes, which may know that the value of `--recover` is spent.
+ * @param running All known nodes. They are consulted on whether the `--recover` value is already spent.
  */
 export function findObjection(
   start: PlannedStart,
@@ -36,7 +39,10 @@ export function findObjection(
     objectToNewCluster(start, other);
 }
 
-/** Returns the nodes to start that must have run before, as another node has had messages from them. */
+/**
+ * Returns the ids of the planned nodes that must have run before, because `other`
+ * has received messages from them.
+ */
 export function findRestarted(
   { only }: PlannedStart,
   other: Presence,
@@ -44,7 +50,10 @@ export function findRestarted(
   return isServing(other) ? only.filter((id) => other.heard.includes(id)) : [];
 }
 
-/** After a failure, all machines must continue from the same node's journal. */
+/**
+ * Objects if two machines try to recover from the same failure with different
+ * nodes' journals.
+ */
 function objectToRecovery(
   { source: ours }: PlannedStart,
   other: Presence,
@@ -66,13 +75,17 @@ function objectToNewCluster(
   other: Presence,
 ): string | undefined {
   if (!start.isNew || !isServing(other)) return undefined;
-  // With --new on all machines, the last ones may find the others serving.
+  // If all machines start with --new, the first machines may already be serving
+  // when the last one starts.
   if (other.isNew && findRestarted(start, other).length === 0) return undefined;
   const process = describeProcess(other);
   return `--new is refused while ${other.id} is running (${process}): leave it out to join the cluster, or stop all nodes first`;
 }
 
-/** A replica that still waits for a cluster doesn't count, because it has no data to lose. */
+/**
+ * Whether a node is initialized. A replica that is still waiting for a cluster is
+ * excluded, because it has no data to lose.
+ */
 function isServing({ uptimeMs, replica }: Presence): boolean {
   return uptimeMs !== undefined && !replica?.waiting;
 }

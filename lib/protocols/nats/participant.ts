@@ -1,4 +1,4 @@
-/** A node or a client that takes part in a cluster from within the program's own process. */
+/** Connects a node or client in the current process to a cluster over NATS. */
 import process from "node:process";
 import type { AnyNode, LogLevel } from "../../core/node/node.ts";
 import { deferred } from "../../util/deferred.ts";
@@ -6,7 +6,7 @@ import { LAUNCHER } from "../raft/status.ts";
 import { Admission } from "./admission.ts";
 import type { Connection } from "./connection.ts";
 import { Endpoint } from "./endpoint.ts";
-import { initLine, STARTER } from "./init.ts";
+import { INIT_SENDER, initLine } from "./init.ts";
 import type { NodeState } from "./presence.ts";
 import { ReplicaWatch } from "./replica_watch.ts";
 import type { Subjects } from "./subjects.ts";
@@ -28,8 +28,8 @@ export class Participant {
   readonly #connection: Connection;
   readonly #options: ParticipantOptions;
   readonly #endpoint: Endpoint;
-  readonly #watch: ReplicaWatch;
-  /** A client has none, because it can't be in conflict with a node. */
+  readonly #replicaWatch: ReplicaWatch;
+  /** Undefined for a client, because clients can't conflict with nodes. */
   readonly #admission: Admission | undefined;
   readonly #startedAt: number;
   readonly #initReply = deferred<void>();
@@ -49,11 +49,12 @@ export class Participant {
     this.#startedAt = node.now();
     const receive = (line: string) => this.#receive(line);
     this.#endpoint = new Endpoint(connection, subjects, id, receive, nodeIds);
-    this.#watch = new ReplicaWatch({
+    this.#replicaWatch = new ReplicaWatch({
       id,
       isNew,
       onChange: () => this.#admission?.update(),
-      // The node is still sending the report that this answers.
+      // Defer the reply, because the node is still inside the call that sends its
+      // report.
       send: (line) => queueMicrotask(() => node.receive(line)),
       print: (text) => log("info", text),
     });
@@ -68,23 +69,23 @@ export class Participant {
     });
   }
 
-  /** Resolves with the reason once the node was closed because it lost a conflict. */
+  /** Resolves with the reason after the node has lost a conflict and been closed. */
   get evicted(): Promise<Error> {
     return this.#eviction.promise;
   }
 
   /**
-   * Waits for objections of running nodes, and then initializes the node.
+   * Gives running nodes time to object, then connects and initializes the node.
    *
    * @throws {Error} A node or the server objects, or `init` has failed.
    */
   async join(): Promise<void> {
     const { id, nodeIds = [id], isNew } = this.#options;
-    const restarted = await this.#admission?.start();
+    const restartedIds = await this.#admission?.start();
     this.#connectNode();
     await this.#endpoint.open();
     const { maxMessageBytes } = this.#connection;
-    const isRestarted = restarted?.has(id) ?? false;
+    const isRestarted = restartedIds?.has(id) ?? false;
     const init = initLine(id, nodeIds, { isRestarted, isNew, maxMessageBytes });
     this.#node.receive(init);
     await this.#initReply.promise;
@@ -101,7 +102,7 @@ export class Participant {
   #connectNode(): void {
     const connection = this.#connection;
     this.#node.connect({
-      send() {}, // the node calls `sendTo` in place of it
+      send() {}, // unused: the node prefers `sendTo`
       sendTo: (line, dest, msgId) => this.#send(line, dest, msgId),
       get maxMessageBytes() {
         return connection.maxMessageBytes;
@@ -120,12 +121,13 @@ export class Participant {
   }
 
   #send(line: string, dest: string, msgId: number | undefined): void {
-    if (dest === LAUNCHER) this.#watch.take(JSON.parse(line).body);
-    else if (dest === STARTER) this.#takeInitReply(line);
+    if (dest === LAUNCHER) {
+      this.#replicaWatch.handleStatus(JSON.parse(line).body);
+    } else if (dest === INIT_SENDER) this.#handleInitReply(line);
     else this.#endpoint.send(line, { dest, msgId });
   }
 
-  #takeInitReply(line: string): void {
+  #handleInitReply(line: string): void {
     const { body } = JSON.parse(line);
     if (body.type === "init_ok") this.#initReply.resolve();
     else this.#initReply.reject(new Error(`init failed: ${body.text}`));
@@ -134,7 +136,7 @@ export class Participant {
   get #state(): NodeState {
     const uptimeMs = Math.round(this.#node.now() - this.#startedAt);
     return {
-      ...this.#watch.state,
+      ...this.#replicaWatch.state,
       pid: process.pid,
       heard: [...this.#endpoint.heardFrom],
       hasClients: this.#endpoint.hasClients,

@@ -1,6 +1,7 @@
 /**
- * Running nodes announce themselves. The server stores nothing, and nobody waits
- * for an answer: a subscriber may only be observing, or its machine may be down.
+ * Node discovery through periodic announcements. The NATS server stores nothing.
+ * Announcements expect no reply, because a subscriber may be a passive observer,
+ * or its machine may be down.
  */
 import type { Settings } from "../raft/settings.ts";
 import type { RaftState, ReplicaStatus } from "../raft/status.ts";
@@ -9,69 +10,81 @@ import type { RecoverValue, Spent } from "./recover_value.ts";
 import type { Subjects } from "./subjects.ts";
 
 /** The time between two announcements of a node, in ms. */
-export const ANNOUNCE_MS = 1000;
+export const ANNOUNCE_INTERVAL_MS = 1000;
 
-/** The state of a node's process. */
+/** The state of a node's process. These keys are transmitted in announcements. */
 export interface NodeState {
-  /** The id of its process, or of its launcher's while there is none. */
+  /** The node's process id, or the launcher's while the node has no process. */
   pid: number;
   /** Absent unless the process runs and has answered `init`. */
   uptimeMs?: number | undefined;
-  /** The other nodes from which it has had messages. */
+  /** The ids of the peers that the node has received messages from. */
   heard: readonly string[];
-  /** Whether a client has sent it a message. */
+  /** Whether a client has sent the node a message. */
   hasClients?: boolean | undefined;
   pendingRpcs?: number | undefined;
-  /** The number of messages that were dropped because it didn't read them. */
+  /** The number of messages dropped because the node was not reading its input. */
   dropped?: number | undefined;
-  /** The latest report of its replica, and the report's age. */
+  /** The latest report of the node's replica, and the report's age. */
   replica?: (ReplicaStatus & { ageMs: number }) | undefined;
-  /** Present while `--recover` delays its start. */
+  /** Present while `--recover` delays the node's start. */
   recovery?: RecoveryWait | undefined;
-  /** The state in a journal that `--recover` may set aside, until the replica reports. */
+  /**
+   * The Raft state in a journal that `--recover` may set aside. Present only until
+   * the replica's first report.
+   */
   journal?: RaftState | undefined;
-  /** The spent values of `--recover` that it knows. */
+  /** The `--recover` values that the node knows to be used up. */
   spent?: Spent | undefined;
 }
 
 /** The nodes that `--recover` waits for. */
 export interface RecoveryWait {
-  /** The number of `awaited` nodes that must still start with the option. */
+  /** The number of `awaited` nodes that must still start with `--recover`. */
   missing: number;
   awaited: readonly string[];
-  /** The awaited nodes that run in another cluster, so that the option has no effect on them. */
+  /**
+   * The awaited nodes that run in a different cluster, where `--recover` has no
+   * effect.
+   */
   strangers: readonly string[];
 }
 
-/** The reason why a node refuses clients. */
+/** A conflict with another cluster, during which a node refuses clients. */
 export interface Standoff {
-  /** A node of the other cluster, and its process. */
+  /** Describes a node of the other cluster, such as "n2 (process 41 on db2)". */
   rival: string;
-  /** Whether `--recover` has made the other cluster from this node's. */
+  /** Whether `--recover` created the other cluster from this node's cluster. */
   isReplaced: boolean;
 }
 
-/** An announcement. */
+/** A node's announcement: its identity, settings and state, and its launcher. */
 export interface Presence extends NodeState, Settings {
   /** The node's id. It comes from the subject, which the server checks. */
   id: string;
-  /** The unique name of the launcher. */
+  /** The unique id of the launcher that runs the node. */
   owner: string;
-  /** The id of the launcher's process. Earlier versions lack it. */
+  /** The launcher's process id. Older Gyre versions omit this field. */
   ownerPid?: number | undefined;
   host: string;
-  /** The launcher's start on its wall clock, in ms. It only decides which of two gives way. */
+  /**
+   * The launcher's wall-clock start time, in ms. Used only to break ties in
+   * conflicts.
+   */
   startedAt: number;
-  /** Whether the launcher is still looking for conflicts. The others answer at once. */
+  /**
+   * Whether the launcher is still checking for conflicts. Running launchers
+   * respond by announcing their nodes immediately.
+   */
   isStarting: boolean;
-  /** Whether it was started with `--new`. */
+  /** Whether the launcher was started with `--new`. */
   isNew: boolean;
-  /** Its value of `--recover`. */
+  /** The launcher's `--recover` value. */
   source?: RecoverValue | undefined;
   standoff?: Standoff | undefined;
 }
 
-/** The fields that the announcements of earlier versions lack. */
+/** Defaults for the fields that older Gyre versions don't announce. */
 const DEFAULTS = {
   nodeIds: [],
   heard: [],
@@ -82,7 +95,7 @@ const DEFAULTS = {
 
 interface Listener {
   onAnnouncement(presence: Presence): void;
-  /** Called when someone uses {@linkcode callRoll}. */
+  /** Called when a process requests announcements with {@linkcode callRoll}. */
   onRollCall?(): void;
 }
 
@@ -90,7 +103,7 @@ interface Listener {
  * Subscribes to announcements, until the connection closes.
  *
  * @param id The node whose announcements to get, or "*" for all.
- * @returns Whether the server allows it.
+ * @returns Whether the server allows the subscription.
  */
 export async function listen(
   connection: Connection,
@@ -105,7 +118,7 @@ export async function listen(
         isAllowed = false;
         return;
       }
-      // Earlier versions send requests on these subjects. Those are no announcements.
+      // Ignore the requests that older Gyre versions send on these subjects.
       if (message.reply) return;
       if (message.data.length === 0) return listener.onRollCall?.();
       const presence = parsePresence(message.string());
@@ -113,7 +126,7 @@ export async function listen(
       if (presence) listener.onAnnouncement({ ...presence, id });
     },
   });
-  await connection.flush(); // a refusal has arrived by then
+  await connection.flush(); // wait for a possible denial
   return isAllowed;
 }
 
@@ -121,7 +134,7 @@ function parsePresence(text: string): Presence | undefined {
   try {
     const presence: Presence = { ...DEFAULTS, ...JSON.parse(text) };
     const { owner, nodeIds, heard, source } = presence;
-    if (source) source.number ??= 1; // earlier versions have no numbers
+    if (source) source.number ??= 1; // older Gyre versions omit it
     const isValid = typeof owner === "string" && Array.isArray(nodeIds) &&
       Array.isArray(heard);
     return isValid ? presence : undefined;
@@ -132,6 +145,7 @@ function parsePresence(text: string): Presence | undefined {
 
 /** Asks all running nodes to announce themselves now. */
 export function callRoll({ client }: Connection, subjects: Subjects): void {
-  // An empty announcement is the call. It needs a sender's id that no node has.
+  // A roll call is an empty message. The random sender id can't collide with a
+  // node's id.
   client.publish(subjects.presence(`c${crypto.randomUUID()}`));
 }

@@ -1,27 +1,32 @@
 /**
- * The values of `gyre up --recover`. `n2@k3x9` continues the cluster k3x9 from the
- * journal of n2. A value is spent once that cluster has served again, so that a
- * forgotten option discards no data. The next failure then needs `n2@k3x9_2`.
+ * Parses and formats the values of `gyre up --recover`. `n2@k3x9` recovers cluster
+ * k3x9 from n2's journal. A value is spent once that cluster has served again, so
+ * that an option left in a start script can't discard data later. The next failure
+ * then needs `n2@k3x9_2`.
  */
-import type { Source } from "../raft/successor.ts";
+import type { RecoverySource } from "../raft/successor.ts";
 
 /** A value of `--recover`. */
-export interface RecoverValue extends Source {
-  /** The number of the failure, from 1. */
+export interface RecoverValue extends RecoverySource {
+  /** Distinguishes successive failures of the same cluster, starting at 1. */
   number: number;
 }
 
-/** The highest number of a spent value, by the id of its cluster. */
+/** The highest spent failure number, by cluster id. */
 export type Spent = Record<string, number>;
 
-/** Nodes, with the spent values that they know. */
-type Witnesses = readonly { spent?: Spent | undefined }[];
+/** Nodes, each with its own record of spent values. */
+type SpentRecords = readonly { spent?: Spent | undefined }[];
 
-const VALUE = /^(?<id>[\w-]+)@(?<cluster>\w+?)(?:_(?<number>[1-9]\d{0,8}))?$/;
+const VALUE_PATTERN =
+  /^(?<id>[\w-]+)@(?<cluster>\w+?)(?:_(?<number>[1-9]\d{0,8}))?$/;
 
-/** Returns `undefined` if the text is not a value. */
+/**
+ * Parses `NODE@CLUSTER` or `NODE@CLUSTER_NUMBER`. Returns `undefined` for invalid
+ * text.
+ */
 export function parseRecoverValue(text: string): RecoverValue | undefined {
-  const { id, cluster, number = "1" } = VALUE.exec(text)?.groups ?? {};
+  const { id, cluster, number = "1" } = VALUE_PATTERN.exec(text)?.groups ?? {};
   if (id === undefined || cluster === undefined) return undefined;
   return { id, cluster, number: Number(number) };
 }
@@ -37,19 +42,25 @@ export function formatRecoverValue(
 /** Whether one of the nodes knows that a value is spent. */
 export function isSpent(
   { cluster, number }: RecoverValue,
-  nodes: Witnesses,
+  nodes: SpentRecords,
 ): boolean {
-  return number <= lastSpent(cluster, nodes);
+  return number <= highestSpentNumber(cluster, nodes);
 }
 
-/** Returns the first value for a journal that is not spent, as far as the nodes know. */
-export function suggestRecoverValue(source: Source, nodes: Witnesses): string {
+/**
+ * Returns the lowest-numbered value for `source` that none of the nodes has
+ * recorded as spent.
+ */
+export function suggestRecoverValue(
+  source: RecoverySource,
+  nodes: SpentRecords,
+): string {
   return formatRecoverValue({
     ...source,
-    number: lastSpent(source.cluster, nodes) + 1,
+    number: highestSpentNumber(source.cluster, nodes) + 1,
   });
 }
 
-function lastSpent(cluster: string, nodes: Witnesses): number {
+function highestSpentNumber(cluster: string, nodes: SpentRecords): number {
   return Math.max(0, ...nodes.map(({ spent }) => spent?.[cluster] ?? 0));
 }

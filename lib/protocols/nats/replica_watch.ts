@@ -9,16 +9,19 @@ import {
 import type { Body } from "../../core/rpc/message.ts";
 import type { NodeState } from "./presence.ts";
 
-/** A shorter wait for a cluster is normal, and is not logged. In ms. */
-const QUIET_WAIT_MS = 1000;
+/**
+ * A wait for a cluster is logged only after this many ms, because short waits are
+ * normal.
+ */
+const LOG_WAIT_AFTER_MS = 1000;
 
-/** The environment of a {@linkcode ReplicaWatch}. */
+/** The launch settings and callbacks of a {@linkcode ReplicaWatch}. */
 export interface ReplicaWatchOptions extends Launch {
   /** The node's id. */
   id: string;
-  /** Sends a line to the node. */
+  /** Sends a JSON message to the node. */
   send(line: string): void;
-  /** Prints a line about the node. */
+  /** Logs a message about the node. */
   print(text: string): void;
   /** Called when the replica reports a new cluster or leader. */
   onChange(): void;
@@ -28,16 +31,19 @@ export interface ReplicaWatchOptions extends Launch {
 export class ReplicaWatch {
   readonly #options: ReplicaWatchOptions;
   #latest: { status: ReplicaStatus; atMs: number } | undefined;
-  /** The reason for which it waits, since when, and whether that is logged. */
+  /**
+   * The replica's current wait for a cluster. The reason is empty if it is not
+   * waiting.
+   */
   #wait = { reason: "", sinceMs: 0, isLogged: false };
-  /** The member whose admission is logged. */
-  #admitted: string | undefined;
+  /** The last member id seen as admitted, so that each rejoin is logged only once. */
+  #admittedMember: string | undefined;
 
   constructor(options: ReplicaWatchOptions) {
     this.#options = options;
   }
 
-  /** The fields of an announcement; none if the node has no replica. */
+  /** The replica's part of the node's announcement; empty until the first report. */
   get state(): Pick<NodeState, "replica" | "pendingRpcs"> {
     if (this.#latest === undefined) return {};
     const { status, atMs } = this.#latest;
@@ -45,8 +51,11 @@ export class ReplicaWatch {
     return { replica: { ...status, ageMs }, pendingRpcs: status.pendingRpcs };
   }
 
-  /** Handles the body of a `raft_status`. */
-  take(body: Body): void {
+  /**
+   * Stores a `raft_status` report and logs what changed. Replies to the first
+   * report with `raft_launch`.
+   */
+  handleStatus(body: Body): void {
     const { id, isNew, workload, send, print, onChange } = this.#options;
     // Only Gyre's own replica sends this type, so its fields need no check.
     const status = body as unknown as ReplicaStatus;
@@ -74,7 +83,9 @@ export class ReplicaWatch {
       this.#wait = { reason, sinceMs: nowMs, isLogged: false };
     }
     const { sinceMs, isLogged } = this.#wait;
-    if (reason === "" || isLogged || nowMs - sinceMs < QUIET_WAIT_MS) return;
+    if (reason === "" || isLogged || nowMs - sinceMs < LOG_WAIT_AFTER_MS) {
+      return;
+    }
     this.#wait.isLogged = true;
     this.#options.print(reason);
   }
@@ -92,9 +103,10 @@ export class ReplicaWatch {
   }
 
   #logRejoining({ member, isMember, leader, founders }: RaftState): void {
-    if (!isMember || !leader || this.#admitted === member) return;
-    this.#admitted = member;
-    // Earlier versions don't report the founders, so nothing is known about them.
+    if (!isMember || !leader || this.#admittedMember === member) return;
+    this.#admittedMember = member;
+    // Older Gyre versions don't report the founders, so a rejoin can't be
+    // detected.
     if (founders === undefined || founders.includes(member)) return;
     this.#options.print(`has rejoined the cluster as ${member}`);
   }

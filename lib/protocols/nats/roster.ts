@@ -1,15 +1,16 @@
-/** The running nodes of other launchers, as their latest announcements show them. */
+/** Tracks the nodes that other launchers run, based on their announcements. */
 import type { Presence } from "./presence.ts";
 
 /** A node is forgotten once it has been silent for more than this many rounds. */
-const VALID_ROUNDS = 3;
+const MAX_SILENT_ROUNDS = 3;
 
 /** An announcement, with the round in which it arrived. */
 export type Announcement = Presence & { round: number };
 
 /**
- * Keeps the latest announcement of each process. Their age counts in rounds of this
- * launcher's own announcements, because rounds stop while it is cut off, and time doesn't.
+ * Keeps the latest announcement of each process. Age is measured in rounds, one
+ * per periodic announcement of this launcher. Unlike a clock, rounds pause while
+ * the launcher is disconnected, so an outage doesn't expire its peers.
  */
 export class Roster {
   readonly #announcements = new Map<string, Announcement>();
@@ -36,12 +37,17 @@ export class Roster {
   nextRound(): void {
     this.#round++;
     for (const [key, { round }] of this.#announcements) {
-      if (this.#round - round > VALID_ROUNDS) this.#announcements.delete(key);
+      if (this.#round - round > MAX_SILENT_ROUNDS) {
+        this.#announcements.delete(key);
+      }
     }
   }
 }
 
-/** The id is not enough, because two launchers may run the same node. */
+/**
+ * Identifies a process by launcher and node id, because two launchers may run the
+ * same node.
+ */
 function keyOf({ owner, id }: Presence): string {
   return `${owner} ${id}`;
 }

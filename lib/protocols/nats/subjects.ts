@@ -1,30 +1,33 @@
-/** The subjects of a cluster: `<cluster>.<receiver>.<sender>`. Permissions of the server can thus limit what a node sends. */
+/**
+ * NATS subjects have the form `<cluster>.<receiver>.<sender>`, so that the
+ * server's permissions can restrict whom a user may send as.
+ */
 import { UsageError } from "../../util/command_line.ts";
 import type { SendBody } from "../../core/node/handler.ts";
 import { ErrorCode } from "../../util/errors.ts";
 
-/** The receiver of announcements of running nodes. No node may have this id. */
-const PRESENCE = "up";
+/** The reserved receiver id to which announcements are published. */
+const PRESENCE_RECEIVER = "up";
 
 /** Whether a name can be part of a subject. */
 export function isToken(name: string): boolean {
-  return /^[\w-]+$/.test(name) && name !== PRESENCE;
+  return /^[\w-]+$/.test(name) && name !== PRESENCE_RECEIVER;
 }
 
 /**
  * Checks that a name can be part of a subject.
  *
- * @param label The option that has this name as its value, for the error.
- * @throws {UsageError} It can't.
+ * @param label The option to mention in the error message.
+ * @throws {UsageError} The name is empty, reserved, or contains invalid characters.
  */
 export function checkToken(label: string, name: string): void {
   if (isToken(name)) return;
   throw new UsageError(
-    `${label} must consist of letters, digits, - and _, and not be "${PRESENCE}", got '${name}'`,
+    `${label} must consist of letters, digits, - and _, and not be "${PRESENCE_RECEIVER}", got '${name}'`,
   );
 }
 
-/** The error in place of a reply if nobody received the request. */
+/** Returns the error reply for a request that no subscriber received. */
 export function notRunning(node: string): SendBody {
   const code = ErrorCode.nodeNotFound;
   return { type: "error", code, text: `${node} is not running` };
@@ -44,7 +47,10 @@ export class Subjects {
     return `${this.#cluster}.${dest}.${src}`;
   }
 
-  /** All messages to a receiver, and the notices about its own messages that nobody received. */
+  /**
+   * The wildcard subject for all messages to `dest`, including notices that its
+   * own requests were undeliverable.
+   */
   to(dest: string): string {
     return `${this.#cluster}.${dest}.>`;
   }
@@ -54,12 +60,15 @@ export class Subjects {
     return `${this.#cluster}.${src}.${dest}.${msgId}`;
   }
 
-  /** The subject of a node's announcements; those of all nodes for "*". */
+  /** The subject of a node's announcements. Pass "*" to match all nodes. */
   presence(node: string): string {
-    return `${this.#cluster}.${PRESENCE}.${node}`;
+    return `${this.#cluster}.${PRESENCE_RECEIVER}.${node}`;
   }
 
-  /** Returns the sender of a received subject, and the `msg_id` if it is a notice. */
+  /**
+   * Extracts the sender from a subject. `msgId` is set only for the notice of an
+   * undelivered request.
+   */
   parse(subject: string): { src: string; msgId: number | undefined } {
     const [_cluster, _receiver, src, msgId] = subject.split(".");
     if (src === undefined) {

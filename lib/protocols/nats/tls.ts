@@ -1,8 +1,11 @@
-/** Corrects how the NATS client upgrades a connection to TLS. The client has no options for this. */
+/**
+ * Patches the TLS upgrade of the NATS client library, which offers no options for
+ * these fixes.
+ */
 import type { Socket } from "node:net";
 import type { TLSSocket } from "node:tls";
 
-/** The parts of the client's class `NodeTransport` that the corrections need. */
+/** The members of the library's `NodeTransport` class that the patches use. */
 export interface Transport {
   socket: Socket;
   /** The server's host name; empty if it was given as an IP address. */
@@ -15,19 +18,19 @@ export interface Transport {
   setupHandlers(): void;
 }
 
-const corrected = new WeakSet<Transport>();
+const patchedPrototypes = new WeakSet<Transport>();
 
-/** Corrects the prototype of the client's transport, once. */
-export function correctTls(prototype: Transport): void {
-  if (corrected.has(prototype)) return;
-  corrected.add(prototype);
+/** Patches the transport's prototype. Repeated calls have no effect. */
+export function patchTls(prototype: Transport): void {
+  if (patchedPrototypes.has(prototype)) return;
+  patchedPrototypes.add(prototype);
   pauseBeforeHandshake(prototype);
-  checkCertificates(prototype);
+  patchCertificateCheck(prototype);
 }
 
 /**
- * Pauses the socket after the server's first line. In Deno 2.7, its next read would
- * otherwise take the server's part of the handshake.
+ * Pauses the socket after the server's first line. Otherwise, in Deno 2.7, the
+ * plain socket would consume the server's TLS handshake bytes.
  */
 function pauseBeforeHandshake(prototype: Transport): void {
   const { peekInfo, setupHandlers } = prototype;
@@ -43,21 +46,27 @@ function pauseBeforeHandshake(prototype: Transport): void {
   };
 }
 
-/** Checks the certificate against the right address, and fails at once if it is refused. */
-function checkCertificates(prototype: Transport): void {
+/**
+ * Makes `startTLS` verify the certificate against the server's actual address, and
+ * reject if verification fails.
+ */
+function patchCertificateCheck(prototype: Transport): void {
   const { startTLS } = prototype;
   prototype.startTLS = async function (this: Transport) {
     // For an IP address, the client would look for "localhost" in the certificate.
     const isIpAddress = this.tlsName === "";
-    const name = isIpAddress
+    const hostOptions = isIpAddress
       ? { host: this.socket.remoteAddress, servername: undefined }
       : {};
-    this.options = { ...this.options, tls: { ...name, ...this.options.tls } };
+    this.options = {
+      ...this.options,
+      tls: { ...hostOptions, ...this.options.tls },
+    };
     const socket = await startTLS.call(this);
     const certificate = socket.getPeerCertificate() ?? {};
     const isAccepted = Object.keys(certificate).length > 0;
     if (isAccepted) return socket;
-    // Deno 2.7 reports a refused certificate only when the socket is used.
+    // Deno 2.7 reports a rejected certificate only once the socket is read.
     return await new Promise((_, reject) =>
       socket.on("error", reject).resume()
     );

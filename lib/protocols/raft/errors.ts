@@ -3,7 +3,7 @@ import { ErrorCode, RpcError } from "../../util/errors.ts";
 import type { AnyNode } from "../../core/node/node.ts";
 
 /**
- * A definite error: the command was not applied and never will be.
+ * Creates a definite error: the command was not applied and never will be.
  *
  * @param text The reason.
  * @param details Further fields of the error reply.
@@ -13,7 +13,7 @@ export function notApplied(text: string, details: object = {}): RpcError {
 }
 
 /**
- * An indefinite error: the command may have been applied, or may be later.
+ * Creates an indefinite error: the command may have been applied, or may be later.
  *
  * @param text The reason.
  */
@@ -22,8 +22,9 @@ export function maybeApplied(text: string): RpcError {
 }
 
 /**
- * Makes the node log an error and count it in its statistics. It throws the error
- * in a timer, where the node catches it, so that the caller can carry on.
+ * Makes the node log an error and count it in its statistics. The error is thrown
+ * from a timer callback, where the node catches it, so the caller is not
+ * interrupted.
  */
 export function logFailure(node: AnyNode, error: unknown): void {
   node.after(1, () => {

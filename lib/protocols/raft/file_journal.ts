@@ -21,7 +21,10 @@ import { platform } from "node:process";
 import type { Journal } from "./journal.ts";
 import { summarizeJournal } from "./journal_contents.ts";
 
-/** The state of a file: an append changes its size, and a replacement its inode. */
+/**
+ * Detects changes to a file: appending changes the size, and replacing changes the
+ * inode.
+ */
 interface FileVersion {
   inode: number;
   size: number;
@@ -48,13 +51,14 @@ interface FileVersion {
  */
 export class FileJournal implements Journal {
   readonly #path: string;
-  /** The file's version after the last use; `undefined` if that is unknown. */
+  /** The file's version after this object's last read or write, if known. */
   #version: FileVersion | undefined;
 
   /**
-   * Opens nothing yet: the first line creates the file.
+   * Creates the journal without touching the disk. The first write creates the
+   * file.
    *
-   * @param path The file. Its directory must exist, and only one process at a time may use the file. After another one has written to it, this one gets errors.
+   * @param path The file's path. Its directory must exist. Only one process at a time may use the file: writes throw once another process has changed it.
    */
   constructor(path: string) {
     this.#path = path;
@@ -73,7 +77,7 @@ export class FileJournal implements Journal {
 
   append(line: string): void {
     const before = this.#checkVersion();
-    // A new file would have this line without the earlier ones.
+    // Appending would recreate the deleted file without its earlier lines.
     if (!before && this.#version && !this.#version.isSetAside) {
       throw new Error(`${this.#path} has been removed`);
     }
@@ -81,8 +85,9 @@ export class FileJournal implements Journal {
     this.#write(this.#path, "a", line);
     const after = this.#readVersion();
     if (before && before.inode !== after?.inode) {
-      // The file has just been replaced, and the new one may lack the line. The old
-      // version makes this call and all later ones fail.
+      // Another process replaced the file during the write, so the line may be
+      // lost. Keeping the stale version makes this write and all later writes
+      // throw.
       this.#version = before;
       this.#checkVersion();
     } else {
@@ -92,12 +97,13 @@ export class FileJournal implements Journal {
 
   replace(line: string): void {
     this.#checkVersion();
-    const fresh = `${this.#path}.new`;
-    this.#write(fresh, "w", line);
+    const tempPath = `${this.#path}.new`;
+    this.#write(tempPath, "w", line);
     this.#checkVersion();
-    withPermissionHint(() => renameSync(fresh, this.#path));
+    withPermissionHint(() => renameSync(tempPath, this.#path));
     this.#version = this.#readVersion();
-    // Without this, a power cut can restore the old file. Windows can't open a directory.
+    // Sync the directory, or a power cut could undo the rename. Windows can't open
+    // directories.
     if (platform !== "win32") syncToDisk(dirname(this.#path), "r");
   }
 
@@ -105,7 +111,7 @@ export class FileJournal implements Journal {
    * Empties the journal, and keeps its lines under the first unused name with the
    * suffix `.old`, `.old.2`, `.old.3` and so on.
    *
-   * @param log Gets a line with that name, and with the cluster and length of a Raft log. The default prints it to stderr.
+   * @param log Receives a message with the backup's path and, for a Raft log, its cluster and length. The default prints to stderr.
    * @param line A line that replaces the old ones. After a crash, the journal has either the old lines or this one, and is never empty.
    */
   setAside(log: (text: string) => void = console.error, line?: string): void {
@@ -113,20 +119,20 @@ export class FileJournal implements Journal {
       if (line !== undefined) this.replace(line);
       return;
     }
-    const copy = findUnusedPath(`${this.#path}.old`);
+    const backupPath = findUnusedPath(`${this.#path}.old`);
     if (line === undefined) {
-      withPermissionHint(() => renameSync(this.#path, copy));
+      withPermissionHint(() => renameSync(this.#path, backupPath));
       if (this.#version) this.#version.isSetAside = true;
     } else {
-      withPermissionHint(() => copyFileSync(this.#path, copy));
-      syncToDisk(copy, "r+");
+      withPermissionHint(() => copyFileSync(this.#path, backupPath));
+      syncToDisk(backupPath, "r+");
       this.replace(line);
     }
-    const raft = summarizeJournal(new FileJournal(copy));
-    const about = raft
-      ? ` (cluster ${raft.cluster}, last entry ${raft.entries})`
+    const summary = summarizeJournal(new FileJournal(backupPath));
+    const details = summary
+      ? ` (cluster ${summary.cluster}, last entry ${summary.lastIndex})`
       : "";
-    log(`the journal ${this.#path}${about} is set aside as ${copy}`);
+    log(`the journal ${this.#path}${details} is set aside as ${backupPath}`);
   }
 
   /** Returns `undefined` if the file doesn't exist. */
@@ -137,12 +143,17 @@ export class FileJournal implements Journal {
     return stats ? { inode: stats.ino, size: stats.size } : undefined;
   }
 
-  /** Returns the file's version. Throws if another process has changed it: both would be the same member. */
+  /**
+   * Returns the file's current version. Throws if another process has changed the
+   * file, because two processes must never act as the same Raft member.
+   */
   #checkVersion(): FileVersion | undefined {
-    const now = this.#readVersion();
+    const current = this.#readVersion();
     const known = this.#version;
-    if (now === undefined || known === undefined) return now;
-    if (now.inode === known.inode && now.size === known.size) return now;
+    if (current === undefined || known === undefined) return current;
+    if (current.inode === known.inode && current.size === known.size) {
+      return current;
+    }
     throw new Error(
       `another process has written to ${this.#path}: stop one of the two`,
     );
@@ -177,15 +188,15 @@ export function journalsIn(
   const path = resolve(directory);
   withPermissionHint(() => {
     mkdirSync(path, { recursive: true });
-    readdirSync(path); // fails now, instead of when the node gets its id
+    readdirSync(path); // fail early, instead of when the node gets its id
   });
   return (nodeId) => new FileJournal(join(path, encodeURIComponent(nodeId)));
 }
 
-/** Drops an unfinished last line, which a process has left when it ended. */
+/** Splits text into lines, dropping a partial last line left by a crash. */
 function splitIntoCompleteLines(text: string): string[] {
-  // The first line is written atomically. If even that is unfinished, the file is
-  // damaged, and must not pass for an empty one.
+  // The first line is written atomically, so a partial first line means
+  // corruption. Return it, so that the journal is not mistaken for an empty one.
   if (text !== "" && !text.includes("\n")) return [text];
   return text.split("\n").slice(0, -1);
 }
@@ -197,7 +208,7 @@ function findUnusedPath(path: string): string {
   return candidate;
 }
 
-/** Opens a file or a directory, applies a change if there is one, and waits until it is on the disk. */
+/** Opens a file or directory, runs `change` if given, and calls fsync. */
 function syncToDisk(
   path: string,
   flags: string,
@@ -212,16 +223,17 @@ function syncToDisk(
   }
 }
 
-/** Uses files; explains how to grant Deno's permissions if they are missing. */
-function withPermissionHint<T>(use: () => T): T {
+/** Runs a file operation, and adds instructions to Deno's permission errors. */
+function withPermissionHint<T>(operation: () => T): T {
   try {
-    return use();
+    return operation();
   } catch (error) {
     if (!(error instanceof Error) || error.name !== "NotCapable") throw error;
-    // Deno's own text names a flag of `deno run`, which a compiled binary doesn't take.
-    const [needed] = error.message.split(",");
+    // Deno's message suggests a `deno run` flag, which a compiled binary doesn't
+    // accept.
+    const [requirement] = error.message.split(",");
     throw new Error(
-      `${needed}: run the program with --allow-read and --allow-write, or build it with deno task compile --allow read,write`,
+      `${requirement}: run the program with --allow-read and --allow-write, or build it with deno task compile --allow read,write`,
       { cause: error },
     );
   }

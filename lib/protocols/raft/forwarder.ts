@@ -20,16 +20,17 @@ import type { Result } from "./sessions.ts";
 /** The bounds of the backoff between attempts. */
 const RETRY_DELAYS_MS = { minDelayMs: 10, maxDelayMs: 40 };
 
-interface ForwarderParts {
+interface ForwarderOptions {
   node: AnyNode;
   journaled: JournaledRaft;
-  /** Knows why the node has no cluster. */
+  /** Supplies the reason why the node has no cluster, for error messages. */
   founding: Founding;
   /** Handles the requests while this node leads. */
   requests: LeaderRequests;
   settings: ReplicaSettings;
 }
 
+/** Tracks the current leader, and routes requests to it locally or by RPC. */
 export class Forwarder {
   readonly #node: AnyNode;
   readonly #journaled: JournaledRaft;
@@ -38,10 +39,10 @@ export class Forwarder {
   readonly #settings: ReplicaSettings;
   #leadership: Leadership = { leader: undefined, term: 0 };
   /** Aborts the RPCs to a leader that has been replaced. */
-  #replaced = new AbortController();
+  #leaderRpcController = new AbortController();
 
   constructor(
-    { node, journaled, founding, requests, settings }: ForwarderParts,
+    { node, journaled, founding, requests, settings }: ForwarderOptions,
   ) {
     this.#node = node;
     this.#journaled = journaled;
@@ -50,24 +51,27 @@ export class Forwarder {
     this.#settings = settings;
   }
 
-  /** Fails the requests to the previous leader if the leader or the term has changed. */
+  /**
+   * Records Raft's current leader and term. If either has changed, fails the
+   * attempts in flight.
+   */
   updateLeadership(): void {
     const { leader, currentTerm: term } = this.#journaled.raft;
     const previous = this.#leadership;
     if (leader === previous.leader && term === previous.term) return;
     this.#leadership = { leader, term };
-    this.#replaced.abort();
-    this.#replaced = new AbortController();
+    this.#leaderRpcController.abort();
+    this.#leaderRpcController = new AbortController();
     this.#requests.abandon(previous);
   }
 
   /**
-   * Sends a request to the leader until it is answered.
+   * Sends a request to the leader, retrying until it is answered or times out.
    *
    * @param createRequest Returns the request. Called before each attempt.
    * @param options Time limits and what may be retried.
    * @returns The state machine's result.
-   * @throws {RpcError} The state machine's error, or that of the last attempt.
+   * @throws {RpcError} The state machine's error, or the last attempt's error.
    */
   async send(
     createRequest: () => MachineRequest,
@@ -76,17 +80,20 @@ export class Forwarder {
     const { requestTimeoutMs, unavailableAfterMs } = this.#settings;
     const unavailableAt = this.#node.now() + unavailableAfterMs;
     let isMaybeApplied = false;
-    // A request that may have been applied gets the full time to learn its result.
-    const retryIf = (error: unknown, byDefault: boolean) => {
+    // Once an attempt may have been applied, ignore `unavailableAfterMs` and keep
+    // retrying, to learn the outcome.
+    const retryIf = (error: unknown, isRetryable: boolean) => {
       const isDefinite = error instanceof RpcError && error.definite;
       if (!isDefinite) isMaybeApplied = true;
-      return byDefault && (isMaybeApplied || this.#node.now() < unavailableAt);
+      return isRetryable &&
+        (isMaybeApplied || this.#node.now() < unavailableAt);
     };
-    // Without a leader, many attempts fail for one reason, and errors are slow to create.
-    const unavailable = memoized(notApplied);
+    // Errors are expensive to create, and attempts often fail for the same reason,
+    // so cache the errors by message.
+    const unavailableError = memoized(notApplied);
     const result = await retry(
       this.#node,
-      (limits) => this.#attempt(createRequest, unavailable, limits),
+      (limits) => this.#attempt(createRequest, unavailableError, limits),
       { ...options, ...RETRY_DELAYS_MS, totalMs: requestTimeoutMs, retryIf },
     );
     if ("code" in result) throw new RpcError(result.code, result.text);
@@ -96,15 +103,15 @@ export class Forwarder {
   /** Sends a request once to the current leader, which may be this node. */
   async #attempt(
     createRequest: () => MachineRequest,
-    unavailable: (reason: string) => RpcError,
+    unavailableError: (reason: string) => RpcError,
     limits: RpcOptions,
   ): Promise<Result> {
     const { leader, term } = this.#leadership;
     const { journalError } = this.#journaled;
-    if (journalError) throw unavailable(journalError);
-    if (leader === undefined) throw unavailable(this.#noLeaderReason);
-    const shortage = this.#memberShortage;
-    if (shortage) throw unavailable(shortage);
+    if (journalError) throw unavailableError(journalError);
+    if (leader === undefined) throw unavailableError(this.#noLeaderReason);
+    const shortage = this.#tooFewMembersReason;
+    if (shortage) throw unavailableError(shortage);
 
     const request = { ...createRequest(), leader, term };
     if (request.command) checkSize(this.#node, request.command);
@@ -115,15 +122,15 @@ export class Forwarder {
     const { result } = await this.#node.rpc<{ result: Result }>(
       serverOf(leader),
       { type: "raft_request", ...request },
-      { ...limits, timeoutMs, signal: this.#replaced.signal },
+      { ...limits, timeoutMs, signal: this.#leaderRpcController.signal },
     ).catch((error: RpcError) => {
       throw interpretError(error, leader);
     });
     return result;
   }
 
-  /** The reason why no request can succeed although there is a leader. */
-  get #memberShortage(): string | undefined {
+  /** An error message if the configuration has too few members to commit anything. */
+  get #tooFewMembersReason(): string | undefined {
     const { minCopies, raft: { log: { members } } } = this.#journaled;
     if (members.length >= minCopies) return undefined;
     const ids = listed(members.map(serverOf));
@@ -133,14 +140,15 @@ export class Forwarder {
   get #noLeaderReason(): string {
     const text = "no leader is known";
     if (!this.#node.startsIndependently) return text;
-    const reason = this.#founding.waiting ?? this.#founding.refusal;
+    const reason = this.#founding.waitReason ?? this.#founding.refusalReason;
     return reason ? `${text}: ${reason}` : text;
   }
 }
 
 /**
- * Only the leader's own refusal is definite: another incarnation of its server may
- * refuse a duplicate of a request that the leader has accepted.
+ * Makes a definite error indefinite unless the addressed leader itself sent it.
+ * After a restart, a new incarnation of the server may refuse a duplicate of a
+ * request that the leader had already accepted.
  */
 function interpretError(error: RpcError, leader: Member): RpcError {
   if (!error.definite) return error;

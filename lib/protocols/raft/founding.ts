@@ -1,4 +1,8 @@
-/** Nodes that start independently agree on their cluster. `README.md` explains why that is safe. */
+/**
+ * Cluster bootstrap for nodes that start independently. The nodes exchange
+ * introductions to agree on the founders: the members of the initial
+ * configuration. `README.md` has the safety argument.
+ */
 import type { AnyNode } from "../../core/node/node.ts";
 import { isSameList } from "../../util/is_same_list.ts";
 import { listed } from "../../util/listed.ts";
@@ -15,10 +19,13 @@ import { findDifference } from "./settings.ts";
 import type { Launch } from "./status.ts";
 
 /** A node counts as silent after this many election timeouts. */
-const SILENT_TIMEOUTS = 5;
+const ELECTION_TIMEOUTS_UNTIL_SILENT = 5;
 
-/** The incarnation of a founder whose node took no part. It joins later, as a new member. */
-const ABSENT = "absent";
+/**
+ * The placeholder incarnation for a node that missed the founding. That node joins
+ * later as a new member.
+ */
+const ABSENT_INCARNATION = "absent";
 
 /** The body of a `raft_introduction`. */
 interface Introduction extends Launch {
@@ -27,12 +34,15 @@ interface Introduction extends Launch {
   nodeIds: readonly string[];
   /** The founders of the sender's cluster; absent if the sender is blank. */
   founders?: readonly Member[] | undefined;
-  /** The blank members that a blank sender knows, including itself. */
+  /**
+   * The proposed founders: all blank members that the sender knows, including
+   * itself. Empty unless the sender is blank.
+   */
   candidates: readonly Member[];
-  /** Whether the sender knows that an earlier process had state, which is lost. */
+  /** Whether the sender knows that it has restarted and lost its state. */
   hasLostState: boolean;
   hasLeader: boolean;
-  /** Whether it answers another introduction, and needs no answer. */
+  /** Whether this introduction is a reply, and therefore needs no reply itself. */
   isAnswer: boolean;
 }
 
@@ -43,17 +53,18 @@ interface Peer extends Introduction {
 }
 
 /**
- * Finds the cluster of a blank node: one without state, which may be new or may
- * have lost its disk. Such a node takes no part in Raft. It joins a cluster that
- * has a leader. It founds one only if all nodes are blank, or if a majority was
- * told to start a new cluster. A silent peer never counts as blank.
+ * Finds a cluster for a blank node: a node without state, which is either new or
+ * has lost its disk. A blank node takes no part in Raft. It joins an existing
+ * cluster that has a leader. It founds a new cluster only if all nodes are blank,
+ * or if a majority was started with `--new`. A peer that has never been heard from
+ * is not assumed to be blank.
  */
 export class Founding {
-  /** The launcher's settings, once it has sent them. */
+  /** The launcher's settings. Holds defaults until the `raft_launch` message arrives. */
   launch: Launch = { isNew: false };
   readonly #node: AnyNode;
   readonly #journaled: JournaledRaft;
-  readonly #silentMs: number;
+  readonly #silentAfterMs: number;
   #peers: Map<string, Peer> = new Map();
 
   /** Registers the handler of `raft_introduction`. */
@@ -64,15 +75,15 @@ export class Founding {
   ) {
     this.#node = node;
     this.#journaled = journaled;
-    this.#silentMs = SILENT_TIMEOUTS * electionTimeoutMs;
+    this.#silentAfterMs = ELECTION_TIMEOUTS_UNTIL_SILENT * electionTimeoutMs;
     node.on<Introduction>("raft_introduction", ({ src, body }) => {
       checkPeer(node, src);
-      journaled.ignoreJournalErrors(() => this.#handle(src, body));
+      journaled.ignoreJournalErrors(() => this.#handleIntroduction(src, body));
     });
   }
 
   /** The reason why a blank node has no cluster yet. */
-  get waiting(): string | undefined {
+  get waitReason(): string | undefined {
     if (!this.#journaled.isBlank) return undefined;
     const { nodeId, nodeIds } = this.#node;
     const peers = this.#recentPeers;
@@ -98,37 +109,45 @@ export class Founding {
     if (awaited) {
       return `${nodeId} has no data, and waits for ${awaited}: a new cluster needs all nodes once, or --new on a majority, without the data of ${awaited}`;
     }
-    return this.#mayFound
+    return this.#mayFoundCluster
       ? `${nodeId} is founding a cluster`
       : "most nodes have lost their data: start all with --new for an empty cluster";
   }
 
   /** The reason why this node can't take part: a majority is in another cluster. */
-  get refusal(): string | undefined {
+  get refusalReason(): string | undefined {
     const { cluster, isBlank, raft } = this.#journaled;
     if (isBlank || raft.leader !== undefined) return undefined;
-    const isStranger = (peer: Peer) =>
+    const isInOtherCluster = (peer: Peer) =>
       peer.founders && peer.hasLeader && !this.#describeMismatch(peer) &&
       clusterIdOf(peer.founders) !== cluster;
-    const strangers = this.#recentPeers.filter(isStranger);
-    if (!this.#isMajority(strangers)) return undefined;
-    const ids = listed(strangers.map(({ nodeId }) => nodeId).sort());
+    const foreignPeers = this.#recentPeers.filter(isInOtherCluster);
+    if (!this.#isMajority(foreignPeers)) return undefined;
+    const ids = listed(foreignPeers.map(({ nodeId }) => nodeId).sort());
     return `${this.#node.nodeId} has the data of another cluster than ${ids}`;
   }
 
-  /** Introduces a node without a leader to all others. Call it regularly. */
+  /**
+   * Tries to found a cluster if this node is blank, and introduces the node to its
+   * peers while it has no leader. Call this periodically.
+   */
   tick(): void {
-    // Only `--new` lets nodes go on without those that have fallen silent.
+    // Silent peers are forgotten only with `--new`, which permits founding without
+    // them.
     if (this.#blankNodes.some(({ isNew }) => isNew)) {
       this.#peers = new Map(
         this.#recentPeers.map((peer) => [peer.nodeId, peer]),
       );
     }
-    if (this.#journaled.isBlank) this.#tryToFound();
+    if (this.#journaled.isBlank) this.#tryToFoundCluster();
     if (this.#journaled.raft.leader === undefined) this.#introduceToAll();
   }
 
-  /** Joins a cluster whose leader runs an earlier version, which has no introductions. */
+  /**
+   * Joins the sender's cluster if this node is blank and the message is from a
+   * leader on an older Gyre version. Those versions send neither introductions nor
+   * cluster ids.
+   */
   joinLegacyCluster({ type, cluster }: RaftMessage): void {
     const isFromLeader = type === "appendEntries" || type === "installSnapshot";
     if (!this.#journaled.isBlank || cluster !== undefined || !isFromLeader) {
@@ -137,16 +156,17 @@ export class Founding {
     this.#journaled.enter(this.#node.nodeIds.map(firstMemberOf));
   }
 
-  #handle(src: string, peer: Introduction): void {
-    const candidatesBefore = this.#ownIntroduction.candidates;
+  #handleIntroduction(src: string, peer: Introduction): void {
+    const candidatesBefore = this.#buildIntroduction().candidates;
     this.#peers.set(src, { ...peer, nodeId: src, heardAtMs: this.#node.now() });
     if (!this.#describeMismatch(peer)) {
       if (peer.founders) this.#joinIfSafe(peer.founders, peer.hasLeader);
-      else if (this.#journaled.isBlank) this.#tryToFound();
+      else if (this.#journaled.isBlank) this.#tryToFoundCluster();
     }
-    // The others wait until this node knows all candidates, and until it has entered
-    // the cluster. They hear of both at once.
-    const { candidates } = this.#ownIntroduction;
+    // Peers wait for two events: this node learning of all candidates, and this
+    // node entering the cluster. Broadcast either event without waiting for the
+    // next tick.
+    const { candidates } = this.#buildIntroduction();
     const knowsAll = candidates.length === this.#node.nodeIds.length;
     const hasEntered = candidates.length === 0;
     const hasChanged = !isSameList(candidates, candidatesBefore);
@@ -154,7 +174,11 @@ export class Founding {
     else if (!peer.isAnswer) this.#introduce(src, { isAnswer: true });
   }
 
-  /** Enters the cluster of another node, if that is safe. */
+  /**
+   * Joins a peer's cluster. A blank node joins if the cluster has a leader or
+   * lists the node as a founder. Any other node switches clusters only while its
+   * log is empty.
+   */
   #joinIfSafe(founders: readonly Member[], hasLeader: boolean): void {
     const { isBlank, cluster, raft } = this.#journaled;
     if (isBlank) {
@@ -165,30 +189,32 @@ export class Founding {
     }
     const isUnused = raft.log.lastIndex === 0 && raft.leader === undefined;
     if (isUnused && hasLeader && clusterIdOf(founders) !== cluster) {
-      // Two foundings have overlapped, and the other one got the majority.
+      // Two clusters were founded concurrently, and the peer's cluster won the
+      // majority.
       this.#journaled.enterAsNewMember(founders);
     }
   }
 
   /**
-   * Founds a cluster if all candidates know exactly each other. Equal lists prove
-   * that all were blank at the same time, which delayed introductions can't fake.
+   * Founds a cluster if all candidates report the same candidate list. Matching
+   * lists prove that all candidates were blank at the same time, even if
+   * introductions were delayed.
    */
-  #tryToFound(): void {
-    const { candidates } = this.#ownIntroduction;
+  #tryToFoundCluster(): void {
+    const { candidates } = this.#buildIntroduction();
     const agrees = (other: Introduction) =>
       isSameList(other.candidates, candidates);
-    if (!this.#mayFound || !this.#blankNodes.every(agrees)) return;
+    if (!this.#mayFoundCluster || !this.#blankNodes.every(agrees)) return;
     const founders = this.#sortedNodeIds.map((nodeId) => {
       const candidate = candidates.find((member) =>
         serverOf(member) === nodeId
       );
-      return candidate ?? memberOf(nodeId, ABSENT);
+      return candidate ?? memberOf(nodeId, ABSENT_INCARNATION);
     });
     this.#journaled.enter(founders);
   }
 
-  get #mayFound(): boolean {
+  get #mayFoundCluster(): boolean {
     const blank = this.#blankNodes;
     if (blank.length === this.#sortedNodeIds.length) {
       // If most nodes have lost data, an empty cluster would hide that loss.
@@ -203,13 +229,13 @@ export class Founding {
     return 2 * nodes.length > this.#node.nodeIds.length;
   }
 
-  /** The introductions of all blank nodes, including this one. */
+  /** This node's own introduction, followed by the introductions of its blank peers. */
   get #blankNodes(): Introduction[] {
-    return [this.#ownIntroduction, ...this.#blankPeers];
+    return [this.#buildIntroduction(), ...this.#blankPeers];
   }
 
   get #recentPeers(): Peer[] {
-    const sinceMs = this.#node.now() - this.#silentMs;
+    const sinceMs = this.#node.now() - this.#silentAfterMs;
     return [...this.#peers.values()].filter((peer) =>
       peer.heardAtMs >= sinceMs
     );
@@ -225,18 +251,19 @@ export class Founding {
     return [...this.#node.nodeIds].sort();
   }
 
-  /** Says how a peer's node ids or workload differ from this node's, if they do. */
+  /**
+   * Describes how a peer's node ids or workload differ from this node's;
+   * `undefined` if they match.
+   */
   #describeMismatch(peer: Introduction): string | undefined {
-    return findDifference(
-      { ...this.launch, nodeIds: this.#sortedNodeIds },
-      peer,
-    )
-      ?.text;
+    const ownSettings = { ...this.launch, nodeIds: this.#sortedNodeIds };
+    return findDifference(ownSettings, peer)?.text;
   }
 
-  get #ownIntroduction(): Introduction {
+  /** Describes this node. First retries a failed journal write, which may throw. */
+  #buildIntroduction(): Introduction {
     const { id, leader } = this.#journaled.ensureWritten();
-    const { isBlank, founders, starts } = this.#journaled;
+    const { isBlank, founders, startCount } = this.#journaled;
     const others = this.#blankPeers.map(({ member }) => member);
     return {
       ...this.launch,
@@ -244,7 +271,7 @@ export class Founding {
       nodeIds: this.#sortedNodeIds,
       founders: isBlank ? undefined : founders,
       candidates: isBlank ? [id, ...others].sort() : [],
-      hasLostState: this.#node.isRestarted && starts === 1,
+      hasLostState: this.#node.isRestarted && startCount === 1,
       hasLeader: leader !== undefined,
       isAnswer: false,
     };
@@ -259,7 +286,7 @@ export class Founding {
   #introduce(id: string, { isAnswer }: Pick<Introduction, "isAnswer">): void {
     const body = {
       type: "raft_introduction",
-      ...this.#ownIntroduction,
+      ...this.#buildIntroduction(),
       isAnswer,
     };
     sendToPeer(this.#node, id, body);

@@ -1,4 +1,7 @@
-/** Lets checks and displays look into a node's `Replica`, to which they have no reference. */
+/**
+ * Exposes a replica's Raft state to invariant checks and visualizations, which
+ * only have a reference to the node.
+ */
 import type { AnyNode } from "../../core/node/node.ts";
 import type { Raft } from "./raft.ts";
 
@@ -8,7 +11,7 @@ const rafts = new WeakMap<
 >();
 
 /**
- * The Raft of a node with a {@linkcode Replica}, for checks and displays.
+ * Returns the Raft instance of a node's replica.
  *
  * @returns `undefined` for a node without a replica, and before `init`.
  */
@@ -16,7 +19,7 @@ export function raftOf(node: AnyNode): Raft | undefined {
   return rafts.get(node)?.raft;
 }
 
-/** The id of the cluster of a node with a {@linkcode Replica}, if it has one. */
+/** Returns the cluster id of a node's replica; `undefined` without a replica or an id. */
 export function clusterOf(node: AnyNode): string | undefined {
   return rafts.get(node)?.cluster;
 }
@@ -24,14 +27,18 @@ export function clusterOf(node: AnyNode): string | undefined {
 const tickListeners = new WeakMap<AnyNode, () => void>();
 
 /**
- * Calls a function before each tick of a node's {@linkcode Replica}. The
- * simulator uses this to show the time that is left until an election.
+ * Sets the listener that runs before each tick of a node's replica, replacing any
+ * previous listener. The simulator uses this to show the time left until an
+ * election.
  */
 export function onReplicaTick(node: AnyNode, listener: () => void): void {
   tickListeners.set(node, listener);
 }
 
-/** A replica calls this whenever it creates a Raft. */
+/**
+ * Records a node's current Raft instance. A replica calls this for each instance
+ * that it creates.
+ */
 export function registerRaft(
   node: AnyNode,
   raft: Raft,
@@ -40,7 +47,7 @@ export function registerRaft(
   rafts.set(node, { raft, cluster });
 }
 
-/** A replica calls this before each tick. */
+/** Runs the node's tick listener, if any. A replica calls this before each tick. */
 export function notifyOfTick(node: AnyNode): void {
   tickListeners.get(node)?.();
 }

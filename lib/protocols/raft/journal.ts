@@ -22,7 +22,10 @@ export interface Journal {
    * @param line The line, without a line break.
    */
   replace(line: string): void;
-  /** Keeps a copy of the lines, which are about to be replaced unread. */
+  /**
+   * Backs up the lines. Called before an outdated journal is overwritten without
+   * being read.
+   */
   setAside?(): void;
 }
 
@@ -42,7 +45,7 @@ export class MemoryJournal implements Journal {
     this.#lines = [line];
   }
 
-  /** Loses all lines. */
+  /** Deletes all lines, to simulate the loss of a disk. */
   wipe(): void {
     this.#lines = [];
   }

@@ -8,7 +8,7 @@ import { RaftStorage, readOwner } from "./storage.ts";
 /**
  * Opens a copy of a node's journal, because opening the original would write to it.
  *
- * @throws {Error} The lines are damaged, or those of another node.
+ * @throws {Error} The journal is corrupt, or belongs to another node.
  */
 export function openJournalCopy(
   lines: readonly string[],
@@ -21,7 +21,10 @@ export function openJournalCopy(
   return new RaftStorage(copy, memberOf(id, ""), [], nodeIds);
 }
 
-/** Returns the state with which a node would start; `undefined` if it has no cluster. */
+/**
+ * Returns the state that a node would start with; `undefined` if the node has not
+ * joined a cluster.
+ */
 export function toRaftState(
   { id: member, founders, stored }: RaftStorage,
 ): RaftState | undefined {
@@ -41,15 +44,18 @@ export function toRaftState(
 }
 
 /** The cluster of a journal, and the length of its log. */
-export interface JournalContents {
+export interface JournalSummary {
   cluster: string;
-  entries: number;
+  lastIndex: number;
 }
 
-/** Examines the journal of any node; `undefined` if it has no cluster, or can't be read. */
+/**
+ * Summarizes a journal, whichever node owns it. Returns `undefined` if the journal
+ * is empty or unreadable, or its node has not joined a cluster.
+ */
 export function summarizeJournal(
   journal: Journal,
-): JournalContents | undefined {
+): JournalSummary | undefined {
   try {
     const lines = journal.read();
     const [firstLine] = lines;
@@ -58,7 +64,7 @@ export function summarizeJournal(
     const { founders, stored } = openJournalCopy(lines, id, nodeIds);
     if (founders.length === 0) return undefined;
     const cluster = clusterNameOf(clusterIdOf(founders));
-    return { cluster, entries: stored.log.lastIndex };
+    return { cluster, lastIndex: stored.log.lastIndex };
   } catch {
     return undefined;
   }

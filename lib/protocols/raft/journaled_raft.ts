@@ -10,7 +10,7 @@ import type { ReplicaSettings } from "./options.ts";
 import { Raft, type StoredState } from "./raft.ts";
 import { RaftStorage } from "./storage.ts";
 
-/** Sets a journal's lines aside, and returns a view of it that reads as empty. */
+/** Backs up a journal if it supports that, and returns a view that reads as empty. */
 function setAsideAndStartEmpty(journal: Journal): Journal {
   journal.setAside?.();
   return {
@@ -20,47 +20,51 @@ function setAsideAndStartEmpty(journal: Journal): Journal {
   };
 }
 
-/** Time until a journal is used again after an error, in ms. */
+/** The delay before the journal is retried after an error, in ms. */
 const JOURNAL_RETRY_MS = 1000;
 
 /**
- * The Raft of a node. If the node has a journal, the Raft continues with the
- * state in it, and every change is written to it. While the journal fails, the
- * node doesn't take part in the cluster.
+ * Owns a node's Raft instance. If the node has a journal, Raft resumes from the
+ * stored state, and `save` persists changes. While the journal is failing, the
+ * node takes no part in the cluster.
  *
- * The node's id is unknown before `init`, so the journal is opened on first use. The
- * getters of the Raft and its cluster do that, and throw if it fails.
+ * The node's id is unknown before `init`, so the journal is opened lazily. Reading
+ * `raft`, `founders`, `isBlank` or `cluster` opens the journal, and throws on
+ * failure.
  */
 export class JournaledRaft {
   readonly #node: AnyNode;
   readonly #settings: ReplicaSettings;
-  readonly #onStart: (raft: Raft, members: readonly Member[]) => void;
+  readonly #onRaftCreated: (raft: Raft, members: readonly Member[]) => void;
   #raft: Raft | undefined;
   #storage: RaftStorage | undefined;
   #founders: readonly Member[] = [];
   #cluster: string | undefined;
-  #starts = 1;
-  #firstTerm = 0;
+  #startCount = 1;
+  #firstTermSinceStart = 0;
   #journalError: string | undefined;
   #retryAt = 0;
 
   /**
    * @param settings Timeouts, limits and the journal.
-   * @param onStart Called with the initial configuration when a Raft is created: at the start, and when the node enters a cluster.
+   * @param onRaftCreated Called with the initial configuration when a Raft is created: at the start, and when the node enters a cluster.
    */
   constructor(
     node: AnyNode,
     settings: ReplicaSettings,
-    onStart: (raft: Raft, members: readonly Member[]) => void,
+    onRaftCreated: (raft: Raft, members: readonly Member[]) => void,
   ) {
     this.#node = node;
     this.#settings = settings;
-    this.#onStart = onStart;
+    this.#onRaftCreated = onRaftCreated;
   }
 
-  /** Opens the journal and creates the Raft, unless that has been done. */
+  /**
+   * Returns the Raft instance. The first successful call opens the journal and
+   * creates the instance.
+   */
   open(): Raft {
-    this.#raft ??= this.#start();
+    this.#raft ??= this.#loadRaft();
     return this.#raft;
   }
 
@@ -68,39 +72,46 @@ export class JournaledRaft {
     return this.open();
   }
 
-  /** Repeats a write that has failed, and returns the Raft. Throws while the journal fails. */
+  /**
+   * Retries the last write if it failed, and returns the Raft instance. Throws
+   * while the journal is failing.
+   */
   ensureWritten(): Raft {
     const raft = this.open();
-    this.#useJournal(() => this.#storage?.retry(raft.stored));
+    this.#useJournal(() => this.#storage?.rewriteIfNeeded(raft.stored));
     return raft;
   }
 
-  /** Whether the node knows for certain if this is its first process. Only Maelstrom can tell it. */
+  /**
+   * Whether the node can reliably tell a first start from a restart, as it can
+   * under Maelstrom.
+   */
   get isToldOfRestarts(): boolean {
     return !this.#node.startsIndependently;
   }
 
   /**
-   * The number of members that must have a write. Nodes that start independently
-   * need a majority of all nodes, as a recovered cluster begins with one member.
+   * The minimum number of members that must store a write. If nodes start
+   * independently, this is a majority of all nodes, because a recovered cluster
+   * begins with a single member.
    */
   get minCopies(): number {
     const { startsIndependently, nodeIds } = this.#node;
     return startsIndependently ? Math.floor(nodeIds.length / 2) + 1 : 1;
   }
 
-  /** Whether the node's state is in a journal; `false` until that is open. */
+  /** Whether a journal is configured and has been opened. */
   get hasJournal(): boolean {
     return this.#storage !== undefined;
   }
 
-  /** The cluster's initial configuration; empty while the node is blank. */
+  /** The cluster's initial configuration; empty until the node joins a cluster. */
   get founders(): readonly Member[] {
     this.open();
     return this.#founders;
   }
 
-  /** Whether the node has no cluster yet. Its Raft then has no members. */
+  /** Whether the node has yet to join a cluster. */
   get isBlank(): boolean {
     return this.founders.length === 0;
   }
@@ -110,34 +121,40 @@ export class JournaledRaft {
     return this.isBlank ? undefined : this.#cluster;
   }
 
-  /** Whether a message with a cluster's id is from this node's cluster. */
+  /** Whether a message carries this node's cluster id. Always false for a blank node. */
   isFromOwnCluster({ cluster }: { cluster?: string | undefined }): boolean {
     return !this.isBlank && cluster === this.#cluster;
   }
 
-  /** Makes a node with an empty log part of a cluster. Throws if the journal fails. */
+  /**
+   * Joins a cluster by replacing the Raft instance, whose log must be empty.
+   * Throws if the new state can't be saved.
+   */
   enter(founders: readonly Member[], id: Member = this.raft.id): void {
     this.#storage?.enter(id, founders);
-    this.#raft = this.#create(id, founders);
+    this.#raft = this.#createRaft(id, founders);
     this.save();
   }
 
-  /** Like {@linkcode JournaledRaft.enter}, for a node that may have voted in another cluster. */
+  /**
+   * Joins a cluster under a fresh member id, because the old id may have voted in
+   * another cluster.
+   */
   enterAsNewMember(founders: readonly Member[]): void {
     this.enter(founders, this.#newMember());
   }
 
   /** Number of processes that have used the journal; 1 without an open journal. */
-  get starts(): number {
-    return this.#starts;
+  get startCount(): number {
+    return this.#startCount;
   }
 
   /**
-   * The first term that may have begun in this process. Requests of earlier
-   * terms may have been applied.
+   * The first term after the term that was loaded from the journal; 0 without a
+   * journal. In earlier terms, a previous process may have accepted requests.
    */
-  get firstTerm(): number {
-    return this.#firstTerm;
+  get firstTermSinceStart(): number {
+    return this.#firstTermSinceStart;
   }
 
   /** The journal's last error; `undefined` if the journal works. */
@@ -150,7 +167,10 @@ export class JournaledRaft {
     this.#useJournal(() => this.#storage?.save(this.raft.stored));
   }
 
-  /** Runs a background step. While the journal fails, its error is ignored, as that is already logged. */
+  /**
+   * Runs a background step. Any error is swallowed while the journal is failing,
+   * because the journal's failure has already been logged.
+   */
   ignoreJournalErrors(step: () => void): void {
     try {
       step();
@@ -163,28 +183,33 @@ export class JournaledRaft {
     return memberOf(this.#node.nodeId, uniqueName(this.#node.random));
   }
 
-  #start(): Raft {
+  #loadRaft(): Raft {
     const { nodeId, nodeIds, isRestarted, isJournalOutdated } = this.#node;
     const { isToldOfRestarts } = this;
-    // Under Maelstrom, all nodes know the founders. Otherwise they must agree on them first.
+    // Under Maelstrom, the founders are known in advance. Elsewhere, the nodes
+    // must first agree on the founders.
     const founders = isToldOfRestarts ? nodeIds.map(firstMemberOf) : [];
     const id = isToldOfRestarts && !isRestarted
       ? firstMemberOf(nodeId)
       : this.#newMember();
     const { journal } = this.#settings;
-    if (!journal) return this.#create(id, founders);
+    if (!journal) return this.#createRaft(id, founders);
     const storage = this.#useJournal(() => {
       const opened = journal(nodeId);
       const usable = isJournalOutdated ? setAsideAndStartEmpty(opened) : opened;
       return new RaftStorage(usable, id, founders, nodeIds);
     });
     this.#storage = storage;
-    this.#starts = storage.starts;
-    this.#firstTerm = storage.stored.currentTerm + 1;
-    return this.#create(storage.id, storage.founders, storage.stored);
+    this.#startCount = storage.starts;
+    this.#firstTermSinceStart = storage.stored.currentTerm + 1;
+    return this.#createRaft(storage.id, storage.founders, storage.stored);
   }
 
-  #create(id: Member, members: readonly Member[], stored?: StoredState): Raft {
+  #createRaft(
+    id: Member,
+    members: readonly Member[],
+    stored?: StoredState,
+  ): Raft {
     const { electionTimeoutMs, heartbeatMs, maxMessageSize } = this.#settings;
     this.#founders = members;
     this.#cluster = clusterIdOf(members);
@@ -192,7 +217,7 @@ export class JournaledRaft {
       id,
       stored,
       members,
-      // With 1, followers would start an election between two heartbeats.
+      // With a single tick, followers would time out between two heartbeats.
       electionTicks: Math.max(2, Math.ceil(electionTimeoutMs / heartbeatMs)),
       heartbeatTicks: 1,
       random: this.#node.random,
@@ -200,17 +225,20 @@ export class JournaledRaft {
       minCopies: this.minCopies,
       maxMessageSize: charsPerMessage(this.#node, maxMessageSize),
     });
-    this.#onStart(raft, members);
+    this.#onRaftCreated(raft, members);
     return raft;
   }
 
-  /** Uses the journal. After an error, which is logged, every use fails until `#retryAt`. */
-  #useJournal<T>(use: () => T): T {
+  /**
+   * Runs a journal operation. A failure is logged and rethrown as an indefinite
+   * RPC error. Further calls then fail fast until `#retryAt`.
+   */
+  #useJournal<T>(operation: () => T): T {
     if (this.#journalError !== undefined && this.#node.now() < this.#retryAt) {
       throw maybeApplied(this.#journalError);
     }
     try {
-      const result = use();
+      const result = operation();
       this.#journalError = undefined;
       return result;
     } catch (error) {

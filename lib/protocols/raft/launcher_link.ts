@@ -1,25 +1,28 @@
-/** Connects a replica to the program that has started its process, such as `gyre up`. */
+/**
+ * Connects a replica to its launcher: the program that started its process, such
+ * as `gyre up`.
+ */
 import type { AnyNode } from "../../core/node/node.ts";
 import type { Founding } from "./founding.ts";
 import type { JournaledRaft } from "./journaled_raft.ts";
 import { sendToPeer } from "./peers.ts";
 import { type Launch, LAUNCHER, type ReplicaStatus } from "./status.ts";
 
-/** The longest time between two reports, in ms. */
-const REPORT_MS = 250;
+/** The interval at which an unchanged status is sent again, in ms. */
+const REPORT_INTERVAL_MS = 250;
 
 /**
- * Reports a replica's status to its launcher. The replica speaks first, as other
- * programs may end at a message that they don't know. A launcher that doesn't
- * answer gets no further report.
+ * Reports a replica's status to its launcher. The replica sends the first message,
+ * because a launcher also runs programs that may crash on an unknown message type.
+ * Further reports are sent only after the launcher has replied.
  */
 export class LauncherLink {
   readonly #node: AnyNode;
   readonly #journaled: JournaledRaft;
   readonly #founding: Founding;
-  #isAnswered = false;
-  #leader: string | undefined;
-  #last: { summary: string; atMs: number } | undefined;
+  #hasLauncherReplied = false;
+  #reportedLeader: string | undefined;
+  #lastReport: { changeKey: string; atMs: number } | undefined;
 
   /** Registers the handler of `raft_launch`. */
   constructor(node: AnyNode, journaled: JournaledRaft, founding: Founding) {
@@ -30,40 +33,46 @@ export class LauncherLink {
       if (src !== LAUNCHER) return;
       const { isNew, workload } = body;
       founding.launch = { isNew, workload };
-      this.#isAnswered = true;
+      this.#hasLauncherReplied = true;
     });
   }
 
   /**
-   * Reports a new leader at once. Call it before sending Raft's messages: the
-   * launcher must mark its value of `--recover` as used before a write is
-   * acknowledged, or a restart with the same value could discard that write.
+   * Reports the status immediately if the leader has changed. Call this before
+   * sending Raft's messages: the launcher must mark its `--recover` value as spent
+   * before a write is acknowledged, or a restart with that value could discard the
+   * write.
    */
   reportLeader(): void {
     const { leader } = this.#journaled.raft;
-    if (!this.#isAnswered || leader === this.#leader) return;
-    this.#leader = leader;
+    if (!this.#hasLauncherReplied || leader === this.#reportedLeader) return;
+    this.#reportedLeader = leader;
     this.report();
   }
 
-  /** Sends the status if it has changed, or if the last report is old. */
+  /**
+   * Sends the status if it has changed or the report interval has elapsed. Does
+   * nothing while the first report is unanswered.
+   */
   report(): void {
-    if (this.#last !== undefined && !this.#isAnswered) return;
-    const status = this.#status();
-    const summary = summarize(status);
+    if (this.#lastReport !== undefined && !this.#hasLauncherReplied) return;
+    const status = this.#buildStatus();
+    const changeKey = toChangeKey(status);
     const atMs = this.#node.now();
-    const last = this.#last;
-    if (last?.summary === summary && atMs < last.atMs + REPORT_MS) return;
-    this.#last = { summary, atMs };
+    const last = this.#lastReport;
+    if (
+      last?.changeKey === changeKey && atMs < last.atMs + REPORT_INTERVAL_MS
+    ) return;
+    this.#lastReport = { changeKey, atMs };
     sendToPeer(this.#node, LAUNCHER, { type: "raft_status", ...status });
   }
 
-  #status(): ReplicaStatus {
+  #buildStatus(): ReplicaStatus {
     const pendingRpcs = this.#node.pendingCount;
     const { journalError } = this.#journaled;
     if (journalError !== undefined) return { journalError, pendingRpcs };
-    const { waiting, refusal } = this.#founding;
-    if (waiting !== undefined) return { waiting, pendingRpcs };
+    const { waitReason, refusalReason } = this.#founding;
+    if (waitReason !== undefined) return { waiting: waitReason, pendingRpcs };
     const { founders, raft, cluster, hasJournal } = this.#journaled;
     const { id: member, role, currentTerm: term, leader, commitIndex } = raft;
     const { members, lastTerm, lastIndex } = raft.log;
@@ -81,14 +90,17 @@ export class LauncherLink {
         hasData: raft.log.hasData,
         founders,
       },
-      refusal,
+      refusal: refusalReason,
       pendingRpcs,
     };
   }
 }
 
-/** Returns a text for comparisons, without the figures that change with every request. */
-function summarize(status: ReplicaStatus): string {
+/**
+ * Returns a key for detecting status changes. It omits the fields that change with
+ * every request.
+ */
+function toChangeKey(status: ReplicaStatus): string {
   const raft = { ...status.raft, commitIndex: undefined, log: undefined };
   return JSON.stringify({ ...status, raft, pendingRpcs: undefined });
 }

@@ -18,18 +18,18 @@ export type MachineRequest =
 /** The body of a `raft_request`: a request to the leader of one term. */
 type LeaderRequest = MachineRequest & { leader: Member; term: number };
 
-/** A term, and its leader if that is known. */
+/** A term and its leader, if known. */
 export interface Leadership {
   leader: Member | undefined;
   term: number;
 }
 
-interface LeaderRequestsParts {
+interface LeaderRequestsOptions {
   node: AnyNode;
   journaled: JournaledRaft;
   sessions: Sessions;
   settings: ReplicaSettings;
-  /** Called when the Raft has accepted a request. */
+  /** Called after a request has been passed to Raft, which then has output to flush. */
   onAccept: () => void;
 }
 
@@ -40,8 +40,8 @@ interface PendingQuery {
 }
 
 /**
- * Handles the requests that a node gets as the leader. An accepted request settles
- * when it is applied, or when this node stops leading.
+ * Handles the requests that a node receives as the leader. An accepted request
+ * settles when it is applied, times out, or this node steps down.
  */
 export class LeaderRequests {
   readonly #node: AnyNode;
@@ -50,14 +50,17 @@ export class LeaderRequests {
   readonly #settings: ReplicaSettings;
   readonly #onAccept: () => void;
   /** Accepted commands that are not applied yet. */
-  readonly #commands: Map<string, Deferred<Result>> = new Map();
-  readonly #queries: Map<number, PendingQuery> = new Map();
-  /** Commands that were not settled when this node last stopped leading: they may be applied. */
-  #unsettled = { term: 0, commands: new Set<string>() };
+  readonly #pendingCommands: Map<string, Deferred<Result>> = new Map();
+  readonly #pendingQueries: Map<number, PendingQuery> = new Map();
+  /**
+   * The commands that were in flight when this node last stepped down with any
+   * pending. A later leader may still commit these commands.
+   */
+  #abandoned = { term: 0, commands: new Set<string>() };
 
   /** Registers the handler of `raft_request`. */
   constructor(
-    { node, journaled, sessions, settings, onAccept }: LeaderRequestsParts,
+    { node, journaled, sessions, settings, onAccept }: LeaderRequestsOptions,
   ) {
     this.#node = node;
     this.#journaled = journaled;
@@ -72,33 +75,38 @@ export class LeaderRequests {
     });
   }
 
-  /** Fails all accepted requests, because a leadership has ended. */
+  /**
+   * Rejects all pending requests with an indefinite error after a change of leader
+   * or term.
+   */
   abandon(previous: Leadership): void {
     const error = maybeApplied(
       `${previous.leader} stopped leading in term ${previous.term}`,
     );
-    if (this.#commands.size > 0) {
-      this.#unsettled = {
+    if (this.#pendingCommands.size > 0) {
+      this.#abandoned = {
         term: previous.term,
-        commands: new Set(this.#commands.keys()),
+        commands: new Set(this.#pendingCommands.keys()),
       };
     }
-    for (const { reject } of this.#commands.values()) reject(error);
-    for (const { answer } of this.#queries.values()) answer.reject(error);
-    this.#commands.clear();
-    this.#queries.clear();
+    for (const { reject } of this.#pendingCommands.values()) reject(error);
+    for (const { answer } of this.#pendingQueries.values()) {
+      answer.reject(error);
+    }
+    this.#pendingCommands.clear();
+    this.#pendingQueries.clear();
   }
 
   /**
-   * Settles a command that was applied.
+   * Settles the pending request for a command that has been committed.
    *
-   * @param result Its result; `undefined` if its session has ended.
+   * @param result The command's result. `undefined`, as for an ended session, rejects the request.
    */
   settle(command: SessionCommand, result: Result | undefined): void {
     const key = keyOf(command);
-    const pending = this.#commands.get(key);
+    const pending = this.#pendingCommands.get(key);
     if (pending === undefined) return; // another leader has accepted it
-    this.#commands.delete(key);
+    this.#pendingCommands.delete(key);
     if (result) return pending.resolve(result);
     pending.reject(maybeApplied(`the session of ${command.session} has ended`));
   }
@@ -106,29 +114,32 @@ export class LeaderRequests {
   /**
    * Answers a query for which the leader has confirmed its leadership.
    *
-   * @param id The number of the Raft's read.
-   * @param read Reads the state.
+   * @param id The id that `Raft.read` returned.
+   * @param read Runs the query against the state machine.
    */
   answer(id: number, read: (query: unknown) => Result): void {
-    const pending = this.#queries.get(id);
+    const pending = this.#pendingQueries.get(id);
     if (pending === undefined) {
       throw new Error(`Cannot answer read ${id} as it has no query`);
     }
-    this.#queries.delete(id);
+    this.#pendingQueries.delete(id);
     pending.answer.resolve(read(pending.query));
   }
 
-  /** Handles a request to this node as leader, within its time limit. */
+  /**
+   * Executes a request as the leader. Rejects with an indefinite error at the
+   * deadline or after `requestTimeoutMs`, whichever comes first.
+   */
   async handle(
     request: LeaderRequest,
     { deadline = Infinity }: RpcOptions,
   ): Promise<Result> {
-    const settled = new AbortController();
-    const { signal } = settled;
-    const leftMs = Math.ceil(deadline - this.#node.now());
+    const timeoutController = new AbortController();
+    const { signal } = timeoutController;
+    const remainingMs = Math.ceil(deadline - this.#node.now());
     const timeoutMs = Math.min(
       this.#settings.requestTimeoutMs,
-      Math.max(1, leftMs),
+      Math.max(1, remainingMs),
     );
     try {
       return await Promise.race([
@@ -138,23 +149,23 @@ export class LeaderRequests {
         }),
       ]);
     } finally {
-      settled.abort("settled"); // a reason saves creating a costly DOMException
+      timeoutController.abort("settled"); // a reason saves creating a costly DOMException
     }
   }
 
   /**
-   * Passes a request to the Raft. A request to the leader of another term is
-   * refused for good, so that a late duplicate has no effect.
+   * Passes a request to Raft, unless its result is cached. A request is valid only
+   * in the term that it names, so a delayed duplicate can't take effect later.
    */
   #accept({ leader, term, command, query }: LeaderRequest): Promise<Result> {
     const raft = this.#journaled.ensureWritten();
-    const known = command ? this.#sessions.resultOf(command) : undefined;
-    if (known) return Promise.resolve(known);
+    const cachedResult = command ? this.#sessions.resultOf(command) : undefined;
+    if (cachedResult) return Promise.resolve(cachedResult);
     const isAddressedLeader = raft.role === "leader" && raft.id === leader &&
       raft.currentTerm === term;
     if (!isAddressedLeader) {
       const text = `${leader} no longer leads in term ${term}`;
-      if (command && this.#isMaybeAccepted(command, term)) {
+      if (command && this.#mayHaveAccepted(command, term)) {
         throw maybeApplied(text);
       }
       throw notApplied(text, { refusedBy: raft.id });
@@ -167,14 +178,14 @@ export class LeaderRequests {
     const id = leader.read();
     if (id === undefined) throw notApplied(`${leader.id} does not lead`);
     const answer = deferred<Result>();
-    this.#queries.set(id, { query, answer });
+    this.#pendingQueries.set(id, { query, answer });
     this.#onAccept();
     return answer.promise;
   }
 
   #acceptCommand(leader: Raft, command: SessionCommand): Promise<Result> {
     const key = keyOf(command);
-    const duplicate = this.#commands.get(key);
+    const duplicate = this.#pendingCommands.get(key);
     if (duplicate) return duplicate.promise;
     const hasSession = leader.log.members.includes(command.session);
     const index = hasSession ? leader.propose(command) : undefined;
@@ -182,17 +193,18 @@ export class LeaderRequests {
       throw maybeApplied(`${leader.id} does not accept commands now`);
     }
     const answer = deferred<Result>();
-    this.#commands.set(key, answer);
+    this.#pendingCommands.set(key, answer);
     this.#onAccept();
     return answer.promise;
   }
 
   /** Whether this node may have accepted a command when it led in an earlier term. */
-  #isMaybeAccepted(command: SessionCommand, term: number): boolean {
-    // It remembers only its last term with unsettled commands, and only within this process.
-    const isForgotten = term < this.#unsettled.term ||
-      term < this.#journaled.firstTerm;
-    return isForgotten || this.#unsettled.commands.has(keyOf(command));
+  #mayHaveAccepted(command: SessionCommand, term: number): boolean {
+    // Only one term's abandoned commands are kept, and a restart loses them. For
+    // older terms, assume that the command was accepted.
+    const isForgotten = term < this.#abandoned.term ||
+      term < this.#journaled.firstTermSinceStart;
+    return isForgotten || this.#abandoned.commands.has(keyOf(command));
   }
 }
 

@@ -1,25 +1,28 @@
-/** The log of a member. Indexes start at 1. A snapshot may replace the first entries. */
+/**
+ * The in-memory Raft log. § refers to the Raft paper, or to Ongaro's thesis where
+ * stated.
+ */
 import type { Entry, Member, Snapshot } from "./messages.ts";
 
-/** Size of each entry as JSON, in characters. */
-const sizes = new WeakMap<Entry, number>();
+/** Caches the length of each entry's JSON, in characters. */
+const sizeCache = new WeakMap<Entry, number>();
 
 function sizeOf(entry: Entry): number {
-  let size = sizes.get(entry);
+  let size = sizeCache.get(entry);
   if (size === undefined) {
     size = JSON.stringify(entry).length;
-    sizes.set(entry, size);
+    sizeCache.set(entry, size);
   }
   return size;
 }
 
-/** The log of a member. */
+/** A member's log. Indexes start at 1. Compaction replaces a prefix with a snapshot. */
 export class Log {
   #snapshot: Snapshot;
-  /** The position of the last entry that was removed. */
-  #lastRemoved = { index: 0, term: 0 };
+  /** The position of the last entry that was discarded in favour of a snapshot. */
+  #lastCompacted = { index: 0, term: 0 };
   #entries: Entry[] = [];
-  /** The latest configuration in the log, or that of the snapshot. */
+  /** The latest configuration in the entries, or else the snapshot's configuration. */
   #configuration: { index: number; members: readonly Member[] };
 
   /**
@@ -34,25 +37,28 @@ export class Log {
 
   /** The index of the last entry; 0 if the log is empty. */
   get lastIndex(): number {
-    return this.#lastRemoved.index + this.#entries.length;
+    return this.#lastCompacted.index + this.#entries.length;
   }
 
   /** The term of the last entry; 0 if the log is empty. */
   get lastTerm(): number {
-    return this.#entries.at(-1)?.term ?? this.#lastRemoved.term;
+    return this.#entries.at(-1)?.term ?? this.#lastCompacted.term;
   }
 
   /** The index of the first entry that the log still contains. */
   get firstIndex(): number {
-    return this.#lastRemoved.index + 1;
+    return this.#lastCompacted.index + 1;
   }
 
-  /** The latest snapshot. It covers all removed entries, and may cover some others. */
+  /**
+   * The latest snapshot. It covers all discarded entries, and may overlap the
+   * retained entries.
+   */
   get snapshot(): Snapshot {
     return this.#snapshot;
   }
 
-  /** Whether the log has a command, or a snapshot that may cover one. */
+  /** Whether the log contains a command, or a snapshot that may include commands. */
   get hasData(): boolean {
     return this.#snapshot.index > 0 ||
       this.#entries.some(({ command }) => command !== undefined);
@@ -69,14 +75,15 @@ export class Log {
   }
 
   /**
-   * The term of an entry.
+   * Returns the term of an entry. The term of the last compacted entry is still
+   * known.
    *
    * @param index The entry's index. Index 0 has term 0.
    * @returns `undefined` if the log doesn't contain the entry.
    */
   termAt(index: number): number | undefined {
-    return index === this.#lastRemoved.index
-      ? this.#lastRemoved.term
+    return index === this.#lastCompacted.index
+      ? this.#lastCompacted.term
       : this.entryAt(index)?.term;
   }
 
@@ -99,11 +106,11 @@ export class Log {
   }
 
   /**
-   * Consecutive entries.
+   * Returns a range of entries.
    *
-   * @param from The index of the first one.
-   * @param to The index of the last one.
-   * @param maxSize Maximum size of all entries together, in characters. The first entry may be larger.
+   * @param from The first index.
+   * @param to The last index, inclusive.
+   * @param maxSize The maximum total size, in characters. The first entry is returned even if it exceeds the limit.
    */
   slice(from: number, to = this.lastIndex, maxSize = Infinity): Entry[] {
     const entries = this.#entries.slice(
@@ -121,7 +128,7 @@ export class Log {
     return entries;
   }
 
-  /** Adds an entry. */
+  /** Appends an entry. A configuration entry takes effect immediately. */
   append(entry: Entry): void {
     this.#entries.push(entry);
     const { members } = entry;
@@ -141,15 +148,15 @@ export class Log {
   /**
    * Replaces entries with a snapshot of this member's own state.
    *
-   * @param keep How many of the entries that it covers to keep, for followers that are a little behind.
+   * @param keepCount The number of entries covered by the snapshot to keep for lagging followers.
    */
-  compact(snapshot: Snapshot, keep: number): void {
+  compact(snapshot: Snapshot, keepCount: number): void {
     this.#snapshot = snapshot;
-    const index = snapshot.index - keep;
-    if (index <= this.#lastRemoved.index) return;
+    const index = snapshot.index - keepCount;
+    if (index <= this.#lastCompacted.index) return;
     const term = this.knownTermAt(index);
     this.#entries = this.slice(index + 1);
-    this.#lastRemoved = { index, term };
+    this.#lastCompacted = { index, term };
   }
 
   /**
@@ -159,12 +166,12 @@ export class Log {
   restore(snapshot: Snapshot): void {
     const { index, term } = snapshot;
     this.#entries = this.termAt(index) === term ? this.slice(index + 1) : [];
-    this.#lastRemoved = { index, term };
+    this.#lastCompacted = { index, term };
     this.#snapshot = snapshot;
     this.#reloadConfiguration();
   }
 
-  /** Adopts the latest configuration in the entries, or else that of the snapshot. */
+  /** Finds the latest configuration in the entries, falling back to the snapshot. */
   #reloadConfiguration(): void {
     for (let index = this.lastIndex; index >= this.firstIndex; index--) {
       const members = this.entryAt(index)?.members;

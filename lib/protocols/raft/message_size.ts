@@ -5,44 +5,52 @@ import { ErrorCode, RpcError } from "../../util/errors.ts";
 import { type Member, memberOf } from "./messages.ts";
 import type { SessionCommand } from "./sessions.ts";
 
-/** A character needs up to 3 bytes. The fourth leaves room for the message's other fields. */
+/**
+ * A UTF-16 code unit takes up to 3 bytes in UTF-8. The fourth byte leaves room for
+ * the message's other fields.
+ */
 const BYTES_PER_CHAR = 4;
 /** A command of up to this many characters needs no exact check, unless the limit is unusually low. */
 const SMALL_COMMAND_CHARS = 10_000;
-/** The longest incarnation of a member, and id of a cluster: 48 random bits. */
-const LONGEST_INCARNATION = "z".repeat(10);
-const LARGEST = Number.MAX_SAFE_INTEGER;
+/** A placeholder for the longest incarnation name or cluster id: 48 bits in base 36. */
+const LONGEST_RANDOM_NAME = "z".repeat(10);
+const LARGEST_NUMBER = Number.MAX_SAFE_INTEGER;
 
 const encoder = new TextEncoder();
 
-/** Returns the largest message that replicates an entry with a command. `raft_request` needs less. */
+/**
+ * Builds the worst-case `appendEntries` message for a command. The `raft_request`
+ * that forwards the command is always smaller.
+ */
 function buildLargestMessage(node: AnyNode, command: unknown): string {
-  const longest = node.nodeIds.reduce((a, b) => a.length < b.length ? b : a);
-  const member = memberOf(longest, LONGEST_INCARNATION);
+  const longestNodeId = node.nodeIds.reduce((a, b) =>
+    a.length < b.length ? b : a
+  );
+  const member = memberOf(longestNodeId, LONGEST_RANDOM_NAME);
   return JSON.stringify({
-    src: longest,
-    dest: longest,
+    src: longestNodeId,
+    dest: longestNodeId,
     body: {
       type: "appendEntries",
       from: member,
       to: member,
-      term: LARGEST,
-      prevLogIndex: LARGEST,
-      prevLogTerm: LARGEST,
-      entries: [{ term: LARGEST, command }],
-      leaderCommit: LARGEST,
-      round: LARGEST,
-      cluster: node.startsIndependently ? LONGEST_INCARNATION : undefined,
+      term: LARGEST_NUMBER,
+      prevLogIndex: LARGEST_NUMBER,
+      prevLogTerm: LARGEST_NUMBER,
+      entries: [{ term: LARGEST_NUMBER, command }],
+      leaderCommit: LARGEST_NUMBER,
+      round: LARGEST_NUMBER,
+      cluster: node.startsIndependently ? LONGEST_RANDOM_NAME : undefined,
     },
   });
 }
 
 /**
- * Checks that a command can be sent to the other nodes. A leader that accepted a
- * larger one could never replicate it, and would be replaced.
+ * Checks that a command fits into a message between nodes. A leader could never
+ * replicate an oversized command, and would lose its leadership.
  *
- * @param refusedBy The member that got the command from another node, which then knows that the error is definite.
- * @throws {RpcError} It is too large. The error is definite.
+ * @param refusedBy This member's id, for a forwarded command. The forwarding node needs the id to treat the error as definite.
+ * @throws {RpcError} The command is too large. The error is definite.
  */
 export function checkSize(
   node: AnyNode,
@@ -68,8 +76,8 @@ function findSizeProblem(
     maxMessageBytes >= BYTES_PER_CHAR * SMALL_COMMAND_CHARS;
   if (isSmall && smallCommandsFit) return undefined;
   const line = buildLargestMessage(node, command);
-  const excess = findExceededLimit(line);
-  if (excess !== undefined) return excess;
+  const exceededLimit = findExceededLimit(line);
+  if (exceededLimit !== undefined) return exceededLimit;
   const bytes = encoder.encode(line).length;
   if (bytes <= maxMessageBytes) return undefined;
   return `it needs ${bytes} bytes, and the limit is ${maxMessageBytes}`;
@@ -78,12 +86,12 @@ function findSizeProblem(
 /**
  * Returns how many characters of entries or of a snapshot a message can carry.
  *
- * @param maxMessageSize The maximum that the program has set.
+ * @param maxMessageSize The configured maximum, in characters.
  */
 export function charsPerMessage(
   { maxMessageBytes }: AnyNode,
   maxMessageSize: number,
 ): number {
-  const fitting = Math.floor(maxMessageBytes / BYTES_PER_CHAR);
-  return Math.min(maxMessageSize, Math.max(1, fitting));
+  const networkLimit = Math.floor(maxMessageBytes / BYTES_PER_CHAR);
+  return Math.min(maxMessageSize, Math.max(1, networkLimit));
 }

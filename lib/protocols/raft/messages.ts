@@ -1,9 +1,12 @@
-/** The messages between Raft members: the requests and replies of the RPCs in figures 2 and 13 of the paper. */
+/**
+ * The messages between Raft members (figures 2 and 13 of the Raft paper). § refers
+ * to sections of that paper, or of Ongaro's thesis where stated.
+ */
 
 /**
  * The id of a member: a server and its incarnation, such as "n1/k3x9". A server
- * that restarts without its state is a new member, because it can't keep the
- * promises of the old one.
+ * that restarts without its state becomes a new member, because it has forgotten
+ * its votes and the entries that it acknowledged.
  */
 export type Member = string;
 
@@ -14,8 +17,8 @@ export type Member = string;
  * @param incarnation A name that no other incarnation of the server has.
  */
 export function memberOf(server: string, incarnation: string): Member {
-  // Not a template: `join` returns a flat string. V8's `JSON.stringify` fails on a
-  // deeply nested message if that contains a string from a concatenation.
+  // Unlike a template literal, `join` returns a flat string. V8's `JSON.stringify`
+  // fails on deeply nested messages that contain a concatenated string.
   return [server, incarnation].join("/");
 }
 
@@ -24,9 +27,12 @@ export function serverOf(member: Member): string {
   return member.slice(0, member.lastIndexOf("/"));
 }
 
-/** A log entry: a command, a configuration (§4.1 of the thesis), or neither at the start of a term. */
+/**
+ * A log entry: a command, a configuration (§4.1 of the thesis), or the no-op that
+ * starts a term.
+ */
 export interface Entry {
-  /** The term in which a leader added it. */
+  /** The term in which the entry was created. */
   readonly term: number;
   /** The command for the state machine. */
   readonly command?: unknown;
@@ -34,13 +40,13 @@ export interface Entry {
   readonly members?: readonly Member[];
 }
 
-/** The result of all entries up to an index (§7). */
+/** The state after applying all entries up to an index (§7). */
 export interface Snapshot {
-  /** The index of the last entry that it covers; 0 for none. */
+  /** The index of the last included entry; 0 for the initial, empty snapshot. */
   readonly index: number;
-  /** The term of that entry. */
+  /** The term of the last included entry. */
   readonly term: number;
-  /** The configuration after that entry. */
+  /** The configuration as of the last included entry. */
   readonly members: readonly Member[];
   /** The state of the state machine, as text. */
   readonly data: string;
@@ -49,9 +55,12 @@ export interface Snapshot {
 /** Requests a vote (§5.2) or a pre-vote (§9.6 of the thesis). */
 export interface RequestVote {
   type: "requestVote";
-  /** Whether this is a pre-vote. Its `term` is that of the planned election. */
+  /**
+   * Whether this is a pre-vote, in which case `term` is the term of the planned
+   * election.
+   */
   preVote: boolean;
-  /** Whether the leader requested this election, to hand over (§3.10 of the thesis). */
+  /** Whether the election is part of a leadership transfer (§3.10 of the thesis). */
   transfer: boolean;
   lastLogIndex: number;
   lastLogTerm: number;
@@ -71,7 +80,11 @@ export interface AppendEntries {
   prevLogTerm: number;
   entries: readonly Entry[];
   leaderCommit: number;
-  /** The latest round of reads. A reply confirms that the sender still led when the round began. */
+  /**
+   * The number of the leader's latest heartbeat round for reads. The reply echoes
+   * the number, which confirms that the sender was still leader when the round
+   * began.
+   */
   round: number;
 }
 
@@ -81,7 +94,10 @@ export interface AppendEntriesReply {
   success: boolean;
   /** The index up to which the log is known to match the leader's. */
   matchIndex: number;
-  /** The request's `prevLogIndex`, by which the leader recognizes an outdated refusal. */
+  /**
+   * Echoes the request's `prevLogIndex`, so that the leader can ignore stale
+   * rejections.
+   */
   prevLogIndex: number;
   /** After a failure: the first index of `conflictTerm`, or the index after the end of the log. */
   conflictIndex: number;

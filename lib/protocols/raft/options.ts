@@ -79,7 +79,7 @@ export interface ReplicaOptions {
   journal?: Journal | ((nodeId: string) => Journal) | undefined;
 }
 
-/** The values of all options. */
+/** The validated options, with defaults filled in. */
 export interface ReplicaSettings
   extends Record<keyof typeof REPLICA_DEFAULTS, number> {
   /** Whether elections follow figure 2 of Raft's paper. */

@@ -1,23 +1,23 @@
-/** Messages between the servers of a cluster. */
+/** Helpers for sending messages to peers, and for checking their senders. */
 import { ErrorCode, RpcError } from "../../util/errors.ts";
 import type { AnyNode, SendBody } from "../../core/node/node.ts";
 
 /**
- * Sends a message that may get lost: its sender repeats it.
+ * Sends a message on a best-effort basis, ignoring errors. Callers retransmit.
  *
  * @param node The sender.
- * @param server The receiver's node id.
+ * @param dest The receiver's node id.
  * @param body The message's body.
  */
 export function sendToPeer(
   node: AnyNode,
-  server: string,
+  dest: string,
   body: SendBody,
 ): void {
   try {
-    node.send(server, body);
+    node.send(dest, body);
   } catch {
-    // The same as a lost message.
+    // Treat a failed send as a lost message.
   }
 }
 

@@ -12,23 +12,26 @@ import type { Snapshot } from "./messages.ts";
  * Invariant: `matchIndex < nextIndex`.
  */
 export class Progress {
-  /** The index of the next entry to send (figure 2). */
+  /** The index of the next entry to send (figure 2 of the Raft paper). */
   nextIndex: number;
   /** The index up to which the member's log is known to match the leader's (figure 2). */
   matchIndex = 0;
   state: "probe" | "replicate" | "snapshot" = "probe";
   /** Whether the member has replied since the leader last checked for a majority. */
   active = true;
-  /** The latest round of reads that the member has confirmed. */
+  /**
+   * The latest heartbeat round that the member has acknowledged. Rounds confirm
+   * leadership for reads.
+   */
   round = 0;
-  /** For a server that is joining: the index that it must reach to become a member. */
+  /** The index that a joining server must reach before it becomes a member. */
   catchUpIndex = Infinity;
-  /** The snapshot that is being sent. It is set exactly in the state `snapshot`. */
+  /** The snapshot being sent. Defined if and only if the state is `snapshot`. */
   snapshot: Snapshot | undefined;
-  /** How much of the snapshot's data the member has. */
+  /** The number of characters of the snapshot that the member has received. */
   offset = 0;
   /** The last index of each message with entries in flight. */
-  #inFlight: number[] = [];
+  #inFlightLastIndexes: number[] = [];
   readonly #maxInFlight: number;
 
   /**
@@ -44,30 +47,31 @@ export class Progress {
   get maySend(): boolean {
     if (this.state === "snapshot") return false;
     const limit = this.state === "probe" ? 1 : this.#maxInFlight;
-    return this.#inFlight.length < limit;
+    return this.#inFlightLastIndexes.length < limit;
   }
 
   /**
    * Records that entries were sent.
    *
-   * @param lastIndex The index of the last one.
+   * @param lastIndex The index of the last entry sent.
    */
   recordSent(lastIndex: number): void {
-    this.#inFlight.push(lastIndex);
+    this.#inFlightLastIndexes.push(lastIndex);
     if (this.state === "replicate") this.nextIndex = lastIndex + 1;
   }
 
   /**
-   * Records an acknowledgement. They may arrive out of order.
+   * Records an acknowledgement, which may arrive out of order. Switches to the
+   * `replicate` state, unless the member still needs the snapshot being sent.
    *
    * @param index The index up to which the member's log matches.
    */
   recordMatch(index: number): void {
     this.matchIndex = Math.max(this.matchIndex, index);
     this.nextIndex = Math.max(this.nextIndex, this.matchIndex + 1);
-    // Acknowledged messages have arrived. A probe that reaches `nextIndex` no longer
-    // counts either, because its entries will be sent again.
-    this.#inFlight = this.#inFlight.filter((last) =>
+    // Acknowledged messages are no longer in flight. Also drop a probe that
+    // extends to `nextIndex` or beyond, because its entries will be sent again.
+    this.#inFlightLastIndexes = this.#inFlightLastIndexes.filter((last) =>
       last > this.matchIndex && last < this.nextIndex
     );
     if (this.snapshot && index < this.snapshot.index) return;
@@ -83,14 +87,15 @@ export class Progress {
   probe(nextIndex: number): void {
     this.nextIndex = Math.max(nextIndex, this.matchIndex + 1);
     this.state = "probe";
-    this.#inFlight = [];
+    this.#inFlightLastIndexes = [];
     this.snapshot = undefined;
   }
 
   /**
-   * Whether a refusal of entries is outdated.
+   * Whether a rejected `appendEntries` is outdated, so that the leader should
+   * ignore the rejection.
    *
-   * @param prevLogIndex The `prevLogIndex` of the refused message.
+   * @param prevLogIndex The `prevLogIndex` of the rejected message.
    */
   isStale(prevLogIndex: number): boolean {
     if (this.state === "snapshot") return true;
@@ -99,16 +104,16 @@ export class Progress {
     return this.state === "probe" && prevLogIndex !== this.nextIndex - 1;
   }
 
-  /** Allows another probe, as the last one may have been lost. */
-  retry(): void {
-    if (this.state === "probe") this.#inFlight = [];
+  /** Allows another probe, in case the previous probe was lost. */
+  allowNextProbe(): void {
+    if (this.state === "probe") this.#inFlightLastIndexes = [];
   }
 
-  /** Starts to send a snapshot. */
+  /** Switches to the `snapshot` state, starting at the first chunk. */
   becomeSnapshot(snapshot: Snapshot): void {
     this.state = "snapshot";
     this.snapshot = snapshot;
     this.offset = 0;
-    this.#inFlight = [];
+    this.#inFlightLastIndexes = [];
   }
 }

@@ -39,7 +39,7 @@ export type Role = "follower" | "preCandidate" | "candidate" | "leader";
 export interface StoredState {
   /** The latest term that the member has seen. */
   readonly currentTerm: number;
-  /** The candidate that got its vote in that term. */
+  /** The candidate that the member voted for in `currentTerm`. */
   readonly votedFor: Member | undefined;
   readonly log: Log;
 }
@@ -81,8 +81,9 @@ export interface RaftOptions {
    */
   plainElections?: boolean;
   /**
-   * Minimum number of members that must have an entry before it is committed, or
-   * confirm a read. It matters if the configuration lacks some servers.
+   * The minimum quorum for committing an entry or confirming a read. It can exceed
+   * a majority of the members while some servers are missing from the
+   * configuration.
    *
    * @default {1}
    */
@@ -114,12 +115,11 @@ export interface PendingRead {
 }
 
 /** A pre-vote, an ordinary election, or an election that the leader has requested. */
-type Campaign = "preVote" | "election" | "transfer";
+type CampaignKind = "preVote" | "election" | "transfer";
 
-/** Default of `maxInFlight`. */
-const MAX_IN_FLIGHT = 16;
-/** Maximum number of rounds of heartbeats for reads in flight. */
-const MAX_ROUNDS = 8;
+const DEFAULT_MAX_IN_FLIGHT = 16;
+/** The maximum number of unconfirmed heartbeat rounds for reads. */
+const MAX_ROUNDS_IN_FLIGHT = 8;
 
 /** A member of a Raft cluster. */
 export class Raft {
@@ -139,8 +139,8 @@ export class Raft {
   #electionElapsed = 0;
   #electionTimeout = 0;
   #votes: Map<Member, boolean> = new Map();
-  /** The last term in which it gave way to another pre-candidate. */
-  #gaveWayIn = -1;
+  /** The last term in which this member gave way to another pre-candidate. */
+  #gaveWayInTerm = -1;
   /** Whether the leader requested this election. */
   #isTransfer = false;
   // Volatile state of leaders.
@@ -154,18 +154,18 @@ export class Raft {
   #round = 0;
   #confirmedRound = 0;
   // Output of the next `ready`.
-  #messages: RaftMessage[] = [];
-  #restored: Snapshot | undefined;
-  #answerable: PendingRead[] = [];
+  #outbox: RaftMessage[] = [];
+  #snapshotToRestore: Snapshot | undefined;
+  #confirmedReads: PendingRead[] = [];
   #answeredReads: PendingRead[] = [];
-  /** The received part of a snapshot. */
-  #incoming: { from: Member; index: number; data: string } | undefined;
+  /** The chunks received so far of a snapshot from the leader. */
+  #incomingSnapshot: { from: Member; index: number; data: string } | undefined;
 
   /** @param options The member's id, the initial configuration, timeouts and limits. */
   constructor(options: RaftOptions) {
     this.#options = {
       maxMessageSize: REPLICA_DEFAULTS.maxMessageSize,
-      maxInFlight: MAX_IN_FLIGHT,
+      maxInFlight: DEFAULT_MAX_IN_FLIGHT,
       plainElections: false,
       minCopies: 1,
       ...options,
@@ -178,7 +178,7 @@ export class Raft {
       const { snapshot } = stored.log;
       this.#commitIndex = snapshot.index;
       this.#lastApplied = snapshot.index;
-      if (snapshot.index > 0) this.#restored = snapshot;
+      if (snapshot.index > 0) this.#snapshotToRestore = snapshot;
     }
     this.#resetElectionTimer();
   }
@@ -202,22 +202,25 @@ export class Raft {
     return this.#currentTerm;
   }
 
-  /** The candidate that got its vote in this term. */
+  /** The candidate that this member voted for in the current term. */
   get votedFor(): Member | undefined {
     return this.#votedFor;
   }
 
-  /** The votes in its current election, by member: whether each was granted. */
+  /**
+   * The replies in this member's latest election: whether each voter granted its
+   * vote.
+   */
   get votes(): ReadonlyMap<Member, boolean> {
     return this.#votes;
   }
 
-  /** Whether it gave way to another pre-candidate in this term. */
+  /** Whether this member gave way to another pre-candidate in the current term. */
   get hasGivenWay(): boolean {
-    return this.#gaveWayIn === this.#currentTerm;
+    return this.#gaveWayInTerm === this.#currentTerm;
   }
 
-  /** Its current role. */
+  /** This member's current role. */
   get role(): Role {
     return this.#role;
   }
@@ -260,12 +263,15 @@ export class Raft {
     return this.#progress;
   }
 
-  /** The length of its current election timeout, in ticks. */
+  /** The current randomized election timeout, in ticks. */
   get electionTimeoutTicks(): number {
     return this.#electionTimeout;
   }
 
-  /** The number of ticks until it starts an election, unless it hears from a leader. */
+  /**
+   * The number of ticks until this member starts an election, unless it hears from
+   * a leader.
+   */
   get electionTicksLeft(): number {
     return Math.max(0, this.#electionTimeout - this.#electionElapsed);
   }
@@ -317,29 +323,31 @@ export class Raft {
   }
 
   /**
-   * Lets a server join that has restarted without its state, if this is the
-   * leader. Each call takes the next possible step: remove the server's earlier
-   * incarnation, send the log, add the new incarnation (§4 of the thesis). Repeat
-   * the call until the server is a member.
+   * Admits a server that has restarted without its state. Does nothing unless this
+   * member is the leader. Each call takes the next possible step: remove the
+   * server's earlier incarnation, send the log, add the new incarnation (§4 of the
+   * thesis). Repeat the call until the server is a member.
    *
    * @param joiner The new incarnation.
    */
   admit(joiner: Member): void {
     const { members } = this.#log;
     if (!this.#mayChangeMembers || members.includes(joiner)) return;
-    const isFormer = (member: Member) =>
+    const isEarlierIncarnation = (member: Member) =>
       member !== joiner && serverOf(member) === serverOf(joiner);
-    if (members.some(isFormer)) {
-      return this.#changeMembers(members.filter((member) => !isFormer(member)));
+    if (members.some(isEarlierIncarnation)) {
+      return this.#changeMembers(
+        members.filter((member) => !isEarlierIncarnation(member)),
+      );
     }
     for (const member of this.#progress.keys()) {
-      if (isFormer(member)) this.#progress.delete(member);
+      if (isEarlierIncarnation(member)) this.#progress.delete(member);
     }
     const progress = this.#progress.get(joiner) ??
       new Progress(1, this.#options.maxInFlight);
     this.#progress.set(joiner, progress);
-    // A round of §4.2.1 of the thesis. The goal stays the same, as a slow
-    // server would never reach a moving one.
+    // The joiner must catch up first (§4.2.1 of the thesis). The target index is
+    // fixed, because a slow server might never reach a moving target.
     progress.catchUpIndex = Math.min(progress.catchUpIndex, this.agreedIndex);
     if (progress.matchIndex < progress.catchUpIndex) return;
     this.#changeMembers([...members, joiner]);
@@ -357,45 +365,51 @@ export class Raft {
     if (!this.#log.members.includes(to)) return;
     this.#transferee = to === this.id ? undefined : to;
     this.#transferElapsed = 0;
-    this.#handOver();
+    this.#handOverIfCaughtUp();
   }
 
   /**
    * Replaces applied entries with a snapshot.
    *
    * @param data The state of the state machine, as text.
-   * @param keep How many applied entries to keep, for followers that are a little behind.
+   * @param keepCount The number of applied entries to keep for lagging followers.
    */
-  compact(data: string, keep: number): void {
+  compact(data: string, keepCount: number): void {
     const index = this.#lastApplied;
     for (const { active, snapshot } of this.#progress.values()) {
       // A member that is receiving a snapshot needs the entries after it.
       // Otherwise it would need another snapshot.
-      if (active && snapshot) keep = Math.max(keep, index - snapshot.index);
+      if (active && snapshot) {
+        keepCount = Math.max(keepCount, index - snapshot.index);
+      }
     }
     const term = this.#log.knownTermAt(index);
     this.#log.compact(
       { index, term, members: this.#appliedMembers, data },
-      keep,
+      keepCount,
     );
   }
 
-  /** Returns all output since the last call. Call it after each input or group of inputs. */
+  /**
+   * Drains the pending output, and marks the returned entries as applied. A leader
+   * also generates its replication messages here. Call this after each batch of
+   * inputs.
+   */
   ready(): Ready {
     if (this.#role === "leader") this.#sendToFollowers();
     const firstIndex = this.#lastApplied + 1;
     const entries = this.#log.slice(firstIndex, this.#commitIndex);
     const ready: Ready = {
-      snapshot: this.#restored,
+      snapshot: this.#snapshotToRestore,
       committed: entries.map((entry, i) => ({ index: firstIndex + i, entry })),
-      reads: this.#answerable.map(({ id }) => id),
-      messages: this.#messages,
+      reads: this.#confirmedReads.map(({ id }) => id),
+      messages: this.#outbox,
     };
     this.#lastApplied = this.#commitIndex;
-    this.#restored = undefined;
-    this.#answeredReads = this.#answerable;
-    this.#answerable = [];
-    this.#messages = [];
+    this.#snapshotToRestore = undefined;
+    this.#answeredReads = this.#confirmedReads;
+    this.#confirmedReads = [];
+    this.#outbox = [];
     return ready;
   }
 
@@ -434,13 +448,16 @@ export class Raft {
     return this.#log.members.includes(this.id);
   }
 
-  /** A member that hears from its leader does not help to replace it (§4.2.3 of the thesis). */
+  /**
+   * Whether a message is a vote request to ignore because the leader is still
+   * active (§4.2.3 of the thesis).
+   */
   #isDisruptive(message: RaftMessage): boolean {
     if (message.type !== "requestVote" || message.transfer) return false;
-    return !this.#options.plainElections && this.#hearsLeader;
+    return !this.#options.plainElections && this.#hasActiveLeader;
   }
 
-  /** The term that its requests for votes name. A pre-vote is about the next one. */
+  /** The term to send in vote requests. A pre-vote uses the next term. */
   get #campaignTerm(): number {
     return this.#role === "preCandidate"
       ? this.#currentTerm + 1
@@ -448,7 +465,7 @@ export class Raft {
   }
 
   /** Whether this term's leader was active within the shortest election timeout. */
-  get #hearsLeader(): boolean {
+  get #hasActiveLeader(): boolean {
     return this.#leader !== undefined &&
       this.#electionElapsed < this.#options.electionTicks;
   }
@@ -472,24 +489,28 @@ export class Raft {
       this.#votedFor = undefined;
       this.#leaderCommit = 0;
     }
-    const hasLed = this.#role === "leader";
-    if (hasLed) {
+    const wasLeader = this.#role === "leader";
+    if (wasLeader) {
       this.#progress = new Map();
       this.#transferee = undefined;
       this.#reads = [];
-      this.#answerable = [];
+      this.#confirmedReads = [];
     }
     this.#role = "follower";
     this.#leader = leader;
-    // Without pre-votes, the timer keeps running. Otherwise a candidate that can't win
-    // would reset it with each of its terms, and delay those that can.
-    if (this.#options.plainElections && !hasLed && leader === undefined) return;
+    // Without pre-votes, the timer keeps running. Otherwise a candidate that can't
+    // win would reset the timer with every new term, and delay the viable
+    // candidates.
+    if (this.#options.plainElections && !wasLeader && leader === undefined) {
+      return;
+    }
     this.#resetElectionTimer();
   }
 
   /**
-   * Follows this term's leader. A message with a lower commit index than an
-   * earlier one is late: it doesn't prove that the leader is active.
+   * Follows this term's leader, and restarts the election timer. Does nothing if
+   * `leaderCommit` has gone backwards: such a message was delayed, and doesn't
+   * prove that the leader is still active.
    */
   #follow(leader: Member, leaderCommit = this.#leaderCommit): void {
     if (leaderCommit < this.#leaderCommit) return;
@@ -501,7 +522,7 @@ export class Raft {
   }
 
   /** Starts an election or a pre-vote. */
-  #campaign(kind: Campaign): void {
+  #campaign(kind: CampaignKind): void {
     this.#resetElectionTimer();
     this.#leader = undefined;
     this.#votes = new Map([[this.id, true]]);
@@ -553,7 +574,10 @@ export class Raft {
     if (preVote && !isUpToDate) this.#hastenElection();
   }
 
-  /** Whether its vote is still available. A pre-vote for a later term promises nothing. */
+  /**
+   * Whether this member's vote is available to the sender. A pre-vote for a later
+   * term is not binding.
+   */
   #mayVoteFor({ from, term, preVote }: RequestVote & RaftMessage): boolean {
     if (preVote && term > this.#currentTerm) return true;
     if (this.#votedFor !== undefined) return this.#votedFor === from;
@@ -561,19 +585,21 @@ export class Raft {
   }
 
   /**
-   * Of two pre-candidates that would split the votes, the one with the lower id gives
-   * way. It does so only once a term, as the other may not reach a majority.
+   * Avoids a split vote between two pre-candidates: the one with the lower id
+   * becomes a follower. A member gives way only once per term, because its rival
+   * may be unable to reach a majority.
    */
   #considerGivingWay(rival: Member): void {
     if (this.#role !== "preCandidate" || this.hasGivenWay) return;
     if (rival <= this.id) return;
-    this.#gaveWayIn = this.#currentTerm;
+    this.#gaveWayInTerm = this.#currentTerm;
     this.#becomeFollower(this.#currentTerm);
   }
 
   /**
-   * Another member has lost the leader, but its log is too old to win. If this one has
-   * lost the leader, too, it starts an election at its next tick.
+   * Expires the election timer if this follower has not heard from the leader
+   * recently. Called when a pre-candidate's log is too old to get this member's
+   * vote.
    */
   #hastenElection(): void {
     const hasLostLeader = this.#electionElapsed >= this.#options.electionTicks;
@@ -592,13 +618,14 @@ export class Raft {
     this.#countVotes();
   }
 
+  /** Advances or abandons the campaign once a majority has granted or denied its vote. */
   #countVotes(): void {
     if (this.#hasMajority((member) => this.#votes.get(member) === true)) {
       if (this.#role === "candidate") this.#becomeLeader();
       else this.#campaign("election");
       return;
     }
-    if (this.#options.plainElections) return; // it waits for its timeout
+    if (this.#options.plainElections) return; // a loser waits for its timeout
     if (this.#hasMajority((member) => this.#votes.get(member) === false)) {
       this.#becomeFollower(this.#currentTerm);
     }
@@ -628,9 +655,9 @@ export class Raft {
   #sendToFollowers(): void {
     const hasNewRound = this.#beginRound();
     for (const [member, progress] of this.#progress) {
-      const countBefore = this.#messages.length;
+      const countBefore = this.#outbox.length;
       this.#replicate(member, progress);
-      if (this.#messages.length > countBefore) continue;
+      if (this.#outbox.length > countBefore) continue;
       if (this.#isHeartbeatDue) this.#sendHeartbeat(member, progress);
       else if (hasNewRound) this.#sendRound(member, progress);
     }
@@ -658,8 +685,8 @@ export class Raft {
   #sendHeartbeat(member: Member, progress: Progress): void {
     const { snapshot, offset, nextIndex } = progress;
     if (snapshot) return this.#sendChunk(member, snapshot, offset);
-    // The heartbeat follows the last entry that was sent. If that one was lost, the
-    // member refuses the heartbeat.
+    // The heartbeat refers to the last entry sent. If that entry was lost, the
+    // member rejects the heartbeat, which triggers a retransmission.
     this.#sendEntries(member, nextIndex - 1, []);
   }
 
@@ -710,7 +737,10 @@ export class Raft {
     this.#send(from, { ...reply, matchIndex });
   }
 
-  /** Appends the entries that are new, in place of conflicting ones. Returns the last one's index. */
+  /**
+   * Appends new entries, truncating the log at a conflict. Returns the last index
+   * that matches the leader's log.
+   */
   #mergeEntries(prevLogIndex: number, entries: readonly Entry[]): number {
     let index = prevLogIndex;
     for (const entry of entries) {
@@ -722,7 +752,10 @@ export class Raft {
     return index;
   }
 
-  /** Tells the leader where to continue after a mismatch (end of §5.3). */
+  /**
+   * Returns the hint that lets the leader skip a whole term after a mismatch (end
+   * of §5.3).
+   */
   #conflictAt(index: number): { conflictIndex: number; conflictTerm: number } {
     const conflictTerm = this.#log.termAt(index);
     if (conflictTerm === undefined) {
@@ -744,7 +777,7 @@ export class Raft {
     progress.probe(this.#nextIndexAfter(message));
   }
 
-  /** The first index at which a member's log may differ from this one, according to its refusal. */
+  /** Returns the index to probe next, based on the conflict hint in a rejection. */
   #nextIndexAfter(
     { prevLogIndex, conflictIndex, conflictTerm }: AppendEntriesReply,
   ): number {
@@ -757,7 +790,11 @@ export class Raft {
       : Math.min(conflictIndex, index + 1);
   }
 
-  /** Records a sign of life of a member. Returns its progress, if this is the leader. */
+  /**
+   * Marks the sender as active, and releases the reads that its reply confirms.
+   * Returns the sender's progress; `undefined` unless this member leads and tracks
+   * the sender.
+   */
   #recordReply(
     { from, round }: RaftMessage & { round: number },
   ): Progress | undefined {
@@ -773,7 +810,7 @@ export class Raft {
   #recordMatch(from: Member, progress: Progress, index: number): void {
     progress.recordMatch(index);
     this.#advanceCommitIndex();
-    if (from === this.#transferee) this.#handOver();
+    if (from === this.#transferee) this.#handOverIfCaughtUp();
   }
 
   /** Commits the entries that a majority has, if the last one is of this term (§5.3, §5.4.2). */
@@ -792,7 +829,10 @@ export class Raft {
     }
   }
 
-  /** Returns the index that a quorum has reached, if it is higher and of this term; otherwise `index`. */
+  /**
+   * Returns the highest index stored on a quorum, if it exceeds `index` and its
+   * entry is from the current term. Otherwise returns `index`.
+   */
   #findCommittableIndex(index: number, minCopies: number): number {
     const reached = this.#reachedByQuorum(
       "matchIndex",
@@ -803,7 +843,10 @@ export class Raft {
     return this.#log.termAt(reached) === this.#currentTerm ? reached : index;
   }
 
-  /** Returns the highest value that a majority of the members has reached, and at least `minCopies` of them. */
+  /**
+   * Returns the highest value of `field` that a quorum has reached. A quorum is a
+   * majority of the members or `minCopies` members, whichever is larger.
+   */
   #reachedByQuorum(
     field: "matchIndex" | "round",
     ownValue: number,
@@ -819,7 +862,10 @@ export class Raft {
     return values[quorum - 1] ?? 0; // there may be fewer members than `minCopies`
   }
 
-  /** A leader tracks every other member of its configuration. */
+  /**
+   * Returns a follower's progress. A leader tracks all other members, so a miss is
+   * a bug.
+   */
   #progressOf(member: Member): Progress {
     const progress = this.#progress.get(member);
     if (!progress) throw new Error(`${this.id} doesn't track ${member}`);
@@ -832,7 +878,7 @@ export class Raft {
     if (this.#transferElapsed >= electionTicks) this.#transferee = undefined;
     if (this.#electionElapsed >= electionTicks) {
       this.#electionElapsed = 0;
-      if (!plainElections && !this.#hearsMajority) {
+      if (!plainElections && !this.#hasActiveMajority) {
         return this.#becomeFollower(this.#currentTerm); // §6.2 of the thesis
       }
       for (const progress of this.#progress.values()) progress.active = false;
@@ -841,11 +887,11 @@ export class Raft {
     if (this.#heartbeatElapsed < heartbeatTicks) return;
     this.#heartbeatElapsed = 0;
     this.#isHeartbeatDue = true;
-    for (const progress of this.#progress.values()) progress.retry();
+    for (const progress of this.#progress.values()) progress.allowNextProbe();
   }
 
   /** Whether a majority has answered this leader since the last check. */
-  get #hearsMajority(): boolean {
+  get #hasActiveMajority(): boolean {
     return this.#hasMajority((member) =>
       member === this.id || this.#progressOf(member).active
     );
@@ -884,7 +930,7 @@ export class Raft {
     this.#send(from, {
       type: "installSnapshotReply",
       lastIncludedIndex: index,
-      offset: this.#incoming?.data.length ?? 0,
+      offset: this.#incomingSnapshot?.data.length ?? 0,
       matchIndex: this.#commitIndex,
       round,
     });
@@ -893,11 +939,11 @@ export class Raft {
   /** Adds a chunk to the incoming snapshot, if it is the next one. */
   #receiveChunk(message: InstallSnapshot & RaftMessage): void {
     const { from, lastIncludedIndex: index, offset, data, done } = message;
-    const previous = this.#incoming;
-    const continues = offset > 0 && previous?.from === from &&
+    const previous = this.#incomingSnapshot;
+    const isContinuation = offset > 0 && previous?.from === from &&
       previous.index === index;
-    const incoming = continues ? previous : { from, index, data: "" };
-    this.#incoming = incoming;
+    const incoming = isContinuation ? previous : { from, index, data: "" };
+    this.#incomingSnapshot = incoming;
     if (offset !== incoming.data.length) return;
     incoming.data += data;
     if (done) this.#install(message, incoming.data);
@@ -906,9 +952,9 @@ export class Raft {
   #install(message: InstallSnapshot, data: string): void {
     const { lastIncludedIndex: index, lastIncludedTerm: term, members } =
       message;
-    this.#incoming = undefined;
-    this.#restored = { index, term, members, data };
-    this.#log.restore(this.#restored);
+    this.#incomingSnapshot = undefined;
+    this.#snapshotToRestore = { index, term, members, data };
+    this.#log.restore(this.#snapshotToRestore);
     this.#commitIndex = index;
     this.#lastApplied = index;
   }
@@ -940,7 +986,9 @@ export class Raft {
     if (waiting.length === 0) return false;
     // Until it commits an entry of its term, a leader's commit index may be too low.
     if (this.#log.termAt(this.#commitIndex) !== this.#currentTerm) return false;
-    if (this.#round - this.#confirmedRound >= MAX_ROUNDS) return false;
+    if (this.#round - this.#confirmedRound >= MAX_ROUNDS_IN_FLIGHT) {
+      return false;
+    }
     this.#round++;
     for (const read of waiting) {
       read.index = this.#commitIndex;
@@ -950,7 +998,10 @@ export class Raft {
     return true;
   }
 
-  /** Asks a member to confirm a round. The message is valid whatever its log contains. */
+  /**
+   * Asks a member to confirm the current round. The heartbeat refers to
+   * `matchIndex`, so it always passes the log check.
+   */
   #sendRound(member: Member, { matchIndex }: Progress): void {
     if (matchIndex + 1 < this.#log.firstIndex) return; // it is receiving a snapshot
     this.#sendEntries(member, matchIndex, []);
@@ -970,7 +1021,7 @@ export class Raft {
     this.#reads = this.#reads.filter(({ round }) =>
       round > this.#confirmedRound
     );
-    this.#answerable.push(...confirmed);
+    this.#confirmedReads.push(...confirmed);
   }
 
   // ---- Membership (§4 of the thesis), and leadership transfer (§3.10) ----
@@ -990,10 +1041,7 @@ export class Raft {
     this.#append({ term: this.#currentTerm, members });
   }
 
-  /**
-   * Tracks exactly the other members of the configuration, after an entry that
-   * may have changed it.
-   */
+  /** Adds and removes progress records to match the configuration, after an append. */
   #updateProgress(): void {
     const { members, membersIndex, lastIndex } = this.#log;
     const isNewLeader = this.#progress.size === 0;
@@ -1009,7 +1057,7 @@ export class Raft {
     }
   }
 
-  #handOver(): void {
+  #handOverIfCaughtUp(): void {
     if (this.#transferee === undefined) return;
     const progress = this.#progress.get(this.#transferee);
     if (progress?.matchIndex !== this.#log.lastIndex) return;
@@ -1019,7 +1067,7 @@ export class Raft {
   // ---- Messages ----
 
   #send(to: Member, payload: Payload, term = this.#currentTerm): void {
-    this.#messages.push({ from: this.id, to, term, ...payload });
+    this.#outbox.push({ from: this.id, to, term, ...payload });
   }
 
   /** Answers a request of an older term with the current term. */
@@ -1033,7 +1081,8 @@ export class Raft {
         voteGranted: false,
       });
     } else if (type === "appendEntries" || type === "installSnapshot") {
-      // The sender only reads the term.
+      // The stale leader steps down on seeing the term, and ignores the other
+      // fields.
       this.#send(from, {
         type: "appendEntriesReply",
         success: false,
@@ -1047,7 +1096,10 @@ export class Raft {
   }
 }
 
-/** A request for a pre-vote, and its grant, name the term of an election that has not begun. */
+/**
+ * Whether a message carries the term of a future election, as pre-vote requests
+ * and granted pre-votes do.
+ */
 function hasPlannedTerm(message: RaftMessage): boolean {
   if (message.type === "requestVote") return message.preVote;
   return message.type === "requestVoteReply" && message.preVote &&

@@ -9,9 +9,9 @@ import { checkPeer, sendToPeer } from "./peers.ts";
 interface Hello {
   member: Member;
   /**
-   * Index of the latest configuration, from the leader's `raft_welcome`. It
-   * makes a late duplicate harmless: adding a later incarnation of the same
-   * server changes the configuration.
+   * The log index of the latest configuration, echoed from the leader's
+   * `raft_welcome`. A delayed hello can't displace a newer incarnation of the
+   * server, because adding that incarnation has changed the index.
    */
   membersIndex: number | undefined;
   cluster: string | undefined;
@@ -25,22 +25,23 @@ interface Welcome {
 }
 
 /**
- * Both sides of rejoining. A server without its state must not vote as the
- * member that it was, because it may have voted already. It therefore joins as a
- * new member, and the leader removes the old one.
+ * Implements rejoining for both the joining server and the leader. A server that
+ * has lost its state must not vote under its old member id, because it may have
+ * voted already. It joins as a new member instead, and the leader removes the old
+ * member.
  */
 export class Rejoining {
   readonly #node: AnyNode;
   readonly #journaled: JournaledRaft;
   readonly #onAdmit: () => void;
-  /** Index of the latest configuration that the leader announced; set only while rejoining. */
+  /** The configuration index from the latest `raft_welcome`, if any has arrived. */
   #membersIndex: number | undefined;
 
   /**
    * Registers the handlers of `raft_hello` and `raft_welcome`.
    *
    * @param journaled The node's Raft.
-   * @param onAdmit Called when the leader has continued to add a member.
+   * @param onAdmit Called on the leader after each step of an admission, so that Raft's output can be flushed.
    */
   constructor(node: AnyNode, journaled: JournaledRaft, onAdmit: () => void) {
     this.#node = node;
@@ -51,13 +52,13 @@ export class Rejoining {
   }
 
   /**
-   * Asks all other nodes to add this one, unless it is a member. A node that
-   * starts independently also asks while it has no leader: a process without its
-   * journal may have replaced it.
+   * Broadcasts a request to join, unless this node is a committed member. A node
+   * that starts independently also asks whenever it has no leader, because another
+   * incarnation may have replaced it in the configuration.
    */
   sayHello(): void {
     const { raft: { id, leader, commitIndex, log }, cluster } = this.#journaled;
-    // The next leader may not have an uncommitted configuration.
+    // An uncommitted configuration can be lost when the leader changes.
     const isAdmitted = log.members.includes(id) &&
       log.membersIndex <= commitIndex;
     const mayBeReplaced = this.#node.startsIndependently &&
@@ -84,7 +85,10 @@ export class Rejoining {
     this.sayHello();
   }
 
-  /** Admits a server that knows the latest configuration, and tells any other about it. */
+  /**
+   * On the leader, advances the sender's admission if the hello names the latest
+   * configuration index. Otherwise replies with that index.
+   */
   #handleHello({ src, body: hello }: Message<Hello>): void {
     const raft = this.#journaled.ensureWritten();
     const { role, agreedIndex, log: { membersIndex } } = raft;

@@ -48,15 +48,19 @@ interface SavedState {
   sessions: SavedSessions;
 }
 
-/** Heartbeats between two requests to rejoin the cluster. */
-const HELLO_TICKS = 2;
+/** The number of ticks between attempts to join or rejoin the cluster. */
+const HELLO_INTERVAL_TICKS = 2;
 /**
- * A large state is saved less often, so that its cost for each entry stays low: after
- * a snapshot of a million characters, the next one waits for 10,000 entries.
+ * Scales the snapshot interval with the size of the state, to bound the cost per
+ * entry. After a snapshot of a million characters, the next is due in 10,000
+ * entries.
  */
 const SNAPSHOT_CHARS_PER_ENTRY = 100;
-/** This share of the entries since the last snapshot stays, for followers that are a little behind. */
-const KEPT_SHARE = 0.25;
+/**
+ * The fraction of the snapshot interval's entries that compaction keeps for
+ * lagging followers.
+ */
+const RETAINED_FRACTION = 0.25;
 /** Each process that uses a journal gets its own range of this many command numbers. */
 const COMMANDS_PER_PROCESS = 2 ** 32;
 
@@ -80,15 +84,14 @@ export class Replica<Command, Query> {
   readonly #rejoining: Rejoining;
   readonly #founding: Founding;
   readonly #launcher: LauncherLink;
-  /** The name of this process in its commands, if nodes start independently. */
+  /** Identifies this process in its commands. Used only if nodes start independently. */
   #processName: string | undefined;
-  #ticks = 0;
+  #tickCount = 0;
   #hasTickedRaft = false;
   #isFlushScheduled = false;
-  /** The number of the next command in this process. */
-  #nextNumber = 0;
-  /** The numbers of the commands that still wait for their results, in ascending order. */
-  readonly #unsettled: Set<number> = new Set();
+  #nextCommandNumber = 0;
+  /** The sequence numbers of the commands in flight, in ascending order. */
+  readonly #unsettledNumbers: Set<number> = new Set();
 
   /**
    * Registers the handlers of the messages between nodes.
@@ -117,7 +120,7 @@ export class Replica<Command, Query> {
     const founding = new Founding(node, journaled, settings.electionTimeoutMs);
     this.#founding = founding;
     this.#launcher = new LauncherLink(node, journaled, founding);
-    this.#feedRaft();
+    this.#registerRaftInputs();
 
     const flushSoon = () => this.#flushSoon();
     const parts = { node, journaled, settings };
@@ -132,8 +135,9 @@ export class Replica<Command, Query> {
   }
 
   /**
-   * Stores the member's id as early as possible. If all nodes crashed before that, each
-   * would restart with a new id, and none could vote.
+   * Opens the journal as early as possible, to persist the member's id. If all
+   * nodes crashed before doing so, each would restart with a new id, and none
+   * could vote.
    */
   #openJournalAfterInit(): void {
     // Unlike `after`, `every` waits for `init`.
@@ -143,8 +147,8 @@ export class Replica<Command, Query> {
     });
   }
 
-  /** Passes the node's ticks and messages on to the Raft. */
-  #feedRaft(): void {
+  /** Registers the timer and the handlers that pass ticks and messages to Raft. */
+  #registerRaftInputs(): void {
     const node = this.#node;
     const journaled = this.#journaled;
     node.every(this.#settings.heartbeatMs, () => {
@@ -170,23 +174,26 @@ export class Replica<Command, Query> {
    */
   command(command: Command, limits: RpcOptions = {}): Promise<unknown> {
     FORMS.command.check(arguments, this.#node);
-    const number = this.#nextNumber++;
-    this.#unsettled.add(number);
+    const number = this.#nextCommandNumber++;
+    this.#unsettledNumbers.add(number);
     return this.#forwarder.send(
       () => ({ command: this.#toSessionCommand(command, number) }),
       { ...orNoOptions(limits), idempotent: true },
-    ).finally(() => this.#unsettled.delete(number));
+    ).finally(() => this.#unsettledNumbers.delete(number));
   }
 
-  /** Adds the fields by which the cluster recognizes a duplicate of a command. */
+  /**
+   * Adds the session fields that deduplicate a command. Throws a definite error if
+   * this node is not a member yet.
+   */
   #toSessionCommand(command: Command, number: number): SessionCommand {
-    const { raft, starts } = this.#journaled;
+    const { raft, startCount } = this.#journaled;
     const session = raft.id;
     if (!raft.log.members.includes(session)) {
       throw notApplied(`${session} is not a member of the cluster yet`);
     }
-    const base = (starts - 1) * COMMANDS_PER_PROCESS;
-    const [oldestUnsettled = number] = this.#unsettled;
+    const base = (startCount - 1) * COMMANDS_PER_PROCESS;
+    const [oldestUnsettled = number] = this.#unsettledNumbers;
     const numbers = { number: base + number, settled: base + oldestUnsettled };
     if (!this.#node.startsIndependently) {
       return { session, ...numbers, command };
@@ -211,20 +218,20 @@ export class Replica<Command, Query> {
     );
   }
 
-  // ---- Input of the Raft ----
+  // ---- Raft input ----
 
   #tick(): void {
     const { isBlank } = this.#journaled;
     const raft = this.#journaled.ensureWritten();
     if (!this.#mayContactPeers) return;
-    const isHelloDue = this.#ticks % HELLO_TICKS === 0;
-    this.#ticks++;
+    const isHelloDue = this.#tickCount % HELLO_INTERVAL_TICKS === 0;
+    this.#tickCount++;
     if (isHelloDue) {
       if (!isBlank) this.#rejoining.sayHello();
       if (isBlank || this.#node.startsIndependently) this.#founding.tick();
     }
     if (isBlank) return;
-    if (!this.#hasTickedRaft && this.#startsFirstElection) raft.campaign();
+    if (!this.#hasTickedRaft && this.#shouldStartFirstElection) raft.campaign();
     else raft.tick();
     this.#hasTickedRaft = true;
     this.#flush();
@@ -239,33 +246,40 @@ export class Replica<Command, Query> {
     this.#flushSoon();
   }
 
-  /** Whether this node is the first one, which Maelstrom initializes last. */
-  get #isFirst(): boolean {
+  /** Whether this node is first in `nodeIds`. Maelstrom initializes that node last. */
+  get #isFirstNode(): boolean {
     return this.#node.nodeId === this.#node.nodeIds[0];
   }
 
-  /** Whether the other nodes may have started. A restarted node knows that they have. */
+  /**
+   * Whether the peers can be assumed to be initialized, which is always so after a
+   * restart.
+   */
   get #mayContactPeers(): boolean {
-    return this.#isFirst || this.#node.isRestarted ||
+    return this.#isFirstNode || this.#node.isRestarted ||
       this.#node.mayContactPeers;
   }
 
   /**
-   * Whether this node starts the first election of a new cluster, without waiting
-   * for a timeout. If the others may have started long before, it does so only in
-   * term 1, as a higher term would depose their leader.
+   * Whether this node should start a new cluster's first election without waiting
+   * for a timeout. If nodes start independently, the peers may already have a
+   * leader. The node then campaigns only for term 1, because a higher term would
+   * depose that leader.
    */
-  get #startsFirstElection(): boolean {
+  get #shouldStartFirstElection(): boolean {
     const { isRestarted, startsIndependently } = this.#node;
-    const { starts, raft } = this.#journaled;
-    const isFirstProcess = !isRestarted && starts === 1;
+    const { startCount, raft } = this.#journaled;
+    const isFirstProcess = !isRestarted && startCount === 1;
     const mayDeposeLeader = startsIndependently && raft.currentTerm > 0;
-    return this.#isFirst && isFirstProcess && !mayDeposeLeader;
+    return this.#isFirstNode && isFirstProcess && !mayDeposeLeader;
   }
 
-  // ---- Output of the Raft ----
+  // ---- Raft output ----
 
-  /** Flushes after the current event, so that its messages leave together. */
+  /**
+   * Fails the requests to a replaced leader immediately, and schedules a flush in
+   * a microtask, so that the output of the current event is batched.
+   */
   #flushSoon(): void {
     this.#forwarder.updateLeadership();
     if (this.#isFlushScheduled) return;
@@ -275,10 +289,12 @@ export class Replica<Command, Query> {
     );
   }
 
+  /** Persists Raft's state, then applies entries, answers reads and sends messages. */
   #flush(): void {
     this.#isFlushScheduled = false;
     this.#forwarder.updateLeadership();
-    // The state must be durable before any output. If this throws, the output waits.
+    // The state must be durable before any output. If saving throws, the output
+    // stays queued for the next flush.
     this.#journaled.save();
     this.#launcher.reportLeader();
     const { snapshot, committed, reads, messages } = this.#journaled.raft
@@ -296,7 +312,7 @@ export class Replica<Command, Query> {
       const body = cluster ? { ...message, cluster } : { ...message };
       sendToPeer(this.#node, serverOf(message.to), body);
     }
-    this.#compact();
+    this.#compactIfDue();
   }
 
   #apply({ members, command }: Entry): void {
@@ -321,8 +337,8 @@ export class Replica<Command, Query> {
     this.#sessions.restore(sessions);
   }
 
-  /** Replaces applied entries with a snapshot if there are enough of them. */
-  #compact(): void {
+  /** Replaces the applied entries with a snapshot once enough have accumulated. */
+  #compactIfDue(): void {
     const { raft } = this.#journaled;
     const { commitIndex, log: { snapshot } } = raft;
     const interval = Math.max(
@@ -334,6 +350,9 @@ export class Replica<Command, Query> {
       state: this.#machine.save(),
       sessions: this.#sessions.save(),
     };
-    raft.compact(JSON.stringify(saved), Math.ceil(interval * KEPT_SHARE));
+    raft.compact(
+      JSON.stringify(saved),
+      Math.ceil(interval * RETAINED_FRACTION),
+    );
   }
 }

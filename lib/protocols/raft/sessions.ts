@@ -1,17 +1,24 @@
-/** Sessions let the cluster apply each command exactly once, although it may arrive several times (§8; §6.3 of the thesis). */
+/**
+ * Sessions deduplicate commands, so that a retried command is applied only once
+ * (§8 of the Raft paper; §6.3 of Ongaro's thesis).
+ */
 import type { Member } from "./messages.ts";
 
-/** A command with its place in a session, as a log entry contains it. */
+/** A command and its position in a session. Log entries store these keys. */
 export interface SessionCommand {
-  /** The member that a client sent the command to. */
+  /** The session's owner: the member that received the command from a client. */
   session: Member;
-  /** The command's number in the session, from 0. */
+  /** The command's sequence number in the session, starting at 0. */
   number: number;
-  /** All commands of the session with a lower number are settled: no one needs their results any more. */
+  /**
+   * The session's low-water mark. Commands with a lower number are settled: their
+   * callers no longer wait, so their results can be discarded.
+   */
   settled: number;
   /**
-   * The process that sent it, if nodes start independently. One whose journal was
-   * restored from a copy reuses numbers, and must not get another one's results.
+   * The name of the sending process; set only if nodes start independently. A
+   * process whose journal was restored from a backup reuses sequence numbers, and
+   * must not receive the cached results of an earlier process.
    */
   process?: string | undefined;
   /** The state machine's command. */
@@ -29,7 +36,7 @@ interface Session {
   results: Map<number, Result>;
 }
 
-/** The sessions, as a snapshot contains them. */
+/** The serialized form of the sessions in a snapshot. */
 export type SavedSessions = [
   member: Member,
   settled: number,
@@ -37,15 +44,16 @@ export type SavedSessions = [
 ][];
 
 /**
- * The sessions of all members: a part of the replicated state. A session begins
- * and ends with its member. A late command of an earlier incarnation is therefore
- * not applied.
+ * The sessions of all members, which are part of the replicated state. A session
+ * ends when its member leaves the configuration, so a delayed command from a
+ * removed member is never applied.
  */
 export class Sessions {
   readonly #sessions: Map<Member, Session> = new Map();
 
   /**
-   * Begins sessions for new members, and ends those of removed ones.
+   * Opens a session for each new member, and drops the sessions of removed
+   * members.
    *
    * @param members The new configuration.
    */
@@ -60,7 +68,7 @@ export class Sessions {
   }
 
   /**
-   * The result of an applied command.
+   * Returns the cached result of an applied command.
    *
    * @returns `undefined` if the command is not applied yet or is settled, or another process has used its number.
    */
@@ -70,7 +78,8 @@ export class Sessions {
   }
 
   /**
-   * Applies a command, unless it was applied before.
+   * Applies a command and caches the result. A duplicate gets the cached result
+   * instead. Also discards the results that the command declares settled.
    *
    * @param apply Applies the state machine's command.
    * @returns The result; `undefined` if the command is settled, its session has ended, or another process has used its number.
@@ -101,7 +110,7 @@ export class Sessions {
   }
 
   /**
-   * Replaces all sessions with those of a snapshot.
+   * Replaces all sessions with the sessions from a snapshot.
    *
    * @param saved The saved sessions.
    */

@@ -7,14 +7,17 @@ export interface Settings {
   workload?: string | undefined;
 }
 
-/** A setting that differs. */
+/** A setting on which two nodes disagree. */
 export interface Difference {
   setting: keyof Settings;
   /** A phrase to follow the other node's id, such as "runs kafka, not lin-kv". */
   text: string;
 }
 
-/** Compares another node's settings with these. Its `nodeIds` are empty if it runs an older Gyre. */
+/**
+ * Returns the first setting in which a peer differs from this node. Settings that
+ * are unknown are skipped: a peer on an older Gyre version has empty `nodeIds`.
+ */
 export function findDifference(
   own: Settings,
   { nodeIds, workload }: Settings,

@@ -32,7 +32,7 @@ export interface StateMachine<Command, Query> {
 /**
  * Runs a method of a state machine, and returns its result or its error.
  *
- * @param onFailure Gets errors that are faults of the state machine.
+ * @param onFailure Called with any error other than an `RpcError`, which indicates a bug in the state machine.
  */
 export function captureResult(
   method: () => unknown,

@@ -13,19 +13,28 @@ export interface Launch {
   workload?: string | undefined;
 }
 
-/** The state of a replica's Raft. */
+/** A summary of a replica's Raft state. */
 export interface RaftState {
   member: Member;
-  /** The id of its cluster, if that has one. */
+  /**
+   * The cluster's id. Clusters founded under Maelstrom or by older Gyre versions
+   * have none.
+   */
   cluster?: string | undefined;
-  /** The initial configuration. Earlier versions lack it, and the next two fields. */
+  /**
+   * The initial configuration. Older Gyre versions omit `founders`, `log` and
+   * `hasJournal`.
+   */
   founders?: readonly Member[];
-  /** Its latest configuration, and the end of its log. */
+  /** The latest configuration, and the position of the last log entry. */
   log?: { members: readonly Member[]; lastTerm: number; lastIndex: number };
   hasJournal?: boolean;
-  /** Whether its log has a command or a snapshot. Earlier versions lack it. */
+  /**
+   * Whether the log contains a command or a snapshot. Older Gyre versions omit
+   * this field.
+   */
   hasData?: boolean;
-  /** Whether its latest configuration contains it. */
+  /** Whether `member` is in the latest configuration. */
   isMember: boolean;
   role: Role;
   term: number;
@@ -33,15 +42,19 @@ export interface RaftState {
   commitIndex: number;
 }
 
-/** The body of a `raft_status`. A replica sends it after each change, and regularly. */
+/** The body of a `raft_status`, which a replica sends on changes and periodically. */
 export interface ReplicaStatus {
-  /** Absent until the replica has a cluster. */
+  /** Absent until the replica has joined a cluster, and while its journal is failing. */
   raft?: RaftState | undefined;
-  /** The reason why it has no cluster yet. */
+  /** Explains why the replica has not joined a cluster yet. */
   waiting?: string | undefined;
-  /** The reason why it can't take part with its data. */
+  /**
+   * Explains that the replica's data belongs to a different cluster from the
+   * majority's.
+   */
   refusal?: string | undefined;
-  /** The journal's error, while it fails. */
+  /** The latest error message, while the journal is failing. */
   journalError?: string | undefined;
+  /** The number of RPCs in flight. */
   pendingRpcs: number;
 }

@@ -12,11 +12,10 @@ import {
 } from "./messages.ts";
 import type { StoredState } from "./raft.ts";
 
-/** The newest format. */
-const FORMAT = 3;
+const LATEST_FORMAT = 3;
 /** The format without the field `founders`. */
 const FORMAT_WITHOUT_FOUNDERS = 2;
-/** The format that also lacks the field `format`. */
+/** The original format, which has neither `founders` nor `format`. */
 const FIRST_FORMAT = 1;
 
 /** The journal's first line: the whole state. */
@@ -27,7 +26,10 @@ interface PersistentState {
   /** The node and its cluster: "n1 of n1,n2,n3". */
   node: string;
   member: Member;
-  /** The cluster's initial configuration; empty while the node is blank. The default is the first member of each node. */
+  /**
+   * The cluster's initial configuration; empty until the node joins a cluster. If
+   * absent, the founders are the first incarnations of all nodes.
+   */
   founders?: readonly Member[] | undefined;
   currentTerm: number;
   votedFor?: Member | undefined;
@@ -36,18 +38,18 @@ interface PersistentState {
   entries: Entry[];
 }
 
-/** Each further line of the journal: a change of the state. */
+/** A state change. Every journal line after the first stores one, with these keys. */
 interface Change
   extends Pick<PersistentState, "currentTerm" | "votedFor" | "entries"> {
-  /** Number of entries to keep. The change's entries replace those after them. */
+  /** The number of stored entries that are unchanged. `entries` replaces the rest. */
   same: number;
 }
 
 /** Reads a member's state from a journal, and writes its changes. */
 export class RaftStorage {
-  /** The state at the end of the previous process. */
+  /** The state that was loaded from the journal. */
   readonly stored: StoredState;
-  /** The cluster's initial configuration at that time. */
+  /** The cluster's initial configuration, as loaded from the journal. */
   readonly founders: readonly Member[];
   readonly #journal: Journal;
   /** The state that the journal contains. */
@@ -56,12 +58,13 @@ export class RaftStorage {
   #mayAppend = false;
 
   /**
-   * Reads the journal, and counts this process in it.
+   * Loads the journal, increments its start count, and rewrites it as a single
+   * line.
    *
    * @param member The member's id if the journal is empty.
    * @param founders The initial configuration if the journal is empty.
    * @param nodeIds The ids of all nodes.
-   * @throws {Error} The journal has a line that is not JSON, belongs to another node, or has a newer format. It is not changed.
+   * @throws {Error} The journal has a line that is not JSON, belongs to another node, or has a newer format. The journal is left unchanged.
    */
   constructor(
     journal: Journal,
@@ -74,7 +77,7 @@ export class RaftStorage {
     const owner = formatOwner(serverOf(member), nodeIds);
     const defaultFounders = nodeIds.map(firstMemberOf);
     this.#written = replay(journal.read(), owner) ?? {
-      format: FORMAT,
+      format: LATEST_FORMAT,
       starts: 0,
       node: owner,
       member,
@@ -85,7 +88,7 @@ export class RaftStorage {
     };
     this.founders = this.#written.founders ?? defaultFounders;
     this.#written.starts++;
-    this.#replace();
+    this.#rewriteJournal();
     log.restore(this.#written.snapshot);
     for (const entry of this.#written.entries) log.append(entry);
     const { currentTerm, votedFor } = this.#written;
@@ -102,7 +105,7 @@ export class RaftStorage {
     return this.#written.starts;
   }
 
-  /** Changes the member and its cluster. The next write replaces the whole state. */
+  /** Sets the member's id and cluster in memory. The next save rewrites the journal. */
   enter(member: Member, founders: readonly Member[]): void {
     Object.assign(this.#written, { member, founders });
     this.#mayAppend = false;
@@ -120,7 +123,7 @@ export class RaftStorage {
     if (!this.#mayAppend || snapshot !== written.snapshot) {
       const entries = log.slice(snapshot.index + 1);
       Object.assign(written, { currentTerm, votedFor, snapshot, entries });
-      return this.#replace();
+      return this.#rewriteJournal();
     }
     const same = this.#countWrittenEntries(log);
     const isLogWritten = same === written.entries.length &&
@@ -137,11 +140,12 @@ export class RaftStorage {
   }
 
   /**
-   * Writes the state only if the journal must be rewritten.
+   * Rewrites the journal if a write has failed or `enter` was called since the
+   * last save.
    *
    * @param state The member's state.
    */
-  retry(state: StoredState): void {
+  rewriteIfNeeded(state: StoredState): void {
     if (!this.#mayAppend) this.save(state);
   }
 
@@ -157,11 +161,12 @@ export class RaftStorage {
     return 0;
   }
 
-  #replace(): void {
+  #rewriteJournal(): void {
     this.#mayAppend = false;
-    // Earlier versions can still read a journal that needs nothing new.
+    // Use the older format where possible, so that older Gyre versions can read
+    // the journal.
     this.#written.format = this.#written.founders
-      ? FORMAT
+      ? LATEST_FORMAT
       : FORMAT_WITHOUT_FOUNDERS;
     this.#journal.replace(JSON.stringify(this.#written));
     this.#mayAppend = true;
@@ -180,7 +185,7 @@ export function readOwner(
   return { id, nodeIds: nodeIds.split(",") };
 }
 
-/** Returns the state after all lines of a journal; `undefined` if it has none. */
+/** Rebuilds the state from a journal's lines; `undefined` for an empty journal. */
 function replay(
   lines: readonly string[],
   owner: string,
@@ -207,12 +212,14 @@ function applyChange(state: PersistentState, change: Change): void {
   for (const entry of change.entries) state.entries.push(entry);
 }
 
-/** Throws if a newer version has written the journal. */
+/** Throws if the format is unknown, as when a newer Gyre version wrote the journal. */
 function checkFormat(format: number): void {
-  if ([FIRST_FORMAT, FORMAT_WITHOUT_FOUNDERS, FORMAT].includes(format)) return;
+  if ([FIRST_FORMAT, FORMAT_WITHOUT_FOUNDERS, LATEST_FORMAT].includes(format)) {
+    return;
+  }
   const found = show(format);
   throw new Error(
-    `the journal has format ${found}, but this version reads only formats up to ${FORMAT}: use the version that wrote it, or a new journal in a new cluster`,
+    `the journal has format ${found}, but this version reads only formats up to ${LATEST_FORMAT}: use the version that wrote it, or a new journal in a new cluster`,
   );
 }
 

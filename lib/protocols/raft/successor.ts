@@ -1,6 +1,7 @@
 /**
- * A successor is a cluster that continues from one journal of another. The name of its
- * only founder records that: "n2/abc@k3x9" continues from n2's journal of cluster k3x9.
+ * A successor is a new cluster that is recovered from one node's journal of a
+ * failed cluster. The member id of its sole founder records the origin:
+ * "n2/abc@k3x9" was recovered from n2's journal of cluster k3x9.
  */
 import { clusterIdOf, clusterNameOf, uniqueName } from "./identity.ts";
 import { MemoryJournal } from "./journal.ts";
@@ -8,38 +9,45 @@ import { Log } from "./log.ts";
 import { type Member, memberOf, serverOf } from "./messages.ts";
 import { RaftStorage } from "./storage.ts";
 
-/** The journal that a successor continues from. */
-export interface Source {
-  /** The id of its node. */
+/** Identifies the journal from which a successor is recovered. */
+export interface RecoverySource {
+  /** The id of the node that wrote the journal. */
   id: string;
-  /** The id of its cluster, or "0" if that has none. */
+  /** The id of the old cluster, or "0" for a cluster without an id. */
   cluster: string;
 }
 
-/** Returns the source of a cluster with these founders, if it is a successor. */
+/**
+ * Returns the journal from which a cluster was recovered; `undefined` if the
+ * cluster is not a successor.
+ */
 export function findRecoverySource(
   founders: readonly Member[] = [],
-): Source | undefined {
+): RecoverySource | undefined {
   const [founder] = founders;
   if (founder === undefined) return undefined;
   const [, cluster] = founder.split("@");
   return cluster === undefined ? undefined : { id: serverOf(founder), cluster };
 }
 
-/** Returns the text of a successor's journal. It has the old log, and this node as its only member. */
+/**
+ * Returns the contents of a successor's journal: the old log, followed by a
+ * configuration whose only member is the node `id`.
+ */
 export function buildSuccessorJournal(
   { stored, founders }: RaftStorage,
   id: string,
   nodeIds: readonly string[],
 ): string {
-  const oldName = clusterNameOf(clusterIdOf(founders));
-  const member = memberOf(id, `${uniqueName(Math.random)}@${oldName}`);
+  const oldClusterName = clusterNameOf(clusterIdOf(founders));
+  const member = memberOf(id, `${uniqueName(Math.random)}@${oldClusterName}`);
   const { snapshot } = stored.log;
   const log = new Log([member]);
   if (snapshot.index > 0) {
     log.restore(snapshot);
   } else {
-    // Only the commands of members are applied, so the log must name the old ones.
+    // Only commands from members are applied. Start with the old configuration, so
+    // that the old commands take effect when the log is replayed.
     log.append({ term: 1, members: founders });
   }
   for (const entry of stored.log.slice(snapshot.index + 1)) log.append(entry);
@@ -47,7 +55,8 @@ export function buildSuccessorJournal(
   log.append({ term: currentTerm, members: [member] });
   const journal = new MemoryJournal();
   const storage = new RaftStorage(journal, member, [member], nodeIds);
-  // This log is new to the storage, which therefore writes all of it as one line.
+  // The storage has not seen this log before, so it writes the whole state as one
+  // line.
   storage.save({ currentTerm, votedFor: undefined, log });
   return journal.read().join("\n");
 }

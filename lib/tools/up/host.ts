@@ -12,7 +12,7 @@ import { labelJournal } from "./journal_label.ts";
 import { Launcher, type LauncherOptions } from "./launcher.ts";
 import {
   forgetLogin,
-  hasSecret,
+  hasCredentialsOrTls,
   type Login,
   showServers,
 } from "../../protocols/nats/login.ts";
@@ -130,9 +130,9 @@ export class Host {
     const address = showServers(login);
     // A server of its own would have no login, and other machines can't reach it.
     const mayStart = /^(127\.0\.0\.1|localhost):\d+$/.test(address) &&
-      only.length === nodeIds.length && !hasSecret(login);
+      only.length === nodeIds.length && !hasCredentialsOrTls(login);
     const print = (text: string) => log("nats", text);
-    const options = { print, isPatient: !mayStart };
+    const options = { print, waitsForServer: !mayStart };
     try {
       const connection = await connectTo(login, options);
       report("nats", connection.client.getServer());

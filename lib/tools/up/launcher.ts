@@ -8,7 +8,7 @@ import { decode, type Message } from "../../core/rpc/message.ts";
 import { ErrorCode, type RpcError } from "../../util/errors.ts";
 import type { Connection } from "../../protocols/nats/connection.ts";
 import { Endpoint } from "../../protocols/nats/endpoint.ts";
-import { initLine, STARTER } from "../../protocols/nats/init.ts";
+import { INIT_SENDER, initLine } from "../../protocols/nats/init.ts";
 import type { NodeState } from "../../protocols/nats/presence.ts";
 import { ReplicaWatch } from "../../protocols/nats/replica_watch.ts";
 import { notRunning, type Subjects } from "../../protocols/nats/subjects.ts";
@@ -203,8 +203,8 @@ export class Launcher {
       return print(`not a message: ${(error as Error).message}: ${start}`);
     }
     const { src, dest, body } = message;
-    if (dest === STARTER) return this.#initialized(message);
-    if (dest === LAUNCHER) return this.#watch!.take(body);
+    if (dest === INIT_SENDER) return this.#initialized(message);
+    if (dest === LAUNCHER) return this.#watch!.handleStatus(body);
     if (src !== id) {
       return print(`sent a message as ${src}, which is dropped: ${start}`);
     }

@@ -18,7 +18,7 @@ import { listed } from "../../util/listed.ts";
 import {
   clusterOf,
   examineClusters,
-  sourceOf,
+  recoverySourceOf,
 } from "../../protocols/nats/election.ts";
 import type {
   NodeState,
@@ -85,7 +85,9 @@ export function stepOf(
   const { cluster, number } = source;
   if (oldCluster(source, running)?.canElect) return "keep";
   if (isSpent(source, [own])) return "spent";
-  if (running.some((one) => sourceOf(one)?.cluster === cluster)) return "join";
+  if (running.some((one) => recoverySourceOf(one)?.cluster === cluster)) {
+    return "join";
+  }
   const without = (holds: (one: Presence) => unknown) =>
     nodeIds.filter((id) => !running.some((one) => one.id === id && holds(one)));
   const unknown = without((one) => one.id === id || one.replica || one.journal);

@@ -7,7 +7,7 @@ import { FileJournal } from "../../protocols/raft/file_journal.ts";
 import {
   clusterOf,
   examineClusters,
-  sourceOf,
+  recoverySourceOf,
 } from "../../protocols/nats/election.ts";
 import type { Presence } from "../../protocols/nats/presence.ts";
 import {
@@ -102,7 +102,7 @@ function witnessesOf(
   const isKnown = ({ replica, journal }: Presence) => replica ?? journal;
   const cluster = own.journal ? own.source?.cluster : clusterOf(own);
   const hasSuccessor = cluster !== undefined &&
-    running.some((one) => sourceOf(one)?.cluster === cluster);
+    running.some((one) => recoverySourceOf(one)?.cluster === cluster);
   return isKnown(own) && !hasSuccessor ? running.filter(isKnown) : [];
 }
 
@@ -117,7 +117,9 @@ function seesServing(
   const { leader, log } = own.replica?.raft ?? {};
   const size = log?.members.length ?? 0;
   if (leader && 2 * size > own.nodeIds.length) {
-    if ([clusterOf(own), sourceOf(own)?.cluster].includes(cluster)) return true;
+    if ([clusterOf(own), recoverySourceOf(own)?.cluster].includes(cluster)) {
+      return true;
+    }
   }
   return examineClusters(running).some(({ id, serves }) =>
     serves && id === cluster

@@ -5,14 +5,14 @@ import type { Role } from "../../protocols/raft/raft.ts";
 import { deferred } from "../../util/deferred.ts";
 import { describeStandoff } from "../../protocols/nats/conflict_texts.ts";
 import {
+  canServeClients,
   clusterOf,
   examineClusters,
   type RaftCluster,
-  serves,
 } from "../../protocols/nats/election.ts";
 import type { Connection } from "../../protocols/nats/connection.ts";
 import {
-  ANNOUNCE_MS,
+  ANNOUNCE_INTERVAL_MS,
   callRoll,
   listen,
   type Presence,
@@ -21,7 +21,7 @@ import { describeWait } from "./recovery.ts";
 import type { Subjects } from "../../protocols/nats/subjects.ts";
 
 /** How long to wait for silent nodes, in ms. */
-const SILENCE_MS = 1.5 * ANNOUNCE_MS;
+const SILENCE_MS = 1.5 * ANNOUNCE_INTERVAL_MS;
 /** How long to wait for further processes once all nodes have answered, in ms. */
 const RIVALS_MS = 250;
 /** A replica whose last report is older has frozen. In ms. */
@@ -110,7 +110,7 @@ function summarize(found: readonly Presence[]): ClusterStatus {
     .filter((one) => stateOf(one) === "running");
   const clusters = examineClusters(running);
   return {
-    canServe: serves(running),
+    canServe: canServeClients(running),
     nodes,
     ...clusters.length > 0 && { clusters },
     ...found.some(({ recovery }) => recovery) && { isRecovering: true },

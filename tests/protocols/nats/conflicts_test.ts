@@ -1,7 +1,7 @@
 /** The verdicts on two sides in a conflict. */
 import { assertEquals } from "@std/assert";
 import { judgeConflict } from "../../../lib/protocols/nats/conflicts.ts";
-import { serves } from "../../../lib/protocols/nats/election.ts";
+import { canServeClients } from "../../../lib/protocols/nats/election.ts";
 import type { Presence } from "../../../lib/protocols/nats/presence.ts";
 import {
   announced,
@@ -140,7 +140,7 @@ Deno.test("serves: a majority of all nodes must follow one leader, and accept cl
       announced({ ...OLD, ids: THREE, hasLeader: false }),
       majority.map((one) => ({ ...one, standoff })),
       [...majority, ...announced({ ...OTHER, ids: "n2,n3" })],
-    ].map(serves),
+    ].map(canServeClients),
     [true, false, false, false, false],
   );
 });
@@ -150,7 +150,7 @@ Deno.test("serves: without Raft, all nodes must run and accept clients", () => {
   const standoff = { rival: "n3", isReplaced: false };
   assertEquals(
     [all, all.slice(1), all.map((one) => ({ ...one, standoff })), []].map(
-      serves,
+      canServeClients,
     ),
     [true, false, false, false],
   );

@@ -62,9 +62,9 @@ Deno.test("connection: it reports when the server is gone and back", async () =>
   let reconnects = 0;
   connection.onReconnect(() => reconnects++);
   await client.report({ type: "disconnect" });
-  assertEquals([connection.isUp, reconnects], [false, 0]);
+  assertEquals([connection.isConnected, reconnects], [false, 0]);
   await client.report({ type: "reconnect" });
-  assertEquals([connection.isUp, reconnects], [true, 1]);
+  assertEquals([connection.isConnected, reconnects], [true, 1]);
   assertEquals(client.printed, [
     "the connection is lost: messages are dropped until it is back",
     "connected again",

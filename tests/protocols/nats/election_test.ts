@@ -1,7 +1,7 @@
 import { assert, assertEquals } from "@std/assert";
 import {
+  canServeClients,
   examineClusters,
-  serves,
 } from "../../../lib/protocols/nats/election.ts";
 import type { Presence } from "../../../lib/protocols/nats/presence.ts";
 import { parseRecoverValue } from "../../../lib/protocols/nats/recover_value.ts";
@@ -58,13 +58,13 @@ Deno.test("election: a cluster serves if a majority of members follows a running
     isMember: false,
   });
   const follower = (raft = {}) => member("n2", { leader: "n1/k", ...raft });
-  assert(serves([leader, follower(), ...announced({ ids: "n3" })]));
+  assert(canServeClients([leader, follower(), ...announced({ ids: "n3" })]));
   for (const change of [{ term: 2 }, { leader: "n3/k" }, { isMember: false }]) {
-    assert(!serves([leader, follower(change)]));
+    assert(!canServeClients([leader, follower(change)]));
   }
-  assert(!serves([leader, { ...follower(), ...STANDOFF }]));
-  assert(!serves([member("n1", { leader: "n1/k" }), follower()]));
-  assert(!serves([{ ...leader, nodeIds: ["n1", "n2"] }]));
+  assert(!canServeClients([leader, { ...follower(), ...STANDOFF }]));
+  assert(!canServeClients([member("n1", { leader: "n1/k" }), follower()]));
+  assert(!canServeClients([{ ...leader, nodeIds: ["n1", "n2"] }]));
 });
 
 Deno.test("election: without Raft, all nodes must run and accept clients", () => {
@@ -75,7 +75,7 @@ Deno.test("election: without Raft, all nodes must run and accept clients", () =>
     [{ ...n1, ...STANDOFF }, ...others],
     [],
   ];
-  assertEquals(groups.map(serves), [true, false, false, false]);
+  assertEquals(groups.map(canServeClients), [true, false, false, false]);
 });
 
 Deno.test("election: recovery is suggested from the newest journal, by term and then by length", () => {

@@ -1,9 +1,9 @@
 import { assert, assertEquals, assertThrows } from "@std/assert";
 import {
+  buildLoginInstructions,
   forgetLogin,
-  hasSecret,
+  hasCredentialsOrTls,
   readLogin,
-  sameLogin,
 } from "../../../lib/protocols/nats/login.ts";
 import { UsageError } from "../../../lib/util/usage.ts";
 import { temporaryFolder, test } from "../../support/permissions.ts";
@@ -66,7 +66,7 @@ test("login: no error shows a password, and --nats takes none", () => {
 
 test("login: one address with tls:// encrypts all", () => {
   assertEquals([fromUrl("a,TLS://b").tls, fromUrl("a").tls], [{}, undefined]);
-  assertEquals([fromUrl("tls://b"), fromUrl("a")].map(hasSecret), [
+  assertEquals([fromUrl("tls://b"), fromUrl("a")].map(hasCredentialsOrTls), [
     true,
     false,
   ]);
@@ -99,15 +99,15 @@ test("login: certificates and credentials come from files", () => {
 
 test("login: another command gets addresses as options, and secrets as variables", () => {
   const env = { NATS_URL: "t@a", NATS_USER: "u", NATS_CA: "ca", NATS_KEY: "" };
-  assertEquals(sameLogin(undefined, undefined, env), {
+  assertEquals(buildLoginInstructions(undefined, undefined, env), {
     options: {},
     variables: ["NATS_URL", "NATS_USER", "NATS_CA"],
   });
-  assertEquals(sameLogin("b", "ann", env), {
+  assertEquals(buildLoginInstructions("b", "ann", env), {
     options: { "--nats": "b", "--user": "ann" },
     variables: ["NATS_CA"],
   });
-  assertEquals(sameLogin(undefined, undefined, {}), {
+  assertEquals(buildLoginInstructions(undefined, undefined, {}), {
     options: {},
     variables: [],
   });

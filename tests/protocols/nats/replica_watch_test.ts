@@ -18,7 +18,7 @@ function watching() {
   });
   /** Returns the events that a report causes. */
   function report(status: object) {
-    watch.take({ type: "raft_status", pendingRpcs: 2, ...status });
+    watch.handleStatus({ type: "raft_status", pendingRpcs: 2, ...status });
     return events.splice(0);
   }
   const reportRaft = (fields: object) =>

@@ -1,6 +1,6 @@
 import { assertEquals, assertRejects, assertStrictEquals } from "@std/assert";
 import { EventEmitter } from "node:events";
-import { correctTls } from "../../../lib/protocols/nats/tls.ts";
+import { patchTls } from "../../../lib/protocols/nats/tls.ts";
 
 function correctedTransport(
   tlsName: string,
@@ -24,8 +24,8 @@ function correctedTransport(
     setupHandlers: () => calls.push("set up"),
     startTLS: () => Promise.resolve(socket),
   };
-  correctTls(transport as never);
-  correctTls(transport as never); // has no further effect
+  patchTls(transport as never);
+  patchTls(transport as never); // has no further effect
   return { transport, socket, calls };
 }
 

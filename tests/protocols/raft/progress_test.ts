@@ -17,7 +17,7 @@ Deno.test("progress: a probe is sent alone, until the next heartbeat", () => {
     5,
     true,
   ]);
-  progress.retry();
+  progress.allowNextProbe();
   assert(progress.maySend);
 });
 
@@ -25,7 +25,7 @@ Deno.test("progress: in replication, only an acknowledgement makes room for a me
   const progress = replicating();
   progress.recordSent(5);
   progress.recordSent(6);
-  progress.retry();
+  progress.allowNextProbe();
   progress.recordMatch(3);
   assertEquals([progress.maySend, progress.matchIndex, progress.nextIndex], [
     false,

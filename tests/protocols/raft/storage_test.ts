@@ -137,7 +137,7 @@ Deno.test("storage: a line has only the change, and a new cluster replaces all l
     [1, []],
   ]);
   storage.enter("n1/a", ["n1/a"]);
-  storage.retry(stored);
+  storage.rewriteIfNeeded(stored);
   assertEquals(lines().map(({ format, member }) => [format, member]), [[
     3,
     "n1/a",

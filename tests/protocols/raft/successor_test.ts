@@ -35,7 +35,7 @@ const successorOf = (journal: MemoryJournal) =>
 
 Deno.test("journal contents: a node would start as a follower, with its snapshot committed", () => {
   const journal = journalOfN1({ isCompacted: true });
-  assertEquals(summarizeJournal(journal), { cluster: "0", entries: 2 });
+  assertEquals(summarizeJournal(journal), { cluster: "0", lastIndex: 2 });
   assertEquals(toRaftState(open(journal.read())), {
     member: "n1/0",
     founders: FOUNDERS,
