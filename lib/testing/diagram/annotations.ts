@@ -1,6 +1,6 @@
 /**
- * Lays out the texts of a diagram: banners across its whole width, and notes on
- * lanes.
+ * Lays out a diagram's annotations: full-width banners, and notes on individual
+ * lanes (the vertical lines of the participants).
  */
 import type { FaultEvent } from "../trace/known_event.ts";
 import { announce } from "./banner_text.ts";
@@ -19,10 +19,10 @@ export interface Banner {
   colour: string;
 }
 
-/** Texts on several lanes at the same height, such as the role of each node. */
+/** A row of per-lane captions, such as the role of each node. */
 export interface Note {
   y: number;
-  /** The texts, by the x coordinate of their lane. */
+  /** The captions, keyed by the x coordinate of their lane. */
   texts: Map<number, string>;
 }
 
@@ -45,14 +45,14 @@ export function layOutBanners(rows: readonly Row[]): Banner[] {
       const fault = activeFaults.get(event.fault);
       if (fault === undefined) continue;
       activeFaults.delete(event.fault);
-      const text = describeEnd(fault, [...activeFaults.values()]);
+      const text = describeFaultEnd(fault, [...activeFaults.values()]);
       add(row, `${event.t} ms: ${text}`, HEAL_COLOUR);
     }
   }
   return banners;
 }
 
-function describeEnd(
+function describeFaultEnd(
   { kind, node }: FaultEvent,
   stillActive: readonly FaultEvent[],
 ): string {
@@ -63,8 +63,8 @@ function describeEnd(
 }
 
 /**
- * Returns the notes inside the drawn time span. One more, at the top, has the
- * last text that each lane got before the span.
+ * Returns the notes inside the drawn time span. Earlier notes are merged into
+ * one extra note at the top, which shows the latest caption of each lane.
  */
 export function layOutNotes(rows: readonly Row[], lanes: Lanes): Note[] {
   const notes: Note[] = [];

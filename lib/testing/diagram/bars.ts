@@ -13,7 +13,7 @@ import type { Row } from "./rows.ts";
 /** The outcome of an RPC, or "waiting" if the trace ends before it has one. */
 export type RpcState = RpcEndEvent["how"] | "waiting";
 
-/** A period in which a node waits for a reply, or doesn't run. */
+/** A period in which a node waits for a reply, is down or is paused. */
 export interface Bar {
   node: string;
   kind: RpcState | "crash" | "pause";
@@ -28,7 +28,7 @@ export interface Bar {
 /** A bar whose end is not known yet. */
 type OpenBar = Omit<Bar, "laneX" | "toY">;
 
-/** Returns the visible bars. Those that never end reach down to `height`. */
+/** Returns the visible bars. Unfinished bars extend to `height`. */
 export function layOutBars(
   rows: readonly Row[],
   lanes: Lanes,
@@ -44,20 +44,21 @@ export function layOutBars(
   return tracker.finish(height);
 }
 
+/** Pairs the start and end events of RPCs and faults to form bars. */
 class BarTracker {
   readonly #lanes: Lanes;
   /** The pending RPCs, by node and `msg_id`. */
-  readonly #rpcs = new Map<string, OpenBar>();
+  readonly #pendingRpcs = new Map<string, OpenBar>();
   /** The active crashes and pauses, by the fault's number. */
   readonly #outages = new Map<number, OpenBar>();
-  readonly #closed: Bar[] = [];
+  readonly #closedBars: Bar[] = [];
 
   constructor(lanes: Lanes) {
     this.#lanes = lanes;
   }
 
   startRpc({ t, node, id }: RpcStartEvent, y: number): void {
-    this.#rpcs.set(`${node} ${id}`, {
+    this.#pendingRpcs.set(`${node} ${id}`, {
       node,
       kind: "waiting",
       tooltip: `${node}: RPC ${id} waits from ${t} ms`,
@@ -68,9 +69,9 @@ class BarTracker {
 
   endRpc({ t, node, id, how }: RpcEndEvent, y: number): void {
     const key = `${node} ${id}`;
-    const bar = this.#rpcs.get(key);
+    const bar = this.#pendingRpcs.get(key);
     if (bar === undefined) return;
-    this.#rpcs.delete(key);
+    this.#pendingRpcs.delete(key);
     const tooltip = `${bar.tooltip} to ${t} ms: ${how}`;
     this.#close({ ...bar, kind: how, tooltip }, y);
   }
@@ -92,13 +93,15 @@ class BarTracker {
 
   /** Closes the remaining bars at `y`, and returns all bars. */
   finish(y: number): Bar[] {
-    for (const bar of this.#rpcs.values()) this.#close(bar, y);
+    for (const bar of this.#pendingRpcs.values()) this.#close(bar, y);
     for (const bar of this.#outages.values()) this.#close(bar, y);
-    return this.#closed;
+    return this.#closedBars;
   }
 
   #findFreeColumn(node: string): number {
-    const pending = [...this.#rpcs.values()].filter((bar) => bar.node === node);
+    const pending = [...this.#pendingRpcs.values()].filter((bar) =>
+      bar.node === node
+    );
     const used = new Set(pending.map((bar) => bar.column));
     let column = 0;
     while (used.has(column)) column++;
@@ -106,9 +109,9 @@ class BarTracker {
   }
 
   #cancelRpcs(node: string, y: number): void {
-    for (const [key, bar] of this.#rpcs) {
+    for (const [key, bar] of this.#pendingRpcs) {
       if (bar.node !== node) continue;
-      this.#rpcs.delete(key);
+      this.#pendingRpcs.delete(key);
       const tooltip = `${bar.tooltip}: lost in a crash`;
       this.#close({ ...bar, kind: "cancelled", tooltip }, y);
     }
@@ -118,6 +121,6 @@ class BarTracker {
     const laneX = this.#lanes.get(bar.node);
     // A bar that lies wholly outside the drawn time span has no height.
     if (laneX === undefined || toY <= bar.fromY) return;
-    this.#closed.push({ ...bar, laneX, toY });
+    this.#closedBars.push({ ...bar, laneX, toY });
   }
 }

@@ -7,17 +7,17 @@ import { drawPages } from "./pages.ts";
 /**
  * Draws a trace as SVG. Time runs downwards. Each client, node and service has
  * a lane, and each message is an arrow with the colour of its type. A lost
- * message ends in a cross. An error is red, or brown if it is definite. A thin
- * bar beside a lane is a pending RPC: green if it got its reply, red if it
- * timed out.
+ * message ends in a cross. An error is red, or brown if it is definite (the
+ * request had no effect). A thin bar beside a lane is a pending RPC: green if
+ * it got its reply, red if it timed out.
  *
- * To write on lanes, add a line `{ t, e: "note", texts: { n1: "leads" } }` to
+ * To annotate lanes, add a line `{ t, e: "note", texts: { n1: "leads" } }` to
  * the trace.
  *
  * Time is not to scale: each event has its own row, and gaps without events are
- * shortened. The axis shows the time. A diagram that is higher than 32,767 px,
- * the limit of most viewers, has several pages: this function returns the
- * first, {@linkcode diagrams} all of them.
+ * shortened. The axis shows the time. A diagram that is taller than 32,767 px,
+ * the limit of most viewers, has several pages: this function returns the first
+ * page, and {@linkcode diagrams} returns all pages.
  *
  * @example
  * ```ts

@@ -25,14 +25,15 @@ import {
 const NORMAL_SIZES = { stroke: 1.3, head: 6 };
 const DENSE_SIZES = { stroke: 1, head: 5 };
 /**
- * A lost message ends this far before its receiver, but gets at least halfway.
+ * The arrow of a lost message stops this far short of the receiver's lane, but
+ * always covers at least half the distance.
  */
-const LOSS_DISTANCE = 14;
+const LOST_ARROW_GAP = 14;
 /**
  * The arrow of a message that is still in flight when the trace ends covers
- * `share` of the distance to its receiver, and drops by `descent`.
+ * `fraction` of the distance to its receiver, and drops by `descent`.
  */
-const IN_FLIGHT = { share: 0.45, descent: 8 };
+const IN_FLIGHT_ARROW = { fraction: 0.45, descent: 8 };
 /** The leftward bulge of a node's message to itself. */
 const LOOP_WIDTH = 26;
 /** The distance from a lane to a label on its left. */
@@ -41,8 +42,11 @@ const LEFT_LABEL_DISTANCE = 10;
 const LABEL_LIFT = 2;
 /** A label keeps this distance from the left edge of the diagram. */
 const MIN_LABEL_X = 4;
-/** The reasons for a loss which mean that the receiver wasn't running. */
-const RECEIVER_ABSENT: ReadonlySet<string | undefined> = new Set([
+/**
+ * The loss reasons which mean that the receiver wasn't running. Such a message
+ * crossed the network, so its arrow reaches the receiver's lane.
+ */
+const ABSENT_RECEIVER_REASONS: ReadonlySet<string | undefined> = new Set([
   "down",
   "starting",
   "nobody",
@@ -56,8 +60,8 @@ export const CROSS = element("path", {
 });
 
 /**
- * The place of a label. The point is the end of its baseline that is nearer to
- * the sender.
+ * The position of a label. `x` and `y` are the text anchor: the end of the
+ * baseline that is nearer to the sender.
  */
 interface LabelBox extends Point {
   left: number;
@@ -147,21 +151,25 @@ function drawLoop(arrow: Arrow, style: Attributes): string {
 
 function findTip(arrow: Arrow): Point {
   const { fromX, toX, fromY, toY, end } = arrow;
-  const share = measureProgress(arrow);
-  const descent = end === "open" ? IN_FLIGHT.descent : (toY - fromY) * share;
-  return { x: round(fromX + (toX - fromX) * share), y: fromY + descent };
-}
-
-/** Returns the share of the way to its receiver that an arrow covers. */
-function measureProgress({ fromX, toX, end, lossReason }: Arrow): number {
-  if (end === "open") return IN_FLIGHT.share;
-  if (end === "recv" || RECEIVER_ABSENT.has(lossReason)) return 1;
-  return Math.max(1 / 2, 1 - LOSS_DISTANCE / Math.abs(toX - fromX));
+  const fraction = measureProgress(arrow);
+  const descent = end === "open"
+    ? IN_FLIGHT_ARROW.descent
+    : (toY - fromY) * fraction;
+  return { x: round(fromX + (toX - fromX) * fraction), y: fromY + descent };
 }
 
 /**
- * Places a label near the start of its arrow, or further along if another label
- * is there.
+ * Returns the fraction of the distance to its receiver that an arrow covers.
+ */
+function measureProgress({ fromX, toX, end, lossReason }: Arrow): number {
+  if (end === "open") return IN_FLIGHT_ARROW.fraction;
+  if (end === "recv" || ABSENT_RECEIVER_REASONS.has(lossReason)) return 1;
+  return Math.max(1 / 2, 1 - LOST_ARROW_GAP / Math.abs(toX - fromX));
+}
+
+/**
+ * Places a label near the start of its arrow, or further along to avoid
+ * overlapping another label.
  */
 function placeLabel(arrow: Arrow, placed: readonly LabelBox[]): LabelBox {
   const arrowWidth = Math.abs(arrow.toX - arrow.fromX);

@@ -1,7 +1,7 @@
 /**
- * Draws the bars of a diagram. A wide one covers a node's lane during a crash
- * or a pause, and a thin one beside the lane is a pending RPC. All sizes are in
- * px.
+ * Draws the bars of a diagram. A wide bar covers a node's lane during a crash
+ * or a pause, and a thin bar beside the lane shows a pending RPC. All sizes are
+ * in px.
  */
 import type { Bar, RpcState } from "./bars.ts";
 import { type Attributes, element, round, title } from "./svg.ts";
@@ -56,8 +56,11 @@ function chooseShape(
     };
   }
   // The bars that don't fit before the next lane overlap in the last column.
-  const room = Math.max(0, laneGap - RESERVED_WIDTH);
-  const lastColumn = Math.min(MAX_COLUMN, Math.floor(room / COLUMN_WIDTH));
+  const availableWidth = Math.max(0, laneGap - RESERVED_WIDTH);
+  const lastColumn = Math.min(
+    MAX_COLUMN,
+    Math.floor(availableWidth / COLUMN_WIDTH),
+  );
   const offset = Math.min(column, lastColumn) * COLUMN_WIDTH;
   return {
     x: laneX + OUTAGE_BAR.width / 2 + offset,

@@ -8,13 +8,14 @@ export interface Excerpt {
   first: number;
   /** The index of the last event; -1 if there is none. */
   last: number;
-  /** The numbers of the messages. */
+  /** The message numbers (`m`) of the messages to draw. */
   messages: Set<number>;
 }
 
 /**
- * Selects the events in a time span, and the messages between the lanes that
- * are in flight during it. The range grows to show both ends of each message.
+ * Selects the events from `fromMs` to `toMs`, and the messages in flight during
+ * that span whose sender and receiver both have a lane. The range of events is
+ * extended to include each selected message's send and its arrival or loss.
  */
 export function selectExcerpt(
   events: readonly KnownEvent[],

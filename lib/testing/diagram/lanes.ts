@@ -45,14 +45,14 @@ function listParticipants(events: readonly KnownEvent[]): string[] {
     !nodes.has(id) && !isSetUpClient(id)
   );
   return [
-    ...others.filter(isClient).sort(byNumber),
-    ...[...nodes].sort(byNumber),
+    ...others.filter(isClient).sort(compareIds),
+    ...[...nodes].sort(compareIds),
     ...others.filter((id) => !isClient(id)).sort(),
   ];
 }
 
-/** Puts "n2" before "n10". */
-function byNumber(a: string, b: string): number {
+/** Orders ids that share a prefix numerically, so that "n2" precedes "n10". */
+function compareIds(a: string, b: string): number {
   if (a.length !== b.length) return a.length - b.length;
   return a < b ? -1 : 1;
 }

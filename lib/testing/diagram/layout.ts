@@ -32,12 +32,11 @@ const MIN_LABELLED_GAP = 100;
  * The distance from the time axis to the first lane, with and without room for
  * labels.
  */
-const INDENT = { wide: 80, narrow: 30 };
-/**
- * The right edge of the diagram lies at least this far beyond the last label.
- * It may also lie this far short of a full gap after the last lane.
- */
+const FIRST_LANE_INDENT = { wide: 80, narrow: 30 };
+/** The minimum distance from the last label to the diagram's right edge. */
 const EDGE_CLEARANCE = 10;
+/** The space after the last lane may be this much narrower than a lane gap. */
+const LAST_GAP_TRIM = 10;
 /** With more messages than this, arrows are smaller and have no labels. */
 const MAX_LABELLED_MESSAGES = 300;
 
@@ -48,7 +47,7 @@ interface StyledMessage extends MessageStyle {
   toX: number;
 }
 
-/** The arrow of a message. A duplicated message has one for each copy. */
+/** The arrow of a message. A duplicated message has one arrow for each copy. */
 export interface Arrow extends StyledMessage {
   fromY: number;
   toY: number;
@@ -90,11 +89,11 @@ export function layOut(
   // Style the whole trace, so that all its excerpts have the same colours.
   const styler = new MessageStyler(options);
   const messages = styleMessages(events, lanes, styler);
-  const textLength = measureLongestText(
+  const maxLabelLength = measureLongestLabel(
     messages.values(),
     styler.colours.keys(),
   );
-  const width = measureWidth({ lanes, laneGap, isLabelled }, textLength);
+  const width = measureWidth({ lanes, laneGap, isLabelled }, maxLabelLength);
 
   const frame = { lanes, laneGap, width, isDense, isLabelled };
   const { rows, height } = placeRows(events, excerpt, frame);
@@ -124,13 +123,18 @@ function checkRanges(fromMs: number, toMs: number, laneGap: number): void {
   }
 }
 
-/** Returns the x coordinate of the lane with an index. */
+/** Returns the x coordinate of the lane at `index`. */
 function placeLane(index: number, laneGap: number): number {
-  const indent = laneGap < MIN_LABELLED_GAP ? INDENT.narrow : INDENT.wide;
+  const indent = laneGap < MIN_LABELLED_GAP
+    ? FIRST_LANE_INDENT.narrow
+    : FIRST_LANE_INDENT.wide;
   return AXIS_WIDTH + indent + index * laneGap;
 }
 
-/** Returns the messages between the lanes, by their numbers. */
+/**
+ * Styles each message whose sender and receiver both have a lane. The result is
+ * keyed by message number.
+ */
 function styleMessages(
   events: readonly KnownEvent[],
   lanes: Lanes,
@@ -151,7 +155,7 @@ function styleMessages(
  * Returns the length of the longest label. For each kind of message, such as
  * "read", the label of its reply, "read_ok", counts too.
  */
-function measureLongestText(
+function measureLongestLabel(
   messages: Iterable<StyledMessage>,
   kinds: Iterable<string>,
 ): number {
@@ -166,12 +170,12 @@ function measureLongestText(
  */
 function measureWidth(
   { lanes, laneGap, isLabelled }: Omit<Frame, "width" | "isDense">,
-  textLength: number,
+  maxLabelLength: number,
 ): number {
   const lastLaneX = placeLane(lanes.size - 1, laneGap);
   const rightEdges = [
-    lastLaneX + laneGap - EDGE_CLEARANCE,
-    MARGIN + estimateLegendWidth(textLength),
+    lastLaneX + laneGap - LAST_GAP_TRIM,
+    MARGIN + estimateLegendWidth(maxLabelLength),
   ];
   for (const [id, x] of lanes) {
     rightEdges.push(x + estimateTextWidth(id.length, NAME_FONT_SIZE));
@@ -179,7 +183,7 @@ function measureWidth(
   if (isLabelled) {
     // The rightmost label belongs to an arrow from the second to last lane.
     const labelX = lastLaneX - laneGap + LABEL_DISTANCE;
-    const labelWidth = estimateTextWidth(textLength, LABEL_FONT_SIZE);
+    const labelWidth = estimateTextWidth(maxLabelLength, LABEL_FONT_SIZE);
     rightEdges.push(labelX + labelWidth + EDGE_CLEARANCE);
   }
   return Math.ceil(Math.max(...rightEdges));

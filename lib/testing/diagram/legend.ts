@@ -29,14 +29,14 @@ const ERROR_COLOURS = new Map([
   ["failed, or result unknown", FAILED_COLOUR],
 ]);
 
-/** A drawn legend. */
+/** The SVG markup of a legend, and the height that it occupies. */
 export interface Legend {
   markup: string;
   height: number;
 }
 
 interface Entry {
-  /** The markup of a small sample. */
+  /** The SVG markup of a sample arrow, cross or bar. */
   symbol: string;
   caption: string;
 }

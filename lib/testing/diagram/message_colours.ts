@@ -27,26 +27,26 @@ export const COLOURS: readonly string[] = [
 ];
 
 /**
- * Whether a message is drawn as a reply, to an RPC or to a message of Raft.
- * This looks only at the body, because the request may lie outside the picture.
+ * Whether to draw a message as a reply: either an RPC reply or a Raft reply.
+ * This looks only at the body, because the request may lie outside the diagram.
  */
 export function looksLikeReply(body: TracedBody): boolean {
   return isAnswer({ body }) || body.type.endsWith("Reply");
 }
 
 /**
- * Returns the type of a message's request. A reply has the colour of its
- * request. Raft's replies have no `in_reply_to`, but a name such as
- * `requestVoteReply`.
+ * Strips the reply suffix from a message type, so that a reply gets the colour
+ * of its request: "read_ok" becomes "read", and Raft's "requestVoteReply"
+ * becomes "requestVote".
  */
 export function baseType(type: string): string {
   return type.replace(/(_ok|Reply)$/, "");
 }
 
 /**
- * Sorts request types into the order in which the playground and the player
- * assign colours. Key-value requests come first, so that they have the same
- * colours in every run.
+ * Returns the distinct request types in the order in which the playground
+ * assigns colours. If the run uses "write" or "cas", all three key-value types
+ * are put first, so that they have the same colours in every run.
  */
 export function inColourOrder(types: readonly string[]): string[] {
   const usesStore = types.includes("write") || types.includes("cas");

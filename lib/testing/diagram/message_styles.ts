@@ -18,14 +18,11 @@ export interface MessageStyle {
   isReply: boolean;
 }
 
-/**
- * Assigns colours to the kinds of messages, in the order in which it meets
- * them.
- */
+/** Styles messages, assigning a colour to each kind on first appearance. */
 export class MessageStyler {
   /**
-   * The colour of each kind so far. By default, a kind is the type of a
-   * request.
+   * The colours assigned so far, by kind. A message's kind is its request type,
+   * unless the `describe` option returns a different kind.
    */
   readonly colours = new Map<string, string>();
   readonly #describe: DiagramOptions["describe"];
@@ -36,7 +33,10 @@ export class MessageStyler {
     for (const type of types) this.#assignColour(type);
   }
 
-  /** A reply has its request's colour, unless it is an error or a refusal. */
+  /**
+   * Returns a message's style, and assigns a colour if its kind is new. A reply
+   * has its request's colour, unless it is an error or a refusal.
+   */
   style(body: Body): MessageStyle {
     const described: Described = this.#describe?.(body) ??
       { text: body.type, kind: baseType(body.type) };

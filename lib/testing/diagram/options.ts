@@ -3,9 +3,12 @@ import type { Body } from "../../core/rpc/message.ts";
 
 /** A message's description: see {@linkcode DiagramOptions.describe}. */
 export interface Described {
-  /** The label of its arrow. */
+  /** The label of the message's arrow. */
   text: string;
-  /** Its category. Each category has a colour and an entry in the legend. */
+  /**
+   * The message's category. Each category has a colour and an entry in the
+   * legend.
+   */
   kind: string;
   /**
    * For a reply, whether it accepts or refuses the request.
@@ -38,8 +41,8 @@ export interface DiagramOptions {
    */
   lanes?: readonly string[] | undefined;
   /**
-   * Message types in the order of their colours. Pass those of the whole trace
-   * to get its colours for a part of it.
+   * Message types, in the order in which colours are assigned. When drawing
+   * part of a trace, pass the full trace's types to keep the same colours.
    *
    * @default in order of appearance
    */

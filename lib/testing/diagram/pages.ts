@@ -27,22 +27,20 @@ import {
 } from "./svg.ts";
 import { drawTimeAxis } from "./time_axis.ts";
 
-/** Most viewers and browsers draw nothing that is higher than this. */
+/** Most image viewers and browsers can't render a taller image. */
 const MAX_PAGE_HEIGHT = 32_767;
 /** The height of the strip with the lanes' names. */
 const NAMES_HEIGHT = 24;
 const BOTTOM_MARGIN = 12;
-/**
- * The lanes' names recur at this distance, so that readers needn't scroll back.
- */
+/** Lane names repeat at this interval, so readers needn't scroll back. */
 const NAMES_INTERVAL = 1200;
-/** The names don't recur this close to the bottom of a page. */
+/** Lane names are not repeated this close to the bottom of a page. */
 const NAMES_CLEARANCE = 200;
 /**
- * A banner's text stands above its rule, and may reach this far into the page
- * before.
+ * A banner's text sits above its horizontal rule, so it may extend this far
+ * into the previous page.
  */
-const BANNER_REACH = 100;
+const BANNER_OVERHANG = 100;
 /** The margin on both sides of a banner's rule. */
 const RULE_MARGIN = 8;
 /** The distance of a text's baseline above its row. */
@@ -66,21 +64,24 @@ interface Page extends Slice {
   heading: string | undefined;
 }
 
-/** Draws a layout, on several pages if it is too high for one. */
+/** Draws a layout, on several pages if it is too tall for one. */
 export function drawPages(layout: Layout): NonEmpty<string> {
   const legend = drawLegend(layout);
-  const room = MAX_PAGE_HEIGHT - legend.height - NAMES_HEIGHT - BOTTOM_MARGIN;
-  const count = Math.ceil(layout.height / room);
+  const sliceHeight = MAX_PAGE_HEIGHT - legend.height - NAMES_HEIGHT -
+    BOTTOM_MARGIN;
+  const pageCount = Math.ceil(layout.height / sliceHeight);
 
   function drawPageAt(index: number): string {
-    const fromY = index * room;
-    const toY = Math.min(fromY + room, layout.height);
-    const heading = count > 1 ? `page ${index + 1} of ${count}` : undefined;
+    const fromY = index * sliceHeight;
+    const toY = Math.min(fromY + sliceHeight, layout.height);
+    const heading = pageCount > 1
+      ? `page ${index + 1} of ${pageCount}`
+      : undefined;
     return drawPage({ fromY, toY, heading }, layout, legend);
   }
 
   const pages: NonEmpty<string> = [drawPageAt(0)];
-  for (let index = 1; index < count; index++) pages.push(drawPageAt(index));
+  for (let index = 1; index < pageCount; index++) pages.push(drawPageAt(index));
   return pages;
 }
 
@@ -118,7 +119,7 @@ function drawSlice(slice: Slice, layout: Layout): string[] {
     toY >= slice.fromY && fromY <= slice.toY;
   const isInside = ({ y }: { y: number }) => touches({ fromY: y, toY: y });
   const banners = layout.banners.filter(({ y }) =>
-    touches({ fromY: y - BANNER_REACH, toY: y })
+    touches({ fromY: y - BANNER_OVERHANG, toY: y })
   );
   return [
     ...drawTimeAxis(layout.rows.filter(isInside), layout),

@@ -15,7 +15,7 @@ const BOTTOM_PADDING = 12;
 const ROW_HEIGHT = 9;
 const DENSE_ROW_HEIGHT = 4;
 /** The extra height of a row in which a labelled arrow starts. */
-const LABEL_ROOM = 4;
+const LABEL_EXTRA_HEIGHT = 4;
 /** The start or the end of an RPC takes only a part of a row. */
 const RPC_EVENTS_PER_ROW = 3;
 /**
@@ -41,15 +41,17 @@ export interface Frame {
 export interface Row {
   event: KnownEvent;
   /**
-   * Events before the excerpt lie at its top, and those after it at its bottom.
+   * The vertical position. Events outside the excerpt (the drawn range of the
+   * trace) are clamped to the top or bottom of the diagram.
    */
   y: number;
+  /** The event's position relative to the excerpt. */
   part: "before" | "inside" | "after";
 }
 
 /**
- * Returns a row for each event, except for those of messages that are not
- * drawn.
+ * Returns a row for each event, and the total height. Skips events that belong
+ * to messages outside the excerpt.
  */
 export function placeRows(
   events: readonly KnownEvent[],
@@ -65,7 +67,7 @@ export function placeRows(
   for (const [index, event] of events.entries()) {
     const isHiddenMessage = "m" in event && !excerpt.messages.has(event.m);
     if (isHiddenMessage) continue;
-    const part = locate(index, excerpt);
+    const part = locateInExcerpt(index, excerpt);
     const height = part === "inside" ? measureEvent(event, frame) : 0;
     if (height > 0) {
       const idleMs = previousMs === undefined ? 0 : event.t - previousMs;
@@ -78,7 +80,7 @@ export function placeRows(
   return { rows, height: y + BOTTOM_PADDING };
 }
 
-function locate(index: number, { first, last }: Excerpt): Row["part"] {
+function locateInExcerpt(index: number, { first, last }: Excerpt): Row["part"] {
   if (index < first) return "before";
   return index > last ? "after" : "inside";
 }
@@ -97,7 +99,7 @@ function measureEvent(event: KnownEvent, frame: Frame): number {
   const rowHeight = rowHeightOf(frame);
   switch (event.e) {
     case "send":
-      return frame.isLabelled ? rowHeight + LABEL_ROOM : rowHeight;
+      return frame.isLabelled ? rowHeight + LABEL_EXTRA_HEIGHT : rowHeight;
     case "recv":
     case "lost":
       return rowHeight;

@@ -4,7 +4,7 @@ import { escape } from "../../util/html.ts";
 /** The control characters other than line feed and tab. */
 const CONTROL_CHARACTERS = /[^\P{Cc}\n\t]/gu;
 
-/** The attributes of an element. Those that are `undefined` are left out. */
+/** The attributes of an element. `undefined` values are omitted. */
 export type Attributes = Readonly<Record<string, string | number | undefined>>;
 
 /** A position in px. */
@@ -14,8 +14,8 @@ export interface Point {
 }
 
 /**
- * Returns an element. Pass any text from outside through {@linkcode escapeXml}
- * first.
+ * Returns an element's markup. Attribute values and `content` are not escaped,
+ * so pass untrusted text through {@linkcode escapeXml} first.
  */
 export function element(
   name: string,
@@ -51,7 +51,7 @@ export function tspan({ x, y }: Point, text: string): string {
   return element("tspan", { x, y: round(y) }, escapeXml(text));
 }
 
-/** Returns the tooltip for its parent element. */
+/** Returns a `title` element, which viewers show as its parent's tooltip. */
 export function title(text: string): string {
   return element("title", {}, escapeXml(text));
 }
@@ -62,7 +62,7 @@ export function translate({ x, y }: Point, content: string): string {
 }
 
 /**
- * Returns the style of a white outline, which keeps a text readable on top of
+ * Returns the style of a white outline, which keeps text readable on top of
  * lines.
  */
 export function halo({ width }: { width: number }): Attributes {
@@ -75,8 +75,8 @@ export function round(value: number): number {
 }
 
 /**
- * Escapes a text. Control characters become "?", as XML forbids most even if
- * escaped.
+ * Escapes text for XML. Control characters other than line feed and tab become
+ * "?", because XML forbids most of them even when escaped.
  */
 export function escapeXml(text: string): string {
   return escape(text).replaceAll(">", "&gt;").replace(CONTROL_CHARACTERS, "?");

@@ -1,29 +1,28 @@
 /**
- * Draws the times at the left of a diagram, each with a grid line. All sizes
- * are in px.
+ * Draws a diagram's time axis. Each tick has a time label and a grid line. All
+ * sizes are in px.
  */
 import { AXIS_WIDTH, MARGIN } from "./metrics.ts";
 import type { Frame, Row } from "./rows.ts";
 import { element, line, round } from "./svg.ts";
 
 /**
- * The events that can get a tick. Faults and violations state their own times.
+ * The events that can get a tick. Faults and violations need none, because
+ * their captions include the time.
  */
 const TICKED_EVENTS = new Set(["send", "recv", "lost", "end", "note"]);
 const MIN_TICK_GAP = 22;
 const MIN_DENSE_TICK_GAP = 30;
 /** From this time on, ticks show whole ms. */
-const WHOLE_FROM_MS = 10_000;
-/**
- * The position of a time's right end, relative to the start of its grid line.
- */
-const TEXT_OFFSET = { x: -6, y: 4 };
-const TEXT_COLOUR = "#5f6368";
+const NO_DECIMALS_FROM_MS = 10_000;
+/** The offset of a label's right end from the start of its grid line. */
+const LABEL_OFFSET = { x: -6, y: 4 };
+const LABEL_COLOUR = "#5f6368";
 const GRID_COLOUR = "#f0f1f3";
 
 /**
- * Draws a tick for each row that has a new time, and is far enough from the
- * last tick.
+ * Draws a tick for each eligible row, unless the row has the same time as the
+ * previous tick or is too close to that tick.
  */
 export function drawTimeAxis(rows: readonly Row[], frame: Frame): string[] {
   const minGap = frame.isDense ? MIN_DENSE_TICK_GAP : MIN_TICK_GAP;
@@ -40,12 +39,12 @@ export function drawTimeAxis(rows: readonly Row[], frame: Frame): string[] {
 function drawTick({ event, y }: Row, { width }: Frame): string {
   const left = { x: AXIS_WIDTH, y };
   const right = { x: width - MARGIN, y };
-  const decimals = event.t < WHOLE_FROM_MS ? 1 : 0;
+  const decimals = event.t < NO_DECIMALS_FROM_MS ? 1 : 0;
   const time = element("text", {
-    x: left.x + TEXT_OFFSET.x,
-    y: round(y + TEXT_OFFSET.y),
+    x: left.x + LABEL_OFFSET.x,
+    y: round(y + LABEL_OFFSET.y),
     "text-anchor": "end",
-    fill: TEXT_COLOUR,
+    fill: LABEL_COLOUR,
   }, `${event.t.toFixed(decimals)} ms`);
   return line(left, right, { stroke: GRID_COLOUR }) + time;
 }

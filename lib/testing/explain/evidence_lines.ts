@@ -1,21 +1,21 @@
-/** Operations and messages as lines of a plain timeline. */
+/** Formats operations and messages for a plain-text timeline. */
 import type { HistoryEntry } from "../checkers/history.ts";
 import { clientOf } from "./messages/message.ts";
 import { formatSeconds, formatValue } from "./phrases.ts";
 
-/** The maximum length of a body or a result. */
+/** Message bodies and results are truncated to this many characters. */
 export const MAX_BODY_LENGTH = 160;
 
-/** The width of the column of times. */
-const TIME_WIDTH = 9;
+/** The width of the timestamp column, in characters. */
+const TIME_COLUMN_WIDTH = 9;
 
-/** Formats a line of a timeline: a right-aligned time, and a text. */
+/** Prefixes `text` with a right-aligned timestamp. */
 export function formatTimelineLine(
   atMs: number,
   text: string,
   formatTime = formatSeconds,
 ): string {
-  return `${formatTime(atMs).padStart(TIME_WIDTH)}  ${text}`;
+  return `${formatTime(atMs).padStart(TIME_COLUMN_WIDTH)}  ${text}`;
 }
 
 /** Describes a client's request and its result. */
@@ -25,9 +25,11 @@ export function formatOperation(
 ): string {
   const { index, f, node, completedAt, request = { type: f } } = operation;
   const sent = `${clientOf(operation)} sent ${formatBody(request)} to ${node}`;
-  const when = completedAt === Infinity ? "" : ` at ${formatTime(completedAt)}`;
+  const completionTime = completedAt === Infinity
+    ? ""
+    : ` at ${formatTime(completedAt)}`;
   const result = describeResult(operation);
-  return `operation ${index}: ${sent}, result${when}: ${result}`;
+  return `operation ${index}: ${sent}, result${completionTime}: ${result}`;
 }
 
 function describeResult({ status, result, error, code }: HistoryEntry): string {

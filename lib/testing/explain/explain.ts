@@ -17,11 +17,11 @@ export interface ExplainedRun {
   findings: readonly (Facts & { check: string; outcome?: string })[];
   /** The clients' operations. */
   history: readonly HistoryEntry[];
-  /** The lines of the trace, or their events. */
+  /** The trace, as JSON lines or parsed events. */
   trace: Iterable<string | TraceEvent>;
   /**
-   * Whether the trace has only the first messages. If so, no cause relies on
-   * the absence of a message.
+   * Whether the trace ends before the run does. If so, no cause relies on the
+   * absence of a message.
    *
    * @default {false}
    */
@@ -30,11 +30,12 @@ export interface ExplainedRun {
 
 /**
  * Explains the first problem of a run. Each cause states only what its messages
- * show. If the trace shows no cause, the result has the problem's operations. A
- * message storm is reported even if all checks have passed.
+ * show. If the trace shows no cause, the result just lists the operations
+ * involved. A message storm is reported even if all checks have passed.
  *
- * It follows values and keys that appear in messages as JSON, but not ranges or
- * bit sets. A finding of your own checker needs a `kind` and `operations`.
+ * Values and keys are tracked only if messages contain them as plain JSON, not
+ * as ranges or bit sets. Findings from a custom checker must have `kind` and
+ * `operations`.
  *
  * @example
  * ```ts
@@ -60,7 +61,8 @@ export interface ExplainedRun {
  * ```
  *
  * @param run The findings, history and trace.
- * @returns The causes, the earliest first. Mere facts come last.
+ * @returns The causes, earliest first. Entries that only list a finding's
+ * operations come last.
  */
 export function explain(run: ExplainedRun): Cause[] {
   const { findings, history, trace, isTruncated } = run;
@@ -68,11 +70,11 @@ export function explain(run: ExplainedRun): Cause[] {
   const subject = createSubject(table, findings, { isTruncated });
   const causes = findCauses<Cause>(RULES, subject);
   causes.sort((a, b) => a.atMs - b.atMs);
-  const explanations = causes.filter((cause) => !isMereFact(cause));
-  return [...explanations, ...causes.filter(isMereFact)];
+  const explanations = causes.filter((cause) => !onlyListsOperations(cause));
+  return [...explanations, ...causes.filter(onlyListsOperations)];
 }
 
 /** Whether a cause only restates the operations of the finding. */
-function isMereFact({ kind }: Cause): boolean {
+function onlyListsOperations({ kind }: Cause): boolean {
   return RULES[kind].find === collectFacts;
 }

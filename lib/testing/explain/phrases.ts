@@ -7,14 +7,14 @@ import type { TracedMessage } from "./messages/message.ts";
 import { shorten } from "../../util/shorten.ts";
 
 /**
- * A part of a sentence. A page links it to a time, or to the message with the
- * number `m`.
+ * A sentence fragment: plain text, a time, or a reference to message number
+ * `m`. Web pages render times and message references as links.
  */
 export type Phrase = string | { atMs: number } | { text: string; m: number };
 
 /** The maximum length of a value in a sentence. */
 const MAX_VALUE_LENGTH = 80;
-/** The maximum length of a type, and of a value in a mark's label. */
+/** The maximum length of a message type or a value in a short label. */
 export const MAX_WORD_LENGTH = 40;
 /** The maximum length of a line that a node printed. */
 export const MAX_QUOTED_LINE_LENGTH = 300;
@@ -68,7 +68,7 @@ export function formatPreciseSeconds(ms: number): string {
   return `${sign}${digits.slice(0, -3)}.${digits.slice(-3)} s`;
 }
 
-/** Formats a value as JSON, and cuts it off if it is too long. */
+/** Formats a value as JSON, truncated to `maxLength` characters. */
 export function formatValue(
   value: unknown,
   maxLength: number = MAX_VALUE_LENGTH,
@@ -76,7 +76,10 @@ export function formatValue(
   return shorten(canonicalStart(value, maxLength), maxLength);
 }
 
-/** Returns the phrase for a time. Each output formats times in its own way. */
+/**
+ * Returns the phrase for a time. The time is formatted when the sentence is
+ * rendered.
+ */
 export function at(atMs: number): Phrase {
   return { atMs };
 }
@@ -87,7 +90,8 @@ export function formatType(message: TracedMessage | undefined): string {
 }
 
 /**
- * Says that a message was lost, and names a partition or a crash as the reason.
+ * Says that a message was lost. Includes the reason if it was a partition or a
+ * crash.
  */
 export function describeLoss({ m, lost }: TracedMessage): Phrase[] {
   let reason = "";

@@ -1,5 +1,5 @@
 /**
- * The ways in which a diagnosis points into its run: the messages to highlight,
+ * Types that link a diagnosis to the recorded run: the messages to highlight,
  * the node to debug, and the filter that selects the relevant events.
  */
 
@@ -13,17 +13,17 @@
  * - `write`, `read`: it went to a service during such an operation. A `write`
  *   may also have stored the value that the operation read.
  * - `call`: it went to a peer during such an operation, or it was the last
- *   message of a node that kept a value to itself.
+ *   message of a node that never forwarded a value.
  * - `input`: a peer sent it to the node before the wrong reply.
- * - `missed`: a peer sent it to that node, but it was lost.
+ * - `missed`: a peer sent it to the node that replied wrongly, but it was lost.
  * - `access`: it is the request to a service that the cause names.
- * - `last`: the node sent it while a request waited in vain for its reply.
+ * - `last`: the node sent it while handling a request that it never answered.
  * - `kept`: it is an RPC whose callback the node never removed.
- * - `slow`: it was the longest step of the value that spread most slowly.
+ * - `slow`: it was the slowest hop of the value that spread most slowly.
  * - `rejected`: Maelstrom doesn't accept it.
  * - `evidence`: it shows the cause, but the source line that sent it doesn't
  *   matter.
- * - `context`: it only helps to follow the others.
+ * - `context`: it provides context for the other marked messages.
  */
 export type Role =
   | "lost"
@@ -43,7 +43,7 @@ export type Role =
   | "evidence"
   | "context";
 
-/** A few words on what is wrong with a message, or on why it matters. */
+/** A short caption that says why a message is wrong or relevant. */
 export interface Label {
   kind:
     | "lost"
@@ -63,7 +63,7 @@ export interface Label {
   text: string;
 }
 
-/** A message that helps to show a failure. */
+/** A message that is highlighted as evidence of a failure. */
 export interface Mark {
   /** The message's number in `messages.jsonl`. */
   m: number;
@@ -72,7 +72,8 @@ export interface Mark {
   /** The `index` of the message's operation, if that is certain. */
   operation?: number | undefined;
   /**
-   * The numbers of further messages of the same type that this mark stands for.
+   * The message numbers of other messages of the same type that were collapsed
+   * into this mark.
    */
   alike?: readonly number[] | undefined;
 }
@@ -81,7 +82,7 @@ export interface Mark {
 export interface StoredMark extends Omit<Mark, "labels" | "alike"> {
   /** The joined texts of the mark's labels. */
   label?: string | undefined;
-  /** The number of further messages that the mark stands for. */
+  /** The count of other messages that were collapsed into this mark. */
   more?: number | undefined;
 }
 
@@ -104,9 +105,9 @@ export interface Blame {
   node: string;
   /** The time of the mistake. */
   atMs: number;
-  /** The operations that show the failure, at any node. */
+  /** The indices of the operations that show the failure, on any node. */
   operations: readonly number[];
-  /** The messages of the cause, by their numbers in `messages.jsonl`. */
+  /** The messages that show the cause, as numbered in `messages.jsonl`. */
   messages: readonly number[];
   /**
    * The behaviour to look for in a replay. It is undefined if replaying one

@@ -10,11 +10,11 @@
 export interface TracedBody {
   /** The message's type. */
   type: string;
-  /** The sender's number for the message. */
+  /** The id that the sender assigned to the message. */
   msg_id?: number;
-  /** The `msg_id` of the request that it answers. */
+  /** The `msg_id` of the request that this message answers. */
   in_reply_to?: number;
-  /** Further fields. */
+  /** Any other fields, which depend on the message type. */
   [field: string]: unknown;
 }
 
@@ -27,7 +27,7 @@ export interface TraceEvent {
   t: number;
   /** The event's name, such as "send". */
   e: string;
-  /** The message's number. */
+  /** The message number, which links a "send" to its "recv" or "lost". */
   m?: number;
   /** The message's sender. */
   src?: string;
@@ -39,25 +39,25 @@ export interface TraceEvent {
   why?: string;
   /** Whether the message arrived corrupted. */
   garbled?: boolean;
-  /** The node of a fault, a process or an RPC. */
+  /** The node that a fault, process or RPC event belongs to. */
   node?: string;
   /** The `msg_id` of an RPC. */
   id?: number;
-  /** The outcome of an RPC. */
+  /** The outcome of an RPC: "replied", "reaped" (timed out) or "cancelled". */
   how?: string;
-  /** The fault's number. */
+  /** The fault number, which links a "fault" event to its "heal" event. */
   fault?: number;
-  /** The fault's kind. */
+  /** The kind of fault, such as "crash". */
   kind?: string;
-  /** For each receiver, the senders that a partition cuts off from it. */
+  /** Maps each receiver to the senders whose messages a partition drops. */
   drops?: Readonly<Record<string, readonly string[]>>;
   /** The name of the check that found a violation. */
   check?: string;
-  /** The texts of a note, by the id of the node that each is about. */
+  /** The annotations of a "note" event, keyed by node id. */
   texts?: Record<string, string>;
   /**
-   * The text of a violation, of an unfinished line, or of the error that ended
-   * a program.
+   * A violation's description, an unterminated line of output, or the error
+   * that terminated a program.
    */
   text?: string;
 }

@@ -1,18 +1,19 @@
-/** The faults that a run can inject, and their descriptions in words. */
+/** The faults that a run can inject, and functions that describe them. */
 import { addToGroup } from "../../util/group_by.ts";
 
 /** The time during which a fault is active, in ms of simulated time. */
 export interface FaultWindow {
-  /** The start. */
+  /** The time at which the fault starts. */
   at: number;
-  /** The end. */
+  /** The time at which the fault ends. */
   until: number;
 }
 
 /**
- * A fault of messages: some are lost, delivered twice, reordered or corrupted.
- * "stray" delivers a reply a second time, from the wrong sender. "refusal"
- * makes a node's `rpc` and `send` fail, as if its output were full.
+ * A fault that affects random messages: they are lost, delivered twice,
+ * reordered or corrupted. "stray" delivers a reply a second time, from the
+ * wrong sender. "refusal" makes a node's `rpc` and `send` fail, as if its
+ * output buffer were full.
  */
 export interface MessageFault extends FaultWindow {
   /** The kind of fault. */
@@ -23,7 +24,7 @@ export interface MessageFault extends FaultWindow {
     | "corruption"
     | "stray"
     | "refusal";
-  /** The probability for each message, from 0 to 1. */
+  /** The probability that a given message is affected, from 0 to 1. */
   probability: number;
 }
 
@@ -31,9 +32,9 @@ export interface MessageFault extends FaultWindow {
 export interface SlowFault extends FaultWindow {
   /** The kind of fault. */
   kind: "slow";
-  /** The sender. */
+  /** The id of the sending node. */
   src: string;
-  /** The receiver. */
+  /** The id of the receiving node. */
   dest: string;
   /** The factor by which the latency grows. */
   factor: number;
@@ -46,8 +47,7 @@ export interface PartitionFault extends FaultWindow {
   /** The shape of the partition; "links" if only `drops` defines it. */
   shape: PartitionShape | "links";
   /**
-   * The lost messages: for each receiving node, the senders that are cut off
-   * from it.
+   * Maps each receiver to the senders whose messages are dropped.
    *
    * @default the shape, applied to the nodes in the order of their ids
    */
@@ -72,17 +72,18 @@ export type PartitionShape =
   | "apart";
 
 /**
- * A node crashes, loses its memory and restarts at the end of the fault; or it
- * pauses until then.
+ * A node crashes or pauses. When the fault ends, a crashed node restarts
+ * without its in-memory state, and a paused node resumes.
  */
 export interface NodeFault extends FaultWindow {
   /** The kind of fault. */
   kind: "crash" | "pause";
-  /** The node. */
+  /** The id of the affected node. */
   node: string;
   /**
-   * Whether a crash also loses the node's disk. All nodes of such a simulation
-   * are initialized as by `gyre up`, and none is told that it has restarted.
+   * Whether a crash also erases the node's disk. A simulation with such a crash
+   * initializes all nodes the way `gyre up` does, and never tells a node that
+   * it has restarted.
    */
   wipe?: boolean;
 }
@@ -91,9 +92,9 @@ export interface NodeFault extends FaultWindow {
 export interface DriftFault extends FaultWindow {
   /** The kind of fault. */
   kind: "drift";
-  /** The node. */
+  /** The id of the affected node. */
   node: string;
-  /** The clock's speed: 1 is correct. */
+  /** The clock's relative speed: 1 is accurate, and 2 is twice as fast. */
   rate: number;
 }
 
@@ -101,21 +102,21 @@ export interface DriftFault extends FaultWindow {
 export interface WallClockFault extends FaultWindow {
   /** The kind of fault. */
   kind: "wall-clock";
-  /** The node. */
+  /** The id of the affected node. */
   node: string;
-  /** The offset, in ms. */
+  /** The clock's offset, in ms. A negative offset sets the clock back. */
   byMs: number;
 }
 
-/** A node is slow: messages wait, and timers fire late. */
+/** A node is slow: incoming messages queue up, and timers fire late. */
 export interface BusyFault extends FaultWindow {
   /** The kind of fault. */
   kind: "busy";
-  /** The node. */
+  /** The id of the affected node. */
   node: string;
-  /** The time it takes for a message, in ms. */
+  /** The time that the node takes to handle a message, in ms. */
   messageMs: number;
-  /** The time it takes for an RPC's callback, in ms. */
+  /** The time that the node takes to run an RPC callback, in ms. */
   callbackMs: number;
 }
 
@@ -123,11 +124,11 @@ export interface BusyFault extends FaultWindow {
 export interface ThrowFault extends FaultWindow {
   /** The kind of fault. */
   kind: "throw";
-  /** The probability for each callback, from 0 to 1. */
+  /** The probability that a given callback throws, from 0 to 1. */
   probability: number;
 }
 
-/** A fault that is active for some time. */
+/** Any fault that a run can inject. */
 export type Fault =
   | MessageFault
   | SlowFault
@@ -140,13 +141,13 @@ export type Fault =
 
 /**
  * A kind of fault. "wipe" stands for crashes with {@linkcode NodeFault.wipe}.
- * Within a run, those always hit the same minority of the nodes.
+ * Within a run, wipes always affect the same minority of the nodes.
  */
 export type FaultKind = Fault["kind"] | "wipe";
 
 /**
- * The kinds of faults that a seed may choose: all except "wipe", which changes
- * how nodes start.
+ * The kinds of faults that a simulation may pick at random: all except "wipe",
+ * which changes how nodes start.
  */
 export const FAULT_KINDS: readonly FaultKind[] = [
   "loss",
@@ -165,7 +166,7 @@ export const FAULT_KINDS: readonly FaultKind[] = [
   "throw",
 ];
 
-/** All shapes of partitions that a seed may choose. */
+/** The partition shapes that a simulation may pick at random. */
 export const SHAPES: readonly PartitionShape[] = [
   "halves",
   "majorities-ring",
@@ -215,13 +216,15 @@ function describeDetails(fault: Fault): string {
       return `${fault.node} needs ${fault.messageMs} ms for a message, ${fault.callbackMs} ms for a callback`;
     default: {
       const perMille = Math.round(fault.probability * 1000);
-      return `${perMille / 10}% of ${AFFECTED[fault.kind]}`;
+      return `${perMille / 10}% of ${AFFECTED_EVENTS[fault.kind]}`;
     }
   }
 }
 
 /** The events that a fault's probability applies to. */
-const AFFECTED: Readonly<Record<MessageFault["kind"] | "throw", string>> = {
+const AFFECTED_EVENTS: Readonly<
+  Record<MessageFault["kind"] | "throw", string>
+> = {
   loss: "messages",
   duplication: "messages",
   reordering: "messages",

@@ -25,7 +25,7 @@ export interface DeliveryEvent {
   why?: string;
 }
 
-/** A node began to wait for the reply to its request with the `msg_id` `id`. */
+/** A node started an RPC. `id` is the request's `msg_id`. */
 export interface RpcStartEvent {
   t: number;
   e: "rpc";
@@ -39,7 +39,7 @@ export interface RpcEndEvent {
   e: "end";
   node: string;
   id: number;
-  /** "reaped" means that the RPC timed out. */
+  /** The RPC's outcome. "reaped" means that the RPC timed out. */
   how: "replied" | "reaped" | "cancelled";
 }
 
@@ -82,7 +82,8 @@ interface StartEvent {
 }
 
 /**
- * A trace has further kinds of events, which readers of this type must skip.
+ * Any of the events declared above. Traces also contain other events, so code
+ * that switches on `e` must ignore unknown names.
  */
 export type KnownEvent =
   | SendEvent
@@ -95,7 +96,7 @@ export type KnownEvent =
   | NoteEvent
   | StartEvent;
 
-/** Whether an event has a certain name, and thus the fields of such events. */
+/** Narrows an event by its name. The other fields are not validated. */
 export function isEvent<Name extends KnownEvent["e"]>(
   event: TraceEvent,
   name: Name,

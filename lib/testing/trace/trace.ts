@@ -1,7 +1,7 @@
 /**
- * The trace of a simulation, and its hash, which shows whether two runs were
- * the same. Hashes must stay comparable between versions, and they depend on
- * the sizes and constants here.
+ * Hashes the trace of a simulation, to detect whether two runs were identical.
+ * Hashes must stay comparable between releases, so don't change the sizes and
+ * constants in this file.
  */
 
 /** Lines are buffered until they have this many UTF-16 code units. */
@@ -20,15 +20,15 @@ const HIGH_SEED = 0x9747b28c;
 const HIGH_FACTOR = 0x5bd1e995;
 
 /**
- * A trace: one JSON object per line. It passes the lines on, and only keeps
- * their hash.
+ * A stream of events, one JSON object per line. Each line is forwarded to an
+ * optional sink and added to a running hash. The full trace is not stored.
  */
 export class Trace {
   readonly #sink: ((line: string) => void) | undefined;
   readonly #encoder = new TextEncoder();
   readonly #bytes = new Uint8Array(MAX_BYTES_PER_UNIT * CHUNK_LENGTH);
   readonly #view = new DataView(this.#bytes.buffer);
-  #lines = 0;
+  #lineCount = 0;
   /** The lines that have not been hashed yet. */
   #buffer = "";
   #low = LOW_SEED;
@@ -41,13 +41,13 @@ export class Trace {
 
   /** The number of lines, which is also the number of the next event. */
   get lines(): number {
-    return this.#lines;
+    return this.#lineCount;
   }
 
   /**
    * The hash of all lines, as 16 hex digits. It is not cryptographic. Read it
-   * only at the end: reading ends a chunk, which changes the hash of later
-   * lines.
+   * only at the end: the getter flushes the buffer, which moves the chunk
+   * boundaries and thus changes all later hashes.
    */
   get hash(): string {
     this.#flush();
@@ -60,7 +60,7 @@ export class Trace {
    * @param line The event as JSON.
    */
   add(line: string): void {
-    this.#lines++;
+    this.#lineCount++;
     this.#sink?.(line);
     this.#buffer += line + "\n";
     if (this.#buffer.length >= BUFFER_LENGTH) this.#flush();
@@ -75,7 +75,7 @@ export class Trace {
 
   #digest(chunk: string): void {
     const { written } = this.#encoder.encodeInto(chunk, this.#bytes);
-    // Pad the last word with zeros, in place of an earlier chunk's bytes.
+    // Zero-pad the last word, which may still hold an earlier chunk's bytes.
     this.#bytes.fill(0, written, written + WORD_BYTES);
     let low = this.#low ^ written;
     let high = this.#high;

@@ -22,19 +22,24 @@ export function isSetRead(
  */
 export class AddedValues {
   /**
-   * The requests that add a value, in order, each with the rank of its value.
+   * The client requests that add a value, in order. Each entry's `parts` holds
+   * just the rank of that value.
    */
   readonly requests: Cell<number>[] = [];
-  /** Unlike a `Map`, an object treats 7 and "7" as the same key. */
-  readonly #ranks: Record<string, number> = Object.create(null);
+  /**
+   * Maps values to ranks. This is an object rather than a `Map` so that 7
+   * matches "7": numbers become strings when nodes use them as JSON keys.
+   */
+  readonly #rankByValue: Record<string, number> = Object.create(null);
   #hasCollections = false;
 
   constructor(table: Links) {
     const hasSetReads = table.history.some(isSetRead);
     for (const request of table.messages) {
       if (!isClient(request.src)) continue;
-      // Prefer the history, because a user's workload may use other field
-      // names. Counters have an "add", too, but their reads return no lists.
+      // Take the value from the history if possible, because custom workloads
+      // may use other field names. Counter workloads also have an "add"
+      // operation, so only use the history if reads return lists.
       const operation = hasSetReads ? table.operationOf(request) : undefined;
       const value = operation?.f === "add"
         ? operation.value
@@ -45,12 +50,14 @@ export class AddedValues {
 
   /** Returns the rank of a value, or `undefined` if no client added it. */
   rankOf(value: unknown): number | undefined {
-    if (typeof value === "number") return this.#ranks[value]; // the fast path
-    if (!isCollection(value)) return this.#ranks[`${value}`];
-    return this.#hasCollections ? this.#ranks[canonical(value)] : undefined;
+    if (typeof value === "number") return this.#rankByValue[value]; // the fast path
+    if (!isCollection(value)) return this.#rankByValue[`${value}`];
+    return this.#hasCollections
+      ? this.#rankByValue[canonical(value)]
+      : undefined;
   }
 
-  /** Whether the value with a rank was added before a message was sent. */
+  /** Whether the value at `rank` was added before the given message. */
   wasAddedBefore(rank: number, messageNumber: number): boolean {
     const request = this.requests[rank];
     return request !== undefined && request.message.m < messageNumber;
@@ -59,8 +66,8 @@ export class AddedValues {
   #add(request: TracedMessage, value: unknown): void {
     if (isCollection(value)) this.#hasCollections = true;
     const key = isCollection(value) ? canonical(value) : `${value}`;
-    const rank = this.#ranks[key] ?? this.requests.length;
-    this.#ranks[key] = rank;
+    const rank = this.#rankByValue[key] ?? this.requests.length;
+    this.#rankByValue[key] = rank;
     this.requests.push({ message: request, parts: [rank] });
   }
 }

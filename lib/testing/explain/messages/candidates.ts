@@ -1,8 +1,8 @@
 /**
  * The fields of messages that may carry a set's values. Values are usually
  * small numbers, so in `{ values: [7, 9], seq: 2 }`, both fields are
- * candidates. This module compares such rivals, and drops those that look like
- * bookkeeping.
+ * candidates. This module compares candidates that occur in the same message
+ * (rivals), and drops the ones that look like metadata.
  *
  * A value's rank is its position in the order in which clients added values.
  */
@@ -16,21 +16,23 @@ import { linkOf, type TracedMessage } from "./message.ts";
 export interface Candidate {
   field: Field;
   /**
-   * The messages with a value in this field. Their parts are the values' ranks.
+   * One cell for each message that has added values in this field. A cell's
+   * `parts` are the ranks of those values.
    */
   cells: NonEmpty<Cell<number>>;
   /** All ranks that occur in the cells. */
   ranks: Set<number>;
   /**
-   * The highest rank plus one. If clients added 100 values, a field that
-   * carries them has a reach near 100, whereas a hop count has a small one.
+   * The highest rank plus one. If clients added 100 values, this is near 100
+   * for a field that carries the values, but small for a hop count.
    */
-  reach: number;
+  rankLimit: number;
 }
 
 /**
- * Makes a candidate of a field. Returns `undefined` if the field has no added
- * value, or has a number that no client added.
+ * Converts a field to a candidate. Returns `undefined` if the field belongs to
+ * an error reply, contains no added value, or contains a number that no client
+ * added.
  */
 export function toCandidate(
   field: Field,
@@ -39,7 +41,7 @@ export function toCandidate(
   if (field.type === "error") return undefined;
   const cells: Cell<number>[] = [];
   const ranks = new Set<number>();
-  let reach = 0;
+  let rankLimit = 0;
   for (const { message, parts } of field.cells) {
     const cellRanks: number[] = [];
     for (const part of parts) {
@@ -47,19 +49,22 @@ export function toCandidate(
       if (rank !== undefined) {
         cellRanks.push(rank);
         ranks.add(rank);
-        reach = Math.max(reach, rank + 1);
+        rankLimit = Math.max(rankLimit, rank + 1);
       } else if (isNumeric(part)) {
         return undefined;
       }
     }
     if (cellRanks.length > 0) cells.push({ message, parts: cellRanks });
   }
-  return isNonEmpty(cells) ? { field, cells, ranks, reach } : undefined;
+  return isNonEmpty(cells) ? { field, cells, ranks, rankLimit } : undefined;
 }
 
 /** Drops each candidate that shares a message with a more plausible one. */
 export function dropOutdone(candidates: readonly Candidate[]): Candidate[] {
-  return dropLosers(dropLosers(candidates, isFarBehind), isLessPlausible);
+  return dropLosers(
+    dropLosers(candidates, spansFarFewerRanks),
+    isLessPlausible,
+  );
 }
 
 /**
@@ -127,17 +132,21 @@ function shareMessage(a: Candidate, b: Candidate): boolean {
   return b.cells.some(({ message }) => messages.has(message));
 }
 
-/** Whether a field never gets beyond the older half of its rival's values. */
-function isFarBehind(candidate: Candidate, rival: Candidate): boolean {
-  return candidate.reach <= rival.reach / 2;
+/** Whether a candidate spans at most half of its rival's range of ranks. */
+function spansFarFewerRanks(candidate: Candidate, rival: Candidate): boolean {
+  return candidate.rankLimit <= rival.rankLimit / 2;
 }
 
 /** Whether a field is less likely to carry the values than its rival. */
 function isLessPlausible(candidate: Candidate, rival: Candidate): boolean {
   // Real values look like a sequence number, too, if they are sent in order. So
-  // only the field with the smaller reach is suspected of being one.
-  if (candidate.reach < rival.reach && isSequenceNumber(candidate)) return true;
-  if (rival.reach < candidate.reach && isSequenceNumber(rival)) return false;
+  // only the field with the lower `rankLimit` is treated as a sequence number.
+  if (candidate.rankLimit < rival.rankLimit && isSequenceNumber(candidate)) {
+    return true;
+  }
+  if (rival.rankLimit < candidate.rankLimit && isSequenceNumber(rival)) {
+    return false;
+  }
 
   const list = findEnclosingList(candidate);
   const rivalList = findEnclosingList(rival);
@@ -156,18 +165,21 @@ function isLessPlausible(candidate: Candidate, rival: Candidate): boolean {
  * values.
  */
 function isTrivialSubset(
-  { ranks, reach }: Candidate,
+  { ranks, rankLimit }: Candidate,
   rival: Candidate,
 ): boolean {
   const isConstant = ranks.size === 1;
   // A count has no gaps. One rank may be missing, because it may start at 1.
-  const isCount = ranks.size >= reach - 1;
+  const isCount = ranks.size >= rankLimit - 1;
   if (!isConstant && !isCount) return false;
   return ranks.size < rival.ranks.size &&
     [...ranks].every((rank) => rival.ranks.has(rank));
 }
 
-/** Whether two fields stand side by side, and differ in some message. */
+/**
+ * Whether two fields are in the same list (or both outside any list), and
+ * differ in some message.
+ */
 function mayFormRange(a: Candidate, b: Candidate): boolean {
   if (findEnclosingList(a) !== findEnclosingList(b)) return false;
   const partsInB = new Map(b.cells.map((cell) => [cell.message, cell.parts]));

@@ -4,16 +4,17 @@ import type { HistoryEntry } from "../../checkers/history.ts";
 import { clientOf, type TracedMessage } from "./message.ts";
 import { isAtOrBefore } from "./timing.ts";
 
-/** The pairs of a client's request and its operation, in both directions. */
+/** A two-way mapping between client requests and history operations. */
 export interface ClientRequests {
   operationByRequest: Map<TracedMessage, HistoryEntry>;
-  /** The keys are the `index` of each operation. */
+  /** Keyed by the operation's `index`. */
   requestByIndex: Map<number, TracedMessage>;
 }
 
 /**
  * Pairs each client's requests with its operations. The history has no message
- * ids, so this goes by their order. Requests such as `init` have no operation.
+ * ids, so requests and operations are matched in order. Requests such as `init`
+ * have no operation.
  */
 export function matchClientRequests(
   messages: readonly TracedMessage[],
@@ -22,12 +23,14 @@ export function matchClientRequests(
   const operationByRequest = new Map<TracedMessage, HistoryEntry>();
   const requestByIndex = new Map<number, TracedMessage>();
   // Each client gets a stack, with its next operation on top.
-  const stacks = groupBy(history.toReversed(), clientOf);
+  const unmatchedByClient = groupBy(history.toReversed(), clientOf);
   for (const message of messages) {
-    const stack = stacks.get(message.src);
+    const stack = unmatchedByClient.get(message.src);
     if (stack === undefined) continue;
     const operation = stack.at(-1);
-    if (operation === undefined || !mayStart(message, operation)) continue;
+    if (operation === undefined || !matchesOperation(message, operation)) {
+      continue;
+    }
     stack.pop();
     operationByRequest.set(message, operation);
     requestByIndex.set(operation.index, message);
@@ -35,11 +38,11 @@ export function matchClientRequests(
   return { operationByRequest, requestByIndex };
 }
 
-function mayStart(
+function matchesOperation(
   { dest, sentMs, body }: TracedMessage,
   { node, invokedAt, request }: HistoryEntry,
 ): boolean {
   if (request && request.type !== body.type) return false;
-  // In real time, a request is sent slightly after its operation begins.
+  // Outside simulations, a request is sent slightly after its operation begins.
   return node === dest && isAtOrBefore(invokedAt, sentMs);
 }

@@ -22,54 +22,56 @@ import { REACTION_MS } from "./timing.ts";
 export function findAcknowledgementTypes(
   messages: readonly TracedMessage[],
 ): Set<string> {
-  const prompts = messages.filter((message) =>
+  const triggers = messages.filter((message) =>
     isBetweenNodes(message) && !isAnswer(message)
   );
-  const promptTypes = new Set(prompts.map(({ body }) => body.type));
-  if (promptTypes.size < 2) return new Set();
+  const triggerTypes = new Set(triggers.map(({ body }) => body.type));
+  if (triggerTypes.size < 2) return new Set();
 
-  const promptsByLink = groupBy(prompts.sort(byArrival), linkOf);
+  const triggersByLink = groupBy(triggers.sort(byArrival), linkOf);
   return selectTypes(messages, (messagesOfType) => {
     const answersByLink = groupBy(messagesOfType, reverseLinkOf);
     return [...answersByLink].every(([link, answers]) =>
-      areAllPrompted(answers, promptsByLink.get(link) ?? [])
+      allHaveTriggers(answers, triggersByLink.get(link) ?? [])
     );
   });
 }
 
 /**
- * Whether each answer was sent just after a prompt of its own had arrived.
+ * Whether each answer can be paired with its own trigger: a message of another
+ * type that arrived shortly before the answer was sent.
  *
  * @param answers The messages of one type from a node to a peer.
- * @param prompts The messages from that peer, in the order of arrival.
+ * @param triggers The messages from that peer, in the order of arrival.
  */
-function areAllPrompted(
+function allHaveTriggers(
   answers: readonly TracedMessage[],
-  prompts: readonly TracedMessage[],
+  triggers: readonly TracedMessage[],
 ): boolean {
-  let matched = 0;
-  for (const prompt of prompts) {
-    const answer = answers[matched];
+  let matchedCount = 0;
+  for (const trigger of triggers) {
+    const answer = answers[matchedCount];
     if (answer === undefined) break;
-    const isTooOld = prompt.arrivedMs < answer.sentMs - REACTION_MS;
-    if (isTooOld || prompt.body.type === answer.body.type) continue;
-    const cameFirst = prompt.arrivedMs <= answer.sentMs && prompt.m < answer.m;
+    const isTooOld = trigger.arrivedMs < answer.sentMs - REACTION_MS;
+    if (isTooOld || trigger.body.type === answer.body.type) continue;
+    const cameFirst = trigger.arrivedMs <= answer.sentMs &&
+      trigger.m < answer.m;
     if (!cameFirst) return false;
-    matched++;
+    matchedCount++;
   }
-  return matched === answers.length;
+  return matchedCount === answers.length;
 }
 
 /**
- * Returns the types whose `msg_id` is never set. Go writes 0 for such a field,
- * which makes a message look like a request.
+ * Returns the types whose `msg_id` is never set. Go serializes an unset integer
+ * field as 0, which makes a message look like a request.
  */
 export function findTypesWithoutIds(
   messages: readonly TracedMessage[],
 ): Set<string> {
   return selectTypes(messages, (messagesOfType) => {
-    // A sender's first id may really be 0, so it takes a second message to
-    // tell.
+    // A sender's first id may really be 0, so at least one sender must have
+    // sent two messages of this type.
     const senders = new Set(messagesOfType.map(({ src }) => src));
     const hasSecondMessage = senders.size < messagesOfType.length;
     return hasSecondMessage && messagesOfType.every(mayLackId);

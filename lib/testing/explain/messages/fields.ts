@@ -1,6 +1,6 @@
 /**
  * Splits the bodies of messages into fields, like the columns of a table. Each
- * field can then be judged by all its values, whatever its name and depth.
+ * field can then be classified by its values, regardless of its name and depth.
  *
  * For example, `{ type: "gossip", round: 1, news: { n1: [4, 5, 6, 7, 8] } }`
  * contributes a cell to each of three fields:
@@ -23,7 +23,7 @@ const MAX_DEPTH = 12;
 const MAX_KEYS = 64;
 /** A longer list is never treated as a tuple. */
 const MAX_TUPLE_LENGTH = 4;
-/** The step for parts that can't be split, and so keep their path. */
+/** A placeholder path step for unsplittable parts, whose path is unchanged. */
 const NO_STEP = "";
 
 /** The parts of one message's body that belong to a field. */
@@ -32,7 +32,7 @@ export interface Cell<Part = unknown> {
   parts: Part[];
 }
 
-/** A place in the bodies of all messages of one type. */
+/** A path into the bodies of one message type, and the values found there. */
 export interface Field {
   type: string;
   /**
@@ -46,18 +46,18 @@ export interface Field {
 }
 
 /** Whether a part is data, such as a node's id, rather than structure. */
-type DataTest = (part: unknown) => boolean;
+type DataPredicate = (part: unknown) => boolean;
 type CellsByStep = Map<string, NonEmpty<Cell>>;
 
 /**
- * Returns the innermost fields of some messages, grouped by type.
+ * Returns the innermost fields of the given messages, grouped by type.
  *
- * @param isData A collection that is data stays whole, and an object whose keys
- * are data is a map.
+ * @param isData Recognizes data values. A collection that it accepts is not
+ * split, and a key that it accepts is treated as a map key.
  */
 export function splitIntoFields(
   messages: readonly TracedMessage[],
-  isData: DataTest,
+  isData: DataPredicate,
 ): Field[] {
   const bodies = messages.map((message) => ({
     message,
@@ -69,7 +69,7 @@ export function splitIntoFields(
   );
 }
 
-function splitField(field: Field, isData: DataTest): Field[] {
+function splitField(field: Field, isData: DataPredicate): Field[] {
   const { type, path, cells } = field;
   const isNested = (part: unknown) => isCollection(part) && !isData(part);
   const hasNestedParts = cells.some(({ parts }) => parts.some(isNested));
@@ -81,11 +81,15 @@ function splitField(field: Field, isData: DataTest): Field[] {
   });
 }
 
-/** Opens a field's collections, and groups their contents by the next step. */
-function splitOneLevel({ path, cells }: Field, isData: DataTest): CellsByStep {
+/** Unpacks one level of nesting, and groups the contents by path step. */
+function splitOneLevel(
+  { path, cells }: Field,
+  isData: DataPredicate,
+): CellsByStep {
   const steps: CellsByStep = new Map();
-  // `[1, 2]` may be a tuple or a batch of two values. If both are plausible, it
-  // is split in both ways. Inside another list, it is only taken for a tuple.
+  // `[1, 2]` may be a tuple or a batch of two values. If both are plausible,
+  // produce fields for both interpretations. When nested in another list, a
+  // possible tuple is always treated as a tuple.
   const isTuple = mayBeTuples(cells);
   const isInsideList = path.includes("[]");
   const isList = !isTuple || (!isInsideList && mayBeBatches(cells));

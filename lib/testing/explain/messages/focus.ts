@@ -7,8 +7,8 @@ import { canonical } from "../../../util/canonical.ts";
 import { containsUnderKey } from "./relevance.ts";
 import type { Subject } from "./subject.ts";
 
-/** The operations that store values under a key. */
-const WRITES: readonly string[] = ["send", "txn"];
+/** The operation types that store values under a key. */
+const WRITE_OPERATIONS: readonly string[] = ["send", "txn"];
 
 /**
  * Returns up to two values that are wrong or missing. If the problem compares
@@ -41,7 +41,7 @@ export function findWriters(subject: Subject): HistoryEntry[] {
   const { problem, history } = subject;
   const key = problem.keys?.[0];
   if (problem.kind !== "disagreement" || key === undefined) return [];
-  const writes = history.filter(({ f }) => WRITES.includes(f));
+  const writes = history.filter(({ f }) => WRITE_OPERATIONS.includes(f));
   return findWrongValues(subject)
     .map((value) =>
       writes.find(({ request }) => containsUnderKey(request, key, value))

@@ -1,8 +1,8 @@
 /**
  * Pairs replies with their requests, message by message.
  *
- * The id 0 needs care. It is a valid `msg_id`, but Go also writes 0 for a field
- * that was never set, so `in_reply_to: 0` alone doesn't make a message a reply.
+ * The id 0 needs care. It is a valid `msg_id`, but Go also serializes an unset
+ * integer field as 0, so `in_reply_to: 0` alone doesn't make a message a reply.
  */
 import type { TracedBody } from "../../trace/event.ts";
 import { isClient, type TracedMessage } from "./message.ts";
@@ -46,22 +46,25 @@ function hasReplyType({ type }: TracedBody): boolean {
   return REPLY_TYPE.test(type);
 }
 
-/** Stores a value for each request, and returns it when a reply comes. */
+/**
+ * Associates a caller-supplied value with each request, and looks the value up
+ * when a reply to that request is added.
+ */
 export class Linker<Value> {
   /**
-   * The values by sender, receiver and `msg_id`. Nested maps are several times
-   * as fast as one map with joined keys.
+   * The stored values, keyed by sender, receiver and `msg_id`. Nested maps are
+   * several times as fast as one map with joined keys.
    */
   readonly #bySender = new Map<string, Map<string, Map<Id, Value>>>();
   /**
-   * The types that have had `in_reply_to: 0` without a matching request. In
-   * their messages, the zero only means that the field is not set.
+   * The message types that have been seen with `in_reply_to: 0` but no matching
+   * request. For these types, 0 means "unset".
    */
   readonly #typesWithUnsetId = new Set<string>();
 
   /**
-   * Reads the next message. For a reply, returns the value of its request. For
-   * a request, stores `value` unless that is `undefined`.
+   * Processes the next message, in send order. For a reply, returns the value
+   * of its request. For a request, stores `value` unless that is `undefined`.
    */
   add(message: AddressedBody, value: Value | undefined): Value | undefined {
     const { body } = message;

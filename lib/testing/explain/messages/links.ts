@@ -23,23 +23,23 @@ import {
 } from "./message.ts";
 import { isAtOrBefore } from "./timing.ts";
 
-/** The facts about a run that its trace lacks. */
+/** Information about a run that its trace doesn't contain. */
 export interface RunFacts {
   /** The clients' operations. */
   history?: readonly HistoryEntry[];
   /**
-   * The nodes' ids. By default, all ids except those of clients and of
-   * Maelstrom's services.
+   * The nodes' ids. By default, all ids that belong to neither a client nor a
+   * Maelstrom service.
    */
   nodes?: readonly string[] | undefined;
   /**
-   * The total number of messages that involve no client, if the trace may lack
-   * some.
+   * The total number of messages that involve no client. Set this if the trace
+   * may be incomplete.
    */
   messagesBetweenNodes?: number;
   /**
-   * Set if the start of the trace is incomplete: before the message with this
-   * number, it has only the clients' requests.
+   * The message number from which the trace is complete. Before that message,
+   * only client requests were recorded. Defaults to 0.
    */
   gapUntil?: number;
 }
@@ -48,7 +48,7 @@ export interface RunFacts {
  * The events that report that a program's input was closed, that it exited, or
  * that it left a line of output unfinished.
  */
-const PIPE_EVENTS: readonly string[] = ["eof", "exit", "unfinished"];
+const PIPE_EVENT_NAMES: readonly string[] = ["eof", "exit", "unfinished"];
 
 /**
  * Reads a trace, and links each reply to its request, each loss to its fault,
@@ -67,9 +67,7 @@ export class Links {
   readonly history: readonly HistoryEntry[];
   readonly facts: RunFacts;
   readonly faults: TracedFault[] = [];
-  /**
-   * The events "eof", "exit" and "unfinished", which only real programs have.
-   */
+  /** The "eof", "exit" and "unfinished" events. Simulations have none. */
   readonly pipeEvents: TraceEvent[] = [];
   readonly #nodes: ReadonlySet<string> | undefined;
   readonly #messageByNumber: TracedMessage[] = [];
@@ -91,13 +89,13 @@ export class Links {
   /** The number of internal messages per client request; 0 without requests. */
   get perRequest(): number {
     const { messagesBetweenNodes: total = 0 } = this.facts;
-    if (total > 0) return this.#divideByRequests(total, Infinity);
+    if (total > 0) return this.#divideByRequestCount(total, Infinity);
     // The trace may end early, and later requests would lower the ratio.
     const traceEndMs = this.messages.at(-1)?.sentMs ?? 0;
-    return this.#divideByRequests(this.internal.length, traceEndMs);
+    return this.#divideByRequestCount(this.internal.length, traceEndMs);
   }
 
-  #divideByRequests(messageCount: number, untilMs: number): number {
+  #divideByRequestCount(messageCount: number, untilMs: number): number {
     const operations = this.facts.history?.filter(({ invokedAt }) =>
       isAtOrBefore(invokedAt, untilMs)
     );
@@ -133,7 +131,7 @@ export class Links {
     return this.#clientRequests;
   }
 
-  /** Returns the kind of participant that has an id. */
+  /** Returns whether `id` belongs to a client, a node or a service. */
   roleOf(id: string): "client" | "node" | "service" {
     if (isClient(id)) return "client";
     const isNode = this.#nodes?.has(id) ?? !SERVICES.has(id);
@@ -144,13 +142,14 @@ export class Links {
   isRequest(message: TracedMessage): boolean {
     if (!asksForReply(message)) return false;
     if (isNonZeroId(message.body.msg_id) || !isInternal(message)) return true;
-    // Nodes in Go write 0 for an id that they haven't set.
+    // Nodes written in Go serialize an unset id as 0.
     this.#typesWithoutIds ??= findTypesWithoutIds(this.internal);
     return !this.#typesWithoutIds.has(message.body.type);
   }
 
   /**
-   * Whether a message answers another one. It need not have an `in_reply_to`.
+   * Whether a message is a reply, or has a type that nodes only send in
+   * response to a peer's message.
    */
   isAcknowledgement(message: TracedMessage): boolean {
     if (isAnswer(message)) return true;
@@ -173,9 +172,7 @@ export class Links {
     );
   }
 
-  /**
-   * Returns a node's first crash in a period, which includes both of its ends.
-   */
+  /** Returns a node's first crash from `fromMs` to `untilMs`, inclusive. */
   findCrash(
     node: string,
     fromMs: number,
@@ -188,8 +185,8 @@ export class Links {
   }
 
   /**
-   * Reads the next event, or its line of JSON. For a "send", returns the new
-   * message.
+   * Adds the next event, parsed or as a JSON line. Returns the new message if
+   * the event is a "send".
    */
   add(line: string | TraceEvent): TracedMessage | undefined {
     const event: TraceEvent = typeof line === "string"
@@ -200,7 +197,7 @@ export class Links {
     else if (isEvent(event, "lost")) this.#addLoss(event);
     else if (isEvent(event, "fault")) this.#startFault(event);
     else if (isEvent(event, "heal")) this.#endFault(event);
-    else if (PIPE_EVENTS.includes(event.e)) this.pipeEvents.push(event);
+    else if (PIPE_EVENT_NAMES.includes(event.e)) this.pipeEvents.push(event);
     return undefined;
   }
 
@@ -260,8 +257,9 @@ export class Links {
 }
 
 /**
- * Whether a fault can have caused the loss of a message. The reason for a loss
- * names the kind of fault, except that "down" stands for the receiver's crash.
+ * Whether a fault could have caused the loss of a message. The reason for a
+ * loss names the kind of fault, except that "down" stands for the receiver's
+ * crash.
  */
 function explainsLoss(
   { kind, node, untilMs }: TracedFault,

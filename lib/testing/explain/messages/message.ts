@@ -1,70 +1,75 @@
-/** The messages and faults of a trace, and simple questions about a message. */
+/**
+ * Types for a trace's messages and faults, and helpers to classify messages.
+ */
 import type { HistoryEntry } from "../../checkers/history.ts";
 import { SERVICES } from "../../../core/node/services.ts";
 import type { TracedBody } from "../../trace/event.ts";
 
 /** A fault in a trace. */
 export interface TracedFault {
-  /** Its kind, such as "crash". */
+  /** The kind of fault, such as "crash". */
   kind: string;
-  /** The affected node; `undefined` for a fault of the network. */
+  /** The affected node; `undefined` for a network fault. */
   node: string | undefined;
-  /** Its start, in ms. */
+  /** The start time, in ms. */
   fromMs: number;
-  /** Its end, in ms; `Infinity` if the trace ends earlier. */
+  /** The end time, in ms; `Infinity` if the trace ends earlier. */
   untilMs: number;
 }
 
 /** A message in a trace. */
 export interface TracedMessage {
-  /** Its number in the trace. */
+  /** The message number, which is unique within the trace. */
   m: number;
   /** The sender's id. */
   src: string;
   /** The receiver's id. */
   dest: string;
-  /** Its body. */
+  /** The body as it was sent. */
   body: TracedBody;
-  /** The time at which it was sent, in ms. */
+  /** The send time, in ms. */
   sentMs: number;
   /** The time of its first arrival, in ms; `Infinity` if it never arrived. */
   arrivedMs: number;
   /** The number of copies that arrived. */
   arrivals: number;
-  /** The reason for its loss, such as "partition". */
+  /** The reason why the message was lost, such as "partition". */
   lost?: string | undefined;
-  /** The partition or crash that caused its loss. */
+  /** The partition or crash that caused the loss. */
   fault?: TracedFault | undefined;
-  /** The number of the last message that its sender had received. */
+  /**
+   * The number of the last message that the sender received before sending this
+   * one.
+   */
   after: number | undefined;
-  /** The number of its first reply. */
+  /** The message number of the first reply to this message. */
   reply?: number;
-  /** The number of the request that it answers. */
+  /** The message number of the request that this message answers. */
   request?: number;
 }
 
-type Ends = Pick<TracedMessage, "src" | "dest">;
+type Endpoints = Pick<TracedMessage, "src" | "dest">;
 
-/** Clients' ids are c0, c1, …, as in Maelstrom. No node may have such an id. */
+/** Whether `id` is a client id: c0, c1, …, as in Maelstrom. */
 export function isClient(id: string): boolean {
-  // Checking the first letter spares most ids the regular expression.
+  // Fast path: the first letter rules out most ids without the regex.
   return id[0] === "c" && /^c\d+$/.test(id);
 }
 
-/** Whether an id is that of a key-value store. */
+/** Whether `id` names a key-value store, such as "lin-kv". */
 export function isStore(id: string): boolean {
   return id.endsWith("-kv");
 }
 
 /** Whether a message is between nodes, or between a node and a service. */
-export function isInternal({ src, dest }: Ends): boolean {
+export function isInternal({ src, dest }: Endpoints): boolean {
   return !isClient(src) && !isClient(dest);
 }
 
 /** Whether a message is between two nodes. */
-export function isBetweenNodes(ends: Ends): boolean {
-  return isInternal(ends) && !SERVICES.has(ends.src) &&
-    !SERVICES.has(ends.dest);
+export function isBetweenNodes(message: Endpoints): boolean {
+  return isInternal(message) && !SERVICES.has(message.src) &&
+    !SERVICES.has(message.dest);
 }
 
 /** Whether a message has the type "error". */
@@ -95,18 +100,15 @@ export function clientOf({ process }: HistoryEntry): string {
   return dot === -1 ? process : process.slice(0, dot);
 }
 
-/**
- * Returns a key for a message's link: the direction from its sender to its
- * receiver.
- */
-export function linkOf({ src, dest }: Ends): string {
+/** Returns a map key for the directed link from sender to receiver. */
+export function linkOf({ src, dest }: Endpoints): string {
   return `${src} ${dest}`;
 }
 
 /**
  * Returns the key of the link in the opposite direction, which a reply takes.
  */
-export function reverseLinkOf({ src, dest }: Ends): string {
+export function reverseLinkOf({ src, dest }: Endpoints): string {
   return `${dest} ${src}`;
 }
 

@@ -1,4 +1,4 @@
-/** Counts the messages among nodes and services, type by type. */
+/** Computes per-type statistics for messages among nodes and services. */
 import { groupBy } from "../../../util/group_by.ts";
 import type { NonEmpty } from "../../../util/non_empty.ts";
 import { hasArrived, labelOf, type TracedMessage } from "./message.ts";
@@ -6,8 +6,8 @@ import type { SetValues } from "./set_values.ts";
 import type { MessageTable } from "./table.ts";
 
 /**
- * The figures for one type of message. Each service's requests count
- * separately.
+ * The statistics for one message type. Requests are counted separately for each
+ * service. The property names are part of the stored results.
  */
 export interface MessageType {
   type: string;
@@ -18,21 +18,21 @@ export interface MessageType {
   /** The number of messages that got an error as their reply. */
   failed: number;
   /**
-   * The total number of a set's values in the messages. Absent if none were
-   * found.
+   * The total number of set values (as in the broadcast workload) that the
+   * messages carry. Absent if none were found.
    */
   values?: number;
   /**
-   * The number of messages that arrived with no value that was new to their
-   * receiver.
+   * The number of delivered messages that brought their receiver no new value.
+   * Present only if `values` is.
    */
   nothingNew?: number;
 }
 
 /**
- * Returns the figures for each type, the most frequent type first.
+ * Returns the statistics for each type, the most frequent type first.
  *
- * @param values The values of a set, if those are to be counted, too.
+ * @param values If given, the set values in the messages are counted too.
  */
 export function countMessageTypes(
   table: MessageTable,
@@ -68,24 +68,27 @@ function serviceOf(
   return table.roleOf(dest) === "service" ? dest : undefined;
 }
 
-/** Counts a set's values in messages. A value in several fields counts once. */
+/** Counts set values in messages. A value in several fields counts once. */
 class ValueCounter {
   readonly #firstArrivals: SetValues["firstArrivals"];
   /**
-   * The values in each message, by its number. A value is represented by its
-   * rank: its position in the order in which clients added values.
+   * The values in each message, indexed by message number. A value is
+   * represented by its rank: its position in the order in which clients added
+   * values.
    */
-  readonly #ranks: (number[] | undefined)[] = [];
+  readonly #ranksByMessage: (number[] | undefined)[] = [];
 
   constructor({ found, firstArrivals }: SetValues) {
     this.#firstArrivals = firstArrivals;
     for (const { cells } of found) {
-      // Skip numbers that always come in pairs. They may be the ends of ranges,
-      // which stand for more values than two.
+      // Skip fields whose numbers always come in pairs. A pair may be the
+      // bounds of a range, which represents more than two values.
       if (cells.every(({ parts }) => parts.length % 2 === 0)) continue;
       for (const { message: { m }, parts } of cells) {
-        const others = this.#ranks[m];
-        this.#ranks[m] = others ? [...new Set(others.concat(parts))] : parts;
+        const others = this.#ranksByMessage[m];
+        this.#ranksByMessage[m] = others
+          ? [...new Set(others.concat(parts))]
+          : parts;
       }
     }
   }
@@ -93,15 +96,16 @@ class ValueCounter {
   count(
     messages: readonly TracedMessage[],
   ): Pick<MessageType, "values" | "nothingNew"> {
-    let values = 0;
-    let nothingNew = 0;
+    let valueCount = 0;
+    let redundantCount = 0;
     for (const message of messages) {
-      const ranks = this.#ranks[message.m] ?? [];
+      const ranks = this.#ranksByMessage[message.m] ?? [];
       const firstByRank = this.#firstArrivals.get(message.dest);
-      const hasNews = ranks.some((rank) => firstByRank?.[rank] === message);
-      values += ranks.length;
-      if (hasArrived(message) && !hasNews) nothingNew++;
+      const hasNewValue = ranks.some((rank) => firstByRank?.[rank] === message);
+      valueCount += ranks.length;
+      if (hasArrived(message) && !hasNewValue) redundantCount++;
     }
-    return values > 0 ? { values, nothingNew } : {};
+    if (valueCount === 0) return {};
+    return { values: valueCount, nothingNew: redundantCount };
   }
 }

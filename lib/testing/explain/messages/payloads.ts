@@ -3,8 +3,8 @@
  * addresses, counters and timestamps. That lets detectors recognize a repeated
  * message even if each copy has, say, a new sequence number.
  *
- * A field is a place in the bodies of one type, and a cell has one message's
- * values at that place. A link leads from one sender to one receiver.
+ * A field is a path into the bodies of one message type. A cell holds one
+ * message's values ("parts") at that path. A link is a sender-receiver pair.
  */
 import { canonical } from "../../../util/canonical.ts";
 import { getOrInsert } from "../../../util/get_or_insert.ts";
@@ -39,18 +39,19 @@ interface ClientInput {
 }
 
 /**
- * Returns the payloads of the messages among nodes and services that have one.
+ * Returns the payload of each message among nodes and services. Messages that
+ * contain only bookkeeping are omitted.
  */
 export function extractPayloads(table: Links, values: SetValues): Payloads {
   const { fields, found, isClear } = values;
   const payloads: Payloads = new Map();
-  // The fields with a set's values are payload, if they are known for certain.
-  const valueFields = new Set(isClear ? found.map(({ field }) => field) : []);
-  for (const field of valueFields) addField(payloads, field);
+  // Fields that are known to carry set values always count as payload.
+  const knownFields = new Set(isClear ? found.map(({ field }) => field) : []);
+  for (const field of knownFields) addField(payloads, field);
 
   const input = readClientInput(table.messages);
   for (const fieldsOfType of groupBy(fields, ({ type }) => type).values()) {
-    const others = fieldsOfType.filter((field) => !valueFields.has(field));
+    const others = fieldsOfType.filter((field) => !knownFields.has(field));
     const carriesSetValues = others.length < fieldsOfType.length;
     const selected = carriesSetValues
       ? others.filter((field) => mayAffectRouting(field, table, payloads))
@@ -81,8 +82,8 @@ function readClientInput(messages: readonly TracedMessage[]): ClientInput {
 }
 
 /**
- * Whether a field beside a set's values may decide where they go next. That
- * applies to names, such as those of the visited nodes, and to hop counts.
+ * Whether a field that accompanies set values may affect where the values are
+ * forwarded. Examples are a list of visited nodes and a hop count.
  */
 function mayAffectRouting(
   field: Field,
@@ -123,7 +124,7 @@ function behavesLikeHopCount(
   );
 }
 
-/** Returns the fields with data, for a type that carries no values of a set. */
+/** Selects the payload fields of a message type that carries no set values. */
 function selectDataFields(
   fields: readonly Field[],
   { writes, numberCount }: ClientInput,
@@ -133,15 +134,15 @@ function selectDataFields(
   );
   const data = varying.filter((field) => !isCounter(field, numberCount));
   if (data.length > 0) return data;
-  // Every varying field looks like a counter. Keep the texts and the lists,
-  // because they may combine a counter with data.
+  // Every varying field looks like a counter. Keep strings and lists, because
+  // they may combine a counter with data.
   return varying.filter(({ cells }) => !cells.every(isSingleNumber));
 }
 
 /**
  * Whether a field is a constant on each link. Real data can stay the same, too.
- * So the field must also be empty, hold only an address of its message, or stay
- * the same after a client has given the sender new data.
+ * So the field must also be empty, hold only the sender's or receiver's id, or
+ * stay the same after a client has given the sender new data.
  */
 function isConstant(field: Field, writes: readonly TracedMessage[]): boolean {
   const links = groupByLink(field.cells);
@@ -178,17 +179,17 @@ function isTimestamp({ cells }: Field): boolean {
  */
 function isCounter(field: Field, clientNumberCount: number): boolean {
   if (clientNumberCount === 0) return false;
-  // Data has an initial state, and at most one more for each number from a
-  // client.
+  // Real data has an initial state, and changes at most once for each number
+  // that a client sent.
   const maxDataStates = clientNumberCount + 1;
   return groupByLink(field.cells).some((cells) => {
-    const instants = new Set(
+    const sendTimes = new Set(
       cells.map(({ message }) => Math.floor(message.sentMs)),
     );
     const versions = new Set(cells.map(({ parts }) => parts.join()));
     // A list that only rearranges the same items has no new state.
-    const states = Math.min(versions.size, distinctParts(cells).size);
-    return states > maxDataStates && states > instants.size / 2;
+    const stateCount = Math.min(versions.size, distinctParts(cells).size);
+    return stateCount > maxDataStates && stateCount > sendTimes.size / 2;
   });
 }
 

@@ -1,7 +1,4 @@
-/**
- * Searches the bodies of messages for keys and values, whatever their
- * structure.
- */
+/** Searches arbitrarily structured message bodies for keys and values. */
 import { canonical } from "../../../util/canonical.ts";
 import type { TracedMessage } from "./message.ts";
 
@@ -20,14 +17,14 @@ export function dataOf(
   return data;
 }
 
-/** Whether a message has more than its type and its ids. */
+/** Whether a message has any fields besides the header fields. */
 export function hasData({ body }: TracedMessage): boolean {
   return Object.keys(dataOf(body)).length > 0;
 }
 
 /**
- * Returns a text that is equal for messages whose bodies differ only in their
- * ids.
+ * Returns a comparison key that is equal for messages whose bodies differ only
+ * in their ids.
  */
 export function exactContentOf({ body }: TracedMessage): string {
   return canonical([body.type, dataOf(body)]);
@@ -59,10 +56,10 @@ export function contains(body: unknown, value: unknown): boolean {
 
 /**
  * Whether a body associates a key with a value, at any depth. For the key 9 and
- * the value 16, it recognizes `{ "9": [16] }`, `["w", 9, 16]` and
- * `{ key: 9, msg: 16 }`. Both may also appear as strings.
+ * the value 16, it recognizes `{ "9": [16] }`, `["w", 9, 16]` and `{ key: 9,
+ * msg: 16 }`. The key and the value may also appear as strings.
  *
- * @param value If it is omitted, any value will do.
+ * @param value If omitted, any value matches.
  */
 export function containsUnderKey(
   body: unknown,

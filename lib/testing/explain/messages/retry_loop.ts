@@ -2,8 +2,8 @@
 import { canonical } from "../../../util/canonical.ts";
 
 /**
- * A series of one node's failed requests. It ends when any node succeeds with
- * an equal request.
+ * A series of one node's failed requests. The series ends when an identical
+ * request from any node succeeds.
  */
 export interface RetryLoop {
   node: string;
@@ -11,7 +11,10 @@ export interface RetryLoop {
   store: string;
   /** The type of the requests, such as "cas". */
   type: string;
-  /** The one of the {@linkcode RetryPatterns} that all the requests share. */
+  /**
+   * The pattern that all the requests share: either the `loose` or the `exact`
+   * string of their {@linkcode RetryPatterns}.
+   */
   pattern: string;
   /** The number of failed requests. */
   tries: number;
@@ -25,13 +28,13 @@ export interface RetryLoop {
   lastUs: number;
 }
 
-/** Two texts by which to recognize the retries of a request. */
+/** Comparison keys that identify retries of the same request. */
 export type RetryPatterns = {
-  /** Covers the store, the type and the key. */
+  /** Encodes the store, the request type and the key. */
   loose: string;
   /**
-   * Also covers the `from` of a `cas`, which changes if a loop reads the key
-   * again.
+   * Like `loose`, but also encodes the `from` value of a `cas`. That value can
+   * change between retries if the node rereads the key.
    */
   exact: string;
 };

@@ -1,7 +1,8 @@
 /**
- * Finds the fields in which nodes pass on the values of a set. Field names
- * don't help, because users choose them. Values are small numbers, and so are
- * counters and ids. Two facts tell them apart:
+ * Finds the fields in which nodes forward the values of a set, as in the
+ * broadcast workload. Field names don't help, because users choose them. Values
+ * are small numbers, and so are counters and ids. Two facts distinguish values
+ * from other numbers:
  *
  * - A node can only send a value that it has received.
  * - A read can only return a value that has reached its node.
@@ -29,14 +30,12 @@ import {
   type TracedMessage,
 } from "./message.ts";
 
-/**
- * For each node and each rank, the first message that brought that value there.
- */
+/** The first message to deliver a value to a node, by node id and rank. */
 type FirstArrivals = Map<string, (TracedMessage | undefined)[]>;
 
 /**
- * The assumption that certain fields carry the values, and what follows from
- * it.
+ * The assumption that certain fields carry the values, together with the
+ * deliveries that this implies.
  */
 interface Hypothesis {
   candidates: Candidate[];
@@ -53,8 +52,8 @@ export class SetValues {
   /** The fields that could be neither confirmed nor ruled out. */
   readonly doubtful: readonly Candidate[];
   /**
-   * Whether the found fields explain all that the reads returned. They don't if
-   * nodes send ranges, or compress their values.
+   * Whether `valueFields` accounts for every added value that a read returned.
+   * This is false if nodes send ranges or compress their values.
    */
   readonly isClear: boolean;
   /** The messages that first brought each value to each node. */
@@ -72,7 +71,7 @@ export class SetValues {
     const candidates = this.fields
       .map((field) => toCandidate(field, this.#added))
       .filter((candidate) => candidate !== undefined);
-    const widest = this.#assume(candidates);
+    const widest = this.#buildHypothesis(candidates);
     const plausible = dropOutdone(widest.candidates);
     const chosen = this.#chooseHypothesis(dropRangeEnds(plausible), widest);
 
@@ -92,8 +91,8 @@ export class SetValues {
   }
 
   /**
-   * Returns the requests that added a value and the messages that surely carry
-   * it, in order.
+   * Returns the requests that added a value and the messages that are known to
+   * carry it, in send order.
    */
   findCarriers(value: unknown): ReadonlySet<TracedMessage> {
     const rank = this.#added.rankOf(value);
@@ -104,7 +103,10 @@ export class SetValues {
     });
   }
 
-  /** Returns the messages that have a value in a doubtful field, in order. */
+  /**
+   * Returns the messages that contain `value` in an unconfirmed field, in send
+   * order.
+   */
   findDoubtfulCarriers(value: unknown): TracedMessage[] {
     const rank = this.#added.rankOf(value);
     if (rank === undefined) return [];
@@ -122,7 +124,7 @@ export class SetValues {
    * Returns the first of these hypotheses that explains the reads, or else the
    * last:
    * 1. Only the fields that don't look like bookkeeping carry values.
-   * 2. So do the other fields, except those of acknowledgements.
+   * 2. Bookkeeping-like fields also carry values, except in acknowledgements.
    * 3. All candidates carry values.
    *
    * @param widest The hypothesis with all possible fields. It is reused if none
@@ -133,25 +135,29 @@ export class SetValues {
       !this.#looksLikeBookkeeping(candidate)
     );
     const hasDropped = likely.length < widest.candidates.length;
-    const narrow = hasDropped ? this.#assume(likely) : widest;
+    const narrow = hasDropped ? this.#buildHypothesis(likely) : widest;
     if (narrow.explainsReads) return narrow;
 
-    const likelyOrUnprompted = candidates.filter((candidate) =>
+    const widerCandidates = candidates.filter((candidate) =>
       likely.includes(candidate) ||
       !this.#table.isAcknowledgement(candidate.cells[0].message)
     );
-    const wider = this.#assume(likelyOrUnprompted);
-    return wider.explainsReads ? wider : this.#assume(candidates);
+    const wider = this.#buildHypothesis(widerCandidates);
+    return wider.explainsReads ? wider : this.#buildHypothesis(candidates);
   }
 
   #looksLikeBookkeeping(candidate: Candidate): boolean {
-    const { cells, reach } = candidate;
+    const { cells, rankLimit } = candidate;
     const last = lastItem(cells).message;
-    // All ranks in the field are below `reach`. If clients had added twice that
-    // many values before its last message, it never carried the newer half.
-    const lacksNewerHalf = this.#added.wasAddedBefore(2 * reach - 1, last.m);
+    // All ranks in the field are below `rankLimit`. If clients had added twice
+    // that many values by the time the field was last sent, the field never
+    // carried the newer half of the values.
+    const lacksNewerHalf = this.#added.wasAddedBefore(
+      2 * rankLimit - 1,
+      last.m,
+    );
     if (lacksNewerHalf) return true;
-    const lacksNewest = this.#added.wasAddedBefore(reach, last.m);
+    const lacksNewest = this.#added.wasAddedBefore(rankLimit, last.m);
     if (lacksNewest && isSequenceNumber(candidate)) return true;
     // A single number in an acknowledgement may be an id or a count.
     return hasSingleValues(candidate) && isBetweenNodes(last) &&
@@ -159,16 +165,19 @@ export class SetValues {
   }
 
   /**
-   * Assumes that some fields carry values, and drops those in which a node sent
-   * a value before receiving it. Without a field, nodes have received less, so
-   * this repeats until nothing changes.
+   * Builds the hypothesis that `candidates` carry values. Drops any field in
+   * which a node sent a value before receiving it. Dropping a field removes
+   * deliveries, which can rule out more fields, so this recurses until no field
+   * is dropped.
    */
-  #assume(candidates: Candidate[]): Hypothesis {
+  #buildHypothesis(candidates: Candidate[]): Hypothesis {
     const firstArrivals = this.#findFirstArrivals(candidates);
     const possible = candidates.filter((candidate) =>
       this.#isKnownToSenders(candidate, firstArrivals)
     );
-    if (possible.length < candidates.length) return this.#assume(possible);
+    if (possible.length < candidates.length) {
+      return this.#buildHypothesis(possible);
+    }
     const explainsReads = this.#explainsReads(firstArrivals);
     return { candidates, firstArrivals, explainsReads };
   }
@@ -187,7 +196,7 @@ export class SetValues {
     return firstArrivals;
   }
 
-  /** Returns the clients' additions, followed by the cells of some fields. */
+  /** Returns the cells of the clients' add requests and of `candidates`. */
   #cellsWithRequests(candidates: readonly Candidate[]): Cell<number>[] {
     return this.#added.requests.concat(...candidates.map(({ cells }) => cells));
   }
@@ -236,7 +245,7 @@ export class SetValues {
   }
 }
 
-/** Returns the messages whose cells have a rank, in the order of sending. */
+/** Returns the messages whose cells contain `rank`, in send order. */
 function selectMessages(
   cells: readonly Cell<number>[],
   rank: number,

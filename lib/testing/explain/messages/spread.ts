@@ -1,4 +1,4 @@
-/** Follows the values of a set from the clients to all nodes. */
+/** Traces how each value that a client added to a set spread to all nodes. */
 import type { MessageTable } from "./table.ts";
 
 /** A message on a value's route. */
@@ -7,7 +7,7 @@ export interface Hop {
   m: number;
   src: string;
   dest: string;
-  /** The time from the value's arrival at `src` until this message left. */
+  /** The delay between `src` receiving the value and sending this message. */
   keptMs: number;
   /** The time that the message was in flight. */
   travelMs: number;
@@ -21,7 +21,7 @@ export interface Route {
   value: unknown;
   /** The time at which the value reached its first node. */
   startMs: number;
-  /** The time from then until it had reached all nodes. */
+  /** The time from `startMs` until the value had reached every node. */
   totalMs: number;
   hops: Hop[];
 }

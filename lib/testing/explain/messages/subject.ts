@@ -5,26 +5,32 @@ import { canonical } from "../../../util/canonical.ts";
 import type { TracedMessage } from "./message.ts";
 import type { MessageTable } from "./table.ts";
 
-/** A number, unless it belongs to a node's id ("n1") or to a version ("v2"). */
+/**
+ * Matches a number, unless it belongs to a node's id ("n1") or to a version
+ * ("v2").
+ */
 const KEY_NUMBER = /(?<![nv\d])\d+/;
 
 /** A problem, and the run in which it occurred. */
 export interface Subject {
-  /** The problem. It has no kind if all checks have passed. */
+  /** The finding to explain. Its `kind` is undefined if all checks passed. */
   problem: Facts & { check: string };
   /**
-   * The operation that shows the problem, followed by those that it
+   * The operation that shows the problem, followed by the operations that it
    * contradicts.
    */
   operations: readonly HistoryEntry[];
   /** All operations of the run. */
   history: readonly HistoryEntry[];
   table: MessageTable;
-  /** Whether the trace ends before the run. */
+  /** Whether the trace ends before the run does. */
   isTruncated: boolean;
 }
 
-/** Makes a subject of the first finding that didn't pass and has a kind. */
+/**
+ * Creates the subject for the first finding that didn't pass and has a `kind`.
+ * If there is no such finding, the subject's problem is an empty placeholder.
+ */
 export function createSubject(
   table: MessageTable,
   findings: readonly (Subject["problem"] & { outcome?: string })[] = [],
@@ -39,7 +45,7 @@ export function createSubject(
   return { problem, operations, history, table, isTruncated };
 }
 
-/** Looks operations up by their `index`, and skips those that don't exist. */
+/** Looks up operations by `index`, skipping unknown indices. */
 export function lookUpOperations(
   history: readonly HistoryEntry[],
   indices: readonly number[] = [],
@@ -51,7 +57,8 @@ export function lookUpOperations(
 
 /**
  * Guesses which of the workload's logs or registers a request to a store is
- * about. Their names are numbers, so this returns "7" for the key "n1/log/7/0".
+ * about. Logs and registers have numeric names, so this returns "7" for the key
+ * "n1/log/7/0".
  */
 export function guessKeyName({ body }: TracedMessage): string | undefined {
   return KEY_NUMBER.exec(canonical(body["key"]))?.[0];

@@ -22,7 +22,8 @@ const STORE_FIELDS = new Map([
 /**
  * The linked messages of a run, and the data that they carry. Users design
  * their own messages, so the table infers the meaning of each field from the
- * whole run. It does so on first use, by which time the trace must be complete.
+ * whole run. The inference runs on first use and is cached, so add the whole
+ * trace before querying the table.
  */
 export class MessageTable extends Links {
   #values: SetValues | undefined;
@@ -57,15 +58,14 @@ export class MessageTable extends Links {
   }
 
   /**
-   * Returns a text that is equal for messages with the same type and payload.
+   * Returns a comparison key that is equal for messages with the same type and
+   * payload.
    */
   contentOf(message: TracedMessage): string {
     return canonical([message.body.type, this.payloadOf(message)]);
   }
 
-  /**
-   * Whether a message carries a value from a client. False if that is unclear.
-   */
+  /** Whether a message is known to carry the client-supplied `value`. */
   carries(message: TracedMessage, value: unknown): boolean {
     if (isClient(message.dest)) {
       return contains(this.operationOf(message)?.result, value);
@@ -73,7 +73,7 @@ export class MessageTable extends Links {
     if (this.values.has(value)) {
       return this.values.findCarriers(value).has(message);
     }
-    // A payload is split into plain values, so only the body has collections.
+    // Payloads are flattened, so search the original body for a collection.
     if (isCollection(value)) return contains(message.body, value);
     const payload = this.payloadOf(message);
     return contains(payload, value) || contains(payload, `${value}`);
@@ -81,7 +81,7 @@ export class MessageTable extends Links {
 
   /**
    * Whether a message may carry a set's values in a form that the table can't
-   * follow, such as ranges or compressed text.
+   * decode, such as ranges or compressed text.
    */
   mayEncodeValues(message: TracedMessage): boolean {
     const { isClear, found, firstArrivals } = this.values;
@@ -93,7 +93,8 @@ export class MessageTable extends Links {
 
   /**
    * Returns the chain of messages by which a set's value first reached a node,
-   * starting at the node where a client added it. Empty if that is unclear.
+   * starting at the node where a client added it. Returns an empty array if the
+   * values can't be traced.
    */
   routeTo(node: string, value: unknown): TracedMessage[] {
     if (!this.values.isClear) return [];

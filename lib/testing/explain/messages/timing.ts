@@ -12,7 +12,10 @@ export function isAtOrBefore(aMs: number, bMs: number): boolean {
   return aMs < bMs + TOLERANCE_MS;
 }
 
-/** Whether an operation's node sent a message while the client was waiting. */
+/**
+ * Whether the node that handled an operation sent the message between the
+ * operation's invocation and its completion.
+ */
 export function isSentDuring(
   { src, sentMs }: TracedMessage,
   { node, invokedAt, completedAt }: HistoryEntry,
