@@ -3,7 +3,7 @@
  * lanes (the vertical lines of the participants).
  */
 import type { FaultEvent } from "../trace/known_event.ts";
-import { announce } from "./banner_text.ts";
+import { formatBanner } from "./banner_text.ts";
 import type { Lanes } from "./lanes.ts";
 import { FAILED_COLOUR } from "./message_colours.ts";
 import { LINE_HEIGHT } from "./metrics.ts";
@@ -37,10 +37,10 @@ export function layOutBanners(rows: readonly Row[]): Banner[] {
   for (const row of rows) {
     const { event } = row;
     if (event.e === "violation") {
-      add(row, announce(event), FAILED_COLOUR);
+      add(row, formatBanner(event), FAILED_COLOUR);
     } else if (event.e === "fault") {
       activeFaults.set(event.fault, event);
-      add(row, announce(event), FAULT_COLOUR);
+      add(row, formatBanner(event), FAULT_COLOUR);
     } else if (event.e === "heal") {
       const fault = activeFaults.get(event.fault);
       if (fault === undefined) continue;

@@ -7,7 +7,7 @@ import type { FaultEvent, ViolationEvent } from "../trace/known_event.ts";
 import { BANNER_MARGIN, estimateTextWidth, TEXT_FONT_SIZE } from "./metrics.ts";
 
 /** Returns a caption such as "9 ms: pause: node n2". */
-export function announce(event: FaultEvent | ViolationEvent): string {
+export function formatBanner(event: FaultEvent | ViolationEvent): string {
   const description = event.e === "fault"
     ? describeFault(event)
     : `${event.check}: ${event.text}`;

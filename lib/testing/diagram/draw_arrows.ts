@@ -88,7 +88,7 @@ export function defineArrowheads({ arrows, isDense }: Layout): string {
 }
 
 /** Returns the value of `marker-end` that gives a line an arrowhead. */
-export function referToArrowhead(colour: string): string {
+export function toArrowheadUrl(colour: string): string {
   return `url(#${toArrowheadId(colour)})`;
 }
 
@@ -126,7 +126,7 @@ function chooseStroke(
     "stroke-width": isDense ? DENSE_SIZES.stroke : NORMAL_SIZES.stroke,
     fill: "none",
     "stroke-dasharray": isReply ? "5 2" : undefined,
-    "marker-end": end === "recv" ? referToArrowhead(colour) : undefined,
+    "marker-end": end === "recv" ? toArrowheadUrl(colour) : undefined,
   };
 }
 

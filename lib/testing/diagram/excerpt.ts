@@ -5,11 +5,11 @@ import type { Lanes } from "./lanes.ts";
 /** A range of a trace's events, and the messages to draw. */
 export interface Excerpt {
   /** The index of the first event; `Infinity` if there is none. */
-  first: number;
+  firstIndex: number;
   /** The index of the last event; -1 if there is none. */
-  last: number;
+  lastIndex: number;
   /** The message numbers (`m`) of the messages to draw. */
-  messages: Set<number>;
+  messageNumbers: Set<number>;
 }
 
 /**
@@ -22,10 +22,14 @@ export function selectExcerpt(
   lanes: Lanes,
   { fromMs, toMs }: { fromMs: number; toMs: number },
 ): Excerpt {
-  const excerpt: Excerpt = { first: Infinity, last: -1, messages: new Set() };
+  const excerpt: Excerpt = {
+    firstIndex: Infinity,
+    lastIndex: -1,
+    messageNumbers: new Set(),
+  };
   function include(index: number): void {
-    excerpt.first = Math.min(excerpt.first, index);
-    excerpt.last = Math.max(excerpt.last, index);
+    excerpt.firstIndex = Math.min(excerpt.firstIndex, index);
+    excerpt.lastIndex = Math.max(excerpt.lastIndex, index);
   }
 
   const ends = findMessageEnds(events);
@@ -36,7 +40,7 @@ export function selectExcerpt(
     if (!lanes.has(event.src) || !lanes.has(event.dest)) continue;
     const end = ends.get(event.m);
     if (end && end.atMs < fromMs) continue;
-    excerpt.messages.add(event.m);
+    excerpt.messageNumbers.add(event.m);
     include(index);
     if (end) include(end.index);
   }

@@ -83,7 +83,7 @@ export function layOut(
   const ids = chooseLanes(events, options.lanes);
   const lanes = new Map(ids.map((id, i) => [id, placeLane(i, laneGap)]));
   const excerpt = selectExcerpt(events, lanes, { fromMs, toMs });
-  const isDense = excerpt.messages.size > MAX_LABELLED_MESSAGES;
+  const isDense = excerpt.messageNumbers.size > MAX_LABELLED_MESSAGES;
   const isLabelled = !isDense && laneGap >= MIN_LABELLED_GAP;
 
   // Style the whole trace, so that all its excerpts have the same colours.

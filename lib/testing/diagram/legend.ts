@@ -1,7 +1,7 @@
 /**
  * Draws the legend, which explains the colours and marks that a diagram uses.
  */
-import { CROSS, referToArrowhead } from "./draw_arrows.ts";
+import { CROSS, toArrowheadUrl } from "./draw_arrows.ts";
 import { OUTAGE_BAR, RPC_BAR_WIDTH, RPC_BARS } from "./draw_bars.ts";
 import type { Layout } from "./layout.ts";
 import { FAILED_COLOUR, REFUSED_COLOUR } from "./message_colours.ts";
@@ -72,7 +72,7 @@ function listArrowEntries({ arrows, colours }: Layout): Entry[] {
     const symbol = drawSampleLine({
       stroke: colour,
       "stroke-width": 2,
-      "marker-end": referToArrowhead(colour),
+      "marker-end": toArrowheadUrl(colour),
     });
     entries.push({ symbol, caption });
   }

@@ -1,5 +1,5 @@
 /** The colours of messages in diagrams and in the playground. */
-import { isAnswer } from "../explain/messages/linker.ts";
+import { isReplyLike } from "../explain/messages/linker.ts";
 import type { TracedBody } from "../trace/event.ts";
 
 /** The colour of an indefinite error, after which the outcome is unknown. */
@@ -31,7 +31,7 @@ export const COLOURS: readonly string[] = [
  * This looks only at the body, because the request may lie outside the diagram.
  */
 export function looksLikeReply(body: TracedBody): boolean {
-  return isAnswer({ body }) || body.type.endsWith("Reply");
+  return isReplyLike({ body }) || body.type.endsWith("Reply");
 }
 
 /**

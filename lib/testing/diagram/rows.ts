@@ -4,7 +4,7 @@
  * events adds only a little. All sizes are in px.
  */
 import type { KnownEvent } from "../trace/known_event.ts";
-import { announce, wrapBanner } from "./banner_text.ts";
+import { formatBanner, wrapBanner } from "./banner_text.ts";
 import type { Excerpt } from "./excerpt.ts";
 import type { Lanes } from "./lanes.ts";
 import { LINE_HEIGHT } from "./metrics.ts";
@@ -59,13 +59,14 @@ export function placeRows(
   frame: Frame,
 ): { rows: Row[]; height: number } {
   // Notes from before the excerpt are repeated in a line at the top.
-  const hasEarlierNotes = events.slice(0, excerpt.first)
+  const hasEarlierNotes = events.slice(0, excerpt.firstIndex)
     .some(({ e }) => e === "note");
   let y = hasEarlierNotes ? LINE_HEIGHT : TOP_PADDING;
   let previousMs: number | undefined;
   const rows: Row[] = [];
   for (const [index, event] of events.entries()) {
-    const isHiddenMessage = "m" in event && !excerpt.messages.has(event.m);
+    const isHiddenMessage = "m" in event &&
+      !excerpt.messageNumbers.has(event.m);
     if (isHiddenMessage) continue;
     const part = locateInExcerpt(index, excerpt);
     const height = part === "inside" ? measureEvent(event, frame) : 0;
@@ -74,15 +75,18 @@ export function placeRows(
       y += measureIdleTime(idleMs, frame) + height;
       previousMs = event.t;
     }
-    const padding = index > excerpt.last ? BOTTOM_PADDING : 0;
+    const padding = index > excerpt.lastIndex ? BOTTOM_PADDING : 0;
     rows.push({ event, y: y + padding, part });
   }
   return { rows, height: y + BOTTOM_PADDING };
 }
 
-function locateInExcerpt(index: number, { first, last }: Excerpt): Row["part"] {
-  if (index < first) return "before";
-  return index > last ? "after" : "inside";
+function locateInExcerpt(
+  index: number,
+  { firstIndex, lastIndex }: Excerpt,
+): Row["part"] {
+  if (index < firstIndex) return "before";
+  return index > lastIndex ? "after" : "inside";
 }
 
 function rowHeightOf({ isDense }: Frame): number {
@@ -110,10 +114,10 @@ function measureEvent(event: KnownEvent, frame: Frame): number {
     case "note":
       return LINE_HEIGHT;
     case "fault":
-      return measureBanner(announce(event), frame);
+      return measureBanner(formatBanner(event), frame);
     case "violation":
       // The extra half line keeps the banner clear of the previous time label.
-      return measureBanner(announce(event), frame) + LINE_HEIGHT / 2;
+      return measureBanner(formatBanner(event), frame) + LINE_HEIGHT / 2;
     default:
       return 0;
   }

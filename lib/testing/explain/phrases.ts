@@ -101,7 +101,9 @@ export function describeLoss({ m, lost }: TracedMessage): Phrase[] {
 }
 
 /** Describes an error reply, such as "error 20 (key does not exist)". */
-export function describeError({ body: { code, text } }: TracedMessage): string {
+export function describeErrorReply(
+  { body: { code, text } }: TracedMessage,
+): string {
   const name = code === undefined ? "an error" : `error ${code}`;
   return text === undefined ? name : `${name} (${text})`;
 }

@@ -1,7 +1,10 @@
 /** Selects the events that `gyre show` prints. */
 import type { Conditions } from "../../testing/explain/pointers.ts";
 import { Linker } from "../../testing/explain/messages/linker.ts";
-import { isClient, labelOf } from "../../testing/explain/messages/message.ts";
+import {
+  isClient,
+  typeLabelOf,
+} from "../../testing/explain/messages/message.ts";
 import {
   contains,
   isCollection,
@@ -119,7 +122,7 @@ export class Filter {
   #hasType(event: StoredEvent): boolean {
     const { types = [] } = this.#conditions;
     return types.length === 0 || event.e === "fault" ||
-      event.e === "send" && types.includes(labelOf(event.body));
+      event.e === "send" && types.includes(typeLabelOf(event.body));
   }
 
   #hasValue(event: StoredEvent): boolean {
@@ -152,9 +155,9 @@ function isBookkeeping(
     const read = [body["messages"], body["value"]].flat().map(String);
     return !contains(read, `${value}`);
   }
-  return values.isClear && values.found.length > 0 &&
+  return values.isTraceable && values.valueFields.length > 0 &&
     (table.isAcknowledgement(message) ||
-      !values.doubtful.some(({ field }) => field.type === body.type));
+      !values.unconfirmedFields.some(({ field }) => field.type === body.type));
 }
 
 /**

@@ -1,5 +1,8 @@
 /** Turns the events of a run into the lines of `gyre show`. */
-import { type Linked, Linker } from "../../testing/explain/messages/linker.ts";
+import {
+  type LinkedMessage,
+  Linker,
+} from "../../testing/explain/messages/linker.ts";
 import { formatTimelineLine } from "../../testing/explain/evidence_lines.ts";
 import { formatPreciseSeconds } from "../../testing/explain/phrases.ts";
 import type {
@@ -35,7 +38,9 @@ export class OperationLabels {
    * Adds the prefix of a message's line, such as "operation 5: ". Call it
    * for a request before calling it for the reply.
    */
-  of(message: Linked & { op?: number }): Linked & { label: string } {
+  of(
+    message: LinkedMessage & { op?: number },
+  ): LinkedMessage & { label: string } {
     const { src, dest, body, op } = message;
     const own = op === undefined ? "" : `operation ${op}: `;
     const request = this.#linker.add(message, own);

@@ -3,7 +3,7 @@ import type { Blame } from "../../testing/explain/pointers.ts";
 import {
   type AddressedBody,
   isReply,
-  type Linked,
+  type LinkedMessage,
   Linker,
 } from "../../testing/explain/messages/linker.ts";
 import { isClient } from "../../testing/explain/messages/message.ts";
@@ -17,7 +17,7 @@ import { eachEvent, type OpenRun } from "./stored_run.ts";
  */
 const INSTANT_MS = 1e-6;
 
-export type TimedMessage = StoredMessage & Linked & { t: number };
+export type TimedMessage = StoredMessage & LinkedMessage & { t: number };
 
 export interface Input {
   message: TimedMessage;

@@ -54,7 +54,7 @@ export function symptomsOf(run: Case, summary: Summary): Symptoms | undefined {
   const isCutShort = outcome === "unknown" && problemsOf(result).length === 0;
   if (
     code === "frequent" ||
-    isCutShort && run.table.perRequest >= STORM_PER_REQUEST
+    isCutShort && run.table.messagesPerRequest >= STORM_PER_REQUEST
   ) {
     return { key: "flood", isFlood: true, isOmission: true };
   }

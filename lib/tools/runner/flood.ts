@@ -2,14 +2,14 @@
 import { findCircle } from "../../testing/explain/detectors/circle.ts";
 import { findErrorLoop } from "../../testing/explain/detectors/error_loop.ts";
 import { STORM_PER_REQUEST } from "../../testing/explain/detectors/storm.ts";
-import { isAnswer } from "../../testing/explain/messages/linker.ts";
+import { isReplyLike } from "../../testing/explain/messages/linker.ts";
 import {
   isBetweenNodes,
   isClient,
   isInternal,
-  labelOf,
   linkOf,
   type TracedMessage,
+  typeLabelOf,
 } from "../../testing/explain/messages/message.ts";
 import { exactContentOf } from "../../testing/explain/messages/relevance.ts";
 import { MessageTable } from "../../testing/explain/messages/table.ts";
@@ -93,7 +93,9 @@ function areTooMany(
   if (perSecond < MIN_PER_SECOND) return false;
   const earlier = messages.slice(0, -WINDOW).filter(({ src }) => isClient(src));
   const events = eventsOf(earlier.concat(messages.slice(-WINDOW)), []);
-  const table = new MessageTable(events, { gapUntil: earlier.length });
+  const table = new MessageTable(events, {
+    completeFromMessage: earlier.length,
+  });
   const asked = table.internal.filter((one) => !table.isAcknowledgement(one));
   const standsStill = perSecond >= STANDSTILL_PER_SECOND &&
     (repeatsFast(messages, asked, table) || explodes(messages, requests));
@@ -112,7 +114,7 @@ function repeatsFast(
   asked: readonly TracedMessage[],
   table: MessageTable,
 ): boolean {
-  const answers = (one: SentMessage) => isAnswer({ body: bodyOf(one) });
+  const answers = (one: SentMessage) => isReplyLike({ body: bodyOf(one) });
   // Far more replies than requests answer each other.
   const countsReplies = 3 * asked.length < table.internal.length &&
     3 * all.filter(answers).length > 2 * all.length;
@@ -123,12 +125,14 @@ function repeatsFast(
   // In a burst without a set's values, a counter may number the parts of some data.
   const isBurst = all.length < MAX_BURST ||
     rateOf(all.slice(-MAX_BURST)) < STANDSTILL_PER_SECOND;
-  const types = new Set(table.values.found.map(({ field }) => field.type));
+  const types = new Set(
+    table.values.valueFields.map(({ field }) => field.type),
+  );
   const copies = groupBy(
     messages,
     (one) =>
       linkOf(one) +
-      (isBurst && !types.has(labelOf(one.body))
+      (isBurst && !types.has(typeLabelOf(one.body))
         ? exactContentOf(one)
         : table.contentOf(one)),
   );

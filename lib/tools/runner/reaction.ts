@@ -1,5 +1,8 @@
 /** Starts a single node, sends it a request, and records how it reacts. */
-import { isInternal, labelOf } from "../../testing/explain/messages/message.ts";
+import {
+  isInternal,
+  typeLabelOf,
+} from "../../testing/explain/messages/message.ts";
 import { maelstromServices } from "../../testing/maelstrom/services.ts";
 import type { SendBody } from "../../core/node/node.ts";
 import { CLIENT_TIMEOUT_MS } from "../../core/node/options.ts";
@@ -96,7 +99,7 @@ async function reactionTo(
     keepsClients: true,
     onSend(message) {
       if (message.src === NODE && isInternal(message)) {
-        sent.add(labelOf(JSON.parse(message.line).body));
+        sent.add(typeLabelOf(JSON.parse(message.line).body));
       }
     },
     onRejection: ({ line }) => void lines.push(line),

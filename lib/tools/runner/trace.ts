@@ -1,6 +1,6 @@
 /** A test's messages and faults in the format of a simulation's trace. */
 import type { RunFacts } from "../../testing/explain/messages/links.ts";
-import { labelOf } from "../../testing/explain/messages/message.ts";
+import { typeLabelOf } from "../../testing/explain/messages/message.ts";
 import { MessageTable } from "../../testing/explain/messages/table.ts";
 import type { TracedBody, TraceEvent } from "../../testing/trace/event.ts";
 import type { Fault } from "../../testing/trace/fault.ts";
@@ -87,7 +87,7 @@ export function traceOf(
   ) =>
     stringifyExact(
       event.body && typeof event.body.type !== "string"
-        ? { ...event, body: { ...event.body, type: labelOf(event.body) } }
+        ? { ...event, body: { ...event.body, type: typeLabelOf(event.body) } }
         : event,
     )
   );

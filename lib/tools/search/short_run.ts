@@ -33,7 +33,7 @@ export function problemText(result: TestResult): string {
 export function isWorthShowing(result: TestResult): boolean {
   return result.failure === undefined || result.looping !== undefined ||
     result.endlessLoop !== undefined ||
-    tableOf(result).perRequest >= STORM_PER_REQUEST ||
+    tableOf(result).messagesPerRequest >= STORM_PER_REQUEST ||
     causesOf(result).some(isFlood);
 }
 

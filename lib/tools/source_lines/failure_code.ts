@@ -1,8 +1,8 @@
 /** Finds the functions behind a failure: the handlers of its requests, and the user's functions that they call. */
 import {
   isClient,
-  labelOf,
   type TracedMessage,
+  typeLabelOf,
 } from "../../testing/explain/messages/message.ts";
 import type { Block } from "../diagnosis/analysis/source_lines.ts";
 import type { Failed } from "../diagnosis/examine.ts";
@@ -49,7 +49,7 @@ export class FailureCode {
       .filter(({ src, dest }) =>
         table.roleOf(dest) === "node" && table.roleOf(src) !== "service"
       )
-      .map(({ body }) => labelOf(body));
+      .map(({ body }) => typeLabelOf(body));
     this.#run = run;
     this.#index = index;
     this.#text = new ProgramText(
@@ -205,7 +205,7 @@ export class FailureCode {
     const stack = this.#index.wholeOf((alike ?? answered.at(-1))?.reply ?? -1);
     const replying = this.#sendersOf(alike?.reply);
     const near = replying[0]?.file ?? stack.at(-1)?.file ?? "";
-    const named = this.#text.handlersOf(labelOf(body), near);
+    const named = this.#text.handlersOf(typeLabelOf(body), near);
     const found = replying.length > 0 && named.length > 1
       ? replying
       : [...named, ...replying];

@@ -8,7 +8,10 @@ import type {
   Uncaught,
 } from "../diagnosis/analysis/source_lines.ts";
 import { hasLine } from "../diagnosis/selection.ts";
-import { isClient, labelOf } from "../../testing/explain/messages/message.ts";
+import {
+  isClient,
+  typeLabelOf,
+} from "../../testing/explain/messages/message.ts";
 import { quoteLines } from "../report/source/source_line.ts";
 import type { Stack } from "../languages/shared/observer.ts";
 import type { Place } from "../languages/shared/place.ts";
@@ -61,7 +64,7 @@ export function placesOf(examined: Repeat, files: SourceFiles): Places {
       // A handler that keeps sending has not returned from that call.
       const call = setUp && code.callInHandler(setUp, m);
       const stack = call ? [call] : code.withoutHelpers(index.ofMessage(m));
-      return { role, m, src, dest, type: labelOf(body), operation, stack };
+      return { role, m, src, dest, type: typeLabelOf(body), operation, stack };
     });
 
   const open = isFlood ? [] : openRequests(run);

@@ -4,7 +4,10 @@ import type {
   Senders,
   SentBy,
 } from "../diagnosis/analysis/source_lines.ts";
-import { isInternal, labelOf } from "../../testing/explain/messages/message.ts";
+import {
+  isInternal,
+  typeLabelOf,
+} from "../../testing/explain/messages/message.ts";
 import {
   MAX_SHOWN,
   type Rejection,
@@ -61,7 +64,7 @@ export class SenderIndex {
     for (const [m, { printed: at }] of this.#messages.entries()) {
       if (at === undefined) continue;
       const { body, request } = table.at(m)!;
-      this.#types[at] = labelOf(body);
+      this.#types[at] = typeLabelOf(body);
       // Gyre's library sends the reply that a handler has returned.
       if (request === undefined || this.#stacks[at]?.length) continue;
       this.#stacks[at] =

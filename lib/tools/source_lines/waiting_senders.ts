@@ -3,8 +3,8 @@ import type { StuckAt } from "../diagnosis/analysis/source_lines.ts";
 import {
   isClient,
   isLost,
-  labelOf,
   type TracedMessage,
+  typeLabelOf,
 } from "../../testing/explain/messages/message.ts";
 import { lastRequestOf } from "../diagnosis/stacks/mutual_wait.ts";
 import type { Place } from "../languages/shared/place.ts";
@@ -71,7 +71,9 @@ export function waitingSender(
     });
     const { stack } = [...groupBy(waits, ({ key }) => key).values()]
       .find((group) => group.length === length)?.[0] ?? {};
-    if (stack) return { node, isRunning: false, stack, sent: labelOf(body) };
+    if (stack) {
+      return { node, isRunning: false, stack, sent: typeLabelOf(body) };
+    }
   }
   return undefined;
 }

@@ -12,14 +12,14 @@ function select(events: KnownEvent[]): Excerpt {
 
 Deno.test("excerpt: includes both ends of its time span", () => {
   assertEquals(select([4, 5, 6, 7].map((t) => note(t))), {
-    first: 1,
-    last: 2,
-    messages: new Set(),
+    firstIndex: 1,
+    lastIndex: 2,
+    messageNumbers: new Set(),
   });
   assertEquals(select([note(4)]), {
-    first: Infinity,
-    last: -1,
-    messages: new Set(),
+    firstIndex: Infinity,
+    lastIndex: -1,
+    messageNumbers: new Set(),
   });
 });
 
@@ -37,8 +37,8 @@ Deno.test("excerpt: grows to show the whole of each message in flight between it
     note(9),
   ];
   assertEquals(select(events), {
-    first: 1,
-    last: 8,
-    messages: new Set([1, 2, 3]),
+    firstIndex: 1,
+    lastIndex: 8,
+    messageNumbers: new Set([1, 2, 3]),
   });
 });

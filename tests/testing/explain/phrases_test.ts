@@ -1,7 +1,7 @@
 import { assertEquals } from "@std/assert";
 import {
   at,
-  describeError,
+  describeErrorReply,
   describeLoss,
   describeRegisterOperation,
   formatPreciseSeconds,
@@ -50,10 +50,10 @@ Deno.test("describeLoss: names a partition or a crash, but no other reason", () 
   ]);
 });
 
-Deno.test("describeError: leaves out a missing code or text", () => {
-  assertEquals(describeError(createMessage()), "an error");
+Deno.test("describeErrorReply: leaves out a missing code or text", () => {
+  assertEquals(describeErrorReply(createMessage()), "an error");
   assertEquals(
-    describeError(createMessage({ code: 0, text: "late" })),
+    describeErrorReply(createMessage({ code: 0, text: "late" })),
     "error 0 (late)",
   );
 });

@@ -9,13 +9,13 @@ import { findSimulatedFlood } from "../detectors/storm.ts";
 import {
   isError,
   isStore,
-  labelOf,
   linkOf,
   type TracedMessage,
+  typeLabelOf,
 } from "../messages/message.ts";
 import type { Subject } from "../messages/subject.ts";
 import type { MessageTable } from "../messages/table.ts";
-import { describeError, formatType, type Phrase } from "../phrases.ts";
+import { describeErrorReply, formatType, type Phrase } from "../phrases.ts";
 import type { Label, Mark } from "../pointers.ts";
 import { mark, MAX_EVIDENCE } from "./marks.ts";
 import type { Rule, Rules } from "./rule.ts";
@@ -38,7 +38,10 @@ const FLOOD_DEFAULTS: Omit<
   label: "Cause",
   sourceToShow: "frequent",
   blame({ messages: [{ body, sentMs }] }) {
-    return { atMs: sentMs, filter: { types: [labelOf(body)], fromMs: sentMs } };
+    return {
+      atMs: sentMs,
+      filter: { types: [typeLabelOf(body)], fromMs: sentMs },
+    };
   },
 };
 
@@ -84,7 +87,7 @@ function describeStorm(storm: Storm): Phrase[] {
     sentences.push(`${node} sent ${message} at least ${count} times`);
   }
   const outcome = next && isError(next)
-    ? `, and got ${describeError(next)}`
+    ? `, and got ${describeErrorReply(next)}`
     : "";
   return [sentences.join(". "), outcome];
 }

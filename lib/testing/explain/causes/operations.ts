@@ -17,7 +17,7 @@ import {
 import type { Subject } from "../messages/subject.ts";
 import {
   at,
-  describeError,
+  describeErrorReply,
   describeLoss,
   describeRegisterOperation,
   formatType,
@@ -141,7 +141,7 @@ function describeRpcOutcome(
 ): Phrase[] {
   if (rpc.lost !== undefined) return say`and ${describeLoss(rpc)}`;
   if (!reply || !hasArrived(reply)) return say`and got no reply`;
-  const answer = isError(reply) ? describeError(reply) : "the reply";
+  const answer = isError(reply) ? describeErrorReply(reply) : "the reply";
   return say`and got ${answer}`;
 }
 

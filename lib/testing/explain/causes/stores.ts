@@ -5,7 +5,7 @@ import type { Overwrite, StoreMisuse } from "../detectors/stores/misuse.ts";
 import type { Subject } from "../messages/subject.ts";
 import {
   at,
-  describeError,
+  describeErrorReply,
   formatValue,
   MAX_WORD_LENGTH,
   type Phrase,
@@ -47,7 +47,7 @@ export const STORE_RULES: Rules<StoreMisuse> = {
     describe(cause) {
       const { node, messages: [, reply] } = cause;
       const { key, time } = describeAccess(cause);
-      const error = describeError(reply);
+      const error = describeErrorReply(reply);
       return say`${node}'s cas of ${key} got ${error} at ${time}, but ${node} acknowledged the addition`;
     },
     marks(cause, subject) {

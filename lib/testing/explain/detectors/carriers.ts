@@ -69,7 +69,7 @@ export function mayHaveHiddenCarrier(
   node: string,
   table: MessageTable,
 ): boolean {
-  const knowsValueFields = table.values.found.length > 0;
+  const knowsValueFields = table.values.valueFields.length > 0;
   const mentionsValue = (part: unknown) => hasToken(part, `${addition.value}`);
 
   return table.internal.some((message) => {

@@ -135,11 +135,11 @@ function toEvidence({ addition, read }: Omission): ValueEvidence {
  * inference can be inconclusive.
  */
 function areAllCarriersKnown({ addition, read, table }: Omission): boolean {
-  const doubtful = table.values.findDoubtfulCarriers(addition.value);
+  const doubtful = table.values.findUnconfirmedCarriers(addition.value);
   const mayHaveReachedNode = doubtful.some((message) =>
     message.dest === read.node && !table.isAcknowledgement(message)
   );
-  return table.values.isClear && !mayHaveReachedNode;
+  return table.values.isTraceable && !mayHaveReachedNode;
 }
 
 /** Recognizes a read that returned "7" instead of 7. */

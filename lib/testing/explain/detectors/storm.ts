@@ -81,9 +81,11 @@ function findFlood(
  * number of internal messages if no client has sent a request yet.
  */
 function countMessagesPerRequest(
-  { perRequest, internal }: MessageTable,
+  { messagesPerRequest, internal }: MessageTable,
 ): number {
-  return perRequest > 0 ? Math.round(perRequest) : internal.length;
+  return messagesPerRequest > 0
+    ? Math.round(messagesPerRequest)
+    : internal.length;
 }
 
 /** Finds two nodes that answer each other's errors with errors. */
@@ -129,7 +131,7 @@ function findStorm(
   const mayDelayReplies = table.errorOf(first) !== undefined ||
     isBusy(first.src, table);
   if (findUnansweredRequest(subject) && !mayDelayReplies) return undefined;
-  const hasRequests = table.perRequest > 0;
+  const hasRequests = table.messagesPerRequest > 0;
   if (!hasRequests && copies.length === 1) return undefined;
 
   const following = [table.at(first.reply), second, table.at(second?.reply)];

@@ -161,7 +161,7 @@ function isFollowedByOtherReply(
 function repeatsAnyValue(table: MessageTable): boolean {
   const firstCarriers = new Map<string, TracedMessage>();
   // A cell holds the values in one field of one message.
-  const cells = table.values.found.flatMap((field) => field.cells);
+  const cells = table.values.valueFields.flatMap((field) => field.cells);
   for (const { message, parts: values } of cells) {
     if (!isBetweenNodes(message) || table.isAcknowledgement(message)) continue;
     for (const value of values) {

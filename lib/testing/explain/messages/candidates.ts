@@ -60,7 +60,9 @@ export function toCandidate(
 }
 
 /** Drops each candidate that shares a message with a more plausible one. */
-export function dropOutdone(candidates: readonly Candidate[]): Candidate[] {
+export function dropLessPlausible(
+  candidates: readonly Candidate[],
+): Candidate[] {
   return dropLosers(
     dropLosers(candidates, spansFarFewerRanks),
     isLessPlausible,

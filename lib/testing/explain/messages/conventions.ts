@@ -4,7 +4,7 @@
  */
 import { groupBy } from "../../../util/group_by.ts";
 import type { NonEmpty } from "../../../util/non_empty.ts";
-import { isAnswer, isNonZeroId } from "./linker.ts";
+import { isNonZeroId, isReplyLike } from "./linker.ts";
 import {
   byArrival,
   isBetweenNodes,
@@ -23,7 +23,7 @@ export function findAcknowledgementTypes(
   messages: readonly TracedMessage[],
 ): Set<string> {
   const triggers = messages.filter((message) =>
-    isBetweenNodes(message) && !isAnswer(message)
+    isBetweenNodes(message) && !isReplyLike(message)
   );
   const triggerTypes = new Set(triggers.map(({ body }) => body.type));
   if (triggerTypes.size < 2) return new Set();

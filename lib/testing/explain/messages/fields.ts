@@ -14,7 +14,7 @@ import { canonical } from "../../../util/canonical.ts";
 import { getOrInsert } from "../../../util/get_or_insert.ts";
 import { addToGroup, groupBy } from "../../../util/group_by.ts";
 import type { NonEmpty } from "../../../util/non_empty.ts";
-import { labelOf, linkOf, type TracedMessage } from "./message.ts";
+import { linkOf, type TracedMessage, typeLabelOf } from "./message.ts";
 import { HEADER_FIELDS, isCollection } from "./relevance.ts";
 
 /** A field whose path is longer than this is not split any further. */
@@ -63,7 +63,7 @@ export function splitIntoFields(
     message,
     parts: [message.body],
   }));
-  const byType = groupBy(bodies, ({ message }) => labelOf(message.body));
+  const byType = groupBy(bodies, ({ message }) => typeLabelOf(message.body));
   return [...byType].flatMap(([type, cells]) =>
     splitField({ type, path: [], cells }, isData)
   );

@@ -11,7 +11,7 @@ import { isClient, type TracedMessage } from "./message.ts";
 export type AddressedBody = Pick<TracedMessage, "src" | "dest" | "body">;
 
 /** A message, and the request that a {@linkcode Linker} has found for it. */
-export type Linked = AddressedBody & { request?: unknown };
+export type LinkedMessage = AddressedBody & { request?: unknown };
 
 type Id = number | bigint | string;
 
@@ -27,18 +27,20 @@ export function isNonZeroId(id: unknown): boolean {
  * Whether a message is linked to a request, or has a non-zero `in_reply_to`.
  */
 export function isReply(
-  { body, request }: Pick<Linked, "body" | "request">,
+  { body, request }: Pick<LinkedMessage, "body" | "request">,
 ): boolean {
   return request !== undefined || isNonZeroId(body.in_reply_to);
 }
 
 /** Whether a message has a `msg_id`, and is not itself a reply. */
-export function asksForReply(message: Linked): boolean {
+export function asksForReply(message: LinkedMessage): boolean {
   return message.body.msg_id != null && !isReply(message);
 }
 
 /** Whether a message is a reply, or at least has the type of one. */
-export function isAnswer(message: Pick<Linked, "body" | "request">): boolean {
+export function isReplyLike(
+  message: Pick<LinkedMessage, "body" | "request">,
+): boolean {
   return isReply(message) || hasReplyType(message.body);
 }
 

@@ -14,7 +14,7 @@ import {
   findAcknowledgementTypes,
   findTypesWithoutIds,
 } from "./conventions.ts";
-import { asksForReply, isAnswer, isNonZeroId, Linker } from "./linker.ts";
+import { asksForReply, isNonZeroId, isReplyLike, Linker } from "./linker.ts";
 import {
   isClient,
   isInternal,
@@ -41,7 +41,7 @@ export interface RunFacts {
    * The message number from which the trace is complete. Before that message,
    * only client requests were recorded. Defaults to 0.
    */
-  gapUntil?: number;
+  completeFromMessage?: number;
 }
 
 /**
@@ -63,7 +63,7 @@ export class Links {
   /** The messages that involve no client, only nodes and services. */
   readonly internal: TracedMessage[] = [];
   /** The ids of the senders and receivers of internal messages. */
-  readonly ids = new Set<unknown>();
+  readonly internalIds = new Set<unknown>();
   readonly history: readonly HistoryEntry[];
   readonly facts: RunFacts;
   readonly faults: TracedFault[] = [];
@@ -87,7 +87,7 @@ export class Links {
   }
 
   /** The number of internal messages per client request; 0 without requests. */
-  get perRequest(): number {
+  get messagesPerRequest(): number {
     const { messagesBetweenNodes: total = 0 } = this.facts;
     if (total > 0) return this.#divideByRequestCount(total, Infinity);
     // The trace may end early, and later requests would lower the ratio.
@@ -152,7 +152,7 @@ export class Links {
    * response to a peer's message.
    */
   isAcknowledgement(message: TracedMessage): boolean {
-    if (isAnswer(message)) return true;
+    if (isReplyLike(message)) return true;
     this.#acknowledgementTypes ??= findAcknowledgementTypes(this.internal);
     return this.#acknowledgementTypes.has(message.body.type);
   }
@@ -216,7 +216,7 @@ export class Links {
     this.#messageByNumber[m] = message;
     if (isInternal(message)) {
       this.internal.push(message);
-      this.ids.add(src).add(dest);
+      this.internalIds.add(src).add(dest);
     }
     const request = this.#linker.add(message, message);
     if (request) {

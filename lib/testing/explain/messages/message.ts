@@ -90,7 +90,7 @@ export function isLost({ lost, arrivals }: TracedMessage): boolean {
 /**
  * Returns a body's type for display. A message between nodes may lack a type.
  */
-export function labelOf({ type }: { type?: unknown }): string {
+export function typeLabelOf({ type }: { type?: unknown }): string {
   return typeof type === "string" ? type : "(no type)";
 }
 

@@ -1,7 +1,7 @@
 /** Computes per-type statistics for messages among nodes and services. */
 import { groupBy } from "../../../util/group_by.ts";
 import type { NonEmpty } from "../../../util/non_empty.ts";
-import { hasArrived, labelOf, type TracedMessage } from "./message.ts";
+import { hasArrived, type TracedMessage, typeLabelOf } from "./message.ts";
 import type { SetValues } from "./set_values.ts";
 import type { MessageTable } from "./table.ts";
 
@@ -9,7 +9,7 @@ import type { MessageTable } from "./table.ts";
  * The statistics for one message type. Requests are counted separately for each
  * service. The property names are part of the stored results.
  */
-export interface MessageType {
+export interface MessageTypeStats {
   type: string;
   /** The receiver, if the messages are requests to a service. */
   service?: string;
@@ -37,11 +37,11 @@ export interface MessageType {
 export function countMessageTypes(
   table: MessageTable,
   values?: SetValues,
-): MessageType[] {
+): MessageTypeStats[] {
   const valueCounter = values ? new ValueCounter(values) : undefined;
   return groupByServiceAndType(table).map((messages) => {
     const [first] = messages;
-    const type = labelOf(first.body);
+    const type = typeLabelOf(first.body);
     const service = serviceOf(first, table);
     const name = service ? { type, service } : { type };
     const failed = messages.filter((message) => table.errorOf(message)).length;
@@ -55,7 +55,7 @@ function groupByServiceAndType(table: MessageTable): NonEmpty<TracedMessage>[] {
   const groups: NonEmpty<TracedMessage>[] = [];
   const byService = groupBy(table.internal, (sent) => serviceOf(sent, table));
   for (const messages of byService.values()) {
-    const byType = groupBy(messages, ({ body }) => labelOf(body));
+    const byType = groupBy(messages, ({ body }) => typeLabelOf(body));
     for (const group of byType.values()) groups.push(group);
   }
   return groups.sort((a, b) => b.length - a.length || a[0].m - b[0].m);
@@ -78,9 +78,9 @@ class ValueCounter {
    */
   readonly #ranksByMessage: (number[] | undefined)[] = [];
 
-  constructor({ found, firstArrivals }: SetValues) {
+  constructor({ valueFields, firstArrivals }: SetValues) {
     this.#firstArrivals = firstArrivals;
-    for (const { cells } of found) {
+    for (const { cells } of valueFields) {
       // Skip fields whose numbers always come in pairs. A pair may be the
       // bounds of a range, which represents more than two values.
       if (cells.every(({ parts }) => parts.length % 2 === 0)) continue;
@@ -95,7 +95,7 @@ class ValueCounter {
 
   count(
     messages: readonly TracedMessage[],
-  ): Pick<MessageType, "values" | "nothingNew"> {
+  ): Pick<MessageTypeStats, "values" | "nothingNew"> {
     let valueCount = 0;
     let redundantCount = 0;
     for (const message of messages) {

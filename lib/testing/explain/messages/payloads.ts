@@ -43,10 +43,12 @@ interface ClientInput {
  * contain only bookkeeping are omitted.
  */
 export function extractPayloads(table: Links, values: SetValues): Payloads {
-  const { fields, found, isClear } = values;
+  const { fields, valueFields, isTraceable } = values;
   const payloads: Payloads = new Map();
   // Fields that are known to carry set values always count as payload.
-  const knownFields = new Set(isClear ? found.map(({ field }) => field) : []);
+  const knownFields = new Set(
+    isTraceable ? valueFields.map(({ field }) => field) : [],
+  );
   for (const field of knownFields) addField(payloads, field);
 
   const input = readClientInput(table.messages);
@@ -94,7 +96,7 @@ function mayAffectRouting(
   if (parts.length > MAX_ROUTING_VALUES) return false;
   if (groupByLink(field.cells).every(areAllEqual)) return false;
   const isName = (part: unknown) =>
-    table.ids.has(part) || !DIGIT.test(`${part}`);
+    table.internalIds.has(part) || !DIGIT.test(`${part}`);
   if (parts.every(isName)) return true;
   return areConsecutive(parts.map(Number)) && !isTimestamp(field) &&
     behavesLikeHopCount(field, table, payloads);
@@ -111,14 +113,14 @@ function areConsecutive(distinct: readonly number[]): boolean {
  */
 function behavesLikeHopCount(
   { cells }: Field,
-  { facts: { gapUntil = 0 } }: Links,
+  { facts: { completeFromMessage = 0 } }: Links,
   payloads: Payloads,
 ): boolean {
   const payloadKey = ({ message }: Cell) => canonical(payloads.get(message));
   const byPayload = [...groupBy(cells, payloadKey).values()];
   const starts = distinctParts(byPayload.map(([first]) => first));
   // If the trace lacks the first messages, the real starts are unknown.
-  if (starts.size > 1 && gapUntil === 0) return false;
+  if (starts.size > 1 && completeFromMessage === 0) return false;
   return byPayload.flatMap(groupByLink).some((copies) =>
     distinctParts(copies).size < copies.length
   );

@@ -15,7 +15,7 @@ import { lastItem } from "../../../util/non_empty.ts";
 import { AddedValues, isSetRead } from "./added_values.ts";
 import {
   type Candidate,
-  dropOutdone,
+  dropLessPlausible,
   dropRangeEnds,
   hasSingleValues,
   isSequenceNumber,
@@ -48,14 +48,14 @@ export class SetValues {
   /** All fields of the messages among nodes and services. */
   readonly fields: readonly Field[];
   /** The fields that carry values. */
-  readonly found: readonly Candidate[];
+  readonly valueFields: readonly Candidate[];
   /** The fields that could be neither confirmed nor ruled out. */
-  readonly doubtful: readonly Candidate[];
+  readonly unconfirmedFields: readonly Candidate[];
   /**
    * Whether `valueFields` accounts for every added value that a read returned.
    * This is false if nodes send ranges or compress their values.
    */
-  readonly isClear: boolean;
+  readonly isTraceable: boolean;
   /** The messages that first brought each value to each node. */
   readonly firstArrivals: FirstArrivals;
   readonly #table: Links;
@@ -65,23 +65,25 @@ export class SetValues {
   constructor(table: Links) {
     this.#table = table;
     this.#added = new AddedValues(table);
-    const isData = (part: unknown) => table.ids.has(part) || this.has(part);
+    const isData = (part: unknown) =>
+      table.internalIds.has(part) || this.has(part);
     this.fields = splitIntoFields(table.internal, isData);
 
     const candidates = this.fields
       .map((field) => toCandidate(field, this.#added))
       .filter((candidate) => candidate !== undefined);
     const widest = this.#buildHypothesis(candidates);
-    const plausible = dropOutdone(widest.candidates);
+    const plausible = dropLessPlausible(widest.candidates);
     const chosen = this.#chooseHypothesis(dropRangeEnds(plausible), widest);
 
-    this.found = chosen.candidates;
+    this.valueFields = chosen.candidates;
     this.firstArrivals = chosen.firstArrivals;
-    this.isClear = chosen.explainsReads;
+    this.isTraceable = chosen.explainsReads;
     const isRuledOut = (candidate: Candidate) =>
-      this.isClear && !this.#isKnownToSenders(candidate, this.firstArrivals);
-    this.doubtful = plausible.filter((candidate) =>
-      !this.found.includes(candidate) && !isRuledOut(candidate)
+      this.isTraceable &&
+      !this.#isKnownToSenders(candidate, this.firstArrivals);
+    this.unconfirmedFields = plausible.filter((candidate) =>
+      !this.valueFields.includes(candidate) && !isRuledOut(candidate)
     );
   }
 
@@ -98,7 +100,9 @@ export class SetValues {
     const rank = this.#added.rankOf(value);
     if (rank === undefined) return new Set();
     return getOrInsert(this.#carriersByRank, rank, () => {
-      const cells = this.#cellsWithRequests(this.isClear ? this.found : []);
+      const cells = this.#cellsWithRequests(
+        this.isTraceable ? this.valueFields : [],
+      );
       return new Set(selectMessages(cells, rank));
     });
   }
@@ -107,10 +111,13 @@ export class SetValues {
    * Returns the messages that contain `value` in an unconfirmed field, in send
    * order.
    */
-  findDoubtfulCarriers(value: unknown): TracedMessage[] {
+  findUnconfirmedCarriers(value: unknown): TracedMessage[] {
     const rank = this.#added.rankOf(value);
     if (rank === undefined) return [];
-    return selectMessages(this.doubtful.flatMap(({ cells }) => cells), rank);
+    return selectMessages(
+      this.unconfirmedFields.flatMap(({ cells }) => cells),
+      rank,
+    );
   }
 
   /** Returns the first message that brought a value to a node. */
@@ -208,14 +215,14 @@ export class SetValues {
     { cells }: Candidate,
     firstArrivals: FirstArrivals,
   ): boolean {
-    const { gapUntil = 0 } = this.#table.facts;
+    const { completeFromMessage = 0 } = this.#table.facts;
     return cells.every(({ message: { src, sentMs, m }, parts }) => {
       const byRank = firstArrivals.get(src) ?? [];
       return parts.every((rank) => {
         const first = byRank[rank];
         if (first && first.arrivedMs <= sentMs && first.m < m) return true;
         // The value may have come in a part of the run that the trace lacks.
-        return this.#added.wasAddedBefore(rank, gapUntil);
+        return this.#added.wasAddedBefore(rank, completeFromMessage);
       });
     });
   }

@@ -84,10 +84,10 @@ export class MessageTable extends Links {
    * decode, such as ranges or compressed text.
    */
   mayEncodeValues(message: TracedMessage): boolean {
-    const { isClear, found, firstArrivals } = this.values;
+    const { isTraceable, valueFields, firstArrivals } = this.values;
     const hasAddedValues = firstArrivals.size > 0;
-    const lacksValueFields = hasAddedValues && found.length === 0;
-    const hasUntracedValues = !isClear || lacksValueFields;
+    const lacksValueFields = hasAddedValues && valueFields.length === 0;
+    const hasUntracedValues = !isTraceable || lacksValueFields;
     return hasUntracedValues && hasData(message);
   }
 
@@ -97,7 +97,7 @@ export class MessageTable extends Links {
    * values can't be traced.
    */
   routeTo(node: string, value: unknown): TracedMessage[] {
-    if (!this.values.isClear) return [];
+    if (!this.values.isTraceable) return [];
     const route: TracedMessage[] = [];
     let hop = this.values.firstArrivalAt(node, value);
     while (hop && isInternal(hop)) {

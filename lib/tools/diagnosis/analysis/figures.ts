@@ -60,7 +60,7 @@ export function figuresOf(
     info,
     messages: result.messageCount,
     serverMessages: result.messagesBetweenNodes,
-    messagesPerOperation: tableOf(result).perRequest,
+    messagesPerOperation: tableOf(result).messagesPerRequest,
     latenciesMs: percentiles(
       succeeded.map(({ invokedAt, completedAt }) =>
         Math.round((completedAt - invokedAt) * 1000) / 1000

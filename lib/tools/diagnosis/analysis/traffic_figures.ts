@@ -7,7 +7,7 @@ import type { TestResult } from "../../runner/result.ts";
 import { tableOf } from "../../runner/trace.ts";
 import {
   countMessageTypes,
-  type MessageType,
+  type MessageTypeStats,
 } from "../../../testing/explain/messages/message_types.ts";
 import {
   findRoutes,
@@ -29,7 +29,7 @@ export interface TrafficFigures {
    * The end of the analysed period, if only the run's first messages were kept.
    */
   untilMs?: number;
-  types: MessageType[];
+  types: MessageTypeStats[];
   /** The number of messages without those to and from services. */
   betweenNodes: number;
   /** Whether the values of a set were found in the messages. It is missing if they were not looked for. */
@@ -57,7 +57,7 @@ export function trafficOf(
   const follows = isSet &&
     history.filter(({ f }) => f === "add").length >= MIN_VALUES &&
     !causedFaults.some(({ kind }) => kind === "kill" || kind === "crash");
-  const values = follows && table.values.isClear ? table.values : undefined;
+  const values = follows && table.values.isTraceable ? table.values : undefined;
   const routes = values && findRoutes(table, nodes);
   const isNode = (id: string) => table.roleOf(id) === "node";
   const counted = history.filter(({ invokedAt }) => invokedAt <= untilMs);

@@ -4,8 +4,8 @@ import {
   isClient,
   isLost,
   isStore,
-  labelOf,
   type TracedMessage,
+  typeLabelOf,
 } from "../../../testing/explain/messages/message.ts";
 import type { MessageTable } from "../../../testing/explain/messages/table.ts";
 import {
@@ -66,7 +66,7 @@ export function arrowsOf(run: Examination, senders?: Senders): Arrow[] {
       arrivedMs: arrivals > 0 ? message.arrivedMs : undefined,
       src,
       dest,
-      type: plainText(excerpt(labelOf(body), 0, MAX_WORD_LENGTH)),
+      type: plainText(excerpt(typeLabelOf(body), 0, MAX_WORD_LENGTH)),
       fields: plainText(fields),
       body: plainText(formatValue(body, MAX_BODY)),
       meaning: isStore(src) ? STORE_ERRORS[`${body["code"]}`] : undefined,

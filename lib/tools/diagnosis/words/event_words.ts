@@ -3,7 +3,7 @@ import { stripVTControlCharacters } from "node:util";
 import {
   type AddressedBody,
   isReply,
-  type Linked,
+  type LinkedMessage,
 } from "../../../testing/explain/messages/linker.ts";
 import { formatBody } from "../../../testing/explain/evidence_lines.ts";
 import { MAX_QUOTED_LINE_LENGTH } from "../../../testing/explain/phrases.ts";
@@ -68,11 +68,11 @@ export function contentText(
   return formatBody(content);
 }
 
-export function verbOf(message: Linked): string {
+export function verbOf(message: LinkedMessage): string {
   return isReply(message) ? "replied" : "sent";
 }
 
-export function sentText(message: Linked): string {
+export function sentText(message: LinkedMessage): string {
   const { src, dest, body } = message;
   return `${src} ${verbOf(message)} ${contentText(body)} to ${dest}`;
 }

@@ -3,7 +3,7 @@
  * facts, and give no advice.
  */
 import type { TrafficFigures } from "../../diagnosis/analysis/traffic_figures.ts";
-import type { MessageType } from "../../../testing/explain/messages/message_types.ts";
+import type { MessageTypeStats } from "../../../testing/explain/messages/message_types.ts";
 import type { Route } from "../../../testing/explain/messages/spread.ts";
 import type { CheckedLimit } from "../../diagnosis/analysis/summary.ts";
 import { formatSeconds } from "../../../testing/explain/phrases.ts";
@@ -154,7 +154,7 @@ export function serviceLines(
   ], { ...FIGURE_LAYOUT, widths: [22, 10, 11] });
 }
 
-function typeLabel({ service, type }: MessageType): string {
+function typeLabel({ service, type }: MessageTypeStats): string {
   const name = plainText(service ? `${service} ${type}` : type);
   return excerpt(name, 0, MAX_NAME);
 }

@@ -2,7 +2,7 @@ import { assertEquals } from "@std/assert";
 import { AddedValues } from "../../../../lib/testing/explain/messages/added_values.ts";
 import {
   type Candidate,
-  dropOutdone,
+  dropLessPlausible,
   dropRangeEnds,
   isSequenceNumber,
   toCandidate,
@@ -30,7 +30,7 @@ const toPaths = (candidates: Candidate[]) =>
 /** Returns the winners among the fields a and b, given their parts in each message. */
 function compete(a: unknown[], b: unknown[]): string[] {
   return toPaths(
-    dropOutdone(listCandidates(a.map((a, i) => ({ a, b: b[i] })))),
+    dropLessPlausible(listCandidates(a.map((a, i) => ({ a, b: b[i] })))),
   );
 }
 

@@ -1,8 +1,8 @@
 import { assertEquals } from "@std/assert";
 import {
   asksForReply,
-  isAnswer,
   isReply,
+  isReplyLike,
   Linker,
 } from "../../../../lib/testing/explain/messages/linker.ts";
 import { createMessage } from "../scripted_run.ts";
@@ -84,7 +84,7 @@ Deno.test("nothing is stored without an id or a value", () => {
 
 Deno.test("only error and the types that end in _ok are answers by their name", () => {
   const types = ["a_ok", "error", "a_okay", "errors", "no_error"];
-  assertEquals(types.filter((type) => isAnswer({ body: { type } })), [
+  assertEquals(types.filter((type) => isReplyLike({ body: { type } })), [
     "a_ok",
     "error",
   ]);

@@ -61,10 +61,13 @@ Deno.test("the messages per request cover the trace, or the whole run if its tot
     () => upTo(3).forEach(() => run.send("n0", "n1")),
   );
   const history = historyOf([{ f: "read", invokedAt: 1 }, { f: "read" }]);
-  assertEquals(run.table({ history }).perRequest, 3);
-  assertEquals(run.table({ history, messagesBetweenNodes: 10 }).perRequest, 5);
-  assertEquals(new Links(run.trace()).perRequest, 3);
-  assertEquals(new Links().perRequest, 0);
+  assertEquals(run.table({ history }).messagesPerRequest, 3);
+  assertEquals(
+    run.table({ history, messagesBetweenNodes: 10 }).messagesPerRequest,
+    5,
+  );
+  assertEquals(new Links(run.trace()).messagesPerRequest, 3);
+  assertEquals(new Links().messagesPerRequest, 0);
 });
 
 Deno.test("an unknown id is a node's, unless the nodes are given", () => {

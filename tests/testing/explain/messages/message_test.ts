@@ -6,7 +6,7 @@ import {
   isClient,
   isInternal,
   isLost,
-  labelOf,
+  typeLabelOf,
 } from "../../../../lib/testing/explain/messages/message.ts";
 import { historyOf } from "../../checkers/history.ts";
 import { createMessage } from "../scripted_run.ts";
@@ -35,7 +35,10 @@ Deno.test("a message is lost only if a copy was lost and none arrived", () => {
 });
 
 Deno.test("a type that is no string is labelled as missing", () => {
-  assertEquals([{ type: "a" }, { type: 1 }].map(labelOf), ["a", "(no type)"]);
+  assertEquals([{ type: "a" }, { type: 1 }].map(typeLabelOf), [
+    "a",
+    "(no type)",
+  ]);
 });
 
 Deno.test("a process belongs to the client before its dot", () => {

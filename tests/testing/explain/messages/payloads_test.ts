@@ -54,7 +54,7 @@ Deno.test("a hop count has the same start for each value, unless the trace has a
     besideValue([start], besideValue([3, 2, 2]), 200);
   assert(keepsX(secondStartsAt(3)));
   assert(!keepsX(secondStartsAt(2)));
-  assert(keepsX(secondStartsAt(2), { gapUntil: 1 }));
+  assert(keepsX(secondStartsAt(2), { completeFromMessage: 1 }));
 });
 
 Deno.test("an unchanging field is bookkeeping if it is empty or an address", () => {

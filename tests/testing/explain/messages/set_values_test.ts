@@ -14,7 +14,7 @@ function analyze(script: Script, facts?: RunFacts): SetValues {
 const toPaths = (candidates: readonly Candidate[]) =>
   candidates.map(({ field }) => field.path.join(""));
 const findFields = (script: Script, facts?: RunFacts) =>
-  toPaths(analyze(script, facts).found);
+  toPaths(analyze(script, facts).valueFields);
 const readAtN1 = (run: Run, result: number[]) =>
   run.operation({ f: "read", node: "n1", result });
 
@@ -51,9 +51,14 @@ Deno.test("any node may know a value that was added during a gap in the trace", 
     run.send("n1", "n2", { a: [4] });
     run.send("n1", "n2", { a: [4, 5] });
   };
-  assertEquals([5, 6].map((gapUntil) => findFields(send, { gapUntil })), [[], [
-    ".a[]",
-  ]]);
+  assertEquals(
+    [5, 6].map((completeFromMessage) =>
+      findFields(send, { completeFromMessage })
+    ),
+    [[], [
+      ".a[]",
+    ]],
+  );
 });
 
 Deno.test("a field that stays in the older half of the values is doubtful", () => {
@@ -63,9 +68,11 @@ Deno.test("a field that stays in the older half of the values is doubtful", () =
     run.send("n0", "n1", { a: 2 });
     run.send("n0", "n1", { b: 3 });
   });
-  assertEquals([values.found, values.doubtful].map(toPaths), [[".b"], [".a"]]);
+  assertEquals([values.valueFields, values.unconfirmedFields].map(toPaths), [[
+    ".b",
+  ], [".a"]]);
   assertEquals(
-    [2, 3, 9].map((value) => values.findDoubtfulCarriers(value).length),
+    [2, 3, 9].map((value) => values.findUnconfirmedCarriers(value).length),
     [1, 0, 0],
   );
 });
@@ -77,7 +84,7 @@ Deno.test("a doubtful field is ruled out if only such a field told its sender, a
     run.send("n0", "n1", { a: 2 });
     run.send("n1", "n2", { b: 2 });
   };
-  assertEquals(toPaths(analyze(relay).doubtful), [".a"]);
+  assertEquals(toPaths(analyze(relay).unconfirmedFields), [".a"]);
 });
 
 Deno.test("a field that counts messages has values only if it reaches the newest", () => {
@@ -118,7 +125,7 @@ Deno.test("if a read returns a value before it has arrived, no message surely ca
 
 Deno.test("a read whose reply is not in the trace needs no explanation", () => {
   const history = historyOf([{ f: "read", node: "n1", result: [5] }]);
-  assert(analyze(() => {}, { history }).isClear);
+  assert(analyze(() => {}, { history }).isTraceable);
 });
 
 Deno.test("carriers are in the order of sending, and a lost one is no arrival", () => {

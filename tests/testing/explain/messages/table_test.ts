@@ -27,7 +27,10 @@ const add = (
 
 Deno.test("the lists in a map are one field, and reading them leaves the body unchanged", () => {
   const byNode = { n0: [1], n1: [2, 3] };
-  const { messages, ids } = tableWith(["n0", "n1", { msg_id: 7, byNode }]);
+  const { messages, internalIds: ids } = tableWith(["n0", "n1", {
+    msg_id: 7,
+    byNode,
+  }]);
   const fields = splitIntoFields(messages, (key) => ids.has(key));
   assertEquals(fields.map(({ cells }) => cells[0]!.parts), [["n0", "n1"], [
     1,

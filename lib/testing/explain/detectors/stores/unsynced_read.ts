@@ -17,7 +17,7 @@ export function findUnsyncedRead(
   { problem, history, table }: Subject,
 ): UnsyncedRead | undefined {
   const hasPassed = problem.kind === undefined;
-  if (!hasPassed || !table.ids.has("seq-kv")) return undefined;
+  if (!hasPassed || !table.internalIds.has("seq-kv")) return undefined;
   const accesses = replayStores(table);
   for (const read of history.filter(isFinalRead)) {
     const ownAccesses = accesses.filter((access) =>
