@@ -18,8 +18,11 @@ import {
   withMethods,
 } from "../../util/call_form.ts";
 
-/** `node` and `body` are not essential, because a call with an empty `dests` never uses them. */
-const FAN_OUT: readonly Parameter[] = [
+/**
+ * The leading parameters of `rpcAll` and `rpcQuorum`. `node` and `body` are not
+ * essential, because a call with an empty `dests` never uses them.
+ */
+const FAN_OUT_PARAMETERS: readonly Parameter[] = [
   ["node", NODE, "expected"],
   ["dests", ARRAY, "essential"],
   ["body", BODY, "expected"],
@@ -34,17 +37,17 @@ const GOSSIP_OPTIONS = withMethods(
 
 /** The signatures, by function. */
 export const FORMS = {
-  rpcAll: new CallForm("rpcAll", ...FAN_OUT, OPTIONAL_RPC_OPTIONS),
+  rpcAll: new CallForm("rpcAll", ...FAN_OUT_PARAMETERS, OPTIONAL_RPC_OPTIONS),
   rpcQuorum: new CallForm(
     "rpcQuorum",
-    ...FAN_OUT,
+    ...FAN_OUT_PARAMETERS,
     ["n", NUMBER, "essential"],
     OPTIONAL_RPC_OPTIONS,
   ),
   rpcHedged: new CallForm(
     "rpcHedged",
     ["node", NODE, "essential"],
-    ["dests", ARRAY, "expected"], // a string can be indexed too, so it only warns
+    ["dests", ARRAY, "expected"], // not essential, because any array-like value works
     ["body", BODY, "expected"],
     OPTIONAL_RPC_OPTIONS,
   ),

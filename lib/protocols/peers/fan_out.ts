@@ -78,9 +78,10 @@ export async function rpcAll(
   options: RpcOptions = {},
 ): Promise<Answer[]> {
   FORMS.rpcAll.check(arguments, node);
-  const request = { dests, body, needed: dests.length };
+  const request = { dests, body, quorumSize: dests.length };
   const answers = await collectAnswers(node, request, orNoOptions(options));
-  // Each answer is used once, because a node that is listed twice has replied twice.
+  // Sort the answers into the order of `dests`. Each match is removed, so that
+  // a node that is listed twice gets both of its replies.
   return dests.flatMap((dest) => {
     const index = answers.findIndex(({ from }) => from === dest);
     return answers.splice(index, 1);
@@ -88,13 +89,14 @@ export async function rpcAll(
 }
 
 /**
- * Sends a request to several nodes, and resolves with the first `n` good replies, in
- * the order of their arrival. It cancels the other RPCs. It rejects as soon as `n`
- * good replies are impossible.
+ * Sends a request to several nodes, and resolves with the first `n` good
+ * replies, in order of arrival. A reply is good unless it is an error or
+ * `isGood` rejects it. The remaining RPCs are cancelled. Rejects as soon as the
+ * quorum is out of reach.
  *
- * The error is definite only if every node refused with a definite error. It then
- * has their code, or 14 if the codes differ. Otherwise a node has executed the
- * request, or may have. The error's `cause` is an `AggregateError` of all failures.
+ * The error is definite (the request had no effect) only if every node refused
+ * with a definite error. It then has their common code, or 14 (abort) if the
+ * codes differ. The error's `cause` is an `AggregateError` of all failures.
  *
  * @example A majority
  * ```ts
@@ -170,7 +172,7 @@ export async function rpcQuorum(
       `'dests' must be different nodes, got "${repeated}" twice`,
     );
   }
-  const request = { dests, body, needed: n };
+  const request = { dests, body, quorumSize: n };
   return await collectAnswers(node, request, orNoOptions(options));
 }
 
@@ -241,17 +243,17 @@ export async function rpcHedged(
   if (dests.length === 0) {
     throw new RangeError("'dests' must contain at least one node, got none");
   }
-  const request = { dests, body, needed: 1, hedgeMs };
+  const request = { dests, body, quorumSize: 1, hedgeMs };
   const [answer] = await new QuorumCall(node, request, callOptions).start();
   return answer;
 }
 
-/** Runs a call. If it needs no replies, its options are still checked, but nothing is sent. */
+/** Runs a quorum call. If no replies are needed, it only validates the options. */
 function collectAnswers(
   node: AnyNode,
   request: QuorumRequest,
   options: QuorumOptions,
 ): Promise<Answer[]> {
   const call = new QuorumCall(node, request, options);
-  return request.needed === 0 ? Promise.resolve([]) : call.start();
+  return request.quorumSize === 0 ? Promise.resolve([]) : call.start();
 }

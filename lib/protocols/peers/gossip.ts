@@ -22,9 +22,9 @@ const URGENT_ACK_MS = 1;
  */
 export interface GossipOptions<D> {
   /**
-   * Adds an update to this node's state. Returns the part of it that was new, which
-   * is sent on, or `undefined` if nothing was. If it throws, the update is sent
-   * again, so it must not have added a part of it by then.
+   * Adds an update to this node's state. Returns the new part, to be forwarded
+   * to peers, or `undefined` if nothing was new. If `merge` throws, it must
+   * leave the state unchanged, because the update is sent again.
    */
   merge(delta: D): D | undefined;
   /** Combines two updates into one. */
@@ -37,9 +37,9 @@ export interface GossipOptions<D> {
    */
   split?(delta: D, maxParts: number): D[];
   /**
-   * Maximum number of parts per message. For a peer that does not reply, up to ten
-   * times as many are kept. Beyond that, the peer gets the whole state once it
-   * replies.
+   * Maximum number of parts per message. Up to ten full messages are queued for
+   * an unresponsive peer. If the queue overflows, the peer gets the whole state
+   * once it replies.
    *
    * @default {1000}
    */
@@ -69,9 +69,9 @@ export interface GossipOptions<D> {
    */
   ackMs?: number;
   /**
-   * The wait for an acknowledgement before a message is repeated, in ms,
-   * from 2 to 24 days. Further repeats follow after half of this time. It must be
-   * longer than `ackMs` and the round trip together.
+   * The acknowledgement timeout in ms, from 2 to 24 days. It must exceed
+   * `ackMs` plus the round trip. After the timeout, a message is resent every
+   * `retryMs / 2`.
    *
    * @default {800}
    */
@@ -111,10 +111,10 @@ export function chunks<T>(list: readonly T[], max: number): T[][] {
  * acknowledged. Acknowledgements travel with updates if possible. Acknowledged
  * updates are forgotten, so memory depends on the updates in flight.
  *
- * If a peer does not reply, only one message is repeated, and further updates are
- * collected up to a limit. Beyond it, the peer will get the whole state. After four
- * times `retryMs` the peer is considered unreachable. The topology then selects
- * peers from the other nodes as well, until the peer replies.
+ * If a peer does not reply, only one message is resent, and further updates are
+ * queued. If the queue overflows, the peer will get the whole state instead.
+ * After four times `retryMs` the peer is considered unreachable, and the
+ * topology selects additional peers until it replies.
  *
  * A restarted node has lost its memory. Its peers notice that, and send it the whole
  * state.
@@ -162,14 +162,14 @@ export class Gossip<D> {
   /** A random id of this process, by which peers notice a restart. */
   readonly #epoch: number;
   readonly #links: Map<string, GossipLink<D>> = new Map();
-  /** The time for which updates are collected. The topology sets it. */
+  /** The delay for batching updates, which the topology sets. */
   #delayMs = 1;
-  #isScheduled = false;
+  #isSendScheduled = false;
 
   /**
-   * Starts to gossip. It sets the node's handler for gossip messages.
+   * Starts gossiping, and registers the node's handler for gossip messages.
    *
-   * @param node The node, while it is set up.
+   * @param node The node, which must still be in its set-up phase.
    * @param options The state, the topology and the timing.
    * @throws {RangeError} A duration, or `maxParts`, is out of range.
    * @throws {Error} The message type already has a handler.
@@ -238,7 +238,7 @@ export class Gossip<D> {
     const { batch, delta, urgent, acks = [], of: ackedEpoch } = body;
     this.#ensureLinks();
     const link = this.#getOrCreateLink(src);
-    const isRestarted = link.updatePeer(body);
+    const hasPeerRestarted = link.updatePeer(body);
     if (ackedEpoch === this.#epoch) link.receiveAcks(acks);
     if (batch !== undefined) {
       if (delta !== undefined) this.#merge(delta, link);
@@ -246,7 +246,7 @@ export class Gossip<D> {
     }
     // Send the state only after merging: the message may be a late one from before
     // the peer's restart, with an update that the peer itself has lost.
-    if (isRestarted) link.sendState();
+    if (hasPeerRestarted) link.sendState();
     else if (link.canSend) this.#scheduleSend();
   }
 
@@ -264,26 +264,30 @@ export class Gossip<D> {
   }
 
   /**
-   * Sends to all peers at the same time, after the delay. With a delay for each
-   * peer, updates would take longer.
+   * Schedules one send to all peers after the batching delay. With a separate
+   * timer for each peer, updates would take longer.
    */
   #scheduleSend(): void {
-    if (this.#isScheduled) return;
-    this.#isScheduled = true;
+    if (this.#isSendScheduled) return;
+    this.#isSendScheduled = true;
     this.#node.after(this.#delayMs, () => {
-      this.#isScheduled = false;
+      this.#isSendScheduled = false;
       for (const link of this.#links.values()) {
         if (link.canSend) link.send();
       }
     });
   }
 
-  /** Selects the first peers. The constructor can't, because the node has no id before `init`. */
+  /** Creates the initial links on first use, because the node has no id before `init`. */
   #ensureLinks(): void {
     if (this.#links.size === 0) this.#selectPeers();
   }
 
-  /** Updates the peers. Unreachable peers remain peers, and others may replace them meanwhile. */
+  /**
+   * Recomputes the peers and the batching delay, and schedules any pending
+   * sends. An unreachable peer remains a peer, but the topology may add a
+   * substitute until it replies.
+   */
   #selectPeers(): void {
     const { nodeId, nodeIds } = this.#node;
     const reachable = nodeIds.filter((id) =>

@@ -3,26 +3,32 @@ import type { AnyNode } from "../../core/node/node.ts";
 import { isNonEmpty } from "../../util/non_empty.ts";
 
 /**
- * Maximum number of full messages collected for a peer that does not reply.
- * Beyond it, the peer gets the whole state instead.
+ * Maximum number of full messages queued for an unresponsive peer. If the queue
+ * overflows, the peer gets the whole state instead.
  */
-const MAX_COLLECTED = 10;
-/** Maximum number of unacknowledged messages, if the state needs several. */
+const MAX_QUEUED_MESSAGES = 10;
+/** Maximum number of unacknowledged messages while sending a backlog or a large state. */
 const MAX_IN_FLIGHT = 10;
 /** A peer is considered unreachable after this many retry intervals without a reply. */
 const UNREACHABLE_RETRIES = 4;
 
 /** The body of a gossip message, without its type. */
 export interface GossipBody<D> {
-  /** Identifies the sender's process: a restarted node has another epoch. */
+  /** Identifies the sender's process. A node gets a new epoch when it restarts. */
   epoch: number;
-  /** The number of this message, to be acknowledged. */
+  /** The sequence number to acknowledge. Absent if the message only carries `acks`. */
   batch?: number;
   /** The update. The first message to a peer may have none. */
   delta?: D | undefined;
-  /** Whether the sender waits for the acknowledgement, so that it must not be delayed. */
+  /**
+   * Whether the sender is blocked on the acknowledgement, which must then be
+   * sent promptly.
+   */
   urgent?: boolean;
-  /** Whether the receiver is not a peer of the sender, and need not send it updates. */
+  /**
+   * Set if the sender's topology doesn't list the receiver as a peer. The
+   * sender then expects no updates from the receiver.
+   */
   far?: boolean;
   /** The numbers of the messages that this one acknowledges. */
   acks?: number[];
@@ -55,39 +61,46 @@ export interface GossipLinkOptions<D> {
 /** A message that has not been acknowledged. */
 interface SentBatch<D> {
   delta: D | undefined;
-  /** The time at which it was first sent. */
+  /** The time at which the message was first sent. */
   sentAt: number;
 }
 
 /**
- * Sends updates to one peer in numbered messages, or "batches", and repeats each
- * until the peer acknowledges it. Its memory is bounded: if too many updates pile
- * up, it forgets them, and later sends the whole state instead.
+ * Sends updates to one peer in numbered messages, or "batches", and resends
+ * each batch until the peer acknowledges it. Memory use is bounded: if too many
+ * updates pile up, the link drops them, and later sends the whole state
+ * instead.
  */
 export class GossipLink<D> {
   readonly #node: AnyNode;
   readonly #state: GossipState<D>;
   readonly #options: GossipLinkOptions<D>;
-  /** Whether the other node is a peer of this one in the topology. */
+  /** Whether this node's topology lists the remote node as a peer. */
   isPeer = false;
-  /** Whether this node is a peer of the other one, according to its latest message. */
-  #isPeerOfOther = false;
+  /**
+   * Whether the remote node lists this node as a peer, according to its latest
+   * message.
+   */
+  #isPeerOfRemote = false;
   /** The peer's epoch; `undefined` until it has sent a message. */
   #peerEpoch: number | undefined;
   /** Whether the peer needs the whole state. */
-  #needsState: boolean;
+  #needsFullState: boolean;
   /** The unsent parts of the whole state. */
   #stateParts: D[] = [];
   /** Unsent updates. */
-  #updates: D[] = [];
+  #unsentUpdates: D[] = [];
   /** Unacknowledged messages by number, the oldest first. */
   readonly #inFlight: Map<number, SentBatch<D>> = new Map();
   /** Whether the next update waits for all messages in flight to be acknowledged. */
   #isBlocked = false;
   /** Numbers of received messages to acknowledge. */
-  #acks: number[] = [];
+  #pendingAcks: number[] = [];
   #nextBatch = 0;
-  /** The time at which `#acks` are sent, unless an update takes them along earlier. */
+  /**
+   * The time at which pending acknowledgements are sent, unless they can
+   * piggyback on an earlier update.
+   */
   #ackAt = Infinity;
   #cancelAck = () => {};
 
@@ -99,15 +112,16 @@ export class GossipLink<D> {
     this.#node = node;
     this.#state = state;
     this.#options = options;
-    this.#needsState = state.full() !== undefined;
+    this.#needsFullState = state.full() !== undefined;
   }
 
   /**
-   * Whether the peer has not acknowledged anything for so long that another
-   * node should replace it.
+   * Whether a message has gone unacknowledged for so long that another node
+   * should stand in for the peer.
    */
   get isUnreachable(): boolean {
-    return this.#silentMs >= UNREACHABLE_RETRIES * this.#options.retryMs;
+    return this.#oldestInFlightAgeMs >=
+      UNREACHABLE_RETRIES * this.#options.retryMs;
   }
 
   /** Whether there are updates that can be sent now. */
@@ -117,43 +131,49 @@ export class GossipLink<D> {
 
   /** Number of updates that are unsent or unacknowledged. */
   get unacknowledged(): number {
-    return this.#inFlight.size + this.#updates.length + this.#stateParts.length;
+    return this.#inFlight.size + this.#unsentUpdates.length +
+      this.#stateParts.length;
   }
 
   /** Whether one of the two nodes is a peer of the other. */
   get #isActive(): boolean {
-    return this.isPeer || this.#isPeerOfOther;
+    return this.isPeer || this.#isPeerOfRemote;
   }
 
   /** Whether the peer has ever sent a message. */
-  get #isKnown(): boolean {
+  get #hasHeardFromPeer(): boolean {
     return this.#peerEpoch !== undefined;
   }
 
   get #hasUpdates(): boolean {
-    return this.#needsState ||
-      this.#stateParts.length + this.#updates.length > 0;
+    return this.#needsFullState ||
+      this.#stateParts.length + this.#unsentUpdates.length > 0;
   }
 
   /** Age of the oldest message in flight, in ms. */
-  get #silentMs(): number {
+  get #oldestInFlightAgeMs(): number {
     const [oldest] = this.#inFlight.values();
     return oldest === undefined ? 0 : this.#node.now() - oldest.sentAt;
   }
 
-  /** Adds an update to send. */
+  /**
+   * Queues an update. If the link is inactive or the queue overflows, all
+   * queued updates are dropped, and the peer will get the whole state instead.
+   */
   queue(update: D): void {
-    if (!this.#isActive) return this.#fallBackToState();
-    if (this.#needsState) return; // the whole state includes the update
-    const last = this.#updates.pop();
+    if (!this.#isActive) return this.#fallBackToFullState();
+    if (this.#needsFullState) return; // the whole state includes the update
+    const last = this.#unsentUpdates.pop();
     const joined = last === undefined ? update : this.#state.join(last, update);
-    this.#updates.push(...this.#split(joined));
-    if (this.#updates.length > MAX_COLLECTED) this.#fallBackToState();
+    this.#unsentUpdates.push(...this.#split(joined));
+    if (this.#unsentUpdates.length > MAX_QUEUED_MESSAGES) {
+      this.#fallBackToFullState();
+    }
   }
 
   /** Acknowledges a received message within `ms` milliseconds. */
   acknowledge(batch: number, ms: number): void {
-    this.#acks.push(batch);
+    this.#pendingAcks.push(batch);
     const at = this.#node.now() + ms;
     if (at >= this.#ackAt) return;
     this.#cancelAck();
@@ -161,27 +181,31 @@ export class GossipLink<D> {
     this.#cancelAck = this.#node.after(ms, () => this.send());
   }
 
-  /** Handles the peer's acknowledgements. */
+  /**
+   * Forgets the acknowledged messages. A blocked link resumes sending once none
+   * are in flight.
+   */
   receiveAcks(batches: readonly number[]): void {
     for (const batch of batches) this.#inFlight.delete(batch);
     if (this.#isBlocked && this.#inFlight.size === 0) this.#unblock();
   }
 
   /**
-   * Records what a message says about its sender. Returns whether the epoch has
-   * changed, which means that the peer has restarted and needs the whole state.
+   * Records the sender's epoch and whether it lists this node as a peer.
+   * Returns whether the peer has restarted. If so, all pending messages and
+   * acknowledgements are dropped, because the peer needs the whole state.
    */
   updatePeer({ epoch, far }: GossipBody<D>): boolean {
-    this.#isPeerOfOther = !far;
-    const isRestarted = this.#isKnown && this.#peerEpoch !== epoch;
+    this.#isPeerOfRemote = !far;
+    const hasRestarted = this.#hasHeardFromPeer && this.#peerEpoch !== epoch;
     this.#peerEpoch = epoch;
-    if (isRestarted) {
+    if (hasRestarted) {
       this.#inFlight.clear();
-      this.#acks = [];
-      this.#fallBackToState();
+      this.#pendingAcks = [];
+      this.#fallBackToFullState();
       this.#isBlocked = false;
     }
-    return isRestarted;
+    return hasRestarted;
   }
 
   /**
@@ -190,16 +214,16 @@ export class GossipLink<D> {
    */
   greetIfUnknown(): void {
     const isIdle = this.#inFlight.size === 0;
-    if (isIdle && this.isPeer && !this.#isKnown) this.#sendBatches();
+    if (isIdle && this.isPeer && !this.#hasHeardFromPeer) this.#sendBatches();
   }
 
   /** Repeats the messages that were not acknowledged in time. Call this periodically. */
   tick(): void {
     if (this.#inFlight.size === 0) {
-      if (!this.#isActive && this.#hasUpdates) this.#fallBackToState();
+      if (!this.#isActive && this.#hasUpdates) this.#fallBackToFullState();
       return;
     }
-    if (this.#silentMs < this.#options.retryMs) return;
+    if (this.#oldestInFlightAgeMs < this.#options.retryMs) return;
     this.#mergeInFlight();
     this.#isBlocked = true;
     for (const [batch, { delta }] of this.#inFlight) {
@@ -208,35 +232,39 @@ export class GossipLink<D> {
   }
 
   /**
-   * Replaces the messages in flight with one, so that a silent peer costs little.
-   * Updates that don't fit return to the front of the queue. If the link is no
-   * longer active, the message has no update, and only tests whether the peer is back.
+   * Merges the messages in flight into one, to limit traffic to an unresponsive
+   * peer. Updates that don't fit return to the front of the queue. If the link
+   * is no longer active, the message carries no update and serves only as a
+   * probe.
    */
   #mergeInFlight(): void {
-    // Don't keep a half-sent copy of the state for a peer that may be gone.
-    if (this.#stateParts.length > 0) this.#fallBackToState();
+    // Don't keep a half-sent copy of the state for a peer that may be down.
+    if (this.#stateParts.length > 0) this.#fallBackToFullState();
     const sent = [...this.#inFlight.values()];
     if (!isNonEmpty(sent)) return;
     const [oldest] = sent;
     const hasNeedlessUpdate = !this.#isActive && oldest.delta !== undefined;
     // A single message keeps its number, so that a late acknowledgement still counts.
     if (sent.length === 1 && !hasNeedlessUpdate) return;
-    const unsent = this.#updates;
+    const unsent = this.#unsentUpdates;
     this.#inFlight.clear();
-    this.#updates = [];
+    this.#unsentUpdates = [];
     for (const { delta } of sent) {
       if (delta !== undefined) this.queue(delta);
     }
-    const merged = { delta: this.#updates.shift(), sentAt: oldest.sentAt };
+    const merged = {
+      delta: this.#unsentUpdates.shift(),
+      sentAt: oldest.sentAt,
+    };
     this.#inFlight.set(this.#nextBatch++, merged);
     for (const update of unsent) this.queue(update);
   }
 
   /** Drops all unsent updates. The peer will get the whole state instead. */
-  #fallBackToState(): void {
+  #fallBackToFullState(): void {
     this.#stateParts = [];
-    this.#updates = [];
-    this.#needsState = true;
+    this.#unsentUpdates = [];
+    this.#needsFullState = true;
   }
 
   /** Sends updates and acknowledgements, if there are any. */
@@ -245,14 +273,18 @@ export class GossipLink<D> {
     else this.#transmit({});
   }
 
-  /** Sends at least one batch. A peer that may not be running gets no more than that. */
+  /**
+   * Sends one or more batches. A peer that has never sent a message may be
+   * down, so it gets only one.
+   */
   #sendBatches(): void {
-    const maxInFlight = this.#isKnown ? MAX_IN_FLIGHT : 1;
+    const maxInFlight = this.#hasHeardFromPeer ? MAX_IN_FLIGHT : 1;
     do {
       const batch = this.#nextBatch++;
       const delta = this.#takeNextUpdate();
       this.#inFlight.set(batch, { delta, sentAt: this.#node.now() });
-      // Updates that are left over wait for the acknowledgement, so it is urgent.
+      // Any remaining updates must wait for the acknowledgement, so mark it as
+      // urgent.
       this.#isBlocked = this.#hasUpdates;
       if (this.#isBlocked) this.#transmit({ batch, delta, urgent: true });
       else this.#transmit({ batch, delta });
@@ -261,21 +293,22 @@ export class GossipLink<D> {
 
   /** Sends the whole state to a peer that has restarted. */
   sendState(): void {
-    this.#needsState = this.#state.full() !== undefined;
+    this.#needsFullState = this.#state.full() !== undefined;
     this.send();
   }
 
   #takeNextUpdate(): D | undefined {
-    if (this.#needsState && this.#stateParts.length === 0) {
+    if (this.#needsFullState && this.#stateParts.length === 0) {
       const state = this.#state.full();
       const parts = state === undefined ? [] : this.#split(state);
-      // The peer may not be running: greet it before sending so much.
-      if (parts.length > 1 && !this.#isKnown) return undefined;
+      // The peer may be down, so send an empty greeting before a multi-part
+      // state.
+      if (parts.length > 1 && !this.#hasHeardFromPeer) return undefined;
       this.#stateParts = parts;
-      this.#updates = [];
-      this.#needsState = false;
+      this.#unsentUpdates = [];
+      this.#needsFullState = false;
     }
-    return this.#stateParts.shift() ?? this.#updates.shift();
+    return this.#stateParts.shift() ?? this.#unsentUpdates.shift();
   }
 
   #unblock(): void {
@@ -293,8 +326,8 @@ export class GossipLink<D> {
   ): void {
     this.#cancelAck();
     this.#ackAt = Infinity;
-    const acks = this.#acks;
-    this.#acks = [];
+    const acks = this.#pendingAcks;
+    this.#pendingAcks = [];
     if (acks.length === 0 && message.batch === undefined) return;
     const { epoch, send } = this.#options;
     const body: GossipBody<D> = { epoch, ...message };

@@ -15,14 +15,18 @@ import { onAbort } from "../../util/on_abort.ts";
 export interface QuorumRequest {
   dests: readonly string[];
   body: SendBody;
-  /** The number of good replies that complete the call. */
-  needed: number;
-  /** If set, the nodes are asked one by one: the next after this time, or as soon as one fails. */
+  /** The number of replies that must pass `isGood` for the call to succeed. */
+  quorumSize: number;
+  /**
+   * If set, the nodes are asked one at a time. The next node is asked after
+   * this delay, or as soon as an RPC fails.
+   */
   hedgeMs?: number;
 }
 
 /** The failure of a node whose reply `isGood` rejected. */
-class NotGood extends Error {
+class RejectedReplyError extends Error {
+  // Callers see this name in the `cause` of a failed call, so it must stay stable.
   override name = "NotGood";
 
   constructor(from: string) {
@@ -31,21 +35,21 @@ class NotGood extends Error {
 }
 
 /**
- * Collects replies until enough are good, or until too many nodes have failed for
- * that. It then cancels the remaining RPCs.
+ * Collects replies until the quorum is reached, or until so many nodes have
+ * failed that it is out of reach. The remaining RPCs are then cancelled.
  */
 export class QuorumCall {
   readonly #node: AnyNode;
   readonly #request: QuorumRequest;
   readonly #isGood: NonNullable<QuorumOptions["isGood"]>;
-  readonly #signal: AbortSignal | undefined;
+  readonly #callerSignal: AbortSignal | undefined;
   readonly #rpcOptions: RpcOptions;
   readonly #result = deferred<NonEmpty<Answer>>();
-  readonly #pendingRpcs = new AbortController();
+  readonly #rpcController = new AbortController();
   readonly #answers: Answer[] = [];
   readonly #failures: Error[] = [];
   #askedCount = 0;
-  #isOver = false;
+  #isSettled = false;
   #cancelHedge: (() => void) | undefined;
   #removeAbortListener: (() => void) | undefined;
 
@@ -56,25 +60,28 @@ export class QuorumCall {
     this.#node = node;
     this.#request = request;
     this.#isGood = isGood;
-    this.#signal = signal;
+    this.#callerSignal = signal;
     this.#rpcOptions = rpcOptions;
   }
 
   /**
-   * Sends the request, and resolves with the good replies in order of arrival.
-   * At least one must be needed.
+   * Sends the request, and resolves with the accepted replies in order of
+   * arrival. The request's `quorumSize` must be at least 1.
    */
   start(): Promise<NonEmpty<Answer>> {
-    this.#removeAbortListener = onAbort(this.#signal, () => this.#abort());
+    this.#removeAbortListener = onAbort(
+      this.#callerSignal,
+      () => this.#abort(),
+    );
     const { dests, hedgeMs } = this.#request;
-    const askAtOnce = hedgeMs === undefined ? dests.length : 1;
-    for (let i = 0; i < askAtOnce; i++) this.#askNext();
+    const initialCount = hedgeMs === undefined ? dests.length : 1;
+    for (let i = 0; i < initialCount; i++) this.#askNext();
     return this.#result.promise;
   }
 
   #askNext(): void {
     const { dests, body, hedgeMs } = this.#request;
-    if (this.#isOver || this.#askedCount === dests.length) return;
+    if (this.#isSettled || this.#askedCount === dests.length) return;
     // The caller may change `dests` during the call. `rpc` rejects a missing id.
     const dest = dests[this.#askedCount] as string;
     this.#askedCount++;
@@ -82,10 +89,10 @@ export class QuorumCall {
       this.#cancelHedge?.();
       this.#cancelHedge = this.#node.after(hedgeMs, () => this.#askNext());
     }
-    const options = { ...this.#rpcOptions, signal: this.#pendingRpcs.signal };
+    const options = { ...this.#rpcOptions, signal: this.#rpcController.signal };
     try {
       this.#node.rpc(dest, body, (error, reply) => {
-        if (this.#isOver) return;
+        if (this.#isSettled) return;
         if (error) this.#handleFailure(error);
         else if (reply) this.#handleAnswer({ from: dest, reply });
       }, options);
@@ -102,38 +109,43 @@ export class QuorumCall {
     } catch (error) {
       return this.#reject(error);
     }
-    if (!isGood) return this.#handleFailure(new NotGood(answer.from));
+    if (!isGood) {
+      return this.#handleFailure(new RejectedReplyError(answer.from));
+    }
     const answers = this.#answers;
     answers.push(answer);
-    if (isNonEmpty(answers) && answers.length >= this.#request.needed) {
+    if (isNonEmpty(answers) && answers.length >= this.#request.quorumSize) {
       this.#end();
       this.#result.resolve(answers);
     }
   }
 
   #handleFailure(error: Error): void {
-    const { dests, needed, hedgeMs } = this.#request;
+    const { dests, quorumSize, hedgeMs } = this.#request;
     const failures = this.#failures;
     const firstFailure = failures[0] ?? error;
     failures.push(error);
-    const canStillSucceed = dests.length - failures.length >= needed;
+    const canStillSucceed = dests.length - failures.length >= quorumSize;
     if (canStillSucceed) {
       if (hedgeMs !== undefined) this.#askNext();
       return;
     }
     const text =
-      `${failures.length} of ${dests.length} nodes failed, but ${needed} must succeed: ${firstFailure.message}`;
+      `${failures.length} of ${dests.length} nodes failed, but ${quorumSize} must succeed: ${firstFailure.message}`;
     const cause = new AggregateError(failures);
     this.#reject(new RpcError(this.#errorCode(), text, { cause }));
   }
 
   /**
-   * A definite code promises that the request had no effect, so it needs a
-   * definite error from every node that was asked. Otherwise the code is that of
-   * a timeout, which promises nothing.
+   * Chooses the error code of a failed call. A definite code guarantees that
+   * the request had no effect, so it is used only if every node that was asked
+   * returned a definite error. Otherwise the code is `timeout`, which is
+   * indefinite.
    */
   #errorCode(): number {
-    const codes = this.#failures.filter(isRefusal).map(({ code }) => code);
+    const codes = this.#failures.filter(isDefiniteError).map(({ code }) =>
+      code
+    );
     if (!isNonEmpty(codes) || codes.length < this.#askedCount) {
       return ErrorCode.timeout;
     }
@@ -142,7 +154,7 @@ export class QuorumCall {
   }
 
   #abort(): void {
-    const cause = this.#signal?.reason;
+    const cause = this.#callerSignal?.reason;
     this.#reject(
       new RpcError(ErrorCode.crash, "RPCs cancelled: aborted", { cause }),
     );
@@ -154,13 +166,13 @@ export class QuorumCall {
   }
 
   #end(): void {
-    this.#isOver = true;
+    this.#isSettled = true;
     this.#cancelHedge?.();
     this.#removeAbortListener?.();
-    this.#pendingRpcs.abort();
+    this.#rpcController.abort();
   }
 }
 
-function isRefusal(error: Error): error is RpcError {
+function isDefiniteError(error: Error): error is RpcError {
   return error instanceof RpcError && isDefinite(error.code);
 }

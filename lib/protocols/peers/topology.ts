@@ -2,7 +2,7 @@
 import { orNoOptions } from "../../util/call_form.ts";
 import { FORMS } from "./call_forms.ts";
 
-/** The peers that a node gossips with, and its delay. */
+/** The peers that a node gossips with, and how long the node batches updates. */
 export interface GossipPeers {
   /** The ids of the peers. */
   peers: readonly string[];
@@ -21,9 +21,9 @@ export interface GossipPeers {
 export type Neighbourhood = GossipPeers;
 
 /**
- * Returns the peers of a node. Updates reach all nodes if the peers together
- * connect them. While some nodes are unreachable, {@linkcode Gossip} calls the
- * topology again with only the reachable ones, and adds the peers it returns.
+ * Returns the peers of a node. Updates reach all nodes if the resulting graph
+ * is connected. While some nodes are unreachable, {@linkcode Gossip} calls the
+ * topology again with only the reachable nodes, and adds the peers it returns.
  */
 export type Topology = (
   nodeId: string,
@@ -33,9 +33,9 @@ export type Topology = (
 /** Options of {@linkcode star}. */
 export interface StarOptions {
   /**
-   * Number of hubs. Each additional hub costs as many messages again. With one
-   * hub, updates stop for some seconds if it fails, until another node replaces
-   * it. With several, they don't.
+   * Number of hubs. The message count grows in proportion. If the only hub
+   * fails, updates stall for a few seconds until another node replaces it.
+   * Additional hubs avoid that stall.
    *
    * @default {1}
    */
@@ -55,10 +55,10 @@ export interface StarOptions {
 }
 
 /**
- * Creates the topology with the fewest messages. All nodes send their updates to
- * the first node, the hub, which sends them to all. An update needs at most two
- * hops and both delays. It costs one message, and its share of the hub's
- * messages. While the hub is unreachable, the next reachable node replaces it.
+ * Creates the topology with the fewest messages. All nodes send their updates
+ * to the first node, the hub, which forwards them in batches to all other
+ * nodes. An update takes at most two hops, plus `leafDelayMs` and `hubDelayMs`.
+ * While the hub is unreachable, the next reachable node replaces it.
  *
  * @example
  * ```ts

@@ -11,7 +11,7 @@ import {
 
 const COMMON_FIELDS = ["kind", "at", "until"];
 
-/** The further fields of each kind of fault. */
+/** The fields that each kind of fault has in addition to the common fields. */
 const FIELDS_BY_KIND: Readonly<Record<Fault["kind"], Variant>> = {
   loss: { required: ["probability"] },
   duplication: { required: ["probability"] },
@@ -34,19 +34,19 @@ const checkKind: (
   name: string,
 ) => asserts kind is Fault["kind"] = oneOf(FAULT_KINDS);
 /** A list of kinds may also have "wipe", which stands for crashes that erase the disk. */
-const checkKindToPlan = oneOf([...FAULT_KINDS, "wipe"]);
+const checkKindOrWipe = oneOf([...FAULT_KINDS, "wipe"]);
 const checkShape = oneOf([...SHAPES, "links"]);
 
 /**
  * Accepts a list of kinds, such as `["crash"]`, or a list of complete faults.
  *
- * @throws {TypeError} The list mixes both, or a field is missing or unknown.
+ * @throws {TypeError} The list mixes kinds and faults, or a field is missing or unknown.
  * @throws {RangeError} A kind or shape doesn't exist, or a time is out of range.
  */
 export function checkFaults(faults: unknown, name: string): void {
   checkList(faults, name);
   const kinds = faults.filter((fault) => typeof fault === "string");
-  for (const kind of kinds) checkKindToPlan(kind, name);
+  for (const kind of kinds) checkKindOrWipe(kind, name);
   if (kinds.length === faults.length) return;
   if (kinds.length > 0) {
     const kind = show(kinds[0]);

@@ -15,7 +15,7 @@ import {
 
 const COMMON_FIELDS = ["kind", "step", "atMs"];
 
-/** The further fields of each kind of intervention. */
+/** The fields that each kind of intervention has in addition to the common fields. */
 const FIELDS_BY_KIND: Readonly<Record<InterventionKind, Variant>> = {
   drop: { required: ["message"], optional: ["copy"] },
   deliver: { required: ["message"], optional: ["copy"] },
@@ -39,9 +39,9 @@ export const INTERVENTION_KINDS: readonly InterventionKind[] = Object.keys(
   FIELDS_BY_KIND,
 ) as InterventionKind[];
 
-/** The longest time, about 32 years. In µs, it is still a safe integer. */
+/** The maximum time, about 32 years, which is still a safe integer in µs. */
 const MAX_MS = 1e12;
-/** The highest speed of a clock. Beyond it, sums of µs would not be exact. */
+/** The maximum clock rate. Faster clocks would lose microsecond precision. */
 const MAX_RATE = 1000;
 /** Matches "c1" to "c999999". */
 const CLIENT_ID = /^c[1-9]\d{0,5}$/;
@@ -95,7 +95,8 @@ export function checkIntervention(
   const { kind } = intervention;
   checkKind(kind, "kind");
   const checkNode = oneOf(nodes);
-  // Any client is valid. The error lists "c1" as an example.
+  // Every client id is a valid endpoint. "c1" is listed only as an example for
+  // the error message.
   const checkListedId = oneOf([...nodes, ...services, "c1"]);
   const checkEndpoint: Check = (id, name) => {
     if (!isClientId(id)) checkListedId(id, name);

@@ -33,34 +33,37 @@ import {
 const checkCrashes = oneOf(["all", "minority"]);
 const checkDuration = between(0, 1e12, "from 0 to 1e12 ms");
 
-const LATENCY: Checks<Latency> = {
+const LATENCY_CHECKS: Checks<Latency> = {
   distribution: oneOf(DISTRIBUTIONS),
   meanMs: between(0, Number.MAX_VALUE, "from 0"),
 };
-const checkLatency = objectWithFields(LATENCY, Object.keys(LATENCY));
+const checkLatency = objectWithFields(
+  LATENCY_CHECKS,
+  Object.keys(LATENCY_CHECKS),
+);
 /** Errors name these options without the prefix "network.". */
-const NETWORK_OPTIONS: Checks<NetworkOptions> = {
+const NETWORK_CHECKS: Checks<NetworkOptions> = {
   latency: (value) => checkLatency(value, "latency"),
   clientLatency: (value) => checkLatency(value, "clientLatency"),
 };
 
 /** The checks of {@linkcode BytesOptions}. */
-const BYTES_OPTIONS: Checks<BytesOptions> = {
+const BYTES_CHECKS: Checks<BytesOptions> = {
   lines: checkFunction,
   maxLineBytes: anything,
   maxOutputBytes: anything,
 };
 
-/** The checks of {@linkcode SimulationOptions}. The engine checks those that depend on the seed. */
-const SIMULATION_OPTIONS: Checks<SimulationOptions> = {
+/** The check for each option. The engine validates the values that depend on the seed. */
+const SIMULATION_CHECKS: Checks<SimulationOptions> = {
   seed: wholeNumber(0),
   nodes: wholeNumber(1, 10_000), // more would exhaust the memory
   setUp: checkFunction,
   nodeOptions: checkNodeOptions,
   nodeClass: checkFunction,
   services: checkFunction,
-  network: objectWithFields(NETWORK_OPTIONS),
-  bytes: objectWithFields(BYTES_OPTIONS),
+  network: objectWithFields(NETWORK_CHECKS),
+  bytes: objectWithFields(BYTES_CHECKS),
   faults: checkFaults,
   needs: wholeNumber(1),
   crashes: (value, name) => checkCrashes(value ?? "all", name), // allows `null`
@@ -96,7 +99,7 @@ export function checkOptions(options: SimulationOptions): void {
       `a simulation needs options, such as { seed: 1, setUp, workload: echoWorkload }, got ${actual}`,
     );
   }
-  const fields = { checks: SIMULATION_OPTIONS, required: ["seed", "setUp"] };
+  const fields = { checks: SIMULATION_CHECKS, required: ["seed", "setUp"] };
   checkFields(options, fields, "a simulation");
   const { nodes = SIMULATION_DEFAULTS.nodes, needs = 1 } = options;
   if (needs > nodes) {
@@ -127,7 +130,7 @@ function checkUserChecks(checks: unknown, name: string): void {
 /**
  * Checks a workload.
  *
- * @throws {TypeError} It is not an object, for example a name, or a method is missing.
+ * @throws {TypeError} The workload is not an object, or lacks a required method.
  */
 export function checkWorkload(workload: unknown): void {
   if (typeof workload !== "object" || workload === null) {
@@ -143,8 +146,8 @@ export function checkWorkload(workload: unknown): void {
 }
 
 /**
- * Returns the export for a workload's name, such as `linKvWorkload` for
- * "lin-kv", or else all exports.
+ * Suggests the export that matches a workload's name, such as `linKvWorkload`
+ * for "lin-kv". Returns all workload exports if none matches.
  */
 function suggestExports(name: string): string[] {
   const camelCase = name.replace(/-(\w)/g, (_, letter) => letter.toUpperCase());

@@ -1,6 +1,6 @@
 /**
- * Searches the orders in which a system's actions can happen for one that leads
- * to a problem. Such an order is called a schedule.
+ * Searches the possible orderings of a system's actions for one that leads to a
+ * problem. An ordering is called a schedule.
  */
 import { Random } from "../../util/random.ts";
 import { hashState } from "./hash_state.ts";
@@ -10,7 +10,10 @@ import { hashState } from "./hash_state.ts";
  * for each schedule, and the same actions must lead to the same state.
  */
 export interface Explorable {
-  /** Returns the names of the possible actions, without commas. */
+  /**
+   * Returns the names of the currently possible actions. Names must not contain
+   * commas.
+   */
   actions(): readonly string[];
   /**
    * Executes an action.
@@ -24,7 +27,10 @@ export interface Explorable {
    * as messages in flight.
    */
   state(): string;
-  /** Returns the problem; `undefined` if there is none. */
+  /**
+   * Describes what is wrong with the current state, or returns `undefined` if
+   * it is valid.
+   */
   problem(): string | undefined;
 }
 
@@ -50,19 +56,19 @@ export interface ExploreOptions {
    * @default {Infinity}
    */
   maxMs?: number;
-  /** Called whenever all schedules of some length have been tried. */
+  /** Called with the progress so far each time the search completes a depth. */
   onDepth?: (soFar: Exploration) => void;
 }
 
 /** The result of {@linkcode explore}. */
 export interface Exploration {
-  /** The number of different states, including the first. */
+  /** The number of distinct states reached, including the initial state. */
   states: number;
   /** The number of actions that led to a known state. */
   seenAgain: number;
   /**
-   * The length up to which all schedules have been tried, except those that
-   * continue from a state that a shorter one reaches.
+   * The schedule length up to which the search is exhaustive. Schedules are not
+   * extended from states that have already been visited.
    */
   depth: number;
   /** Whether all reachable states have been explored. */
@@ -80,8 +86,8 @@ export interface Counterexample {
 }
 
 /**
- * A schedule as a linked list, so that schedules share their common start.
- * `undefined` is the empty one.
+ * A schedule as a linked list, so that schedules share common prefixes.
+ * `undefined` is the empty schedule.
  */
 type Path = { lastAction: string; before: Path } | undefined;
 
@@ -113,7 +119,7 @@ type Path = { lastAction: string; before: Path } | undefined;
  * ```
  *
  * @param options The system, and the limits.
- * @throws {RangeError} A limit is not a number from 0.
+ * @throws {RangeError} A limit is negative or not a number.
  */
 export function explore(options: ExploreOptions): Exploration {
   const {
@@ -217,7 +223,7 @@ class BreadthFirstSearch {
 export interface WalkOptions {
   /** Creates the system, always in the same state. */
   start: () => Explorable;
-  /** The seed of the first walk. Each further walk has the next number. */
+  /** The seed of the first walk. It is incremented for each subsequent walk. */
   seed: number;
   /**
    * The maximum number of walks.
@@ -240,8 +246,8 @@ export interface WalkOptions {
 }
 
 /**
- * Tries long random schedules. Unlike {@linkcode explore}, it reaches distant
- * states, but not all of them.
+ * Tries long random schedules. This reaches deeper states than {@linkcode
+ * explore}, but is not exhaustive.
  *
  * @param options The system, and the limits.
  * @returns The number of walks, and the first schedule that leads to a problem, if one was found.
@@ -250,11 +256,11 @@ export function walk(
   { start, seed, walks = 1000, length = 500, maxMs = Infinity }: WalkOptions,
 ): { walks: number; counterexample: Counterexample | undefined } {
   const startedAt = performance.now();
-  for (let taken = 0; taken < walks; taken++) {
+  for (let walkCount = 0; walkCount < walks; walkCount++) {
     if (performance.now() - startedAt >= maxMs) {
-      return { walks: taken, counterexample: undefined };
+      return { walks: walkCount, counterexample: undefined };
     }
-    const random = new Random(seed + taken, "walk");
+    const random = new Random(seed + walkCount, "walk");
     const system = start();
     const schedule: string[] = [];
     while (schedule.length < length) {
@@ -262,7 +268,7 @@ export function walk(
       if (actions.length === 0) break;
       const action = random.pick(actions);
       const counterexample = tryAction(system, action, schedule);
-      if (counterexample) return { walks: taken + 1, counterexample };
+      if (counterexample) return { walks: walkCount + 1, counterexample };
       schedule.push(action);
     }
   }
@@ -302,7 +308,7 @@ export function replay(
   return system.problem();
 }
 
-/** Executes an action. Returns the schedule if it leads to a problem. */
+/** Executes an action. Returns a counterexample if it throws or leads to a problem. */
 function tryAction(
   system: Explorable,
   action: string,

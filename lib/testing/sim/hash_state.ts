@@ -1,4 +1,7 @@
-/** Hashes the states of a search, which takes less memory than keeping them. */
+/**
+ * Hashes the states that a search visits, because hashes take less memory than
+ * states.
+ */
 
 const FNV_OFFSET_BASIS = 0x811c9dc5;
 const FNV_PRIME = 0x01000193;
@@ -6,15 +9,16 @@ const MURMUR_SEED = 0x9747b28c;
 const MURMUR_MULTIPLIER = 0x5bd1e995;
 
 /**
- * Hashes a text to 53 bits, the most that a number holds exactly. It combines two
- * multiplicative hashes of 32 bits, and is not cryptographic.
+ * Hashes a string to 53 bits, the size of a safe integer. The hash combines two
+ * 32-bit multiplicative hashes, and is not cryptographic.
  */
 export function hashState(text: string): number {
   let low = FNV_OFFSET_BASIS;
   let high = MURMUR_SEED;
   for (let i = 0; i < text.length; i++) {
     const unit = text.charCodeAt(i);
-    // A product carries changes only to higher bits. The shifts bring them back down.
+    // Multiplication only propagates changes upwards, so the shifts mix the
+    // high bits back into the low bits.
     low = Math.imul(low ^ unit, FNV_PRIME);
     low ^= low >>> 15;
     high = Math.imul(high ^ unit, MURMUR_MULTIPLIER);

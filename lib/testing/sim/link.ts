@@ -6,7 +6,7 @@ import type { Names } from "../unit/check_options.ts";
 import type { SimulationOptions } from "./options.ts";
 import type { BytesOptions } from "./cluster/bytes_options.ts";
 
-/** The options of a {@linkcode Simulation} that a link contains: those that are plain data. */
+/** The plain-data options of a {@linkcode Simulation}, which a link can contain. */
 export interface LinkedOptions extends
   Omit<
     SimulationOptions,
@@ -43,27 +43,29 @@ export interface LinkedRun {
   /** The simulation's options. */
   options: LinkedOptions;
   /**
-   * Whether the seed removes some kinds of operations.
+   * Whether the workload omits some kinds of operation, which the seed chooses.
    *
    * @default {false}
    */
   leavesOut?: boolean;
   /**
-   * Whether the library's nodes run as they are. By default, the seed may vary them, in
-   * order to test the library: with random timeouts of RPCs, and for Raft with extra
-   * elections, late messages and disks.
+   * Whether the library's nodes run undisturbed. By default, the seed may vary
+   * them to stress the library: RPCs get random timeouts, and Raft replicas get
+   * extra elections, late messages and disks.
    *
    * @default {false}
    */
   isCalm?: boolean;
   /**
-   * Whether calm Raft replicas keep their term, vote and log when they crash.
+   * Whether Raft replicas keep their term, vote and log when they crash.
+   * Applies only with `isCalm`.
    *
    * @default {false}
    */
   hasDisks?: boolean;
   /**
-   * Whether calm Raft replicas have the option `plainElections`.
+   * Whether Raft replicas use the option `plainElections`. Applies only with
+   * `isCalm`.
    *
    * @default {false}
    */
@@ -82,14 +84,14 @@ const VERSION = 1;
  * The maximum length of the uncompressed JSON, in bytes. A short link could
  * otherwise exhaust the memory.
  */
-const MAX_BYTES = 1_000_000;
+const MAX_JSON_BYTES = 1_000_000;
 
 /** Matches an encoded run, and captures its version and its data in base64url. */
 const ENCODED_RUN = /^(\d+)\.([\w-]*)$/;
 /** Matches the time that the playground appends to a link, such as "@8321.5". */
 const TIME_SUFFIX = /@[\d.]+$/;
 
-const FIELDS: Names<LinkedRun> = {
+const RUN_FIELDS: Names<LinkedRun> = {
   workload: true,
   options: true,
   leavesOut: true,
@@ -100,8 +102,9 @@ const FIELDS: Names<LinkedRun> = {
 };
 
 /**
- * The options that a link may contain. The simulator has a similar table, but
- * importing that would add all checkers to the playground's page.
+ * The options that a link may contain. The simulator's own option table is not
+ * reused, because importing it would add all checkers to the playground's
+ * bundle.
  */
 const OPTIONS: Names<LinkedOptions> = {
   seed: true,
@@ -159,7 +162,7 @@ export async function encodeLink(run: LinkedRun): Promise<string> {
   const options = pick(run.options, OPTIONS);
   if (nodeOptions) options["nodeOptions"] = pick(nodeOptions, NODE_OPTIONS);
   if (bytes) options["bytes"] = pick(bytes, LINKED_BYTES_OPTIONS);
-  const json = JSON.stringify({ ...pick(run, FIELDS), options });
+  const json = JSON.stringify({ ...pick(run, RUN_FIELDS), options });
   const deflated = await transformBytes(
     new TextEncoder().encode(json),
     new CompressionStream("deflate"),
@@ -172,18 +175,18 @@ export async function encodeLink(run: LinkedRun): Promise<string> {
  * Decodes a link. The options' values are checked later, by {@linkcode Simulation}.
  *
  * @param link The URL, its fragment, or the result of {@linkcode encodeLink}.
- * @throws {SyntaxError} The link is invalid, incomplete or of another version.
+ * @throws {SyntaxError} The link is invalid, is truncated or has an unsupported version.
  */
 export async function decodeLink(link: string): Promise<LinkedRun> {
   const url = link.trim();
-  const fragment = url.slice(url.indexOf("#") + 1); // all of it, if there is no "#"
+  const fragment = url.slice(url.indexOf("#") + 1); // the whole string if it has no "#"
   const text = fragment.replace(TIME_SUFFIX, "");
   const [, version, base64] = ENCODED_RUN.exec(text) ?? [];
   if (version === undefined || base64 === undefined) {
-    throw unreadable(`it must be like #1.eJyrVs…, got ${show(text)}`);
+    throw unreadableLinkError(`it must be like #1.eJyrVs…, got ${show(text)}`);
   }
   if (Number(version) !== VERSION) {
-    throw unreadable(
+    throw unreadableLinkError(
       `its format is version ${version}, but this Gyre reads version ${VERSION}`,
     );
   }
@@ -197,30 +200,32 @@ async function inflateJson(base64: string): Promise<unknown> {
     const json = await transformBytes(
       decodeBase64Url(base64),
       new DecompressionStream("deflate"),
-      MAX_BYTES,
+      MAX_JSON_BYTES,
     );
     return JSON.parse(new TextDecoder("utf-8", { fatal: true }).decode(json));
   } catch (error) {
-    if (error instanceof RangeError) throw unreadable(error.message);
-    throw unreadable("it has been changed or cut off");
+    if (error instanceof RangeError) throw unreadableLinkError(error.message);
+    throw unreadableLinkError("it has been changed or cut off");
   }
 }
 
 function checkRun(run: unknown): asserts run is LinkedRun {
-  checkFields(run, FIELDS, "a run");
+  checkFields(run, RUN_FIELDS, "a run");
   const { workload, options, source, ...flags } = run;
   if (typeof workload !== "string") {
-    throw unreadable(
+    throw unreadableLinkError(
       `'workload' must be a string, got ${show(workload)}`,
     );
   }
   for (const [name, flag] of Object.entries(flags)) {
     if (typeof flag !== "boolean") {
-      throw unreadable(`'${name}' must be true or false, got ${show(flag)}`);
+      throw unreadableLinkError(
+        `'${name}' must be true or false, got ${show(flag)}`,
+      );
     }
   }
   if (source !== undefined && typeof source !== "string") {
-    throw unreadable(`'source' must be a string, got ${show(source)}`);
+    throw unreadableLinkError(`'source' must be a string, got ${show(source)}`);
   }
   checkFields(options, OPTIONS, "'options'");
   const { nodeOptions, bytes } = options;
@@ -237,16 +242,20 @@ function checkFields(
   subject: string,
 ): asserts value is Record<string, unknown> {
   if (!isObject(value)) {
-    throw unreadable(`${subject} must be an object, got ${show(value)}`);
+    throw unreadableLinkError(
+      `${subject} must be an object, got ${show(value)}`,
+    );
   }
   for (const name of Object.keys(value)) {
     if (Object.hasOwn(known, name)) continue;
     const names = Object.keys(known).join(", ");
-    throw unreadable(`${subject} has no '${name}': there are ${names}`);
+    throw unreadableLinkError(
+      `${subject} has no '${name}': there are ${names}`,
+    );
   }
 }
 
-function unreadable(reason: string): SyntaxError {
+function unreadableLinkError(reason: string): SyntaxError {
   return new SyntaxError(`the link can't be read: ${reason}`);
 }
 
@@ -279,7 +288,7 @@ async function transformBytes(
   maxBytes: number,
 ): Promise<Uint8Array> {
   let length = 0;
-  const limited = new TransformStream<Uint8Array, Uint8Array<ArrayBuffer>>({
+  const sizeLimiter = new TransformStream<Uint8Array, Uint8Array<ArrayBuffer>>({
     transform(part, controller) {
       length += part.length;
       if (length > maxBytes) {
@@ -289,6 +298,6 @@ async function transformBytes(
     },
   });
   const readable = new Blob([bytes]).stream().pipeThrough(stream)
-    .pipeThrough(limited);
+    .pipeThrough(sizeLimiter);
   return new Uint8Array(await new Response(readable).arrayBuffer());
 }

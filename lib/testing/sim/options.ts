@@ -20,13 +20,13 @@ export interface LogEntry extends Partial<LogFacts> {
   node: string;
   /** The log level. */
   level: LogLevel;
-  /** The text. */
+  /** The logged message. */
   text: string;
 }
 
 /**
- * Options of a {@linkcode Simulation}. An unknown option is an error, because
- * it may be a misspelt one.
+ * Options of a {@linkcode Simulation}. Unknown options are rejected, to catch
+ * typos.
  */
 export interface SimulationOptions {
   /** The seed of all random choices: a whole number from 0 to below 2^53. */
@@ -48,8 +48,8 @@ export interface SimulationOptions {
    */
   nodeClass?: new (options?: NodeOptions) => AnyNode;
   /**
-   * Adds services to Maelstrom's four, or replaces those with the same id.
-   * `null` removes a service.
+   * Adds services, or replaces Maelstrom's built-in services by id. `null`
+   * removes a service.
    */
   services?: (random: Random) => Record<string, Service | null>;
   /** Message latencies. */
@@ -62,7 +62,7 @@ export interface SimulationOptions {
    */
   bytes?: BytesOptions | undefined;
   /**
-   * The faults, or kinds of faults. For kinds, the seed chooses times and details.
+   * The faults to inject. Given only kinds, the seed chooses times and details.
    *
    * @default {[]}
    */
@@ -90,9 +90,9 @@ export interface SimulationOptions {
    */
   recoveryMs?: number;
   /**
-   * The requests of the clients, and their checks. Without a workload there are
-   * no clients, and without `checks` as well the outcome is "undecided". Pass a
-   * function if the workload has state: each simulation calls it once.
+   * Generates and checks the clients' requests. With neither a workload nor
+   * `checks`, the outcome is "undecided". Pass a function if the workload has
+   * state: each simulation calls it once.
    */
   workload?: Workload | (() => Workload);
   /**
@@ -162,7 +162,7 @@ export interface SimulationOptions {
    */
   onLog?: (entry: LogEntry) => void;
   /**
-   * The maximum number of events. Reaching it is a violation.
+   * The maximum number of events. Exceeding it is a violation.
    *
    * @default {100_000_000}
    */
@@ -182,7 +182,7 @@ export const SIMULATION_DEFAULTS = {
   maxEvents: 100_000_000,
 } as const satisfies Partial<SimulationOptions>;
 
-/** Limits of {@linkcode Simulation.runUntil}. It stops at the first one that it reaches. */
+/** Limits of {@linkcode Simulation.runUntil}. The run stops as soon as any is reached. */
 export interface RunLimit {
   /**
    * The number of steps since the beginning: see {@linkcode Simulation.steps}.
@@ -208,7 +208,7 @@ export type FullSimulationOptions =
 /**
  * Adds default values to a simulation's options.
  *
- * @param options The options. `undefined` stands for the default.
+ * @param options The user's options. A value of `undefined` selects the default.
  */
 export function withDefaults(
   options: SimulationOptions,

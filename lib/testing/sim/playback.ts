@@ -7,21 +7,21 @@ import type {
 } from "./cluster/intervention.ts";
 
 /**
- * The numbers of steps by which the checkpoints trail the current step. A
- * checkpoint catches up only once it is twice as far behind.
+ * The distance, in steps, by which each checkpoint trails the current step. A
+ * checkpoint is advanced only once it has fallen twice that far behind.
  */
 const CHECKPOINT_DISTANCES: readonly number[] = [250, 2500, 25_000];
 
 /** One of several simulations of the same run. */
 interface Replay {
   readonly simulation: Simulation;
-  /** The numbers of lines that it has added to its trace and to its nodes' log. */
+  /** Counts of the trace and log lines that this simulation has emitted. */
   readonly emitted: { trace: number; log: number };
 }
 
 /**
- * A simulation that can go back in time. To go back, it runs again from the
- * beginning, or from a simulation that {@linkcode Playback.prepare} has kept.
+ * A simulation that can go back in time. To go back, it replays the run from
+ * the beginning, or from a checkpoint created by {@linkcode Playback.prepare}.
  *
  * Await each promise before the next call.
  *
@@ -67,27 +67,27 @@ export class Playback {
     this.#current = this.#createReplay(options.interventions ?? []);
   }
 
-  /** The simulation at the current step. Going back replaces it by another object. */
+  /** The simulation at the current step. Going back replaces it with another instance. */
   get simulation(): Simulation {
     return this.#current.simulation;
   }
 
   /**
-   * The lines of the trace up to the latest step reached. The first `events` of
-   * a snapshot lie in its past.
+   * The trace lines up to the furthest step reached. After going back, only the
+   * first `snapshot.events` lines are in the past.
    */
   get trace(): readonly string[] {
     return this.#trace;
   }
 
-  /** The nodes' log lines up to the latest step reached. */
+  /** The nodes' log lines up to the furthest step reached. */
   get log(): readonly LogEntry[] {
     return this.#log;
   }
 
   /**
-   * The past and future interventions. A simulation with these interventions in
-   * its options has the same run.
+   * The past and future interventions. Pass them to a new simulation to
+   * reproduce this run.
    */
   get interventions(): Intervention[] {
     return this.simulation.interventions.map(({ intervention }) =>
@@ -96,17 +96,17 @@ export class Playback {
   }
 
   /**
-   * Goes forward or back to a limit. On the way back it runs forward from an
-   * earlier step, where `when` may stop it before the other limits.
+   * Goes forward or back to a limit. Going back replays the run from an earlier
+   * step, so `when` may stop the replay before it reaches `step` or `atMs`.
    *
    * @throws {RangeError} A limit is not a number.
    */
   async goTo(limit: RunLimit): Promise<void> {
     const { step = Infinity, atMs = Infinity } = limit;
-    const isBehind = ({ simulation: { steps, nowMs } }: Replay) =>
+    const isWithinLimit = ({ simulation: { steps, nowMs } }: Replay) =>
       steps <= step && nowMs <= atMs;
-    if (!isBehind(this.#current)) {
-      this.#checkpoints = this.#checkpoints.filter(isBehind);
+    if (!isWithinLimit(this.#current)) {
+      this.#checkpoints = this.#checkpoints.filter(isWithinLimit);
       this.#current = this.#checkpoints.pop() ??
         this.#createReplay(this.interventions);
     }
@@ -114,8 +114,8 @@ export class Playback {
   }
 
   /**
-   * Goes one step back. At the start it does nothing. It may take as long as the
-   * whole run so far, and much less after {@linkcode Playback.prepare}.
+   * Goes one step back, or does nothing at the start. This may replay the whole
+   * run so far, unless {@linkcode Playback.prepare} has created checkpoints.
    */
   async stepBack(): Promise<void> {
     const { steps } = this.simulation;
@@ -126,7 +126,7 @@ export class Playback {
    * Changes the run at the current step. Later events are discarded. Later
    * interventions remain planned.
    *
-   * @returns The change, and its time.
+   * @returns The intervention, with the step and time at which it was applied.
    * @throws {TypeError} The kind or a field doesn't exist.
    * @throws {RangeError} A value doesn't exist or is out of range.
    * @throws {Error} The change would have no effect, or the run has ended.
@@ -150,7 +150,7 @@ export class Playback {
   /**
    * Replaces all interventions, and runs again up to the current time.
    *
-   * @throws {TypeError} The kind or a field of one doesn't exist.
+   * @throws {TypeError} An intervention has a missing or unknown field.
    * @throws {RangeError} A value doesn't exist or is out of range.
    */
   async setInterventions(
@@ -165,8 +165,8 @@ export class Playback {
   }
 
   /**
-   * Makes going back faster: keeps further simulations at earlier steps. Call it
-   * while idle, as it repeats the run up to three times.
+   * Speeds up going back by keeping checkpoints: extra simulations paused at
+   * earlier steps. Call it while idle, as it replays the run up to three times.
    *
    * @param ms The time limit, in ms of real time.
    * @returns Whether more remains to be done.
@@ -187,7 +187,10 @@ export class Playback {
     return false;
   }
 
-  /** Returns the latest checkpoint for the rank 0, the one before it for 1, and so on. */
+  /**
+   * Returns a checkpoint, creating it if necessary. Rank 0 is the latest
+   * checkpoint, rank 1 the second latest, and so on.
+   */
   #getOrAddCheckpoint(rank: number): Replay {
     const existing = this.#checkpoints.at(-1 - rank);
     if (existing !== undefined) return existing;
@@ -197,8 +200,8 @@ export class Playback {
   }
 
   /**
-   * Creates a simulation at the start of the run. It skips the lines that
-   * another has already recorded.
+   * Creates a simulation at the start of the run. Trace and log lines that an
+   * earlier replay has recorded are not recorded again.
    */
   #createReplay(interventions: readonly Intervention[]): Replay {
     const { onTrace, onLog } = this.#options;

@@ -6,8 +6,8 @@ import type { SometimesCounts } from "../checkers/sometimes.ts";
 import type { Fault } from "../trace/fault.ts";
 
 /**
- * The outcome of a simulation. It is "undecided" if a checker could neither
- * prove nor refute something.
+ * The outcome of a simulation. It is "undecided" if no check failed, but at
+ * least one was inconclusive.
  */
 export type Outcome = "pass" | "fail" | "undecided";
 
@@ -20,13 +20,13 @@ export interface Violation extends Facts {
    * or "limit".
    */
   check: string;
-  /** The problem. */
+  /** A description of the problem. */
   text: string;
   /** The number of the trace event at which the problem was found. */
   event: number;
   /** The simulated time, in ms. */
   atMs: number;
-  /** The node that caused it, if it was a single one. */
+  /** The node at fault, if a single node is to blame. */
   node?: string;
 }
 
@@ -38,7 +38,7 @@ export interface SimulationCounts {
   lost: number;
   /** Messages delivered twice. */
   duplicated: number;
-  /** Messages corrupted on the way. */
+  /** Messages corrupted in transit. */
   garbled: number;
   /** RPCs sent by nodes. */
   rpcs: number;
@@ -67,7 +67,7 @@ export interface SimulationResult {
   outcome: Outcome;
   /** The violations and undecided checks, as text. Empty for a pass. */
   reasons: string[];
-  /** The seed. */
+  /** The seed that reproduces this run. */
   seed: number;
   /** The hash of the trace. The same seed and options give the same hash on every machine. */
   hash: string;
@@ -75,7 +75,7 @@ export interface SimulationResult {
   events: number;
   /** The failed checks. A simulation ends at its first violation. */
   violations: Violation[];
-  /** The results of the history's checks. Empty if the simulation ended early. */
+  /** The findings of the history checkers. Empty if the simulation ended early. */
   findings: Finding[];
   /** The clients' operations and their results. */
   history: HistoryEntry[];
@@ -83,7 +83,7 @@ export interface SimulationResult {
   faults: Fault[];
   /** Counts of messages, RPCs and operations. */
   counts: SimulationCounts;
-  /** Counts of rare events that some simulation must reach: see {@linkcode SOMETIMES}. */
+  /** Counts of rare events, which measure test coverage: see {@linkcode SOMETIMES}. */
   sometimes: SometimesCounts;
   /** Messages per operation, and latencies. */
   metrics: SimulationMetrics;

@@ -8,9 +8,9 @@ const DEFAULT_MAX_RUNS = 300;
 
 /** The smallest simulation so far that fails in the same way. */
 export interface ShrunkSoFar {
-  /** Its options, with fewer nodes, faults and operations. */
+  /** The reduced options, with fewer nodes, faults and operations. */
   options: SimulationOptions;
-  /** Its result. */
+  /** The result of running with these options. */
   result: SimulationResult;
   /** The number of simulations run so far. */
   runs: number;
@@ -37,8 +37,9 @@ export interface ShrinkOptions {
    */
   maxMs?: number;
   /**
-   * Gets the options of each smaller simulation in which the same check fails.
-   * It is kept only if this resolves with `true`.
+   * Called with the options of each smaller simulation in which the same check
+   * fails. Resolve with `true` to keep that simulation, or `false` to discard
+   * it.
    */
   accepts?: (options: SimulationOptions) => Promise<boolean>;
   /** Called after each simulation with the smallest one so far. */
@@ -60,8 +61,8 @@ export async function shrink(
 ): Promise<Shrunk> {
   checkLimits(limits);
   const startedAt = performance.now();
-  const { onTrace: _onTrace, onLog: _onLog, ...quiet } = options;
-  const result = await new Simulation(quiet).run();
+  const { onTrace: _onTrace, onLog: _onLog, ...silentOptions } = options;
+  const result = await new Simulation(silentOptions).run();
   const check = rankViolations(result)[0]?.check;
   if (check === undefined) {
     throw new Error(
@@ -69,7 +70,7 @@ export async function shrink(
     );
   }
   const shrinker = new Shrinker(check, limits, startedAt, {
-    options: quiet,
+    options: silentOptions,
     result,
   });
   await shrinker.removeAllFaults();
@@ -82,14 +83,14 @@ export async function shrink(
 }
 
 /**
- * Returns the violations of a simulation, the most important first: those of the
- * workload's checks, which affect clients, and then all others.
+ * Returns a simulation's violations, the most important first. Violations of
+ * the workload's checks come first, because they affect clients.
  */
 export function rankViolations(
   { violations, findings }: SimulationResult,
 ): Violation[] {
-  const byWorkload = new Set(findings.map(({ check }) => check));
-  const rank = ({ check }: Violation) => byWorkload.has(check) ? 0 : 1;
+  const workloadChecks = new Set(findings.map(({ check }) => check));
+  const rank = ({ check }: Violation) => workloadChecks.has(check) ? 0 : 1;
   return violations.toSorted((a, b) => rank(a) - rank(b));
 }
 
@@ -98,25 +99,28 @@ export function rankViolations(
  * fails. It works from the end: for `[1, 2, 3, 4]`, it tries `[]`, then `[1, 2]`
  * and `[3, 4]`, then `[1, 2, 3]`, and so on.
  *
- * @param firstFailing Tries some candidates, and keeps the first that fails.
- *   Returns its index, or -1.
- * @param isOver Returns `true` to end the search.
- * @param width The maximum number of candidates per call, which can run in parallel.
- * @returns Whether anything was removed.
+ * @param firstFailing Returns the index of the first candidate that still fails, or -1.
+ * @param shouldStop Returns `true` to end the search.
+ * @param parallelism The maximum number of candidates per call of `firstFailing`.
+ * @returns Whether anything was removed. The reduced list is not returned, so `firstFailing` must save it.
  */
 export async function reduceList(
   list: readonly number[],
   firstFailing: (candidates: Readonly<NonEmpty<number[]>>) => Promise<number>,
-  isOver: () => boolean,
-  width = 1,
+  shouldStop: () => boolean,
+  parallelism = 1,
 ): Promise<boolean> {
   let kept = list;
   for (const size of chunkSizes(list.length)) {
     // The chunks from this index on have been tried.
     let end = kept.length;
     while (true) {
-      const candidates = omitEachChunk(kept, { end, size, maxCount: width });
-      if (!isNonEmpty(candidates) || isOver()) break;
+      const candidates = omitEachChunk(kept, {
+        end,
+        size,
+        maxCount: parallelism,
+      });
+      if (!isNonEmpty(candidates) || shouldStop()) break;
       const index = await firstFailing(candidates);
       const failing = candidates[index];
       if (failing !== undefined) kept = failing;
@@ -169,7 +173,7 @@ class Shrinker {
   best: FailingRun;
   runs = 1;
   cutShort: string | undefined;
-  readonly #check: string;
+  readonly #failingCheck: string;
   readonly #limits: ShrinkOptions;
   readonly #startedAt: number;
 
@@ -179,13 +183,16 @@ class Shrinker {
     startedAt: number,
     best: FailingRun,
   ) {
-    this.#check = check;
+    this.#failingCheck = check;
     this.#limits = limits;
     this.#startedAt = startedAt;
     this.best = best;
   }
 
-  /** Most bugs don't need faults, and a run without them is easiest to read. */
+  /**
+   * Tries the run without any faults. Most bugs need none, and such a run is
+   * easiest to read.
+   */
   async removeAllFaults(): Promise<void> {
     const { faults } = this.best.result;
     if (faults.length > 0) await this.#tryChange({ onlyFaults: [] });
@@ -195,7 +202,8 @@ class Shrinker {
     const { options } = this.best;
     const { nodes = SIMULATION_DEFAULTS.nodes, needs = 1 } = options;
     const { onlyFaults = [], onlyOperations } = options;
-    // With fewer nodes, the selected numbers would mean other faults and operations.
+    // With fewer nodes, the selected indexes would refer to different faults
+    // and operations.
     if (onlyFaults.length > 0 || onlyOperations !== undefined) return;
     for (let count = needs; count < nodes; count++) {
       if (await this.#tryChange({ nodes: count })) return;
@@ -212,7 +220,8 @@ class Shrinker {
   }
 
   async removeOperations(): Promise<void> {
-    // Only planned operations can be selected. The simulation adds the others.
+    // `onlyOperations` can't select final operations, probes or follow-ups,
+    // which the simulation adds by itself.
     const planned = this.best.result.history
       .filter(({ final, probe, follows }) =>
         !final && !probe && follows === undefined
@@ -225,7 +234,10 @@ class Shrinker {
     );
   }
 
-  /** Removes items from a list with which the run fails. Returns whether it removed any. */
+  /**
+   * Removes items from a list as long as the run still fails. Returns whether
+   * any were removed.
+   */
   async #reduce(
     list: readonly number[],
     fails: (list: readonly number[]) => Promise<boolean>,
@@ -234,7 +246,7 @@ class Shrinker {
     return await reduceList(
       list,
       async ([rest]) => await fails(rest) ? 0 : -1,
-      () => this.#isOver(),
+      () => this.#stopIfLimitReached(),
     );
   }
 
@@ -243,11 +255,12 @@ class Shrinker {
    * fails. Returns whether it kept them.
    */
   async #tryChange(change: Partial<SimulationOptions>): Promise<boolean> {
-    if (this.#isOver()) return false;
+    if (this.#stopIfLimitReached()) return false;
     this.runs++;
     const options = { ...this.best.options, ...change };
     const result = await new Simulation(options).run();
-    const failsSameCheck = rankViolations(result)[0]?.check === this.#check;
+    const failsSameCheck =
+      rankViolations(result)[0]?.check === this.#failingCheck;
     let isKept = false;
     if (failsSameCheck) isKept = await this.#limits.accepts?.(options) ?? true;
     if (isKept) this.best = { options, result };
@@ -255,8 +268,8 @@ class Shrinker {
     return isKept;
   }
 
-  /** Returns whether a limit is reached, and names it in `cutShort`. */
-  #isOver(): boolean {
+  /** Returns whether a limit is reached. If so, records that limit in `cutShort`. */
+  #stopIfLimitReached(): boolean {
     const { maxRuns = DEFAULT_MAX_RUNS, maxMs = Infinity } = this.#limits;
     if (this.runs >= maxRuns) this.cutShort = `${maxRuns} runs`;
     else if (performance.now() - this.#startedAt >= maxMs) {

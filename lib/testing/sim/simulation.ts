@@ -18,9 +18,9 @@ import type { Snapshot } from "./snapshot.ts";
  * a time.
  *
  * All consequences of an event happen before the next event. If a handler is
- * async, awaits an RPC or sends a message from a promise, the simulation waits
- * until no microtask is left. Otherwise it only waits for four turns of the
- * microtask queue, which is much faster, or 24 while async handlers run.
+ * async, awaits an RPC or sends a message from a promise, the simulation drains
+ * the microtask queue. Otherwise it takes a fast path, and waits for only four
+ * rounds of microtasks (24 while earlier async handlers are unfinished).
  *
  * Only one simulation runs at a time in a process. The others wait, so that an
  * unhandled promise rejection can be attributed to the right one.
@@ -125,8 +125,8 @@ export class Simulation {
   }
 
   /**
-   * The simulated time, in ms: that of the last step, or the time limit of
-   * {@linkcode Simulation.runUntil}.
+   * The simulated time, in ms. This is the time of the last step, or the time
+   * limit at which {@linkcode Simulation.runUntil} stopped.
    */
   get nowMs(): number {
     return this.#reachedUs / 1000;
@@ -167,7 +167,7 @@ export class Simulation {
    * assertEquals(again.hash, hash);
    * ```
    *
-   * @returns The change, and its time.
+   * @returns The intervention, with the step and time at which it was applied.
    * @throws {TypeError} The kind or a field doesn't exist.
    * @throws {RangeError} A value doesn't exist or is out of range.
    * @throws {Error} The change would have no effect, for example because the message has arrived. Or the simulation has ended, or is running.
@@ -183,10 +183,10 @@ export class Simulation {
     if (engine.isOver || engine.parts.recorder.hasViolations) {
       throw new Error(`Cannot ${kind}: the simulation is over`);
     }
-    const why = this.#atReachedTime(() =>
+    const obstacle = this.#atReachedTime(() =>
       engine.interventionRunner().findObstacle(action)
     );
-    if (why !== undefined) throw new Error(`Cannot ${kind}: ${why}`);
+    if (obstacle !== undefined) throw new Error(`Cannot ${kind}: ${obstacle}`);
     const { steps: step, nowMs: atMs } = this;
     const intervention = { step, atMs, ...action };
     engine.interventionRunner().insert(intervention);
@@ -194,7 +194,10 @@ export class Simulation {
     return intervention;
   }
 
-  /** The past and future interventions, in order: those of the options, and those added since. */
+  /**
+   * The past and future interventions, in order, whether passed as options or
+   * added later.
+   */
   get interventions(): readonly InterventionOutcome[] {
     return this.#engine.interventions;
   }
@@ -203,7 +206,7 @@ export class Simulation {
    * Replaces the future interventions.
    *
    * @param interventions All interventions from the beginning. Those that have happened already are skipped.
-   * @throws {TypeError} The kind or a field of one doesn't exist.
+   * @throws {TypeError} An intervention has a missing or unknown field.
    * @throws {RangeError} A value doesn't exist or is out of range.
    */
   planInterventions(interventions: readonly Intervention[]): void {
@@ -225,9 +228,9 @@ export class Simulation {
 
   /**
    * Checks the history so far. Operations without a reply may or may not have
-   * had an effect. A failed check also fails at the end.
+   * had an effect. A check that fails now will also fail at the end.
    *
-   * @param history Another history to check, such as an earlier part of it.
+   * @param history A history to check instead, such as a prefix of the current history.
    */
   verdicts(history?: readonly HistoryEntry[]): Finding[] {
     if (history === undefined && this.result) return this.result.findings;
@@ -252,9 +255,9 @@ export class Simulation {
   }
 
   /**
-   * Calls a function while all clocks show the time that `runUntil` has reached.
-   * That time may lie between two events. It is taken back afterwards, so that
-   * stopping there doesn't change the run.
+   * Calls `fn` with the clock set to the time that `runUntil` has reached,
+   * which may lie between two events. The clock is restored afterwards, so that
+   * stopping doesn't change the run.
    */
   #atReachedTime<T>(fn: () => T): T {
     const { scheduler } = this.#engine.parts;

@@ -10,9 +10,9 @@ import type { Fault } from "../trace/fault.ts";
 export interface ClientSnapshot {
   /** The client's id. */
   id: string;
-  /** The operation that it is waiting for, if any. */
+  /** The client's operation in flight, if any. */
   asks?: HistoryEntry;
-  /** Whether its latest request has timed out. */
+  /** Whether the client's latest request has timed out. */
   gaveUp?: boolean;
 }
 
@@ -21,15 +21,15 @@ export interface NextEvent {
   /** The simulated time, in ms. */
   atMs: number;
   /**
-   * The event: a message arrives, a node continues, a client's request times
-   * out, or something else, such as the start of a fault.
+   * The kind of event: a message arrives, a node wakes up, a client's request
+   * times out, or something else happens, such as the start of a fault.
    */
   kind: "message" | "node" | "client" | "other";
   /** The number of the message that arrives. */
   message?: number;
-  /** The number of its copy, from 0. */
+  /** The index of the arriving copy, from 0. A duplicated message has several copies. */
   copy?: number;
-  /** The node that continues. */
+  /** The id of the node that wakes up. */
   node?: string;
   /** The client whose request times out. */
   client?: string;
@@ -37,9 +37,9 @@ export interface NextEvent {
 
 /** An active fault. */
 export interface ActingFault {
-  /** Its number in the trace. */
+  /** The fault's number in the trace. */
   number: number;
-  /** The fault. */
+  /** The fault's kind, time window and parameters. */
   fault: Fault;
 }
 
@@ -62,7 +62,7 @@ export interface Snapshot {
   next?: NextEvent;
   /** The nodes, ordered by id. */
   nodes: NodeSnapshot[];
-  /** The clients. */
+  /** The state of each client. */
   clients: ClientSnapshot[];
   /** The ids of the services. */
   services: string[];

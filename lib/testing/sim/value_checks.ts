@@ -10,13 +10,16 @@ import { checkNames } from "../../util/check_names.ts";
 /** Throws unless a value is valid. `name` is the value's name in the error. */
 export type Check = (value: unknown, name: string) => void;
 
-/** A check for each option of a type, which the compiler keeps complete. */
+/** A check for each property of `T`. Omitting a property is a compile error. */
 export type Checks<T> = Readonly<Record<keyof Required<T>, Check>>;
 
 /** Accepts every value. */
 export const anything: Check = () => {};
 
-/** Accepts the values for which `test` is true. `expected` describes them. */
+/**
+ * Accepts the values that pass `test`. `expected` completes the error message
+ * "… must be".
+ */
 export function satisfying(
   expected: string,
   test: (value: unknown) => boolean,
@@ -29,7 +32,7 @@ export function satisfying(
   };
 }
 
-/** Accepts whole numbers. */
+/** Accepts safe integers from `min` to `max`, inclusive. */
 export function wholeNumber(min: number, max: number = Infinity): Check {
   const range = max === Infinity ? `from ${min}` : `from ${min} to ${max}`;
   return satisfying(
@@ -38,7 +41,7 @@ export function wholeNumber(min: number, max: number = Infinity): Check {
   );
 }
 
-/** Accepts the numbers of a range. */
+/** Accepts numbers from `min` to `max`, inclusive. */
 export function between(
   min: number,
   max: number,
@@ -47,11 +50,11 @@ export function between(
   return satisfying(expected, (value) => isInRange(value, min, max));
 }
 
-/** Accepts one of some words. */
-export function oneOf(words: readonly string[]): Check {
+/** Accepts only the given strings. */
+export function oneOf(choices: readonly string[]): Check {
   return satisfying(
-    `one of ${words.join(", ")}`,
-    (value) => words.some((word) => word === value),
+    `one of ${choices.join(", ")}`,
+    (value) => choices.some((choice) => choice === value),
   );
 }
 
@@ -71,8 +74,8 @@ export function orFunction(check: Check): Check {
   };
 }
 
-/** The fields of an object. */
-export interface Fields {
+/** The rules for validating an object's fields. */
+export interface FieldRules {
   checks: Readonly<Record<string, Check>>;
   /** The fields that are checked even if they are `undefined`. */
   required?: readonly string[];
@@ -83,7 +86,7 @@ export interface Fields {
 /** Rejects unknown fields, and checks the others. `subject` describes the object in errors. */
 export function checkFields(
   object: object,
-  { checks, required = [], prefix = "" }: Fields,
+  { checks, required = [], prefix = "" }: FieldRules,
   subject: string,
 ): void {
   checkNames(object, checks, subject);
@@ -95,9 +98,9 @@ export function checkFields(
   }
 }
 
-/** Accepts an object with some fields. */
+/** Accepts an object whose fields pass `checks`, and that has no other fields. */
 export function objectWithFields(
-  checks: Fields["checks"],
+  checks: FieldRules["checks"],
   required: readonly string[] = [],
 ): Check {
   return (value, name) => {
@@ -116,13 +119,13 @@ export interface Variant {
 /**
  * Checks that an object has the fields of a variant, and no others.
  *
- * @param checks The checks by field. A field without one may have any value.
+ * @param checks The checks by field name. A field without a check may have any value.
  * @param subject Describes the object in errors.
  */
 export function checkVariant(
   value: object,
   { required, optional = [] }: Variant,
-  checks: Fields["checks"],
+  checks: FieldRules["checks"],
   subject: string,
 ): void {
   const known: Record<string, Check> = {};

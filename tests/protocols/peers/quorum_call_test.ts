@@ -2,7 +2,7 @@ import { assertEquals, assertRejects, assertThrows } from "@std/assert";
 import { QuorumCall } from "../../../lib/protocols/peers/quorum_call.ts";
 import { TestNode } from "../../../lib/testing/unit/mod.ts";
 
-const REQUEST = { dests: ["n2", "n3"], body: { type: "ask" }, needed: 1 };
+const REQUEST = { dests: ["n2", "n3"], body: { type: "ask" }, quorumSize: 1 };
 
 Deno.test("QuorumCall: with an aborted signal, it sends nothing and rejects with the reason as the cause", async () => {
   const test = new TestNode(() => {});

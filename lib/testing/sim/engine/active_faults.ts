@@ -5,23 +5,20 @@ import type { NodeProcess } from "../cluster/node_process.ts";
 import type { SharedParts } from "./parts.ts";
 
 /** The parts of a simulation that faults act on. */
-export interface FaultyParts extends SharedParts {
+export interface FaultTargets extends SharedParts {
   /** Starts a crashed node. */
   start(node: string): void;
 }
 
 /** The faults that are active now. */
 export class ActiveFaults {
-  readonly #parts: FaultyParts;
-  /** The faults, with their numbers. */
+  readonly #parts: FaultTargets;
+  /** Maps each active fault to its number in the trace. */
   readonly #active: Map<Fault, number> = new Map();
   #nextNumber: number;
 
-  /**
-   * @param plannedCount The number of planned faults. Those of interventions
-   * get the numbers after them.
-   */
-  constructor(parts: FaultyParts, plannedCount: number) {
+  /** @param plannedCount The number of planned faults. Unplanned faults are numbered from there. */
+  constructor(parts: FaultTargets, plannedCount: number) {
     this.#parts = parts;
     this.#nextNumber = plannedCount;
   }
@@ -37,7 +34,8 @@ export class ActiveFaults {
   }
 
   /**
-   * Returns the ids whose messages don't reach a node.
+   * Returns the ids of the senders that a partition currently cuts off from a
+   * node.
    *
    * @param node The node's id.
    */
@@ -53,7 +51,7 @@ export class ActiveFaults {
   /**
    * Starts a fault, and schedules its end.
    *
-   * @param number Its number in the trace. By default, it gets the next free one.
+   * @param number The fault's number in the trace. Defaults to the next unused number.
    */
   begin(fault: Fault, number: number = this.#nextNumber++): void {
     const { scheduler, recorder, network, processes } = this.#parts;
@@ -63,7 +61,7 @@ export class ActiveFaults {
     network.begin(fault);
     if (fault.kind === "crash") this.#crash(fault);
     else if (fault.kind === "pause") processes.get(fault.node)?.turns.pause();
-    else this.#adjustProcesses();
+    else this.#applyToAllProcesses();
     scheduler.at(Math.max(scheduler.us, until * 1000), () => this.end(fault));
   }
 
@@ -80,7 +78,7 @@ export class ActiveFaults {
     } else if (fault.kind === "pause" && !this.#isActive("pause", fault.node)) {
       processes.get(fault.node)?.turns.resume();
     } else {
-      this.#adjustProcesses();
+      this.#applyToAllProcesses();
     }
   }
 
@@ -94,7 +92,8 @@ export class ActiveFaults {
   #restart(node: string): void {
     const process = this.#parts.processes.get(node);
     if (process === undefined) return;
-    // A crash may only have asked the process to end, so it may still be running.
+    // A crash can be a graceful shutdown, so the old process may still be
+    // running.
     process.checkEndedIfOverdue();
     process.kill();
     this.#parts.start(node);
@@ -106,15 +105,18 @@ export class ActiveFaults {
     );
   }
 
-  #adjustProcesses(): void {
-    for (const process of this.#parts.processes.values()) this.#adjust(process);
+  #applyToAllProcesses(): void {
+    for (const process of this.#parts.processes.values()) {
+      this.#applyToProcess(process);
+    }
   }
 
   /**
-   * Applies the active faults to the clocks and the speed of a process. Offsets
-   * of the wall clock add up. Of other overlapping faults, the latest one wins.
+   * Applies the active faults to a process's clocks, speed and injected
+   * exceptions. Wall-clock offsets add up. For other kinds of fault, the most
+   * recent one wins.
    */
-  #adjust(process: NodeProcess): void {
+  #applyToProcess(process: NodeProcess): void {
     let rate = 1;
     process.messageMs = 0;
     process.callbackMs = 0;

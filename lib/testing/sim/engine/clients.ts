@@ -18,10 +18,10 @@ import { OperationPlanner, type Target } from "./operation_planner.ts";
 import type { SharedParts } from "./parts.ts";
 import { planRecovery } from "./plan_recovery.ts";
 
-/** The pause before a final operation that a node has refused is sent again. */
+/** The delay before retrying a final operation that a node has refused. */
 const FINAL_RETRY_MS = FINAL_RETRY_WINDOW_MS / FINAL_RETRIES;
 
-/** The workload of clients that only send messages of interventions. */
+/** A placeholder for runs without a workload, where only interventions create clients. */
 const NO_WORKLOAD: Workload = {
   generate: () => ({ f: "nothing" }),
   request: () => ({ type: "nothing" }),
@@ -37,7 +37,8 @@ export interface ClientParts extends SharedParts {
 }
 
 /**
- * The clients. They send three kinds of operation, in this order:
+ * Manages the simulated clients, which send three kinds of operation, in this
+ * order:
  *
  * 1. The load: the workload's random operations, while faults occur.
  * 2. Probes, which test that the healthy nodes make progress after the faults.
@@ -49,13 +50,13 @@ export class Clients {
   readonly #parts: ClientParts;
   readonly #clients: Map<string, Client> = new Map();
   #areStarted = false;
-  /** The number of the next operation. */
+  /** The index to assign to the next operation. */
   #nextIndex = 0;
-  /** The number of operations of the load that have not ended. */
-  #unfinishedLoad = 0;
+  /** The number of load operations that are planned or in flight. */
+  #unfinishedLoadCount = 0;
   #recovery: Recovery | undefined;
-  /** The number of times that each final operation has been repeated, by node and request. */
-  readonly #repeats: Map<string, number> = new Map();
+  /** The retry count of each final operation, keyed by node and request. */
+  readonly #finalRetryCounts: Map<string, number> = new Map();
 
   constructor(parts: ClientParts) {
     this.#parts = parts;
@@ -80,10 +81,11 @@ export class Clients {
   get areSendingLoad(): boolean {
     if (!this.#areStarted) return false;
     const { scheduler, options } = this.#parts;
-    return scheduler.us < options.durationMs * 1000 || this.#unfinishedLoad > 0;
+    return scheduler.us < options.durationMs * 1000 ||
+      this.#unfinishedLoadCount > 0;
   }
 
-  /** Starts the clients. */
+  /** Starts all clients. Clients that `getOrCreate` adds later start immediately. */
   start(): void {
     this.#areStarted = true;
     for (const client of this.#clients.values()) client.start();
@@ -100,13 +102,13 @@ export class Clients {
   }
 
   /**
-   * Adds an operation to the planned ones.
+   * Queues an extra load operation, creating the client if necessary.
    *
    * @param client The client's id.
    * @param node The node's id.
    */
   ask(client: string, node: string, operation: Operation): void {
-    this.#unfinishedLoad++;
+    this.#unfinishedLoadCount++;
     this.getOrCreate(client).ask({
       index: this.#nextIndex++,
       operation,
@@ -118,7 +120,7 @@ export class Clients {
   /**
    * Plans all operations of a workload.
    *
-   * @param random The source of the operations, and of their times, clients and nodes.
+   * @param random Draws the operations and their times, clients and nodes.
    */
   plan(workload: Workload, random: Random): void {
     const { options, recoveryMs } = this.#parts;
@@ -128,15 +130,15 @@ export class Clients {
     const parts = { ...this.#parts, workload, targets, random };
     new OperationPlanner(parts).scheduleFrom(0);
     this.#nextIndex = operations;
-    this.#unfinishedLoad = onlyOperations?.length ?? operations;
+    this.#unfinishedLoadCount = onlyOperations?.length ?? operations;
     this.#recovery = planRecovery({
       ...this.#parts,
       createClient: () => this.#createNext(),
-      nextIndex: () => this.#nextIndex++,
+      allocateIndex: () => this.#nextIndex++,
     });
     const finalUs = (durationMs + recoveryMs + quietMs) * 1000;
-    const askFinal = () => this.#askFinal(workload, loadClients);
-    this.#onceIdle(loadClients, finalUs, askFinal);
+    const sendFinal = () => this.#sendFinalOperations(workload, loadClients);
+    this.#onceIdle(loadClients, finalUs, sendFinal);
   }
 
   /** Ends the recovery period, and returns the nodes that made no progress. */
@@ -163,7 +165,11 @@ export class Clients {
     return this.#create(clientId(this.#clients.size));
   }
 
-  /** A reply is too late only once Maelstrom would have removed the client, if it ever does. */
+  /**
+   * Returns a client's timeouts. A reply counts as too late only after
+   * Maelstrom would have removed the client, which never happens with
+   * `keepsClients`.
+   */
   #timeouts(workload: Workload): ClientTimeouts {
     const { network, clientTimeoutMs } = this.#parts.options;
     const { meanMs } = network?.latency ?? DEFAULT_LATENCY;
@@ -184,7 +190,7 @@ export class Clients {
         request: (message) => send(toEnvelope(message)),
         recorded: (entry) => this.#record(entry),
         numberFollowUp: (entry) => {
-          if (isLoad(entry)) this.#unfinishedLoad++;
+          if (isLoad(entry)) this.#unfinishedLoadCount++;
           return this.#nextIndex++;
         },
         incarnation: (node) => processes.require(node).incarnation,
@@ -198,30 +204,37 @@ export class Clients {
     return client;
   }
 
-  /** Records that an operation was sent or has ended. */
+  /**
+   * Records an operation's invocation or completion. A completion may also
+   * schedule a retry, or report a probe's result to the recovery period.
+   */
   #record(entry: HistoryEntry): void {
     const { recorder } = this.#parts;
-    const isNew = entry.completedAt === Infinity && entry.error === undefined;
-    if (isNew) {
+    const isInvocation = entry.completedAt === Infinity &&
+      entry.error === undefined;
+    if (isInvocation) {
       this.history.push(entry);
       return recorder.rawEvent("invoke", formatInvocation(entry));
     }
     recorder.rawEvent("complete", formatCompletion(entry));
     const isFollowUp = entry.follows !== undefined;
-    if (entry.final) this.#repeatIfRefused(entry);
-    else if (isLoad(entry)) this.#unfinishedLoad--;
+    if (entry.final) this.#retryIfRefused(entry);
+    else if (isLoad(entry)) this.#unfinishedLoadCount--;
     else if (!isFollowUp) this.#recovery?.ended(entry);
   }
 
-  /** Repeats a refused final operation after a pause, and postpones the simulation's end for it. */
-  #repeatIfRefused(entry: HistoryEntry): void {
+  /**
+   * Retries a refused final operation after a delay, and extends the run to
+   * cover the retry.
+   */
+  #retryIfRefused(entry: HistoryEntry): void {
     const { workload, scheduler, options } = this.#parts;
     const { f, key, value, node, request, follows } = entry;
     if (!workload?.repeatsFinal || follows !== undefined) return;
     const id = `${node} ${canonical(request)}`;
-    const repeats = this.#repeats.get(id) ?? 0;
-    if (!isRefused(entry) || repeats === FINAL_RETRIES) return;
-    this.#repeats.set(id, repeats + 1);
+    const retryCount = this.#finalRetryCounts.get(id) ?? 0;
+    if (!isRefused(entry) || retryCount === FINAL_RETRIES) return;
+    this.#finalRetryCounts.set(id, retryCount + 1);
     const client = this.getOrCreate(clientOf(entry));
     const atUs = scheduler.us + FINAL_RETRY_MS * 1000;
     const endUs = atUs + options.quietMs * 1000;
@@ -235,7 +248,7 @@ export class Clients {
   }
 
   /** Sends the final operations to every node. The simulation lasts until they have ended. */
-  #askFinal(workload: Workload, clients: readonly Client[]): void {
+  #sendFinalOperations(workload: Workload, clients: readonly Client[]): void {
     const operations = workload.final?.(this.history) ?? [];
     if (operations.length === 0) return;
     const { options, scheduler, nodeIds } = this.#parts;
@@ -254,16 +267,16 @@ export class Clients {
   }
 
   /**
-   * Calls a function at a time. While one of the clients is busy, both the call
-   * and the simulation's end are postponed.
+   * Calls `fn` at the time `atUs`. If any of the clients is still busy then,
+   * the call and the simulation's end are postponed until all of them are idle.
    */
   #onceIdle(clients: readonly Client[], atUs: number, fn: () => void): void {
     const { options, scheduler } = this.#parts;
     scheduler.at(atUs, () => {
       if (!clients.some(({ isBusy }) => isBusy)) return fn();
-      const laterUs = Math.max(1, options.quietMs) * 1000;
-      scheduler.endUs += laterUs;
-      this.#onceIdle(clients, atUs + laterUs, fn);
+      const delayUs = Math.max(1, options.quietMs) * 1000;
+      scheduler.endUs += delayUs;
+      this.#onceIdle(clients, atUs + delayUs, fn);
     });
   }
 }

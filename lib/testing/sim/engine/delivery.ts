@@ -16,19 +16,16 @@ import type { SetUp } from "../cluster/set_up.ts";
 import type { Clients } from "./clients.ts";
 import type { SharedParts } from "./parts.ts";
 
+/** The maximum latency of set-up requests, such as `init`, and their replies. */
+const MAX_SET_UP_LATENCY_MS = 50;
 /**
- * The highest latency of `init`, of the other set-up messages, and of their
- * replies.
+ * The maximum latency of `init` after a restart. It is high so that messages
+ * from peers often arrive before `init`.
  */
-const SET_UP_LATENCY_MS = 50;
+const MAX_RESTART_LATENCY_MS = 1000;
 /**
- * A restarted node waits longer for `init`, so that messages of its peers often
- * come first.
- */
-const RESTART_LATENCY_MS = 1000;
-/**
- * An id that doesn't exist, but that nodes may write to. Stray replies come
- * from it.
+ * The sender of stray replies. No such node exists, but sending a message to
+ * this id is not a violation.
  */
 const NOBODY = "nobody";
 
@@ -41,24 +38,24 @@ export interface DeliveryParts extends SharedParts {
 
 /** Delivers messages, with the network's latencies and faults. */
 export class Delivery {
-  /** Messages sent while clients were sending requests. */
+  /** Counts of the messages sent while the clients' load was running, for the metrics. */
   readonly measured: MessageCounts = {
     all: 0,
     betweenNodes: 0,
     withServices: 0,
   };
-  /** Whether a service has stored something. */
+  /** Whether any node has written to a key-value service. */
   hasStored = false;
   readonly #parts: DeliveryParts;
   readonly #setUpRandom: Random;
   /**
-   * The end of the recovery from all faults. Messages on slow links arrive by
-   * then.
+   * The end of the recovery period. Slow links don't delay messages beyond this
+   * time.
    */
   readonly #recoveredAtUs: number;
   /**
-   * Tracking messages is slow, so this exists only for snapshots and
-   * interventions.
+   * Tracks the messages in flight. Tracking is slow, so it is enabled only for
+   * snapshots and interventions.
    */
   #inFlight: InFlightMessages | undefined;
 
@@ -69,12 +66,12 @@ export class Delivery {
     this.#recoveredAtUs = (durationMs + parts.recoveryMs) * 1000;
   }
 
-  /** The messages in flight; `undefined` if they are not recorded. */
+  /** The messages in flight, or `undefined` if tracking is disabled. */
   get inFlight(): InFlightMessages | undefined {
     return this.#inFlight;
   }
 
-  /** Records the messages in flight from now on. */
+  /** Enables tracking of the messages in flight, and returns the tracker. */
   recordInFlight(): InFlightMessages {
     const { scheduler } = this.#parts;
     this.#inFlight ??= new InFlightMessages({
@@ -85,36 +82,40 @@ export class Delivery {
     return this.#inFlight;
   }
 
-  /** Sends a message. */
+  /**
+   * Sends a message, which the network may lose, duplicate or corrupt. Does
+   * nothing once the simulation has ended.
+   */
   send(envelope: Envelope): void {
     const { recorder, network, clients } = this.#parts;
     if (recorder.isClosed) return;
     const { src, dest, sentAt } = envelope;
     if (isSetUpClient(dest)) return this.sendSetUp(envelope);
-    this.#record(envelope);
+    this.#recordSend(envelope);
     if (sentAt !== undefined) {
       clients.get(dest)?.checkReplyTime(messageOf(envelope), sentAt);
     }
-    this.#measure(src, dest);
+    this.#countLoadMessage(src, dest);
     this.#maybeSendStray(envelope);
     if (network.happens("loss")) {
       this.lose(envelope, "loss");
     } else if (network.happens("duplication")) {
       this.recordDuplicate(envelope);
       // If one copy were corrupted, a node could reject it and execute the other.
-      this.#depart(envelope, "intact");
-      this.#depart(envelope, "intact");
+      this.#scheduleArrival(envelope, "intact");
+      this.#scheduleArrival(envelope, "intact");
     } else {
-      this.#depart(envelope, "corruptible");
+      this.#scheduleArrival(envelope, "corruptible");
     }
   }
 
   /**
-   * Sends a request that initializes a node, or its reply. Both always arrive.
+   * Sends a set-up request or its reply. Network faults don't affect these
+   * messages.
    */
   sendSetUp(envelope: Envelope): void {
-    this.#record(envelope);
-    this.#depart(envelope, "set-up");
+    this.#recordSend(envelope);
+    this.#scheduleArrival(envelope, "set-up");
   }
 
   /**
@@ -137,14 +138,17 @@ export class Delivery {
     this.#parts.recorder.rawEvent("lost", `"m":${number},"why":"${why}"`);
   }
 
-  /** Numbers a message and records it. */
-  #record(envelope: Envelope): void {
+  /**
+   * Assigns the next message number to the envelope, and adds the message to
+   * the trace.
+   */
+  #recordSend(envelope: Envelope): void {
     envelope.number = this.#parts.counts.messages++;
     this.#parts.recorder.sent(envelope.number, envelope.line);
   }
 
   /** Schedules the arrival of a message after a random latency. */
-  #depart(envelope: Envelope, deliveryMode: DeliveryMode): void {
+  #scheduleArrival(envelope: Envelope, deliveryMode: DeliveryMode): void {
     const us = deliveryMode === "set-up"
       ? this.#drawSetUpLatencyUs(envelope)
       : this.#drawLatencyUs(envelope);
@@ -158,7 +162,7 @@ export class Delivery {
   #drawSetUpLatencyUs({ dest }: Envelope): number {
     const receiver = this.#parts.processes.get(dest);
     const isRestart = receiver !== undefined && receiver.incarnation > 1;
-    const maxMs = isRestart ? RESTART_LATENCY_MS : SET_UP_LATENCY_MS;
+    const maxMs = isRestart ? MAX_RESTART_LATENCY_MS : MAX_SET_UP_LATENCY_MS;
     return this.#setUpRandom.int(maxMs * 1000);
   }
 
@@ -170,7 +174,7 @@ export class Delivery {
     return network.latencyUs(src, dest, route, maxSlowUs);
   }
 
-  #measure(src: string, dest: string): void {
+  #countLoadMessage(src: string, dest: string): void {
     const { clients, services } = this.#parts;
     if (!clients.areSendingLoad) return;
     this.measured.all++;
@@ -190,8 +194,8 @@ export class Delivery {
     // The sender must differ from the real one, even if a service is named "nobody".
     const wrongSender = message.src === NOBODY ? "no one" : NOBODY;
     const stray = toEnvelope({ ...message, src: wrongSender });
-    this.#record(stray);
-    this.#depart(stray, "intact");
+    this.#recordSend(stray);
+    this.#scheduleArrival(stray, "intact");
   }
 
   #arriveSetUp(envelope: Envelope): void {
@@ -204,10 +208,7 @@ export class Delivery {
     setUp.receive(message);
   }
 
-  /**
-   * Checks the reply to the workload's request to new nodes, such as
-   * `topology`.
-   */
+  /** Checks the schema of a reply to a set-up request, such as `topology`. */
   #checkSetUpReply({ src, body }: Message): void {
     const { recorder, workload } = this.#parts;
     if (!body.type.endsWith("_ok")) return;
@@ -265,8 +266,8 @@ export class Delivery {
   }
 
   /**
-   * Maelstrom stops reading the output of a node that sends a message to an
-   * unknown id.
+   * Reports a violation if a node has sent a message to an unknown id.
+   * Maelstrom would stop reading the output of such a node.
    */
   #checkUnknownReceiver(src: string, dest: string): void {
     const { processes, services } = this.#parts;

@@ -42,7 +42,7 @@ import {
 import { UserChecks } from "./user_checks.ts";
 import { decideOutcome, judgeHistory } from "./verdict.ts";
 
-/** Each node starts at a random time before this one. */
+/** Each node starts at a random time between 0 and this limit. */
 const LATEST_START_MS = 50;
 
 /**
@@ -60,8 +60,8 @@ export class Engine {
   readonly #plannedFaults: Fault[];
   readonly #rejections = new Rejections();
   /** The functions to call once all nodes have been initialized. */
-  readonly #whenReady: (() => void)[] = [];
-  #isReady = false;
+  readonly #readyCallbacks: (() => void)[] = [];
+  #isClusterReady = false;
   /** Whether `continue` was called. */
   #hasStarted = false;
   #isPlanned = false;
@@ -123,7 +123,7 @@ export class Engine {
 
   /** Whether all nodes have been initialized and clients have started. */
   get isReady(): boolean {
-    return this.#isReady;
+    return this.#isClusterReady;
   }
 
   /** Whether the simulation has ended. */
@@ -136,7 +136,7 @@ export class Engine {
     return this.loop.interventions?.outcomes ?? [];
   }
 
-  /** Returns the object that applies interventions. It is created at the first call. */
+  /** Returns the intervention runner. The first call also calls `prepareInspection`. */
   interventionRunner(): InterventionRunner {
     this.loop.interventions ??= this.#createInterventionRunner([]);
     return this.loop.interventions;
@@ -155,27 +155,32 @@ export class Engine {
     });
   }
 
-  /** Returns the messages in flight. They are recorded from the beginning or not at all. */
+  /**
+   * Starts tracking the messages in flight, and plans the run so that a
+   * snapshot can show its first event. Later calls return the same tracker.
+   * Throws if the run has started without tracking, because earlier messages
+   * would be missing.
+   */
   recordInFlight(): InFlightMessages {
     if (this.#delivery.inFlight === undefined && this.#hasStarted) {
       throw new Error(
         "Cannot inspect a simulation that 'run' has started: start it with 'step', 'runUntil' or 'snapshot'",
       );
     }
-    const recorded = this.#delivery.recordInFlight();
+    const inFlight = this.#delivery.recordInFlight();
     this.#plan();
-    return recorded;
+    return inFlight;
   }
 
   /** Runs the simulation until the limit is reached, or to its end. */
   continue(limit: StepLimit | undefined): Promise<void> {
     this.#hasStarted = true;
     return runAlone(() =>
-      this.#rejections.during(() => this.#continueAlone(limit))
+      this.#rejections.during(() => this.#continueExclusively(limit))
     );
   }
 
-  /** Checks a history, by default the one so far. */
+  /** Checks a history, which defaults to the operations recorded so far. */
   checkHistory(
     history: readonly HistoryEntry[] = this.clients.history,
   ): Finding[] {
@@ -189,6 +194,13 @@ export class Engine {
   #createSetUp(): SetUp {
     const { options, workload, nodeIds, scheduler, recorder, processes } =
       this.parts;
+    // A node that has lost its disk can't know that it has run before.
+    const extraInitFields = hasWipes(options.faults)
+      ? { restarted: false }
+      : {};
+    const workloadRequest = workload?.prepare?.(
+      topology(options.topology, nodeIds),
+    );
     return new SetUp(
       {
         request: (message) => this.#delivery.sendSetUp(toEnvelope(message)),
@@ -199,9 +211,8 @@ export class Engine {
         wasPaused: (node) => processes.require(node).turns.wasPaused,
       },
       nodeIds,
-      workload?.prepare?.(topology(options.topology, nodeIds)),
-      // A node that has lost its disk can't know that it has run before.
-      hasWipes(options.faults) ? { restarted: false } : {},
+      workloadRequest,
+      extraInitFields,
     );
   }
 
@@ -236,7 +247,7 @@ export class Engine {
     }, interventions);
   }
 
-  /** Schedules the nodes' starts, the faults and the operations. */
+  /** Schedules the node starts, faults and operations. Later calls do nothing. */
   #plan(): void {
     if (this.#isPlanned) return;
     this.#isPlanned = true;
@@ -258,14 +269,14 @@ export class Engine {
   }
 
   #startClientsAndFaults(): void {
-    this.#isReady = true;
-    for (const fn of this.#whenReady) fn();
+    this.#isClusterReady = true;
+    for (const fn of this.#readyCallbacks) fn();
     this.clients.start();
   }
 
   #onceReady(fn: () => void): void {
-    if (this.#isReady) fn();
-    else this.#whenReady.push(fn);
+    if (this.#isClusterReady) fn();
+    else this.#readyCallbacks.push(fn);
   }
 
   #startNode(id: string): void {
@@ -276,14 +287,18 @@ export class Engine {
     this.#setUp.started(id);
   }
 
-  /** Continues while no other simulation runs, and creates the result at the end. */
-  async #continueAlone(limit: StepLimit | undefined): Promise<void> {
+  /**
+   * Continues the run, and creates the result if the run ends. No other
+   * simulation may run at the same time.
+   */
+  async #continueExclusively(limit: StepLimit | undefined): Promise<void> {
     if (this.#result !== undefined) return;
     await this.#simulate(limit);
-    // Real timers may fire during the next wait. They must not change the result.
+    // Copy the counters, because real timers may change them during the wait
+    // below.
     const counts = { ...this.parts.counts };
     const sometimes = { ...this.parts.sometimes };
-    this.parts.recorder.isClosed = this.isOver;
+    if (this.isOver) this.parts.recorder.close();
     await nextEventLoopTurn(); // lets the runtime report unhandled rejections
     if (!this.isOver) return this.loop.reportRejection();
     const hasRejections = this.#rejections.reasons.length > 0;
@@ -293,14 +308,14 @@ export class Engine {
     this.#result = this.#createResult(counts, sometimes);
   }
 
-  /** Runs all phases, or until the limit is reached. */
+  /** Runs the remaining phases, stopping early if the limit is reached. */
   async #simulate(limit?: StepLimit): Promise<void> {
     this.#plan();
     // From here on, real timers and I/O can't interrupt the run.
     await nextMacrotask();
     while (!this.isOver) {
-      const stop = await this.loop.run(limit);
-      if (stop === "limit") return;
+      const stopReason = await this.loop.run(limit);
+      if (stopReason === "limit") return;
       this.#phases.advance();
     }
   }
@@ -310,14 +325,14 @@ export class Engine {
     sometimes: SometimesCounts,
   ): SimulationResult {
     const { options, workload, scheduler, recorder } = this.parts;
-    const { violations, hash, events } = recorder;
+    const { violations, hash } = recorder;
     const { history } = this.clients;
     const { findings } = this.#phases;
     return {
       ...decideOutcome(violations, findings),
       seed: options.seed,
       hash,
-      events,
+      events: recorder.events,
       violations,
       findings,
       history,
@@ -337,22 +352,19 @@ export class Engine {
     return violations.find(({ check }) => check === UNHANDLED);
   }
 
-  /** Reports the first unhandled rejection, which the runtime has revealed only after the run. */
+  /** Reports the first unhandled rejection when it is detected only after the run. */
   async #reportRejectionAtEnd(): Promise<void> {
     const { options, scheduler, recorder } = this.parts;
     const [reason] = this.#rejections.reasons;
     const origin = await this.#locateRejection();
     const event = origin?.event ?? recorder.events;
     const atMs = origin?.atMs ?? scheduler.nowMs;
-    recorder.isClosed = false;
-    const violation = recorder.violated(
-      UNHANDLED,
-      rejectionText(reason),
-      origin?.node,
-    );
-    // Move it to the front, because it may have caused the other violations.
-    recorder.violations.pop();
-    recorder.violations.unshift({ ...violation, event, atMs });
+    const text = rejectionText(reason);
+    recorder.prependLateViolation(UNHANDLED, text, {
+      node: origin?.node,
+      event,
+      atMs,
+    });
     for (const entry of rejectionLogEntries(reason)) {
       options.onLog?.({ atMs, node: origin?.node ?? "a node", ...entry });
     }
@@ -370,10 +382,11 @@ export class Engine {
     const rerun = new Engine({ ...options, interventions });
     rerun.loop.checksRejections = true;
     await rerun.#rejections.during(() => rerun.#simulate());
-    // The rerun also catches rejections of code outside the simulation. Raise those again.
-    const own = new Set(this.#rejections.reasons.map(describeError));
+    // The rerun may have caught rejections from code outside the simulation.
+    // Raise them again, so that they aren't swallowed.
+    const ownErrors = new Set(this.#rejections.reasons.map(describeError));
     for (const reason of rerun.#rejections.reasons) {
-      if (!own.has(describeError(reason))) void Promise.reject(reason);
+      if (!ownErrors.has(describeError(reason))) void Promise.reject(reason);
     }
     return rerun.#findReportedRejection();
   }

@@ -11,24 +11,27 @@ import { type Rejections, rejectionText, UNHANDLED } from "./rejections.ts";
 import type { UserChecks } from "./user_checks.ts";
 
 /**
- * The rounds of microtasks that a node gets after a turn that seems synchronous.
- * This is much faster than waiting until no microtask is left.
+ * The number of microtask rounds to wait after a turn that appears to be
+ * synchronous. This is much faster than draining the microtask queue.
  */
 const MICROTASK_ROUNDS = 4;
 /**
- * A node gets more rounds while it has async handlers, because a chain of
- * promises may resume one.
+ * The number of rounds to wait while a node has unfinished async handlers. It
+ * is higher because a chain of promises may resume such a handler.
  */
 const MICROTASK_ROUNDS_WITH_HANDLERS = 24;
 
-/** The loop stops at the caller's "limit", or at the "end": time is up, or a check has failed. */
+/**
+ * The reason why the loop stopped: "limit" if it reached the caller's limit, or
+ * "end" if time ran out or a check failed.
+ */
 export type StopReason = "limit" | "end";
 
-/** Limits of a run. It stops at the first one that it reaches. */
+/** Limits of a run. The run stops as soon as any limit is reached. */
 export interface StepLimit {
-  /** The number of steps. */
+  /** The total number of steps at which to stop. */
   step: number;
-  /** The time in whole µs. */
+  /** The simulated time at which to stop, in whole µs. */
   atUs: number;
   /** Returns `true` to stop before the next event. */
   when?: (() => boolean) | undefined;
@@ -49,16 +52,16 @@ export class EventLoop {
   steps = 0;
   /** The time that the last `run` has reached, in µs. It may lie between two events. */
   reachedUs = 0;
-  /** The node that has done something since the last event began. */
+  /** The id of the node that ran during the latest event, if any. */
   actingNode: string | undefined;
   /** Whether to look for unhandled rejections after each event, which is slow. */
   checksRejections = false;
-  /** The interventions, if there are any. */
+  /** Applies the user's interventions, such as dropping a message. Created on demand. */
   interventions: InterventionRunner | undefined;
   readonly #parts: EventLoopParts;
   /** The process whose turn has not ended. */
-  #process: NodeProcess | undefined;
-  /** Whether that turn continues asynchronously. */
+  #currentProcess: NodeProcess | undefined;
+  /** Whether the current turn continues asynchronously. */
   #isTurnAsync = false;
 
   constructor(parts: EventLoopParts) {
@@ -67,16 +70,19 @@ export class EventLoop {
 
   /** Whether the synchronous part of a turn is running, rather than one of its microtasks. */
   get isInSyncTurn(): boolean {
-    return this.#process !== undefined;
+    return this.#currentProcess !== undefined;
   }
 
   /** Starts the turn of a process. */
   startTurn(process: NodeProcess): void {
-    this.#process = process;
+    this.#currentProcess = process;
     this.actingNode = process.id;
   }
 
-  /** Lets the turn continue until no microtask is left. */
+  /**
+   * Marks the current turn as async, so that it lasts until the microtask queue
+   * is empty.
+   */
   continueTurn(): void {
     this.#isTurnAsync = true;
   }
@@ -89,10 +95,12 @@ export class EventLoop {
       if (stop !== undefined) return stop;
       // Ending a turn may start another. The awaits stay in this function,
       // because an async helper would add microtasks to every turn.
-      while (this.#process !== undefined) {
-        const process = this.#process;
-        this.#process = undefined;
-        if (!this.#isTurnAsync) await microtaskTurns(roundsFor(process));
+      while (this.#currentProcess !== undefined) {
+        const process = this.#currentProcess;
+        this.#currentProcess = undefined;
+        if (!this.#isTurnAsync) {
+          await microtaskTurns(microtaskRoundsFor(process));
+        }
         // Those microtasks may have called `continueTurn`.
         if (this.#isTurnAsync) {
           await nextMacrotask();
@@ -116,7 +124,10 @@ export class EventLoop {
     recorder.violated(UNHANDLED, rejectionText(reasons[0]), this.actingNode);
   }
 
-  /** Runs the next intervention or event, or returns the reason not to. */
+  /**
+   * Runs the next intervention or event. Returns a reason if the loop must stop
+   * instead.
+   */
   #runNext(limit: StepLimit | undefined): StopReason | undefined {
     const { scheduler, recorder, options: { maxEvents } } = this.#parts;
     const { queue } = scheduler;
@@ -127,7 +138,7 @@ export class EventLoop {
       return undefined;
     }
     if (queue.nextTime > scheduler.endUs) return "end";
-    if (limit !== undefined && this.#stopsAt(limit)) return "limit";
+    if (limit !== undefined && this.#applyLimit(limit)) return "limit";
     this.steps++;
     if (this.steps > maxEvents) {
       recorder.violated("limit", `more than 'maxEvents' events: ${maxEvents}`);
@@ -140,15 +151,16 @@ export class EventLoop {
     return undefined;
   }
 
-  /** Decides whether to stop before the next event, and updates `reachedUs`. */
-  #stopsAt({ step, atUs, when }: StepLimit): boolean {
+  /** Returns whether to stop before the next event, and updates `reachedUs`. */
+  #applyLimit({ step, atUs, when }: StepLimit): boolean {
     if (this.steps >= step) return true;
     if (this.#parts.scheduler.queue.nextTime > atUs) {
       this.reachedUs = atUs;
       return true;
     }
-    // `when` must see the time of the last step, even if an earlier run has
-    // stopped later. If no step follows, that later time is restored.
+    // An earlier run may have stopped between two events, which leaves
+    // `reachedUs` ahead of the scheduler. Reset it so that `when` sees the time
+    // of the last step, and restore it if the loop stops here.
     const { reachedUs } = this;
     this.reachedUs = 0;
     const stops = when?.() === true;
@@ -168,11 +180,12 @@ export class EventLoop {
     }
     const atUs = Math.max(nowUs, Math.round(atMs * 1000));
     if (atUs > Math.min(limitUs, endUs, queue.nextTime)) return undefined;
-    // Events at the same time go first, unless `step` says otherwise.
+    // On a tie, the event runs first, unless the intervention's `step` has been
+    // reached.
     return atUs < queue.nextTime || hasReachedStep ? atUs : undefined;
   }
 }
 
-function roundsFor({ hasUnfinishedWork }: NodeProcess): number {
+function microtaskRoundsFor({ hasUnfinishedWork }: NodeProcess): number {
   return hasUnfinishedWork ? MICROTASK_ROUNDS_WITH_HANDLERS : MICROTASK_ROUNDS;
 }

@@ -22,7 +22,7 @@ export interface Target {
 export interface PlannerParts extends SharedParts {
   readonly workload: Workload;
   readonly targets: readonly Target[];
-  /** The source of the operations, and of their times, clients and nodes. */
+  /** Draws the operations and their times, clients and nodes. */
   readonly random: Random;
 }
 
@@ -41,7 +41,10 @@ export class OperationPlanner {
     this.#slotUs = durationMs * 1000 / Math.max(1, operations);
   }
 
-  /** Schedules all operations from the one with the number `first` on. */
+  /**
+   * Schedules a batch of operations, starting at the index `first`. The next
+   * batch is scheduled when its first slot begins.
+   */
   scheduleFrom(first: number): void {
     const { scheduler, options: { operations, burst } } = this.#parts;
     const burstsPerBatch = Math.ceil(BATCH_SIZE / burst);
@@ -54,7 +57,8 @@ export class OperationPlanner {
 
   #schedule(index: number): void {
     const { scheduler, random, targets, options } = this.#parts;
-    // Draw even for an operation that is left out, so that the others stay the same.
+    // Draw random numbers even if `onlyOperations` excludes this operation, so
+    // that the remaining operations don't change.
     const operation = this.#generate(index);
     const { node, clients } = random.pick(targets);
     const client = random.pick(clients);
@@ -70,7 +74,8 @@ export class OperationPlanner {
   #generate(index: number): PlannedOperation["operation"] {
     const { workload, random, nodeIds, options: { seed } } = this.#parts;
     if (!usesClient(workload)) return workload.generate(random, index, nodeIds);
-    // The operation depends on the client's earlier results, so it has to wait.
+    // The operation depends on the client's earlier results, so generate it
+    // lazily.
     return (client) => {
       const ownRandom = new Random(seed, `operation ${index}`);
       return workload.generate(ownRandom, index, nodeIds, client);

@@ -1,4 +1,4 @@
-/** The parts of a simulation that several others need. */
+/** Creates the settings and state that all parts of the simulation engine share. */
 import { maelstromServices, type Service } from "../../maelstrom/services.ts";
 import { resolveWorkload, type Workload } from "../../maelstrom/workload.ts";
 import {
@@ -25,19 +25,19 @@ export interface SharedParts {
   readonly checks: readonly Check[];
   readonly nodeIds: readonly string[];
   /**
-   * The time in which healthy nodes must make progress after the faults; 0 if
-   * the workload can't test that.
+   * The time limit for healthy nodes to make progress after the faults. It is 0
+   * if the workload has no `probe` to test for progress.
    */
   readonly recoveryMs: number;
-  /** The simulation's time and events. */
+  /** The virtual clock and the event queue. */
   readonly scheduler: VirtualScheduler;
   /** Records events and violations. */
   readonly recorder: Recorder;
-  /** Decides on the latencies and faults of messages. */
+  /** Chooses each message's latency and injected faults. */
   readonly network: Network;
   /** The nodes' processes, by id. */
   readonly processes: NodeMap<NodeProcess>;
-  /** The services by id; `null` for one that the user has removed. */
+  /** The services by id. A service that the user has removed maps to `null`. */
   readonly services: ReadonlyMap<string, Service | null>;
   /** Counts of messages, RPCs and operations. */
   readonly counts: SimulationCounts;
@@ -48,7 +48,7 @@ export interface SharedParts {
 /**
  * Creates the shared parts. The caller adds the processes.
  *
- * @throws {TypeError} A function among the options has returned an invalid workload or service.
+ * @throws {TypeError} The `workload` or `services` function returned an invalid value.
  */
 export function createSharedParts(options: FullSimulationOptions): SharedParts {
   const { seed, nodes, checks = [] } = options;

@@ -1,4 +1,7 @@
-/** Takes a simulation from its last request to its end. */
+/**
+ * Winds a simulation down: drains RPCs, stops the processes and runs the final
+ * checks.
+ */
 import { SET_UP_CLIENT } from "../../maelstrom/clients.ts";
 import type { Finding, OperationStatus } from "../../checkers/history.ts";
 import { toEnvelope } from "../cluster/envelope.ts";
@@ -9,13 +12,17 @@ import type { Clients } from "./clients.ts";
 import type { SharedParts } from "./parts.ts";
 import type { UserChecks } from "./user_checks.ts";
 
-/** Limits the waits for pending RPCs, because a handler may send another RPC whenever one ends. */
+/**
+ * The maximum number of times that the run is extended for pending RPCs.
+ * Without a limit, a handler that always sends another RPC would keep it going
+ * forever.
+ */
 const MAX_DRAIN_ROUNDS = 20;
 /**
- * The time limit for processes to exit. Their handlers get a second, and the
- * reader of stdout may stall.
+ * The time limit for processes to exit. It allows for the handlers' one-second
+ * grace period and for a stalled reader of stdout.
  */
-const STOP_MS = 10_000;
+const STOP_TIMEOUT_MS = 10_000;
 
 const COUNTER_BY_STATUS: Record<OperationStatus, keyof SimulationCounts> = {
   ok: "ok",
@@ -23,7 +30,7 @@ const COUNTER_BY_STATUS: Record<OperationStatus, keyof SimulationCounts> = {
   info: "unknown",
 };
 
-/** The parts of a simulation that take part in its end. */
+/** The parts of a simulation that {@linkcode Phases} needs. */
 export interface PhaseParts extends SharedParts {
   readonly clients: Clients;
   readonly setUp: SetUp;
@@ -58,7 +65,10 @@ export class Phases {
     return this.#phase === "over";
   }
 
-  /** The results of the history's checks; empty unless the simulation has run to its end. */
+  /**
+   * The findings of the history checkers. Empty unless the simulation ran to
+   * completion.
+   */
   get findings(): Finding[] {
     return this.#findings;
   }
@@ -83,10 +93,12 @@ export class Phases {
   /** Postpones the end while RPCs are pending, and then checks the nodes. */
   #drain(): void {
     const { scheduler, recorder, options } = this.#parts;
-    const ms = Math.max(...this.#processes.map(({ drainsInMs }) => drainsInMs));
-    if (ms > 0 && this.#drainRounds < MAX_DRAIN_ROUNDS) {
+    const drainMs = Math.max(
+      ...this.#processes.map(({ drainsInMs }) => drainsInMs),
+    );
+    if (drainMs > 0 && this.#drainRounds < MAX_DRAIN_ROUNDS) {
       this.#drainRounds++;
-      scheduler.endUs += Math.ceil(ms * 1000);
+      scheduler.endUs += Math.ceil(drainMs * 1000);
       return;
     }
     this.#endedEarly = recorder.hasViolations;
@@ -110,7 +122,8 @@ export class Phases {
       counts.late += process.node?.stats().late ?? 0;
     }
     userChecks.atEnd();
-    // A lack of progress comes last, because the other problems may explain it.
+    // Report a lack of progress last, because the other problems may explain
+    // it.
     for (const { node, problem } of clients.endRecovery()) {
       const { text, ...facts } = problem;
       recorder.violated("progress", text, node, facts);
@@ -124,7 +137,7 @@ export class Phases {
       const body = { type: "last", msg_id: 0 };
       process.stop(toEnvelope({ src: SET_UP_CLIENT, dest: process.id, body }));
     }
-    this.#parts.scheduler.endUs += STOP_MS * 1000;
+    this.#parts.scheduler.endUs += STOP_TIMEOUT_MS * 1000;
   }
 
   #end(): void {

@@ -1,6 +1,7 @@
 /**
- * Plans the recovery period, which follows the faults. In it, clients send
- * "probes": operations that show whether the healthy nodes make progress.
+ * Plans the recovery period, which follows the faults. During this period,
+ * clients send "probes": operations that test whether the healthy nodes make
+ * progress.
  */
 import type { Client } from "../cluster/client.ts";
 import { NodeMap } from "../cluster/node_map.ts";
@@ -13,8 +14,8 @@ export interface RecoveryParts extends SharedParts {
   readonly healthy: readonly string[];
   /** Creates a client with a new id. */
   createClient(): Client;
-  /** Returns the number of a new operation. */
-  nextIndex(): number;
+  /** Allocates the index of a new operation. */
+  allocateIndex(): number;
 }
 
 /** Schedules the recovery period. Returns `undefined` if the simulation has none. */
@@ -23,16 +24,17 @@ export function planRecovery(parts: RecoveryParts): Recovery | undefined {
   const probe = workload?.probe?.bind(workload);
   if (probe === undefined || recoveryMs === 0) return undefined;
 
-  const probed = nodeIds.filter((node) => healthy.includes(node));
-  const world = createWorld(parts, probed);
-  const recovery = new Recovery(world, probed, (node, attempt) => {
+  const probedNodes = nodeIds.filter((node) => healthy.includes(node));
+  const world = createWorld(parts, probedNodes);
+  const recovery = new Recovery(world, probedNodes, (node, attempt) => {
     const uniqueNumber = nodeIds.indexOf(node) + attempt * nodeIds.length;
     return probe(node, uniqueNumber);
   });
 
   const at = options.durationMs;
   const until = at + recoveryMs;
-  // Wait one microsecond, so that the faults that end at this time have ended.
+  // Begin one microsecond late, so that faults that end at `durationMs` heal
+  // first.
   scheduler.at(at * 1000 + 1, () => {
     const unreachable = findUnreachableNodes(parts);
     recovery.begin({ unreachable, nodeCount: nodeIds.length, at, until });
@@ -43,7 +45,7 @@ export function planRecovery(parts: RecoveryParts): Recovery | undefined {
 
 /** Gives each node a client of its own, so that a stuck node doesn't delay the others' probes. */
 function createWorld(
-  { scheduler, createClient, nextIndex }: RecoveryParts,
+  { scheduler, createClient, allocateIndex }: RecoveryParts,
   nodes: readonly string[],
 ): RecoveryWorld {
   const clients = new NodeMap<Client>();
@@ -52,15 +54,16 @@ function createWorld(
     after: (ms, fn) => scheduler.at(scheduler.us + ms * 1000, fn),
     ask: (node, operation) => {
       const client = clients.require(node);
-      const index = nextIndex();
+      const index = allocateIndex();
       client.ask({ index, operation, node, final: false, probe: true });
     },
   };
 }
 
 /**
- * Returns the unhealthy nodes that are down, paused or cut off now. The option
- * `onlyFaults` may have removed the faults of the others.
+ * Returns the nodes outside `healthy` that are currently down, paused or
+ * partitioned. Such a node may also be reachable, because the option
+ * `onlyFaults` can remove its fault.
  */
 function findUnreachableNodes(parts: RecoveryParts): string[] {
   const { nodeIds, healthy, network, processes } = parts;

@@ -38,7 +38,7 @@ function createProcess(
   const { seed, setUp, nodeOptions = {}, nodeClass = Node, bytes } = options;
   const ObservedNode = createObservedClass(nodeClass);
   const mayRestart = plannedFaults.some(({ kind }) => kind === "crash");
-  const ids = new Random(seed, `ids ${id}`);
+  const msgIdRandom = new Random(seed, `ids ${id}`);
   const process: NodeProcess = new NodeProcess(world, {
     id,
     nodeOptions,
@@ -48,15 +48,16 @@ function createProcess(
     stallsUntilUs: options.durationMs * 1000,
     firstMsgId() {
       if (nodeOptions.firstMsgId !== undefined) return nodeOptions.firstMsgId;
-      // If each start counted from 0, a late reply could match a new RPC.
+      // If ids began at 0 after every restart, a late reply could match a new
+      // RPC.
       const needsRandomIds = mayRestart || process.incarnation > 1;
-      return needsRandomIds ? draw52Bits(ids) : 0;
+      return needsRandomIds ? draw52Bits(msgIdRandom) : 0;
     },
     random: new Random(seed, `host ${id}`),
     create(fullOptions, observer) {
       const { incarnation, journal } = process;
-      const numbers = new Random(seed, `numbers ${id} ${incarnation}`);
-      const random = () => numbers.fraction();
+      const nodeRandom = new Random(seed, `numbers ${id} ${incarnation}`);
+      const random = () => nodeRandom.fraction();
       const node = new ObservedNode({ random, ...fullOptions }, observer);
       const environment = new SetUpProcess({
         random: new Random(seed, `node ${id} ${incarnation}`),
@@ -71,7 +72,7 @@ function createProcess(
   return process;
 }
 
-/** Combines two draws, because one has at most 32 bits. */
+/** Returns a random 52-bit integer. A single draw yields at most 32 bits. */
 function draw52Bits(random: Random): number {
   return random.int(2 ** 20) * 2 ** 32 + random.int(2 ** 32);
 }
@@ -87,7 +88,8 @@ function createWorld(parts: ProcessParts): ProcessWorld {
     sentMessageCount: () => counts.messages,
     shouldRefuseRequest: () => network.happens("refusal"),
     send: (envelope) => {
-      // A message from a promise's callback may be followed by more of them.
+      // This message was sent from a microtask. More microtasks may follow, so
+      // the turn must wait for the queue to drain.
       if (!loop.isInSyncTurn) loop.continueTurn();
       delivery.send(envelope);
     },

@@ -4,20 +4,27 @@ import type { Violation } from "../result.ts";
 import { Trace } from "../../trace/trace.ts";
 import type { VirtualScheduler } from "./virtual_scheduler.ts";
 
+/** The point in a run at which a violation occurred. */
+export interface ViolationOrigin extends Pick<Violation, "event" | "atMs"> {
+  node: string | undefined;
+}
+
 /** Records events in the trace, with their times, and collects violations. */
 export class Recorder {
   /** The violations, in order. */
   readonly violations: Violation[] = [];
-  /** Whether the simulation has ended. Later events are ignored. */
-  isClosed = false;
+  #isClosed = false;
   readonly #scheduler: VirtualScheduler;
   readonly #trace: Trace;
-  /** The cached start of the lines at the time `#prefixUs`, because formatting a number is slow. */
+  /**
+   * The cached prefix of trace lines for the time `#prefixUs`. Formatting the
+   * timestamp for every line would be slow.
+   */
   #prefix = "";
   #prefixUs = -1;
 
   /**
-   * Creates an empty record.
+   * Creates a recorder with an empty trace.
    *
    * @param onTrace Called with each line of the trace.
    */
@@ -26,18 +33,27 @@ export class Recorder {
     this.#trace = new Trace(onTrace);
   }
 
-  /** The number of events. */
+  /** The number of events in the trace. */
   get events(): number {
     return this.#trace.lines;
   }
 
-  /** The hash of the trace. Read it only at the end. */
+  /** The hash of the trace. Don't read it before the simulation has ended. */
   get hash(): string {
     return this.#trace.hash;
   }
 
   get hasViolations(): boolean {
     return this.violations.length > 0;
+  }
+
+  get isClosed(): boolean {
+    return this.#isClosed;
+  }
+
+  /** Marks the end of the simulation. Later events are left out of the trace. */
+  close(): void {
+    this.#isClosed = true;
   }
 
   /** Records an event that has at least one field. */
@@ -49,10 +65,10 @@ export class Recorder {
   /**
    * Records a frequent event, for which `JSON.stringify` would be too slow.
    *
-   * @param fields The inside of a JSON object, such as `"m":7,"why":"loss"`.
+   * @param fields A JSON object without its braces, such as `"m":7,"why":"loss"`.
    */
   rawEvent(name: string, fields: string): void {
-    if (this.isClosed) return;
+    if (this.#isClosed) return;
     this.#trace.add(`${this.#linePrefix()}"${name}",${fields}}`);
   }
 
@@ -62,20 +78,44 @@ export class Recorder {
    * @param line The message as JSON.
    */
   sent(number: number, line: string): void {
-    if (this.isClosed) return;
+    if (this.#isClosed) return;
     const rest = line.slice(1); // the message's fields and its closing brace
     this.#trace.add(`${this.#linePrefix()}"send","m":${number},${rest}`);
   }
 
   /**
-   * Records a violation, and returns it.
+   * Adds a violation to the trace and to `violations`.
    *
    * @param check The name of the failed check.
-   * @param text The problem.
-   * @param node The node that caused it, if it was a single one.
-   * @param facts The problem as data. The trace leaves it out.
+   * @param text A description of the problem.
+   * @param node The node at fault, if a single node is to blame.
+   * @param facts Structured details of the problem, which are not written to the trace.
    */
   violated(
+    check: string,
+    text: string,
+    node?: string,
+    facts?: Facts,
+  ): void {
+    this.violations.push(this.#traceViolation(check, text, node, facts));
+  }
+
+  /**
+   * Reopens the trace to record a violation that was detected after `close`. The
+   * violation is listed first, because it may have caused the other violations.
+   */
+  prependLateViolation(
+    check: string,
+    text: string,
+    { node, event, atMs }: ViolationOrigin,
+  ): void {
+    this.#isClosed = false;
+    const violation = this.#traceViolation(check, text, node);
+    this.violations.unshift({ ...violation, event, atMs });
+  }
+
+  /** Writes a violation to the trace, and returns it with its position and time. */
+  #traceViolation(
     check: string,
     text: string,
     node?: string,
@@ -85,9 +125,7 @@ export class Recorder {
     this.event("violation", { check, text, node });
     const culprit = node === undefined ? {} : { node, nodes: [node] };
     const atMs = this.#scheduler.nowMs;
-    const violation = { ...culprit, ...facts, check, text, event, atMs };
-    this.violations.push(violation);
-    return violation;
+    return { ...culprit, ...facts, check, text, event, atMs };
   }
 
   #linePrefix(): string {

@@ -29,10 +29,13 @@ export function runAlone<T>(run: () => Promise<T>): Promise<T> {
 
 /** The unhandled rejections of a simulation. */
 export class Rejections {
-  /** The reasons, in order. */
+  /** The rejection reasons, in the order in which the runtime reported them. */
   readonly reasons: unknown[] = [];
 
-  /** Collects rejections while a function runs. */
+  /**
+   * Collects unhandled rejections while `run` executes, ignoring shutdown
+   * errors. Other rejection listeners are suspended during that time.
+   */
   async during<T>(run: () => Promise<T>): Promise<T> {
     const stop = onUnhandledRejection((reason) => {
       if (!isShutdownError(reason)) this.reasons.push(reason);

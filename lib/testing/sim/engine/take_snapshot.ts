@@ -15,7 +15,7 @@ export function takeSnapshot(
     steps: engine.loop.steps,
     events: recorder.events,
     ready: engine.isReady,
-    ...snapshotFuture(engine, inFlight),
+    ...snapshotNextEvent(engine, inFlight),
     nodes: [...processes.values()].map((process) => ({
       ...process.snapshot(),
       ready: engine.hasAnswered(process.id),
@@ -39,7 +39,7 @@ function snapshotClient({ id, current, gaveUp }: Client): ClientSnapshot {
   return snapshot;
 }
 
-function snapshotFuture(
+function snapshotNextEvent(
   engine: Engine,
   inFlight: InFlightMessages,
 ): Pick<Snapshot, "over" | "next"> {
@@ -49,7 +49,10 @@ function snapshotFuture(
   return { over: false, next: { atMs: nextTime / 1000, ...details } };
 }
 
-/** The event queue holds only functions, so this looks for the owner of one. */
+/**
+ * Finds the message, node or client that an event belongs to. Queued events are
+ * plain functions without metadata, so they are matched by identity.
+ */
 function identifyEvent(
   event: () => void,
   { parts, clients }: Engine,

@@ -8,8 +8,8 @@ import type { SharedParts } from "./parts.ts";
 export class UserChecks {
   readonly #checks: readonly Check[];
   readonly #parts: SharedParts;
-  /** The nodes that were running after the last turn. */
-  #nodes: ReadonlyMap<string, AnyNode> = new Map();
+  /** The cached result of `#runningNodes`. */
+  #cachedNodes: ReadonlyMap<string, AnyNode> = new Map();
 
   constructor(parts: SharedParts) {
     this.#checks = parts.checks;
@@ -19,14 +19,14 @@ export class UserChecks {
   /**
    * Checks the running nodes after one of them has handled a message or a timer.
    *
-   * @param acted The node whose turn it was.
+   * @param actingNode The id of the node that has just run.
    */
-  turnEnded(acted: string): void {
+  turnEnded(actingNode: string): void {
     if (this.#checks.length === 0) return;
     const nodes = this.#runningNodes();
     const { nowMs } = this.#parts.scheduler;
     for (const check of this.#checks) {
-      this.#report(check, check.check(nodes, nowMs, acted));
+      this.#report(check, check.check(nodes, nowMs, actingNode));
     }
   }
 
@@ -48,20 +48,20 @@ export class UserChecks {
     this.#parts.recorder.violated(name, text);
   }
 
-  /** Returns the running nodes. It creates a new map only if they have changed. */
+  /** Returns the running nodes. The map is cached until a node starts or stops. */
   #runningNodes(): ReadonlyMap<string, AnyNode> {
-    if (!this.#haveNodesChanged()) return this.#nodes;
+    if (!this.#haveNodesChanged()) return this.#cachedNodes;
     const nodes = new Map<string, AnyNode>();
     for (const { id, node } of this.#parts.processes.values()) {
       if (node) nodes.set(id, node);
     }
-    this.#nodes = nodes;
+    this.#cachedNodes = nodes;
     return nodes;
   }
 
   #haveNodesChanged(): boolean {
     for (const { id, node } of this.#parts.processes.values()) {
-      if (this.#nodes.get(id) !== node) return true;
+      if (this.#cachedNodes.get(id) !== node) return true;
     }
     return false;
   }

@@ -21,10 +21,10 @@ const FINDING_OUTCOMES: readonly Finding["outcome"][] = [
 ];
 
 /** The facts that findings depend on, besides the history. */
-export interface FindingsOptions {
-  /** Whether nodes have changed a key of a service. */
+export interface HistoryContext {
+  /** Whether any node has written to a key-value service. */
   hasStored: boolean;
-  /** Whether the simulation has checks of the user. */
+  /** Whether the user has supplied custom checks. */
   hasChecks: boolean;
   /** Whether an intervention sent messages that the workload's checker doesn't know about. */
   hasForeignMessages: boolean;
@@ -38,15 +38,15 @@ export interface FindingsOptions {
 export function judgeHistory(
   workload: Workload | undefined,
   history: readonly HistoryEntry[],
-  { hasChecks, hasForeignMessages, hasStored }: FindingsOptions,
+  { hasChecks, hasForeignMessages, hasStored }: HistoryContext,
 ): Finding[] {
   if (workload === undefined) return hasChecks ? [] : [NOTHING_CHECKED];
   // A workload may have a stricter checker for nodes that keep their data in a service.
   const stricter = hasStored ? workload.checkStored?.(history) : undefined;
-  const found = stricter || workload.check(history);
-  validateFindings(found);
-  const findings = [...found, ...checkSucceeded(history)];
-  return hasForeignMessages ? findings.map(excuseFailure) : findings;
+  const workloadFindings = stricter || workload.check(history);
+  validateFindings(workloadFindings);
+  const findings = [...workloadFindings, ...checkSucceeded(history)];
+  return hasForeignMessages ? findings.map(downgradeFailure) : findings;
 }
 
 /** Validates the result of a user's checker, so that a misspelt outcome can't pass. */
@@ -65,8 +65,11 @@ function validateFindings(findings: readonly Finding[]): void {
   }
 }
 
-/** Makes a failure undecided, because the history lacks some of the messages. */
-function excuseFailure(finding: Finding): Finding {
+/**
+ * Downgrades a failure to "unknown". Messages sent by interventions are missing
+ * from the history, so correct behaviour can look like a failure.
+ */
+function downgradeFailure(finding: Finding): Finding {
   if (finding.outcome !== "fail") return finding;
   const text =
     `${finding.text}; messages sent by interventions may be the reason`;

@@ -1,13 +1,16 @@
 /** The virtual time of a simulation. */
 import { EventQueue } from "../../../util/event_queue.ts";
 
-/** The virtual time of a simulation, and the events to come. All times are in whole µs. */
+/** A virtual clock with a queue of scheduled events. Times are in whole µs. */
 export class VirtualScheduler {
-  /** The events to come. */
+  /** The scheduled events, ordered by time. */
   readonly queue: EventQueue = new EventQueue();
   /** The current time. */
   us = 0;
-  /** The time at which the simulation ends. It is postponed while something is unfinished. */
+  /**
+   * The time at which the simulation ends. It is postponed while clients, RPCs
+   * or process shutdowns are unfinished.
+   */
   endUs = 0;
 
   /** The current time in ms. */
@@ -18,7 +21,7 @@ export class VirtualScheduler {
   /**
    * Schedules an event.
    *
-   * @returns A function that cancels it.
+   * @returns A function that cancels the event.
    */
   schedule(us: number, fn: () => void): () => void {
     return this.queue.schedule(us, fn);

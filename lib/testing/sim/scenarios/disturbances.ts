@@ -17,7 +17,7 @@ const DISTURBED_MS = 6000;
 const ELECTION_PROBABILITY = 0.1;
 /** The longest delay of a late message, as a multiple of the network's latency. */
 const MAX_DELAY_FACTOR = 10;
-/** The probability that only the late copy of an `appendEntries` is handled. */
+/** The probability that an `appendEntries` is delayed rather than duplicated. */
 const HOLD_BACK_PROBABILITY = 0.4;
 
 const RAFT_TYPES: ReadonlySet<string> = new Set(MESSAGE_TYPES);
@@ -86,7 +86,7 @@ export function withElections(
     });
     node.after(lastTransferAtMs, () => {
       const raft = raftOf(node);
-      // A restarted node has set this timer later, so it fires too late.
+      // A restart resets this timer, so it would fire later than intended.
       if (raft === undefined || period.hasRestarted) return;
       const successor = raft.log.members.find((member) => member !== raft.id);
       if (successor !== undefined) raft.transferLeadership(successor);
@@ -95,8 +95,9 @@ export function withElections(
 }
 
 /**
- * Gives a node the message with which a leader hands over. In the election that
- * follows, the other nodes vote even though they still hear from a leader.
+ * Starts an election by injecting `timeoutNow`, Raft's leadership transfer
+ * message. In such an election, peers vote even if they still hear from a
+ * leader.
  */
 function forceElection(node: AnyNode, { id, currentTerm: term }: Raft): void {
   const cluster = clusterOf(node);
@@ -105,8 +106,9 @@ function forceElection(node: AnyNode, { id, currentTerm: term }: Raft): void {
 }
 
 /**
- * Handles each of Raft's messages again after a random delay, and some only
- * then. As a result, logs diverge and outdated messages arrive.
+ * Delivers a duplicate of each Raft message after a random delay, and drops the
+ * original of some `appendEntries`. As a result, logs diverge and stale
+ * messages arrive.
  */
 export function withLateMessages(setUp: SetUp, latencyMs: number): SetUp {
   return (node, process) => {

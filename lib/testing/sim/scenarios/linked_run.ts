@@ -12,14 +12,17 @@ import { createReplicaSetUp, REPLICATED, seededReplicas } from "./replicas.ts";
 import type { Scenario } from "./scenario.ts";
 import { SCENARIOS } from "./scenarios.ts";
 
-/** The probability that a seed leaves out one kind of operation. */
+/** The probability that any given kind of operation is left out. */
 const LEAVE_OUT_PROBABILITY = 0.2;
-/** Limits the search for another operation, because a seed may leave out every kind. */
+/** The maximum number of redraws per operation. A seed may leave out every kind. */
 const MAX_REDRAWS = 20;
-/** The `compactAfter` of calm replicas, which lets a short run keep its whole log. */
+/**
+ * The compaction threshold with `isCalm`: high enough that a short run keeps
+ * its whole log.
+ */
 const CALM_COMPACT_AFTER = 1000;
 
-/** Returns a workload without some kinds of operation, such as reads. The seed chooses them. */
+/** Returns a workload that leaves out some kinds of operation, chosen by the seed. */
 export function withFewerKinds(workload: Workload, seed: number): Workload {
   const isLeftOut = memoized((kind: string) =>
     new Random(seed, `without ${kind}`).chance(LEAVE_OUT_PROBABILITY)
@@ -32,7 +35,8 @@ export function withFewerKinds(workload: Workload, seed: number): Workload {
     return operation;
   };
   if (usesClient(workload)) return { ...workload, generate };
-  // `usesClient` counts the parameters of `generate`, so keep their number.
+  // `usesClient` inspects the arity of `generate`, so the wrapper must preserve
+  // it.
   return {
     ...workload,
     generate: (random, index, nodes) => generate(random, index, nodes),
@@ -76,7 +80,10 @@ function chooseNodes(
   return scenario;
 }
 
-/** Sets up "calm" nodes: those of the library, without random timeouts or extra elections. */
+/**
+ * Returns the set-up function for "calm" nodes, which run without random
+ * timeouts or extra elections.
+ */
 function calmSetUp(run: LinkedRun, scenario: Scenario): Scenario["setUp"] {
   if (run.workload === "callbacks") return callbacks;
   if (!REPLICATED.has(run.workload)) return scenario.setUp;

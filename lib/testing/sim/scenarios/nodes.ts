@@ -1,4 +1,4 @@
-/** Nodes for scenarios that the library's workloads don't cover. */
+/** Node implementations that exist only for the simulator's scenarios. */
 import type { SendBody } from "../../../core/node/handler.ts";
 import type { AnyNode, Node } from "../../../core/node/node.ts";
 import type {
@@ -6,7 +6,7 @@ import type {
   TxnListAppendProtocol,
 } from "../../../core/node/protocols.ts";
 
-/** The probability that an RPC is the last one that shares the current abort signal. */
+/** The probability that the shared abort signal is replaced after an RPC. */
 const NEW_SIGNAL_PROBABILITY = 0.1;
 /** The probability that a signal is aborted when it is replaced. */
 const ABORT_PROBABILITY = 0.5;

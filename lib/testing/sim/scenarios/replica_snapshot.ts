@@ -7,28 +7,34 @@ import type { Role } from "../../../protocols/raft/raft.ts";
 
 /** The state of a replica in a simulation's snapshot. */
 export interface ReplicaSnapshot {
-  /** Its role. */
+  /** The replica's role in its current term. */
   role: Role;
-  /** Its current term. */
+  /** The latest term that the replica has seen. */
   term: number;
   /** The index of the last committed entry. */
   commitIndex: number;
   /** The index of the last entry. */
   lastIndex: number;
-  /** The index of the last entry that the log's snapshot replaces. */
+  /** The index of the last entry that log compaction has discarded. */
   snapshotIndex: number;
   /** The last entries of the log, at most {@linkcode MAX_SNAPSHOT_ENTRIES}. */
   entries: { index: number; entry: Entry }[];
   /**
-   * The time until it starts an election, and the whole timeout, in ms on its
-   * clock. Absent for a leader.
+   * The election timer on the replica's clock: `leftMs` remain out of a timeout
+   * of `ofMs`. Absent for a leader.
    */
   election?: { leftMs: number; ofMs: number };
-  /** The node that it has voted for in its term. */
+  /** The node that the replica voted for in the current term. */
   votedFor?: string;
-  /** The number of votes that it has got in its current election. Present for candidates. */
+  /**
+   * The number of votes received in the current election. Only candidates and
+   * pre-candidates have this field.
+   */
   votes?: number;
-  /** A leader's view of the other logs: the next entry to send, and the last one that matches. */
+  /**
+   * A leader's replication progress for each follower: the next entry to send,
+   * and the last entry known to match.
+   */
   followers?: { node: string; nextIndex: number; matchIndex: number }[];
 }
 

@@ -20,7 +20,7 @@ import type { Scenario, SetUp } from "./scenario.ts";
 import { showReplica } from "./show_replica.ts";
 
 /** The function that sets up a replica, by the name of its workload. */
-const REPLICAS: Readonly<
+const REPLICA_SET_UPS: Readonly<
   Record<string, (node: AnyNode, options: ReplicaOptions) => void>
 > = {
   "lin-kv": linKv,
@@ -29,8 +29,10 @@ const REPLICAS: Readonly<
   "txn-rw-register-raft": replicatedTxnRwRegister,
 };
 
-/** The workloads whose nodes replicate by Raft. */
-export const REPLICATED: ReadonlySet<string> = new Set(Object.keys(REPLICAS));
+/** The names of the workloads whose nodes replicate their state with Raft. */
+export const REPLICATED: ReadonlySet<string> = new Set(
+  Object.keys(REPLICA_SET_UPS),
+);
 
 /** The values from which each replica draws its `compactAfter`, in log entries. */
 const COMPACTION_THRESHOLDS = [4, 40, 1000];
@@ -38,11 +40,14 @@ const COMPACTION_THRESHOLDS = [4, 40, 1000];
 const MESSAGE_SIZES = [1000, 16_384];
 /** A `maxMessageSize` with room for only one log entry. */
 const SINGLE_ENTRY_SIZE = 100;
-/** From this many operations on, a snapshot would need too many messages of that size. */
-const MANY_OPERATIONS = 1000;
+/**
+ * Runs with at least this many operations never use `SINGLE_ENTRY_SIZE`,
+ * because sending a snapshot would take too many messages.
+ */
+const STORM_OPERATION_LIMIT = 1000;
 /** Timeouts that cause many elections. They need a fast network. */
 const SHORT_TIMEOUTS = { electionTimeoutMs: 100, heartbeatMs: 25 };
-/** The highest mean latency of a fast network. */
+/** A network counts as fast if its mean latency is at most this value. */
 const FAST_LATENCY_MS = 5;
 /** The usual interval at which a node may cause an extra election. */
 const ELECTION_INTERVAL_MS = 100;
@@ -67,7 +72,7 @@ export function createReplicaSetUp(
   workload: string,
   { hasDisk, ...options }: SimulatedReplicaOptions = {},
 ): SetUp {
-  const setUpReplica = REPLICAS[workload];
+  const setUpReplica = REPLICA_SET_UPS[workload];
   if (setUpReplica === undefined) {
     throw new RangeError(`the workload '${workload}' has no Raft replicas`);
   }
@@ -97,9 +102,10 @@ function ignoreDuplicateRequests(node: AnyNode): void {
 }
 
 /**
- * Returns replicas that vary with the seed. They may have short timeouts, extra
- * elections, or a "storm" of frequent elections and small, late messages. They
- * may also have disks, in which case all of them may crash.
+ * Chooses a replica configuration from the seed. Replicas may get short
+ * timeouts, extra elections, or a "storm" of frequent elections and small, late
+ * messages. If the replicas get disks, all of them may crash; otherwise only a
+ * minority may.
  *
  * @param workload The workload's name, one of {@linkcode REPLICATED}.
  */
@@ -115,8 +121,8 @@ export function seededReplicas(
   const hasShortTimeouts = meanMs <= FAST_LATENCY_MS &&
     chance("impatient", 0.5);
   const hasDisk = chance("disk", 0.25);
-  const hasElections = chance("restless", 0.5);
-  const hasStorm = hasElections && operations < MANY_OPERATIONS &&
+  const hasExtraElections = chance("restless", 0.5);
+  const hasStorm = hasExtraElections && operations < STORM_OPERATION_LIMIT &&
     chance("storm", 0.5);
 
   const timeouts = hasShortTimeouts ? SHORT_TIMEOUTS : {};
@@ -126,7 +132,7 @@ export function seededReplicas(
 
   let setUp = createReplicaSetUp(workload, options);
   if (hasStorm) setUp = withLateMessages(setUp, latencyMs);
-  if (hasElections) {
+  if (hasExtraElections) {
     setUp = withElections(setUp, {
       intervalMs: hasStorm ? latencyMs : ELECTION_INTERVAL_MS,
       lastTransferAtMs: middleOfQuietPeriod(run),

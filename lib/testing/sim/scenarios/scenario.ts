@@ -19,6 +19,6 @@ export interface Scenario {
    * @default {"all"}
    */
   crashes?: "all" | "minority";
-  /** Creates further checks. */
+  /** Creates checks to run in addition to the workload's checker. */
   checks?: () => Check[];
 }

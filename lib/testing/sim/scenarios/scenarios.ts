@@ -40,12 +40,20 @@ import {
 import { createReplicaSetUp } from "./replicas.ts";
 import type { Scenario, SetUp } from "./scenario.ts";
 
-/** The faults that a node tolerates if it would execute a duplicated request twice. */
+/**
+ * All faults except duplication, for nodes that would execute a duplicated
+ * request twice.
+ */
 export const WITHOUT_DUPLICATION: readonly FaultKind[] = FAULT_KINDS
   .filter((kind) => kind !== "duplication");
 
-/** The faults that such a node tolerates if its peers also rely on its memory. */
-const WITHOUT_CRASHES = WITHOUT_DUPLICATION.filter((kind) => kind !== "crash");
+/**
+ * All faults except duplication and crashes, for nodes that also can't afford
+ * to lose their in-memory state.
+ */
+const WITHOUT_DUPLICATION_OR_CRASHES = WITHOUT_DUPLICATION.filter((kind) =>
+  kind !== "crash"
+);
 
 /** Allows a crash to lose values that only the crashed node knew, unless the nodes use a store. */
 function allowLossInCrashes(
@@ -59,7 +67,7 @@ function allowLossInCrashes(
   };
 }
 
-/** Sets up nodes that show how much of their set they know. */
+/** Returns a set-up function whose nodes show the size of their set in snapshots. */
 function showSetSize(create: (node: AnyNode) => GossipedSet): SetUp {
   return (node, { show }) => {
     const set = create(node);
@@ -67,10 +75,10 @@ function showSetSize(create: (node: AnyNode) => GossipedSet): SetUp {
   };
 }
 
-function counterScenario(workload: Workload, lowest?: number): Scenario {
+function counterScenario(workload: Workload, minDelta?: number): Scenario {
   return {
     setUp: (node, { show }) => {
-      const value = serveCounter(node, lowest);
+      const value = serveCounter(node, minDelta);
       show(() => `counter ${value()}`);
     },
     workload: allowLossInCrashes(workload, checkCounter),
@@ -134,7 +142,7 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
   "txn-rw-register": {
     setUp: txnRwRegister,
     workload: txnRwRegisterWorkload,
-    faults: WITHOUT_CRASHES,
+    faults: WITHOUT_DUPLICATION_OR_CRASHES,
   },
   "txn-list-append-proxy": {
     setUp: txnListAppendProxy,
@@ -144,6 +152,6 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
   kafka: {
     setUp: kafka,
     workload: kafkaWorkload,
-    faults: WITHOUT_CRASHES,
+    faults: WITHOUT_DUPLICATION_OR_CRASHES,
   },
 };

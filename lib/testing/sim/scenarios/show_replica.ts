@@ -10,7 +10,8 @@ import {
 } from "./replica_snapshot.ts";
 
 /**
- * Shows a node's replica in each snapshot, once the replica has started.
+ * Includes the state of a node's replica in each snapshot, once the replica has
+ * started.
  *
  * @param tickMs The time between two ticks, the unit in which Raft counts time.
  */
