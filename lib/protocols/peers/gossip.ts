@@ -214,7 +214,7 @@ export class Gossip<D> {
   /** Number of updates that are kept because a peer has not acknowledged them. */
   get unacknowledged(): number {
     let count = 0;
-    for (const link of this.#links.values()) count += link.unacknowledged;
+    for (const link of this.#links.values()) count += link.unacknowledgedCount;
     return count;
   }
 

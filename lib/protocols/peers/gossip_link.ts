@@ -130,7 +130,7 @@ export class GossipLink<D> {
   }
 
   /** Number of updates that are unsent or unacknowledged. */
-  get unacknowledged(): number {
+  get unacknowledgedCount(): number {
     return this.#inFlight.size + this.#unsentUpdates.length +
       this.#stateParts.length;
   }

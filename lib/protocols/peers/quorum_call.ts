@@ -5,11 +5,16 @@ import {
   type QuorumOptions,
   type RpcOptions,
 } from "../../core/node/call_options.ts";
+import { DEST } from "../../core/node/call_forms.ts";
 import type { AnyNode, SendBody } from "../../core/node/node.ts";
 import { deferred } from "../../util/deferred.ts";
 import { ErrorCode, isDefinite, RpcError } from "../../util/errors.ts";
 import { isNonEmpty, type NonEmpty } from "../../util/non_empty.ts";
 import { onAbort } from "../../util/on_abort.ts";
+
+/** Matches the error that `node.rpc` throws for any other invalid node id. */
+const MISSING_DEST_TEXT =
+  `'dest' must be ${DEST.name}, got undefined: use node.rpc(dest, body, callback, options?)`;
 
 /** A request to several nodes. */
 export interface QuorumRequest {
@@ -82,8 +87,11 @@ export class QuorumCall {
   #askNext(): void {
     const { dests, body, hedgeMs } = this.#request;
     if (this.#isSettled || this.#askedCount === dests.length) return;
-    // The caller may change `dests` during the call. `rpc` rejects a missing id.
-    const dest = dests[this.#askedCount] as string;
+    // `dests` is not copied, so that the caller can add nodes to a hedged call.
+    const dest = dests[this.#askedCount];
+    if (dest === undefined) {
+      return this.#reject(new TypeError(MISSING_DEST_TEXT));
+    }
     this.#askedCount++;
     if (hedgeMs !== undefined) {
       this.#cancelHedge?.();

@@ -115,13 +115,13 @@ export class Simulation {
       if (!Number.isNaN(value)) continue;
       throw new RangeError(`'${name}' must be a number, got NaN`);
     }
-    this.#engine.recordInFlight();
+    this.#engine.prepareInspection();
     await this.#continue({ step, atUs: toMicroseconds(atMs), when });
   }
 
   /** The number of steps so far. A step is one event with all its consequences. */
   get steps(): number {
-    return this.#engine.loop.steps;
+    return this.#engine.loop.stepCount;
   }
 
   /**
@@ -178,18 +178,18 @@ export class Simulation {
     }
     const engine = this.#engine;
     engine.checkIntervention(action);
-    engine.recordInFlight();
+    engine.prepareInspection();
     const { kind } = action;
     if (engine.isOver || engine.parts.recorder.hasViolations) {
       throw new Error(`Cannot ${kind}: the simulation is over`);
     }
     const obstacle = this.#atReachedTime(() =>
-      engine.interventionRunner().findObstacle(action)
+      engine.ensureInterventionRunner().findObstacle(action)
     );
     if (obstacle !== undefined) throw new Error(`Cannot ${kind}: ${obstacle}`);
     const { steps: step, nowMs: atMs } = this;
     const intervention = { step, atMs, ...action };
-    engine.interventionRunner().insert(intervention);
+    engine.ensureInterventionRunner().insert(intervention);
     await this.#continue({ step, atUs: toMicroseconds(atMs) });
     return intervention;
   }
@@ -211,7 +211,7 @@ export class Simulation {
    */
   planInterventions(interventions: readonly Intervention[]): void {
     for (const action of interventions) this.#engine.checkIntervention(action);
-    this.#engine.interventionRunner().replan(interventions);
+    this.#engine.ensureInterventionRunner().replan(interventions);
   }
 
   /**
@@ -222,7 +222,7 @@ export class Simulation {
    * @throws {Error} The simulation was started by {@linkcode Simulation.run}, which doesn't record messages in flight.
    */
   snapshot(): Snapshot {
-    const inFlight = this.#engine.recordInFlight();
+    const inFlight = this.#engine.prepareInspection();
     return this.#atReachedTime(() => takeSnapshot(this.#engine, inFlight));
   }
 
@@ -251,7 +251,7 @@ export class Simulation {
 
   get #reachedUs(): number {
     const { parts, loop } = this.#engine;
-    return Math.max(parts.scheduler.us, loop.reachedUs);
+    return Math.max(parts.scheduler.nowUs, loop.reachedUs);
   }
 
   /**
@@ -261,12 +261,12 @@ export class Simulation {
    */
   #atReachedTime<T>(fn: () => T): T {
     const { scheduler } = this.#engine.parts;
-    const { us } = scheduler;
-    scheduler.us = this.#reachedUs;
+    const { nowUs } = scheduler;
+    scheduler.nowUs = this.#reachedUs;
     try {
       return fn();
     } finally {
-      scheduler.us = us;
+      scheduler.nowUs = nowUs;
     }
   }
 }

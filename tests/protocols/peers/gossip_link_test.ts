@@ -52,7 +52,7 @@ Deno.test("GossipLink: greets an unknown peer before a large state, and then sen
   assertEquals(send(), [{ batch: 0, delta: undefined, urgent: true }]);
   link.updatePeer({ epoch: 2 });
   link.receiveAcks([0]);
-  assertEquals([sent().length, link.unacknowledged], [10, 12]);
+  assertEquals([sent().length, link.unacknowledgedCount], [10, 12]);
   link.receiveAcks(range(11));
   assertEquals(sent().map(({ delta }) => delta), [[20, 21], [22, 23]]);
 });
@@ -60,10 +60,10 @@ Deno.test("GossipLink: greets an unknown peer before a large state, and then sen
 Deno.test("GossipLink: beyond ten collected messages, it keeps nothing and sends the state", () => {
   const { link, state, send } = setUp();
   link.queue(range(20));
-  assertEquals(link.unacknowledged, 10);
+  assertEquals(link.unacknowledgedCount, 10);
   link.queue([20]);
   link.queue([21]);
-  assertEquals(link.unacknowledged, 0);
+  assertEquals(link.unacknowledgedCount, 0);
   state.push(7);
   assertEquals(send(), [{ batch: 0, delta: [7] }]);
 });
@@ -89,7 +89,7 @@ Deno.test("GossipLink: repeats one merged batch under one number, and keeps the 
 Deno.test("GossipLink: gives up a half-sent state if the peer is silent", () => {
   const { link, send, retry } = setUp({ state: range(22) });
   send();
-  assertEquals([retry(), link.unacknowledged], [[{
+  assertEquals([retry(), link.unacknowledgedCount], [[{
     batch: 10,
     delta: undefined,
     urgent: true,
@@ -108,10 +108,10 @@ Deno.test("GossipLink: a tick drops unsent updates only for a former peer", () =
   const { link } = setUp();
   link.queue([1]);
   link.tick();
-  assertEquals(link.unacknowledged, 1);
+  assertEquals(link.unacknowledgedCount, 1);
   link.isPeer = false;
   link.tick();
-  assertEquals(link.unacknowledged, 0);
+  assertEquals(link.unacknowledgedCount, 0);
 });
 
 Deno.test("GossipLink: a peer's restart clears the link, and an empty state is not sent", () => {
@@ -120,7 +120,7 @@ Deno.test("GossipLink: a peer's restart clears the link, and an empty state is n
   retry();
   link.queue([2]);
   assert(link.updatePeer({ epoch: 3 }));
-  assertEquals([link.unacknowledged, link.canSend], [0, true]);
+  assertEquals([link.unacknowledgedCount, link.canSend], [0, true]);
   link.sendState();
   assertEquals(sent(), []);
 });

@@ -35,3 +35,12 @@ Deno.test("QuorumCall: a hedged call also asks a node that is added to `dests` l
   await test.advance(10);
   assertEquals(test.sent().map(({ dest }) => dest), ["n2", "n3"]);
 });
+
+Deno.test("QuorumCall: rejects an undefined node id with the same error as `node.rpc`", async () => {
+  const { node } = new TestNode(() => {});
+  const dest = undefined as never;
+  const expected = assertThrows(() => node.rpc(dest, REQUEST.body, () => {}));
+  const call = new QuorumCall(node, { ...REQUEST, dests: [dest] }, {});
+  const actual = await assertRejects(() => call.start());
+  assertEquals(String(actual), String(expected));
+});

@@ -24,7 +24,7 @@ export class ActiveFaults {
   }
 
   /** The active faults, with their numbers. */
-  list(): ActingFault[] {
+  listWithNumbers(): ActingFault[] {
     return [...this.#active].map(([fault, number]) => ({ number, fault }));
   }
 
@@ -57,12 +57,15 @@ export class ActiveFaults {
     const { scheduler, recorder, network, processes } = this.#parts;
     this.#active.set(fault, number);
     const { at: _, until, ...details } = fault;
-    recorder.event("fault", { fault: number, ...details });
+    recorder.recordEvent("fault", { fault: number, ...details });
     network.begin(fault);
     if (fault.kind === "crash") this.#crash(fault);
     else if (fault.kind === "pause") processes.get(fault.node)?.turns.pause();
     else this.#applyToAllProcesses();
-    scheduler.at(Math.max(scheduler.us, until * 1000), () => this.end(fault));
+    scheduler.at(
+      Math.max(scheduler.nowUs, until * 1000),
+      () => this.end(fault),
+    );
   }
 
   /** Ends a fault. Does nothing if it has ended already. */
@@ -71,7 +74,7 @@ export class ActiveFaults {
     if (number === undefined) return;
     const { recorder, network, processes } = this.#parts;
     this.#active.delete(fault);
-    recorder.event("heal", { fault: number });
+    recorder.recordEvent("heal", { fault: number });
     network.end(fault);
     if (fault.kind === "crash" && !this.#isActive("crash", fault.node)) {
       this.#restart(fault.node);

@@ -81,7 +81,7 @@ export class Clients {
   get areSendingLoad(): boolean {
     if (!this.#areStarted) return false;
     const { scheduler, options } = this.#parts;
-    return scheduler.us < options.durationMs * 1000 ||
+    return scheduler.nowUs < options.durationMs * 1000 ||
       this.#unfinishedLoadCount > 0;
   }
 
@@ -185,7 +185,7 @@ export class Clients {
     const client = new Client(
       id,
       {
-        nowUs: () => scheduler.us,
+        nowUs: () => scheduler.nowUs,
         schedule: (us, fn) => scheduler.schedule(us, fn),
         request: (message) => send(toEnvelope(message)),
         recorded: (entry) => this.#record(entry),
@@ -194,7 +194,7 @@ export class Clients {
           return this.#nextIndex++;
         },
         incarnation: (node) => processes.require(node).incarnation,
-        violated: (...violation) => recorder.violated(...violation),
+        violated: (...violation) => recorder.recordViolation(...violation),
         mayRepeat: true,
       },
       workload,
@@ -214,9 +214,9 @@ export class Clients {
       entry.error === undefined;
     if (isInvocation) {
       this.history.push(entry);
-      return recorder.rawEvent("invoke", formatInvocation(entry));
+      return recorder.recordRawEvent("invoke", formatInvocation(entry));
     }
-    recorder.rawEvent("complete", formatCompletion(entry));
+    recorder.recordRawEvent("complete", formatCompletion(entry));
     const isFollowUp = entry.follows !== undefined;
     if (entry.final) this.#retryIfRefused(entry);
     else if (isLoad(entry)) this.#unfinishedLoadCount--;
@@ -236,7 +236,7 @@ export class Clients {
     if (!isRefused(entry) || retryCount === FINAL_RETRIES) return;
     this.#finalRetryCounts.set(id, retryCount + 1);
     const client = this.getOrCreate(clientOf(entry));
-    const atUs = scheduler.us + FINAL_RETRY_MS * 1000;
+    const atUs = scheduler.nowUs + FINAL_RETRY_MS * 1000;
     const endUs = atUs + options.quietMs * 1000;
     scheduler.endUs = Math.max(scheduler.endUs, endUs);
     scheduler.at(atUs, () => {
@@ -259,7 +259,10 @@ export class Clients {
         client.ask({ index, operation, node, final: true });
       }
     }
-    this.#keepRunningWhileBusy(clients, scheduler.us + options.quietMs * 1000);
+    this.#keepRunningWhileBusy(
+      clients,
+      scheduler.nowUs + options.quietMs * 1000,
+    );
   }
 
   #keepRunningWhileBusy(clients: readonly Client[], fromUs: number): void {

@@ -39,13 +39,13 @@ export interface DeliveryParts extends SharedParts {
 /** Delivers messages, with the network's latencies and faults. */
 export class Delivery {
   /** Counts of the messages sent while the clients' load was running, for the metrics. */
-  readonly measured: MessageCounts = {
+  readonly loadMessageCounts: MessageCounts = {
     all: 0,
     betweenNodes: 0,
     withServices: 0,
   };
   /** Whether any node has written to a key-value service. */
-  hasStored = false;
+  hasServiceWrites = false;
   readonly #parts: DeliveryParts;
   readonly #setUpRandom: Random;
   /**
@@ -72,10 +72,10 @@ export class Delivery {
   }
 
   /** Enables tracking of the messages in flight, and returns the tracker. */
-  recordInFlight(): InFlightMessages {
+  trackInFlight(): InFlightMessages {
     const { scheduler } = this.#parts;
     this.#inFlight ??= new InFlightMessages({
-      nowUs: () => scheduler.us,
+      nowUs: () => scheduler.nowUs,
       schedule: (us, fn) => scheduler.schedule(us, fn),
       arrive: (envelope, deliveryMode) => this.#arrive(envelope, deliveryMode),
     });
@@ -98,7 +98,7 @@ export class Delivery {
     this.#countLoadMessage(src, dest);
     this.#maybeSendStray(envelope);
     if (network.happens("loss")) {
-      this.lose(envelope, "loss");
+      this.recordLoss(envelope, "loss");
     } else if (network.happens("duplication")) {
       this.recordDuplicate(envelope);
       // If one copy were corrupted, a node could reject it and execute the other.
@@ -133,9 +133,9 @@ export class Delivery {
    *
    * @param why The reason, as shown in the trace.
    */
-  lose({ number }: Envelope, why: string): void {
+  recordLoss({ number }: Envelope, why: string): void {
     this.#parts.counts.lost++;
-    this.#parts.recorder.rawEvent("lost", `"m":${number},"why":"${why}"`);
+    this.#parts.recorder.recordRawEvent("lost", `"m":${number},"why":"${why}"`);
   }
 
   /**
@@ -144,7 +144,7 @@ export class Delivery {
    */
   #recordSend(envelope: Envelope): void {
     envelope.number = this.#parts.counts.messages++;
-    this.#parts.recorder.sent(envelope.number, envelope.line);
+    this.#parts.recorder.recordSend(envelope.number, envelope.line);
   }
 
   /** Schedules the arrival of a message after a random latency. */
@@ -156,7 +156,10 @@ export class Delivery {
       return this.#inFlight.depart(envelope, us, deliveryMode);
     }
     const { scheduler } = this.#parts;
-    scheduler.at(scheduler.us + us, () => this.#arrive(envelope, deliveryMode));
+    scheduler.at(
+      scheduler.nowUs + us,
+      () => this.#arrive(envelope, deliveryMode),
+    );
   }
 
   #drawSetUpLatencyUs({ dest }: Envelope): number {
@@ -170,17 +173,17 @@ export class Delivery {
     const { network, scheduler, clients } = this.#parts;
     const involvesClient = clients.has(src) || clients.has(dest);
     const route = involvesClient ? "client" : "cluster";
-    const maxSlowUs = this.#recoveredAtUs - scheduler.us;
+    const maxSlowUs = this.#recoveredAtUs - scheduler.nowUs;
     return network.latencyUs(src, dest, route, maxSlowUs);
   }
 
   #countLoadMessage(src: string, dest: string): void {
     const { clients, services } = this.#parts;
     if (!clients.areSendingLoad) return;
-    this.measured.all++;
+    this.loadMessageCounts.all++;
     if (clients.has(src) || clients.has(dest)) return;
     const isWithService = services.has(src) || services.has(dest);
-    this.measured[isWithService ? "withServices" : "betweenNodes"]++;
+    this.loadMessageCounts[isWithService ? "withServices" : "betweenNodes"]++;
   }
 
   /**
@@ -201,7 +204,7 @@ export class Delivery {
   #arriveSetUp(envelope: Envelope): void {
     const { recorder, processes, setUp } = this.#parts;
     const { dest, number } = envelope;
-    recorder.rawEvent("recv", `"m":${number}`);
+    recorder.recordRawEvent("recv", `"m":${number}`);
     if (!isSetUpClient(dest)) return processes.require(dest).arrive(envelope);
     const message = messageOf(envelope);
     this.#checkSetUpReply(message);
@@ -216,26 +219,28 @@ export class Delivery {
     const facts = checkReplySchema(body, type, workload?.replies);
     if (facts === undefined) return;
     const text = `${src}'s reply to "${type}" is malformed: ${facts.detail}`;
-    recorder.violated("malformed-reply", text, src, facts);
+    recorder.recordViolation("malformed-reply", text, src, facts);
   }
 
   #arrive(envelope: Envelope, deliveryMode: DeliveryMode): void {
     if (deliveryMode === "set-up") return this.#arriveSetUp(envelope);
     const { recorder, network, processes, clients, services } = this.#parts;
     const { src, dest, number } = envelope;
-    if (network.separates(src, dest)) return this.lose(envelope, "partition");
+    if (network.separates(src, dest)) {
+      return this.recordLoss(envelope, "partition");
+    }
     const process = processes.get(dest);
     if (process?.isListening) {
       return this.#arriveAtNode(envelope, process, deliveryMode);
     }
     const client = clients.get(dest);
     const service = services.get(dest);
-    if (client || service) recorder.rawEvent("recv", `"m":${number}`);
+    if (client || service) recorder.recordRawEvent("recv", `"m":${number}`);
     if (client) return client.receive(messageOf(envelope));
     if (service) return this.#serve(service, messageOf(envelope));
-    if (process) return this.lose(envelope, "down");
+    if (process) return this.recordLoss(envelope, "down");
     this.#checkUnknownReceiver(src, dest);
-    this.lose(envelope, "nobody");
+    this.recordLoss(envelope, "nobody");
   }
 
   #arriveAtNode(
@@ -247,12 +252,12 @@ export class Delivery {
     const { src, dest, line, number } = envelope;
     const client = clients.get(src);
     if (client !== undefined) {
-      if (!setUp.isReady(dest)) return this.lose(envelope, "starting");
+      if (!setUp.isReady(dest)) return this.recordLoss(envelope, "starting");
       client.arrived(messageOf(envelope), process.clock.arrivalMs);
     }
     if (deliveryMode === "corruptible" && network.happens("corruption")) {
       counts.garbled++;
-      recorder.rawEvent("recv", `"m":${number},"garbled":true`);
+      recorder.recordRawEvent("recv", `"m":${number},"garbled":true`);
       const garbled = network.garble(line);
       return process.arrive({
         ...envelope,
@@ -261,7 +266,7 @@ export class Delivery {
         garbled: true,
       });
     }
-    recorder.rawEvent("recv", `"m":${number}`);
+    recorder.recordRawEvent("recv", `"m":${number}`);
     process.arrive(envelope);
   }
 
@@ -276,7 +281,7 @@ export class Delivery {
     // Raft's replicas may report to their launcher, which a simulation lacks.
     if (dest === LAUNCHER) return;
     const text = `${src} wrote to "${dest}", which does not exist`;
-    this.#parts.recorder.violated("addressed", text, src, {
+    this.#parts.recorder.recordViolation("addressed", text, src, {
       kind: "unknown-receiver",
       values: [dest],
     });
@@ -287,7 +292,7 @@ export class Delivery {
     if (body.in_reply_to !== undefined) return;
     const result = service.handle(request);
     if (result === undefined) return;
-    if (STORED_REPLY_TYPE.test(result.type)) this.hasStored = true;
+    if (STORED_REPLY_TYPE.test(result.type)) this.hasServiceWrites = true;
     const reply: Body = { ...result };
     if (body.msg_id === undefined) delete reply.in_reply_to;
     else reply.in_reply_to = body.msg_id;

@@ -36,8 +36,8 @@ import {
   rejectionLogEntries,
   Rejections,
   rejectionText,
-  runAlone,
-  UNHANDLED,
+  runExclusively,
+  UNHANDLED_CHECK,
 } from "./rejections.ts";
 import { UserChecks } from "./user_checks.ts";
 import { decideOutcome, judgeHistory } from "./verdict.ts";
@@ -117,12 +117,12 @@ export class Engine {
   }
 
   /** Whether a node has answered `init` and any other set-up request since it last started. */
-  hasAnswered(node: string): boolean {
+  isNodeReady(node: string): boolean {
     return this.#setUp.isReady(node);
   }
 
   /** Whether all nodes have been initialized and clients have started. */
-  get isReady(): boolean {
+  get isClusterReady(): boolean {
     return this.#isClusterReady;
   }
 
@@ -133,13 +133,13 @@ export class Engine {
 
   /** The past and future interventions, in order. */
   get interventions(): readonly InterventionOutcome[] {
-    return this.loop.interventions?.outcomes ?? [];
+    return this.loop.interventionRunner?.outcomes ?? [];
   }
 
   /** Returns the intervention runner. The first call also calls `prepareInspection`. */
-  interventionRunner(): InterventionRunner {
-    this.loop.interventions ??= this.#createInterventionRunner([]);
-    return this.loop.interventions;
+  ensureInterventionRunner(): InterventionRunner {
+    this.loop.interventionRunner ??= this.#createInterventionRunner([]);
+    return this.loop.interventionRunner;
   }
 
   /**
@@ -161,13 +161,13 @@ export class Engine {
    * Throws if the run has started without tracking, because earlier messages
    * would be missing.
    */
-  recordInFlight(): InFlightMessages {
+  prepareInspection(): InFlightMessages {
     if (this.#delivery.inFlight === undefined && this.#hasStarted) {
       throw new Error(
         "Cannot inspect a simulation that 'run' has started: start it with 'step', 'runUntil' or 'snapshot'",
       );
     }
-    const inFlight = this.#delivery.recordInFlight();
+    const inFlight = this.#delivery.trackInFlight();
     this.#plan();
     return inFlight;
   }
@@ -175,8 +175,8 @@ export class Engine {
   /** Runs the simulation until the limit is reached, or to its end. */
   continue(limit: StepLimit | undefined): Promise<void> {
     this.#hasStarted = true;
-    return runAlone(() =>
-      this.#rejections.during(() => this.#continueExclusively(limit))
+    return runExclusively(() =>
+      this.#rejections.collectDuring(() => this.#continueExclusively(limit))
     );
   }
 
@@ -185,7 +185,7 @@ export class Engine {
     history: readonly HistoryEntry[] = this.clients.history,
   ): Finding[] {
     return judgeHistory(this.parts.workload, history, {
-      hasStored: this.#delivery.hasStored,
+      hasServiceWrites: this.#delivery.hasServiceWrites,
       hasChecks: this.parts.checks.length > 0,
       hasForeignMessages: this.#hasForeignMessages,
     });
@@ -206,8 +206,8 @@ export class Engine {
         request: (message) => this.#delivery.sendSetUp(toEnvelope(message)),
         ready: () => this.#startClientsAndFaults(),
         failed: (text, node, facts) =>
-          recorder.violated("set-up", text, node, facts),
-        after: (us, fn) => scheduler.schedule(scheduler.us + us, fn),
+          recorder.recordViolation("set-up", text, node, facts),
+        after: (us, fn) => scheduler.schedule(scheduler.nowUs + us, fn),
         wasPaused: (node) => processes.require(node).turns.wasPaused,
       },
       nodeIds,
@@ -218,7 +218,9 @@ export class Engine {
 
   #setInterventions(interventions: readonly Intervention[]): void {
     for (const action of interventions) this.checkIntervention(action);
-    this.loop.interventions = this.#createInterventionRunner(interventions);
+    this.loop.interventionRunner = this.#createInterventionRunner(
+      interventions,
+    );
   }
 
   #createInterventionRunner(
@@ -226,15 +228,15 @@ export class Engine {
   ): InterventionRunner {
     const { options, scheduler, recorder, processes, counts } = this.parts;
     return new InterventionRunner({
-      nowUs: () => scheduler.us,
+      nowUs: () => scheduler.nowUs,
       healsAtMs: options.durationMs,
       processes,
-      inFlight: this.recordInFlight(),
+      inFlight: this.prepareInspection(),
       sentMessageCount: () => counts.messages,
       activeFaults: () => this.faults.faults,
       begin: (fault) => this.faults.begin(fault),
       end: (fault) => this.faults.end(fault),
-      lose: (envelope, why) => this.#delivery.lose(envelope, why),
+      lose: (envelope, why) => this.#delivery.recordLoss(envelope, why),
       duplicated: (envelope) => this.#delivery.recordDuplicate(envelope),
       send: (message) => {
         this.#hasForeignMessages = true;
@@ -243,7 +245,7 @@ export class Engine {
       },
       ask: (client, node, operation) =>
         this.clients.ask(client, node, operation),
-      trace: (name, fields) => recorder.event(name, fields),
+      trace: (name, fields) => recorder.recordEvent(name, fields),
     }, interventions);
   }
 
@@ -283,7 +285,7 @@ export class Engine {
     const { processes, recorder } = this.parts;
     this.loop.actingNode = id;
     processes.require(id).start();
-    recorder.event("start", { node: id });
+    recorder.recordEvent("start", { node: id });
     this.#setUp.started(id);
   }
 
@@ -332,14 +334,14 @@ export class Engine {
       ...decideOutcome(violations, findings),
       seed: options.seed,
       hash,
-      events: recorder.events,
+      events: recorder.eventCount,
       violations,
       findings,
       history,
       faults: this.#plannedFaults,
       counts,
       sometimes,
-      metrics: computeMetrics(history, this.#delivery.measured, {
+      metrics: computeMetrics(history, this.#delivery.loadMessageCounts, {
         ...collectLatencies(history),
         ...workload?.latencies?.(history),
       }),
@@ -349,7 +351,7 @@ export class Engine {
 
   #findReportedRejection(): Violation | undefined {
     const { violations } = this.parts.recorder;
-    return violations.find(({ check }) => check === UNHANDLED);
+    return violations.find(({ check }) => check === UNHANDLED_CHECK);
   }
 
   /** Reports the first unhandled rejection when it is detected only after the run. */
@@ -357,10 +359,10 @@ export class Engine {
     const { options, scheduler, recorder } = this.parts;
     const [reason] = this.#rejections.reasons;
     const origin = await this.#locateRejection();
-    const event = origin?.event ?? recorder.events;
+    const event = origin?.event ?? recorder.eventCount;
     const atMs = origin?.atMs ?? scheduler.nowMs;
     const text = rejectionText(reason);
-    recorder.prependLateViolation(UNHANDLED, text, {
+    recorder.prependLateViolation(UNHANDLED_CHECK, text, {
       node: origin?.node,
       event,
       atMs,
@@ -380,8 +382,8 @@ export class Engine {
       intervention
     );
     const rerun = new Engine({ ...options, interventions });
-    rerun.loop.checksRejections = true;
-    await rerun.#rejections.during(() => rerun.#simulate());
+    rerun.loop.checksRejectionsPerEvent = true;
+    await rerun.#rejections.collectDuring(() => rerun.#simulate());
     // The rerun may have caught rejections from code outside the simulation.
     // Raise them again, so that they aren't swallowed.
     const ownErrors = new Set(this.#rejections.reasons.map(describeError));

@@ -7,7 +7,11 @@ import {
 import type { InterventionRunner } from "../cluster/intervention_runner.ts";
 import type { NodeProcess } from "../cluster/node_process.ts";
 import type { SharedParts } from "./parts.ts";
-import { type Rejections, rejectionText, UNHANDLED } from "./rejections.ts";
+import {
+  type Rejections,
+  rejectionText,
+  UNHANDLED_CHECK,
+} from "./rejections.ts";
 import type { UserChecks } from "./user_checks.ts";
 
 /**
@@ -49,15 +53,15 @@ export interface EventLoopParts extends SharedParts {
  */
 export class EventLoop {
   /** The number of events that have run. */
-  steps = 0;
+  stepCount = 0;
   /** The time that the last `run` has reached, in µs. It may lie between two events. */
   reachedUs = 0;
   /** The id of the node that ran during the latest event, if any. */
   actingNode: string | undefined;
   /** Whether to look for unhandled rejections after each event, which is slow. */
-  checksRejections = false;
+  checksRejectionsPerEvent = false;
   /** Applies the user's interventions, such as dropping a message. Created on demand. */
-  interventions: InterventionRunner | undefined;
+  interventionRunner: InterventionRunner | undefined;
   readonly #parts: EventLoopParts;
   /** The process whose turn has not ended. */
   #currentProcess: NodeProcess | undefined;
@@ -107,9 +111,9 @@ export class EventLoop {
           this.#isTurnAsync = false;
         }
         process.endTurn();
-        userChecks.turnEnded(process.id);
+        userChecks.runAfterTurn(process.id);
       }
-      if (this.checksRejections && this.actingNode !== undefined) {
+      if (this.checksRejectionsPerEvent && this.actingNode !== undefined) {
         await nextEventLoopTurn(); // lets the runtime report unhandled rejections
         this.reportRejection();
       }
@@ -121,7 +125,11 @@ export class EventLoop {
   reportRejection(): void {
     const { recorder, rejections: { reasons } } = this.#parts;
     if (reasons.length === 0) return;
-    recorder.violated(UNHANDLED, rejectionText(reasons[0]), this.actingNode);
+    recorder.recordViolation(
+      UNHANDLED_CHECK,
+      rejectionText(reasons[0]),
+      this.actingNode,
+    );
   }
 
   /**
@@ -133,18 +141,21 @@ export class EventLoop {
     const { queue } = scheduler;
     const interventionUs = this.#timeOfDueIntervention(limit?.atUs);
     if (interventionUs !== undefined) {
-      scheduler.us = interventionUs;
-      this.interventions?.applyNext();
+      scheduler.nowUs = interventionUs;
+      this.interventionRunner?.applyNext();
       return undefined;
     }
     if (queue.nextTime > scheduler.endUs) return "end";
     if (limit !== undefined && this.#applyLimit(limit)) return "limit";
-    this.steps++;
-    if (this.steps > maxEvents) {
-      recorder.violated("limit", `more than 'maxEvents' events: ${maxEvents}`);
+    this.stepCount++;
+    if (this.stepCount > maxEvents) {
+      recorder.recordViolation(
+        "limit",
+        `more than 'maxEvents' events: ${maxEvents}`,
+      );
       return "end";
     }
-    scheduler.us = queue.nextTime;
+    scheduler.nowUs = queue.nextTime;
     this.actingNode = undefined;
     const event = queue.take();
     event();
@@ -153,7 +164,7 @@ export class EventLoop {
 
   /** Returns whether to stop before the next event, and updates `reachedUs`. */
   #applyLimit({ step, atUs, when }: StepLimit): boolean {
-    if (this.steps >= step) return true;
+    if (this.stepCount >= step) return true;
     if (this.#parts.scheduler.queue.nextTime > atUs) {
       this.reachedUs = atUs;
       return true;
@@ -170,11 +181,11 @@ export class EventLoop {
 
   /** Returns the time of the next intervention in µs, if it is due before the next event. */
   #timeOfDueIntervention(limitUs = Infinity): number | undefined {
-    const intervention = this.interventions?.next;
+    const intervention = this.interventionRunner?.next;
     if (intervention === undefined) return undefined;
-    const { us: nowUs, endUs, queue } = this.#parts.scheduler;
+    const { nowUs, endUs, queue } = this.#parts.scheduler;
     const { step, atMs } = intervention;
-    const hasReachedStep = step !== undefined && this.steps >= step;
+    const hasReachedStep = step !== undefined && this.stepCount >= step;
     if (atMs === undefined) {
       return step === undefined || hasReachedStep ? nowUs : undefined;
     }

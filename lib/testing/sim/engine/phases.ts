@@ -113,20 +113,22 @@ export class Phases {
       const { id } = process;
       const missingReply = setUp.describeMissingReply(id);
       if (missingReply !== undefined) {
-        recorder.violated("set-up", missingReply, id, { kind: "no-set-up" });
+        recorder.recordViolation("set-up", missingReply, id, {
+          kind: "no-set-up",
+        });
       }
       const unfinished = process.checkDrained();
       if (unfinished !== undefined) {
-        recorder.violated("unfinished", unfinished, id);
+        recorder.recordViolation("unfinished", unfinished, id);
       }
       counts.late += process.node?.stats().late ?? 0;
     }
-    userChecks.atEnd();
+    userChecks.runAtEnd();
     // Report a lack of progress last, because the other problems may explain
     // it.
     for (const { node, problem } of clients.endRecovery()) {
       const { text, ...facts } = problem;
-      recorder.violated("progress", text, node, facts);
+      recorder.recordViolation("progress", text, node, facts);
     }
   }
 
@@ -149,7 +151,9 @@ export class Phases {
     }
     this.#findings = checkHistory();
     for (const { check, outcome, text, ...facts } of this.#findings) {
-      if (outcome === "fail") recorder.violated(check, text, undefined, facts);
+      if (outcome === "fail") {
+        recorder.recordViolation(check, text, undefined, facts);
+      }
     }
   }
 }

@@ -51,7 +51,7 @@ function createWorld(
   const clients = new NodeMap<Client>();
   for (const node of nodes) clients.set(node, createClient());
   return {
-    after: (ms, fn) => scheduler.at(scheduler.us + ms * 1000, fn),
+    after: (ms, fn) => scheduler.at(scheduler.nowUs + ms * 1000, fn),
     ask: (node, operation) => {
       const client = clients.require(node);
       const index = allocateIndex();

@@ -81,7 +81,7 @@ function createWorld(parts: ProcessParts): ProcessWorld {
   const { scheduler, recorder, network, counts, sometimes } = parts;
   const { loop, delivery, clients, setUp } = parts;
   return {
-    nowUs: () => scheduler.us,
+    nowUs: () => scheduler.nowUs,
     schedule: (us, fn) => scheduler.schedule(us, fn),
     startTurn: (process) => loop.startTurn(process),
     continueTurn: () => loop.continueTurn(),
@@ -93,7 +93,7 @@ function createWorld(parts: ProcessParts): ProcessWorld {
       if (!loop.isInSyncTurn) loop.continueTurn();
       delivery.send(envelope);
     },
-    trace: (name, fields) => recorder.rawEvent(name, fields),
+    trace: (name, fields) => recorder.recordRawEvent(name, fields),
     rpcSent: () => counts.rpcs++,
     rpcEnded: (outcome) => counts[outcome]++,
     isInspected: () => delivery.inFlight !== undefined,
@@ -104,7 +104,7 @@ function createWorld(parts: ProcessParts): ProcessWorld {
     },
     onLog: createLogListener(parts),
     violated: (invariant, text, node) =>
-      recorder.violated(invariant, text, node),
+      recorder.recordViolation(invariant, text, node),
   };
 }
 

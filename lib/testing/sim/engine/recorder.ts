@@ -34,7 +34,7 @@ export class Recorder {
   }
 
   /** The number of events in the trace. */
-  get events(): number {
+  get eventCount(): number {
     return this.#trace.lines;
   }
 
@@ -57,9 +57,9 @@ export class Recorder {
   }
 
   /** Records an event that has at least one field. */
-  event(name: string, fields: object): void {
+  recordEvent(name: string, fields: object): void {
     const withoutBraces = JSON.stringify(fields).slice(1, -1);
-    this.rawEvent(name, withoutBraces);
+    this.recordRawEvent(name, withoutBraces);
   }
 
   /**
@@ -67,7 +67,7 @@ export class Recorder {
    *
    * @param fields A JSON object without its braces, such as `"m":7,"why":"loss"`.
    */
-  rawEvent(name: string, fields: string): void {
+  recordRawEvent(name: string, fields: string): void {
     if (this.#isClosed) return;
     this.#trace.add(`${this.#linePrefix()}"${name}",${fields}}`);
   }
@@ -77,7 +77,7 @@ export class Recorder {
    *
    * @param line The message as JSON.
    */
-  sent(number: number, line: string): void {
+  recordSend(number: number, line: string): void {
     if (this.#isClosed) return;
     const rest = line.slice(1); // the message's fields and its closing brace
     this.#trace.add(`${this.#linePrefix()}"send","m":${number},${rest}`);
@@ -91,7 +91,7 @@ export class Recorder {
    * @param node The node at fault, if a single node is to blame.
    * @param facts Structured details of the problem, which are not written to the trace.
    */
-  violated(
+  recordViolation(
     check: string,
     text: string,
     node?: string,
@@ -121,18 +121,18 @@ export class Recorder {
     node?: string,
     facts?: Facts,
   ): Violation {
-    const event = this.events;
-    this.event("violation", { check, text, node });
+    const event = this.eventCount;
+    this.recordEvent("violation", { check, text, node });
     const culprit = node === undefined ? {} : { node, nodes: [node] };
     const atMs = this.#scheduler.nowMs;
     return { ...culprit, ...facts, check, text, event, atMs };
   }
 
   #linePrefix(): string {
-    const { us } = this.#scheduler;
-    if (this.#prefixUs !== us) {
-      this.#prefixUs = us;
-      this.#prefix = `{"t":${us / 1000},"e":`;
+    const { nowUs } = this.#scheduler;
+    if (this.#prefixUs !== nowUs) {
+      this.#prefixUs = nowUs;
+      this.#prefix = `{"t":${nowUs / 1000},"e":`;
     }
     return this.#prefix;
   }

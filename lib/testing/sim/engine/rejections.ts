@@ -7,7 +7,7 @@ import { onUnhandledRejection } from "../../../util/unhandled.ts";
 import type { LogEntry } from "../options.ts";
 
 /** The name of the check that an unhandled rejection fails. */
-export const UNHANDLED = "unhandled";
+export const UNHANDLED_CHECK = "unhandled";
 
 /** Resolves once all queued simulations have paused or ended. */
 let latestRun: Promise<unknown> = Promise.resolve();
@@ -18,7 +18,7 @@ let latestRun: Promise<unknown> = Promise.resolve();
  *
  * @param run Runs the simulation.
  */
-export function runAlone<T>(run: () => Promise<T>): Promise<T> {
+export function runExclusively<T>(run: () => Promise<T>): Promise<T> {
   const result = latestRun.then(async () => {
     await nextEventLoopTurn(); // lets the runtime report the rejections of earlier code first
     return await run();
@@ -36,7 +36,7 @@ export class Rejections {
    * Collects unhandled rejections while `run` executes, ignoring shutdown
    * errors. Other rejection listeners are suspended during that time.
    */
-  async during<T>(run: () => Promise<T>): Promise<T> {
+  async collectDuring<T>(run: () => Promise<T>): Promise<T> {
     const stop = onUnhandledRejection((reason) => {
       if (!isShutdownError(reason)) this.reasons.push(reason);
     }, { alone: true });

@@ -21,7 +21,7 @@ export class UserChecks {
    *
    * @param actingNode The id of the node that has just run.
    */
-  turnEnded(actingNode: string): void {
+  runAfterTurn(actingNode: string): void {
     if (this.#checks.length === 0) return;
     const nodes = this.#runningNodes();
     const { nowMs } = this.#parts.scheduler;
@@ -31,7 +31,7 @@ export class UserChecks {
   }
 
   /** Checks the running nodes at the end of the simulation. */
-  atEnd(): void {
+  runAtEnd(): void {
     for (const check of this.#checks) {
       this.#report(check, check.atEnd?.(this.#runningNodes()));
     }
@@ -45,7 +45,7 @@ export class UserChecks {
         `the check '${name}' must return a string that describes the problem, or undefined if there is none, got ${actual}`,
       );
     }
-    this.#parts.recorder.violated(name, text);
+    this.#parts.recorder.recordViolation(name, text);
   }
 
   /** Returns the running nodes. The map is cached until a node starts or stops. */

@@ -23,7 +23,7 @@ const FINDING_OUTCOMES: readonly Finding["outcome"][] = [
 /** The facts that findings depend on, besides the history. */
 export interface HistoryContext {
   /** Whether any node has written to a key-value service. */
-  hasStored: boolean;
+  hasServiceWrites: boolean;
   /** Whether the user has supplied custom checks. */
   hasChecks: boolean;
   /** Whether an intervention sent messages that the workload's checker doesn't know about. */
@@ -38,11 +38,13 @@ export interface HistoryContext {
 export function judgeHistory(
   workload: Workload | undefined,
   history: readonly HistoryEntry[],
-  { hasChecks, hasForeignMessages, hasStored }: HistoryContext,
+  { hasChecks, hasForeignMessages, hasServiceWrites }: HistoryContext,
 ): Finding[] {
   if (workload === undefined) return hasChecks ? [] : [NOTHING_CHECKED];
   // A workload may have a stricter checker for nodes that keep their data in a service.
-  const stricter = hasStored ? workload.checkStored?.(history) : undefined;
+  const stricter = hasServiceWrites
+    ? workload.checkStored?.(history)
+    : undefined;
   const workloadFindings = stricter || workload.check(history);
   validateFindings(workloadFindings);
   const findings = [...workloadFindings, ...checkSucceeded(history)];

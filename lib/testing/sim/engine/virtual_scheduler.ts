@@ -6,7 +6,7 @@ export class VirtualScheduler {
   /** The scheduled events, ordered by time. */
   readonly queue: EventQueue = new EventQueue();
   /** The current time. */
-  us = 0;
+  nowUs = 0;
   /**
    * The time at which the simulation ends. It is postponed while clients, RPCs
    * or process shutdowns are unfinished.
@@ -15,7 +15,7 @@ export class VirtualScheduler {
 
   /** The current time in ms. */
   get nowMs(): number {
-    return this.us / 1000;
+    return this.nowUs / 1000;
   }
 
   /**
@@ -23,12 +23,12 @@ export class VirtualScheduler {
    *
    * @returns A function that cancels the event.
    */
-  schedule(us: number, fn: () => void): () => void {
-    return this.queue.schedule(us, fn);
+  schedule(atUs: number, fn: () => void): () => void {
+    return this.queue.schedule(atUs, fn);
   }
 
   /** Schedules an event that is never cancelled. */
-  at(us: number, fn: () => void): void {
-    this.queue.add(us, fn);
+  at(atUs: number, fn: () => void): void {
+    this.queue.add(atUs, fn);
   }
 }

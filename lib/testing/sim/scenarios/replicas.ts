@@ -66,7 +66,7 @@ export interface SimulatedReplicaOptions extends ReplicaOptions {
  * Returns the function that sets up a workload's replicas. Unless the options
  * say otherwise, the seed chooses `compactAfter` and `maxMessageSize`.
  *
- * @param workload The workload's name, one of {@linkcode REPLICATED}.
+ * @param workload The name of a workload that uses Raft, such as "lin-kv".
  */
 export function createReplicaSetUp(
   workload: string,
@@ -107,7 +107,7 @@ function ignoreDuplicateRequests(node: AnyNode): void {
  * messages. If the replicas get disks, all of them may crash; otherwise only a
  * minority may.
  *
- * @param workload The workload's name, one of {@linkcode REPLICATED}.
+ * @param workload The name of a workload that uses Raft, such as "lin-kv".
  */
 export function seededReplicas(
   workload: string,

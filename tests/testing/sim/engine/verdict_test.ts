@@ -2,7 +2,11 @@ import { assertEquals, assertThrows } from "@std/assert";
 import { judgeHistory } from "../../../../lib/testing/sim/engine/verdict.ts";
 import { echoWorkload, type Finding } from "../../../../lib/testing/sim/mod.ts";
 
-const FACTS = { hasChecks: false, hasStored: false, hasForeignMessages: false };
+const FACTS = {
+  hasChecks: false,
+  hasServiceWrites: false,
+  hasForeignMessages: false,
+};
 
 Deno.test("judgeHistory: without a workload, only the user's checks can decide", () => {
   assertEquals(judgeHistory(undefined, [], { ...FACTS, hasChecks: true }), []);
@@ -20,7 +24,7 @@ Deno.test("judgeHistory: foreign messages make failures undecided, and change no
   const check = (): Finding[] => [pass, { ...pass, outcome: "fail" }];
   const findings = judgeHistory({ ...echoWorkload, check }, [], {
     ...FACTS,
-    hasStored: true,
+    hasServiceWrites: true,
     hasForeignMessages: true,
   });
   assertEquals(findings.slice(0, 2), [pass, {
