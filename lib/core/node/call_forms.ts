@@ -1,6 +1,7 @@
 /**
- * The signatures of a node's methods, for checks at run time. A wrong "essential"
- * argument throws, and any other gets a warning. `rpc_forms.ts` has those of `rpc`.
+ * The signatures of a node's methods, used to validate arguments at run time. An
+ * invalid "essential" argument throws; other invalid arguments only log a warning.
+ * The signatures of `node.rpc` are in `rpc_forms.ts`.
  */
 import {
   ANYTHING,
@@ -110,10 +111,10 @@ export const FORMS = {
 } as const;
 
 /**
- * Whether a call of `node.receive` is right. Such calls skip the general check,
- * which would add a twentieth to the cost of a message.
+ * Fast path for validating the arguments of `node.receive`. Valid calls skip
+ * `FORMS.receive.check`, which would add 5% to the cost of a message.
  */
-export function isUsualReceive(
+export function isValidReceiveCall(
   argumentCount: number,
   line: unknown,
   readableAt: unknown,
@@ -122,8 +123,8 @@ export function isUsualReceive(
   return readableAt === undefined || typeof readableAt === "number";
 }
 
-/** The same shortcut for `node.send`. */
-export function isUsualSend(
+/** Fast path for validating the arguments of `node.send`. */
+export function isValidSendCall(
   argumentCount: number,
   dest: unknown,
   body: unknown,

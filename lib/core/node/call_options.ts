@@ -24,14 +24,15 @@ export interface RpcOptions {
   deadline?: number | undefined;
   /**
    * Cancels the RPC. Its callback gets an error whose `cause` is the signal's
-   * reason. Many RPCs may share a signal: they are cancelled in slices of 2 ms.
+   * reason. Many RPCs may share a signal. While cancelling them, the node yields
+   * to the event loop every 2 ms.
    *
    * @default {undefined}
    */
   signal?: AbortSignal | undefined;
   /**
    * Whether the receiver may forward the request to another node, which then
-   * replies directly. The first reply counts, whoever sends it.
+   * replies directly. The first reply from any node settles the RPC.
    *
    * @default {false}
    */
@@ -75,8 +76,8 @@ export interface RetryOptions extends RpcOptions {
    */
   idempotent?: boolean;
   /**
-   * Whether an attempt changes nothing. Attempts are then repeated after
-   * indefinite errors, too, and the last error stays definite if it is.
+   * Whether attempts have no side effects. If so, indefinite errors are retried
+   * too, and a final definite error is never converted to an indefinite one.
    *
    * @default {false}
    */
@@ -93,8 +94,8 @@ export interface RetryOptions extends RpcOptions {
 /** Options of {@linkcode Kv.read}. */
 export interface ReadOptions extends RpcOptions {
   /**
-   * Whether the value must be the latest one. `seq-kv` then gets a write first:
-   * see {@linkcode Kv}.
+   * Whether the read must return the latest value. With `seq-kv`, this costs an
+   * extra write before the read: see {@linkcode Kv}.
    *
    * @default {false}
    */
@@ -123,7 +124,7 @@ export interface QuorumOptions<R = Body> extends RpcOptions {
 /** Options of {@linkcode rpcHedged}, and of each of its RPCs. */
 export interface HedgeOptions<R = Body> extends QuorumOptions<R> {
   /**
-   * The wait for a reply before the next node is asked as well, in ms,
+   * How long to wait for a reply before the next node is asked as well, in ms,
    * from 1 to 24 days.
    *
    * @default {100}
@@ -140,7 +141,7 @@ export interface RpcCaller {
   readonly nodeId: string;
   /** The time limit for replies to clients, in ms. */
   readonly replyLimitMs: number;
-  /** Returns a random number from 0 to below 1. */
+  /** Returns a random number in the range [0, 1). */
   readonly random: () => number;
   /** Returns the time on the node's clock, in ms. */
   now(): number;
@@ -159,7 +160,7 @@ export interface RpcCaller {
    *
    * @param dest The node or service to ask.
    * @param body The request.
-   * @param options Timeout, deadline and signal.
+   * @param options The RPC's timeout, deadline and abort signal.
    */
   rpc(
     dest: string,
@@ -170,7 +171,10 @@ export interface RpcCaller {
 
 type CallOptions = HedgeOptions & ReadOptions & RetryOptions;
 
-/** The options of all functions: one object may be used for several of them. */
+/**
+ * The option names of all RPC helpers. Each helper accepts every name, so that
+ * callers can share one options object between helpers.
+ */
 const CALL_OPTIONS: Readonly<Record<keyof CallOptions, true>> = {
   timeoutMs: true,
   deadline: true,
@@ -189,9 +193,9 @@ const CALL_OPTIONS: Readonly<Record<keyof CallOptions, true>> = {
 };
 
 /**
- * Rejects options that no function which sends RPCs has.
+ * Checks that every option is known to at least one RPC helper.
  *
- * @param subject The function, for the error.
+ * @param subject The name of the calling function, for the error message.
  * @throws {TypeError} An option is unknown.
  */
 export function checkCallOptions(options: object, subject: string): void {
@@ -199,8 +203,8 @@ export function checkCallOptions(options: object, subject: string): void {
 }
 
 /**
- * Warns once of each unknown option of `node.rpc`. It doesn't throw, because
- * working programs pass such options.
+ * Warns once about each unknown option of `node.rpc`. Throwing would break programs
+ * that pass extra options but otherwise work.
  */
 export function warnOfUnknownOptions(node: object, options: RpcOptions): void {
   for (const name in options) {

@@ -1,6 +1,6 @@
 /**
  * The types of `send` and `rpc`. One signature serves nodes with and without a
- * protocol, because the compiler can't name a mistake among several overloads.
+ * protocol, because the compiler reports vague errors when no overload matches.
  */
 import type { Body } from "../rpc/message.ts";
 import type { SendBody } from "./handler.ts";
@@ -41,13 +41,14 @@ export type CheckedBody<P, T> =
  * | known    | `rpc(dest, body as any)`      | any reply of the protocol      |
  * | generic  | `rpc<R>(dest, body)`          | `R & Body`                     |
  *
- * The branches have no names of their own, as each name would have to be exported.
+ * The branches are inlined, because helper types would have to be exported too.
  */
 export type RpcReply<P, T> =
   & (IsUntyped<P> extends true ? T & Body
     : unknown extends T ? T & Body
-    // For concrete types, this lookup gives `unknown`, and adds nothing. While `P` or
-    // `T` is generic, the compiler skips the branch with `any`, and looks up `generic`.
+    // This lookup handles the last row of the table. With concrete types, the index
+    // is `any`, so the result is `unknown`, which doesn't affect the intersection.
+    // While `P` or `T` is generic, the compiler uses the index "generic" instead.
     : [T] extends [keyof P] ? { generic: T & Body; [known: string]: unknown }[
         // deno-lint-ignore no-explicit-any -- see above
         [T] extends [keyof P] ? any : "generic"

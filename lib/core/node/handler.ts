@@ -17,9 +17,9 @@ import type {
 export type SendBody = { type: string; [key: string]: any };
 
 /**
- * The body of a reply. The node adds the ids and the type, `<request type>_ok`.
- * An error keeps its type, and so does a body with a type of its own. A type
- * that was copied from the request, or from another node's reply, is replaced.
+ * The body of a reply. The node adds the ids, and `type` defaults to `<request
+ * type>_ok`. A `type` that was copied from the request or from another node's reply
+ * is also replaced with that default, unless it is "error".
  */
 // deno-lint-ignore no-explicit-any -- as above
 export type ReplyBody = { type?: string | undefined; [key: string]: any };
@@ -28,7 +28,7 @@ export type ReplyBody = { type?: string | undefined; [key: string]: any };
  * The result of a handler: the reply's body, such as `{}` to acknowledge. If a
  * handler returns nothing, no reply is sent, and the log says so once per type:
  * at level `info` for clients' requests, `debug` for other nodes' messages. An
- * `Error` is handled like a thrown one. A result that is not a plain object, such
+ * `Error` is treated as if thrown. A result that is not a plain object, such
  * as an array or a `Map`, becomes error 13.
  */
 export type HandlerResult = ReplyBody | void;
@@ -58,9 +58,9 @@ export type HandlerOf<P, T> = T extends RequestType<P> ? TypedHandler<P, T>
   : TypedHandler<InitProtocol, "init">;
 
 /**
- * The handler parameter of {@linkcode Node.on}. Without a protocol it is a
- * {@linkcode Handler}. With one it is the handler `F`, if `F` returns no fields
- * that the reply does not have.
+ * The handler parameter of {@linkcode Node.on}. Without a protocol, this is a
+ * {@linkcode Handler}. With a protocol, it is `F`, which may return only the fields
+ * that the protocol declares for the reply.
  */
 export type CheckedHandler<P, T, B, F> = IsUntyped<P> extends true ? Handler<B>
   : F & NoSurplus<F, HandledReply<P, T>>;

@@ -34,12 +34,12 @@ export class Handlers {
     this.#maxRunning = maxRunning;
   }
 
-  /** The async handlers that haven't ended. */
+  /** One promise for each async handler that is still running. */
   get running(): ReadonlySet<Promise<void>> {
     return this.#running;
   }
 
-  /** See `Node.on`. */
+  /** Registers the handler for a request type. Throws if the type already has one. */
   set(type: string, handler: Handler, options: HandlerOptions): void {
     if (this.#byType.has(type)) {
       throw new Error(`Cannot set a second handler for '${type}'`);
@@ -56,7 +56,10 @@ export class Handlers {
     return this.#byType.get(type);
   }
 
-  /** Calls a handler, and replies as soon as it has a result. */
+  /**
+   * Calls a handler, and replies with its result or error. If `maxRunning` handlers
+   * are already running, the request is refused instead.
+   */
   run(
     handler: Handler,
     request: Message,
@@ -75,36 +78,37 @@ export class Handlers {
       const mayReplyLater = origin.msgId !== undefined &&
         (result === undefined || isThenable(result));
       if (mayReplyLater) {
-        this.#replier.times.recordOpen(request, origin.readableAt);
+        this.#replier.requestTimes.recordUnanswered(request, origin.readableAt);
       }
-      if (isThenable(result)) this.#answerWhenSettled(request, origin, result);
+      if (isThenable(result)) this.#replyWhenSettled(request, origin, result);
       else this.#replier.replyWithResult(request, origin, result, "at once");
     } catch (error) {
-      this.#replier.handlerFailed(origin, error);
+      this.#replier.replyWithHandlerError(origin, error);
     }
   }
 
-  #answerWhenSettled(
+  #replyWhenSettled(
     request: Message,
     origin: Origin,
     promise: PromiseLike<unknown>,
   ): void {
-    const run: Promise<void> = Promise.resolve(promise).then(
+    const task: Promise<void> = Promise.resolve(promise).then(
       (result) => {
-        this.#running.delete(run);
+        this.#running.delete(task);
         this.#replier.replyWithResult(request, origin, result, "later");
       },
       (error) => {
-        this.#running.delete(run);
-        this.#replier.handlerFailed(origin, error);
+        this.#running.delete(task);
+        this.#replier.replyWithHandlerError(origin, error);
       },
     );
-    this.#running.add(run);
+    this.#running.add(task);
   }
 
   /**
-   * Runs the handler of `init` until it has succeeded once. Returns the body of
-   * the reply. An `init` that arrives while it runs gets the same reply.
+   * Runs the `init` handler, unless it has already succeeded, and returns the
+   * reply's body. An `init` that arrives while the handler is running shares its
+   * result.
    */
   initialize(
     request: Message,
@@ -113,9 +117,9 @@ export class Handlers {
     if (this.#pendingInit) return this.#pendingInit;
     if (this.#isInitialized) return { type: "init_ok" };
     const result = this.#byType.get("init")?.(request, limits);
-    if (!isThenable(result)) return this.#confirmInit(result);
+    if (!isThenable(result)) return this.#completeInit(result);
     this.#pendingInit = Promise.resolve(result)
-      .then((settled) => this.#confirmInit(settled))
+      .then((settled) => this.#completeInit(settled))
       .catch((error) => {
         this.#pendingInit = undefined;
         // Converting the error here counts it once for all waiting requests.
@@ -124,7 +128,7 @@ export class Handlers {
     return this.#pendingInit;
   }
 
-  #confirmInit(result: HandlerResult): ReplyBody {
+  #completeInit(result: HandlerResult): ReplyBody {
     if (result instanceof Error) throw result;
     this.#isInitialized = true;
     this.#pendingInit = undefined;

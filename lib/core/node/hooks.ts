@@ -1,5 +1,5 @@
 /** The members of `Node` for Raft, launchers and the simulator. An ordinary node needs none of them. */
-import { type Identity, SET_UP_MS } from "./init.ts";
+import { type Identity, INIT_TIMEOUT_MS } from "./init.ts";
 import type { LogFacts } from "./log_facts.ts";
 import type { RpcSender } from "./rpc_sender.ts";
 import type { Rpcs } from "./rpcs.ts";
@@ -12,7 +12,7 @@ interface Parts {
   rpcSender: RpcSender;
   rpcs: Rpcs;
   /** Returns the number of messages received. */
-  received(): number;
+  receivedCount(): number;
   uptimeMs(): number;
 }
 
@@ -37,12 +37,12 @@ export abstract class NodeHooks {
   // For nodes that restart, or run on a real network
 
   /**
-   * Whether an earlier process of this node has run, whose memory is lost;
-   * `false` before `init`. The field `restarted` of `init` says so. Without it,
-   * the message number of `init` does: Maelstrom numbers all messages of a run
-   * from 0, and initializes all nodes before it stops one. So only a first `init`
-   * has a number below twice the number of nodes. With neither of them this is
-   * always `false`.
+   * Whether this node has restarted and lost its memory; `false` before `init`. The
+   * value comes from the `restarted` field of `init`, or else is inferred from the
+   * message's `id`. Maelstrom numbers all messages from 0, and a run begins with
+   * one `init` and one `init_ok` per node. An `init` whose `id` is at least twice
+   * the number of nodes therefore follows a restart. If both fields are absent, the
+   * value is `false`.
    */
   get isRestarted(): boolean {
     return getParts(this).identity.isRestarted;
@@ -50,40 +50,40 @@ export abstract class NodeHooks {
 
   /**
    * Whether each node may start at any time, as on a real network; `false` before
-   * `init`. Launchers say so with the field `restarted` of `init`. Maelstrom
-   * doesn't send it. It initializes all nodes before anything else, the first one
-   * last.
+   * `init`. A launcher signals this by including the `restarted` field in `init`.
+   * Maelstrom omits the field: it initializes all nodes before the workload starts,
+   * ending with the first node.
    */
   get startsIndependently(): boolean {
     return getParts(this).identity.startsIndependently;
   }
 
   /**
-   * Whether the node has run without its journal since it last used it; `false`
-   * before `init`. Launchers say so with the field `journal_outdated` of `init`. A
-   * `Replica` then starts with an empty journal.
+   * Whether the journal is stale because the node has since run without it; `false`
+   * before `init`. A launcher signals this with the `journal_outdated` field of
+   * `init`. A `Replica` then starts with an empty journal.
    */
   get isJournalOutdated(): boolean {
     return getParts(this).identity.isJournalOutdated;
   }
 
   /**
-   * Whether the other nodes have probably started, so that this node may send them
-   * messages on its own. Maelstrom stops reading the output of a node that sends a
-   * message to a node that it has not started. This is `true` once the node has
-   * received more than `init`, or 10 s after it was created; from `init` on if
-   * nodes start independently.
+   * Whether the other nodes have probably started, so that it is safe to contact
+   * them. If a node sends a message to a peer that hasn't started, Maelstrom stops
+   * reading the sender's output. This becomes `true` once the node has received a
+   * message besides `init`, or 10 s after its creation. If nodes start
+   * independently, it is `true` as soon as `init` arrives.
    */
   get mayContactPeers(): boolean {
-    const { received, uptimeMs } = getParts(this);
-    return received() > 1 || this.startsIndependently ||
-      uptimeMs() >= SET_UP_MS;
+    const { receivedCount, uptimeMs } = getParts(this);
+    return receivedCount() > 1 || this.startsIndependently ||
+      uptimeMs() >= INIT_TIMEOUT_MS;
   }
 
   /**
-   * The size of the largest message that other nodes can get, in bytes of UTF-8;
-   * `Infinity` if there is no known limit. The field `max_message_bytes` of `init`
-   * sets it, or the {@linkcode Transport}; the lower one applies.
+   * The size of the largest message that other nodes can receive, in bytes of
+   * UTF-8; `Infinity` if there is no known limit. This is the lower of
+   * `max_message_bytes` in `init` and the limit of the {@linkcode Transport}.
    */
   get maxMessageBytes(): number {
     const { identity, sender } = getParts(this);
@@ -98,7 +98,7 @@ export abstract class NodeHooks {
     return getParts(this).rpcs.nextReapAt;
   }
 
-  /** Called with the facts of the next log line, so that a subclass need not parse its text. */
+  /** Called with the structured data of the next log line, so that a subclass need not parse its text. */
   protected beforeLog(_facts: LogFacts): void {}
 
   /** Whether replies start with `type` and end with their ids. Otherwise their fields stay in the handler's order. */
@@ -118,7 +118,10 @@ export function idOf(node: { readonly nodeId: string }): string | undefined {
   return node.nodeId || undefined;
 }
 
-/** Returns the id of a node's latest RPC, which its promise doesn't show. */
+/**
+ * Returns the `msg_id` of a node's latest RPC, which the promise form of `rpc`
+ * doesn't expose.
+ */
 export function latestRpcIdOf(node: NodeHooks): number | undefined {
   return getParts(node).rpcSender.latestId;
 }

@@ -1,9 +1,12 @@
-/** The body of `init`, and its checks. */
+/** Validates `init` messages, and stores the identity that they give a node. */
 import { isSafeInteger } from "../../util/is_integer.ts";
 import { type Body, show } from "../rpc/message.ts";
 
-/** All nodes are initialized within this many ms of each other: Maelstrom gives each that long to answer `init`. */
-export const SET_UP_MS = 10_000;
+/**
+ * Maelstrom's timeout for `init`. All nodes are initialized within this time of
+ * each other.
+ */
+export const INIT_TIMEOUT_MS = 10_000;
 
 /**
  * The fields of `init` that Maelstrom doesn't send. They let a launcher tell a
@@ -11,18 +14,20 @@ export const SET_UP_MS = 10_000;
  */
 export interface LaunchInfo {
   /**
-   * Whether a process of this node has run in the cluster before. Its memory may
-   * be lost. Without this field, the message number of `init` shows it.
+   * Whether this node has run in the cluster before, and may have lost its memory.
+   * If the field is absent, a restart is inferred from the `id` of the `init`
+   * message.
    *
-   * A launcher that sends this field must also accept messages to nodes that
-   * don't run: nodes then don't wait until all of them are initialized.
+   * A launcher that sends this field must accept messages to nodes that aren't
+   * running, because nodes then contact their peers without waiting for them to
+   * start.
    */
   restarted?: boolean | null;
   /** The size of the largest message that the network delivers, in bytes of UTF-8. */
   max_message_bytes?: number | null;
   /**
-   * Whether the node has run without its journal since it last used it. The node
-   * then must not continue the journal.
+   * Whether the journal is stale because the node has since run without it. The
+   * node must not resume from a stale journal.
    */
   journal_outdated?: boolean | null;
 }
@@ -31,7 +36,7 @@ export interface LaunchInfo {
 interface Init {
   nodeId: string;
   nodeIds: string[];
-  /** Undefined if the sender doesn't say, as Maelstrom doesn't. */
+  /** Undefined if `init` has no `restarted` field. Maelstrom never sends the field. */
   isRestarted: boolean | undefined;
   isJournalOutdated: boolean;
   maxMessageBytes: number;
@@ -48,7 +53,11 @@ export class Identity {
   isJournalOutdated = false;
   maxMessageBytes: number = Infinity;
 
-  /** @param messageNumber The number that Maelstrom has given the `init`, if any. */
+  /**
+   * Stores the contents of the node's first `init`.
+   *
+   * @param messageNumber The message's `id`. Maelstrom numbers all messages of a run from 0.
+   */
   adopt(init: Init, messageNumber: number | undefined): void {
     const { nodeId, nodeIds } = init;
     this.nodeId = nodeId;
@@ -64,7 +73,10 @@ export class Identity {
   }
 }
 
-/** Checks the body of an `init`. It must agree with an earlier one that the node has adopted. */
+/**
+ * Parses and validates the body of an `init`. If the node is already initialized,
+ * the ids must match its identity.
+ */
 export function readInit(
   body: Body,
   identity: Identity,
@@ -81,13 +93,13 @@ export function readInit(
     return { problem: "'node_ids' is not an array of strings" };
   }
   if (isRestarted !== undefined && typeof isRestarted !== "boolean") {
-    return wrongField("restarted", "true or false", isRestarted);
+    return invalidField("restarted", "true or false", isRestarted);
   }
   if (typeof isJournalOutdated !== "boolean") {
-    return wrongField("journal_outdated", "true or false", isJournalOutdated);
+    return invalidField("journal_outdated", "true or false", isJournalOutdated);
   }
   if (maxBytes !== undefined && !isPositiveInteger(maxBytes)) {
-    return wrongField("max_message_bytes", "an integer from 1", maxBytes);
+    return invalidField("max_message_bytes", "an integer from 1", maxBytes);
   }
   const maxMessageBytes = maxBytes ?? Infinity;
   const init = {
@@ -101,7 +113,7 @@ export function readInit(
   return problem === undefined ? init : { problem };
 }
 
-function wrongField(
+function invalidField(
   name: keyof LaunchInfo,
   expected: string,
   value: unknown,

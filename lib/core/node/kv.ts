@@ -35,8 +35,8 @@ export type Key = string | number;
  * - `lww-kv` loses writes. Each request goes to one of two replicas, which don't
  *   exchange their values. Its compare-and-set can't create keys.
  *
- * A value of `null` counts as none. `docs/nodes/recipes.md` has a counter with one key
- * per node, for many changes at once.
+ * A value of `null` is treated as missing. For high contention, see the counter
+ * with one key per node in `docs/nodes/recipes.md`.
  *
  * @example A counter for few clients: if several nodes `update` a key at once, one succeeds and the others retry
  * ```ts
@@ -81,14 +81,14 @@ export class Kv<V = unknown> {
   /**
    * Returns the value of a key.
    *
-   * @param options Timeout, deadline, signal and `sync`.
+   * @param options RPC options, plus `sync` to require the latest value.
    * @throws {RpcError} The key does not exist (code 20), or the read failed.
    */
   async read(key: Key, options: ReadOptions = {}): Promise<V> {
     KV_FORMS.read.check(arguments, this.#node);
     const { sync = false, ...limits } = withCallSite(orNoOptions(options));
     if (sync) await this.#catchUp(limits);
-    const { value } = await this.#ask<{ value: V }>(
+    const { value } = await this.#request<{ value: V }>(
       { type: "read", key },
       limits,
     );
@@ -119,12 +119,12 @@ export class Kv<V = unknown> {
   /**
    * Sets the value of a key.
    *
-   * @param options Timeout, deadline and signal.
-   * @throws {RpcError} The write failed. Unless the error is definite, it may have happened.
+   * @param options The RPC's timeout, deadline and abort signal.
+   * @throws {RpcError} The write failed. Unless the error is definite, the change may have been applied.
    */
   async write(key: Key, value: V, options?: RpcOptions): Promise<void> {
     KV_FORMS.write.check(arguments, this.#node);
-    await this.#ask({ type: "write", key, value }, options);
+    await this.#request({ type: "write", key, value }, options);
   }
 
   /**
@@ -132,20 +132,20 @@ export class Kv<V = unknown> {
    *
    * @param from The expected value.
    * @param to The new value.
-   * @param options Timeout, deadline and signal.
-   * @throws {RpcError} The key has another value (code 22) or none (20), or the request failed. Unless the error is definite, it may have happened.
+   * @param options The RPC's timeout, deadline and abort signal.
+   * @throws {RpcError} The key has a different value (code 22) or does not exist (20), or the request failed. Unless the error is definite, the change may have been applied.
    */
   async cas(key: Key, from: V, to: V, options?: RpcOptions): Promise<void> {
     KV_FORMS.cas.check(arguments, this.#node);
-    await this.#ask({ type: "cas", key, from, to }, options);
+    await this.#request({ type: "cas", key, from, to }, options);
   }
 
   /**
    * Sets the value of a key that does not exist. It is idempotent.
    *
-   * @param options Timeout, deadline and signal.
+   * @param options The RPC's timeout, deadline and abort signal.
    * @returns Whether the key has this value now. If several nodes try different values, one of them gets `true`.
-   * @throws {RpcError} The request failed. Unless the error is definite, it may have happened. `lww-kv` can't create keys (code 20).
+   * @throws {RpcError} The request failed. Unless the error is definite, the change may have been applied. `lww-kv` can't create keys (code 20).
    */
   async createIfNotExists(
     key: Key,
@@ -154,7 +154,7 @@ export class Kv<V = unknown> {
   ): Promise<boolean> {
     KV_FORMS.createIfNotExists.check(arguments, this.#node);
     try {
-      await this.#create(key, value, value, options);
+      await this.#casOrCreate(key, value, value, options);
       return true;
     } catch (error) {
       if (hasCode(error, ErrorCode.preconditionFailed)) return false;
@@ -163,20 +163,20 @@ export class Kv<V = unknown> {
   }
 
   /**
-   * Applies a function to the value of a key: reads it, and replaces it by
-   * compare-and-set. If another client was faster it starts again, with the waits
-   * and limits of {@linkcode retry}. When it resolves, the function has been
-   * applied exactly once. If it fails with a definite error, it has not been
-   * applied and never will be. (`lww-kv` guarantees neither.)
+   * Applies a function to the value of a key, using a read and a compare-and-set.
+   * If another client changes the value in between, the update is retried with the
+   * backoff and limits of {@linkcode retry}. On success, the change has been
+   * applied exactly once. After a definite error, it has not been applied and never
+   * will be. (`lww-kv` guarantees neither.)
    *
    * If the reply to a compare-and-set is lost, no later read can tell whether it
    * happened. The update then fails with an indefinite error. An `idempotent`
-   * update, such as adding to a set, starts again instead.
+   * update, such as adding to a set, is retried instead.
    *
    * @param fn Returns the new value for the current one, or for `undefined` if there is none. It may be called several times. If it returns an equal value, nothing is written. An error that it throws ends the update.
    * @param options Options of {@linkcode retry}.
    * @returns The new value.
-   * @throws {RpcError} The update failed. Unless the error is definite, it may have happened.
+   * @throws {RpcError} The update failed. Unless the error is definite, the change may have been applied.
    */
   async update(
     key: Key,
@@ -187,14 +187,14 @@ export class Kv<V = unknown> {
     options = orNoOptions(options);
     const { retryIf = (_, byDefault) => byDefault } = options;
     // An error of `fn` ends the update, even if its code would allow a retry.
-    let errorOfFn: unknown;
+    let callbackError: unknown;
     function compute(from: V | undefined): V {
       try {
         const to = fn(structuredClone(from));
         checkFinite(to, from);
         return to;
       } catch (error) {
-        errorOfFn = error;
+        callbackError = error;
         throw error;
       }
     }
@@ -203,34 +203,37 @@ export class Kv<V = unknown> {
     return await retry(this.#node, attempt, {
       ...withCallSite(options),
       retryIf: (error, byDefault) =>
-        error !== errorOfFn && retryIf(error, byDefault),
+        error !== callbackError && retryIf(error, byDefault),
     });
   }
 
-  /** Reads a value and replaces it. If that is safe to repeat, it fails with code 14. */
+  /**
+   * Makes one read-modify-write attempt. Conflicts and indefinite read errors are
+   * converted to the retryable code 14 (abort).
+   */
   async #tryUpdate(
     key: Key,
     compute: (value: V | undefined) => V,
     limits: RpcOptions,
   ): Promise<V> {
     const from = await this.readOr(key, undefined, limits).catch((error) => {
-      throw isIndefinite(error) ? unchanged(error) : error; // a read changes nothing
+      throw isIndefinite(error) ? toRetryableError(error) : error; // a read changes nothing
     });
     const to = compute(from);
     if (canonical(to) === canonical(from)) return to;
     try {
-      if (from === undefined) await this.#create(key, null, to, limits);
+      if (from === undefined) await this.#casOrCreate(key, null, to, limits);
       else await this.cas(key, from, to, limits);
     } catch (error) {
       const hasChanged = hasCode(error, ErrorCode.preconditionFailed);
       const hasVanished = from !== undefined &&
         hasCode(error, ErrorCode.keyDoesNotExist);
-      throw hasChanged || hasVanished ? unchanged(error) : error;
+      throw hasChanged || hasVanished ? toRetryableError(error) : error;
     }
     return to;
   }
 
-  /** Makes `seq-kv` return the latest values to this node, by changing something. */
+  /** Makes `seq-kv` return the latest values to this node, by writing to a dummy key. */
   async #catchUp(limits: RpcOptions): Promise<void> {
     if (this.#service === "lin-kv") return;
     if (this.#service === "lww-kv") {
@@ -239,22 +242,22 @@ export class Kv<V = unknown> {
         "lww-kv does not support `sync`; use seq-kv or lin-kv",
       );
     }
-    const value = [this.#node.now(), this.#node.random()]; // no one has written that before
+    const value = [this.#node.now(), this.#node.random()]; // unique, so the write is a real change
     const key = `sync ${this.#node.nodeId}`;
-    await this.#ask({ type: "write", key, value }, limits);
+    await this.#request({ type: "write", key, value }, limits);
   }
 
-  async #create(
+  async #casOrCreate(
     key: Key,
     from: V | null,
     to: V,
     limits?: RpcOptions,
   ): Promise<void> {
     const body = { type: "cas", key, from, to, create_if_not_exists: true };
-    await this.#ask(body, limits);
+    await this.#request(body, limits);
   }
 
-  #ask<R>(
+  #request<R>(
     body: { type: string; key: Key; [field: string]: unknown },
     limits?: RpcOptions,
   ): Promise<R> {
@@ -280,8 +283,8 @@ function isIndefinite(error: unknown): error is RpcError {
   return error instanceof RpcError && !error.definite;
 }
 
-/** The definite error of an attempt that had no effect, and may be repeated. */
-function unchanged(cause: RpcError): RpcError {
+/** Wraps the error of an attempt that had no effect, so that `retry` repeats the attempt. */
+function toRetryableError(cause: RpcError): RpcError {
   return new RpcError(
     ErrorCode.abort,
     `nothing was changed: ${cause.message}`,

@@ -11,7 +11,7 @@ import { NODE, OPTIONAL_RPC_OPTIONS } from "./call_forms.ts";
 const KEY: Parameter = ["key", JSON_VALUE, "expected"];
 const VALUE: Parameter = ["value", JSON_VALUE, "expected"];
 
-/** Each method takes a key first, and options last. */
+/** Builds the signature `kv.<name>(key, ...parameters, options?)`. */
 function methodForm(name: string, ...parameters: Parameter[]): CallForm {
   return new CallForm(`kv.${name}`, KEY, ...parameters, OPTIONAL_RPC_OPTIONS);
 }

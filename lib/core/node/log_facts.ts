@@ -6,8 +6,8 @@ export interface LogFacts {
    * - `mistake`: the program has misused the library, but can continue.
    * - `timeouts`: `count` RPCs timed out.
    * - `failure`: code threw an error.
-   * - `rejection`: nobody has handled a rejected promise.
-   * - `planned-failure`: a callback threw because of a simulated fault.
+   * - `rejection`: a promise rejection was not handled.
+   * - `planned-failure`: a callback threw because of a fault that the simulator injected.
    */
   kind:
     | "no-reply"
@@ -19,9 +19,9 @@ export interface LogFacts {
     | "planned-failure";
   /** For `no-reply`, and for the `failure` of a handler: the type of the request. */
   type?: string;
-  /** For the `failure` of a reply: its field that is a promise, if it has one. */
+  /** For a `failure` to send a reply: the name of the field that holds a promise, if any. */
   field?: string | undefined;
-  /** For errors: their line in the user's code, such as "file:///home/me/node.ts:7:11". */
+  /** For an error: its location in the user's code, such as "file:///home/me/node.ts:7:11". */
   place?: string;
   /** For `timeouts`: the number of expired RPCs. */
   count?: number;

@@ -4,31 +4,34 @@ import type { Mistakes } from "../../util/mistakes.ts";
 import { type Body, show } from "../rpc/message.ts";
 
 /** A kind of value whose contents JSON leaves out. */
-interface Loss {
+interface LossyType {
   name: string;
   fix: string;
 }
 
-const MAP: Loss = { name: "a Map", fix: "send Object.fromEntries(map)" };
-const SET: Loss = { name: "a Set", fix: "send [...set]" };
-const ITERATOR: Loss = { name: "an iterator", fix: "send [...iterator]" };
-const ERROR: Loss = { name: "an Error", fix: "send String(error)" };
-const PROMISE: Loss = { name: "a promise", fix: "await it" };
+const MAP: LossyType = { name: "a Map", fix: "send Object.fromEntries(map)" };
+const SET: LossyType = { name: "a Set", fix: "send [...set]" };
+const ITERATOR: LossyType = { name: "an iterator", fix: "send [...iterator]" };
+const ERROR: LossyType = { name: "an Error", fix: "send String(error)" };
+const PROMISE: LossyType = { name: "a promise", fix: "await it" };
 
-/** Warns once for each type of message and field. */
+/** Warns about fields that lose their contents in JSON, once per message type and field. */
 export function warnOfLostContents(body: Body, mistakes: Mistakes): void {
   for (const [field, value] of Object.entries(body)) {
     const place = `the field ${show(field)} of ${show(body.type)}`;
-    if (!mistakes.isNew(place)) continue; // saves the search
-    const loss = findLoss(value);
-    if (loss === undefined) continue;
-    const text = `${place} holds ${loss.name}, which JSON turns into {}`;
-    mistakes.warn(place, `${text}: ${loss.fix}`);
+    if (!mistakes.isNew(place)) continue; // already reported
+    const lossyType = findLossyType(value);
+    if (lossyType === undefined) continue;
+    const text = `${place} holds ${lossyType.name}, which JSON turns into {}`;
+    mistakes.warn(place, `${text}: ${lossyType.fix}`);
   }
 }
 
-/** Searches a value that has no cycles. It may be too deep for recursion. */
-function findLoss(root: unknown): Loss | undefined {
+/**
+ * Searches `root`, which must have no cycles, for a value that loses its contents
+ * in JSON. The search is iterative, because deep nesting could overflow the stack.
+ */
+function findLossyType(root: unknown): LossyType | undefined {
   const unvisited = [root];
   while (unvisited.length > 0) {
     const value = unvisited.pop();
@@ -36,14 +39,14 @@ function findLoss(root: unknown): Loss | undefined {
     if ("toJSON" in value && typeof value.toJSON === "function") continue;
     const children = Array.isArray(value) ? value : Object.values(value);
     // A value with fields of its own doesn't become `{}`, whatever its class.
-    const loss = children.length === 0 ? classifyLoss(value) : undefined;
-    if (loss !== undefined) return loss;
+    const lossyType = children.length === 0 ? classify(value) : undefined;
+    if (lossyType !== undefined) return lossyType;
     for (const child of children) unvisited.push(child);
   }
   return undefined;
 }
 
-function classifyLoss(value: object): Loss | undefined {
+function classify(value: object): LossyType | undefined {
   if (value instanceof Map) return MAP;
   if (value instanceof Set) return SET;
   if (value instanceof Error) return ERROR;

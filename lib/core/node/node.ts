@@ -1,7 +1,7 @@
 /**
- * A Maelstrom node. The class follows a message: receive, dispatch, reply, send,
- * RPC. Helpers for handlers come next, and the members for transports come last.
- * `rpcs.ts` connects RPCs to the reaper.
+ * A Maelstrom node. Its methods are ordered by the path of a message: receive,
+ * dispatch, reply, send, RPC. Helpers for handlers come next, and the members for
+ * transports come last. `rpcs.ts` connects RPCs to the reaper.
  */
 import {
   type Body,
@@ -23,7 +23,7 @@ import {
   setMistakes,
 } from "../../util/mistakes.ts";
 import { copyIfFrozen, isShutdownError } from "../../util/shut_down.ts";
-import { FORMS, isUsualReceive, isUsualSend } from "./call_forms.ts";
+import { FORMS, isValidReceiveCall, isValidSendCall } from "./call_forms.ts";
 import type { RpcOptions } from "./call_options.ts";
 import type { CheckedBody, RpcReply } from "./call_types.ts";
 import type {
@@ -59,7 +59,7 @@ import type { NodeStats } from "./stats.ts";
 import { Timers } from "./timers.ts";
 import { reportToWatcher } from "./watcher.ts";
 
-/** The number of an invalid line's characters that the log shows. */
+/** Invalid input lines are truncated to this many characters in the log. */
 const MAX_LOGGED_LENGTH = 100;
 
 /**
@@ -102,11 +102,11 @@ const MAX_LOGGED_LENGTH = 100;
  * });
  * ```
  *
- * @typeParam Handled The protocol that it handles: see {@linkcode Exchange}. By default any requests.
- * @typeParam Asked The protocol of the requests that it sends. By default the same.
+ * @typeParam Handled The protocol that the node handles: see {@linkcode Exchange}. By default, any request is allowed.
+ * @typeParam Asked The protocol of the requests that the node sends. Defaults to `Handled`.
  */
 export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
-  /** Returns a random number from 0 to below 1. */
+  /** Returns a random number in the range [0, 1). */
   readonly random: () => number;
   readonly #clock: Clock;
   readonly #identity: Identity = new Identity();
@@ -119,13 +119,13 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
   readonly #log: NodeLog;
   readonly #startedAt: number;
   #closing: Promise<void> | undefined;
-  #received = 0;
-  #invalidLines = 0;
+  #receivedCount = 0;
+  #invalidLineCount = 0;
 
   /**
    * Creates a node. It gets its id from `init`.
    *
-   * @param options Clock, timeouts, limits and log.
+   * @param options Overrides the default clock, timeouts, limits and logger.
    * @throws {RangeError} An option is out of range.
    * @throws {TypeError} An option is unknown.
    */
@@ -168,17 +168,20 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
       sender,
       rpcSender,
       rpcs: this.#rpcs,
-      received: () => this.#received,
+      receivedCount: () => this.#receivedCount,
       uptimeMs: () => this.#uptimeMs,
     });
     setMistakes(this, mistakes);
   }
 
-  /** Warnings of mistakes go to the console if the node has no log, so that they aren't lost. */
+  /**
+   * Creates the reporter of API misuse. It falls back to the console if the node
+   * has no logger.
+   */
   #createMistakes(log: NodeLog, options: NodeOptions): Mistakes {
     return new Mistakes((text) => {
       const output = options.log ?? this.#sender.transport?.log;
-      if (output) log.mistake(text);
+      if (output) log.warnOfMistake(text);
       else CONSOLE_MISTAKES.warn(text, text);
     });
   }
@@ -205,7 +208,7 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
    * @param readableAt The time at which the line became readable, in ms on the node's clock ({@linkcode Node.now}); by default now. The time limit for the reply starts then.
    */
   receive(line: string, readableAt?: number): void {
-    if (!isUsualReceive(arguments.length, line, readableAt)) {
+    if (!isValidReceiveCall(arguments.length, line, readableAt)) {
       FORMS.receive.check(arguments, this);
     }
     if (line === "") return;
@@ -216,7 +219,7 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
       this.reject(String(line), error as InvalidMessageError, readableAt);
       return;
     }
-    this.#received++;
+    this.#receivedCount++;
     const { src, body: { in_reply_to } } = message;
     if (in_reply_to === undefined) return this.#dispatch(message, readableAt);
     const outcome = this.#rpcs.settle(message);
@@ -284,11 +287,11 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
     );
   }
 
-  /** Gives a request to its handler, whose result becomes the reply. */
+  /** Passes a request to its handler, or replies with an error if it can't be handled. */
   #dispatch(message: Message, readableAt = this.#clock.now()): void {
     const { type, deadline_ms } = message.body;
     const origin = originOf(message, readableAt);
-    this.#replier.times.recordLatest(message.src, readableAt);
+    this.#replier.requestTimes.recordLatest(message.src, readableAt);
     if (type === "init") return this.#init(message, origin);
     if (this.#identity.nodeId === undefined) {
       return this.#replier.refuse(
@@ -363,10 +366,11 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
    * Sends a message that expects no reply. It has no `msg_id`, because a node
    * replies to every message that has one.
    *
-   * An override of this method also gets the request of each RPC. If it passes on
-   * that body or a spread copy, even later or twice, the RPC's `msg_id` is added.
-   * If it drops the request, the RPC times out. A new body counts as the request
-   * if it is the override's first message to that node during the call.
+   * An override of this method is also called with the request of each RPC. If the
+   * override forwards that body or a spread copy, even later or twice, the node
+   * adds the RPC's `msg_id`. If it drops the request, the RPC times out. A newly
+   * built body is treated as the request if it is the first message that the
+   * override sends synchronously to the RPC's destination.
    *
    * @param body The body. A `msg_id` in it is ignored.
    * @returns A number that is unique among this node's messages. It is negative for an overdue reply to a client, which is dropped.
@@ -380,14 +384,14 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
     body: CheckedBody<Asked, T> | CheckedBody<Asked, string>,
   ): number;
   send(dest: string, body: SendBody): number {
-    if (!isUsualSend(arguments.length, dest, body)) {
+    if (!isValidSendCall(arguments.length, dest, body)) {
       FORMS.send.check(arguments, this);
     }
-    const rpcId = this.#rpcSender.sendPassedOn(dest, body);
+    const rpcId = this.#rpcSender.sendIfRpcRequest(dest, body);
     if (rpcId !== undefined) return rpcId;
     const expiresAt = this.#replier.applyTimeLimit(dest, body);
     // A dropped reply takes no message id. The negated count of drops is unique, too.
-    if (expiresAt === "overdue") return -this.#replier.limits.dropped;
+    if (expiresAt === "overdue") return -this.#replier.limits.droppedCount;
     return this.#sender.sendOneWay(
       this.#identity.nodeId,
       dest,
@@ -406,7 +410,7 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
    *
    * @param dest The node or service to ask.
    * @param body The request. The node adds the `msg_id`.
-   * @param options Timeout, deadline and signal.
+   * @param options The RPC's timeout, deadline and abort signal.
    * @typeParam T The fields of the reply. With a protocol, the type of the request.
    */
   rpc<const T = Body>(
@@ -422,7 +426,7 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
    * @param dest The node or service to ask.
    * @param body The request. The node adds the `msg_id`.
    * @param callback Called with the outcome.
-   * @param options Timeout, deadline and signal.
+   * @param options The RPC's timeout, deadline and abort signal.
    * @returns The RPC's `msg_id`.
    * @throws {RpcError} Nothing was sent: no time is left (code 0), too many RPCs are pending (11), the receiver's name is longer than 255 characters (12), or the node is closed or the signal aborted (13).
    * @throws {RangeError} `timeoutMs` or `deadline` is out of range, or the message is nested deeper than {@linkcode MAX_DEPTH} or has more than {@linkcode MAX_PARTS}.
@@ -474,19 +478,25 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
 
   /** This node's id, such as "n1". Empty before `init`; reading it then logs a warning. */
   get nodeId(): string {
-    if (this.#identity.nodeId === undefined) this.#log.readEarly("nodeId");
+    if (this.#identity.nodeId === undefined) {
+      this.#log.reportEarlyRead("nodeId");
+    }
     return this.#identity.nodeId ?? "";
   }
 
   /** The ids of all nodes of the cluster, including this one. Empty before `init`; reading them then logs a warning. */
   get nodeIds(): readonly string[] {
-    if (this.#identity.nodeId === undefined) this.#log.readEarly("nodeIds");
+    if (this.#identity.nodeId === undefined) {
+      this.#log.reportEarlyRead("nodeIds");
+    }
     return this.#identity.nodeIds;
   }
 
   static {
     definePeers(Node.prototype, (node) => {
-      if (node.#identity.nodeId === undefined) node.#log.readEarly("peers");
+      if (node.#identity.nodeId === undefined) {
+        node.#log.reportEarlyRead("peers");
+      }
       return node.#identity.peers;
     });
   }
@@ -506,7 +516,7 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
    * Gets a timestamp from Maelstrom's service `lin-tso`: an integer greater than
    * all timestamps that any node received before this call.
    *
-   * @param options Timeout, deadline and signal.
+   * @param options The RPC's timeout, deadline and abort signal.
    */
   async tso(options?: RpcOptions): Promise<number> {
     FORMS.tso.check(arguments, this);
@@ -528,7 +538,7 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
    *
    * @param ms The interval in ms, from 1 to 24 days.
    * @param fn The function. If it is async, the next call does not wait for it.
-   * @returns Stops the calls.
+   * @returns A function that stops the calls.
    * @throws {RangeError} `ms` is out of range.
    */
   every(ms: number, fn: () => unknown): () => void {
@@ -537,12 +547,12 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
   }
 
   /**
-   * Calls a function once after a delay, unless the node closes before. Errors it
+   * Calls a function once after a delay, unless the node closes first. Errors it
    * throws are logged.
    *
    * @param ms The delay in ms, from 0 to 24 days.
    * @param fn The function. It may be async.
-   * @returns Cancels the call.
+   * @returns A function that cancels the call.
    * @throws {RangeError} `ms` is out of range.
    */
   after(ms: number, fn: () => unknown): () => void {
@@ -552,8 +562,8 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
 
   /**
    * Resolves after a delay. Rejects with the signal's reason if the signal is
-   * aborted, and with an {@linkcode RpcError} of code 13 if the node closes. The
-   * latter needs no handler: see {@linkcode Node.unhandled}.
+   * aborted, and with an {@linkcode RpcError} of code 13 if the node closes. A
+   * rejection caused by closing need not be caught: see {@linkcode Node.unhandled}.
    *
    * @param ms The delay in ms, from 0 to 24 days.
    * @param options `signal` ends the wait early.
@@ -590,14 +600,14 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
     FORMS.stats.check(arguments, this);
     return {
       ...this.#rpcs.stats(),
-      invalid_lines: this.#invalidLines,
+      invalid_lines: this.#invalidLineCount,
       uptime_ms: this.#uptimeMs,
-      received: this.#received,
-      sent: this.#sender.sent,
-      dropped_replies: this.#replier.limits.dropped +
+      received: this.#receivedCount,
+      sent: this.#sender.sentCount,
+      dropped_replies: this.#replier.limits.droppedCount +
         (this.#sender.transport?.droppedReplies ?? 0),
       running: this.#handlers.running.size,
-      failures: this.#log.failures,
+      failures: this.#log.failureCount,
     };
   }
 
@@ -611,7 +621,7 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
   connect(transport: Transport): void {
     FORMS.connect.check(arguments, this);
     this.#sender.transport = transport;
-    this.#log.connected();
+    this.#log.markConnected();
   }
 
   /**
@@ -623,11 +633,11 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
    */
   reject(line: string, error: Error, readableAt?: number): void {
     FORMS.reject.check(arguments, this);
-    this.#invalidLines++;
-    const start = JSON.stringify(line.slice(0, MAX_LOGGED_LENGTH));
+    this.#invalidLineCount++;
+    const excerpt = JSON.stringify(line.slice(0, MAX_LOGGED_LENGTH));
     const { nodeId, nodeIds } = this.#identity;
     const hint = this.#sender.transport?.hintFor?.(line, nodeId, nodeIds);
-    const warning = `invalid line: ${error.message}: ${start}`;
+    const warning = `invalid line: ${error.message}: ${excerpt}`;
     this.#log.write("warn", hint ? `${warning}; ${hint}` : warning);
     if (error instanceof InvalidMessageError && error.replyTo) {
       const { src, dest, msgId } = error.replyTo;
@@ -642,19 +652,19 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
   }
 
   /**
-   * Logs and counts an unhandled promise rejection. `serve` calls this for those
-   * of the process. Rejections caused by the node's closing are ignored.
+   * Logs and counts an unhandled promise rejection, unless closing the node caused
+   * it. `serve` calls this for every unhandled rejection in the process.
    */
   unhandled(reason: unknown): void {
     FORMS.unhandled.check(arguments, this);
     if (isShutdownError(reason)) return;
-    this.#log.failed("a promise that nobody handles", reason);
+    this.#log.reportFailure("a promise that nobody handles", reason);
   }
 
   /**
-   * Closes the node: stops periodic and delayed work, rejects sleeps, cancels all
-   * pending RPCs, and waits for running handlers. Further calls wait for the first
-   * one. The RPCs are cancelled in slices of 2 ms.
+   * Closes the node: stops its timers, rejects sleeps, cancels all pending RPCs,
+   * and waits for running handlers. Repeated calls wait for the same shutdown.
+   * While cancelling RPCs, the node yields to the event loop every 2 ms.
    *
    * @param graceMs The longest wait for handlers, in ms from 0 to 24 days, or `Infinity`.
    * @throws {RangeError} `graceMs` is out of range. The node stays open.
@@ -669,7 +679,7 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
     }
     if (this.#closing === undefined) {
       const { promise, resolve } = deferred<void>();
-      this.#closing = promise; // before callbacks run, so that they can't send RPCs
+      this.#closing = promise; // set first, because a callback may call `close` again
       resolve(this.#close(graceMs));
     }
     await this.#closing;
@@ -692,17 +702,17 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
   }
 }
 
-/** A node has the property of {@linkcode NodePeers}. */
+/** Adds the `peers` property of {@linkcode NodePeers} to a node. */
 // This merges `peers` into the class's type. Through `Pick`, it stays abstract for
 // subclasses, which may thus define it as a field or as a getter.
 export interface Node<Handled = Untyped, Asked = Handled>
   extends Pick<NodePeers, "peers"> {}
 
-const ownSend: unknown = Node.prototype.send;
+const originalSend: unknown = Node.prototype.send;
 
 /** Whether a subclass or an assignment has replaced a node's `send`. */
 export function overridesSend(node: { send: unknown }): boolean {
-  return node.send !== ownSend;
+  return node.send !== originalSend;
 }
 
 /**
@@ -722,7 +732,7 @@ export type AnyNode = Node<any, any>;
 
 /**
  * A node that sends the requests of a protocol, or any requests
- * ({@linkcode Untyped}). It may handle any.
+ * ({@linkcode Untyped}). The protocol that it handles is unconstrained.
  *
  * @typeParam Asked The requests that it sends.
  */

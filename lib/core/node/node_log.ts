@@ -6,21 +6,21 @@ import { MISTAKE_PREFIX } from "../../util/mistakes.ts";
 import type { LogFacts } from "./log_facts.ts";
 import type { LogLevel } from "./options.ts";
 
-type Line = [level: LogLevel, text: string, place?: string];
+type LogArgs = [level: LogLevel, text: string, place?: string];
 
 /** Writes log lines. It never throws, even if the user's log does. */
 export class NodeLog {
-  readonly #output: (...line: Line) => unknown;
+  readonly #output: (...args: LogArgs) => unknown;
   readonly #onFacts: (facts: LogFacts) => void;
-  #failures = 0;
+  #failureCount = 0;
   #isWriting = false;
   #isConnected = false;
   /** The warning about an id that was read before `init`. */
   #earlyReadWarning: string | undefined;
 
-  /** @param onFacts Gets the data of a log line that has any, before the line is written. */
+  /** @param onFacts Called with a log line's structured data, just before the line is written. */
   constructor(
-    output: (...line: Line) => unknown,
+    output: (...args: LogArgs) => unknown,
     onFacts: (facts: LogFacts) => void,
   ) {
     this.#output = output;
@@ -28,29 +28,29 @@ export class NodeLog {
   }
 
   /** The number of errors that the user's code has thrown. */
-  get failures(): number {
-    return this.#failures;
+  get failureCount(): number {
+    return this.#failureCount;
   }
 
-  write(...line: Line): void {
+  write(...args: LogArgs): void {
     const output = this.#output; // so that the user's log doesn't get this object as `this`
     this.#isWriting = true;
-    guard(() => output(...line), () => this.#failures++);
+    guard(() => output(...args), () => this.#failureCount++);
     this.#isWriting = false;
   }
 
-  writeWithFacts(facts: LogFacts, ...line: Line): void {
+  writeWithFacts(facts: LogFacts, ...args: LogArgs): void {
     this.#onFacts(facts);
-    this.write(...line);
+    this.write(...args);
   }
 
   /** Logs and counts an error. `culprit` names the code that threw it. */
-  failed(
+  reportFailure(
     culprit: string,
     error: unknown,
     facts: LogFacts = { kind: "failure" },
   ): void {
-    this.#failures++;
+    this.#failureCount++;
     const text = `${culprit} failed: ${describeError(error)}`;
     const place = errorLocation(error);
     if (place) this.writeWithFacts({ ...facts, place }, "error", text, place);
@@ -59,26 +59,32 @@ export class NodeLog {
     if (stack) this.write("debug", stack);
   }
 
-  /** Warns that the program uses the library in a wrong way. */
-  mistake(text: string): void {
+  /** Warns that the program is misusing the library. */
+  warnOfMistake(text: string): void {
     this.writeWithFacts({ kind: "mistake" }, "warn", MISTAKE_PREFIX + text);
   }
 
-  /** Calls a function, and logs and counts the error that it throws. */
+  /** Calls a function, and logs and counts any error that it throws. */
   guard(culprit: string, fn: () => unknown): void {
-    guard(fn, (error) => this.failed(culprit, error));
+    guard(fn, (error) => this.reportFailure(culprit, error));
   }
 
-  /** Warns once that a property was read before `init`, unless the user's log read it. */
-  readEarly(property: string): void {
+  /**
+   * Warns that a property was read before `init`. Only the first read is reported,
+   * and not until the node is connected. Reads by the user's logger are ignored.
+   */
+  reportEarlyRead(property: string): void {
     if (this.#earlyReadWarning !== undefined || this.#isWriting) return;
     this.#earlyReadWarning =
       `node.${property} was read before init, when it is empty: read it in a handler, such as that of "init", not while the node is set up`;
     this.#warnOfEarlyRead();
   }
 
-  /** Called when the node gets a transport. Until then, the default log drops its lines. */
-  connected(): void {
+  /**
+   * Called when the node gets a transport. Writes the deferred early-read warning,
+   * if any, which the default logger would have dropped without a transport.
+   */
+  markConnected(): void {
     if (this.#isConnected) return;
     this.#isConnected = true;
     this.#warnOfEarlyRead();

@@ -17,7 +17,11 @@ export interface ReaperParts {
   sender: Sender;
 }
 
-/** @throws {RangeError} `inputGraceMs` or `reapIntervalMs` is out of range. */
+/**
+ * Creates the reaper, which times out the RPCs in `pending`.
+ *
+ * @throws {RangeError} `inputGraceMs` or `reapIntervalMs` is out of range.
+ */
 export function createReaper(
   pending: PendingRpcs,
   parts: ReaperParts,
@@ -46,22 +50,25 @@ export function createReaper(
   });
 }
 
-/** Calls `then` when the transport has caught up with its input, or has failed to. */
+/**
+ * Calls `then` once the transport has delivered all readable input. If the
+ * transport fails, the error is logged and `then` is still called.
+ */
 function afterInput(
   { sender, log }: ReaperParts,
   lateMs: number,
   then: () => void,
 ): void {
-  function failed(error: unknown): void {
-    log.failed("the transport's caughtUp", error);
+  function onError(error: unknown): void {
+    log.reportFailure("the transport's caughtUp", error);
     then();
   }
   try {
     const caughtUp = sender.transport?.caughtUp?.(lateMs);
-    if (isThenable(caughtUp)) Promise.resolve(caughtUp).then(then, failed);
+    if (isThenable(caughtUp)) Promise.resolve(caughtUp).then(then, onError);
     else then();
   } catch (error) {
-    failed(error);
+    onError(error);
   }
 }
 

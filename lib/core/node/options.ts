@@ -34,9 +34,9 @@ export interface Transport {
    */
   sendReply?(line: string, expiresAt: number): void;
   /**
-   * The size of the largest message that other nodes can get, in bytes of UTF-8.
-   * The transport may know it only once it is connected. `send` should throw for a
-   * larger message.
+   * The size of the largest message that other nodes can receive, in bytes of
+   * UTF-8. The limit may be unknown until the transport has connected. `send`
+   * should throw for a larger message.
    */
   readonly maxMessageBytes?: number | undefined;
   /**
@@ -55,18 +55,18 @@ export interface Transport {
   readonly droppedReplies?: number;
   /**
    * Resolves once the node has received all input that can be read without
-   * waiting. Returns `undefined` if there is none.
+   * waiting. Returns `undefined` if there is no unread input.
    *
-   * @param lateMs The delay of the caller's timer beyond its due time, in ms. If it is late, the process may not have run, nor read input, for that long.
+   * @param lateMs How late the caller's timer fired, in ms. The process may have been paused, and unable to read input, for that long.
    */
   caughtUp?(lateMs: number): Promise<void> | undefined;
-  /** @deprecated The node never calls it: `inputGraceMs` is time on the clock. */
+  /** @deprecated The node never calls this method, because `inputGraceMs` measures elapsed time, not CPU time. */
   cpuMs?(): number | undefined;
   /**
-   * Writes a log line of a node without a `log` option.
+   * Writes a log line. Used only if the node has no `log` option.
    *
    * @param text The line.
-   * @param place The source of an error: see {@linkcode NodeOptions.log}.
+   * @param place The source location of an error: see {@linkcode NodeOptions.log}.
    */
   log?(level: LogLevel, text: string, place?: string): unknown;
 }
@@ -92,8 +92,8 @@ export interface NodeOptions {
    */
   reapIntervalMs?: number | undefined;
   /**
-   * An expired callback's longest wait for unread input that may contain its
-   * reply, in ms, from 1 to 24 days.
+   * How long an RPC's timeout may be postponed while unread input could still
+   * contain its reply, in ms, from 1 to 24 days.
    *
    * @default {2000}
    */
@@ -124,8 +124,9 @@ export interface NodeOptions {
    */
   maxRunning?: number | undefined;
   /**
-   * Writes log lines. Errors it throws are counted in `failures`. For an error of
-   * the user's code, `place` is the line, such as "file:///home/me/node.ts:7:11".
+   * Writes log lines. Errors it throws are counted in `failures`. For an error in
+   * the user's code, `place` is the source location, such as
+   * "file:///home/me/node.ts:7:11".
    *
    * @default the transport's `log`: `serve` writes to stderr, other transports may drop the lines
    */
@@ -133,14 +134,14 @@ export interface NodeOptions {
     | ((level: LogLevel, text: string, place?: string) => unknown)
     | undefined;
   /**
-   * The first message's `msg_id`, from 0 to 2^52. Use a random one for a node
-   * that may restart. Otherwise it may take an old reply for a new one.
+   * The first message's `msg_id`, from 0 to 2^52. Use a random value if the node
+   * may restart, so that replies to its previous process don't match new RPCs.
    *
    * @default {0}
    */
   firstMsgId?: number | undefined;
   /**
-   * Returns random numbers from 0 to below 1. Simulations and tests use a seed.
+   * Returns random numbers in the range [0, 1). Simulations and tests pass a seeded generator.
    *
    * @default {Math.random}
    */

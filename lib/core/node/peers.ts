@@ -1,25 +1,32 @@
-/** The property `peers` of a node, which a program may replace by its own. */
+/** Defines `node.peers` so that a program can shadow it with its own property. */
 
 /**
  * Declares {@linkcode Node}'s `peers`. Only an abstract declaration lets a subclass
  * have a field or a getter of that name, with or without `override`.
  */
 export abstract class NodePeers {
-  /** The ids of the other nodes. Empty before `init`; reading them then logs a warning. A program may assign a list of its own, which Gyre doesn't use. */
+  /**
+   * The ids of the other nodes. Before `init`, the list is empty and reading it
+   * logs a warning. A program may assign its own list, which doesn't affect Gyre.
+   */
   abstract get peers(): readonly string[];
   /** @ignore */
   abstract set peers(value: readonly string[]);
 }
 
-/** Implements that declaration for a class, without the compiler seeing it. */
+/**
+ * Defines the `peers` accessor on a prototype at run time. If the class declared
+ * the accessor, TypeScript would forbid subclasses to override it with a field.
+ * Assigning to `peers` creates an ordinary property on the instance.
+ */
 export function definePeers<N>(
   prototype: N,
-  read: (node: N) => readonly string[],
+  getPeers: (node: N) => readonly string[],
 ): void {
   Object.defineProperty(prototype, "peers", {
     configurable: true,
     get(this: N) {
-      return read(this);
+      return getPeers(this);
     },
     set(this: N, value: unknown) {
       Object.defineProperty(this, "peers", {

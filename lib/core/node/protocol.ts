@@ -13,7 +13,7 @@ export interface Exchange {
   reply: object | void;
 }
 
-/** The protocol of a node without a protocol: any type of request with any fields. */
+/** Marks a node that declares no protocol, and so allows any request with any fields. */
 export interface Untyped {
   /** Distinguishes this type from others. No value has this field. */
   readonly "~untyped": never;
@@ -48,7 +48,7 @@ export type TypedResult<P, T extends keyof P> = ReplyFields<P, T> extends
 
 /** The protocol of `init`, the first request to every node. */
 export interface InitProtocol {
-  /** Gives a node its id, and those of all nodes. */
+  /** Gives a node its id, and the ids of all nodes. */
   init: {
     request: { node_id: string; node_ids: string[] };
     reply: Record<never, never> | void;
@@ -86,7 +86,10 @@ export interface SurplusFields<K> {
   readonly "~surplus": K;
 }
 
-/** Accepts any handler that returns only the reply's fields. For others it is {@linkcode SurplusFields}. */
+/**
+ * Resolves to `unknown` if the handler `F` returns only fields of the reply, and
+ * otherwise to {@linkcode SurplusFields}, which causes a compile error.
+ */
 export type NoSurplus<F, Fields> = F extends (...args: never) => infer R
   ? [Surplus<Awaited<R>, Fields>] extends [never] ? unknown
   : SurplusFields<Surplus<Awaited<R>, Fields>>

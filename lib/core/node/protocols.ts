@@ -12,7 +12,7 @@ export type NoFields = Record<never, never>;
 
 /** The protocol of the workload `echo`. */
 export interface EchoProtocol<Value = unknown> {
-  /** Returns the same value. */
+  /** Returns the value that the request contains. */
   echo: { request: { echo: Value }; reply: { echo: Value } };
 }
 
@@ -80,7 +80,7 @@ export interface TsoProtocol {
 export interface KafkaProtocol<Value = unknown> {
   /** Appends a message to a log, and returns its offset. */
   send: { request: { key: string; msg: Value }; reply: { offset: number } };
-  /** Returns messages of several logs, each from an offset on. */
+  /** Returns messages from several logs, starting at the given offsets. */
   poll: {
     request: { offsets: Record<string, number> };
     reply: { msgs: Record<string, [offset: number, msg: Value][]> };
@@ -104,7 +104,10 @@ export type TxnRead<Value = unknown, Key = unknown> = [
   value: Value | null,
 ];
 
-/** An operation of `txn-list-append`. A read has a list of values, or any value if their type is unknown. */
+/**
+ * An operation of `txn-list-append`. A read returns `Value[]`, or `unknown` if
+ * `Value` isn't specified.
+ */
 export type ListAppendOperation<Value = unknown, Key = unknown> =
   | TxnRead<unknown extends Value ? Value : Value[], Key>
   | [f: "append", key: Key, element: Value];

@@ -29,20 +29,23 @@ interface ReplierParts {
   sender: Sender;
 }
 
-/** Whether a reply is sent while its request is being received, or after that. */
+/** Whether a reply is sent synchronously, during `Node.receive`, or afterwards. */
 type Timing = "at once" | "later";
 
-/** Sends replies, unless they are overdue. */
+/**
+ * Sends replies. A reply that has missed its client's time limit is overdue, and is
+ * dropped.
+ */
 export class Replier {
   readonly limits: ReplyLimits;
-  readonly times: RequestTimes = new RequestTimes();
+  readonly requestTimes: RequestTimes = new RequestTimes();
   readonly #parts: ReplierParts;
   readonly #firstMsgId: number;
-  readonly #copy: (body: ReplyBody) => ReplyBody;
-  /** Requests that the program has answered itself. */
-  readonly #answered: WeakSet<object> = new WeakSet();
-  /** Types whose missing reply has been logged, by log level. */
-  readonly #unanswered: Set<string> = new Set();
+  readonly #copyBody: (body: ReplyBody) => ReplyBody;
+  /** Requests that the program has answered with `Node.reply`. */
+  readonly #explicitlyAnswered: WeakSet<object> = new WeakSet();
+  /** A key "<log level> <request type>" for each missing reply that has been logged. */
+  readonly #loggedMissingReplies: Set<string> = new Set();
 
   /**
    * @param ordersFields Whether replies start with `type`, and end with their ids.
@@ -54,7 +57,7 @@ export class Replier {
     limitMs: number = NODE_DEFAULTS.replyLimitMs,
   ) {
     this.#parts = parts;
-    this.#copy = ordersFields ? withTypeFirst : copyOf;
+    this.#copyBody = ordersFields ? withTypeFirst : copyOf;
     this.#firstMsgId = parts.sender.nextMsgId;
     this.limits = new ReplyLimits(
       limitMs,
@@ -62,13 +65,13 @@ export class Replier {
     );
   }
 
-  /** Sends a reply that is not a handler's result. */
+  /** Sends a reply on behalf of `Node.reply`. */
   replyTo(
     request: Message<{ type: string } & BodyIds>,
     body: ReplyBody,
   ): void {
-    this.#send(originOf(request, this.times.readableAt(request)), body);
-    this.#answered.add(request);
+    this.#send(originOf(request, this.requestTimes.readableAt(request)), body);
+    this.#explicitlyAnswered.add(request);
   }
 
   /**
@@ -82,12 +85,13 @@ export class Replier {
     result: unknown,
     timing: Timing,
   ): void {
-    if (result === undefined) return this.#noteUnanswered(request, origin);
+    if (result === undefined) return this.#logMissingReply(request, origin);
     try {
-      if (result instanceof Error) this.handlerFailed(origin, result);
+      if (result instanceof Error) this.replyWithHandlerError(origin, result);
       else this.#send(origin, result, timing);
     } catch (error) {
-      // The handler has done its work, so the error must not be definite.
+      // The request may have taken effect, so report a crash, which is an
+      // indefinite error.
       const field = findPromiseField(result);
       const crash = this.#reportCrash(
         "the reply to",
@@ -100,23 +104,29 @@ export class Replier {
   }
 
   /** Replies with the error that a handler threw. */
-  handlerFailed(origin: Origin, error: unknown): void {
+  replyWithHandlerError(origin: Origin, error: unknown): void {
     this.replyWithError(origin, this.toRpcError(origin.type, error));
   }
 
-  /** Converts a handler's error for the client. Any error but an {@linkcode RpcError} is counted as a failure. */
+  /**
+   * Converts a handler's error for the client. Anything other than an
+   * {@linkcode RpcError} is logged, counted as a failure, and reported as a crash.
+   */
   toRpcError(type: string, error: unknown): RpcError {
     return isRpcError(error)
       ? error
       : this.#reportCrash("the handler of", type, error);
   }
 
-  /** Refuses a request that no handler gets. It creates no `Error`, whose stack is costly. */
+  /**
+   * Replies with an error code, without the cost of creating an `Error` and its
+   * stack trace.
+   */
   refuse(origin: Origin, code: number, message: string): void {
     this.replyWithError(origin, { code, message, details: {} });
   }
 
-  /** Replies with an error. */
+  /** Replies with an error. A failure to send the reply is logged, not thrown. */
   replyWithError(
     origin: Origin,
     error: Pick<RpcError, "code" | "message" | "details">,
@@ -125,7 +135,7 @@ export class Replier {
     try {
       this.#send(origin, { ...details, type: "error", code, text });
     } catch (failure) {
-      this.#parts.log.failed("a reply", failure);
+      this.#parts.log.reportFailure("a reply", failure);
       if (Object.keys(details).length === 0) return;
       // `details` may not be serializable: retry without them.
       this.replyWithError(origin, new RpcError(code, text));
@@ -133,20 +143,21 @@ export class Replier {
   }
 
   /**
-   * Applies the time limit to a body of `Node.send`, which may be a reply to a
-   * client. Returns the time at which it expires, or `undefined` if it never does.
+   * Applies the reply time limit to a body passed to `Node.send`. Returns the
+   * expiry time of a reply to a client, and `undefined` for other messages. An
+   * expired reply is counted and logged as dropped, and the result is "overdue".
    */
   applyTimeLimit(dest: string, body: SendBody): number | "overdue" | undefined {
     const { type, in_reply_to } = body;
     if (in_reply_to === undefined || in_reply_to === null) return undefined;
-    const readableAt = this.times.readableAt({ src: dest });
+    const readableAt = this.requestTimes.readableAt({ src: dest });
     const request = { src: dest, type: requestTypeOf(type), readableAt };
     const { nodeIds } = this.#parts.identity;
     const expiresAt = this.limits.expiryOf(request, nodeIds);
     return this.#dropIfOverdue(request, expiresAt) ? "overdue" : expiresAt;
   }
 
-  /** Counts and logs a reply if it is overdue. Returns whether it is, and must not be sent. */
+  /** Returns whether a reply is overdue. If so, it is counted and logged as dropped. */
   #dropIfOverdue(request: TimedRequest, expiresAt = Infinity): boolean {
     if (expiresAt === Infinity) return false;
     const now = this.#parts.clock.now();
@@ -161,17 +172,20 @@ export class Replier {
     const { identity, sender } = this.#parts;
     const expiresAt = this.limits.expiryOf(origin, identity.nodeIds);
     // `sendReply` checks the time once for many replies. Reading the clock for each
-    // of them would cost a twentieth more CPU time.
-    const isLeftToTransport = timing === "at once" &&
+    // of them would cost 5% more CPU time.
+    const transportChecksExpiry = timing === "at once" &&
       sender.transport?.sendReply !== undefined;
-    if (!isLeftToTransport && this.#dropIfOverdue(origin, expiresAt)) return;
+    if (!transportChecksExpiry && this.#dropIfOverdue(origin, expiresAt)) {
+      return;
+    }
     // The missing fields are set on this copy, to avoid copying the body twice.
-    const reply = this.#copy(body) as SendBody & Required<BodyIds>;
+    const reply = this.#copyBody(body) as SendBody & Required<BodyIds>;
     const msgId = sender.takeMsgId();
-    // A handler may return the reply to its own RPC, which has an id of this node.
-    const isPassedOn = body["in_reply_to"] >= this.#firstMsgId &&
+    // A handler may return the reply to its own RPC. That body's `in_reply_to` is
+    // an id that this node has issued.
+    const isForwardedReply = body["in_reply_to"] >= this.#firstMsgId &&
       body["in_reply_to"] < msgId;
-    reply.type = chooseReplyType(origin.type, body, isPassedOn);
+    reply.type = chooseReplyType(origin.type, body, isForwardedReply);
     reply.in_reply_to = origin.msgId;
     reply.msg_id = msgId;
     // A body that was copied from the request still has the request's time limit.
@@ -181,15 +195,16 @@ export class Replier {
   }
 
   /**
-   * Logs once per type that a request gets no reply: its handler may lack a
-   * `return`. Messages of other nodes may not expect one.
+   * Logs, once per request type and log level, that a handler sent no reply, which
+   * suggests a missing `return`. Messages from other nodes often need no reply, so
+   * they are logged only at debug level.
    */
-  #noteUnanswered(request: Message, { src, type, msgId }: Origin): void {
-    if (msgId === undefined || this.#answered.has(request)) return;
+  #logMissingReply(request: Message, { src, type, msgId }: Origin): void {
+    if (msgId === undefined || this.#explicitlyAnswered.has(request)) return;
     const level = this.#parts.identity.nodeIds.includes(src) ? "debug" : "info";
     const key = `${level} ${type}`;
-    if (this.#unanswered.has(key)) return;
-    this.#unanswered.add(key);
+    if (this.#loggedMissingReplies.has(key)) return;
+    this.#loggedMissingReplies.add(key);
     const handler = `the handler of ${JSON.stringify(type)}`;
     this.#parts.log.writeWithFacts(
       { kind: "no-reply", type },
@@ -206,7 +221,11 @@ export class Replier {
     field?: string,
   ): RpcError {
     const facts = { kind: "failure", type, field } as const;
-    this.#parts.log.failed(`${culprit} ${JSON.stringify(type)}`, error, facts);
+    this.#parts.log.reportFailure(
+      `${culprit} ${JSON.stringify(type)}`,
+      error,
+      facts,
+    );
     return new RpcError(ErrorCode.crash, describeError(error));
   }
 }

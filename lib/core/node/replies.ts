@@ -11,7 +11,7 @@ export interface Origin extends TimedRequest {
   msgId: number | undefined;
 }
 
-/** The origin of a request that is being received, whose time is thus known. */
+/** The origin of a request whose arrival time is known. */
 export interface TimedOrigin extends Origin {
   readableAt: number;
 }
@@ -29,15 +29,15 @@ export function originOf<Time extends number | undefined>(
  * Returns the type of a reply: `<request type>_ok`, unless the body is an error
  * or has another type of its own.
  *
- * @param isPassedOn Whether the body is that of another node's reply, whose type is replaced.
+ * @param isForwardedReply Whether the body is a reply received from another node. If so, its type is replaced.
  */
 export function chooseReplyType(
   requestType: string,
   { type }: ReplyBody,
-  isPassedOn: boolean,
+  isForwardedReply: boolean,
 ): string {
   if (type === "error") return type;
-  const isCopied = type === requestType || isPassedOn;
+  const isCopied = type === requestType || isForwardedReply;
   const ownType = isCopied ? undefined : type;
   return ownType ?? `${requestType}_ok`;
 }
@@ -61,8 +61,8 @@ export function checkReplyBody(body: unknown): asserts body is ReplyBody {
   );
 }
 
-/** Rejects an RPC with an `in_reply_to`: the receiver would take it for a reply. */
-export function checkNoReply({ in_reply_to }: SendBody): void {
+/** Rejects an RPC with an `in_reply_to`: the receiver would mistake it for a reply. */
+export function checkIsNotReply({ in_reply_to }: SendBody): void {
   if (in_reply_to === undefined || in_reply_to === null) return;
   const value = show(in_reply_to);
   throw new TypeError(
@@ -70,10 +70,10 @@ export function checkNoReply({ in_reply_to }: SendBody): void {
   );
 }
 
-/** Copies a body, to add fields to it. */
+/** Returns a shallow copy of a body, to which fields can be added cheaply. */
 export function copyOf<B extends object>(body: B): B {
   // In V8 before 11.7, as in Node.js 20, adding a field to a spread copy takes 1 µs.
-  // `Object.assign` avoids that, but would take a field `__proto__` for the prototype.
+  // `Object.assign` avoids that, but would treat a `__proto__` field as the prototype.
   const usesAssign = isOldEngine && !Object.hasOwn(body, "__proto__");
   return usesAssign ? Object.assign({}, body) : { ...body };
 }

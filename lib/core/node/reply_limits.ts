@@ -26,19 +26,19 @@ interface Expiry extends TimedRequest {
 
 /** Decides which replies to clients are overdue, and counts and logs them. */
 export class ReplyLimits {
-  /** The limit of types without their own, in ms. */
+  /** The limit for request types that have no specific limit, in ms. */
   readonly defaultMs: number;
   readonly #log: (level: LogLevel, text: string) => void;
-  /** Limits of single types of request. */
-  readonly #byType: Map<string, number> = new Map();
-  /** The latest result of `expiryOf`. The requests of one read often share it. */
-  #lastExpiry: Expiry | undefined;
+  /** Overrides of the default limit. */
+  readonly #limitMsByType: Map<string, number> = new Map();
+  /** The latest result of `expiryOf`. Requests that are read in one batch often share it. */
+  #cachedExpiry: Expiry | undefined;
   /** Types of request whose dropped reply has been logged. */
-  readonly #droppedTypes: Set<string> = new Set();
-  #dropped = 0;
+  readonly #loggedTypes: Set<string> = new Set();
+  #droppedCount = 0;
 
   /**
-   * @param defaultMs The limit in ms; `Infinity` for none. `init` has a higher one.
+   * @param defaultMs The limit in ms; `Infinity` for none. The limit for `init` is at least 9.5 s.
    * @throws {RangeError} The limit is below 1, or not a number.
    */
   constructor(
@@ -48,12 +48,12 @@ export class ReplyLimits {
     checkReplyLimit(defaultMs);
     this.defaultMs = defaultMs;
     this.#log = log;
-    this.#byType.set("init", Math.max(defaultMs, INIT_LIMIT_MS));
+    this.#limitMsByType.set("init", Math.max(defaultMs, INIT_LIMIT_MS));
   }
 
   /** Number of replies dropped. */
-  get dropped(): number {
-    return this.#dropped;
+  get droppedCount(): number {
+    return this.#droppedCount;
   }
 
   /**
@@ -64,8 +64,8 @@ export class ReplyLimits {
    */
   set(type: string, limitMs: number): void {
     checkReplyLimit(limitMs);
-    this.#byType.set(type, limitMs);
-    this.#lastExpiry = undefined;
+    this.#limitMsByType.set(type, limitMs);
+    this.#cachedExpiry = undefined;
   }
 
   /**
@@ -80,7 +80,7 @@ export class ReplyLimits {
     nodeIds: readonly string[],
   ): number | undefined {
     const { src, type, readableAt } = request;
-    const cached = this.#lastExpiry;
+    const cached = this.#cachedExpiry;
     const isCached = cached !== undefined && readableAt === cached.readableAt &&
       type === cached.type &&
       src === cached.src;
@@ -88,22 +88,22 @@ export class ReplyLimits {
     const hasLimit = readableAt !== undefined && !nodeIds.includes(src) &&
       !SERVICES.has(src);
     const expiresAt = hasLimit ? readableAt + this.#limitOf(type) : undefined;
-    // Before `init`, a node would be taken for a client, so that result isn't kept.
+    // Don't cache before `init`, when peers can't be told apart from clients.
     if (nodeIds.length > 0) {
-      this.#lastExpiry = { src, type, readableAt, expiresAt };
+      this.#cachedExpiry = { src, type, readableAt, expiresAt };
     }
     return expiresAt;
   }
 
   /**
-   * Counts and logs an overdue reply.
+   * Counts an overdue reply. Only the first of each request type is logged.
    *
-   * @param overdueMs The time since the reply has expired.
+   * @param overdueMs The time since the reply expired.
    */
   reportDropped({ src, type }: TimedRequest, overdueMs: number): void {
-    this.#dropped++;
-    if (this.#droppedTypes.has(type)) return;
-    this.#droppedTypes.add(type);
+    this.#droppedCount++;
+    if (this.#loggedTypes.has(type)) return;
+    this.#loggedTypes.add(type);
     const limitMs = this.#limitOf(type);
     const ageMs = Math.round(limitMs + overdueMs);
     const request = `${JSON.stringify(type)} from ${src}`;
@@ -114,7 +114,7 @@ export class ReplyLimits {
   }
 
   #limitOf(type: string): number {
-    return this.#byType.get(type) ?? this.defaultMs;
+    return this.#limitMsByType.get(type) ?? this.defaultMs;
   }
 }
 

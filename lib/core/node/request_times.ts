@@ -1,18 +1,25 @@
-/** Remembers when requests arrived, for replies that a program sends later by itself. */
+/**
+ * Tracks when requests arrived, so that time limits also apply to replies sent with
+ * `node.reply` or `node.send`.
+ */
 
 /** The maximum number of clients that are remembered. */
 const MAX_CLIENTS = 10_000;
 
-/** All times are those at which a request became readable, in ms on the node's clock. */
+/** Stores the time at which each request became readable, in ms on the node's clock. */
 export class RequestTimes {
-  /** The requests that were not answered at once. */
-  readonly #open: WeakMap<object, number> = new WeakMap();
+  /** The arrival times of requests whose handlers did not return a reply synchronously. */
+  readonly #byRequest: WeakMap<object, number> = new WeakMap();
   readonly #latestByClient: Map<string, number> = new Map();
-  // The requests of one read often share their sender and time, and then skip the map.
+  // Requests that are read in one batch often have the same sender and time.
+  // Remembering the last pair avoids redundant map updates.
   #lastSrc: string | undefined;
   #lastTime: number | undefined;
 
-  /** Records the time of a client's latest request. */
+  /**
+   * Records when a client's latest request arrived. Evicts the oldest client if the
+   * map is full.
+   */
   recordLatest(src: string, time: number): void {
     if (src === this.#lastSrc && time === this.#lastTime) return;
     this.#lastSrc = src;
@@ -24,15 +31,17 @@ export class RequestTimes {
   }
 
   /** Records the time of a request that has no reply yet. */
-  recordOpen(request: object, time: number): void {
-    this.#open.set(request, time);
+  recordUnanswered(request: object, time: number): void {
+    this.#byRequest.set(request, time);
   }
 
   /**
-   * Returns the time of a request; `undefined` for an unknown client. A copy of a request
-   * gets the time of its client's latest one, since it can't be newer than that.
+   * Returns a request's arrival time, or `undefined` for an unknown client. For an
+   * object that wasn't recorded, such as a copy of a request, it returns an upper
+   * bound: the arrival time of the client's latest request.
    */
   readableAt(request: { src: string }): number | undefined {
-    return this.#open.get(request) ?? this.#latestByClient.get(request.src);
+    return this.#byRequest.get(request) ??
+      this.#latestByClient.get(request.src);
   }
 }

@@ -19,7 +19,7 @@ import { warnOfWallClock } from "./wall_clock.ts";
 
 export type { RetryOptions };
 
-const FORM = new CallForm(
+const RETRY_SIGNATURE = new CallForm(
   "retry",
   ["node", NODE, "essential"],
   ["attempt", FUNCTION, "essential"],
@@ -28,7 +28,7 @@ const FORM = new CallForm(
 
 /** Default values of {@linkcode RetryOptions}. */
 const RETRY_DEFAULTS = {
-  /** Less than Maelstrom's clients wait. */
+  /** Shorter than the 5 s timeout of Maelstrom's clients. */
   totalMs: 4000,
   minDelayMs: 50,
   maxDelayMs: 2000,
@@ -37,7 +37,7 @@ const RETRY_DEFAULTS = {
 /** By default, retries take at most this share of the time limit of a reply. */
 const SHARE_OF_REPLY_LIMIT = 0.9;
 
-/** The checked options of one call, with their defaults. */
+/** The validated options of one `retry` call, with defaults applied. */
 interface Policy
   extends Required<Omit<RetryOptions, keyof RpcOptions | "totalMs">> {
   /** The time by which all attempts must end, in ms on the node's clock. */
@@ -46,24 +46,26 @@ interface Policy
   rpcOptions: RpcOptions;
 }
 
-/** Codes of definite errors that are temporary. */
-const TEMPORARY: ReadonlySet<number> = new Set<number>([
+/** Codes of transient errors that guarantee that the request had no effect. */
+const RETRYABLE_CODES: ReadonlySet<number> = new Set<number>([
   ErrorCode.temporarilyUnavailable,
   ErrorCode.abort,
   ErrorCode.txnConflict,
 ]);
 
 /**
- * Repeats an attempt until it succeeds or the time limit is reached. The waits between
- * attempts get longer.
+ * Retries an operation with exponential backoff, until it succeeds or reaches the
+ * limit on time or attempts.
  *
- * By default it retries after temporary definite errors: 11 (temporarily
- * unavailable), 14 (aborted) and 30 (conflict). After an indefinite error the
- * attempt may have happened. It is then repeated only if it is `idempotent` or
- * `readOnly`. If only that rule prevents a retry after a timeout, the error says so.
+ * By default, transient definite errors are retried: 11 (temporarily unavailable),
+ * 14 (aborted) and 30 (conflict). After an indefinite error, such as a timeout, the
+ * attempt may have taken effect, so it is retried only if `idempotent` or
+ * `readOnly` is set. If a timeout isn't retried for this reason, its error message
+ * mentions these options.
  *
- * It fails with the last attempt's error. If an earlier attempt may have
- * happened, a definite error becomes the `cause` of an indefinite one (code 0).
+ * Rejects with the last attempt's error. If that error is definite but an earlier
+ * attempt may have taken effect, it is wrapped as the `cause` of an indefinite
+ * error (code 0).
  *
  * @example
  * ```ts
@@ -86,7 +88,7 @@ const TEMPORARY: ReadonlySet<number> = new Set<number>([
  *
  * @param node The node that sends the RPCs.
  * @param attempt Makes one attempt. It must pass its options to its RPCs, so that they end in time.
- * @param options Time limits, and the errors to retry after.
+ * @param options Sets the time limits, the backoff, and which errors are retried.
  * @throws {RangeError} An option is out of range.
  * @throws {TypeError} An option is unknown.
  * @throws The signal's reason, if it is aborted.
@@ -96,12 +98,12 @@ export async function retry<T>(
   attempt: (options: RpcOptions) => Promise<T>,
   options: RetryOptions = {},
 ): Promise<T> {
-  FORM.check(arguments, node);
+  RETRY_SIGNATURE.check(arguments, node);
   options = orNoOptions(options);
   const policy = readPolicy(node, options);
   const { deadline, rpcOptions, retryIf } = policy;
   const { signal } = rpcOptions;
-  let longestDelayMs = policy.minDelayMs;
+  let backoffMs = policy.minDelayMs;
   let mayHaveHappened = false;
   for (let attempts = 1;; attempts++) {
     signal?.throwIfAborted();
@@ -111,12 +113,12 @@ export async function retry<T>(
       signal?.throwIfAborted();
       const isDefinite = error instanceof RpcError && error.definite;
       const wantsRetry = retryIf(error, isRetriedByDefault(error, policy));
-      const delayMs = Math.max(1, node.random() * longestDelayMs);
+      const delayMs = Math.max(1, node.random() * backoffMs);
       const isAtLimit = attempts >= policy.maxAttempts ||
         node.now() + delayMs >= deadline;
       if (!wantsRetry || isAtLimit) {
-        const isStoppedByDefault = !isAtLimit && !options.retryIf;
-        if (isStoppedByDefault && isPlainTimeout(error)) {
+        const isStoppedByDefaultPolicy = !isAtLimit && !options.retryIf;
+        if (isStoppedByDefaultPolicy && isPlainTimeout(error)) {
           throw withNotRetriedHint(error);
         }
         if (isDefinite && mayHaveHappened) throw toIndefiniteError(error);
@@ -124,14 +126,14 @@ export async function retry<T>(
       }
       if (!isDefinite && !policy.readOnly) mayHaveHappened = true;
       await node.sleep(delayMs, { signal });
-      longestDelayMs = Math.min(2 * longestDelayMs, policy.maxDelayMs);
+      backoffMs = Math.min(2 * backoffMs, policy.maxDelayMs);
     }
   }
 }
 
 function isRetriedByDefault(error: unknown, policy: Policy): boolean {
   if (!(error instanceof RpcError)) return false;
-  if (error.definite) return TEMPORARY.has(error.code);
+  if (error.definite) return RETRYABLE_CODES.has(error.code);
   return policy.idempotent || policy.readOnly;
 }
 

@@ -1,4 +1,8 @@
-/** The two forms of `node.rpc`, and the repair of other calls, so that no callback is lost. */
+/**
+ * Validates calls of `node.rpc` against its promise and callback signatures.
+ * Malformed calls are repaired where possible, so that a misplaced callback still
+ * runs.
+ */
 import { CallForm, FUNCTION, isOptions } from "../../util/call_form.ts";
 import { MAX_DELAY_MS } from "../../util/clock.ts";
 import { isInRange } from "../../util/check_range.ts";
@@ -10,14 +14,14 @@ import type { RpcCallback } from "../rpc/pending_rpcs.ts";
 import { BODY, DEST, OPTIONAL_RPC_OPTIONS } from "./call_forms.ts";
 import type { RpcOptions } from "./call_options.ts";
 
-const WITH_PROMISE = new CallForm(
+const PROMISE_FORM = new CallForm(
   "node.rpc",
   ["dest", DEST, "essential"],
   ["body", BODY, "essential"],
   OPTIONAL_RPC_OPTIONS,
 );
 
-const WITH_CALLBACK = new CallForm(
+const CALLBACK_FORM = new CallForm(
   "node.rpc",
   ["dest", DEST, "essential"],
   ["body", BODY, "essential"],
@@ -25,14 +29,14 @@ const WITH_CALLBACK = new CallForm(
   OPTIONAL_RPC_OPTIONS,
 );
 
-const LATE_CALLBACK =
-  `the callback must be the third argument: use ${WITH_CALLBACK.text}`;
+const MISPLACED_CALLBACK_WARNING =
+  `the callback must be the third argument: use ${CALLBACK_FORM.text}`;
 
 interface Caller {
   unhandled(reason: unknown): void;
 }
 
-/** Whether a call has one of these forms. It is faster than their own check. */
+/** Whether the arguments match either signature. This fast path avoids `CallForm.check`. */
 export function isRightRpc(
   argumentCount: number,
   dest: unknown,
@@ -48,8 +52,9 @@ export function isRightRpc(
 }
 
 /**
- * Warns of a call in another form, and makes the call that it most likely means.
- * As in a right call, the third argument decides whether the result is a promise.
+ * Warns about a malformed call, then calls `rpc` with the arguments that were most
+ * likely intended. Returns the `msg_id` if the third argument is a callback, and
+ * otherwise a promise. An invalid `dest` or `body` throws or rejects, respectively.
  *
  * @param rpc The method that was called.
  */
@@ -62,19 +67,22 @@ export function repairRpc(
   const call = (...rest: unknown[]) =>
     Reflect.apply(rpc, node, [dest, body, ...rest]);
   if (isCallback(third)) {
-    WITH_CALLBACK.check(args, node);
+    CALLBACK_FORM.check(args, node);
     return call(third, toOptions(others[0]));
   }
   const callback = others.find(isCallback);
   try {
     // A misplaced callback gets a warning of its own below.
-    WITH_PROMISE.check(callback ? [dest, body] : args, node);
+    PROMISE_FORM.check(callback ? [dest, body] : args, node);
   } catch (error) {
     return Promise.reject(error);
   }
   const promise: Promise<Body> = call(toOptions(third));
   if (callback) {
-    mistakesOf(node).warn(LATE_CALLBACK, LATE_CALLBACK);
+    mistakesOf(node).warn(
+      MISPLACED_CALLBACK_WARNING,
+      MISPLACED_CALLBACK_WARNING,
+    );
     promise.then(
       (reply) => callback(undefined, reply),
       (error: RpcError) => callback(error, undefined),
@@ -83,7 +91,10 @@ export function repairRpc(
   return promise;
 }
 
-/** Reads a number as the timeout, and ignores any other value that isn't options. */
+/**
+ * Converts an argument to options. A number is treated as a timeout; invalid values
+ * are ignored.
+ */
 function toOptions(value: unknown): RpcOptions {
   if (isOptions(value)) return value;
   return isInRange(value, 1, MAX_DELAY_MS) ? { timeoutMs: Number(value) } : {};

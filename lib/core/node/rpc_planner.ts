@@ -9,7 +9,7 @@ import { ErrorCode, RpcError } from "../../util/errors.ts";
 import { type RpcOptions, warnOfUnknownOptions } from "./call_options.ts";
 import type { SendBody } from "./handler.ts";
 import { NODE_DEFAULTS } from "./options.ts";
-import { checkNoReply } from "./replies.ts";
+import { checkIsNotReply } from "./replies.ts";
 import { warnOfWallClock } from "./wall_clock.ts";
 
 interface PlannerParts {
@@ -38,30 +38,34 @@ export class RpcPlanner {
     this.#parts = parts;
   }
 
-  /** Throws if an argument is invalid, or no time is left: see `Node.rpc`. */
+  /**
+   * Returns an RPC's request body and effective timeout, and warns of suspicious
+   * options. Throws if an argument is invalid or the deadline is less than 1 ms
+   * away.
+   */
   plan(dest: string, body: SendBody, options: RpcOptions): Plan {
     const { node, clock } = this.#parts;
-    checkNoReply(body);
+    checkIsNotReply(body);
     warnOfWallClock(node, options.deadline);
     warnOfUnknownOptions(node, options);
     const { deadline = Infinity, timeoutMs = this.defaultTimeoutMs } = options;
     checkDuration(timeoutMs, "timeoutMs");
     const now = clock.now();
     if (deadline === Infinity) return { request: body, now, timeoutMs };
-    const leftMs = Math.min(timeoutMs, timeLeft(deadline, now));
-    if (leftMs < 1) {
+    const remainingMs = Math.min(timeoutMs, timeLeft(deadline, now));
+    if (remainingMs < 1) {
       throw new RpcError(ErrorCode.timeout, `no time is left to ask ${dest}`);
     }
     return {
-      request: { ...body, deadline_ms: Math.floor(leftMs) },
+      request: { ...body, deadline_ms: Math.floor(remainingMs) },
       now,
       // Timeout errors are cached by their timeout, so a fraction would defeat the cache.
-      timeoutMs: leftMs < timeoutMs ? Math.ceil(leftMs) : timeoutMs,
+      timeoutMs: remainingMs < timeoutMs ? Math.ceil(remainingMs) : timeoutMs,
     };
   }
 }
 
-/** Returns the time until a deadline, in ms. */
+/** Returns the time until a deadline, in ms. Throws if the deadline is not a number. */
 function timeLeft(deadline: number, now: number): number {
   if (!isInRange(deadline, -Infinity, Infinity)) {
     const expected =

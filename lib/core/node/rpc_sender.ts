@@ -1,7 +1,8 @@
 /**
- * Sends the requests of RPCs. A program may override `Node.send` to see all its
- * messages, and may then drop, delay, repeat or change a request. So the request
- * carries its id through the override, on a ticket.
+ * Sends the requests of RPCs. A program may override `Node.send` to intercept its
+ * messages, and may drop, delay, repeat or change a request. To recognize the
+ * request when the override forwards it, a ticket with the RPC's id is attached to
+ * the body under a symbol key.
  */
 import { mistakesOf } from "../../util/mistakes.ts";
 import type { SendBody } from "./handler.ts";
@@ -18,25 +19,25 @@ export interface RpcSenderParts {
 interface Ticket {
   readonly id: number;
   /** The only node that may reply; `undefined` if any may. */
-  readonly replier: string | undefined;
-  /** A void ticket's RPC has failed, and another message may have its id. */
-  state: "unused" | "used" | "void";
-  /** Whether a body without the ticket was taken for the request. */
+  readonly expectedReplier: string | undefined;
+  /** A ticket is revoked if the override throws before using it. Its id may then be reused. */
+  state: "unused" | "used" | "revoked";
+  /** Whether a body without the ticket was assumed to be the request. */
   wasGuessed?: true;
 }
 
-type Ticketed = SendBody & { [key: symbol]: Ticket | undefined };
+type TicketedBody = SendBody & { [key: symbol]: Ticket | undefined };
 
-/** The warning if the real request follows a message that was taken for it. */
-const WRONG_GUESS =
+/** Logged if the real request is sent after another message was mistaken for it. */
+const WRONG_GUESS_WARNING =
   "an override of send has sent another message ahead of an RPC's request, so the RPC may get the reply to that message: pass the request on first";
 
 export class RpcSender {
   readonly #parts: RpcSenderParts;
   /** The ticket's key in a body. A spread copies it, and JSON leaves it out. */
-  readonly #key = Symbol("RPC");
+  readonly #ticketKey = Symbol("RPC");
   /** The ticket of the request that the override is working on right now. */
-  #current: Ticket | undefined;
+  #currentTicket: Ticket | undefined;
   #latestId: number | undefined;
 
   constructor(parts: RpcSenderParts) {
@@ -48,12 +49,12 @@ export class RpcSender {
     return this.#latestId;
   }
 
-  /** Sends a request. If that throws before it has left, its id is free again. */
+  /** Sends a request. If an error is thrown before the request is sent, its id is released. */
   send(id: number, dest: string, body: SendBody, mayForward = false): void {
     const { isSendOverridden, identity, sender } = this.#parts;
     if (isSendOverridden()) {
-      const replier = mayForward ? undefined : dest;
-      this.#callOverride(dest, body, { id, replier, state: "unused" });
+      const expectedReplier = mayForward ? undefined : dest;
+      this.#callOverride(dest, body, { id, expectedReplier, state: "unused" });
     } else {
       sender.writeOrReleaseId(identity.nodeId, dest, withId(body, id), id);
     }
@@ -61,37 +62,41 @@ export class RpcSender {
   }
 
   #callOverride(dest: string, body: SendBody, ticket: Ticket): void {
-    const outer = this.#current;
-    this.#current = ticket;
+    const outerTicket = this.#currentTicket;
+    this.#currentTicket = ticket;
     try {
-      this.#parts.node.send(dest, { ...body, [this.#key]: ticket });
+      this.#parts.node.send(dest, { ...body, [this.#ticketKey]: ticket });
     } catch (error) {
       this.#latestId = undefined; // the override may have sent an RPC of its own
       if (ticket.state === "unused") {
-        ticket.state = "void";
-        this.#parts.sender.release(ticket.id);
+        ticket.state = "revoked";
+        this.#parts.sender.releaseMsgId(ticket.id);
       }
       throw error;
     } finally {
-      this.#current = outer;
+      this.#currentTicket = outerTicket;
     }
   }
 
   /**
-   * Sends a body of `Node.send` if it is a request that an override passes on.
+   * Sends a body passed to `Node.send`, but only if it is an RPC request that an
+   * override is forwarding.
    *
    * @returns The RPC's id; `undefined` for any other body.
    */
-  sendPassedOn(dest: string, body: SendBody): number | undefined {
-    const carried = (body as Ticketed)[this.#key];
-    const ticket = carried ?? this.#guessTicket(dest);
-    if (ticket === undefined || ticket.state === "void") return undefined;
-    if (carried?.wasGuessed) {
-      mistakesOf(this.#parts.node).warn(WRONG_GUESS, WRONG_GUESS);
+  sendIfRpcRequest(dest: string, body: SendBody): number | undefined {
+    const attachedTicket = (body as TicketedBody)[this.#ticketKey];
+    const ticket = attachedTicket ?? this.#guessTicket(dest);
+    if (ticket === undefined || ticket.state === "revoked") return undefined;
+    if (attachedTicket?.wasGuessed) {
+      mistakesOf(this.#parts.node).warn(
+        WRONG_GUESS_WARNING,
+        WRONG_GUESS_WARNING,
+      );
     }
     const { identity, sender } = this.#parts;
     const { id, state: previousState } = ticket;
-    ticket.state = "used"; // first, because a transport may deliver at once
+    ticket.state = "used"; // set first, because a transport may deliver synchronously
     try {
       sender.write(identity.nodeId, dest, withId(body, id));
     } catch (error) {
@@ -102,13 +107,16 @@ export class RpcSender {
   }
 
   /**
-   * An override that builds a new body loses the ticket. Its first message to the
-   * RPC's destination then counts as the request, if it sends that at once.
+   * Finds the ticket for a body that has none, and marks the ticket as guessed. An
+   * override that builds a new body loses the ticket, so the first message that it
+   * sends synchronously to the RPC's destination is assumed to be the request.
    */
   #guessTicket(dest: string): Ticket | undefined {
-    const ticket = this.#current;
+    const ticket = this.#currentTicket;
     if (ticket?.state !== "unused") return undefined;
-    if (ticket.replier !== undefined && ticket.replier !== dest) {
+    if (
+      ticket.expectedReplier !== undefined && ticket.expectedReplier !== dest
+    ) {
       return undefined;
     }
     ticket.wasGuessed = true;

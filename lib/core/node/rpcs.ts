@@ -3,7 +3,7 @@ import { AbortGroups } from "../rpc/abort_groups.ts";
 import type { Message } from "../rpc/message.ts";
 import { PendingRpcs, type RpcCallback } from "../rpc/pending_rpcs.ts";
 import type { Reaper } from "../rpc/reaper.ts";
-import { aborted } from "../rpc/rpc_errors.ts";
+import { createAbortError } from "../rpc/rpc_errors.ts";
 import type { PendingRpcsStats, ReplyOutcome } from "../rpc/rpc_stats.ts";
 import { checkLimit } from "../../util/check_range.ts";
 import { createShutdownError } from "../../util/shut_down.ts";
@@ -25,7 +25,7 @@ export class Rpcs {
   readonly #planner: RpcPlanner;
   readonly #pending: PendingRpcs;
   readonly #reaper: Reaper;
-  readonly #aborts: AbortGroups;
+  readonly #abortGroups: AbortGroups;
   #isClosed = false;
 
   constructor(parts: RpcsParts, options: NodeOptions) {
@@ -35,10 +35,10 @@ export class Rpcs {
     this.#planner = new RpcPlanner(parts, options.rpcTimeoutMs);
     this.#pending = new PendingRpcs(
       maxPending,
-      (error) => parts.log.failed("an RPC callback", error),
+      (error) => parts.log.reportFailure("an RPC callback", error),
     );
     this.#reaper = createReaper(this.#pending, parts, options);
-    this.#aborts = new AbortGroups(parts.clock, (id, reason) => {
+    this.#abortGroups = new AbortGroups(parts.clock, (id, reason) => {
       this.#pending.cancel(id, reason);
       this.#reaper.update();
     });
@@ -46,7 +46,7 @@ export class Rpcs {
 
   /**
    * Registers a callback, sends the request, and returns its `msg_id`. The
-   * timeout is that of the options, or else the node's: 2 s by default.
+   * timeout is `options.timeoutMs`, or else the node's timeout (2 s by default).
    */
   start(
     dest: string,
@@ -58,24 +58,24 @@ export class Rpcs {
     const { request, now, timeoutMs } = this.#planner.plan(dest, body, options);
     const { signal, mayForward } = options;
     if (this.#isClosed) throw createShutdownError("RPC");
-    if (signal?.aborted) throw aborted(signal);
+    if (signal?.aborted) throw createAbortError(signal);
     const id = sender.takeMsgId();
-    if (signal) callback = this.#aborts.leaveOnCall(signal, id, callback);
+    if (signal) callback = this.#abortGroups.leaveOnCall(signal, id, callback);
     try {
-      if (signal) this.#aborts.join(signal, id);
-      // Before sending, because a transport may deliver the reply at once.
+      if (signal) this.#abortGroups.join(signal, id);
+      // Register first, because a transport may deliver the reply synchronously.
       this.#pending.register(id, dest, now, timeoutMs, callback, mayForward);
     } catch (error) {
-      if (signal) this.#aborts.leave(signal, id);
-      sender.release(id);
+      if (signal) this.#abortGroups.leave(signal, id);
+      sender.releaseMsgId(id);
       throw error;
     }
     try {
       rpcSender.send(id, dest, request, mayForward);
     } catch (error) {
-      if (signal) this.#aborts.leave(signal, id);
+      if (signal) this.#abortGroups.leave(signal, id);
       if (this.#pending.withdraw(id)) throw error;
-      log.failed("the transport", error); // the callback has already run
+      log.reportFailure("the transport", error); // the callback has already run
     } finally {
       this.#reaper.update();
     }
@@ -89,9 +89,9 @@ export class Rpcs {
     return outcome;
   }
 
-  /** Rejects new RPCs, and cancels the pending ones in slices of 2 ms. */
+  /** Refuses new RPCs and cancels the pending ones, yielding to the event loop every 2 ms. */
   async close(): Promise<void> {
-    this.#isClosed = true; // before callbacks run
+    this.#isClosed = true; // set first, so that callbacks can't start new RPCs
     this.#reaper.stop();
     const reason = createShutdownError("RPC");
     await new Promise<void>((done) =>

@@ -10,13 +10,13 @@ import { copyOf } from "./replies.ts";
 /** Thrown if a node sends a message before it has a transport. */
 export class NotConnectedError extends Error {}
 
-/** Numbers, encodes and counts outgoing messages. */
+/** Allocates message ids, and encodes and counts outgoing messages. */
 export class Sender {
   /** Undefined until the node is connected. */
   transport: Transport | undefined;
   readonly #warnOfLostContents: (body: Body) => void;
   #nextMsgId: number;
-  #sent = 0;
+  #sentCount = 0;
 
   constructor(
     mistakes: Mistakes,
@@ -28,8 +28,8 @@ export class Sender {
   }
 
   /** The number of messages sent. */
-  get sent(): number {
-    return this.#sent;
+  get sentCount(): number {
+    return this.#sentCount;
   }
 
   get nextMsgId(): number {
@@ -40,8 +40,8 @@ export class Sender {
     return this.#nextMsgId++;
   }
 
-  /** Frees the id of a message that wasn't sent, unless a later one is taken. */
-  release(msgId: number): void {
+  /** Frees the id of a message that wasn't sent, unless a later id has been allocated. */
+  releaseMsgId(msgId: number): void {
     if (this.#nextMsgId === msgId + 1) this.#nextMsgId = msgId;
   }
 
@@ -72,7 +72,7 @@ export class Sender {
     try {
       this.write(src, dest, body, expiresAt);
     } catch (error) {
-      this.release(msgId);
+      this.releaseMsgId(msgId);
       throw error;
     }
   }
@@ -104,14 +104,14 @@ export class Sender {
       const isReply = in_reply_to !== undefined;
       transport.sendTo(line, dest, isReply ? undefined : msg_id);
     } else transport.send(line);
-    this.#sent++;
+    this.#sentCount++;
   }
 }
 
-/** Copies a body, and replaces or removes its `msg_id`. */
+/** Copies a body, and replaces or clears its `msg_id`. Ids that are `null` are removed. */
 export function withId(body: SendBody, msgId: number | undefined): SendBody {
   const copy = copyOf(body);
-  // The test avoids adding a field that is `undefined`.
+  // The condition avoids adding `msg_id: undefined` to a body without an id.
   if (copy["msg_id"] !== msgId) copy["msg_id"] = msgId;
   dropNullIds(copy);
   return copy;

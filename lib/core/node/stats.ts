@@ -5,7 +5,7 @@ import type { PendingRpcsStats } from "../rpc/rpc_stats.ts";
 export interface NodeStats extends PendingRpcsStats {
   /** Input lines that were not valid messages. */
   invalid_lines: number;
-  /** Ms since the node was created. */
+  /** The time since the node was created, in ms. */
   uptime_ms: number;
   /** Messages received. */
   received: number;
@@ -15,6 +15,6 @@ export interface NodeStats extends PendingRpcsStats {
   dropped_replies: number;
   /** Async handlers that are running. */
   running: number;
-  /** Errors thrown by handlers, callbacks and logs, and unhandled promise rejections. */
+  /** Errors thrown by handlers, callbacks and loggers, and unhandled promise rejections. */
   failures: number;
 }

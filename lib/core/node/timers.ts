@@ -10,11 +10,11 @@ import type { NodeLog } from "./node_log.ts";
 export class Timers {
   readonly #clock: Clock;
   readonly #log: NodeLog;
-  readonly #periodic: Set<{ start(): void; stop(): void }> = new Set();
+  readonly #periodicTasks: Set<{ start(): void; stop(): void }> = new Set();
   /** The functions that cancel the calls of {@linkcode Timers.after}. */
-  readonly #delayed: Set<() => void> = new Set();
+  readonly #delayCancellers: Set<() => void> = new Set();
   /** The functions that reject the promises of {@linkcode Timers.sleep}. */
-  readonly #sleeping: Set<(reason: unknown) => void> = new Set();
+  readonly #sleepRejecters: Set<(reason: unknown) => void> = new Set();
   #isStarted = false;
   #isStopped = false;
 
@@ -26,18 +26,23 @@ export class Timers {
   /** Starts periodic work. */
   start(): void {
     this.#isStarted = true;
-    for (const work of this.#periodic) work.start();
+    for (const work of this.#periodicTasks) work.start();
   }
 
-  /** Ends all timers, permanently. Sleeps are rejected. */
+  /** Cancels all timers, rejects pending sleeps, and prevents new timers from starting. */
   stop(): void {
     this.#isStopped = true;
-    for (const work of this.#periodic) work.stop();
-    for (const cancel of this.#delayed) cancel();
-    for (const reject of this.#sleeping) reject(createShutdownError("sleep"));
+    for (const work of this.#periodicTasks) work.stop();
+    for (const cancel of this.#delayCancellers) cancel();
+    for (const reject of this.#sleepRejecters) {
+      reject(createShutdownError("sleep"));
+    }
   }
 
-  /** See {@linkcode Node.every}. */
+  /**
+   * Calls `fn` at an interval, once `start` has been called. Returns a function
+   * that stops the calls.
+   */
   every(ms: number, fn: () => unknown): () => void {
     checkDuration(ms, "ms");
     let cancel: (() => void) | undefined;
@@ -51,33 +56,34 @@ export class Timers {
       },
       stop: () => {
         cancel?.();
-        this.#periodic.delete(work);
+        this.#periodicTasks.delete(work);
       },
     };
     if (this.#isStopped) return work.stop;
-    this.#periodic.add(work);
+    this.#periodicTasks.add(work);
     if (this.#isStarted) work.start();
     return work.stop;
   }
 
-  /** See {@linkcode Node.after}. */
+  /** Calls `fn` once after a delay. Returns a function that cancels the call. */
   after(ms: number, fn: () => unknown): () => void {
     checkDuration(ms, "ms", 0);
     if (this.#isStopped) return () => {};
     const cancelTimer = this.#clock.setTimer(() => {
-      this.#delayed.delete(cancel);
+      this.#delayCancellers.delete(cancel);
       this.#log.guard("delayed work", fn);
     }, Math.ceil(ms));
     const cancel = () => {
       cancelTimer();
-      this.#delayed.delete(cancel);
+      this.#delayCancellers.delete(cancel);
     };
-    this.#delayed.add(cancel);
+    this.#delayCancellers.add(cancel);
     return cancel;
   }
 
   /**
-   * See {@linkcode Node.sleep}.
+   * Resolves after a delay. Rejects if the signal is aborted or the timers are
+   * stopped.
    *
    * @param ms The delay in ms.
    * @param signal Ends the wait early.
@@ -98,13 +104,13 @@ export class Timers {
       return promise;
     });
     const stopListening = onAbort(signal, () => reject(signal?.reason));
-    this.#sleeping.add(reject);
+    this.#sleepRejecters.add(reject);
     try {
       await promise;
     } finally {
       cancel();
       stopListening();
-      this.#sleeping.delete(reject);
+      this.#sleepRejecters.delete(reject);
     }
   }
 }

@@ -3,12 +3,12 @@ import { mistakesOf } from "../../util/mistakes.ts";
 
 /** `Date.now()` in 2001. */
 const MIN_DATE_MS = 1e12;
-/** `Date.now()` in 2286. A later deadline, such as `Number.MAX_SAFE_INTEGER`, stands for none. */
+/** `Date.now()` in 2286. A later deadline, such as `Number.MAX_SAFE_INTEGER`, means "no deadline". */
 const MAX_DATE_MS = 1e13;
 
 /**
- * Logs a warning, once for each node, if a deadline looks like a date. It doesn't
- * throw, because such programs work: their other time limits apply.
+ * Logs a warning, once per node, if a deadline looks like a Unix timestamp. This is
+ * not an error, because the program's other timeouts still apply.
  */
 export function warnOfWallClock(
   node: { now(): number },
@@ -17,7 +17,7 @@ export function warnOfWallClock(
   if (typeof deadline !== "number") return;
   const looksLikeDate = deadline >= MIN_DATE_MS && deadline < MAX_DATE_MS;
   if (!looksLikeDate) return;
-  // A date is right if the node's own clock is `Date.now()`.
+  // A Unix timestamp is valid if the node's own clock is `Date.now()`.
   if (deadline - node.now() < MIN_DATE_MS) return;
   mistakesOf(node).warn(
     "wall clock",

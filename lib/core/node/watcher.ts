@@ -1,7 +1,7 @@
 /**
- * Tells a tool such as `gyre test` where the user's code has registered a handler, and where it has
- * started an RPC or a timer. The tool sets a global variable before the node is created. Without
- * it, the node's parts stay as they are.
+ * Tells a tool such as `gyre test` where the user's code registers handlers and
+ * starts RPCs and timers. The tool installs a watcher on `globalThis` before the
+ * node is created. Without a watcher, the node is not instrumented.
  */
 import type { RpcError } from "../../util/errors.ts";
 import { copyIfFrozen } from "../../util/shut_down.ts";
@@ -11,10 +11,16 @@ import type { Handlers } from "./handlers.ts";
 import type { Rpcs } from "./rpcs.ts";
 import type { Timers } from "./timers.ts";
 
-/** The key of the watcher on `globalThis`. Tools of other versions use it, too, so neither it nor its type may change. */
+/**
+ * The key of the watcher on `globalThis`. The tool and the node may use different
+ * versions of Gyre, so this key and the `Watcher` interface must stay stable.
+ */
 export const WATCHER: unique symbol = Symbol.for("gyre.watcher");
-/** The key under which an operation's options carry its start to all of its RPCs. */
-const START = Symbol("start");
+/**
+ * The options key that passes the call site of an operation, such as `kv.update`,
+ * to its RPCs.
+ */
+const CALL_SITE = Symbol("start");
 
 /** @typeParam Calls The tool's own representation of a call stack. */
 export interface Watcher<Calls = unknown> {
@@ -22,7 +28,7 @@ export interface Watcher<Calls = unknown> {
   calls(): Calls;
   /** Called during the registration of a handler. */
   handles(type: string): void;
-  /** The call stack that started the timer, RPC or operation whose code runs now. The node sets it. */
+  /** The call stack that started the timer, RPC or operation that is currently running. Set by the node. */
   startedBy?: Calls | undefined;
 }
 
@@ -32,7 +38,7 @@ interface CallSite {
   error: Error;
 }
 
-type OptionsWithCallSite = RpcOptions & { [START]?: CallSite };
+type OptionsWithCallSite = RpcOptions & { [CALL_SITE]?: CallSite };
 
 /**
  * Makes a node's parts report to the watcher, if there is one. It wraps their methods,
@@ -71,23 +77,27 @@ function watchTimers(watcher: Watcher, timers: Timers): void {
 function watchRpcs(watcher: Watcher, rpcs: Rpcs): void {
   const startRpc = rpcs.start.bind(rpcs);
   rpcs.start = (dest, body, options: OptionsWithCallSite, callback) => {
-    const operationStart = options[START];
-    const start = operationStart ?? captureCallSite(watcher);
-    const watched = watchCallback(watcher, start, callback);
+    const operationSite = options[CALL_SITE];
+    const callSite = operationSite ?? captureCallSite(watcher);
+    const watched = watchCallback(watcher, callSite, callback);
     const send = () => startRpc(dest, body, options, watched);
-    const startedBy = operationStart?.calls ?? watcher.startedBy;
+    const startedBy = operationSite?.calls ?? watcher.startedBy;
     return runOnBehalfOf(watcher, startedBy, send);
   };
 }
 
 function watchCallback(
   watcher: Watcher,
-  start: CallSite,
+  callSite: CallSite,
   callback: RpcCallback,
 ): RpcCallback {
   return (error, reply) => {
-    const located = error ? withStackOf(start, error) : undefined;
-    return runOnBehalfOf(watcher, start.calls, () => callback(located, reply));
+    const errorWithStack = error ? withStackOf(callSite, error) : undefined;
+    return runOnBehalfOf(
+      watcher,
+      callSite.calls,
+      () => callback(errorWithStack, reply),
+    );
   };
 }
 
@@ -108,7 +118,9 @@ function runOnBehalfOf<T>(watcher: Watcher, calls: unknown, run: () => T): T {
  */
 export function withCallSite<T extends RpcOptions>(options: T): T {
   const watcher = currentWatcher();
-  return watcher ? { [START]: captureCallSite(watcher), ...options } : options;
+  return watcher
+    ? { [CALL_SITE]: captureCallSite(watcher), ...options }
+    : options;
 }
 
 function currentWatcher(): Watcher | undefined {
@@ -120,12 +132,12 @@ function captureCallSite(watcher: Watcher): CallSite {
 }
 
 /**
- * Gives an error the stack of its RPC's start. Its own stack shows only the reaper,
- * or the arrival of the reply.
+ * Replaces an error's stack trace with the RPC's call site, because the original
+ * trace shows only library code. A frozen error is shared, so it is copied first.
  */
-function withStackOf(start: CallSite, shared: RpcError): RpcError {
+function withStackOf(callSite: CallSite, shared: RpcError): RpcError {
   const error = copyIfFrozen(shared);
-  const [_title, ...frames] = String(start.error.stack).split("\n");
+  const [_title, ...frames] = String(callSite.error.stack).split("\n");
   error.stack = [String(error), ...frames].join("\n");
   return error;
 }

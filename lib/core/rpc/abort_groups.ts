@@ -3,27 +3,30 @@ import type { RpcError } from "../../util/errors.ts";
 import { onAbort } from "../../util/on_abort.ts";
 import { runInTimeSlices } from "../../util/time_slices.ts";
 import type { RpcCallback } from "./pending_rpcs.ts";
-import { aborted, tooManyPending } from "./rpc_errors.ts";
+import { createAbortError, createOverloadError } from "./rpc_errors.ts";
 
 interface Group {
   readonly ids: Set<number>;
   readonly stopListening: () => void;
 }
 
-/** The pending RPCs of each `AbortSignal`, which are cancelled together. */
+/**
+ * Groups pending RPCs by `AbortSignal`, so that one abort listener cancels the
+ * whole group.
+ */
 export class AbortGroups {
   readonly #groups: Map<AbortSignal, Group> = new Map();
   readonly #clock: Clock;
   readonly #cancel: (msgId: number, reason: RpcError) => void;
 
-  /** @param cancel Called for each RPC of an aborted signal, in the order in which they joined. RPCs that end meanwhile are skipped. */
+  /** @param cancel Called for each RPC of an aborted signal, oldest first. RPCs that end before their turn are skipped. */
   constructor(clock: Clock, cancel: (msgId: number, reason: RpcError) => void) {
     this.#clock = clock;
     this.#cancel = cancel;
   }
 
   /**
-   * Adds an RPC.
+   * Adds an RPC to the signal's group.
    *
    * @param msgId The RPC's message id. Call {@linkcode AbortGroups.leave} when it ends.
    * @throws {RpcError} Temporarily unavailable (code 11): the signal has too many RPCs.
@@ -42,11 +45,11 @@ export class AbortGroups {
     try {
       group.ids.add(msgId);
     } catch { // V8 limits the size of a Set
-      throw tooManyPending(group.ids.size, "their signal can't take more");
+      throw createOverloadError(group.ids.size, "their signal can't take more");
     }
   }
 
-  /** Removes an RPC, if it has joined. */
+  /** Removes an RPC from its group, and removes the abort listener once the group is empty. */
   leave(signal: AbortSignal, msgId: number): void {
     const group = this.#groups.get(signal);
     if (group === undefined) return;
@@ -68,8 +71,9 @@ export class AbortGroups {
     };
   }
 
+  /** Cancels a group's RPCs, yielding to the event loop between time slices. */
   #cancelAll(signal: AbortSignal, ids: Iterator<number>): void {
-    const reason = aborted(signal);
+    const reason = createAbortError(signal);
     runInTimeSlices(this.#clock, () => {
       const { done, value: msgId } = ids.next();
       if (!done) this.#cancel(msgId, reason);

@@ -1,26 +1,36 @@
 /** Remembers the latest RPCs that have ended, to classify replies that come afterwards. */
 
 /** The number of message ids that are remembered. */
-const REMEMBERED = 16_384;
+const CAPACITY = 16_384;
 
-/** A ring of fixed size, indexed by message id. It refers to no objects. */
+/**
+ * A ring buffer indexed by message id. It stores only numbers, so it keeps no
+ * objects alive.
+ */
 export class EndedRpcs {
-  /** Id + 1 if the RPC was answered, -id - 1 if it expired or was cancelled. */
-  readonly #ids = new Float64Array(REMEMBERED);
-  readonly #destHashes = new Uint32Array(REMEMBERED);
+  /**
+   * Each slot holds `msgId + 1`, so that 0 marks an empty slot. The value is
+   * positive if the RPC was answered, and negative if it expired or was cancelled.
+   */
+  readonly #ids = new Float64Array(CAPACITY);
+  readonly #destHashes = new Uint32Array(CAPACITY);
 
-  add(msgId: number, dest: string, wasAnswered: boolean): void {
-    const slot = msgId % REMEMBERED;
-    this.#ids[slot] = wasAnswered ? msgId + 1 : -msgId - 1;
+  add(msgId: number, dest: string, outcome: "answered" | "unanswered"): void {
+    const slot = msgId % CAPACITY;
+    this.#ids[slot] = outcome === "answered" ? msgId + 1 : -msgId - 1;
     this.#destHashes[slot] = hash(dest);
   }
 
-  /** Classifies a reply from `src` to an RPC that is not pending. */
+  /**
+   * Classifies a reply to an RPC that is not pending. The reply is "unknown" if the
+   * RPC isn't in the buffer, "stray" if `src` is the wrong node, "duplicate" if the
+   * RPC was already answered, and "late" if it expired or was cancelled.
+   */
   classify(
     msgId: number,
     src: string,
   ): "late" | "duplicate" | "stray" | "unknown" {
-    const slot = msgId % REMEMBERED;
+    const slot = msgId % CAPACITY;
     const ended = this.#ids[slot]!;
     if (Math.abs(ended) !== msgId + 1) return "unknown";
     if (this.#destHashes[slot] !== hash(src)) return "stray";

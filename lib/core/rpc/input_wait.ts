@@ -1,8 +1,8 @@
 /**
- * Makes a reap wait for unread input. A busy or paused process finds its timer
- * due while replies that came in time still lie in stdin. Reaping at once would
- * time out RPCs that were answered. But input may never stop, so the wait ends
- * after a grace period: `graceMs`, by default 2 s on top of the timeout.
+ * Delays a reap (a pass that times out RPCs) until unread input is handled. In a
+ * busy or paused process, the timer can fire while punctual replies are still
+ * queued in stdin, and their RPCs must not time out. Input may never stop, so the
+ * wait ends after a grace period: `graceMs`, by default 2 s on top of the timeout.
  *
  *     graceStart        wokeAt                  graceStart + graceMs
  *     ────┬───────────────┬───────────────────────────────┬────▶ time
@@ -10,7 +10,7 @@
  *         └─ usually equal to `wokeAt`: see `startOfGrace`
  *
  * Once the input is read, the RPCs with deadlines up to `wokeAt` expire. If the
- * wait gives up, only those up to `graceStart` do, as they had their full grace.
+ * wait gives up, the cutoff is `graceStart`: later RPCs still have grace time left.
  */
 import type { Clock } from "../../util/clock.ts";
 
@@ -19,22 +19,22 @@ export interface InputWaitOptions {
   graceMs: number;
   /**
    * Calls `then` once the node has handled all input that can be read now.
-   * If the caller's timer was `lateMs` late, it waits longer, as reads may be late too.
+   * `lateMs` is how late the caller's timer fired. Reads may be equally delayed.
    */
   afterInput: (lateMs: number, then: () => void) => void;
 }
 
-/** The times that a reap starts with, in ms. */
+/** The timestamps that determine a reap's grace period, in ms. */
 interface ReapTimes {
   wokeAt: number;
   firstDeadline: number;
   lastReapEndedAt: number;
 }
 
-/** A reap whose grace period is used up still gets the time to read a full pipe. */
+/** Enough time to drain a full pipe. Granted even if the grace period is used up. */
 const MIN_WAIT_MS = 20;
 
-/** Returns the time from which the grace counts. It is never after `wokeAt`. */
+/** Returns the start of the grace period, which is never after `wokeAt`. */
 function startOfGrace(times: ReapTimes, graceMs: number): number {
   const { wokeAt, firstDeadline, lastReapEndedAt } = times;
   if (firstDeadline > lastReapEndedAt) return wokeAt;
@@ -44,13 +44,13 @@ function startOfGrace(times: ReapTimes, graceMs: number): number {
   return Math.max(firstDeadline, startForMinWait);
 }
 
-/** The waits of one reap: there is one before each of its time slices. */
+/** Waits for unread input before each time slice of one reap. */
 export class InputWait {
   readonly #options: InputWaitOptions;
   readonly #graceStart: number;
   #cutoff: number;
-  /** The current wait. Only the first of its callbacks to run has an effect. */
-  #current: { cancelTimer?: () => void } | undefined;
+  /** Identifies the wait in progress, so that callbacks of finished waits are ignored. */
+  #currentWait: { cancelTimer?: () => void } | undefined;
 
   constructor(options: InputWaitOptions, times: ReapTimes) {
     this.#options = options;
@@ -67,9 +67,9 @@ export class InputWait {
   wait(lateMs: number, then: () => void): void {
     const { clock, graceMs, afterInput } = this.#options;
     const wait = {};
-    this.#current = wait;
+    this.#currentWait = wait;
     const end = () => {
-      if (this.#current !== wait) return;
+      if (this.#currentWait !== wait) return;
       this.cancel();
       then();
     };
@@ -77,24 +77,24 @@ export class InputWait {
       this.#cutoff = this.#graceStart;
       end();
     };
-    const leftMs = Math.ceil(this.#graceStart + graceMs - clock.now());
-    if (leftMs <= 0) return giveUp();
+    const remainingMs = Math.ceil(this.#graceStart + graceMs - clock.now());
+    if (remainingMs <= 0) return giveUp();
     afterInput(lateMs, end);
-    if (this.#current !== wait) return; // there was no unread input
-    this.#current.cancelTimer = clock.setTimer(giveUp, leftMs);
+    if (this.#currentWait !== wait) return; // there was no unread input
+    this.#currentWait.cancelTimer = clock.setTimer(giveUp, remainingMs);
   }
 
-  /** Lets the event loop run first, so that new input can arrive. */
+  /** Like `wait`, but yields to the event loop first, so that new input can arrive. */
   waitAfterTurn(then: () => void): void {
     const { clock } = this.#options;
     const since = clock.now();
     const resume = () => this.wait(clock.now() - since, then);
-    this.#current = { cancelTimer: clock.setTimer(resume, 0) };
+    this.#currentWait = { cancelTimer: clock.setTimer(resume, 0) };
   }
 
-  /** Ends the current wait without calling its function. */
+  /** Ends the current wait without calling its callback. */
   cancel(): void {
-    this.#current?.cancelTimer?.();
-    this.#current = undefined;
+    this.#currentWait?.cancelTimer?.();
+    this.#currentWait = undefined;
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Examines a line of JSON without parsing it. `JSON.parse` can't tell that it has
- * rounded a number, and takes too long for a line that should be rejected for its size.
+ * Scans a line of JSON without parsing it. `JSON.parse` rounds large integers
+ * silently, and is too slow on the oversized lines that must be rejected.
  */
 
 const QUOTE = '"'.charCodeAt(0);
@@ -14,19 +14,19 @@ const ZERO = "0".charCodeAt(0);
 const NINE = "9".charCodeAt(0);
 
 /** A JavaScript number represents all integers with fewer digits exactly. */
-const LONG_INTEGER = 16;
+const MIN_UNSAFE_DIGITS = 16;
 /** The characters of a JSON number other than its digits. */
 const NUMBER_SYMBOL = /[.eE+-]/;
 
 /** Returns the digits of the first integer that a JavaScript number would round. */
 export function findRoundedInteger(line: string): string | undefined {
-  if (!hasLongInteger(line)) return undefined; // nearly all lines
+  if (!hasLongInteger(line)) return undefined; // fast path
   for (let at = 0; at < line.length; at++) {
     const char = line.charCodeAt(at);
     if (char === QUOTE) at = endOfString(line, at);
     else if (isDigit(char)) {
       const literal = readNumber(line, at);
-      const isLongInteger = literal.length >= LONG_INTEGER &&
+      const isLongInteger = literal.length >= MIN_UNSAFE_DIGITS &&
         !NUMBER_SYMBOL.test(literal);
       if (isLongInteger && isRounded(literal)) return literal;
       at += literal.length - 1;
@@ -46,13 +46,13 @@ function readNumber(line: string, start: number): string {
 /** Whether a line has enough digits in a row for an integer that may be rounded. */
 function hasLongInteger(line: string): boolean {
   // A run of 16 digits includes a position that is a multiple of 16.
-  for (let at = 0; at < line.length; at += LONG_INTEGER) {
+  for (let at = 0; at < line.length; at += MIN_UNSAFE_DIGITS) {
     if (!isDigit(line.charCodeAt(at))) continue;
     let start = at;
     let end = at + 1;
     while (isDigit(line.charCodeAt(start - 1))) start--;
     while (isDigit(line.charCodeAt(end))) end++;
-    if (end - start >= LONG_INTEGER) return true;
+    if (end - start >= MIN_UNSAFE_DIGITS) return true;
   }
   return false;
 }
@@ -61,7 +61,7 @@ function isDigit(char: number): boolean {
   return char >= ZERO && char <= NINE;
 }
 
-/** Whether the nearest number has other digits and another value. */
+/** Whether converting an integer to a number changes both its value and its printed digits. */
 function isRounded(integer: string): boolean {
   const number = Number(integer);
   // JavaScript writes 2^60, which ends in 6976, as 1152921504606847000.
@@ -70,15 +70,16 @@ function isRounded(integer: string): boolean {
 }
 
 /**
- * Whether a line may have more than `limit` of some opening brackets or colons. It
- * counts those in strings, too, and is thus ten times as fast as an exact count.
+ * Whether the characters in `chars` (opening brackets or colons) may occur more
+ * than `limit` times in total. Occurrences inside strings are included, so false
+ * positives are possible, but the check is ten times as fast as an exact count.
  */
-export function mayHaveMore(
+export function mayExceedCount(
   line: string,
   chars: string,
   limit: number,
 ): boolean {
-  // In valid JSON, each of them comes with at least one other character.
+  // In valid JSON, each bracket has a closing bracket, and each colon has a key.
   if (line.length <= 2 * limit) return false;
   let count = 0;
   for (const char of chars) {
@@ -103,7 +104,10 @@ export function countParts(line: string): number {
   return count;
 }
 
-/** Replaces the objects and arrays below a depth: `[1,[2]]` with depth 1 becomes `[1,null]`. */
+/**
+ * Replaces objects and arrays nested deeper than `maxDepth` with `null`. For
+ * example, `[1,[2]]` becomes `[1,null]` if `maxDepth` is 1.
+ */
 export function pruneBelow(line: string, maxDepth: number): string {
   let pruned = "";
   let copyFrom = 0;

@@ -6,7 +6,7 @@ import { orElse } from "../../util/or_else.ts";
 import {
   countParts,
   findRoundedInteger,
-  mayHaveMore,
+  mayExceedCount,
   pruneBelow,
 } from "./json_scan.ts";
 
@@ -24,19 +24,19 @@ export interface Body {
 
 /** A message between two nodes, or between a client and a node. */
 export interface Message<B = Body> {
-  /** The number of the message among all of the run. Set by Maelstrom. */
+  /** The message's sequence number within the whole run. Set by Maelstrom. */
   id?: number;
   /** The id of the sender: a node, a client or a service. */
   src: string;
   /** The id of the receiver. */
   dest: string;
-  /** The body. */
+  /** The payload: the message's type, ids and other fields. */
   body: B;
 }
 
-/** The error of {@linkcode decode} for a line that is not a valid message. */
+/** Thrown by {@linkcode decode} for a line that is not a valid message. */
 export class InvalidMessageError extends Error {
-  /** "InvalidMessageError". */
+  /** Always "InvalidMessageError". */
   override name = "InvalidMessageError";
   /** The fields needed for an error reply, if the line contains them. */
   readonly replyTo: { src: string; dest: string; msgId: number } | undefined;
@@ -45,7 +45,7 @@ export class InvalidMessageError extends Error {
    * Creates an error.
    *
    * @param reason The problem with the line.
-   * @param line The parsed line, as far as possible. It may contain the sender.
+   * @param line Whatever could be parsed from the line. Used to fill in `replyTo`.
    */
   constructor(reason: string, line?: unknown) {
     super(reason);
@@ -80,7 +80,7 @@ export const MAX_PARTS = 250_000;
 /** Maximum length of a value in an error message, in characters. */
 const MAX_SHOWN_LENGTH = 40;
 
-/** The levels of a message that have its sender and its id: the message and its body. */
+/** The nesting depth needed to reach `src` and `body.msg_id`. */
 const ENVELOPE_DEPTH = 2;
 
 function isId(value: unknown): value is string {
@@ -98,9 +98,9 @@ function isMsgId(value: unknown): value is number {
  * {@linkcode MAX_PARTS}. Ids that are `null` are removed.
  *
  * JavaScript numbers can't represent all integers above 2^53. Such an integer is
- * accepted if a number equals it, or is written with the same digits. That includes
- * every number that JavaScript writes. A message with any other integer is rejected. An accepted
- * integer may be sent on with other digits: 1152921504606846976 becomes
+ * accepted only if parsing preserves its exact value or its printed digits, which
+ * holds for every number that JavaScript serializes. An accepted integer may be
+ * serialized again with different digits: 1152921504606846976 becomes
  * 1152921504606847000.
  *
  * @example
@@ -116,9 +116,9 @@ function isMsgId(value: unknown): value is number {
  * @throws {InvalidMessageError} The line is not a valid message.
  */
 export function decode(line: string): Message {
-  const excess = findExceededLimit(line);
-  if (excess !== undefined) {
-    throw new InvalidMessageError(excess, parseEnvelope(line));
+  const limitProblem = findExceededLimit(line);
+  if (limitProblem !== undefined) {
+    throw new InvalidMessageError(limitProblem, parseEnvelope(line));
   }
   let message;
   try {
@@ -161,8 +161,10 @@ export function encode(
     hasObjects = true;
   }
   const line = JSON.stringify(message);
-  const excess = findExceededLimit(line);
-  if (excess !== undefined) throw new RangeError(`Cannot send as ${excess}`);
+  const limitProblem = findExceededLimit(line);
+  if (limitProblem !== undefined) {
+    throw new RangeError(`Cannot send as ${limitProblem}`);
+  }
   if (hasObjects && line.includes("{}")) onEmptyObject?.(message.body);
   return line;
 }
@@ -174,7 +176,7 @@ export function dropNullIds(body: Body): void {
   if (ids.in_reply_to === null) delete ids.in_reply_to;
 }
 
-/** Formats the start of a value for an error message. */
+/** Formats a value for an error message, truncating long values. */
 export function show(value: unknown): string {
   if (Array.isArray(value)) return "an array";
   if (typeof value === "object" && value !== null) return "an object";
@@ -206,7 +208,7 @@ function findIdProblem(key: string, id: unknown): string | undefined {
   return `'body.${key}' is not a non-negative integer below 2^53: ${show(id)}`;
 }
 
-/** Returns an error for the first integer in a line of JSON that a number would round. */
+/** Describes the first integer in a line of JSON that parsing would round, if any. */
 function findIntegerProblem(line: string): string | undefined {
   const integer = findRoundedInteger(line);
   if (integer === undefined) return undefined;
@@ -216,10 +218,10 @@ function findIntegerProblem(line: string): string | undefined {
 
 /** Returns the reason why a line of JSON is too large to be parsed; `undefined` if it is not. */
 export function findExceededLimit(line: string): string | undefined {
-  const isTooDeep = mayHaveMore(line, "[{", MAX_DEPTH) &&
+  const isTooDeep = mayExceedCount(line, "[{", MAX_DEPTH) &&
     pruneBelow(line, MAX_DEPTH) !== line;
   if (isTooDeep) return `the message is nested deeper than ${MAX_DEPTH} levels`;
-  if (mayHaveMore(line, "[{:", MAX_PARTS) && countParts(line) > MAX_PARTS) {
+  if (mayExceedCount(line, "[{:", MAX_PARTS) && countParts(line) > MAX_PARTS) {
     return `the message has more than ${MAX_PARTS} objects, arrays and fields`;
   }
   return undefined;

@@ -10,7 +10,11 @@ import type { RpcError } from "../../util/errors.ts";
 import { isThenable } from "../../util/guard.ts";
 import { EndedRpcs } from "./ended_rpcs.ts";
 import type { Body, Message } from "./message.ts";
-import { checkDest, replyError, tooManyPending } from "./rpc_errors.ts";
+import {
+  checkDest,
+  createOverloadError,
+  parseErrorReply,
+} from "./rpc_errors.ts";
 import {
   type PendingRpcsStats,
   type ReplyOutcome,
@@ -41,7 +45,7 @@ export class PendingRpcs {
   readonly #heap = new DeadlineHeap<PendingRpc>();
   /** The RPCs that any node may answer. A field would cost each RPC 8 bytes. */
   readonly #forwardable = new WeakSet<PendingRpc>();
-  /** Tells late replies from duplicates, for the counters. */
+  /** Recently ended RPCs, used to count late and duplicate replies separately. */
   readonly #ended = new EndedRpcs();
   readonly #counts = zeroCounts();
   readonly #maxPending: number;
@@ -70,7 +74,7 @@ export class PendingRpcs {
     return { pending: this.size, ...this.#counts, pending_max };
   }
 
-  /** Registers a callback. It refuses an id that is pending, which would lose one. */
+  /** Registers a callback. Throws if the id is in use, `dest` is too long, or the table is full. */
   register(
     id: number,
     dest: string,
@@ -81,21 +85,21 @@ export class PendingRpcs {
   ): void {
     if (this.#table.has(id)) throw new Error(`RPC ${id} is already pending`);
     if (this.size >= this.#maxPending) {
-      throw tooManyPending(this.size, "the limit 'maxPending' is reached");
+      throw createOverloadError(this.size, "the limit 'maxPending' is reached");
     }
     checkDest(dest);
     const rpc = { id, position: -1, dest, timeoutMs, callback };
     try {
       this.#table.set(id, rpc);
     } catch { // V8 limits the size of a Map
-      throw tooManyPending(this.size, "the table is full");
+      throw createOverloadError(this.size, "the table is full");
     }
     this.#heap.push(rpc, now + timeoutMs);
     if (mayForward) this.#forwardable.add(rpc);
     this.#counts.registered++;
   }
 
-  /** Forgets an RPC that could not be sent, without calling or counting it. Returns whether it was still pending. */
+  /** Unregisters an RPC that could not be sent, without calling its callback. Returns whether it was still pending. */
   withdraw(id: number): boolean {
     const rpc = this.#table.get(id);
     if (rpc === undefined) return false;
@@ -110,8 +114,8 @@ export class PendingRpcs {
     const rpc = this.#table.get(id);
     if (rpc && (rpc.dest === src || this.#forwardable.has(rpc))) {
       this.#counts.replied++;
-      this.#ended.add(id, src, true);
-      if (body.type === "error") this.#end(rpc, replyError(body));
+      this.#ended.add(id, src, "answered");
+      if (body.type === "error") this.#end(rpc, parseErrorReply(body));
       else this.#end(rpc, undefined, body);
       return "replied";
     }
@@ -125,7 +129,7 @@ export class PendingRpcs {
     const rpc = this.#table.get(id);
     if (rpc === undefined) return false;
     this.#counts.cancelled++;
-    this.#ended.add(id, rpc.dest, false);
+    this.#ended.add(id, rpc.dest, "unanswered");
     this.#end(rpc, reason);
     return true;
   }
@@ -136,10 +140,10 @@ export class PendingRpcs {
     return rpc !== undefined && this.cancel(rpc.id, reason);
   }
 
-  /** Removes an RPC whose deadline has passed, and calls it back with the error. */
+  /** Removes an RPC whose deadline has passed, and calls its callback with the error. */
   expire(rpc: PendingRpc, timeout: RpcError): void {
     this.#counts.reaped++;
-    this.#ended.add(rpc.id, rpc.dest, false);
+    this.#ended.add(rpc.id, rpc.dest, "unanswered");
     this.#end(rpc, timeout);
   }
 

@@ -30,7 +30,7 @@ interface Reap {
 export class Reaper {
   readonly #options: ReaperOptions;
   /** A cache, because errors are slow to create. */
-  readonly #errors = new TimeoutErrors();
+  readonly #timeoutErrors = new TimeoutErrors();
   #timer: { wakesAt: number; cancel: () => void } | undefined;
   #reap: Reap | undefined;
   #lastReapEndedAt = -Infinity;
@@ -78,7 +78,7 @@ export class Reaper {
     input.wait(wokeAt - plannedAt, () => this.#expire(reap));
   }
 
-  /** While the first deadline has passed, removes that RPC and calls it back. */
+  /** Times out the expired RPCs in deadline order, pausing between time slices. */
   #expire(reap: Reap, slice = new TimeSlice(this.#options.clock)): void {
     const { pending } = this.#options;
     while (!this.#isStopped && pending.firstDeadline <= reap.input.cutoff) {
@@ -87,7 +87,7 @@ export class Reaper {
       const ageMs = rpc.timeoutMs + (slice.now - pending.firstDeadline);
       reap.count++;
       reap.oldestAgeMs = Math.max(reap.oldestAgeMs, ageMs);
-      pending.expire(rpc, this.#errors.get(rpc.dest, rpc.timeoutMs));
+      pending.expire(rpc, this.#timeoutErrors.get(rpc.dest, rpc.timeoutMs));
     }
     this.#finish();
   }
@@ -109,12 +109,12 @@ export class Reaper {
     input.cancel();
     this.#reap = undefined;
     this.#lastReapEndedAt = clock.now();
-    this.#errors.trim();
+    this.#timeoutErrors.trim();
     this.update();
     if (count > 0) report({ count, oldestAgeMs, remaining: pending.size });
   }
 
-  /** Stops for good. A reap in progress ends, and is reported. */
+  /** Stops the reaper permanently. A reap in progress ends, and is reported. */
   stop(): void {
     this.#isStopped = true;
     this.#cancelTimer();

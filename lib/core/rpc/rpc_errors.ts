@@ -5,7 +5,7 @@ import type { Body } from "./message.ts";
 
 /**
  * Maximum length of a destination's name, in UTF-16 code units. It limits the
- * memory per pending RPC. Maelstrom's names are shorter than ten.
+ * memory per pending RPC. Maelstrom's names are shorter than ten characters.
  */
 const MAX_DEST_LENGTH = 255;
 
@@ -19,16 +19,16 @@ export function checkDest(dest: string): void {
   }
 }
 
-/** Creates the error for an RPC that doesn't fit. */
-export function tooManyPending(count: number, reason: string): RpcError {
+/** Creates the error for an RPC that is refused because too many are pending. */
+export function createOverloadError(count: number, reason: string): RpcError {
   return new RpcError(
     ErrorCode.temporarilyUnavailable,
     `${count} ${count === 1 ? "RPC is" : "RPCs are"} pending: ${reason}`,
   );
 }
 
-/** Converts the body of an error reply. Without a valid code, it counts as a crash. */
-export function replyError(body: Body): RpcError {
+/** Converts an error reply to an `RpcError`. A missing or invalid code becomes `crash`. */
+export function parseErrorReply(body: Body): RpcError {
   const { code, text } = body;
   return new RpcError(
     isSafeInteger(code) ? code : ErrorCode.crash,
@@ -38,7 +38,7 @@ export function replyError(body: Body): RpcError {
 }
 
 /** Creates the error that all RPCs cancelled by a signal share. */
-export function aborted({ reason: cause }: AbortSignal): RpcError {
+export function createAbortError({ reason: cause }: AbortSignal): RpcError {
   return Object.freeze(
     new RpcError(ErrorCode.crash, "RPC cancelled: aborted", { cause }),
   );

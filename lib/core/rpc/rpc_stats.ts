@@ -1,10 +1,13 @@
-/** The figures that a node reports about its RPCs. */
+/** The statistics that a node reports about its RPCs. */
 
-/** The result of one reap. Reaps without expired callbacks are not reported. */
+/**
+ * The result of one reap: a pass that times out expired RPCs. A reap that finds no
+ * expired callbacks is not reported.
+ */
 export interface ReapReport {
   /** Number of expired callbacks. */
   count: number;
-  /** Age of the oldest of them in ms, when it was reaped. */
+  /** Age of the oldest expired callback when it was reaped, in ms. */
   oldestAgeMs: number;
   /** Number of callbacks still pending. */
   remaining: number;
@@ -18,7 +21,7 @@ export type ReplyOutcome =
   | "stray"
   | "unknown";
 
-/** Counters of RPCs and replies since the start. */
+/** Counters of RPCs and replies since the node was created. */
 export interface PendingRpcsStats {
   /** Pending callbacks. */
   pending: number;
@@ -36,13 +39,13 @@ export interface PendingRpcsStats {
   late: number;
   /** Replies to RPCs that had been answered. */
   duplicate: number;
-  /** Replies from a different node than the RPC was sent to, unless it has the option `mayForward`. */
+  /** Replies from a node other than the RPC's destination, unless `mayForward` allows them. */
   stray: number;
   /** Replies to no known RPC. */
   unknown: number;
 }
 
-/** The counters of a new node. The table's size takes the place of `pending`. */
+/** Returns the initial counters. `pending` is omitted, because it is computed on demand. */
 export function zeroCounts(): Omit<PendingRpcsStats, "pending"> {
   return {
     pending_max: 0,

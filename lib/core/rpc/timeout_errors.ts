@@ -2,20 +2,21 @@
 import { ErrorCode, RpcError } from "../../util/errors.ts";
 import { getOrInsert } from "../../util/get_or_insert.ts";
 
-/** The cache's limit, because destinations and timeouts may come from input. */
-const MAX_DURING_REAP = 10_000;
-/** The limit between reaps, so that an idle node holds little memory. */
-const MAX_AFTER_REAP = 100;
+/** Bounds the cache, because destinations and timeouts may come from incoming messages. */
+const MAX_CACHE_SIZE = 10_000;
+/** A lower limit for when no RPCs are expiring, so that an idle node holds little memory. */
+const MAX_IDLE_CACHE_SIZE = 100;
 
-/** Frozen errors by timeout and destination. */
+/** A cache of frozen errors, keyed by timeout and destination. */
 export class TimeoutErrors {
   readonly #errors = new Map<number, Map<string, RpcError>>();
   #count = 0;
 
+  /** Returns the shared error, creating and caching it if necessary. */
   get(dest: string, timeoutMs: number): RpcError {
-    const known = this.#errors.get(timeoutMs)?.get(dest);
-    if (known !== undefined) return known;
-    this.trim(MAX_DURING_REAP - 1); // makes room for one more
+    const cached = this.#errors.get(timeoutMs)?.get(dest);
+    if (cached !== undefined) return cached;
+    this.trim(MAX_CACHE_SIZE - 1); // makes room for one more
     const text = `no reply from ${dest} within ${timeoutMs} ms`;
     const error = Object.freeze(new RpcError(ErrorCode.timeout, text));
     getOrInsert(this.#errors, timeoutMs, () => new Map()).set(dest, error);
@@ -23,8 +24,8 @@ export class TimeoutErrors {
     return error;
   }
 
-  /** Forgets all errors if there are more than `max`. */
-  trim(max = MAX_AFTER_REAP): void {
+  /** Clears the whole cache if it holds more than `max` errors. */
+  trim(max = MAX_IDLE_CACHE_SIZE): void {
     if (this.#count <= max) return;
     this.#errors.clear();
     this.#count = 0;

@@ -7,7 +7,7 @@ Deno.test("reply limits: an open request keeps its time, and a copy has the clie
   const times = new RequestTimes();
   const request = { src: "c1" };
   times.recordLatest("c1", 1);
-  times.recordOpen(request, 1);
+  times.recordUnanswered(request, 1);
   times.recordLatest("c1", 2);
   assertEquals(
     [times.readableAt(request), times.readableAt({ ...request })],

@@ -1,8 +1,8 @@
 import { assertEquals } from "@std/assert";
 import {
   FORMS,
-  isUsualReceive,
-  isUsualSend,
+  isValidReceiveCall,
+  isValidSendCall,
 } from "../../../lib/core/node/call_forms.ts";
 import { warnOfWallClock } from "../../../lib/core/node/wall_clock.ts";
 import { Mistakes, setMistakes } from "../../../lib/util/mistakes.ts";
@@ -29,11 +29,11 @@ Deno.test("call forms: the shortcuts accept the same calls as the general check"
   for (const args of calls) {
     const [first, second] = args;
     assertEquals(
-      isUsualReceive(args.length, first, second),
+      isValidReceiveCall(args.length, first, second),
       passes((node) => FORMS.receive.check(args, node)),
     );
     assertEquals(
-      isUsualSend(args.length, first, second),
+      isValidSendCall(args.length, first, second),
       passes((node) => FORMS.send.check(args, node)),
     );
   }

@@ -2,7 +2,7 @@ import { assertEquals } from "@std/assert";
 import {
   countParts,
   findRoundedInteger,
-  mayHaveMore,
+  mayExceedCount,
   pruneBelow,
 } from "../../../lib/core/rpc/json_scan.ts";
 
@@ -16,10 +16,10 @@ Deno.test("pruneBelow: deeper values become null, even unfinished ones", () => {
   assertEquals(pruneBelow("[1,[2", 1), "[1,null");
 });
 
-Deno.test("mayHaveMore: it adds up all given characters, and allows the limit itself", () => {
-  assertEquals(mayHaveMore("[{},[],1]", "[{", 2), true);
-  assertEquals(mayHaveMore("[{},[],1]", "[{", 3), false);
-  assertEquals(mayHaveMore("[[[[", "[", 2), false); // too short to be valid JSON
+Deno.test("mayExceedCount: it adds up all given characters, and allows the limit itself", () => {
+  assertEquals(mayExceedCount("[{},[],1]", "[{", 2), true);
+  assertEquals(mayExceedCount("[{},[],1]", "[{", 3), false);
+  assertEquals(mayExceedCount("[[[[", "[", 2), false); // too short to be valid JSON
 });
 
 Deno.test("findRoundedInteger: it finds one at any position, but no part of a float or string", () => {
