@@ -4,7 +4,10 @@ import { star } from "../peers/topology.ts";
 import type { AnyNode } from "../../core/node/node.ts";
 import { type GossipedSet, gossipedSet, type GossipSettings } from "./g_set.ts";
 
-/** The goal: low latency, or few messages between nodes. */
+/**
+ * The optimization goal: low latency (`speed`), or few messages between nodes
+ * (`thrift`).
+ */
 export type BroadcastAim = "speed" | "thrift";
 
 /**
@@ -13,11 +16,11 @@ export type BroadcastAim = "speed" | "thrift";
  * - speed: at most 0.4 s until all nodes have a message, 1.8 messages per operation
  * - thrift: at most 1.2 s, 0.75 messages per operation
  *
- * With thrift, `ackMs` is longer than the hub's delay, so that acknowledgements
- * travel with updates. If a message is lost, all nodes have its content after
- * 1.5 × `retryMs`, the hub's delay and two trips: just under 2 s.
+ * With `thrift`, `ackMs` is longer than the hub's delay, so that acknowledgements
+ * piggyback on updates. A lost update still reaches all nodes in just under 2 s:
+ * the sum of 1.5 × `retryMs`, the hub's delay and two network hops.
  */
-const SETTINGS: Readonly<Record<BroadcastAim, GossipSettings>> = {
+const SETTINGS_BY_AIM: Readonly<Record<BroadcastAim, GossipSettings>> = {
   speed: { topology: star({ hubDelayMs: 200, leafDelayMs: 1 }) },
   thrift: {
     topology: star({ hubDelayMs: 500, leafDelayMs: 500 }),
@@ -29,7 +32,7 @@ const SETTINGS: Readonly<Record<BroadcastAim, GossipSettings>> = {
 /** Options of {@linkcode broadcast}. */
 export interface BroadcastOptions {
   /**
-   * The goal: low latency (`speed`), or few messages (`thrift`).
+   * Whether to optimize for low latency (`speed`) or for few messages (`thrift`).
    *
    * @default {"speed"}
    */
@@ -38,14 +41,16 @@ export interface BroadcastOptions {
 
 /**
  * Registers the handlers of `broadcast`, `read` and `topology`. A node adds each
- * message to its set and replies at once. `Gossip` sends it to the other nodes.
+ * message to its set and replies at once. `Gossip` spreads the message to the other
+ * nodes.
  *
- * The node ignores Maelstrom's topology and uses a star. With one node in the
- * middle, a message needs at most two hops. If that hub fails, messages stop
- * spreading for about 4 s, and 4 s more for each successor that doesn't reply.
+ * The node ignores Maelstrom's topology and uses a star, in which a message needs
+ * at most two hops. If the hub fails, messages stop spreading for about 4 s, until
+ * the next node takes over. Each unresponsive successor adds another 4 s.
  *
- * A node that crashes loses the messages that it has not sent yet. It gets all
- * others back within 0.4 s of its first request, or 10 s after its `init`.
+ * A node that crashes loses the messages that it has not sent yet. After a restart,
+ * it recovers all other messages from its peers within 0.4 s of its first request,
+ * or 10 s after its `init`.
  */
 export function broadcast(node: AnyNode, options: BroadcastOptions = {}): void {
   serveBroadcast(node, options);
@@ -56,7 +61,7 @@ export function serveBroadcast(
   node: AnyNode,
   options: BroadcastOptions = {},
 ): GossipedSet {
-  const set = gossipedSet(node, SETTINGS[options.aim ?? "speed"]);
+  const set = gossipedSet(node, SETTINGS_BY_AIM[options.aim ?? "speed"]);
   node.on("broadcast", ({ body: { message } }) => {
     if (message === undefined) {
       throw new RpcError(

@@ -1,4 +1,7 @@
-/** Requests that show pending RPC callbacks, and how they settle. */
+/**
+ * An example node that lets clients trigger RPCs and inspect the number of pending
+ * callbacks.
+ */
 import { ErrorCode, RpcError } from "../../util/errors.ts";
 import { isObject } from "../../util/is_object.ts";
 import { show } from "../../core/rpc/message.ts";
@@ -17,31 +20,39 @@ export function callbacks(node: AnyNode): void {
   node.on("pending_count", () => ({ count: node.pendingCount }));
   node.on("send_fire_forget", ({ body: { target, payload } }) => {
     if (typeof target !== "string" || target === "") {
-      throw malformed(`'target' must be a node id, got ${show(target)}`);
+      throw malformedRequestError(
+        `'target' must be a node id, got ${show(target)}`,
+      );
     }
-    checkPayload(payload);
-    node.rpc(target, payload, ignore);
+    assertValidPayload(payload);
+    node.rpc(target, payload, ignoreResult);
     return { pending: node.pendingCount };
   });
   node.on("stats", () => node.stats());
 }
 
-function ignore(): void {}
+function ignoreResult(): void {}
 
-function checkPayload(payload: unknown): asserts payload is SendBody {
+function assertValidPayload(payload: unknown): asserts payload is SendBody {
   if (!isObject(payload)) {
-    throw malformed(`'payload' must be an object, got ${show(payload)}`);
+    throw malformedRequestError(
+      `'payload' must be an object, got ${show(payload)}`,
+    );
   }
   const { type, in_reply_to } = payload;
   if (typeof type !== "string") {
-    throw malformed(`'payload.type' must be a string, got ${show(type)}`);
+    throw malformedRequestError(
+      `'payload.type' must be a string, got ${show(type)}`,
+    );
   }
   if (in_reply_to !== undefined && in_reply_to !== null) {
-    throw malformed("'payload' must be a request, but has 'in_reply_to'");
+    throw malformedRequestError(
+      "'payload' must be a request, but has 'in_reply_to'",
+    );
   }
 }
 
-function malformed(text: string): RpcError {
+function malformedRequestError(text: string): RpcError {
   return new RpcError(
     ErrorCode.malformedRequest,
     `send_fire_forget: ${text}`,

@@ -3,9 +3,10 @@ import type { AnyNode } from "../../core/node/node.ts";
 import { serveCounter } from "./pn_counter.ts";
 
 /**
- * Registers the handlers of `add` and `read`. This is `pnCounter`, except that it
- * refuses a negative `delta`.
+ * Registers the handlers of `add` and `read`. The counter works like `pnCounter`,
+ * but rejects a negative `delta`.
  */
 export function gCounter(node: AnyNode): void {
-  serveCounter(node, 0);
+  const minDelta = 0;
+  serveCounter(node, minDelta);
 }

@@ -4,7 +4,7 @@ import { ErrorCode, RpcError } from "../../util/errors.ts";
 import { chunks, Gossip, type GossipOptions } from "../peers/gossip.ts";
 import type { AnyNode } from "../../core/node/node.ts";
 
-/** The topology of the gossip, and its delays. */
+/** The gossip topology, acknowledgement delay and retry interval. */
 export type GossipSettings = Pick<
   GossipOptions<unknown[]>,
   "topology" | "ackMs" | "retryMs"
@@ -21,33 +21,34 @@ export interface GossipedSet {
 /**
  * Creates a grow-only set that nodes share by `Gossip`.
  *
- * @param options The topology and delays.
+ * @param options Overrides the default topology and timing of `Gossip`.
  */
 export function gossipedSet(
   node: AnyNode,
   options: GossipSettings = {},
 ): GossipedSet {
   /** The elements by canonical JSON, so that equal objects are stored once. */
-  const known = new Map<string, unknown>();
+  const elementsByJson = new Map<string, unknown>();
   const gossip = new Gossip<unknown[]>(node, {
     merge(delta) {
       const added: unknown[] = [];
       for (const element of delta) {
         const key = canonical(element);
-        if (known.has(key)) continue;
-        known.set(key, element);
+        if (elementsByJson.has(key)) continue;
+        elementsByJson.set(key, element);
         added.push(element);
       }
       return added.length > 0 ? added : undefined;
     },
     join: (a, b) => [...a, ...b],
     split: chunks,
-    full: () => known.size > 0 ? [...known.values()] : undefined,
+    full: () =>
+      elementsByJson.size > 0 ? [...elementsByJson.values()] : undefined,
     ...options,
   });
   return {
     add: (element) => gossip.add([element]),
-    elements: () => [...known.values()],
+    elements: () => [...elementsByJson.values()],
   };
 }
 
@@ -56,8 +57,9 @@ export function gossipedSet(
  * own copy of the set, so they work during partitions. Nodes exchange new elements
  * by gossip.
  *
- * A node that crashes loses the elements that it has not sent yet: those of the
- * last 0.2 s. After a restart it gets all others from its peers.
+ * A node that crashes loses the elements that it has not gossiped yet, typically
+ * the last 0.2 s of additions. After a restart, it recovers all other elements from
+ * its peers.
  */
 export function gSet(node: AnyNode): void {
   serveGSet(node);

@@ -1,35 +1,35 @@
 /**
  * Maelstrom's `kafka`: a log of messages for each key.
  *
- * **Idea.** Nodes assign offsets without asking each other. Of three nodes, the
- * second one owns the offsets 1, 4, 7, … of each log. It gives the next of them to
- * a `send` and replies at once. By gossip, it sends the message to the other nodes
- * with a promise: "Below offset 40 of this log, I have no messages except those
- * that I have sent you." A node that learns of an offset promises not to use its
- * own offsets below it. The part of a log below the promises of all nodes is
- * complete: no message can be added to it. A `poll` returns messages of that part,
- * at once. This is Lamport's total order of messages, with offsets as the clock.
+ * **Idea.** Nodes assign offsets without coordination. With three nodes, the second
+ * node owns the offsets 1, 4, 7, … of each log. A node assigns its next offset to a
+ * `send` and replies immediately. It then gossips the message to its peers with a
+ * promise: "I have sent you all my messages below offset 40 of this log, and will
+ * add no more." When a node learns of an offset, it promises not to use any lower
+ * offset of its own. The prefix of a log below the promises of all nodes is
+ * complete: no message can be added to it. A `poll` reads only from that prefix.
+ * This is Lamport's total order of messages, with offsets as the clock.
  *
  * **Guarantees**
- * - An offset has one message. A node's new offsets are higher than all that it
- *   knows.
+ * - Each offset holds at most one message. A node assigns offsets higher than any
+ *   offset it has seen.
  * - All nodes poll the same messages in the same order, and skip none.
- * - Every request is answered at once, also during partitions.
+ * - Every request is answered immediately, even during partitions.
  * - Committed offsets only grow. Nodes exchange them by gossip.
  *
  * **Limits**
  * - Offsets have gaps if some nodes get more messages than others. Maelstrom allows
  *   that.
- * - Polls are delayed. They contain all messages that were acknowledged more than
- *   four delays (of 25 ms) and four trips between nodes ago, as long as all nodes
- *   can reach the first one, the hub of the gossip.
+ * - Polls lag behind sends. A message is visible at most four batching delays (25
+ *   ms each) and four network hops after its acknowledgement, as long as all nodes
+ *   can reach the first node, which is the gossip hub.
  * - While a node is down or can't reach the hub, no node polls new messages. Polls
- *   are up to date again 1.3 s and six trips after a partition ends. A lost message
- *   has the effect of a very short partition.
- * - Logs stay in memory. A node that crashes loses the messages that it has not sent
- *   to others. After its restart, until its peers have sent it the state, it may use
- *   an offset again. Some nodes then have the old message there, and others the new
- *   one.
+ *   are up to date again 1.3 s and six network hops after a partition ends. A lost
+ *   message has the effect of a very short partition.
+ * - Logs stay in memory. A node that crashes loses the messages that it has not
+ *   sent to others. After its restart, until its peers have sent it the state, it
+ *   may reuse an offset. Some nodes then have the old message there, and others the
+ *   new one.
  *
  * **Cost.** Two messages per 25 ms for each node except the hub, whatever the load.
  * At 1000 operations/s that is 0.08 per operation with 2 nodes, and 0.32 with 5.
@@ -61,16 +61,17 @@ import {
 } from "./kafka_requests.ts";
 import { joinUpdates, splitUpdate, type Update } from "./kafka_updates.ts";
 
-/** The time for which nodes collect updates, in ms. */
-const DELAY_MS = 25;
+/** The time for which a node batches updates before gossiping them, in ms. */
+const BATCH_DELAY_MS = 25;
 /** Stands for a log without a committed offset. It is below all real offsets. */
 const NO_OFFSET = -1;
 
 /**
  * Registers the handlers of `send`, `poll`, `commit_offsets` and
- * `list_committed_offsets`. All reply at once from the node's own copy of the logs,
- * so they work during partitions. A poll contains all messages that are older than
- * 0.1 s and four trips between nodes, as long as all nodes reach the first one.
+ * `list_committed_offsets`. The handlers reply immediately from the node's own copy
+ * of the logs, so they work during partitions. A poll contains all messages that
+ * are older than 0.1 s and four network hops, as long as all nodes can reach the
+ * first node.
  */
 export function kafka(node: AnyNode): void {
   const logs = new GossipedLogs(node);
@@ -88,17 +89,17 @@ export function kafka(node: AnyNode): void {
   });
   node.on(
     "list_committed_offsets",
-    ({ body }) => committedOffsetsReply(readKeys(body), logs.committed),
+    ({ body }) => committedOffsetsReply(readKeys(body), logs.committedOffsets),
   );
 }
 
 /**
- * A node's copy of all logs. Even its own changes go through the gossip, which
- * passes them to `#merge` at once.
+ * A node's copy of all logs. Local changes also go through `Gossip`, which applies
+ * them synchronously by calling `#merge`.
  */
 class GossipedLogs {
   /** The committed offset of each log. */
-  readonly committed = new Map<string, number>();
+  readonly committedOffsets = new Map<string, number>();
   readonly #logs = new Map<string, Log>();
   readonly #node: AnyNode;
   readonly #gossip: Gossip<Update>;
@@ -110,18 +111,21 @@ class GossipedLogs {
       join: joinUpdates,
       split: splitUpdate,
       full: () => this.#fullState(),
-      topology: star({ hubDelayMs: DELAY_MS, leafDelayMs: DELAY_MS }),
+      topology: star({
+        hubDelayMs: BATCH_DELAY_MS,
+        leafDelayMs: BATCH_DELAY_MS,
+      }),
     });
   }
 
   /** Appends a message, and returns its offset. */
   append(key: string, msg: unknown): number {
-    const offset = this.#getLog(key).nextOffset(this.#node.nodeId);
+    const offset = this.#getOrCreateLog(key).nextOffset(this.#node.nodeId);
     this.#publishSegment(key, offset + 1, [[offset, msg]]);
     return offset;
   }
 
-  /** Returns messages of the complete part of a log, from an offset on. */
+  /** Returns a batch of messages from a log's complete prefix, starting at `offset`. */
   read(key: string, offset: number): readonly Entry[] {
     return this.#logs.get(key)?.readFrom(offset) ?? [];
   }
@@ -137,18 +141,22 @@ class GossipedLogs {
    */
   #publishSegment(key: string, to: number, entries: readonly Entry[]): void {
     const node = this.#node.nodeId;
-    const from = this.#getLog(key).promised(node);
+    const from = this.#getOrCreateLog(key).promisedOffset(node);
     const segment = { node, key, from, to, entries };
     this.#gossip.add({ segments: [segment], committed: {} });
   }
 
-  /** Applies an update, and returns the part of it that was new. */
+  /**
+   * Applies an update, and returns the part that was new. May publish further
+   * updates, which re-enter this method: segments that are no longer blocked, and
+   * this node's own promises.
+   */
   #merge(update: Update): Update | undefined {
     const segments = update.segments
-      .map((segment) => this.#getLog(segment.key).add(segment))
+      .map((segment) => this.#getOrCreateLog(segment.key).add(segment))
       .filter((added) => added !== undefined);
     const changedKeys = new Set(segments.map(({ key }) => key));
-    for (const key of changedKeys) this.#addHeldSegments(key);
+    for (const key of changedKeys) this.#addUnblockedSegments(key);
     const commits = this.#mergeCommits(update);
     for (const key of changedKeys) this.#giveUpUnusedOffsets(key);
     if (segments.length === 0 && commits.length === 0) return undefined;
@@ -156,23 +164,28 @@ class GossipedLogs {
   }
 
   /**
-   * Adds the segments whose predecessors have now arrived. Each is an update of its
-   * own, so that it also reaches the peer that sent the predecessor.
+   * Applies the out-of-order segments whose predecessors have now arrived. Each
+   * segment is published as a separate update, so that it also reaches the peer
+   * that sent the predecessor.
    */
-  #addHeldSegments(key: string): void {
-    const log = this.#getLog(key);
-    for (let held = log.releaseHeld(); held; held = log.releaseHeld()) {
-      this.#gossip.add({ segments: [held], committed: {} });
+  #addUnblockedSegments(key: string): void {
+    const log = this.#getOrCreateLog(key);
+    for (
+      let segment = log.takeUnblockedSegment();
+      segment;
+      segment = log.takeUnblockedSegment()
+    ) {
+      this.#gossip.add({ segments: [segment], committed: {} });
     }
   }
 
-  /** Raises the committed offsets, and returns those that have grown. */
+  /** Raises the committed offsets, and returns the offsets that changed. */
   #mergeCommits({ committed }: Update): KeyOffset[] {
     const raised = Object.entries(committed)
       .filter(([key, offset]) =>
-        offset > (this.committed.get(key) ?? NO_OFFSET)
+        offset > (this.committedOffsets.get(key) ?? NO_OFFSET)
       );
-    for (const [key, offset] of raised) this.committed.set(key, offset);
+    for (const [key, offset] of raised) this.committedOffsets.set(key, offset);
     return raised;
   }
 
@@ -181,22 +194,24 @@ class GossipedLogs {
    * can become complete.
    */
   #giveUpUnusedOffsets(key: string): void {
-    const log = this.#getLog(key);
+    const log = this.#getOrCreateLog(key);
     const { end } = log;
-    if (log.promised(this.#node.nodeId) < end) {
+    if (log.promisedOffset(this.#node.nodeId) < end) {
       this.#publishSegment(key, end, []);
     }
   }
 
   #fullState(): Update | undefined {
-    if (this.#logs.size === 0 && this.committed.size === 0) return undefined;
+    if (this.#logs.size === 0 && this.committedOffsets.size === 0) {
+      return undefined;
+    }
     return {
       segments: [...this.#logs].flatMap(([key, log]) => log.toSegments(key)),
-      committed: Object.fromEntries(this.committed),
+      committed: Object.fromEntries(this.committedOffsets),
     };
   }
 
-  #getLog(key: string): Log {
+  #getOrCreateLog(key: string): Log {
     let log = this.#logs.get(key);
     if (log === undefined) {
       log = new Log(this.#node.nodeIds);

@@ -1,99 +1,115 @@
-/** A node's copy of a log to which all nodes append without asking each other. */
-import { type Entry, MAX_POLLED } from "./kafka_requests.ts";
+/** A node's copy of a log to which all nodes append without coordination. */
+import { type Entry, MAX_POLL_ENTRIES } from "./kafka_requests.ts";
 import type { Segment } from "./kafka_updates.ts";
 
 /**
- * Nodes own the offsets in turn: of three nodes, the second owns 1, 4, 7, … Each
- * segment that a node sends is also a promise to add nothing more below its end.
- * The part of the log below the promises of all nodes is complete, and can be read.
+ * A log whose offsets are assigned round-robin: with three nodes, the second node
+ * owns 1, 4, 7, … Nodes publish their messages in segments, which cover a range of
+ * offsets. A segment is also its node's promise to add no more messages below the
+ * end of that range. The prefix below the promises of all nodes is complete, and
+ * only that prefix can be read.
  */
 export class Log {
   readonly #nodeIds: readonly string[];
-  readonly #promised: Map<string, number> = new Map();
-  /** Segments that arrived before an earlier one of the same node. */
-  readonly #held: Segment[] = [];
-  /** The messages of the complete part, in order of their offsets. */
-  readonly #complete: Entry[] = [];
-  /** All other messages. */
-  #incomplete: Entry[] = [];
+  readonly #promisedOffsets: Map<string, number> = new Map();
+  /** Segments that arrived before an earlier segment from the same node. */
+  readonly #outOfOrderSegments: Segment[] = [];
+  /** The messages of the complete prefix, in order of their offsets. */
+  readonly #completePrefix: Entry[] = [];
+  /** The messages beyond the complete prefix, unsorted. */
+  #pendingEntries: Entry[] = [];
 
   constructor(nodeIds: readonly string[]) {
     this.#nodeIds = nodeIds;
   }
 
   /** Returns the offset below which all messages of a node are known. */
-  promised(node: string): number {
-    return this.#promised.get(node) ?? 0;
+  promisedOffset(node: string): number {
+    return this.#promisedOffsets.get(node) ?? 0;
   }
 
-  /** The highest promise of any node. */
+  /**
+   * The highest offset that any node has promised, or `-Infinity` before the first
+   * segment.
+   */
   get end(): number {
-    return Math.max(...this.#promised.values());
+    return Math.max(...this.#promisedOffsets.values());
   }
 
   /** Returns the lowest offset that a node owns and may still use. */
   nextOffset(node: string): number {
-    const count = this.#nodeIds.length;
-    const promised = this.promised(node);
-    const roundStart = promised - promised % count;
+    const nodeCount = this.#nodeIds.length;
+    const promised = this.promisedOffset(node);
+    const roundStart = promised - promised % nodeCount;
     const offset = roundStart + this.#nodeIds.indexOf(node);
-    return offset < promised ? offset + count : offset;
+    return offset < promised ? offset + nodeCount : offset;
   }
 
   /**
-   * Adds a segment, or holds it back if the one before it is missing. Returns
-   * the part that was added.
+   * Adds a segment, and returns the part that was new. Returns `undefined` if the
+   * segment is a duplicate, or if its predecessor is missing. In the latter case,
+   * the segment is buffered for `takeUnblockedSegment`.
    */
   add(segment: Segment): Segment | undefined {
-    const from = this.promised(segment.node);
+    const from = this.promisedOffset(segment.node);
     if (segment.from > from) {
-      this.#held.push(segment);
+      this.#outOfOrderSegments.push(segment);
       return undefined;
     }
     if (segment.to <= from) return undefined;
     const entries = segment.entries.filter(([offset]) => offset >= from);
-    this.#promised.set(segment.node, segment.to);
-    this.#incomplete.push(...entries);
-    this.#extendComplete();
+    this.#promisedOffsets.set(segment.node, segment.to);
+    this.#pendingEntries.push(...entries);
+    this.#extendCompletePrefix();
     return { ...segment, from, entries };
   }
 
-  /** Removes and returns a held segment that can be added now. */
-  releaseHeld(): Segment | undefined {
-    const index = this.#held.findIndex(({ node, from }) =>
-      from <= this.promised(node)
+  /**
+   * Removes and returns a buffered segment whose predecessor has arrived, if there
+   * is one.
+   */
+  takeUnblockedSegment(): Segment | undefined {
+    const index = this.#outOfOrderSegments.findIndex(({ node, from }) =>
+      from <= this.promisedOffset(node)
     );
-    return index < 0 ? undefined : this.#held.splice(index, 1)[0];
+    return index < 0 ? undefined : this.#outOfOrderSegments.splice(index, 1)[0];
   }
 
-  /** Moves messages below the promises of all nodes to the complete part. */
-  #extendComplete(): void {
-    const end = Math.min(...this.#nodeIds.map((node) => this.promised(node)));
-    const complete = this.#incomplete.filter(([offset]) => offset < end);
+  /** Moves messages below the promises of all nodes to the complete prefix. */
+  #extendCompletePrefix(): void {
+    const end = Math.min(
+      ...this.#nodeIds.map((node) => this.promisedOffset(node)),
+    );
+    const complete = this.#pendingEntries.filter(([offset]) => offset < end);
     if (complete.length === 0) return;
-    this.#incomplete = this.#incomplete.filter(([offset]) => offset >= end);
+    this.#pendingEntries = this.#pendingEntries.filter(([offset]) =>
+      offset >= end
+    );
     complete.sort(([a], [b]) => a - b);
-    for (const entry of complete) this.#complete.push(entry);
+    for (const entry of complete) this.#completePrefix.push(entry);
   }
 
-  /** Returns messages of the complete part from an offset on. */
+  /**
+   * Returns one poll's worth of messages from the complete prefix, starting at
+   * `offset`.
+   */
   readFrom(offset: number): readonly Entry[] {
     // Offsets have gaps, so the first entry is found by binary search.
     let low = 0;
-    let high = this.#complete.length;
+    let high = this.#completePrefix.length;
     while (low < high) {
       const middle = (low + high) >> 1;
-      const [middleOffset] = this.#complete[middle]!;
+      const [middleOffset] = this.#completePrefix[middle]!;
       if (middleOffset < offset) low = middle + 1;
       else high = middle;
     }
-    return this.#complete.slice(low, low + MAX_POLLED);
+    return this.#completePrefix.slice(low, low + MAX_POLL_ENTRIES);
   }
 
   /** Returns the whole log, as one segment for each node. */
   toSegments(key: string): Segment[] {
-    const all = [...this.#complete, ...this.#incomplete];
-    return [...this.#promised].map(([node, to]) => {
+    const all = [...this.#completePrefix, ...this.#pendingEntries];
+    return [...this.#promisedOffsets].map(([node, to]) => {
       const index = this.#nodeIds.indexOf(node);
       const entries = all.filter(([offset]) =>
         offset % this.#nodeIds.length === index

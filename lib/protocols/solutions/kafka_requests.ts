@@ -1,38 +1,43 @@
-/** The requests and replies that both solutions of Maelstrom's `kafka` share. */
+/**
+ * Request parsing and reply building, shared by the gossip and Raft solutions of
+ * Maelstrom's `kafka`.
+ */
 import { type Body, show } from "../../core/rpc/message.ts";
 import { ErrorCode, RpcError } from "../../util/errors.ts";
 import { isObject } from "../../util/is_object.ts";
 
-/** A message of a log. */
+/** A message and its offset in a log. */
 export type Entry = readonly [offset: number, msg: unknown];
 
-/** An offset in the log of a key. */
+/** A log's key, paired with an offset in that log. */
 export type KeyOffset = [key: string, offset: number];
 
 /** The maximum number of messages that a poll returns for each log. */
-export const MAX_POLLED = 100;
+export const MAX_POLL_ENTRIES = 100;
 
 /**
  * Reads a `send` request.
  *
- * @throws {RpcError} The request is malformed.
+ * @throws {RpcError} The request is malformedRequestError.
  */
 export function readSend({ key, msg }: Body): { key: string; msg: unknown } {
   if (typeof key !== "string") {
-    throw malformed(`send: 'key' must be a string, got ${show(key)}`);
+    throw malformedRequestError(
+      `send: 'key' must be a string, got ${show(key)}`,
+    );
   }
-  if (msg === undefined) throw malformed("send: 'msg' is missing");
+  if (msg === undefined) throw malformedRequestError("send: 'msg' is missing");
   return { key, msg };
 }
 
 /**
  * Reads the keys of a `list_committed_offsets` request.
  *
- * @throws {RpcError} The request is malformed.
+ * @throws {RpcError} The request is malformedRequestError.
  */
 export function readKeys({ keys }: Body): string[] {
   if (Array.isArray(keys)) return keys;
-  throw malformed(
+  throw malformedRequestError(
     `list_committed_offsets: 'keys' must be a list, got ${show(keys)}`,
   );
 }
@@ -40,7 +45,7 @@ export function readKeys({ keys }: Body): string[] {
 /**
  * Reads the offsets of a `poll` or `commit_offsets` request.
  *
- * @throws {RpcError} The request is malformed.
+ * @throws {RpcError} The request is malformedRequestError.
  */
 export function readOffsets({ type, offsets }: Body): KeyOffset[] {
   if (isObject(offsets)) {
@@ -48,7 +53,7 @@ export function readOffsets({ type, offsets }: Body): KeyOffset[] {
     if (entries.every(isKeyOffset)) return entries;
   }
   const expected = "an object with an integer for each key";
-  throw malformed(
+  throw malformedRequestError(
     `${type}: 'offsets' must be ${expected}, got ${show(offsets)}`,
   );
 }
@@ -59,8 +64,8 @@ export function pollReply(
   readLog: (key: string, offset: number) => readonly Entry[],
 ): { msgs: Record<string, readonly Entry[]> } {
   const logs = offsets.map(([key, from]) => [key, readLog(key, from)] as const);
-  const filled = logs.filter(([, entries]) => entries.length > 0);
-  return { msgs: Object.fromEntries(filled) };
+  const nonEmptyLogs = logs.filter(([, entries]) => entries.length > 0);
+  return { msgs: Object.fromEntries(nonEmptyLogs) };
 }
 
 /**
@@ -83,6 +88,6 @@ function isKeyOffset(entry: [key: string, value: unknown]): entry is KeyOffset {
   return Number.isSafeInteger(entry[1]);
 }
 
-function malformed(text: string): RpcError {
+function malformedRequestError(text: string): RpcError {
   return new RpcError(ErrorCode.malformedRequest, text);
 }

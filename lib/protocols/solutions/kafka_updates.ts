@@ -1,9 +1,9 @@
-/** The updates by which the nodes of `kafka` gossip about their logs, and how to batch them. */
+/** The updates that `kafka` nodes gossip, and functions to join and split them. */
 import type { Entry } from "./kafka_requests.ts";
 
 /**
  * All messages that one node has added to a log at offsets of at least `from` and
- * below `to`. The node promises never to add another one there.
+ * below `to`. The node promises never to add another message in that range.
  */
 export interface Segment {
   node: string;
@@ -20,7 +20,10 @@ export interface Update {
   committed: Record<string, number>;
 }
 
-/** Combines two updates. The committed offsets of the newer one are the higher ones. */
+/**
+ * Combines two updates. Committed offsets only grow, so the offsets in `newer` take
+ * precedence.
+ */
 export function joinUpdates(older: Update, newer: Update): Update {
   return {
     segments: joinSegments([...older.segments, ...newer.segments]),
@@ -48,34 +51,35 @@ function joinSegments(segments: readonly Segment[]): Segment[] {
 }
 
 /**
- * Splits an update into pieces of a limited size. Each message, segment and committed
- * offset counts as one part, but all committed offsets stay in the first piece.
+ * Splits an update into smaller updates of about `maxItems` items. Each message,
+ * segment and committed offset counts as one item. All committed offsets stay in
+ * the first update, even if they exceed the limit.
  */
 export function splitUpdate(
   { segments, committed }: Update,
-  maxParts: number,
+  maxItems: number,
 ): Update[] {
-  const capacity = 1 + maxParts; // room for one segment with `maxParts` messages
+  const capacity = 1 + maxItems; // room for one segment with `maxItems` messages
   let piece: Update = { segments: [], committed };
-  let used = Object.keys(committed).length;
+  let itemCount = Object.keys(committed).length;
   const pieces = [piece];
   const shortSegments = segments.flatMap((segment) =>
-    splitSegment(segment, maxParts)
+    splitSegment(segment, maxItems)
   );
   for (const segment of shortSegments) {
     const size = 1 + segment.entries.length;
-    if (used + size > capacity) {
+    if (itemCount + size > capacity) {
       piece = { segments: [], committed: {} };
       pieces.push(piece);
-      used = 0;
+      itemCount = 0;
     }
     piece.segments.push(segment);
-    used += size;
+    itemCount += size;
   }
   return pieces;
 }
 
-/** Splits a segment into adjacent ones with at most `maxEntries` messages each. */
+/** Splits a segment into adjacent segments with at most `maxEntries` messages each. */
 function splitSegment(segment: Segment, maxEntries: number): Segment[] {
   if (segment.entries.length <= maxEntries) return [segment];
   const pieces: Segment[] = [];

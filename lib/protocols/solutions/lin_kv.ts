@@ -10,10 +10,11 @@ import {
 } from "../raft/replica.ts";
 
 /**
- * Maelstrom's `lin-kv` clients wait for at least 1 s. An operation that times out
- * may take effect at any later time, which makes Maelstrom's check for
- * linearizability slow. A definite error within that time avoids it. The last
- * attempt begins up to 40 ms after this limit.
+ * The time after which a replica stops retrying and reports that it is unavailable.
+ * Maelstrom's `lin-kv` clients time out after 1 s at the earliest. A timed-out
+ * operation may take effect at any later time, which slows down the linearizability
+ * checker, so it is better to return a definite error first. The value leaves room
+ * for the last attempt, which may start up to 40 ms after this limit.
  */
 const UNAVAILABLE_AFTER_MS = 940;
 
@@ -25,13 +26,13 @@ type Command =
  * Registers the handlers of `read`, `write` and `cas`. `cas` accepts
  * `create_if_not_exists`. Keys and values can be any JSON values.
  *
- * Operations are linearizable: each one takes effect at one moment between its
+ * Operations are linearizable: each operation takes effect atomically between its
  * request and its reply. Writes go through the log of a {@linkcode Replica}. For a
- * read, the leader only confirms with a majority that it still leads.
+ * read, the leader only confirms with a majority that it is still the leader.
  *
- * This needs a majority of the nodes. Without one, an operation fails with the error
- * `temporarilyUnavailable` if it had no effect and never will have, and with
- * `timeout` if that is unknown.
+ * Progress requires a majority of the nodes. Without a majority, an operation fails
+ * with `temporarilyUnavailable` if it can never take effect, or with `timeout` if
+ * its outcome is unknown.
  */
 export function linKv(node: AnyNode, options: ReplicaOptions = {}): void {
   const replica = new Replica(node, createRegisters(), {
@@ -61,12 +62,12 @@ export function linKv(node: AnyNode, options: ReplicaOptions = {}): void {
   });
 }
 
-/** Creates the replicated state. */
+/** Creates the key-value state machine that Raft replicates. */
 function createRegisters(): StateMachine<Command, { key: unknown }> {
   /** The values, by the canonical JSON of their keys. */
   let registers = new Map<string, unknown>();
 
-  function getValue(key: string): unknown {
+  function requireValue(key: string): unknown {
     if (registers.has(key)) return registers.get(key);
     throw new RpcError(ErrorCode.keyDoesNotExist, `key ${key} does not exist`);
   }
@@ -79,10 +80,10 @@ function createRegisters(): StateMachine<Command, { key: unknown }> {
         return;
       }
       const createsKey = command.create && !registers.has(key);
-      if (!createsKey) checkEqual(getValue(key), command.from);
+      if (!createsKey) checkCasPrecondition(requireValue(key), command.from);
       registers.set(key, command.to);
     },
-    read: ({ key }) => getValue(canonical(key)),
+    read: ({ key }) => requireValue(canonical(key)),
     save: () => [...registers],
     restore(state) {
       registers = new Map(state as [key: string, value: unknown][]);
@@ -90,8 +91,11 @@ function createRegisters(): StateMachine<Command, { key: unknown }> {
   };
 }
 
-/** Throws unless the current value of a register is the expected one. */
-function checkEqual(value: unknown, expected: unknown): void {
+/**
+ * Throws `preconditionFailed` unless a register's value equals the value that a
+ * `cas` expects.
+ */
+function checkCasPrecondition(value: unknown, expected: unknown): void {
   const current = canonical(value);
   const from = canonical(expected);
   if (current === from) return;

@@ -13,36 +13,38 @@ export type Operation<F extends string> = [
 ];
 
 /**
- * Returns the operations of a `txn` request. It checks all of them, so that an
- * invalid transaction has no effect.
+ * Returns the operations of a `txn` request. All operations are validated up front,
+ * so that an invalid transaction has no effect.
  *
- * @param write The type of the workload's writes, such as "append".
+ * @param writeType The type of the workload's writes, such as "append".
  * @throws {RpcError} The request has no valid list of operations.
  */
 export function readOperations<F extends string>(
   body: Body,
-  write: F,
+  writeType: F,
 ): Operation<F>[] {
   const { txn } = body;
   if (!Array.isArray(txn)) {
-    throw malformed(`'txn' must be a list of operations, got ${show(txn)}`);
+    throw malformedRequestError(
+      `'txn' must be a list of operations, got ${show(txn)}`,
+    );
   }
   for (const operation of txn) {
-    if (isOperation(operation, write)) continue;
+    if (isOperation(operation, writeType)) continue;
     const actual = JSON.stringify(operation);
-    throw malformed(
-      `an operation must be ["r", key, null] or ["${write}", key, value], got ${actual}`,
+    throw malformedRequestError(
+      `an operation must be ["r", key, null] or ["${writeType}", key, value], got ${actual}`,
     );
   }
   return txn;
 }
 
-function isOperation(value: unknown, write: string): boolean {
+function isOperation(value: unknown, writeType: string): boolean {
   if (!Array.isArray(value) || value.length !== 3) return false;
   const type: unknown = value[0];
-  return type === "r" || type === write;
+  return type === "r" || type === writeType;
 }
 
-function malformed(text: string): RpcError {
+function malformedRequestError(text: string): RpcError {
   return new RpcError(ErrorCode.malformedRequest, `txn: ${text}`);
 }

@@ -9,7 +9,7 @@ import {
   committedOffsetsReply,
   type Entry,
   type KeyOffset,
-  MAX_POLLED,
+  MAX_POLL_ENTRIES,
   pollReply,
   readKeys,
   readOffsets,
@@ -24,24 +24,27 @@ type Query =
   | { type: "poll"; offsets: KeyOffset[] }
   | { type: "list_committed_offsets"; keys: string[] };
 
-/** The state in a snapshot. */
-type Saved = [logs: [key: string, msgs: unknown[]][], committed: KeyOffset[]];
+/** The state machine's contents, as stored in a Raft snapshot. */
+type Snapshot = [
+  logs: [key: string, msgs: unknown[]][],
+  committed: KeyOffset[],
+];
 
 /**
  * Registers the handlers of `send`, `poll`, `commit_offsets` and
  * `list_committed_offsets`. Each request is a command or a query of a
  * {@linkcode Replica}.
  *
- * Requests are linearizable: every later poll contains an acknowledged message. The
- * offsets of a log are 0, 1, 2, … This needs a majority of the nodes. Without one,
- * a request fails with `temporarilyUnavailable` if it had no effect and never will
- * have, and with `timeout` if that is unknown.
+ * Requests are linearizable: once a message is acknowledged, it is visible to every
+ * later poll. The offsets of a log are 0, 1, 2, … Progress requires a majority of
+ * the nodes. Without a majority, a request fails with `temporarilyUnavailable` if
+ * it can never take effect, or with `timeout` if its outcome is unknown.
  */
 export function replicatedKafka(
   node: AnyNode,
   options: ReplicaOptions = {},
 ): void {
-  const replica = new Replica(node, createLogs(), options);
+  const replica = new Replica(node, createLogStateMachine(), options);
   node.on(
     "send",
     ({ body }, limits) =>
@@ -62,13 +65,13 @@ export function replicatedKafka(
 }
 
 /** Creates the replicated state. A message's offset is its index in its log. */
-function createLogs(): StateMachine<Command, Query> {
+function createLogStateMachine(): StateMachine<Command, Query> {
   let logs = new Map<string, unknown[]>();
   let committed = new Map<string, number>();
 
   function readLog(key: string, offset: number): Entry[] {
     const from = Math.max(0, offset);
-    const msgs = logs.get(key)?.slice(from, from + MAX_POLLED) ?? [];
+    const msgs = logs.get(key)?.slice(from, from + MAX_POLL_ENTRIES) ?? [];
     return msgs.map((msg, i) => [from + i, msg]);
   }
 
@@ -89,9 +92,9 @@ function createLogs(): StateMachine<Command, Query> {
       query.type === "poll"
         ? pollReply(query.offsets, readLog)
         : committedOffsetsReply(query.keys, committed),
-    save: (): Saved => [[...logs], [...committed]],
+    save: (): Snapshot => [[...logs], [...committed]],
     restore(state) {
-      const [savedLogs, savedOffsets] = state as Saved;
+      const [savedLogs, savedOffsets] = state as Snapshot;
       logs = new Map(savedLogs);
       committed = new Map(savedOffsets);
     },

@@ -1,14 +1,17 @@
-/** Maelstrom's `txn-list-append` and `txn-rw-register`, strict serializable with Raft. */
+/**
+ * Maelstrom's `txn-list-append` and `txn-rw-register`, made strictly serializable
+ * by Raft.
+ */
 import { canonical } from "../../util/canonical.ts";
 import type { AnyNode } from "../../core/node/node.ts";
 import { Replica, type ReplicaOptions } from "../raft/replica.ts";
 import { type Operation, readOperations } from "./operations.ts";
 
 /** The write operation of a workload. */
-interface Write<F extends string> {
+interface WriteKind<F extends string> {
   type: F;
-  /** Returns the new value of a key, from the value before and that of the operation. */
-  apply(before: unknown, value: unknown): unknown;
+  /** Computes a key's new value from its current value and the operation's argument. */
+  apply(current: unknown, value: unknown): unknown;
 }
 
 /**
@@ -17,9 +20,9 @@ interface Write<F extends string> {
  *
  * @param write The write operation of the workload.
  */
-function replicate<F extends string>(
+function serveTransactions<F extends string>(
   node: AnyNode,
-  write: Write<F>,
+  write: WriteKind<F>,
   options: ReplicaOptions,
 ): void {
   /** The values, by the canonical JSON of their keys. */
@@ -55,10 +58,10 @@ function replicate<F extends string>(
  * A read returns the key's list, or `null` if it has no elements. Keys and elements
  * can be any JSON values.
  *
- * Transactions are strict serializable: each one takes effect as a whole, at one
- * moment between its request and its reply. This needs a majority of the nodes.
- * Without one, a transaction fails with `temporarilyUnavailable` if it had no effect
- * and never will have, and with `timeout` if that is unknown.
+ * Transactions are strictly serializable: each transaction takes effect atomically
+ * between its request and its reply. Progress requires a majority of the nodes.
+ * Without a majority, a transaction fails with `temporarilyUnavailable` if it can
+ * never take effect, or with `timeout` if its outcome is unknown.
  */
 export function txnListAppend(
   node: AnyNode,
@@ -67,7 +70,7 @@ export function txnListAppend(
   // The list is copied, because the result of an earlier read may refer to it.
   const append = (list: unknown, element: unknown) =>
     Array.isArray(list) ? [...list, element] : [element];
-  replicate(node, { type: "append", apply: append }, options);
+  serveTransactions(node, { type: "append", apply: append }, options);
 }
 
 /**
@@ -79,5 +82,5 @@ export function replicatedTxnRwRegister(
   node: AnyNode,
   options: ReplicaOptions = {},
 ): void {
-  replicate(node, { type: "w", apply: (_, value) => value }, options);
+  serveTransactions(node, { type: "w", apply: (_, value) => value }, options);
 }

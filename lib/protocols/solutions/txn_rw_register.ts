@@ -5,8 +5,8 @@ import type { AnyNode } from "../../core/node/node.ts";
 import { readOperations } from "./operations.ts";
 
 /**
- * A write, as nodes send it. The write with the latest time wins. At equal
- * times, the greater `writer` wins.
+ * A write in the format that nodes gossip. The write with the highest Lamport time
+ * wins, and the greater `writer` breaks a tie.
  */
 type Write = readonly [
   key: unknown,
@@ -16,22 +16,23 @@ type Write = readonly [
 ];
 
 /**
- * Registers the handler of `txn`. A transaction is a list of reads
- * (`["r", key, null]`) and writes (`["w", key, value]`). Keys and values can be
- * any JSON values. The node executes it at once on its own copy of the registers,
- * so it works during partitions. Nodes exchange writes by gossip.
+ * Registers the handler of `txn`. A transaction is a list of reads (`["r", key,
+ * null]`) and writes (`["w", key, value]`). Keys and values can be any JSON values.
+ * The node executes each transaction immediately on its own copy of the registers,
+ * so it stays available during partitions. Nodes exchange writes by gossip.
  *
  * **Guarantee: read committed.** All writes of a transaction are sent together, so
  * other transactions see only the last value that it wrote to a key. Each
- * transaction gets a Lamport time, later than that of every write its node knows.
- * For each key, all nodes keep the write with the latest time. Transactions that
- * depend on each other therefore have the same order for all keys. All nodes agree
- * after about 0.3 s.
+ * transaction gets a Lamport time, which is later than any write that its node has
+ * seen. For each key, all nodes keep the write with the latest time. Transactions
+ * that depend on each other therefore have the same order for all keys. All nodes
+ * agree after about 0.3 s.
  *
  * **Not guaranteed.** Two transactions on different nodes can read the same value
- * and both replace it (a lost update). Reads can be outdated. A node that crashes
+ * and both replace it (a lost update). Reads can be stale. A node that crashes
  * loses the writes that it has not sent yet. After a restart, until it has received
- * the state of its peers, its writes may get an early time and be overruled.
+ * the state of its peers, its writes may get a low Lamport time and lose to older
+ * writes.
  */
 export function txnRwRegister(node: AnyNode): void {
   const incarnation = node.random();

@@ -3,10 +3,10 @@ import type { AnyNode } from "../../core/node/node.ts";
 
 /**
  * Registers the handler of `generate`. An id consists of the node's id, a random
- * number of this process, and a counter. Nodes need no messages to agree on ids,
- * so partitions have no effect. A restarted node has a new random number and
- * repeats no ids. That number has 64 bits, so a collision becomes likely only after
- * about four billion restarts. Ids are in no order, and can be guessed.
+ * number drawn at start-up, and a counter. Nodes don't coordinate, so partitions
+ * have no effect. The random number keeps a restarted node from repeating ids. It
+ * has 64 bits, so a collision becomes likely only after about four billion
+ * restarts. Ids are not globally ordered, and they are predictable.
  */
 export function uniqueIds(node: AnyNode): void {
   const incarnation = draw32Bits(node) + draw32Bits(node);

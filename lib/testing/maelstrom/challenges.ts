@@ -3,41 +3,42 @@
  * with their official options and limits.
  */
 
-/** The figures that a run must stay below. */
+/** The performance limits that a run must stay below. */
 export interface Limits {
   messagesPerOperation: number;
   medianLatencyMs: number;
   maximumLatencyMs: number;
 }
 
-/** A challenge. */
+/** The official test configuration of one challenge. */
 export interface Challenge {
   title: string;
-  /** Its options of `gyre test` and `maelstrom test`, separated by spaces. */
+  /** The space-separated arguments for `gyre test` or `maelstrom test`. */
   options: string;
-  /** The limits of its efficiency. They apply only to runs without faults. */
+  /** Performance limits, which apply only to runs without faults. */
   limits?: Limits;
   /**
    * Whether to show the number of requests to services, which the challenge
    * asks to reduce but doesn't limit.
    */
-  showsRequests?: boolean;
+  showsServiceRequestCount?: boolean;
 }
 
 /** The time that Maelstrom gives nodes to recover before its final requests. */
 export const RECOVERY_SECONDS = 10;
 
-const BROADCAST = "-w broadcast --node-count 5 --time-limit 20 --rate 10";
-const EFFICIENT_BROADCAST =
+const BROADCAST_OPTIONS =
+  "-w broadcast --node-count 5 --time-limit 20 --rate 10";
+const EFFICIENT_BROADCAST_OPTIONS =
   "-w broadcast --node-count 25 --time-limit 20 --rate 100 --latency 100";
-const MULTI_NODE_LOG =
+const MULTI_NODE_LOG_OPTIONS =
   "-w kafka --node-count 2 --concurrency 2n --time-limit 20 --rate 1000";
 
-function transactionOptions(nodes: number, model: string): string {
-  return `-w txn-rw-register --node-count ${nodes} --concurrency 2n --time-limit 20 --rate 1000 --consistency-models ${model} --availability total`;
+function transactionOptions(nodeCount: number, model: string): string {
+  return `-w txn-rw-register --node-count ${nodeCount} --concurrency 2n --time-limit 20 --rate 1000 --consistency-models ${model} --availability total`;
 }
 
-/** The challenges by number, in order. */
+/** The challenges in course order, keyed by ids such as "3b". */
 export const CHALLENGES: ReadonlyMap<string, Challenge> = new Map([
   ["1", { title: "echo", options: "-w echo --node-count 1 --time-limit 10" }],
   ["2", {
@@ -49,14 +50,14 @@ export const CHALLENGES: ReadonlyMap<string, Challenge> = new Map([
     title: "single-node broadcast",
     options: "-w broadcast --node-count 1 --time-limit 20 --rate 10",
   }],
-  ["3b", { title: "multi-node broadcast", options: BROADCAST }],
+  ["3b", { title: "multi-node broadcast", options: BROADCAST_OPTIONS }],
   ["3c", {
     title: "fault-tolerant broadcast",
-    options: `${BROADCAST} --nemesis partition`,
+    options: `${BROADCAST_OPTIONS} --nemesis partition`,
   }],
   ["3d", {
     title: "efficient broadcast",
-    options: EFFICIENT_BROADCAST,
+    options: EFFICIENT_BROADCAST_OPTIONS,
     limits: {
       messagesPerOperation: 30,
       medianLatencyMs: 400,
@@ -65,7 +66,7 @@ export const CHALLENGES: ReadonlyMap<string, Challenge> = new Map([
   }],
   ["3e", {
     title: "efficient broadcast, part 2",
-    options: EFFICIENT_BROADCAST,
+    options: EFFICIENT_BROADCAST_OPTIONS,
     limits: {
       messagesPerOperation: 20,
       medianLatencyMs: 1000,
@@ -82,11 +83,11 @@ export const CHALLENGES: ReadonlyMap<string, Challenge> = new Map([
     options:
       "-w kafka --node-count 1 --concurrency 2n --time-limit 20 --rate 1000",
   }],
-  ["5b", { title: "multi-node log", options: MULTI_NODE_LOG }],
+  ["5b", { title: "multi-node log", options: MULTI_NODE_LOG_OPTIONS }],
   ["5c", {
     title: "efficient log",
-    options: MULTI_NODE_LOG,
-    showsRequests: true,
+    options: MULTI_NODE_LOG_OPTIONS,
+    showsServiceRequestCount: true,
   }],
   ["6a", {
     title: "single-node transactions",
@@ -107,7 +108,10 @@ export function workloadOf(id: string): string | undefined {
   return findOptionValue(id, "-w");
 }
 
-/** Returns the value of one of a challenge's options; `NaN` if it doesn't set that option. */
+/**
+ * Returns the numeric value of a flag in a challenge's options, or `NaN` if the
+ * flag is absent.
+ */
 export function officialValue(
   id: string,
   flag: "node-count" | "time-limit" | "rate",

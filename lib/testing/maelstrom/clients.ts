@@ -1,6 +1,9 @@
 /** Ids of Maelstrom's clients. */
 
-/** The prefix of the ids of the clients that set nodes up, with `init` and `topology`. */
+/**
+ * The id prefix of the set-up clients, which send `init` and `topology` to the
+ * nodes.
+ */
 export const SET_UP_CLIENT = "c0";
 
 /**

@@ -5,8 +5,8 @@ import {
 } from "../checkers/consistency.ts";
 
 /**
- * The isolation levels of Adya's thesis, "Weak Consistency" (1999), and Elle's
- * variants of them.
+ * Maps the isolation levels of Adya's thesis, "Weak Consistency" (1999), and Elle's
+ * variants of these levels, to model names.
  */
 const ALIASES: Readonly<Record<string, ConsistencyModel>> = {
   "PL-1": "read-uncommitted",
@@ -28,7 +28,7 @@ const ALIASES: Readonly<Record<string, ConsistencyModel>> = {
 };
 
 /** Models that Elle knows, but for which it prohibits no anomaly. */
-const WITHOUT_RULES = [
+const MODELS_WITHOUT_RULES = [
   "1SR",
   "PRAM",
   "causal",
@@ -46,7 +46,7 @@ const WITHOUT_RULES = [
 export const MODEL_NAMES: readonly string[] = [
   ...CONSISTENCY_MODELS,
   ...Object.keys(ALIASES),
-  ...WITHOUT_RULES,
+  ...MODELS_WITHOUT_RULES,
 ];
 
 /**
@@ -54,6 +54,6 @@ export const MODEL_NAMES: readonly string[] = [
  * of {@linkcode MODEL_NAMES}.
  */
 export function resolveModels(names: readonly string[]): ConsistencyModel[] {
-  return names.filter((name) => !WITHOUT_RULES.includes(name))
+  return names.filter((name) => !MODELS_WITHOUT_RULES.includes(name))
     .map((name) => ALIASES[name] ?? name as ConsistencyModel);
 }

@@ -6,16 +6,19 @@ import { isNonEmpty } from "../../util/non_empty.ts";
 import { type HistoryEntry, requestTypeOf } from "../checkers/history.ts";
 import type { MissingEvidence, TestWorkload } from "./test_workload.ts";
 
-/** Some nodes served none of the requests that check their state at the end of a test. */
+/**
+ * A gap in which some nodes served none of the final requests, which check a node's
+ * state at the end of a test. The field names are part of Gyre's JSON output.
+ */
 export interface FinalGap {
   kind: "no-final-read";
   /** The type of the final requests. */
   type: string;
-  /** The ids of those nodes. */
+  /** The ids of the nodes without a successful final request. */
   nodes: readonly string[];
-  /** The number of all nodes. */
+  /** The size of the cluster, as in "2 of 5 nodes". */
   of: number;
-  /** Whether those nodes were all asked, and sent no reply at all. */
+  /** Whether each node in `nodes` was sent final requests and replied to none. */
   isSilent: boolean;
 }
 
@@ -41,17 +44,18 @@ function findFinalGap(
   nodeIds: readonly string[],
 ): FinalGap | undefined {
   // Follow-up requests, such as the commit after a poll, don't count.
-  const finals = history.filter(({ final, follows }) =>
+  const finalRequests = history.filter(({ final, follows }) =>
     final && follows === undefined
   );
-  const sentTo = (id: string) => finals.filter(({ node }) => node === id);
+  const requestsTo = (id: string) =>
+    finalRequests.filter(({ node }) => node === id);
   const nodes = nodeIds.filter((id) =>
-    sentTo(id).every(({ status }) => status !== "ok")
+    requestsTo(id).every(({ status }) => status !== "ok")
   );
-  if (!isNonEmpty(finals) || nodes.length === 0) return undefined;
-  const isSilent = nodes.map(sentTo).every((requests) =>
+  if (!isNonEmpty(finalRequests) || nodes.length === 0) return undefined;
+  const isSilent = nodes.map(requestsTo).every((requests) =>
     requests.length > 0 && requests.every(({ unanswered }) => unanswered)
   );
-  const type = requestTypeOf(finals[0]);
+  const type = requestTypeOf(finalRequests[0]);
   return { kind: "no-final-read", type, nodes, of: nodeIds.length, isSilent };
 }

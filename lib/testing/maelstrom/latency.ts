@@ -1,4 +1,4 @@
-/** Message latencies. */
+/** Draws random network latencies from Maelstrom's distributions. */
 import type { Random } from "../../util/random.ts";
 
 /** A distribution of latencies, as in Maelstrom. */
@@ -12,7 +12,7 @@ export interface Latency {
   meanMs: number;
 }
 
-/** All distributions. */
+/** The names of the supported latency distributions. */
 export const DISTRIBUTIONS: readonly Latency["distribution"][] = [
   "constant",
   "uniform",

@@ -6,8 +6,8 @@ import { isObject } from "../../util/is_object.ts";
 import { excerpt } from "../../util/shorten.ts";
 
 /**
- * The expected type of a value. Maelstrom takes `null` for an empty list, so `listOf`
- * does, too.
+ * The expected type of a value. Like Maelstrom, `listOf` accepts `null` as an empty
+ * list.
  */
 export type Schema =
   | "any"
@@ -17,13 +17,13 @@ export type Schema =
   | "string"
   /** Exactly this text. */
   | { readonly literal: string }
-  /** A list; each element has the schema. */
+  /** A list whose elements all match the given schema. */
   | { readonly listOf: Schema }
-  /** An object with any keys; each value has the schema. */
+  /** An object with arbitrary keys, whose values all match the given schema. */
   | { readonly mapOf: Schema }
-  /** A list of this length; each element has its own schema. */
+  /** A fixed-length list, with one schema per element. */
   | { readonly tuple: readonly Schema[] }
-  /** A value that has at least one of the schemas. */
+  /** A value that matches at least one of the schemas. */
   | { readonly oneOf: readonly Schema[] };
 
 /**
@@ -49,10 +49,10 @@ const COMMON_FIELDS: ReadonlyMap<string, Schema> = new Map([
   ["msg_id", "integer"],
 ]);
 
-/** The maximum length of a wrong value in an error. */
-const MAX_SHOWN_LENGTH = 100;
+/** The maximum length of an invalid value when an error message quotes it. */
+const MAX_EXCERPT_LENGTH = 100;
 
-const IS_OF_TYPE: Readonly<
+const TYPE_PREDICATES: Readonly<
   Record<Extract<Schema, string>, (value: unknown) => boolean>
 > = {
   any: () => true,
@@ -77,7 +77,7 @@ const IS_OF_TYPE: Readonly<
  * );
  * ```
  *
- * @param schema The fields that it must have.
+ * @param schema The fields that the reply must have.
  * @returns The problems, each with the name of the field; `undefined` if there are none.
  */
 export function findSchemaErrors(
@@ -98,8 +98,9 @@ export function findSchemaErrors(
 }
 
 /**
- * Checks the reply to a `type` of request. Returns `undefined` if it is valid,
- * or has no schema.
+ * Validates a reply against the schema for the request type `type`. Returns the
+ * details of the violation, or `undefined` if the reply is valid or there is no
+ * schema.
  */
 export function checkReplySchema(
   body: Body,
@@ -133,7 +134,7 @@ function checkValue(
   path: string,
 ): string | undefined {
   if (typeof schema === "string") {
-    if (IS_OF_TYPE[schema](value)) return undefined;
+    if (TYPE_PREDICATES[schema](value)) return undefined;
   } else if ("literal" in schema) {
     if (value === schema.literal) return undefined;
   } else if ("oneOf" in schema) {
@@ -168,8 +169,8 @@ function checkList(
   schema: Schema,
   path: string,
 ): string | undefined {
-  // Lists can be long, so avoid building a path for each valid item.
-  if (typeof schema === "string" && list.every(IS_OF_TYPE[schema])) {
+  // Fast path: lists can be long, so avoid building a path for each valid item.
+  if (typeof schema === "string" && list.every(TYPE_PREDICATES[schema])) {
     return undefined;
   }
   for (const [i, item] of list.entries()) {
@@ -198,8 +199,8 @@ function describeMismatch(
   path: string,
 ): string {
   const json = canonical(value);
-  const shown = excerpt(json, 0, MAX_SHOWN_LENGTH);
-  const text = `'${path}' must be ${describe(schema)}, got ${shown}`;
+  const shown = excerpt(json, 0, MAX_EXCERPT_LENGTH);
+  const text = `'${path}' must be ${describeSchema(schema)}, got ${shown}`;
   if (shown.includes("[object Promise]")) return `${text}: await the promise`;
   const expectsList = typeof schema !== "string" &&
     ("listOf" in schema || "tuple" in schema);
@@ -210,7 +211,7 @@ function describeMismatch(
 }
 
 /** Describes a schema for use in a sentence, such as "a list of [integer, any]". */
-function describe(schema: Schema): string {
+function describeSchema(schema: Schema): string {
   if (typeof schema === "string") {
     return schema === "integer" ? "an integer" : `a ${schema}`;
   }
@@ -223,7 +224,7 @@ function describe(schema: Schema): string {
   return formatSchema(schema);
 }
 
-/** Returns a schema in few words, such as "list of integer". */
+/** Formats a schema concisely, such as "list of integer". */
 export function formatSchema(schema: Schema): string {
   if (typeof schema === "string") return schema;
   if ("literal" in schema) return JSON.stringify(schema.literal);

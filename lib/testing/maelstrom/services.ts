@@ -1,4 +1,4 @@
-/** Maelstrom's services, with the anomalies that they are meant to have. */
+/** Maelstrom's built-in services, including their deliberate consistency anomalies. */
 import { canonical } from "../../util/canonical.ts";
 import type { Message } from "../../core/rpc/message.ts";
 import type { SendBody } from "../../core/node/node.ts";
@@ -10,11 +10,11 @@ import type { Service } from "./services/service.ts";
 
 export { LwwKv, type LwwKvOptions, SeqKv, type Service };
 
-/** Matches the type of a store's reply if it has stored a value. */
+/** Matches the reply types that confirm that a key-value service stored a value. */
 export const STORED_REPLY_TYPE = /^(?:write|cas)_ok$/;
 
 /** The number of replicas of Maelstrom's `lww-kv`. */
-const LWW_REPLICAS = 2;
+const LWW_REPLICA_COUNT = 2;
 
 /**
  * `lin-kv`: a linearizable key-value store with `read`, `write` and `cas`. A
@@ -43,19 +43,22 @@ export class LinKv implements Service {
    * @param request A `read`, `write` or `cas`. Requests of other types get no reply.
    */
   handle(request: Message): SendBody;
-  // The signature above spares callers with a supported request a check for `undefined`.
+  // The public overload omits `undefined`, which only unsupported requests return.
   handle(request: Message): SendBody | undefined {
     if (!KV_TYPES.has(request.body.type)) return undefined;
     const key = canonical(request.body["key"]);
-    const { reply, write } = evaluate(request.body, this.#values.get(key));
-    if (write !== undefined) this.#values.set(key, write);
+    const { reply, newValue } = evaluate(request.body, this.#values.get(key));
+    if (newValue !== undefined) this.#values.set(key, newValue);
     return reply;
   }
 }
 
-/** `lin-tso`: hands out timestamps, 0 first, each greater than all before. */
+/**
+ * `lin-tso`: a timestamp oracle that returns strictly increasing integers, starting
+ * at 0.
+ */
 export class LinTso implements Service {
-  #next = 0;
+  #nextTimestamp = 0;
 
   /**
    * Handles a request.
@@ -63,15 +66,15 @@ export class LinTso implements Service {
    * @param request A `ts`. Requests of other types get no reply.
    */
   handle(request: Message): SendBody;
-  // The signature above spares callers with a supported request a check for `undefined`.
+  // The public overload omits `undefined`, which only unsupported requests return.
   handle(request: Message): SendBody | undefined {
     if (request.body.type !== "ts") return undefined;
-    return { type: "ts_ok", ts: this.#next++ };
+    return { type: "ts_ok", ts: this.#nextTimestamp++ };
   }
 }
 
 /**
- * Creates Maelstrom's four services, without data. Returns them by id.
+ * Creates empty instances of Maelstrom's four services, keyed by service id.
  *
  * @param random Chooses the states that weakly consistent services return.
  */
@@ -79,7 +82,7 @@ export function maelstromServices(random: Chooser): Record<string, Service> {
   return {
     "lin-kv": new LinKv(),
     "seq-kv": new SeqKv(random),
-    "lww-kv": new LwwKv(random, LWW_REPLICAS, { merges: false }),
+    "lww-kv": new LwwKv(random, LWW_REPLICA_COUNT, { merges: false }),
     "lin-tso": new LinTso(),
   };
 }

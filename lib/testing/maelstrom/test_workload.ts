@@ -1,4 +1,7 @@
-/** A workload as `gyre test` runs it, and helpers for the files that define one. */
+/**
+ * The workload interface of `gyre test`, and helpers that its implementations
+ * share.
+ */
 import type { ConsistencyModel } from "../checkers/consistency.ts";
 import type { Finding, HistoryEntry, Operation } from "../checkers/history.ts";
 import { finalReads } from "../checkers/reads.ts";
@@ -13,32 +16,35 @@ export interface WorkloadOptions {
   concurrency: number;
   /** The seed of all random choices. */
   seed: number;
-  /** The consistency models that transactions must keep to. */
+  /** The consistency models that transactions must satisfy. */
   consistencyModels: readonly ConsistencyModel[];
   /** The number of keys that transactions and logs use at a time. */
   keyCount: number;
   /** The largest number of operations in a transaction. */
   maxTxnLength: number;
-  /** The largest number of writes to a key. Then a new key replaces it. */
+  /** The number of writes after which a key is retired and replaced by a new key. */
   maxWritesPerKey: number;
   /**
-   * Whether the test is too short to rely on rare operations, such as the one
-   * that assigns logs to a kafka client.
+   * Whether the test is too short to rely on rare operations, such as assigning
+   * logs to a kafka client.
    */
   isShort?: boolean;
   /**
-   * Returns the time by which Gyre's own pauses may have delayed a step of a
-   * node, in ms. A check of deadlines allows for that.
+   * Returns how long Gyre may have delayed a node by pausing its threads, in ms.
+   * Deadline checks add this time as a tolerance.
    */
-  delayMs?: () => number;
+  pauseToleranceMs?: () => number;
 }
 
-/** A fixed conversation with a new process, like the sample cases of an exercise. */
+/** A sample case: fixed input for a fresh process, and the expected output. */
 export interface Sample {
   name: string;
   /** The lines that are piped into the process. */
   input: readonly string[];
-  /** The lines that it must print. It may print more only if these leave a request unanswered. */
+  /**
+   * The lines that the process must print. Extra output is allowed only if the
+   * expected lines leave a request unanswered.
+   */
   expected: readonly string[];
   timeoutMs: number;
 }
@@ -46,8 +52,8 @@ export interface Sample {
 /** The default timeout of a sample. */
 export const SAMPLE_TIMEOUT_MS = 5000;
 
-/** A further node of the cluster that the test itself plays. */
-export interface PlayedPeer {
+/** An extra cluster node that is simulated by the test. */
+export interface SimulatedPeer {
   id: string;
   /** Handles a message from a node under test. */
   receive(
@@ -60,55 +66,62 @@ export interface PlayedPeer {
 /** The requests with which `gyre leaks` looks for memory that a node never frees. */
 export interface LeakLoad {
   /** Returns an operation that gives a node something new to tell its peers. */
-  first(index: number): Operation;
+  createUpdate(index: number): Operation;
   /**
-   * Whether repeating an operation from `first` changes nothing, so that it may
-   * be sent to all nodes.
+   * Whether repeating an operation from `createUpdate` changes nothing, so that it
+   * may be sent to all nodes.
    */
   isIdempotent?: boolean;
   /**
-   * Operations that don't make a correct node's state grow. The node gets them
-   * in turn, for the rest of the run.
+   * Operations that don't make a correct node's state grow. The client cycles
+   * through them for the rest of the run.
    */
   repeated: readonly Operation[];
-  /** The time after which the workload requires the callback of a lost RPC to be gone, in ms. */
-  goneMs?: number;
+  /**
+   * The time within which a node must remove the callback of an unanswered RPC, in
+   * ms.
+   */
+  maxCallbackLifetimeMs?: number;
 }
 
 /**
  * The reason why a valid history proves little.
  * - `no-write`: no acknowledged request changed anything.
- * - `no-read`: no request returned what another one had written.
- * - `one-id`: there are no two ids to compare.
+ * - `no-read`: no request returned a value that another request wrote.
+ * - `one-id`: only one id was generated, so uniqueness was not tested.
  * - `no-rules`: the consistency model forbids nothing.
  */
 export type MissingEvidence = "no-write" | "no-read" | "one-id" | "no-rules";
 
-/** A workload of one test. It may have state. */
+/** The workload of a single test run. Unlike a plain `Workload`, it may be stateful. */
 export interface TestWorkload extends Workload {
   /**
-   * Whether a client stays after an operation that did not succeed. Otherwise a new
-   * one sends the next request, and a message to the old one can't be delivered.
+   * Whether a client is reused after an unsuccessful operation. If not, a new
+   * client sends the next request, and messages to the old client are
+   * undeliverable.
    */
   keepsClient(entry: HistoryEntry): boolean;
   /** Whether a random idle client sends the next request. By default, clients take turns. */
   picksClientsAtRandom?: boolean;
   /**
-   * Whether a failure in an unfinished history could still go away, so that the
-   * test must not stop early for it.
+   * Whether later operations could still clear a failure found in a partial
+   * history. A provisional failure must not stop the test early.
    */
   isProvisional?(finding: Finding, history: readonly HistoryEntry[]): boolean;
   /** Whether `check` can prove nothing before the final requests. */
   checksOnlyFinalReads?: boolean;
   /**
-   * The time that `check` takes for an operation, relative to that for logs and
-   * transactions. A cheaper check runs more often during a test.
+   * The cost of `check` per operation, where the kafka and transaction checkers
+   * cost 1. A cheaper check runs more often during a test.
    *
    * @default {1}
    */
   checkCost?: number;
-  /** Checks more than Maelstrom does. Called after `check`, with the same history. */
-  checkMore?(history: readonly HistoryEntry[]): Finding[];
+  /**
+   * Runs the checks that Maelstrom lacks. Called after `check`, with the same
+   * history.
+   */
+  checkBeyondMaelstrom?(history: readonly HistoryEntry[]): Finding[];
   /** Says what a valid history shows, such as "all 7 ids are different". */
   summary(history: readonly HistoryEntry[]): string;
   /**
@@ -118,13 +131,16 @@ export interface TestWorkload extends Workload {
   missingEvidence?(
     history: readonly HistoryEntry[],
   ): MissingEvidence | undefined;
-  /** The duties of a node that no command checks. */
+  /** Descriptions of the requirements that no Gyre command verifies. */
   unchecked?: readonly string[];
   /** Whether a test measures how long values take to reach all nodes. */
   hasStableLatencies?: boolean;
-  /** The types of requests that need not ever succeed. */
-  optional?: readonly string[];
-  /** Returns a further final operation of a client, which it sends after a short pause. */
+  /** The request types that may fail every time without failing the test. */
+  optionalRequestTypes?: readonly string[];
+  /**
+   * Returns a client's next final operation, or `undefined` if the client is done.
+   * The client pauses briefly before sending it.
+   */
   nextFinal?(client: string): Operation | undefined;
   /**
    * Copies an operation so that it can be sent again. Values that must be unique are
@@ -133,18 +149,22 @@ export interface TestWorkload extends Workload {
   withNewValues?(operation: Operation, newValue: () => number): Operation;
   /** A fixed wait before the final requests, in ms. */
   recoveryMs?: number;
-  /** Conversations that are checked before the test. */
+  /** Sample cases that run before the test. */
   samples?: readonly Sample[];
   /** A node that the test adds to the cluster. */
-  peer?: PlayedPeer;
-  /** Absent if every request may make a correct node's state grow. */
+  peer?: SimulatedPeer;
+  /**
+   * The load for `gyre leaks`. Absent if any request may grow a correct node's
+   * state.
+   */
   leakLoad?: LeakLoad;
 }
 
 /**
  * Whether Maelstrom's client concludes that an unsuccessful operation had no effect.
  *
- * @param readOnlyKind A kind of operation that has no effect, whatever its error or timeout.
+ * @param readOnlyKind A kind of operation that never changes state, so that any
+ * error or timeout counts as a definite failure.
  */
 export function hadNoEffect(
   { f, status, code, unanswered }: HistoryEntry,
@@ -154,7 +174,10 @@ export function hadNoEffect(
   return f === readOnlyKind && (code !== undefined || unanswered !== undefined);
 }
 
-/** Counts the operations that succeeded before the final ones, of one kind or of all. */
+/**
+ * Counts the successful non-final operations, optionally only operations of the
+ * given `kind`.
+ */
 export function countAcknowledged(
   history: readonly HistoryEntry[],
   kind?: string,
@@ -165,8 +188,8 @@ export function countAcknowledged(
 }
 
 /**
- * Names the nodes whose final request succeeded, such as "all 5 nodes". If some
- * failed, a report lists those first, so the rest are "the other 3 nodes".
+ * Names the nodes whose final request succeeded, such as "all 5 nodes". A report
+ * mentions any nodes that failed first, so the rest are "the other 3 nodes".
  */
 export function describeFinalReaders(
   history: readonly HistoryEntry[],

@@ -48,21 +48,24 @@ export function topology(
   shape: TopologyShape,
   nodes: readonly string[],
 ): Topology {
-  // Maelstrom's line of a single node is empty.
+  // Maelstrom returns an empty topology for a line with a single node.
   if (shape === "line" && nodes.length < 2) return {};
-  const findNeighbours = NEIGHBOURS[shape];
+  const findNeighbours = NEIGHBOUR_FINDERS[shape];
   return Object.fromEntries(nodes.map((node, index) => {
     const ids = findNeighbours(index, nodes.length).map((i) => nodes[i]);
     return [node, ids.filter((id) => id !== undefined)];
   }));
 }
 
-/** Returns the indexes of the neighbours of one of `count` nodes. They may be out of range. */
-type FindNeighbours = (index: number, count: number) => number[];
+/**
+ * Returns the indexes of a node's neighbours. The caller must discard indexes that
+ * are out of range.
+ */
+type FindNeighbours = (index: number, nodeCount: number) => number[];
 
-const NEIGHBOURS: Record<TopologyShape, FindNeighbours> = {
-  grid(index, count) {
-    const width = Math.ceil(Math.sqrt(count));
+const NEIGHBOUR_FINDERS: Record<TopologyShape, FindNeighbours> = {
+  grid(index, nodeCount) {
+    const width = Math.ceil(Math.sqrt(nodeCount));
     const column = index % width;
     const neighbours = [index + width, index - width];
     if (column < width - 1) neighbours.push(index + 1);
@@ -70,7 +73,8 @@ const NEIGHBOURS: Record<TopologyShape, FindNeighbours> = {
     return neighbours;
   },
   line: (index) => [index - 1, index + 1],
-  total: (index, count) => range(0, count).filter((other) => other !== index),
+  total: (index, nodeCount) =>
+    range(0, nodeCount).filter((other) => other !== index),
   tree: tree(2),
   tree2: tree(2),
   tree3: tree(3),
@@ -78,10 +82,10 @@ const NEIGHBOURS: Record<TopologyShape, FindNeighbours> = {
 };
 
 /** Connects each node to its parent and children in a tree that is filled row by row. */
-function tree(branches: number): FindNeighbours {
+function tree(childrenPerNode: number): FindNeighbours {
   return (index) => {
-    const parent = Math.floor((index - 1) / branches); // -1 for the root
-    return [parent, ...range(branches * index + 1, branches)];
+    const parent = Math.floor((index - 1) / childrenPerNode); // -1 for the root
+    return [parent, ...range(childrenPerNode * index + 1, childrenPerNode)];
   };
 }
 

@@ -1,4 +1,7 @@
-/** Workloads: they generate the requests of clients, and check the history. */
+/**
+ * The interface of workloads, which generate client requests and check the
+ * resulting history.
+ */
 import type { Body } from "../../core/rpc/message.ts";
 import type { SendBody } from "../../core/node/node.ts";
 import type { ReplySchemas } from "./reply_schema.ts";
@@ -17,8 +20,9 @@ export interface WorkloadClient {
 }
 
 /**
- * A kind of work for clients. Its methods get everything that they need as
- * arguments, and use neither a clock nor global state.
+ * Defines the operations that clients send, and how their results are checked. The
+ * methods receive everything that they need as arguments, and use neither a clock
+ * nor global state.
  *
  * @example Clients that release the locks they hold
  * ```ts
@@ -40,12 +44,14 @@ export interface WorkloadClient {
  */
 export interface Workload {
   /**
-   * Generates an operation: right before the client sends it if the function has
-   * the parameter `client`, and otherwise in advance.
+   * Generates an operation. If the implementation declares the `client` parameter,
+   * it is called just before the client sends each operation. Otherwise all
+   * operations are generated in advance.
    *
    * @param index The operation's number, from 0.
    * @param nodes The nodes' ids.
-   * @param client The client. Always present in a simulation.
+   * @param client The client that will send the operation. Always present in a
+   * simulation.
    */
   generate(
     random: Random,
@@ -54,20 +60,25 @@ export interface Workload {
     client?: WorkloadClient,
   ): Operation;
   /**
-   * Returns the request for an operation. The reply's type must be the request's
-   * with `_ok`, as in Maelstrom. Any other type is a violation, `reply-type`.
+   * Builds the request for an operation. As in Maelstrom, the reply's type must be
+   * the request's type followed by `_ok`. Any other type is a `reply-type`
+   * violation.
    */
   request(operation: Operation): SendBody;
   /**
-   * Schemas of the replies, by the type of the request. A reply that differs is
-   * a violation, `malformed-reply`. Without a schema, a reply may have any fields.
+   * Schemas of the replies, by the type of the request. A reply that doesn't match
+   * its schema is a `malformed-reply` violation. Without a schema, a reply may have
+   * any fields.
    */
   replies?: ReplySchemas;
-  /** Returns the result in a reply. By default this is the body's `value`. */
+  /**
+   * Extracts an operation's result from its reply. By default this is the body's
+   * `value`.
+   */
   result?(operation: Operation, reply: Body): unknown;
   /**
-   * Operations that the same client sends to the same node right after one has
-   * completed.
+   * Returns the operations to send as soon as `entry` has completed. The same
+   * client sends them to the same node.
    *
    * @param entry The completed operation.
    */
@@ -75,9 +86,9 @@ export interface Workload {
   /** The timeout of a client's request, in ms. By default 5,000, as in Maelstrom. */
   timeoutMs?(meanLatencyMs: number): number;
   /**
-   * Whether clients remain after a timeout, so that an overdue reply does no harm.
-   * In Maelstrom this depends on the workload. Otherwise a node that sends a
-   * reply after the client's timeout is a violation, `late-reply`.
+   * Whether a client is reused after a timeout, which makes late replies harmless.
+   * If false, a reply after the client's timeout is a `late-reply` violation. In
+   * Maelstrom, this also depends on the workload.
    *
    * @default {false}
    */
@@ -91,7 +102,7 @@ export interface Workload {
   prepare?(topology: Topology): SendBody;
   /**
    * Returns operations that show whether a node makes progress after the faults.
-   * They are sent one after the other, and again from the first if one fails.
+   * They are sent in order, and the sequence restarts if any operation fails.
    * Include each kind of operation.
    *
    * @param node The node's id.
@@ -99,22 +110,23 @@ export interface Workload {
    */
   probe?(node: string, number: number): Operation[];
   /**
-   * Returns operations that every node gets at the end, one after the other, when it
-   * has had time to recover from all faults.
+   * Returns the final operations. They are sent to every node in order, once the
+   * nodes have had time to recover from all faults.
    *
    * @param history All operations so far. Always present in a simulation.
    */
   final?(history?: readonly HistoryEntry[]): Operation[];
   /**
-   * Whether a final operation that gets an error is sent again as a probe, up to
-   * four times within 30 s. Errors that a healthy node may return count as answers:
-   * a missing or existing key, a failed precondition, and a transaction's conflict.
+   * Whether a final operation that gets an error is retried as a probe, up to four
+   * times within 30 s. Errors that a healthy node may return are not retried: a
+   * missing or existing key, a failed precondition, and a transaction conflict.
    *
    * @default {false}
    */
   repeatsFinal?: boolean;
   /**
-   * Returns further measurements by name, in ms, besides the latency of operations.
+   * Returns workload-specific latency samples in ms, keyed by the name of the
+   * metric.
    *
    * @param history All operations, in the order in which they were invoked.
    */
@@ -126,8 +138,8 @@ export interface Workload {
    */
   check(history: readonly HistoryEntry[]): Finding[];
   /**
-   * Checks the history of nodes that have changed a key of a service such as
-   * `lin-kv`, so that a crash needn't lose their data. By default, `check` does.
+   * Replaces `check` if the nodes have written to a service such as `lin-kv`. Such
+   * data survives a crash, so this check can be stricter.
    *
    * @param history All operations, in the order in which they were invoked.
    */
@@ -139,7 +151,7 @@ export function usesClient({ generate }: Workload): boolean {
   return generate.length > 3; // `client` is the fourth parameter
 }
 
-/** Returns the `client` argument of `generate`, for a workload that can't do without it. */
+/** Returns the optional `client` argument of `generate`, or throws if it is missing. */
 export function requireClient(
   client: WorkloadClient | undefined,
 ): WorkloadClient {

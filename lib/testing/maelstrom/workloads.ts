@@ -13,26 +13,30 @@ import { txnListAppendTest } from "./workloads/txn_list_append.ts";
 import { txnRwRegisterTest } from "./workloads/txn_rw_register.ts";
 import { uniqueIdsTest } from "./workloads/unique_ids.ts";
 
-/** A workload of the registry. */
+/** A workload's factory and its settings for `gyre test`. */
 export interface WorkloadEntry {
   create(options: WorkloadOptions): TestWorkload;
   /**
-   * Whether only Gyre has it. A test then doesn't copy Maelstrom's leniency,
-   * and doesn't mention Maelstrom.
+   * Whether the workload exists in Gyre but not in Maelstrom. Tests of such a
+   * workload don't imitate Maelstrom's leniency, and their reports don't mention
+   * Maelstrom.
    */
-  isOwn?: boolean;
+  isGyreOnly?: boolean;
   /** Command-line arguments that override the defaults of `gyre test`. */
   defaults?: readonly string[];
-  /** The flags that `gyre test` refuses for it, because its check would be unsound. */
+  /**
+   * The flags that `gyre test` rejects, because they would make the workload's
+   * checker unsound.
+   */
   refused?: readonly string[];
-  /** The codes of the errors that are the right answer to some of its requests. */
+  /** The error codes that a correct node may return in normal operation. */
   expectedErrors?: readonly number[];
 }
 
 /** The workloads, by name. */
 export const WORKLOADS: Readonly<Record<string, WorkloadEntry>> = {
   "broadcast": { create: broadcastTest },
-  "callbacks": { create: callbacksTest, isOwn: true, ...CALLBACKS_FLAGS },
+  "callbacks": { create: callbacksTest, isGyreOnly: true, ...CALLBACKS_FLAGS },
   "echo": { create: echoTest },
   "g-counter": { create: gCounterTest },
   "g-set": { create: gSetTest },
@@ -60,7 +64,7 @@ export function createWorkload(
   return entry.create(options);
 }
 
-/** Whether only Gyre has a workload. */
+/** Whether the named workload exists in Gyre but not in Maelstrom. */
 export function isOwnWorkload(name: string): boolean {
-  return WORKLOADS[name]?.isOwn ?? false;
+  return WORKLOADS[name]?.isGyreOnly ?? false;
 }

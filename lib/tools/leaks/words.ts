@@ -95,7 +95,7 @@ function errorLines(
 ): LeakStatement[] {
   if (!errors) return [];
   const lines = threadErrorNotes(errors, false);
-  const hasReaper = load.leakLoad.goneMs !== undefined &&
+  const hasReaper = load.leakLoad.maxCallbackLifetimeMs !== undefined &&
     verdict.verdict === "leak";
   return lines.length > 0 && hasReaper
     ? [

@@ -93,7 +93,7 @@ export function findHints(
   );
   if (size > MAX_HINT_SIZE || !isComplete(history)) return [];
   const found = [
-    ...workload.checkMore?.(history) ?? [],
+    ...workload.checkBeyondMaelstrom?.(history) ?? [],
     ...checkSucceeded(history).filter((one) => isOptional(one, workload)).map(
       asInMaelstrom,
     ),
@@ -103,9 +103,9 @@ export function findHints(
 
 function isOptional(
   { type = "" }: Finding,
-  { optional = [] }: TestWorkload,
+  { optionalRequestTypes = [] }: TestWorkload,
 ): boolean {
-  return optional.includes(type);
+  return optionalRequestTypes.includes(type);
 }
 
 /** In Maelstrom, a test is invalid if no request of some type succeeded. */

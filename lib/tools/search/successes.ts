@@ -38,14 +38,17 @@ export class Successes {
   async findHopeless(
     { result: { history }, options }: Played,
   ): Promise<string | undefined> {
-    const { optional = [] } = WORKLOADS[options.workload]?.create(options) ??
-      {};
+    const { optionalRequestTypes = [] } =
+      WORKLOADS[options.workload]?.create(options) ??
+        {};
     this.#note(history);
     // Refused types come first, because reads find no key if all writes are refused.
     const served = new Set(history.filter(isServed).map(typeOf));
     const refused = history.map(typeOf).filter((type) => !served.has(type));
     for (const type of new Set([...refused, ...served])) {
-      if (optional.includes(type) || this.#succeeded.has(type)) continue;
+      if (optionalRequestTypes.includes(type) || this.#succeeded.has(type)) {
+        continue;
+      }
       const control = this.#controls.get(type) ?? this.#isHopeless(type);
       this.#controls.set(type, control);
       if (await control) return type;

@@ -38,7 +38,13 @@ Deno.test("kafka log: only the new part of a segment is added", () => {
 Deno.test("kafka log: a segment is held until the one before it has arrived", () => {
   const log = new Log(["a", "b"]);
   const early = segment("a", 2, 3, [2]);
-  assertEquals([log.add(early), log.releaseHeld()], [undefined, undefined]);
+  assertEquals([log.add(early), log.takeUnblockedSegment()], [
+    undefined,
+    undefined,
+  ]);
   log.add(segment("a", 0, 2, []));
-  assertEquals([log.releaseHeld(), log.releaseHeld()], [early, undefined]);
+  assertEquals([log.takeUnblockedSegment(), log.takeUnblockedSegment()], [
+    early,
+    undefined,
+  ]);
 });

@@ -46,7 +46,7 @@ Deno.test("challenges: only some have partitions, consistency models or goals of
     medianLatencyMs: 1000,
     maximumLatencyMs: 2000,
   });
-  assertEquals(CHALLENGES.get("5c")?.showsRequests, true);
+  assertEquals(CHALLENGES.get("5c")?.showsServiceRequestCount, true);
 });
 
 Deno.test("challenges: an unknown challenge or an absent option has no value", () => {

@@ -55,7 +55,9 @@ Deno.test("workloads: each trait belongs to the right workloads", () => {
     "callbacks",
   ]);
   assertEquals(WORKLOADS["lin-kv"]?.expectedErrors, [20, 22]);
-  assertEquals(create("kafka").optional, ["list_committed_offsets"]);
+  assertEquals(create("kafka").optionalRequestTypes, [
+    "list_committed_offsets",
+  ]);
 });
 
 Deno.test("workloads: some keep a client only if its operation certainly had no effect", () => {
@@ -78,7 +80,7 @@ Deno.test("workloads: the load for leaks writes something new, and then repeats 
   function load(name: string): unknown[] {
     const { leakLoad } = create(name);
     assert(leakLoad);
-    return [leakLoad.first(5), ...leakLoad.repeated];
+    return [leakLoad.createUpdate(5), ...leakLoad.repeated];
   }
   assertEquals(load("echo"), [{ f: "echo", value: "Please echo 5" }, {
     f: "echo",

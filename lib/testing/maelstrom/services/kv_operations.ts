@@ -1,6 +1,7 @@
 /**
  * The operations that all key-value services share. Maelstrom is written in
- * Clojure, and its error texts show that.
+ * Clojure, so these operations follow Clojure's rules for truthiness, and print
+ * values in Clojure's notation (EDN).
  */
 import type { SendBody } from "../../../core/node/node.ts";
 import type { Body } from "../../../core/rpc/message.ts";
@@ -16,10 +17,13 @@ export const KV_TYPES: ReadonlySet<string> = new Set(["read", "write", "cas"]);
 interface Outcome {
   reply: SendBody;
   /** The key's new value, if the operation writes one. */
-  write?: unknown;
+  newValue?: unknown;
 }
 
-const KEY_MISSING = errorReply(ErrorCode.keyDoesNotExist, "key does not exist");
+const MISSING_KEY_REPLY = errorReply(
+  ErrorCode.keyDoesNotExist,
+  "key does not exist",
+);
 
 /**
  * Works out the effect of a `read`, `write` or `cas`. The caller stores the new value.
@@ -36,9 +40,9 @@ export function evaluate(
     return compareAndSet(request, current, formatFrom);
   }
   if (request.type === "write") {
-    return { reply: { type: "write_ok" }, write: request["value"] ?? null };
+    return { reply: { type: "write_ok" }, newValue: request["value"] ?? null };
   }
-  if (current === undefined) return { reply: KEY_MISSING };
+  if (current === undefined) return { reply: MISSING_KEY_REPLY };
   return { reply: { type: "read_ok", value: current } };
 }
 
@@ -48,24 +52,24 @@ function compareAndSet(
   formatFrom: (value: unknown) => string,
 ): Outcome {
   if (current === undefined) {
-    if (!isTruthy(create_if_not_exists)) return { reply: KEY_MISSING };
+    if (!isTruthy(create_if_not_exists)) return { reply: MISSING_KEY_REPLY };
   } else if (canonical(current) !== canonical(from)) {
     const text = `current value ${toEdn(current)} is not ${formatFrom(from)}`;
     return { reply: errorReply(ErrorCode.preconditionFailed, text) };
   }
-  return { reply: { type: "cas_ok" }, write: to };
+  return { reply: { type: "cas_ok" }, newValue: to };
 }
 
 function errorReply(code: number, text: string): SendBody {
   return { type: "error", code, text };
 }
 
-/** Only `false` and `null` are false in Clojure. */
+/** Only `false` and `null` are falsy in Clojure. */
 function isTruthy(value: unknown): boolean {
   return value !== undefined && value !== null && value !== false;
 }
 
-/** Formats a JSON value as Clojure's `pr-str`, which Maelstrom's error texts use. */
+/** Formats a JSON value like Clojure's `pr-str`, which Maelstrom's error texts use. */
 function toEdn(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map(toEdn).join(" ")}]`;
   if (isObject(value) && !(value instanceof WholeFloat)) {
@@ -76,7 +80,10 @@ function toEdn(value: unknown): string {
   return value === undefined || value === null ? "nil" : canonical(value);
 }
 
-/** Formats a JSON value as Clojure's `str`: strings without quotes, `null` as nothing. */
+/**
+ * Formats a JSON value like Clojure's `str`: strings without quotes, `null` as
+ * nothing.
+ */
 export function toClojureString(value: unknown): string {
   if (value === undefined || value === null) return "";
   return typeof value === "string" ? value : toEdn(value);

@@ -8,7 +8,7 @@ import type { Service } from "./service.ts";
 
 /** One of the replicas of `lww-kv`. */
 interface Replica {
-  /** The Lamport time of its next write. */
+  /** The Lamport time of the replica's next write. */
   clock: number;
   values: Map<string, { time: number; value: unknown }>;
 }
@@ -26,19 +26,18 @@ export interface LwwKvOptions {
 
 /**
  * `lww-kv`: an eventually consistent key-value store. Each request merges one
- * random replica into another and then goes to a random replica. Of two values,
- * the one with the later Lamport timestamp stays. At equal timestamps, the value
- * of the replica that is merged into the other stays. Writes can therefore get
- * lost, and reads can go back in time. Once writing stops, the replicas
- * eventually agree. A `cas` creates no key.
+ * random replica into another, and is then served by a random replica. A merge
+ * keeps the value with the later Lamport timestamp, and the source replica wins a
+ * tie. Writes can therefore be lost, and reads can go back in time. Once writes
+ * stop, the replicas eventually converge. A `cas` never creates a key.
  *
- * The `lww-kv` of {@linkcode maelstromServices} never merges, as Maelstrom's
- * doesn't: its replicas stay different until the same value is written to each.
+ * To match Maelstrom, {@linkcode maelstromServices} turns merging off. The replicas
+ * then disagree until the same value is written to each replica.
  */
 export class LwwKv implements Service {
   readonly #random: Chooser;
   readonly #replicas: Replica[];
-  readonly #merges: boolean;
+  readonly #shouldMerge: boolean;
 
   /**
    * Creates an empty store.
@@ -53,7 +52,7 @@ export class LwwKv implements Service {
       { length: replicas },
       () => ({ clock: 0, values: new Map() }),
     );
-    this.#merges = options.merges ?? true;
+    this.#shouldMerge = options.merges ?? true;
   }
 
   /**
@@ -62,21 +61,21 @@ export class LwwKv implements Service {
    * @param request A `read`, `write` or `cas`. Requests of other types get no reply.
    */
   handle(request: Message): SendBody;
-  // The signature above spares callers with a supported request a check for `undefined`.
+  // The public overload omits `undefined`, which only unsupported requests return.
   handle(request: Message): SendBody | undefined {
     if (!KV_TYPES.has(request.body.type)) return undefined;
-    if (this.#merges) merge(this.#pickReplica(), this.#pickReplica());
+    if (this.#shouldMerge) merge(this.#pickReplica(), this.#pickReplica());
     const replica = this.#pickReplica();
     const key = canonical(request.body["key"]);
     // Maelstrom's `lww-kv` ignores this field.
     const { create_if_not_exists: _, ...body } = request.body;
-    const { reply, write } = evaluate(
+    const { reply, newValue } = evaluate(
       body,
       replica.values.get(key)?.value,
       toClojureString,
     );
-    if (write !== undefined) {
-      replica.values.set(key, { time: replica.clock++, value: write });
+    if (newValue !== undefined) {
+      replica.values.set(key, { time: replica.clock++, value: newValue });
     }
     return reply;
   }
@@ -88,12 +87,12 @@ export class LwwKv implements Service {
   }
 }
 
-/** Merges one replica into another. */
+/** Copies each value of `from` into `to`, unless `to` has a newer value. */
 function merge(from: Replica, to: Replica): void {
   to.clock = Math.max(to.clock, from.clock);
   for (const [key, value] of from.values) {
-    const replaced = to.values.get(key);
-    if (replaced === undefined || value.time >= replaced.time) {
+    const existing = to.values.get(key);
+    if (existing === undefined || value.time >= existing.time) {
       to.values.set(key, value);
     }
   }

@@ -25,7 +25,7 @@ export const broadcastWorkload: Workload = {
   prepare: (topology) => ({ type: "topology", topology }),
 };
 
-/** The workload as `gyre test` runs it. */
+/** Creates the `broadcast` workload for `gyre test`. */
 export function broadcastTest(options: WorkloadOptions): TestWorkload {
   return {
     ...setTest(broadcastWorkload, "message", options),

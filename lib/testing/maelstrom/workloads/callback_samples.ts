@@ -1,13 +1,16 @@
-/** The two sample cases of the exercise of the callback reaper. */
+/**
+ * The two sample cases of the callback exercise, in which a node must clean up the
+ * callbacks of unanswered RPCs.
+ */
 import type { Body } from "../../../core/rpc/message.ts";
 import { type Sample, SAMPLE_TIMEOUT_MS } from "../test_workload.ts";
 
 /**
- * Returns the samples: a new node has no pending callback, and has one after it
- * has sent an RPC.
+ * Returns the sample cases. The first expects no pending callbacks on a fresh node.
+ * The second expects one pending callback after the node sends an RPC.
  */
 export function callbackSamples(): Sample[] {
-  const initOk = line("n1", "c0", {
+  const initOk = formatMessage("n1", "c0", {
     type: "init_ok",
     in_reply_to: 1,
     msg_id: 0,
@@ -16,12 +19,12 @@ export function callbackSamples(): Sample[] {
   return [{
     name: "sample case 1",
     input: [
-      initLine(["n1"]),
-      line("c1", "n1", { type: "pending_count", msg_id: 2 }),
+      formatInit(["n1"]),
+      formatMessage("c1", "n1", { type: "pending_count", msg_id: 2 }),
     ],
     expected: [
       initOk,
-      line("n1", "c1", {
+      formatMessage("n1", "c1", {
         type: "pending_count_ok",
         count: 0,
         in_reply_to: 2,
@@ -32,8 +35,8 @@ export function callbackSamples(): Sample[] {
   }, {
     name: "sample case 2",
     input: [
-      initLine(["n1", "n2"]),
-      line("c1", "n1", {
+      formatInit(["n1", "n2"]),
+      formatMessage("c1", "n1", {
         type: "send_fire_forget",
         msg_id: 2,
         target: "n2",
@@ -42,8 +45,8 @@ export function callbackSamples(): Sample[] {
     ],
     expected: [
       initOk,
-      line("n1", "n2", { ...payload, msg_id: 1 }),
-      line("n1", "c1", {
+      formatMessage("n1", "n2", { ...payload, msg_id: 1 }),
+      formatMessage("n1", "c1", {
         type: "send_fire_forget_ok",
         pending: 1,
         in_reply_to: 2,
@@ -54,11 +57,11 @@ export function callbackSamples(): Sample[] {
   }];
 }
 
-function initLine(nodeIds: readonly string[]): string {
+function formatInit(nodeIds: readonly string[]): string {
   const body = { type: "init", msg_id: 1, node_id: "n1", node_ids: nodeIds };
-  return line("c0", "n1", body);
+  return formatMessage("c0", "n1", body);
 }
 
-function line(src: string, dest: string, body: Body): string {
+function formatMessage(src: string, dest: string, body: Body): string {
   return JSON.stringify({ src, dest, body });
 }

@@ -1,4 +1,4 @@
-/** The unreliable node to which the workload `callbacks` makes nodes send their RPCs. */
+/** The unreliable peer that receives the nodes' RPCs in the `callbacks` workload. */
 import type { Message } from "../../../core/rpc/message.ts";
 import { ErrorCode } from "../../../util/errors.ts";
 import { Random } from "../../../util/random.ts";
@@ -7,21 +7,24 @@ import {
   MAX_LIFETIME_MS,
   type SeenRpc,
 } from "../../checkers/callback_counts.ts";
-import type { PlayedPeer } from "../test_workload.ts";
+import type { SimulatedPeer } from "../test_workload.ts";
 
-/** The treatment of an RPC: the delay of each of its replies, in ms. */
-type Fate = readonly number[];
+/** The delay of each reply to one RPC, in ms. An empty schedule sends no reply. */
+type ReplySchedule = readonly number[];
 
-const LOST: Fate = [];
-const PROMPT: Fate = [0];
-const SLOW: Fate = [700];
-const REPEATED: Fate = [0, 100];
-const LATE: Fate = [MAX_LIFETIME_MS + 100];
-const SIMPLE_FATES = [LOST, PROMPT, SLOW];
-const ALL_FATES = [...SIMPLE_FATES, REPEATED, LATE];
+const NO_REPLY: ReplySchedule = [];
+const IMMEDIATE_REPLY: ReplySchedule = [0];
+const SLOW_REPLY: ReplySchedule = [700];
+const DUPLICATE_REPLY: ReplySchedule = [0, 100];
+const LATE_REPLY: ReplySchedule = [MAX_LIFETIME_MS + 100];
+const BASIC_SCHEDULES = [NO_REPLY, IMMEDIATE_REPLY, SLOW_REPLY];
+const ALL_SCHEDULES = [...BASIC_SCHEDULES, DUPLICATE_REPLY, LATE_REPLY];
 
-/** RPCs get only simple fates for this long, so that a node's simpler mistakes show first. */
-const SIMPLE_PHASE_MS = 2500;
+/**
+ * The length of the initial phase, which has no duplicate or late replies, so that
+ * a node's basic bugs surface first.
+ */
+const INITIAL_PHASE_MS = 2500;
 
 /**
  * An error reply must remove its callback like any other reply. To test that, the
@@ -36,21 +39,24 @@ const REFUSAL = {
 };
 
 /**
- * The exercise's samples send to n2, so the target starts at n3 to catch a node
- * that hard-codes it.
+ * The sample cases send their RPC to n2. The target's id is n3 or higher, to catch
+ * nodes that hard-code "n2".
  */
 const MIN_NODE_NUMBER = 3;
 
 /** Answers `echo` promptly, slowly, twice, too late or never, and records what it did. */
-export class CallbackTarget implements PlayedPeer {
+export class CallbackTarget implements SimulatedPeer {
   readonly id: string;
-  /** The RPCs so far, by their field `echo`. */
+  /** The RPCs received so far, keyed by their `echo` field. */
   readonly rpcs = new Map<unknown, SeenRpc>();
   readonly #random: Random;
-  readonly #countByNode = new Map<string, number>();
+  readonly #rpcCountByNode = new Map<string, number>();
   #firstRpcAtMs: number | undefined;
 
-  /** @param nodeIds The nodes under test. The target picks another id. */
+  /**
+   * @param nodeIds The nodes under test. The target picks an id that none of them
+   * uses.
+   */
   constructor(nodeIds: readonly string[], seed: number) {
     let number = Math.max(MIN_NODE_NUMBER, nodeIds.length + 1);
     while (nodeIds.includes(`n${number}`)) number++;
@@ -58,7 +64,10 @@ export class CallbackTarget implements PlayedPeer {
     this.#random = new Random(seed, "target");
   }
 
-  /** Records an RPC, and schedules its replies. */
+  /**
+   * Records an `echo` RPC and schedules its replies. Ignores duplicates and other
+   * message types.
+   */
   receive(
     { src, body }: Message,
     time: Scheduler,
@@ -68,14 +77,14 @@ export class CallbackTarget implements PlayedPeer {
     if (type !== "echo" || this.rpcs.has(echo)) return;
     const rpc: SeenRpc = { msgId, repliedAt: [] };
     this.rpcs.set(echo, rpc);
-    const index = this.#countByNode.get(src) ?? 0;
-    this.#countByNode.set(src, index + 1);
-    const fate = this.#chooseFate(index, time.nowUs() / 1000);
+    const index = this.#rpcCountByNode.get(src) ?? 0;
+    this.#rpcCountByNode.set(src, index + 1);
+    const schedule = this.#chooseSchedule(index, time.nowUs() / 1000);
     if (msgId === undefined) return;
 
     const isRefused = index % REFUSAL_PERIOD === REFUSAL_INDEX;
     const reply = isRefused ? REFUSAL : { type: "echo_ok", echo };
-    for (const delayMs of fate) {
+    for (const delayMs of schedule) {
       time.schedule(time.nowUs() + delayMs * 1000, () => {
         rpc.repliedAt.push(time.nowUs() / 1000);
         send({
@@ -87,12 +96,16 @@ export class CallbackTarget implements PlayedPeer {
     }
   }
 
-  /** Chooses the fate of an RPC. `index` is the number of earlier ones from the same node. */
-  #chooseFate(index: number, nowMs: number): Fate {
+  /**
+   * Chooses when to reply to an RPC. `index` counts the earlier RPCs from the same
+   * node. The first call starts the initial phase.
+   */
+  #chooseSchedule(index: number, nowMs: number): ReplySchedule {
     this.#firstRpcAtMs ??= nowMs;
-    const isSimplePhase = nowMs - this.#firstRpcAtMs < SIMPLE_PHASE_MS;
-    const fates = isSimplePhase ? SIMPLE_FATES : ALL_FATES;
-    // A node's first RPCs get each simple fate once, so that even a short test has them all.
-    return SIMPLE_FATES[index] ?? this.#random.pick(fates);
+    const isInitialPhase = nowMs - this.#firstRpcAtMs < INITIAL_PHASE_MS;
+    const schedules = isInitialPhase ? BASIC_SCHEDULES : ALL_SCHEDULES;
+    // A node's first RPCs use each basic schedule once, so that even a short test
+    // covers all three.
+    return BASIC_SCHEDULES[index] ?? this.#random.pick(schedules);
   }
 }

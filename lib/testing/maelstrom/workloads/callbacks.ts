@@ -1,7 +1,7 @@
 /**
- * The workload `callbacks`, which only Gyre has. It tests that a node removes the
- * callbacks of its RPCs. The operation "fire" makes a node send an RPC, and "pending"
- * asks for its number of pending callbacks.
+ * The workload `callbacks`, which has no Maelstrom counterpart. It tests that a
+ * node removes the callbacks of its RPCs. The operation "fire" makes a node send an
+ * RPC, and "pending" asks for its number of pending callbacks.
  */
 import { plural } from "../../../util/plural.ts";
 import { MAX_LIFETIME_MS } from "../../checkers/callback_counts.ts";
@@ -23,13 +23,19 @@ import { CallbackTarget } from "./callback_target.ts";
 
 /** The share of a simulation's operations that send an RPC. */
 const FIRE_SHARE = 0.6;
-/** The share of those RPCs for which the target has a handler. */
-const SUPPORTED_SHARE = 0.8;
-/** The final count waits this much longer than any callback may live. */
+/** The share of a simulation's RPCs whose type the target has a handler for. */
+const SUPPORTED_RPC_SHARE = 0.8;
+/**
+ * The extra wait, beyond a callback's maximum lifetime, before the final
+ * `pending_count` request.
+ */
 const RECOVERY_MARGIN_MS = 10;
 
-/** The parts of the exercise that a node's counts can't show. */
-const UNCHECKED = [
+/**
+ * The requirements of the callback exercise that can't be verified from pending
+ * counts.
+ */
+const UNCHECKED_REQUIREMENTS = [
   "whether an expired callback is called with a timeout error",
   "whether an answered one is called",
   "whether the node reports how many it reaped",
@@ -41,15 +47,15 @@ const UNCHECKED = [
 ];
 
 /**
- * The workload of the example node `callbacks`. Clients let nodes send RPCs to other nodes
- * and to one that doesn't exist, and ask for the number of pending callbacks, which
- * must be 0 at the end. They also send `echo`.
+ * The workload for the example node `callbacks`. Clients tell nodes to send RPCs,
+ * both within the cluster and to a nonexistent node. Clients also send `echo`, and
+ * query the number of pending callbacks, which must be 0 at the end.
  */
 export const callbacksWorkload: Workload = {
   generate(random, index, nodes) {
     if (random.chance(FIRE_SHARE)) {
       const target = random.pick([...nodes, "nobody"]);
-      const type = random.chance(SUPPORTED_SHARE) ? "echo" : "unheard-of";
+      const type = random.chance(SUPPORTED_RPC_SHARE) ? "echo" : "unheard-of";
       return { f: "fire", value: { target, payload: { type, echo: index } } };
     }
     return random.chance(0.5)
@@ -73,7 +79,7 @@ export const callbacksWorkload: Workload = {
   final: () => [{ f: "pending", key: "pending" }],
   check: (history) => [
     ...checkEcho(history),
-    ...history.filter(hasImpossibleCount).map(reportCount),
+    ...history.filter(hasImpossibleCount).map(toWrongCountFinding),
   ],
 };
 
@@ -85,7 +91,9 @@ function hasImpossibleCount(
   return !Number.isSafeInteger(result) || Number(result) < 0;
 }
 
-function reportCount({ index, node, result, final }: HistoryEntry): Finding {
+function toWrongCountFinding(
+  { index, node, result, final }: HistoryEntry,
+): Finding {
   const when = final ? " at the end" : "";
   return {
     check: "drained",
@@ -108,9 +116,12 @@ export const CALLBACKS_FLAGS = {
   refused: ["nemesis", "latency"],
 };
 
-/** The workload as `gyre test` runs it. The test plays the target of the RPCs. */
+/**
+ * Creates the `callbacks` workload for `gyre test`. A simulated peer receives the
+ * RPCs.
+ */
 export function callbacksTest(
-  { nodeIds, delayMs, seed }: WorkloadOptions,
+  { nodeIds, pauseToleranceMs, seed }: WorkloadOptions,
 ): TestWorkload {
   const target = new CallbackTarget(nodeIds, seed);
   // The payload carries the operation's index, which links the RPC to the history.
@@ -129,15 +140,19 @@ export function callbacksTest(
       pending_count: { count: "integer" },
     },
     keepsClient: () => true,
-    leakLoad: { first: fire, repeated: [fire(0)], goneMs: MAX_LIFETIME_MS },
-    unchecked: UNCHECKED,
+    leakLoad: {
+      createUpdate: fire,
+      repeated: [fire(0)],
+      maxCallbackLifetimeMs: MAX_LIFETIME_MS,
+    },
+    unchecked: UNCHECKED_REQUIREMENTS,
     samples: callbackSamples(),
     get recoveryMs() {
-      return MAX_LIFETIME_MS + RECOVERY_MARGIN_MS + (delayMs?.() ?? 0);
+      return MAX_LIFETIME_MS + RECOVERY_MARGIN_MS + (pauseToleranceMs?.() ?? 0);
     },
     peer: target,
     check: (history) =>
-      checkCallbacks(history, target.rpcs, nodeIds, delayMs?.()),
+      checkCallbacks(history, target.rpcs, nodeIds, pauseToleranceMs?.()),
     isProvisional({ kind }, history) {
       const isFailedRequest = kind === "unavailable" || kind === "no-progress";
       // A count may include an RPC that the target has yet to see.

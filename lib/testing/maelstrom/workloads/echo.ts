@@ -14,7 +14,7 @@ const TEXT_COUNT = 128;
 
 const REPLIES: RepliesOf<EchoProtocol> = { echo: { echo: "any" } };
 
-/** The workload `echo`: nodes return each message. */
+/** The workload `echo`: each reply must repeat the text of its request. */
 export const echoWorkload: Workload = {
   generate: (_, index) => ({ f: "echo", value: `please echo ${index}` }),
   request: ({ value }) => ({ type: "echo", echo: value }),
@@ -24,7 +24,7 @@ export const echoWorkload: Workload = {
   check: (history) => checkEcho(history, "echo", { refusable: false }),
 };
 
-/** The workload as `gyre test` runs it. */
+/** Creates the `echo` workload for `gyre test`. */
 export function echoTest(): TestWorkload {
   return {
     ...echoWorkload,
@@ -34,15 +34,16 @@ export function echoTest(): TestWorkload {
     }),
     keepsClient: hadNoEffect,
     leakLoad: {
-      first: (index) => ({ f: "echo", value: `Please echo ${index}` }),
+      createUpdate: (index) => ({ f: "echo", value: `Please echo ${index}` }),
       repeated: [{ f: "echo", value: "Please echo 0" }],
     },
     picksClientsAtRandom: true,
-    // The check excuses the error "malformed request", because a simulation may garble
-    // requests. A test never does, so it hides the error codes.
+    // The checker tolerates "malformed request" errors, because a simulation may
+    // corrupt requests. `gyre test` never corrupts a request, so strip the error
+    // codes to disable that exception.
     check: (history) =>
       echoWorkload.check(history.map(({ code: _, ...entry }) => entry)),
-    checkCost: 0.2, // relative to the check of a transaction
+    checkCost: 0.2, // the transaction checker costs 1
     summary(history) {
       const count = countAcknowledged(history);
       return count === 1

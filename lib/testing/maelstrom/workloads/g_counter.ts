@@ -3,7 +3,7 @@ import type { Workload } from "../workload.ts";
 import type { TestWorkload, WorkloadOptions } from "../test_workload.ts";
 import { pnCounterTest, pnCounterWorkload } from "./pn_counter.ts";
 
-/** Additions are at least 0, and less than this. */
+/** The exclusive upper bound of a generated delta. */
 const DELTA_LIMIT = 5;
 
 /**
@@ -19,8 +19,9 @@ export const gCounterWorkload: Workload = {
 };
 
 /**
- * The workload as `gyre test` runs it. Maelstrom drops the negative additions
- * of `pn-counter`, so two thirds are reads.
+ * Creates the `g-counter` workload for `gyre test`. Maelstrom generates
+ * `pn-counter` operations and drops the negative additions, so two thirds of the
+ * remaining operations are reads.
  */
 export function gCounterTest(options: WorkloadOptions): TestWorkload {
   return {

@@ -41,31 +41,32 @@ export const gSetWorkload: Workload = {
   check: (history) => checkSet(history),
 };
 
-/** The workload as `gyre test` runs it. */
+/** Creates the `g-set` workload for `gyre test`. */
 export function gSetTest(options: WorkloadOptions): TestWorkload {
   return setTest(gSetWorkload, "element", options);
 }
 
 /**
- * Tests a set. Half of the operations are reads, and the others add 0, 1, 2, …
+ * Adapts a set workload to `gyre test`. Half of the operations are reads, and the
+ * others add 0, 1, 2, …
  *
- * @param noun The name of the set's elements.
+ * @param noun The word for an element in the summary, such as "message".
  */
 export function setTest(
   workload: Workload,
   noun: string,
   { nodeIds }: WorkloadOptions,
 ): TestWorkload {
-  let next = 0;
+  let nextElement = 0;
   return {
     ...workload,
     generate: (random) =>
-      random.chance(0.5) ? { f: "read" } : { f: "add", value: next++ },
+      random.chance(0.5) ? { f: "read" } : { f: "add", value: nextElement++ },
     keepsClient: () => false,
     withNewValues: (operation, newValue) =>
       operation.f === "add" ? { ...operation, value: newValue() } : operation,
     leakLoad: {
-      first: (value) => ({ f: "add", value }),
+      createUpdate: (value) => ({ f: "add", value }),
       isIdempotent: true,
       repeated: [{ f: "read" }],
     },
@@ -73,7 +74,7 @@ export function setTest(
     check: checkLastReads,
     checksOnlyFinalReads: true,
     isProvisional: () => true,
-    checkMore: (history) => checkSet(history, { ownWrites: true }),
+    checkBeyondMaelstrom: (history) => checkSet(history, { ownWrites: true }),
     missingEvidence: (history) =>
       countAcknowledged(history, "add") === 0 ? "no-write" : undefined,
     summary(history) {
@@ -86,19 +87,21 @@ export function setTest(
 }
 
 /**
- * Checks what Maelstrom checks of a set: the last reads contain each element that
- * was acknowledged or read before. They may contain others, and repeat some. If no
- * final read succeeded, the last other one counts.
+ * Applies Maelstrom's rule for sets: the final reads must contain every element
+ * that was previously acknowledged or read. Unknown and duplicate elements are
+ * allowed. If no final read succeeded, the last successful read is checked instead.
  */
 function checkLastReads(history: readonly HistoryEntry[]): Finding[] {
   const reads = history.filter(({ f, status }) =>
     f === "read" && status === "ok"
   ).filter(hasListResult);
-  const finals = reads.filter(({ final }) => final);
-  const lastReads = finals.length > 0 ? finals : reads.slice(-1);
+  const finalReads = reads.filter(({ final }) => final);
+  const lastReads = finalReads.length > 0 ? finalReads : reads.slice(-1);
   const cutoff = lastReads.at(-1)?.invokedAt ?? -Infinity;
 
-  // `checkSet` is stricter, so it gets a history without what Maelstrom ignores.
+  // `checkSet` is stricter than Maelstrom. Make the additions that Maelstrom
+  // doesn't require indeterminate, and strip unknown and duplicate elements from
+  // the reads.
   const adds = history.filter(({ f }) => f === "add")
     .map((add): HistoryEntry => {
       const isRequired = wasKnownBefore(cutoff, add, reads);
@@ -115,13 +118,13 @@ function checkLastReads(history: readonly HistoryEntry[]): Finding[] {
   const hasPassed = findings.every(({ outcome }) => outcome === "pass");
   if (hasPassed && cleanedReads.every(({ result }) => result.length === 0)) {
     const text = "no final read returned an element, so nothing was checked";
-    const kind = finals.length === 0 ? "no-final-read" : "unchecked";
+    const kind = finalReads.length === 0 ? "no-final-read" : "unchecked";
     return [undecided("set", text, kind)];
   }
   return findings;
 }
 
-/** Whether an addition was acknowledged, or its element was read, before a time. */
+/** Whether an addition was acknowledged, or its element was read, before `time`. */
 function wasKnownBefore(
   time: number,
   add: HistoryEntry,

@@ -35,13 +35,16 @@ import { commitAfter, positionsAfter, startOffsets } from "./kafka_offsets.ts";
 import { FIRST_PROBE_KEY, type KeyRotation, splitIntoChunks } from "./keys.ts";
 
 /** The largest number of logs in one final request. */
-const MAX_LOGS = 4;
-/** A client stops its final polls after this many in a row without a new message. */
+const MAX_LOGS_PER_FINAL_REQUEST = 4;
+/**
+ * A client stops its final polling after this many consecutive polls return no new
+ * message.
+ */
 const MAX_EMPTY_POLLS = 3;
-const LOGS: KeyRotation = { atOnce: 4, operations: 30 };
-/** The share of the operations other than sends that list committed offsets. */
+const LOG_ROTATION: KeyRotation = { activeKeyCount: 4, operationsPerKey: 30 };
+/** The share of non-send operations that list committed offsets. */
 const LISTING_SHARE = 0.2;
-/** The share of the polls that stay with the logs of the client's previous poll. */
+/** The share of the polls that read the same logs as the client's previous poll. */
 const SAME_LOGS_SHARE = 0.6;
 /** The checks of `checkLogs` that Maelstrom doesn't have. */
 const STRICTER_CHECKS = ["committed", "unrequested", "lost"];
@@ -54,20 +57,22 @@ const REPLIES: RepliesOf<KafkaProtocol> = {
 };
 
 /**
- * Returns one of the logs in use when an operation is generated. They are
- * replaced one at a time, as in Maelstrom: at first they are 0, 1, 2 and 3. Then 7
- * replaces 3, later 6 replaces 2, and so on.
+ * Picks one of the logs that are active at operation number `index`. As in
+ * Maelstrom, active logs are replaced one at a time. They start as 0, 1, 2 and 3.
+ * Then 7 replaces 3, later 6 replaces 2, and so on.
  */
 function pickLog(random: Random, index: number): string {
-  const { atOnce, operations } = LOGS;
-  const slot = random.int(atOnce);
-  const staggeredIndex = index + slot * operations;
-  const generation = Math.floor(staggeredIndex / (atOnce * operations));
-  return String(generation * atOnce + slot);
+  const { activeKeyCount, operationsPerKey } = LOG_ROTATION;
+  const slot = random.int(activeKeyCount);
+  const staggeredIndex = index + slot * operationsPerKey;
+  const generation = Math.floor(
+    staggeredIndex / (activeKeyCount * operationsPerKey),
+  );
+  return String(generation * activeKeyCount + slot);
 }
 
 /** Whether a client's last few operations were all final polls from the same offsets. */
-function hasPolledInVain({ history }: WorkloadClient): boolean {
+function hasFinalPollingStalled({ history }: WorkloadClient): boolean {
   const polls = history.slice(-MAX_EMPTY_POLLS).filter((entry) =>
     isPoll(entry) && entry.final
   );
@@ -102,8 +107,9 @@ function generateOperation(
 }
 
 /**
- * The workload `kafka`: logs that lose, duplicate and skip no message. A client
- * polls a few logs, starting after its last poll, and then commits the offsets.
+ * The workload `kafka`: append-only logs that must not lose, duplicate or skip
+ * messages. A client polls a few logs, starting after its last poll, and then
+ * commits the offsets.
  */
 export const kafkaWorkload: Workload = {
   generate: generateOperation,
@@ -121,13 +127,14 @@ export const kafkaWorkload: Workload = {
   },
   followUp(entry, client) {
     if (isSend(entry) && entry.probe && entry.status === "ok") {
-      // Probes test whether a node serves every kind of request again after the faults.
-      // Their poll may return nothing to commit, so commit the offset of the send.
+      // Probes test whether a node serves every kind of request again after the
+      // faults. A probe's poll may return nothing to commit, so commit the offset
+      // of the send.
       return [{ f: "commit", value: { [entry.key]: entry.result } }];
     }
     if (!isPoll(entry)) return [];
     if (!entry.final) return commitAfter(entry);
-    if (hasPolledInVain(client)) return [];
+    if (hasFinalPollingStalled(client)) return [];
     return [{ f: "poll", value: positionsAfter(entry) }];
   },
   probe(_, number) {
@@ -141,7 +148,7 @@ export const kafkaWorkload: Workload = {
   final(history = []) {
     const sends = history.filter(isSend).filter(({ probe }) => !probe);
     const logs = new Set(sends.map(({ key }) => key));
-    const groups = splitIntoChunks([...logs], MAX_LOGS);
+    const groups = splitIntoChunks([...logs], MAX_LOGS_PER_FINAL_REQUEST);
     return groups.flatMap((keys): Operation[] => [
       { f: "poll", value: startOffsets(keys) },
       { f: "committed", value: keys },
@@ -151,7 +158,7 @@ export const kafkaWorkload: Workload = {
   check: (history) => checkLogs(history),
 };
 
-/** The workload as `gyre test` runs it. */
+/** Creates the `kafka` workload for `gyre test`. */
 export function kafkaTest(options: WorkloadOptions): TestWorkload {
   const clients = new KafkaClients(options);
   return {
@@ -159,15 +166,15 @@ export function kafkaTest(options: WorkloadOptions): TestWorkload {
     generate: (random, _index, _nodes, client) =>
       clients.generate(random, requireClient(client)),
     followUp: (entry, { id }) => clients.followUp(entry, id),
-    final: () => clients.firstFinal(),
-    nextFinal: (id) => clients.nextFinal(id),
+    final: () => clients.firstFinalPoll(),
+    nextFinal: (id) => clients.nextFinalPoll(id),
     keepsClient: (entry) => hadNoEffect(entry, "committed"),
     withNewValues: (operation, newValue) =>
       operation.f === "send" ? { ...operation, value: newValue() } : operation,
     leakLoad: {
-      first: (value) => ({
+      createUpdate: (value) => ({
         f: "send",
-        key: String(value % LOGS.atOnce),
+        key: String(value % LOG_ROTATION.activeKeyCount),
         value,
       }),
       repeated: [
@@ -175,13 +182,17 @@ export function kafkaTest(options: WorkloadOptions): TestWorkload {
         { f: "committed", value: ["0"] },
       ],
     },
-    optional: ["list_committed_offsets"],
+    optionalRequestTypes: ["list_committed_offsets"],
     check: checkLikeMaelstrom,
     isProvisional: ({ check }) => check === "unseen",
-    checkMore(history) {
+    checkBeyondMaelstrom(history) {
       // Unlike Maelstrom's tests, a short run often polls a log that nobody writes to.
-      const filled = options.isShort ? [] : checkLogsFilled(history);
-      return [...checkOffsetsSmall(history), ...filled, ...checkLogs(history)];
+      const emptyLogFindings = options.isShort ? [] : checkLogsFilled(history);
+      return [
+        ...checkOffsetsSmall(history),
+        ...emptyLogFindings,
+        ...checkLogs(history),
+      ];
     },
     missingEvidence: (history) =>
       countAcknowledged(history, "send") === 0 ? "no-write" : undefined,
@@ -194,7 +205,8 @@ export function kafkaTest(options: WorkloadOptions): TestWorkload {
 
 /** Reports only the problems that Maelstrom's own checker would find. */
 function checkLikeMaelstrom(history: readonly HistoryEntry[]): Finding[] {
-  // Maelstrom doesn't notice if a client's first poll of a log begins too late.
+  // Maelstrom doesn't notice if a client's first poll of a log skips the log's
+  // first messages.
   const findings = checkLogsFrom(
     history,
     ({ requested, first }) => requested === 0 ? first : requested,

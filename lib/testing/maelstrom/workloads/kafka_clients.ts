@@ -19,43 +19,50 @@ import {
 } from "./kafka_offsets.ts";
 import { KeyPool } from "./keys.ts";
 
-/** The share of the operations that assign other logs to their client. */
+/** The share of the operations that assign a new set of logs to a client. */
 const ASSIGN_SHARE = 1 / 64;
-/** The share of those assignments that include every log with unpolled messages. */
+/** The share of log assignments that include every log with unpolled messages. */
 const CATCH_UP_SHARE = 1 / 3;
-/** The mean time until a client crashes and forgets its logs. */
-const CLIENT_LIFETIME_MS = 30_000;
+/** The mean time until a client crashes and loses its log assignment. */
+const MEAN_CLIENT_LIFETIME_MS = 30_000;
 
 /**
- * All clients of a test. Half of their operations send, and the others poll the logs
- * that are assigned to the client, and then commit. At the end, each client polls
- * all logs from the start, until it has seen their ends.
+ * Tracks the state of all clients in a test. About half of the operations are
+ * sends. The rest poll the client's assigned logs, and are followed by a commit. In
+ * the final phase, each client polls every log from offset 0 to the last
+ * acknowledged offset.
  */
 export class KafkaClients {
   readonly #keys: KeyPool;
   readonly #meanCrashIntervalMs: number;
-  readonly #isShort: boolean;
-  /** The logs that are assigned to each client, and the offsets at which it continues. */
+  readonly #isShortTest: boolean;
+  /** For each client, the next offset to poll in each of its assigned logs. */
   readonly #positions = new Map<string, Offsets>();
   /** The highest acknowledged offset of each log. */
-  readonly #ends: Offsets = {};
-  /** The same, but only for the logs that nobody has polled to their end. */
-  readonly #unpolledEnds: Offsets = {};
-  #nextCrashMs = -Infinity;
+  readonly #endOffsets: Offsets = {};
+  /**
+   * The highest acknowledged offset of each log that no client has polled to the
+   * end.
+   */
+  readonly #unpolledEndOffsets: Offsets = {};
+  #nextCrashAtMs = -Infinity;
 
   constructor(options: WorkloadOptions) {
     this.#keys = new KeyPool(options);
-    this.#meanCrashIntervalMs = CLIENT_LIFETIME_MS / options.concurrency;
-    this.#isShort = options.isShort ?? false;
+    this.#meanCrashIntervalMs = MEAN_CLIENT_LIFETIME_MS / options.concurrency;
+    this.#isShortTest = options.isShort ?? false;
   }
 
-  /** Returns a client's next operation. */
+  /**
+   * Generates a client's next operation. May first simulate a client crash, which
+   * clears the client's log assignment.
+   */
   generate(random: Random, client: WorkloadClient): Operation {
     this.#crashIfDue(random, client);
     if (random.chance(ASSIGN_SHARE)) return this.#generateAssignment(random);
     if (random.chance(0.5)) {
       // A short test may end before any assignment, so each poll adds a log.
-      const added = this.#isShort ? { [this.#keys.pick(random)]: 0 } : {};
+      const added = this.#isShortTest ? { [this.#keys.pick(random)]: 0 } : {};
       const value = { ...added, ...this.#positions.get(client.id) };
       return { f: "poll", value };
     }
@@ -63,7 +70,7 @@ export class KafkaClients {
     return { f: "send", key: String(key), value };
   }
 
-  /** Records a completed operation, and returns those that must follow it. */
+  /** Records a completed operation, and returns the operations that must follow it. */
   followUp(entry: HistoryEntry, clientId: string): Operation[] {
     if (isPoll(entry)) {
       this.#recordPoll(entry, clientId);
@@ -75,22 +82,28 @@ export class KafkaClients {
       const before = this.#positions.get(clientId);
       this.#positions.set(clientId, startOffsets(entry.value, before));
     } else if (isSend(entry)) {
-      raiseOffset(this.#ends, entry.key, entry.result);
-      raiseOffset(this.#unpolledEnds, entry.key, entry.result);
+      raiseOffset(this.#endOffsets, entry.key, entry.result);
+      raiseOffset(this.#unpolledEndOffsets, entry.key, entry.result);
     }
     return [];
   }
 
-  /** Returns the poll with which each client begins at the end, unless all logs are empty. */
-  firstFinal(): Operation[] {
-    const keys = Object.keys(this.#ends);
+  /**
+   * Returns each client's first poll of the final phase, or no operation if all
+   * logs are empty.
+   */
+  firstFinalPoll(): Operation[] {
+    const keys = Object.keys(this.#endOffsets);
     return keys.length === 0 ? [] : [{ f: "poll", value: startOffsets(keys) }];
   }
 
-  /** Returns a client's next poll at the end, unless it has read all logs to their ends. */
-  nextFinal(clientId: string): Operation | undefined {
+  /**
+   * Returns a client's next poll of the final phase, or `undefined` once the client
+   * has read every log to the end.
+   */
+  nextFinalPoll(clientId: string): Operation | undefined {
     const positions = this.#positions.get(clientId) ?? {};
-    const isDone = Object.entries(this.#ends).every(([key, end]) => {
+    const isDone = Object.entries(this.#endOffsets).every(([key, end]) => {
       const position = positions[key];
       return position !== undefined && position > end;
     });
@@ -98,18 +111,25 @@ export class KafkaClients {
   }
 
   #crashIfDue(random: Random, { id, history }: WorkloadClient): void {
-    // This is drawn even without a crash, so that timing doesn't shift later draws.
+    // The interval is drawn even without a crash, so that timing doesn't shift
+    // later draws.
     const intervalMs = 2 * random.fraction() * this.#meanCrashIntervalMs;
     const nowMs = history.at(-1)?.invokedAt;
-    if (nowMs === undefined || nowMs < this.#nextCrashMs) return;
+    if (nowMs === undefined || nowMs < this.#nextCrashAtMs) return;
     this.#positions.delete(id);
-    this.#nextCrashMs = nowMs + intervalMs;
+    this.#nextCrashAtMs = nowMs + intervalMs;
   }
 
-  /** A client that is assigned logs asks for their committed offsets. */
+  /**
+   * Picks new logs for a client, and returns the operation that lists their
+   * committed offsets. The assignment takes effect in `followUp`, if that operation
+   * succeeds.
+   */
   #generateAssignment(random: Random): Operation {
     const catchesUp = random.chance(CATCH_UP_SHARE);
-    const keys = new Set(catchesUp ? Object.keys(this.#unpolledEnds) : []);
+    const keys = new Set(
+      catchesUp ? Object.keys(this.#unpolledEndOffsets) : [],
+    );
     keys.add(String(this.#keys.pick(random)));
     return { f: "committed", value: [...keys] };
   }
@@ -120,8 +140,10 @@ export class KafkaClients {
       this.#positions.set(clientId, positionsAfter(poll));
     }
     for (const [key, offset] of lastPolledOffsets(poll)) {
-      const end = this.#unpolledEnds[key];
-      if (end !== undefined && offset >= end) delete this.#unpolledEnds[key];
+      const end = this.#unpolledEndOffsets[key];
+      if (end !== undefined && offset >= end) {
+        delete this.#unpolledEndOffsets[key];
+      }
     }
   }
 }

@@ -8,19 +8,19 @@ import {
   splitIntoBatches,
 } from "../../checkers/kafka/operations.ts";
 
-/** Raises the offset of a log, unless it is already higher. */
+/** Sets `offsets[key]` to `offset`, unless the current value is higher. */
 export function raiseOffset(
   offsets: Offsets,
   key: string,
   offset: Offset,
 ): void {
-  const before = offsets[key] ?? 0;
-  offsets[key] = offset > before ? offset : before;
+  const current = offsets[key] ?? 0;
+  offsets[key] = offset > current ? offset : current;
 }
 
 /**
- * Returns an offset for each of some logs: the client's position if it has one,
- * and otherwise 0.
+ * Returns the offset from which to poll each log in `keys`: the log's entry in
+ * `positions`, or 0 if there is none.
  */
 export function startOffsets(
   keys: readonly string[],
@@ -29,7 +29,10 @@ export function startOffsets(
   return Object.fromEntries(keys.map((key) => [key, positions[key] ?? 0]));
 }
 
-/** Returns the offset of the last message that a poll returned, for each log that had any. */
+/**
+ * Returns the last offset that a poll returned for each log. Omits logs without
+ * messages.
+ */
 export function lastPolledOffsets(poll: Poll): Map<string, Offset> {
   const offsets = new Map<string, Offset>();
   if (poll.status !== "ok") return offsets;

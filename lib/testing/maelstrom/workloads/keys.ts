@@ -1,4 +1,4 @@
-/** Keys that several workloads choose in the same way. */
+/** Key selection that several workloads share. */
 import type { Random } from "../../../util/random.ts";
 import type { WorkloadOptions } from "../test_workload.ts";
 
@@ -11,28 +11,25 @@ export const FIRST_PROBE_KEY = 1_000_000;
 /** A schedule for replacing keys. Checks get slow if one key has too many operations. */
 export interface KeyRotation {
   /** The number of keys in use at any time. */
-  atOnce: number;
-  /**
-   * The mean number of the workload's operations for each key, after which a
-   * new key replaces it.
-   */
-  operations: number;
+  activeKeyCount: number;
+  /** The mean number of workload operations per key before the key is replaced. */
+  operationsPerKey: number;
 }
 
 /**
- * Picks a key for the operation with this index. With 3 at once, the keys are 0
- * to 2, later 3 to 5, and so on.
+ * Picks a key for the operation with this index. With three active keys, the range
+ * is first 0 to 2, later 3 to 5, and so on.
  */
 export function pickKey(
   random: Random,
   index: number,
-  { atOnce, operations }: KeyRotation,
+  { activeKeyCount, operationsPerKey }: KeyRotation,
 ): number {
-  const generation = Math.floor(index / (atOnce * operations));
-  return generation * atOnce + random.int(atOnce);
+  const generation = Math.floor(index / (activeKeyCount * operationsPerKey));
+  return generation * activeKeyCount + random.int(activeKeyCount);
 }
 
-/** Splits a list into chunks of at most this length. */
+/** Splits a list into chunks of at most `length` items. */
 export function splitIntoChunks<T>(items: readonly T[], length: number): T[][] {
   return Array.from(
     { length: Math.ceil(items.length / length) },
@@ -43,15 +40,15 @@ export function splitIntoChunks<T>(items: readonly T[], length: number): T[][] {
 /** The weights of `n` slots add up to `2 ** n - 1`, which overflows beyond this number. */
 const MAX_WEIGHTED_SLOTS = 1023;
 
-/** A key that is in use. */
+/** A position in the pool, which holds one active key at a time. */
 interface Slot {
   key: number;
-  writes: number;
+  writeCount: number;
 }
 
 /**
- * The keys of a test, chosen as in Maelstrom. Each slot is picked twice as often as
- * the one before it, and gets a new key after `maxWritesPerKey` writes.
+ * The active keys of a test, chosen as in Maelstrom. Each slot is picked twice as
+ * often as the one before it, and gets a new key after `maxWritesPerKey` writes.
  */
 export class KeyPool {
   readonly #slots: Slot[];
@@ -61,7 +58,7 @@ export class KeyPool {
   constructor({ keyCount, maxWritesPerKey }: WorkloadOptions) {
     this.#slots = Array.from(
       { length: keyCount },
-      (_, key) => ({ key, writes: 0 }),
+      (_, key) => ({ key, writeCount: 0 }),
     );
     this.#nextKey = keyCount;
     this.#maxWrites = maxWritesPerKey;
@@ -72,15 +69,18 @@ export class KeyPool {
     return this.#pickSlot(random).key;
   }
 
-  /** Picks a key to write, and its next value: 1, 2, 3, … */
+  /**
+   * Picks a key, counts a write to it, and returns the key with its next value: 1,
+   * 2, 3, … A key that has reached its write limit is replaced first.
+   */
   pickWrite(random: Random): { key: number; value: number } {
     const slot = this.#pickSlot(random);
-    if (slot.writes === this.#maxWrites) {
+    if (slot.writeCount === this.#maxWrites) {
       slot.key = this.#nextKey++;
-      slot.writes = 0;
+      slot.writeCount = 0;
     }
-    slot.writes++;
-    return { key: slot.key, value: slot.writes };
+    slot.writeCount++;
+    return { key: slot.key, value: slot.writeCount };
   }
 
   #pickSlot(random: Random): Slot {
@@ -89,7 +89,7 @@ export class KeyPool {
     const skipped = this.#slots.length - count;
     // Slot 0 wins with a ticket from 1 to 2, slot 1 from 2 to 4, slot 2 from 4 to 8, …
     const ticket = 1 + random.fraction() * (2 ** count - 1);
-    // The remainder guards against a logarithm that rounds up to `count`.
+    // The modulo guards against a logarithm that rounds up to `count`.
     const index = Math.floor(Math.log2(ticket)) % count;
     const slot = this.#slots[skipped + index];
     if (slot) return slot;

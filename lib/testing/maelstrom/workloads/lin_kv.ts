@@ -17,14 +17,23 @@ import {
 } from "../test_workload.ts";
 import { FIRST_PROBE_KEY, type KeyRotation, pickKey } from "./keys.ts";
 
-/** The number of different values. With few of them, a compare-and-set often matches. */
+/**
+ * The number of different values. It is small so that a compare-and-set often
+ * succeeds.
+ */
 const VALUE_COUNT = 5;
 
-/** A client waits for this many mean latencies, but at least for `MIN_TIMEOUT_MS`. */
-const TIMEOUT_LATENCIES = 10;
+/**
+ * A client's timeout is this multiple of the mean latency, and at least
+ * `MIN_TIMEOUT_MS`.
+ */
+const TIMEOUT_LATENCY_FACTOR = 10;
 const MIN_TIMEOUT_MS = 1000;
 
-const REGISTERS: KeyRotation = { atOnce: 3, operations: 60 };
+const REGISTER_ROTATION: KeyRotation = {
+  activeKeyCount: 3,
+  operationsPerKey: 60,
+};
 
 const REPLIES: RepliesOf<KvProtocol> = {
   read: { value: "any" },
@@ -35,7 +44,7 @@ const REPLIES: RepliesOf<KvProtocol> = {
 /** The workload `lin-kv`: linearizable registers with `read`, `write` and `cas`. */
 export const linKvWorkload: Workload = {
   generate(random, index) {
-    const key = pickKey(random, index, REGISTERS);
+    const key = pickKey(random, index, REGISTER_ROTATION);
     const f = random.pick(["read", "write", "cas"]);
     if (f === "read") return { f, key };
     const value = random.int(VALUE_COUNT);
@@ -52,7 +61,7 @@ export const linKvWorkload: Workload = {
   replies: REPLIES,
   keepsClients: true,
   timeoutMs: (meanLatencyMs) =>
-    Math.max(MIN_TIMEOUT_MS, TIMEOUT_LATENCIES * meanLatencyMs),
+    Math.max(MIN_TIMEOUT_MS, TIMEOUT_LATENCY_FACTOR * meanLatencyMs),
   probe(_, number) {
     const key = FIRST_PROBE_KEY + number;
     return [
@@ -64,7 +73,7 @@ export const linKvWorkload: Workload = {
   check: (history) => checkRegisters(history),
 };
 
-/** The workload as `gyre test` runs it. */
+/** Creates the `lin-kv` workload for `gyre test`. */
 export function linKvTest(options: WorkloadOptions): TestWorkload {
   const clients = new RegisterClients(options);
   return {
@@ -73,11 +82,11 @@ export function linKvTest(options: WorkloadOptions): TestWorkload {
       clients.generate(random, requireClient(client)),
     keepsClient: () => true,
     leakLoad: {
-      first: (key) => ({ f: "write", key, value: 1 }),
+      createUpdate: (key) => ({ f: "write", key, value: 1 }),
       repeated: [{ f: "read", key: 0 }],
     },
     picksClientsAtRandom: true,
-    checkMore: (history) =>
+    checkBeyondMaelstrom: (history) =>
       checkRegisters(history, undefined, { checkRefusals: true }),
     missingEvidence(history) {
       const hasOnlyWrites =
@@ -95,27 +104,28 @@ export function linKvTest(options: WorkloadOptions): TestWorkload {
  * Maelstrom replaces a register once more processes than this have used it. A client
  * counts as a new process after each write with an unknown outcome.
  */
-const MAX_PROCESSES = 20;
+const MAX_PROCESSES_PER_REGISTER = 20;
 /** Gyre also replaces a register after this many operations, which keeps the check fast. */
-const MAX_OPERATIONS = 1000;
+const MAX_OPERATIONS_PER_REGISTER = 1000;
 /** The share of the updates that are a `write`. The others are a `cas`. */
 const WRITE_SHARE = 1 / 3;
 
-/** A register, and its use so far. */
+/** A register's key, and the usage counts that decide when to replace the register. */
 interface Register {
   key: number;
-  operations: number;
-  unknownWrites: number;
+  operationCount: number;
+  unknownWriteCount: number;
 }
 
 /**
- * Generates operations as Maelstrom does. A group of two clients per node shares a
- * register: the first half of the group reads, and the second half updates. Maelstrom
- * refuses an incomplete group; here, its clients do both.
+ * Generates operations as Maelstrom does. Clients form groups of twice the node
+ * count, and each group shares a register. The first half of a group reads, and the
+ * second half updates. Maelstrom rejects a client count that leaves an incomplete
+ * group. Gyre lets the clients of such a group both read and update.
  */
 class RegisterClients {
   readonly #groupSize: number;
-  readonly #completeGroups: number;
+  readonly #completeGroupCount: number;
   /** The current register of each group. */
   readonly #registers: Register[];
   #nextKey = 0;
@@ -123,7 +133,7 @@ class RegisterClients {
   constructor({ nodeIds, concurrency }: WorkloadOptions) {
     this.#groupSize = 2 * nodeIds.length;
     const groups = concurrency / this.#groupSize;
-    this.#completeGroups = Math.floor(groups);
+    this.#completeGroupCount = Math.floor(groups);
     this.#registers = Array.from(
       { length: Math.ceil(groups) },
       () => this.#createRegister(),
@@ -135,7 +145,7 @@ class RegisterClients {
     const group = Math.floor(index / this.#groupSize);
     const { key } = this.#useRegister(group, client);
     const isInFirstHalf = index % this.#groupSize < this.#groupSize / 2;
-    const isRead = group < this.#completeGroups
+    const isRead = group < this.#completeGroupCount
       ? isInFirstHalf
       : random.chance(0.5);
     if (isRead) return { f: "read", key };
@@ -145,12 +155,13 @@ class RegisterClients {
   }
 
   /**
-   * Returns a client's position among those of the workload, from 0. Ids are "c0",
-   * "c1", …, but the first two per node belong to the clients that set the nodes up.
+   * Returns a client's zero-based index among the workload's clients. Client ids
+   * are "c0", "c1", …, but the lowest ids belong to the set-up clients, two for
+   * each node.
    */
   #clientIndex({ id }: WorkloadClient): number {
-    const setUpClients = this.#groupSize;
-    return Number(id.slice("c".length)) - setUpClients;
+    const setUpClientCount = this.#groupSize;
+    return Number(id.slice("c".length)) - setUpClientCount;
   }
 
   /** Counts an operation on a group's register, and returns that register or its replacement. */
@@ -158,11 +169,16 @@ class RegisterClients {
     const register = this.#registers[group];
     if (register === undefined) throw new RangeError(`Unknown client "${id}"`);
     const last = history.at(-1);
-    if (last?.status === "info" && last.f !== "read") register.unknownWrites++;
-    register.operations++;
-    const maxUnknownWrites = Math.max(0, MAX_PROCESSES - this.#groupSize);
-    const isUsedUp = register.unknownWrites > maxUnknownWrites ||
-      register.operations > MAX_OPERATIONS;
+    if (last?.status === "info" && last.f !== "read") {
+      register.unknownWriteCount++;
+    }
+    register.operationCount++;
+    const maxUnknownWrites = Math.max(
+      0,
+      MAX_PROCESSES_PER_REGISTER - this.#groupSize,
+    );
+    const isUsedUp = register.unknownWriteCount > maxUnknownWrites ||
+      register.operationCount > MAX_OPERATIONS_PER_REGISTER;
     if (!isUsedUp) return register;
     const replacement = this.#createRegister();
     this.#registers[group] = replacement;
@@ -170,6 +186,6 @@ class RegisterClients {
   }
 
   #createRegister(): Register {
-    return { key: this.#nextKey++, operations: 0, unknownWrites: 0 };
+    return { key: this.#nextKey++, operationCount: 0, unknownWriteCount: 0 };
   }
 }

@@ -16,7 +16,10 @@ import {
 
 /** The share of a simulation's operations that are additions. */
 const ADD_SHARE = 0.8;
-/** A simulation adds -5 to 5. A test leaves out the upper bound, as Maelstrom does. */
+/**
+ * Deltas range from -5 to 5 in a simulation. In `gyre test` they range from -5 to
+ * 4, as in Maelstrom.
+ */
 const MAX_DELTA = 5;
 
 const REPLIES: RepliesOf<CounterProtocol> = {
@@ -41,7 +44,7 @@ export const pnCounterWorkload: Workload = {
   check: (history) => checkCounter(history),
 };
 
-/** The workload as `gyre test` runs it. */
+/** Creates the `pn-counter` workload for `gyre test`. */
 export function pnCounterTest({ nodeIds }: WorkloadOptions): TestWorkload {
   return {
     ...pnCounterWorkload,
@@ -51,12 +54,13 @@ export function pnCounterTest({ nodeIds }: WorkloadOptions): TestWorkload {
         : { f: "add", value: random.int(2 * MAX_DELTA) - MAX_DELTA },
     keepsClient: () => false,
     leakLoad: {
-      first: (index) => ({ f: "add", value: index + 1 }),
+      createUpdate: (index) => ({ f: "add", value: index + 1 }),
       repeated: [{ f: "read" }],
     },
     check: checkFinalSums,
     checksOnlyFinalReads: true,
-    checkMore: (history) => checkCounter(history, { ownWrites: true }),
+    checkBeyondMaelstrom: (history) =>
+      checkCounter(history, { ownWrites: true }),
     missingEvidence: (history) =>
       history.some(hasChangedCounter) ? undefined : "no-write",
     summary: (history) => summarize(history, nodeIds),
@@ -72,28 +76,32 @@ function summarize(
   nodeIds: readonly string[],
 ): string {
   const readers = describeFinalReaders(history, nodeIds);
-  const count = countAcknowledged(history, "add");
-  const uncertain = history.filter(({ f }) => f === "add").length - count;
-  if (uncertain > 0) {
-    // Nodes may differ in which of these they count, so there is no single sum.
-    const additions = plural(count, "acknowledged addition");
-    return `${readers} returned a sum that fits the ${additions}; ${uncertain} more may or may not have happened`;
+  const acknowledgedCount = countAcknowledged(history, "add");
+  const unacknowledgedCount = history.filter(({ f }) => f === "add").length -
+    acknowledgedCount;
+  if (unacknowledgedCount > 0) {
+    // Nodes may disagree on which unacknowledged additions took effect, so there is
+    // no single sum to report.
+    const additions = plural(acknowledgedCount, "acknowledged addition");
+    return `${readers} returned a sum that fits the ${additions}; ${unacknowledgedCount} more may or may not have happened`;
   }
-  const additions = plural(count, "addition");
+  const additions = plural(acknowledgedCount, "addition");
   const sum = canonical(finalReads(history).at(-1)?.result);
   return `${readers} returned the sum of all ${additions}, ${sum}`;
 }
 
 /**
- * Checks only the successful final reads, as Maelstrom does. Even a refused
- * addition may have happened.
+ * Checks only the successful final reads, as Maelstrom does. Failed additions are
+ * treated as indeterminate, so the sum may or may not include them.
  */
 function checkFinalSums(history: readonly HistoryEntry[]): Finding[] {
-  const checked = history.filter(({ f, final }) => f === "add" || final)
+  const relevantEntries = history.filter(({ f, final }) => f === "add" || final)
     .map((entry): HistoryEntry =>
       entry.status === "fail"
         ? { ...entry, status: "info", completedAt: Infinity }
         : entry
     );
-  return checkCounter(checked).filter(({ kind }) => kind !== "no-final-read");
+  return checkCounter(relevantEntries).filter(({ kind }) =>
+    kind !== "no-final-read"
+  );
 }

@@ -1,4 +1,4 @@
-/** The parts that both workloads of transactions share. */
+/** Code shared by the `txn-rw-register` and `txn-list-append` workloads. */
 import type { HistoryEntry } from "../../checkers/history.ts";
 import { transactionReads } from "../../checkers/transaction_reads.ts";
 import type { checkTransactions } from "../../checkers/transactions.ts";
@@ -27,44 +27,50 @@ import {
 /** The largest number of operations in a transaction, as in Maelstrom. */
 const MAX_TXN_LENGTH = 4;
 
-const KEYS: KeyRotation = { atOnce: 4, operations: 30 };
+const KEY_ROTATION: KeyRotation = { activeKeyCount: 4, operationsPerKey: 30 };
 
-/** The schema of a transaction whose reads return `read`, and whose writes are named `write`. */
-function buildReplySchemas(read: Schema, write: string): ReplySchemas {
+/**
+ * Builds the schema of a `txn` reply, which lists the transaction's reads and
+ * writes.
+ */
+function buildReplySchemas(
+  readSchema: Schema,
+  writeType: string,
+): ReplySchemas {
   const operations: Schema[] = [
-    { tuple: [{ literal: "r" }, "any", read] },
-    { tuple: [{ literal: write }, "any", "any"] },
+    { tuple: [{ literal: "r" }, "any", readSchema] },
+    { tuple: [{ literal: writeType }, "any", "any"] },
   ];
   return { txn: { txn: { listOf: { oneOf: operations } } } };
 }
 
 /** The differences between transactions over registers and over lists. */
 interface TransactionKind {
-  /** The name of the writing operation. */
-  write: "w" | "append";
+  /** The name of the write operation. */
+  writeType: "w" | "append";
   /** The schema of the result of a read. */
-  read: Schema;
+  readSchema: Schema;
   check: Workload["check"];
 }
 
 /** Creates a workload of transactions for simulated clients. */
 export function transactionsWorkload(
-  { write, read, check }: TransactionKind,
+  { writeType, readSchema, check }: TransactionKind,
 ): Workload {
   return {
     generate(random, index) {
       const length = 1 + random.int(MAX_TXN_LENGTH);
       const txn = Array.from({ length }, (_, i) => {
-        const key = pickKey(random, index, KEYS);
+        const key = pickKey(random, index, KEY_ROTATION);
         const uniqueValue = index * MAX_TXN_LENGTH + i;
         return random.chance(0.5)
           ? ["r", key, null]
-          : [write, key, uniqueValue];
+          : [writeType, key, uniqueValue];
       });
       return { f: "txn", value: txn };
     },
     request: ({ value }) => ({ type: "txn", txn: value }),
-    replies: buildReplySchemas(read, write),
+    replies: buildReplySchemas(readSchema, writeType),
     keepsClients: true,
     result: (_, reply) => reply["txn"],
     probe: (_, number) => {
@@ -87,7 +93,7 @@ export function transactionsWorkload(
 /** Adapts a workload of transactions to `gyre test`. Like Maelstrom, it sends no final reads. */
 export function transactionsTest(
   workload: Workload,
-  write: "w" | "append",
+  writeType: "w" | "append",
   options: WorkloadOptions,
   check: typeof checkTransactions,
 ): TestWorkload {
@@ -97,7 +103,7 @@ export function transactionsTest(
   function generateOperation(random: Random): TxnOperation {
     if (random.chance(0.5)) return ["r", keys.pick(random), null];
     const { key, value } = keys.pickWrite(random);
-    return [write, key, value];
+    return [writeType, key, value];
   }
   return {
     ...withoutFinal,
@@ -107,16 +113,16 @@ export function transactionsTest(
       return { f: "txn", value };
     },
     check: (history) => check(history, { consistencyModels, likeElle: true }),
-    checkMore: (history) => check(history, { consistencyModels }),
+    checkBeyondMaelstrom: (history) => check(history, { consistencyModels }),
     keepsClient: () => true,
     withNewValues(txn, newValue) {
       const value = requestedOperations(txn)
-        .map(([f, key]) => [f, key, f === write ? newValue() : null]);
+        .map(([f, key]) => [f, key, f === writeType ? newValue() : null]);
       return { f: txn.f, value };
     },
     leakLoad: {
-      first: (key) => ({ f: "txn", value: [[write, key, 1]] }),
-      isIdempotent: write === "w",
+      createUpdate: (key) => ({ f: "txn", value: [[writeType, key, 1]] }),
+      isIdempotent: writeType === "w",
       repeated: [{ f: "txn", value: [["r", 0, null]] }],
     },
     missingEvidence(history) {
@@ -130,7 +136,10 @@ export function transactionsTest(
   };
 }
 
-/** A history shows nothing about isolation unless a transaction has read another one's write. */
+/**
+ * A history shows nothing about isolation unless a transaction has read another
+ * transaction's write.
+ */
 function findMissingEvidence(
   history: readonly HistoryEntry[],
 ): MissingEvidence | undefined {

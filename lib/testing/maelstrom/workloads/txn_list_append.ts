@@ -7,12 +7,12 @@ import { transactionsTest, transactionsWorkload } from "./transactions.ts";
 
 /** The workload `txn-list-append`: strict-serializable transactions over lists. */
 export const txnListAppendWorkload: Workload = transactionsWorkload({
-  write: "append",
-  read: { listOf: "any" },
+  writeType: "append",
+  readSchema: { listOf: "any" },
   check: checkListAppend,
 });
 
-/** The workload as `gyre test` runs it. */
+/** Creates the `txn-list-append` workload for `gyre test`. */
 export function txnListAppendTest(options: WorkloadOptions): TestWorkload {
   // G1a is the anomaly of reading what a failed transaction wrote.
   const allowsDirtyReads = !prohibitedBy(options.consistencyModels).has("G1a");
@@ -27,9 +27,10 @@ export function txnListAppendTest(options: WorkloadOptions): TestWorkload {
     isProvisional({ check }) {
       // A later transaction may still append an element that nobody has written yet.
       if (check === "unwritten") return true;
-      // A cycle of writes (G0) goes away if one of its transactions turns out to have
-      // failed, or if later reads disagree on the order. A model without dirty reads
-      // prohibits both of those too, so there the test fails either way.
+      // A write cycle (G0) disappears if one of its transactions turns out to have
+      // failed, or if later reads disagree on the order. A model that prohibits
+      // dirty reads treats both outcomes as anomalies too, so under such a model
+      // the failure is final.
       const isWriteCycle = check.startsWith("G0");
       return isWriteCycle && allowsDirtyReads;
     },

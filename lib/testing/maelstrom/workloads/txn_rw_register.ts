@@ -6,12 +6,12 @@ import { transactionsTest, transactionsWorkload } from "./transactions.ts";
 
 /** The workload `txn-rw-register`: read-committed transactions over registers. */
 export const txnRwRegisterWorkload: Workload = transactionsWorkload({
-  write: "w",
-  read: "any",
+  writeType: "w",
+  readSchema: "any",
   check: checkTransactions,
 });
 
-/** The workload as `gyre test` runs it. */
+/** Creates the `txn-rw-register` workload for `gyre test`. */
 export function txnRwRegisterTest(options: WorkloadOptions): TestWorkload {
   return transactionsTest(
     txnRwRegisterWorkload,

@@ -19,13 +19,13 @@ export const uniqueIdsWorkload: Workload = {
   check: (history) => checkUniqueIds(history),
 };
 
-/** The workload as `gyre test` runs it. */
+/** Creates the `unique-ids` workload for `gyre test`. */
 export function uniqueIdsTest(): TestWorkload {
   return {
     ...uniqueIdsWorkload,
     keepsClient: () => true,
-    checkCost: 0.2, // relative to the check of a transaction
-    checkMore: checkIdsComparable,
+    checkCost: 0.2, // the transaction checker costs 1
+    checkBeyondMaelstrom: checkIdsComparable,
     missingEvidence: (history) =>
       countAcknowledged(history) === 1 ? "one-id" : undefined,
     summary: (history) => `all ${countAcknowledged(history)} ids are different`,

@@ -287,7 +287,7 @@ export class Cluster {
     const { nodeIds, load: { leakLoad } } = this.#options;
     const values = writesToAll ? Math.ceil(writes / nodeIds.length) : writes;
     for (let i = 0; i < values; i++) {
-      const operation = leakLoad.first(this.#written++);
+      const operation = leakLoad.createUpdate(this.#written++);
       const nodes = writesToAll ? nodeIds : [nodeIds[i % nodeIds.length]!];
       for (const node of nodes) this.#ask(node, operation);
       this.#traffic.counts.writes += nodes.length;

@@ -57,7 +57,7 @@ export function resultOf(
   const samples = inquiries.flatMap((inquiry) => inquiry.samples);
   const withLoss = inquiries.find(({ question }) => question === "lost");
   const { lingering } = withLoss ?? {};
-  if (!leaking && lingering && leakLoad.goneMs !== undefined) {
+  if (!leaking && lingering && leakLoad.maxCallbackLifetimeMs !== undefined) {
     const { sites } = lingering;
     return {
       verdict: lingeringLeak(lingering),

@@ -97,7 +97,7 @@ export function lineWords(
       `Leak: the memory of an RPC that gets no reply stays for ${
         stayText(run.lingering)
       }, but in this workload it must be gone after ${
-        workload.leakLoad.goneMs! / 1000
+        workload.leakLoad.maxCallbackLifetimeMs! / 1000
       } s.`,
       { sites: run.sites },
     ];
@@ -110,11 +110,12 @@ export function lineWords(
 }
 
 function uncheckedIn(
-  { unchecked = [], leakLoad: { goneMs } }: LeakOptions["load"],
+  { unchecked = [], leakLoad }: LeakOptions["load"],
 ): string[] {
-  return goneMs === undefined ? [...unchecked] : [
+  const lifetimeMs = leakLoad.maxCallbackLifetimeMs;
+  return lifetimeMs === undefined ? [...unchecked] : [
     ...unchecked,
-    `whether callbacks are gone after ${goneMs / 1000} s (use gyre test)`,
+    `whether callbacks are gone after ${lifetimeMs / 1000} s (use gyre test)`,
   ];
 }
 

@@ -110,7 +110,9 @@ export class Experiment {
     for (const body of [init, load.prepare?.(topology(shape, node_ids))]) {
       if (body) await askOnce(this.#network, time, node_id, body);
     }
-    for (let i = 0; i < FIRST_REQUESTS; i++) this.#ask(load.leakLoad.first(i));
+    for (let i = 0; i < FIRST_REQUESTS; i++) {
+      this.#ask(load.leakLoad.createUpdate(i));
+    }
     load.leakLoad.repeated.forEach((operation) => this.#ask(operation));
     if (repeats) this.#repeat();
   }

@@ -316,7 +316,8 @@ export function lastRun(
   hasLimits: boolean,
   store = "store",
 ): Summary | undefined {
-  const comparesRequests = CHALLENGES.get(challenge?.id ?? "")?.showsRequests;
+  const comparesRequests = CHALLENGES.get(challenge?.id ?? "")
+    ?.showsServiceRequestCount;
   if (!hasLimits && !comparesRequests) return undefined;
   for (const run of storedRuns(store)) {
     const last = run.workload === workload && readResults(store, run);

@@ -52,7 +52,9 @@ function figureTable(run: Diagnosed): string[] {
     const table = limitLines(limits, traffic, last?.limits ?? []);
     return gap ? [...table, PARTIAL_LATENCIES] : table;
   }
-  if (traffic && CHALLENGES.get(challenge?.id ?? "")?.showsRequests) {
+  if (
+    traffic && CHALLENGES.get(challenge?.id ?? "")?.showsServiceRequestCount
+  ) {
     return [...serviceLines(traffic, last?.traffic), ...lackLines(traffic)];
   }
   return gap ? [] : latencyLines(figures);

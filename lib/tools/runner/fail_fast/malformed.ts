@@ -13,13 +13,15 @@ const ENOUGH = { replies: 20, ms: 1000 };
 
 /** The finding gives no verdict, because one later success would satisfy Maelstrom. */
 export function alwaysMalformed(
-  { optional = [] }: TestWorkload,
+  { optionalRequestTypes = [] }: TestWorkload,
   history: readonly HistoryEntry[],
   rejections: readonly Rejection[],
 ): Finding | undefined {
   const malformed = rejections.filter(({ kind }) => kind === "malformed-reply");
   for (const [type, { length }] of groupBy(malformed, (one) => one.type!)) {
-    if (length < ENOUGH.replies || optional.includes(type)) continue;
+    if (length < ENOUGH.replies || optionalRequestTypes.includes(type)) {
+      continue;
+    }
     const hasType = ({ request }: HistoryEntry) => request?.type === type;
     if (history.some((one) => hasType(one) && one.status === "ok")) continue;
     const first = history.find(hasType)!;

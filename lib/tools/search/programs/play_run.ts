@@ -66,7 +66,11 @@ export async function playRun(
     if (Atomics.load(run.live, LIVE.isDropped)) test.abandon("it was dropped");
   };
   const pauses = ThreadPauses.open(run, machine);
-  const options = { resends, ...run, delayMs: () => pauses?.delayMs ?? 0 };
+  const options = {
+    resends,
+    ...run,
+    pauseToleranceMs: () => pauses?.delayMs ?? 0,
+  };
   const test: TestRun = new TestRun(options, pauses?.machine ?? machine, {
     print() {},
     // The whole run counts, because loops in many nodes let virtual time creep on for minutes.

@@ -80,7 +80,10 @@ Deno.test("callbacks workload: a test starts with an RPC, and ends after the las
   assertEquals(test.generate(draws(0.49), 1, []), fire("n3", "echo", 1));
   assertEquals(test.generate(draws(0.5), 1, []), { f: "pending" });
   assertEquals(test.recoveryMs, 3010);
-  assertEquals(create("callbacks", { delayMs: () => 5 }).recoveryMs, 3015);
+  assertEquals(
+    create("callbacks", { pauseToleranceMs: () => 5 }).recoveryMs,
+    3015,
+  );
 });
 
 Deno.test("callbacks workload: a wrong count is provisional while an RPC may be in flight", () => {

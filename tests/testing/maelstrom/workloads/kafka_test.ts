@@ -93,9 +93,10 @@ Deno.test("kafka workload: only Maelstrom's checks decide, and a short test may 
     "unseen",
   ]);
   const failures = (options: { isShort: boolean }) =>
-    create("kafka", options).checkMore?.(historyOf([poll(0, [])])).filter((
-      { outcome },
-    ) => outcome !== "pass").length;
+    create("kafka", options).checkBeyondMaelstrom?.(historyOf([poll(0, [])]))
+      .filter((
+        { outcome },
+      ) => outcome !== "pass").length;
   assertEquals([failures({ isShort: false }), failures({ isShort: true })], [
     1,
     0,

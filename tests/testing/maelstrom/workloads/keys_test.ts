@@ -8,7 +8,7 @@ import {
 import { draws, OPTIONS } from "./support.ts";
 
 Deno.test("pickKey replaces all keys at the same time", () => {
-  const rotation = { atOnce: 3, operations: 10 };
+  const rotation = { activeKeyCount: 3, operationsPerKey: 10 };
   assertEquals(
     [0, 29, 30, 60].map((index) => pickKey(draws(0.5), index, rotation)),
     [1, 1, 4, 7],

@@ -68,5 +68,5 @@ Deno.test("lin-kv workload: writes alone prove nothing, and a wrong null is only
     "the history of 2 operations is linearizable",
   );
   assertNoProblems(test.check(history));
-  assertEquals(test.checkMore?.(history)[0]?.outcome, "fail");
+  assertEquals(test.checkBeyondMaelstrom?.(history)[0]?.outcome, "fail");
 });
