@@ -10,45 +10,49 @@ import type { HistoryEntry } from "./history.ts";
  * clock that rounds.
  */
 export const MIN_LIFETIME_MS = 1995;
-/** Every callback must have been removed at this age. */
+/** Every callback must have been removed by this age. */
 export const MAX_LIFETIME_MS = 3000;
 /**
- * A callback that expires before this age is far too early. Such a mistake shows
- * in the first seconds of a test, before the target sends late or repeated replies.
+ * A callback that expires before this age is far too early. A timeout this short
+ * would show up in the first seconds of a test, before the RPCs' target sends any
+ * late or repeated replies.
  */
 export const CLEARLY_EARLY_MS = 1700;
-/** A node with threads may handle a request before a reply that arrived this much earlier. */
-const REORDER_MS = 250;
+/**
+ * The time that a node gets to process a reply. A multithreaded node may handle a
+ * later request first.
+ */
+const REPLY_PROCESSING_MS = 250;
 
-/** An RPC as its target saw it. */
+/** An RPC as recorded by its target, the test service that receives it. */
 export interface SeenRpc {
   msgId: number | undefined;
   /** The times of the target's replies, on the clock of the history. */
   repliedAt: number[];
 }
 
-/** An RPC and its cause. */
+/** An RPC, paired with the client operation that triggered it. */
 export interface Rpc extends SeenRpc {
   /** The operation that asked the node to send the RPC. */
-  fire: HistoryEntry;
+  trigger: HistoryEntry;
 }
 
 /** A node's count of its pending callbacks, and the state of its RPCs at that time. */
-export interface Count {
+export interface CallbackCount {
   /** The operation that returned the count. */
   entry: HistoryEntry;
   /** The number of pending callbacks according to the node. */
-  reported: number;
+  reportedCount: number;
   /** The RPCs that are certainly pending, oldest first. */
-  certain: Rpc[];
+  certainlyPending: Rpc[];
   /** The number of RPCs that may be pending. */
-  possible: number;
+  maxPendingCount: number;
   /** The RPCs that must have expired, and have no reply yet. */
   expired: Rpc[];
-  /** The RPCs that a reply must have removed. */
+  /** The answered RPCs whose callbacks must have been removed by now. */
   answered: Rpc[];
   /** The number of RPCs of any age that have no reply yet. */
-  unanswered: number;
+  unansweredCount: number;
 }
 
 /**
@@ -61,47 +65,52 @@ export function classifyRpcs(
   entry: HistoryEntry,
   rpcs: readonly Rpc[],
   graceMs: number,
-): Count {
+): CallbackCount {
   const { invokedAt, completedAt } = entry;
-  const count: Count = {
+  const count: CallbackCount = {
     entry,
-    reported: entry.result as number,
-    certain: [],
-    possible: 0,
+    reportedCount: entry.result as number,
+    certainlyPending: [],
+    maxPendingCount: 0,
     expired: [],
     answered: [],
-    unanswered: 0,
+    unansweredCount: 0,
   };
   for (const rpc of rpcs) {
-    const { fire } = rpc;
+    const { trigger } = rpc;
     const answeredAt = firstReplyAt(rpc);
-    if (fire.invokedAt > completedAt) break;
+    if (trigger.invokedAt > completedAt) break;
 
     // The node took its count at an unknown time between request and reply.
-    const isRegistered = fire === entry || fire.completedAt <= invokedAt;
+    const isRegistered = trigger === entry || trigger.completedAt <= invokedAt;
     const isUnanswered = answeredAt > completedAt;
     if (isRegistered && isUnanswered) {
-      count.unanswered++;
-      if (isTooYoungToExpire(rpc, completedAt)) count.certain.push(rpc);
+      count.unansweredCount++;
+      if (isTooYoungToExpire(rpc, completedAt)) {
+        count.certainlyPending.push(rpc);
+      }
     }
 
     const mayBePending = invokedAt < removalDeadline(rpc) + graceMs;
-    if (mayBePending) count.possible++;
+    if (mayBePending) count.maxPendingCount++;
     else if (isUnanswered) count.expired.push(rpc);
     else count.answered.push(rpc);
   }
   return count;
 }
 
-function isTooYoungToExpire({ fire }: Rpc, time: number): boolean {
-  return time < fire.invokedAt + MIN_LIFETIME_MS;
+function isTooYoungToExpire({ trigger }: Rpc, time: number): boolean {
+  return time < trigger.invokedAt + MIN_LIFETIME_MS;
 }
 
-/** Returns the time by which its reply or its expiry must have removed an RPC's callback. */
+/**
+ * Returns the time by which an RPC's callback must be removed, whether by a reply
+ * or by expiry.
+ */
 function removalDeadline(rpc: Rpc): number {
   return Math.min(
-    rpc.fire.completedAt + MAX_LIFETIME_MS,
-    firstReplyAt(rpc) + REORDER_MS,
+    rpc.trigger.completedAt + MAX_LIFETIME_MS,
+    firstReplyAt(rpc) + REPLY_PROCESSING_MS,
   );
 }
 
@@ -111,22 +120,29 @@ export function firstReplyAt({ repliedAt }: Rpc): number {
 }
 
 /** Returns the amount by which a count exceeds its upper bound. */
-export function excessOf({ reported, possible }: Count): number {
-  return reported - possible;
+export function excessOf(
+  { reportedCount, maxPendingCount }: CallbackCount,
+): number {
+  return reportedCount - maxPendingCount;
 }
 
 /** Whether a node reported more callbacks than can be pending. */
-export function isTooHigh(count: Count): boolean {
+export function isTooHigh(count: CallbackCount): boolean {
   return excessOf(count) > 0;
 }
 
 /** Whether a node reported fewer callbacks than must be pending. */
-export function isTooLow({ reported, certain }: Count): boolean {
-  return reported < certain.length;
+export function isTooLow(
+  { reportedCount, certainlyPending }: CallbackCount,
+): boolean {
+  return reportedCount < certainlyPending.length;
 }
 
-/** Whether a count leaves out an answered RPC that was too young to expire. */
-export function showsRemovalByReply(count: Count): boolean {
+/**
+ * Whether a count proves that replies remove callbacks: it excludes an answered RPC
+ * that was too young to have expired.
+ */
+export function showsRemovalByReply(count: CallbackCount): boolean {
   if (isTooHigh(count)) return false;
   const { answered, entry } = count;
   return answered.some((rpc) => isTooYoungToExpire(rpc, entry.completedAt));

@@ -6,8 +6,8 @@
 import { lastItem, type NonEmpty } from "../../util/non_empty.ts";
 import { plural } from "../../util/plural.ts";
 import {
+  type CallbackCount,
   CLEARLY_EARLY_MS,
-  type Count,
   excessOf,
   firstReplyAt,
   isTooHigh,
@@ -20,10 +20,11 @@ import {
 import { type Problem, problem } from "./finding.ts";
 
 /**
- * A reaper counts as stopped if it removes nothing for longer than this. The limit
- * exceeds the pause before the test's last count, so that pause alone is not enough.
+ * A reaper counts as stopped if it removes nothing for longer than this. The test
+ * pauses before its last count, and this threshold is longer than the pause, so
+ * that a reaper which merely had no work is not blamed.
  */
-const STOPPED_MS = 4000;
+const STOPPED_REAPER_THRESHOLD_MS = 4000;
 /** Ages are printed in tenths of a second, and should not appear as "0.0 s". */
 const MIN_SHOWN_AGE_MS = 100;
 
@@ -34,35 +35,47 @@ const MIN_SHOWN_AGE_MS = 100;
  * @param rpcs All RPCs of the node.
  */
 export function findWrongCount(
-  counts: NonEmpty<Count>,
+  counts: NonEmpty<CallbackCount>,
   rpcs: readonly Rpc[],
 ): Problem | undefined {
   const wrong = counts.find((count) => isTooLow(count) || isTooHigh(count));
   if (wrong === undefined) return undefined;
   if (!isTooLow(wrong)) return explainHighCount(wrong, counts);
-  const { entry, reported, certain } = wrong;
-  const minimum = describePending(certain.length);
+  const { entry, reportedCount, certainlyPending } = wrong;
+  const minimum = describePending(certainlyPending.length);
   const reason = explainLowCount(wrong, counts, rpcs);
   const text =
-    `${entry.node} counts ${reported}, but at least ${minimum}: ${reason}`;
+    `${entry.node} counts ${reportedCount}, but at least ${minimum}: ${reason}`;
   return wrongCountProblem(wrong, text);
 }
 
-/** Works out whether a node keeps answered callbacks, expired ones, or either kind. */
-function explainHighCount(wrong: Count, counts: NonEmpty<Count>): Problem {
-  const { reported, possible, expired, answered, entry } = wrong;
-  const maximum = describePending(possible);
-  const fact = `${entry.node} counts ${reported}, but at most ${maximum}`;
+/**
+ * Explains a count that is too high. The node may leak the callbacks of answered
+ * RPCs or of expired RPCs, and the counts don't always reveal which.
+ */
+function explainHighCount(
+  wrong: CallbackCount,
+  counts: NonEmpty<CallbackCount>,
+): Problem {
+  const {
+    reportedCount,
+    maxPendingCount,
+    expired,
+    answered,
+    entry,
+  } = wrong;
+  const maximum = describePending(maxPendingCount);
+  const fact = `${entry.node} counts ${reportedCount}, but at most ${maximum}`;
   if (excessOf(wrong) > expired.length + answered.length) {
     const text = `${fact}: it counts more callbacks than it has sent RPCs`;
     return wrongCountProblem(wrong, text);
   }
   if (expired.length === 0) {
-    const byReply = answered.toSorted((a, b) =>
+    const sortedByReplyTime = answered.toSorted((a, b) =>
       firstReplyAt(a) - firstReplyAt(b)
     );
     const text = `${fact}: answered RPCs are not removed`;
-    return keptCallbackProblem(wrong, byReply, text);
+    return keptCallbackProblem(wrong, sortedByReplyTime, text);
   }
   const mayKeepAnswered = excessOf(wrong) <= answered.length &&
     !counts.some(showsRemovalByReply);
@@ -73,8 +86,11 @@ function explainHighCount(wrong: Count, counts: NonEmpty<Count>): Problem {
   return explainOverdueCallbacks(counts);
 }
 
-/** Tells a slow reaper from one that has stopped, and picks the count that shows it best. */
-function explainOverdueCallbacks(counts: NonEmpty<Count>): Problem {
+/**
+ * Decides whether the reaper is slow or has stopped, and reports the count that is
+ * the best evidence.
+ */
+function explainOverdueCallbacks(counts: NonEmpty<CallbackCount>): Problem {
   const last = lastItem(counts);
   const worst = counts.reduce((a, b) => excessOf(b) > excessOf(a) ? b : a);
   const tooLate = "expired callbacks are removed too late";
@@ -88,21 +104,27 @@ function explainOverdueCallbacks(counts: NonEmpty<Count>): Problem {
  * Describes a reaper that has never worked, or has stopped. Returns `undefined` if
  * it removed a callback shortly before the last count.
  */
-function describeStoppedReaper(counts: NonEmpty<Count>): string | undefined {
+function describeStoppedReaper(
+  counts: NonEmpty<CallbackCount>,
+): string | undefined {
   const last = lastItem(counts);
-  const msUntilLast = ({ entry }: Count) =>
+  const msUntilLast = ({ entry }: CallbackCount) =>
     last.entry.invokedAt - entry.completedAt;
-  const keepsAllExpired = counts.every(({ reported, expired }) =>
-    reported >= expired.length
+  const keepsAllExpired = counts.every(({ reportedCount, expired }) =>
+    reportedCount >= expired.length
   );
   if (keepsAllExpired) {
     const duration = formatSeconds(msUntilLast(counts[0]));
     return `expired callbacks are never removed, or only after more than ${duration}`;
   }
-  const reaped = ({ reported, unanswered }: Count) => unanswered - reported;
+  const countReaped = (
+    { reportedCount, unansweredCount }: CallbackCount,
+  ) => unansweredCount - reportedCount;
   // The reaper has been idle since its total first reached the final value.
-  const idleSince = counts.find((count) => reaped(count) >= reaped(last));
-  if (idleSince && msUntilLast(idleSince) > STOPPED_MS) {
+  const idleSince = counts.find((count) =>
+    countReaped(count) >= countReaped(last)
+  );
+  if (idleSince && msUntilLast(idleSince) > STOPPED_REAPER_THRESHOLD_MS) {
     const duration = formatSeconds(msUntilLast(idleSince));
     return `reaping has stopped, as far as the test can see: it removed none in the last ${duration}`;
   }
@@ -111,11 +133,11 @@ function describeStoppedReaper(counts: NonEmpty<Count>): string | undefined {
 
 /** Returns the most likely reason why a node counts too few callbacks. */
 function explainLowCount(
-  wrong: Count,
-  counts: readonly Count[],
+  wrong: CallbackCount,
+  counts: readonly CallbackCount[],
   rpcs: readonly Rpc[],
 ): string {
-  if (counts.every(({ reported }) => reported === 0)) {
+  if (counts.every(({ reportedCount }) => reportedCount === 0)) {
     return "callbacks are not registered, or are removed at once";
   }
   const lowCounts = counts.filter(isTooLow);
@@ -133,54 +155,71 @@ function explainLowCount(
   return `a callback was removed after ${age} or less, but none may expire before 2.0 s`;
 }
 
-/** Whether the request sent an RPC itself, and its count is too low by one. */
-function omitsOwnCallback({ entry, reported, certain }: Count): boolean {
-  return entry.f === "fire" && reported === certain.length - 1;
+/**
+ * Whether a count appears to omit the RPC that the same request triggered. Only
+ * "fire" requests trigger RPCs.
+ */
+function omitsOwnCallback(
+  { entry, reportedCount, certainlyPending }: CallbackCount,
+): boolean {
+  return entry.f === "fire" && reportedCount === certainlyPending.length - 1;
 }
 
 /**
  * Returns the age in ms of the youngest callback that a low count omits,
- * assuming that the oldest go first.
+ * assuming that the node removes the oldest callbacks first.
  */
-function ageOfYoungestMissing({ entry, reported, certain }: Count): number {
-  const missing = certain.length - reported;
-  const youngest = certain[missing - 1];
+function ageOfYoungestMissing(
+  { entry, reportedCount, certainlyPending }: CallbackCount,
+): number {
+  const missingCount = certainlyPending.length - reportedCount;
+  const youngest = certainlyPending[missingCount - 1];
   if (youngest === undefined) return 0; // the count is negative
-  return entry.completedAt - youngest.fire.invokedAt;
+  return entry.completedAt - youngest.trigger.invokedAt;
 }
 
-/** Whether an RPC got a repeated or late reply before a time. */
-function hasExtraReplyBefore({ fire, repliedAt }: Rpc, time: number): boolean {
+/** Whether an RPC got a repeated or late reply before `time`. */
+function hasExtraReplyBefore(
+  { trigger, repliedAt }: Rpc,
+  time: number,
+): boolean {
   const replies = repliedAt.filter((at) => at < time);
   return replies.length > 1 ||
-    replies.some((at) => at > fire.invokedAt + MIN_LIFETIME_MS);
+    replies.some((at) => at > trigger.invokedAt + MIN_LIFETIME_MS);
 }
 
 function wrongCountProblem(
-  { entry, reported, certain, possible }: Count,
+  {
+    entry,
+    reportedCount,
+    certainlyPending,
+    maxPendingCount,
+  }: CallbackCount,
   text: string,
 ): Problem {
-  const values = [reported, certain.length, possible];
+  const values = [reportedCount, certainlyPending.length, maxPendingCount];
   return problem("wrong-value", [entry], text, { values });
 }
 
 /**
- * Names the earliest RPCs among which one must have kept its callback. For example,
- * if 3 of 5 callbacks were kept, at least one of the first 3 was.
+ * Creates the problem for leaked callbacks. A count doesn't reveal which callbacks
+ * leaked, so `keys` lists the `msg_id`s of the shortest prefix of `overdue` that
+ * must contain a leak. For example, if 4 of 5 callbacks leaked, at least one of the
+ * first 2 did.
  *
- * @param overdue The RPCs, in the order in which their callbacks should have gone.
+ * @param overdue The RPCs whose callbacks are overdue for removal, most overdue first.
  */
 function keptCallbackProblem(
-  count: Count,
+  count: CallbackCount,
   overdue: readonly Rpc[],
   text: string,
 ): Problem {
-  const removed = Math.max(0, overdue.length - excessOf(count));
-  const keys = overdue.slice(0, removed + 1).map(({ msgId }) => msgId);
+  const removedCount = Math.max(0, overdue.length - excessOf(count));
+  const keys = overdue.slice(0, removedCount + 1).map(({ msgId }) => msgId);
   return { ...wrongCountProblem(count, text), kind: "kept-callback", keys };
 }
 
-function overdueProblem(count: Count, reason: string): Problem {
+function overdueProblem(count: CallbackCount, reason: string): Problem {
   const subject = countWithVerb(excessOf(count), "callback");
   const age = formatSeconds(MAX_LIFETIME_MS);
   const text = `${subject} still pending after ${age}: ${reason}`;

@@ -8,9 +8,9 @@ import { ErrorCode } from "../../util/errors.ts";
 import { groupBy } from "../../util/group_by.ts";
 import { isNonEmpty } from "../../util/non_empty.ts";
 import {
+  type CallbackCount,
   classifyRpcs,
   CLEARLY_EARLY_MS,
-  type Count,
   firstReplyAt,
   MAX_LIFETIME_MS,
   type Rpc,
@@ -21,17 +21,22 @@ import { findWrongCount } from "./callback_mistakes.ts";
 import { type Problem, problem, toFindings, undecided } from "./finding.ts";
 import { type Finding, type HistoryEntry, requestTypeOf } from "./history.ts";
 
-/** The cases that a short run may miss. Each function tells whether a count covers its case. */
-const CASES: Readonly<Record<string, (count: Count) => boolean>> = {
-  "whether callbacks stay for 2 s": ({ entry, certain: [oldest] }) =>
+/**
+ * The cases that a short run may fail to exercise. Each key is the text to report,
+ * and each predicate tells whether a count covers the case.
+ */
+const COVERAGE_CASES: Readonly<
+  Record<string, (count: CallbackCount) => boolean>
+> = {
+  "whether callbacks stay for 2 s": ({ entry, certainlyPending: [oldest] }) =>
     oldest !== undefined &&
-    entry.invokedAt > oldest.fire.completedAt + CLEARLY_EARLY_MS,
+    entry.invokedAt > oldest.trigger.completedAt + CLEARLY_EARLY_MS,
   "whether callbacks always go within 3 s": ({ entry, expired }) =>
     !entry.final && expired.length > 0,
   "whether a reply removes its callback": showsRemovalByReply,
   "late replies": ({ answered }) =>
     answered.some((rpc) =>
-      firstReplyAt(rpc) > rpc.fire.invokedAt + MAX_LIFETIME_MS
+      firstReplyAt(rpc) > rpc.trigger.invokedAt + MAX_LIFETIME_MS
     ),
   "repeated replies": ({ answered }) =>
     answered.some(({ repliedAt }) => repliedAt.length > 1),
@@ -40,52 +45,59 @@ const CASES: Readonly<Record<string, (count: Count) => boolean>> = {
 /**
  * Reports each node's first mistake, and then the cases that the run didn't cover.
  *
- * @param seen The RPCs that reached their target, by the index of their operation.
+ * @param seenRpcs The RPCs that reached their target, by the index of their operation.
  * @param graceMs The extra time that a node gets to remove a callback.
  */
 export function checkCallbacks(
   history: readonly HistoryEntry[],
-  seen: ReadonlyMap<unknown, SeenRpc>,
+  seenRpcs: ReadonlyMap<unknown, SeenRpc>,
   nodeIds: readonly string[],
   graceMs = 0,
 ): Finding[] {
   const problems: Problem[] = [];
-  const countsByNode: Count[][] = [];
+  const countsByNode: CallbackCount[][] = [];
   for (const entries of groupBy(history, ({ node }) => node).values()) {
     const fires = entries.filter(({ f }) => f === "fire");
-    const rpcs = matchRpcs(fires, seen);
+    const rpcs = matchRpcs(fires, seenRpcs);
     const counts = entries.filter(({ status }) => status === "ok")
       .map((entry) => classifyRpcs(entry, rpcs, graceMs));
     countsByNode.push(counts);
 
-    let mistake = findFailedRequest(entries) ?? findWrongRpc(fires, seen);
+    let mistake = findFailedRequest(entries) ?? findWrongRpc(fires, seenRpcs);
     if (isNonEmpty(counts)) mistake ??= findWrongCount(counts, rpcs);
     if (mistake) problems.push(mistake);
   }
   return [
-    ...toFindings("callbacks", problems, `${seen.size} RPCs`),
+    ...toFindings("callbacks", problems, `${seenRpcs.size} RPCs`),
     ...checkCoverage(countsByNode.flat(), nodeIds),
   ];
 }
 
-/** Pairs each "fire" operation with its RPC, if that reached the target. */
+/**
+ * Pairs each "fire" operation with its RPC. Skips RPCs that never reached the
+ * target.
+ */
 function matchRpcs(
   fires: readonly HistoryEntry[],
-  seen: ReadonlyMap<unknown, SeenRpc>,
+  seenRpcs: ReadonlyMap<unknown, SeenRpc>,
 ): Rpc[] {
   const rpcs: Rpc[] = [];
   for (const fire of fires) {
-    const rpc = seen.get(fire.index);
-    if (rpc) rpcs.push({ ...rpc, fire });
+    const rpc = seenRpcs.get(fire.index);
+    if (rpc) rpcs.push({ ...rpc, trigger: fire });
   }
   return rpcs;
 }
 
 /**
- * Reports what the run didn't test. It is undecided unless each node gave its final
- * count after one of its RPCs had expired. Other missing cases are only mentioned.
+ * Reports gaps in the run's coverage. The outcome is "unknown" unless every node
+ * reported its final count after at least one of its RPCs had expired. Any other
+ * gap yields a passing finding that names the untested case.
  */
-function checkCoverage(counts: Count[], nodeIds: readonly string[]): Finding[] {
+function checkCoverage(
+  counts: CallbackCount[],
+  nodeIds: readonly string[],
+): Finding[] {
   const check = "proof";
   const conclusive = counts.filter(({ entry, expired }) =>
     entry.final && expired.length > 0
@@ -98,11 +110,13 @@ function checkCoverage(counts: Count[], nodeIds: readonly string[]): Finding[] {
       `${untested} lost no RPC, so its reaper was not tested. It needs more requests: raise --time-limit, --rate or --concurrency`,
     )];
   }
-  return Object.entries(CASES).filter(([, covers]) => !counts.some(covers))
+  return Object.entries(COVERAGE_CASES).filter(([, covers]) =>
+    !counts.some(covers)
+  )
     .map(([text]) => ({ check, outcome: "pass", kind: "unchecked", text }));
 }
 
-/** Whether a request got no reply, or an error that it should not get. */
+/** Whether a request timed out or got an unexpected error. */
 function hasFailed({ f, unanswered, code }: HistoryEntry): boolean {
   if (unanswered) return true;
   // A node may limit the number of its pending RPCs.
@@ -123,14 +137,14 @@ function findFailedRequest(
   return problem(unanswered ? "no-progress" : "unavailable", [failed], text);
 }
 
-/** Finds an RPC that was not sent, or that can't be answered. */
+/** Finds an RPC that was never sent, or whose `msg_id` is missing or reused. */
 function findWrongRpc(
   fires: readonly HistoryEntry[],
-  seen: ReadonlyMap<unknown, SeenRpc>,
+  seenRpcs: ReadonlyMap<unknown, SeenRpc>,
 ): Problem | undefined {
   const ids = new Set<number>();
   for (const fire of fires.filter(({ status }) => status === "ok")) {
-    const rpc = seen.get(fire.index);
+    const rpc = seenRpcs.get(fire.index);
     if (rpc === undefined) {
       const text =
         `${fire.node} acknowledged send_fire_forget, but never sent the payload to its target`;

@@ -1,7 +1,7 @@
-/** Checks of the nodes while a simulation runs. */
+/** The interface for invariant checks that run during a simulation. */
 import type { AnyNode } from "../../core/node/node.ts";
 
-/** A check of your own. It runs after every step of a node. */
+/** A custom invariant check. It runs each time a node takes a step. */
 export interface Check {
   /** The name of the check, used in violations. */
   name: string;
@@ -10,8 +10,8 @@ export interface Check {
    *
    * @param nodes The running nodes, by id.
    * @param nowMs The simulated time, in ms.
-   * @param acted The id of the node that has just done something.
-   * @returns The problem, or `undefined` if there is none.
+   * @param acted The id of the node that took the step.
+   * @returns A description of the problem, or `undefined` if there is none.
    */
   check(
     nodes: ReadonlyMap<string, AnyNode>,
@@ -22,7 +22,7 @@ export interface Check {
    * Checks the nodes at the end, when they have had time to recover from all faults.
    *
    * @param nodes The running nodes, by id.
-   * @returns The problem, or `undefined` if there is none.
+   * @returns A description of the problem, or `undefined` if there is none.
    */
   atEnd?(nodes: ReadonlyMap<string, AnyNode>): string | undefined;
 }

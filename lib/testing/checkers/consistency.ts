@@ -34,11 +34,12 @@ export type ConsistencyModel =
   | "strict-serializable";
 
 /**
- * Cycles of dependencies as Jepsen's checker Elle names them, the most severe first:
- * - `G0`: each transaction overwrites a value of the one before it.
- * - `G1c`: each one overwrites or reads a value of the one before it.
+ * The kinds of dependency cycle, most severe first. The names are from Elle, Jepsen's
+ * transaction checker.
+ * - `G0`: each transaction overwrites a value that its predecessor wrote.
+ * - `G1c`: each transaction overwrites or reads a value that its predecessor wrote.
  * - `G-single-item`: like `G1c`, with one anti-dependency: a transaction overwrites
- *   a value that the one before it has read.
+ *   a value that its predecessor read.
  * - `G-nonadjacent-item`: with several anti-dependencies, but never two in a row.
  * - `G2-item`: with any number of anti-dependencies.
  */
@@ -65,11 +66,11 @@ export type CycleOrder = typeof CYCLE_ORDERS[number];
 
 /** The rules of a consistency model. All models prohibit `G0`. */
 interface Rules {
-  /** The mildest prohibited cycle. All that are more severe are prohibited, too. */
-  cycles: Cycle;
+  /** All cycles that precede this one in {@linkcode CYCLES} are prohibited, too. */
+  mildestProhibitedCycle: Cycle;
   /** The strongest order that transactions must respect. */
   order?: CycleOrder;
-  /** Whether transactions may read values of failed or unfinished ones. */
+  /** Whether a transaction may read aborted or intermediate writes. */
   allowsDirtyReads?: true;
   /** Whether a transaction must read the same value of a key each time. */
   requiresRepeatableReads?: true;
@@ -77,26 +78,35 @@ interface Rules {
   prohibitsLostUpdates?: true;
 }
 
-const READ_UNCOMMITTED: Rules = { cycles: "G0", allowsDirtyReads: true };
-const READ_COMMITTED: Rules = { cycles: "G1c" };
+const READ_UNCOMMITTED: Rules = {
+  mildestProhibitedCycle: "G0",
+  allowsDirtyReads: true,
+};
+const READ_COMMITTED: Rules = { mildestProhibitedCycle: "G1c" };
 const CONSISTENT_VIEW: Rules = {
-  cycles: "G-single-item",
+  mildestProhibitedCycle: "G-single-item",
   prohibitsLostUpdates: true,
 };
-const READ_ATOMIC: Rules = { cycles: "G1c", requiresRepeatableReads: true };
+const READ_ATOMIC: Rules = {
+  mildestProhibitedCycle: "G1c",
+  requiresRepeatableReads: true,
+};
 const UPDATE_ATOMIC: Rules = { ...READ_ATOMIC, prohibitsLostUpdates: true };
 const SNAPSHOT_ISOLATION: Rules = {
   ...UPDATE_ATOMIC,
-  cycles: "G-nonadjacent-item",
+  mildestProhibitedCycle: "G-nonadjacent-item",
 };
 const SERIALIZABLE: Rules = {
-  cycles: "G2-item",
+  mildestProhibitedCycle: "G2-item",
   requiresRepeatableReads: true,
 };
 const BY_PROCESS = { order: "-process" } as const;
 const IN_REAL_TIME = { order: "-realtime" } as const;
 
-/** As in `elle.consistency-model`, for the anomalies that Gyre's checks find. */
+/**
+ * The rules of each model. They follow Elle's `elle.consistency-model`, restricted
+ * to the anomalies that Gyre can detect.
+ */
 const MODELS: Readonly<Record<ConsistencyModel, Rules>> = {
   "read-uncommitted": READ_UNCOMMITTED,
   "strong-session-read-uncommitted": { ...READ_UNCOMMITTED, ...BY_PROCESS },
@@ -154,7 +164,7 @@ export function prohibitedBy(
   models: readonly ConsistencyModel[],
 ): ReadonlySet<Anomaly> {
   const anomalies = new Set(models.flatMap(listProhibited));
-  // A lost update is a special case of this cycle, so it would be reported twice.
+  // A lost update is a special case of `G2-item`, so it would be reported twice.
   if (anomalies.has("G2-item")) anomalies.delete("lost-update");
   return anomalies;
 }
@@ -174,11 +184,12 @@ function listProhibited(model: ConsistencyModel): Anomaly[] {
   }
   if (rules.requiresRepeatableReads) {
     anomalies.push("non-repeatable-read");
-    // Elle prohibits this only in models that imply read-atomic.
+    // Elle prohibits `internal` only in models that imply read-atomic.
     if (model !== "repeatable-read") anomalies.push("internal");
   }
   if (rules.prohibitsLostUpdates) anomalies.push("lost-update");
-  for (const cycle of CYCLES.slice(0, CYCLES.indexOf(rules.cycles) + 1)) {
+  const mildestIndex = CYCLES.indexOf(rules.mildestProhibitedCycle);
+  for (const cycle of CYCLES.slice(0, mildestIndex + 1)) {
     anomalies.push(cycle);
     if (rules.order) anomalies.push(`${cycle}${rules.order}`);
   }

@@ -28,7 +28,7 @@ import {
 import { RunningTotals, ZERO_TOTALS } from "./running_totals.ts";
 
 const CHECK = "counter";
-/** More possible sums than this are described as a range. */
+/** A message lists up to this many possible sums, and otherwise gives their range. */
 const MAX_LISTED_SUMS = 3;
 
 /**
@@ -36,7 +36,7 @@ const MAX_LISTED_SUMS = 3;
  * additions (`add`) sent before. Every final read must return the sum of all
  * confirmed additions and any of the unconfirmed ones.
  *
- * @param history Operations `add`, whose value is the difference, and `read`.
+ * @param history Operations `add`, whose value is the amount to add, and `read`.
  * @param options Further requirements for reads.
  */
 export function checkCounter(
@@ -56,20 +56,29 @@ export function checkCounter(
   return toFindings(CHECK, disagreements, plural(finals.length, "final read"));
 }
 
-/** Compares single reads with the rest of a history. */
+/** Checks individual reads against the rest of a history. */
 class ReadChecker {
   /** The values that a final read may return; `undefined` if there are too many to list. */
   readonly finalSums: ReadonlySet<number> | undefined;
-  /** A final read below this has lost something that was read before. */
+  /**
+   * The lower bound for final reads of an in-memory, grow-only counter: the highest
+   * value that a process which never crashed returned earlier.
+   */
   readonly #finalMinimum: number = -Infinity;
   /** The number of additions whose outcome is unknown. */
   readonly #uncertainCount: number;
-  readonly #refused: readonly HistoryEntry[];
-  /** The additions that may have happened, by the time of their request. */
-  readonly #requested: RunningTotals;
-  /** The additions that each process has confirmed. Empty without `ownWrites`. */
-  readonly #confirmed = new Map<string, RunningTotals>();
-  /** Set only if the reads of a process must never decrease. */
+  readonly #refusedAdds: readonly HistoryEntry[];
+  /** Running totals of the additions that may have happened, by request time. */
+  readonly #requestedTotals: RunningTotals;
+  /**
+   * Running totals of each process's confirmed additions. Empty unless `ownWrites`
+   * is set.
+   */
+  readonly #confirmedTotalsByProcess = new Map<string, RunningTotals>();
+  /**
+   * Maps each read to the previous read from the same process. Set only if a
+   * process's reads must never decrease.
+   */
   readonly #previousReads?: ReadonlyMap<HistoryEntry, HistoryEntry>;
 
   constructor(
@@ -81,14 +90,17 @@ class ReadChecker {
     const incarnations = inMemory ? new Incarnations(history) : undefined;
     this.finalSums = possibleSums(adds, incarnations);
     this.#uncertainCount = adds.filter((add) => add.status === "info").length;
-    this.#refused = refusedAdds(history);
-    this.#requested = new RunningTotals(adds, "invokedAt");
+    this.#refusedAdds = refusedAdds(history);
+    this.#requestedTotals = new RunningTotals(adds, "invokedAt");
     if (onlyGrows && incarnations) {
       this.#finalMinimum = highestSurvivingRead(history, incarnations);
     }
     if (ownWrites) {
-      for (const [process, own] of confirmedByProcess(adds)) {
-        this.#confirmed.set(process, new RunningTotals(own, "completedAt"));
+      for (const [process, ownAdds] of confirmedByProcess(adds)) {
+        this.#confirmedTotalsByProcess.set(
+          process,
+          new RunningTotals(ownAdds, "completedAt"),
+        );
       }
       if (onlyGrows) this.#previousReads = previousReads(history);
     }
@@ -140,11 +152,11 @@ class ReadChecker {
 
   /**
    * Checks that a result lies between the least and the greatest sum that was
-   * possible at its time.
+   * possible while the read was in flight.
    */
   #checkRange(read: HistoryEntry, result: number): Problem | undefined {
-    const allowed = this.#requested.until(read.completedAt, "inclusive");
-    const confirmed = this.#confirmed.get(processOf(read));
+    const allowed = this.#requestedTotals.until(read.completedAt, "inclusive");
+    const confirmed = this.#confirmedTotalsByProcess.get(processOf(read));
     const required = confirmed?.until(read.invokedAt, "exclusive") ??
       ZERO_TOTALS;
     // The sum is lowest if all requested decreases have taken effect, but only those
@@ -153,7 +165,9 @@ class ReadChecker {
     const most = allowed.positive + required.negative;
     if (result >= least && result <= most) return undefined;
     let fact = `the sum was between ${least} and ${most} at that time`;
-    if (this.#refused.some(({ invokedAt }) => invokedAt < read.completedAt)) {
+    if (
+      this.#refusedAdds.some(({ invokedAt }) => invokedAt < read.completedAt)
+    ) {
       fact += ", without the additions that were refused";
     }
     return reportContradiction("wrong-sum", [read], fact, [least, most]);
@@ -198,7 +212,7 @@ function findRange(sums: ReadonlySet<number>): { least: number; most: number } {
   return { least, most };
 }
 
-/** Describes the possible sums. `result` is not one of them. */
+/** Describes the possible sums, to explain why `result` is not among them. */
 function describeSums(sums: ReadonlySet<number>, result: number): string {
   if (sums.size <= MAX_LISTED_SUMS) return [...sums].join(" or ");
   const { least, most } = findRange(sums);
@@ -213,7 +227,7 @@ function highestSurvivingRead(
 ): number {
   let highest = -Infinity;
   for (const read of successfulReads(history)) {
-    if (read.final || !incarnations.isLast(read)) continue;
+    if (read.final || !incarnations.processSurvived(read)) continue;
     if (isSafeInteger(read.result)) highest = Math.max(highest, read.result);
   }
   return highest;

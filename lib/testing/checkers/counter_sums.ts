@@ -3,14 +3,17 @@ import { addToGroup } from "../../util/group_by.ts";
 import type { HistoryEntry } from "./history.ts";
 import { type Incarnations, processOf } from "./incarnations.ts";
 
-/** The maximum number of possible sums. Each uncertain addition can double it. */
+/**
+ * The maximum number of sums to enumerate. Each uncertain addition can double the
+ * number of possible sums.
+ */
 export const MAX_SUMS = 100_000;
 /** The maximum number of pairs to add when combining two sets of sums. */
 const MAX_PAIRS = 10_000_000;
 /** The maximum distance between the least and the greatest sum of a crashed process. */
 const MAX_SPAN = 1_000_000;
 
-/** Returns the amount that an operation `add` adds. */
+/** Returns the amount of an `add` operation, which may be negative. */
 export function deltaOf(add: HistoryEntry): number {
   return add.value as number;
 }
@@ -19,8 +22,9 @@ export function deltaOf(add: HistoryEntry): number {
  * Returns all sums that the additions may lead to, or `undefined` if there are too many.
  *
  * @param adds The additions that were confirmed, or whose outcome is unknown.
- * @param incarnations Pass this if a crash may lose additions. A crashed process
- *   then contributes any sum that it had at some time.
+ * @param incarnations Pass this if a crash may lose additions. A process (one run
+ *   of a node between restarts) that crashed may then contribute any subtotal that
+ *   it reached before the crash.
  */
 export function possibleSums(
   adds: readonly HistoryEntry[],
@@ -30,7 +34,8 @@ export function possibleSums(
   const uncertain: number[] = [];
   const byCrashedProcess = new Map<string, HistoryEntry[]>();
   for (const add of adds) {
-    const mayBeLost = incarnations !== undefined && !incarnations.isLast(add);
+    const mayBeLost = incarnations !== undefined &&
+      !incarnations.processSurvived(add);
     const isProcessKnown = add.incarnation !== undefined && add.incarnation > 0;
     if (mayBeLost && isProcessKnown) {
       addToGroup(byCrashedProcess, processOf(add), add);
@@ -48,8 +53,9 @@ export function possibleSums(
 }
 
 /**
- * Returns all sums of one number from each list: [0, 1] and [0, 5] give 0, 5, 1
- * and 6. `undefined`, as a list or as the result, stands for too many numbers.
+ * Returns every sum that results from picking one number from each list. For
+ * example, [0, 1] and [0, 5] give 0, 5, 1 and 6. Returns `undefined` if there are
+ * too many sums, or if a list is `undefined` because it was too large to compute.
  */
 function sumChoices(
   lists: readonly (number[] | undefined)[],
@@ -94,16 +100,17 @@ function decodeSums(bitSet: bigint, least: number): number[] {
 }
 
 /**
- * Returns a bit set of the sums of all additions completed by a time, and any
- * of those in flight.
+ * Returns the sums that are possible at `time`: the completed additions plus any
+ * subset of the additions in flight. Bit `i` of the result stands for the sum
+ * `bitZeroSum + i`.
  */
 function sumsAt(
   time: number,
   adds: readonly HistoryEntry[],
-  least: number,
+  bitZeroSum: number,
 ): bigint {
   let lowest = 0;
-  let aboveLowest = 1n; // bit `i` stands for the sum `lowest + i`
+  let sumBits = 1n; // bit `i` stands for the sum `lowest + i`
   for (const add of adds) {
     if (add.invokedAt > time) continue;
     const delta = deltaOf(add);
@@ -113,15 +120,15 @@ function sumsAt(
       // An optional -3 equals a certain -3 and an optional +3, so all shifts go left.
       lowest += Math.min(0, delta);
       // Keep each sum so far, and add a copy that includes the optional amount.
-      aboveLowest |= aboveLowest << BigInt(Math.abs(delta));
+      sumBits |= sumBits << BigInt(Math.abs(delta));
     }
   }
-  return aboveLowest << BigInt(lowest - least);
+  return sumBits << BigInt(lowest - bitZeroSum);
 }
 
 /**
- * Returns the times at which the number of additions in flight peaks. Other
- * times allow no further sums.
+ * Returns the times at which the number of additions in flight peaks. Any sum that
+ * is possible between peaks is also possible at a peak.
  */
 function peakTimes(adds: readonly HistoryEntry[]): number[] {
   const ends = adds.map((add) => ({ at: add.completedAt, isStart: false }));

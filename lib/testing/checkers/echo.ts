@@ -1,4 +1,4 @@
-/** The checker for echoes. */
+/** Checks that echo requests get their payload back unchanged. */
 import { canonical } from "../../util/canonical.ts";
 import { ErrorCode } from "../../util/errors.ts";
 import { type Problem, problem, toFindings } from "./finding.ts";
@@ -7,9 +7,9 @@ import type { Finding, HistoryEntry } from "./history.ts";
 /** Options of {@linkcode checkEcho}. */
 export interface EchoOptions {
   /**
-   * Whether a node may answer with an error. Maelstrom's `echo` forbids that,
-   * although it tolerates a missing reply. A request that the network garbled may always be refused
-   * as malformed.
+   * Whether a node may answer with an error. Maelstrom's `echo` workload forbids
+   * errors, although it tolerates a missing reply. The error `malformedRequest` is
+   * always allowed, because the network may have corrupted the request.
    *
    * @default {true}
    */
@@ -17,9 +17,10 @@ export interface EchoOptions {
 }
 
 /**
- * Checks that each operation of one kind returned its own value.
+ * Checks that each successful operation of kind `f` returned the value that was
+ * sent.
  *
- * @param history Operations of any kinds.
+ * @param history The run's operations. Kinds other than `f` are ignored.
  * @param f The kind of operation to check.
  * @param options Whether a node may refuse an operation.
  */
@@ -30,16 +31,16 @@ export function checkEcho(
 ): Finding[] {
   const echoes = history.filter((entry) => entry.f === f);
   const answered = echoes.filter(({ status }) => status === "ok");
-  const changed = answered.filter(isChanged).map(reportChange);
+  const mismatches = answered.filter(isMismatch).map(reportMismatch);
   const refused = refusable ? [] : echoes.filter(isRefused).map(reportRefusal);
   return toFindings(
     "echo",
-    [...changed, ...refused],
+    [...mismatches, ...refused],
     `${answered.length} echoes`,
   );
 }
 
-function isChanged({ value, result }: HistoryEntry): boolean {
+function isMismatch({ value, result }: HistoryEntry): boolean {
   return canonical(value) !== canonical(result);
 }
 
@@ -47,7 +48,7 @@ function isRefused({ status, code }: HistoryEntry): boolean {
   return status === "fail" && code !== ErrorCode.malformedRequest;
 }
 
-function reportChange(echo: HistoryEntry): Problem {
+function reportMismatch(echo: HistoryEntry): Problem {
   const { index, value, result } = echo;
   const sent = canonical(value);
   const text = `operation ${index}: ${sent} came back as ${canonical(result)}`;

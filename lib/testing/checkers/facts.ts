@@ -3,12 +3,14 @@
 /**
  * The kind of a problem. Different checks may find the same kind.
  *
- * In the history:
+ * Found by checking the history of client operations:
  * - `malformed-result`: a result has the wrong type, or a key that was not requested.
  * - `wrong-value`: a result differs from the only correct one.
- * - `wrong-sum`: a counter is wrong. `values` has the result, and the least and the greatest possible sum.
+ * - `wrong-sum`: a counter is wrong. `values` holds the result, followed by the
+ *   minimum and maximum possible sums.
  * - `missing-values`: a result lacks `values`, which clients had added.
- * - `kept-callback`: a count includes callbacks that should have gone. `keys` has the `msg_id`s of the suspects; at least one of them was kept.
+ * - `kept-callback`: a node still counts RPC callbacks that it should have removed.
+ *   `keys` holds the `msg_id`s of the suspect RPCs, at least one of which leaked.
  * - `unsent-value`: a result has a value that no client had stored.
  * - `duplicate`: a value, id or offset occurs twice.
  * - `stale-read`: a node returned something older than it had confirmed or returned before.
@@ -18,13 +20,14 @@
  * - `lost-update`: transactions overwrote the same value after reading it.
  * - `cycle`: `operations` depend on each other in a cycle.
  * - `not-linearizable`: no order explains the operations on a key.
- * - `unavailable`: requests failed that had to succeed.
+ * - `unavailable`: requests failed although they were required to succeed.
  * - `none-succeeded`: no request of a `type` succeeded.
- * - `no-final-read`, `unchecked`: the check had nothing to decide on, or reached a limit.
+ * - `no-final-read`, `unchecked`: the check had no data to examine, or reached a limit.
  *
- * While the nodes run:
- * - `no-progress`: a healthy node answered no probe, or no final request. The other `nodes` were out of reach in the `period`.
- * - `data-race`: the race detector of a program has reported one.
+ * Found while the nodes run:
+ * - `no-progress`: a healthy node did not answer the requests sent after the faults.
+ *   That node is first in `nodes`; any others were unreachable during `period`.
+ * - `data-race`: a program's race detector reported a data race.
  * - `no-set-up`: a node did not answer `init`, or the workload's first request.
  * - `unsupported`: a node has no handler for a `type` of request.
  * - `malformed-reply`: a reply has the wrong type or fields. `keys` has the missing fields.
@@ -64,15 +67,21 @@ export type FindingKind =
   | "misread-output";
 
 /**
- * The kind of a problem, and the things that it concerns. Your own checkers may
- * leave out any of them.
+ * The kind of a problem, and the nodes, operations and data involved. Custom
+ * checkers may omit any field.
  */
 export interface Facts {
   /** The kind of the problem. */
   kind?: FindingKind;
-  /** The nodes' ids. The first node shows the problem. */
+  /**
+   * The ids of the nodes involved, starting with the node where the problem
+   * appeared.
+   */
   nodes?: readonly string[];
-  /** The `index` of each operation. The first one shows the problem, and contradicts the others. */
+  /**
+   * The `index` of each operation involved. The faulty operation comes first,
+   * followed by the operations that it contradicts.
+   */
   operations?: readonly number[];
   /** The keys of registers, lists or logs. */
   keys?: readonly unknown[];
@@ -80,8 +89,11 @@ export interface Facts {
   values?: readonly unknown[];
   /** The `type` of the request. */
   type?: string;
-  /** The time in which the problem lasted, in ms. */
+  /** The interval during which the problem lasted, in ms. */
   period?: { fromMs: number; untilMs: number };
-  /** For display: the defect of a reply, without its node and operation. */
+  /**
+   * A human-readable description of a reply's defect that omits the node and
+   * operation.
+   */
   detail?: string;
 }

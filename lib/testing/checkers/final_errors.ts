@@ -10,14 +10,17 @@ import { problem } from "./finding.ts";
 import { type Finding, type HistoryEntry, requestTypeOf } from "./history.ts";
 
 /**
- * The number of retries of a refused final request. A node may refuse it until
- * it knows a leader.
+ * The number of times that a refused final request is retried. Even a correct node
+ * may refuse requests until it has discovered the leader.
  */
 export const FINAL_RETRIES = 4;
-/** The time over which those retries are spread, in ms. */
+/** The time over which the retries of a final request are spread, in ms. */
 export const FINAL_RETRY_WINDOW_MS = 30_000;
 
-/** The errors that can be the correct answer of a healthy node. */
+/**
+ * The errors that describe the data or a conflict, so a healthy node may return
+ * them.
+ */
 const LEGITIMATE_ERRORS: readonly (number | undefined)[] = [
   ErrorCode.keyDoesNotExist,
   ErrorCode.keyAlreadyExists,
@@ -25,34 +28,35 @@ const LEGITIMATE_ERRORS: readonly (number | undefined)[] = [
   ErrorCode.txnConflict,
 ];
 
-/** Whether a request succeeded, or got an error that may be its right answer. */
+/** Whether a request succeeded or got a legitimate error, such as a missing key. */
 export function isServed({ status, code }: HistoryEntry): boolean {
   return status === "ok" || LEGITIMATE_ERRORS.includes(code);
 }
 
-/** Whether a request got an error that can't be its right answer. */
+/** Whether a request got an error other than the {@linkcode LEGITIMATE_ERRORS}. */
 export function isRefused(entry: HistoryEntry): boolean {
   return entry.code !== undefined && !isServed(entry);
 }
 
 /** Returns a finding for the first node that has refused all retries of a final request. */
 export function checkFinalErrors(history: readonly HistoryEntry[]): Finding[] {
-  // A retry has the flag `probe`. Entries with `follows` are its follow-up requests.
+  // The history marks retries with `probe`. Follow-up requests inherit that flag,
+  // but are not retries themselves.
   const retries = history.filter(({ final, probe, follows }) =>
     final && probe && follows === undefined
   );
-  const byRequest = groupBy(
+  const retriesByRequest = groupBy(
     retries,
     ({ node, request }) => `${node} ${canonical(request)}`,
   );
-  const last = [...byRequest.values()]
+  const lastRetry = [...retriesByRequest.values()]
     .map((attempts) => attempts[FINAL_RETRIES - 1])
     .find((attempt) => attempt !== undefined && isRefused(attempt));
-  if (last === undefined) return [];
-  const type = requestTypeOf(last);
-  const attempts = 1 + FINAL_RETRIES;
+  if (lastRetry === undefined) return [];
+  const type = requestTypeOf(lastRetry);
+  const attemptCount = 1 + FINAL_RETRIES;
   const text =
-    `${last.node} refused its final "${type}" ${attempts} times on a healthy network: ${last.error}`;
-  const facts = problem("unavailable", [last], text, { type });
+    `${lastRetry.node} refused its final "${type}" ${attemptCount} times on a healthy network: ${lastRetry.error}`;
+  const facts = problem("unavailable", [lastRetry], text, { type });
   return [{ check: "progress", outcome: "fail", ...facts }];
 }

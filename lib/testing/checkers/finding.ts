@@ -15,7 +15,8 @@ export interface Problem extends Facts {
 /**
  * Creates a problem that refers to some operations and their nodes.
  *
- * @param entries The operation with the wrong result, then those that it contradicts.
+ * @param entries The operation with the wrong result, followed by the operations that
+ *   it contradicts.
  */
 export function problem(
   kind: FindingKind,
@@ -44,23 +45,23 @@ export function keyProblem(
 }
 
 /**
- * Returns the successful operations whose results have the right shape, and a
- * problem for each of the other successful ones.
+ * Validates the results of the successful operations. Returns the well-formed
+ * operations as `ok`, and a problem for each malformed result.
  */
 export function splitByShape(
   history: readonly HistoryEntry[],
-  hasShape: (entry: HistoryEntry) => boolean,
-  describe: (entry: HistoryEntry) => string,
+  isWellFormed: (entry: HistoryEntry) => boolean,
+  describeOperation: (entry: HistoryEntry) => string,
 ): { ok: HistoryEntry[]; malformed: Problem[] } {
   const ok: HistoryEntry[] = [];
   const malformed: Problem[] = [];
   for (const entry of history) {
     if (entry.status !== "ok") continue;
-    if (hasShape(entry)) {
+    if (isWellFormed(entry)) {
       ok.push(entry);
     } else {
       const result = canonical(entry.result);
-      const text = `${describe(entry)} was answered by ${result}`;
+      const text = `${describeOperation(entry)} was answered by ${result}`;
       const values = [entry.result];
       malformed.push(problem("malformed-result", [entry], text, { values }));
     }
@@ -78,7 +79,10 @@ export function toFindings(
   return [{ check, outcome: "pass", text: passText }];
 }
 
-/** Returns a failure for each of the first problems, and one more that counts the rest. */
+/**
+ * Returns a failure for each of the first {@linkcode MAX_LISTED} problems. Any
+ * further problems are summarized in a last failure, "and N more".
+ */
 export function toFailures(
   check: string,
   problems: readonly Problem[],
@@ -103,8 +107,8 @@ export function undecided(
 }
 
 /**
- * The inverse of {@linkcode canonical}. Checkers compare values as JSON, but
- * findings contain the values.
+ * Parses the output of {@linkcode canonical}. Checkers compare values as canonical
+ * JSON text, but findings must contain the original values.
  */
 export function parseCanonical(text: string): unknown {
   const bigint = parseUnsafeInteger(text);

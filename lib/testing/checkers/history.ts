@@ -4,15 +4,18 @@ import type { Facts } from "./facts.ts";
 
 /** An operation of a workload. */
 export interface Operation {
-  /** The kind of operation, such as "read". */
+  /** The kind of operation, such as "read". Jepsen calls this `f`, for "function". */
   f: string;
-  /** The object that it concerns, such as the key of a register. */
+  /** The object that the operation acts on, such as the key of a register. */
   key?: unknown;
-  /** Its argument, such as the value to write. */
+  /** The operation's argument, such as the value to write. */
   value?: unknown;
 }
 
-/** The outcome of an operation: it happened (ok), it did not happen (fail), or unknown (info). */
+/**
+ * The outcome of an operation, in Jepsen's terms: "ok" if it took effect, "fail" if
+ * it definitely did not, and "info" if the outcome is unknown.
+ */
 export type OperationStatus = "ok" | "fail" | "info";
 
 /** An operation that a client requested. */
@@ -33,7 +36,7 @@ export interface HistoryEntry extends Operation {
   invokedAt: number;
   /** The time of the reply, or `Infinity` if the outcome is unknown. */
   completedAt: number;
-  /** The outcome. */
+  /** Whether the operation took effect. */
   status: OperationStatus;
   /** The result in the reply. */
   result?: unknown;
@@ -51,12 +54,12 @@ export interface HistoryEntry extends Operation {
   /** The other fields of the error reply, such as the leader to ask instead. */
   details?: Readonly<Record<string, unknown>>;
   /**
-   * Whether it is a final operation, sent after the load and the faults have
+   * Whether this is a final operation, sent after the load and the faults have
    * ended and the nodes have had time to recover.
    */
   final: boolean;
   /**
-   * Whether it is a probe: a request that is repeated after the faults, to see
+   * Whether this is a probe: a request that is repeated after the faults, to see
    * whether the node recovers. Retries of a refused final request are probes, too.
    */
   probe?: boolean;
@@ -75,15 +78,15 @@ export interface Finding extends Facts {
   check: string;
   /** "unknown" means that the checker reached a limit, or that there was nothing to check. */
   outcome: "pass" | "fail" | "unknown";
-  /** The description, for people. Its wording may change. */
+  /** A human-readable description. Its wording may change between versions. */
   text: string;
-  /** The number of further problems that this finding stands for. */
+  /** The number of omitted problems, if this finding is an "and N more" summary. */
   unlisted?: number;
 }
 
 /**
- * Counts requests as Maelstrom counts operations: with the final ones, and
- * without those that follow up another.
+ * Counts requests the way Maelstrom counts operations: final requests are included,
+ * and follow-up requests are not.
  */
 export function countRequests(history: readonly HistoryEntry[]): number {
   return history.filter(({ follows }) => follows === undefined).length;

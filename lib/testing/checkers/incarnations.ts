@@ -1,33 +1,42 @@
 /**
- * Tells apart the processes that have run a node. Each restart begins a new
- * process, with a higher incarnation number and an empty memory.
+ * Distinguishes the processes that have run a node. Each restart begins a new
+ * process, with a higher incarnation number and no in-memory state.
  */
 import { groupBy } from "../../util/group_by.ts";
 import type { HistoryEntry } from "./history.ts";
 
-/** Tells which processes of nodes survived until the end. */
+/** Determines which node processes survived until the end of a run. */
 export class Incarnations {
-  readonly #last: Map<string, number> = new Map();
+  readonly #lastByNode: Map<string, number> = new Map();
 
   /** Finds the last incarnation of each node. */
   constructor(history: readonly HistoryEntry[]) {
     for (const { node, incarnation = 0 } of history) {
-      this.#last.set(node, Math.max(incarnation, this.#last.get(node) ?? 0));
+      this.#lastByNode.set(
+        node,
+        Math.max(incarnation, this.#lastByNode.get(node) ?? 0),
+      );
     }
   }
 
   /** Whether the process that handled an operation survived until the end. */
-  isLast({ node, incarnation }: HistoryEntry): boolean {
-    return incarnation === this.#last.get(node);
+  processSurvived({ node, incarnation }: HistoryEntry): boolean {
+    return incarnation === this.#lastByNode.get(node);
   }
 }
 
-/** Identifies the process that handled an operation. */
+/**
+ * Returns a map key for the node process that handled an operation. It is unrelated
+ * to `entry.process`, which identifies the client.
+ */
 export function processOf({ node, incarnation }: HistoryEntry): string {
   return `${node} ${incarnation}`;
 }
 
-/** Groups the successful operations by their process, if that is known. */
+/**
+ * Groups the successful operations by node process. Skips operations during which
+ * the node restarted, because their process is unknown.
+ */
 export function confirmedByProcess(
   entries: readonly HistoryEntry[],
 ): Map<string, HistoryEntry[]> {

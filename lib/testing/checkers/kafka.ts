@@ -41,26 +41,27 @@ import {
  *   whose send did not fail.
  * - `order`: the offsets in a poll increase, and start at the requested one or
  *   later. The offsets of successive sends to a node increase, too.
- * - `skipped`: a poll omits no known message between the requested offset and its
- *   last one, so that a client that continues from there misses none.
- * - `lost`: the final polls of each node return all confirmed messages. They
- *   continue until no more messages come.
+ * - `skipped`: a poll omits no known message between the requested offset and the
+ *   last offset returned. A client that resumed from there would never see it.
+ * - `lost`: the final polls of each node return all confirmed messages. Final
+ *   polls are repeated until they return no more messages.
  * - `committed`: a node reports only offsets that a client has committed, or 0. Until
- *   it restarts, it reports none below one that it has confirmed or reported before.
- *   At the end, all nodes report the same offsets, none below a confirmed one.
+ *   it restarts, it never reports a lower offset than it has already confirmed or
+ *   reported. At the end, all nodes report the same offsets, and these are at least
+ *   as high as every confirmed commit.
  *
  * @param history Operations with these fields:
- *   - `send`: the log is `key`, the message `value`, and the offset the result.
- *   - `poll` and `commit`: the offsets are `value`, by log.
- *   - `committed`: the logs are `value`, and their offsets the result.
+ *   - `send`: `key` is the log, `value` is the message, and `result` is its offset.
+ *   - `poll` and `commit`: `value` maps logs to offsets.
+ *   - `committed`: `value` lists the logs, and `result` maps them to offsets.
  */
 export function checkLogs(history: readonly HistoryEntry[]): Finding[] {
   return checkLogsFrom(history, ({ requested }) => requested);
 }
 
 /**
- * Like {@linkcode checkLogs}, but `pollStart` chooses the offset from which a
- * poll must skip nothing.
+ * Like {@linkcode checkLogs}, but `pollStart` chooses the offset at which the
+ * `skipped` check starts to look for gaps in a poll.
  */
 export function checkLogsFrom(
   history: readonly HistoryEntry[],
@@ -77,7 +78,7 @@ export function checkLogsFrom(
   const report = (check: string, problems: Iterable<Problem>) =>
     toFindings(check, [...problems], `${ok.length} operations`);
   const lost = findLostMessages(history, ok);
-  const unfinished =
+  const noFinalPollText =
     "no node answered its final polls until there was nothing more";
   return [
     report("shape", malformed),
@@ -89,14 +90,15 @@ export function checkLogsFrom(
     report("skipped", logs.findSkipped(batches, pollStart)),
     lost
       ? report("lost", lost)
-      : undecided("lost", unfinished, "no-final-read"),
+      : undecided("lost", noFinalPollText, "no-final-read"),
     report("committed", checkCommittedOffsets(history, ok)),
   ].flat();
 }
 
 /**
- * Returns how far each poll lags behind, in ms: the age of the oldest confirmed
- * message beyond those that it returned, or 0 if there is none.
+ * Returns the lag of each successful poll during the load, in ms. The lag is the
+ * age of the oldest confirmed message after the last one returned, or 0 if the poll
+ * was up to date.
  *
  * @param history A history for {@linkcode checkLogs}.
  */
@@ -131,50 +133,53 @@ function* findUnrequestedKeys(ok: readonly HistoryEntry[]): Generator<Problem> {
   for (const entry of ok) {
     if (!isPoll(entry) && !isListing(entry)) continue;
     const requested = isPoll(entry) ? Object.keys(entry.value) : entry.value;
-    const extra = Object.keys(entry.result).find((key) =>
+    const extraKey = Object.keys(entry.result).find((key) =>
       !requested.includes(key)
     );
-    if (extra === undefined) continue;
+    if (extraKey === undefined) continue;
     const type = requestTypeOf(entry);
     const keys = requested.map((key) => `"${key}"`).join(", ") || "none";
     const text =
-      `${entry.node}'s reply to operation ${entry.index}, ${type}, has key "${extra}", but the requested keys are: ${keys}`;
-    yield problem("malformed-result", [entry], text, { keys: [extra] });
+      `${entry.node}'s reply to operation ${entry.index}, ${type}, has key "${extraKey}", but the requested keys are: ${keys}`;
+    yield problem("malformed-result", [entry], text, { keys: [extraKey] });
   }
 }
 
-/** Checks that the offsets of a batch increase, from the requested one on. */
+/**
+ * Checks that each batch starts at or after the requested offset, and that its
+ * offsets increase. A batch is the part of a poll's result for one log.
+ */
 function* checkPollOrder(batches: readonly Batch[]): Generator<Problem> {
   for (const { poll, key, records } of batches) {
-    let least = poll.value[key] ?? 0;
+    let minOffset = poll.value[key] ?? 0;
     for (const [offset] of records) {
-      if (offset < least) {
+      if (offset < minOffset) {
         const subject = describeOperation(poll);
         const text =
-          `${subject} has offset ${offset} of key "${key}" where it is to be ${least} or more`;
+          `${subject} has offset ${offset} of key "${key}" where it is to be ${minOffset} or more`;
         yield keyProblem("wrong-order", [poll], text, key, [offset]);
       }
-      least = offsetAfter(offset);
+      minOffset = offsetAfter(offset);
     }
   }
 }
 
 /** Checks that a node gives increasing offsets to successive sends to a log, until it restarts. */
 function* checkSendOrder(sends: readonly Send[]): Generator<Problem> {
-  const earlier = new Map<string, Send[]>();
+  const earlierSends = new Map<string, Send[]>();
   for (const send of sends) {
     const { key, result: offset, incarnation, invokedAt } = send;
     if (incarnation === undefined) continue;
     const processAndLog = `${processOf(send)} ${canonical(key)}`;
-    const before = earlier.get(processAndLog)?.find(({ completedAt, result }) =>
-      completedAt < invokedAt && result >= offset
-    );
-    addToGroup(earlier, processAndLog, send);
-    if (before === undefined) continue;
+    const conflicting = earlierSends.get(processAndLog)?.find((
+      { completedAt, result },
+    ) => completedAt < invokedAt && result >= offset);
+    addToGroup(earlierSends, processAndLog, send);
+    if (conflicting === undefined) continue;
     const subject = describeOperation(send);
     const text =
-      `${subject} got offset ${offset} of key "${key}", after operation ${before.index} had got ${before.result} there`;
-    const values = [offset, before.result];
-    yield keyProblem("wrong-order", [send, before], text, key, values);
+      `${subject} got offset ${offset} of key "${key}", after operation ${conflicting.index} had got ${conflicting.result} there`;
+    const values = [offset, conflicting.result];
+    yield keyProblem("wrong-order", [send, conflicting], text, key, values);
   }
 }

@@ -32,7 +32,7 @@ const DEFAULT_MAX_STEPS = 1_000_000;
  *
  * Failed operations are ignored unless they constrain the state. Operations with an
  * unknown outcome may have happened at any time after the request, or never.
- * Operations that only touch in time are concurrent.
+ * If one operation ends exactly when another starts, the two count as concurrent.
  *
  * @example
  * ```ts
@@ -51,9 +51,9 @@ const DEFAULT_MAX_STEPS = 1_000_000;
  * ```
  *
  * @param history The operations on one object.
- * @param model The object's behaviour.
- * @param maxSteps The maximum number of steps, by default a million. Beyond it, the
- *   outcome is "unknown".
+ * @param model The object's sequential specification.
+ * @param maxSteps The maximum number of search steps, by default a million. If the
+ *   search needs more, the outcome is "unknown".
  */
 export function isLinearizable<State>(
   history: readonly HistoryEntry[],
@@ -69,9 +69,10 @@ export function isLinearizable<State>(
 /** Options of {@linkcode checkRegisters}. */
 export interface RegistersOptions {
   /**
-   * Whether refusals and reads of `null` must be correct, too: `null` and the error
-   * `keyDoesNotExist` only for a missing key, and `preconditionFailed` only for another
-   * value. Maelstrom doesn't check this.
+   * Whether to check errors and reads of `null`, too. If so, `null` and
+   * `keyDoesNotExist` are valid only if the key is missing, and
+   * `preconditionFailed` only if the register differs from the expected value.
+   * Maelstrom doesn't check this.
    *
    * @default {false}
    */
@@ -84,7 +85,8 @@ export interface RegistersOptions {
  * returns `null` is compatible with any value.
  *
  * @param history Operations `read`, `write` and `cas`.
- * @param maxSteps The maximum number of search steps per key. Beyond it, the outcome is "unknown".
+ * @param maxSteps The maximum number of search steps per key. If the search needs
+ *   more, the outcome is "unknown".
  * @param options Whether to check more than Maelstrom does.
  */
 export function checkRegisters(
@@ -97,10 +99,10 @@ export function checkRegisters(
     return [undecided(CHECK, "no operations")];
   }
   // A read without a result constrains nothing, and would only widen the search.
-  const kept = history.filter(({ f, status }) =>
+  const relevant = history.filter(({ f, status }) =>
     f !== "read" || status !== "info"
   );
-  const byKey = groupBy(kept, ({ key }) => canonical(key));
+  const byKey = groupBy(relevant, ({ key }) => canonical(key));
   return [...byKey].map(([key, entries]) =>
     toFinding(key, entries, isLinearizable(entries, model, maxSteps))
   );

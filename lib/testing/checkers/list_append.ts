@@ -29,15 +29,16 @@ export interface ListAppendOptions {
    */
   consistencyModels?: readonly ConsistencyModel[];
   /**
-   * Whether the order in real time counts, if there are no `consistencyModels`:
-   * strict serializability, or only serializability.
+   * Whether to require strict serializability, which respects real-time order,
+   * rather than plain serializability. Ignored if `consistencyModels` is set.
    *
    * @default {true}
    */
   realTime?: boolean;
   /**
-   * Whether to report only what Maelstrom's checker, Elle, finds. Elle accepts some
-   * `internal` anomalies, and a transaction's appends in any order.
+   * Whether to report only the anomalies that Maelstrom's checker, Elle, finds.
+   * Elle misses some `internal` anomalies, and doesn't check the order of appends
+   * within a transaction.
    *
    * @default {false}
    */
@@ -58,9 +59,9 @@ export interface ListAppendOptions {
  * - `duplicates`: no read contains an element twice.
  * - `unwritten`: a read contains only appended elements.
  *
- * These depend on the consistency model. The names are Elle's:
- * - `internal`: a transaction reads nothing that it appends later, and the same
- *   list of a key each time, apart from what it has appended itself.
+ * These checks depend on the consistency model. The names are Elle's:
+ * - `internal`: a transaction reads nothing that it appends later. Its repeated
+ *   reads of a key differ only by its own appends.
  * - `incompatible-order`: any two reads of a list agree on the order of elements,
  *   and a transaction's elements are in the order in which it appended them.
  * - `G1a`: no read contains an element of a failed transaction.
@@ -69,11 +70,11 @@ export interface ListAppendOptions {
  * - `G0`, `G1c`, `G-single-item`, `G-nonadjacent-item`, `G2-item`, and the same
  *   with `-process` or `-realtime`: there is no such cycle of dependencies.
  *
- * A transaction without a reply (`info`) may have happened at any later time, or
- * never. It has happened if one of its elements was read.
+ * A transaction without a reply (`info`) may have committed at any time after its
+ * request, or never. It counts as committed if one of its elements was read.
  *
- * The order of elements that nobody has read is unknown, except that they come
- * last. Only anomalies that involve them can be missed.
+ * Elements that were never read come last in their list, in an unknown order. The
+ * checker can miss an anomaly only if it involves such elements.
  *
  * @param history Operations `txn`.
  * @throws {RangeError} A consistency model doesn't exist.
@@ -88,7 +89,7 @@ export function checkListAppend(
   const checklist = createChecklist(prohibited, options);
   const { all, committed, possible, malformed, unchecked } = selectCheckable(
     history,
-    isList,
+    isListOrNull,
   );
   checklist.addAll("shape", malformed);
   const rules = { prohibited, likeElle };
@@ -129,17 +130,20 @@ function createChecklist(
   return checklist;
 }
 
-function isList(value: unknown): boolean {
+function isListOrNull(value: unknown): boolean {
   return value === null || Array.isArray(value);
 }
 
-/** Checks that each element of a read occurs once, and that its append was committed. */
+/**
+ * Checks that each element of a read occurs once, and was appended by a transaction
+ * that did not fail.
+ */
 function checkElements(
   { appends }: List,
   read: ListRead,
   checklist: Checklist,
 ): void {
-  const blame = (
+  const elementProblem = (
     kind: FindingKind,
     element: string,
     clause: string,
@@ -150,17 +154,23 @@ function checkElements(
   for (const element of read.elements) {
     if (seen.has(element)) {
       const clause = `with ${element} more than once`;
-      checklist.add("duplicates", blame("duplicate", element, clause));
+      checklist.add("duplicates", elementProblem("duplicate", element, clause));
     }
     seen.add(element);
     const writer = appends.get(element)?.writer;
     if (writer === undefined) {
       const clause = `of which nobody appended ${element}`;
-      checklist.add("unwritten", blame("unsent-value", element, clause));
+      checklist.add(
+        "unwritten",
+        elementProblem("unsent-value", element, clause),
+      );
     } else if (writer.status === "fail") {
       const clause =
         `of which operation ${writer.index} appended ${element}, and that failed`;
-      checklist.add("G1a", blame("dirty-read", element, clause, writer));
+      checklist.add(
+        "G1a",
+        elementProblem("dirty-read", element, clause, writer),
+      );
     }
   }
 }

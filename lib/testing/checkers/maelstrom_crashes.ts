@@ -1,4 +1,4 @@
-/** Finds correct results on which Maelstrom's own checkers crash. */
+/** Finds results that are valid, but would crash Maelstrom's own checkers. */
 import { canonical } from "../../util/canonical.ts";
 import { WholeFloat } from "../../util/whole_float.ts";
 import { type Problem, problem, toFindings } from "./finding.ts";
@@ -7,12 +7,16 @@ import { isPoll, isSend, splitIntoBatches } from "./kafka/operations.ts";
 
 const CHECK = "maelstrom-crash";
 /**
- * Maelstrom needs memory for each offset up to a log's highest, used or not.
- * This many take gigabytes.
+ * The limit for the sum of all logs' highest offsets. Maelstrom allocates memory
+ * for every offset up to a log's highest, even unused ones, so it needs gigabytes
+ * at this limit.
  */
-const MAX_OFFSETS = 1e9;
+const MAX_TOTAL_OFFSETS = 1e9;
 
-/** Checks that Maelstrom can find the least and the greatest id. */
+/**
+ * Checks that generated ids are comparable, since Maelstrom computes their minimum
+ * and maximum.
+ */
 export function checkIdsComparable(
   history: readonly HistoryEntry[],
 ): Finding[] {
@@ -29,14 +33,14 @@ function findIncomparableIds(history: readonly HistoryEntry[]): Problem[] {
   let least = first;
   let greatest = first;
   for (const entry of others) {
-    const toLeast = compare(entry.result, least.result);
-    if (toLeast === undefined) return [reportIncomparable([least, entry])];
-    const toGreatest = compare(entry.result, greatest.result);
-    if (toGreatest === undefined) {
+    const orderVsLeast = compare(entry.result, least.result);
+    if (orderVsLeast === undefined) return [reportIncomparable([least, entry])];
+    const orderVsGreatest = compare(entry.result, greatest.result);
+    if (orderVsGreatest === undefined) {
       return [reportIncomparable([greatest, entry])];
     }
-    if (toLeast < 0) least = entry;
-    if (toGreatest > 0) greatest = entry;
+    if (orderVsLeast < 0) least = entry;
+    if (orderVsGreatest > 0) greatest = entry;
   }
   return [];
 }
@@ -49,7 +53,7 @@ function reportIncomparable(entries: readonly HistoryEntry[]): Problem {
 }
 
 /**
- * Compares JSON values like Clojure's `compare`. Returns `undefined` where that
+ * Compares JSON values like Clojure's `compare`. Returns `undefined` where Clojure
  * throws: for objects, and for values of different types other than `null`.
  */
 function compare(a: unknown, b: unknown): number | undefined {
@@ -77,7 +81,10 @@ function compareLists(
   return 0;
 }
 
-/** Converts all kinds of number to one type. Returns `undefined` for objects and lists. */
+/**
+ * Converts any numeric value to a `number`, and passes strings and booleans
+ * through. Returns `undefined` for objects and lists.
+ */
 function toScalar(value: unknown): string | number | boolean | undefined {
   if (typeof value === "string" || typeof value === "boolean") return value;
   const isNumeric = typeof value === "number" || typeof value === "bigint" ||
@@ -95,11 +102,11 @@ function findHugeOffset(history: readonly HistoryEntry[]): Problem[] {
   let total = 0;
   for (const send of history) {
     if (!isSend(send) || send.status !== "ok") continue;
-    const before = highestByLog.get(send.key) ?? 0;
-    const highest = Math.max(before, Number(send.result));
+    const previousHighest = highestByLog.get(send.key) ?? 0;
+    const highest = Math.max(previousHighest, Number(send.result));
     highestByLog.set(send.key, highest);
-    total += highest - before;
-    if (total >= MAX_OFFSETS) {
+    total += highest - previousHighest;
+    if (total >= MAX_TOTAL_OFFSETS) {
       const text =
         `Maelstrom's checker runs out of memory on offsets as large as ${send.result}: count each log's offsets from 0`;
       return [problem("malformed-result", [send], text)];
@@ -108,7 +115,7 @@ function findHugeOffset(history: readonly HistoryEntry[]): Problem[] {
   return [];
 }
 
-/** Checks that each log which a poll returns has a message in some poll. */
+/** Checks that no log appears in poll results only with an empty list of messages. */
 export function checkLogsFilled(history: readonly HistoryEntry[]): Finding[] {
   return toFindings(
     CHECK,
@@ -120,11 +127,11 @@ export function checkLogsFilled(history: readonly HistoryEntry[]): Finding[] {
 function findEmptyLog(history: readonly HistoryEntry[]): Problem[] {
   const batches = history.filter(isPoll).filter(({ status }) => status === "ok")
     .flatMap(splitIntoBatches);
-  const filledLogs = new Set<string>();
+  const nonEmptyLogs = new Set<string>();
   for (const { key, records } of batches) {
-    if (records.length > 0) filledLogs.add(key);
+    if (records.length > 0) nonEmptyLogs.add(key);
   }
-  const empty = batches.find(({ key }) => !filledLogs.has(key));
+  const empty = batches.find(({ key }) => !nonEmptyLogs.has(key));
   if (empty === undefined) return [];
   const key = canonical(empty.key);
   const text =

@@ -1,4 +1,4 @@
-/** Messages and latencies of a run. */
+/** Computes the message counts and latency statistics of a run. */
 import { addToGroup } from "../../util/group_by.ts";
 import type { HistoryEntry } from "./history.ts";
 import { measurePropagation, roundToMicroseconds } from "./propagation.ts";
@@ -32,13 +32,16 @@ export interface MessageCounts {
 export interface SimulationMetrics {
   /** The number of operations. */
   operations: number;
-  /** The mean number of messages per operation. Absent without operations. */
+  /** The mean number of messages per operation. `undefined` if there were no operations. */
   messagesPerOperation: MessageCounts | undefined;
   /** Latencies of successful operations by kind, and the workload's own measurements. */
   latencies: Record<string, LatencySummary>;
 }
 
-/** Whether an operation belongs to the regular load, and not to the checks after it. */
+/**
+ * Whether an operation is part of the regular load, rather than a final request or
+ * recovery probe.
+ */
 function isMeasured({ final, probe }: HistoryEntry): boolean {
   return !final && !probe;
 }

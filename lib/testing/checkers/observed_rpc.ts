@@ -1,32 +1,32 @@
 /** An RPC of a simulated node, as the checks see it. */
 import type { Body } from "../../core/rpc/message.ts";
 
-/** An RPC as seen from outside. */
+/** The simulator's own record of an RPC, independent of the node's bookkeeping. */
 export interface ObservedRpc {
-  /** Its `msg_id`. */
+  /** The request's `msg_id`. */
   id: number;
-  /** The receiver. */
+  /** The id of the node or service that the request was sent to. */
   dest: string;
   /**
-   * The number of messages that the whole cluster had sent before it. None of
-   * those can be its reply.
+   * The number of messages that the whole cluster had sent before the request. A
+   * message with a lower sequence number can't be a genuine reply.
    */
-  messagesBefore: number;
-  /** The time at which it was sent, in ms on the node's clock. */
+  priorMessageCount: number;
+  /** The time at which the request was sent, in ms on the node's clock. */
   registeredAt: number;
   /** The deadline, in ms on the node's clock. */
   deadline: number;
-  /** The signal that cancels it. */
+  /** The signal that cancels the RPC. */
   signal: AbortSignal | undefined;
-  /** Whether the receiver may forward it, so that the reply can come from any node. */
+  /** Whether the receiver may forward the request, so that any node may reply. */
   mayForward: boolean;
   /** The body of the reply, once it has arrived. */
   answer: Body | undefined;
-  /** Whether its callback was called. */
-  done: boolean;
+  /** Whether the RPC's callback has been called. */
+  isSettled: boolean;
 }
 
-/** Whether a node may answer an RPC. */
+/** Whether a reply from `src` may settle the RPC. */
 export function mayAnswer(
   { dest, mayForward }: ObservedRpc,
   src: string,

@@ -6,8 +6,8 @@ import type { ObservedRpc } from "./observed_rpc.ts";
 import type { Sometimes } from "./sometimes.ts";
 
 /**
- * The invariants that a simulation checks for each node, with descriptions. Their
- * names are the `check` of a {@linkcode Violation}.
+ * The invariants that a simulation checks for each node, with descriptions. An
+ * invariant's name appears as the `check` of a {@linkcode Violation}.
  */
 export const INVARIANTS = {
   "exactly-once": "each RPC's callback is called exactly once",
@@ -32,48 +32,55 @@ export const INVARIANTS = {
 /** The name of an invariant. */
 export type Invariant = keyof typeof INVARIANTS;
 
-/** The simulated process that runs a node. */
+/** The RPC checker's interface to the simulated process that runs a node. */
 export interface OracleWorld {
   /** Returns the time on the node's clock, in ms. */
   now(): number;
-  /** Returns the number of messages sent so far, by anyone. */
-  messages(): number;
-  /** Returns the number of the node's timers. */
-  timers(): number;
+  /** Returns the number of messages that the whole cluster has sent so far. */
+  sentMessageCount(): number;
+  /** Returns the number of active timers on the node. */
+  timerCount(): number;
   /**
-   * Returns the number of timers without a delay, with which the node resumes
-   * long work after yielding.
+   * Returns the number of zero-delay timers. The node uses these to resume
+   * long-running work after yielding to the event loop.
    */
-  immediateTimers(): number;
+  immediateTimerCount(): number;
   /** Returns the number of timers that belong to `node.every` and `node.after`. */
-  userTimers(): number;
+  userTimerCount(): number;
   /** Whether the reply to an RPC has arrived but is unread. */
   hasUnreadReply(rpc: ObservedRpc): boolean;
   /** Whether the node is checking for unread input before it lets RPCs time out. */
   isCatchingUp(): boolean;
   /**
-   * Returns the last time at which something kept the process from running, in
-   * ms on the node's clock.
+   * Returns the last time at which a pause, other work or backpressure blocked the
+   * process, in ms on the node's clock. Ongoing backpressure first advances that
+   * time to now.
    */
-  heldUpUntil(): number;
+  heldUpUntilMs(): number;
   /** Counts a rare event. */
-  happened(event: Sometimes): void;
+  countRareEvent(event: Sometimes): void;
   /** Reports a broken invariant. */
-  violated(invariant: Invariant, text: string): void;
+  reportViolation(invariant: Invariant, text: string): void;
 }
 
-/** Limits of the node. */
+/**
+ * The node's settings and timing bounds, which determine what the checker
+ * tolerates.
+ */
 export interface ObservedLimits {
   /** The maximum number of pending RPCs. */
   maxPending: number;
   /**
-   * The interval at which the node looks for expired RPCs, in ms; 0 if it looks
-   * at each deadline.
+   * The interval between scans for expired RPCs, in ms. If it is 0, the node wakes
+   * up at each deadline instead.
    */
   reapIntervalMs: number;
-  /** The longest time for which an expired RPC waits for unread input, in ms. */
+  /**
+   * The maximum time for which the node may postpone a timeout while it has unread
+   * input, which might contain the reply, in ms.
+   */
   inputGraceMs: number;
-  /** The `msg_id` of its first message. */
+  /** The `msg_id` of the node's first message. */
   firstMsgId: number;
   /** The longest time needed to find out whether there is unread input, in ms. */
   inputCheckMs: number;

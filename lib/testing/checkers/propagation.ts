@@ -1,27 +1,34 @@
-/** Measures the spread of a set's elements, by the rules of Jepsen's checker `set-full`. */
+/**
+ * Measures how quickly a set's elements reach all nodes, following Jepsen's
+ * `set-full` checker.
+ */
 import { canonical } from "../../util/canonical.ts";
 import { getOrInsert } from "../../util/get_or_insert.ts";
 import type { HistoryEntry } from "./history.ts";
 import { hasListResult, ReadDiffer, type SetRead } from "./read_differ.ts";
 
 /**
- * The spread of a set's elements. An element counts as known from the first
- * reply that acknowledges or contains it.
+ * Propagation statistics for a set. An element counts as "known" once a reply has
+ * acknowledged or contained it.
  */
 export interface Propagation {
   /**
-   * The stable latency of each element that the last read contains, in ms: the time
-   * from when it was known to the start of the last read that lacks it, or 0.
+   * The stable latency of each element in the last read, in ms. It runs from the
+   * moment the element became known to the start of the last read that missed the
+   * element. It is 0 if no read missed the element after that moment.
    */
   latenciesMs: number[];
-  /** The number of elements that the last read lacks, although they were known at its start. */
+  /**
+   * The number of elements that were known before the last read began, but are
+   * missing from it.
+   */
   lost: number;
 }
 
 /**
  * Measures how long elements took to appear in all reads, and how many never did.
  *
- * @param history Operations `add`, each with a value of its own, and `read`.
+ * @param history Operations `add`, each with a unique value, and `read`.
  */
 export function measurePropagation(
   history: readonly HistoryEntry[],
@@ -70,42 +77,53 @@ function precedes(a: HistoryEntry, b: HistoryEntry): boolean {
   return a.completedAt < b.invokedAt;
 }
 
-/** Tells which reads contain an element, given as canonical JSON. */
+/** Looks up the reads that contain an element. Elements are given as canonical JSON. */
 class ReadIndex {
-  readonly #byCompletion: readonly SetRead[];
-  readonly #firstReads = new Map<string, SetRead>();
-  /** Filled on demand, because few reads are ever looked into. */
-  readonly #elements = new Map<SetRead, Set<string>>();
+  readonly #readsByCompletion: readonly SetRead[];
+  readonly #firstReadByElement = new Map<string, SetRead>();
+  /**
+   * A cache of each read's elements. It is filled lazily, because few reads are
+   * queried.
+   */
+  readonly #elementsByRead = new Map<SetRead, Set<string>>();
 
   constructor(reads: readonly SetRead[]) {
-    this.#byCompletion = reads.toSorted((a, b) =>
+    this.#readsByCompletion = reads.toSorted((a, b) =>
       a.completedAt - b.completedAt
     );
     const differ = new ReadDiffer();
-    for (const read of this.#byCompletion) {
-      for (const element of differ.next(read).added) {
-        if (!this.#firstReads.has(element)) this.#firstReads.set(element, read);
+    for (const read of this.#readsByCompletion) {
+      for (const element of differ.advance(read).added) {
+        if (!this.#firstReadByElement.has(element)) {
+          this.#firstReadByElement.set(element, read);
+        }
       }
     }
   }
 
   contains(read: SetRead, element: string): boolean {
     const collect = () => new Set(read.result.map(canonical));
-    return getOrInsert(this.#elements, read, collect).has(element);
+    return getOrInsert(this.#elementsByRead, read, collect).has(element);
   }
 
-  /** Returns the first read that contains an element and didn't end before its addition. */
+  /**
+   * Returns the first read that contains `element`, ignoring reads that ended
+   * before `add` began.
+   */
   findFirstRead(element: string, add: HistoryEntry): SetRead | undefined {
-    const first = this.#firstReads.get(element);
+    const first = this.#firstReadByElement.get(element);
     if (first === undefined || !precedes(first, add)) return first;
     // A faulty node has returned the element before anyone added it.
-    return this.#byCompletion.find((read) =>
+    return this.#readsByCompletion.find((read) =>
       !precedes(read, add) && this.contains(read, element)
     );
   }
 }
 
-/** Returns the start of the last read that lacks each element. */
+/**
+ * Maps each element to the start time of the last read that lacks it. Elements that
+ * appear in every read have no entry.
+ */
 function findLastAbsences(
   latestFirst: readonly SetRead[],
   added: Iterable<string>,
@@ -114,8 +132,9 @@ function findLastAbsences(
   const alwaysPresent = new Set(added);
   const differ = new ReadDiffer();
   for (const read of latestFirst) {
-    const { elements, previous, removed } = differ.next(read);
-    // A previous read has all of `alwaysPresent`, so only the difference matters.
+    const { elements, previous, removed } = differ.advance(read);
+    // If a read from this node was already visited, it contained all of
+    // `alwaysPresent`. Only the elements that the diff removed can be missing here.
     const candidates = previous ? removed : alwaysPresent;
     for (const element of candidates) {
       if (elements.has(element) || !alwaysPresent.has(element)) continue;

@@ -10,15 +10,15 @@ import { PROPERTIES, RaftChecker } from "./raft_checker.ts";
 interface FinalState {
   id: string;
   isMember: boolean;
-  /** Whether its log is completely committed, and ends in the current term. */
+  /** Whether the node's log is fully committed and ends in the current term. */
   isSettled: boolean;
   /** The values on which all nodes must agree, as JSON. */
   summary: string;
 }
 
 /**
- * Creates the checks for nodes with a `Replica`. They have state, so each
- * simulation needs its own: pass this function as the option `checks`.
+ * Creates the checks for nodes with a `Replica`. The checks are stateful and can't
+ * be shared between simulations, so pass this function itself as the `checks` option.
  *
  * After each step they check the properties in figure 3 of the Raft paper, and:
  *
@@ -33,9 +33,10 @@ interface FinalState {
 export function raftChecks(): Check[] {
   const checker = new RaftChecker();
   return PROPERTIES.map((name, i) => {
-    const check: Check["check"] = (nodes, _nowMs, acted) => {
-      // One pass covers all properties. The other checks only fetch their results.
-      if (i === 0) checkStep(checker, nodes, acted);
+    const check: Check["check"] = (nodes, _nowMs, steppedNodeId) => {
+      // The simulator runs the checks in order. The first check evaluates all
+      // properties in one pass, and the others only look up their results.
+      if (i === 0) checkStep(checker, nodes, steppedNodeId);
       return checker.problems.get(name);
     };
     return name === "log-matching"
@@ -47,17 +48,17 @@ export function raftChecks(): Check[] {
 function checkStep(
   checker: RaftChecker,
   nodes: ReadonlyMap<string, AnyNode>,
-  actedId: string,
+  steppedNodeId: string,
 ): void {
   const members = new Map<Member, Raft>();
-  let acted: Raft | undefined;
+  let steppedMember: Raft | undefined;
   for (const [id, node] of nodes) {
     const raft = raftOf(node);
     if (raft === undefined) continue;
     members.set(raft.id, raft);
-    if (id === actedId) acted = raft;
+    if (id === steppedNodeId) steppedMember = raft;
   }
-  checker.check(members, acted);
+  checker.check(members, steppedMember);
 }
 
 /** Checks that all nodes are members and have the same, settled log. */
@@ -71,16 +72,16 @@ function checkConverged(
   }
   const [first] = states;
   if (first === undefined) return undefined;
-  const other = states.find(({ summary }) => summary !== first.summary);
-  if (other) {
-    return `at the end, ${first.id} and ${other.id} have different states: ${first.summary} and ${other.summary}`;
+  const diverged = states.find(({ summary }) => summary !== first.summary);
+  if (diverged) {
+    return `at the end, ${first.id} and ${diverged.id} have different states: ${first.summary} and ${diverged.summary}`;
   }
   if (!first.isSettled) {
     return `at the end, some entries are not committed, or none of the current term (§8): ${first.summary}`;
   }
-  const outsider = states.find(({ isMember }) => !isMember);
-  if (outsider) {
-    return `at the end, ${outsider.id} is not a member of the cluster`;
+  const nonMember = states.find(({ isMember }) => !isMember);
+  if (nonMember) {
+    return `at the end, ${nonMember.id} is not a member of the cluster`;
   }
   return undefined;
 }

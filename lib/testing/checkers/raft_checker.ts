@@ -26,7 +26,7 @@ interface CommittedEntry {
   /** The entry as JSON. */
   text: string;
   term: number;
-  /** The term of the first member that was seen to have committed it. */
+  /** The current term of the first member that was observed committing the entry. */
   committedInTerm: number;
 }
 
@@ -34,7 +34,7 @@ interface CommittedEntry {
 interface LoggedEntry {
   /** The entry as JSON. */
   text: string;
-  /** The term of the entry before it. */
+  /** The term of the preceding entry in the log. */
   previousTerm: number | undefined;
 }
 
@@ -53,8 +53,11 @@ interface MemberState extends LogEnd {
   entries: Entry[];
   commitIndex: number;
   snapshot: Snapshot | undefined;
-  /** The pending reads, and the cluster's commit index when each was requested. */
-  reads: Map<PendingRead, number>;
+  /**
+   * Maps each pending read to the cluster's commit index at the time of its
+   * request.
+   */
+  requiredIndexByRead: Map<PendingRead, number>;
   answeredReads: readonly PendingRead[];
 }
 
@@ -69,7 +72,7 @@ function createMemberState(): MemberState {
     lastIndex: 0,
     commitIndex: 0,
     snapshot: undefined,
-    reads: new Map(),
+    requiredIndexByRead: new Map(),
     answeredReads: [],
   };
 }
@@ -85,43 +88,50 @@ function stillLeads({ role, currentTerm }: Raft, seen: MemberState): boolean {
   return seen.isLeader && role === "leader" && seen.term === currentTerm;
 }
 
-/** Compares the members' states with each other and with earlier ones. */
+/**
+ * Compares the members' states with each other and with their history. The check
+ * methods also record the votes, entries and leaders that they observe, so the
+ * order of their calls matters.
+ */
 export class RaftChecker {
-  /** The first problem of each property. */
+  /** The first violation found for each property. */
   readonly problems: Map<Property, string> = new Map();
   /** The leader of each term. */
-  readonly #leaders: Map<number, Member> = new Map();
+  readonly #leaderByTerm: Map<number, Member> = new Map();
   /** The end of each candidate's log when it requested votes, by member and term. */
-  readonly #candidates: Map<string, LogEnd> = new Map();
+  readonly #candidateLogEnds: Map<string, LogEnd> = new Map();
   /** The votes, by member and term. They must survive a restart. */
   readonly #votes: Map<string, Member> = new Map();
   /** All entries that any log has had, by index and term. */
-  readonly #entries: Map<string, LoggedEntry> = new Map();
+  readonly #loggedEntries: Map<string, LoggedEntry> = new Map();
   /** The committed entries. Raft counts from 1, so entry `i` is at `i - 1`. */
   readonly #committed: CommittedEntry[] = [];
   /** The state of each member when it was last checked. */
-  readonly #seen: WeakMap<Raft, MemberState> = new WeakMap();
+  readonly #lastSeenStates: WeakMap<Raft, MemberState> = new WeakMap();
   /** A cache of the entries' JSON. */
-  readonly #texts: WeakMap<Entry, string> = new WeakMap();
-  /** The state of the state machine after each index, from the first snapshot of it. */
-  readonly #states: Map<number, string> = new Map();
+  readonly #jsonCache: WeakMap<Entry, string> = new WeakMap();
+  /** The data of the first snapshot seen at each log index. */
+  readonly #snapshotDataByIndex: Map<number, string> = new Map();
 
   /**
    * Checks the cluster after a step.
    *
-   * @param acted The member that took the step; `undefined` if its node has no Raft state yet.
+   * @param steppedMember The member that took the step; `undefined` if its node has no Raft state yet.
    */
-  check(members: ReadonlyMap<Member, Raft>, acted: Raft | undefined): void {
-    if (acted) this.#checkMember(acted);
+  check(
+    members: ReadonlyMap<Member, Raft>,
+    steppedMember: Raft | undefined,
+  ): void {
+    if (steppedMember) this.#checkMember(steppedMember);
     for (const raft of members.values()) {
       if (raft.progress.size > 0) this.#checkProgress(raft, members);
-      this.#checkElectable(raft, members);
+      this.#checkStaleMemberCannotWin(raft, members);
     }
   }
 
   /** Checks the changes to a member since its last step, and remembers its new state. */
   #checkMember(raft: Raft): void {
-    const seen = getOrInsert(this.#seen, raft, createMemberState);
+    const seen = getOrInsert(this.#lastSeenStates, raft, createMemberState);
     const committedBefore = this.#committed.length;
     const { currentTerm: term, votedFor, log, id } = raft;
     const isLeader = raft.role === "leader";
@@ -143,10 +153,10 @@ export class RaftChecker {
 
   /** Checks that a member follows nobody but the elected leader of its term. */
   #checkFollower({ id, leader, currentTerm }: Raft): void {
-    const elected = this.#leaders.get(currentTerm);
+    const elected = this.#leaderByTerm.get(currentTerm);
     if (leader === undefined || elected === undefined) return;
     if (leader === elected) return;
-    this.#violated(
+    this.#recordViolation(
       "election-safety",
       `${id} follows ${leader} in term ${currentTerm}, whose leader is ${elected}`,
     );
@@ -158,14 +168,18 @@ export class RaftChecker {
     const firstVote = this.#votes.get(memberAndTerm) ?? votedFor;
     if (firstVote !== undefined) this.#votes.set(memberAndTerm, firstVote);
     if (firstVote !== votedFor) {
-      this.#violated(
+      this.#recordViolation(
         "election-safety",
         `${id} votes for both ${firstVote} and ${votedFor} in term ${currentTerm}`,
       );
     }
   }
 
-  /** Checks that a member votes only for a log that is at least as up to date as its own (§5.4.1). */
+  /**
+   * Checks that a member votes only for a candidate whose log is at least as up to
+   * date as its own (§5.4.1). If the member has just become a candidate, records
+   * the end of its log for checking the votes that it receives.
+   */
   #checkCandidateLog(
     { id, role, currentTerm, votedFor, log }: Raft,
     seen: MemberState,
@@ -173,23 +187,29 @@ export class RaftChecker {
     const startsElection = role === "candidate" && seen.term < currentTerm;
     if (startsElection) {
       const { lastTerm, lastIndex } = log;
-      this.#candidates.set(`${id} ${currentTerm}`, { lastTerm, lastIndex });
+      this.#candidateLogEnds.set(`${id} ${currentTerm}`, {
+        lastTerm,
+        lastIndex,
+      });
     }
-    const end = this.#candidates.get(`${votedFor} ${currentTerm}`);
+    const end = this.#candidateLogEnds.get(`${votedFor} ${currentTerm}`);
     if (end === undefined || isUpToDate(end, seen)) return;
-    this.#violated(
+    this.#recordViolation(
       "election-restriction",
       `${id} votes for ${votedFor}, whose log is older: it ends at index ${end.lastIndex} of term ${end.lastTerm}, and ${id}'s at index ${seen.lastIndex} of term ${seen.lastTerm}`,
     );
   }
 
-  /** Checks the entries that have changed. They are always at the end of the log. */
+  /**
+   * Checks the entries that changed since the member's last step, and copies them
+   * to `seen`. Changes always form a suffix of the log, so the scan runs backwards.
+   */
   #checkLog(raft: Raft, seen: MemberState): void {
     const { log, id, currentTerm } = raft;
     const { entries } = seen;
     const mayOnlyAppend = stillLeads(raft, seen);
     if (mayOnlyAppend && log.lastIndex < seen.lastIndex) {
-      this.#violated(
+      this.#recordViolation(
         "leader-append-only",
         `${id}, the leader of term ${currentTerm}, removes entries: its log ended at ${seen.lastIndex}, and now at ${log.lastIndex}`,
       );
@@ -198,7 +218,7 @@ export class RaftChecker {
       const entry = log.entryAt(index);
       if (entry === undefined || entry === entries[index]) break;
       if (mayOnlyAppend && entries[index] !== undefined) {
-        this.#violated(
+        this.#recordViolation(
           "leader-append-only",
           `${id} replaces entry ${index} while it is the leader`,
         );
@@ -212,18 +232,19 @@ export class RaftChecker {
   }
 
   /**
-   * Checks that entries with the same index and term are equal, and follow the same
-   * term. By induction, their logs are then equal up to that index (§5.3).
+   * Checks that entries with the same index and term are equal, and that their
+   * predecessors have the same term. By induction, the logs are then equal up to
+   * that index (§5.3).
    */
   #checkLogMatching({ log, id }: Raft, index: number, entry: Entry): void {
     const text = this.#stringify(entry);
     const previousTerm = log.termAt(index - 1);
     const key = `${index} ${entry.term}`;
-    const known = this.#entries.get(key);
+    const known = this.#loggedEntries.get(key);
     if (known === undefined) {
-      this.#entries.set(key, { text, previousTerm });
+      this.#loggedEntries.set(key, { text, previousTerm });
     } else if (known.text !== text || known.previousTerm !== previousTerm) {
-      this.#violated(
+      this.#recordViolation(
         "log-matching",
         `entry ${index} of term ${entry.term} differs between logs: ${id} has ${text} after term ${previousTerm}, another member ${known.text} after term ${known.previousTerm}`,
       );
@@ -231,15 +252,15 @@ export class RaftChecker {
   }
 
   /**
-   * Checks that a member's commit index only grows, and that all members commit
-   * the same entries.
+   * Checks that a member's commit index never decreases, and that all members
+   * commit the same entries. Records newly committed entries.
    */
   #checkCommitted(
     { log, id, commitIndex, currentTerm }: Raft,
     seen: MemberState,
   ): void {
     if (commitIndex < seen.commitIndex) {
-      this.#violated(
+      this.#recordViolation(
         "state-machine-safety",
         `${id}'s commit index went back from ${seen.commitIndex} to ${commitIndex}`,
       );
@@ -248,7 +269,7 @@ export class RaftChecker {
     for (let i = from; i <= commitIndex; i++) {
       const entry = log.entryAt(i);
       if (entry === undefined) {
-        this.#violated(
+        this.#recordViolation(
           "state-machine-safety",
           `${id}'s commit index is ${commitIndex}, but its log ends at ${log.lastIndex}`,
         );
@@ -263,7 +284,7 @@ export class RaftChecker {
           committedInTerm: currentTerm,
         };
       } else if (known.text !== text) {
-        this.#violated(
+        this.#recordViolation(
           "state-machine-safety",
           `${id} has committed ${text} at index ${i}, another member ${known.text}`,
         );
@@ -284,29 +305,31 @@ export class RaftChecker {
   ): void {
     // A read that was not pending before has been requested in this step.
     const requiredIndex = (read: PendingRead) =>
-      seen.reads.get(read) ?? committedBefore;
+      seen.requiredIndexByRead.get(read) ?? committedBefore;
     if (answeredReads !== seen.answeredReads) {
       for (const read of answeredReads) {
         const required = requiredIndex(read);
         if (read.index !== undefined && read.index >= required) continue;
-        this.#violated(
+        this.#recordViolation(
           "read-linearizability",
           `${id} answers a read with the state at index ${read.index}, but index ${required} was committed before the request`,
         );
       }
     }
     seen.answeredReads = answeredReads;
-    if (reads.length > 0 || seen.reads.size > 0) {
-      seen.reads = new Map(reads.map((read) => [read, requiredIndex(read)]));
+    if (reads.length > 0 || seen.requiredIndexByRead.size > 0) {
+      seen.requiredIndexByRead = new Map(
+        reads.map((read) => [read, requiredIndex(read)]),
+      );
     }
   }
 
   /** Checks that all snapshots of the same index are equal. */
   #checkSnapshot(id: Member, { index, data }: Snapshot): void {
-    const known = getOrInsert(this.#states, index, () => data);
+    const known = getOrInsert(this.#snapshotDataByIndex, index, () => data);
     if (data === known) return;
     const difference = `${show(data)}, not ${show(known)}`;
-    this.#violated(
+    this.#recordViolation(
       "state-machine-safety",
       `${id}'s state at index ${index} differs from another member's: ${difference}`,
     );
@@ -317,19 +340,19 @@ export class RaftChecker {
    * were committed in earlier terms.
    */
   #checkNewLeader({ log, id, currentTerm }: Raft): void {
-    const other = this.#leaders.get(currentTerm);
+    const other = this.#leaderByTerm.get(currentTerm);
     if (other !== undefined && other !== id) {
-      this.#violated(
+      this.#recordViolation(
         "election-safety",
         `${other} and ${id} are both leaders of term ${currentTerm}`,
       );
     }
-    this.#leaders.set(currentTerm, id);
+    this.#leaderByTerm.set(currentTerm, id);
     this.#committed.forEach(({ term, committedInTerm }, i) => {
       const index = i + 1;
       if (committedInTerm >= currentTerm || index < log.firstIndex) return;
       if (log.termAt(index) === term) return;
-      this.#violated(
+      this.#recordViolation(
         "leader-completeness",
         `${id}, the leader of term ${currentTerm}, lacks entry ${index} of term ${term}, which was committed in term ${committedInTerm}`,
       );
@@ -337,7 +360,10 @@ export class RaftChecker {
   }
 
   /** Checks that a member that lacks a committed entry couldn't win an election now. */
-  #checkElectable({ log, id }: Raft, members: ReadonlyMap<Member, Raft>): void {
+  #checkStaleMemberCannotWin(
+    { log, id }: Raft,
+    members: ReadonlyMap<Member, Raft>,
+  ): void {
     const index = this.#committed.length;
     const committed = this.#committed[index - 1];
     if (committed === undefined) return;
@@ -351,27 +377,31 @@ export class RaftChecker {
     const hasMajority = voters.length > log.members.length / 2;
     if (!hasMajority) return;
     const names = voters.join(", ");
-    this.#violated(
+    this.#recordViolation(
       "leader-completeness",
       `${id} lacks the committed entry ${index} of term ${committed.term}, but would be elected by ${names}`,
     );
   }
 
-  /** Checks a leader's replication progress for members that know no newer term. */
+  /**
+   * Checks a leader's `matchIndex` and `nextIndex` for each follower. The log of a
+   * follower in a newer term is not compared, since a newer leader may have
+   * overwritten it.
+   */
   #checkProgress(
     { log, id, currentTerm, progress }: Raft,
     members: ReadonlyMap<Member, Raft>,
   ): void {
     for (const [member, { matchIndex, nextIndex }] of progress) {
       if (nextIndex <= matchIndex) {
-        this.#violated(
+        this.#recordViolation(
           "match-index",
           `${id} will send entry ${nextIndex} to ${member}, which has already acknowledged all up to ${matchIndex}`,
         );
       }
       const other = members.get(member);
       if (other === undefined || other.currentTerm > currentTerm) continue;
-      // A log knows the term of the entry before its first one, but no earlier ones.
+      // Compaction discards the terms of all entries before `firstIndex - 1`.
       const firstShared = Math.max(log.firstIndex, other.log.firstIndex);
       if (matchIndex < firstShared - 1) continue;
       const term = log.termAt(matchIndex);
@@ -380,7 +410,7 @@ export class RaftChecker {
       const actual = otherTerm === undefined
         ? "no such entry"
         : `one of term ${otherTerm}, not ${term}`;
-      this.#violated(
+      this.#recordViolation(
         "match-index",
         `${id}, the leader of term ${currentTerm}, counts entry ${matchIndex} as replicated to ${member}, which has ${actual}`,
       );
@@ -388,10 +418,10 @@ export class RaftChecker {
   }
 
   #stringify(entry: Entry): string {
-    return getOrInsert(this.#texts, entry, () => JSON.stringify(entry));
+    return getOrInsert(this.#jsonCache, entry, () => JSON.stringify(entry));
   }
 
-  #violated(property: Property, text: string): void {
+  #recordViolation(property: Property, text: string): void {
     if (!this.problems.has(property)) this.problems.set(property, text);
   }
 }

@@ -32,7 +32,7 @@ export interface ReadDiff {
 
 /** A distinct element of the set. */
 interface SetElement {
-  /** A number from 0, for use as an index. */
+  /** A sequential id, starting at 0, that indexes `NodeState.counts`. */
   readonly id: number;
   readonly json: string;
 }
@@ -43,31 +43,37 @@ interface NodeState {
   readonly elements: Set<string>;
   /** The items of the read in order, with any repetitions. */
   readonly items: SetElement[];
-  /** The number of times that each element occurs in the read, by its id. */
+  /** The number of times that each element occurs in the read, by element id. */
   readonly counts: number[];
 }
 
 /**
- * Compares each read with the previous one of the same node. Most reads start with
- * all items of the previous one, so only the rest is converted and looked up. Doing
- * that for every item of every read would take most of a simulation's time.
+ * Compares each read with the previous read from the same node. Most reads only
+ * append to the previous result, so the common prefix is skipped. Serializing and
+ * looking up every item of every read would dominate a simulation's run time.
  */
 export class ReadDiffer {
-  readonly #nodes = new Map<string, NodeState>();
-  /** The elements by canonical JSON. A number is its own key, which is faster. */
-  readonly #elements = new Map<string | number, SetElement>();
+  readonly #stateByNode = new Map<string, NodeState>();
+  /**
+   * The interned elements, keyed by canonical JSON. As a fast path, numbers are
+   * used as keys directly.
+   */
+  readonly #internedElements = new Map<string | number, SetElement>();
 
-  /** Compares a read with the one of its node that was last passed to this method. */
-  next(read: SetRead): ReadDiff {
-    const node = getOrInsert(this.#nodes, read.node, createNodeState);
+  /**
+   * Records `read` as its node's latest read, and returns how it differs from the
+   * read that it replaces.
+   */
+  advance(read: SetRead): ReadDiff {
+    const node = getOrInsert(this.#stateByNode, read.node, createNodeState);
     const previous = node.read;
     node.read = read;
-    const unchanged = previous
+    const prefixLength = previous
       ? commonPrefixLength(previous.result, read.result)
       : 0;
-    const replaced = node.items.splice(unchanged);
+    const replaced = node.items.splice(prefixLength);
     // Add first, so that an element that has only moved never drops to a count of 0.
-    const added = this.#addItems(node, read.result, unchanged);
+    const added = this.#addItems(node, read.result, prefixLength);
     const removed: string[] = [];
     for (const { id, json } of replaced) {
       if (changeCount(node, id, -1) === 0) removed.push(json);
@@ -94,10 +100,10 @@ export class ReadDiffer {
 
   #intern(item: unknown): SetElement {
     const key = typeof item === "number" ? item : canonical(item);
-    let element = this.#elements.get(key);
+    let element = this.#internedElements.get(key);
     if (element === undefined) {
-      element = { id: this.#elements.size, json: String(key) };
-      this.#elements.set(key, element);
+      element = { id: this.#internedElements.size, json: String(key) };
+      this.#internedElements.set(key, element);
     }
     return element;
   }
@@ -107,7 +113,7 @@ function createNodeState(): NodeState {
   return { read: undefined, elements: new Set(), items: [], counts: [] };
 }
 
-/** Changes an element's count, and returns the new one. */
+/** Changes an element's count, and returns the new count. */
 function changeCount(
   { counts }: NodeState,
   id: number,

@@ -1,4 +1,7 @@
-/** Additions and reads in the histories of sets and counters. */
+/**
+ * Helpers that the set and counter checkers share, to select and describe
+ * operations.
+ */
 import { canonical } from "../../util/canonical.ts";
 import { type Problem, problem, undecided } from "./finding.ts";
 import type { Finding, HistoryEntry } from "./history.ts";
@@ -23,7 +26,10 @@ export interface ReadOptions {
   inMemory?: boolean;
 }
 
-/** Returns the successful reads at the end of the run. */
+/**
+ * Returns the successful final operations, which are sent at the end of a run. For
+ * sets and counters, these are all reads.
+ */
 export function finalReads(history: readonly HistoryEntry[]): HistoryEntry[] {
   return history.filter(({ final, status }) => final && status === "ok");
 }
@@ -33,12 +39,15 @@ export function possibleAdds(history: readonly HistoryEntry[]): HistoryEntry[] {
   return history.filter(({ f, status }) => f === "add" && status !== "fail");
 }
 
-/** Returns the additions that were refused, so that they must not have happened. */
+/** Returns the additions that were refused, and therefore must not take effect. */
 export function refusedAdds(history: readonly HistoryEntry[]): HistoryEntry[] {
   return history.filter(({ f, status }) => f === "add" && status === "fail");
 }
 
-/** Returns the successful reads. The final ones come first, because their problems matter most. */
+/**
+ * Returns the successful reads. Final reads come first, because their problems
+ * matter most and a report lists only the first few.
+ */
 export function successfulReads(
   history: readonly HistoryEntry[],
 ): HistoryEntry[] {
@@ -60,8 +69,8 @@ export function noFinalRead(check: string): Finding[] {
 }
 
 /**
- * Maps each read to the last one that its node had answered before, without a
- * restart in between.
+ * Maps each successful read to the latest read that the same node answered before
+ * the read began. Reads from before a restart don't count.
  */
 export function previousReads(
   history: readonly HistoryEntry[],

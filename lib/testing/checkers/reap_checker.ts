@@ -6,13 +6,16 @@ import type { ReapReport } from "../../core/rpc/rpc_stats.ts";
 import type { ObservedRpc } from "./observed_rpc.ts";
 import type { ObservedLimits, OracleWorld } from "./oracle_world.ts";
 
-/** Timers have whole ms, so one may fire this much after the time that it was meant for. */
+/** Timer delays are whole milliseconds, so a timer may fire up to this much late. */
 export const TIMER_RESOLUTION_MS = 1;
 /** The tolerance for rounding errors in comparisons of times. */
 const EPSILON_MS = 0.01;
 /** A reap must yield to the event loop after this time. */
-const SLICE_MS = 2;
-/** A reap looks at the clock only after this many callbacks, so it may overrun by as many. */
+const TIME_SLICE_MS = 2;
+/**
+ * A reap reads the clock once per this many callbacks, so it may overrun its time
+ * slice by the duration of that many callbacks.
+ */
 const CALLBACKS_PER_CLOCK_READ = 8;
 
 /** Checks the timeouts of one process. */
@@ -25,12 +28,12 @@ export class ReapChecker {
    */
   #unreported = { count: 0, minAgeMs: 0, maxAgeMs: 0 };
   /**
-   * The report of this turn. It is checked when the turn ends, because promises
-   * settle after it.
+   * The `onReap` report from this turn. It is checked only at the end of the turn,
+   * because the promises of timed-out RPCs settle after `onReap` is called.
    */
-  #report: ReapReport | undefined;
+  #uncheckedReport: ReapReport | undefined;
   #lastExpired: ObservedRpc | undefined;
-  #expiredInTurn = 0;
+  #timeoutCountInTurn = 0;
   #callbackMsInTurn = 0;
 
   constructor(world: OracleWorld, limits: ObservedLimits) {
@@ -40,11 +43,14 @@ export class ReapChecker {
 
   /** Whether an RPC has timed out in this turn. */
   get hasReapedInTurn(): boolean {
-    return this.#expiredInTurn > 0;
+    return this.#timeoutCountInTurn > 0;
   }
 
-  /** Called when an RPC has timed out. Its callback takes `costMs`. */
-  expired(rpc: ObservedRpc, costMs: number): void {
+  /**
+   * Checks the time and order of an RPC's timeout, and records it for the checks at
+   * the end of the turn. `callbackMs` is the duration of the RPC's callback.
+   */
+  onTimeout(rpc: ObservedRpc, callbackMs: number): void {
     this.#checkTime(rpc);
     this.#checkOrder(rpc);
     // The node may have read its clock before any of this turn's callbacks.
@@ -54,26 +60,29 @@ export class ReapChecker {
     unreported.count++;
     unreported.minAgeMs = Math.max(unreported.minAgeMs, minAgeMs);
     unreported.maxAgeMs = Math.max(unreported.maxAgeMs, maxAgeMs);
-    this.#expiredInTurn++;
-    this.#callbackMsInTurn += costMs;
+    this.#timeoutCountInTurn++;
+    this.#callbackMsInTurn += callbackMs;
   }
 
-  /** Called when the node has called `onReap`. */
-  reported(report: ReapReport): void {
-    this.#report = report;
+  /** Stores the report that the node passed to `onReap`. */
+  onReapReport(report: ReapReport): void {
+    this.#uncheckedReport = report;
   }
 
-  /** Compares this turn's report, if any, with the RPCs that timed out. */
-  checkReport(): void {
-    const report = this.#report;
+  /**
+   * Compares this turn's report, if any, with the RPCs that timed out since the
+   * previous report, and then clears both.
+   */
+  checkAndClearReport(): void {
+    const report = this.#uncheckedReport;
     if (report === undefined) return;
     const { count, minAgeMs, maxAgeMs } = this.#unreported;
-    this.#report = undefined;
+    this.#uncheckedReport = undefined;
     this.#unreported = { count: 0, minAgeMs: 0, maxAgeMs: 0 };
     const isAgeRight = report.oldestAgeMs >= minAgeMs - EPSILON_MS &&
       report.oldestAgeMs <= maxAgeMs + EPSILON_MS;
     if (report.count === count && isAgeRight) return;
-    this.#world.violated(
+    this.#world.reportViolation(
       "reported",
       `\`onReap\` got ${report.count} RPCs, the oldest of ${report.oldestAgeMs} ms, but ${count} timed out, the oldest of ${minAgeMs} to ${maxAgeMs} ms`,
     );
@@ -81,28 +90,28 @@ export class ReapChecker {
 
   /** Checks at the end of a run that every timeout was reported. */
   checkAllReported(): void {
-    if (this.#unreported.count > 0 && this.#report === undefined) {
-      this.#world.violated(
+    if (this.#unreported.count > 0 && this.#uncheckedReport === undefined) {
+      this.#world.reportViolation(
         "reported",
         `\`onReap\` was never called for ${this.#unreported.count} RPCs that timed out`,
       );
     }
   }
 
-  /** Called after the checks of a turn. */
+  /** Resets the per-turn counters. Call this after all checks of a turn. */
   resetTurn(): void {
-    this.#expiredInTurn = 0;
+    this.#timeoutCountInTurn = 0;
     this.#callbackMsInTurn = 0;
   }
 
   /** Checks that the reap has yielded in time. */
   checkStall(): void {
-    const count = this.#expiredInTurn;
+    const count = this.#timeoutCountInTurn;
     if (count === 0) return;
     const totalMs = this.#callbackMsInTurn;
     const overrunMs = CALLBACKS_PER_CLOCK_READ * (totalMs / count);
-    if (totalMs > SLICE_MS + overrunMs + EPSILON_MS) {
-      this.#world.violated(
+    if (totalMs > TIME_SLICE_MS + overrunMs + EPSILON_MS) {
+      this.#world.reportViolation(
         "no-long-stalls",
         `${count} RPCs timed out in one turn of ${totalMs} ms`,
       );
@@ -113,22 +122,22 @@ export class ReapChecker {
     const now = this.#world.now();
     const { reapIntervalMs, inputGraceMs, inputCheckMs } = this.#limits;
     if (now < rpc.deadline) {
-      this.#world.violated(
+      this.#world.reportViolation(
         "never-early",
         `RPC ${rpc.id} timed out ${rpc.deadline - now} ms before its deadline`,
       );
     }
     if (now < rpc.deadline + inputGraceMs && this.#world.hasUnreadReply(rpc)) {
-      this.#world.violated(
+      this.#world.reportViolation(
         "never-early",
         `RPC ${rpc.id} timed out while its reply could be read`,
       );
     }
-    const earliest = Math.max(rpc.deadline, this.#world.heldUpUntil());
+    const earliest = Math.max(rpc.deadline, this.#world.heldUpUntilMs());
     const lateMs = now - earliest - this.#callbackMsInTurn;
     const toleranceMs = TIMER_RESOLUTION_MS + EPSILON_MS;
     if (lateMs > reapIntervalMs + inputCheckMs + toleranceMs) {
-      this.#world.violated(
+      this.#world.reportViolation(
         "exactly-once",
         `RPC ${rpc.id} timed out ${lateMs} ms late for no reason`,
       );
@@ -139,7 +148,7 @@ export class ReapChecker {
     const last = this.#lastExpired;
     this.#lastExpired = rpc;
     if (last === undefined || !isDueBefore(rpc, last)) return;
-    this.#world.violated(
+    this.#world.reportViolation(
       "in-order",
       `RPC ${rpc.id}, due at ${rpc.deadline}, timed out after RPC ${last.id}, due at ${last.deadline}`,
     );

@@ -14,16 +14,18 @@ import { ReapChecker, TIMER_RESOLUTION_MS } from "./reap_checker.ts";
 /** A node must recognize late and duplicate replies to this many of its latest messages. */
 const REMEMBERED_MESSAGES = 16_384;
 /**
- * A timer may fire in vain once because its RPC was settled in the meantime, and
- * once because rounding moved the deadline beyond it.
+ * The allowed number of idle wake-ups, in which the reaper's timer fires but no RPC
+ * has expired. An RPC can cause one by settling before its deadline, and another if
+ * rounding makes the timer fire just before the deadline.
  */
-const IDLE_WAKES_PER_RPC = 2;
+const MAX_IDLE_WAKES_PER_RPC = 2;
 
-/** The counters of `node.stats()` for the start of RPCs, and for the ways in which they end. */
+/** The `node.stats()` counters for started RPCs and for each outcome. */
 const RPC_COUNTERS = ["registered", "replied", "reaped", "cancelled"] as const;
 /**
- * Replies that settle nothing: after a timeout, repeated, from the wrong node,
- * or to no known RPC.
+ * The `node.stats()` counters for replies that settle no RPC. Such a reply arrives
+ * after a timeout (late), is repeated (duplicate), comes from the wrong node
+ * (stray), or matches no known RPC (unknown).
  */
 const REPLY_COUNTERS = ["late", "duplicate", "stray", "unknown"] as const;
 type Counter =
@@ -35,7 +37,7 @@ type Counter =
 interface EndedRpc {
   dest: string;
   /** The counter that a further reply from `dest` must increase. */
-  nextReply: "duplicate" | "late";
+  nextReplyCounter: "duplicate" | "late";
 }
 
 /**
@@ -49,17 +51,17 @@ export class RpcOracle {
   readonly #pending = new Map<number, ObservedRpc>();
   readonly #ended = new Map<number, EndedRpc>();
   /** The RPC whose callback must be called in this turn. */
-  #expected: ObservedRpc | undefined;
-  /** The number of pending RPCs of each signal. */
-  readonly #signals = new Map<AbortSignal, number>();
+  #rpcAwaitingCallback: ObservedRpc | undefined;
+  /** The number of pending RPCs that use each abort signal. */
+  readonly #pendingCountBySignal = new Map<AbortSignal, number>();
   /** The time at which the current reap first waited for input. */
   #reapBeganAt = -Infinity;
-  #highestId = -1;
+  #highestMsgId = -1;
   /** The number of timers that fired although no RPC had expired. */
-  #idleWakes = 0;
+  #idleWakeCount = 0;
   #isClosed = false;
   /** The values that the counters of `node.stats()` should have. */
-  readonly #counts = {
+  readonly #expectedStats = {
     registered: 0,
     replied: 0,
     reaped: 0,
@@ -80,25 +82,25 @@ export class RpcOracle {
   }
 
   /** The number of pending RPCs. */
-  get pending(): number {
+  get pendingCount(): number {
     return this.#pending.size;
   }
 
   /** Returns the pending RPCs, oldest first. */
-  list(): ObservedRpc[] {
+  listPending(): ObservedRpc[] {
     return [...this.#pending.values()];
   }
 
-  /** The longest time for which RPCs may still be pending if no more are sent, in ms. */
-  get drainsInMs(): number {
-    if (this.pending === 0) return 0;
+  /** An upper bound on the time until all currently pending RPCs have ended, in ms. */
+  get maxDrainMs(): number {
+    if (this.pendingCount === 0) return 0;
     const { reapIntervalMs, inputGraceMs, inputCheckMs } = this.#limits;
     const now = this.#world.now();
-    let last = now;
+    let lastDeadline = now;
     for (const { deadline } of this.#pending.values()) {
-      last = Math.max(last, deadline);
+      lastDeadline = Math.max(lastDeadline, deadline);
     }
-    return last - now + reapIntervalMs + inputGraceMs + inputCheckMs;
+    return lastDeadline - now + reapIntervalMs + inputGraceMs + inputCheckMs;
   }
 
   /** Whether the deadline of a pending RPC has passed. */
@@ -110,7 +112,10 @@ export class RpcOracle {
     return false;
   }
 
-  /** Whether a reap has not ended: an RPC is pending that had expired when the reap began. */
+  /**
+   * Whether a reap is in progress: an RPC that had expired when the reap began is
+   * still pending.
+   */
   get #isReaping(): boolean {
     return [...this.#pending.values()]
       .some(({ deadline }) => deadline <= this.#reapBeganAt);
@@ -122,13 +127,12 @@ export class RpcOracle {
   }
 
   /**
-   * Called when the node has sent an RPC.
+   * Starts tracking an RPC that the node has sent, and checks the limit on pending RPCs.
    *
-   * @param id Its `msg_id`.
-   * @param timeoutMs Its timeout, in ms.
-   * @param mayForward Whether `dest` may forward it, so that any node may reply.
+   * @param id The request's `msg_id`.
+   * @param mayForward Whether `dest` may forward the request, so that any node may reply.
    */
-  registered(
+  onRpcSent(
     id: number,
     dest: string,
     timeoutMs: number,
@@ -138,33 +142,33 @@ export class RpcOracle {
     const rpc: ObservedRpc = {
       id,
       dest,
-      messagesBefore: this.#world.messages(),
+      priorMessageCount: this.#world.sentMessageCount(),
       registeredAt: this.#world.now(),
       deadline: this.#world.now() + timeoutMs,
       signal,
       mayForward,
       answer: undefined,
-      done: false,
+      isSettled: false,
     };
     if (this.isFull) {
-      this.#world.violated(
+      this.#world.reportViolation(
         "bounded",
-        `RPC ${id} was sent with ${this.pending} pending (limit: ${this.#limits.maxPending})`,
+        `RPC ${id} was sent with ${this.pendingCount} pending (limit: ${this.#limits.maxPending})`,
       );
     }
     if (signal) this.#countSignalUse(signal, 1);
     this.#pending.set(id, rpc);
-    this.#highestId = id;
-    this.#counts.registered++;
+    this.#highestMsgId = id;
+    this.#expectedStats.registered++;
     return rpc;
   }
 
   /**
-   * Called before the node gets a reply.
+   * Predicts the effect of a reply. Call this before the node handles the reply.
    *
-   * @param sequence The number of messages that the cluster had sent before it.
+   * @param sequence The number of messages that the cluster had sent before the reply.
    */
-  arrived(reply: Message, sequence: number): void {
+  onReply(reply: Message, sequence: number): void {
     const id = reply.body.in_reply_to;
     if (id === undefined) {
       throw new TypeError("A reply must have 'in_reply_to'");
@@ -175,8 +179,8 @@ export class RpcOracle {
     } else if (mayAnswer(rpc, reply.src)) {
       this.#acceptReply(rpc, reply, sequence);
     } else {
-      this.#counts.stray++;
-      this.#world.happened("stray reply");
+      this.#expectedStats.stray++;
+      this.#world.countRareEvent("stray reply");
     }
   }
 
@@ -184,84 +188,92 @@ export class RpcOracle {
   #countUnexpectedReply(id: number, src: string): void {
     const ended = this.#ended.get(id);
     if (ended && ended.dest !== src) {
-      this.#counts.stray++;
+      this.#expectedStats.stray++;
       return;
     }
-    const kind = ended ? ended.nextReply : "unknown";
-    this.#counts[kind]++;
-    this.#world.happened(`${kind} reply`);
+    const kind = ended ? ended.nextReplyCounter : "unknown";
+    this.#expectedStats[kind]++;
+    this.#world.countRareEvent(`${kind} reply`);
   }
 
   #acceptReply(rpc: ObservedRpc, reply: Message, sequence: number): void {
     const now = this.#world.now();
-    if (now === rpc.deadline) this.#world.happened("reply on the deadline");
-    if (now > rpc.deadline) this.#world.happened("reply past the deadline");
-    const predatesRpc = sequence < rpc.messagesBefore;
+    if (now === rpc.deadline) {
+      this.#world.countRareEvent("reply on the deadline");
+    }
+    if (now > rpc.deadline) {
+      this.#world.countRareEvent("reply past the deadline");
+    }
+    const predatesRpc = sequence < rpc.priorMessageCount;
     if (predatesRpc) {
-      this.#world.violated(
+      this.#world.reportViolation(
         "replies-checked",
         `RPC ${rpc.id} to ${rpc.dest} is settled by the reply to an earlier RPC with the same number: use another 'firstMsgId' after each restart`,
       );
     }
     rpc.answer = reply.body;
-    this.#ended.set(rpc.id, { dest: reply.src, nextReply: "duplicate" });
+    this.#ended.set(rpc.id, { dest: reply.src, nextReplyCounter: "duplicate" });
     this.#pending.delete(rpc.id);
-    this.#expected = rpc;
+    this.#rpcAwaitingCallback = rpc;
   }
 
   /**
-   * Called when an RPC's callback is called, or its promise settled.
+   * Ends an RPC and checks its outcome. Call this when the node invokes the RPC's
+   * callback or settles its promise.
    *
-   * @param costMs The time that the callback takes, in ms.
-   * @returns The RPC's result.
+   * @param callbackMs The time that the callback takes, in ms.
+   * @returns The RPC's outcome.
    */
-  invoked(
+  onRpcSettled(
     rpc: ObservedRpc,
     error: RpcError | undefined,
     reply: Body | undefined,
-    costMs: number,
+    callbackMs: number,
   ): "replied" | "reaped" | "cancelled" {
-    if (rpc.done) {
-      this.#world.violated(
+    if (rpc.isSettled) {
+      this.#world.reportViolation(
         "exactly-once",
         `the callback of RPC ${rpc.id} was called a second time`,
       );
     }
-    rpc.done = true;
+    rpc.isSettled = true;
     this.#pending.delete(rpc.id);
     if (rpc.signal) this.#countSignalUse(rpc.signal, -1);
     if (rpc.answer !== undefined) {
       this.#checkReply(rpc, rpc.answer, error, reply);
-      this.#counts.replied++;
+      this.#expectedStats.replied++;
       return "replied";
     }
-    this.#ended.set(rpc.id, { dest: rpc.dest, nextReply: "late" });
+    this.#ended.set(rpc.id, { dest: rpc.dest, nextReplyCounter: "late" });
     if (error === undefined) {
-      this.#world.violated(
+      this.#world.reportViolation(
         "replies-checked",
         `RPC ${rpc.id} to ${rpc.dest} was settled by a message that is not its reply`,
       );
     } else if (error.code === ErrorCode.timeout) {
-      this.#reapChecker.expired(rpc, costMs);
-      this.#counts.reaped++;
+      this.#reapChecker.onTimeout(rpc, callbackMs);
+      this.#expectedStats.reaped++;
       return "reaped";
     } else if (!rpc.signal?.aborted && !this.#isClosed) {
-      this.#world.violated(
+      this.#world.reportViolation(
         "replies-checked",
         `RPC ${rpc.id} to ${rpc.dest} failed with "${error.message}", which nobody sent`,
       );
     }
-    this.#counts.cancelled++;
+    this.#expectedStats.cancelled++;
     return "cancelled";
   }
 
-  /** Called before the node waits for unread input, instead of reaping expired RPCs. */
-  waitsForInput(): void {
+  /**
+   * Called when the node postpones a reap to read pending input first. Checks that
+   * the total delay stays within `inputGraceMs`.
+   */
+  onWaitForInput(): void {
     const now = this.#world.now();
     if (!this.#isReaping) this.#reapBeganAt = now;
     const waitedMs = now - this.#reapBeganAt;
     if (waitedMs > this.#limits.inputGraceMs + TIMER_RESOLUTION_MS) {
-      this.#world.violated(
+      this.#world.reportViolation(
         "bounded",
         `an RPC that expired ${waitedMs} ms ago still waits for input (limit: ${this.#limits.inputGraceMs} ms)`,
       );
@@ -269,91 +281,94 @@ export class RpcOracle {
   }
 
   /** Called when the node has reported a reap. */
-  reported(report: ReapReport): void {
-    this.#reapChecker.reported(report);
-    // The next reap may wait briefly, even for RPCs that had already expired.
+  onReapReport(report: ReapReport): void {
+    this.#reapChecker.onReapReport(report);
+    // The next reap gets a new grace period, even for RPCs that have already
+    // expired.
     this.#reapBeganAt = -Infinity;
   }
 
   /** Called when the node is closing. It may cancel pending RPCs from now on. */
-  closing(): void {
+  onClose(): void {
     this.#isClosed = true;
   }
 
-  /** Called when the node gets an invalid line. */
-  gotInvalidLine(): void {
-    this.#counts.invalid_lines++;
+  /** Called when the node gets an invalid line of input. */
+  onInvalidLine(): void {
+    this.#expectedStats.invalid_lines++;
   }
 
   /** Called when a callback throws. The node must count it and continue. */
-  threw(): void {
-    this.#counts.failures++;
-    this.#world.happened("callback throws");
+  onCallbackError(): void {
+    this.#expectedStats.failures++;
+    this.#world.countRareEvent("callback throws");
   }
 
   /**
-   * Called when the node's turn has ended.
+   * Runs the checks that are due at the end of each turn, and resets the per-turn state.
    *
    * @param isTimerTurn Whether the reaper's timer started the turn.
    */
-  turnEnded(node: AnyNode, isTimerTurn: boolean): void {
-    const expected = this.#expected;
-    this.#expected = undefined;
-    if (expected !== undefined && !expected.done) {
-      this.#world.violated(
+  onTurnEnd(node: AnyNode, isTimerTurn: boolean): void {
+    const expected = this.#rpcAwaitingCallback;
+    this.#rpcAwaitingCallback = undefined;
+    if (expected !== undefined && !expected.isSettled) {
+      this.#world.reportViolation(
         "exactly-once",
         `RPC ${expected.id} got its reply, but its callback was not called`,
       );
     }
-    if (node.pendingCount !== this.pending) {
-      this.#world.violated(
+    if (node.pendingCount !== this.pendingCount) {
+      this.#world.reportViolation(
         "nothing-leaks",
-        `the node counts ${node.pendingCount} pending RPCs instead of ${this.pending}`,
+        `the node counts ${node.pendingCount} pending RPCs instead of ${this.pendingCount}`,
       );
     }
     const { hasReapedInTurn } = this.#reapChecker;
-    this.#reapChecker.checkReport();
+    this.#reapChecker.checkAndClearReport();
     this.#checkListeners();
     if (isTimerTurn && !hasReapedInTurn) this.#countIdleWake();
     this.#reapChecker.checkStall();
     if (hasReapedInTurn && this.hasOverdueRpc) {
-      this.#world.happened("reap cut by its slice");
+      this.#world.countRareEvent("reap cut by its slice");
     }
     if (!this.#isClosed) this.#checkTimers();
     this.#reapChecker.resetTurn();
   }
 
   /** Checks the node at the end, when no RPC may be pending. */
-  drained(node: AnyNode): void {
+  checkAtEnd(node: AnyNode): void {
     const stats = node.stats();
     this.#checkNothingPending(stats.pending);
     this.#reapChecker.checkAllReported();
     this.#compareCounters("exactly-once", RPC_COUNTERS, stats);
-    // A node counts replies to RPCs that it has forgotten as unknown.
+    // A node remembers only its recent RPCs, and counts replies to older RPCs as
+    // unknown. The model doesn't imitate that, so long runs skip this comparison.
     const remembersAll =
-      this.#highestId - this.#limits.firstMsgId < REMEMBERED_MESSAGES;
+      this.#highestMsgId - this.#limits.firstMsgId < REMEMBERED_MESSAGES;
     if (remembersAll) {
       this.#compareCounters("replies-checked", REPLY_COUNTERS, stats);
     }
     this.#compareCounters("bad-input", ["invalid_lines"], stats);
-    if (stats.failures < this.#counts.failures) {
-      this.#world.violated(
+    if (stats.failures < this.#expectedStats.failures) {
+      this.#world.reportViolation(
         "failures-contained",
-        `${this.#counts.failures} callbacks threw, but the node counted only ${stats.failures} failures`,
+        `${this.#expectedStats.failures} callbacks threw, but the node counted only ${stats.failures} failures`,
       );
     }
   }
 
-  #checkNothingPending(counted: number): void {
-    const text = `the node still counts ${counted} pending RPCs at the end`;
+  #checkNothingPending(reportedCount: number): void {
+    const text =
+      `the node still counts ${reportedCount} pending RPCs at the end`;
     const [rpc] = this.#pending.values();
     if (rpc) {
-      this.#world.violated(
+      this.#world.reportViolation(
         "exactly-once",
         `${text}: RPC ${rpc.id} to ${rpc.dest} never ended`,
       );
-    } else if (counted > 0) {
-      this.#world.violated("nothing-leaks", text);
+    } else if (reportedCount > 0) {
+      this.#world.reportViolation("nothing-leaks", text);
     }
   }
 
@@ -363,9 +378,9 @@ export class RpcOracle {
     stats: Record<Counter, number>,
   ): void {
     for (const name of names) {
-      const expected = this.#counts[name];
+      const expected = this.#expectedStats[name];
       if (stats[name] === expected) continue;
-      this.#world.violated(
+      this.#world.reportViolation(
         invariant,
         `the node's counter '${name}' is ${stats[name]}, not ${expected}`,
       );
@@ -384,64 +399,73 @@ export class RpcOracle {
       reply.in_reply_to === rpc.id;
     const matchesAnswer = answer.type === "error" ? gotError : gotReply;
     if (matchesAnswer) return;
-    this.#world.violated(
+    this.#world.reportViolation(
       "exactly-once",
       `the callback of RPC ${rpc.id} was not called with the reply that had arrived`,
     );
   }
 
-  /** Counts a timer that has fired although no RPC had expired. */
+  /**
+   * Counts a wake-up at which no RPC had expired, and reports a violation if there
+   * are too many.
+   */
   #countIdleWake(): void {
     const wakesPeriodically = this.#limits.reapIntervalMs > 0;
     if (wakesPeriodically) return;
-    this.#idleWakes++;
-    const { registered } = this.#counts;
-    if (this.#idleWakes <= IDLE_WAKES_PER_RPC * registered) return;
-    this.#world.violated(
+    this.#idleWakeCount++;
+    const { registered } = this.#expectedStats;
+    if (this.#idleWakeCount <= MAX_IDLE_WAKES_PER_RPC * registered) return;
+    this.#world.reportViolation(
       "in-proportion",
-      `${this.#idleWakes} timers fired in vain, with ${registered} RPCs sent`,
+      `${this.#idleWakeCount} timers fired in vain, with ${registered} RPCs sent`,
     );
   }
 
   #countSignalUse(signal: AbortSignal, change: 1 | -1): void {
-    this.#signals.set(signal, (this.#signals.get(signal) ?? 0) + change);
+    this.#pendingCountBySignal.set(
+      signal,
+      (this.#pendingCountBySignal.get(signal) ?? 0) + change,
+    );
   }
 
-  /** Checks that the node has stopped listening to signals whose RPCs have all ended. */
+  /**
+   * Stops tracking signals whose RPCs have all ended, and checks that the node has
+   * removed its listeners from them.
+   */
   #checkListeners(): void {
-    for (const [signal, count] of this.#signals) {
+    for (const [signal, count] of this.#pendingCountBySignal) {
       if (count > 0) continue;
-      this.#signals.delete(signal);
-      const listeners = countRpcListeners(signal);
-      if (listeners === 0 || signal.aborted) continue;
-      this.#world.violated(
+      this.#pendingCountBySignal.delete(signal);
+      const listenerCount = countRpcListeners(signal);
+      if (listenerCount === 0 || signal.aborted) continue;
+      this.#world.reportViolation(
         "nothing-leaks",
-        `a signal has ${listeners} listeners although all its RPCs have ended`,
+        `a signal has ${listenerCount} listeners although all its RPCs have ended`,
       );
     }
   }
 
   /** Checks that the reaper has one timer while RPCs are pending, and none otherwise. */
   #checkTimers(): void {
-    const timers = this.#world.timers() - this.#world.userTimers();
-    // A process is "held up" while something keeps it from running.
-    const isHeldUp = this.#world.heldUpUntil() >= this.#world.now();
+    const timerCount = this.#world.timerCount() - this.#world.userTimerCount();
+    // A process is "held up" while a pause, other work or backpressure blocks it.
+    const isHeldUp = this.#world.heldUpUntilMs() >= this.#world.now();
     // A timer that was set to wait for input, or to resume a reap, may remain for a moment.
-    const mayHaveTimer = this.pending > 0 ||
+    const mayHaveTimer = this.pendingCount > 0 ||
       this.#reapChecker.hasReapedInTurn || isHeldUp ||
       this.#world.isCatchingUp();
     const maxTimers = mayHaveTimer ? 1 : 0;
-    const delayedTimers = timers - this.#world.immediateTimers();
-    if (delayedTimers > maxTimers) {
-      this.#world.violated(
+    const delayedTimerCount = timerCount - this.#world.immediateTimerCount();
+    if (delayedTimerCount > maxTimers) {
+      this.#world.reportViolation(
         "in-proportion",
-        `${timers} timers are set while ${this.pending} RPCs are pending`,
+        `${timerCount} timers are set while ${this.pendingCount} RPCs are pending`,
       );
     }
-    if (timers < 1 && this.pending > 0 && !isHeldUp) {
-      this.#world.violated(
+    if (timerCount < 1 && this.pendingCount > 0 && !isHeldUp) {
+      this.#world.reportViolation(
         "exactly-once",
-        `no timer is set while ${this.pending} RPCs are pending`,
+        `no timer is set while ${this.pendingCount} RPCs are pending`,
       );
     }
   }

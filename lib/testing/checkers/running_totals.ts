@@ -11,12 +11,12 @@ export interface Totals {
 /** The totals before the first addition. */
 export const ZERO_TOTALS: Readonly<Totals> = { positive: 0, negative: 0 };
 
-/** The totals of some additions up to any time. */
+/** Answers queries for the totals of all additions up to a given time. */
 export class RunningTotals {
   /** The totals after each addition, ordered by time. */
-  readonly #steps: (Totals & { time: number })[] = [];
+  readonly #prefixSums: (Totals & { time: number })[] = [];
 
-  /** @param timeField The time from which an addition counts. */
+  /** @param timeField Selects whether an addition counts from its request or its reply. */
   constructor(
     adds: readonly HistoryEntry[],
     timeField: "invokedAt" | "completedAt",
@@ -26,23 +26,26 @@ export class RunningTotals {
     for (const add of adds.toSorted((a, b) => a[timeField] - b[timeField])) {
       positive += Math.max(0, deltaOf(add));
       negative += Math.min(0, deltaOf(add));
-      this.#steps.push({ time: add[timeField], positive, negative });
+      this.#prefixSums.push({ time: add[timeField], positive, negative });
     }
   }
 
-  /** Returns the totals up to a time, with or without the additions at exactly that time. */
+  /**
+   * Returns the totals up to `time`, by binary search. `bound` determines whether
+   * additions at exactly `time` are included.
+   */
   until(time: number, bound: "inclusive" | "exclusive"): Readonly<Totals> {
     let totals = ZERO_TOTALS;
     let low = 0;
-    let high = this.#steps.length;
+    let high = this.#prefixSums.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
-      const step = this.#steps[middle]!;
+      const prefixSum = this.#prefixSums[middle]!;
       const isIncluded = bound === "inclusive"
-        ? step.time <= time
-        : step.time < time;
+        ? prefixSum.time <= time
+        : prefixSum.time < time;
       if (isIncluded) {
-        totals = step;
+        totals = prefixSum;
         low = middle + 1;
       } else {
         high = middle;

@@ -81,26 +81,29 @@ function findSurvivingElements(history: readonly HistoryEntry[]): Set<string> {
   const surviving = new Set<string>();
   const differ = new ReadDiffer();
   for (const entry of history) {
-    if (entry.status !== "ok" || !incarnations.isLast(entry)) continue;
+    if (entry.status !== "ok" || !incarnations.processSurvived(entry)) continue;
     if (entry.f === "add") surviving.add(canonical(entry.value));
     else if (hasListResult(entry)) {
-      for (const element of differ.next(entry).added) surviving.add(element);
+      for (const element of differ.advance(entry).added) surviving.add(element);
     }
   }
   return surviving;
 }
 
-/** Compares single reads with the rest of a history. */
+/**
+ * Checks individual reads against the rest of a history. It remembers the last read
+ * checked for each node, to avoid rechecking unchanged elements.
+ */
 class ReadChecker {
-  readonly #required: readonly string[];
+  readonly #requiredElements: readonly string[];
   /** The additions that may have happened, by element. */
-  readonly #sent: ReadonlyMap<string, HistoryEntry[]>;
-  readonly #refused: readonly HistoryEntry[];
-  // These two are set only with `ownWrites`.
+  readonly #addsByElement: ReadonlyMap<string, HistoryEntry[]>;
+  readonly #refusedAdds: readonly HistoryEntry[];
+  // The next two fields are set only if the `ownWrites` option is enabled.
   readonly #confirmedByProcess?: ReadonlyMap<string, HistoryEntry[]>;
   readonly #previousReads?: ReadonlyMap<HistoryEntry, HistoryEntry>;
   readonly #differ = new ReadDiffer();
-  /** The reads in which an element was found that no client had sent. */
+  /** The reads checked so far that contain an element which no client had sent. */
   readonly #readsWithUnsent = new Set<HistoryEntry>();
 
   constructor(
@@ -109,9 +112,9 @@ class ReadChecker {
     { ownWrites }: ReadOptions,
   ) {
     const adds = possibleAdds(history);
-    this.#required = required;
-    this.#sent = groupBy(adds, ({ value }) => canonical(value));
-    this.#refused = refusedAdds(history);
+    this.#requiredElements = required;
+    this.#addsByElement = groupBy(adds, ({ value }) => canonical(value));
+    this.#refusedAdds = refusedAdds(history);
     if (ownWrites) {
       this.#confirmedByProcess = confirmedByProcess(adds);
       this.#previousReads = previousReads(history);
@@ -120,24 +123,27 @@ class ReadChecker {
 
   check(read: HistoryEntry): Problem[] {
     if (!hasListResult(read)) return [malformedRead(read, "a list")];
-    const diff = this.#differ.next(read);
+    const diff = this.#differ.advance(read);
     const repeated = this.#findRepeated(read, diff);
     const unsent = this.#findUnsent(read, diff);
     const missing = this.#findLost(read, diff) ??
-      this.#findMissingOwn(read, diff) ?? this.#findForgotten(read, diff);
+      this.#findMissingOwnWrite(read, diff) ?? this.#findForgotten(read, diff);
     return [repeated, ...unsent, missing].filter((found) =>
       found !== undefined
     );
   }
 
-  /** Finds an element that clients have sent, but less often than the read contains it. */
+  /**
+   * Finds an element that occurs in the read more often than clients added it.
+   * Elements that were never added are left to `#findUnsent`.
+   */
   #findRepeated(read: SetRead, { elements }: ReadDiff): Problem | undefined {
     if (read.result.length === elements.size) return undefined;
     const counts = new Map<string, number>();
     for (const element of listElements(read)) {
       const count = 1 + (counts.get(element) ?? 0);
       counts.set(element, count);
-      const adds = this.#sent.get(element);
+      const adds = this.#addsByElement.get(element);
       if (adds === undefined || count <= adds.length) continue;
       const text = `contains ${element} more than once`;
       return readProblem("duplicate", [read], text, [parseCanonical(element)]);
@@ -145,18 +151,22 @@ class ReadChecker {
     return undefined;
   }
 
-  /** Finds the elements that no client had sent by the end of the read. */
+  /**
+   * Finds the elements that no client had sent by the end of the read. If there are
+   * any, adds the read to `#readsWithUnsent`.
+   */
   #findUnsent(
     read: SetRead,
     { elements, added, previous }: ReadDiff,
   ): Problem[] {
     const isUnsent = (element: string) =>
       !this.#wasSentBy(read.completedAt, element);
-    // Elements that passed in an earlier read need no second look.
-    const hasPassedEarlier = previous !== undefined &&
+    // Fast path: if the node's previous read passed this check and ended no later
+    // than this read, only the new elements need checking.
+    const previousReadPassed = previous !== undefined &&
       previous.completedAt <= read.completedAt &&
       !this.#readsWithUnsent.has(previous);
-    const candidates = hasPassedEarlier ? added : [...elements];
+    const candidates = previousReadPassed ? added : [...elements];
     if (!candidates.some(isUnsent)) return [];
 
     this.#readsWithUnsent.add(read);
@@ -168,14 +178,16 @@ class ReadChecker {
   }
 
   #wasSentBy(time: number, element: string): boolean {
-    const adds = this.#sent.get(element);
+    const adds = this.#addsByElement.get(element);
     return adds !== undefined &&
       adds.some(({ invokedAt }) => invokedAt <= time);
   }
 
   #explainUnsent(element: string): string {
-    if (this.#sent.has(element)) return "no client sent before";
-    const add = this.#refused.find(({ value }) => canonical(value) === element);
+    if (this.#addsByElement.has(element)) return "no client sent before";
+    const add = this.#refusedAdds.find(({ value }) =>
+      canonical(value) === element
+    );
     if (add === undefined) return "no client sent";
     return `${add.node} had refused with error ${add.error}`;
   }
@@ -183,9 +195,11 @@ class ReadChecker {
   /** Finds the required elements that a final read lacks. */
   #findLost(read: SetRead, { elements }: ReadDiff): Problem | undefined {
     if (!read.final) return undefined;
-    const lost = this.#required.filter((element) => !elements.has(element));
+    const lost = this.#requiredElements.filter((element) =>
+      !elements.has(element)
+    );
     if (lost.length === 0) return undefined;
-    const total = plural(this.#required.length, "element");
+    const total = plural(this.#requiredElements.length, "element");
     const examples = lost.slice(0, MAX_LISTED).join(", ");
     const more = lost.length > MAX_LISTED ? ", …" : "";
     const text = `is missing ${lost.length} of ${total}: ${examples}${more}`;
@@ -198,7 +212,10 @@ class ReadChecker {
   }
 
   /** Finds an element that a read lacks, although its process had confirmed it. */
-  #findMissingOwn(read: SetRead, { elements }: ReadDiff): Problem | undefined {
+  #findMissingOwnWrite(
+    read: SetRead,
+    { elements }: ReadDiff,
+  ): Problem | undefined {
     const confirmed = this.#confirmedByProcess?.get(processOf(read));
     const add = confirmed?.find(({ completedAt, value }) =>
       completedAt < read.invokedAt && !elements.has(canonical(value))
@@ -215,16 +232,19 @@ class ReadChecker {
     read: SetRead,
     { elements, previous, removed }: ReadDiff,
   ): Problem | undefined {
-    const before = this.#previousReads?.get(read);
-    if (before === undefined) return undefined;
-    // In the usual case, the diff already has the answer.
-    if (before === previous && removed.length === 0) return undefined;
-    const gone = listElements(before).find((element) => !elements.has(element));
-    if (gone === undefined) return undefined;
+    const earlierRead = this.#previousReads?.get(read);
+    if (earlierRead === undefined) return undefined;
+    // Fast path: the diff is against the same earlier read, and nothing was
+    // removed.
+    if (earlierRead === previous && removed.length === 0) return undefined;
+    const forgotten = listElements(earlierRead).find((element) =>
+      !elements.has(element)
+    );
+    if (forgotten === undefined) return undefined;
     const text =
-      `is missing ${gone}, which ${read.node} had returned in operation ${before.index}`;
-    const values = [parseCanonical(gone)];
-    return readProblem("stale-read", [read, before], text, values);
+      `is missing ${forgotten}, which ${read.node} had returned in operation ${earlierRead.index}`;
+    const values = [parseCanonical(forgotten)];
+    return readProblem("stale-read", [read, earlierRead], text, values);
   }
 }
 
@@ -255,7 +275,7 @@ function findDisagreements(
     .filter((found) => found !== undefined);
 }
 
-/** Finds an element of a final read that another one lacks. */
+/** Finds an element that is in the final read `read`, but not in `other`. */
 function findExtra(
   read: HistoryEntry,
   other: HistoryEntry,

@@ -28,8 +28,11 @@ export type Sometimes = keyof typeof SOMETIMES;
 /** The number of times that each rare event has happened. */
 export type SometimesCounts = Record<Sometimes, number>;
 
-/** Returns counts of 0. It repeats the names, so that bundles can leave out the descriptions. */
-export function nothingHappened(): SometimesCounts {
+/**
+ * Returns a zero count for every event. The names are spelled out rather than read
+ * from {@linkcode SOMETIMES}, so that bundlers can tree-shake the descriptions.
+ */
+export function createSometimesCounts(): SometimesCounts {
   return {
     "reply on the deadline": 0,
     "reply past the deadline": 0,

@@ -1,4 +1,4 @@
-/** The checker for successful operations. */
+/** Guards against runs that pass only because their requests never succeeded. */
 import { groupBy } from "../../util/group_by.ts";
 import type { NonEmpty } from "../../util/non_empty.ts";
 import { problem, undecided } from "./finding.ts";
@@ -7,19 +7,19 @@ import { type Finding, type HistoryEntry, requestTypeOf } from "./history.ts";
 const CHECK = "succeeded";
 
 /**
- * Checks that at least one operation of each kind succeeded. Otherwise, the other
- * checks prove nothing. Jepsen's `stats` checker does the same.
+ * Checks that at least one request of each type succeeded, like Jepsen's `stats`
+ * checker. If not, the other checks prove nothing, so the outcome is "unknown".
  *
- * @param history Operations of any kinds.
+ * @param history The operations of any workload.
  */
 export function checkSucceeded(history: readonly HistoryEntry[]): Finding[] {
   if (history.length === 0) return [undecided(CHECK, "nothing was asked")];
   const withoutSuccess: Finding[] = [];
   const tallies: string[] = [];
   for (const [type, entries] of groupBy(history, requestTypeOf)) {
-    const succeeded = entries.filter(({ status }) => status === "ok").length;
-    if (succeeded === 0) withoutSuccess.push(reportNoSuccess(type, entries));
-    tallies.push(`${succeeded} of ${entries.length} ${type}`);
+    const successCount = entries.filter(({ status }) => status === "ok").length;
+    if (successCount === 0) withoutSuccess.push(reportNoSuccess(type, entries));
+    tallies.push(`${successCount} of ${entries.length} ${type}`);
   }
   if (withoutSuccess.length > 0) return withoutSuccess;
   return [{ check: CHECK, outcome: "pass", text: tallies.join(", ") }];

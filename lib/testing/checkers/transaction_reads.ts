@@ -12,15 +12,18 @@ import {
 /** A read of a key that its own transaction had not written before. */
 export interface TransactionRead {
   reader: HistoryEntry;
-  /** The other transactions whose values it returned. */
+  /** The other transactions whose writes the read observed. */
   writers: HistoryEntry[];
-  /** The latest transaction that had written the key, and had been acknowledged before the read. */
+  /**
+   * The latest transaction that wrote the key and was acknowledged before `reader`
+   * began.
+   */
   latest: HistoryEntry | undefined;
 }
 
 /**
- * Returns the reads of all successful transactions, over registers or lists.
- * Other operations are ignored.
+ * Returns the reads of all successful transactions, over registers or lists. Skips
+ * reads of a key that the same transaction has already written.
  */
 export function transactionReads(
   history: readonly HistoryEntry[],
@@ -28,26 +31,26 @@ export function transactionReads(
   const transactions = history.filter(({ f }) => f === "txn");
   const writes = writesByVersion(transactions);
   /** The successful transactions so far that wrote each key. */
-  const earlier = new Map<unknown, HistoryEntry[]>();
+  const earlierWritersByKey = new Map<unknown, HistoryEntry[]>();
   const reads: TransactionRead[] = [];
   for (const reader of transactions) {
     if (reader.status !== "ok" || !Array.isArray(reader.result)) continue;
-    const written = new Set<unknown>();
+    const writtenKeys = new Set<unknown>();
     for (const [f, key, value] of completedOperations(reader)) {
-      if (f !== "r") written.add(key);
-      if (written.has(key)) continue;
+      if (f !== "r") writtenKeys.add(key);
+      if (writtenKeys.has(key)) continue;
       const writers = findWriters(writes, key, value)
         .filter((writer) => writer !== reader);
-      const latest = earlier.get(key)
+      const latest = earlierWritersByKey.get(key)
         ?.findLast(({ completedAt }) => completedAt < reader.invokedAt);
       reads.push({ reader, writers, latest });
     }
-    for (const key of written) addToGroup(earlier, key, reader);
+    for (const key of writtenKeys) addToGroup(earlierWritersByKey, key, reader);
   }
   return reads;
 }
 
-/** Returns the writer of a register's value, or those of a list's elements. */
+/** Returns the writer of a register's value, or the writers of a list's elements. */
 function findWriters(
   writes: ReadonlyMap<string, Write>,
   key: unknown,

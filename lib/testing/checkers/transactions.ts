@@ -20,14 +20,14 @@ import { compareFinalReads, orderByData } from "./txn/version_orders.ts";
 /** Options of {@linkcode checkTransactions}. */
 export interface TransactionsOptions {
   /**
-   * The consistency models that must hold, and nothing else. Without them,
-   * transactions must be read committed, nodes must not forget what they have
-   * confirmed or read, and all nodes must agree in the end.
+   * The consistency models to check. They replace the default requirements, which
+   * are that transactions are read committed, that nodes never forget values they
+   * have confirmed or read, and that all nodes agree in the end.
    */
   consistencyModels?: readonly ConsistencyModel[];
   /**
-   * Whether transactions must also be strict serializable, if there are no
-   * `consistencyModels`.
+   * Whether to add strict serializability to the default requirements. Ignored if
+   * `consistencyModels` is set.
    *
    * @default {false}
    */
@@ -42,10 +42,10 @@ export interface TransactionsOptions {
 }
 
 /**
- * These have no check of their own: the first needs lists, and the second is
- * reported as `internal`.
+ * `incompatible-order` applies only to lists, and `non-repeatable-read` is reported
+ * as `internal`.
  */
-const UNUSED_ANOMALIES: readonly Anomaly[] = [
+const ANOMALIES_WITHOUT_OWN_CHECK: readonly Anomaly[] = [
   "incompatible-order",
   "non-repeatable-read",
 ];
@@ -59,26 +59,27 @@ const UNUSED_ANOMALIES: readonly Anomaly[] = [
  * - `internal`: a transaction reads its own earlier writes.
  * - `unwritten`: a read returns `null` or a value that was written before.
  *
- * These depend on the consistency model. The names are Elle's:
+ * These checks depend on the consistency model. The names are Elle's:
  * - `internal`: a transaction reads the same value of a key each time.
- * - `G1a`: no read returns a value of a failed transaction.
- * - `G1b`: no read returns a value that its own transaction has replaced.
+ * - `G1a`: no read returns a value written by a failed transaction.
+ * - `G1b`: no read returns an intermediate value, which its writer overwrote later in
+ *   the same transaction.
  * - `lost-update`: no two transactions overwrite the same value after reading it.
  * - `G0`, `G1c`, `G-single-item`, `G-nonadjacent-item`, `G2-item`, and the same
  *   with `-process` or `-realtime`: there is no such cycle of dependencies.
  *
- * These apply if there are no `consistencyModels`:
+ * These checks apply only if `consistencyModels` is not set:
  * - `own-writes`: until it restarts, a node reads the values that it has confirmed,
  *   or later ones.
  * - `monotonic`: until it restarts, a node doesn't return to an earlier value.
  * - `agreement`: the final reads of all nodes are equal.
  *
  * The checker derives the order of a key's values from transactions that read one
- * value and wrote another, and from the final reads. With `monotonic`, it also uses
- * the order in which a node read them, and for strict serializability, real time.
- * Only a committed transaction's last write to a key creates dependencies.
+ * value and wrote another, and from the final reads. The `monotonic` check adds the
+ * order in which each node read the values. Strict serializability adds real-time
+ * order. Only a committed transaction's last write to a key creates dependencies.
  *
- * @param history Operations `txn`. The final ones must only read.
+ * @param history Operations `txn`. Final transactions must be read-only.
  * @param options The guarantees to check.
  * @throws {RangeError} A consistency model doesn't exist.
  */
@@ -112,7 +113,7 @@ export function checkTransactions(
   let agreement: Finding[] = [];
   if (consistencyModels === undefined) {
     checklist.enable("own-writes", "monotonic");
-    // This extends `orders`, so it must come before the steps that use them.
+    // `addSessionOrders` mutates `orders`, so it must run before the steps below.
     const reversals = addSessionOrders(accesses, orders);
     checklist.addAll("monotonic", reversals);
     checklist.addAll("own-writes", findMissedOwnWrites(accesses, orders));
@@ -133,7 +134,9 @@ function createChecklist({ prohibited, likeElle }: ReadRules): Checklist {
   checklist.enable("shape");
   if (!likeElle) checklist.enable("internal", "unwritten");
   for (const anomaly of prohibited) {
-    if (!UNUSED_ANOMALIES.includes(anomaly)) checklist.enable(anomaly);
+    if (!ANOMALIES_WITHOUT_OWN_CHECK.includes(anomaly)) {
+      checklist.enable(anomaly);
+    }
   }
   return checklist;
 }

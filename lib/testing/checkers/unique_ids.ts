@@ -4,12 +4,12 @@ import { type Problem, problem, toFindings } from "./finding.ts";
 import type { Finding, HistoryEntry } from "./history.ts";
 
 /**
- * Checks that no two operations returned the same id.
+ * Checks that every successful operation returned an id, and that all ids differ.
  *
  * @param history Operations whose results are ids.
  */
 export function checkUniqueIds(history: readonly HistoryEntry[]): Finding[] {
-  const owners = new Map<string, HistoryEntry>();
+  const firstEntryById = new Map<string, HistoryEntry>();
   const problems: Problem[] = [];
   for (const entry of history) {
     const { status, result, index } = entry;
@@ -21,17 +21,19 @@ export function checkUniqueIds(history: readonly HistoryEntry[]): Finding[] {
       continue;
     }
     const id = canonical(result);
-    const owner = owners.get(id);
-    if (owner === undefined) {
-      owners.set(id, entry);
+    const firstEntry = firstEntryById.get(id);
+    if (firstEntry === undefined) {
+      firstEntryById.set(id, entry);
       continue;
     }
-    // The later reply is the wrong one, so it comes first.
-    const both = owner.completedAt > entry.completedAt
-      ? [owner, entry]
-      : [entry, owner];
-    const text = `operations ${owner.index} and ${index} both got ${id}`;
-    problems.push(problem("duplicate", both, text, { values: [result] }));
+    // A problem lists the faulty operation first. Here that is the later reply.
+    const latestFirst = firstEntry.completedAt > entry.completedAt
+      ? [firstEntry, entry]
+      : [entry, firstEntry];
+    const text = `operations ${firstEntry.index} and ${index} both got ${id}`;
+    problems.push(
+      problem("duplicate", latestFirst, text, { values: [result] }),
+    );
   }
-  return toFindings("unique-ids", problems, `${owners.size} ids`);
+  return toFindings("unique-ids", problems, `${firstEntryById.size} ids`);
 }

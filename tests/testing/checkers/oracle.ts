@@ -32,15 +32,16 @@ export class PlayedProcess {
   constructor(limits: Partial<ObservedLimits> = {}) {
     this.oracle = new RpcOracle({
       now: () => this.nowMs,
-      messages: () => 5,
-      timers: () => this.timers.all,
-      immediateTimers: () => this.timers.immediate,
-      userTimers: () => this.timers.periodic,
+      sentMessageCount: () => 5,
+      timerCount: () => this.timers.all,
+      immediateTimerCount: () => this.timers.immediate,
+      userTimerCount: () => this.timers.periodic,
       hasUnreadReply: () => this.hasUnreadReply,
       isCatchingUp: () => this.isCatchingUp,
-      heldUpUntil: () => this.heldUpUntilMs,
-      happened: (event) => this.#events.push(event),
-      violated: (invariant, text) => this.#events.push(`${invariant}: ${text}`),
+      heldUpUntilMs: () => this.heldUpUntilMs,
+      countRareEvent: (event) => this.#events.push(event),
+      reportViolation: (invariant, text) =>
+        this.#events.push(`${invariant}: ${text}`),
     }, {
       maxPending: 100,
       reapIntervalMs: 0,
@@ -53,11 +54,11 @@ export class PlayedProcess {
 
   /** Sends an RPC to n2. */
   send(id: number, timeoutMs = 10, signal?: AbortSignal): ObservedRpc {
-    return this.oracle.registered(id, "n2", timeoutMs, signal, false);
+    return this.oracle.onRpcSent(id, "n2", timeoutMs, signal, false);
   }
 
   receiveReply(id: number, src = "n2", sequence = 5): void {
-    this.oracle.arrived({
+    this.oracle.onReply({
       src,
       dest: "n1",
       body: { type: "ok", in_reply_to: id },
@@ -66,15 +67,20 @@ export class PlayedProcess {
 
   timeOut(rpc: ObservedRpc, costMs = 0): void {
     const error = new RpcError(ErrorCode.timeout, "timeout");
-    assertEquals(this.oracle.invoked(rpc, error, undefined, costMs), "reaped");
+    assertEquals(
+      this.oracle.onRpcSettled(rpc, error, undefined, costMs),
+      "reaped",
+    );
   }
 
-  endTurn({ byTimer = false, pendingCount = this.oracle.pending } = {}): void {
-    this.oracle.turnEnded({ pendingCount } as AnyNode, byTimer);
+  endTurn(
+    { byTimer = false, pendingCount = this.oracle.pendingCount } = {},
+  ): void {
+    this.oracle.onTurnEnd({ pendingCount } as AnyNode, byTimer);
   }
 
   endRun(stats: Partial<typeof ZERO_STATS>): void {
-    this.oracle.drained(
+    this.oracle.checkAtEnd(
       { stats: () => ({ ...ZERO_STATS, ...stats }) } as AnyNode,
     );
   }

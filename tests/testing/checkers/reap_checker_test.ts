@@ -58,7 +58,7 @@ Deno.test("reaps: a report has the count, and the oldest age at some time in the
     process.timeOut(first, 3);
     process.nowMs = 113;
     process.timeOut(second);
-    process.oracle.reported({ count, oldestAgeMs, remaining: 0 });
+    process.oracle.onReapReport({ count, oldestAgeMs, remaining: 0 });
     process.endTurn();
     process.endTurn();
     return process;

@@ -13,10 +13,10 @@ Deno.test("oracle: knows the pending RPCs, their limit, and when the last must h
     inputCheckMs: 4,
   });
   const { oracle } = process;
-  assertEquals(oracle.drainsInMs, 0);
+  assertEquals(oracle.maxDrainMs, 0);
   const rpcs = [process.send(1, 30), process.send(2, 10)];
   process.expect("bounded: RPC 2 was sent with 1 pending (limit: 1)");
-  assertEquals([oracle.list(), oracle.drainsInMs], [rpcs, 37]);
+  assertEquals([oracle.listPending(), oracle.maxDrainMs], [rpcs, 37]);
   process.nowMs = 110;
   assertEquals(oracle.hasOverdueRpc, false);
   process.nowMs = 111;
@@ -27,11 +27,11 @@ Deno.test("oracle: classifies and counts the replies that settle nothing", () =>
   const process = new PlayedProcess();
   const rpc = process.send(1);
   process.timeOut(process.send(2, 0));
-  process.oracle.reported({ count: 1, oldestAgeMs: 0, remaining: 1 });
+  process.oracle.onReapReport({ count: 1, oldestAgeMs: 0, remaining: 1 });
   process.receiveReply(1, "n3");
   process.receiveReply(1);
   assertEquals(
-    process.oracle.invoked(rpc, undefined, rpc.answer, 0),
+    process.oracle.onRpcSettled(rpc, undefined, rpc.answer, 0),
     "replied",
   );
   for (const id of [1, 2, 3]) process.receiveReply(id);
@@ -53,7 +53,7 @@ Deno.test("oracle: classifies and counts the replies that settle nothing", () =>
   );
   assertThrows(
     () =>
-      process.oracle.arrived(
+      process.oracle.onReply(
         { src: "n2", dest: "n1", body: { type: "ok" } },
         5,
       ),
@@ -86,8 +86,8 @@ Deno.test("oracle: a reply's callback is called in the same turn, once", () => {
     "exactly-once: RPC 1 got its reply, but its callback was not called",
     "nothing-leaks: the node counts 1 pending RPCs instead of 0",
   );
-  process.oracle.invoked(rpc, undefined, rpc.answer, 0);
-  process.oracle.invoked(rpc, undefined, rpc.answer, 0);
+  process.oracle.onRpcSettled(rpc, undefined, rpc.answer, 0);
+  process.oracle.onRpcSettled(rpc, undefined, rpc.answer, 0);
   process.expect(
     "exactly-once: the callback of RPC 1 was called a second time",
   );
@@ -97,8 +97,8 @@ Deno.test("oracle: a callback gets the reply or the error that has arrived", () 
   function settle(body: Body, error?: RpcError, reply?: Body): PlayedProcess {
     const process = new PlayedProcess();
     const rpc = process.send(1);
-    process.oracle.arrived({ src: "n2", dest: "n1", body }, 5);
-    process.oracle.invoked(rpc, error, reply, 0);
+    process.oracle.onReply({ src: "n2", dest: "n1", body }, 5);
+    process.oracle.onRpcSettled(rpc, error, reply, 0);
     return process;
   }
   const ok = { type: "ok", in_reply_to: 1, code: 11 };
@@ -117,20 +117,20 @@ Deno.test("oracle: a callback gets the reply or the error that has arrived", () 
 Deno.test("oracle: only a signal or closing may cancel an RPC", () => {
   const process = new PlayedProcess();
   const cancel = (id: number, signal?: AbortSignal) =>
-    process.oracle.invoked(
+    process.oracle.onRpcSettled(
       process.send(id, 10, signal),
       new RpcError(13, "gone"),
       undefined,
       0,
     );
-  process.oracle.invoked(process.send(1), undefined, { type: "ok" }, 0);
+  process.oracle.onRpcSettled(process.send(1), undefined, { type: "ok" }, 0);
   cancel(2);
   process.expect(
     "replies-checked: RPC 1 to n2 was settled by a message that is not its reply",
     'replies-checked: RPC 2 to n2 failed with "gone", which nobody sent',
   );
   cancel(3, AbortSignal.abort());
-  process.oracle.closing();
+  process.oracle.onClose();
   assertEquals(cancel(4), "cancelled");
   process.endRun({ registered: 4, cancelled: 4 });
   process.expect();
@@ -143,7 +143,7 @@ Deno.test("oracle: a signal keeps no listener after its last RPC", () => {
     signal,
     () => signal.addEventListener("abort", () => {}),
   );
-  process.oracle.closing();
+  process.oracle.onClose();
   const last = process.send(3, 0, signal);
   process.timeOut(process.send(1, 0, signal));
   process.timeOut(process.send(2, 0, new AbortController().signal));
@@ -163,10 +163,10 @@ Deno.test("oracle: each reap may wait for input for the grace period and one mor
   process.send(2, 50);
   for (const nowMs of [100, 106, 107]) {
     process.nowMs = nowMs;
-    process.oracle.waitsForInput();
+    process.oracle.onWaitForInput();
   }
-  process.oracle.reported({ count: 0, oldestAgeMs: 0, remaining: 2 });
-  process.oracle.waitsForInput();
+  process.oracle.onReapReport({ count: 0, oldestAgeMs: 0, remaining: 2 });
+  process.oracle.onWaitForInput();
   process.expect(
     "bounded: an RPC that expired 7 ms ago still waits for input (limit: 5 ms)",
   );
@@ -211,8 +211,8 @@ Deno.test("oracle: two timers per RPC may fire in vain, or any number with a rea
 
 Deno.test("oracle: at the end nothing is pending, and the node's counters are right", () => {
   const process = new PlayedProcess();
-  process.oracle.gotInvalidLine();
-  process.oracle.threw();
+  process.oracle.onInvalidLine();
+  process.oracle.onCallbackError();
   process.endRun({ pending: 1, reaped: 1, late: 1 });
   process.expect(
     "callback throws",

@@ -18,7 +18,7 @@ Deno.test("set: a read is compared with the node's previous one, in any order", 
     { f: "read", result: [2, "1", 1, { a: 1, b: 2 }] },
     { f: "read", result: [2, { b: 2, a: 1 }, 3] },
   ]).filter(hasListResult).map((read) => {
-    const { added, removed, elements } = differ.next(read);
+    const { added, removed, elements } = differ.advance(read);
     return [added.join(), removed.join(), elements.size];
   });
   assertEquals(changes, [

@@ -271,7 +271,7 @@ export class NodeProcess implements ObservedProcess {
 
   /** Ends the process at once. Its memory, input and timers are lost. */
   kill(): void {
-    if (this.#node && this.#observer.oracle.pending > 0) {
+    if (this.#node && this.#observer.oracle.pendingCount > 0) {
       this.#world.happened("crash with RPCs pending");
     }
     this.#node = undefined;
@@ -375,7 +375,7 @@ export class NodeProcess implements ObservedProcess {
       clock: this.#createNodeClock(),
       onReap: (report) => {
         if (incarnation === this.incarnation) {
-          this.#observer.oracle.reported(report);
+          this.#observer.oracle.onReapReport(report);
         }
         nodeOptions.onReap?.(report);
       },
@@ -462,7 +462,7 @@ export class NodeProcess implements ObservedProcess {
         if (envelope) this.#world.send(envelope);
       },
       caughtUp: () => {
-        this.#observer.oracle.waitsForInput();
+        this.#observer.oracle.onWaitForInput();
         return this.#lineIo.waitUntilDrained();
       },
     };

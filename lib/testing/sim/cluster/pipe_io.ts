@@ -88,7 +88,7 @@ export class PipeIo implements ProcessIo {
       reject: (linePrefix, error) => {
         if (!process.isAlive()) return;
         pipes.stdin.checkSkipped(linePrefix);
-        process.observer.oracle.gotInvalidLine();
+        process.observer.oracle.onInvalidLine();
         node.reject(linePrefix, error);
       },
       close: (graceMs) => node.close(graceMs),
@@ -130,7 +130,7 @@ export class PipeIo implements ProcessIo {
         return countDropped();
       },
       caughtUp: (lateMs) => {
-        observer.oracle.waitsForInput();
+        observer.oracle.onWaitForInput();
         const inputRead = caughtUp.call(transport, lateMs);
         this.#isCatchingUp = inputRead !== undefined;
         return inputRead?.then(() => {

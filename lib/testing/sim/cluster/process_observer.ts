@@ -170,7 +170,7 @@ export class ProcessObserver implements NodeObserver {
     const mayAwaitTimer = this.hasUnfinishedWork && hasOneShotTimer;
     // The extra millisecond lets the timer fire before the wait ends.
     const timerMs = (timers.nextTime - clock.nowUs) / 1000 + 1;
-    return Math.max(this.#oracle.drainsInMs, mayAwaitTimer ? timerMs : 0);
+    return Math.max(this.#oracle.maxDrainMs, mayAwaitTimer ? timerMs : 0);
   }
 
   /**
@@ -195,7 +195,7 @@ export class ProcessObserver implements NodeObserver {
   /** Compares the node with the oracle at the end of a turn. */
   turnEnded(node: AnyNode): void {
     const hasReaped = this.#isReaperTurn && !this.#process.io.isExpiryDeferred;
-    this.#oracle.turnEnded(node, hasReaped);
+    this.#oracle.onTurnEnd(node, hasReaped);
     this.#isReaperTurn = false;
   }
 
@@ -205,7 +205,7 @@ export class ProcessObserver implements NodeObserver {
    * @returns A description of the unfinished async work, if any.
    */
   checkDrained(node: AnyNode): string | undefined {
-    this.#oracle.drained(node);
+    this.#oracle.checkAtEnd(node);
     return this.#unfinishedWork.describe();
   }
 
@@ -250,7 +250,7 @@ export class ProcessObserver implements NodeObserver {
   /** Returns the node's pending and recently ended RPCs for a snapshot. */
   snapshotRpcs(): Pick<NodeSnapshot, "pending" | "ended"> {
     const { node, clock: { nowMs } } = this.#process;
-    const pending = node === undefined ? [] : this.#oracle.list();
+    const pending = node === undefined ? [] : this.#oracle.listPending();
     return {
       pending: pending.map((rpc) => snapshotPendingRpc(rpc, nowMs)),
       ended: [...this.#recentlyEndedRpcs],
@@ -277,7 +277,7 @@ export class ProcessObserver implements NodeObserver {
     const { incarnation } = process;
     const { signal, mayForward = false } = options;
     const timeoutMs = this.#expectedTimeoutMs(options);
-    const rpc = this.#oracle.registered(
+    const rpc = this.#oracle.onRpcSent(
       id,
       dest,
       timeoutMs,
@@ -289,7 +289,7 @@ export class ProcessObserver implements NodeObserver {
     return (error, reply) => {
       const hasCrashed = incarnation !== process.incarnation || !process.node;
       if (hasCrashed) return false;
-      const outcome = this.#oracle.invoked(
+      const outcome = this.#oracle.onRpcSettled(
         rpc,
         error,
         reply,
@@ -298,7 +298,7 @@ export class ProcessObserver implements NodeObserver {
       this.#rpcEnded(rpc, outcome);
       const mustThrow = style === "callback" &&
         this.#options.random.chance(process.throwProbability);
-      if (mustThrow) this.#oracle.threw();
+      if (mustThrow) this.#oracle.onCallbackError();
       return mustThrow;
     };
   }
@@ -308,7 +308,7 @@ export class ProcessObserver implements NodeObserver {
    * many pending RPCs, or if its output is full.
    */
   rpcRefused(error: unknown): void {
-    const { isFull: isTableFull, pending } = this.#oracle;
+    const { isFull: isTableFull, pendingCount } = this.#oracle;
     const isJustified = isTableFull || this.#wasRefusedByFault ||
       this.#process.io.isWriting;
     this.#wasRefusedByFault = false;
@@ -317,7 +317,7 @@ export class ProcessObserver implements NodeObserver {
     if (!isJustified) {
       this.#reportViolation(
         "bounded",
-        `an RPC was refused with ${pending} pending`,
+        `an RPC was refused with ${pendingCount} pending`,
       );
     }
   }
@@ -358,7 +358,7 @@ export class ProcessObserver implements NodeObserver {
   }
 
   closing(): void {
-    this.#oracle.closing();
+    this.#oracle.onClose();
   }
 
   #createOracle(firstMsgId: number): RpcOracle {
@@ -370,15 +370,16 @@ export class ProcessObserver implements NodeObserver {
     } = this.#options.nodeOptions;
     return new RpcOracle({
       now: () => process.clock.nowMs,
-      messages: () => this.#world.sentMessageCount(),
-      timers: () => process.timers.size,
-      immediateTimers: () => process.timers.immediateCount,
-      userTimers: () => this.#timerCounts.every + this.#timerCounts.after,
+      sentMessageCount: () => this.#world.sentMessageCount(),
+      timerCount: () => process.timers.size,
+      immediateTimerCount: () => process.timers.immediateCount,
+      userTimerCount: () => this.#timerCounts.every + this.#timerCounts.after,
       hasUnreadReply: (rpc) => process.io.hasUnreadReply(rpc),
       isCatchingUp: () => process.io.isCatchingUp,
-      heldUpUntil: () => process.heldUpUntilMs(),
-      happened: (event) => this.#world.happened(event),
-      violated: (invariant, text) => this.#reportViolation(invariant, text),
+      heldUpUntilMs: () => process.heldUpUntilMs(),
+      countRareEvent: (event) => this.#world.happened(event),
+      reportViolation: (invariant, text) =>
+        this.#reportViolation(invariant, text),
     }, {
       maxPending,
       reapIntervalMs,

@@ -199,11 +199,11 @@ export class ProcessTurns {
     this.#process.clock.addWorkTime(this.#process.messageMs);
     // The envelope of a reply always has the parsed message.
     if (message?.body.in_reply_to !== undefined) {
-      this.#observer.oracle.arrived(message, number);
+      this.#observer.oracle.onReply(message, number);
     }
     const isInvalid = garbled && line !== ""; // a node ignores empty lines
     if (isInvalid) {
-      this.#observer.oracle.gotInvalidLine();
+      this.#observer.oracle.onInvalidLine();
     } else if (idOf(node) === undefined && message?.body.type !== "init") {
       this.#world.happened("request before init");
     }

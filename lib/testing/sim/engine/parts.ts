@@ -2,7 +2,7 @@
 import { maelstromServices, type Service } from "../../maelstrom/services.ts";
 import { resolveWorkload, type Workload } from "../../maelstrom/workload.ts";
 import {
-  nothingHappened,
+  createSometimesCounts,
   type SometimesCounts,
 } from "../../checkers/sometimes.ts";
 import type { Check } from "../../checkers/check.ts";
@@ -69,7 +69,7 @@ export function createSharedParts(options: FullSimulationOptions): SharedParts {
     processes: new NodeMap(),
     services: createServices(options),
     counts: createCounts(),
-    sometimes: nothingHappened(),
+    sometimes: createSometimesCounts(),
   };
 }
 

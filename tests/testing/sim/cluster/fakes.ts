@@ -98,12 +98,12 @@ export function pendingRpc(id: number, dest: string): ObservedRpc {
   return {
     id,
     dest,
-    messagesBefore: 0,
+    priorMessageCount: 0,
     registeredAt: 0,
     deadline: 1,
     signal: undefined,
     mayForward: false,
     answer: undefined,
-    done: false,
+    isSettled: false,
   };
 }

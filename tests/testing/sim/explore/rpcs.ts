@@ -259,19 +259,20 @@ class Host {
     this.#clock = new HostClock(clock);
     this.#node = new Class({
       clock: this.#clock,
-      onReap: (report) => this.#account.reported(report),
+      onReap: (report) => this.#account.onReapReport(report),
     });
     this.#account = new RpcOracle({
       now: () => clock.now(),
-      messages: () => world.messages(),
-      timers: () => this.#clock.timers,
-      immediateTimers: () => 0,
-      userTimers: () => 0,
+      sentMessageCount: () => world.messages(),
+      timerCount: () => this.#clock.timers,
+      immediateTimerCount: () => 0,
+      userTimerCount: () => 0,
       hasUnreadReply: () => false,
       isCatchingUp: () => false,
-      heldUpUntil: () => world.heldUntil(),
-      happened: () => {},
-      violated: (invariant, text) => world.violated(`${invariant}: ${text}`),
+      heldUpUntilMs: () => world.heldUntil(),
+      countRareEvent: () => {},
+      reportViolation: (invariant, text) =>
+        world.violated(`${invariant}: ${text}`),
     }, {
       maxPending: Infinity,
       reapIntervalMs: 0,
@@ -315,13 +316,13 @@ class Host {
       signal,
       () =>
         this.#node.rpc(dest, body, (error, reply) => {
-          const how = this.#account.invoked(rpc, error, reply, 0);
+          const how = this.#account.onRpcSettled(rpc, error, reply, 0);
           rpc.how = `${rpc.how ? `${rpc.how}, ` : ""}${how}`;
           this.#world.print(`${this.#id}'s RPC ${id} to ${dest} is ${how}`);
           then(error, reply);
         }, { timeoutMs, signal }),
     );
-    const rpc: Seen = this.#account.registered(
+    const rpc: Seen = this.#account.onRpcSent(
       id,
       dest,
       timeoutMs,
@@ -334,23 +335,23 @@ class Host {
   /** Delivers a message to the node. */
   receive(message: Message, number: number): void {
     if (message.body.in_reply_to !== undefined) {
-      this.#account.arrived(message, number);
+      this.#account.onReply(message, number);
     }
     this.#node.receive(JSON.stringify(message));
   }
 
   /** Checks the invariants after each action. */
   turnEnded(byTimer: boolean): void {
-    const left = this.#rpcs.find(({ signal, done }) =>
-      signal?.aborted && !done
+    const left = this.#rpcs.find(({ signal, isSettled }) =>
+      signal?.aborted && !isSettled
     );
     if (left !== undefined) {
       this.#world.violated(
         `exactly-once: RPC ${left.id} was aborted but is still pending`,
       );
     }
-    this.#account.turnEnded(this.#node, byTimer);
-    if (this.#account.pending === 0) this.#account.drained(this.#node);
+    this.#account.onTurnEnd(this.#node, byTimer);
+    if (this.#account.pendingCount === 0) this.#account.checkAtEnd(this.#node);
   }
 
   /** Whether one of the node's timers has fired since the last call. */
