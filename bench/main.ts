@@ -6,7 +6,7 @@ import {
   runCommand,
   UsageError,
 } from "../lib/util/command_line.ts";
-import { helpEntry } from "../lib/util/help.ts";
+import { formatHelpEntry } from "../lib/util/help.ts";
 import { didYouMean } from "../lib/util/suggest.ts";
 import { interleave, type Suite } from "./harness.ts";
 import { machine, markdown } from "./report.ts";
@@ -177,14 +177,16 @@ async function bench(args: readonly string[]): Promise<number> {
     ? Object.entries(suite.benchmarks ?? {}).map((
       [name, { title, variants, long }],
     ) =>
-      helpEntry(
+      formatHelpEntry(
         name,
         `${title}${long ? " Runs only if it is named." : ""} Variants: ${
           variants.join(", ")
         }.`,
       )
     )
-    : Object.entries(SUITES).map(([name, [does]]) => helpEntry(name, does));
+    : Object.entries(SUITES).map(([name, [does]]) =>
+      formatHelpEntry(name, does)
+    );
   const code = await runCommand(
     {
       name: isNamed ? `deno task bench ${name}` : "deno task bench",

@@ -150,7 +150,7 @@ const LEAKS: CommandLine<typeof FLAGS> = {
     "Exit code: 0 no leak, or one that only --strict counts, 1 a leak, 2 wrong arguments, 3 no verdict, 130 interrupted.",
   ],
   positionals: true,
-  repeats: true,
+  allowsRepeats: true,
 };
 
 /** For the reference of options. An entry point can't export inferred types. */

@@ -2,9 +2,9 @@
 import { CHALLENGES } from "../testing/maelstrom/challenges.ts";
 import {
   type Arguments,
+  flagsWithTrait,
   parseFlags,
   UsageError,
-  withTrait,
 } from "../util/command_line.ts";
 import { WORKLOADS } from "../testing/maelstrom/workloads.ts";
 import { TEST, type TestValues } from "./test_flags.ts";
@@ -29,7 +29,8 @@ export function withDefaults(
   defaults: TestValues,
 ): TestValues {
   const given = Object.keys(flags);
-  const namesNodes = withTrait(TEST.flags, "names-nodes", given).length > 0;
+  const namesNodes =
+    flagsWithTrait(TEST.flags, "names-nodes", given).length > 0;
   const all: TestValues = {
     ...defaults,
     ...namesNodes && { "node-count": undefined },
@@ -49,7 +50,7 @@ export function changedFlags(
   values: Record<string, unknown>,
   official: Record<string, unknown>,
 ): string[] {
-  const neutral = withTrait(TEST.flags, "neutral");
+  const neutral = flagsWithTrait(TEST.flags, "neutral");
   return given.filter((name) =>
     !neutral.includes(name) && String(values[name]) !== String(official[name])
   );

@@ -11,14 +11,14 @@ import { HIDDEN } from "../util/secrets.ts";
 import {
   type CommandLine,
   type Flags,
+  flagsWithTrait,
   type FlagValues,
   listOf,
   numberIn,
   oneOf,
   UsageError,
-  withTrait,
 } from "../util/command_line.ts";
-import { helpEntry } from "../util/help.ts";
+import { formatHelpEntry } from "../util/help.ts";
 import { COMMANDS } from "./commands.ts";
 import { compiledLanguages } from "../tools/languages/runtimes.ts";
 import { NEMESIS_FAULTS } from "../tools/runner/options.ts";
@@ -307,7 +307,7 @@ function challengesHelp(): string {
     const below = limits === undefined
       ? ""
       : `\nlimits: ${limits.messagesPerOperation} messages per operation, median latency ${limits.medianLatencyMs} ms, maximum ${limits.maximumLatencyMs} ms`;
-    return helpEntry(id, `${title}\n${options}${below}`);
+    return formatHelpEntry(id, `${title}\n${options}${below}`);
   });
   return `Challenges of Gossip Glomers; further options override theirs:\n${
     entries.join("\n")
@@ -376,14 +376,14 @@ export const TEST: CommandLine<typeof FLAGS> = {
       WORKLOADS["callbacks"]!.defaults!.join(" ")
     }. ARGUMENTS go to the program.`,
     `These options of Maelstrom have no effect: ${
-      flagList(withTrait(FLAGS, "ignored"))
+      flagList(flagsWithTrait(FLAGS, "ignored"))
     }.`,
     challengesHelp(),
     "Without --bin and without a challenge, Gyre tests all challenges of gyre.json, or else all that it finds in this folder. The command line overrides that file. A single program that answers pending_count gets the callback exercise.",
     "Several challenges, or all, run side by side, and the worst result counts. Exit code: 0 valid, 1 invalid or over a challenge's limit, 2 no verdict, 254 wrong arguments or samples, 255 the test could not go on, for example because a node crashed.",
   ],
   positionals: true,
-  repeats: true,
+  allowsRepeats: true,
   usageExitCode: 254,
 };
 

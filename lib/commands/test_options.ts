@@ -16,8 +16,8 @@ import type { Source } from "../tools/languages/runtime.ts";
 import {
   type Arguments,
   type Flags,
+  flagsWithTrait,
   UsageError,
-  withTrait,
 } from "../util/command_line.ts";
 import { unknownChallenge } from "./challenges/arguments.ts";
 import type { Request } from "./challenges/command.ts";
@@ -99,7 +99,7 @@ export function testCommandOf(
     forMaelstrom && !isOwnWorkload(values.workload) && !values.samples
       ? `. ${forMaelstrom}`
       : "";
-  const ignored = withTrait(TEST.flags, "ignored", given);
+  const ignored = flagsWithTrait(TEST.flags, "ignored", given);
   return {
     source,
     testCount: values["test-count"],

@@ -7,7 +7,7 @@ import type { TestOptions } from "../tools/runner/options.ts";
 import type { TestResult } from "../tools/runner/result.ts";
 import { SAMPLES_CHECK } from "../tools/runner/samples/workload_samples.ts";
 import { failureKind, judged } from "../tools/search/judge.ts";
-import { givenValues, withTrait } from "../util/command_line.ts";
+import { flagsWithTrait, givenValues } from "../util/command_line.ts";
 import { envFlags } from "./challenges/arguments.ts";
 import type { Request } from "./challenges/command.ts";
 import { TEST } from "./test_flags.ts";
@@ -17,9 +17,9 @@ const FEW_REQUESTS = 3;
 /** The flags that `gyre sim` refuses, ignores, or reads differently. */
 const NOT_COPIED: readonly string[] = [
   "workload",
-  ...withTrait(TEST.flags, "neutral"),
-  ...withTrait(TEST.flags, "names-nodes"),
-  ...withTrait(TEST.flags, "ignored-by-sim"),
+  ...flagsWithTrait(TEST.flags, "neutral"),
+  ...flagsWithTrait(TEST.flags, "names-nodes"),
+  ...flagsWithTrait(TEST.flags, "ignored-by-sim"),
 ];
 
 /** Returns the arguments of `gyre sim` for the same program, nodes and faults. */
@@ -28,7 +28,7 @@ export function simArguments(
   { workload, nodeIds, named }: Omit<TestOptions, "seed">,
 ): string[] {
   const { bin, args, env } = named!;
-  const [nodesFlag] = withTrait(TEST.flags, "names-nodes", parsed.given);
+  const [nodesFlag] = flagsWithTrait(TEST.flags, "names-nodes", parsed.given);
   const nodes = parsed.given.includes("node-count") ? nodeIds.length : nodeIds;
   return [
     ...challenge ? [challenge] : ["-w", workload],

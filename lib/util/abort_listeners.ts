@@ -7,17 +7,20 @@ interface Recording {
   /** The listeners from `addEventListener` that haven't been removed. */
   readonly listeners: Set<unknown>;
   /**
-   * The callbacks from `onAbort`. They count in place of the listener that they
-   * share, because other work, such as a sleep, may rightly keep that listener.
+   * The callbacks registered with `onAbort`. All of them share one listener, which
+   * other work, such as a sleep, may legitimately keep alive. The callbacks are
+   * therefore counted instead of the shared listener.
    */
   readonly callbacks: WeakSet<object>;
+  /** Whether an RPC is being sent right now, so that new listeners belong to it. */
   isSending: boolean;
 }
 
 const recordings = new WeakMap<AbortSignal, Recording>();
 
 /**
- * Sends an RPC, and records the listeners that this adds to its signal.
+ * Calls `send` and records the listeners that it adds to the signal. The first call
+ * for a signal patches its `addEventListener` and `removeEventListener`.
  *
  * @param signal The RPC's signal, if it has one.
  */
@@ -35,7 +38,7 @@ export function recordAddedListeners<T>(
     recording.isSending = false;
     const callbacks = callbacksOf(signal);
     if (callbacks.size > countBefore) {
-      // A set keeps the order of insertion, so the new callbacks are at its end.
+      // Sets iterate in insertion order, so the new callbacks come last.
       const added = [...callbacks].slice(countBefore);
       for (const callback of added) recording.callbacks.add(callback);
     }

@@ -1,33 +1,39 @@
 /**
- * Checks the arguments of public functions, because JavaScript and the playground
- * check no types. A wrong call gets an error or a warning, which shows the right form.
+ * Validates the arguments of public functions at run time, because plain JavaScript
+ * and the playground have no type checking. An invalid call causes an error or a
+ * warning that shows the correct signature.
  */
 import { isThenable } from "./guard.ts";
 import { isObject } from "./is_object.ts";
 import { mistakesOf } from "./mistakes.ts";
 
-/** The values that a parameter takes. */
+/** The type of a parameter, in a form that can be checked at run time. */
 export interface Kind {
-  /** Completes "'dest' must be …". */
+  /** The type as error messages describe it, such as "a string". */
   name: string;
   accepts(value: unknown): boolean;
-  /** The class of the error for another value; `TypeError` by default. */
+  /** The error to throw for a rejected value. Defaults to `TypeError`. */
   error?: ErrorConstructor;
 }
 
 /**
- * A wrong value gets an error if no call can work with it, and otherwise a warning.
+ * Determines how a missing or invalid argument is reported: with an error if the
+ * call can't possibly work, and with a warning otherwise.
  *
- * | need               | if it is missing | if it is wrong |
+ * | requirement        | if it is missing | if it is wrong |
  * | ------------------ | ---------------- | -------------- |
  * | essential          | error            | error          |
  * | essential if given |                  | error          |
  * | expected           | warning          | warning        |
  * | optional           |                  | warning        |
  */
-type Need = "essential" | "essential if given" | "expected" | "optional";
+type Requirement = "essential" | "essential if given" | "expected" | "optional";
 
-export type Parameter = readonly [name: string, kind: Kind, need: Need];
+export type Parameter = readonly [
+  name: string,
+  kind: Kind,
+  requirement: Requirement,
+];
 
 export const ANYTHING: Kind = { name: "a value", accepts: () => true };
 
@@ -59,7 +65,7 @@ export const OPTIONS: Kind = {
   accepts: isOptions,
 };
 
-/** Returns the kind of the objects that have these methods. */
+/** Creates a parameter type that accepts any object with all the given methods. */
 export function withMethods(name: string, ...methods: string[]): Kind {
   return {
     name,
@@ -69,13 +75,16 @@ export function withMethods(name: string, ...methods: string[]): Kind {
   };
 }
 
-/** An `AbortSignal` doesn't count, because it belongs inside the options. */
+/**
+ * Whether a value can be an options object. An `AbortSignal` is rejected, to catch
+ * callers who pass `signal` instead of `{ signal }`.
+ */
 export function isOptions(value: unknown): value is object {
   return isObject(value) && !("throwIfAborted" in value);
 }
 
-/** Replaces `null`, a number or a string in the place of options by no options. */
-export function orNoOptions<T extends object>(
+/** Returns the options, or `{}` if the caller omitted them or passed a primitive. */
+export function optionsOrEmpty<T extends object>(
   options: T | undefined,
 ): Partial<T> {
   if (options === undefined) return {};
@@ -83,7 +92,7 @@ export function orNoOptions<T extends object>(
   return isPrimitive ? {} : options;
 }
 
-interface Rule {
+interface ParameterRule {
   name: string;
   kind: Kind;
   isEssential: boolean;
@@ -92,17 +101,19 @@ interface Rule {
 
 /** A function's signature, against which its calls are checked at run time. */
 export class CallForm {
-  /** Such as "node.send(dest, body)". */
+  /** The signature as messages show it, such as "node.send(dest, body)". */
   readonly text: string;
-  readonly #rules: readonly Rule[];
+  readonly #rules: readonly ParameterRule[];
 
   /** @param callee The function as users write it, such as "node.send". */
   constructor(callee: string, ...parameters: Parameter[]) {
-    this.#rules = parameters.map(([name, kind, need]) => ({
+    this.#rules = parameters.map(([name, kind, requirement]) => ({
       name,
       kind,
-      isEssential: need === "essential" || need === "essential if given",
-      mayBeMissing: need === "optional" || need === "essential if given",
+      isEssential: requirement === "essential" ||
+        requirement === "essential if given",
+      mayBeMissing: requirement === "optional" ||
+        requirement === "essential if given",
     }));
     const names = this.#rules.map(({ name, mayBeMissing }) =>
       mayBeMissing ? `${name}?` : name
@@ -111,31 +122,32 @@ export class CallForm {
   }
 
   /**
-   * Warns once of the first wrong argument.
+   * Validates the arguments of a call, and reports the first invalid argument. A
+   * warning is logged at most once per node and parameter.
    *
    * @param node The node whose log gets the warning.
-   * @throws {TypeError | RangeError} An essential argument is wrong.
+   * @throws {TypeError | RangeError} An essential argument is missing or invalid.
    */
   check(args: ArrayLike<unknown>, node?: unknown): void {
     const count = Math.max(args.length, this.#rules.length);
     for (let index = 0; index < count; index++) {
-      if (!this.#isRight(args, index)) return this.#report(args, index, node);
+      if (!this.#isValid(args, index)) return this.#report(args, index, node);
     }
   }
 
-  #report(args: ArrayLike<unknown>, firstWrong: number, node: unknown): void {
-    const text = this.#describeMistake(args, firstWrong);
-    const broken = this.#rules.find(({ isEssential }, index) =>
-      isEssential && !this.#isRight(args, index)
+  #report(args: ArrayLike<unknown>, firstInvalid: number, node: unknown): void {
+    const text = this.#describeMistake(args, firstInvalid);
+    const violatedRule = this.#rules.find(({ isEssential }, index) =>
+      isEssential && !this.#isValid(args, index)
     );
-    if (broken) {
-      const ErrorClass = broken.kind.error ?? TypeError;
+    if (violatedRule) {
+      const ErrorClass = violatedRule.kind.error ?? TypeError;
       throw new ErrorClass(text);
     }
-    mistakesOf(node).warn(`${this.text} ${firstWrong}`, text);
+    mistakesOf(node).warn(`${this.text} ${firstInvalid}`, text);
   }
 
-  #isRight(args: ArrayLike<unknown>, index: number): boolean {
+  #isValid(args: ArrayLike<unknown>, index: number): boolean {
     const rule = this.#rules[index];
     if (rule === undefined) return args[index] === undefined;
     if (index >= args.length) return rule.mayBeMissing;
@@ -156,7 +168,7 @@ export class CallForm {
   }
 }
 
-/** The number of a string's characters that a message shows. */
+/** String arguments are truncated to this length in messages. */
 const MAX_SHOWN_LENGTH = 40;
 
 function describeValue(value: unknown): string {

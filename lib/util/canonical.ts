@@ -1,36 +1,39 @@
-/** Comparable text for JSON values. */
+/** Serializes JSON values in a canonical form, so that they compare as strings. */
 import { isObject } from "./is_object.ts";
 import { NUMBER_MARK, unmark } from "./whole_float.ts";
 
 /**
- * Returns a text that is the same for equal values, regardless of the order of
- * objects' keys. Integers that a number would round may be bigints.
+ * Serializes a value as JSON with sorted object keys, so that equal values produce
+ * equal strings. Bigints are written as plain integers.
  */
 export function canonical(value: unknown): string {
   return canonicalStart(value, Infinity);
 }
 
 /**
- * A faster {@linkcode canonical} for callers that show only the first `length`
- * characters. Those are the same, and the result exceeds `length` if the full text
- * does. The rest may lack items of long lists.
+ * A faster {@linkcode canonical} for callers that show only a prefix. The first
+ * `length` characters match the full serialization, but later array items may be
+ * omitted. If the full serialization is longer than `length`, so is the result.
  */
 export function canonicalStart(value: unknown, length: number): string {
-  if (typeof value === "number") return String(value); // the most frequent case
+  if (typeof value === "number") return String(value); // fast path
   // Each item takes at least one character, so `length` items are enough.
   const json = JSON.stringify(normalize(value, length));
-  return unmark(json ?? "null"); // `undefined` has no JSON
+  return unmark(json ?? "null"); // `JSON.stringify` may return `undefined`
 }
 
 /**
- * Copies a value, sorts the keys of its objects, and shortens its lists. This is one
- * function, because each further stack frame would lower the depth that it can handle.
+ * Prepares a value for `JSON.stringify`: sorts object keys, marks bigints, and
+ * truncates arrays to `maxItems`. The input is not modified.
+ *
+ * This is deliberately a single function. Helpers would add stack frames at each
+ * level of recursion, so deeply nested values would overflow the stack sooner.
  */
 function normalize(value: unknown, maxItems: number): unknown {
   if (typeof value === "bigint") return NUMBER_MARK + value;
   if (Array.isArray(value)) {
     const items = value.length > maxItems ? value.slice(0, maxItems) : value;
-    // Long lists usually have only numbers, and then need no copy.
+    // Fast path: long arrays usually hold only numbers, which need no changes.
     if (items.every((item) => typeof item === "number")) return items;
     return items.map((item) => normalize(item, maxItems));
   }

@@ -1,4 +1,7 @@
-/** Finds and names the characters that web pages and editors put into copied text. */
+/**
+ * Detects and describes "odd" characters: the curly quotes, unusual spaces and
+ * invisible characters that web pages and editors slip into copied text.
+ */
 import { hexCode, unicodeEscape } from "./unicode_escape.ts";
 
 export type OddKind = "quote" | "space" | "invisible" | "undecodable";
@@ -9,7 +12,7 @@ interface Category {
   name: string;
 }
 
-/** The first match counts, so the specific categories precede the general ones. */
+/** The first match wins, so specific categories precede general ones. */
 const CATEGORIES: readonly Category[] = [
   { kind: "quote", pattern: /[\u2018-\u201f]/, name: "a curly quote" },
   { kind: "space", pattern: /[\u00a0\u202f]/, name: "a non-breaking space" },
@@ -19,7 +22,7 @@ const CATEGORIES: readonly Category[] = [
   { kind: "undecodable", pattern: /\ufffd/, name: "a byte that is not UTF-8" },
 ];
 
-/** Only these characters can be odd. */
+/** Matches the candidates for odd characters, all of which are outside ASCII. */
 const NOT_ASCII = /\P{ASCII}/gu;
 const PRINTABLE_ASCII = /[ -~]/;
 const CONTROL = /\p{Cc}/u;
@@ -31,7 +34,7 @@ export interface OddCharacter {
   kind: OddKind;
 }
 
-/** Returns the odd characters of a text, each only once. */
+/** Returns the distinct odd characters in a string, in order of appearance. */
 export function oddCharacters(text: string): OddCharacter[] {
   const found: OddCharacter[] = [];
   for (const character of new Set(text.match(NOT_ASCII))) {
@@ -46,16 +49,17 @@ export function describeCharacter(character: string): string {
   if (character === "\n" || character === "\r") return "a line break";
   if (character === "'") return "a single quote";
   if (PRINTABLE_ASCII.test(character)) return `'${character}'`;
-  const odd = findCategory(character);
-  // This character only stands for bytes that the decoder couldn't read.
-  if (odd?.kind === "undecodable") return odd.name;
+  const category = findCategory(character);
+  // The decoder substitutes U+FFFD for invalid bytes. That code point is not in the
+  // user's input, so it is left out.
+  if (category?.kind === "undecodable") return category.name;
   const name = CONTROL.test(character)
     ? "a control character"
-    : odd?.name ?? `'${character}'`;
+    : category?.name ?? `'${character}'`;
   return `${name} (U+${hexCode(character).toUpperCase()})`;
 }
 
-/** Spells out invisible characters, such as colours or a byte order mark. */
+/** Replaces invisible characters, such as a byte order mark, with `\uXXXX` escapes. */
 export function visible(text: string): string {
   return text.replace(INVISIBLE, unicodeEscape);
 }

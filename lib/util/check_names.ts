@@ -1,11 +1,11 @@
-/** Rejects unknown options, which TypeScript finds but plain JavaScript doesn't. */
+/** Validates option names at run time, for callers without type checking. */
 
 /**
  * Rejects an option that doesn't exist, such as a misspelt one.
  *
- * @param options The given options. Those that are `undefined` are ignored.
- * @param known An object with a field for each option that exists.
- * @param subject The owner of the options, for the error, such as "a node".
+ * @param options The caller's options. Options set to `undefined` are ignored.
+ * @param known An object whose keys are the valid option names.
+ * @param subject The subject of the error message, such as "a node".
  * @throws {TypeError} An option is unknown.
  */
 export function checkNames(

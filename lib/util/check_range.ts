@@ -1,11 +1,11 @@
-/** Checks the numbers in options, which plain JavaScript may set to anything. */
+/** Validates numeric options at run time, for callers without type checking. */
 import { MAX_DELAY_MS } from "./clock.ts";
 
 /**
- * Checks that a duration is a number up to {@linkcode MAX_DELAY_MS}. It may have a
- * fraction.
+ * Checks that a duration is between `minMs` and {@linkcode MAX_DELAY_MS},
+ * inclusive. Fractional values are allowed.
  *
- * @param name Its name, for the error.
+ * @param name The option's name, for the error message.
  * @throws {RangeError} The duration is out of range, or not a number.
  */
 export function checkDuration(ms: number, name: string, minMs = 1): void {
@@ -15,9 +15,9 @@ export function checkDuration(ms: number, name: string, minMs = 1): void {
 }
 
 /**
- * Checks that a limit is an integer in a range.
+ * Checks that a limit is an integer between `min` and `max`, inclusive.
  *
- * @param name Its name, for the error.
+ * @param name The option's name, for the error message.
  * @throws {RangeError} The limit is out of range, or not an integer.
  */
 export function checkLimit(
@@ -34,14 +34,14 @@ export function checkLimit(
 }
 
 /**
- * Whether a value is a number in a range. A numeric string is not, because
- * `now + "500"` would concatenate.
+ * Whether a value is a number between `min` and `max`, inclusive. Numeric strings
+ * are rejected, because `now + "500"` would concatenate instead of adding.
  */
 export function isInRange(value: unknown, min: number, max: number): boolean {
   return typeof value === "number" && value >= min && value <= max;
 }
 
-/** Formats a value that should have been a number, for an error. Strings get quotes. */
+/** Formats a value for an error message. Quotes distinguish "5" from 5. */
 export function quoteIfString(value: unknown): string {
   return typeof value === "string" ? JSON.stringify(value) : String(value);
 }

@@ -35,7 +35,7 @@ function measureColumn(rows: Rows, column: number): number {
   return Math.max(...rows.map((row) => row[column]?.length ?? 0));
 }
 
-/** Aligns rows that belong below a heading. */
+/** Aligns rows and indents them by two spaces, for display below a heading. */
 export function indentedTable(rows: Rows): string[] {
   return alignColumns(rows, { indent: "  " });
 }

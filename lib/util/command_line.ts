@@ -1,6 +1,7 @@
 /**
- * Runs a command that a table of flags describes. One entry of the table has a flag's
- * name, help, default and validation: see `lib/commands/test_flags.ts`.
+ * Runs a command whose flags are declared in a table. Each table entry defines a
+ * flag's name, help text, default and validation. For an example, see
+ * `lib/commands/test_flags.ts`.
  */
 import { type CommandHelp, formatHelp } from "./help.ts";
 import { type Arguments, parseFlags, type Syntax } from "./parse_flags.ts";
@@ -14,13 +15,14 @@ export interface CommandLine<T extends Flags = Flags>
   extends Syntax<T>, CommandHelp<T> {
   /** Returns advice to append to the message of an error. */
   hint?(error: UsageError, args: readonly string[]): string;
-  /** The exit code for a wrong command line. The default is 2. */
+  /** The exit code for a usage error. Defaults to 2. */
   usageExitCode?: number;
 }
 
 /**
- * Reads a command line and runs the command. It prints the help for `--help`, and
- * one line for a {@linkcode UsageError}, even if `run` throws it.
+ * Parses the arguments and calls `run`, or prints the help for `-h` and `--help`. A
+ * {@linkcode UsageError} from the parser or from `run` is printed to stderr. All
+ * other errors propagate.
  *
  * @returns The exit code.
  */
@@ -38,7 +40,8 @@ export async function runCommand<T extends Flags>(
     if (!(error instanceof UsageError)) throw error;
     if (error.output !== undefined) console.error(error.output);
     const hint = command.hint?.(error, args) ?? "";
-    // A message of several lines ends with a command to copy, so nothing may follow.
+    // A multi-line message ends with a command for the user to copy, which a suffix
+    // would corrupt.
     const help = error.message.includes("\n") ? "" : " (try --help)";
     console.error(`${command.name}: ${error.message}${hint}${help}`);
     return command.usageExitCode ?? 2;

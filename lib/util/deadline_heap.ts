@@ -8,9 +8,15 @@ export interface HeapEntry {
   position: number;
 }
 
-/** The number of children of an entry. With four, a removal moves half as many entries as with two. */
+/**
+ * The heap's branching factor. A 4-ary heap is half as deep as a binary heap, so a
+ * removal moves half as many entries.
+ */
 const CHILDREN = 4;
-/** V8 keeps the memory that `pop` frees, so arrays that were this long are copied when they have shrunk. */
+/**
+ * V8 doesn't release an array's capacity on `pop`. If the heap reaches this size
+ * and later shrinks, its arrays are copied to free the memory.
+ */
 const MIN_SIZE_TO_SHRINK = 1000;
 
 /**
@@ -45,7 +51,7 @@ export class DeadlineHeap<Entry extends HeapEntry> {
     this.#sizeMax = Math.max(this.#sizeMax, this.size);
   }
 
-  /** Removes an entry, unless it has been removed before. */
+  /** Removes an entry. Does nothing if the entry was already removed. */
   remove(entry: Entry): void {
     if (entry.position === -1) return;
     const last = this.#entries.pop()!;

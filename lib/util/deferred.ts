@@ -7,9 +7,9 @@ export interface Deferred<T> {
   readonly reject: (reason: unknown) => void;
 }
 
-/** Does the same as `Promise.withResolvers()`, which Node.js has only from version 22. */
+/** A substitute for `Promise.withResolvers()`, which requires Node.js 22. */
 export function deferred<T>(): Deferred<T> {
-  // The constructor calls its function at once, which the compiler doesn't know.
+  // The executor runs synchronously, so both are assigned before they are used.
   let resolve!: Deferred<T>["resolve"];
   let reject!: Deferred<T>["reject"];
   const promise = new Promise<T>((resolvePromise, rejectPromise) => {

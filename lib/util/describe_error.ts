@@ -1,17 +1,20 @@
-/** Reads thrown values. User code can throw anything, even objects whose getters throw. */
+/**
+ * Inspects thrown values safely. User code can throw anything, even objects whose
+ * getters throw.
+ */
 
 /**
- * Formats an error, and the first reason of an `AggregateError`. It never throws,
- * even if reading the error does.
+ * Converts an error to a string. For an `AggregateError`, the first inner error is
+ * appended. Never throws, even if reading the error does.
  *
  * @param error Any thrown value.
  */
 export function describeError(error: unknown): string {
   try {
-    const [reason] = error instanceof AggregateError ? error.errors : [];
-    if (reason !== undefined) return `${error}: ${reason}`;
+    const [innerError] = error instanceof AggregateError ? error.errors : [];
+    if (innerError !== undefined) return `${error}: ${innerError}`;
   } catch {
-    // Its title may still be readable.
+    // Fall through: the outer error may be readable even if the inner one isn't.
   }
   return toStringSafely(error);
 }

@@ -3,41 +3,55 @@ import { stackOf, toStringSafely } from "./describe_error.ts";
 
 /** Matches a stack frame in a local file, and captures "file:line:column". */
 const FRAME = /^ +at (?:async )?(?:.*? \()?((?:file:|\/|\w:\\).+?:\d+:\d+)/gm;
-/** Only the end of a stack is searched, because a long message would take too long. */
+/**
+ * Limits the search to the end of a stack trace, since huge messages are slow to
+ * scan.
+ */
 const MAX_SEARCHED_CHARS = 10_000;
 /** Matches the path of an installed package. */
-const PACKAGE = /\/node_modules\/|\/npm\/registry/;
-/** Matches the end of a place in this module. In a bundle, the file has another name. */
+const PACKAGE_PATH = /\/node_modules\/|\/npm\/registry/;
+/**
+ * Matches the suffix to strip from a location in this module to get the library's
+ * root. The file name is optional, because it differs in a bundle.
+ */
 const OWN_FILE_AND_POSITION = /(util\/error_location\.\w+)?:\d+:\d+$/;
 
 let libraryRoot: string | undefined;
 
 /**
- * Returns the first place in the stack of an error, or else of its cause, that is neither
- * in this library nor in a package, such as "file:///home/me/node.ts:7:11".
+ * Returns the topmost stack location in user code, such as
+ * "file:///home/me/node.ts:7:11". Frames in this library and in installed packages
+ * are skipped. If the error has no user frame, its cause is searched too.
  *
  * @param error Any thrown value.
  */
 export function errorLocation(error: unknown): string | undefined {
-  const places = [...listPlaces(error), ...listPlaces(findCause(error))];
-  return places.find(isUserCode);
+  const locations = [
+    ...parseStackLocations(error),
+    ...parseStackLocations(findCause(error)),
+  ];
+  return locations.find(isUserCode);
 }
 
-function isUserCode(place: string): boolean {
+function isUserCode(location: string): boolean {
   libraryRoot ??= findLibraryRoot();
-  return !place.startsWith(libraryRoot) && !PACKAGE.test(place);
+  return !location.startsWith(libraryRoot) && !PACKAGE_PATH.test(location);
 }
 
 /**
- * Returns this library's folder as stacks spell it, or its file if it is bundled. If it
- * is not a local file, the result is empty, and no place counts as the user's.
+ * Returns this library's directory as it appears in stack traces, or the path of
+ * the bundle that contains the library. Returns "" if the library wasn't loaded
+ * from a local file, in which case no location is treated as user code.
  */
 function findLibraryRoot(): string {
-  const [here = ""] = listPlaces(new Error());
-  return here.replace(OWN_FILE_AND_POSITION, "");
+  const [ownLocation = ""] = parseStackLocations(new Error());
+  return ownLocation.replace(OWN_FILE_AND_POSITION, "");
 }
 
-/** Looks up to two levels deep, because `retry` and `Kv` may each wrap an RPC's error. */
+/**
+ * Returns an error's underlying cause. Unwraps up to two levels, because `retry`
+ * and the key-value client may each wrap an RPC's error.
+ */
 function findCause(error: unknown): unknown {
   try {
     const { cause } = error as { cause?: { cause?: unknown } };
@@ -47,12 +61,14 @@ function findCause(error: unknown): unknown {
   }
 }
 
-function listPlaces(error: unknown): string[] {
+function parseStackLocations(error: unknown): string[] {
   // User code can set `stack` to any value.
   const stack = toStringSafely(stackOf(error));
   // The message is removed, because it may look like a stack.
   const frames = stack.replace(toStringSafely(error), "").slice(
     -MAX_SEARCHED_CHARS,
   );
-  return [...frames.matchAll(FRAME)].flatMap(([_frame, ...place]) => place);
+  return [...frames.matchAll(FRAME)].flatMap(([_frame, ...location]) =>
+    location
+  );
 }

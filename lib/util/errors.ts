@@ -1,10 +1,10 @@
-/** Maelstrom's error codes, and errors with such a code. */
+/** Maelstrom's error codes, and the error class that carries them. */
 import { CallForm, type Kind, OPTIONS, STRING } from "./call_form.ts";
 
 /**
- * The error codes of Maelstrom's protocol (`doc/protocol.md`). After a definite
- * error the operation did not happen and never will. After an indefinite one it may
- * have happened, or may still. Codes from 1000 are free for your own use.
+ * The error codes of Maelstrom's protocol (`doc/protocol.md`). A definite error
+ * means that the operation did not happen and never will. After an indefinite
+ * error, the outcome is unknown. Codes 1000 and above are free for your own use.
  */
 export const ErrorCode = {
   /** The operation could not be completed in time. Indefinite. */
@@ -31,7 +31,7 @@ export const ErrorCode = {
   txnConflict: 30,
 } as const;
 
-const DEFINITE: ReadonlySet<number> = new Set<number>([
+const DEFINITE_CODES: ReadonlySet<number> = new Set<number>([
   ErrorCode.nodeNotFound,
   ErrorCode.notSupported,
   ErrorCode.temporarilyUnavailable,
@@ -58,7 +58,7 @@ const DEFINITE: ReadonlySet<number> = new Set<number>([
  * ```
  */
 export function isDefinite(code: number): boolean {
-  return DEFINITE.has(code);
+  return DEFINITE_CODES.has(code);
 }
 
 /** Options of an {@linkcode RpcError}. */
@@ -73,7 +73,7 @@ export interface RpcErrorOptions extends ErrorOptions {
 }
 
 /** The fields that every error reply has. */
-const RESERVED: ReadonlySet<string> = new Set([
+const RESERVED_FIELDS: ReadonlySet<string> = new Set([
   "type",
   "code",
   "text",
@@ -82,18 +82,18 @@ const RESERVED: ReadonlySet<string> = new Set([
 ]);
 const NO_DETAILS: Readonly<Record<string, unknown>> = Object.freeze({});
 
-const CODE: Kind = { name: "an integer", accepts: Number.isSafeInteger };
+const INTEGER: Kind = { name: "an integer", accepts: Number.isSafeInteger };
 
-const FORM = new CallForm(
+const CONSTRUCTOR_FORM = new CallForm(
   "new RpcError",
-  ["code", CODE, "essential"],
+  ["code", INTEGER, "essential"],
   ["text", STRING, "optional"],
   ["options", OPTIONS, "optional"],
 );
 
 /**
- * An error with one of Maelstrom's codes. If a handler throws it, it becomes the
- * reply. A failed RPC rejects with it.
+ * An error with a Maelstrom error code. Throw it from a handler to send an error
+ * reply. Failed RPCs also reject with an `RpcError`.
  *
  * @example
  * ```ts
@@ -113,7 +113,7 @@ const FORM = new CallForm(
  * const error = new RpcError(ErrorCode.temporarilyUnavailable, "not the leader", {
  *   details: { leader: "n2" },
  * });
- * assertEquals(error.details.leader, "n2"); // also in the node that sent the RPC
+ * assertEquals(error.details.leader, "n2"); // the RPC's sender sees this too
  * ```
  */
 export class RpcError extends Error {
@@ -128,13 +128,13 @@ export class RpcError extends Error {
    * Creates an error.
    *
    * @param code The code: see {@linkcode ErrorCode}.
-   * @param text The message, for a person to read.
+   * @param text A human-readable message.
    * @param options `cause` is the underlying error, `details` are additional fields of the reply.
    * @throws {TypeError} The code is not an integer.
    */
   constructor(code: number, text: string, options?: RpcErrorOptions) {
     super(text, options);
-    FORM.check(arguments);
+    CONSTRUCTOR_FORM.check(arguments);
     this.code = code;
     this.details = options?.details
       ? omitReserved(options.details)
@@ -149,7 +149,7 @@ export class RpcError extends Error {
 
 function omitReserved(fields: object): Readonly<Record<string, unknown>> {
   return Object.fromEntries(
-    Object.entries(fields).filter(([key]) => !RESERVED.has(key)),
+    Object.entries(fields).filter(([key]) => !RESERVED_FIELDS.has(key)),
   );
 }
 

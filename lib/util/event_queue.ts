@@ -1,13 +1,13 @@
 /** A queue of future events in virtual time. */
 import { DeadlineHeap, type HeapEntry } from "./deadline_heap.ts";
 
-interface Event extends HeapEntry {
+interface ScheduledEvent extends HeapEntry {
   readonly fn: () => void;
 }
 
 /**
- * Functions to call at certain times. Events with the same time run in the order in
- * which they were scheduled, so that runs are deterministic.
+ * A priority queue of callbacks, ordered by time. Events with the same time are
+ * taken in the order in which they were scheduled, which keeps runs deterministic.
  *
  * @example
  * ```ts
@@ -25,7 +25,7 @@ interface Event extends HeapEntry {
  * ```
  */
 export class EventQueue {
-  readonly #heap = new DeadlineHeap<Event>();
+  readonly #heap = new DeadlineHeap<ScheduledEvent>();
   #nextId = 0;
 
   /** Number of future events. */
@@ -38,7 +38,7 @@ export class EventQueue {
     return this.#heap.firstDeadline;
   }
 
-  /** The function of the next event; `undefined` if there is none. */
+  /** The next event's callback; `undefined` if the queue is empty. */
   get first(): (() => void) | undefined {
     return this.#heap.first?.fn;
   }
@@ -47,7 +47,7 @@ export class EventQueue {
    * Adds an event.
    *
    * @param time The time, in any unit.
-   * @returns Cancels the event.
+   * @returns A function that cancels the event.
    */
   schedule(time: number, fn: () => void): () => void {
     const event = this.#insert(time, fn);
@@ -55,7 +55,7 @@ export class EventQueue {
   }
 
   /**
-   * Adds an event that can't be cancelled. This is slightly faster.
+   * Adds an event that can't be cancelled. Slightly faster than `schedule`.
    *
    * @param time The time, in any unit.
    */
@@ -66,7 +66,7 @@ export class EventQueue {
   /**
    * Removes the next event.
    *
-   * @returns The function to call.
+   * @returns The event's callback, which the caller must invoke.
    * @throws {TypeError} The queue is empty.
    */
   take(): () => void {
@@ -78,7 +78,7 @@ export class EventQueue {
     return event.fn;
   }
 
-  #insert(deadline: number, fn: () => void): Event {
+  #insert(deadline: number, fn: () => void): ScheduledEvent {
     const event = { id: this.#nextId++, position: -1, fn };
     this.#heap.push(event, deadline);
     return event;

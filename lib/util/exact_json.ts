@@ -1,4 +1,7 @@
-/** JSON with numbers as Maelstrom reads them: integers keep all digits, and `1.0` is not `1`. */
+/**
+ * Parses and serializes JSON with Maelstrom's number semantics: large integers keep
+ * all their digits, and `1.0` is distinct from `1`.
+ */
 import { orElse } from "./or_else.ts";
 import { NUMBER_MARK, unmark, WholeFloat } from "./whole_float.ts";
 
@@ -9,7 +12,10 @@ const WHOLE_FLOAT = /\d(?:\.0+(?!\d)|[eE][-+\d])/;
 
 const STRING = /"[^"\\]*(?:\\.[^"\\]*)*"/;
 const NUMBER = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/;
-/** Strings are tokens, too, so that the digits and braces in them are skipped. */
+/**
+ * Matches a string, a number or a brace. Strings are matched whole, so that the
+ * digits and braces inside them are skipped.
+ */
 const TOKEN = new RegExp(`${STRING.source}|${NUMBER.source}|[{}]`, "g");
 const INTEGER = /^-?\d+$/;
 
@@ -20,21 +26,28 @@ export function parseUnsafeInteger(token: string): bigint | undefined {
   return isLargeInteger ? BigInt(token) : undefined;
 }
 
-/** Returns a number as a bigint or a {@linkcode WholeFloat}; `undefined` if a plain number is exact. */
+/**
+ * Converts a numeric token to a bigint or a {@linkcode WholeFloat} if `JSON.parse`
+ * would lose information. Returns `undefined` for all other tokens.
+ */
 function toExactNumber(token: string): bigint | WholeFloat | undefined {
   if (INTEGER.test(token)) return parseUnsafeInteger(token);
   const value = Number(token);
   return Number.isInteger(value) ? new WholeFloat(value) : undefined;
 }
 
-/** Whether a text surely has no number that `JSON.parse` would change. */
+/**
+ * Whether `JSON.parse` is guaranteed to preserve every number in the text. This
+ * quick check is conservative: it may return `false` for text that is safe.
+ */
 export function parsesExactly(text: string): boolean {
   return !MANY_DIGITS.test(text) && !WHOLE_FLOAT.test(text);
 }
 
 /**
- * Parses JSON without changing its numbers. A reviver would get them only after
- * rounding, so they pass through `JSON.parse` as strings that start with a mark.
+ * Parses JSON, preserving large integers and floats such as `1.0`. A reviver sees
+ * numbers only after rounding, so these numbers are first rewritten as strings
+ * prefixed with {@linkcode NUMBER_MARK}. The reviver then converts those strings.
  *
  * @param toExact Returns the value of a token, or `undefined` to leave it to `JSON.parse`.
  * @throws {SyntaxError} The text is not JSON.
@@ -43,14 +56,15 @@ export function parseExact(
   text: string,
   toExact: (token: string) => unknown = toExactNumber,
 ): unknown {
-  // This also checks the syntax, as marks would make a valid key of a number.
+  // Parse the original first to validate it. Marking turns numbers into strings,
+  // which would make invalid JSON such as `{1.0: 2}` valid.
   const plain = JSON.parse(text);
-  if (parsesExactly(text)) return plain; // nearly always
+  if (parsesExactly(text)) return plain; // fast path
   const marked = text.replace(TOKEN, (token) => {
     if (toExact(token) === undefined) return token;
     return JSON.stringify(NUMBER_MARK + token);
   });
-  if (marked === text) return plain; // a reviver is slow
+  if (marked === text) return plain; // avoid the slow reviver
   return JSON.parse(marked, (_key, value) => {
     const isMarked = typeof value === "string" && value.startsWith(NUMBER_MARK);
     if (!isMarked) return value;
@@ -63,7 +77,7 @@ export function tryParseExact(text: string): unknown {
   return orElse(() => parseExact(text), undefined);
 }
 
-/** Formats a value that {@linkcode parseExact} may have returned. */
+/** Like `JSON.stringify`, but writes bigints and whole floats as JSON numbers. */
 export function stringifyExact(value: unknown): string {
   try {
     return unmark(JSON.stringify(value)); // several times as fast as with a replacer
@@ -76,7 +90,10 @@ function markBigint(_key: string, value: unknown): unknown {
   return typeof value === "bigint" ? NUMBER_MARK + value : value;
 }
 
-/** Returns a text up to the end of its first JSON object; `undefined` if there is none. */
+/**
+ * Returns the prefix of `text` that ends with the closing brace of its first JSON
+ * object, or `undefined` if there is no complete object.
+ */
 export function firstObject(text: string): string | undefined {
   let depth = 0;
   for (const { 0: token, index } of text.matchAll(TOKEN)) {

@@ -6,15 +6,16 @@ interface MapLike<Key, Value> {
 }
 
 /**
- * Returns the value of a key, which it creates if necessary. Older engines lack
- * `Map.prototype.getOrInsertComputed`.
+ * Returns the value stored under `key`. If the key is absent, the result of
+ * `create` is inserted first. A substitute for `Map.prototype.getOrInsertComputed`,
+ * which older engines lack.
  */
 export function getOrInsert<Key, Value>(
   map: MapLike<Key, Value>,
   key: Key,
   create: () => NoInfer<Value>,
 ): Value {
-  // `undefined` may be a stored value, so only `has` can tell whether there is one.
+  // Check with `has`, because `undefined` is a valid stored value.
   if (!map.has(key)) map.set(key, create());
   return map.get(key)!;
 }

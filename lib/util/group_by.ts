@@ -1,6 +1,6 @@
 import type { NonEmpty } from "./non_empty.ts";
 
-/** Groups items by a key. Older engines lack `Map.groupBy`. */
+/** Groups items by key. A substitute for `Map.groupBy`, which older engines lack. */
 export function groupBy<T, Key = string>(
   items: readonly T[],
   keyOf: (item: NoInfer<T>) => Key,
@@ -10,7 +10,7 @@ export function groupBy<T, Key = string>(
   return groups;
 }
 
-/** Appends an item to the group of a key, which it creates if necessary. */
+/** Appends an item to the group for `key`, creating the group if necessary. */
 export function addToGroup<T, Key>(
   groups: Map<Key, T[]>,
   key: Key,

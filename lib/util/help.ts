@@ -1,4 +1,4 @@
-/** Formats the help of a command: all of it for `--help`, and one screen for `-h`. */
+/** Formats a command's help: the full text for `--help`, or a summary for `-h`. */
 import { type Flag, type Flags, HELP_FLAG } from "./usage.ts";
 import { wrap, wrapDescription } from "./wrap.ts";
 
@@ -8,23 +8,29 @@ export interface CommandHelp<T extends Flags = Flags> {
   name: string;
   /** The version, for the help's first line. */
   version?: string | undefined;
-  /** The rest of the help's first line, such as "runs a cluster". */
+  /** A phrase that follows the name in the title, such as "runs a cluster". */
   does: string;
-  /** Two or three typical uses: the arguments, by their purpose. */
+  /** Two or three typical invocations. Maps each example's purpose to its arguments. */
   examples?: Readonly<Record<string, string>>;
   /** A paragraph below the examples. */
   about?: string;
-  /** The forms of the command, each without `name`. The default is "[options]". */
+  /** The usage lines, without the command's name. Defaults to "[options]". */
   usage?: readonly string[];
   /** The flags, without `--help`. */
   flags: T;
-  /** Lists above the flags, by heading. Each has descriptions by name. `-h` shows only the first list. */
+  /**
+   * Definition lists shown above the flags, keyed by heading. Each list maps terms
+   * to their descriptions. `-h` shows only the first list.
+   */
   lists?: Readonly<Record<string, Readonly<Record<string, string>>>>;
-  /** The names of the flags, by heading. The remaining flags follow them. */
+  /** Maps section headings to flag names. Ungrouped flags go in a final section. */
   groups?: Readonly<Record<string, readonly string[]>>;
-  /** The flags that `-h` shows, if one screen can't hold all. */
+  /** The names of the flags that `-h` shows. Defaults to all flags. */
   common?: readonly string[];
-  /** Paragraphs below the flags. Those with line breaks are not wrapped. */
+  /**
+   * Paragraphs below the flags. A paragraph that contains line breaks isn't
+   * wrapped.
+   */
   notes?: readonly string[];
 }
 
@@ -34,33 +40,35 @@ type Entry = [term: string, description: string];
 const PAGE_WIDTH = 80;
 const TERM_WIDTH = 20;
 
-/** Returns the whole help if `args` have `--help`, and otherwise one screen of it. */
+/** Returns the full help if `args` includes `--help`, and the summary otherwise. */
 export function formatHelp(
   command: CommandHelp,
   args: readonly string[] = ["--help"],
 ): string {
-  const body = args.includes("--help") ? fullBody(command) : shortBody(command);
+  const body = args.includes("--help")
+    ? formatFullBody(command)
+    : formatShortBody(command);
   return [formatTitle(command), formatExamples(command), ...body]
     .filter((paragraph) => paragraph !== "")
     .map(wrapParagraph)
     .join("\n\n");
 }
 
-function fullBody(command: CommandHelp): string[] {
+function formatFullBody(command: CommandHelp): string[] {
   const { about = "", notes = [] } = command;
   const flags = { ...command.flags, ...HELP_FLAG };
-  const usage = `Usage: ${listForms(command).join("\n       ")}`;
+  const usage = `Usage: ${listUsageLines(command).join("\n       ")}`;
   const options = groupFlags({ ...command, flags })
     .map(([heading, names]) => formatFlags(heading, names, flags));
   return [about, usage, ...formatLists(command), ...options, ...notes];
 }
 
-function shortBody(command: CommandHelp): string[] {
+function formatShortBody(command: CommandHelp): string[] {
   const { name, flags, common = Object.keys(flags) } = command;
-  const [firstForm] = listForms(command);
+  const [firstUsageLine] = listUsageLines(command);
   const [firstList = ""] = formatLists(command);
   return [
-    `Usage: ${firstForm}`,
+    `Usage: ${firstUsageLine}`,
     firstList,
     formatFlags("Options", common, { ...flags, ...HELP_FLAG }),
     `Run '${name} --help' for all options and details.`,
@@ -68,8 +76,8 @@ function shortBody(command: CommandHelp): string[] {
 }
 
 function wrapParagraph(paragraph: string): string {
-  const isLaidOut = paragraph.includes("\n");
-  return isLaidOut ? paragraph : wrap(paragraph, PAGE_WIDTH).join("\n");
+  const isPreformatted = paragraph.includes("\n");
+  return isPreformatted ? paragraph : wrap(paragraph, PAGE_WIDTH).join("\n");
 }
 
 function formatTitle({ name, version = "", does }: CommandHelp): string {
@@ -77,7 +85,9 @@ function formatTitle({ name, version = "", does }: CommandHelp): string {
   return [program, does].filter(Boolean).join(": ");
 }
 
-function listForms({ name, usage = ["[options]"] }: CommandHelp): string[] {
+function listUsageLines(
+  { name, usage = ["[options]"] }: CommandHelp,
+): string[] {
   return usage.map((form) => `${name} ${form}`);
 }
 
@@ -90,7 +100,9 @@ function formatExamples({ name, examples = {} }: CommandHelp): string {
 
 function formatLists({ lists = {} }: CommandHelp): string[] {
   const sections = Object.entries(lists).map(([heading, list]) => {
-    const lines = Object.entries(list).map((entry) => helpEntry(...entry));
+    const lines = Object.entries(list).map((entry) =>
+      formatHelpEntry(...entry)
+    );
     return formatSection(heading, lines);
   });
   return sections.filter((section) => section !== "");
@@ -106,18 +118,18 @@ function formatFlags(
     if (!flag) {
       throw new TypeError(`Cannot describe the unknown flag --${name}`);
     }
-    return helpEntry(...describeFlag(name, flag));
+    return formatHelpEntry(...describeFlag(name, flag));
   });
   return formatSection(heading, lines);
 }
 
-/** A section without lines gets no heading either. */
+/** Formats lines under a heading. Returns "" if there are no lines. */
 function formatSection(heading: string, lines: readonly string[]): string {
   return lines.length === 0 ? "" : [`${heading}:`, ...lines].join("\n");
 }
 
 /** Lays an entry out in two columns. A long term gets its own line. */
-export function helpEntry(term: string, description: string): string {
+export function formatHelpEntry(term: string, description: string): string {
   const lines = description.split("\n")
     .flatMap(wrapDescription);
   if (term.length > TERM_WIDTH) lines.unshift("");
@@ -132,17 +144,20 @@ export function groupFlags(
   { flags, groups = {} }: CommandHelp,
 ): [heading: string, names: readonly string[]][] {
   const grouped = Object.values(groups).flat();
-  const others = Object.entries(flags)
+  const ungrouped = Object.entries(flags)
     .filter(([name, flag]) => flag.help && !grouped.includes(name))
     .map(([name]) => name);
   const heading = grouped.length > 0 ? "Other options" : "Options";
-  return [...Object.entries(groups), [heading, others]];
+  return [...Object.entries(groups), [heading, ungrouped]];
 }
 
 /** Returns a flag's syntax, and its description with the default. */
 export function describeFlag(name: string, flag: Flag): Entry {
-  const { value, short, help = "", default: byDefault = "" } = flag;
+  const { value, short, help = "", default: defaultValue = "" } = flag;
   const names = short ? `-${short}, --${name}` : `--${name}`;
   const syntax = value ? `${names} ${value}` : names;
-  return [syntax, byDefault === "" ? help : `${help} (default ${byDefault})`];
+  return [
+    syntax,
+    defaultValue === "" ? help : `${help} (default ${defaultValue})`,
+  ];
 }

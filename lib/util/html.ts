@@ -1,4 +1,4 @@
-/** Keeps the user's text from becoming markup. */
+/** Builds and transforms HTML, escaping text to prevent markup injection. */
 
 /** Escapes text for an element, or for an attribute in double quotes. */
 export function escape(text: string): string {
@@ -18,28 +18,31 @@ function unescape(html: string): string {
 
 const SCRIPT = /<script[^]*?<\/script>/;
 const BETWEEN_TAGS = /(?<=>)[^<]+/;
-const LABEL = /(?<= aria-label=")[^"]+/;
-/** A script matches as a whole, so that no part of it is taken for text. */
+const ARIA_LABEL = /(?<= aria-label=")[^"]+/;
+/** Scripts are matched whole, so that their code isn't mistaken for text. */
 const SCRIPT_OR_TEXT = new RegExp(
-  `${SCRIPT.source}|${BETWEEN_TAGS.source}|${LABEL.source}`,
+  `${SCRIPT.source}|${BETWEEN_TAGS.source}|${ARIA_LABEL.source}`,
   "g",
 );
 
-/** Changes all the text of a page's body, but not its tags and scripts. */
+/**
+ * Applies `transform` to every text node and `aria-label` in a page's body, leaving
+ * tags and scripts intact. `transform` receives and returns unescaped text.
+ */
 export function mapText(
   html: string,
-  change: (text: string) => string,
+  transform: (text: string) => string,
 ): string {
   return html.replace(SCRIPT_OR_TEXT, (part) => {
     const isScript = part.startsWith("<");
     if (isScript) return part;
     const text = unescape(part);
-    const changed = change(text);
-    return changed === text ? part : escape(changed);
+    const transformed = transform(text);
+    return transformed === text ? part : escape(transformed);
   });
 }
 
-/** HTML that {@linkcode markup} inserts as it is. */
+/** Trusted HTML, which {@linkcode markup} inserts without escaping. */
 export class Html {
   readonly text: string;
 
@@ -48,7 +51,7 @@ export class Html {
   }
 }
 
-/** A part of a page. Strings are text. `false` and `undefined` add nothing. */
+/** A value to interpolate. Strings are escaped; `false` and `undefined` are omitted. */
 export type Content =
   | Html
   | string
@@ -57,7 +60,7 @@ export type Content =
   | undefined
   | readonly Content[];
 
-/** A template tag that builds HTML, and escapes all strings. */
+/** A template tag that builds HTML, escaping all interpolated strings. */
 export function markup(
   literals: TemplateStringsArray,
   ...contents: readonly Content[]

@@ -3,7 +3,10 @@
 const OWN_URL = import.meta.url;
 const LIB_END = OWN_URL.lastIndexOf("/lib/") + "/lib/".length;
 
-/** The URL of `lib/`. The binary's bundler moves this code, but only within `lib/`. */
+/**
+ * The URL of the `lib/` directory. Bundling for the binary moves this code
+ * elsewhere within `lib/`, so a fixed relative path wouldn't work.
+ */
 export const LIB: string = OWN_URL.slice(0, LIB_END);
 
 /** Whether Gyre runs from its TypeScript sources. */
@@ -12,7 +15,7 @@ export const IS_SOURCE: boolean = OWN_URL.endsWith(".ts");
 /** Whether Gyre runs from its npm package. */
 export const IS_PACKAGE: boolean = LIB.endsWith("/dist/npm/lib/");
 
-/** The modules that programs can import, by their name after `@gyre/node`. */
+/** Maps each import subpath of `@gyre/node` to its module's path within `lib/`. */
 export const EXPORTS: Readonly<Record<string, string>> = {
   "": "mod",
   "/journal": "protocols/raft/file_journal",

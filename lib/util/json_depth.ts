@@ -1,20 +1,27 @@
-/** The limit on the nesting of JSON. Gyre compares and prints values by recursion. */
+/**
+ * Limits the nesting depth of JSON. Gyre compares and prints values recursively, so
+ * unlimited nesting could overflow the stack.
+ */
 
-/** The largest number of lists and objects around a value. A message itself takes two. */
+/** The maximum nesting depth. A message's envelope and body use two of the levels. */
 export const MAX_DEPTH = 1000;
-/** Names such a text in error messages. */
+/** Describes JSON that exceeds the limit, for use in error messages. */
 export const TOO_DEEP: string =
   `JSON that is nested more than ${MAX_DEPTH} levels deep`;
 
-/** Matches a string, which may be unfinished, or a bracket. */
+/** Matches a string literal (possibly unterminated), a bracket or a brace. */
 const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"?|[[\]{}]/g;
 
-/** Whether a text has more than {@linkcode MAX_DEPTH} open brackets outside its strings. */
+/**
+ * Whether JSON is nested deeper than {@linkcode MAX_DEPTH}. The JSON need not be
+ * valid.
+ */
 export function isTooDeep(json: string): boolean {
-  // These two tests are much faster, and decide nearly all messages.
+  // Fast path: nearly all messages have too few characters or opening brackets to
+  // exceed the limit.
   if (json.length <= MAX_DEPTH) return false;
-  const openers = countUpToLimit(json, "[") + countUpToLimit(json, "{");
-  if (openers <= MAX_DEPTH) return false;
+  const openerCount = countUpToLimit(json, "[") + countUpToLimit(json, "{");
+  if (openerCount <= MAX_DEPTH) return false;
   let depth = 0;
   for (const [token] of json.matchAll(TOKEN)) {
     if (token === "[" || token === "{") depth++;
@@ -24,13 +31,13 @@ export function isTooDeep(json: string): boolean {
   return false;
 }
 
-/** Counts a character, but stops once the count exceeds {@linkcode MAX_DEPTH}. */
+/** Counts the occurrences of a character, stopping at `MAX_DEPTH + 1`. */
 function countUpToLimit(text: string, character: string): number {
   let count = 0;
-  let at = text.indexOf(character);
-  while (at !== -1 && count <= MAX_DEPTH) {
+  let index = text.indexOf(character);
+  while (index !== -1 && count <= MAX_DEPTH) {
     count++;
-    at = text.indexOf(character, at + 1);
+    index = text.indexOf(character, index + 1);
   }
   return count;
 }

@@ -1,4 +1,7 @@
-/** The latest items of a stream. It drops old ones in batches, as `shift` would move all others each time. */
+/**
+ * A bounded buffer that keeps the most recent `limit` items. Old items are evicted
+ * in batches, because calling `shift` on every insertion would take linear time.
+ */
 export class Latest<T> {
   readonly #limit: number;
   #items: T[] = [];
@@ -7,7 +10,7 @@ export class Latest<T> {
     this.#limit = limit;
   }
 
-  /** Up to `limit` items, oldest first. */
+  /** A copy of the most recent items, oldest first. */
   get items(): T[] {
     return this.#items.slice(-this.#limit);
   }

@@ -1,7 +1,7 @@
-/** Remembers the results of a function. */
+/** Caches the results of a function. */
 import { getOrInsert } from "./get_or_insert.ts";
 
-/** Returns a function that calls `compute` once for each key. */
+/** Wraps `compute` so that it runs once per key. Cached results are never evicted. */
 export function memoized<Key, Value>(
   compute: (key: Key) => Value,
 ): (key: Key) => Value {

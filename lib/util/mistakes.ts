@@ -1,18 +1,18 @@
 /**
- * Warnings about a program's use of the library, such as arguments in the wrong
- * order. They are not errors, because programs with such mistakes may run.
+ * Warns about "mistakes": misuses of the library, such as arguments in the wrong
+ * order. Mistakes don't throw, because the program may still work.
  */
 import { isObject } from "./is_object.ts";
 
 /** The start of each warning. `gyre test` recognizes it in a node's stderr. */
 export const MISTAKE_PREFIX = "mistake: ";
 
-/** The maximum number of warnings, because their keys may come from input. */
+/** Bounds memory use and log output, because keys may be derived from input. */
 const MAX_WARNINGS = 100;
 
-/** Warns once of each mistake. */
+/** Logs one warning per distinct mistake, up to {@linkcode MAX_WARNINGS}. */
 export class Mistakes {
-  readonly #warned: Set<string> = new Set();
+  readonly #reportedKeys: Set<string> = new Set();
   readonly #write: (text: string) => void;
 
   constructor(write: (text: string) => void) {
@@ -20,33 +20,39 @@ export class Mistakes {
   }
 
   /** Whether a mistake with this key would get a warning. */
-  isNew(key: string): boolean {
-    return this.#warned.size < MAX_WARNINGS && !this.#warned.has(key);
+  wouldWarn(key: string): boolean {
+    return this.#reportedKeys.size < MAX_WARNINGS &&
+      !this.#reportedKeys.has(key);
   }
 
-  /** @param key Identifies the mistake. Unlike the text, it has no values that vary. */
+  /**
+   * Logs a warning, unless its key was already reported or the limit is reached.
+   *
+   * @param key The deduplication key. Unlike `text`, it must be the same for every
+   * occurrence of the mistake.
+   */
   warn(key: string, text: string): void {
-    if (!this.isNew(key)) return;
-    this.#warned.add(key);
+    if (!this.wouldWarn(key)) return;
+    this.#reportedKeys.add(key);
     this.#write(text);
   }
 }
 
-/** Prints the mistakes for which no node has a log, once for the whole process. */
+/** The process-wide fallback logger, for mistakes that aren't tied to a node. */
 export const CONSOLE_MISTAKES: Mistakes = new Mistakes((text) =>
   console.warn(`warn: ${MISTAKE_PREFIX}${text}`)
 );
 
-/** Functions such as `retry` have no other access to a node's log. */
-const byNode = new WeakMap<object, Mistakes>();
+/** Gives standalone functions such as `retry` access to a node's private logger. */
+const loggersByNode = new WeakMap<object, Mistakes>();
 
-/** Registers the object that logs a node's warnings. */
+/** Registers the logger for a node's mistakes. */
 export function setMistakes(node: object, mistakes: Mistakes): void {
-  byNode.set(node, mistakes);
+  loggersByNode.set(node, mistakes);
 }
 
-/** Returns the warnings of a node, or those of the console for any other value. */
+/** Returns the logger registered for `node`, or the console logger if there is none. */
 export function mistakesOf(node: unknown): Mistakes {
   if (!isObject(node)) return CONSOLE_MISTAKES;
-  return byNode.get(node) ?? CONSOLE_MISTAKES;
+  return loggersByNode.get(node) ?? CONSOLE_MISTAKES;
 }

@@ -1,28 +1,32 @@
 /**
- * Gives all users of an `AbortSignal` one listener. Adding a listener takes longer
- * the more there are, and Node.js warns of a leak from the eleventh on.
+ * Multiplexes all callbacks for an `AbortSignal` onto a single event listener.
+ * `addEventListener` slows down as listeners accumulate, and Node.js prints a leak
+ * warning when a signal has more than ten.
  */
 
-/** The one listener of a signal, and the functions that it calls in order. */
+/** A signal's event listener, and the callbacks that it calls in registration order. */
 export interface SharedListener {
   readonly listener: () => void;
   readonly callbacks: Set<() => void>;
 }
 
-const shared = new WeakMap<AbortSignal, SharedListener>();
+const sharedListeners = new WeakMap<AbortSignal, SharedListener>();
 
-/** Returns the shared listener of a signal, if it has one now. */
+/** Returns a signal's shared listener, or `undefined` if no callback is registered. */
 export function sharedListenerOf(
   signal: AbortSignal,
 ): SharedListener | undefined {
-  return shared.get(signal);
+  return sharedListeners.get(signal);
 }
 
 /**
- * Calls a function when a signal aborts, or at once if it has. Returns a function
- * that undoes this. The signal's listener is removed with its last callback.
+ * Calls `callback` when the signal aborts, or synchronously if it is already
+ * aborted.
  *
- * @param callback A new function for each call. It must not throw.
+ * @param callback Must not throw. Callbacks are stored in a set, so each
+ * registration needs a distinct function.
+ * @returns A function that unregisters the callback. Unregistering the last
+ * callback also removes the shared listener from the signal.
  */
 export function onAbort(
   signal: AbortSignal | undefined,
@@ -33,20 +37,21 @@ export function onAbort(
     callback();
     return () => {};
   }
-  const { listener, callbacks } = shared.get(signal) ?? listenTo(signal);
+  const { listener, callbacks } = sharedListeners.get(signal) ??
+    addSharedListener(signal);
   callbacks.add(callback);
   return () => {
     const wasRegistered = callbacks.delete(callback);
     if (!wasRegistered || callbacks.size > 0) return;
-    shared.delete(signal);
+    sharedListeners.delete(signal);
     signal.removeEventListener("abort", listener);
   };
 }
 
-function listenTo(signal: AbortSignal): SharedListener {
+function addSharedListener(signal: AbortSignal): SharedListener {
   const callbacks = new Set<() => void>();
   const listener = () => callbacks.forEach((callback) => callback());
-  shared.set(signal, { listener, callbacks });
+  sharedListeners.set(signal, { listener, callbacks });
   signal.addEventListener("abort", listener);
   return { listener, callbacks };
 }

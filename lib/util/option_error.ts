@@ -1,4 +1,7 @@
-/** An option that is out of range. A command can report it under its flag's name. */
+/**
+ * Thrown when an option is out of range. The option's name and the problem are kept
+ * separately, so that a command can report the error with the name of its flag.
+ */
 export class OptionError extends RangeError {
   /** The option's name in the library. */
   readonly option: string;

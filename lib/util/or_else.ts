@@ -1,7 +1,7 @@
 /** Returns the result of a function, or the fallback if it throws. */
-export function orElse<T>(read: () => T, fallback: T): T {
+export function orElse<T>(fn: () => T, fallback: T): T {
   try {
-    return read();
+    return fn();
   } catch {
     return fallback;
   }

@@ -1,4 +1,4 @@
-/** Reads a command line by a table of flags, with helpful errors. */
+/** Parses command-line arguments against a table of flags. */
 import { parseArgs, type ParseArgsConfig } from "node:util";
 import { addToGroup } from "./group_by.ts";
 import { didYouMean } from "./suggest.ts";
@@ -16,26 +16,26 @@ import {
 export interface Syntax<T extends Flags> {
   /** The flags, without `--help`. */
   flags: T;
-  /** Whether it takes arguments that are not flags. */
+  /** Whether the command accepts positional arguments. */
   positionals?: boolean;
-  /** Whether every flag may be repeated. The last value counts. */
-  repeats?: boolean;
+  /** Whether every flag may be repeated, in which case the last value wins. */
+  allowsRepeats?: boolean;
 }
 
-/** The arguments of a command. */
+/** The result of parsing a command line. */
 export interface Arguments<T extends Flags> {
   values: FlagValues<T>;
   /** The names of the flags that were given. */
   given: (keyof T & string)[];
-  /** The spelling of each flag on the command line, such as "-w", for errors. */
+  /** Maps each given flag to the spelling that the user typed, such as "-w". */
   labels: Readonly<Record<string, string>>;
-  /** The other arguments before `--`. */
+  /** The positional arguments before `--`. */
   positionals: string[];
   /** The arguments after `--`. */
   rest: string[];
 }
 
-/** Returns the values of the flags that were given, without the defaults of the others. */
+/** Returns only the values that the user gave explicitly, omitting defaults. */
 export function givenValues<T extends Flags>(
   { values, given }: Arguments<T>,
 ): { [Name in keyof T]?: NonNullable<FlagValues<T>[Name]> } {
@@ -43,25 +43,26 @@ export function givenValues<T extends Flags>(
   return Object.fromEntries(entries);
 }
 
-/** Flags as `parseArgs` takes them. */
+/** Flag definitions in the format of `parseArgs`, which calls flags "options". */
 type OptionsConfig = NonNullable<ParseArgsConfig["options"]>;
 
-/** An option as `parseArgs` returns it. */
+/** The token that `parseArgs` produces for one occurrence of a flag. */
 interface OptionToken {
   name: string;
   rawName: string;
   value: string | undefined;
   inlineValue: boolean | undefined;
-  /** The position of its argument, which may hold several short options. */
+  /** The index in `args`. Combined short flags, as in `-ab`, share an index. */
   index: number;
 }
 
 /** Matches options, but not negative numbers. */
-const OPTION = /^-[^\d.]/;
+const OPTION_PREFIX = /^-[^\d.]/;
 
 /**
- * Reads a command line. Unlike in `parseArgs`, errors are one line and suggest a
- * similar flag, and `-5` is a value in `--limit -5`.
+ * Parses a command line. In contrast to strict `parseArgs`, error messages fit on
+ * one line and suggest a similar flag, and negative values such as `--limit -5` are
+ * accepted.
  *
  * @returns The arguments, or "help" for `--help`.
  * @throws {UsageError} A flag is unknown or repeated, or a value is missing or invalid.
@@ -77,14 +78,16 @@ export function parseFlags<T extends Flags>(
     strict: false,
     tokens: true,
   });
-  const texts = new Map<string, string[]>();
+  const rawValues = new Map<string, string[]>();
   const labels: Record<string, string> = {};
   const positionals: string[] = [];
   const rest: string[] = [];
   let isAfterTerminator = false;
 
   function addPositional(arg: string): void {
-    if (!isAfterTerminator && isOption(arg)) throw unknownOption(arg, flags);
+    if (!isAfterTerminator && isOption(arg)) {
+      throw unknownOptionError(arg, flags);
+    }
     if (!syntax.positionals) {
       const suggestion = suggestFlag(arg, flags);
       throw new UsageError(`Unexpected argument '${arg}'${suggestion}`);
@@ -96,14 +99,16 @@ export function parseFlags<T extends Flags>(
   function addOption(token: OptionToken): void {
     const { name, rawName, value = "", index } = token;
     const flag = Object.hasOwn(flags, name) ? flags[name] : undefined;
-    // `parseArgs` reads "-seed" as "-s" and so on, but the error needs the whole word.
-    if (flag === undefined) throw unknownOption(args[index] ?? rawName, flags);
+    // `parseArgs` splits "-seed" into short flags, so report the original argument.
+    if (flag === undefined) {
+      throw unknownOptionError(args[index] ?? rawName, flags);
+    }
     checkValue(token, flag);
-    if (texts.has(name) && !syntax.repeats && !flag.repeat) {
+    if (rawValues.has(name) && !syntax.allowsRepeats && !flag.repeat) {
       throw new UsageError(`Option '${rawName}' is given twice`);
     }
     labels[name] = rawName;
-    addToGroup(texts, name, value);
+    addToGroup(rawValues, name, value);
   }
 
   for (const token of tokens) {
@@ -111,9 +116,9 @@ export function parseFlags<T extends Flags>(
     else if (token.kind === "positional") addPositional(token.value);
     else addOption(token);
   }
-  if (texts.has("help")) return "help";
-  const values = parseValues(syntax.flags, texts, labels);
-  return { values, given: [...texts.keys()], labels, positionals, rest };
+  if (rawValues.has("help")) return "help";
+  const values = parseValues(syntax.flags, rawValues, labels);
+  return { values, given: [...rawValues.keys()], labels, positionals, rest };
 }
 
 /** Converts a table of flags for `parseArgs`. */
@@ -126,7 +131,7 @@ export function toOptionsConfig(flags: Flags): OptionsConfig {
   return config;
 }
 
-function unknownOption(arg: string, flags: Flags): UsageError {
+function unknownOptionError(arg: string, flags: Flags): UsageError {
   const name = withoutValue(arg);
   const message = `Unknown option '${name}'`;
   const suggestion = suggestFlag(arg, flags);
@@ -144,7 +149,7 @@ function withoutValue(arg: string): string {
   return arg.replace(/=.*/s, "");
 }
 
-/** Throws if an option lacks its value, or has one that it doesn't take. */
+/** Throws if a required value is missing, or if a boolean flag is given a value. */
 function checkValue(token: OptionToken, flag: Flag): void {
   const { name, rawName, value, inlineValue } = token;
   const isSwitch = flag.value === undefined;
@@ -155,7 +160,7 @@ function checkValue(token: OptionToken, flag: Flag): void {
   if (value === undefined) {
     throw new UsageError(`Option '${rawName}' needs a value`);
   }
-  if (!inlineValue && OPTION.test(value)) {
+  if (!inlineValue && OPTION_PREFIX.test(value)) {
     throw new UsageError(
       `Option '${rawName}' needs a value: write --${name}=${value} if that is '${value}'`,
     );

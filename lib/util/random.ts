@@ -1,12 +1,12 @@
 /** Seeded random numbers. */
 
-/** The number of values that 32 bits can have. */
-const RANGE = 2 ** 32;
+/** The number of distinct 32-bit values. */
+const UINT32_RANGE = 2 ** 32;
 
 /** A source of random choices. */
 export interface Chooser {
   /**
-   * Chooses a whole number from 0 to below `n`.
+   * Chooses an integer in the range [0, n).
    *
    * @param n The number of choices.
    */
@@ -14,10 +14,10 @@ export interface Chooser {
 }
 
 /**
- * A seeded generator of random numbers: the lower 32 bits of xoroshiro128+ by
- * Blackman and Vigna. The same seed and stream give the same numbers in every
- * engine, because the methods use only integers and comparisons: the last bit
- * of a `Math.log` may differ between engines.
+ * A seeded pseudorandom number generator: the lower 32 bits of xoroshiro128+ by
+ * Blackman and Vigna. The same seed and stream produce the same sequence in every
+ * JavaScript engine. To guarantee this, the methods avoid functions such as
+ * `Math.log`, whose rounding may differ between engines.
  *
  * @example
  * ```ts
@@ -39,21 +39,21 @@ export class Random implements Chooser {
   #low1: number;
 
   /**
-   * Creates a generator. Use a separate stream for each purpose: an additional
-   * number for one purpose then changes no other.
+   * Creates a generator. Use a separate stream for each purpose, so that an extra
+   * draw for one purpose doesn't shift the numbers drawn for the others.
    *
-   * @param seed An integer from 0 to below 2^53.
-   * @param stream The name of the purpose.
+   * @param seed A non-negative safe integer.
+   * @param stream A name that selects an independent sequence for the same seed.
    */
   constructor(seed: number, stream: string) {
-    const word = (n: number) => scramble(`${seed} ${stream} ${n}`);
-    this.#high0 = word(1);
-    this.#low0 = word(2);
-    this.#high1 = word(3);
-    this.#low1 = word(4);
+    const seedWord = (n: number) => hashString(`${seed} ${stream} ${n}`);
+    this.#high0 = seedWord(1);
+    this.#low0 = seedWord(2);
+    this.#high1 = seedWord(3);
+    this.#low1 = seedWord(4);
   }
 
-  /** The next 32 bits, as a signed integer. */
+  /** Advances the state, and returns 32 random bits as a signed integer. */
   #next(): number {
     const high0 = this.#high0;
     const low0 = this.#low0;
@@ -73,24 +73,25 @@ export class Random implements Chooser {
   }
 
   /**
-   * Returns an integer from 0 to below `n`, with equal probabilities.
+   * Returns a uniformly distributed integer in the range [0, n).
    *
    * @param n The number of choices, from 1 to 2^32.
    */
   int(n: number): number {
     if (n <= 1) return 0;
-    // Above the largest multiple of n the remainders are not equally likely.
-    const limit = RANGE - RANGE % n;
+    // Rejection sampling: discard draws at or above `limit` to avoid modulo bias.
+    const limit = UINT32_RANGE - UINT32_RANGE % n;
     for (;;) {
-      // Not `#nextUnsigned`, which would give existing seeds other numbers.
-      const drawn = this.#next() + RANGE / 2;
+      // Shift the signed value into [0, 2^32). `#nextUnsigned` maps the bits
+      // differently, so using it would change the results of existing seeds.
+      const drawn = this.#next() + UINT32_RANGE / 2;
       if (drawn < limit) return drawn % n;
     }
   }
 
-  /** Returns a number from 0 to below 1, in steps of 2^-32. */
+  /** Returns a number in the range [0, 1), in steps of 2^-32. */
   fraction(): number {
-    return this.#nextUnsigned() / RANGE;
+    return this.#nextUnsigned() / UINT32_RANGE;
   }
 
   /**
@@ -100,13 +101,13 @@ export class Random implements Chooser {
    */
   chance(probability: number): boolean {
     // An impossible event draws no number, so it doesn't change later choices.
-    return probability > 0 && this.#nextUnsigned() < probability * RANGE;
+    return probability > 0 && this.#nextUnsigned() < probability * UINT32_RANGE;
   }
 
   /**
-   * Returns one of the items, with equal probabilities.
+   * Returns an item chosen uniformly at random.
    *
-   * @param items The items: at least one.
+   * @param items Must not be empty.
    */
   pick<T>(items: readonly T[]): T {
     return items[this.int(items.length)]!;
@@ -115,7 +116,7 @@ export class Random implements Chooser {
   /**
    * Returns the items in a random order (Fisher–Yates shuffle).
    *
-   * @param items The items. The list itself is not changed.
+   * @param items The items to shuffle. This array is not modified.
    */
   shuffle<T>(items: readonly T[]): T[] {
     const shuffled = [...items];
@@ -132,16 +133,20 @@ export class Random implements Chooser {
    * digits", 1951), which needs only comparisons.
    */
   exponential(): number {
-    for (let whole = 0;; whole++) {
+    for (let integerPart = 0;; integerPart++) {
       const first = this.#nextUnsigned();
-      // For a fraction x, the length is odd with the probability e^-x.
-      const isAccepted = this.#drawFallingRun(first) % 2 === 1;
-      if (isAccepted) return whole + first / RANGE;
+      // A descending run that starts at the fraction x has odd length with
+      // probability e^-x, which is the acceptance rate that the method needs.
+      const isAccepted = this.#drawDescendingRun(first) % 2 === 1;
+      if (isAccepted) return integerPart + first / UINT32_RANGE;
     }
   }
 
-  /** Draws numbers while they get smaller. Returns the length of that run, including `first`. */
-  #drawFallingRun(first: number): number {
+  /**
+   * Draws numbers until they stop decreasing. Returns the length of the descending
+   * run, including `first`.
+   */
+  #drawDescendingRun(first: number): number {
     let previous = first;
     for (let length = 1;; length++) {
       const next = this.#nextUnsigned();
@@ -152,7 +157,7 @@ export class Random implements Chooser {
 }
 
 /** Returns a 32-bit hash of a text: FNV-1a with the finalizer of MurmurHash3. */
-function scramble(text: string): number {
+function hashString(text: string): number {
   let hash = 0x811c9dc5;
   for (let i = 0; i < text.length; i++) {
     hash = Math.imul(hash ^ text.charCodeAt(i), 0x01000193);

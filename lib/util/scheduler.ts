@@ -1,9 +1,15 @@
-/** Time as clients, networks and faults see it: virtual in a simulation, real in a test of processes. */
+/**
+ * The time source for clients, networks and fault injection. Simulations use
+ * virtual time, while tests of real processes use real time.
+ */
 
 /** Tells the time, and schedules calls. */
 export interface Scheduler {
   /** The time in whole µs since the run began. */
   nowUs(): number;
-  /** Calls `fn` at a time in whole µs; returns a function that cancels the call. */
+  /**
+   * Schedules `fn` for the absolute time `us`, in whole µs since the run began.
+   * Returns a function that cancels the call.
+   */
   schedule(us: number, fn: () => void): () => void;
 }

@@ -1,28 +1,38 @@
-/** The values of `--env`, which a report must not show in any spelling. */
+/**
+ * Helps to redact secrets from reports. Values passed with `--env` are treated as
+ * secrets, and must not appear either verbatim or escaped.
+ */
 import { unicodeEscape } from "./unicode_escape.ts";
 
-/** The text in place of a value. */
+/** The placeholder that replaces a redacted secret. */
 export const HIDDEN = "[hidden]";
-/** A shorter value, such as "1" or "true", occurs by chance. It is hidden only after its variable's name. */
-const MIN_LENGTH = 6;
-/** The characters that Python's JSON encoder escapes, beyond those that it must. */
+/**
+ * Shorter values, such as "1" or "true", are likely to occur in unrelated text.
+ * They are redacted only where they follow their variable's name.
+ */
+const MIN_SECRET_LENGTH = 6;
+/**
+ * The characters that Python's JSON encoder escapes in addition to the required
+ * ones.
+ */
 const ESCAPED_BY_PYTHON = /[^ -~]/g;
-/** The same for Go's encoder. */
+/** The HTML characters that Go's JSON encoder escapes. */
 const ESCAPED_BY_GO = /[<>&]/g;
 
 /**
- * Returns the spellings of a value that must be hidden wherever they occur. It may
- * be escaped twice: a node may log it as JSON, and a report embeds that log in JSON.
+ * Returns the forms in which a secret may appear: verbatim, escaped once (a node
+ * logs it as JSON), and escaped twice (a report embeds that log in JSON). Returns
+ * an empty array for values shorter than {@linkcode MIN_SECRET_LENGTH}.
  */
 export function listSpellings(value: string): string[] {
-  if (value.length < MIN_LENGTH) return [];
+  if (value.length < MIN_SECRET_LENGTH) return [];
   const json = escapeForJson(value);
-  const logged = [
+  const escapedOnce = [
     json,
     json.replace(ESCAPED_BY_PYTHON, unicodeEscape),
     json.replace(ESCAPED_BY_GO, unicodeEscape),
   ];
-  return [value, ...logged, ...logged.map(escapeForJson)];
+  return [value, ...escapedOnce, ...escapedOnce.map(escapeForJson)];
 }
 
 /** Returns a text as a JSON string, without the quotes. */

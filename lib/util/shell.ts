@@ -1,4 +1,7 @@
-/** Commands for the user's shell. On Windows, they suit both cmd and PowerShell. */
+/**
+ * Formats commands for the user to paste into a shell. On Windows, the output
+ * targets both cmd and PowerShell.
+ */
 
 /** This file also runs in browsers, which have no `process`. */
 const isWindows: boolean =
@@ -8,18 +11,22 @@ const isWindows: boolean =
 /** A word that a POSIX shell takes literally. */
 const PLAIN_SH_WORD = /^[\w.,:/-]+$/;
 
-/** The characters that mean nothing to cmd and PowerShell. */
-const PLAIN = String.raw`\p{L}\p{N}_.:/\\-`;
-const PLAIN_WORD = RegExp(`^[${PLAIN}]+$`, "u");
-/** PowerShell may drop `--`, and splits a short option at a dot or a colon. */
+/** The characters that have no special meaning in cmd or PowerShell. */
+const PLAIN_CHARS = String.raw`\p{L}\p{N}_.:/\\-`;
+const PLAIN_WINDOWS_WORD = RegExp(`^[${PLAIN_CHARS}]+$`, "u");
+/**
+ * Options that need quotes: PowerShell may drop a bare `--`, and splits a short
+ * option at a dot or a colon.
+ */
 const FRAGILE_OPTION = /^--$|^-[^-].*[.:]/;
 /** A run of special characters, and any backslashes before it, which would otherwise escape its opening quote. */
-const SPECIAL = RegExp(String.raw`\\*[^${PLAIN}]+`, "gu");
-/** Variables, which one of the shells expands even in double quotes. */
+const SPECIAL_RUN = RegExp(String.raw`\\*[^${PLAIN_CHARS}]+`, "gu");
+/** `$name` (PowerShell) or `%name%` (cmd), which expand even inside double quotes. */
 const VARIABLE = /\$|%.*%/;
 /**
- * Texts whose variables can't be hidden by quoting parts of them: those with a quote
- * or a backtick, with `$$`, `$?`, `$^`, `$(` or `${`, or with a special first character.
+ * Arguments for which partial quoting can't prevent variable expansion. They
+ * contain a quote, a backtick, `$$`, `$?`, `$^`, `$(` or `${`, or start with a
+ * special character.
  */
 const NEEDS_ESCAPES = /["`“”„]|\$[$?^({]|^[^\w.\\]/;
 /** Backslashes before an inner quote, or before the closing one. */
@@ -34,27 +41,31 @@ export function quoted(text: string): string {
   return isWindows ? quotedForWindows(text) : quotedForSh(text);
 }
 
-/** Quotes an argument for a POSIX shell, or for that of `deno task`, if necessary. */
+/** Quotes an argument, if necessary, for a POSIX shell or the `deno task` shell. */
 export function quotedForSh(text: string): string {
   if (PLAIN_SH_WORD.test(text)) return text;
-  // Single quotes have no escapes, so an inner one goes between two quoted parts.
+  // A single quote can't be escaped inside single quotes. Close the string, add the
+  // quote inside double quotes, and reopen the string.
   const escaped = text.replaceAll("'", `'"'"'`);
   return `'${escaped}'`;
 }
 
 /**
- * Quotes an argument for cmd and PowerShell if necessary. If no quoting suits both,
- * PowerShell 7 gets the exact value, and cmd may get another but doesn't execute it.
- * PowerShell doubles the last backslash of a quoted folder,
- * and version 5.1 drops inner quotes and empty arguments.
+ * Quotes an argument, if necessary, for both cmd and PowerShell. Where no quoting
+ * works in both shells, PowerShell 7 receives the exact value. cmd may then receive
+ * a different value, but doesn't execute any part of it.
+ *
+ * Known limitations: in PowerShell, a quoted path's trailing backslash arrives
+ * doubled. PowerShell 5.1 also drops embedded quotes and empty arguments.
  */
 export function quotedForWindows(text: string): string {
-  if (PLAIN_WORD.test(text) && !FRAGILE_OPTION.test(text)) return text;
-  // A quote between the sign and the name hides a variable, as in a"$"b.
+  if (PLAIN_WINDOWS_WORD.test(text) && !FRAGILE_OPTION.test(text)) return text;
+  // Quoting only the `$` or `%` separates it from the variable's name, which
+  // prevents expansion: a$b becomes a"$"b.
   if (VARIABLE.test(text) && !NEEDS_ESCAPES.test(text)) {
-    const word = text.replace(SPECIAL, '"$&"');
-    // PowerShell ends a word that starts with a quote at the next one.
-    if (!word.startsWith('"')) return word;
+    const partlyQuoted = text.replace(SPECIAL_RUN, '"$&"');
+    // If an argument starts with a quote, PowerShell ends it at the closing quote.
+    if (!partlyQuoted.startsWith('"')) return partlyQuoted;
   }
   const escaped = text
     .replace(BACKSLASHES_BEFORE_QUOTE, (backslashes) => backslashes.repeat(2))
@@ -63,7 +74,10 @@ export function quotedForWindows(text: string): string {
   return `"${escaped}"`;
 }
 
-/** Adapts a command that starts with variables, such as "GOOS=wasip1 go build", to the user's shell. */
+/**
+ * Adapts a command that starts with environment variable assignments, such as
+ * "GOOS=wasip1 go build", to the user's shell.
+ */
 export function withVariables(command: string): string {
   if (!isWindows) return command;
   // A space before `&&` would become part of the value.

@@ -1,48 +1,54 @@
-/** Errors of operations that were cancelled because the node was closing. */
+/** Errors for operations that are cancelled because the node is shutting down. */
 import { ErrorCode, RpcError } from "./errors.ts";
 
-/** Users see these as ordinary errors with code 13, so only this set identifies them. */
-const shutDownErrors = new WeakSet<object>();
+/** Tracks shutdown errors, which otherwise look like any `ErrorCode.crash` error. */
+const shutdownErrors = new WeakSet<object>();
 
 /**
- * Creates the error of an operation that a closing node cancels.
+ * Creates the error for an operation that is cancelled by shutdown. The error is
+ * frozen, so that many callbacks can safely share it.
  *
  * @param operation The operation, such as "RPC".
  */
 export function createShutdownError(operation: string): RpcError {
   const text = `${operation} cancelled: the node is shutting down`;
   const error = Object.freeze(new RpcError(ErrorCode.crash, text));
-  shutDownErrors.add(error);
+  shutdownErrors.add(error);
   return error;
 }
 
 /**
- * Returns an error that the caller may change. Callbacks share frozen errors, which
- * this copies, because each promise must reject with an error of its own.
+ * Returns a mutable copy of a frozen error, or the error itself if it isn't frozen.
+ * Callbacks share frozen errors, but each promise must reject with its own
+ * instance. The copy of a shutdown error is also a shutdown error.
  */
 export function copyIfFrozen(error: RpcError): RpcError {
   if (!Object.isFrozen(error)) return error;
   // Passing the original as the options copies its `cause` and `details`.
   const copy = new RpcError(error.code, error.message, error);
-  if (shutDownErrors.has(error)) shutDownErrors.add(copy);
+  if (shutdownErrors.has(error)) shutdownErrors.add(copy);
   return copy;
 }
 
-/** Whether an operation failed only because its node was closing. */
+/**
+ * Whether an operation failed only because its node was shutting down. Follows the
+ * chain of causes. If a cause is an `AggregateError`, all of its errors must be due
+ * to the shutdown.
+ */
 export function isShutdownError(error: unknown): boolean {
   try {
-    return comesFromShutDown(error);
+    return isCausedByShutdown(error);
   } catch { // reading the error or one of its causes throws
     return false;
   }
 }
 
-function comesFromShutDown(error: unknown): boolean {
+function isCausedByShutdown(error: unknown): boolean {
   if (!(error instanceof Error)) return false;
-  if (shutDownErrors.has(error)) return true;
+  if (shutdownErrors.has(error)) return true;
   const { cause } = error;
   if (cause instanceof AggregateError) {
-    return cause.errors.length > 0 && cause.errors.every(comesFromShutDown);
+    return cause.errors.length > 0 && cause.errors.every(isCausedByShutdown);
   }
-  return comesFromShutDown(cause);
+  return isCausedByShutdown(cause);
 }

@@ -1,8 +1,8 @@
 /** Suggestions for misspelt names. */
 
 /**
- * Returns the end of an error message about an unknown name, with the most similar
- * known name: `: did you mean --aim?`. Empty if none is similar.
+ * Returns a suffix for an error message that suggests the closest known name, such
+ * as ": did you mean --aim?". Returns "" if no name is similar.
  *
  * @param given The unknown name.
  * @param known The known names, as they should be shown.
@@ -13,9 +13,10 @@ export function didYouMean(given: string, known: readonly string[]): string {
 }
 
 /**
- * Returns the known name that is most similar to an unknown one: it begins with the
- * unknown name, or differs by at most a third of its characters. Case, dashes and
- * underscores are ignored.
+ * Returns the known name that is closest to `given`. A unique prefix match wins.
+ * Otherwise, the name with the smallest edit distance is chosen, provided that the
+ * distance is at most a third of the length of `given`. Case and punctuation are
+ * ignored.
  *
  * @param given The unknown name.
  * @param known The known names.
@@ -25,25 +26,30 @@ export function closestName(
   given: string,
   known: readonly string[],
 ): string | undefined {
-  const name = simplify(given);
+  const name = normalizeName(given);
   if (name === "") return undefined;
-  const completions = known.filter((other) => simplify(other).startsWith(name));
-  return completions.length === 1 ? completions[0] : mostSimilar(name, known);
+  const completions = known.filter((other) =>
+    normalizeName(other).startsWith(name)
+  );
+  return completions.length === 1
+    ? completions[0]
+    : closestByEditDistance(name, known);
 }
 
-function simplify(name: string): string {
+function normalizeName(name: string): string {
   return name.toLowerCase().replace(/[^\p{L}\p{N}]/gu, "");
 }
 
-function mostSimilar(
+function closestByEditDistance(
   name: string,
   known: readonly string[],
 ): string | undefined {
   let maxDistance = Math.floor(name.length / 3);
   let best: string | undefined;
   for (const candidate of known) {
-    const other = simplify(candidate);
-    // This also spares a very long input the table of distances.
+    const other = normalizeName(candidate);
+    // The difference in length is a lower bound on the distance. Checking it first
+    // avoids building a large table for a very long input.
     if (name.length - other.length > maxDistance) continue;
     const distance = editDistance(name, other);
     if (distance > maxDistance) continue;
@@ -54,13 +60,14 @@ function mostSimilar(
 }
 
 /**
- * Returns the number of characters that are missing, added, replaced or swapped with
- * the next ("optimal string alignment"). Cell `j` of row `i` is the distance between
- * the first `i` characters of `a` and the first `j` of `b`.
+ * Returns the optimal string alignment distance: the number of insertions,
+ * deletions, replacements and adjacent swaps that turn `a` into `b`. Cell `j` of
+ * row `i` holds the distance between the first `i` characters of `a` and the first
+ * `j` characters of `b`.
  */
 function editDistance(a: string, b: string): number {
   const rows = [Array.from({ length: b.length + 1 }, (_, j) => j)];
-  // No sequence of edits starts outside the table.
+  // Cells outside the table cost `Infinity`, so they are never chosen.
   const distanceAt = (i: number, j: number) => rows[i]?.[j] ?? Infinity;
   for (let i = 1; i <= a.length; i++) {
     const row = [i];

@@ -1,10 +1,13 @@
-/** The positions between digits that have whole groups of three after them. */
+/**
+ * Matches each position between digits that is followed by a multiple of three
+ * digits.
+ */
 const GROUP_BOUNDARY = /\B(?=(\d{3})+$)/g;
 
 /**
- * Formats a whole number with commas between its thousands. `toLocaleString`
- * does the same, but its first call takes 15 ms.
+ * Formats an integer with thousands separators, as in "1,234,567". Avoids
+ * `toLocaleString`, whose first call takes 15 ms.
  */
-export function thousands(whole: number): string {
-  return String(whole).replace(GROUP_BOUNDARY, ",");
+export function thousands(integer: number): string {
+  return String(integer).replace(GROUP_BOUNDARY, ",");
 }

@@ -1,27 +1,27 @@
 /** Splits long work into slices, so that the event loop runs in between. */
 import type { Clock } from "./clock.ts";
 
-/** A slice starts no further step after this many ms. */
+/** The time budget of a slice. A step that has already started may overrun it. */
 const SLICE_MS = 2;
 
 /**
- * A step may settle a promise. After this many steps, the code that waits for
- * such promises runs, so that its time counts as part of the slice.
+ * The number of steps to run before yielding to the microtask queue. Steps may
+ * settle promises, and yielding makes their callbacks count against the budget.
  */
-const STEPS_AT_ONCE = 8;
+const STEPS_PER_BATCH = 8;
 
 /** A time budget of {@linkcode SLICE_MS}, which starts at its creation. */
 export class TimeSlice {
   readonly #clock: Clock;
-  readonly #end: number;
+  readonly #deadline: number;
   #now: number;
   /** The number of steps since the start, or since the last pause. */
-  #steps = 0;
+  #stepCount = 0;
 
   constructor(clock: Clock) {
     this.#clock = clock;
     this.#now = clock.now();
-    this.#end = this.#now + SLICE_MS;
+    this.#deadline = this.#now + SLICE_MS;
   }
 
   /** The time at which the current step started, in ms. */
@@ -29,51 +29,58 @@ export class TimeSlice {
     return this.#now;
   }
 
-  /** Returns whether another step may start at once. If not, call `pause`. */
-  takeStep(): boolean {
-    if (this.#steps === STEPS_AT_ONCE) return false;
-    if (this.#steps > 0 && this.#isOver()) return false;
-    this.#steps++;
+  /**
+   * Tries to start a step, and counts it towards the current batch. Returns `false`
+   * if the batch is full or the time is up. The caller must then call `pause`.
+   */
+  tryStartStep(): boolean {
+    if (this.#stepCount === STEPS_PER_BATCH) return false;
+    if (this.#stepCount > 0 && this.#pollDeadline()) return false;
+    this.#stepCount++;
     return true;
   }
 
-  /** Calls `resume` once further steps may start, or `end` if the time is up. */
-  pause(resume: () => void, end: () => void): void {
-    // With steps left, `takeStep` has refused because the time is up.
-    if (this.#steps < STEPS_AT_ONCE) return end();
-    this.#steps = 0;
+  /**
+   * Yields to the microtask queue after a full batch, then calls `resume` if time
+   * remains, or `onExpired` if not. If the time ran out in the middle of the batch,
+   * `onExpired` is called synchronously.
+   */
+  pause(resume: () => void, onExpired: () => void): void {
+    // The batch isn't full, so the step was refused because the time is up.
+    if (this.#stepCount < STEPS_PER_BATCH) return onExpired();
+    this.#stepCount = 0;
     // This runs after the promise callbacks that the steps have queued.
-    Promise.resolve().then(() => this.#isOver() ? end() : resume());
+    Promise.resolve().then(() => this.#pollDeadline() ? onExpired() : resume());
   }
 
-  /** Reads the clock, which also updates `now`. */
-  #isOver(): boolean {
+  /** Updates `now` from the clock, and returns whether the deadline has passed. */
+  #pollDeadline(): boolean {
     this.#now = this.#clock.now();
-    return this.#now >= this.#end;
+    return this.#now >= this.#deadline;
   }
 }
 
 /**
- * Works step by step, in slices. The first slice starts synchronously. Each further
- * one has its own turn of the event loop.
+ * Calls `step` repeatedly until it returns `false`. The first slice starts
+ * synchronously, and each later slice runs in its own turn of the event loop.
  *
- * @param step Does one step. Returns whether there may be more.
- * @param done Called after the last step.
+ * @param step Does one unit of work, and returns whether more work may remain.
+ * @param onDone Called after the last step.
  */
 export function runInTimeSlices(
   clock: Clock,
   step: () => boolean,
-  done: () => void = () => {},
+  onDone: () => void = () => {},
 ): void {
   const slice = new TimeSlice(clock);
-  function work(): void {
-    while (slice.takeStep()) {
-      if (!step()) return done();
+  function runBatch(): void {
+    while (slice.tryStartStep()) {
+      if (!step()) return onDone();
     }
-    slice.pause(work, scheduleNextSlice);
+    slice.pause(runBatch, scheduleNextSlice);
   }
   function scheduleNextSlice(): void {
-    clock.setTimer(() => runInTimeSlices(clock, step, done), 0);
+    clock.setTimer(() => runInTimeSlices(clock, step, onDone), 0);
   }
-  work();
+  runBatch();
 }

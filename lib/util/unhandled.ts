@@ -2,14 +2,20 @@
 
 type Listener = (reason: unknown, promise: Promise<unknown>) => void;
 
-/** The part of `process` that reports them in Node.js and Bun, which lack the web's event. */
+/**
+ * The subset of `process` that reports unhandled rejections. Node.js and Bun need
+ * it, because they lack the web's `unhandledrejection` event.
+ */
 interface Process {
   on(name: "unhandledRejection", listener: Listener): void;
   off(name: "unhandledRejection", listener: Listener): void;
   listeners(name: "unhandledRejection"): Listener[];
 }
 
-/** Returns `process` in Node.js and Bun. Deno has the web's event, and its `process` takes long to load. */
+/**
+ * Returns `process` in Node.js and Bun, and `undefined` elsewhere. Deno is excluded
+ * because it supports the web event, and its `process` is slow to load.
+ */
 function processWithEvents(): Process | undefined {
   if ("Deno" in globalThis) return undefined;
   const { process } = globalThis as { process?: Process };
@@ -17,32 +23,34 @@ function processWithEvents(): Process | undefined {
   return typeof process?.listeners === "function" ? process : undefined;
 }
 
-/** The web's event. Some runtimes lack its type. */
-interface UnhandledRejection extends Event {
+/** The web's `PromiseRejectionEvent`, whose type some runtimes don't declare. */
+interface RejectionEvent extends Event {
   reason: unknown;
   promise: Promise<unknown>;
 }
 
 interface UnhandledOptions {
   /**
-   * Whether other listeners in Node.js and Bun get no reports meanwhile. That of a
-   * test runner would fail the current test for a rejection that the caller expects.
+   * Whether to detach the existing `process` listeners in Node.js and Bun until
+   * reporting stops. A test runner's listener would otherwise fail the current test
+   * on a rejection that the caller expects.
    */
-  alone?: boolean;
+  suspendOtherListeners?: boolean;
 }
 
 /**
- * Reports unhandled promise rejections, and keeps them from ending the process. The
- * runtime reports them once no microtask and no `process.nextTick` is left.
+ * Listens for unhandled promise rejections, and prevents them from terminating the
+ * process. The runtime detects a rejection only after the microtask and
+ * `process.nextTick` queues have drained.
  *
  * @param report Called with the reason of each rejection.
- * @returns Stops the reports.
+ * @returns A function that stops listening and restores any suspended listeners.
  */
 export function onUnhandledRejection(
   report: (reason: unknown) => void,
   options: UnhandledOptions = {},
 ): () => void {
-  // A runtime may report a rejection in both ways.
+  // Deduplicate, since a runtime may emit both the web and the `process` event.
   const reported = new WeakSet<Promise<unknown>>();
   const listener: Listener = (reason, promise) => {
     if (reported.has(promise)) return;
@@ -61,7 +69,7 @@ function listenToWebEvents(listener: Listener): () => void {
   const web: Partial<typeof globalThis> = globalThis;
   function onEvent(event: Event): void {
     event.preventDefault();
-    const { reason, promise } = event as UnhandledRejection;
+    const { reason, promise } = event as RejectionEvent;
     listener(reason, promise);
   }
   web.addEventListener?.("unhandledrejection", onEvent);
@@ -70,11 +78,13 @@ function listenToWebEvents(listener: Listener): () => void {
 
 function listenToProcess(
   listener: Listener,
-  { alone }: UnhandledOptions,
+  { suspendOtherListeners }: UnhandledOptions,
 ): () => void {
   const process = processWithEvents();
   if (process === undefined) return () => {};
-  const suspended = alone ? process.listeners("unhandledRejection") : [];
+  const suspended = suspendOtherListeners
+    ? process.listeners("unhandledRejection")
+    : [];
   for (const other of suspended) process.off("unhandledRejection", other);
   process.on("unhandledRejection", listener);
   return () => {

@@ -5,7 +5,8 @@
 import { didYouMean } from "./suggest.ts";
 
 /**
- * Checks the text of a flag and converts it. Throws a {@linkcode UsageError}.
+ * Validates and converts a flag's raw value. Throws a {@linkcode UsageError} if the
+ * value is invalid.
  *
  * @param label The flag as the user wrote it, such as "-w", for the error.
  */
@@ -13,19 +14,25 @@ export type Parser<T> = (text: string, label: string) => T;
 
 /** A command-line flag. Its key in a table of {@linkcode Flags} is its name, without dashes. */
 export interface Flag<Trait extends string = string> {
-  /** The value's name in the help, such as "MS". A flag without one is a switch. */
+  /**
+   * The placeholder for the flag's value in the help, such as "MS". A flag without
+   * a placeholder is a boolean switch.
+   */
   value?: string;
   /** A one-letter name. */
   short?: string;
-  /** The description. The help wraps it, adds the default, and omits flags without one. */
+  /** The help text, to which the default is appended. Omit it to hide the flag. */
   help?: string;
   /** The default, as a user would type it. */
   default?: string | number;
-  /** Without a parser, the value is the text. */
+  /** Converts the raw value. By default, the value remains a string. */
   parse?: Parser<unknown>;
-  /** Repeats are errors, unless the last one counts or all are collected in a list. */
+  /**
+   * Allows the flag to be repeated: "last" keeps the last value, and "all" collects
+   * the values in an array. By default, repeating a flag is an error.
+   */
   repeat?: "last" | "all";
-  /** Labels for the command's own rules, such as which flags exclude each other. */
+  /** Tags for command-specific rules, such as which flags are mutually exclusive. */
   traits?: readonly Trait[];
 }
 
@@ -37,8 +44,9 @@ export type Flags<Trait extends string = string> = Readonly<
 type Parsed<F> = F extends { parse: Parser<infer T> } ? T : string;
 
 /**
- * The values of a table's flags, by name. A flag that collects its repeats has a list,
- * one without a default may be undefined, and a switch is a boolean.
+ * The parsed values of a table's flags, by name. A switch yields a boolean, and a
+ * flag with `repeat: "all"` yields an array. Any other flag yields a single value,
+ * which may be `undefined` unless the flag has a default.
  */
 export type FlagValues<T extends Flags> = {
   [Name in keyof T]: T[Name] extends { value: string }
@@ -48,10 +56,10 @@ export type FlagValues<T extends Flags> = {
     : boolean;
 };
 
-/** An invalid command line. The message is one line. */
+/** Thrown for an invalid command line. The message is shown to the user. */
 export class UsageError extends Error {
   override name = "UsageError";
-  /** The unknown option, if no known one is similar. */
+  /** The unrecognized option. Only set if there is no similar flag to suggest. */
   readonly unknownOption: string | undefined;
   /** The output of another tool, which is printed before the message. Subclasses set it. */
   readonly output?: string;
@@ -71,40 +79,40 @@ export function isOption(arg: string): boolean {
 }
 
 /**
- * Checks and converts the texts of flags, and fills in the defaults.
+ * Validates and converts the raw values of flags, and fills in the defaults.
  *
- * @param texts The texts of each flag that was given, in order.
+ * @param rawValues The values of each given flag, in command-line order.
  * @param labels The spelling of each flag that was given.
  * @throws {UsageError} A value is invalid.
  */
 export function parseValues<T extends Flags>(
   flags: T,
-  texts: ReadonlyMap<string, readonly string[]>,
+  rawValues: ReadonlyMap<string, readonly string[]>,
   labels: Readonly<Record<string, string>> = {},
 ): FlagValues<T> {
   const values = Object.entries(flags).map(([name, flag]) => {
     const label = labels[name] ?? `--${name}`;
-    return [name, parseValue(flag, texts.get(name) ?? [], label)];
+    return [name, parseValue(flag, rawValues.get(name) ?? [], label)];
   });
   return Object.fromEntries(values);
 }
 
-/** @param texts One text for each time that the flag was given. */
+/** Parses one flag. `rawValues` has an entry for each occurrence of the flag. */
 function parseValue(
   flag: Flag,
-  texts: readonly string[],
+  rawValues: readonly string[],
   label: string,
 ): unknown {
   const isSwitch = flag.value === undefined;
-  if (isSwitch) return texts.length > 0;
+  if (isSwitch) return rawValues.length > 0;
   const { parse = (text) => text } = flag;
-  if (flag.repeat === "all") return texts.map((text) => parse(text, label));
-  const text = texts.at(-1) ?? flag.default;
+  if (flag.repeat === "all") return rawValues.map((text) => parse(text, label));
+  const text = rawValues.at(-1) ?? flag.default;
   return text === undefined ? undefined : parse(String(text), label);
 }
 
-/** Returns the names of the flags that have a trait. `names` limits the search. */
-export function withTrait<Trait extends string>(
+/** Filters `names` (by default, all flags) down to the flags that have a trait. */
+export function flagsWithTrait<Trait extends string>(
   flags: Flags<Trait>,
   trait: NoInfer<Trait>,
   names: readonly string[] = Object.keys(flags),
@@ -117,12 +125,16 @@ export interface NumberRange {
   min: number;
   /** @default {2_147_483_647} */
   max?: number;
-  /** @default {true} */
+  /**
+   * Whether only integers are accepted.
+   *
+   * @default {true}
+   */
   whole?: boolean;
 }
 
 /**
- * Accepts the numbers of a range.
+ * Creates a parser for numbers in an inclusive range.
  *
  * @param words Words that stand for numbers, such as `{ total: 1 }`.
  */
@@ -137,15 +149,17 @@ export function numberIn(
     const value = text.trim() === "" ? NaN : Number(text); // `Number("")` is 0
     const isRightKind = !whole || Number.isInteger(value);
     if (isRightKind && value >= min && value <= max) return value;
-    const others = Object.keys(words).map((word) => `'${word}' or `).join("");
+    const alternatives = Object.keys(words)
+      .map((word) => `'${word}' or `)
+      .join("");
     const kind = whole ? "whole number" : "number";
     throw new UsageError(
-      `${label} must be ${others}a ${kind} from ${min} to ${max}, not '${text}'`,
+      `${label} must be ${alternatives}a ${kind} from ${min} to ${max}, not '${text}'`,
     );
   };
 }
 
-/** Accepts one of some words. */
+/** Creates a parser that accepts only the given words. */
 export function oneOf<const T extends string>(words: readonly T[]): Parser<T> {
   return (text, label) => {
     const match = words.find((word) => word === text);
@@ -157,14 +171,14 @@ export function oneOf<const T extends string>(words: readonly T[]): Parser<T> {
   };
 }
 
-/** Accepts a comma-separated list, and ignores empty items. */
+/** Creates a parser for a comma-separated list. Empty items are ignored. */
 export function listOf<T>(parse: Parser<T>): Parser<T[]> {
   return (text, label) =>
     text.split(",").map((item) => item.trim()).filter((item) => item !== "")
       .map((item) => parse(item, label));
 }
 
-/** Accepts any text except the empty one. */
+/** A parser that rejects the empty string. */
 export function nonEmpty(text: string, label: string): string {
   if (text !== "") return text;
   throw new UsageError(`Option '${label}' has an empty value`);

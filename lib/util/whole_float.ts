@@ -1,4 +1,4 @@
-/** Floats without a fraction, which Maelstrom tells from integers. */
+/** Represents floats such as `1.0`, which Maelstrom distinguishes from integers. */
 
 /**
  * `JSON.stringify` can write neither `1.0` nor a bigint. Such a number is written as
@@ -28,6 +28,6 @@ export class WholeFloat {
 
 /** Turns the marked strings in JSON text into numbers. */
 export function unmark(json: string): string {
-  if (!json.includes("\\")) return json; // faster than the pattern
+  if (!json.includes("\\")) return json; // fast path: every mark contains a backslash
   return json.replace(MARKED_NUMBER, "$1");
 }

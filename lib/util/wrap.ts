@@ -1,4 +1,4 @@
-/** The width of the second column of a command's help, which has 80 in all. */
+/** The width of the description column in a command's 80-column help. */
 const DESCRIPTION_WIDTH = 56;
 
 /** Breaks the description of a flag or a command into lines, for the help. */

@@ -1,5 +1,5 @@
 /** The help of `deno task verify`, and that of each check. */
-import { helpEntry } from "../../lib/util/help.ts";
+import { formatHelpEntry } from "../../lib/util/help.ts";
 import { wrap } from "../../lib/util/wrap.ts";
 import type { Check, Checks } from "./check.ts";
 import { ON_REQUEST, STAGES } from "./table.ts";
@@ -24,7 +24,7 @@ function markOf(check: Check): string {
 
 function section(title: string, checks: Checks): string {
   const entries = Object.entries(checks).map(([name, check]) =>
-    helpEntry(name + markOf(check), check.does)
+    formatHelpEntry(name + markOf(check), check.does)
   );
   return [`${title}:`, ...entries].join("\n");
 }
@@ -34,7 +34,7 @@ export const HELP = `${TASK_NAME}: runs one check, or all of them
 Usage: ${TASK_NAME} NAME [--short] [options]
        ${TASK_NAME} --short | --all [--resume] [--portable]
 
-${Object.entries(OPTIONS).map((entry) => helpEntry(...entry)).join("\n")}
+${Object.entries(OPTIONS).map((entry) => formatHelpEntry(...entry)).join("\n")}
 
 ${STAGES.map(({ title, checks }) => section(title, checks)).join("\n\n")}
 

@@ -3,7 +3,7 @@ import {
   CallForm,
   NUMBER,
   OPTIONS,
-  orNoOptions,
+  optionsOrEmpty,
   withMethods,
 } from "../../lib/util/call_form.ts";
 import { checkNames } from "../../lib/util/check_names.ts";
@@ -19,7 +19,7 @@ Deno.test("call forms: an object needs all of its kind's methods", () => {
 
 Deno.test("call forms: neither a signal nor a primitive value counts as options", () => {
   assertEquals(OPTIONS.accepts(AbortSignal.abort()), false);
-  assertEquals(orNoOptions(5 as never), {});
+  assertEquals(optionsOrEmpty(5 as never), {});
 });
 
 Deno.test("call forms: each parameter gets one warning, with the start of its value", () => {

@@ -2,7 +2,7 @@ import { assertEquals, assertStringIncludes, assertThrows } from "@std/assert";
 import {
   type CommandHelp,
   formatHelp,
-  helpEntry,
+  formatHelpEntry,
 } from "../../lib/util/help.ts";
 import { wrap } from "../../lib/util/wrap.ts";
 
@@ -103,8 +103,11 @@ Deno.test("help: a group must name existing flags", () => {
 
 Deno.test("help: a term of more than 20 characters gets its own line", () => {
   const term = "t".repeat(20);
-  assertEquals(helpEntry(term, "a"), `  ${term}  a`);
-  assertEquals(helpEntry(`${term}t`, "a"), `  ${term}t\n${" ".repeat(24)}a`);
+  assertEquals(formatHelpEntry(term, "a"), `  ${term}  a`);
+  assertEquals(
+    formatHelpEntry(`${term}t`, "a"),
+    `  ${term}t\n${" ".repeat(24)}a`,
+  );
 });
 
 Deno.test("wrap: a line may fill the width, and only a single word may exceed it", () => {

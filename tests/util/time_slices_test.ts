@@ -7,7 +7,7 @@ Deno.test("a slice allows its first step, however late that is", () => {
   const clock = new VirtualClock();
   const slice = new TimeSlice(clock);
   clock.busy(10);
-  assertEquals([slice.takeStep(), slice.takeStep()], [true, false]);
+  assertEquals([slice.tryStartStep(), slice.tryStartStep()], [true, false]);
 });
 
 Deno.test("work continues in another turn after 2 ms, until it is done", () => {

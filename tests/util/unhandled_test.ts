@@ -4,7 +4,10 @@ import { onUnhandledRejection } from "../../lib/util/unhandled.ts";
 import { replaced } from "../support/replaced.ts";
 
 /** Listens as in a runtime with these globals, and without `Deno`. */
-function listenWith(globals: object, options?: { alone: boolean }) {
+function listenWith(
+  globals: object,
+  options?: { suspendOtherListeners: boolean },
+) {
   const reasons: unknown[] = [];
   const environment = replaced<object>(globalThis, {
     Deno: undefined,
@@ -39,7 +42,7 @@ Deno.test("unhandled: the web's event is reported and cancelled, until the stop"
   assertEquals(listening.reasons, ["first"]);
 });
 
-for (const options of [undefined, { alone: true }]) {
+for (const options of [undefined, { suspendOtherListeners: true }]) {
   const others = options ? "wait" : "go on";
   Deno.test(`unhandled: Node.js reports each promise once, while other listeners ${others}`, () => {
     const seenByOthers: unknown[] = [];

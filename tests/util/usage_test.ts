@@ -1,12 +1,12 @@
 import { assert, assertEquals, assertThrows } from "@std/assert";
 import { givenValues, parseFlags } from "../../lib/util/parse_flags.ts";
 import {
+  flagsWithTrait,
   listOf,
   nonEmpty,
   numberIn,
   parseValues,
   UsageError,
-  withTrait,
 } from "../../lib/util/usage.ts";
 
 const FLAGS = {
@@ -50,8 +50,10 @@ Deno.test("flags: an error has the user's spelling, or else the long name", () =
   );
 });
 
-Deno.test("withTrait: it skips unknown names, and flags without traits", () => {
-  assertEquals(withTrait(FLAGS, "dairy", ["cups", "milk", "other"]), ["milk"]);
+Deno.test("flagsWithTrait: it skips unknown names, and flags without traits", () => {
+  assertEquals(flagsWithTrait(FLAGS, "dairy", ["cups", "milk", "other"]), [
+    "milk",
+  ]);
 });
 
 Deno.test("givenValues: it leaves out the defaults", () => {

@@ -3,8 +3,8 @@ import {
   type Arguments,
   type CommandLine,
   type Flags,
+  flagsWithTrait,
   givenValues,
-  withTrait,
 } from "../../util/command_line.ts";
 import { listed } from "../../util/listed.ts";
 import type { Request } from "../challenges/command.ts";
@@ -17,7 +17,7 @@ import { findSecrets } from "../../tools/report/pages/secrets.ts";
 
 /** The saved options that `gyre sim` and `gyre leaks` use. A program may depend on them. */
 const SHARED_OPTIONS: readonly string[] = ["topology", "node-count"];
-const NODE_FLAGS: readonly string[] = withTrait(TEST.flags, "names-nodes");
+const NODE_FLAGS: readonly string[] = flagsWithTrait(TEST.flags, "names-nodes");
 
 /** Returns the flags for the options of an entry, except those that the user has given. */
 export function savedFlags<T extends Flags>(

@@ -13,7 +13,7 @@ import { type FoundRun, Search } from "../../tools/search/search.ts";
 import { WorkerError } from "../../tools/search/watched_worker.ts";
 import { realTimeLine } from "../../tools/search/words.ts";
 import { Workers } from "../../tools/search/workers.ts";
-import { UsageError, withTrait } from "../../util/command_line.ts";
+import { flagsWithTrait, UsageError } from "../../util/command_line.ts";
 import { onAbort } from "../../util/on_abort.ts";
 import type {
   ChallengeCommand,
@@ -32,14 +32,14 @@ import { conclude } from "../conclude.ts";
  * command that repeats a single run.
  */
 const NOT_REPEATED = Object.fromEntries(
-  withTrait(SIM.flags, "not-repeated").map((name) => [name, undefined]),
+  flagsWithTrait(SIM.flags, "not-repeated").map((name) => [name, undefined]),
 );
 
 /** Overrides that remove the flags for a single seed from the command of a search. */
 const NOT_SEARCHED = Object.fromEntries([
   "seed",
-  ...withTrait(SIM.flags, "needs-one-seed"),
-  ...withTrait(SIM.flags, "needs-diagram"),
+  ...flagsWithTrait(SIM.flags, "needs-one-seed"),
+  ...flagsWithTrait(SIM.flags, "needs-diagram"),
 ].map((name) => [name, undefined]));
 
 /** The time between progress lines if stderr is not a terminal, in ms. A quick search prints none. */

@@ -10,11 +10,11 @@ import {
   type CommandLine,
   type Flag,
   type Flags,
+  flagsWithTrait,
   numberIn,
   oneOf,
   type Parser,
   UsageError,
-  withTrait,
 } from "../../util/command_line.ts";
 import { quoted } from "../../util/shell.ts";
 import { endOfOptions, isChallengeWord } from "../challenges/arguments.ts";
@@ -345,7 +345,7 @@ export const SIM: CommandLine<typeof FLAGS> = {
     `gyre test --help describes the challenges, and these further options: ${
       flagList(
         Object.keys(TEST_FLAGS).filter((name) =>
-          !withTrait(FLAGS, "only-test").includes(name)
+          !flagsWithTrait(FLAGS, "only-test").includes(name)
         ),
       )
     }.`,
@@ -354,7 +354,7 @@ export const SIM: CommandLine<typeof FLAGS> = {
     "Exit code: 0 all seeds passed, 1 one failed, 2 wrong arguments, 3 no verdict, 130 interrupted. Without --bin and without a challenge, no verdict is 1.",
   ],
   positionals: true,
-  repeats: true,
+  allowsRepeats: true,
 };
 
 /** Without a challenge, Gyre's own nodes run, unless `gyre.json` has programs. */
@@ -362,7 +362,7 @@ export function needsBin({ given, positionals }: Parsed): boolean {
   if (given.includes("node")) return false;
   if (positionals.some(isChallengeWord)) return true;
   return !given.includes("workload") &&
-    withTrait(SIM.flags, "not-with-bin", given).length === 0 &&
+    flagsWithTrait(SIM.flags, "not-with-bin", given).length === 0 &&
     isFile(locateSaved(".").path);
 }
 
@@ -387,7 +387,7 @@ export function seedsOf(
  * `trait`.
  */
 export function refuse({ given }: Parsed, trait: Trait, problem: string): void {
-  const [name] = withTrait<Trait>(FLAGS, trait, given);
+  const [name] = flagsWithTrait<Trait>(FLAGS, trait, given);
   if (name !== undefined) throw new UsageError(`--${name} ${problem}`);
 }
 

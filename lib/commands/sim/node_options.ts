@@ -6,10 +6,10 @@ import type { SearchPlan } from "../../tools/search/plan.ts";
 import { FAULT_KINDS } from "../../testing/sim/mod.ts";
 import { SCENARIOS } from "../../testing/sim/scenarios/scenarios.ts";
 import {
+  flagsWithTrait,
   oneOf,
   parseFlags,
   UsageError,
-  withTrait,
 } from "../../util/command_line.ts";
 import { CHALLENGE } from "../challenges/arguments.ts";
 import { NO_WORDS } from "../test_options.ts";
@@ -52,7 +52,7 @@ export async function nodeSearchOf(
   if (extra !== undefined) {
     throw new UsageError(`Unexpected argument '${extra}'${hintFor(extra)}`);
   }
-  if (id === undefined) parseFlags({ ...SIM, repeats: false }, args);
+  if (id === undefined) parseFlags({ ...SIM, allowsRepeats: false }, args);
   const count = values.nodes ?? values["node-count"]?.toString();
   const nodes = count === undefined
     ? undefined
@@ -147,7 +147,7 @@ function checkCombination(
   if (id === undefined) {
     refuse(parsed, "needs-challenge", "needs a challenge or --bin");
   } else refuse(parsed, "not-with-challenge", "can't be used with a challenge");
-  const [defined] = withTrait(SIM.flags, "in-link", given);
+  const [defined] = flagsWithTrait(SIM.flags, "in-link", given);
   if (replay !== undefined && defined !== undefined) {
     throw new UsageError(
       `--replay can't be combined with ${

@@ -11,7 +11,11 @@ import {
 import { CUT_FLAGS, faultsOf } from "../../tools/search/programs/engine.ts";
 import { NOT_IN_REAL_TIME } from "../../tools/search/real_time/engine.ts";
 import type { SearchPlan } from "../../tools/search/plan.ts";
-import { numberIn, UsageError, withTrait } from "../../util/command_line.ts";
+import {
+  flagsWithTrait,
+  numberIn,
+  UsageError,
+} from "../../util/command_line.ts";
 import { listed } from "../../util/listed.ts";
 import type { Source } from "../../tools/languages/runtime.ts";
 import { hasNoEffect } from "../test_options.ts";
@@ -116,7 +120,7 @@ export function programSearchOf(
     isRealTime,
     warnings: [
       ...command.warnings,
-      ...withTrait(SIM.flags, "ignored-by-sim", given).map(hasNoEffect),
+      ...flagsWithTrait(SIM.flags, "ignored-by-sim", given).map(hasNoEffect),
       ...isRealTime
         ? [
           `running in real time${reason}. A seed repeats only the requests and faults.${without}`,

@@ -211,7 +211,7 @@ export function warnOfUnknownOptions(node: object, options: RpcOptions): void {
     if (Object.hasOwn(CALL_OPTIONS, name)) continue;
     const problem = `node.rpc ignores the unknown option '${name}'`;
     const mistakes = mistakesOf(node);
-    if (!mistakes.isNew(problem)) continue;
+    if (!mistakes.wouldWarn(problem)) continue;
     const known = ["timeoutMs", "deadline", "signal", "mayForward"];
     const advice = didYouMean(name, known) || `: use ${known.join(", ")}`;
     mistakes.warn(problem, problem + advice);

@@ -1,5 +1,5 @@
 /** A client for Maelstrom's key-value stores. */
-import { orNoOptions } from "../../util/call_form.ts";
+import { optionsOrEmpty } from "../../util/call_form.ts";
 import { canonical } from "../../util/canonical.ts";
 import { ErrorCode, RpcError } from "../../util/errors.ts";
 import type {
@@ -86,7 +86,7 @@ export class Kv<V = unknown> {
    */
   async read(key: Key, options: ReadOptions = {}): Promise<V> {
     KV_FORMS.read.check(arguments, this.#node);
-    const { sync = false, ...limits } = withCallSite(orNoOptions(options));
+    const { sync = false, ...limits } = withCallSite(optionsOrEmpty(options));
     if (sync) await this.#catchUp(limits);
     const { value } = await this.#request<{ value: V }>(
       { type: "read", key },
@@ -109,7 +109,7 @@ export class Kv<V = unknown> {
   ): Promise<V | F> {
     KV_FORMS.readOr.check(arguments, this.#node);
     try {
-      return await this.read(key, orNoOptions(options)) ?? fallback;
+      return await this.read(key, optionsOrEmpty(options)) ?? fallback;
     } catch (error) {
       if (hasCode(error, ErrorCode.keyDoesNotExist)) return fallback;
       throw error;
@@ -184,7 +184,7 @@ export class Kv<V = unknown> {
     options: RetryOptions = {},
   ): Promise<V> {
     KV_FORMS.update.check(arguments, this.#node);
-    options = orNoOptions(options);
+    options = optionsOrEmpty(options);
     const { retryIf = (_, byDefault) => byDefault } = options;
     // An error of `fn` ends the update, even if its code would allow a retry.
     let callbackError: unknown;
@@ -261,7 +261,7 @@ export class Kv<V = unknown> {
     body: { type: string; key: Key; [field: string]: unknown },
     limits?: RpcOptions,
   ): Promise<R> {
-    const options = orNoOptions(limits);
+    const options = optionsOrEmpty(limits);
     return this.#node.rpc(this.#service, body, options) as Promise<R>;
   }
 }

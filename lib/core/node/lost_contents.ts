@@ -19,7 +19,7 @@ const PROMISE: LossyType = { name: "a promise", fix: "await it" };
 export function warnOfLostContents(body: Body, mistakes: Mistakes): void {
   for (const [field, value] of Object.entries(body)) {
     const place = `the field ${show(field)} of ${show(body.type)}`;
-    if (!mistakes.isNew(place)) continue; // already reported
+    if (!mistakes.wouldWarn(place)) continue; // already reported
     const lossyType = findLossyType(value);
     if (lossyType === undefined) continue;
     const text = `${place} holds ${lossyType.name}, which JSON turns into {}`;

@@ -11,7 +11,7 @@ import {
   show,
 } from "../rpc/message.ts";
 import type { RpcCallback } from "../rpc/pending_rpcs.ts";
-import { orNoOptions } from "../../util/call_form.ts";
+import { optionsOrEmpty } from "../../util/call_form.ts";
 import { checkNames } from "../../util/check_names.ts";
 import { type Clock, MAX_DELAY_MS } from "../../util/clock.ts";
 import { isInRange, quoteIfString } from "../../util/check_range.ts";
@@ -132,7 +132,7 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
   constructor(options: NodeOptions = {}) {
     super();
     FORMS.create.check(arguments);
-    options = orNoOptions(options);
+    options = optionsOrEmpty(options);
     checkNames(options, NODE_OPTIONS, "a Node");
     const {
       clock = NODE_DEFAULTS.clock,
@@ -283,7 +283,7 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
     this.#handlers.set(
       type,
       handler as unknown as Handler,
-      orNoOptions(options),
+      optionsOrEmpty(options),
     );
   }
 
@@ -522,7 +522,7 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
     FORMS.tso.check(arguments, this);
     const body = { type: "ts" };
     const { ts } = await (this as AnyNode)
-      .rpc<{ ts: number }>("lin-tso", body, orNoOptions(options));
+      .rpc<{ ts: number }>("lin-tso", body, optionsOrEmpty(options));
     return ts;
   }
 
@@ -580,7 +580,7 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
     }
     return this.#timers.sleep(
       ms,
-      orNoOptions(options).signal,
+      optionsOrEmpty(options).signal,
       (ms, fn) => this.after(ms, fn),
     );
   }

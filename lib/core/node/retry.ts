@@ -9,7 +9,7 @@ import {
   CallForm,
   FUNCTION,
   OPTIONS,
-  orNoOptions,
+  optionsOrEmpty,
 } from "../../util/call_form.ts";
 import { MAX_DELAY_MS } from "../../util/clock.ts";
 import { isInRange, quoteIfString } from "../../util/check_range.ts";
@@ -99,7 +99,7 @@ export async function retry<T>(
   options: RetryOptions = {},
 ): Promise<T> {
   RETRY_SIGNATURE.check(arguments, node);
-  options = orNoOptions(options);
+  options = optionsOrEmpty(options);
   const policy = readPolicy(node, options);
   const { deadline, rpcOptions, retryIf } = policy;
   const { signal } = rpcOptions;

@@ -82,7 +82,7 @@ export class Reaper {
   #expire(reap: Reap, slice = new TimeSlice(this.#options.clock)): void {
     const { pending } = this.#options;
     while (!this.#isStopped && pending.firstDeadline <= reap.input.cutoff) {
-      if (!slice.takeStep()) return this.#pause(reap, slice);
+      if (!slice.tryStartStep()) return this.#pause(reap, slice);
       const rpc = pending.first!;
       const ageMs = rpc.timeoutMs + (slice.now - pending.firstDeadline);
       reap.count++;

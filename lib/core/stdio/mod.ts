@@ -4,7 +4,7 @@
  * @module
  */
 import type { AnyNode } from "../node/node.ts";
-import { orNoOptions } from "../../util/call_form.ts";
+import { optionsOrEmpty } from "../../util/call_form.ts";
 import { checkNames } from "../../util/check_names.ts";
 import { FORMS } from "./call_forms.ts";
 import { SERVE_OPTIONS, type ServeOptions } from "./options.ts";
@@ -59,7 +59,7 @@ export async function serve(
   options: ServeOptions = {},
 ): Promise<number> {
   FORMS.serve.check(arguments);
-  options = orNoOptions(options);
+  options = optionsOrEmpty(options);
   checkNames(options, SERVE_OPTIONS, "serve");
   return await serveNode(node, options, connectTo(options));
 }
@@ -107,7 +107,7 @@ export async function run(
   options: RunOptions = {},
 ): Promise<number> {
   FORMS.run.check(arguments);
-  options = orNoOptions(options);
+  options = optionsOrEmpty(options);
   checkNames(options, RUN_OPTIONS, "run");
   return await runProgram(node, options, connectTo(options));
 }

@@ -5,7 +5,7 @@ import type {
   QuorumOptions,
   RpcOptions,
 } from "../../core/node/call_options.ts";
-import { orNoOptions } from "../../util/call_form.ts";
+import { optionsOrEmpty } from "../../util/call_form.ts";
 import { checkDuration } from "../../util/check_range.ts";
 import type { Body } from "../../core/rpc/message.ts";
 import type { AnyNode, AskingNode, SendBody } from "../../core/node/node.ts";
@@ -79,7 +79,7 @@ export async function rpcAll(
 ): Promise<Answer[]> {
   FORMS.rpcAll.check(arguments, node);
   const request = { dests, body, quorumSize: dests.length };
-  const answers = await collectAnswers(node, request, orNoOptions(options));
+  const answers = await collectAnswers(node, request, optionsOrEmpty(options));
   // Sort the answers into the order of `dests`. Each match is removed, so that
   // a node that is listed twice gets both of its replies.
   return dests.flatMap((dest) => {
@@ -173,7 +173,7 @@ export async function rpcQuorum(
     );
   }
   const request = { dests, body, quorumSize: n };
-  return await collectAnswers(node, request, orNoOptions(options));
+  return await collectAnswers(node, request, optionsOrEmpty(options));
 }
 
 /**
@@ -238,7 +238,9 @@ export async function rpcHedged(
   options: HedgeOptions = {},
 ): Promise<Answer> {
   FORMS.rpcHedged.check(arguments, node);
-  const { hedgeMs = DEFAULT_HEDGE_MS, ...callOptions } = orNoOptions(options);
+  const { hedgeMs = DEFAULT_HEDGE_MS, ...callOptions } = optionsOrEmpty(
+    options,
+  );
   checkDuration(hedgeMs, "hedgeMs");
   if (dests.length === 0) {
     throw new RangeError("'dests' must contain at least one node, got none");

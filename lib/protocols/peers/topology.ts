@@ -1,5 +1,5 @@
 /** Topologies: which nodes gossip with each other. */
-import { orNoOptions } from "../../util/call_form.ts";
+import { optionsOrEmpty } from "../../util/call_form.ts";
 import { FORMS } from "./call_forms.ts";
 
 /** The peers that a node gossips with, and how long the node batches updates. */
@@ -75,7 +75,9 @@ export interface StarOptions {
  */
 export function star(options: StarOptions = {}): Topology {
   FORMS.star.check(arguments);
-  const { hubs = 1, hubDelayMs = 200, leafDelayMs = 1 } = orNoOptions(options);
+  const { hubs = 1, hubDelayMs = 200, leafDelayMs = 1 } = optionsOrEmpty(
+    options,
+  );
   return (nodeId, nodeIds) => {
     const isHub = nodeIds.indexOf(nodeId) < hubs;
     const peers = isHub ? nodeIds : nodeIds.slice(0, hubs);

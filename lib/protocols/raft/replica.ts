@@ -1,7 +1,7 @@
 /** Replicates a state machine on all nodes of a cluster with Raft. */
 import type { Message } from "../../core/rpc/message.ts";
 import type { AnyNode, RpcOptions } from "../../core/node/node.ts";
-import { orNoOptions } from "../../util/call_form.ts";
+import { optionsOrEmpty } from "../../util/call_form.ts";
 import { FORMS } from "./call_forms.ts";
 import { logFailure, notApplied } from "./errors.ts";
 import { Forwarder } from "./forwarder.ts";
@@ -107,7 +107,7 @@ export class Replica<Command, Query> {
     options: ReplicaOptions = {},
   ) {
     FORMS.create.check(arguments, node);
-    const settings = replicaSettings(orNoOptions(options));
+    const settings = replicaSettings(optionsOrEmpty(options));
     this.#node = node;
     this.#machine = machine;
     this.#settings = settings;
@@ -178,7 +178,7 @@ export class Replica<Command, Query> {
     this.#unsettledNumbers.add(number);
     return this.#forwarder.send(
       () => ({ command: this.#toSessionCommand(command, number) }),
-      { ...orNoOptions(limits), idempotent: true },
+      { ...optionsOrEmpty(limits), idempotent: true },
     ).finally(() => this.#unsettledNumbers.delete(number));
   }
 
@@ -214,7 +214,7 @@ export class Replica<Command, Query> {
     FORMS.read.check(arguments, this.#node);
     return this.#forwarder.send(
       () => ({ query }),
-      { ...orNoOptions(limits), readOnly: true },
+      { ...optionsOrEmpty(limits), readOnly: true },
     );
   }
 

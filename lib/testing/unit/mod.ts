@@ -19,7 +19,7 @@
  *
  * @module
  */
-import { orNoOptions } from "../../util/call_form.ts";
+import { optionsOrEmpty } from "../../util/call_form.ts";
 import { checkNames } from "../../util/check_names.ts";
 import { MISTAKE_PREFIX } from "../../util/mistakes.ts";
 import { MemoryJournal } from "../../protocols/raft/journal.ts";
@@ -168,7 +168,7 @@ export class TestNode {
     options: TestNodeOptions = {},
   ) {
     FORMS.create.check(arguments);
-    options = orNoOptions(options);
+    options = optionsOrEmpty(options);
     checkNames(options, OPTION_NAMES, "a TestNode");
     const {
       nodeId = DEFAULT_NODE_ID,

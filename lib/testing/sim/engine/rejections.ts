@@ -39,7 +39,7 @@ export class Rejections {
   async collectDuring<T>(run: () => Promise<T>): Promise<T> {
     const stop = onUnhandledRejection((reason) => {
       if (!isShutdownError(reason)) this.reasons.push(reason);
-    }, { alone: true });
+    }, { suspendOtherListeners: true });
     try {
       return await run();
     } finally {
