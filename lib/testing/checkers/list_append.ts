@@ -10,13 +10,13 @@ import type { Finding, HistoryEntry } from "./history.ts";
 import { selectCheckable } from "./txn/checkable.ts";
 import { Checklist } from "./txn/checklist.ts";
 import { Dependencies } from "./txn/dependencies.ts";
-import { checkInternal } from "./txn/list_internal.ts";
+import { checkInternalConsistency } from "./txn/list_internal.ts";
 import { addListDependencies, inferOrder } from "./txn/list_order.ts";
 import {
   collectLists,
-  type List,
+  type ListHistory,
   type ListRead,
-  readProblem,
+  reportInvalidRead,
 } from "./txn/lists.ts";
 import { findLostUpdates } from "./txn/lost_updates.ts";
 
@@ -87,13 +87,16 @@ export function checkListAppend(
   const defaultModel = realTime ? "strict-serializable" : "serializable";
   const prohibited = prohibitedBy(options.consistencyModels ?? [defaultModel]);
   const checklist = createChecklist(prohibited, options);
-  const { all, committed, possible, malformed, unchecked } = selectCheckable(
-    history,
-    isListOrNull,
-  );
+  const { all, committed, possiblyCommitted, malformed, unchecked } =
+    selectCheckable(
+      history,
+      isListOrNull,
+    );
   checklist.addAll("shape", malformed);
   const rules = { prohibited, likeElle };
-  for (const entry of committed) checkInternal(entry, rules, checklist);
+  for (const entry of committed) {
+    checkInternalConsistency(entry, rules, checklist);
+  }
   if (prohibited.has("lost-update")) {
     checklist.addAll("lost-update", findLostUpdates(committed));
   }
@@ -108,7 +111,7 @@ export function checkListAppend(
     checklist.addAll("incompatible-order", conflicts);
     if (order) addListDependencies(list, order, dependencies);
   }
-  for (const cycle of dependencies.findCycles(possible, prohibited)) {
+  for (const cycle of dependencies.findCycles(possiblyCommitted, prohibited)) {
     checklist.add(cycle.anomaly, cycle.problem);
   }
   const findings = checklist.toFindings(`${committed.length} transactions`);
@@ -139,7 +142,7 @@ function isListOrNull(value: unknown): boolean {
  * that did not fail.
  */
 function checkElements(
-  { appends }: List,
+  { appends }: ListHistory,
   read: ListRead,
   checklist: Checklist,
 ): void {
@@ -148,7 +151,7 @@ function checkElements(
     element: string,
     clause: string,
     writer?: HistoryEntry,
-  ) => readProblem(kind, read, clause, [parseCanonical(element)], writer);
+  ) => reportInvalidRead(kind, read, clause, [parseCanonical(element)], writer);
 
   const seen = new Set<string>();
   for (const element of read.elements) {
@@ -177,7 +180,7 @@ function checkElements(
 
 /** Checks that a read doesn't end between two appends of another transaction (`G1b`). */
 function checkLastElement(
-  { appends }: List,
+  { appends }: ListHistory,
   read: ListRead,
   checklist: Checklist,
 ): void {
@@ -189,5 +192,8 @@ function checkLastElement(
   if (isLast || writer === read.reader) return;
   const clause = `to which operation ${writer.index} appended more at once`;
   const values = [parseCanonical(last)];
-  checklist.add("G1b", readProblem("dirty-read", read, clause, values, writer));
+  checklist.add(
+    "G1b",
+    reportInvalidRead("dirty-read", read, clause, values, writer),
+  );
 }

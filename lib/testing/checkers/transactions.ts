@@ -13,7 +13,7 @@ import { Checklist } from "./txn/checklist.ts";
 import { findLostUpdates } from "./txn/lost_updates.ts";
 import { writesByVersion } from "./txn/operations.ts";
 import { inferDependencies } from "./txn/register_dependencies.ts";
-import { checkReads, type ReadRules } from "./txn/register_reads.ts";
+import { checkReads, type ReadContext } from "./txn/register_reads.ts";
 import { addSessionOrders, findMissedOwnWrites } from "./txn/sessions.ts";
 import { compareFinalReads, orderByData } from "./txn/version_orders.ts";
 
@@ -92,18 +92,24 @@ export function checkTransactions(
     ? "strict-serializable"
     : "read-committed";
   const prohibited = prohibitedBy(consistencyModels ?? [defaultModel]);
-  const { all, committed, possible, malformed, unchecked } = selectCheckable(
-    history,
-    (value) => value !== undefined,
-  );
+  const { all, committed, possiblyCommitted, malformed, unchecked } =
+    selectCheckable(
+      history,
+      (value) => value !== undefined,
+    );
   const passText = `${committed.length} transactions`;
   const accesses = committed.flatMap(listAccesses);
   const readers = indexReaders(accesses);
-  const rules = { writes: writesByVersion(all), readers, prohibited, likeElle };
+  const context = {
+    writes: writesByVersion(all),
+    readers,
+    prohibited,
+    likeElle,
+  };
 
-  const checklist = createChecklist(rules);
+  const checklist = createChecklist(context);
   checklist.addAll("shape", malformed);
-  for (const entry of committed) checkReads(entry, rules, checklist);
+  for (const entry of committed) checkReads(entry, context, checklist);
   if (prohibited.has("lost-update")) {
     checklist.addAll("lost-update", findLostUpdates(committed));
   }
@@ -122,14 +128,19 @@ export function checkTransactions(
       : noFinalRead("agreement");
   }
 
-  const dependencies = inferDependencies(accesses, possible, orders, rules);
-  for (const cycle of dependencies.findCycles(possible, prohibited)) {
+  const dependencies = inferDependencies(
+    accesses,
+    possiblyCommitted,
+    orders,
+    context,
+  );
+  for (const cycle of dependencies.findCycles(possiblyCommitted, prohibited)) {
     checklist.add(cycle.anomaly, cycle.problem);
   }
   return [...checklist.toFindings(passText), ...agreement, ...unchecked];
 }
 
-function createChecklist({ prohibited, likeElle }: ReadRules): Checklist {
+function createChecklist({ prohibited, likeElle }: ReadContext): Checklist {
   const checklist = new Checklist();
   checklist.enable("shape");
   if (!likeElle) checklist.enable("internal", "unwritten");

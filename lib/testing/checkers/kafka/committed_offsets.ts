@@ -1,4 +1,7 @@
-/** Checks the committed offsets that nodes list for their logs. */
+/**
+ * Checks the committed offsets that nodes report for their logs. A listing is an
+ * operation that asks a node for these offsets.
+ */
 import { addToGroup } from "../../../util/group_by.ts";
 import { keyProblem, type Problem } from "../finding.ts";
 import type { HistoryEntry } from "../history.ts";
@@ -25,16 +28,18 @@ interface KnownOffset {
 /**
  * Finds listed offsets that nobody committed, or that are too low.
  *
- * @param ok The operations of the history that have a valid result.
+ * @param successful The successful operations whose results are well-formed.
  */
 export function checkCommittedOffsets(
   history: readonly HistoryEntry[],
-  ok: readonly HistoryEntry[],
+  successful: readonly HistoryEntry[],
 ): Problem[] {
-  const entries = ok.filter((entry) => isCommit(entry) || isListing(entry));
+  const entries = successful.filter((entry) =>
+    isCommit(entry) || isListing(entry)
+  );
   return [
     ...findUncommitted(entries.filter(isListing), history.filter(isCommit)),
-    ...findStaleAtEnd(entries),
+    ...findStaleFinalListings(entries),
     ...findDecreases(entries),
   ];
 }
@@ -48,20 +53,21 @@ function* findUncommitted(
   listings: readonly Listing[],
   commits: readonly Commit[],
 ): Generator<Problem> {
-  /** The time of the first commit, by offset and log. */
-  const firstCommits = new Map<string, number>();
+  /** The time at which a client first tried to commit each offset of each log. */
+  const firstCommitTimes = new Map<string, number>();
   for (const { status, value, invokedAt } of commits) {
     if (status === "fail") continue;
     for (const [key, offset] of Object.entries(value)) {
       const id = `${offset} ${key}`;
-      const earliest = firstCommits.get(id) ?? Infinity;
-      firstCommits.set(id, Math.min(earliest, invokedAt));
+      const earliest = firstCommitTimes.get(id) ?? Infinity;
+      firstCommitTimes.set(id, Math.min(earliest, invokedAt));
     }
   }
   for (const listing of listings) {
     for (const [key, offset] of Object.entries(listing.result)) {
-      if (offset <= 0) continue; // nodes use 0 or -1 to say that they know none
-      const committedAt = firstCommits.get(`${offset} ${key}`) ?? Infinity;
+      // Nodes may report 0 or -1 for a log without a committed offset.
+      if (offset <= 0) continue;
+      const committedAt = firstCommitTimes.get(`${offset} ${key}`) ?? Infinity;
       if (committedAt <= listing.completedAt) continue;
       const subject = describeOperation(listing);
       const text =
@@ -71,19 +77,24 @@ function* findUncommitted(
   }
 }
 
-/** Finds final listings with a lower offset than any commit or other final listing. */
-function* findStaleAtEnd(
+/**
+ * Finds stale offsets in the listings at the end of a run. Each final listing must
+ * report the highest offset from all successful commits and final listings.
+ */
+function* findStaleFinalListings(
   entries: readonly (Commit | Listing)[],
 ): Generator<Problem> {
-  const binding = entries.filter((entry) => isCommit(entry) || entry.final);
+  const commitsAndFinalListings = entries.filter((entry) =>
+    isCommit(entry) || entry.final
+  );
   const highestByLog = new Map<string, KnownOffset>();
-  for (const entry of binding) {
+  for (const entry of commitsAndFinalListings) {
     for (const [key, offset] of Object.entries(offsetsOf(entry))) {
       const highest = highestByLog.get(key)?.offset ?? NO_OFFSET;
       if (offset > highest) highestByLog.set(key, { offset, entry });
     }
   }
-  for (const listing of binding.filter(isListing)) {
+  for (const listing of commitsAndFinalListings.filter(isListing)) {
     for (const key of listing.value) {
       const highest = highestByLog.get(key);
       const listed = listing.result[key];
@@ -105,31 +116,33 @@ function* findStaleAtEnd(
 function* findDecreases(
   entries: readonly (Commit | Listing)[],
 ): Generator<Problem> {
-  /** The offsets so far, by process and log. */
-  const known = new Map<string, KnownOffset[]>();
+  /** The offsets confirmed or listed so far, by node process and log. */
+  const knownOffsets = new Map<string, KnownOffset[]>();
   for (const entry of entries) {
+    // If the node restarted during the operation, either process may have replied.
     if (entry.incarnation === undefined) continue;
-    const process = processOf(entry);
+    const nodeProcess = processOf(entry);
     if (isListing(entry)) {
       const decrease = findDecrease(
         entry,
-        (key) => known.get(`${process} ${key}`),
+        (key) => knownOffsets.get(`${nodeProcess} ${key}`),
       );
       if (decrease) yield decrease;
     }
     for (const [key, offset] of Object.entries(offsetsOf(entry))) {
-      addToGroup(known, `${process} ${key}`, { offset, entry });
+      addToGroup(knownOffsets, `${nodeProcess} ${key}`, { offset, entry });
     }
   }
 }
 
+/** Reports the first offset in a listing that is lower than a previously known offset. */
 function findDecrease(
   listing: Listing,
-  getKnown: (key: string) => KnownOffset[] | undefined,
+  getKnownOffsets: (key: string) => KnownOffset[] | undefined,
 ): Problem | undefined {
   for (const key of listing.value) {
     const listed = listing.result[key];
-    const higher = getKnown(key)?.find((known) =>
+    const higher = getKnownOffsets(key)?.find((known) =>
       known.entry.completedAt < listing.invokedAt && isBelow(listed, known)
     );
     if (higher === undefined) continue;

@@ -13,64 +13,67 @@ import {
   type Send,
 } from "./operations.ts";
 
-/** One node's final polls of one log. Each continues where the one before it ended. */
+/** One node's final polls of one log. Each poll resumes where the previous poll ended. */
 interface Scan {
   /** The offset that the first poll requested. */
-  from: Offset;
+  startOffset: Offset;
   /** The offsets that the polls returned. */
   offsets: Set<Offset>;
   lastPoll: Poll;
 }
 
 /**
- * Finds the confirmed messages that a node's final polls lack.
+ * Finds confirmed messages that are missing from a node's final polls.
  *
- * @param ok The operations of the history that have a valid result.
- * @returns `undefined` if messages were confirmed, but none of their logs was polled to its end.
+ * @param successful The successful operations whose results are well-formed.
+ * @returns A problem for each lost message and node, or `undefined` if the check is
+ *   inconclusive because no log with confirmed messages was polled to its end.
  */
 export function findLostMessages(
   history: readonly HistoryEntry[],
-  ok: readonly HistoryEntry[],
+  successful: readonly HistoryEntry[],
 ): Problem[] | undefined {
-  // Probes test whether a node has recovered. The final polls skip their logs.
-  const sends = ok.filter(isSend).filter(({ probe }) => !probe);
+  // Probe sends only test whether a node has recovered. They go to logs that the
+  // final polls don't read.
+  const sends = successful.filter(isSend).filter(({ probe }) => !probe);
   const sendsByLog = groupBy(sends, ({ key }) => key);
   const finalPolls = history.filter(isPoll).filter(({ final }) => final);
-  const answered = new Set(ok);
+  const successfulSet = new Set(successful);
 
   const lost: Problem[] = [];
-  let isDecided = sends.length === 0;
+  let isConclusive = sends.length === 0;
   for (const polls of groupBy(finalPolls, ({ node }) => node).values()) {
-    const scans = collectScans(polls, answered);
-    for (const [key, confirmed] of sendsByLog) {
+    const scans = collectScans(polls, successfulSet);
+    for (const [key, confirmedSends] of sendsByLog) {
       const scan = scans.get(key);
       if (scan === undefined) continue;
-      const { from, offsets, lastPoll } = scan;
-      const hasReachedEnd = answered.has(lastPoll) && isEmpty(lastPoll);
+      const { startOffset, offsets, lastPoll } = scan;
+      const hasReachedEnd = successfulSet.has(lastPoll) &&
+        returnedNoMessages(lastPoll);
       if (!hasReachedEnd) continue;
-      isDecided = true;
-      for (const send of confirmed) {
-        const isLost = send.result >= from && !offsets.has(send.result);
+      isConclusive = true;
+      for (const send of confirmedSends) {
+        const isLost = send.result >= startOffset && !offsets.has(send.result);
         if (isLost) lost.push(reportLoss(send, lastPoll));
       }
     }
   }
-  return isDecided ? lost : undefined;
+  return isConclusive ? lost : undefined;
 }
 
-/** Combines the final polls of one node, by log. */
+/** Combines the final polls of one node into a scan for each log. */
 function collectScans(
   polls: readonly Poll[],
-  answered: ReadonlySet<HistoryEntry>,
+  successfulSet: ReadonlySet<HistoryEntry>,
 ): Map<string, Scan> {
   const scans = new Map<string, Scan>();
   for (const poll of polls) {
-    for (const [key, from] of Object.entries(poll.value)) {
+    for (const [key, startOffset] of Object.entries(poll.value)) {
       const scan = scans.get(key) ??
-        { from, offsets: new Set(), lastPoll: poll };
+        { startOffset, offsets: new Set(), lastPoll: poll };
       scans.set(key, scan);
       scan.lastPoll = poll;
-      if (!answered.has(poll)) continue;
+      if (!successfulSet.has(poll)) continue;
       for (const offset of polledOffsets(poll, key)) scan.offsets.add(offset);
     }
   }
@@ -78,10 +81,10 @@ function collectScans(
 }
 
 /**
- * Whether a poll returned nothing of any log that it asked for. After any
- * message, there may be more.
+ * Whether a poll returned no messages for any requested log. Nodes may limit the
+ * size of a reply, so only an empty reply shows that the end has been reached.
  */
-function isEmpty(poll: Poll): boolean {
+function returnedNoMessages(poll: Poll): boolean {
   return Object.keys(poll.value).every((key) =>
     recordsOf(poll, key).length === 0
   );

@@ -20,8 +20,8 @@ import {
 } from "./operations.ts";
 
 /**
- * Returns the offset from which a poll must skip nothing, given the requested
- * offset and the first returned one.
+ * Chooses the offset at which to start looking for gaps in a poll, given the
+ * requested offset and the first offset returned.
  */
 export type PollStart = (
   offsets: { requested: Offset; first: Offset },
@@ -37,26 +37,33 @@ interface Observation {
   json: string;
 }
 
-/** All that a history shows of the contents of its logs. */
+/** The contents of the logs, as observed by the clients in a history. */
 export class ObservedLogs {
-  /** The offsets that have more than one message. */
+  /** Problems in which different messages were observed at the same offset. */
   readonly conflicts: Problem[] = [];
-  /** The messages that have more offsets than sends. */
+  /** Problems in which a message appears in its log more often than it was sent. */
   readonly duplicates: Problem[] = [];
   /** The sends by {@linkcode messageId}. A test may send a message more than once. */
-  readonly #sends: ReadonlyMap<string, Send[]>;
+  readonly #sendsByMessage: ReadonlyMap<string, Send[]>;
   /** The first observation of each offset, by log. */
   readonly #logs = new Map<string, Map<Offset, Observation>>();
   /** An observation for each offset of a message, by {@linkcode messageId}. */
-  readonly #copies = new Map<string, NonEmpty<Observation>>();
+  readonly #copiesByMessage = new Map<string, NonEmpty<Observation>>();
 
-  /** @param ok The operations of the history that have a valid result. */
-  constructor(history: readonly HistoryEntry[], ok: readonly HistoryEntry[]) {
-    this.#sends = groupBy(
+  /**
+   * Reconstructs the logs, and fills in `conflicts` and `duplicates`.
+   *
+   * @param successful The successful operations whose results are well-formed.
+   */
+  constructor(
+    history: readonly HistoryEntry[],
+    successful: readonly HistoryEntry[],
+  ) {
+    this.#sendsByMessage = groupBy(
       history.filter(isSend),
       ({ key, value }) => messageId(key, canonical(value)),
     );
-    for (const entry of ok) {
+    for (const entry of successful) {
       if (isSend(entry)) {
         this.#observe(entry, entry.key, entry.result, entry.value);
       } else if (isPoll(entry)) {
@@ -74,22 +81,25 @@ export class ObservedLogs {
     for (const { poll, key, records } of batches) {
       for (const [, message] of records) {
         const json = canonical(message);
-        const sends = this.#sends.get(messageId(key, json)) ?? [];
-        const earlier = sends.filter((send) =>
+        const sends = this.#sendsByMessage.get(messageId(key, json)) ?? [];
+        const earlierSends = sends.filter((send) =>
           send.invokedAt <= poll.completedAt
         );
-        if (earlier.some(mayHaveHappened)) continue;
-        const [failed] = earlier;
+        if (earlierSends.some(mayHaveSucceeded)) continue;
+        const [failedSend] = earlierSends;
         const subject = describeOperation(poll);
-        const reason = explainUnsent(sends, failed);
+        const reason = explainUnsent(sends, failedSend);
         const text = `${subject} has ${json} of key "${key}", which ${reason}`;
-        const entries = failed ? [poll, failed] : [poll];
+        const entries = failedSend ? [poll, failedSend] : [poll];
         yield keyProblem("unsent-value", entries, text, key, [message]);
       }
     }
   }
 
-  /** Finds, for each batch, a known message that it omits before its last one. */
+  /**
+   * Finds gaps in polls: known messages that a batch omits although it contains a
+   * later offset. Reports at most one gap per batch.
+   */
   *findSkipped(
     batches: readonly Batch[],
     pollStart: PollStart,
@@ -101,7 +111,9 @@ export class ObservedLogs {
       const from = pollStart({ requested, first: offsets[0] });
       const to = lastItem(offsets);
       const polled = new Set(offsets);
-      for (const { offset, json, entry } of this.#getLog(key).values()) {
+      for (
+        const { offset, json, entry } of this.#getOrCreateLog(key).values()
+      ) {
         if (offset < from || offset > to || polled.has(offset)) continue;
         const subject = describeOperation(poll);
         const text =
@@ -113,6 +125,7 @@ export class ObservedLogs {
     }
   }
 
+  /** Records a message at an offset, and any conflict or duplicate that this reveals. */
   #observe(
     entry: HistoryEntry,
     key: string,
@@ -120,49 +133,53 @@ export class ObservedLogs {
     message: unknown,
   ): void {
     const json = canonical(message);
-    const log = this.#getLog(key);
+    const log = this.#getOrCreateLog(key);
     const first = log.get(offset);
     if (first?.json === json) return; // most polls repeat what is already known
     const observation = { entry, key, offset, message, json };
     if (first === undefined) log.set(offset, observation);
     else this.conflicts.push(reportConflict(first, observation));
-    this.#countCopy(observation);
+    this.#recordCopy(observation);
   }
 
-  #countCopy(observation: Observation): void {
+  /** Records a copy of a message. Adds to `duplicates` if copies outnumber sends. */
+  #recordCopy(observation: Observation): void {
     const id = messageId(observation.key, observation.json);
-    const copies = this.#copies.get(id);
+    const copies = this.#copiesByMessage.get(id);
     if (copies === undefined) {
-      this.#copies.set(id, [observation]);
+      this.#copiesByMessage.set(id, [observation]);
       return;
     }
     if (copies.some(({ offset }) => offset === observation.offset)) return;
     copies.push(observation);
-    const sends = this.#sends.get(id) ?? [];
-    if (copies.length > sends.filter(mayHaveHappened).length) {
+    const sends = this.#sendsByMessage.get(id) ?? [];
+    if (copies.length > sends.filter(mayHaveSucceeded).length) {
       this.duplicates.push(reportDuplicate(copies[0], observation));
     }
   }
 
-  #getLog(key: string): Map<Offset, Observation> {
+  #getOrCreateLog(key: string): Map<Offset, Observation> {
     return getOrInsert(this.#logs, key, () => new Map());
   }
 }
 
-/** Identifies a message and its log. The JSON comes first, because its end is unambiguous. */
+/**
+ * Returns a map key for a message in a log. The JSON comes first: unlike the log's
+ * key, it is self-delimiting, so ids can't collide.
+ */
 function messageId(key: string, json: string): string {
   return `${json} ${key}`;
 }
 
-function mayHaveHappened({ status }: Send): boolean {
+function mayHaveSucceeded({ status }: Send): boolean {
   return status !== "fail";
 }
 
 function explainUnsent(
   sends: readonly Send[],
-  failed: Send | undefined,
+  failedSend: Send | undefined,
 ): string {
-  if (failed) return `operation ${failed.index} failed to send`;
+  if (failedSend) return `operation ${failedSend.index} failed to send`;
   return sends.length === 0 ? "nobody sent" : "nobody sent before";
 }
 

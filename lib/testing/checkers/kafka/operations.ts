@@ -2,16 +2,17 @@
 import { isObject } from "../../../util/is_object.ts";
 import type { HistoryEntry } from "../history.ts";
 
-/** A position in a log. It is a bigint if a number would round it. */
+/** A position in a log. Offsets beyond the safe integer range are bigints. */
 export type Offset = number | bigint;
 
-/** An offset for each of some logs. */
+/** Maps the keys of logs to offsets. */
 export type Offsets = Record<string, Offset>;
 
 /** A message in the reply to a poll. */
 export type LogRecord = [offset: Offset, message: unknown];
 
-// In these types, `result` exists only if the operation has succeeded.
+// In the following operation types, `f` is the operation's name and `value` is its
+// argument. `result` is present only if the operation succeeded.
 
 /** Appends the message `value` to a log. */
 export interface Send extends HistoryEntry {
@@ -20,21 +21,21 @@ export interface Send extends HistoryEntry {
   result: Offset;
 }
 
-/** Reads some logs, each from an offset on. */
+/** Reads messages from the logs in `value`, starting at the given offsets. */
 export interface Poll extends HistoryEntry {
   f: "poll";
   value: Offsets;
-  /** Maelstrom accepts `null` for an empty list. */
+  /** The messages by log. Maelstrom accepts `null` in place of an empty list. */
   result: Record<string, LogRecord[] | null>;
 }
 
-/** Stores the offsets up to which a client has processed some logs. */
+/** Stores the offsets up to which a client has processed the logs in `value`. */
 export interface Commit extends HistoryEntry {
   f: "commit";
   value: Offsets;
 }
 
-/** Lists the committed offsets of some logs. */
+/** Lists the committed offsets of the logs in `value`. */
 export interface Listing extends HistoryEntry {
   f: "committed";
   value: string[];
@@ -64,19 +65,19 @@ export function isListing(entry: HistoryEntry): entry is Listing {
   return entry.f === "committed";
 }
 
-/** Whether the result of a successful operation has the type that is declared above. */
+/** Whether a successful operation's result has the right shape for its type. */
 export function hasValidResult({ f, result }: HistoryEntry): boolean {
   if (f === "send") return isOffset(result);
   if (f === "commit") return true;
-  const isValid = f === "poll" ? isRecordList : isInteger;
+  const isValid = f === "poll" ? isLogRecordsOrNull : isInteger;
   return isObject(result) && Object.values(result).every(isValid);
 }
 
-function isRecordList(value: unknown): boolean {
-  return value === null || (Array.isArray(value) && value.every(isRecord));
+function isLogRecordsOrNull(value: unknown): boolean {
+  return value === null || (Array.isArray(value) && value.every(isLogRecord));
 }
 
-function isRecord(value: unknown): boolean {
+function isLogRecord(value: unknown): boolean {
   return Array.isArray(value) && value.length === 2 && isOffset(value[0]);
 }
 
@@ -111,7 +112,7 @@ export function splitIntoBatches(poll: Poll): Batch[] {
   }));
 }
 
-/** Names an operation, as the subject of a sentence. */
+/** Returns the subject of a report's sentence, such as "operation 3, a poll at n1,". */
 export function describeOperation({ index, f, node }: HistoryEntry): string {
   const name = f === "committed" ? "list of committed offsets" : f;
   return `operation ${index}, a ${name} at ${node},`;

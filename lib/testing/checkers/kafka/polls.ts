@@ -1,4 +1,7 @@
-/** Checks of logs for clients that poll and commit in one operation, as Maelstrom's do. */
+/**
+ * Checks polls from the viewpoint of Maelstrom's Kafka clients, which treat a poll
+ * and the subsequent commit as a single operation.
+ */
 import { isNonEmpty } from "../../../util/non_empty.ts";
 import { plural } from "../../../util/plural.ts";
 import { keyProblem, type Problem, problem, toFindings } from "../finding.ts";
@@ -14,23 +17,27 @@ import {
   splitIntoBatches,
 } from "./operations.ts";
 
-/** A poll that got a reply, and its commit if that did not succeed. */
+/** A poll to which the node replied with a result. */
 interface AnsweredPoll {
   poll: Poll;
+  /** The commit that followed the poll, if it was refused or its outcome is unknown. */
   failedCommit: HistoryEntry | undefined;
 }
 
-/** A client process that reads one log, and whose last successful poll returned messages. */
-interface Reader {
-  /** The first commit since then whose failure made the client discard messages. */
-  firstFailure?: HistoryEntry;
+/**
+ * The state of a client that is reading a log. It is tracked only while the client's
+ * successful polls keep returning messages.
+ */
+interface Consumer {
+  /** The first failed commit that made the client discard polled messages. */
+  firstFailedCommit?: HistoryEntry;
 }
 
 /**
- * Checks that clients got all messages. A failed commit fails its poll, so the
- * messages of that poll don't count.
+ * Checks that clients got all messages. If a commit fails, the client treats the
+ * preceding poll as failed too, and discards its messages.
  *
- * - `unseen`: some poll returns each acknowledged message.
+ * - `unseen`: every acknowledged message is returned by a successful poll.
  * - `refused-commit`: no client skips the messages of a failed poll.
  */
 export function checkPolls(history: readonly HistoryEntry[]): Finding[] {
@@ -42,34 +49,39 @@ export function checkPolls(history: readonly HistoryEntry[]): Finding[] {
     .map((poll) => ({ poll, failedCommit: failedCommits.get(poll.index) }));
   const passText = `${polls.length} polls`;
   return [
-    ...toFindings("refused-commit", findSkip(polls), passText),
+    ...toFindings("refused-commit", findFirstSkip(polls), passText),
     ...toFindings("unseen", findUnseen(history, polls), passText),
   ];
 }
 
 /**
- * Finds the first failed poll between two successful ones of the same client and log.
- * For example, if they return the offsets 0, 1 and 2, the client seems to jump from 0 to 2.
+ * Finds the first failed poll between two successful polls by the same client of the
+ * same log. For example, if three polls return offsets 0, 1 and 2, and the second
+ * poll's commit fails, the client appears to jump from 0 to 2.
+ *
+ * @returns At most one problem.
  */
-function findSkip(polls: readonly AnsweredPoll[]): Problem[] {
-  /** The readers, by client process and log. */
-  const readers = new Map<string, Reader>();
+function findFirstSkip(polls: readonly AnsweredPoll[]): Problem[] {
+  /** Keyed by client process and log. */
+  const consumers = new Map<string, Consumer>();
   for (const { poll, failedCommit } of polls) {
     for (const { key, records } of splitIntoBatches(poll)) {
       const id = `${poll.process} ${key}`;
-      const startsOver = (poll.value[key] ?? 0) === 0;
-      if (startsOver) readers.delete(id);
-      const reader = readers.get(id);
+      const readsFromStart = (poll.value[key] ?? 0) === 0;
+      if (readsFromStart) consumers.delete(id);
+      const consumer = consumers.get(id);
       if (failedCommit) {
-        if (reader && records.length > 0) reader.firstFailure ??= failedCommit;
+        if (consumer && records.length > 0) {
+          consumer.firstFailedCommit ??= failedCommit;
+        }
         continue;
       }
       if (records.length === 0) {
-        readers.delete(id);
-      } else if (reader === undefined) {
-        readers.set(id, {});
-      } else if (reader.firstFailure) {
-        return [reportSkip(reader.firstFailure, poll, key)];
+        consumers.delete(id);
+      } else if (consumer === undefined) {
+        consumers.set(id, {});
+      } else if (consumer.firstFailedCommit) {
+        return [reportSkip(consumer.firstFailedCommit, poll, key)];
       }
     }
   }
@@ -93,38 +105,46 @@ function findUnseen(
   const [example] = unseen;
   const { key, value } = example;
   const count = plural(unseen.length, "acknowledged message");
-  const messages = `${count}, for example ${value} of key "${key}"`;
-  const { entries, text } = explainUnseen(example, messages, history, polls);
+  const unseenSummary = `${count}, for example ${value} of key "${key}"`;
+  const { entries, text } = explainUnseen(
+    example,
+    unseenSummary,
+    history,
+    polls,
+  );
   return [keyProblem("missing-values", entries, text, key, [value])];
 }
 
 /**
- * Says why no client saw a message, and returns the operations that show it.
+ * Explains why no client saw the `example` message, and returns the operations that
+ * serve as evidence.
  *
- * @param messages The description of all unseen messages.
+ * @param unseenSummary A phrase such as "3 acknowledged messages, for example …".
  */
 function explainUnseen(
   example: Send,
-  messages: string,
+  unseenSummary: string,
   history: readonly HistoryEntry[],
   polls: readonly AnsweredPoll[],
 ): { entries: HistoryEntry[]; text: string } {
-  const failed = history.findLast(({ final, status }) =>
+  const failedFinalEntry = history.findLast(({ final, status }) =>
     final && status !== "ok"
   );
-  if (failed) {
-    const cause = describeFailure(failed);
-    const text = `no successful poll returned ${messages}. ${cause}`;
-    return { entries: [failed, example], text };
+  if (failedFinalEntry) {
+    const cause = describeFailure(failedFinalEntry);
+    const text = `no successful poll returned ${unseenSummary}. ${cause}`;
+    return { entries: [failedFinalEntry, example], text };
   }
   const { key, result: offset } = example;
-  const fact = `no poll returned ${messages}, at offset ${offset}`;
-  const last = polls.findLast(({ poll }) => Object.hasOwn(poll.value, key));
-  if (last === undefined) {
+  const fact = `no poll returned ${unseenSummary}, at offset ${offset}`;
+  const lastAnswered = polls.findLast(({ poll }) =>
+    Object.hasOwn(poll.value, key)
+  );
+  if (lastAnswered === undefined) {
     return { entries: [example], text: `${fact}. No poll asked for that key` };
   }
-  const text = `${fact}. ${describeLastPoll(last.poll, key)}`;
-  return { entries: [example, last.poll], text };
+  const text = `${fact}. ${describeLastPoll(lastAnswered.poll, key)}`;
+  return { entries: [example, lastAnswered.poll], text };
 }
 
 function findUnpolledSends(
@@ -143,10 +163,12 @@ function findUnpolledSends(
   );
 }
 
-function describeFailure(failed: HistoryEntry): string {
-  const type = requestTypeOf(failed);
-  const reply = failed.error === undefined ? "no reply" : `"${failed.error}"`;
-  return `Among the last polls and their commits, operation ${failed.index}, "${type}", got ${reply}`;
+function describeFailure(failedFinalEntry: HistoryEntry): string {
+  const type = requestTypeOf(failedFinalEntry);
+  const reply = failedFinalEntry.error === undefined
+    ? "no reply"
+    : `"${failedFinalEntry.error}"`;
+  return `Among the last polls and their commits, operation ${failedFinalEntry.index}, "${type}", got ${reply}`;
 }
 
 function describeLastPoll(poll: Poll, key: string): string {

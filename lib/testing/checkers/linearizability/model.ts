@@ -1,29 +1,29 @@
 /** The specification against which a history is checked for linearizability. */
 import type { HistoryEntry } from "../history.ts";
 
-/** The behaviour of an object when operations happen one after the other. */
+/** The behaviour of an object when operations are applied one at a time. */
 export interface SequentialModel<State> {
   /** The initial state. */
   initial: State;
   /**
-   * Applies an operation.
+   * Applies an operation, without mutating `state`.
    *
    * @param state The state before the operation.
-   * @param entry The operation. Its result counts only if its status is "ok".
-   * @returns The state after it, or `undefined` if the result is impossible in this state.
+   * @param entry The operation. Its result is meaningful only if its status is "ok".
+   * @returns The next state, or `undefined` if the result is impossible in `state`.
    */
   step(state: State, entry: HistoryEntry): State | undefined;
   /**
-   * Whether a failed operation is possible only in some states, such as a read of
-   * a key that does not exist. The checker then passes it to
-   * {@linkcode SequentialModel.step}. By default it ignores failed operations.
+   * Whether a failure reveals something about the state, as a "key does not exist"
+   * error does. If so, the checker passes the failed operation to {@linkcode
+   * SequentialModel.step}. By default, failed operations are ignored.
    *
    * @param entry An operation with status "fail".
    */
   constrainsState?(entry: HistoryEntry): boolean;
   /**
-   * Whether an operation never changes the state. This makes the search much
-   * shorter. By default any operation may change it.
+   * Whether an operation never changes the state. Identifying read-only operations
+   * speeds up the search considerably. By default, no operation is read-only.
    */
   isReadOnly?(entry: HistoryEntry): boolean;
   /**
@@ -41,7 +41,7 @@ export interface SequentialModel<State> {
   looks?(entry: HistoryEntry): boolean;
 }
 
-/** Calls a model's `constrainsState`, under either of its names. */
+/** Calls a model's `constrainsState`. The deprecated alias `tells` takes precedence. */
 export function constrainsState<State>(
   model: SequentialModel<State>,
   entry: HistoryEntry,
@@ -49,7 +49,7 @@ export function constrainsState<State>(
   return model.tells?.(entry) ?? model.constrainsState?.(entry) ?? false;
 }
 
-/** Calls a model's `isReadOnly`, under either of its names. */
+/** Calls a model's `isReadOnly`. The deprecated alias `looks` takes precedence. */
 export function isReadOnly<State>(
   model: SequentialModel<State>,
   entry: HistoryEntry,

@@ -7,58 +7,73 @@ import type { HistoryEntry } from "../history.ts";
 import { casArguments } from "./register_model.ts";
 
 /**
- * Describes a failed search.
+ * Builds the problem report for a register whose history is not linearizable.
  *
- * @param stuck The operation that no order could include.
- * @param entries All operations on its register.
+ * @param stuckEntry The operation that the search could not linearize.
+ * @param entries All operations on the register.
  */
 export function reportConflict(
-  stuck: HistoryEntry,
+  stuckEntry: HistoryEntry,
   entries: NonEmpty<HistoryEntry>,
 ): Problem {
   const { key } = entries[0];
   const register = `key ${canonical(key)}`;
-  const operation = describeOperation(stuck);
+  const operation = describeOperation(stuckEntry);
   const text =
     `${register}: no order explains its ${entries.length} operations; none got past ${operation}`;
-  const related = findRelated(stuck, entries);
-  const values = [valueBefore(stuck), ...related.map(valueAfter)];
-  return keyProblem("not-linearizable", [stuck, ...related], text, key, values);
+  const related = findRelatedOperations(stuckEntry, entries);
+  const values = [expectedValue(stuckEntry), ...related.map(valueAfter)];
+  return keyProblem(
+    "not-linearizable",
+    [stuckEntry, ...related],
+    text,
+    key,
+    values,
+  );
 }
 
 /**
- * Returns the latest operation that had left a contradictory value, and the latest
- * one that may have stored a suitable value, if they exist. For "write 1, write 2,
- * read 1", these are "write 2" and "write 1".
+ * Returns up to two operations that explain the conflict:
+ * - The last preceding operation that read or wrote a value incompatible with
+ *   `stuckEntry`.
+ * - The last operation that may have written a compatible value.
+ *
+ * For the history "write 1, write 2, read 1", these are "write 2" and "write 1".
  */
-function findRelated(
-  stuck: HistoryEntry,
+function findRelatedOperations(
+  stuckEntry: HistoryEntry,
   entries: readonly HistoryEntry[],
 ): HistoryEntry[] {
-  const expected = canonical(valueBefore(stuck));
+  const expected = canonical(expectedValue(stuckEntry));
   // A refused `cas` claims that the register had any value but the expected one.
-  const needsOtherValue = stuck.code === ErrorCode.preconditionFailed;
-  const leavesSuitableValue = (entry: HistoryEntry) => {
+  const needsOtherValue = stuckEntry.code === ErrorCode.preconditionFailed;
+  const leavesCompatibleValue = (entry: HistoryEntry) => {
     const value = canonical(valueAfter(entry));
     return needsOtherValue ? value !== expected : value === expected;
   };
-  const byStart = entries.toSorted((a, b) => a.invokedAt - b.invokedAt);
-  const contradiction = byStart.findLast((entry) => {
+  const sortedByStart = entries.toSorted((a, b) => a.invokedAt - b.invokedAt);
+  const lastConflicting = sortedByStart.findLast((entry) => {
     const hadSucceeded = entry.status === "ok" &&
-      entry.completedAt < stuck.invokedAt;
+      entry.completedAt < stuckEntry.invokedAt;
     return hadSucceeded && valueAfter(entry) !== null &&
-      !leavesSuitableValue(entry);
+      !leavesCompatibleValue(entry);
   });
-  const source = byStart.findLast((entry) => {
+  const lastCompatibleWrite = sortedByStart.findLast((entry) => {
     const mayHaveWritten = entry.f !== "read" && entry.status !== "fail" &&
-      entry.invokedAt <= stuck.completedAt;
-    return entry !== stuck && mayHaveWritten && leavesSuitableValue(entry);
+      entry.invokedAt <= stuckEntry.completedAt;
+    return entry !== stuckEntry && mayHaveWritten &&
+      leavesCompatibleValue(entry);
   });
-  return [contradiction, source].filter((entry) => entry !== undefined);
+  return [lastConflicting, lastCompatibleWrite].filter((entry) =>
+    entry !== undefined
+  );
 }
 
-/** Returns the value that a read has found or that a `cas` expects; `null` for a missing key. */
-function valueBefore(entry: HistoryEntry): unknown {
+/**
+ * Returns a read's result, or the `from` value of a `cas`. Returns `null` if the
+ * node reported that the key does not exist.
+ */
+function expectedValue(entry: HistoryEntry): unknown {
   if (entry.code === ErrorCode.keyDoesNotExist) return null;
   if (entry.f !== "cas") return entry.result ?? null;
   const [from = null] = casArguments(entry);

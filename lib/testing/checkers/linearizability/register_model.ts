@@ -6,9 +6,10 @@ import type { SequentialModel } from "./model.ts";
 
 /**
  * A register with `read`, `write` and `cas`; the value of `cas` is `[from, to]`.
- * The initial value `null` means that the key does not exist. Only then is the
- * error `keyDoesNotExist` possible, and `preconditionFailed` only if a `cas` does
- * not match.
+ *
+ * The initial state, `null`, means that the key does not exist. The error
+ * `keyDoesNotExist` is valid only in that state. The error `preconditionFailed` is
+ * valid only for a `cas` whose `from` differs from the current value.
  */
 export const registerModel: SequentialModel<unknown> = {
   initial: null,
@@ -18,7 +19,7 @@ export const registerModel: SequentialModel<unknown> = {
   step(state, entry) {
     const { f, value, result, status } = entry;
     if (status === "fail") {
-      return isRefusalRight(state, entry) ? state : undefined;
+      return isErrorConsistent(state, entry) ? state : undefined;
     }
     switch (f) {
       case "read":
@@ -35,16 +36,17 @@ export const registerModel: SequentialModel<unknown> = {
   },
 };
 
-// The deprecated names. They are not enumerable: `{ ...registerModel, isReadOnly }`
-// must not copy them, as they take precedence.
+// Define the deprecated aliases as non-enumerable. They take precedence over the
+// current names, so if `{ ...registerModel, isReadOnly }` copied them, the override
+// would have no effect.
 Object.defineProperties(registerModel, {
   tells: { value: registerModel.constrainsState },
   looks: { value: registerModel.isReadOnly },
 });
 
 /**
- * The register of Knossos, the checker that Maelstrom uses. Refusals, and reads that
- * return `null`, are compatible with every state.
+ * The register model of Knossos, Maelstrom's linearizability checker. Failed
+ * operations and reads that return `null` are compatible with every state.
  */
 export const lenientRegisterModel: SequentialModel<unknown> = {
   initial: registerModel.initial,
@@ -61,7 +63,8 @@ export function casArguments(cas: HistoryEntry): [from: unknown, to: unknown] {
   return cas.value as [unknown, unknown];
 }
 
-function isRefusalRight(state: unknown, entry: HistoryEntry): boolean {
+/** Whether a register in `state` could have returned a failed operation's error. */
+function isErrorConsistent(state: unknown, entry: HistoryEntry): boolean {
   if (entry.code === ErrorCode.keyDoesNotExist) {
     return entry.f !== "write" && state === null;
   }

@@ -6,36 +6,39 @@ import { type Call, Timeline } from "./timeline.ts";
 
 /** The result of a search. */
 export interface LinearizabilityResult {
-  /** "unknown" if the search reached its limit. */
+  /** The verdict, which is "unknown" if the search reached its step limit. */
   outcome: Finding["outcome"];
-  /** The number of steps of the search. */
+  /** The number of steps that the search took. */
   steps: number;
-  /** The operation that the best order could not include. */
+  /** The operation that could not be linearized at the search's deepest dead end. */
   stuckAt: HistoryEntry | undefined;
 }
 
 /** The order in which the search tries the operations that may come next. */
 type Strategy = "earliest-start" | "earliest-end";
 
-/** A point of the search at which it picks the next operation. */
-interface Choice<State> {
+/** A point at which the search picks the next operation, and to which it can backtrack. */
+interface ChoicePoint<State> {
   state: State;
-  /** The remaining operation that ended first; `undefined` if only unknown outcomes remain. */
+  /**
+   * The remaining operation with the earliest end. It is `undefined` if no remaining
+   * operation has a known outcome.
+   */
   firstToEnd: HistoryEntry | undefined;
-  /** The remaining operations that had started by then, in the order to try them. */
+  /** The operations that may be linearized next, in the order to try them. */
   candidates: Call[];
-  /** The number of candidates that were tried. */
-  tried: number;
+  nextCandidateIndex: number;
 }
 
 const STRATEGIES: readonly Strategy[] = ["earliest-start", "earliest-end"];
-/** The number of steps that each strategy gets at first, and its growth per round. */
-const FIRST_BUDGET = 1000;
-const BUDGET_FACTOR = 10;
+/** The number of steps that each strategy may take in the first round. */
+const INITIAL_STEP_BUDGET = 1000;
+const BUDGET_GROWTH_FACTOR = 10;
 
 /**
  * Searches for a linearization. One strategy may need millions of steps where the
- * other needs hundreds, so they take turns with growing budgets.
+ * other needs hundreds, so the strategies alternate. Each attempt starts from
+ * scratch, and each round has a larger step budget.
  */
 export function searchLinearization<State>(
   history: readonly HistoryEntry[],
@@ -43,10 +46,10 @@ export function searchLinearization<State>(
   maxSteps: number,
 ): LinearizabilityResult {
   let steps = 0;
-  for (let budget = FIRST_BUDGET;; budget *= BUDGET_FACTOR) {
+  for (let budget = INITIAL_STEP_BUDGET;; budget *= BUDGET_GROWTH_FACTOR) {
     for (const strategy of STRATEGIES) {
       const limit = Math.min(budget, maxSteps - steps);
-      const result = search(history, model, strategy, limit);
+      const result = searchWithStrategy(history, model, strategy, limit);
       steps += result.steps;
       if (result.outcome !== "unknown" || steps >= maxSteps) {
         return { ...result, steps };
@@ -56,22 +59,25 @@ export function searchLinearization<State>(
 }
 
 /**
- * Extends an order by one operation at a time, and backtracks when the model accepts
- * none of those that may come next. The timeline holds the remaining operations.
+ * Builds a linearization one operation at a time, and backtracks when the model
+ * rejects every candidate. The timeline holds the operations not yet linearized.
  */
-function search<State>(
+function searchWithStrategy<State>(
   history: readonly HistoryEntry[],
   model: SequentialModel<State>,
   strategy: Strategy,
   maxSteps: number,
 ): LinearizabilityResult {
   const timeline = new Timeline(history);
-  /** Orders of the same operations that reach the same state need to be continued only once. */
+  /**
+   * Caches each explored combination of linearized operations and resulting state.
+   * Reaching the same combination in a different order can't lead to a new result.
+   */
   const visited = new Set<string>();
-  const path: { choice: Choice<State>; taken: Call }[] = [];
-  let choice = nextChoice(timeline, model.initial, model, strategy);
+  const path: { choice: ChoicePoint<State>; taken: Call }[] = [];
+  let choice = createChoicePoint(timeline, model.initial, model, strategy);
   // The dead end with the longest path is the one to report.
-  let deepest = -1;
+  let deepestDeadEnd = -1;
   let stuckAt: HistoryEntry | undefined;
 
   for (let steps = 0;; steps++) {
@@ -80,9 +86,9 @@ function search<State>(
     if (isComplete) return { outcome: "pass", steps, stuckAt: undefined };
     if (steps >= maxSteps) return { outcome: "unknown", steps, stuckAt };
 
-    const call = choice.candidates[choice.tried];
+    const call = choice.candidates[choice.nextCandidateIndex];
     if (call) {
-      choice.tried++;
+      choice.nextCandidateIndex++;
       const state = model.step(choice.state, call.entry);
       if (state === undefined) continue;
       const key = `${timeline.keyAfterRemoving(call)} ${canonical(state)}`;
@@ -90,11 +96,11 @@ function search<State>(
       visited.add(key);
       path.push({ choice, taken: call });
       timeline.remove(call);
-      choice = nextChoice(timeline, state, model, strategy);
+      choice = createChoicePoint(timeline, state, model, strategy);
     } else {
       // No candidate is left, so undo the last choice.
-      if (path.length > deepest) {
-        deepest = path.length;
+      if (path.length > deepestDeadEnd) {
+        deepestDeadEnd = path.length;
         stuckAt = choice.firstToEnd;
       }
       const last = path.pop();
@@ -105,13 +111,16 @@ function search<State>(
   }
 }
 
-/** Collects the operations that may come next: those that start before any other ends. */
-function nextChoice<State>(
+/**
+ * Collects the candidates for the next operation. An operation qualifies if it
+ * starts before any remaining operation ends.
+ */
+function createChoicePoint<State>(
   timeline: Timeline,
   state: State,
   model: SequentialModel<State>,
   strategy: Strategy,
-): Choice<State> {
+): ChoicePoint<State> {
   let candidates: Call[] = [];
   let link = timeline.first;
   while (link?.kind === "call") {
@@ -120,16 +129,16 @@ function nextChoice<State>(
   }
   const firstToEnd = link && link.time < Infinity ? link.entry : undefined;
 
-  // A read-only operation leaves the state as it is. If one fits here, it is safe
-  // to take it at once, without trying the alternatives.
-  const readOnly = candidates.find(({ entry }) =>
+  // A read-only operation doesn't change the state. If the model accepts such an
+  // operation now, it is safe to linearize it without trying the other candidates.
+  const readOnlyCall = candidates.find(({ entry }) =>
     isReadOnly(model, entry) && model.step(state, entry) !== undefined
   );
-  if (readOnly) candidates = [readOnly];
-  else if (strategy === "earliest-end") candidates.sort(compareEnds);
-  return { state, firstToEnd, candidates, tried: 0 };
+  if (readOnlyCall) candidates = [readOnlyCall];
+  else if (strategy === "earliest-end") candidates.sort(compareByEndTime);
+  return { state, firstToEnd, candidates, nextCandidateIndex: 0 };
 }
 
-function compareEnds(a: Call, b: Call): number {
+function compareByEndTime(a: Call, b: Call): number {
   return a.end.time - b.end.time;
 }

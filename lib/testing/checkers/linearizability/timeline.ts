@@ -1,4 +1,4 @@
-/** The operations that a search for a linearization has not yet put in order. */
+/** Tracks the operations that a linearizability search has not yet linearized. */
 import type { HistoryEntry } from "../history.ts";
 
 const BITS_PER_WORD = 32;
@@ -14,8 +14,7 @@ interface Link {
 /** The start of an operation. */
 export interface Call extends Link {
   kind: "call";
-  /** The operation's position in the history. */
-  position: number;
+  historyIndex: number;
   end: Return;
 }
 
@@ -30,13 +29,16 @@ interface Return extends Link {
  */
 export class Timeline {
   readonly #head: Link["previous"] = { next: undefined };
-  /** A bit for each operation, which is set while it is removed. */
-  readonly #removed: Uint32Array;
+  /** A bit set of the removed operations, indexed by `historyIndex`. */
+  readonly #removedBits: Uint32Array;
 
   constructor(history: readonly HistoryEntry[]) {
-    this.#removed = new Uint32Array(Math.ceil(history.length / BITS_PER_WORD));
+    this.#removedBits = new Uint32Array(
+      Math.ceil(history.length / BITS_PER_WORD),
+    );
     const calls = history.map((entry, i) => this.#createCall(entry, i));
-    // The sort is stable, so operations that only touch in time overlap.
+    // The sort is stable, so calls precede returns with the same time. An operation
+    // that starts exactly when another ends therefore counts as concurrent with it.
     const links = [...calls, ...calls.map(({ end }) => end)].sort((a, b) =>
       a.time - b.time
     );
@@ -53,34 +55,37 @@ export class Timeline {
     return this.#head.next;
   }
 
-  /** Returns a text that identifies the set of removed operations, with one more added to it. */
+  /**
+   * Returns a cache key for the set of removed operations plus `call`. Leaves the
+   * timeline unchanged.
+   */
   keyAfterRemoving(call: Call): string {
-    this.#flipBit(call);
-    const key = this.#removed.join();
-    this.#flipBit(call);
+    this.#toggleRemovedBit(call);
+    const key = this.#removedBits.join();
+    this.#toggleRemovedBit(call);
     return key;
   }
 
-  /** Removes both ends of an operation. */
+  /** Removes an operation's call and return from the list. */
   remove(call: Call): void {
-    this.#flipBit(call);
+    this.#toggleRemovedBit(call);
     unlink(call);
     unlink(call.end);
   }
 
-  /** Puts back the operation that was removed last. */
+  /** Undoes `remove`. Operations must be restored in reverse order of removal. */
   restore(call: Call): void {
-    this.#flipBit(call);
+    this.#toggleRemovedBit(call);
     relink(call.end);
     relink(call);
   }
 
-  #flipBit({ position }: Call): void {
-    const word = Math.floor(position / BITS_PER_WORD);
-    this.#removed[word]! ^= 1 << (position % BITS_PER_WORD);
+  #toggleRemovedBit({ historyIndex }: Call): void {
+    const word = Math.floor(historyIndex / BITS_PER_WORD);
+    this.#removedBits[word]! ^= 1 << (historyIndex % BITS_PER_WORD);
   }
 
-  #createCall(entry: HistoryEntry, position: number): Call {
+  #createCall(entry: HistoryEntry, historyIndex: number): Call {
     const end: Return = {
       kind: "return",
       entry,
@@ -94,7 +99,7 @@ export class Timeline {
       time: entry.invokedAt,
       previous: this.#head,
       next: undefined,
-      position,
+      historyIndex,
       end,
     };
   }

@@ -1,4 +1,8 @@
-/** Reduces a transaction over registers to the reads and writes that concern other transactions. */
+/**
+ * Extracts the external reads and writes of register transactions, which are the
+ * only operations that create dependencies on other transactions. A version is one
+ * value of one key.
+ */
 import { canonical } from "../../../util/canonical.ts";
 import { groupBy } from "../../../util/group_by.ts";
 import type { HistoryEntry } from "../history.ts";
@@ -13,9 +17,9 @@ export interface Access {
   entry: HistoryEntry;
   /** The key as canonical JSON. */
   key: string;
-  /** The value that it read, if its first operation on the key was a read. */
+  /** The value read, if the transaction's first operation on the key was a read. */
   read?: unknown;
-  /** The last value that it wrote. */
+  /** The last value that the transaction wrote to the key. */
   written?: unknown;
 }
 
@@ -25,7 +29,10 @@ export type Writers = ReadonlyMap<string, HistoryEntry>;
 /** The accesses that read each version, by {@linkcode versionId}. */
 export type Readers = ReadonlyMap<string, readonly Access[]>;
 
-/** Returns a transaction's accesses. Without a reply, only its writes are known. */
+/**
+ * Returns one access for each key that a transaction used. Reads are included only
+ * if the transaction succeeded, since their results are otherwise unknown.
+ */
 export function listAccesses(entry: HistoryEntry): Access[] {
   const operations = entry.status === "ok"
     ? completedOperations(entry)
@@ -41,7 +48,7 @@ export function listAccesses(entry: HistoryEntry): Access[] {
   return [...accesses.values()];
 }
 
-/** Maps each version, that is, each value of a key, to the transaction that wrote it. */
+/** Maps each version to the transaction that wrote it. */
 export function indexWriters(accesses: readonly Access[]): Writers {
   const writers = new Map<string, HistoryEntry>();
   for (const { entry, key, written } of accesses) {

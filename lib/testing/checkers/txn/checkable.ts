@@ -16,45 +16,47 @@ interface Transactions {
   committed: readonly HistoryEntry[];
 }
 
-/** The transactions that can be checked, and the reasons for what was left out. */
-export interface Checkable extends Transactions {
-  /** The committed transactions, and then those with an unknown outcome. */
-  possible: HistoryEntry[];
+/** The checkable part of a history, and reports on the excluded replies and keys. */
+export interface CheckableHistory extends Transactions {
+  /** The committed transactions, followed by the transactions with an unknown outcome. */
+  possiblyCommitted: HistoryEntry[];
   /** A problem for each invalid reply. */
   malformed: Problem[];
-  /** A finding for each key that was left out. */
+  /** A finding with the outcome "unknown" for each excluded key. */
   unchecked: Finding[];
 }
 
 /**
- * Validates the replies, which must repeat the requested operations with values for
- * the reads. Leaves out each key to which a value was written twice, because a read
- * doesn't show which of those writes it returned.
+ * Prepares a history for the anomaly checks. A transaction counts as committed only
+ * if its reply echoes the requested operations, with the read values filled in.
  *
- * @param isValidRead Whether a read may return a value.
+ * Excludes every key to which the same value was written twice, because a read of
+ * that value can't be attributed to a single write.
+ *
+ * @param isValidRead Tests whether the result of a read is well-formed.
  */
 export function selectCheckable(
   history: readonly HistoryEntry[],
   isValidRead: (value: unknown) => boolean,
-): Checkable {
+): CheckableHistory {
   const { ok, malformed } = splitByShape(
     history,
     (entry) => hasValidReply(entry, isValidRead),
     ({ index, value }) => `operation ${index}: ${canonical(value)}`,
   );
-  const repeated = findRepeatedWrites(history);
+  const problemsByKey = findRepeatedWrites(history);
   const { all, committed } = omitKeys(
     { all: history, committed: ok },
-    new Set(repeated.keys()),
+    new Set(problemsByKey.keys()),
   );
-  const unknown = all.filter(({ status }) => status === "info");
-  const possible = [...committed, ...unknown];
-  const unchecked = [...repeated.values()].map((problem): Finding => ({
+  const indeterminate = all.filter(({ status }) => status === "info");
+  const possiblyCommitted = [...committed, ...indeterminate];
+  const unchecked = [...problemsByKey.values()].map((problem): Finding => ({
     check: "unique-writes",
     outcome: "unknown",
     ...problem,
   }));
-  return { all, committed, possible, malformed, unchecked };
+  return { all, committed, possiblyCommitted, malformed, unchecked };
 }
 
 function hasValidReply(
@@ -80,14 +82,14 @@ function hasValidReply(
 }
 
 /**
- * Returns a problem for each key to which a value was written twice, by the
- * key's canonical JSON.
+ * Finds keys to which the same value was written twice. Maps the canonical JSON of
+ * each such key to a problem.
  */
 function findRepeatedWrites(
   history: readonly HistoryEntry[],
 ): Map<string, Problem> {
   const firstWriters = new Map<string, HistoryEntry>();
-  const repeated = new Map<string, Problem>();
+  const problemsByKey = new Map<string, Problem>();
   for (const entry of history) {
     for (const [f, key, value] of requestedOperations(entry)) {
       if (f === "r") continue;
@@ -95,12 +97,15 @@ function findRepeatedWrites(
       const version = versionId(keyJson, canonical(value));
       const first = firstWriters.get(version);
       if (first === undefined) firstWriters.set(version, entry);
-      else if (!repeated.has(keyJson)) {
-        repeated.set(keyJson, reportRepeatedWrite(first, entry, key, value));
+      else if (!problemsByKey.has(keyJson)) {
+        problemsByKey.set(
+          keyJson,
+          reportRepeatedWrite(first, entry, key, value),
+        );
       }
     }
   }
-  return repeated;
+  return problemsByKey;
 }
 
 function reportRepeatedWrite(
@@ -119,20 +124,20 @@ function reportRepeatedWrite(
   return keyProblem("unchecked", [second, first], text, key, [value]);
 }
 
-/** Returns the transactions without their operations on some keys. */
+/** Returns the transactions without their operations on `keys` (canonical JSON). */
 function omitKeys(
   transactions: Transactions,
   keys: ReadonlySet<string>,
 ): Transactions {
   if (keys.size === 0) return transactions;
   const isKept = ([, key]: TxnOperation) => !keys.has(canonical(key));
-  const withReply = new Set(transactions.committed);
+  const committedSet = new Set(transactions.committed);
   const all: HistoryEntry[] = [];
   const committed: HistoryEntry[] = [];
   for (const entry of transactions.all) {
     const copy = { ...entry, value: requestedOperations(entry).filter(isKept) };
     all.push(copy);
-    if (withReply.has(entry)) {
+    if (committedSet.has(entry)) {
       copy.result = completedOperations(entry).filter(isKept);
       committed.push(copy);
     }

@@ -1,30 +1,35 @@
-/** Collects the problems of several checks, of which only some may be enabled. */
+/** Collects problems by check, and converts them into findings. */
 import { type Problem, toFindings } from "../finding.ts";
 import type { Finding } from "../history.ts";
 
 /** The enabled checks of a history, and the problems that each has found. */
 export class Checklist {
-  readonly #problems = new Map<string, Problem[]>();
+  readonly #problemsByCheck = new Map<string, Problem[]>();
 
   /** Enables checks. They are reported in the order in which they were first enabled. */
   enable(...checks: readonly string[]): void {
     for (const check of checks) {
-      if (!this.#problems.has(check)) this.#problems.set(check, []);
+      if (!this.#problemsByCheck.has(check)) {
+        this.#problemsByCheck.set(check, []);
+      }
     }
   }
 
   /** Records a problem. It is ignored if its check is not enabled. */
   add(check: string, problem: Problem): void {
-    this.#problems.get(check)?.push(problem);
+    this.#problemsByCheck.get(check)?.push(problem);
   }
 
   addAll(check: string, problems: Iterable<Problem>): void {
     for (const problem of problems) this.add(check, problem);
   }
 
-  /** Returns the findings of all enabled checks. Those without a problem pass with `passText`. */
+  /**
+   * Returns the findings of all enabled checks. A check without problems produces a
+   * passing finding with the text `passText`.
+   */
   toFindings(passText: string): Finding[] {
-    return [...this.#problems].flatMap(([check, problems]) =>
+    return [...this.#problemsByCheck].flatMap(([check, problems]) =>
       toFindings(check, problems, passText)
     );
   }

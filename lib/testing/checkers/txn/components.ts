@@ -1,18 +1,17 @@
 /** Finds the strongly connected components of large directed graphs. */
 
 /**
- * A vertex and its edges. A graph can be searched only once, because the search
- * keeps its state here.
+ * A vertex and its outgoing edges. The search stores its state in the vertices, so a
+ * graph can be searched only once.
  */
 export class Vertex<T> {
   readonly value: T;
   readonly successors: Vertex<T>[] = [];
-  /** The vertex's place in the order of the search, from 1; 0 until it is visited. */
-  order = 0;
-  /** The lowest `order` on the stack that is known to be reachable from here. */
+  /** The 1-based position in depth-first order, or 0 if the vertex is unvisited. */
+  visitNumber = 0;
+  /** The lowest `visitNumber` of any vertex on the stack known to be reachable from here. */
   lowLink = 0;
-  /** The index of the next successor to follow. */
-  nextEdge = 0;
+  nextSuccessorIndex = 0;
   isOnStack = false;
 
   constructor(value: T) {
@@ -27,16 +26,16 @@ export class Vertex<T> {
  */
 export function findCyclicComponents<T>(vertices: Iterable<Vertex<T>>): T[][] {
   const components: T[][] = [];
-  /** The visited vertices that belong to no component yet. */
+  /** The visited vertices that have not been assigned to a component yet. */
   const stack: Vertex<T>[] = [];
-  /** The path of the depth-first search. */
+  /** The path from the root to the current vertex. It replaces the call stack. */
   const path: Vertex<T>[] = [];
-  let visited = 0;
+  let visitedCount = 0;
 
   function enter(vertex: Vertex<T>): void {
-    visited++;
-    vertex.order = visited;
-    vertex.lowLink = visited;
+    visitedCount++;
+    vertex.visitNumber = visitedCount;
+    vertex.lowLink = visitedCount;
     vertex.isOnStack = true;
     stack.push(vertex);
     path.push(vertex);
@@ -46,8 +45,8 @@ export function findCyclicComponents<T>(vertices: Iterable<Vertex<T>>): T[][] {
     path.pop();
     const parent = path.at(-1);
     if (parent) parent.lowLink = Math.min(parent.lowLink, vertex.lowLink);
-    const startsComponent = vertex.lowLink === vertex.order;
-    if (!startsComponent) return;
+    const isComponentRoot = vertex.lowLink === vertex.visitNumber;
+    if (!isComponentRoot) return;
     const members = stack.splice(stack.lastIndexOf(vertex));
     for (const member of members) member.isOnStack = false;
     const hasCycle = members.length > 1 || vertex.successors.includes(vertex);
@@ -55,14 +54,14 @@ export function findCyclicComponents<T>(vertices: Iterable<Vertex<T>>): T[][] {
   }
 
   for (const root of vertices) {
-    if (root.order === 0) enter(root);
+    if (root.visitNumber === 0) enter(root);
     for (let vertex = path.at(-1); vertex; vertex = path.at(-1)) {
-      const next = vertex.successors[vertex.nextEdge];
-      vertex.nextEdge++;
+      const next = vertex.successors[vertex.nextSuccessorIndex];
+      vertex.nextSuccessorIndex++;
       if (next === undefined) leave(vertex);
-      else if (next.order === 0) enter(next);
+      else if (next.visitNumber === 0) enter(next);
       else if (next.isOnStack) {
-        vertex.lowLink = Math.min(vertex.lowLink, next.order);
+        vertex.lowLink = Math.min(vertex.lowLink, next.visitNumber);
       }
     }
   }

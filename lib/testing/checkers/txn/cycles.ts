@@ -13,52 +13,60 @@ import { Graph } from "./graph.ts";
 import type { HistoryEntry } from "../history.ts";
 
 /**
- * The reason why one transaction comes before another. The second one:
- * - `ww`: overwrote a value of the first one.
- * - `wr`: read a value of the first one.
- * - `rw`: overwrote a value that the first one had read (an anti-dependency).
- * - `process`: was requested by the same process after the first one's reply.
- * - `realtime`: was requested by any process after the first one's reply.
+ * The reason why transaction A must precede transaction B:
+ * - `ww`: B overwrote a value that A wrote.
+ * - `wr`: B read a value that A wrote.
+ * - `rw`: B overwrote a value that A read (an anti-dependency).
+ * - `process`: the same client process started B after A had completed.
+ * - `realtime`: any client process started B after A had completed.
  */
 export type DependencyKind = "ww" | "wr" | "rw" | "process" | "realtime";
 
-/** The fact that the transaction `from` must come before the transaction `to`. */
+/** A constraint that transaction `from` must precede transaction `to`. */
 export interface Dependency {
   kind: DependencyKind;
   from: HistoryEntry;
   to: HistoryEntry;
-  /** The words between the two in a report, such as "wrote 1 to key 2, read by". */
+  /**
+   * The phrase that links `from` to `to` in a report, such as "wrote 1 to key 2,
+   * read by".
+   */
   label: string;
-  /** The key as canonical JSON. Absent for a dependency by time alone. */
+  /** The key as canonical JSON. Absent if the dependency is purely time-based. */
   key?: string;
 }
 
 /** A cycle of dependencies. */
 export interface FoundCycle {
   anomaly: Anomaly;
-  /** Its transactions, and the reason why each comes before the next. */
+  /** The report, which explains why each transaction must precede the next. */
   problem: Problem;
 }
 
-/** The kind of dependency by time that a cycle may contain, by the suffix of its name. */
-const ORDER_KINDS: Readonly<Record<CycleOrder, DependencyKind | undefined>> = {
+/**
+ * Maps the suffix of an anomaly's name, as in `G0-realtime`, to the kind of
+ * time-based dependency that its cycle may contain.
+ */
+const TIME_KIND_BY_SUFFIX: Readonly<
+  Record<CycleOrder, DependencyKind | undefined>
+> = {
   "": undefined,
   "-process": "process",
   "-realtime": "realtime",
 };
 
-/** Returns a shortest cycle of the most severe kind that is prohibited and occurs. */
+/** Finds the most severe prohibited anomaly, and returns its shortest cycle. */
 export function findMostSevereCycle(
   dependencies: readonly Dependency[],
   prohibited: ReadonlySet<Anomaly>,
 ): FoundCycle | undefined {
-  for (const order of CYCLE_ORDERS) {
-    const timeKind = ORDER_KINDS[order];
+  for (const suffix of CYCLE_ORDERS) {
+    const timeKind = TIME_KIND_BY_SUFFIX[suffix];
     if (timeKind && !dependencies.some(({ kind }) => kind === timeKind)) {
       continue;
     }
     for (const name of CYCLES) {
-      const anomaly: Anomaly = `${name}${order}`;
+      const anomaly: Anomaly = `${name}${suffix}`;
       if (!prohibited.has(anomaly)) continue;
       const cycle = findShortestCycle(name, dependencies, timeKind);
       if (cycle) return { anomaly, problem: describeCycle(cycle) };
@@ -78,23 +86,29 @@ function findShortestCycle(
   timeKind: DependencyKind | undefined,
 ): readonly Dependency[] | undefined {
   // Every kind of cycle may also contain dependencies of `timeKind`.
-  const select = (...kinds: DependencyKind[]) =>
+  const selectKinds = (...kinds: DependencyKind[]) =>
     dependencies.filter(({ kind }) =>
       kind === timeKind || kinds.includes(kind)
     );
-  const antiDependencies = () =>
+  const selectAntiDependencies = () =>
     dependencies.filter(({ kind }) => kind === "rw");
   switch (name) {
     case "G0":
-      return buildGraph(select("ww")).shortestCycle();
+      return buildGraph(selectKinds("ww")).shortestCycle();
     case "G1c":
-      return buildGraph(select("ww", "wr")).shortestCycle();
+      return buildGraph(selectKinds("ww", "wr")).shortestCycle();
     case "G-single-item":
-      return findSingleCycle(antiDependencies(), select("ww", "wr"));
+      return findSingleAntiDependencyCycle(
+        selectAntiDependencies(),
+        selectKinds("ww", "wr"),
+      );
     case "G-nonadjacent-item":
-      return findNonadjacentCycle(antiDependencies(), select("ww", "wr"));
+      return findNonadjacentCycle(
+        selectAntiDependencies(),
+        selectKinds("ww", "wr"),
+      );
     case "G2-item":
-      return buildGraph(select("ww", "wr", "rw")).shortestCycle();
+      return buildGraph(selectKinds("ww", "wr", "rw")).shortestCycle();
   }
 }
 
@@ -107,17 +121,21 @@ function buildGraph(
 }
 
 /** Returns a shortest cycle with exactly one anti-dependency. */
-function findSingleCycle(
+function findSingleAntiDependencyCycle(
   antiDependencies: readonly Dependency[],
-  others: readonly Dependency[],
+  otherDependencies: readonly Dependency[],
 ): Dependency[] | undefined {
-  const graph = buildGraph(others);
+  const graph = buildGraph(otherDependencies);
   let shortest: Dependency[] | undefined;
   let maxLength = Infinity;
-  for (const anti of antiDependencies) {
-    const pathBack = graph.shortestPath(anti.to, anti.from, maxLength);
+  for (const antiDependency of antiDependencies) {
+    const pathBack = graph.shortestPath(
+      antiDependency.to,
+      antiDependency.from,
+      maxLength,
+    );
     if (pathBack === undefined) continue;
-    shortest = [anti, ...pathBack];
+    shortest = [antiDependency, ...pathBack];
     maxLength = pathBack.length - 1;
   }
   return shortest;
@@ -126,30 +144,32 @@ function findSingleCycle(
 /** Returns a shortest cycle without two anti-dependencies in a row. */
 function findNonadjacentCycle(
   antiDependencies: readonly Dependency[],
-  others: readonly Dependency[],
+  otherDependencies: readonly Dependency[],
 ): Dependency[] | undefined {
   const antiBySource = groupBy(antiDependencies, ({ from }) => from);
   const graph = new Graph<HistoryEntry, Dependency[]>();
-  for (const other of others) graph.add(other.from, other.to, [other]);
-  // Each anti-dependency shares an edge with another kind of dependency before it,
-  // so no path can have two anti-dependencies in a row.
-  for (const other of others) {
-    for (const anti of antiBySource.get(other.to) ?? []) {
-      graph.add(other.from, anti.to, [other, anti]);
+  for (const other of otherDependencies) {
+    graph.add(other.from, other.to, [other]);
+  }
+  // An anti-dependency enters the graph only as the second half of a combined edge,
+  // whose first half is of another kind. No path can then have two in a row.
+  for (const other of otherDependencies) {
+    for (const antiDependency of antiBySource.get(other.to) ?? []) {
+      graph.add(other.from, antiDependency.to, [other, antiDependency]);
     }
   }
   return graph.shortestCycle()?.flat();
 }
 
 /**
- * Keeps only the first of consecutive dependencies by time. That order is transitive,
- * so "1 before 2, 2 before 3" can be shown as "1 before 3".
+ * Collapses each run of time-based dependencies into its first dependency. Time
+ * order is transitive, so "1 before 2, 2 before 3" can be shown as "1 before 3".
  */
 function collapseTimeChains(cycle: readonly Dependency[]): Dependency[] {
-  const isByTime = cycle.map(({ key }) => key === undefined);
+  const isTimeBased = cycle.map(({ key }) => key === undefined);
   return cycle.filter((_, i) => {
     // The predecessor of the first dependency is the last one, at index -1.
-    const continuesChain = isByTime[i] && isByTime.at(i - 1);
+    const continuesChain = isTimeBased[i] && isTimeBased.at(i - 1);
     return !continuesChain;
   });
 }
@@ -157,12 +177,12 @@ function collapseTimeChains(cycle: readonly Dependency[]): Dependency[] {
 function describeCycle(cycle: readonly Dependency[]): Problem {
   const steps = collapseTimeChains(cycle);
   const entries = steps.map(({ from }) => from);
-  const numbers = entries.map(({ index }) => String(index));
+  const operationNumbers = entries.map(({ index }) => String(index));
   const reasons = steps.map(({ from, label }, i) => {
-    const next = numbers[(i + 1) % numbers.length];
+    const next = operationNumbers[(i + 1) % operationNumbers.length];
     return `operation ${from.index} (${from.node}) ${label} operation ${next}`;
   }).join(";\n");
-  const subject = `operations ${listed(numbers)}`;
+  const subject = `operations ${listed(operationNumbers)}`;
   const text =
     `${subject} fit no order, as each must come before the next:\n${reasons}`;
   const keys = steps.map(({ key }) => key).filter((key) => key !== undefined);

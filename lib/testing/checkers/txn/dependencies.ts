@@ -13,14 +13,18 @@ import {
 import type { HistoryEntry } from "../history.ts";
 import { processOrder, realTimeOrder, startsAndEnds } from "./time_order.ts";
 
-/** The edges of a graph. Those by time are implicit, because there can be O(n²) of them. */
-interface Edges {
+/**
+ * The ordering constraints between transactions. Time-based dependencies are
+ * represented by lists of transactions, because there can be O(n²) such
+ * dependencies.
+ */
+interface Constraints {
   /** The dependencies that follow from reads and writes. */
-  byData: Dependency[];
-  /** The transactions whose order in real time counts. */
-  byRealTime: HistoryEntry[];
-  /** The transactions whose order within their process counts. */
-  byProcess: HistoryEntry[];
+  dataDependencies: Dependency[];
+  /** The transactions that must respect real-time order. */
+  realTimeOrdered: HistoryEntry[];
+  /** The transactions that must respect the order of their client process. */
+  processOrdered: HistoryEntry[];
 }
 
 /** A transaction, or a point in time between transactions. */
@@ -28,12 +32,13 @@ type GraphVertex = Vertex<HistoryEntry | "moment">;
 
 /** The dependencies between the transactions of a history. */
 export class Dependencies {
-  readonly #byData: Dependency[] = [];
+  readonly #dataDependencies: Dependency[] = [];
 
   /**
    * Adds a dependency. Ignores dependencies of a transaction on itself.
    *
-   * @param label The text between the two, such as "wrote 1 to key 2, read by".
+   * @param label The phrase that links `from` to `to` in a report, such as
+   *   "wrote 1 to key 2, read by".
    * @param key The key as canonical JSON.
    */
   add(
@@ -43,75 +48,83 @@ export class Dependencies {
     label: string,
     key: string,
   ): void {
-    if (from !== to) this.#byData.push({ kind, from, to, label, key });
+    if (from !== to) {
+      this.#dataDependencies.push({ kind, from, to, label, key });
+    }
   }
 
   /**
    * Finds the most severe prohibited cycle in each strongly connected component.
    *
-   * @param possible The transactions that have or may have happened.
+   * @param possiblyCommitted The transactions that committed or may have committed.
    */
   findCycles(
-    possible: HistoryEntry[],
+    possiblyCommitted: HistoryEntry[],
     prohibited: ReadonlySet<Anomaly>,
   ): FoundCycle[] {
-    // `G0`, a cycle of writes, is prohibited by every model. So its variants tell
-    // which orders in time the models respect.
-    const edges: Edges = {
-      byData: this.#byData,
-      byRealTime: prohibited.has("G0-realtime") ? possible : [],
-      byProcess: prohibited.has("G0-process")
-        ? possible.filter(({ status }) => status === "ok")
+    // Every consistency model prohibits `G0`, a cycle of writes. Its variants
+    // therefore show whether real-time order and process order must be respected.
+    const constraints: Constraints = {
+      dataDependencies: this.#dataDependencies,
+      realTimeOrdered: prohibited.has("G0-realtime") ? possiblyCommitted : [],
+      processOrdered: prohibited.has("G0-process")
+        ? possiblyCommitted.filter(({ status }) => status === "ok")
         : [],
     };
-    return splitByComponent(edges)
-      .map((part) => findMostSevereCycle(listDependencies(part), prohibited))
+    return splitByComponent(constraints)
+      .map((component) =>
+        findMostSevereCycle(listDependencies(component), prohibited)
+      )
       .filter((cycle) => cycle !== undefined);
   }
 }
 
-/** Returns the edges within each strongly connected component that has a cycle. */
-function splitByComponent(edges: Edges): Edges[] {
-  const parts: Edges[] = [];
-  const partByMember = new Map<GraphVertex["value"], Edges>();
-  for (const members of findCyclicComponents(buildVertices(edges))) {
-    const part: Edges = { byData: [], byRealTime: [], byProcess: [] };
-    parts.push(part);
-    for (const member of members) partByMember.set(member, part);
+/** Returns the constraints within each strongly connected component that has a cycle. */
+function splitByComponent(constraints: Constraints): Constraints[] {
+  const components: Constraints[] = [];
+  const componentByMember = new Map<GraphVertex["value"], Constraints>();
+  for (const members of findCyclicComponents(buildVertices(constraints))) {
+    const component: Constraints = {
+      dataDependencies: [],
+      realTimeOrdered: [],
+      processOrdered: [],
+    };
+    components.push(component);
+    for (const member of members) componentByMember.set(member, component);
   }
-  for (const dependency of edges.byData) {
-    const part = partByMember.get(dependency.from);
-    if (part && part === partByMember.get(dependency.to)) {
-      part.byData.push(dependency);
+  for (const dependency of constraints.dataDependencies) {
+    const component = componentByMember.get(dependency.from);
+    if (component && component === componentByMember.get(dependency.to)) {
+      component.dataDependencies.push(dependency);
     }
   }
-  for (const entry of edges.byRealTime) {
-    partByMember.get(entry)?.byRealTime.push(entry);
+  for (const entry of constraints.realTimeOrdered) {
+    componentByMember.get(entry)?.realTimeOrdered.push(entry);
   }
-  for (const entry of edges.byProcess) {
-    partByMember.get(entry)?.byProcess.push(entry);
+  for (const entry of constraints.processOrdered) {
+    componentByMember.get(entry)?.processOrdered.push(entry);
   }
-  return parts;
+  return components;
 }
 
-/** Makes the dependencies by time explicit. */
+/** Returns all dependencies, with the time-based constraints expanded into edges. */
 function listDependencies(
-  { byData, byRealTime, byProcess }: Edges,
+  { dataDependencies, realTimeOrdered, processOrdered }: Constraints,
 ): Dependency[] {
-  const dependencies = [...byData];
+  const dependencies = [...dataDependencies];
   const label = "was answered before the start of";
-  for (const [from, to] of realTimeOrder(byRealTime)) {
+  for (const [from, to] of realTimeOrder(realTimeOrdered)) {
     dependencies.push({ kind: "realtime", from, to, label });
   }
-  for (const [from, to] of processOrder(byProcess)) {
+  for (const [from, to] of processOrder(processOrdered)) {
     dependencies.push({ kind: "process", from, to, label });
   }
   return dependencies;
 }
 
-/** Returns the transactions' vertices, linked by all edges. */
+/** Builds the graph of all constraints, and returns the transactions' vertices. */
 function buildVertices(
-  { byData, byRealTime, byProcess }: Edges,
+  { dataDependencies, realTimeOrdered, processOrdered }: Constraints,
 ): Iterable<GraphVertex> {
   const vertices = new Map<HistoryEntry, GraphVertex>();
   function getOrAddVertex(entry: HistoryEntry): GraphVertex {
@@ -122,38 +135,38 @@ function buildVertices(
     }
     return vertex;
   }
-  for (const { from, to } of byData) {
+  for (const { from, to } of dataDependencies) {
     getOrAddVertex(from).successors.push(getOrAddVertex(to));
   }
-  for (const [from, to] of processOrder(byProcess)) {
+  for (const [from, to] of processOrder(processOrdered)) {
     getOrAddVertex(from).successors.push(getOrAddVertex(to));
   }
-  for (const entry of byRealTime) getOrAddVertex(entry);
-  linkInRealTime(byRealTime, getOrAddVertex);
+  for (const entry of realTimeOrdered) getOrAddVertex(entry);
+  addRealTimeEdges(realTimeOrdered, getOrAddVertex);
   return vertices.values();
 }
 
 /**
- * Adds the order in real time with only a few edges per transaction. Extra vertices
- * stand for moments: a transaction leads to the moment of its end, and a moment leads
- * to the next moment and to the transactions that start in between.
+ * Encodes real-time order in O(n) edges, using auxiliary vertices for moments in
+ * time. Each transaction points to the moment at which it ends. Each moment points
+ * to the next moment, and to the transactions that start between the two.
  */
-function linkInRealTime(
+function addRealTimeEdges(
   entries: readonly HistoryEntry[],
-  vertexOf: (entry: HistoryEntry) => GraphVertex,
+  getVertex: (entry: HistoryEntry) => GraphVertex,
 ): void {
   let moment: GraphVertex = new Vertex("moment");
   for (const { entry, isStart } of startsAndEnds(entries)) {
     if (isStart) {
-      moment.successors.push(vertexOf(entry));
+      moment.successors.push(getVertex(entry));
       continue;
     }
-    // Ends share a moment unless a transaction has started between them.
+    // Consecutive ends share a moment, unless a transaction starts between them.
     if (moment.successors.length > 0) {
       const next: GraphVertex = new Vertex("moment");
       moment.successors.push(next);
       moment = next;
     }
-    vertexOf(entry).successors.push(moment);
+    getVertex(entry).successors.push(moment);
   }
 }

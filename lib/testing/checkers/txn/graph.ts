@@ -6,53 +6,57 @@ interface Path<V, L> {
   end: V;
   length: number;
   /** Absent if the path has no edges. */
-  lastEdge?: { label: L; before: Path<V, L> };
+  lastEdge?: { label: L; prefix: Path<V, L> };
 }
 
 /** A directed graph with vertices of type `V`, whose edges have labels of type `L`. */
 export class Graph<V, L = void> {
-  readonly #edges: Map<V, Map<V, L>> = new Map();
+  readonly #adjacency: Map<V, Map<V, L>> = new Map();
 
-  /** Adds an edge, unless there is one between the two vertices already. */
+  /** Adds an edge. If the edge already exists, it keeps its original label. */
   add(from: V, to: V, label: L): void {
-    const next = this.#edges.get(from);
-    if (next === undefined) this.#edges.set(from, new Map([[to, label]]));
-    else if (!next.has(to)) next.set(to, label);
+    const successors = this.#adjacency.get(from);
+    if (successors === undefined) {
+      this.#adjacency.set(from, new Map([[to, label]]));
+    } else if (!successors.has(to)) successors.set(to, label);
   }
 
   /** Returns all edges. */
   *edges(): Iterable<[from: V, to: V]> {
-    for (const [from, next] of this.#edges) {
-      for (const to of next.keys()) yield [from, to];
+    for (const [from, successors] of this.#adjacency) {
+      for (const to of successors.keys()) yield [from, to];
     }
   }
 
-  /** Whether there is a path of at least one edge. */
+  /** Whether a path of at least one edge leads from `from` to `to`. */
   reaches(from: V, to: V): boolean {
     return this.shortestPath(from, to) !== undefined;
   }
 
-  /** Returns the labels of a shortest cycle. */
+  /** Returns the edge labels of a shortest cycle, or `undefined` if the graph is acyclic. */
   shortestCycle(): L[] | undefined {
     let shortest: L[] | undefined;
-    for (const vertex of this.components().flat()) {
+    for (const vertex of this.cyclicComponents().flat()) {
       const length = shortest?.length ?? Infinity;
       shortest = this.shortestPath(vertex, vertex, length - 1) ?? shortest;
     }
     return shortest;
   }
 
-  /** Returns the labels of a shortest path of 1 to `maxLength` edges, by breadth-first search. */
+  /**
+   * Returns the edge labels of a shortest path, using breadth-first search. Returns
+   * `undefined` if there is no path with 1 to `maxLength` edges.
+   */
   shortestPath(from: V, to: V, maxLength = Infinity): L[] | undefined {
     const visited = new Set<V>();
     const queue: Path<V, L>[] = [{ end: from, length: 0 }];
-    for (const before of queue) {
-      const length = before.length + 1;
+    for (const prefix of queue) {
+      const length = prefix.length + 1;
       if (length > maxLength) break;
-      for (const [end, label] of this.#edges.get(before.end) ?? []) {
+      for (const [end, label] of this.#adjacency.get(prefix.end) ?? []) {
         if (visited.has(end)) continue;
         visited.add(end);
-        const path = { end, length, lastEdge: { label, before } };
+        const path = { end, length, lastEdge: { label, prefix } };
         if (end === to) return collectLabels(path);
         queue.push(path);
       }
@@ -61,10 +65,12 @@ export class Graph<V, L = void> {
   }
 
   /** Returns the strongly connected components that contain a cycle. */
-  components(): V[][] {
+  cyclicComponents(): V[][] {
     // Only a vertex with outgoing edges can be on a cycle.
     const vertices = new Map<V, Vertex<V>>();
-    for (const from of this.#edges.keys()) vertices.set(from, new Vertex(from));
+    for (const from of this.#adjacency.keys()) {
+      vertices.set(from, new Vertex(from));
+    }
     for (const [from, to] of this.edges()) {
       const source = vertices.get(from);
       const target = vertices.get(to);
@@ -76,7 +82,7 @@ export class Graph<V, L = void> {
 
 function collectLabels<V, L>(path: Path<V, L>): L[] {
   const labels: L[] = [];
-  for (let edge = path.lastEdge; edge; edge = edge.before.lastEdge) {
+  for (let edge = path.lastEdge; edge; edge = edge.prefix.lastEdge) {
     labels.push(edge.label);
   }
   return labels.reverse();

@@ -1,109 +1,122 @@
-/** Checks that a transaction's reads of lists agree with its own other operations. */
+/**
+ * Checks internal consistency: each read of a list must agree with the other reads
+ * and appends in the same transaction.
+ */
 import { canonical } from "../../../util/canonical.ts";
 import { getOrInsert } from "../../../util/get_or_insert.ts";
 import type { Anomaly } from "../consistency.ts";
 import { parseCanonical, type Problem } from "../finding.ts";
 import type { HistoryEntry } from "../history.ts";
 import type { Checklist } from "./checklist.ts";
-import { formatList, type ListRead, readProblem, toElements } from "./lists.ts";
+import {
+  formatList,
+  type ListRead,
+  reportInvalidRead,
+  toElements,
+} from "./lists.ts";
 import { completedOperations, type TxnOperation } from "./operations.ts";
 
-interface Rules {
+interface InternalCheckOptions {
   prohibited: ReadonlySet<Anomaly>;
   /** Whether to report only what Elle, the checker that Maelstrom uses, would find. */
   likeElle: boolean;
 }
 
-/** A transaction's knowledge of a list, from its operations so far. Elements are canonical JSON. */
-interface KnownList {
-  /** The elements that it has appended. */
+/**
+ * A transaction's view of a list, based on its operations so far. Elements are
+ * canonical JSON.
+ */
+interface ListView {
+  /** The elements that the transaction has appended. */
   appended: string[];
-  /** The end of the list: its last read, if any, and its appends since. */
+  /** The expected end of the list: the last read's result, if any, plus later appends. */
   suffix: string[];
-  /** Whether it has read the list, so that `suffix` is all of it. */
-  isComplete: boolean;
-  /** Whether its last operation on the list was a read that returned `null`. */
+  /** True once the transaction has read the list. */
+  isSuffixWholeList: boolean;
+  /** Whether the transaction's latest operation on the list was a read of `null`. */
   hasJustReadNull: boolean;
 }
 
 /** Adds the internal anomalies of a committed transaction to the checklist. */
-export function checkInternal(
+export function checkInternalConsistency(
   reader: HistoryEntry,
-  rules: Rules,
+  options: InternalCheckOptions,
   checklist: Checklist,
 ): void {
   const operations = completedOperations(reader);
-  const lists = new Map<string, KnownList>();
+  const viewsByKey = new Map<string, ListView>();
   for (const [i, [f, rawKey, value]] of operations.entries()) {
     const key = canonical(rawKey);
-    const known = getOrInsert(lists, key, createUnknownList);
+    const view = getOrInsert(viewsByKey, key, createEmptyView);
     if (f === "append") {
-      known.appended.push(canonical(value));
-      known.suffix.push(canonical(value));
-      known.hasJustReadNull = false;
+      view.appended.push(canonical(value));
+      view.suffix.push(canonical(value));
+      view.hasJustReadNull = false;
       continue;
     }
 
     const read = { reader, key, elements: toElements(value) };
-    const contradiction = rules.prohibited.has("non-repeatable-read")
-      ? findChange(read, value, known, rules)
-      : findMissingAppend(read, known);
+    const contradiction = options.prohibited.has("non-repeatable-read")
+      ? findUnexpectedChange(read, value, view, options)
+      : findMissingAppend(read, view);
     if (contradiction) checklist.add("internal", contradiction);
-    // Elle counts a read of one's own later append as `G1c`, a cycle of reads and
-    // writes, in which the transaction depends on itself.
-    const premature = findLaterAppend(read, operations.slice(i));
-    if (premature && rules.prohibited.has("G1c")) {
-      checklist.add(rules.likeElle ? "G1c" : "internal", premature);
+    // Elle classifies a read of the transaction's own later append as `G1c` (a cycle
+    // of reads and writes), because the transaction depends on itself.
+    const futureRead = findFutureRead(read, operations.slice(i));
+    if (futureRead && options.prohibited.has("G1c")) {
+      checklist.add(options.likeElle ? "G1c" : "internal", futureRead);
     }
-    known.suffix = read.elements;
-    known.isComplete = true;
-    known.hasJustReadNull = value === null;
+    view.suffix = read.elements;
+    view.isSuffixWholeList = true;
+    view.hasJustReadNull = value === null;
   }
 }
 
-function createUnknownList(): KnownList {
+function createEmptyView(): ListView {
   return {
     appended: [],
     suffix: [],
-    isComplete: false,
+    isSuffixWholeList: false,
     hasJustReadNull: false,
   };
 }
 
-/** Reports a read that differs in any way from what its transaction knew. */
-function findChange(
+/** Reports a read that doesn't match the transaction's previous read and appends. */
+function findUnexpectedChange(
   read: ListRead,
   result: unknown,
-  known: KnownList,
-  { likeElle }: Rules,
+  view: ListView,
+  { likeElle }: InternalCheckOptions,
 ): Problem | undefined {
-  // Elle treats a read of `null` as if the transaction knew nothing of the list.
-  if (likeElle && known.hasJustReadNull) return undefined;
-  const start = known.isComplete
+  // Elle doesn't compare a read with an immediately preceding read of `null`.
+  if (likeElle && view.hasJustReadNull) return undefined;
+  const start = view.isSuffixWholeList
     ? 0
-    : read.elements.length - known.suffix.length;
-  const expected = formatList(known.suffix);
+    : read.elements.length - view.suffix.length;
+  const expected = formatList(view.suffix);
   if (formatList(read.elements.slice(start)) === expected) return undefined;
-  const list = known.isComplete
+  const list = view.isSuffixWholeList
     ? expected
     : `a list that ends with ${expected}`;
   const clause = `where it had ${list} itself`;
-  return readProblem("wrong-value", read, clause, [result]);
+  return reportInvalidRead("wrong-value", read, clause, [result]);
 }
 
 /** Reports a read that lacks an element which its transaction had appended. */
 function findMissingAppend(
   read: ListRead,
-  { appended }: KnownList,
+  { appended }: ListView,
 ): Problem | undefined {
   const missing = appended.find((element) => !read.elements.includes(element));
   if (missing === undefined) return undefined;
   const clause = `to which it had appended ${missing} itself`;
-  return readProblem("missing-values", read, clause, [parseCanonical(missing)]);
+  return reportInvalidRead("missing-values", read, clause, [
+    parseCanonical(missing),
+  ]);
 }
 
 /** Reports a read that contains an element which its transaction has yet to append. */
-function findLaterAppend(
+function findFutureRead(
   read: ListRead,
   remaining: readonly TxnOperation[],
 ): Problem | undefined {
@@ -112,7 +125,7 @@ function findLaterAppend(
     const element = canonical(value);
     if (!read.elements.includes(element)) continue;
     const clause = `of which it appended ${element} only after that`;
-    return readProblem("unsent-value", read, clause, [value]);
+    return reportInvalidRead("unsent-value", read, clause, [value]);
   }
   return undefined;
 }

@@ -9,24 +9,25 @@ import type { Dependencies } from "./dependencies.ts";
 import {
   describeRead,
   formatList,
-  type List,
+  type ListHistory,
   type ListRead,
-  readProblem,
+  reportInvalidRead,
 } from "./lists.ts";
 
 /** The order of a list's elements, as far as its reads show it. */
 interface InferredOrder {
-  /** `undefined` if there are conflicts, or if an element occurs twice. */
+  /** The elements in order, or `undefined` if there are conflicts or duplicates. */
   order: string[] | undefined;
   conflicts: Problem[];
 }
 
 /**
- * Takes the order from a list's longest read. With `likeElle`, a transaction's
- * elements may be in any order, as Maelstrom's checker Elle accepts that.
+ * Infers the order of elements from a list's longest read, and reports reads that
+ * conflict with it. `likeElle` skips checking the order of appends within a
+ * transaction, as Maelstrom's checker Elle does.
  */
 export function inferOrder(
-  list: List,
+  list: ListHistory,
   { likeElle }: { likeElle: boolean },
 ): InferredOrder {
   if (list.reads.length === 0) return { order: [], conflicts: [] };
@@ -43,7 +44,7 @@ export function inferOrder(
 
 /** Finds the reads that are not a prefix of the longest one. */
 function* findDivergentReads(
-  { reads }: List,
+  { reads }: ListHistory,
   longest: ListRead,
 ): Generator<Problem> {
   for (const read of reads) {
@@ -55,39 +56,42 @@ function* findDivergentReads(
     const values = [read, longest].map(({ elements }) =>
       parseCanonical(formatList(elements))
     );
-    yield readProblem("disagreement", read, clause, values, longest.reader);
+    yield reportInvalidRead(
+      "disagreement",
+      read,
+      clause,
+      values,
+      longest.reader,
+    );
   }
 }
 
-/**
- * Finds elements that a read has in another order than the one in which their
- * transaction appended them.
- */
+/** Finds elements that one transaction appended but that a read returned out of order. */
 function* findSwappedAppends(
-  { appends }: List,
+  { appends }: ListHistory,
   read: ListRead,
 ): Generator<Problem> {
   const positions = new Map(read.elements.map((element, i) => [element, i]));
-  const lastByWriter = new Map<
+  const lastAppendByWriter = new Map<
     HistoryEntry,
     { value: string; position: number }
   >();
   for (const { value, writer } of appends.values()) {
     const position = positions.get(value);
     if (position === undefined) continue;
-    const before = lastByWriter.get(writer);
-    lastByWriter.set(writer, { value, position });
-    if (before === undefined || before.position < position) continue;
+    const previous = lastAppendByWriter.get(writer);
+    lastAppendByWriter.set(writer, { value, position });
+    if (previous === undefined || previous.position < position) continue;
     const clause =
-      `to which operation ${writer.index} appended ${before.value} before ${value}`;
-    const values = [before.value, value].map(parseCanonical);
-    yield readProblem("wrong-order", read, clause, values, writer);
+      `to which operation ${writer.index} appended ${previous.value} before ${value}`;
+    const values = [previous.value, value].map(parseCanonical);
+    yield reportInvalidRead("wrong-order", read, clause, values, writer);
   }
 }
 
 /** Adds the write-read, write-write and read-write dependencies that follow from a list's order. */
 export function addListDependencies(
-  list: List,
+  list: ListHistory,
   order: readonly string[],
   dependencies: Dependencies,
 ): void {
@@ -95,8 +99,11 @@ export function addListDependencies(
   addAppendDependencies(list, order, dependencies);
 }
 
-/** Puts each read after the append of its last element. */
-function addReadDependencies(list: List, dependencies: Dependencies): void {
+/** Makes each reader depend on the transaction that appended the last element read. */
+function addReadDependencies(
+  list: ListHistory,
+  dependencies: Dependencies,
+): void {
   const { key, reads } = list;
   for (const { reader, elements } of reads) {
     const last = elements.at(-1);
@@ -107,16 +114,22 @@ function addReadDependencies(list: List, dependencies: Dependencies): void {
   }
 }
 
-/** Puts each append after that of the previous element, and after the reads that end there. */
+/**
+ * Makes the writer of each element depend on the writer of the previous element
+ * (`ww`), and on every transaction whose read ended at the previous element (`rw`).
+ */
 function addAppendDependencies(
-  list: List,
+  list: ListHistory,
   order: readonly string[],
   dependencies: Dependencies,
 ): void {
   const { key, appends, reads } = list;
-  const readsByLast = groupBy(reads, ({ elements }) => elements.at(-1));
+  const readsByLastElement = groupBy(reads, ({ elements }) => elements.at(-1));
 
-  /** `previous` is `undefined` for the first element, which follows the empty reads. */
+  /**
+   * Adds the dependencies implied by `element` following `previous`. At the start of
+   * the list, `previous` is `undefined`, which selects the reads of the empty list.
+   */
   function addSuccessor(previous: string | undefined, element: string): void {
     const writer = findWriter(list, element);
     if (writer === undefined) return;
@@ -127,22 +140,22 @@ function addAppendDependencies(
       dependencies.add("ww", previousWriter, writer, label, key);
     }
     const label = `read key ${key} without the ${element} of`;
-    for (const { reader } of readsByLast.get(previous) ?? []) {
+    for (const { reader } of readsByLastElement.get(previous) ?? []) {
       dependencies.add("rw", reader, writer, label, key);
     }
   }
 
   order.forEach((element, i) => addSuccessor(order[i - 1], element));
-  // An element that nobody has read comes after all that were read.
-  const ordered = new Set(order);
+  // Elements that were never read must come after the last observed element.
+  const observed = new Set(order);
   for (const element of appends.keys()) {
-    if (!ordered.has(element)) addSuccessor(order.at(-1), element);
+    if (!observed.has(element)) addSuccessor(order.at(-1), element);
   }
 }
 
 /** Returns the transaction that appended an element, unless it failed. */
 function findWriter(
-  { appends }: List,
+  { appends }: ListHistory,
   element: string | undefined,
 ): HistoryEntry | undefined {
   if (element === undefined) return undefined;

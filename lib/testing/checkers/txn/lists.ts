@@ -17,35 +17,42 @@ export interface ListRead {
 }
 
 /** The appends and reads of one list. */
-export interface List {
+export interface ListHistory {
   key: string;
   /** The appends by element, in the order of the requests. */
   appends: Map<string, Write>;
   reads: ListRead[];
 }
 
-/** Returns the lists, with the appends of all transactions and the reads of the committed ones. */
+/**
+ * Groups operations by list. Appends come from all transactions, but reads come only
+ * from committed transactions.
+ */
 export function collectLists(
   all: readonly HistoryEntry[],
   committed: readonly HistoryEntry[],
-): Iterable<List> {
-  const lists = new Map<string, List>();
-  const getList = (key: string) =>
+): Iterable<ListHistory> {
+  const lists = new Map<string, ListHistory>();
+  const getOrCreateList = (key: string) =>
     getOrInsert(lists, key, () => ({ key, appends: new Map(), reads: [] }));
   for (const append of all.flatMap(listWrites)) {
-    getList(append.key).appends.set(append.value, append);
+    getOrCreateList(append.key).appends.set(append.value, append);
   }
   for (const reader of committed) {
     for (const [f, rawKey, value] of completedOperations(reader)) {
       if (f !== "r") continue;
       const key = canonical(rawKey);
-      getList(key).reads.push({ reader, key, elements: toElements(value) });
+      getOrCreateList(key).reads.push({
+        reader,
+        key,
+        elements: toElements(value),
+      });
     }
   }
   return lists.values();
 }
 
-/** Converts the result of a read, in which `null` stands for an empty list. */
+/** Returns the elements of a read's result. A result of `null` is an empty list. */
 export function toElements(result: unknown): string[] {
   return Array.isArray(result) ? result.map(canonical) : [];
 }
@@ -55,26 +62,26 @@ export function formatList(elements: readonly string[]): string {
   return `[${elements.join(",")}]`;
 }
 
-/** Returns, for example, "operation 3 (n1) read [1,2]". */
+/** Describes a read for a report, such as "operation 3 (n1) read [1,2]". */
 export function describeRead({ reader, elements }: ListRead): string {
   const list = formatList(elements);
   return `operation ${reader.index} (${reader.node}) read ${list}`;
 }
 
 /**
- * Reports a wrong read.
+ * Builds the problem report for an invalid read.
  *
  * @param clause The rest of a sentence such as "operation 3 (n1) read [1,2] of key 7, …".
- * @param other A transaction that the read contradicts.
+ * @param conflicting A transaction that the read contradicts.
  */
-export function readProblem(
+export function reportInvalidRead(
   kind: FindingKind,
   read: ListRead,
   clause: string,
   values: readonly unknown[],
-  other?: HistoryEntry,
+  conflicting?: HistoryEntry,
 ): Problem {
   const text = `${describeRead(read)} of key ${read.key}, ${clause}`;
-  const entries = other ? [read.reader, other] : [read.reader];
+  const entries = conflicting ? [read.reader, conflicting] : [read.reader];
   return keyProblem(kind, entries, text, parseCanonical(read.key), values);
 }

@@ -14,21 +14,22 @@ interface Update {
   entry: HistoryEntry;
   key: string;
   /** The value that the transaction read first. */
-  read: string;
+  valueRead: string;
 }
 
-/** Returns a problem for each value that more than one of the transactions has updated. */
+/** Returns a problem for each value that multiple transactions read and then overwrote. */
 export function findLostUpdates(committed: readonly HistoryEntry[]): Problem[] {
-  const byVersion = groupBy(
+  const updatesByVersion = groupBy(
     committed.flatMap(listUpdates),
-    ({ key, read }) => versionId(key, read),
+    ({ key, valueRead }) => versionId(key, valueRead),
   );
-  return [...byVersion.values()].filter((updates) => updates.length > 1).map(
-    reportLostUpdate,
-  );
+  return [...updatesByVersion.values()].filter((updates) => updates.length > 1)
+    .map(
+      reportLostUpdate,
+    );
 }
 
-/** Returns at most one update for each key. */
+/** Returns one update for each key that a transaction read and later wrote. */
 function listUpdates(entry: HistoryEntry): Update[] {
   const firstReads = new Map<string, unknown>();
   const updates = new Map<string, Update>();
@@ -37,29 +38,36 @@ function listUpdates(entry: HistoryEntry): Update[] {
     if (f === "r") {
       if (!firstReads.has(key)) firstReads.set(key, value);
     } else if (firstReads.has(key)) {
-      updates.set(key, { entry, key, read: normalize(firstReads.get(key)) });
+      updates.set(key, {
+        entry,
+        key,
+        valueRead: toNormalizedJson(firstReads.get(key)),
+      });
     }
   }
   return [...updates.values()];
 }
 
-/** Returns a value's canonical JSON. Nodes may return an empty list as `[]` or as `null`. */
-function normalize(value: unknown): string {
+/**
+ * Returns a value's canonical JSON, but maps `[]` to `null`, because nodes may use
+ * either for an empty list.
+ */
+function toNormalizedJson(value: unknown): string {
   const json = canonical(value);
   return json === "[]" ? "null" : json;
 }
 
 function reportLostUpdate(updates: NonEmpty<Update>): Problem {
-  const { key, read } = updates[0];
+  const { key, valueRead } = updates[0];
   const entries = updates.map(({ entry }) => entry);
-  const numbers = entries.map(({ index }) => index).join(" and ");
+  const operationNumbers = entries.map(({ index }) => index).join(" and ");
   const text =
-    `operations ${numbers} each read ${read} of key ${key} and then overwrote it`;
+    `operations ${operationNumbers} each read ${valueRead} of key ${key} and then overwrote it`;
   return keyProblem(
     "lost-update",
     entries.toReversed(),
     text,
     parseCanonical(key),
-    [parseCanonical(read)],
+    [parseCanonical(valueRead)],
   );
 }

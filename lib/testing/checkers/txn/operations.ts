@@ -9,9 +9,9 @@ export type TxnOperation = readonly [f: string, key: unknown, value: unknown];
 export interface Write {
   key: string;
   value: string;
-  /** Its transaction. */
+  /** The transaction that contains the write. */
   writer: HistoryEntry;
-  /** Whether it is the transaction's last write to that key. */
+  /** Whether this is the transaction's last write to the key. */
   isLast: boolean;
 }
 
@@ -27,7 +27,10 @@ export function completedOperations(
   return txn.result as TxnOperation[];
 }
 
-/** Identifies a version: one value of one key, both as canonical JSON. */
+/**
+ * Returns a map key for a version, which is one value of one key. Both arguments
+ * must be canonical JSON.
+ */
 export function versionId(key: string, value: string): string {
   return `[${key},${value}]`;
 }
@@ -38,8 +41,8 @@ export function listWrites(writer: HistoryEntry): Write[] {
   for (const [f, rawKey, value] of requestedOperations(writer)) {
     if (f === "r") continue;
     const key = canonical(rawKey);
-    const replaced = writes.findLast((write) => write.key === key);
-    if (replaced) replaced.isLast = false;
+    const previousWrite = writes.findLast((write) => write.key === key);
+    if (previousWrite) previousWrite.isLast = false;
     writes.push({ key, value: canonical(value), writer, isLast: true });
   }
   return writes;

@@ -10,48 +10,54 @@ import {
 } from "./accesses.ts";
 import { Dependencies } from "./dependencies.ts";
 import { versionId } from "./operations.ts";
-import type { ReadRules } from "./register_reads.ts";
+import type { ReadContext } from "./register_reads.ts";
 import { orderByRealTime, type VersionOrders } from "./version_orders.ts";
 
 /**
  * Returns the dependencies that can be part of a prohibited cycle.
  *
  * @param accesses The accesses of the committed transactions.
- * @param possible The committed transactions, and those with an unknown outcome.
+ * @param possiblyCommitted The transactions that committed or may have committed.
  */
 export function inferDependencies(
   accesses: readonly Access[],
-  possible: readonly HistoryEntry[],
+  possiblyCommitted: readonly HistoryEntry[],
   orders: VersionOrders,
-  { readers, prohibited, likeElle }: ReadRules,
+  { readers, prohibited, likeElle }: ReadContext,
 ): Dependencies {
-  // Under strict serializability, real time orders values too, even those whose
-  // write got no reply. Elle, the checker that Maelstrom uses, ignores both.
-  const usesTime = prohibited.has("G2-item-realtime") && !likeElle;
-  const relevant = usesTime ? possible.flatMap(listAccesses) : accesses;
-  const writers = indexWriters(relevant);
+  // Under strict serializability, real time also orders a register's values,
+  // including values written by transactions with an unknown outcome. Maelstrom's
+  // checker Elle doesn't infer this order, so `likeElle` disables it.
+  const usesRealTime = prohibited.has("G2-item-realtime") && !likeElle;
+  const relevantAccesses = usesRealTime
+    ? possiblyCommitted.flatMap(listAccesses)
+    : accesses;
+  const writers = indexWriters(relevantAccesses);
 
   const dependencies = new Dependencies();
-  addOverwrites("ww", writers, orders, dependencies);
-  // Reads matter only to models that prohibit circular information flow (G1c), and
-  // overwritten reads only to those that also prohibit read skew (G-single-item).
-  if (prohibited.has("G1c")) addReads(accesses, writers, dependencies);
-  if (prohibited.has("G-single-item")) {
-    addOverwrittenReads(readers, writers, orders, dependencies);
+  addWriteDependencies("ww", writers, orders, dependencies);
+  // Read dependencies matter only if circular information flow (G1c) is prohibited.
+  // Anti-dependencies matter only if read skew (G-single-item) is prohibited.
+  if (prohibited.has("G1c")) {
+    addReadDependencies(accesses, writers, dependencies);
   }
-  if (usesTime) {
-    const ordersInTime = orderByRealTime(relevant);
-    addOverwrites("realtime", writers, ordersInTime, dependencies);
-    addOverwrittenReads(readers, writers, ordersInTime, dependencies);
+  if (prohibited.has("G-single-item")) {
+    addAntiDependencies(readers, writers, orders, dependencies);
+  }
+  if (usesRealTime) {
+    const realTimeOrders = orderByRealTime(relevantAccesses);
+    addWriteDependencies("realtime", writers, realTimeOrders, dependencies);
+    addAntiDependencies(readers, writers, realTimeOrders, dependencies);
   }
   return dependencies;
 }
 
 /**
- * Adds a dependency for each overwritten value. The order comes from data
- * (`ww`) or from real time.
+ * Orders the writer of each value before the transactions that overwrote the value.
+ *
+ * @param kind `ww` if `orders` was inferred from data, or `realtime` if from timing.
  */
-function addOverwrites(
+function addWriteDependencies(
   kind: "ww" | "realtime",
   writers: Writers,
   orders: VersionOrders,
@@ -59,17 +65,17 @@ function addOverwrites(
 ): void {
   for (const [key, order] of orders) {
     for (const [from, to] of order.edges()) {
-      const before = writers.get(versionId(key, from));
-      const after = writers.get(versionId(key, to));
-      if (before === undefined || after === undefined) continue;
+      const earlierWriter = writers.get(versionId(key, from));
+      const laterWriter = writers.get(versionId(key, to));
+      if (earlierWriter === undefined || laterWriter === undefined) continue;
       const label = `wrote ${from} to key ${key}, overwritten with ${to} by`;
-      dependencies.add(kind, before, after, label, key);
+      dependencies.add(kind, earlierWriter, laterWriter, label, key);
     }
   }
 }
 
-/** Adds a dependency for each value that another transaction has read. */
-function addReads(
+/** Orders the writer of each value before the value's readers. */
+function addReadDependencies(
   accesses: readonly Access[],
   writers: Writers,
   dependencies: Dependencies,
@@ -83,8 +89,8 @@ function addReads(
   }
 }
 
-/** Adds a dependency for each value that was overwritten after another transaction had read it. */
-function addOverwrittenReads(
+/** Orders the readers of each value before the transactions that overwrote the value. */
+function addAntiDependencies(
   readers: Readers,
   writers: Writers,
   orders: VersionOrders,

@@ -2,8 +2,8 @@
  * Checks each read of a register against its own transaction, and against the
  * write that it returned. Anomalies are named as in Elle, Maelstrom's checker:
  * - `internal`: the read contradicts its own transaction.
- * - `G1a`: it returned a value of a failed transaction.
- * - `G1b`: it returned a value that its writer replaced before committing.
+ * - `G1a`: it returned a value written by a failed transaction.
+ * - `G1b`: it returned a value that its writer overwrote before committing.
  * - `G1c`: it is part of a cycle of reads and writes.
  */
 import { canonical } from "../../../util/canonical.ts";
@@ -15,9 +15,9 @@ import type { Readers } from "./accesses.ts";
 import type { Checklist } from "./checklist.ts";
 import { completedOperations, versionId, type Write } from "./operations.ts";
 
-/** The facts and options by which reads are judged. */
-export interface ReadRules {
-  /** All writes, including failed and replaced ones, by {@linkcode versionId}. */
+/** The indexes and options needed to check reads. */
+export interface ReadContext {
+  /** All writes, even failed and intermediate writes, by {@linkcode versionId}. */
   writes: ReadonlyMap<string, Write>;
   readers: Readers;
   prohibited: ReadonlySet<Anomaly>;
@@ -25,8 +25,9 @@ export interface ReadRules {
   likeElle: boolean;
 }
 
-/** The value that a transaction last read from a key or wrote to it. */
-interface Known {
+/** A transaction's view of a key, based on its operations so far. */
+interface KeyView {
+  /** The value that the transaction last read or wrote. */
   value: unknown;
   hasWritten: boolean;
 }
@@ -35,83 +36,95 @@ interface Read {
   reader: HistoryEntry;
   key: unknown;
   value: unknown;
-  /** `undefined` if this is the transaction's first operation on the key. */
-  known: Known | undefined;
+  /** The view before the read, or `undefined` if the transaction hadn't used the key. */
+  view: KeyView | undefined;
 }
 
-/** The reason why a read is wrong. */
-interface Flaw {
+/** The reason why a read is invalid. */
+interface Violation {
   check: Anomaly | "unwritten";
   kind: FindingKind;
   /** The rest of a sentence such as "operation 3 (n1) read 1 of key 7, …". */
   clause: string;
-  /** The other transaction that is involved. */
+  /** For a dirty read, the transaction that wrote the value. */
   writer?: HistoryEntry;
-  /** The value that the read should have returned. */
-  expected?: Known;
+  /** For an internal anomaly, the view that the read contradicts. */
+  expected?: KeyView;
 }
 
-/** Adds the wrong reads of a committed transaction to the checklist. */
+/** Adds the invalid reads of a committed transaction to the checklist. */
 export function checkReads(
   reader: HistoryEntry,
-  rules: ReadRules,
+  context: ReadContext,
   checklist: Checklist,
 ): void {
-  const knownByKey = new Map<string, Known>();
+  const viewsByKey = new Map<string, KeyView>();
   for (const [f, key, value] of completedOperations(reader)) {
     const keyJson = canonical(key);
-    const known = knownByKey.get(keyJson);
-    const hasWritten = f === "w" || known?.hasWritten === true;
-    knownByKey.set(keyJson, { value, hasWritten });
-    if (f !== "w") checkRead({ reader, key, value, known }, rules, checklist);
+    const view = viewsByKey.get(keyJson);
+    const hasWritten = f === "w" || view?.hasWritten === true;
+    viewsByKey.set(keyJson, { value, hasWritten });
+    if (f !== "w") checkRead({ reader, key, value, view }, context, checklist);
   }
 }
 
-function checkRead(read: Read, rules: ReadRules, checklist: Checklist): void {
-  const { known, value } = read;
-  if (known) {
-    if (canonical(known.value) === canonical(value)) return;
-    const flaw = judgeChange(known, rules);
-    if (flaw) {
-      report(read, flaw, checklist);
-      // One flaw per read is enough. But Elle ignores this one under weak consistency
-      // models, and still checks where the value came from.
-      if (!rules.likeElle) return;
+function checkRead(
+  read: Read,
+  context: ReadContext,
+  checklist: Checklist,
+): void {
+  const { view, value } = read;
+  if (view) {
+    if (canonical(view.value) === canonical(value)) return;
+    const violation = findInternalViolation(view, context);
+    if (violation) {
+      recordViolation(read, violation, checklist);
+      // Normally, report only one violation per read. Elle ignores `internal`
+      // anomalies under weak consistency models, so `likeElle` must check the writer
+      // as well.
+      if (!context.likeElle) return;
     }
   }
   if (value === null) return; // the initial value has no writer
-  const flaw = judgeSource(read, rules);
-  if (flaw) report(read, flaw, checklist);
+  const violation = findWriterViolation(read, context);
+  if (violation) recordViolation(read, violation, checklist);
 }
 
-/** Judges a read that differs from the value that its transaction knew. */
-function judgeChange(
-  known: Known,
-  { prohibited, likeElle }: ReadRules,
-): Flaw | undefined {
-  // Elle treats a read of `null` as if the transaction knew nothing of the key.
-  const isForgotten = likeElle && known.value === null;
-  const mustRepeat = prohibited.has("non-repeatable-read") && !isForgotten;
-  if (!known.hasWritten && !mustRepeat) return undefined;
-  const verb = known.hasWritten ? "written" : "read";
-  const clause = `after it had ${verb} ${canonical(known.value)} itself`;
-  return { check: "internal", kind: "wrong-value", clause, expected: known };
+/**
+ * Checks a read that differs from its transaction's view. The difference is a
+ * violation if the transaction has written the key, or if reads must be repeatable.
+ */
+function findInternalViolation(
+  view: KeyView,
+  { prohibited, likeElle }: ReadContext,
+): Violation | undefined {
+  // Elle doesn't compare a read with a preceding read of `null`.
+  const isIgnoredNull = likeElle && view.value === null;
+  const mustBeRepeatable = prohibited.has("non-repeatable-read") &&
+    !isIgnoredNull;
+  if (!view.hasWritten && !mustBeRepeatable) return undefined;
+  const verb = view.hasWritten ? "written" : "read";
+  const clause = `after it had ${verb} ${canonical(view.value)} itself`;
+  return { check: "internal", kind: "wrong-value", clause, expected: view };
 }
 
-/** Judges the write whose value a read has returned. */
-function judgeSource(read: Read, rules: ReadRules): Flaw | undefined {
+/** Checks that the value read comes from a write that the reader was allowed to see. */
+function findWriterViolation(
+  read: Read,
+  context: ReadContext,
+): Violation | undefined {
   const { reader, key, value } = read;
-  const { writes, likeElle } = rules;
+  const { writes, likeElle } = context;
   const version = versionId(canonical(key), canonical(value));
   const write = writes.get(version);
   if (write === undefined) {
-    return unsentValueFlaw("unwritten", "which nobody wrote");
+    return unsentValueViolation("unwritten", "which nobody wrote");
   }
   const { writer, isLast } = write;
   if (writer.invokedAt > reader.completedAt && !likeElle) {
-    return unsentValueFlaw("unwritten", "which nobody wrote before");
+    return unsentValueViolation("unwritten", "which nobody wrote before");
   }
-  if (writer === reader) return judgeOwnWrite(read, write, rules);
+  if (writer === reader) return findFutureRead(read, write, context);
   if (writer.status === "fail") {
     const clause = `which operation ${writer.index} wrote, and that failed`;
     return { check: "G1a", kind: "dirty-read", clause, writer };
@@ -123,29 +136,33 @@ function judgeSource(read: Read, rules: ReadRules): Flaw | undefined {
   return undefined;
 }
 
-/** Judges a read of a value that its own transaction wrote only later. */
-function judgeOwnWrite(
-  { reader, known }: Read,
+/** Classifies a read of a value that the same transaction writes later. */
+function findFutureRead(
+  { reader, view }: Read,
   { key, value, isLast }: Write,
-  { readers, likeElle }: ReadRules,
-): Flaw | undefined {
+  { readers, likeElle }: ReadContext,
+): Violation | undefined {
   const clause = "which it wrote only after that";
-  if (!likeElle) return unsentValueFlaw("internal", clause);
-  // Elle sees a cycle of one transaction here, but only between a first read and
-  // a last write, and only if the value has another reader.
+  if (!likeElle) return unsentValueViolation("internal", clause);
+  // Elle reports this as a transaction that depends on itself. It does so only if
+  // the read is the transaction's first operation on the key, the write is its last
+  // write to the key, and another transaction also read the value.
   const reads = readers.get(versionId(key, value));
   const hasOtherReader = reads?.some(({ entry }) => entry !== reader);
-  const isCycle = known === undefined && isLast && hasOtherReader;
-  return isCycle ? unsentValueFlaw("G1c", clause) : undefined;
+  const isCycle = view === undefined && isLast && hasOtherReader;
+  return isCycle ? unsentValueViolation("G1c", clause) : undefined;
 }
 
-function unsentValueFlaw(check: Flaw["check"], clause: string): Flaw {
+function unsentValueViolation(
+  check: Violation["check"],
+  clause: string,
+): Violation {
   return { check, kind: "unsent-value", clause };
 }
 
-function report(
+function recordViolation(
   { reader, key, value }: Read,
-  { check, kind, clause, writer, expected }: Flaw,
+  { check, kind, clause, writer, expected }: Violation,
   checklist: Checklist,
 ): void {
   const version = `${canonical(value)} of key ${canonical(key)}`;

@@ -1,6 +1,6 @@
 /**
- * Session guarantees for registers: monotonic reads, and reading one's own writes.
- * A session is all accesses to one key on one node, between two of its restarts.
+ * Checks two session guarantees for registers: monotonic reads and read-your-writes.
+ * A session consists of all accesses to one key on one node between restarts.
  */
 import { canonical } from "../../../util/canonical.ts";
 import { groupBy } from "../../../util/group_by.ts";
@@ -12,26 +12,27 @@ import type { Access } from "./accesses.ts";
 import { INITIAL_VALUE, type VersionOrders } from "./version_orders.ts";
 
 /**
- * The first and the last value of an access, as canonical JSON. They differ if
- * it both read and wrote.
+ * The first and last values that a transaction saw in a register, as canonical JSON.
+ * They can differ only if the transaction read the register and then wrote it.
  */
-interface Step {
+interface Observation {
   entry: HistoryEntry;
-  first: string;
-  last: string;
+  firstValue: string;
+  lastValue: string;
 }
 
-/** Two successive steps of a session, between which the value changed. */
-interface Change {
-  before: Step;
-  after: Step;
+/** Two successive observations in a session, between which the value changed. */
+interface ValueChange {
+  before: Observation;
+  after: Observation;
 }
 
 /**
- * Adds to `orders` the sequence in which each session saw its values. A session that
- * returned to an earlier value adds nothing, because it contradicts itself.
+ * Checks monotonic reads, and adds the order in which each session saw its values to
+ * `orders`. A session that reverted to an earlier value contradicts itself, so its
+ * order is not added.
  *
- * @returns A problem for each return to an earlier value.
+ * @returns A problem for each reversal to an earlier value.
  */
 export function addSessionOrders(
   accesses: readonly Access[],
@@ -40,19 +41,21 @@ export function addSessionOrders(
   const problems: Problem[] = [];
   for (const session of groupBySession(accesses).values()) {
     const { key } = session[0];
-    const steps = session.map(toStep);
-    const changes = findChanges(steps);
-    const reversals = changes.filter((change) => isReversal(change, steps));
+    const observations = session.map(toObservation);
+    const changes = findChanges(observations);
+    const reversals = changes.filter((change) =>
+      isReversal(change, observations)
+    );
     for (const change of reversals) problems.push(reportReversal(key, change));
     if (reversals.length > 0) continue;
     for (const { before, after } of changes) {
-      orders.get(key)?.add(before.last, after.first);
+      orders.get(key)?.add(before.lastValue, after.firstValue);
     }
   }
   return problems;
 }
 
-/** Finds reads of a value that is older than one whose write the session had confirmed. */
+/** Finds reads that return a value older than a write confirmed earlier in the session. */
 export function* findMissedOwnWrites(
   accesses: readonly Access[],
   orders: VersionOrders,
@@ -77,54 +80,67 @@ function sessionId({ entry, key }: Access): string {
   return `${processOf(entry)} ${key}`;
 }
 
-/** Leaves out transactions during which the node restarted, as their session is unknown. */
+/**
+ * Groups accesses by session. Skips transactions during which the node restarted,
+ * because their session is unknown.
+ */
 function groupBySession(
   accesses: readonly Access[],
 ): Map<string, NonEmpty<Access>> {
-  const known = accesses.filter(({ entry }) => entry.incarnation !== undefined);
-  return groupBy(known, sessionId);
+  const withKnownSession = accesses.filter(({ entry }) =>
+    entry.incarnation !== undefined
+  );
+  return groupBy(withKnownSession, sessionId);
 }
 
-function toStep({ entry, read, written }: Access): Step {
-  const first = canonical(read === undefined ? written : read);
-  const last = written === undefined ? first : canonical(written);
-  return { entry, first, last };
+function toObservation({ entry, read, written }: Access): Observation {
+  const firstValue = canonical(read === undefined ? written : read);
+  const lastValue = written === undefined ? firstValue : canonical(written);
+  return { entry, firstValue, lastValue };
 }
 
-function precedes(a: Step | Access, b: Step | Access): boolean {
+function precedes(a: Observation | Access, b: Observation | Access): boolean {
   return a.entry.completedAt < b.entry.invokedAt;
 }
 
-/** Compares each step with the latest one that had ended before it began. */
-function findChanges(steps: readonly Step[]): Change[] {
-  const changes: Change[] = [];
-  const earlier: Step[] = [];
-  for (const after of steps) {
-    const before = earlier.findLast((step) => precedes(step, after));
-    if (before && before.last !== after.first) changes.push({ before, after });
+/** Finds value changes by comparing each observation with the last one that precedes it. */
+function findChanges(observations: readonly Observation[]): ValueChange[] {
+  const changes: ValueChange[] = [];
+  const earlier: Observation[] = [];
+  for (const after of observations) {
+    const before = earlier.findLast((observation) =>
+      precedes(observation, after)
+    );
+    if (before && before.lastValue !== after.firstValue) {
+      changes.push({ before, after });
+    }
     earlier.push(after);
   }
   return changes;
 }
 
-/** Whether a change leads back to a value that the session had already left. */
+/**
+ * Whether a change reverts to the initial value, or to a value seen earlier in the
+ * session.
+ */
 function isReversal(
-  { before, after }: Change,
-  steps: readonly Step[],
+  { before, after }: ValueChange,
+  observations: readonly Observation[],
 ): boolean {
-  const value = after.first;
+  const value = after.firstValue;
   if (value === INITIAL_VALUE) return true;
-  return steps.some((step) =>
-    precedes(step, before) && (step.first === value || step.last === value)
+  return observations.some((observation) =>
+    precedes(observation, before) &&
+    (observation.firstValue === value || observation.lastValue === value)
   );
 }
 
-function reportReversal(key: string, { before, after }: Change): Problem {
+function reportReversal(key: string, { before, after }: ValueChange): Problem {
   const { index, node } = after.entry;
   const text =
-    `operation ${index} read ${after.first} of key ${key} again, after ${node} had ${before.last} in operation ${before.entry.index}`;
+    `operation ${index} read ${after.firstValue} of key ${key} again, after ${node} had ${before.lastValue} in operation ${before.entry.index}`;
   const entries = [after.entry, before.entry];
-  const values = [after.first, before.last].map(parseCanonical);
+  const values = [after.firstValue, before.lastValue].map(parseCanonical);
   return keyProblem("stale-read", entries, text, parseCanonical(key), values);
 }
 

@@ -1,15 +1,15 @@
-/** The order of operations in time. */
+/** Computes the real-time order and the per-process order of operations. */
 import type { HistoryEntry } from "../history.ts";
 
 /** The time from an operation's request to its reply. */
 type Interval = Pick<HistoryEntry, "invokedAt" | "completedAt">;
 
-/** Two operations, of which the first was answered before the second was requested. */
+/** Two operations, where `before` completed before `after` started. */
 export type OrderedPair<T> = [before: T, after: T];
 
 /** The start or the end of an operation. */
 interface Boundary<T> {
-  at: number;
+  time: number;
   entry: T;
   isStart: boolean;
 }
@@ -22,14 +22,15 @@ export function startsAndEnds<T extends Interval>(
   entries: readonly T[],
 ): Boundary<T>[] {
   const starts = entries.map((entry) => ({
-    at: entry.invokedAt,
+    time: entry.invokedAt,
     entry,
     isStart: true,
   }));
   const ends = entries.filter(({ completedAt }) => completedAt < Infinity)
-    .map((entry) => ({ at: entry.completedAt, entry, isStart: false }));
-  // The sort is stable, so operations that only touch in time count as concurrent.
-  return [...starts, ...ends].sort((a, b) => a.at - b.at);
+    .map((entry) => ({ time: entry.completedAt, entry, isStart: false }));
+  // The sort is stable, so starts precede ends with the same time. An operation that
+  // starts exactly when another ends therefore counts as concurrent with it.
+  return [...starts, ...ends].sort((a, b) => a.time - b.time);
 }
 
 /** Returns the pairs of successive operations of each client process. */
@@ -47,21 +48,23 @@ export function processOrder(
 }
 
 /**
- * Pairs each operation with those that were requested after its reply. It omits
- * pairs that follow from others: given `[a, b]` and `[b, c]`, there is no `[a, c]`.
+ * Returns the pairs in which one operation completed before the other started. Omits
+ * pairs implied by transitivity: given `[a, b]` and `[b, c]`, there is no `[a, c]`.
  */
 export function realTimeOrder<T extends Interval>(
   entries: readonly T[],
 ): OrderedPair<T>[] {
   const pairs: OrderedPair<T>[] = [];
-  /** The completed operations that no other completed one follows. */
+  /** The completed operations that don't precede any other completed operation. */
   const frontier = new Set<T>();
   for (const { entry, isStart } of startsAndEnds(entries)) {
     if (isStart) {
       for (const before of frontier) pairs.push([before, entry]);
       continue;
     }
-    // The entry replaces those that it follows. The set is in order of completion.
+    // The completed entry replaces its predecessors in the frontier. The frontier is
+    // in order of completion, so the loop can stop at the first concurrent
+    // operation.
     for (const before of frontier) {
       if (before.completedAt >= entry.invokedAt) break;
       frontier.delete(before);

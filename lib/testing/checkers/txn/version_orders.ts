@@ -1,6 +1,6 @@
 /**
- * Infers the order in which each register had its values. A register shows only its
- * latest value, so this order is partial.
+ * Infers the order of each register's values. A read reveals only the latest value,
+ * so the inferred order is partial.
  */
 import { canonical } from "../../../util/canonical.ts";
 import { getOrInsert } from "../../../util/get_or_insert.ts";
@@ -16,17 +16,17 @@ import { realTimeOrder } from "./time_order.ts";
  */
 export type VersionOrders = ReadonlyMap<string, Graph<string>>;
 
-/** The value of a register before its first write. */
+/** The value of a register before its first write, as canonical JSON. */
 export const INITIAL_VALUE = "null";
 
 /** The results of the reads at the end of a run. */
 interface FinalValues {
-  /** The value of each key on which all those reads agree, as canonical JSON. */
+  /** The final value by key, as canonical JSON. Omits keys whose final reads disagree. */
   agreed: Map<string, string>;
   disagreements: Problem[];
 }
 
-/** Compares each final read with the first one of its key. */
+/** Determines each key's final value, and reports final reads that disagree. */
 export function compareFinalReads(accesses: readonly Access[]): FinalValues {
   const firstReads = new Map<string, Access>();
   const agreed = new Map<string, string>();
@@ -59,8 +59,9 @@ function reportDisagreement(
 }
 
 /**
- * Puts each written value after the initial one and the one that its
- * transaction read, and before the final one.
+ * Infers version orders from the values read and written. Each written value follows
+ * the initial value and any value that its transaction first read from the key. It
+ * precedes the key's final value.
  */
 export function orderByData(
   accesses: readonly Access[],
@@ -104,7 +105,8 @@ function orderKeyByRealTime(accesses: readonly Access[]): Graph<string> {
     for (const value of [after.read, after.written]) {
       if (value === undefined) continue;
       const later = canonical(value);
-      // If the opposite order is known as well, other dependencies form a cycle already.
+      // Skip an edge that contradicts the order so far. In that case, other
+      // dependencies already form a cycle that reveals the anomaly.
       if (later === earlier || order.reaches(later, earlier)) continue;
       order.add(earlier, later);
     }

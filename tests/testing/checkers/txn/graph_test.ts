@@ -50,7 +50,7 @@ Deno.test("graph: `components` returns the strongly connected components that co
   fc.assert(fc.property(edges, (edges) => {
     const graph = new Graph<number, undefined>();
     for (const [from, to] of edges) graph.add(from, to, undefined);
-    const components = graph.components();
+    const components = graph.cyclicComponents();
     const of = (vertex: number) =>
       components.filter((component) => component.includes(vertex));
     for (const a of VERTICES) {
