@@ -2,40 +2,42 @@
 import type { EventLoop } from "./event_loop.ts";
 
 /**
- * A read of so many bytes found a full pipe, or nearly: each of its 16 pages
- * holds whole messages only. So the writer had to wait, and has more to write.
+ * A read of at least this size means that the pipe was full, so the writer
+ * probably blocked and has more to send. The value is below the pipe's 64 KiB
+ * capacity, because messages rarely fill its 16 pages exactly.
  */
 export const FULL_PIPE_BYTES = 49_152;
 
 /** Interval of the checks for empty input, in ms. */
-const CHECK_MS = 200;
+const CHECK_INTERVAL_MS = 200;
 /**
- * The latest check that found the input empty is at most two intervals old. If
- * it is older than this, in ms, the process was stopped or busy.
+ * Normally, the input was last seen empty at most two check intervals ago, plus
+ * a margin for late timers. A longer gap means that the process stalled.
  */
-const STOPPED_MS = 2 * CHECK_MS + 50;
+const STALL_THRESHOLD_MS = 2 * CHECK_INTERVAL_MS + 50;
 /**
- * If the pipe filled up while the process was stopped, the writer holds further old
- * messages. Input counts as part of that overflow for at most this many ms.
+ * If the pipe filled up during a stall, the writer still holds old messages
+ * that did not fit: the overflow. After the stall, input is treated as overflow
+ * for at most this long.
  */
 const MAX_OVERFLOW_MS = 1000;
-/** A read that waits longer than this, in ms, shows that the overflow has ended. */
-const GAP_MS = 20;
+/** A read that stays pending longer than this marks the end of the overflow. */
+const OVERFLOW_GAP_MS = 20;
 
 /**
- * Estimates when input became readable. A process that was stopped, or busy,
- * finds requests whose clients may have timed out. The operating system does not
- * tell when they arrived, so each counts from the latest moment at which the
- * input was known to be empty.
+ * Estimates when input became readable. After a stall, during which the process
+ * was suspended or busy, the pipe may hold requests whose clients have timed
+ * out. The operating system does not report arrival times, so such requests are
+ * dated to the last moment at which the input was known to be empty.
  */
 export class ArrivalTimes {
   readonly #loop: EventLoop;
-  #reads = 0;
-  #isWaiting = false;
+  #readCount = 0;
+  #isReading = false;
   #readBeganAt = 0;
   /** The latest moment at which the input was known to be empty. */
   #emptyAt: number;
-  /** The arrival time that is assumed for the overflow, and the end of that assumption. */
+  /** Input that is read up to `until` is assumed to date from `readableAt`. */
   #overflow: { readableAt: number; until: number } | undefined;
   #cancelCheck: (() => void) | undefined;
 
@@ -45,21 +47,21 @@ export class ArrivalTimes {
   }
 
   /**
-   * Checks regularly, until `stop`, whether the input is empty. Without this, only
-   * reads would show it, and a request to an idle process would seem to have
-   * waited for as long as the process was idle.
+   * Periodically checks whether the input is empty, until `stop` is called.
+   * Without these checks, an idle period would look like a stall, and the next
+   * request would seem to have waited for that whole period.
    */
-  watch(): void {
+  startChecks(): void {
     const checkedAt = this.#loop.now();
-    const reads = this.#reads;
-    const wasWaiting = this.#isWaiting;
+    const readCount = this.#readCount;
+    const wasReading = this.#isReading;
     this.#cancelCheck = this.#loop.setTimer(() => {
       // Input that was readable at the last check would have been read by now.
-      if (wasWaiting && this.#isWaiting && this.#reads === reads) {
+      if (wasReading && this.#isReading && this.#readCount === readCount) {
         this.#emptyAt = checkedAt;
       }
-      this.watch();
-    }, CHECK_MS);
+      this.startChecks();
+    }, CHECK_INTERVAL_MS);
   }
 
   /** Ends the checks. */
@@ -68,29 +70,29 @@ export class ArrivalTimes {
   }
 
   /** Call this before each read. */
-  begin(): void {
-    this.#reads++;
-    this.#isWaiting = true;
+  beginRead(): void {
+    this.#readCount++;
+    this.#isReading = true;
     if (this.#overflow) this.#readBeganAt = this.#loop.now();
   }
 
   /**
    * Call this after each read.
    *
-   * @param bytes The number of bytes read.
    * @param now The time in ms on the event loop's clock.
-   * @returns The time at which they became readable, or earlier. Before `watch`, this is now.
+   * @returns The estimated time at which the input became readable. Until
+   * `startChecks` is called, the estimate is always `now`.
    */
-  end(bytes: number, now: number): number {
-    this.#isWaiting = false;
+  endRead(byteCount: number, now: number): number {
+    this.#isReading = false;
     const emptyAt = this.#emptyAt;
     this.#emptyAt = now;
     this.#dropEndedOverflow(now);
-    const isWatching = this.#cancelCheck !== undefined;
-    const wasStopped = isWatching && now - emptyAt > STOPPED_MS;
-    const estimate = wasStopped ? emptyAt : now;
+    const hasStartedChecks = this.#cancelCheck !== undefined;
+    const hasStalled = hasStartedChecks && now - emptyAt > STALL_THRESHOLD_MS;
+    const estimate = hasStalled ? emptyAt : now;
     const readableAt = this.#overflow?.readableAt ?? estimate;
-    if (wasStopped && bytes >= FULL_PIPE_BYTES) {
+    if (hasStalled && byteCount >= FULL_PIPE_BYTES) {
       this.#overflow = { readableAt: emptyAt, until: now + MAX_OVERFLOW_MS };
     }
     return readableAt;
@@ -98,7 +100,7 @@ export class ArrivalTimes {
 
   #dropEndedOverflow(now: number): void {
     if (this.#overflow === undefined) return;
-    const hadToWait = now - this.#readBeganAt > GAP_MS;
+    const hadToWait = now - this.#readBeganAt > OVERFLOW_GAP_MS;
     if (hadToWait || now > this.#overflow.until) this.#overflow = undefined;
   }
 }

@@ -3,14 +3,17 @@ import { CallForm, type Kind, OPTIONS } from "../../util/call_form.ts";
 import { isObject } from "../../util/is_object.ts";
 import { NODE } from "../node/call_forms.ts";
 
-/** A node is an object, too, but `run(node)` is a mistake for `serve(node)`. */
-const SET_UP: Kind = {
+/**
+ * The first argument of `run`. A node is rejected even though it is an object,
+ * because a caller who writes `run(node)` means `serve(node)`.
+ */
+const SET_UP_OR_WORKLOADS: Kind = {
   name: "a function that gets the node, or an object with subcommands",
   accepts: (value) =>
     typeof value === "function" || (isObject(value) && !NODE.accepts(value)),
 };
 
-export const FORMS = {
+export const CALL_FORMS = {
   serve: new CallForm(
     "serve",
     ["node", NODE, "essential"],
@@ -18,7 +21,7 @@ export const FORMS = {
   ),
   run: new CallForm(
     "run",
-    ["setUp", SET_UP, "essential"],
+    ["setUp", SET_UP_OR_WORKLOADS, "essential"],
     ["options", OPTIONS, "optional"],
   ),
 } as const;

@@ -1,15 +1,15 @@
 /** Redirects `console` to stderr: stdout carries only messages. */
 
-/** The methods of `console` before any program could replace them. */
+/** The methods of `console` at the time that this module was loaded. */
 const original: Readonly<Console> = { ...console };
 
 /**
- * Redirects the `console` methods that print to stdout to `console.error`.
+ * Makes the `console` methods that print to stdout use `console.error` instead.
  * Methods that the program has replaced are left alone.
  *
- * A function taken from `console` before the call still prints to stdout.
+ * A reference to a method that was saved before this call still prints to stdout.
  *
- * @returns Restores the methods.
+ * @returns A function that restores the original methods.
  */
 export function consoleToStderr(): () => void {
   const replacements = createReplacements();
@@ -25,13 +25,16 @@ export function consoleToStderr(): () => void {
   };
 }
 
-/** Counters and timers are rebuilt here, because the console's own print to stdout. */
+/**
+ * Creates `console` methods that print to stderr. Counters and timers are
+ * reimplemented, because the built-in versions print to stdout.
+ */
 function createReplacements(): Partial<Console> {
   const { error } = original;
   const counts = new Map<string, number>();
-  const startedAt = new Map<string, number>();
+  const startTimes = new Map<string, number>();
   function timeLog(label = "default", ...data: unknown[]): void {
-    const start = startedAt.get(label);
+    const start = startTimes.get(label);
     if (start === undefined) return error(`${label}: no such timer`);
     error(`${label}: ${(performance.now() - start).toFixed(3)} ms`, ...data);
   }
@@ -51,11 +54,11 @@ function createReplacements(): Partial<Console> {
       error(`${label}: ${counts.get(label)}`);
     },
     countReset: (label = "default") => void counts.delete(label),
-    time: (label = "default") => void startedAt.set(label, performance.now()),
+    time: (label = "default") => void startTimes.set(label, performance.now()),
     timeLog,
     timeEnd(label = "default") {
       timeLog(label);
-      startedAt.delete(label);
+      startTimes.delete(label);
     },
   };
 }

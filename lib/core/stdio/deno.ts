@@ -1,7 +1,7 @@
 /**
- * Deno's standard streams, memory, signals and event loop. Other runtimes load
- * this module without using it: a dynamic import would take Deno 20 ms, a
- * quarter of the start.
+ * Deno's standard streams, memory, signals and event loop. This module is
+ * imported statically, so it must also load in other runtimes. A dynamic import
+ * would cost Deno 20 ms, a quarter of its startup time.
  */
 import type * as Net from "node:net";
 import { deferred } from "../../util/deferred.ts";
@@ -11,7 +11,7 @@ import type { Output } from "./outbox.ts";
 import { plainEventLoop, retryWhileFull } from "./runtime.ts";
 import { socketInput, socketOutput } from "./sockets.ts";
 
-// Outside Deno, these three are undefined, and nothing reads them.
+// Outside Deno, `args`, `stdin` and `stdout` are undefined and never used.
 
 /** The command-line arguments, without the program's name. */
 export const args: readonly string[] = globalThis.Deno?.args;
@@ -25,14 +25,16 @@ export const stderr: Output = retryWhileFull((bytes) =>
 );
 
 /**
- * `Deno.stdin` and `Deno.stdout` use another thread for each call, which takes
- * half of the time if messages come one at a time. Sockets on the same pipes
- * don't, and save about 50 µs per message. But loading `node:net` takes 30 ms, so
- * it is loaded only after this number of small reads.
+ * The number of small reads after which stdin and stdout switch to sockets.
+ *
+ * `Deno.stdin` and `Deno.stdout` hand each call to a background thread, which
+ * accounts for half of the time when messages arrive one by one. Sockets on the
+ * same pipes avoid the thread, and save about 50 µs per message. However,
+ * loading `node:net` takes 30 ms, which only pays off for a busy node.
  */
-const READS_BEFORE_SWITCH = 500;
-/** A read of fewer bytes is small. */
-const SMALL_BYTES = 4096;
+const SMALL_READS_BEFORE_SWITCH = 500;
+/** A read counts as small if it returns fewer bytes than this. */
+const SMALL_READ_BYTES = 4096;
 
 /**
  * `process.nextTick`, which calls a function before the next read. `node:process`
@@ -41,10 +43,12 @@ const SMALL_BYTES = 4096;
 let loadedNextTick: ((fn: () => void) => void) | undefined;
 
 /**
- * Wraps `Deno.stdin` and `Deno.stdout`, so that they become sockets once
- * messages come one at a time. They remain as they are if they are not pipes,
- * and before Deno 2.9. Loading `node:net` blocks the event loop once for 15 to
- * 50 ms. After that the pipes are non-blocking (`O_NONBLOCK`), also for other
+ * Wraps `Deno.stdin` and `Deno.stdout`, so that they switch to sockets after
+ * many small reads. Other streams are returned unchanged. The switch requires
+ * pipes, and Deno 2.9 or later.
+ *
+ * Loading `node:net` blocks the event loop once, for 15 to 50 ms. The switch
+ * makes the pipes non-blocking (`O_NONBLOCK`), which also affects other
  * processes that share them.
  */
 export function speedUpStreams(
@@ -56,23 +60,28 @@ export function speedUpStreams(
   return { input: streams, output: streams };
 }
 
-/** Stdin and stdout, which switch to sockets after {@linkcode READS_BEFORE_SWITCH}. */
+/** Stdin and stdout, which switch to sockets after enough small reads. */
 class SwitchingStreams implements Input, Output {
-  /** Undefined until it is loaded, and again if a stream can't be a socket. */
-  #net: typeof Net | undefined;
+  /**
+   * The `node:net` module, once loaded. It is cleared if opening a socket
+   * fails, which prevents further attempts.
+   */
+  #netModule: typeof Net | undefined;
   #socketInput: Input | undefined;
   #socketOutput: Output | undefined;
-  #smallReads = 0;
+  #smallReadCount = 0;
 
+  /** Whether reads complete on the main thread. */
   get prompt(): boolean {
     return this.#socketInput !== undefined;
   }
 
   read(buffer: Uint8Array): Promise<number | null> {
-    // The switch happens between two reads, because a pending one would take the next input.
-    this.#socketInput ??= this.#tryToOpen(pipeInput);
+    // Switch only between reads: a pending read of `Deno.stdin` would consume
+    // input that is meant for the socket.
+    this.#socketInput ??= this.#tryToOpen(openStdinSocket);
     const reading = (this.#socketInput ?? Deno.stdin).read(buffer);
-    if (this.#smallReads < READS_BEFORE_SWITCH) {
+    if (this.#smallReadCount < SMALL_READS_BEFORE_SWITCH) {
       // The caller handles a failed read.
       reading.then((bytes) => this.#countRead(bytes), () => {});
     }
@@ -80,14 +89,17 @@ class SwitchingStreams implements Input, Output {
   }
 
   write(bytes: Uint8Array): Promise<number> {
-    if (this.#socketInput) this.#socketOutput ??= this.#tryToOpen(pipeOutput);
+    if (this.#socketInput) {
+      this.#socketOutput ??= this.#tryToOpen(openStdoutSocket);
+    }
     return (this.#socketOutput ?? Deno.stdout).write(bytes);
   }
 
+  /** Counts small reads, and starts loading the modules at the threshold. */
   #countRead(bytes: number | null): void {
-    if (bytes === null || bytes >= SMALL_BYTES) return;
-    this.#smallReads++;
-    if (this.#smallReads === READS_BEFORE_SWITCH) this.#loadModules();
+    if (bytes === null || bytes >= SMALL_READ_BYTES) return;
+    this.#smallReadCount++;
+    if (this.#smallReadCount === SMALL_READS_BEFORE_SWITCH) this.#loadModules();
   }
 
   async #loadModules(): Promise<void> {
@@ -95,40 +107,40 @@ class SwitchingStreams implements Input, Output {
       import("node:net"),
       import("node:process"),
     ]);
-    this.#net = net;
+    this.#netModule = net;
     loadedNextTick = process.nextTick;
   }
 
   #tryToOpen<Stream>(open: (net: typeof Net) => Stream): Stream | undefined {
-    if (this.#net === undefined) return undefined;
+    if (this.#netModule === undefined) return undefined;
     try {
-      return open(this.#net);
-    } catch { // it is no pipe, or Deno is too old
-      this.#net = undefined;
+      return open(this.#netModule);
+    } catch { // the stream is not a pipe, or Deno is too old
+      this.#netModule = undefined;
       return undefined;
     }
   }
 }
 
-function pipeInput({ Socket }: typeof Net): Input {
+function openStdinSocket({ Socket }: typeof Net): Input {
   return socketInput((options) => new Socket(options));
 }
 
 /**
- * A pipe accepts a write of up to this size completely or not at all. `Deno.stdout`
- * may write only a part of a larger one, without reporting that.
+ * Writes to a pipe are atomic up to this size. With more bytes, `Deno.stdout`
+ * may do a partial write without reporting it.
  */
-const ATOMIC_BYTES = 512;
+const ATOMIC_WRITE_BYTES = 512;
 
 /** Writes to stdout without blocking. */
-function pipeOutput({ Socket }: typeof Net): Output {
+function openStdoutSocket({ Socket }: typeof Net): Output {
   const socket = new Socket({ fd: 1, readable: false }); // stdout does not block from now on
   const isPipe = socket.remoteAddress === undefined;
   const { write } = socketOutput(socket);
   return {
     async write(bytes) {
-      if (isPipe && bytes.length <= ATOMIC_BYTES) {
-        try { // this needs half the CPU time of a write to the socket
+      if (isPipe && bytes.length <= ATOMIC_WRITE_BYTES) {
+        try { // fast path: half the CPU time of a socket write
           return Deno.stdout.writeSync(bytes);
         } catch (error) {
           if (!(error instanceof Deno.errors.WouldBlock)) throw error;
@@ -144,7 +156,10 @@ export function memoryUsage(): { rss: number; heapUsed: number } {
   return Deno.memoryUsage();
 }
 
-/** Listens for signals that end the process, until `stop`. `received` resolves with the name of the first. */
+/**
+ * Listens for termination signals until `stop` is called. `received` resolves
+ * with the name of the first signal.
+ */
 export function onSignals(): { received: Promise<string>; stop: () => void } {
   const names: Deno.Signal[] = Deno.build.os === "windows"
     ? ["SIGINT"]
@@ -166,7 +181,8 @@ export const eventLoop: EventLoop = {
   settled(fn) {
     const nextTick = loadedNextTick;
     if (nextTick === undefined) return plainEventLoop.settled(fn);
-    // `nextTick` runs after all promise callbacks only if one of them calls it.
+    // When `nextTick` is called from a microtask, its callback runs after the
+    // microtask queue has drained.
     queueMicrotask(() => nextTick(fn));
   },
 };

@@ -1,115 +1,146 @@
 /**
- * Finds out when no input is left unread. A pipe can't be asked whether it is empty,
- * so this watches the reads: one that keeps waiting has nothing to read.
+ * Detects when all available input has been read. A pipe can't be asked whether
+ * it is empty, so this module watches the reads instead: if a read stays
+ * pending, the pipe is empty.
  */
 import { deferred } from "../../util/deferred.ts";
 import { type EventLoop, nextTurn, sleep } from "./event_loop.ts";
 import { READ_BYTES } from "./input_decoder.ts";
 
-/** If another thread reads the pipe, a read must wait for this many ms to prove it empty. */
-const POLL_MS = 4;
 /**
- * After a full pipe or a late timer, the writer or the reading thread may still be
- * behind. For this many ms, an empty pipe then proves nothing.
+ * The polling interval when a background thread does the reading. A read must
+ * stay pending this long to prove that the pipe is empty.
  */
-const QUIET_MS = 25;
+const POLL_MS = 4;
+/** A timer counts as late if it fires at least this long after it was due. */
+const LATE_TIMER_MS = 4;
+/** A read counts as recent for one polling interval plus this margin. */
+const RECENT_READ_MARGIN_MS = 4;
+/**
+ * After a full pipe or a late timer, the writing process or the reading thread
+ * may still be catching up. An empty pipe is ignored for this long.
+ */
+const GRACE_MS = 25;
 
 /** A pending call of {@linkcode EmptyPipeDetector.whenEmpty}. */
 interface Waiter {
-  /** The number of reads begun before it. */
-  readsBefore: number;
-  /** Whether a late timer has extended its wait. Only one may, or a busy process would never catch up. */
-  wasLate: boolean;
+  /** The number of reads that had started before the call. */
+  earlierReadCount: number;
+  /**
+   * Whether a late timer has extended the wait. The wait is extended only once,
+   * because a busy process would otherwise wait forever.
+   */
+  wasExtended: boolean;
   resolve: () => void;
 }
 
+/** Call `beginRead` and `endRead` around every read of the pipe. */
 export class EmptyPipeDetector {
   readonly #loop: EventLoop;
   readonly #input: { readonly prompt?: boolean };
-  #readsBegun = 0;
+  #startedReadCount = 0;
   #isReading = false;
-  /** The number of the latest read that emptied the pipe, and the time at which it ended. */
-  #emptyingRead = 0;
+  /** The sequence number of the latest read that emptied the pipe, from 1. */
+  #emptyingReadNumber = 0;
   #emptiedAt = -Infinity;
-  #unsureUntil = -Infinity;
+  #graceEndsAt = -Infinity;
   #waiter: Waiter | undefined;
   #polling: Promise<void> | undefined;
 
-  /** @param input Its `prompt` says whether reads currently need no other thread. */
+  /**
+   * @param input `input.prompt` is true while reads run on the main thread. It
+   * can change over time.
+   */
   constructor(loop: EventLoop, input: { readonly prompt?: boolean }) {
     this.#loop = loop;
     this.#input = input;
   }
 
-  get readsBegun(): number {
-    return this.#readsBegun;
+  get startedReadCount(): number {
+    return this.#startedReadCount;
+  }
+
+  get #readsOnMainThread(): boolean {
+    return this.#input.prompt ?? false;
   }
 
   beginRead(): void {
-    this.#readsBegun++;
+    this.#startedReadCount++;
     this.#isReading = true;
-    this.#startPolling();
+    this.#pollIfNeeded();
   }
 
-  endRead(bytes: number, now: number): void {
+  endRead(byteCount: number, now: number): void {
     this.#isReading = false;
-    if (bytes >= READ_BYTES) return; // there may be more
-    this.#emptyingRead = this.#readsBegun;
+    if (byteCount >= READ_BYTES) return; // the pipe may hold more input
+    this.#emptyingReadNumber = this.#startedReadCount;
     this.#emptiedAt = now;
   }
 
-  /** Distrusts an empty pipe for the next {@linkcode QUIET_MS}. */
+  /** Ignores an empty pipe for the next {@linkcode GRACE_MS}. */
   expectMoreInput(): void {
-    this.#unsureUntil = this.#loop.now() + QUIET_MS;
+    this.#graceEndsAt = this.#loop.now() + GRACE_MS;
   }
 
   /**
-   * Resolves once the pipe was empty after the call. A further call replaces this one.
+   * Resolves the next time that the pipe is found empty. Only one call can wait
+   * at a time: after a second call, a promise that is still pending from the
+   * first never settles.
    *
-   * @param lateMs The delay of the caller's timer beyond its due time.
+   * @param lateMs The time by which the caller's timer fired late.
    */
   whenEmpty(lateMs: number): Promise<void> {
     const { promise, resolve } = deferred<void>();
-    this.#waiter = { readsBefore: this.#readsBegun, wasLate: false, resolve };
+    this.#waiter = {
+      earlierReadCount: this.#startedReadCount,
+      wasExtended: false,
+      resolve,
+    };
     this.#extendWaitIfLate(lateMs);
-    this.#startPolling();
+    this.#pollIfNeeded();
     return promise;
   }
 
-  /** Abandons the wait. If a poll is in progress, it returns the promise of its end. */
+  /**
+   * Cancels a pending `whenEmpty`, whose promise then never settles. If polling
+   * is in progress, returns a promise that resolves when polling ends.
+   */
   stop(): Promise<void> | undefined {
     this.#waiter = undefined;
     return this.#polling;
   }
 
   #extendWaitIfLate(lateMs: number): void {
-    if (this.#input.prompt || lateMs < POLL_MS) return;
-    if (this.#waiter === undefined || this.#waiter.wasLate) return;
-    this.#waiter.wasLate = true;
+    if (this.#readsOnMainThread || lateMs < LATE_TIMER_MS) return;
+    if (this.#waiter === undefined || this.#waiter.wasExtended) return;
+    this.#waiter.wasExtended = true;
     this.expectMoreInput();
   }
 
-  #startPolling(): void {
+  #pollIfNeeded(): void {
     if (this.#isReading && this.#waiter) this.#polling ??= this.#poll();
   }
 
   async #poll(): Promise<void> {
     const loop = this.#loop;
-    const pollMs = this.#input.prompt ? 0 : POLL_MS;
+    const pollMs = this.#readsOnMainThread ? 0 : POLL_MS;
     while (this.#isReading && this.#waiter) {
-      const watchedRead = this.#readsBegun;
+      const watchedReadNumber = this.#startedReadCount;
       const wakeAt = loop.now() + pollMs;
       await sleep(loop, pollMs);
       this.#extendWaitIfLate(loop.now() - wakeAt);
       await nextTurn(loop); // lets the node handle what has been read
       const now = loop.now();
-      if (this.#waiter === undefined || now < this.#unsureUntil) continue;
-      const stillWaits = this.#isReading && this.#readsBegun === watchedRead;
-      // Under steady input, no read keeps waiting, so one that emptied the pipe counts
-      // too. It must be recent: replies may have come while its input was handled.
-      const justEmptied = this.#emptyingRead > this.#waiter.readsBefore &&
-        now - this.#emptiedAt < pollMs + POLL_MS;
-      if (stillWaits || justEmptied) {
+      if (this.#waiter === undefined || now < this.#graceEndsAt) continue;
+      const isReadStillPending = this.#isReading &&
+        this.#startedReadCount === watchedReadNumber;
+      // Under steady input, no read stays pending, so a read that emptied the
+      // pipe also counts. That read must be recent, because more replies may
+      // have arrived while the node was handling its input.
+      const wasJustEmptied =
+        this.#emptyingReadNumber > this.#waiter.earlierReadCount &&
+        now - this.#emptiedAt < pollMs + RECENT_READ_MARGIN_MS;
+      if (isReadStillPending || wasJustEmptied) {
         this.#waiter.resolve();
         this.#waiter = undefined;
       }

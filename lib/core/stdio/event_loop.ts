@@ -1,11 +1,14 @@
 import type { Clock } from "../../util/clock.ts";
 import { deferred } from "../../util/deferred.ts";
 
-/** The event loop functions that an inbox and an outbox need. A simulation has its own. */
+/**
+ * The scheduling functions for reading input and writing output. The simulator
+ * provides its own implementation.
+ */
 export interface EventLoop extends Clock {
   /**
-   * Calls a function in this turn of the loop, after all promise callbacks. The
-   * input that was read has been handled by then.
+   * Calls `fn` after all pending microtasks, in the current turn of the loop if
+   * the runtime allows. By then, the node has handled the input read so far.
    */
   settled(fn: () => void): void;
   /**
@@ -25,8 +28,11 @@ export function sleep(loop: EventLoop, ms: number): Promise<void> {
   return new Promise((resolve) => void loop.setTimer(resolve, ms));
 }
 
-/** Waits for a promise, up to a time limit in ms. */
-export async function withTimeout(
+/**
+ * Waits for `work`, but for at most `ms`. A timeout is not an error: the
+ * promise resolves, and `work` keeps running.
+ */
+export async function waitAtMost(
   loop: EventLoop,
   work: Promise<void>,
   ms: number,

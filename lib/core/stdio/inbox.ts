@@ -1,4 +1,7 @@
-/** Reads the input, and tells the reaper when none is waiting. */
+/**
+ * Reads a node's input, and detects when no unread input is left. The node
+ * waits for that before it expires RPCs, whose replies may be in the pipe.
+ */
 import { type ArrivalTimes, FULL_PIPE_BYTES } from "./arrivals.ts";
 import { EmptyPipeDetector } from "./empty_pipe.ts";
 import type { EventLoop } from "./event_loop.ts";
@@ -14,8 +17,8 @@ export interface Input {
    */
   read(buffer: Uint8Array): Promise<number | null>;
   /**
-   * Whether reads need no other thread. If so, a read that still waits after a
-   * timer of 0 ms proves that there is no input.
+   * Whether reads complete on the main thread. If so, a read that is still
+   * pending after a 0 ms timer proves that no input is available.
    *
    * @default {false}
    */
@@ -29,7 +32,10 @@ export interface InboxOptions {
   loop: EventLoop;
   /** The clock that {@linkcode Inbox.readableAt} refers to. */
   nodeClock: { now(): number };
-  /** Absent in a simulation, whose pipes need no estimates, and never make a writer wait. */
+  /**
+   * Estimates when input arrived. Omitted in a simulation, where no estimate is
+   * needed and pipes never block the writer.
+   */
   arrivalTimes?: ArrivalTimes | undefined;
 }
 
@@ -39,7 +45,7 @@ export class Inbox {
   readonly #detector: EmptyPipeDetector;
   #hasEnded = false;
   /** Whether the latest read found the pipe full of messages. */
-  #wasBacklog = false;
+  #foundBacklog = false;
   #readableAt = 0;
   #isSingleLine = false;
 
@@ -48,7 +54,10 @@ export class Inbox {
     this.#detector = new EmptyPipeDetector(options.loop, options.input);
   }
 
-  /** The time at which the latest input became readable, or earlier, in ms on the node's clock. */
+  /**
+   * A conservative estimate of when the latest input became readable, in ms on
+   * the node's clock.
+   */
   get readableAt(): number {
     return this.#readableAt;
   }
@@ -58,24 +67,28 @@ export class Inbox {
     return this.#isSingleLine;
   }
 
-  /** Returns the available input, or waits for some; `undefined` after its end. */
+  /**
+   * Waits for input, and returns its complete lines as one string, which is
+   * empty if no line is complete yet. Returns `undefined` after the input ends.
+   */
   async read(): Promise<string | undefined> {
     if (this.#hasEnded) return undefined;
     const { input, decoder } = this.#options;
     this.#beginRead();
-    const count = await input.read(decoder.room);
+    const count = await input.read(decoder.readBuffer);
     return this.#endRead(count);
   }
 
   #beginRead(): void {
     const { arrivalTimes } = this.#options;
-    // A process's first timer takes 10 ms to set up, which must not delay its first reply.
-    const isSecondRead = this.#detector.readsBegun === 1;
-    if (isSecondRead) arrivalTimes?.watch();
-    arrivalTimes?.begin();
-    // The writer of a full pipe has more to write. The wait for it starts only now,
-    // because handling the backlog may have taken long.
-    if (this.#wasBacklog && arrivalTimes) this.#detector.expectMoreInput();
+    // Setting up a process's first timer takes 10 ms. The checks start with the
+    // second read, so that they don't delay the first reply.
+    const isSecondRead = this.#detector.startedReadCount === 1;
+    if (isSecondRead) arrivalTimes?.startChecks();
+    arrivalTimes?.beginRead();
+    // If the pipe was full, the writer probably has more to send. The grace
+    // period starts only now, because handling the backlog may have been slow.
+    if (this.#foundBacklog && arrivalTimes) this.#detector.expectMoreInput();
     this.#detector.beginRead();
   }
 
@@ -86,29 +99,29 @@ export class Inbox {
     const bytes = count ?? 0;
     this.#detector.endRead(bytes, now);
     this.#hasEnded = count === null;
-    const arrivedAt = arrivalTimes?.end(bytes, now) ?? now;
+    const arrivedAt = arrivalTimes?.endRead(bytes, now) ?? now;
     // The two clocks may have different origins, so only the age carries over.
     this.#readableAt = nodeClock.now() - (loop.now() - arrivedAt);
-    const text = count === null ? decoder.end() : decoder.take(count);
+    const text = count === null ? decoder.end() : decoder.decodeRead(count);
     // Until the input ends, the decoder returns only whole lines.
     const hasSeveralLines = text.indexOf("\n") < text.length - 1;
     this.#isSingleLine = text !== "" && !hasSeveralLines;
-    // One large message is no backlog.
-    this.#wasBacklog = bytes >= FULL_PIPE_BYTES && hasSeveralLines;
+    // A single large message does not count as a backlog.
+    this.#foundBacklog = bytes >= FULL_PIPE_BYTES && hasSeveralLines;
     return text;
   }
 
   /**
-   * Resolves once the pipe was empty after the call, and everything read by then
-   * has been handled.
+   * Resolves the next time that the pipe is found empty and all input has been
+   * handled. After another call or `stop`, a pending promise never settles.
    *
-   * @param lateMs The delay of the caller's timer beyond its due time.
+   * @param lateMs The time by which the caller's timer fired late.
    */
   caughtUp(lateMs: number): Promise<void> {
     return this.#detector.whenEmpty(lateMs);
   }
 
-  /** Ends all checks and timers. Nobody waits for input any more. */
+  /** Stops all timers, and abandons a pending `caughtUp`. */
   async stop(): Promise<void> {
     this.#options.arrivalTimes?.stop();
     await this.#detector.stop();

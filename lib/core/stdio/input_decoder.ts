@@ -1,10 +1,13 @@
-/** Decodes the input, and drops lines that `TextLineStream` must not see. */
+/** Decodes the input, and skips lines that are too long or not UTF-8. */
 
-/** The size of a read: one byte more than a pipe holds, so that a smaller read has emptied the pipe. */
+/**
+ * The number of bytes that each read asks for. It is one more than a pipe
+ * holds, so a read that returns fewer bytes has emptied the pipe.
+ */
 export const READ_BYTES = 65_537;
 /** The buffer's usual size: room for an unfinished line, and for the next read. */
 const BUFFER_BYTES = 2 * READ_BYTES;
-/** The number of a skipped line's bytes that are reported. */
+/** Only this many bytes from the start of a skipped line are reported. */
 const REPORTED_BYTES = 100;
 const NEWLINE = 10;
 /** A byte order mark, in UTF-8. */
@@ -13,21 +16,21 @@ const BOM = [0xef, 0xbb, 0xbf];
 /** Options of an {@linkcode InputDecoder}. */
 export interface InputDecoderOptions {
   maxLineBytes: number;
-  /** Called for each skipped line, with its start. */
-  skipped: (start: string, reason: string) => void;
+  /** Called for each skipped line, with the first characters of the line. */
+  onSkipped: (start: string, reason: string) => void;
 }
 
 /**
- * Turns bytes into text for `TextLineStream`, which splits it into lines. That
- * stream has no limit and sees no bytes, so this class drops lines that are too
- * long or not UTF-8. It holds back an unfinished line, which may still become one.
+ * Turns bytes into text for `TextLineStream`, which splits the text into lines.
+ * That stream has no length limit and never sees the raw bytes, so this class
+ * skips lines that are too long or not UTF-8. An unfinished line is held back
+ * until it is complete and can be checked.
  */
 export class InputDecoder {
   readonly #options: InputDecoderOptions;
   /** Starts with the unfinished line; the rest is free for the next read. */
   #buffer = new Uint8Array(BUFFER_BYTES);
-  /** Length of the unfinished line in bytes. */
-  #keptBytes = 0;
+  #unfinishedLength = 0;
   /** Whether the bytes up to the next newline belong to a line that is too long. */
   #isSkipping = false;
   readonly #decoder = new TextDecoder("utf-8", { ignoreBOM: true });
@@ -35,61 +38,67 @@ export class InputDecoder {
     fatal: true,
     ignoreBOM: true,
   });
-  /** Whether a line has been read. A BOM is skipped only before the first line. */
-  #hasStarted = false;
+  /** A BOM is skipped only before the first line. */
+  #hasSeenLine = false;
 
   constructor(options: InputDecoderOptions) {
     this.#options = options;
   }
 
-  /** The place for the bytes of the next read. */
-  get room(): Uint8Array {
-    return this.#buffer.subarray(this.#keptBytes, this.#keptBytes + READ_BYTES);
+  /** The free part of the buffer, which the next read should fill. */
+  get readBuffer(): Uint8Array {
+    return this.#buffer.subarray(
+      this.#unfinishedLength,
+      this.#unfinishedLength + READ_BYTES,
+    );
   }
 
-  /** Takes `count` bytes that were read into `room`. Returns the text up to the last newline, and keeps the rest. */
-  take(count: number): string {
-    const end = this.#keptBytes + count;
-    const rest = this.#endOfLines(end);
-    if (rest === this.#keptBytes) { // no newline
-      this.#keep(0, end);
+  /**
+   * Consumes `count` bytes that were read into `readBuffer`. Returns the text
+   * up to the last newline, and keeps the unfinished line for the next call.
+   */
+  decodeRead(count: number): string {
+    const end = this.#unfinishedLength + count;
+    const linesEnd = this.#findEndOfLines(end);
+    if (linesEnd === this.#unfinishedLength) { // no newline
+      this.#keepUnfinishedLine(0, end);
       return "";
     }
     const start = this.#isSkipping ? this.#buffer.indexOf(NEWLINE) + 1 : 0;
     this.#isSkipping = false;
-    const text = this.#decode(this.#buffer.subarray(start, rest));
-    this.#keep(rest, end);
+    const text = this.#decode(this.#buffer.subarray(start, linesEnd));
+    this.#keepUnfinishedLine(linesEnd, end);
     return text;
   }
 
   /** Returns the position after the latest read's last newline, or the read's start if it has none. */
-  #endOfLines(end: number): number {
-    if (this.#buffer[end - 1] === NEWLINE) return end; // usually
-    const fresh = this.#buffer.subarray(this.#keptBytes, end);
-    return this.#keptBytes + fresh.lastIndexOf(NEWLINE) + 1;
+  #findEndOfLines(end: number): number {
+    if (this.#buffer[end - 1] === NEWLINE) return end; // fast path
+    const newBytes = this.#buffer.subarray(this.#unfinishedLength, end);
+    return this.#unfinishedLength + newBytes.lastIndexOf(NEWLINE) + 1;
   }
 
   /** Keeps an unfinished line for the next read, unless it is already too long. */
-  #keep(start: number, end: number): void {
-    this.#keptBytes = this.#isSkipping ? 0 : end - start;
-    if (this.#keptBytes > this.#options.maxLineBytes) {
+  #keepUnfinishedLine(start: number, end: number): void {
+    this.#unfinishedLength = this.#isSkipping ? 0 : end - start;
+    if (this.#unfinishedLength > this.#options.maxLineBytes) {
       this.#isSkipping = true;
-      this.#keptBytes = 0;
+      this.#unfinishedLength = 0;
       this.#skipTooLong(this.#buffer.subarray(start, end));
     }
     const size = this.#chooseBufferSize();
     if (size !== this.#buffer.length) {
-      const line = this.#buffer.subarray(start, start + this.#keptBytes);
+      const line = this.#buffer.subarray(start, start + this.#unfinishedLength);
       this.#buffer = new Uint8Array(size);
       this.#buffer.set(line);
-    } else if (start > 0 && this.#keptBytes > 0) {
+    } else if (start > 0 && this.#unfinishedLength > 0) {
       this.#buffer.copyWithin(0, start, end);
     }
   }
 
   /** The buffer doubles if the next read doesn't fit, and shrinks again after a long line. */
   #chooseBufferSize(): number {
-    const needed = this.#keptBytes + READ_BYTES;
+    const needed = this.#unfinishedLength + READ_BYTES;
     if (needed <= BUFFER_BYTES) return BUFFER_BYTES;
     const { length } = this.#buffer;
     return needed > length ? 2 * length : length;
@@ -97,15 +106,15 @@ export class InputDecoder {
 
   /** Returns the text that is left at the end of the input. */
   end(): string {
-    return this.#decode(this.#buffer.subarray(0, this.#keptBytes));
+    return this.#decode(this.#buffer.subarray(0, this.#unfinishedLength));
   }
 
   /** Decodes whole lines. Skips lines that are too long or not UTF-8. */
   #decode(bytes: Uint8Array): string {
-    if (!this.#hasStarted && BOM.every((byte, at) => bytes[at] === byte)) {
+    if (!this.#hasSeenLine && BOM.every((byte, at) => bytes[at] === byte)) {
       bytes = bytes.subarray(BOM.length);
     }
-    this.#hasStarted = true;
+    this.#hasSeenLine = true;
     const longestPossibleLine = bytes.length - 1; // without its newline
     if (longestPossibleLine <= this.#options.maxLineBytes) {
       const text = this.#decoder.decode(bytes);
@@ -139,8 +148,8 @@ export class InputDecoder {
   }
 
   #skip(line: Uint8Array, reason: string): void {
-    this.#hasStarted = true;
+    this.#hasSeenLine = true;
     const start = this.#decoder.decode(line.subarray(0, REPORTED_BYTES));
-    this.#options.skipped(start, reason);
+    this.#options.onSkipped(start, reason);
   }
 }

@@ -2,7 +2,7 @@
 import { isObject } from "../../util/is_object.ts";
 import { orElse } from "../../util/or_else.ts";
 
-/** A longer line gets no hint, as the hint may repeat it. */
+/** Longer lines get no hint, because a hint may quote the whole line. */
 const MAX_LINE_LENGTH = 300;
 
 /** Matches a line that opens an object, and ends with a bracket, a comma or a colon. */
@@ -11,8 +11,9 @@ const UNFINISHED_OBJECT = /^\s*\{(.*[{[,:])?\s*$/;
 type Fields = Record<string, unknown>;
 
 /**
- * Returns a hint with a valid example for a line that is a body without an
- * envelope, or the start of JSON over several lines.
+ * Returns a hint with a valid example for two common mistakes: a body without
+ * its envelope (`src` and `dest`), and JSON that spans several lines. Returns
+ * `undefined` for any other line.
  *
  * @param line A line that is not a valid message.
  * @param nodeId The node's id; `undefined` before `init`.
@@ -30,7 +31,7 @@ export function inputHint(
     node_id: dest,
     node_ids: nodeId === undefined ? [dest] : nodeIds,
   });
-  if (beginsObject(line)) {
+  if (startsMultilineObject(line)) {
     return `write each message on one line, such as ${init}`;
   }
   const body = parseBareBody(line);
@@ -40,19 +41,24 @@ export function inputHint(
   return needsInit ? `${hint} (but first send ${init})` : hint;
 }
 
-/** Formats a client's request. It gets a `msg_id`, or the node would not reply. */
+/**
+ * Formats a client request, with a default `msg_id` so that the node replies.
+ */
 function formatRequest(dest: string, { type, ...fields }: Fields): string {
   const body = { type, msg_id: 1, ...fields };
   return JSON.stringify({ src: "c1", dest, body });
 }
 
-/** Whether a line begins an object, and ends where a formatter would break it. */
-function beginsObject(line: string): boolean {
+/** Whether a line looks like the first line of a pretty-printed JSON object. */
+function startsMultilineObject(line: string): boolean {
   const lacksOnlyBrace = tryParse(line + "}") !== undefined;
   return lacksOnlyBrace || UNFINISHED_OBJECT.test(line);
 }
 
-/** Parses a line that is a body, or an object with nothing but a `body`. */
+/**
+ * Returns the message body if the line is a bare body, such as
+ * `{"type":"read"}`, or an object whose only key is `body`.
+ */
 function parseBareBody(line: string): Fields | undefined {
   const value = tryParse(line);
   if (!isObject(value)) return undefined;

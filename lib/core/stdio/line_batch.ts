@@ -2,10 +2,11 @@
 export class LineBatch {
   #lines: string[] = [];
   /**
-   * The positions at which the expiry time changes. The replies to one read share
-   * theirs, so this is much shorter than a time for each line.
+   * The expiry times, run-length encoded: each entry applies from its position
+   * up to the next entry. All replies to one read expire together, so the list
+   * stays short.
    */
-  #changes: { position: number; expiresAt: number }[] = [];
+  #expiryRuns: { position: number; expiresAt: number }[] = [];
   #lastExpiresAt = Infinity;
   #earliestExpiresAt = Infinity;
 
@@ -21,7 +22,7 @@ export class LineBatch {
   /** @param expiresAt `Infinity` for a line that never expires. */
   add(line: string, expiresAt: number): void {
     if (expiresAt !== this.#lastExpiresAt) {
-      this.#changes.push({ position: this.size, expiresAt });
+      this.#expiryRuns.push({ position: this.size, expiresAt });
       this.#lastExpiresAt = expiresAt;
       if (expiresAt < this.#earliestExpiresAt) {
         this.#earliestExpiresAt = expiresAt;
@@ -40,13 +41,13 @@ export class LineBatch {
   /** Removes all lines, and returns those that have not expired. */
   takeUnexpired(now: number): string[] {
     if (this.#earliestExpiresAt >= now) return this.takeAll();
-    const changes = new Map(
-      this.#changes.map(({ position, expiresAt }) => [position, expiresAt]),
+    const expiryByPosition = new Map(
+      this.#expiryRuns.map(({ position, expiresAt }) => [position, expiresAt]),
     );
     const unexpired: string[] = [];
     let expiresAt = Infinity;
     for (const [position, line] of this.takeAll().entries()) {
-      expiresAt = changes.get(position) ?? expiresAt;
+      expiresAt = expiryByPosition.get(position) ?? expiresAt;
       if (expiresAt >= now) unexpired.push(line);
     }
     return unexpired;
@@ -54,7 +55,7 @@ export class LineBatch {
 
   clear(): void {
     this.#lines = [];
-    this.#changes = [];
+    this.#expiryRuns = [];
     this.#lastExpiresAt = Infinity;
     this.#earliestExpiresAt = Infinity;
   }

@@ -1,14 +1,17 @@
-/** The log on stderr. */
+/** Non-blocking logging to stderr, and filtering by log level. */
 import { unicodeEscape } from "../../util/unicode_escape.ts";
 import { currentProcess } from "./current_process.ts";
 import { LOG_LEVELS, type LogLevel, type NodeOptions } from "../node/node.ts";
-import { withTimeout } from "./event_loop.ts";
+import { waitAtMost } from "./event_loop.ts";
 import { Outbox, type Output } from "./outbox.ts";
 import { plainEventLoop } from "./runtime.ts";
 
 /** A log written in the background; see {@linkcode stderrLog}. */
 export interface StderrLog {
-  /** Adds a line, unless its level is too low. The place of an error follows in parentheses. */
+  /**
+   * Logs a line, unless its level is filtered out. `place` is the source
+   * location of an error, and is appended in parentheses.
+   */
   log: (level: LogLevel, text: string, place?: string) => void;
   /** Waits until all lines are written, up to 1 s. */
   flush: () => Promise<void>;
@@ -27,7 +30,7 @@ const stderr: Output = {
 };
 /** Maximum number of unwritten bytes. */
 const MAX_LOG_BYTES = 1024 * 1024;
-/** The longest wait of `flush`, because nobody may be reading stderr. */
+/** `flush` gives up after this long, in case nothing is reading stderr. */
 const MAX_FLUSH_MS = 1000;
 
 /**
@@ -55,7 +58,7 @@ const MAX_FLUSH_MS = 1000;
  * ```
  *
  * @param level The least important level that is logged.
- * @param name Returns the start of each line.
+ * @param name Returns the prefix of each log line.
  * @throws {RangeError} There is no such level.
  */
 export function stderrLog(
@@ -69,7 +72,7 @@ export function stderrLog(
     // Not `setImmediate`, whose first use would delay Deno's start by 10 ms.
     soon: (fn) => queueMicrotask(fn),
   });
-  let dropped = 0;
+  let droppedCount = 0;
   function formatEntry(lineLevel: LogLevel, text: string): string {
     const line = `${name()} ${lineLevel}: ${text.replace(LINE_BREAK, " | ")}`;
     return line.replace(CONTROL_CHARACTERS, unicodeEscape);
@@ -80,27 +83,27 @@ export function stderrLog(
       const lines = [
         formatEntry(lineLevel, place ? `${text} (${place})` : text),
       ];
-      if (dropped > 0) {
-        const linesWere = dropped === 1 ? "line was" : "lines were";
+      if (droppedCount > 0) {
+        const linesWere = droppedCount === 1 ? "line was" : "lines were";
         lines.unshift(
-          formatEntry("warn", `${dropped} log ${linesWere} dropped`),
+          formatEntry("warn", `${droppedCount} log ${linesWere} dropped`),
         );
       }
       try {
         outbox.send(lines.join("\n"));
-        dropped = 0;
+        droppedCount = 0;
       } catch { // the outbox is full
-        dropped++;
+        droppedCount++;
       }
     },
-    flush: () => withTimeout(plainEventLoop, outbox.flush(), MAX_FLUSH_MS),
+    flush: () => waitAtMost(plainEventLoop, outbox.flush(), MAX_FLUSH_MS),
   };
 }
 
 /**
  * Wraps a log function to drop less important lines.
  *
- * @param log Receives the other lines.
+ * @param log Receives the lines that pass the filter.
  * @param level The least important level that is logged.
  * @throws {RangeError} There is no such level.
  */

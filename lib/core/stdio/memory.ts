@@ -13,46 +13,64 @@ export interface MemoryRuntime {
   now(): number;
 }
 
-/** Interval of checks in ms. They begin after a read or a reap, and end when the node is idle. */
+/**
+ * The interval of idle checks, which run from an activity until the node is
+ * idle.
+ */
 const CHECK_INTERVAL_MS = 1000;
-/** The node is idle if there were at most so many events since the previous check. */
-const MAX_IDLE_EVENTS = 100;
-/** Minimum growth in bytes for a collection, which takes about 40 ms. */
+/**
+ * The node is idle if at most this many activities occur between two checks.
+ */
+const MAX_IDLE_ACTIVITY_COUNT = 100;
+/** A collection takes about 40 ms, so it runs only after this much growth. */
 const MIN_GROWTH_BYTES = 12 * 1024 * 1024;
-/** With more pending RPCs than this, the memory is in use. */
-const MAX_IDLE_PENDING = 1000;
+/**
+ * With more pending RPCs than this, the memory is assumed to be still in use.
+ */
+const MAX_IDLE_PENDING_RPCS = 1000;
 /** A larger heap takes too long to collect. */
 const MAX_HEAP_BYTES = 128 * 1024 * 1024;
-/** The garbage that an RPC and its callback leave. It doesn't count as heap: collecting it takes no time. */
+/**
+ * The estimated garbage of a finished RPC and its callback. It is subtracted
+ * from the heap size, because only live objects make a collection slow.
+ */
 const GARBAGE_BYTES_PER_RPC = 300;
-/** Minimum time between collections, as a multiple of the time that the previous one took. */
-const PAUSE_FACTOR = 100;
+/**
+ * The minimum time between collections, as a multiple of the duration of the
+ * previous collection.
+ */
+const COOLDOWN_FACTOR = 100;
 
 /** Collects garbage when the process has grown and the node is idle. */
 export class IdleCollector {
-  readonly #pendingCount: () => number;
+  readonly #countPendingRpcs: () => number;
   readonly #runtime: MemoryRuntime;
   #rssAfterCollection: number;
-  /** The earliest time for the next collection. */
-  #notBefore = 0;
-  #events = 0;
+  #cooldownEndsAt = 0;
+  #activityCount = 0;
   /** The maximum number of pending RPCs since the last collection. */
-  #pendingMax = 0;
+  #peakPendingRpcCount = 0;
   #cancelTimer: (() => void) | undefined;
 
   constructor(
-    pendingCount: () => number,
+    countPendingRpcs: () => number,
     runtime: MemoryRuntime,
   ) {
-    this.#pendingCount = pendingCount;
+    this.#countPendingRpcs = countPendingRpcs;
     this.#runtime = runtime;
     this.#rssAfterCollection = runtime.memoryUsage().rss;
   }
 
-  /** Reports an event that may use or free memory. */
+  /**
+   * Records an activity that may leave garbage, such as a read, and starts the
+   * idle checks if they are not running.
+   */
   recordActivity(): void {
-    this.#events++;
-    this.#pendingMax = Math.max(this.#pendingMax, this.#pendingCount());
+    this.#activityCount++;
+    this.#peakPendingRpcCount = Math.max(
+      this.#peakPendingRpcCount,
+      this.#countPendingRpcs(),
+    );
     if (this.#cancelTimer === undefined) this.#scheduleCheck();
   }
 
@@ -63,15 +81,15 @@ export class IdleCollector {
 
   #scheduleCheck(): void {
     this.#cancelTimer = this.#runtime.eventLoop.setTimer(
-      () => this.#check(),
+      () => this.#collectIfIdle(),
       CHECK_INTERVAL_MS,
     );
   }
 
-  async #check(): Promise<void> {
-    const isBusy = this.#events > MAX_IDLE_EVENTS;
-    this.#events = 0;
-    if (isBusy || this.#runtime.now() < this.#notBefore) {
+  async #collectIfIdle(): Promise<void> {
+    const isBusy = this.#activityCount > MAX_IDLE_ACTIVITY_COUNT;
+    this.#activityCount = 0;
+    if (isBusy || this.#runtime.now() < this.#cooldownEndsAt) {
       return this.#scheduleCheck();
     }
     this.#cancelTimer = undefined;
@@ -81,18 +99,19 @@ export class IdleCollector {
   #isWorthCollecting(): boolean {
     const { rss, heapUsed } = this.#runtime.memoryUsage();
     const hasGrown = rss >= this.#rssAfterCollection + MIN_GROWTH_BYTES;
-    const liveBytes = heapUsed - this.#pendingMax * GARBAGE_BYTES_PER_RPC;
+    const liveBytes = heapUsed -
+      this.#peakPendingRpcCount * GARBAGE_BYTES_PER_RPC;
     return hasGrown && liveBytes <= MAX_HEAP_BYTES &&
-      this.#pendingCount() <= MAX_IDLE_PENDING;
+      this.#countPendingRpcs() <= MAX_IDLE_PENDING_RPCS;
   }
 
   async #collect(): Promise<void> {
     const { collect, memoryUsage, now } = this.#runtime;
-    this.#pendingMax = 0;
+    this.#peakPendingRpcCount = 0;
     const startedAt = now();
     await collect();
     const endedAt = now();
-    this.#notBefore = endedAt + PAUSE_FACTOR * (endedAt - startedAt);
+    this.#cooldownEndsAt = endedAt + COOLDOWN_FACTOR * (endedAt - startedAt);
     this.#rssAfterCollection = memoryUsage().rss;
   }
 }

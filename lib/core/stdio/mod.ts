@@ -6,7 +6,7 @@
 import type { AnyNode } from "../node/node.ts";
 import { optionsOrEmpty } from "../../util/call_form.ts";
 import { checkNames } from "../../util/check_names.ts";
-import { FORMS } from "./call_forms.ts";
+import { CALL_FORMS } from "./call_forms.ts";
 import { SERVE_OPTIONS, type ServeOptions } from "./options.ts";
 import type { SetUp, Subcommand } from "./program_types.ts";
 import { RUN_OPTIONS, type RunOptions, runProgram } from "./run.ts";
@@ -33,7 +33,7 @@ export type { RunOptions, ServeOptions };
  * - `console.log` and the other `console` methods print to stderr, because
  *   stdout carries only messages. Two things still reach stdout and break the
  *   protocol: text printed before this call, and direct writes through
- *   `Deno.stdout` or `process.stdout`. Use `console.error` there.
+ *   `Deno.stdout` or `process.stdout`. Use `console.error` instead.
  * - An unhandled promise rejection does not end the process. It is logged and
  *   counted as a failure.
  *
@@ -49,7 +49,7 @@ export type { RunOptions, ServeOptions };
  *
  * @param options Input, output, limits and log.
  * @returns The exit code: 0, or 1 if stdin or stdout failed. A stdout that was closed
- * before the start doesn't fail, because the runtime replaces it with `/dev/null`. In
+ * before startup doesn't fail, because the runtime replaces it with `/dev/null`. In
  * Deno, a stdout that another process has made non-blocking fails when it is full.
  * @throws {RangeError} `logLevel` is unknown.
  * @throws {TypeError} An option is unknown.
@@ -58,7 +58,7 @@ export async function serve(
   node: AnyNode,
   options: ServeOptions = {},
 ): Promise<number> {
-  FORMS.serve.check(arguments);
+  CALL_FORMS.serve.check(arguments);
   options = optionsOrEmpty(options);
   checkNames(options, SERVE_OPTIONS, "serve");
   return await serveNode(node, options, connectTo(options));
@@ -68,8 +68,8 @@ export async function serve(
  * Reads the command line and runs a node on stdin and stdout, as
  * {@linkcode serve} does. `--help` lists the options. Every node has
  * `--rpc-timeout`, `--reap-interval`, `--max-pending`, `--max-running`,
- * `--max-line-bytes`, `--first-msg-id` and `--log-level`. After a wrong option, the
- * program prints one line to stderr and ends.
+ * `--max-line-bytes`, `--first-msg-id` and `--log-level`. If an option is invalid,
+ * the program prints one line to stderr and ends.
  *
  * From this call on, `console.log` prints to stderr. That includes the set-up
  * function and modules that `load` imports.
@@ -97,16 +97,17 @@ export async function serve(
  * Deno.exit(code);
  * ```
  *
- * @param node The function that sets up the node, or workloads by name. The first argument selects one of them. Without it, the first workload runs.
+ * @param node The function that sets up the node, or workloads by name.
+ * The first command-line argument selects a workload, by default the first.
  * @param options The program's name, version, arguments, input and output.
- * @returns The exit code of {@linkcode serve}, or 2 for a wrong command line.
+ * @returns The exit code of {@linkcode serve}, or 2 for an invalid command line.
  * @throws {TypeError} An option is unknown.
  */
 export async function run(
   node: SetUp | Readonly<Record<string, Subcommand>>,
   options: RunOptions = {},
 ): Promise<number> {
-  FORMS.run.check(arguments);
+  CALL_FORMS.run.check(arguments);
   options = optionsOrEmpty(options);
   checkNames(options, RUN_OPTIONS, "run");
   return await runProgram(node, options, connectTo(options));

@@ -12,13 +12,15 @@ import { socketInput, socketOutput } from "./sockets.ts";
 
 const { Bun } = globalThis as { Bun?: { gc(isSynchronous: boolean): void } };
 /** In Bun, a socket on a file descriptor receives nothing. */
-const HAS_SOCKETS = Bun === undefined;
+const CAN_USE_SOCKETS = Bun === undefined;
 
 /** The command-line arguments, without the program's name. */
 export const args: readonly string[] = process.argv.slice(2);
 
 let input: Input | undefined;
-/** The default input. It is opened by the first read, because a program may not use it. */
+/**
+ * The default input. It is opened lazily, because a program may never read it.
+ */
 export const stdin: Input = {
   get prompt() {
     return input?.prompt ?? false;
@@ -43,19 +45,23 @@ export const stderr: Output = fileOutput(2);
 
 function openInput(): Input {
   try {
-    if (HAS_SOCKETS) return socketInput(openSocket);
-  } catch { /* neither pipe nor socket */ }
+    if (CAN_USE_SOCKETS) return socketInput(openSocket);
+  } catch {
+    // The stream is not a pipe or a socket, so fall back to file I/O.
+  }
   return fileInput(0);
 }
 
 function openOutput(): Output {
   try {
-    if (HAS_SOCKETS) {
+    if (CAN_USE_SOCKETS) {
       return socketOutput(
         new net.Socket({ fd: 1, readable: false, writable: true }),
       );
     }
-  } catch { /* neither pipe nor socket */ }
+  } catch {
+    // The stream is not a pipe or a socket, so fall back to file I/O.
+  }
   return fileOutput(1);
 }
 
@@ -68,7 +74,7 @@ function openSocket(
     : new net.Socket(options);
 }
 
-/** Reads a file, using another thread. */
+/** Reads a file descriptor on a background thread. */
 function fileInput(fd: number): Input {
   return {
     read(buffer) {
@@ -82,7 +88,7 @@ function fileInput(fd: number): Input {
   };
 }
 
-/** Writes to a file, using another thread. */
+/** Writes to a file descriptor on a background thread. */
 function fileOutput(fd: number): Output {
   return retryWhileFull((bytes) => {
     const { promise, resolve, reject } = deferred<number>();
@@ -104,7 +110,10 @@ export const collect: (() => void) | undefined = Bun
   ? () => Bun.gc(true)
   : undefined;
 
-/** Listens for signals that end the process, until `stop`. `received` resolves with the name of the first. */
+/**
+ * Listens for termination signals until `stop` is called. `received` resolves
+ * with the name of the first signal.
+ */
 export function onSignals(): { received: Promise<string>; stop: () => void } {
   const names = ["SIGINT", "SIGTERM"] as const;
   const { promise, resolve } = deferred<string>();
@@ -117,9 +126,10 @@ export function onSignals(): { received: Promise<string>; stop: () => void } {
   };
 }
 
-/** The event loop. */
+/** The event loop of Node.js or Bun. */
 export const eventLoop: EventLoop = {
   ...plainEventLoop,
-  // `nextTick` runs after all promise callbacks only if one of them calls it.
+  // When `nextTick` is called from a microtask, its callback runs after the
+  // microtask queue has drained.
   settled: (fn) => queueMicrotask(() => process.nextTick(fn)),
 };

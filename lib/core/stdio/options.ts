@@ -30,16 +30,16 @@ export interface ServeOptions {
    */
   maxLineBytes?: number | undefined;
   /**
-   * Maximum number of unwritten bytes, approximately. Beyond it, sending fails
-   * with error 11. Input is read only while at most half as many, and at most
-   * 256 KiB, are unwritten.
+   * Maximum number of unwritten bytes, approximately. Beyond this limit,
+   * sending fails with error 11 (temporarily unavailable). Reading pauses while
+   * the unwritten output exceeds half of the limit or 256 KiB.
    *
    * @default {134_217_728}
    */
   maxOutputBytes?: number | undefined;
   /**
-   * Receives the log lines of `serve`, and those of a node without a `log`
-   * option. Its errors are ignored.
+   * Receives the log lines of `serve`, and of the node unless the node has its
+   * own `log` option. Errors thrown by this function are ignored.
    *
    * @default stderr, with the node's id before each line: see `stderrLog`
    */
@@ -53,7 +53,7 @@ export interface ServeOptions {
   logLevel?: LogLevel | undefined;
 }
 
-/** The names of {@linkcode ServeOptions}. */
+/** The keys of {@linkcode ServeOptions}, used to reject unknown options. */
 export const SERVE_OPTIONS: Record<keyof ServeOptions, true> = {
   input: true,
   lines: true,

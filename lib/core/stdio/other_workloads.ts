@@ -1,4 +1,4 @@
-/** Helps a user who has started a program with the wrong one of its workloads. */
+/** Tells the user when a program was started with the wrong workload. */
 import { ErrorCode, RpcError } from "../../util/errors.ts";
 import { addToGroup } from "../../util/group_by.ts";
 import type { AnyNode } from "../node/node.ts";
@@ -8,7 +8,10 @@ import type { Program, Workloads } from "./program_types.ts";
 export type Log = (level: LogLevel, text: string) => unknown;
 
 /**
- * Refuses the requests of the other workloads, and logs the first one.
+ * Registers handlers that answer the request types of other workloads with a
+ * "not supported" error. The first such request also logs how to start the
+ * right workload. Does nothing unless the selected workload lists its request
+ * types.
  */
 export function refuseOtherWorkloads(
   node: AnyNode,
@@ -17,33 +20,35 @@ export function refuseOtherWorkloads(
 ): void {
   const { name, workloads, workload: { requests: ownTypes } } = program;
   if (workloads === undefined || ownTypes === undefined) return;
-  const running = program.named ?? Object.keys(workloads)[0];
+  const runningWorkload = program.named ?? Object.keys(workloads)[0];
   let hasWarned = false;
-  function warnOnce(type: string, owners: readonly string[]): void {
+  function warnOnce(type: string, workloadNames: readonly string[]): void {
     if (hasWarned) return;
-    const request = `a request of ${owners.join(" or ")}, '${type}'`;
-    const argument = owners.length === 1 ? owners[0] : "WORKLOAD";
+    const request = `a request of ${workloadNames.join(" or ")}, '${type}'`;
+    const argument = workloadNames.length === 1 ? workloadNames[0] : "WORKLOAD";
     const fix = `start it with ${name} ${argument}`;
-    log("warn", `this node runs ${running} but got ${request}: ${fix}`);
+    log("warn", `this node runs ${runningWorkload} but got ${request}: ${fix}`);
     hasWarned = true;
   }
-  for (const [type, owners] of findOwners(workloads)) {
+  for (const [type, workloadNames] of groupWorkloadsByRequestType(workloads)) {
     if (ownTypes.includes(type)) continue;
     node.on(type, () => {
-      warnOnce(type, owners);
+      warnOnce(type, workloadNames);
       throw new RpcError(
         ErrorCode.notSupported,
-        `${running} does not support requests of type '${type}'`,
+        `${runningWorkload} does not support requests of type '${type}'`,
       );
     });
   }
 }
 
 /** Returns the names of the workloads that handle each type of request. */
-function findOwners(workloads: Workloads): Map<string, string[]> {
-  const owners = new Map<string, string[]>();
+function groupWorkloadsByRequestType(
+  workloads: Workloads,
+): Map<string, string[]> {
+  const workloadNames = new Map<string, string[]>();
   for (const [name, { requests = [] }] of Object.entries(workloads)) {
-    for (const type of requests) addToGroup(owners, type, name);
+    for (const type of requests) addToGroup(workloadNames, type, name);
   }
-  return owners;
+  return workloadNames;
 }

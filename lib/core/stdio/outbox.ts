@@ -1,4 +1,4 @@
-/** Gathers outgoing lines, and writes them once per turn of the event loop. */
+/** Buffered output with batching, back pressure and expiry of lines. */
 import { deferred } from "../../util/deferred.ts";
 import { ErrorCode, RpcError } from "../../util/errors.ts";
 import type { EventLoop } from "./event_loop.ts";
@@ -15,25 +15,26 @@ export interface Output {
 }
 
 /**
- * The maximum size of one write in bytes. Several writes show the progress of a
- * slow reader. Each write may involve another thread: 65,536 would cost 10 %
- * more CPU time per echo under full load.
+ * The maximum size of one write. Splitting a large batch lets us see that a
+ * slow reader is making progress. Each write may involve another thread,
+ * though: a 64 KiB limit costs 10 % more CPU time per echo request under full
+ * load.
  */
-const WRITE_BYTES = 262_144;
+const MAX_WRITE_BYTES = 262_144;
 
 /**
- * No input is read while more bytes than this are unwritten. A larger backlog
- * costs memory, and CPU time if it survives a garbage collection: 1 MiB costs
- * 10 % more per echo under full load.
+ * Reading pauses while more than this many bytes are unwritten. A larger
+ * backlog costs memory, and also CPU time if it survives a garbage collection:
+ * a 1 MiB limit costs 10 % more per echo request under full load.
  */
-const PAUSE_BYTES = 262_144;
+const BACK_PRESSURE_BYTES = 262_144;
 
-/** Handles lines that must not be written after a certain time. */
-export interface Expiry {
+/** The clock and the callback that an outbox needs to drop expired lines. */
+export interface ExpiryOptions {
   /** The current time, in ms on the clock that expiry times refer to. */
   now(): number;
-  /** Called when lines were dropped. */
-  dropped(count: number): void;
+  /** Called with the number of expired lines that were dropped from a batch. */
+  onDropped(count: number): void;
 }
 
 /** Gathers outgoing lines, and writes them once per turn of the event loop. */
@@ -42,15 +43,15 @@ export class Outbox {
   readonly #maxBytes: number;
   readonly #loop: EventLoop;
   readonly #encoder = new TextEncoder();
-  readonly #expiry: Expiry | undefined;
+  readonly #expiry: ExpiryOptions | undefined;
   readonly #batch = new LineBatch();
-  #waitingBytes = 0;
-  #isScheduled = false;
+  #unwrittenBytes = 0;
+  #isWriteScheduled = false;
   #writing: Promise<void> | undefined;
-  #writes = 0;
-  #dropped = 0;
+  #writeCount = 0;
+  #droppedLineCount = 0;
   #failure: Error | undefined;
-  readonly #failed = deferred<Error>();
+  readonly #whenFailed = deferred<Error>();
 
   /**
    * @param maxBytes The limit for unwritten bytes, approximately.
@@ -60,7 +61,7 @@ export class Outbox {
     output: Output,
     maxBytes: number,
     loop: EventLoop,
-    expiry?: Expiry,
+    expiry?: ExpiryOptions,
   ) {
     this.#output = output;
     this.#maxBytes = maxBytes;
@@ -69,23 +70,24 @@ export class Outbox {
   }
 
   /** Number of unwritten bytes, approximately. */
-  get waiting(): number {
-    return this.#waitingBytes;
+  get unwrittenBytes(): number {
+    return this.#unwrittenBytes;
   }
 
   /** Whether so much is unwritten that no more input should be read. */
   get isBackedUp(): boolean {
-    return this.#waitingBytes > Math.min(PAUSE_BYTES, this.#maxBytes / 2);
+    return this.#unwrittenBytes >
+      Math.min(BACK_PRESSURE_BYTES, this.#maxBytes / 2);
   }
 
   /** Number of lines that expired before they could be written. */
-  get dropped(): number {
-    return this.#dropped;
+  get droppedLineCount(): number {
+    return this.#droppedLineCount;
   }
 
   /** Number of completed writes. */
-  get writes(): number {
-    return this.#writes;
+  get writeCount(): number {
+    return this.#writeCount;
   }
 
   /** The error that ended the output, if any. */
@@ -93,66 +95,69 @@ export class Outbox {
     return this.#failure;
   }
 
-  /** Resolves with the error that ends the output, if one does. */
-  get failed(): Promise<Error> {
-    return this.#failed.promise;
+  /** Resolves with the error if a write fails. Otherwise it stays pending. */
+  get whenFailed(): Promise<Error> {
+    return this.#whenFailed.promise;
   }
 
   /**
-   * Adds a line.
+   * Queues a line for writing. Does nothing once the output has failed.
    *
    * @param line The line, without a newline.
    * @param expiresAt The line is dropped if it can't be written by then.
-   * @throws {RpcError} Temporarily unavailable (code 11): too many bytes wait.
+   * @throws {RpcError} Temporarily unavailable (code 11): the buffer is full.
    */
   send(line: string, expiresAt = Infinity): void {
     if (this.#failure) return;
     const bytes = line.length + 1;
-    if (this.#waitingBytes + bytes > this.#maxBytes) {
+    if (this.#unwrittenBytes + bytes > this.#maxBytes) {
       throw new RpcError(
         ErrorCode.temporarilyUnavailable,
-        `${this.#waitingBytes} bytes wait to be written: ${bytes} more would exceed the limit of ${this.#maxBytes}`,
+        `${this.#unwrittenBytes} bytes wait to be written: ${bytes} more would exceed the limit of ${this.#maxBytes}`,
       );
     }
     this.#batch.add(line, expiresAt);
-    this.#waitingBytes += bytes;
-    if (this.#isScheduled || this.#writing) return;
+    this.#unwrittenBytes += bytes;
+    if (this.#isWriteScheduled || this.#writing) return;
     this.#schedule((write) => this.#loop.soon(write));
   }
 
   /**
-   * Writes the lines that the current input causes as soon as it has been
-   * handled, in the same turn of the event loop. Call this before handling it.
+   * Schedules one write for when the current input has been handled, so that
+   * all replies go out together. Call this before handling the input.
    */
   batchWrites(): void {
-    if (!this.#isScheduled) {
+    if (!this.#isWriteScheduled) {
       this.#schedule((write) => this.#loop.settled(write));
     }
   }
 
   /**
-   * Calls a function, and writes the lines that it sends at once. Lines that it
-   * sends later, such as those of an async handler, are batched.
+   * Calls `fn`, and immediately writes the lines that `fn` sent synchronously.
+   * Lines sent later, for example by an async handler, are batched.
    *
-   * @param fn The function. It must not throw.
+   * @param fn Must not throw.
    */
-  writeAfter(fn: () => void): void {
-    this.#isScheduled = true; // keeps `send` from scheduling a write
+  runAndFlush(fn: () => void): void {
+    this.#isWriteScheduled = true; // keeps `send` from scheduling a write
     fn();
-    this.#isScheduled = false;
+    this.#isWriteScheduled = false;
     if (this.#batch.size > 0) this.flush();
     else this.batchWrites();
   }
 
   #schedule(defer: (write: () => void) => void): void {
-    this.#isScheduled = true;
+    this.#isWriteScheduled = true;
     defer(() => {
-      this.#isScheduled = false;
+      this.#isWriteScheduled = false;
       this.flush();
     });
   }
 
-  /** Resolves once all lines have been written, or the output has failed. */
+  /**
+   * Starts writing the queued lines. Resolves once all lines have been written,
+   * or the output has failed.
+   */
   flush(): Promise<void> {
     if (this.#writing === undefined && this.#batch.size > 0) {
       this.#writing = this.#writeAll();
@@ -160,41 +165,48 @@ export class Outbox {
     return this.#writing ?? Promise.resolve();
   }
 
-  /** Takes out all lines, and drops those that have expired: the process may have been stopped since they were added. */
-  #take(): string[] {
+  /**
+   * Empties the batch, and returns its unexpired lines. Expired lines are
+   * counted and reported. Lines can expire while the process is suspended, for
+   * example.
+   */
+  #takeUnexpired(): string[] {
     const expiry = this.#expiry;
     if (!expiry || !this.#batch.mayExpire) return this.#batch.takeAll();
     const { size } = this.#batch;
     const lines = this.#batch.takeUnexpired(expiry.now());
-    const dropped = size - lines.length;
-    this.#dropped += dropped;
-    if (dropped > 0) expiry.dropped(dropped);
+    const droppedCount = size - lines.length;
+    this.#droppedLineCount += droppedCount;
+    if (droppedCount > 0) expiry.onDropped(droppedCount);
     return lines;
   }
 
   async #writeAll(): Promise<void> {
     try {
       while (this.#batch.size > 0) {
-        const batchBytes = this.#waitingBytes;
-        const lines = this.#take();
+        const batchBytes = this.#unwrittenBytes;
+        const lines = this.#takeUnexpired();
         const text = lines.length === 0 ? "" : lines.join("\n") + "\n";
         const bytes = this.#encoder.encode(text);
         // Without any `await`, this method would clear `#writing` before `flush` sets it.
         if (bytes.length === 0) await Promise.resolve();
-        for (let at = 0; at < bytes.length;) {
-          const isWhole = at === 0 && bytes.length <= WRITE_BYTES;
-          at += await this.#output.write(
-            isWhole ? bytes : bytes.subarray(at, at + WRITE_BYTES),
+        for (let offset = 0; offset < bytes.length;) {
+          const fitsInOneWrite = offset === 0 &&
+            bytes.length <= MAX_WRITE_BYTES;
+          offset += await this.#output.write(
+            fitsInOneWrite
+              ? bytes
+              : bytes.subarray(offset, offset + MAX_WRITE_BYTES),
           );
-          this.#writes++;
+          this.#writeCount++;
         }
-        this.#waitingBytes -= batchBytes;
+        this.#unwrittenBytes -= batchBytes;
       }
     } catch (error) {
       this.#failure = error as Error;
       this.#batch.clear();
-      this.#waitingBytes = 0;
-      this.#failed.resolve(this.#failure);
+      this.#unwrittenBytes = 0;
+      this.#whenFailed.resolve(this.#failure);
     }
     // Nothing was awaited since the batch was found empty, so no line is left behind.
     this.#writing = undefined;

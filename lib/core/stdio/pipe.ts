@@ -1,16 +1,16 @@
 /**
  *     stdin ─▶ inbox ─▶ TextLineStream ─▶ node ─▶ outbox ─▶ stdout
  *
- * The inbox decodes stdin, and knows whether input is unread: a read that keeps
- * waiting shows that none is. The outbox writes many lines with one system call.
+ * The inbox decodes stdin, and detects when all available input has been read.
+ * The outbox batches outgoing lines, so that one system call writes many.
  */
 import type { Input } from "./inbox.ts";
 import type { Output } from "./outbox.ts";
 import {
   buildParts,
   type PipeParts,
+  type PipeSettings,
   type ServedNode,
-  type Settings,
 } from "./pipe_parts.ts";
 import { Shutdown } from "./shutdown.ts";
 
@@ -20,12 +20,12 @@ export function pipe(
   lines: TransformStream<string, string>,
   node: ServedNode,
   stdout: Output,
-  settings: Settings,
+  settings: PipeSettings,
 ): Promise<number> {
   const parts = buildParts(stdin, node, stdout, settings);
   const shutdown = new Shutdown(parts);
   nodeToStdout(parts, settings);
-  return shutdown.after(Promise.all([
+  return shutdown.runAfter(Promise.all([
     linesToNode(parts, lines.readable.getReader(), shutdown),
     stdinToLines(parts, lines.writable.getWriter()),
   ]));
@@ -40,7 +40,7 @@ async function stdinToLines(
     while (outbox.isBackedUp) await outbox.flush();
     const text = await inbox.read();
     if (text === undefined) return lines.close();
-    if (!skipsBatch(parts)) outbox.batchWrites();
+    if (!shouldReplyAtOnce(parts)) outbox.batchWrites();
     if (text.length > 0) await lines.write(text);
     runtime.collectGarbageWhenIdle?.();
   }
@@ -52,24 +52,24 @@ async function linesToNode(
   shutdown: Shutdown,
 ): Promise<void> {
   const { inbox, node, outbox, debug } = parts;
-  // Inside the loop, this closure would cost 10 % more CPU time.
-  const answerAtOnce = (line: string) =>
-    outbox.writeAfter(() => node.receive(line, inbox.readableAt));
+  // Creating this closure inside the loop would cost 10 % more CPU time.
+  const receiveAndFlush = (line: string) =>
+    outbox.runAndFlush(() => node.receive(line, inbox.readableAt));
   for (;;) {
     const { done, value: line } = await lines.read();
     if (done || shutdown.hasBegun) return;
     debug?.(`received ${line}`);
-    if (skipsBatch(parts)) answerAtOnce(line);
+    if (shouldReplyAtOnce(parts)) receiveAndFlush(line);
     else node.receive(line, inbox.readableAt);
   }
 }
 
-/** The replies to several lines leave together, but the reply to one need not wait. */
-function skipsBatch({ inbox, runtime }: PipeParts): boolean {
+/** Replies are normally batched. A read of a single line takes a fast path. */
+function shouldReplyAtOnce({ inbox, runtime }: PipeParts): boolean {
   return inbox.isSingleLine && runtime.writesLoneReplyAtOnce === true;
 }
 
-function nodeToStdout(parts: PipeParts, { log }: Settings): void {
+function nodeToStdout(parts: PipeParts, { log }: PipeSettings): void {
   const { inbox, node, outbox, runtime, maxLineBytes, debug } = parts;
   function send(line: string, expiresAt?: number): void {
     outbox.send(line, expiresAt);
@@ -78,12 +78,12 @@ function nodeToStdout(parts: PipeParts, { log }: Settings): void {
   node.connect({
     send: (line) => send(line),
     sendReply: send, // a reply expires when its client has timed out
-    caughtUp(lateMs) { // the reaper's `afterInput` waits for this
+    caughtUp(lateMs) { // awaited before RPCs expire, as replies may be unread
       runtime.collectGarbageWhenIdle?.();
       return inbox.caughtUp(lateMs);
     },
     get droppedReplies() {
-      return outbox.dropped;
+      return outbox.droppedLineCount;
     },
     maxMessageBytes: maxLineBytes, // the other nodes run the same program
     hintFor: runtime.hintFor,

@@ -1,4 +1,4 @@
-/** Builds the parts that `pipe` joins, with their limits and their log. */
+/** Builds the inbox, outbox and log that `pipe` connects to a node. */
 import type { AnyNode } from "../node/node.ts";
 import type { LogLevel, Transport } from "../node/options.ts";
 import { guard } from "../../util/guard.ts";
@@ -15,22 +15,33 @@ export interface PipeHost {
   stdin: Input;
   /** The default output. */
   stdout: Output;
-  /** Listens for signals that end the process, until `stop`. `received` resolves with the name of the first. */
+  /**
+   * Listens for termination signals until `stop` is called. `received` resolves
+   * with the name of the first signal.
+   */
   onSignals(): { received: Promise<string>; stop: () => void };
-  /** The event loop. */
   eventLoop: EventLoop;
   /**
-   * Whether the reply to a single message is written before anything else
-   * happens. Waiting for the event loop takes a tenth of the time of an echo.
+   * Whether to skip batching and write the reply immediately when a read
+   * returns a single message. This saves about 10 % of the time of an echo
+   * request.
    *
    * @default {false}
    */
   writesLoneReplyAtOnce?: boolean;
-  /** Called after each read and before each reap, which may leave garbage. */
+  /**
+   * Requests a garbage collection once the node is idle. Called after each read
+   * and before expired RPCs are removed, as both can leave garbage.
+   */
   collectGarbageWhenIdle?: () => void;
-  /** Advice on invalid lines, for a person who types them. */
+  /**
+   * Returns a hint on how to fix an invalid input line that was typed by hand.
+   */
   hintFor?: Transport["hintFor"];
-  /** Whether the process and its pipes are simulated: see {@linkcode InboxOptions}. */
+  /**
+   * Whether the process and its pipes are simulated. If so, the inbox does not
+   * estimate the arrival times of input.
+   */
   isSimulated?: boolean;
   /** Wraps the streams to make them faster, if possible. */
   speedUpStreams?(
@@ -46,13 +57,14 @@ export type ServedNode = Pick<
 >;
 
 /** The runtime, limits and log of a pipe. */
-export interface Settings
+export interface PipeSettings
   extends Pick<ServeOptions, "logLevel" | "maxLineBytes" | "maxOutputBytes"> {
   runtime: PipeHost;
-  /** Gets the lines of every level. */
+  /** Receives log lines of every level, regardless of `logLevel`. */
   log: (level: LogLevel, text: string) => unknown;
 }
 
+/** The components that move messages between a node and its streams. */
 export interface PipeParts {
   node: ServedNode;
   inbox: Inbox;
@@ -61,7 +73,10 @@ export interface PipeParts {
   maxLineBytes: number;
   /** Writes a log line. It never throws. */
   log: (level: LogLevel, text: string) => void;
-  /** Logs a message. It exists only at the level `debug`, which saves building the text. */
+  /**
+   * Logs at the `debug` level. Undefined at other log levels, so that
+   * `debug?.(…)` skips building the text.
+   */
   debug: ((text: string) => void) | undefined;
 }
 
@@ -70,7 +85,7 @@ export function buildParts(
   input: Input,
   node: ServedNode,
   output: Output,
-  settings: Settings,
+  settings: PipeSettings,
 ): PipeParts {
   const {
     runtime,
@@ -80,13 +95,13 @@ export function buildParts(
   const { eventLoop: loop } = runtime;
   const streams = runtime.speedUpStreams?.(input, output) ?? { input, output };
   const log = (level: LogLevel, text: string) =>
-    guard(() => settings.log(level, text), () => {}); // nowhere is left to report its error
+    guard(() => settings.log(level, text), () => {}); // a failure to log can't be logged
   const debug = settings.logLevel === "debug"
     ? (text: string) => log("debug", text)
     : undefined;
   const outbox = new Outbox(streams.output, maxOutputBytes, loop, {
     now: () => node.now(),
-    dropped: (count) =>
+    onDropped: (count) =>
       log(
         "warn",
         `replies dropped as their clients had timed out: ${count}. The process was stopped, a handler kept it busy, or nothing read stdout`,
@@ -98,7 +113,7 @@ export function buildParts(
     nodeClock: node,
     decoder: new InputDecoder({
       maxLineBytes,
-      skipped: (start, reason) => node.reject(start, new Error(reason)),
+      onSkipped: (start, reason) => node.reject(start, new Error(reason)),
     }),
     arrivalTimes: runtime.isSimulated ? undefined : new ArrivalTimes(loop),
   });

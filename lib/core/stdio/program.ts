@@ -23,7 +23,7 @@ import type {
 
 /** A node to run, with the options from the command line. */
 export interface NodeCommand {
-  /** Sets up a node. `log` gets warnings about requests of other workloads. */
+  /** Sets up a node. `log` gets warnings about requests meant for other workloads. */
   setUp: (node: AnyNode, log?: Log) => void;
   nodeOptions: NodeOptions;
   serveOptions: { maxLineBytes: number; logLevel: LogLevel };
@@ -35,73 +35,88 @@ export type ParsedCommand = { text: string } | NodeCommand;
 type NamedProgramOptions = ProgramOptions & { name: string };
 
 /**
- * Reads a command line.
+ * Parses a command line. Unless it asks for the help or the version, this also
+ * loads the selected workload.
  *
- * @param definition The function that sets up the node, or workloads by name. The first argument selects one of them.
+ * @param definition The function that sets up the node, or workloads by name.
+ * The first command-line argument selects a workload.
  * @throws {UsageError} The command line is invalid.
  */
 export async function readCommandLine(
   definition: SetUp | Workloads,
   args: readonly string[],
-  about: NamedProgramOptions,
+  programOptions: NamedProgramOptions,
 ): Promise<ParsedCommand> {
   const isHelpCommand = args[0] === "help" &&
     !Object.hasOwn(definition, "help");
   if (isHelpCommand) args = withHelpFlag(args.slice(1));
   const program = typeof definition === "function"
-    ? singleNodeProgram(definition, about)
-    : selectWorkload(definition, args, about);
+    ? singleNodeProgram(definition, programOptions)
+    : selectWorkload(definition, args, programOptions);
   const flagArgs = program.named === undefined ? args : args.slice(1);
   const values = await readFlags(program, flagArgs);
   if (values === "help") {
-    // A node starts sooner without these modules.
+    // Imported lazily to keep a node's startup fast.
     const { formatHelp } = await import("../../util/help.ts");
     const { describeProgram } = await import("./program_help.ts");
     return { text: formatHelp(describeProgram(program), args) };
   }
-  if (about.version !== undefined && values.version) {
-    return { text: `${about.name} ${about.version}` };
+  if (programOptions.version !== undefined && values.version) {
+    return { text: `${programOptions.name} ${programOptions.version}` };
   }
   return await loadNode(program, values);
 }
 
-/** Ends the arguments with one flag for help, so that `help echo` means `echo --help`. */
+/**
+ * Returns the arguments with exactly one help flag at the end, so that `help
+ * echo` means `echo --help`.
+ */
 function withHelpFlag(args: readonly string[]): string[] {
   const isHelp = (arg: string) => arg === "--help" || arg === "-h";
   const others = args.filter((arg) => !isHelp(arg));
   return [...others, args.find(isHelp) ?? "--help"];
 }
 
-function singleNodeProgram(setUp: SetUp, about: NamedProgramOptions): Program {
+function singleNodeProgram(
+  setUp: SetUp,
+  programOptions: NamedProgramOptions,
+): Program {
   const workload = { does: "", load: () => setUp };
-  return { ...about, workloads: undefined, named: undefined, workload };
+  return {
+    ...programOptions,
+    workloads: undefined,
+    named: undefined,
+    workload,
+  };
 }
 
 /** Selects the workload that the first argument names, or else the first workload. */
 function selectWorkload(
   workloads: Workloads,
   args: readonly string[],
-  about: NamedProgramOptions,
+  programOptions: NamedProgramOptions,
 ): Program {
   const byName = new Map(Object.entries(workloads));
   const [first] = args;
   if (first !== undefined && !isOption(first)) {
     const workload = byName.get(first);
-    if (workload) return { ...about, workloads, named: first, workload };
-    const known = Object.keys({ ...about.commands, ...workloads });
+    if (workload) {
+      return { ...programOptions, workloads, named: first, workload };
+    }
+    const known = Object.keys({ ...programOptions.commands, ...workloads });
     throw usageErrorWithHint(
       `there is no workload '${first}'${didYouMean(first, known)}`,
     );
   }
-  const misplaced = args.find((arg) => byName.has(arg));
-  if (misplaced) {
+  const misplacedWorkload = args.find((arg) => byName.has(arg));
+  if (misplacedWorkload) {
     throw usageErrorWithHint(
-      `the workload must be the first argument: ${about.name} ${misplaced} …`,
+      `the workload must be the first argument: ${programOptions.name} ${misplacedWorkload} …`,
     );
   }
   const [workload] = byName.values();
   if (!workload) throw new TypeError("Cannot run a program without workloads");
-  return { ...about, workloads, named: undefined, workload };
+  return { ...programOptions, workloads, named: undefined, workload };
 }
 
 async function readFlags(
@@ -109,7 +124,8 @@ async function readFlags(
   args: readonly string[],
 ): Promise<FlagValues<ProgramFlags> | "help"> {
   const flags = collectFlags(program);
-  // Deno takes 10 ms to load `node:util`, which the parser needs.
+  // Skip the parser if possible: it needs `node:util`, which takes Deno 10 ms
+  // to load.
   if (args.length === 0) return parseValues(flags, new Map());
   const { parseFlags } = await import("../../util/parse_flags.ts");
   try {
@@ -123,23 +139,29 @@ async function readFlags(
   }
 }
 
-/** Suggests the workload that has an unknown option: `: did you mean gyre broadcast --aim?`. */
+/**
+ * Looks for a workload with an option that resembles the unknown option.
+ * Returns a suffix for the error message, such as `: did you mean gyre
+ * broadcast --aim?`, or an empty string.
+ */
 function suggestWorkload(
   { name, workloads = {} }: Program,
   unknownOption = "",
 ): string {
-  const calls = new Map<string, string>();
+  const commandByOption = new Map<string, string>();
   for (const [workload, { options = {} }] of Object.entries(workloads)) {
     for (const option of Object.keys(options)) {
-      if (calls.has(option)) continue;
-      calls.set(option, `${name} ${workload} --${option}`);
+      if (commandByOption.has(option)) continue;
+      commandByOption.set(option, `${name} ${workload} --${option}`);
     }
   }
-  const option = closestName(unknownOption, [...calls.keys()]);
-  return option === undefined ? "" : `: did you mean ${calls.get(option)}?`;
+  const option = closestName(unknownOption, [...commandByOption.keys()]);
+  return option === undefined
+    ? ""
+    : `: did you mean ${commandByOption.get(option)}?`;
 }
 
-/** An error that refers to the help. */
+/** Creates a usage error that points the user to `--help`. */
 function usageErrorWithHint(reason: string): UsageError {
   return new UsageError(`${reason} (try --help)`);
 }

@@ -1,4 +1,4 @@
-/** The flags of a program that runs a node: those of every node, and those of its workload. */
+/** A node program's command-line flags, both common and workload-specific. */
 import { MAX_DELAY_MS } from "../../util/clock.ts";
 import {
   type Flag,
@@ -18,9 +18,9 @@ import {
 import { SERVE_DEFAULTS } from "./options.ts";
 import type { Program, Subcommand, SubcommandOption } from "./program_types.ts";
 
-const LEVELS = LOG_LEVELS.join(", ");
-const DURATION = numberIn({ min: 1, max: MAX_DELAY_MS, whole: false });
-/** The highest `--max-line-bytes`: the longest string of V8. */
+const LOG_LEVEL_LIST = LOG_LEVELS.join(", ");
+const parseDuration = numberIn({ min: 1, max: MAX_DELAY_MS, whole: false });
+/** The upper limit of `--max-line-bytes`: about V8's maximum string length. */
 const MAX_LINE_BYTES = 512 * 1024 * 1024;
 
 /** The flags of every node. */
@@ -29,13 +29,13 @@ const NODE_FLAGS = {
     value: "MS",
     help: "timeout of RPCs, in ms",
     default: NODE_DEFAULTS.rpcTimeoutMs,
-    parse: DURATION,
+    parse: parseDuration,
   },
   "reap-interval": {
     value: "MS",
     help:
       "time between checks for expired RPCs, in ms (default: check exactly when an RPC expires)",
-    parse: DURATION,
+    parse: parseDuration,
   },
   "max-pending": {
     value: "N",
@@ -65,13 +65,17 @@ const NODE_FLAGS = {
   },
   "log-level": {
     value: "LEVEL",
-    help: `least important level to log: ${LEVELS}. debug logs every message`,
+    help:
+      `least important level to log: ${LOG_LEVEL_LIST}. debug logs every message`,
     default: SERVE_DEFAULTS.logLevel,
     parse: oneOf(LOG_LEVELS),
   },
 } as const satisfies Flags;
 
-/** The names of a workload's own flags are known only at run time. */
+/**
+ * The flags that are known statically. Workload-specific flags are left out,
+ * because their names are known only at run time.
+ */
 export type ProgramFlags = typeof NODE_FLAGS & { version?: Flag };
 
 function parseFirstMsgId(text: string, label: string): number {
@@ -83,12 +87,12 @@ function parseFirstMsgId(text: string, label: string): number {
 /** Returns the flags that a program has with its selected workload. */
 export function collectFlags({ version, workload }: Program): ProgramFlags {
   const { options = {}, firstMsgId } = workload;
-  const ownFlags = Object.entries(options).map((
+  const workloadFlags = Object.entries(options).map((
     [name, option],
   ) => [name, toFlag(option)]);
   const idFlag = NODE_FLAGS["first-msg-id"];
   const flags: ProgramFlags = {
-    ...Object.fromEntries(ownFlags),
+    ...Object.fromEntries(workloadFlags),
     ...NODE_FLAGS,
     "first-msg-id": { ...idFlag, default: firstMsgId ?? idFlag.default },
     ...HELP_FLAG,
@@ -97,25 +101,31 @@ export function collectFlags({ version, workload }: Program): ProgramFlags {
   return flags;
 }
 
-/** The flag gets no default, because the option's help already names it. */
+/**
+ * Converts a workload's option to a flag. The flag has no `default`, because
+ * the option's help text already states the default.
+ */
 function toFlag(option: SubcommandOption): Flag {
   const help = option.help.join("\n");
   if ("text" in option) return { value: option.text, help, parse: nonEmpty };
-  if ("ms" in option) return { value: "MS", help, parse: DURATION };
+  if ("ms" in option) return { value: "MS", help, parse: parseDuration };
   return { value: option.values.join("|"), help, parse: oneOf(option.values) };
 }
 
-/** Returns the texts of a workload's own options, with their defaults. */
+/**
+ * Returns the values of a workload's options as strings, with defaults filled
+ * in. Options with neither a value nor a default are omitted.
+ */
 export function pickWorkloadValues(
   { options = {} }: Subcommand,
-  given: Readonly<Record<string, unknown>>,
+  flagValues: Readonly<Record<string, unknown>>,
 ): Record<string, string> {
-  const texts: Record<string, string> = {};
+  const workloadValues: Record<string, string> = {};
   for (const [name, option] of Object.entries(options)) {
-    const text = String(given[name] ?? defaultOf(option));
-    if (text !== "") texts[name] = text;
+    const text = String(flagValues[name] ?? defaultOf(option));
+    if (text !== "") workloadValues[name] = text;
   }
-  return texts;
+  return workloadValues;
 }
 
 /** Returns an option's default; empty if it has none. */

@@ -1,4 +1,4 @@
-/** The help of a program that runs a node. */
+/** Builds the `--help` content of a program that runs a node. */
 import type { CommandLine } from "../../util/command_line.ts";
 import { collectFlags } from "./program_flags.ts";
 import type { Program, Workloads } from "./program_types.ts";
@@ -6,11 +6,14 @@ import type { Program, Workloads } from "./program_types.ts";
 /** The number of a workload's own options that fit into the summary of `-h`. */
 const MAX_COMMON_OPTIONS = 2;
 
-/** Describes a program, or its named workload, for the help. */
+/**
+ * Returns the help content for the workload given on the command line, or for
+ * the whole program if no workload is given.
+ */
 export function describeProgram(program: Program): CommandLine {
   const { name, does = "", version, workloads, named, workload } = program;
-  const own = Object.keys(workload.options ?? {});
-  const line: CommandLine = {
+  const workloadOptionNames = Object.keys(workload.options ?? {});
+  const baseHelp: CommandLine = {
     name,
     does,
     examples: {
@@ -22,20 +25,24 @@ export function describeProgram(program: Program): CommandLine {
       "A node reads messages from stdin and writes messages to stdout, one JSON object per line. It logs to stderr.",
     flags: collectFlags(program),
     groups: {
-      "Options of the workload": own,
+      "Options of the workload": workloadOptionNames,
       "The node's RPCs": ["rpc-timeout", "reap-interval", "first-msg-id"],
       "The node's limits": ["max-pending", "max-running", "max-line-bytes"],
     },
-    common: [...own.slice(0, MAX_COMMON_OPTIONS), "rpc-timeout", "log-level"],
+    common: [
+      ...workloadOptionNames.slice(0, MAX_COMMON_OPTIONS),
+      "rpc-timeout",
+      "log-level",
+    ],
   };
   if (named !== undefined) {
-    return { ...line, name: `${name} ${named}`, does: workload.does };
+    return { ...baseHelp, name: `${name} ${named}`, does: workload.does };
   }
-  if (workloads === undefined) return { ...line, version };
-  return { ...line, version, ...describeWorkloads(program, workloads) };
+  if (workloads === undefined) return { ...baseHelp, version };
+  return { ...baseHelp, version, ...describeWorkloads(program, workloads) };
 }
 
-/** Returns the parts of the help that differ if none of the workloads is named. */
+/** Returns the help sections that give an overview of all workloads. */
 function describeWorkloads(
   program: Program,
   workloads: Workloads,
@@ -61,7 +68,8 @@ function describeWorkloads(
     notes: [`Run '${name} WORKLOAD --help' to see the workload's own options.`],
   };
   if (examples) overview.examples = examples;
-  if (commands) overview.common = []; // the commands fill the screen
+  // The list of commands leaves no room for options in the summary of `-h`.
+  if (commands) overview.common = [];
   return overview;
 }
 

@@ -8,31 +8,31 @@ export type SetUp = (node: AnyNode) => void;
 /** An option of one workload. */
 export type SubcommandOption =
   & {
-    /** Its description, in lines of at most 56 characters. */
+    /** The option's help text, in lines of at most 56 characters. */
     help: readonly string[];
   }
   & ({
     /** The accepted values. The first one is the default. */
     values: readonly string[];
   } | {
-    /** The default of an option that accepts a time in ms, from 1 to 24 days. */
+    /** The default of an option that accepts a duration in ms (1 ms to 24 days). */
     ms: number;
   } | {
     /** The value's name in the help, such as "DIR". The option accepts any text and has no default. */
     text: string;
   });
 
-/** One of a program's workloads. The first argument selects it. */
+/** One of a program's workloads, selected by the first command-line argument. */
 export interface Subcommand {
-  /** Its description in the help, such as "echoes requests". */
+  /** The workload's description in the help, such as "echoes requests". */
   does: string;
   /** The workload's own options, by name. */
   options?: Readonly<Record<string, SubcommandOption>>;
   /**
-   * The types of the requests that it handles. If a node gets a request of
-   * another workload, its log names that workload.
+   * The request types that the workload handles. If a node receives a request
+   * meant for another workload, it logs a warning that names that workload.
    *
-   * @default none: the log names no workload
+   * @default none: no warning is logged
    */
   requests?: readonly string[];
   /**
@@ -44,7 +44,8 @@ export interface Subcommand {
   /**
    * Loads the workload when it is selected.
    *
-   * @param values The values of its own options, by name. Options without a value and a default are missing.
+   * @param values The values of the workload's options, by name. Options with
+   * neither a value nor a default are omitted.
    * @returns The function that sets up a node.
    */
   load(values: Readonly<Record<string, string>>): SetUp | Promise<SetUp>;
@@ -59,13 +60,13 @@ export interface ProgramOptions {
    */
   name?: string;
   /**
-   * Its description in the help.
+   * The program's description in the help.
    *
    * @default none
    */
   does?: string;
   /**
-   * Its version, for the option `--version`.
+   * The program's version, printed by `--version`.
    *
    * @default none, and no option `--version`
    */
@@ -85,9 +86,9 @@ export type Workloads = Readonly<Record<string, Subcommand>>;
 /** A program and its selected workload. */
 export interface Program extends ProgramOptions, Pick<CommandHelp, "examples"> {
   name: string;
-  /** Its workloads; `undefined` if it runs a single node. */
+  /** All workloads; `undefined` if the program is a single set-up function. */
   workloads: Workloads | undefined;
-  /** The name of the workload in the command line, if there is one. */
+  /** The workload name given on the command line, if any. */
   named: string | undefined;
   /** The selected workload. */
   workload: Subcommand;

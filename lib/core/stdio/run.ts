@@ -28,7 +28,7 @@ export interface RunOptions
   args?: readonly string[];
 }
 
-/** The names of {@linkcode RunOptions}. */
+/** The keys of {@linkcode RunOptions}, used to reject unknown options. */
 export const RUN_OPTIONS: Record<keyof RunOptions, true> = {
   args: true,
   commands: true,
@@ -41,14 +41,15 @@ export const RUN_OPTIONS: Record<keyof RunOptions, true> = {
 };
 
 /**
- * Reads the command line, and then prints the help or serves a node. Meanwhile,
- * `console` prints to stderr if the messages go to stdout.
+ * Reads the command line, and then prints the help or serves a node. If the output
+ * is stdout, `console` is redirected to stderr until this function returns.
  *
+ * @param definition The function that sets up the node, or workloads by name.
  * @param connect Connects the node to its streams. It must write to `options.output`.
- * @returns The exit code: 0, 1 if a stream has failed, or 2 for a wrong command line.
+ * @returns The exit code: 0, 1 if a stream has failed, or 2 for an invalid command line.
  */
 export async function runProgram(
-  node: SetUp | Readonly<Record<string, Subcommand>>,
+  definition: SetUp | Readonly<Record<string, Subcommand>>,
   options: Omit<RunOptions, "input" | "lines"> & Pick<CommandLine, "examples">,
   connect: Connect,
 ): Promise<number> {
@@ -58,7 +59,12 @@ export async function runProgram(
     ? consoleToStderr()
     : () => {};
   try {
-    return await runCommandLine(process, node, { ...options, output }, connect);
+    return await runCommandLine(
+      process,
+      definition,
+      { ...options, output },
+      connect,
+    );
   } finally {
     restoreConsole();
   }
@@ -66,7 +72,7 @@ export async function runProgram(
 
 async function runCommandLine(
   process: Process,
-  node: SetUp | Readonly<Record<string, Subcommand>>,
+  definition: SetUp | Readonly<Record<string, Subcommand>>,
   options: RunOptions & { output: Output },
   connect: Connect,
 ): Promise<number> {
@@ -77,23 +83,23 @@ async function runCommandLine(
   } = options;
   let command: ParsedCommand;
   try {
-    command = await readCommandLine(node, args, { ...options, name });
+    command = await readCommandLine(definition, args, { ...options, name });
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
-    await write(process.stderr, `${name}: ${error.message}`);
+    await writeLine(process.stderr, `${name}: ${error.message}`);
     return 2;
   }
   if ("text" in command) {
-    const failure = await write(output, command.text.trimEnd());
+    const failure = await writeLine(output, command.text.trimEnd());
     if (failure === undefined) return 0;
     const text = `stdout can't be written to: ${failure.message}`;
-    await write(process.stderr, `${name}: ${text}`);
+    await writeLine(process.stderr, `${name}: ${text}`);
     return 1;
   }
-  return await startNode(command, { ...options, name }, connect);
+  return await runNode(command, { ...options, name }, connect);
 }
 
-async function startNode(
+async function runNode(
   { setUp, nodeOptions, serveOptions }: NodeCommand,
   { name, version, output }: RunOptions & { name: string },
   connect: Connect,
@@ -112,7 +118,10 @@ async function startNode(
 }
 
 /** Writes a line. Returns the error if that fails. */
-async function write(output: Output, line: string): Promise<Error | undefined> {
+async function writeLine(
+  output: Output,
+  line: string,
+): Promise<Error | undefined> {
   const outbox = new Outbox(output, Infinity, plainEventLoop);
   outbox.send(line);
   await outbox.flush();

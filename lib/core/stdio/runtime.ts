@@ -5,7 +5,7 @@ import { type EventLoop, sleep } from "./event_loop.ts";
 import type { Output } from "./outbox.ts";
 import type { PipeHost } from "./pipe_parts.ts";
 
-/** The functions that differ between runtimes. */
+/** The current process, behind one interface for Deno, Node.js and Bun. */
 export interface Process extends Omit<PipeHost, "collectGarbageWhenIdle"> {
   /** The command-line arguments, without the program's name. */
   args: readonly string[];
@@ -13,7 +13,7 @@ export interface Process extends Omit<PipeHost, "collectGarbageWhenIdle"> {
   stderr: Output;
   /** Memory used by the process and its heap. */
   memoryUsage(): MemoryUsage;
-  /** Collects all garbage, in an engine other than V8. */
+  /** Forces a garbage collection. Only set if the engine is not V8. */
   collect?: (() => void) | undefined;
 }
 
@@ -26,8 +26,9 @@ export interface MemoryUsage {
 }
 
 /**
- * `setImmediate` of the runtime. An import would load `node:timers` at the start,
- * for which Deno takes 10 ms. So does the first use of any timer.
+ * Calls the global `setImmediate`. Importing it from `node:timers` would add 10
+ * ms to Deno's startup. The global defers that cost to the first use of a
+ * timer.
  */
 function setImmediate(fn: () => void): void {
   // All supported runtimes have this global, but not all have its type.
@@ -37,7 +38,7 @@ function setImmediate(fn: () => void): void {
   runtime.setImmediate(fn);
 }
 
-/** An event loop for all runtimes. Some have a faster way to implement `settled`. */
+/** A portable event loop, which each runtime extends with faster scheduling. */
 export const plainEventLoop: EventLoop = {
   ...systemClock,
   settled: setImmediate,
@@ -45,9 +46,13 @@ export const plainEventLoop: EventLoop = {
 };
 
 /** Interval of attempts to write to a full pipe, in ms. */
-const RETRY_MS = 4;
+const RETRY_INTERVAL_MS = 4;
 
-/** Retries writes to a full pipe that is non-blocking, for example because it is also stdout. */
+/**
+ * Wraps `write` so that it retries while a non-blocking pipe is full
+ * (`EAGAIN`). For example, stderr can be non-blocking when it shares a pipe
+ * with stdout.
+ */
 export function retryWhileFull(write: Output["write"]): Output {
   return {
     async write(bytes) {
@@ -56,7 +61,7 @@ export function retryWhileFull(write: Output["write"]): Output {
           return await write(bytes);
         } catch (error) {
           if ((error as { code?: string }).code !== "EAGAIN") throw error;
-          await sleep(plainEventLoop, RETRY_MS);
+          await sleep(plainEventLoop, RETRY_INTERVAL_MS);
         }
       }
     },
@@ -71,13 +76,14 @@ type Gc = (options?: Record<"type" | "execution" | "flavor", string>) => void;
  * `--v8-flags=--expose-gc` for this.
  */
 export async function collect(): Promise<void> {
-  const gc = (globalThis as { gc?: Gc }).gc ?? await exposedGc();
-  if (isOldEngine) gc?.(); // with options it collects the young generation only
+  const gc = (globalThis as { gc?: Gc }).gc ?? await exposeGc();
+  // Given options, old versions of V8 collect only the young generation.
+  if (isOldEngine) gc?.();
   else gc?.({ type: "major", execution: "sync", flavor: "last-resort" });
 }
 
 /** Returns V8's `gc` function in a process started without `--expose-gc`. */
-async function exposedGc(): Promise<Gc | undefined> {
+async function exposeGc(): Promise<Gc | undefined> {
   const { setFlagsFromString } = await import("node:v8");
   const { runInNewContext } = await import("node:vm");
   setFlagsFromString("--expose-gc");

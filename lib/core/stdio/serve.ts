@@ -10,14 +10,20 @@ import { filteredLog, stderrLog } from "./log.ts";
 import { IdleCollector } from "./memory.ts";
 import { SERVE_DEFAULTS, type ServeOptions } from "./options.ts";
 import { pipe } from "./pipe.ts";
-import type { ServedNode, Settings } from "./pipe_parts.ts";
+import type { PipeSettings, ServedNode } from "./pipe_parts.ts";
 import { collect, plainEventLoop, type Process } from "./runtime.ts";
 import { TextLineStream } from "./text_line_stream.ts";
 
-/** Calls `pipe` with a program's streams. */
-export type Connect = (node: ServedNode, settings: Settings) => Promise<number>;
+/** Runs a node on a program's streams, and resolves with the exit code. */
+export type Connect = (
+  node: ServedNode,
+  settings: PipeSettings,
+) => Promise<number>;
 
-/** Connects a node to the given streams, by default to those of the runtime. */
+/**
+ * Returns a function that runs a node on the given streams. The defaults are
+ * the process's stdin and stdout.
+ */
 export function connectTo(
   streams: Pick<ServeOptions, "input" | "lines" | "output">,
 ): Connect {
@@ -43,19 +49,20 @@ export async function serveNode(
   connect: Connect,
 ): Promise<number> {
   const listen = () => onUnhandledRejection((reason) => node.unhandled(reason));
-  // The node's set-up may have left a rejected promise, so this precedes the first await.
-  // An explicit output can be recognized as stdout only once the runtime is loaded.
+  // Start listening before the first `await`, because the node's setup may have
+  // left a rejected promise. An explicit `output` has to wait: it can be
+  // compared with stdout only after the runtime has loaded.
   let stopListening = options.output === undefined ? listen() : undefined;
   try {
     const process = await currentProcess();
     if (options.output === process.stdout) stopListening ??= listen();
-    return await serveIn(process, node, options, connect);
+    return await serveInProcess(process, node, options, connect);
   } finally {
     stopListening?.();
   }
 }
 
-async function serveIn(
+async function serveInProcess(
   process: Process,
   node: AnyNode,
   options: ServeOptions,
@@ -68,7 +75,7 @@ async function serveIn(
   const { log, flush } = options.log
     ? { log: filteredLog(options.log, logLevel), flush: () => {} }
     : stderrLog(logLevel, () => idOf(node) ?? "node");
-  const memory = new IdleCollector(() => node.pendingCount, {
+  const collector = new IdleCollector(() => node.pendingCount, {
     ...process,
     collect: process.collect ?? collect,
     now: () => performance.now(),
@@ -81,13 +88,13 @@ async function serveIn(
       ...process,
       writesLoneReplyAtOnce: true,
       hintFor: inputHint,
-      collectGarbageWhenIdle: () => memory.recordActivity(),
+      collectGarbageWhenIdle: () => collector.recordActivity(),
     };
     return await connect(node, { ...options, log, runtime });
   } finally {
     restoreConsole();
-    memory.stop();
-    await nextTurn(plainEventLoop); // the runtime reports the last rejections only then
+    collector.stop();
+    await nextTurn(plainEventLoop); // lets the runtime report remaining unhandled rejections
     await flush();
   }
 }

@@ -1,12 +1,14 @@
-/** Ends a pipe: closes the node, writes its last output, and logs why it stopped. */
+/**
+ * Graceful shutdown: closes the node, flushes its output, and logs the reason.
+ */
 import type { NodeStats } from "../node/stats.ts";
 import { plural } from "../../util/plural.ts";
-import { type EventLoop, withTimeout } from "./event_loop.ts";
+import { type EventLoop, waitAtMost } from "./event_loop.ts";
 import type { Outbox } from "./outbox.ts";
 import type { PipeParts } from "./pipe_parts.ts";
 
-/** A stopping node's longest wait for a stalled reader of stdout, in ms. */
-const STALLED_MS = 5000;
+/** Shutdown gives up on stdout if no write completes for this long. */
+const STALL_TIMEOUT_MS = 5000;
 
 export class Shutdown {
   readonly #parts: PipeParts;
@@ -22,16 +24,17 @@ export class Shutdown {
   }
 
   /**
-   * Shuts down when the input ends, or earlier at a signal or a closed stdout.
-   * Returns the exit code.
+   * Waits until the input ends, a signal arrives or a stream fails, and then
+   * shuts down. Returns the exit code: 1 if stdin or stdout failed, otherwise
+   * 0.
    */
-  async after(endOfInput: Promise<unknown>): Promise<number> {
+  async runAfter(endOfInput: Promise<unknown>): Promise<number> {
     const { node, inbox, outbox, runtime, log } = this.#parts;
     const signals = runtime.onSignals();
     const reason: string | Error = await Promise.race([
-      endOfInput.then(() => "the end of the input", unreadable),
+      endOfInput.then(() => "the end of the input", toStdinError),
       signals.received,
-      outbox.failed.then(unwritable),
+      outbox.whenFailed.then(toStdoutError),
     ]);
     this.#hasBegun = true;
     signals.stop(); // a second signal ends the process at once
@@ -61,29 +64,32 @@ function summarize(stats: NodeStats): string {
   return parts.join("; ");
 }
 
-/** Waits until everything is written, writing fails, or nothing was written for {@linkcode STALLED_MS}. Returns the error. */
+/**
+ * Writes the remaining output. Returns an error if writing fails, or makes no
+ * progress for {@linkcode STALL_TIMEOUT_MS}.
+ */
 async function drain(
   outbox: Outbox,
   loop: EventLoop,
 ): Promise<Error | undefined> {
-  while (outbox.waiting > 0) {
-    const writesBefore = outbox.writes;
-    await withTimeout(loop, outbox.flush(), STALLED_MS);
-    if (outbox.writes === writesBefore) break;
+  while (outbox.unwrittenBytes > 0) {
+    const writeCountBefore = outbox.writeCount;
+    await waitAtMost(loop, outbox.flush(), STALL_TIMEOUT_MS);
+    if (outbox.writeCount === writeCountBefore) break;
   }
-  if (outbox.failure) return unwritable(outbox.failure);
-  if (outbox.waiting === 0) return undefined;
-  return unwritable(
+  if (outbox.failure) return toStdoutError(outbox.failure);
+  if (outbox.unwrittenBytes === 0) return undefined;
+  return toStdoutError(
     new Error(
-      `nobody read it for ${STALLED_MS} ms, and ${outbox.waiting} bytes are lost`,
+      `nobody read it for ${STALL_TIMEOUT_MS} ms, and ${outbox.unwrittenBytes} bytes are lost`,
     ),
   );
 }
 
-function unwritable(reason: Error): Error {
+function toStdoutError(reason: Error): Error {
   return new Error(`stdout can't be written to: ${reason.message}`);
 }
 
-function unreadable(reason: Error): Error {
+function toStdinError(reason: Error): Error {
   return new Error(`stdin can't be read: ${reason.message}`);
 }

@@ -1,6 +1,7 @@
 /**
- * The part of `@std/streams/text-line-stream` that Gyre uses. With it `lib/`
- * needs no packages, so that projects can use a checkout without JSR.
+ * A minimal replacement for `@std/streams/text-line-stream`. It avoids a
+ * dependency, so that projects can use a checkout of Gyre without access to
+ * JSR.
  */
 
 /** Splits a stream of text into lines at `\n` and `\r\n`. */

@@ -15,12 +15,12 @@ function setUp(isWatching = true) {
     settled: (fn) => fn(),
     soon: (fn) => fn(),
   });
-  if (isWatching) arrivals.watch();
-  arrivals.begin();
+  if (isWatching) arrivals.startChecks();
+  arrivals.beginRead();
   /** Ends the current read and begins the next one; returns when its input became readable. */
   function read(bytes: number): number {
-    const readableAt = arrivals.end(bytes, clock.now());
-    arrivals.begin();
+    const readableAt = arrivals.endRead(bytes, clock.now());
+    arrivals.beginRead();
     return readableAt;
   }
   return { clock, arrivals, read };
@@ -92,9 +92,9 @@ Deno.test("a check proves the input empty only if one read has waited since the 
   read(1);
   clock.advance(100);
   clock.busy(1000);
-  assertEquals(arrivals.end(1, clock.now()), 300);
+  assertEquals(arrivals.endRead(1, clock.now()), 300);
   clock.advance(1000); // no read waits
-  arrivals.begin();
+  arrivals.beginRead();
   assertEquals(read(1), 1400);
 });
 

@@ -12,7 +12,7 @@ import { nextMacrotask } from "../../../lib/testing/unit/macrotask.ts";
 import { VirtualClock } from "../../../lib/testing/unit/virtual_clock.ts";
 
 /** Returns an inbox that reads all the time. The node's clock is a second ahead of the loop's. */
-function reading() {
+function createReadingInbox() {
   const clock = new VirtualClock();
   const loop = {
     now: () => clock.now(),
@@ -29,7 +29,7 @@ function reading() {
   const inbox = new Inbox({
     input: { read },
     loop,
-    decoder: new InputDecoder({ maxLineBytes: Infinity, skipped() {} }),
+    decoder: new InputDecoder({ maxLineBytes: Infinity, onSkipped() {} }),
     nodeClock: { now: () => clock.now() + 1000 },
     arrivalTimes: new ArrivalTimes(loop),
   });
@@ -39,7 +39,10 @@ function reading() {
     await current;
     current = inbox.read();
   }
-  /** Returns the ms until the inbox has caught up, while a text may arrive each ms. */
+  /**
+   * Returns the time in ms that the inbox takes to catch up, optionally with
+   * new input every ms.
+   */
   async function timeToCatchUp(steadyText?: string) {
     let hasCaughtUp = false;
     inbox.caughtUp(0).then(() => hasCaughtUp = true);
@@ -56,7 +59,7 @@ function reading() {
 const oneLine = (bytes: number) => "\n".padStart(bytes);
 
 Deno.test("inbox: input that has waited during a stop is dated back, on the node's clock", async () => {
-  const { clock, inbox, arrive } = reading();
+  const { clock, inbox, arrive } = createReadingInbox();
   await arrive("a\n");
   clock.busy(5000);
   await arrive("b\n");
@@ -64,7 +67,7 @@ Deno.test("inbox: input that has waited during a stop is dated back, on the node
 });
 
 Deno.test("inbox: only after a pipe full of messages must the input stay empty for 25 ms", async () => {
-  const { clock, arrive, timeToCatchUp } = reading();
+  const { clock, arrive, timeToCatchUp } = createReadingInbox();
   const times = [];
   for (
     const text of [
@@ -81,7 +84,7 @@ Deno.test("inbox: only after a pipe full of messages must the input stay empty f
 });
 
 Deno.test("inbox: under steady input, it has caught up only if a later read empties the pipe", async () => {
-  const { timeToCatchUp } = reading();
+  const { timeToCatchUp } = createReadingInbox();
   assertEquals(await timeToCatchUp("a\n"), 4);
   assertEquals(await timeToCatchUp(oneLine(READ_BYTES)), Infinity);
 });

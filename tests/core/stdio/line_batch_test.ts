@@ -30,7 +30,7 @@ function createOutbox(
   };
   const expiry = {
     now: () => 5,
-    dropped: (count: number) => events.push(`dropped ${count}`),
+    onDropped: (count: number) => events.push(`dropped ${count}`),
   };
   return { outbox: new Outbox({ write }, 10, loop, expiry), events };
 }
@@ -45,7 +45,7 @@ Deno.test("Outbox: it is backed up above half its limit, and may fill up exactly
 
 Deno.test("Outbox: a handler that sends nothing at once gets one write at the end of the turn", () => {
   const { outbox, events } = createOutbox();
-  outbox.writeAfter(() => {});
+  outbox.runAndFlush(() => {});
   outbox.send("a");
   outbox.batchWrites();
   assertEquals(events, ["settled"]);
@@ -54,10 +54,12 @@ Deno.test("Outbox: a handler that sends nothing at once gets one write at the en
 Deno.test("Outbox: it counts its writes and its expired lines", async () => {
   const { outbox, events } = createOutbox();
   for (const expiresAt of [4, 5]) {
-    outbox.writeAfter(() => outbox.send("a", expiresAt));
+    outbox.runAndFlush(() => outbox.send("a", expiresAt));
     await outbox.flush();
   }
-  assertEquals([outbox.writes, outbox.dropped, events], [1, 1, ["dropped 1"]]);
+  assertEquals([outbox.writeCount, outbox.droppedLineCount, events], [1, 1, [
+    "dropped 1",
+  ]]);
 });
 
 Deno.test("Outbox: after a failure, it keeps and writes nothing", async () => {
@@ -65,10 +67,10 @@ Deno.test("Outbox: after a failure, it keeps and writes nothing", async () => {
   const { outbox } = createOutbox(() =>
     Promise.reject(new Error(`${++attempts}`))
   );
-  outbox.writeAfter(() => outbox.send("a"));
+  outbox.runAndFlush(() => outbox.send("a"));
   outbox.send("b");
-  await outbox.failed;
+  await outbox.whenFailed;
   outbox.send("c");
   await outbox.flush();
-  assertEquals([outbox.waiting, attempts], [0, 1]);
+  assertEquals([outbox.unwrittenBytes, attempts], [0, 1]);
 });

@@ -22,54 +22,54 @@ function setUp() {
     now: () => clock.now(),
   });
   /** Handles some events, then lets a second pass; returns the number of collections. */
-  async function second(events: number): Promise<number> {
+  async function runOneSecond(events: number): Promise<number> {
     for (let i = 0; i < events; i++) memory.recordActivity();
     clock.advance(1000);
     await new Promise((resolve) => setTimeout(resolve, 0));
     return collections;
   }
-  return { clock, process, memory, second };
+  return { clock, process, memory, runOneSecond };
 }
 
 Deno.test("memory: a process that has grown is collected at up to 100 events per second", async () => {
-  const { clock, process, second } = setUp();
+  const { clock, process, runOneSecond } = setUp();
   process.rss = 100 * MIB;
-  assertEquals(await second(101), 0); // busy
-  assertEquals(await second(100), 1);
+  assertEquals(await runOneSecond(101), 0); // busy
+  assertEquals(await runOneSecond(100), 1);
   assertEquals(clock.timers, 0);
 });
 
 Deno.test("memory: no collection with little garbage, a large heap or many pending RPCs", async () => {
-  const { process, second } = setUp();
+  const { process, runOneSecond } = setUp();
   process.rss = 61 * MIB;
-  assertEquals(await second(1), 0);
+  assertEquals(await runOneSecond(1), 0);
   process.rss = 300 * MIB;
   process.pending = 1001;
-  assertEquals(await second(1), 0);
+  assertEquals(await runOneSecond(1), 0);
   process.pending = 0;
   process.heapUsed = 129 * MIB;
-  assertEquals(await second(1), 0);
+  assertEquals(await runOneSecond(1), 0);
   process.heapUsed = 10 * MIB;
-  assertEquals(await second(1), 1);
+  assertEquals(await runOneSecond(1), 1);
 });
 
 Deno.test("memory: the pause between collections is 100 times the duration of the last one", async () => {
-  const { clock, process, memory, second } = setUp();
+  const { clock, process, memory, runOneSecond } = setUp();
   process.rss = 100 * MIB;
-  assertEquals(await second(1), 1); // takes 40 ms
+  assertEquals(await runOneSecond(1), 1); // takes 40 ms
   process.rss = 100 * MIB;
-  assertEquals(await second(1), 1);
-  for (let i = 0; i < 2; i++) assertEquals(await second(0), 1);
-  assertEquals(await second(0), 2);
+  assertEquals(await runOneSecond(1), 1);
+  for (let i = 0; i < 2; i++) assertEquals(await runOneSecond(0), 1);
+  assertEquals(await runOneSecond(0), 2);
   memory.recordActivity();
   memory.stop();
   assertEquals(clock.timers, 0);
 });
 
 Deno.test("memory: a large heap is collected if it is the garbage of RPCs that have ended", async () => {
-  const { process, second } = setUp();
+  const { process, runOneSecond } = setUp();
   Object.assign(process, { rss: 300 * MIB, heapUsed: 250 * MIB, pending: 1e6 });
-  assertEquals(await second(1), 0);
+  assertEquals(await runOneSecond(1), 0);
   process.pending = 0;
-  assertEquals(await second(1), 1);
+  assertEquals(await runOneSecond(1), 1);
 });

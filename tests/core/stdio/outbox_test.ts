@@ -15,7 +15,7 @@ function setUp() {
   };
   const outbox = new Outbox(output, 1000, plainEventLoop, {
     now: () => clock.now,
-    dropped: (count) => dropped.push(count),
+    onDropped: (count) => dropped.push(count),
   });
   return { outbox, written, dropped, clock };
 }
@@ -39,8 +39,8 @@ Deno.test("if all lines have expired, nothing is written until the next line", a
   outbox.send("late", 1);
   clock.now = 2;
   await outbox.flush();
-  assertEquals([written, dropped, outbox.waiting], [[], [1], 0]);
+  assertEquals([written, dropped, outbox.unwrittenBytes], [[], [1], 0]);
   outbox.send("next");
   await outbox.flush();
-  assertEquals([written, outbox.waiting], [["next\n"], 0]);
+  assertEquals([written, outbox.unwrittenBytes], [["next\n"], 0]);
 });

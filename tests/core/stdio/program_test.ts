@@ -15,7 +15,7 @@ import { readCommandLine } from "../../../lib/core/stdio/program.ts";
 import { TestNode } from "../../../lib/testing/unit/mod.ts";
 
 /** Reads a command line that starts a node. */
-async function asked(
+async function readNodeCommand(
   args: string[],
   node: Parameters<typeof readCommandLine>[0] = () => {},
 ) {
@@ -25,7 +25,7 @@ async function asked(
 }
 
 /** Records the written text. */
-class Written implements Output {
+class RecordingOutput implements Output {
   text = "";
 
   write(bytes: Uint8Array): Promise<number> {
@@ -35,7 +35,7 @@ class Written implements Output {
 }
 
 Deno.test("command-line options become options of Node and serve", async () => {
-  const { nodeOptions, serveOptions } = await asked([
+  const { nodeOptions, serveOptions } = await readNodeCommand([
     "--rpc-timeout=500.5",
     "--reap-interval",
     "1e3",
@@ -56,14 +56,14 @@ Deno.test("command-line options become options of Node and serve", async () => {
 });
 
 Deno.test("without options, Node has its defaults, except for a random `firstMsgId`", async () => {
-  const { nodeOptions, serveOptions } = await asked([]);
+  const { nodeOptions, serveOptions } = await readNodeCommand([]);
   const { firstMsgId, ...others } = nodeOptions;
   const { rpcTimeoutMs, maxPending, maxRunning } = NODE_DEFAULTS;
   const defaults = { rpcTimeoutMs, maxPending, maxRunning };
   assertEquals(others, { ...defaults, reapIntervalMs: undefined });
   const { maxLineBytes } = SERVE_DEFAULTS;
   assertEquals(serveOptions, { maxLineBytes, logLevel: "info" });
-  const again = await asked(["--first-msg-id", "random"]);
+  const again = await readNodeCommand(["--first-msg-id", "random"]);
   assertEquals(again.nodeOptions.firstMsgId === firstMsgId, false);
 });
 
@@ -110,7 +110,7 @@ Deno.test("a number option rejects other values and names its range", async () =
   ) => {
     for (const value of [...values, "", " ", "1s", "NaN", "Infinity"]) {
       const error = await assertRejects(
-        () => asked([`${name}=${value}`]),
+        () => readNodeCommand([`${name}=${value}`]),
         UsageError,
       );
       const message = `${name} must be ${kind} ${range}, not '${value}'`;
@@ -153,17 +153,20 @@ Deno.test("the first workload is the default, and a named one is loaded with its
       },
     }),
   };
-  const { nodeOptions } = await asked([], workloads);
+  const { nodeOptions } = await readNodeCommand([], workloads);
   assertEquals(nodeOptions.firstMsgId, 5);
-  await asked(["second"], workloads);
-  await asked(["second", "--pace", "fast", "--wait", "2.5"], workloads);
+  await readNodeCommand(["second"], workloads);
+  await readNodeCommand(
+    ["second", "--pace", "fast", "--wait", "2.5"],
+    workloads,
+  );
   assertEquals(loaded, [
     ["first", {}],
     ["second", { pace: "slow", wait: "7" }],
     ["second", { pace: "fast", wait: "2.5" }],
   ]);
   const refused = (args: string[], reason: string) =>
-    assertRejects(() => asked(args, workloads), UsageError, reason);
+    assertRejects(() => readNodeCommand(args, workloads), UsageError, reason);
   await refused(
     ["--pase=fast"],
     "Unknown option '--pase': did you mean mine second --pace? (try --help)",
@@ -221,7 +224,7 @@ Deno.test("a request of another workload logs one warning that names both worklo
     set: workload("insert", "read"),
     bag: workload("insert"),
   };
-  const { setUp } = await asked(["sum"], workloads);
+  const { setUp } = await readNodeCommand(["sum"], workloads);
   const logged: string[] = [];
   const test = new TestNode((node) =>
     setUp(node, (level, text) => logged.push(`${level}: ${text}`))
@@ -238,7 +241,7 @@ Deno.test("a request of another workload logs one warning that names both worklo
 });
 
 Deno.test("run: --help and --version print their text and return 0", async () => {
-  const output = new Written();
+  const output = new RecordingOutput();
   const setUp = () => {
     throw new Error("no node is wanted");
   };
@@ -250,7 +253,7 @@ Deno.test("run: --help and --version print their text and return 0", async () =>
     "Usage: mine [options]\n\nOptions:\n  --rpc-timeout",
   );
   assertEquals(output.text.includes("--version"), false);
-  const version = new Written();
+  const version = new RecordingOutput();
   const args = ["--version"];
   await run(setUp, { ...about, version: "1.2", output: version, args });
   assertEquals(version.text, "mine 1.2\n");
@@ -269,7 +272,7 @@ Deno.test("run: serves a node on the given `input` and `output`", async () => {
       return Promise.resolve(line.length);
     },
   };
-  const output = new Written();
+  const output = new RecordingOutput();
   const code = await run(
     (node: Node) => node.on("ping", () => ({ from: node.nodeId })),
     { args: ["--first-msg-id=7", "--log-level=error"], input, output },
@@ -284,7 +287,7 @@ Deno.test("run: serves a node on the given `input` and `output`", async () => {
 });
 
 Deno.test("run and serve: an unknown option throws a TypeError that lists the known ones", async () => {
-  const options: object = { outptu: new Written() };
+  const options: object = { outptu: new RecordingOutput() };
   await assertRejects(
     () => run(() => {}, { args: [], ...options }),
     TypeError,

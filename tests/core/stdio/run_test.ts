@@ -48,13 +48,13 @@ async function shutDown(readBytes: number) {
   const events: unknown[] = [];
   const never = new Promise(() => {});
   const outbox = {
-    waiting: 3,
-    writes: 0,
-    failed: never,
+    unwrittenBytes: 3,
+    writeCount: 0,
+    whenFailed: never,
     flush() {
-      if (this.writes === readBytes) return;
-      this.writes++;
-      this.waiting--;
+      if (this.writeCount === readBytes) return;
+      this.writeCount++;
+      this.unwrittenBytes--;
     },
   };
   const shutdown = new Shutdown({
@@ -73,7 +73,7 @@ async function shutDown(readBytes: number) {
     },
     log: (_level: string, text: string) => events.push(text),
   } as never);
-  events.push(await shutdown.after(Promise.resolve()));
+  events.push(await shutdown.runAfter(Promise.resolve()));
   return events;
 }
 

@@ -160,7 +160,7 @@ Deno.test("serve's log receives the node's log lines, unless the node has its ow
     const failed = 'the handler of "throw" failed: Error: oh no';
     const texts = nodeLog ? own : logged.map(([, text]) => text);
     assertEquals(texts.filter((text) => text === failed).length, 1);
-    assertEquals(logged.length, nodeLog ? 1 : 3); // with the node's: initialized, failed; stopped
+    assertEquals(logged.length, nodeLog ? 1 : 3); // "stopped", plus the node's "initialized" and "failed"
   }
 });
 
@@ -635,7 +635,7 @@ Deno.test("a reply that is already readable is handled before its RPC expires", 
     (error) => errors.push(error),
     { timeoutMs: 5 },
   );
-  busy(20); // the deadline passes meanwhile
+  busy(20); // blocks until after the deadline
   input.add(
     `{"src":"n2","dest":"n1","body":{"type":"x_ok","in_reply_to":1}}\n`,
     null,
@@ -768,7 +768,7 @@ for (
 }
 
 /** Creates an inbox whose reads and timers are completed by the test. */
-function inboxByHand(prompt = false, handlingMs = 0) {
+function createManualInbox(prompt = false, handlingMs = 0) {
   const reads: ((text: string) => void)[] = [];
   const timers: (() => void)[] = [];
   const delays: number[] = [];
@@ -795,7 +795,7 @@ function inboxByHand(prompt = false, handlingMs = 0) {
         return () => {};
       },
     },
-    decoder: new InputDecoder({ maxLineBytes: 100_000, skipped: () => {} }),
+    decoder: new InputDecoder({ maxLineBytes: 100_000, onSkipped: () => {} }),
     arrivalTimes: new ArrivalTimes({
       ...plainEventLoop,
       setTimer: () => () => {},
@@ -837,13 +837,13 @@ async function msToCatchUp(
     handlingMs = 0,
   } = {},
 ): Promise<number> {
-  const { inbox, delays, read, look } = inboxByHand(prompt, handlingMs);
+  const { inbox, delays, read, look } = createManualInbox(prompt, handlingMs);
   await read(before);
   await look(afterMs);
-  let known = false;
-  inbox.caughtUp(lateMs).then(() => known = true);
+  let hasCaughtUp = false;
+  inbox.caughtUp(lateMs).then(() => hasCaughtUp = true);
   let totalMs = 0;
-  while (!known && totalMs < 1000) {
+  while (!hasCaughtUp && totalMs < 1000) {
     const ms = Math.max(1, delays.at(-1)!) + timersLateMs;
     await look(ms);
     totalMs += ms;
@@ -873,29 +873,29 @@ Deno.test("after a late timer, caughtUp gives the thread that reads 25 ms, once"
 });
 
 Deno.test("caughtUp checks again if a read completed during its check", async () => {
-  const { inbox, texts, delays, read, look } = inboxByHand();
-  let known = false;
-  inbox.caughtUp(0).then(() => known = true);
+  const { inbox, texts, delays, read, look } = createManualInbox();
+  let hasCaughtUp = false;
+  inbox.caughtUp(0).then(() => hasCaughtUp = true);
   await read(FULL_READ);
   await look(4);
-  assertEquals([known, delays.length, texts.length], [false, 2, 1]);
+  assertEquals([hasCaughtUp, delays.length, texts.length], [false, 2, 1]);
   await read("reply\n");
   await look(4);
-  assertEquals([known, texts[1]], [true, "reply\n"]);
+  assertEquals([hasCaughtUp, texts[1]], [true, "reply\n"]);
 });
 
 Deno.test("caughtUp checks again if handling the previous read took 4 ms or more", async () => {
   for (const [handledMs, looks] of [[3, 1], [4, 2]] as const) {
-    const { inbox, read, look } = inboxByHand(true);
-    let known = false;
-    inbox.caughtUp(0).then(() => known = true);
+    const { inbox, read, look } = createManualInbox(true);
+    let hasCaughtUp = false;
+    inbox.caughtUp(0).then(() => hasCaughtUp = true);
     await read("one\n");
     await read("two\n"); // began after `caughtUp` was called
     for (let i = 1; i <= looks; i++) {
-      assertEquals(known, false);
+      assertEquals(hasCaughtUp, false);
       await look(i === 1 ? handledMs : 0);
     }
-    assertEquals(known, true);
+    assertEquals(hasCaughtUp, true);
   }
 });
 
