@@ -1,5 +1,5 @@
 /** Compares the CPU time and start-up of a node in the working tree with those at an earlier commit. */
-import { thousands } from "../lib/util/thousands.ts";
+import { formatThousands } from "../lib/util/format_thousands.ts";
 import { mainOf } from "./commit.ts";
 import type { Benchmark, Sample, Suite } from "./harness.ts";
 import { gyreAt, nodes } from "./nodes.ts";
@@ -14,7 +14,7 @@ function cpuOf(
   measure: (variant: string, count: number) => Promise<Sample>,
 ): Benchmark {
   return {
-    title: `${thousands(count)} ${what}.`,
+    title: `${formatThousands(count)} ${what}.`,
     variants: [BASE, "gyre"],
     base: BASE,
     paired: true,

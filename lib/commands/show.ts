@@ -23,8 +23,8 @@ import {
   runCommand,
   UsageError,
 } from "../util/command_line.ts";
-import { harmless } from "../util/harmless.ts";
-import { listed } from "../util/listed.ts";
+import { sanitizeForTerminal } from "../util/sanitize_for_terminal.ts";
+import { joinWithAnd } from "../util/join_with_and.ts";
 import { plural } from "../util/plural.ts";
 import { quoted } from "../util/shell.ts";
 import { COMMANDS } from "./commands.ts";
@@ -195,7 +195,7 @@ function leftOutLines({ leftOut }: OpenRun): string[] {
       : [],
   ];
   const where = logs + echoes > 0 ? " The logs are in node-logs/." : "";
-  return parts.length > 0 ? [`Left out: ${listed(parts)}.${where}`] : [];
+  return parts.length > 0 ? [`Left out: ${joinWithAnd(parts)}.${where}`] : [];
 }
 
 /**
@@ -225,7 +225,7 @@ class Output {
 
   /** Returns whether stdout is still open. */
   async flush(): Promise<boolean> {
-    const text = harmless(this.#batch);
+    const text = sanitizeForTerminal(this.#batch);
     this.#batch = "";
     if (text !== "" && !this.error) {
       const error = await new Promise<Error | null | undefined>((resolve) =>

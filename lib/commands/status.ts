@@ -6,7 +6,7 @@ import {
   statusOf,
 } from "../tools/up/status.ts";
 import { type CommandLine, runCommand } from "../util/command_line.ts";
-import { listed } from "../util/listed.ts";
+import { joinWithAnd } from "../util/join_with_and.ts";
 import { CLUSTER_FLAGS, ENVIRONMENT, withCluster } from "./cluster_flags.ts";
 import { alignColumns } from "../util/columns.ts";
 
@@ -132,7 +132,7 @@ function explain(
 
 function showCluster({ id, nodes, entries, serves }: RaftCluster): string {
   return `cluster ${id} ${serves ? "serves" : "is"} on ${
-    listed(nodes)
+    joinWithAnd(nodes)
   }: last entry ${entries}`;
 }
 
@@ -149,7 +149,7 @@ function explainElection(
       2 * able.length > size
         ? "enough members can vote: an election is in progress, or too few nodes reach each other"
         : `requests need a majority of the ${size} nodes, but the only running members are on ${
-          listed(able)
+          joinWithAnd(able)
         }: start the other nodes`,
     ];
   }
@@ -158,7 +158,7 @@ function explainElection(
   );
   return [
     `no leader can be elected: it needs ${needed} votes of ${
-      listed(ids)
+      joinWithAnd(ids)
     }, and can get ${ids.length - obstacles.length}`,
     ...obstacles,
     "if these nodes still have their data, start them with it, and nothing is lost",

@@ -5,7 +5,7 @@ import { isClient } from "../testing/explain/messages/message.ts";
 import { workloadOf } from "../testing/maelstrom/challenges.ts";
 import { resolveModels } from "../testing/maelstrom/consistency_names.ts";
 import {
-  isOwnWorkload,
+  isGyreOnlyWorkload,
   WORKLOAD_NAMES,
 } from "../testing/maelstrom/workloads.ts";
 import { SERVICES } from "../core/node/services.ts";
@@ -96,7 +96,7 @@ export function testCommandOf(
   const { source, warning, forMaelstrom, ...command }: Program = program ??
     sourceOrProgramOf(values.bin, programArgs, env);
   const advice =
-    forMaelstrom && !isOwnWorkload(values.workload) && !values.samples
+    forMaelstrom && !isGyreOnlyWorkload(values.workload) && !values.samples
       ? `. ${forMaelstrom}`
       : "";
   const ignored = flagsWithTrait(TEST.flags, "ignored", given);

@@ -5,15 +5,15 @@
  */
 import { isThenable } from "./guard.ts";
 import { isObject } from "./is_object.ts";
-import { mistakesOf } from "./mistakes.ts";
+import { mistakeLoggerOf } from "./mistakes.ts";
 
 /** The type of a parameter, in a form that can be checked at run time. */
-export interface Kind {
+export interface ParameterKind {
   /** The type as error messages describe it, such as "a string". */
   name: string;
   accepts(value: unknown): boolean;
   /** The error to throw for a rejected value. Defaults to `TypeError`. */
-  error?: ErrorConstructor;
+  errorClass?: ErrorConstructor;
 }
 
 /**
@@ -31,42 +31,45 @@ type Requirement = "essential" | "essential if given" | "expected" | "optional";
 
 export type Parameter = readonly [
   name: string,
-  kind: Kind,
+  kind: ParameterKind,
   requirement: Requirement,
 ];
 
-export const ANYTHING: Kind = { name: "a value", accepts: () => true };
+export const ANYTHING: ParameterKind = { name: "a value", accepts: () => true };
 
-export const STRING: Kind = {
+export const STRING: ParameterKind = {
   name: "a string",
   accepts: (value) => typeof value === "string",
 };
 
-export const NUMBER: Kind = {
+export const NUMBER: ParameterKind = {
   name: "a number",
   accepts: (value) => typeof value === "number",
-  error: RangeError,
+  errorClass: RangeError,
 };
 
-export const FUNCTION: Kind = {
+export const FUNCTION: ParameterKind = {
   name: "a function",
   accepts: (value) => typeof value === "function",
 };
 
-export const ARRAY: Kind = { name: "an array", accepts: Array.isArray };
+export const ARRAY: ParameterKind = {
+  name: "an array",
+  accepts: Array.isArray,
+};
 
-export const JSON_VALUE: Kind = {
+export const JSON_VALUE: ParameterKind = {
   name: "a JSON value",
   accepts: (value) => typeof value !== "function",
 };
 
-export const OPTIONS: Kind = {
+export const OPTIONS: ParameterKind = {
   name: "an object with options",
   accepts: isOptions,
 };
 
 /** Creates a parameter type that accepts any object with all the given methods. */
-export function withMethods(name: string, ...methods: string[]): Kind {
+export function withMethods(name: string, ...methods: string[]): ParameterKind {
   return {
     name,
     accepts: (value) =>
@@ -94,7 +97,7 @@ export function optionsOrEmpty<T extends object>(
 
 interface ParameterRule {
   name: string;
-  kind: Kind;
+  kind: ParameterKind;
   isEssential: boolean;
   mayBeMissing: boolean;
 }
@@ -141,10 +144,10 @@ export class CallForm {
       isEssential && !this.#isValid(args, index)
     );
     if (violatedRule) {
-      const ErrorClass = violatedRule.kind.error ?? TypeError;
+      const ErrorClass = violatedRule.kind.errorClass ?? TypeError;
       throw new ErrorClass(text);
     }
-    mistakesOf(node).warn(`${this.text} ${firstInvalid}`, text);
+    mistakeLoggerOf(node).warn(`${this.text} ${firstInvalid}`, text);
   }
 
   #isValid(args: ArrayLike<unknown>, index: number): boolean {

@@ -60,7 +60,7 @@ export function describeCharacter(character: string): string {
 }
 
 /** Replaces invisible characters, such as a byte order mark, with `\uXXXX` escapes. */
-export function visible(text: string): string {
+export function escapeInvisible(text: string): string {
   return text.replace(INVISIBLE, unicodeEscape);
 }
 

@@ -1,5 +1,5 @@
 /** Maelstrom's error codes, and the error class that carries them. */
-import { CallForm, type Kind, OPTIONS, STRING } from "./call_form.ts";
+import { CallForm, OPTIONS, type ParameterKind, STRING } from "./call_form.ts";
 
 /**
  * The error codes of Maelstrom's protocol (`doc/protocol.md`). A definite error
@@ -82,7 +82,10 @@ const RESERVED_FIELDS: ReadonlySet<string> = new Set([
 ]);
 const NO_DETAILS: Readonly<Record<string, unknown>> = Object.freeze({});
 
-const INTEGER: Kind = { name: "an integer", accepts: Number.isSafeInteger };
+const INTEGER: ParameterKind = {
+  name: "an integer",
+  accepts: Number.isSafeInteger,
+};
 
 const CONSTRUCTOR_FORM = new CallForm(
   "new RpcError",

@@ -7,13 +7,13 @@ const LIB_END = OWN_URL.lastIndexOf("/lib/") + "/lib/".length;
  * The URL of the `lib/` directory. Bundling for the binary moves this code
  * elsewhere within `lib/`, so a fixed relative path wouldn't work.
  */
-export const LIB: string = OWN_URL.slice(0, LIB_END);
+export const LIB_URL: string = OWN_URL.slice(0, LIB_END);
 
 /** Whether Gyre runs from its TypeScript sources. */
 export const IS_SOURCE: boolean = OWN_URL.endsWith(".ts");
 
 /** Whether Gyre runs from its npm package. */
-export const IS_PACKAGE: boolean = LIB.endsWith("/dist/npm/lib/");
+export const IS_PACKAGE: boolean = LIB_URL.endsWith("/dist/npm/lib/");
 
 /** Maps each import subpath of `@gyre/node` to its module's path within `lib/`. */
 export const EXPORTS: Readonly<Record<string, string>> = {
@@ -27,5 +27,5 @@ export const EXPORTS: Readonly<Record<string, string>> = {
 
 /** Returns the URL of a module in `lib/`, from a path without extension such as "testing/sim/mod". */
 export function moduleUrl(path: string): string {
-  return `${LIB}${path}${IS_SOURCE ? ".ts" : ".js"}`;
+  return `${LIB_URL}${path}${IS_SOURCE ? ".ts" : ".js"}`;
 }

@@ -6,7 +6,7 @@
 /** The maximum nesting depth. A message's envelope and body use two of the levels. */
 export const MAX_DEPTH = 1000;
 /** Describes JSON that exceeds the limit, for use in error messages. */
-export const TOO_DEEP: string =
+export const TOO_DEEP_DESCRIPTION: string =
   `JSON that is nested more than ${MAX_DEPTH} levels deep`;
 
 /** Matches a string literal (possibly unterminated), a bracket or a brace. */

@@ -11,7 +11,7 @@ export const MISTAKE_PREFIX = "mistake: ";
 const MAX_WARNINGS = 100;
 
 /** Logs one warning per distinct mistake, up to {@linkcode MAX_WARNINGS}. */
-export class Mistakes {
+export class MistakeLogger {
   readonly #reportedKeys: Set<string> = new Set();
   readonly #write: (text: string) => void;
 
@@ -39,20 +39,20 @@ export class Mistakes {
 }
 
 /** The process-wide fallback logger, for mistakes that aren't tied to a node. */
-export const CONSOLE_MISTAKES: Mistakes = new Mistakes((text) =>
+export const CONSOLE_MISTAKE_LOGGER: MistakeLogger = new MistakeLogger((text) =>
   console.warn(`warn: ${MISTAKE_PREFIX}${text}`)
 );
 
 /** Gives standalone functions such as `retry` access to a node's private logger. */
-const loggersByNode = new WeakMap<object, Mistakes>();
+const loggersByNode = new WeakMap<object, MistakeLogger>();
 
 /** Registers the logger for a node's mistakes. */
-export function setMistakes(node: object, mistakes: Mistakes): void {
+export function setMistakeLogger(node: object, mistakes: MistakeLogger): void {
   loggersByNode.set(node, mistakes);
 }
 
 /** Returns the logger registered for `node`, or the console logger if there is none. */
-export function mistakesOf(node: unknown): Mistakes {
-  if (!isObject(node)) return CONSOLE_MISTAKES;
-  return loggersByNode.get(node) ?? CONSOLE_MISTAKES;
+export function mistakeLoggerOf(node: unknown): MistakeLogger {
+  if (!isObject(node)) return CONSOLE_MISTAKE_LOGGER;
+  return loggersByNode.get(node) ?? CONSOLE_MISTAKE_LOGGER;
 }

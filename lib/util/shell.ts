@@ -78,7 +78,7 @@ export function quotedForWindows(text: string): string {
  * Adapts a command that starts with environment variable assignments, such as
  * "GOOS=wasip1 go build", to the user's shell.
  */
-export function withVariables(command: string): string {
+export function adaptEnvAssignments(command: string): string {
   if (!isWindows) return command;
   // A space before `&&` would become part of the value.
   const script = command.replace(ASSIGNMENT, "set $1&& ");

@@ -15,7 +15,7 @@ const secrets = new Set<string>();
  * Registers the values of environment variables as secrets that truncation must not
  * split. They stay registered for the lifetime of the thread.
  */
-export function protectFromCuts(
+export function registerSecrets(
   env: Readonly<Record<string, string | undefined>> = {},
 ): void {
   for (const [name, value] of Object.entries(env)) {

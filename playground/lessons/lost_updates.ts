@@ -1,4 +1,4 @@
-import { listed } from "../../lib/util/listed.ts";
+import { joinWithAnd } from "../../lib/util/join_with_and.ts";
 import { runOf } from "../runs.ts";
 import type { Frame } from "../frame.ts";
 import type { Lesson, Mistake } from "./lesson.ts";
@@ -45,7 +45,7 @@ function rivalsIn({ nodes }: Frame): Mistake | undefined {
   const parts = [Number(rivals[0]!.read), ...rivals.map(({ delta }) => delta)];
   return {
     nodes: ids,
-    text: `${listed(ids)} have added to the same ${
+    text: `${joinWithAnd(ids)} have added to the same ${
       parts[0]
     }. The counter should be ${parts.join(" + ")} = ${
       parts.reduce((a, b) => a + b)

@@ -1,5 +1,5 @@
 /** The legend of a recording. It explains only what the picture can show. */
-import { listed } from "../../lib/util/listed.ts";
+import { joinWithAnd } from "../../lib/util/join_with_and.ts";
 import { panels, recorded, words } from "../page/model.ts";
 import { theme } from "../page/theme.ts";
 import { DARK, LIGHT } from "../views/colours.ts";
@@ -41,7 +41,7 @@ export function Legend() {
       )}
       {isApart && (
         <li>
-          <b>┆</b> partition: {listed(["clients", ...services])}{" "}
+          <b>┆</b> partition: {joinWithAnd(["clients", ...services])}{" "}
           still reach all nodes
         </li>
       )}

@@ -1,6 +1,6 @@
 /** The legend below the network. It explains only what the picture has contained. */
 import { useRef } from "preact/hooks";
-import { listed } from "../../lib/util/listed.ts";
+import { joinWithAnd } from "../../lib/util/join_with_and.ts";
 import { busy, panels, recipe, types, words } from "../page/model.ts";
 import { theme } from "../page/theme.ts";
 import { colourOf, DARK, LIGHT, type Palette, termColours } from "./colours.ts";
@@ -93,7 +93,7 @@ export function Legend() {
       )}
       {groups.value.length > 1 && (
         <li>
-          <b>┆</b> partition: {listed(["clients", ...services])}{" "}
+          <b>┆</b> partition: {joinWithAnd(["clients", ...services])}{" "}
           still reach all nodes
         </li>
       )}

@@ -1,6 +1,6 @@
 /** The logs of Raft replicas: one row per node, and a list of the entries. */
 import { MAX_SNAPSHOT_ENTRIES } from "../../lib/testing/sim/scenarios/replica_snapshot.ts";
-import { listed } from "../../lib/util/listed.ts";
+import { joinWithAnd } from "../../lib/util/join_with_and.ts";
 import type { LogEntry, NodeLog } from "../panels.ts";
 import { selected } from "../page/model.ts";
 import { theme } from "../page/theme.ts";
@@ -171,7 +171,7 @@ function Entries(
               <td class="body">
                 {text}
                 {differs({ index }) && (
-                  <small>in the log of {listed(nodes)}</small>
+                  <small>in the log of {joinWithAnd(nodes)}</small>
                 )}
                 {isAgain && <small>sent again, and counts only once</small>}
               </td>

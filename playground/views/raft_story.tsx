@@ -1,6 +1,6 @@
 /** The sentence about the leader in a run of Gyre's Raft, and what to do next. */
 import type { InterventionAction } from "../../lib/testing/sim/mod.ts";
-import { listed } from "../../lib/util/listed.ts";
+import { joinWithAnd } from "../../lib/util/join_with_and.ts";
 import { plural } from "../../lib/util/plural.ts";
 import { fileFor, openFile } from "../page/files.ts";
 import { type Loss, votesNeeded } from "../page/leadership.ts";
@@ -78,7 +78,7 @@ export function RaftStory({ at }: { at: Opening }) {
       if (at.ahead !== undefined) {
         return (
           <p>
-            {at.leader} still leads most nodes. {listed(at.ahead)}{" "}
+            {at.leader} still leads most nodes. {joinWithAnd(at.ahead)}{" "}
             can’t hear it, and {at.ahead.length === 1 ? "starts" : "start"}{" "}
             one election after another, each in a new term. <Connect />
           </p>
@@ -274,7 +274,7 @@ function electionText(
 }
 
 function ask(nodes: readonly string[]): string {
-  return `${listed(nodes)} ${nodes.length === 1 ? "asks" : "ask"}`;
+  return `${joinWithAnd(nodes)} ${nodes.length === 1 ? "asks" : "ask"}`;
 }
 
 const NUMBERS = ["no", "one", "two", "three", "four", "five", "six", "seven"];
@@ -355,7 +355,7 @@ function Mend({ lost }: { lost: readonly Loss[] }) {
   return (
     <Do act={() => change(...actions)}>
       {other ? "Bring back" : VERBS[kind!]}{" "}
-      {listed(lost.map(({ node }) => node))}
+      {joinWithAnd(lost.map(({ node }) => node))}
     </Do>
   );
 }

@@ -1,7 +1,7 @@
 /** Looks for a circle of messages while a run plays. */
 import { describeCause } from "../../lib/testing/explain/causes/rules.ts";
 import { findCircleEndingIn } from "../../lib/testing/explain/detectors/simulated_circle.ts";
-import { exactContentOf } from "../../lib/testing/explain/messages/relevance.ts";
+import { toExactContentKey } from "../../lib/testing/explain/messages/relevance.ts";
 import { MessageTable } from "../../lib/testing/explain/messages/table.ts";
 import type { Failure } from "../failure.ts";
 
@@ -22,7 +22,7 @@ export class Circles {
     while (!this.#found && this.#read < lines) {
       const sent = this.#table.add(this.#trace[this.#read++]!);
       const circle = sent &&
-        findCircleEndingIn(sent, this.#table, exactContentOf);
+        findCircleEndingIn(sent, this.#table, toExactContentKey);
       this.#found = circle && {
         message: `${
           describeCause(circle)

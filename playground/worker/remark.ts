@@ -7,7 +7,7 @@ import type {
   HistoryEntry,
   SimulationCounts,
 } from "../../lib/testing/sim/mod.ts";
-import { listed } from "../../lib/util/listed.ts";
+import { joinWithAnd } from "../../lib/util/join_with_and.ts";
 import { plural } from "../../lib/util/plural.ts";
 import type { PastFault } from "../panels.ts";
 
@@ -48,7 +48,7 @@ export function partitionRemark(
     return undefined;
   }
   return `No message was lost: partitions only separate nodes, and these never talk to each other. As in Maelstrom, all reach ${
-    listed(["the clients", ...services])
+    joinWithAnd(["the clients", ...services])
   }.`;
 }
 

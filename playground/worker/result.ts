@@ -8,7 +8,7 @@ import type {
   Violation,
 } from "../../lib/testing/sim/mod.ts";
 import { ErrorCode } from "../../lib/util/errors.ts";
-import { listed } from "../../lib/util/listed.ts";
+import { joinWithAnd } from "../../lib/util/join_with_and.ts";
 import type { Broken } from "../frame.ts";
 import type { Linked } from "../linked.ts";
 import { adviceOn } from "./advice.ts";
@@ -94,7 +94,7 @@ export function titleOf(
         `${node} doesn’t answer ${
           others.length === 0
             ? "requests"
-            : `while ${listed(others)} ${
+            : `while ${joinWithAnd(others)} ${
               others.length === 1 ? "is" : "are"
             } out of reach`
         }`,
@@ -195,7 +195,7 @@ function detailsOf(
 ): Linked[] {
   const { kind, text, nodes: [node, ...away] = [], values, period } = problem;
   if (seenMs !== undefined) {
-    return say`${listed(away)} ${
+    return say`${joinWithAnd(away)} ${
       away.length === 1 ? "was" : "were"
     } out of reach from ${period!.fromMs} to ${
       period!.untilMs

@@ -1,6 +1,6 @@
 /** Finds a field that a handler reads, although its messages don't have it. */
 import type { Facts } from "../../lib/testing/sim/mod.ts";
-import { listed } from "../../lib/util/listed.ts";
+import { joinWithAnd } from "../../lib/util/join_with_and.ts";
 import type { Failure } from "../failure.ts";
 import { handlersIn } from "./own_handlers.ts";
 
@@ -45,7 +45,9 @@ export function wrongFieldIn(
         .map((name) => `body.${name}`);
       return {
         message: `body.${name} is undefined: "${type}" ${
-          others.length === 0 ? "has no fields" : `only has ${listed(others)}`
+          others.length === 0
+            ? "has no fields"
+            : `only has ${joinWithAnd(others)}`
         }`,
         line: line + code.slice(0, index).split("\n").length - 1,
       };

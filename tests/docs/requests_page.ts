@@ -10,7 +10,7 @@ import {
 } from "../../lib/testing/maelstrom/reply_schema.ts";
 import type { TestWorkload } from "../../lib/testing/maelstrom/test_workload.ts";
 import { createWorkload } from "../../lib/testing/maelstrom/workloads.ts";
-import { listed } from "../../lib/util/listed.ts";
+import { joinWithAnd } from "../../lib/util/join_with_and.ts";
 import { testCommand } from "../support/test_command.ts";
 import {
   DESCRIPTIONS,
@@ -82,7 +82,7 @@ function nameChallenges(workload: string): string {
   if (ids.length === 0) return "No challenge uses this workload.";
   return ids.length === 1
     ? `Challenge ${ids[0]} uses this workload.`
-    : `Challenges ${listed(ids)} use this workload.`;
+    : `Challenges ${joinWithAnd(ids)} use this workload.`;
 }
 
 function tabulateRequests(

@@ -2,7 +2,7 @@
 import type { Profiler } from "node:inspector";
 import { Session } from "node:inspector/promises";
 import { join } from "node:path";
-import { LIB } from "../../lib/util/installation.ts";
+import { LIB_URL } from "../../lib/util/installation.ts";
 
 /** Ends a count, and returns its results. */
 export type EndCount = () => Promise<Profiler.ScriptCoverage[]>;
@@ -31,7 +31,7 @@ function sharedCount(folder: string): EndCount {
   return async () => {
     const { result } = await session.post("Profiler.takePreciseCoverage");
     // Reading the counters resets them, so Deno would miss these counts.
-    for (const script of result.filter(({ url }) => url.startsWith(LIB))) {
+    for (const script of result.filter(({ url }) => url.startsWith(LIB_URL))) {
       const file = join(folder, `${crypto.randomUUID()}.json`);
       Deno.writeTextFileSync(file, JSON.stringify(script));
     }

@@ -33,7 +33,7 @@ import {
 } from "../../playground/runs.ts";
 import { toSimulationOptions } from "../../lib/testing/sim/scenarios/linked_run.ts";
 import type { ReplicaSnapshot } from "../../lib/testing/sim/scenarios/replica_snapshot.ts";
-import { REPLICATED as ALL_REPLICATED } from "../../lib/testing/sim/scenarios/replicas.ts";
+import { RAFT_WORKLOADS as ALL_REPLICATED } from "../../lib/testing/sim/scenarios/replicas.ts";
 import { SCENARIOS } from "../../lib/testing/sim/scenarios/scenarios.ts";
 import { strip } from "../../playground/editor/strip.ts";
 import { EXCHANGES } from "../../playground/editor/exchanges.ts";

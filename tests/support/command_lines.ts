@@ -35,7 +35,7 @@ export function nodeLine(named?: string): CommandLine {
     name: "gyre",
     version: "0",
     workloads: SUBCOMMANDS,
-    named,
+    workloadArgument: named,
     workload: SUBCOMMANDS[named ?? "callbacks"]!,
   });
 }

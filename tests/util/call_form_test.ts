@@ -7,7 +7,7 @@ import {
   withMethods,
 } from "../../lib/util/call_form.ts";
 import { checkNames } from "../../lib/util/check_names.ts";
-import { Mistakes, setMistakes } from "../../lib/util/mistakes.ts";
+import { MistakeLogger, setMistakeLogger } from "../../lib/util/mistakes.ts";
 
 Deno.test("call forms: an object needs all of its kind's methods", () => {
   const kind = withMethods("a store", "get", "set");
@@ -25,7 +25,7 @@ Deno.test("call forms: neither a signal nor a primitive value counts as options"
 Deno.test("call forms: each parameter gets one warning, with the start of its value", () => {
   const node = {};
   const warnings: string[] = [];
-  setMistakes(node, new Mistakes((text) => warnings.push(text)));
+  setMistakeLogger(node, new MistakeLogger((text) => warnings.push(text)));
   const form = new CallForm("f", ["a", NUMBER, "expected"], [
     "b",
     NUMBER,

@@ -1,8 +1,8 @@
 import { assertEquals } from "@std/assert";
 import {
   describeCharacter,
+  escapeInvisible,
   oddCharacters,
-  visible,
   withPlainSpaces,
 } from "../../lib/util/characters.ts";
 
@@ -37,5 +37,5 @@ Deno.test("characters: only those that copying adds are odd", () => {
     { character: "\ufffd", kind: "undecodable" },
   ]);
   assertEquals(withPlainSpaces("a\u00a0b\u200bc"), "a bc");
-  assertEquals(visible("a b\u00a0\u200b"), "a b\\u00a0\\u200b");
+  assertEquals(escapeInvisible("a b\u00a0\u200b"), "a b\\u00a0\\u200b");
 });

@@ -1,7 +1,7 @@
 import { assertEquals } from "@std/assert";
 import { groupBy } from "../../lib/util/group_by.ts";
 import { isSameList } from "../../lib/util/is_same_list.ts";
-import { listed } from "../../lib/util/listed.ts";
+import { joinWithAnd } from "../../lib/util/join_with_and.ts";
 import { memoized } from "../../lib/util/memoized.ts";
 
 Deno.test("groupBy: groups and their items keep their order", () => {
@@ -14,9 +14,9 @@ Deno.test("isSameList: the length and every position must agree", () => {
   assertEquals(isSameList([1], [1, 2]), false);
 });
 
-Deno.test("listed: only the last two words are joined with 'and'", () => {
+Deno.test("joinWithAnd: only the last two words are joined with 'and'", () => {
   const lists = [[], ["a"], ["a", "b"], ["a", "b", "c"]];
-  assertEquals(lists.map(listed), ["", "a", "a and b", "a, b and c"]);
+  assertEquals(lists.map(joinWithAnd), ["", "a", "a and b", "a, b and c"]);
 });
 
 Deno.test("memoized: it computes each key once, even if the result is undefined", () => {

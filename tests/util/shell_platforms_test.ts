@@ -12,18 +12,18 @@ async function shellOf(platform: "linux" | "win32") {
 }
 
 Deno.test("shell: Windows gets double quotes, and variables through cmd", async () => {
-  const { quoted, withVariables } = await shellOf("win32");
+  const { quoted, adaptEnvAssignments } = await shellOf("win32");
   assertEquals(quoted("a b"), '"a b"');
   assertEquals(
-    withVariables("OS=wasi CPU=wasm go build"),
+    adaptEnvAssignments("OS=wasi CPU=wasm go build"),
     'cmd /c "set OS=wasi&& set CPU=wasm&& go build"',
   );
 });
 
 Deno.test("shell: other systems get single quotes, and variables as they are", async () => {
-  const { quoted, withVariables } = await shellOf("linux");
+  const { quoted, adaptEnvAssignments } = await shellOf("linux");
   assertEquals(quoted("a b"), "'a b'");
-  assertEquals(withVariables("OS=wasi go build"), "OS=wasi go build");
+  assertEquals(adaptEnvAssignments("OS=wasi go build"), "OS=wasi go build");
 });
 
 Deno.test("shell: sh needs no quotes for a path, and an inner quote survives", () => {

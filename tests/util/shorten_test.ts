@@ -1,7 +1,7 @@
 import { assert, assertEquals } from "@std/assert";
 import {
   excerpt,
-  protectFromCuts,
+  registerSecrets,
   shorten,
   shortenMiddle,
   shortenStart,
@@ -20,7 +20,7 @@ Deno.test("shorten: a text that fits stays, and a cut is marked", () => {
 });
 
 Deno.test("shorten: wherever it cuts, a secret is whole or hidden", () => {
-  protectFromCuts({ KEY: "QWZXJK", PIN: "77", EMPTY: "" });
+  registerSecrets({ KEY: "QWZXJK", PIN: "77", EMPTY: "" });
   const text = "ab QWZXJKQWZXJK cd PIN=77 EMPTY= ef";
   for (let from = 0; from <= text.length; from++) {
     for (let to = from; to <= text.length; to++) {

@@ -29,7 +29,7 @@ import { plainText } from "../../tools/diagnosis/words/event_words.ts";
 import { alignColumns } from "../../util/columns.ts";
 import { stringifyExact } from "../../util/exact_json.ts";
 import { groupBy } from "../../util/group_by.ts";
-import { listed } from "../../util/listed.ts";
+import { joinWithAnd } from "../../util/join_with_and.ts";
 import { plural } from "../../util/plural.ts";
 import { quoted } from "../../util/shell.ts";
 import type { Entry } from "../saved/entry.ts";
@@ -329,7 +329,7 @@ function closingLines(
   return [
     ...uncheckedLines(passed),
     ...others.length > 0
-      ? [`For the details of ${listed(others)}: ${command}`]
+      ? [`For the details of ${joinWithAnd(others)}: ${command}`]
       : passed.length > 0
       ? [`For the notes on the rows that passed: ${command}`]
       : [],

@@ -10,7 +10,7 @@ import {
   readAsset,
 } from "../../tools/process/assets.ts";
 import { type Files, readFiles, unpack } from "../../tools/process/files.ts";
-import { IS_PACKAGE, LIB } from "../../util/installation.ts";
+import { IS_PACKAGE, LIB_URL } from "../../util/installation.ts";
 
 /** The name of each step of a checkout's build. */
 const STEP_NAMES: Readonly<Record<Asset, string>> = {
@@ -55,7 +55,7 @@ function unlinkMissing(files: Files): void {
 /** Returns the package of the running Gyre. */
 export function ownPackage(version: string): Files {
   return IS_PACKAGE
-    ? readPackage(fileURLToPath(new URL("../../../", LIB)), version)
+    ? readPackage(fileURLToPath(new URL("../../../", LIB_URL)), version)
     : unpack(readAsset("package.json.gz", printProgress));
 }
 

@@ -3,7 +3,7 @@ import { Buffer } from "node:buffer";
 import { isAbsolute, join, relative, sep } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { type Files, readFiles } from "../../tools/process/files.ts";
-import { EXPORTS, IS_SOURCE, LIB } from "../../util/installation.ts";
+import { EXPORTS, IS_SOURCE, LIB_URL } from "../../util/installation.ts";
 import { quotedForSh } from "../../util/shell.ts";
 import { ownPackage } from "./package.ts";
 
@@ -13,7 +13,7 @@ export type Template = typeof RUNTIMES[number];
 
 /** The path of the checkout; `undefined` in the binary and in the npm package. */
 export const CHECKOUT: string | undefined = IS_SOURCE
-  ? fileURLToPath(new URL("../", LIB))
+  ? fileURLToPath(new URL("../", LIB_URL))
   : undefined;
 
 /** The path to Gyre in the templates. */

@@ -3,10 +3,10 @@ import { readFileSync, statSync } from "node:fs";
 import { basename } from "node:path";
 import { SAMPLE_TIMEOUT_MS } from "../../testing/maelstrom/test_workload.ts";
 import { isFile, pathsIn } from "../../tools/languages/shared/folders.ts";
-import { visible } from "../../util/characters.ts";
+import { escapeInvisible } from "../../util/characters.ts";
 import { UsageError } from "../../util/command_line.ts";
 import { groupBy } from "../../util/group_by.ts";
-import { listed } from "../../util/listed.ts";
+import { joinWithAnd } from "../../util/join_with_and.ts";
 import { orElse } from "../../util/or_else.ts";
 import { decodeText } from "../copied/decode.ts";
 import {
@@ -55,9 +55,9 @@ export function pairedFiles(folder: string): string[] {
 }
 
 export function listFiles(names: readonly string[]): string {
-  const shown = names.slice(0, MAX_NAMED).map(visible);
+  const shown = names.slice(0, MAX_NAMED).map(escapeInvisible);
   const rest = names.length - shown.length;
-  return listed(rest > 0 ? [...shown, `${rest} more`] : shown);
+  return joinWithAnd(rest > 0 ? [...shown, `${rest} more`] : shown);
 }
 
 function idOf(path: string): string | undefined {

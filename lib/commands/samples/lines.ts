@@ -3,7 +3,7 @@ import { readMessage } from "../../tools/runner/samples/messages.ts";
 import { withPlainSpaces } from "../../util/characters.ts";
 import { UsageError } from "../../util/command_line.ts";
 import { tryParseExact } from "../../util/exact_json.ts";
-import { harmless } from "../../util/harmless.ts";
+import { sanitizeForTerminal } from "../../util/sanitize_for_terminal.ts";
 
 export interface Line {
   text: string;
@@ -23,7 +23,7 @@ export function linesIn(text: string, path: string): Line[] {
 }
 
 export function placeOf({ path, number }: Line): string {
-  return `${harmless(path)}:${number}`;
+  return `${sanitizeForTerminal(path)}:${number}`;
 }
 
 export function mistakeIn(line: Line, problem: string): UsageError {

@@ -3,7 +3,7 @@ import type { Sample } from "../../testing/maelstrom/test_workload.ts";
 import { type Doubt, findDoubts } from "./doubts.ts";
 import { type Line, mistakeIn } from "./lines.ts";
 import { restoreMessages } from "./restore.ts";
-import { isTooDeep, TOO_DEEP } from "../../util/json_depth.ts";
+import { isTooDeep, TOO_DEEP_DESCRIPTION } from "../../util/json_depth.ts";
 
 /** A sample from the user's files. */
 export interface CopiedSample extends Sample {
@@ -28,7 +28,7 @@ export function sampleFrom(
   const deep = [...input.lines, ...expected.lines].find(({ text }) =>
     isTooDeep(text)
   );
-  if (deep) throw mistakeIn(deep, `Gyre can't compare ${TOO_DEEP}`);
+  if (deep) throw mistakeIn(deep, `Gyre can't compare ${TOO_DEEP_DESCRIPTION}`);
   const repairs = new Set([...input.repairs, ...expected.repairs]);
   return {
     ...title,

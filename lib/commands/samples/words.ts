@@ -18,7 +18,7 @@ import {
   failureText,
   logLines,
 } from "../../tools/runner/samples/words.ts";
-import { visible } from "../../util/characters.ts";
+import { escapeInvisible } from "../../util/characters.ts";
 import { plural } from "../../util/plural.ts";
 import { describeDoubt, type Doubt } from "./doubts.ts";
 import { listFiles } from "./files.ts";
@@ -171,7 +171,7 @@ function cutOffHint({ outcome, doubt }: Judged): string | undefined {
 }
 
 function describeRequest({ type, line }: Request, sample: number): string {
-  const name = visible(formatValue(type));
+  const name = escapeInvisible(formatValue(type));
   return `the request ${name} in line ${line} of sample ${sample}`;
 }
 

@@ -1,7 +1,7 @@
 /** One challenge in `gyre.json`: its contents, and the errors in them. */
 import { CHALLENGES } from "../../testing/maelstrom/challenges.ts";
 import { type Flag, UsageError } from "../../util/command_line.ts";
-import { listed } from "../../util/listed.ts";
+import { joinWithAnd } from "../../util/join_with_and.ts";
 import { didYouMean } from "../../util/suggest.ts";
 import { TEST } from "../test_flags.ts";
 import { concurrencyOf } from "../test_options.ts";
@@ -145,7 +145,7 @@ function checkKeys(
   if (wrong === undefined) return;
   const names = known.map((key) => `"${key}"`);
   const advice = didYouMean(wrong, names) ||
-    `: the known keys are ${listed(names)}`;
+    `: the known keys are ${joinWithAnd(names)}`;
   throw new Mistake([...keys, wrong], `is unknown${advice}`);
 }
 

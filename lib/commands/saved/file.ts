@@ -6,8 +6,8 @@ import { CHALLENGES } from "../../testing/maelstrom/challenges.ts";
 import { hasAny, isInside } from "../../tools/languages/shared/folders.ts";
 import {
   describeCharacter,
+  escapeInvisible,
   oddCharacters,
-  visible,
 } from "../../util/characters.ts";
 import { UsageError } from "../../util/command_line.ts";
 import { orElse } from "../../util/or_else.ts";
@@ -135,7 +135,7 @@ function parse(path: string, text = ""): Map<string, Entry> {
     return entriesIn(JSON.parse(json));
   } catch (error) {
     if (!(error instanceof Mistake)) throw error;
-    throw new UsageError(`${path}: ${visible(error.message)}`);
+    throw new UsageError(`${path}: ${escapeInvisible(error.message)}`);
   }
 }
 

@@ -6,7 +6,7 @@ import {
   flagsWithTrait,
   givenValues,
 } from "../../util/command_line.ts";
-import { listed } from "../../util/listed.ts";
+import { joinWithAnd } from "../../util/join_with_and.ts";
 import type { Request } from "../challenges/command.ts";
 import { exactProgram } from "../challenges/programs.ts";
 import type { Row } from "../challenges/table.ts";
@@ -65,7 +65,7 @@ export function save<T extends Flags>(
   const variables = findNewSecrets(entries, before);
   if (variables.length > 0) {
     const values = variables.length === 1 ? "value" : "values";
-    const names = listed(variables);
+    const names = joinWithAnd(variables);
     warn(
       `${path} gets the ${values} of ${names} as plain text. To keep a secret out of it, export that in your shell instead of using --env`,
     );
@@ -76,8 +76,8 @@ export function save<T extends Flags>(
     .filter((name) => ![...SAVED_FLAGS, "bin", "env", "save"].includes(name))
     .map((name) => `--${name}`);
   const noun = ids.length === 1 ? "challenge" : "challenges";
-  const rest = left.length > 0 ? `, without ${listed(left)}` : "";
-  return `saved ${noun} ${listed(ids)} in ${path}${rest}`;
+  const rest = left.length > 0 ? `, without ${joinWithAnd(left)}` : "";
+  return `saved ${noun} ${joinWithAnd(ids)} in ${path}${rest}`;
 }
 
 /** Names the variables whose values a report would hide, unless the file has them already. */

@@ -16,7 +16,7 @@ import {
   numberIn,
   UsageError,
 } from "../../util/command_line.ts";
-import { listed } from "../../util/listed.ts";
+import { joinWithAnd } from "../../util/join_with_and.ts";
 import type { Source } from "../../tools/languages/runtime.ts";
 import { hasNoEffect } from "../test_options.ts";
 import {
@@ -100,7 +100,7 @@ export function programSearchOf(
   }
   const reason = values["real-time"] ? "" : `, as ${lack?.reason}`;
   const without = values.faults === "all" || lacking.includes("pause")
-    ? ` The runs have no ${listed(lacking)} faults.`
+    ? ` The runs have no ${joinWithAnd(lacking)} faults.`
     : "";
   return {
     plan: {

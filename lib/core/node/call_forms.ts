@@ -7,27 +7,27 @@ import {
   ANYTHING,
   CallForm,
   FUNCTION,
-  type Kind,
   NUMBER,
   OPTIONS,
   type Parameter,
+  type ParameterKind,
   STRING,
   withMethods,
 } from "../../util/call_form.ts";
 import { isObject } from "../../util/is_object.ts";
 
-export const NODE: Kind = withMethods("a Node", "now");
+export const NODE: ParameterKind = withMethods("a Node", "now");
 
-export const DEST: Kind = { ...STRING, name: 'one id, such as "n2"' };
+export const DEST: ParameterKind = { ...STRING, name: 'one id, such as "n2"' };
 
-export const BODY: Kind = {
+export const BODY: ParameterKind = {
   name: 'an object, such as { type: "read" }',
   accepts: isObject,
 };
 
-const SERVICE: Kind = { ...STRING, name: 'an id, such as "lin-kv"' };
+const SERVICE: ParameterKind = { ...STRING, name: 'an id, such as "lin-kv"' };
 
-export const RPC_OPTIONS: Kind = {
+export const RPC_OPTIONS: ParameterKind = {
   ...OPTIONS,
   name: "an object, such as { timeoutMs: 100 }",
 };
@@ -38,19 +38,22 @@ export const OPTIONAL_RPC_OPTIONS: Parameter = [
   "optional",
 ];
 
-const REQUEST: Kind = {
+const REQUEST: ParameterKind = {
   name: "the whole message that the handler got",
   accepts: (value) => isObject(value) && isObject(value["body"]),
 };
 
-const TRANSPORT: Kind = {
+const TRANSPORT: ParameterKind = {
   name: "an object with a method send",
   accepts: (value) => isObject(value) && ("send" in value || "sendTo" in value),
 };
 
-const LINE: Kind = { ...STRING, name: "a message as a string of JSON" };
+const LINE: ParameterKind = {
+  ...STRING,
+  name: "a message as a string of JSON",
+};
 
-const ERROR: Kind = { name: "an Error", accepts: isObject };
+const ERROR: ParameterKind = { name: "an Error", accepts: isObject };
 
 export const FORMS = {
   create: new CallForm("new Node", ["options", OPTIONS, "optional"]),

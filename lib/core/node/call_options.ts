@@ -1,6 +1,6 @@
 /** Options of functions that send RPCs, and the part of a node that these functions use. */
 import { checkNames } from "../../util/check_names.ts";
-import { mistakesOf } from "../../util/mistakes.ts";
+import { mistakeLoggerOf } from "../../util/mistakes.ts";
 import { didYouMean } from "../../util/suggest.ts";
 import type { Body } from "../rpc/message.ts";
 
@@ -210,7 +210,7 @@ export function warnOfUnknownOptions(node: object, options: RpcOptions): void {
   for (const name in options) {
     if (Object.hasOwn(CALL_OPTIONS, name)) continue;
     const problem = `node.rpc ignores the unknown option '${name}'`;
-    const mistakes = mistakesOf(node);
+    const mistakes = mistakeLoggerOf(node);
     if (!mistakes.wouldWarn(problem)) continue;
     const known = ["timeoutMs", "deadline", "signal", "mayForward"];
     const advice = didYouMean(name, known) || `: use ${known.join(", ")}`;

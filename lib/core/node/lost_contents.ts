@@ -1,6 +1,6 @@
 /** Warns of the values in a message that JSON turns into `{}`, such as a `Map`. */
 import { isThenable } from "../../util/guard.ts";
-import type { Mistakes } from "../../util/mistakes.ts";
+import type { MistakeLogger } from "../../util/mistakes.ts";
 import { type Body, show } from "../rpc/message.ts";
 
 /** A kind of value whose contents JSON leaves out. */
@@ -16,7 +16,7 @@ const ERROR: LossyType = { name: "an Error", fix: "send String(error)" };
 const PROMISE: LossyType = { name: "a promise", fix: "await it" };
 
 /** Warns about fields that lose their contents in JSON, once per message type and field. */
-export function warnOfLostContents(body: Body, mistakes: Mistakes): void {
+export function warnOfLostContents(body: Body, mistakes: MistakeLogger): void {
   for (const [field, value] of Object.entries(body)) {
     const place = `the field ${show(field)} of ${show(body.type)}`;
     if (!mistakes.wouldWarn(place)) continue; // already reported

@@ -18,9 +18,9 @@ import { isInRange, quoteIfString } from "../../util/check_range.ts";
 import { deferred } from "../../util/deferred.ts";
 import { ErrorCode } from "../../util/errors.ts";
 import {
-  CONSOLE_MISTAKES,
-  Mistakes,
-  setMistakes,
+  CONSOLE_MISTAKE_LOGGER,
+  MistakeLogger,
+  setMistakeLogger,
 } from "../../util/mistakes.ts";
 import { copyIfFrozen, isShutdownError } from "../../util/shut_down.ts";
 import { FORMS, isValidReceiveCall, isValidSendCall } from "./call_forms.ts";
@@ -51,7 +51,7 @@ import { definePeers, type NodePeers } from "./peers.ts";
 import type { BodyIds, HandledType, Untyped } from "./protocol.ts";
 import { Replier } from "./replier.ts";
 import { originOf, type TimedOrigin } from "./replies.ts";
-import { isRightRpc, repairRpc } from "./rpc_forms.ts";
+import { isValidRpcCall, repairRpc } from "./rpc_forms.ts";
 import { RpcSender } from "./rpc_sender.ts";
 import { Rpcs } from "./rpcs.ts";
 import { Sender } from "./sender.ts";
@@ -171,18 +171,18 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
       receivedCount: () => this.#receivedCount,
       uptimeMs: () => this.#uptimeMs,
     });
-    setMistakes(this, mistakes);
+    setMistakeLogger(this, mistakes);
   }
 
   /**
    * Creates the reporter of API misuse. It falls back to the console if the node
    * has no logger.
    */
-  #createMistakes(log: NodeLog, options: NodeOptions): Mistakes {
-    return new Mistakes((text) => {
+  #createMistakes(log: NodeLog, options: NodeOptions): MistakeLogger {
+    return new MistakeLogger((text) => {
       const output = options.log ?? this.#sender.transport?.log;
       if (output) log.warnOfMistake(text);
-      else CONSOLE_MISTAKES.warn(text, text);
+      else CONSOLE_MISTAKE_LOGGER.warn(text, text);
     });
   }
 
@@ -448,7 +448,9 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
     options?: RpcOptions,
     // deno-lint-ignore no-explicit-any -- as above
   ): any {
-    if (!isRightRpc(arguments.length, dest, body, callbackOrOptions, options)) {
+    if (
+      !isValidRpcCall(arguments.length, dest, body, callbackOrOptions, options)
+    ) {
       return repairRpc(this, Node.prototype.rpc, arguments);
     }
     if (typeof callbackOrOptions === "function") {

@@ -8,7 +8,7 @@ import { MAX_DELAY_MS } from "../../util/clock.ts";
 import { isInRange } from "../../util/check_range.ts";
 import type { RpcError } from "../../util/errors.ts";
 import { isObject } from "../../util/is_object.ts";
-import { mistakesOf } from "../../util/mistakes.ts";
+import { mistakeLoggerOf } from "../../util/mistakes.ts";
 import type { Body } from "../rpc/message.ts";
 import type { RpcCallback } from "../rpc/pending_rpcs.ts";
 import { BODY, DEST, OPTIONAL_RPC_OPTIONS } from "./call_forms.ts";
@@ -37,7 +37,7 @@ interface Caller {
 }
 
 /** Whether the arguments match either signature. This fast path avoids `CallForm.check`. */
-export function isRightRpc(
+export function isValidRpcCall(
   argumentCount: number,
   dest: unknown,
   body: unknown,
@@ -79,7 +79,7 @@ export function repairRpc(
   }
   const promise: Promise<Body> = call(toOptions(third));
   if (callback) {
-    mistakesOf(node).warn(
+    mistakeLoggerOf(node).warn(
       MISPLACED_CALLBACK_WARNING,
       MISPLACED_CALLBACK_WARNING,
     );

@@ -4,7 +4,7 @@
  * request when the override forwards it, a ticket with the RPC's id is attached to
  * the body under a symbol key.
  */
-import { mistakesOf } from "../../util/mistakes.ts";
+import { mistakeLoggerOf } from "../../util/mistakes.ts";
 import type { SendBody } from "./handler.ts";
 import type { Identity } from "./init.ts";
 import { type Sender, withId } from "./sender.ts";
@@ -89,7 +89,7 @@ export class RpcSender {
     const ticket = attachedTicket ?? this.#guessTicket(dest);
     if (ticket === undefined || ticket.state === "revoked") return undefined;
     if (attachedTicket?.wasGuessed) {
-      mistakesOf(this.#parts.node).warn(
+      mistakeLoggerOf(this.#parts.node).warn(
         WRONG_GUESS_WARNING,
         WRONG_GUESS_WARNING,
       );

@@ -1,7 +1,7 @@
 /** Hands a node's messages to its transport. */
 import { type Body, dropNullIds, encode } from "../rpc/message.ts";
 import { checkLimit } from "../../util/check_range.ts";
-import type { Mistakes } from "../../util/mistakes.ts";
+import type { MistakeLogger } from "../../util/mistakes.ts";
 import type { SendBody } from "./handler.ts";
 import { warnOfLostContents } from "./lost_contents.ts";
 import { MAX_FIRST_MSG_ID, NODE_DEFAULTS, type Transport } from "./options.ts";
@@ -19,7 +19,7 @@ export class Sender {
   #sentCount = 0;
 
   constructor(
-    mistakes: Mistakes,
+    mistakes: MistakeLogger,
     firstMsgId: number = NODE_DEFAULTS.firstMsgId,
   ) {
     checkLimit(firstMsgId, "firstMsgId", 0, MAX_FIRST_MSG_ID);

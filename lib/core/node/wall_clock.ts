@@ -1,5 +1,5 @@
 /** Warns of deadlines that come from `Date.now()` instead of the node's clock. */
-import { mistakesOf } from "../../util/mistakes.ts";
+import { mistakeLoggerOf } from "../../util/mistakes.ts";
 
 /** `Date.now()` in 2001. */
 const MIN_DATE_MS = 1e12;
@@ -19,7 +19,7 @@ export function warnOfWallClock(
   if (!looksLikeDate) return;
   // A Unix timestamp is valid if the node's own clock is `Date.now()`.
   if (deadline - node.now() < MIN_DATE_MS) return;
-  mistakesOf(node).warn(
+  mistakeLoggerOf(node).warn(
     "wall clock",
     `the deadline ${deadline} has no effect, as it is decades away on the node's clock: use node.now() + 500, not Date.now() + 500`,
   );

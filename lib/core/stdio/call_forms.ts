@@ -1,5 +1,5 @@
 /** The signatures of `serve` and `run`, against which calls are checked at run time. */
-import { CallForm, type Kind, OPTIONS } from "../../util/call_form.ts";
+import { CallForm, OPTIONS, type ParameterKind } from "../../util/call_form.ts";
 import { isObject } from "../../util/is_object.ts";
 import { NODE } from "../node/call_forms.ts";
 
@@ -7,7 +7,7 @@ import { NODE } from "../node/call_forms.ts";
  * The first argument of `run`. A node is rejected even though it is an object,
  * because a caller who writes `run(node)` means `serve(node)`.
  */
-const SET_UP_OR_WORKLOADS: Kind = {
+const SET_UP_OR_WORKLOADS: ParameterKind = {
   name: "a function that gets the node, or an object with subcommands",
   accepts: (value) =>
     typeof value === "function" || (isObject(value) && !NODE.accepts(value)),

@@ -178,9 +178,9 @@ export function onSignals(): { received: Promise<string>; stop: () => void } {
 /** Deno's event loop. */
 export const eventLoop: EventLoop = {
   ...plainEventLoop,
-  settled(fn) {
+  afterMicrotasks(fn) {
     const nextTick = loadedNextTick;
-    if (nextTick === undefined) return plainEventLoop.settled(fn);
+    if (nextTick === undefined) return plainEventLoop.afterMicrotasks(fn);
     // When `nextTick` is called from a microtask, its callback runs after the
     // microtask queue has drained.
     queueMicrotask(() => nextTick(fn));

@@ -10,17 +10,17 @@ export interface EventLoop extends Clock {
    * Calls `fn` after all pending microtasks, in the current turn of the loop if
    * the runtime allows. By then, the node has handled the input read so far.
    */
-  settled(fn: () => void): void;
+  afterMicrotasks(fn: () => void): void;
   /**
    * Calls a function in the next turn of the loop, after pending reads and
    * writes.
    */
-  soon(fn: () => void): void;
+  onNextTurn(fn: () => void): void;
 }
 
 /** Resolves in the next turn of the event loop. */
 export function nextTurn(loop: EventLoop): Promise<void> {
-  return new Promise((resolve) => loop.soon(resolve));
+  return new Promise((resolve) => loop.onNextTurn(resolve));
 }
 
 /** Resolves after a delay in ms. */

@@ -70,7 +70,7 @@ export function stderrLog(
   const outbox = new Outbox(output, MAX_LOG_BYTES, {
     ...plainEventLoop,
     // Not `setImmediate`, whose first use would delay Deno's start by 10 ms.
-    soon: (fn) => queueMicrotask(fn),
+    onNextTurn: (fn) => queueMicrotask(fn),
   });
   let droppedCount = 0;
   function formatEntry(lineLevel: LogLevel, text: string): string {

@@ -131,5 +131,5 @@ export const eventLoop: EventLoop = {
   ...plainEventLoop,
   // When `nextTick` is called from a microtask, its callback runs after the
   // microtask queue has drained.
-  settled: (fn) => queueMicrotask(() => process.nextTick(fn)),
+  afterMicrotasks: (fn) => queueMicrotask(() => process.nextTick(fn)),
 };

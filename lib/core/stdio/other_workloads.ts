@@ -20,7 +20,7 @@ export function refuseOtherWorkloads(
 ): void {
   const { name, workloads, workload: { requests: ownTypes } } = program;
   if (workloads === undefined || ownTypes === undefined) return;
-  const runningWorkload = program.named ?? Object.keys(workloads)[0];
+  const runningWorkload = program.workloadArgument ?? Object.keys(workloads)[0];
   let hasWarned = false;
   function warnOnce(type: string, workloadNames: readonly string[]): void {
     if (hasWarned) return;

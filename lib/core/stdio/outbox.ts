@@ -119,7 +119,7 @@ export class Outbox {
     this.#batch.add(line, expiresAt);
     this.#unwrittenBytes += bytes;
     if (this.#isWriteScheduled || this.#writing) return;
-    this.#schedule((write) => this.#loop.soon(write));
+    this.#schedule((write) => this.#loop.onNextTurn(write));
   }
 
   /**
@@ -128,7 +128,7 @@ export class Outbox {
    */
   batchWrites(): void {
     if (!this.#isWriteScheduled) {
-      this.#schedule((write) => this.#loop.settled(write));
+      this.#schedule((write) => this.#loop.afterMicrotasks(write));
     }
   }
 

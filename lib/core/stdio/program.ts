@@ -53,7 +53,9 @@ export async function readCommandLine(
   const program = typeof definition === "function"
     ? singleNodeProgram(definition, programOptions)
     : selectWorkload(definition, args, programOptions);
-  const flagArgs = program.named === undefined ? args : args.slice(1);
+  const flagArgs = program.workloadArgument === undefined
+    ? args
+    : args.slice(1);
   const values = await readFlags(program, flagArgs);
   if (values === "help") {
     // Imported lazily to keep a node's startup fast.
@@ -85,7 +87,7 @@ function singleNodeProgram(
   return {
     ...programOptions,
     workloads: undefined,
-    named: undefined,
+    workloadArgument: undefined,
     workload,
   };
 }
@@ -101,7 +103,12 @@ function selectWorkload(
   if (first !== undefined && !isOption(first)) {
     const workload = byName.get(first);
     if (workload) {
-      return { ...programOptions, workloads, named: first, workload };
+      return {
+        ...programOptions,
+        workloads,
+        workloadArgument: first,
+        workload,
+      };
     }
     const known = Object.keys({ ...programOptions.commands, ...workloads });
     throw usageErrorWithHint(
@@ -116,7 +123,12 @@ function selectWorkload(
   }
   const [workload] = byName.values();
   if (!workload) throw new TypeError("Cannot run a program without workloads");
-  return { ...programOptions, workloads, named: undefined, workload };
+  return {
+    ...programOptions,
+    workloads,
+    workloadArgument: undefined,
+    workload,
+  };
 }
 
 async function readFlags(

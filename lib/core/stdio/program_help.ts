@@ -11,7 +11,14 @@ const MAX_COMMON_OPTIONS = 2;
  * the whole program if no workload is given.
  */
 export function describeProgram(program: Program): CommandLine {
-  const { name, does = "", version, workloads, named, workload } = program;
+  const {
+    name,
+    does = "",
+    version,
+    workloads,
+    workloadArgument,
+    workload,
+  } = program;
   const workloadOptionNames = Object.keys(workload.options ?? {});
   const baseHelp: CommandLine = {
     name,
@@ -35,8 +42,12 @@ export function describeProgram(program: Program): CommandLine {
       "log-level",
     ],
   };
-  if (named !== undefined) {
-    return { ...baseHelp, name: `${name} ${named}`, does: workload.does };
+  if (workloadArgument !== undefined) {
+    return {
+      ...baseHelp,
+      name: `${name} ${workloadArgument}`,
+      does: workload.does,
+    };
   }
   if (workloads === undefined) return { ...baseHelp, version };
   return { ...baseHelp, version, ...describeWorkloads(program, workloads) };

@@ -89,7 +89,7 @@ export interface Program extends ProgramOptions, Pick<CommandHelp, "examples"> {
   /** All workloads; `undefined` if the program is a single set-up function. */
   workloads: Workloads | undefined;
   /** The workload name given on the command line, if any. */
-  named: string | undefined;
+  workloadArgument: string | undefined;
   /** The selected workload. */
   workload: Subcommand;
 }

@@ -41,8 +41,8 @@ function setImmediate(fn: () => void): void {
 /** A portable event loop, which each runtime extends with faster scheduling. */
 export const plainEventLoop: EventLoop = {
   ...systemClock,
-  settled: setImmediate,
-  soon: setImmediate,
+  afterMicrotasks: setImmediate,
+  onNextTurn: setImmediate,
 };
 
 /** Interval of attempts to write to a full pipe, in ms. */

@@ -1,5 +1,5 @@
 /** Tells the operator why a node doesn't start, refuses clients or stops, and what to do. */
-import { listed } from "../../util/listed.ts";
+import { joinWithAnd } from "../../util/join_with_and.ts";
 import type { NonEmpty } from "../../util/non_empty.ts";
 import { findDifference, type Settings } from "../raft/settings.ts";
 import { collides, isRecoveredFrom } from "./conflicts.ts";
@@ -58,7 +58,7 @@ export function describeStop(
     return describeMismatch(own, rival) ??
       `${id} has been started again as ${process}: this one stops`;
   }
-  const others = listed(rivals.map(({ id }) => id).sort());
+  const others = joinWithAnd(rivals.map(({ id }) => id).sort());
   const problem = `${id} has the data of another cluster than ${others}`;
   const cluster = clusterOf(own);
   if (cluster === undefined || !own.replica?.raft?.hasJournal) {

@@ -61,10 +61,12 @@ export class ConnectionFailure extends Error {
 }
 
 function describeFailure(login: Login, error: Error): string {
-  const server = `the NATS server at ${showServers(login)}`;
+  const address = showServers(login);
   if (error.name !== "AuthorizationError") {
-    return `no connection to ${server}: ${describeCause(error)}`;
+    const cause = describeCause(error);
+    return `no connection to the NATS server at ${address}: ${cause}`;
   }
+  const server = `the NATS server at ${address}`;
   if (login.user !== undefined) {
     return `${server} refuses the login of ${login.user}: check NATS_PASSWORD`;
   }

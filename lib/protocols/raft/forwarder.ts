@@ -2,7 +2,7 @@
 import type { AnyNode, RpcOptions } from "../../core/node/node.ts";
 import { retry, type RetryOptions } from "../../core/node/retry.ts";
 import { RpcError } from "../../util/errors.ts";
-import { listed } from "../../util/listed.ts";
+import { joinWithAnd } from "../../util/join_with_and.ts";
 import { memoized } from "../../util/memoized.ts";
 import { maybeApplied, notApplied } from "./errors.ts";
 import type { Founding } from "./founding.ts";
@@ -133,7 +133,7 @@ export class Forwarder {
   get #tooFewMembersReason(): string | undefined {
     const { minCopies, raft: { log: { members } } } = this.#journaled;
     if (members.length >= minCopies) return undefined;
-    const ids = listed(members.map(serverOf));
+    const ids = joinWithAnd(members.map(serverOf));
     return `the cluster needs ${minCopies} members, and has only ${ids}: start the other nodes`;
   }
 

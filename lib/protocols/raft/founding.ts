@@ -5,7 +5,7 @@
  */
 import type { AnyNode } from "../../core/node/node.ts";
 import { isSameList } from "../../util/is_same_list.ts";
-import { listed } from "../../util/listed.ts";
+import { joinWithAnd } from "../../util/join_with_and.ts";
 import { clusterIdOf, firstMemberOf } from "./identity.ts";
 import type { JournaledRaft } from "./journaled_raft.ts";
 import {
@@ -99,7 +99,7 @@ export class Founding {
       if (peer.founders) clusters.add(peer.founders.join());
       else blankIds.add(peer.nodeId);
     }
-    const awaited = listed(nodeIds.filter((id) => !blankIds.has(id)));
+    const awaited = joinWithAnd(nodeIds.filter((id) => !blankIds.has(id)));
     if (clusters.size > 1) {
       return `${nodeId} has no data, and ${awaited} are not in one cluster`;
     }
@@ -123,7 +123,7 @@ export class Founding {
       clusterIdOf(peer.founders) !== cluster;
     const foreignPeers = this.#recentPeers.filter(isInOtherCluster);
     if (!this.#isMajority(foreignPeers)) return undefined;
-    const ids = listed(foreignPeers.map(({ nodeId }) => nodeId).sort());
+    const ids = joinWithAnd(foreignPeers.map(({ nodeId }) => nodeId).sort());
     return `${this.#node.nodeId} has the data of another cluster than ${ids}`;
   }
 

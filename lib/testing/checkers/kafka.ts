@@ -102,7 +102,7 @@ export function checkLogsFrom(
  *
  * @param history A history for {@linkcode checkLogs}.
  */
-export function pollsBehind(history: readonly HistoryEntry[]): number[] {
+export function measurePollLags(history: readonly HistoryEntry[]): number[] {
   const { ok } = splitByShape(history, hasValidResult, describeOperation);
   const sendsByLog = groupBy(ok.filter(isSend), ({ key }) => key);
   const polls = ok.filter(isPoll).filter(({ final, probe }) =>

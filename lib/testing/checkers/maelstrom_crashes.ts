@@ -116,7 +116,9 @@ function findHugeOffset(history: readonly HistoryEntry[]): Problem[] {
 }
 
 /** Checks that no log appears in poll results only with an empty list of messages. */
-export function checkLogsFilled(history: readonly HistoryEntry[]): Finding[] {
+export function checkPolledLogsNonEmpty(
+  history: readonly HistoryEntry[],
+): Finding[] {
   return toFindings(
     CHECK,
     findEmptyLog(history),

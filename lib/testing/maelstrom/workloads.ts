@@ -65,6 +65,6 @@ export function createWorkload(
 }
 
 /** Whether the named workload exists in Gyre but not in Maelstrom. */
-export function isOwnWorkload(name: string): boolean {
+export function isGyreOnlyWorkload(name: string): boolean {
   return WORKLOADS[name]?.isGyreOnly ?? false;
 }

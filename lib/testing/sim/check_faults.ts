@@ -1,6 +1,6 @@
 /** Validates the option `faults` of a simulation. */
 import { show } from "../../core/rpc/message.ts";
-import { type Fault, FAULT_KINDS, SHAPES } from "../trace/fault.ts";
+import { type Fault, FAULT_KINDS, PARTITION_SHAPES } from "../trace/fault.ts";
 import { checkObject } from "../unit/check_options.ts";
 import {
   checkList,
@@ -35,7 +35,7 @@ const checkKind: (
 ) => asserts kind is Fault["kind"] = oneOf(FAULT_KINDS);
 /** A list of kinds may also have "wipe", which stands for crashes that erase the disk. */
 const checkKindOrWipe = oneOf([...FAULT_KINDS, "wipe"]);
-const checkShape = oneOf([...SHAPES, "links"]);
+const checkShape = oneOf([...PARTITION_SHAPES, "links"]);
 
 /**
  * Accepts a list of kinds, such as `["crash"]`, or a list of complete faults.

@@ -167,7 +167,7 @@ export const FAULT_KINDS: readonly FaultKind[] = [
 ];
 
 /** The partition shapes that a simulation may pick at random. */
-export const SHAPES: readonly PartitionShape[] = [
+export const PARTITION_SHAPES: readonly PartitionShape[] = [
   "halves",
   "majorities-ring",
   "one-way",

@@ -40,7 +40,7 @@ export class Trace {
   }
 
   /** The number of lines, which is also the number of the next event. */
-  get lines(): number {
+  get lineCount(): number {
     return this.#lineCount;
   }
 

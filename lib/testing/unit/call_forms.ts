@@ -7,11 +7,11 @@ import {
   ANYTHING,
   CallForm,
   FUNCTION,
-  type Kind,
   OPTIONS,
+  type ParameterKind,
 } from "../../util/call_form.ts";
 
-const SET_UP_FUNCTION: Kind = {
+const SET_UP_FUNCTION: ParameterKind = {
   ...FUNCTION,
   name:
     `a function that adds the node's handlers, such as (node) => node.on("ping", () => ({}))`,

@@ -3,7 +3,7 @@ import { Exercised } from "../runner/exercised.ts";
 import type { TestResult } from "../runner/result.ts";
 import { exitHints } from "../runner/samples/words.ts";
 import { groupBy } from "../../util/group_by.ts";
-import { listed } from "../../util/listed.ts";
+import { joinWithAnd } from "../../util/join_with_and.ts";
 import type { Case } from "./case.ts";
 import { hintOf, mistakeNotes } from "./notes.ts";
 import { hint, type Note } from "./words/note.ts";
@@ -107,5 +107,5 @@ function finalReadHint({ history }: TestResult): Hint {
   const { code, error = "no reply" } = refused[0]!;
   const verb = code === undefined ? "did not answer" : "failed";
   const reads = nodes.length === 1 ? "its last read" : "their last reads";
-  return [`${listed(nodes)} ${verb} ${reads}: ${error}`];
+  return [`${joinWithAnd(nodes)} ${verb} ${reads}: ${error}`];
 }

@@ -16,7 +16,7 @@ import {
   isLost,
   type TracedMessage,
 } from "../../testing/explain/messages/message.ts";
-import { exactContentOf } from "../../testing/explain/messages/relevance.ts";
+import { toExactContentKey } from "../../testing/explain/messages/relevance.ts";
 import type { Subject } from "../../testing/explain/messages/subject.ts";
 import type { MessageTable } from "../../testing/explain/messages/table.ts";
 import type { SentBy } from "./analysis/source_lines.ts";
@@ -46,10 +46,10 @@ export function lostCopies(table: MessageTable): Copies {
   return (m) => {
     const message = table.at(m)!;
     if (!isLost(message) || known.has(m)) return known.get(m) ?? [m];
-    const content = exactContentOf(message);
+    const content = toExactContentKey(message);
     const copies = table.messages.filter((one) =>
       isLost(one) && one.src === message.src && one.dest === message.dest &&
-      exactContentOf(one) === content
+      toExactContentKey(one) === content
     ).map(({ m }) => m);
     for (const copy of copies) known.set(copy, copies);
     return copies;

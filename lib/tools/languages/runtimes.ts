@@ -1,7 +1,7 @@
 /** The registry of languages. */
 import type { Buffer } from "node:buffer";
-import { listed } from "../../util/listed.ts";
-import { withVariables } from "../../util/shell.ts";
+import { joinWithAnd } from "../../util/join_with_and.ts";
+import { adaptEnvAssignments } from "../../util/shell.ts";
 import { c } from "./c.ts";
 import { dotnet } from "./dotnet.ts";
 import { go } from "./go/go.ts";
@@ -96,7 +96,7 @@ export function compiledLanguages(): string {
 /** Shows how to build WebAssembly. */
 export function wasmExample(): string {
   const [command] = all("compiler").flatMap((one) => one.wasmCommand ?? []);
-  return `as in ${withVariables(`${command} -o node.wasm`)}`;
+  return `as in ${adaptEnvAssignments(`${command} -o node.wasm`)}`;
 }
 
 /**
@@ -106,7 +106,7 @@ export function wasmExample(): string {
  */
 export function probeAdvice(source: Source | undefined): string {
   const describe = (matches: (compiler?: Compiler) => boolean) =>
-    listed(
+    joinWithAnd(
       RUNTIMES.filter(({ probe, compiler }) => probe && matches(compiler))
         .map(({ name, probe }) =>
           probe!.condition ? `${name} (${probe!.condition})` : name

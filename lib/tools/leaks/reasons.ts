@@ -2,7 +2,7 @@
 import { causeNotes } from "../diagnosis/notes.ts";
 import { statementLines } from "../diagnosis/words/note.ts";
 import { indentedTable } from "../../util/columns.ts";
-import { listed } from "../../util/listed.ts";
+import { joinWithAnd } from "../../util/join_with_and.ts";
 import { amount, counted, rounded } from "./amounts.ts";
 import type { Effort, Flow, NoVerdict, Storm } from "./verdict.ts";
 import { excerpt } from "../../util/shorten.ts";
@@ -48,7 +48,7 @@ function flowRow({ type, share, directions }: Flow): string[] {
   return [
     `${rounded(100 * share, 2)} %`,
     JSON.stringify(excerpt(type, 0, MAX_TYPE)).replace(/\p{Cc}/gu, " "),
-    listed([
+    joinWithAnd([
       ...directions.slice(0, MAX_DIRECTIONS)
         .map(({ src, dest }) => `${src} → ${dest}`),
       ...rest > 0 ? [counted(rest, "other direction")] : [],

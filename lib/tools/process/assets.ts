@@ -4,7 +4,7 @@ import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
-import { IS_PACKAGE, IS_SOURCE, LIB } from "../../util/installation.ts";
+import { IS_PACKAGE, IS_SOURCE, LIB_URL } from "../../util/installation.ts";
 import { unpack } from "./files.ts";
 
 /** The player of reports, the playground's page, and the npm package's files for `gyre new`. */
@@ -48,7 +48,7 @@ const INPUTS: Readonly<Record<Asset, readonly string[]>> = {
 /** Returns the path of an asset. In a checkout, it may not exist yet. */
 export function assetPath(name: Asset): string {
   const folder = IS_SOURCE ? "../dist" : "assets";
-  return fileURLToPath(new URL(`${folder}/${name}`, LIB));
+  return fileURLToPath(new URL(`${folder}/${name}`, LIB_URL));
 }
 
 /** Whether a checkout has built an asset since its inputs last changed. */
@@ -64,7 +64,7 @@ export function isCurrent(name: Asset): boolean {
 }
 
 function inCheckout(path: string): string {
-  return fileURLToPath(new URL(`../${path}`, LIB));
+  return fileURLToPath(new URL(`../${path}`, LIB_URL));
 }
 
 /**

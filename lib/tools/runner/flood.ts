@@ -11,7 +11,7 @@ import {
   type TracedMessage,
   typeLabelOf,
 } from "../../testing/explain/messages/message.ts";
-import { exactContentOf } from "../../testing/explain/messages/relevance.ts";
+import { toExactContentKey } from "../../testing/explain/messages/relevance.ts";
 import { MessageTable } from "../../testing/explain/messages/table.ts";
 import { groupBy } from "../../util/group_by.ts";
 import type { SentMessage } from "./network.ts";
@@ -133,7 +133,7 @@ function repeatsFast(
     (one) =>
       linkOf(one) +
       (isBurst && !types.has(typeLabelOf(one.body))
-        ? exactContentOf(one)
+        ? toExactContentKey(one)
         : table.contentOf(one)),
   );
   const repeated = [...copies.values()].filter(({ length }) => length >= least);

@@ -171,7 +171,7 @@ export class Load {
     const ask = (operation: Operation, probe = false) => {
       const client = this.#clientOf(worker);
       const index = this.#operations++;
-      client.ask({ index, operation, node, final: true, probe });
+      client.enqueue({ index, operation, node, final: true, probe });
       const entry = client.current;
       return this.#until(() => !client.isBusy).then(() => entry);
     };
@@ -241,7 +241,7 @@ export class Load {
     const { workload } = this.#context;
     const { nodeIds } = this.#options;
     const index = this.#operations++;
-    this.#clientOf(worker).ask({
+    this.#clientOf(worker).enqueue({
       index,
       operation: (view) => workload.generate(random, index, nodeIds, view),
       node: worker.node,
@@ -303,10 +303,10 @@ export class Load {
       schedule: (us, fn) => time.schedule(us, fn),
       request: (message) => network.send(message),
       incarnation,
-      numberFollowUp: () => this.#operations++,
+      allocateFollowUpIndex: () => this.#operations++,
       recorded: (entry) => this.#recorded(entry),
       violated,
-      mayRepeat: false,
+      mayDuplicateReplies: false,
       acceptsAnySender: true,
     };
     const client: Client = new Client(id, world, workload, {

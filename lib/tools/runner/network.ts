@@ -19,7 +19,7 @@ import { WholeFloat } from "../../util/whole_float.ts";
 import { parseLine } from "./parse_line.ts";
 import { Mailbox } from "./mailbox.ts";
 import { excerpt } from "../../util/shorten.ts";
-import { TOO_DEEP } from "../../util/json_depth.ts";
+import { TOO_DEEP_DESCRIPTION } from "../../util/json_depth.ts";
 
 /** A message that was sent during a test. */
 export interface SentMessage {
@@ -77,7 +77,7 @@ export interface TestNetworkOptions {
   /** Whether clients stay, so that a late reply is accepted. */
   keepsClients?: boolean;
   /** Whether only Gyre has the workload. Faults then don't say what Maelstrom would do. */
-  isOwnWorkload?: boolean;
+  isGyreOnlyWorkload?: boolean;
   /** A message was sent. */
   onSend(message: SentMessage): void;
   /** A message has arrived. */
@@ -194,7 +194,7 @@ export class TestNetwork {
     const parsed = parseLine(line);
     if ("problem" in parsed) {
       const { problem } = parsed;
-      const effect = problem === TOO_DEEP ? OWN_LIMIT : undefined;
+      const effect = problem === TOO_DEEP_DESCRIPTION ? OWN_LIMIT : undefined;
       return this.#reject(node, line, problem, {}, effect);
     }
     const { message, rest } = parsed;
@@ -271,7 +271,7 @@ export class TestNetwork {
     facts: Partial<Rejection> = {},
     effect = `Maelstrom ignores all later output of ${node}`,
   ): void {
-    const text = this.#options.isOwnWorkload
+    const text = this.#options.isGyreOnlyWorkload
       ? problem
       : `${problem}. ${effect}`;
     this.#ignore(node, line, text, facts);

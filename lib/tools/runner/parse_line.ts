@@ -1,7 +1,7 @@
 /** Reads a line of a node's output as Maelstrom does. */
 import type { Message } from "../../core/rpc/message.ts";
 import { firstObject, tryParseExact } from "../../util/exact_json.ts";
-import { isTooDeep, TOO_DEEP } from "../../util/json_depth.ts";
+import { isTooDeep, TOO_DEEP_DESCRIPTION } from "../../util/json_depth.ts";
 
 /** The message in a line, and the text after it, which Maelstrom ignores. Or the reason why it rejects the line. */
 export type ParsedLine = { message: Message; rest: string } | {
@@ -14,7 +14,9 @@ const ONLY_MESSAGES = "only messages may go to stdout; print logs to stderr";
 
 /** Parses and checks a line. */
 export function parseLine(line: string): ParsedLine {
-  if (/^\s*[{[]/.test(line) && isTooDeep(line)) return { problem: TOO_DEEP };
+  if (/^\s*[{[]/.test(line) && isTooDeep(line)) {
+    return { problem: TOO_DEEP_DESCRIPTION };
+  }
   const whole = tryParseExact(line);
   const text = whole === undefined ? firstObject(line) ?? "" : line;
   const value = whole ?? tryParseExact(text);

@@ -7,7 +7,7 @@ import type { TestWorkload } from "../../testing/maelstrom/test_workload.ts";
 import { topology } from "../../testing/maelstrom/topology.ts";
 import {
   createWorkload,
-  isOwnWorkload,
+  isGyreOnlyWorkload,
 } from "../../testing/maelstrom/workloads.ts";
 import type { Coverage } from "../languages/runtime.ts";
 import {
@@ -49,7 +49,7 @@ import { ScriptedNemesis, type ScriptTarget } from "./scripted_nemesis.ts";
 import { askOnce, SetUpFailure, startNodes } from "./set_up.ts";
 import { silentNodes } from "./threads/evidence.ts";
 import { unansweredOf } from "./unanswered.ts";
-import { protectFromCuts } from "../../util/shorten.ts";
+import { registerSecrets } from "../../util/shorten.ts";
 
 /** A test goes on for this long after its failure is certain, in ms, because a crash or an error may follow that explains it. */
 const AFTERMATH_MS = 500;
@@ -137,7 +137,7 @@ export class TestRun {
 
   /** @param machine Runs the program. The test closes it. */
   constructor(options: TestOptions, machine: Machine, output: TestOutput) {
-    protectFromCuts(options.env); // a search runs its tests in other threads
+    registerSecrets(options.env); // a search runs its tests in other threads
     this.#options = options;
     this.#machine = machine;
     this.#time = machine.time;
@@ -178,7 +178,7 @@ export class TestRun {
       time: this.#time,
       random: new Random(seed, "latency"),
       latency,
-      isOwnWorkload: isOwnWorkload(this.#options.workload),
+      isGyreOnlyWorkload: isGyreOnlyWorkload(this.#options.workload),
       services: maelstromServices(new Random(seed, "services")),
       delaysUs: nemesis instanceof ScriptedNemesis
         ? ({ src, dest }) => nemesis.delaysUs(src, dest)
@@ -371,7 +371,9 @@ export class TestRun {
   /** Wrong output fails a workload of Gyre's own. The history then lacks replies, so it isn't checked. */
   #wrongOutput(): Finding[] | undefined {
     const [rejection] = this.#rejections;
-    if (!rejection || !isOwnWorkload(this.#options.workload)) return undefined;
+    if (!rejection || !isGyreOnlyWorkload(this.#options.workload)) {
+      return undefined;
+    }
     return [{ ...rejection, check: OUTPUT_CHECK, outcome: "fail" }];
   }
 

@@ -74,12 +74,13 @@ export class ScriptedNemesis {
   /** Returns the extra delay of each copy of a message that arrives, in µs. */
   delaysUs(src: string, dest: string): number[] {
     const network = this.#network;
-    if (network.happens("loss")) return [];
-    const copies = network.happens("duplication") ? 2 : 1;
+    if (network.shouldInject("loss")) return [];
+    const copies = network.shouldInject("duplication") ? 2 : 1;
     return Array.from(
       { length: copies },
       () =>
-        network.latencyUs(src, dest, "cluster", MAX_SLOW_US) - this.#latencyUs,
+        network.drawLatencyUs(src, dest, "cluster", MAX_SLOW_US) -
+        this.#latencyUs,
     );
   }
 

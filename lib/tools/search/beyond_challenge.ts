@@ -2,7 +2,7 @@
 import type { HistoryEntry } from "../../testing/checkers/history.ts";
 import { CLIENT_TIMEOUT_MS } from "../../core/node/options.ts";
 import type { ChosenChallenge } from "../diagnosis/analysis/summary.ts";
-import { listed } from "../../util/listed.ts";
+import { joinWithAnd } from "../../util/join_with_and.ts";
 import { plural } from "../../util/plural.ts";
 import type { Engine, Played } from "./engine.ts";
 import { failureKind, hasOnlyRaces } from "./judge.ts";
@@ -53,7 +53,7 @@ export async function beyondChallenge(
   context: ComparisonContext,
 ): Promise<Beyond> {
   if (changed.length > 0) {
-    const flags = listed(changed.map((name) => `--${name}`));
+    const flags = joinWithAnd(changed.map((name) => `--${name}`));
     return {
       remarks: [`This run differs from the official challenge in ${flags}.`],
     };
@@ -70,9 +70,9 @@ export async function beyondChallenge(
   const extra = isCrowded ? [`${clients} clients on one node`] : [];
   const has = isCrowded ? [`${plural(clientsPerNode, "client")} per node`] : [];
   const text = `This run has ${
-    listed([...extra, ...faults.map((kind) => `the fault ${kind}`)])
+    joinWithAnd([...extra, ...faults.map((kind) => `the fault ${kind}`)])
   }. Challenge ${id} has ${
-    listed([...has, ...faults.map((kind) => `no ${kind}`)])
+    joinWithAnd([...has, ...faults.map((kind) => `no ${kind}`)])
   }, and ${passes} that way.`;
   if (faults.length === 0) return { remarks: [text] };
   const command = context.searchWith({ faults: undefined });

@@ -1,6 +1,6 @@
 /** The verdict of a search in which all seeds passed. */
 import { WORKLOADS } from "../../testing/maelstrom/workloads.ts";
-import { listed } from "../../util/listed.ts";
+import { joinWithAnd } from "../../util/join_with_and.ts";
 import { plural } from "../../util/plural.ts";
 import { onlyMissing } from "../diagnosis/analysis/missing_replies.ts";
 import {
@@ -72,7 +72,9 @@ export function passOf(search: PassedSearch): Pass {
   if (waitMs) opening.push(waitText(waitMs));
   opening.push(...hints);
   if (exercised.cutsNothing) opening.push(NOTHING_CUT);
-  if (blindSpots.length > 0) opening.push(uncheckedNote(listed(blindSpots)));
+  if (blindSpots.length > 0) {
+    opening.push(uncheckedNote(joinWithAnd(blindSpots)));
+  }
   return { verdict, opening, reservations, blindSpots };
 }
 
@@ -122,7 +124,7 @@ function uncheckedOf(
 
 function unreadText({ seed, gap }: NonNullable<Seeds["unread"]>): string {
   return `In seed ${seed}, the final state of ${
-    listed(gap.nodes)
+    joinWithAnd(gap.nodes)
   } was not checked.`;
 }
 

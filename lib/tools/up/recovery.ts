@@ -14,7 +14,7 @@ import {
   buildSuccessorJournal,
   findRecoverySource,
 } from "../../protocols/raft/successor.ts";
-import { listed } from "../../util/listed.ts";
+import { joinWithAnd } from "../../util/join_with_and.ts";
 import {
   clusterOf,
   examineClusters,
@@ -55,7 +55,7 @@ export function describeWait(
   return strangers.length === 0
     ? text
     : `${text}. Another cluster runs on ${
-      listed(strangers)
+      joinWithAnd(strangers)
     }: to give up its data, stop it, then use new directories there`;
 }
 

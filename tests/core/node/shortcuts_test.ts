@@ -5,13 +5,13 @@ import {
   isValidSendCall,
 } from "../../../lib/core/node/call_forms.ts";
 import { warnOfWallClock } from "../../../lib/core/node/wall_clock.ts";
-import { Mistakes, setMistakes } from "../../../lib/util/mistakes.ts";
+import { MistakeLogger, setMistakeLogger } from "../../../lib/util/mistakes.ts";
 
 /** Whether a check neither throws nor warns. */
 function passes(check: (node: { now(): number }) => void, now = 0) {
   const node = { now: () => now };
   let isRight = true;
-  setMistakes(node, new Mistakes(() => isRight = false));
+  setMistakeLogger(node, new MistakeLogger(() => isRight = false));
   try {
     check(node);
   } catch {

@@ -3,7 +3,7 @@ import { assert, assertEquals, assertThrows } from "@std/assert";
 import * as gyre from "../../../lib/mod.ts";
 import { run, serve } from "../../../lib/core/stdio/mod.ts";
 import { TestNode } from "../../../lib/testing/unit/mod.ts";
-import { CONSOLE_MISTAKES } from "../../../lib/util/mistakes.ts";
+import { CONSOLE_MISTAKE_LOGGER } from "../../../lib/util/mistakes.ts";
 import { printedWarnings } from "../../support/printed_warnings.ts";
 
 const GET = { type: "get" };
@@ -95,7 +95,7 @@ async function attempt(callee: Callee, args: unknown[]) {
   const failed = (thrown: any) => {
     if (!(thrown instanceof gyre.RpcError)) error = thrown;
   };
-  CONSOLE_MISTAKES.warn = (_, text) => warnings.push(text);
+  CONSOLE_MISTAKE_LOGGER.warn = (_, text) => warnings.push(text);
   try {
     const values = args.map((value) => value === NODE ? test.node : value);
     Promise.resolve(callee(test)(...values)).catch(failed);
@@ -103,7 +103,7 @@ async function attempt(callee: Callee, args: unknown[]) {
     failed(thrown);
   }
   await test.advance(0);
-  Reflect.deleteProperty(CONSOLE_MISTAKES, "warn");
+  Reflect.deleteProperty(CONSOLE_MISTAKE_LOGGER, "warn");
   await test.node.close(0);
   return { warnings, error };
 }

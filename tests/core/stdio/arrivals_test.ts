@@ -12,8 +12,8 @@ function setUp(isWatching = true) {
   const arrivals = new ArrivalTimes({
     now: () => clock.now(),
     setTimer: (fn, delayMs) => clock.setTimer(fn, delayMs),
-    settled: (fn) => fn(),
-    soon: (fn) => fn(),
+    afterMicrotasks: (fn) => fn(),
+    onNextTurn: (fn) => fn(),
   });
   if (isWatching) arrivals.startChecks();
   arrivals.beginRead();

@@ -46,8 +46,8 @@ for (
         eventLoop: {
           now: () => clock.now(),
           setTimer: (fn, delayMs) => clock.setTimer(fn, delayMs),
-          settled: soon,
-          soon,
+          afterMicrotasks: soon,
+          onNextTurn: soon,
         },
         onSignals: () => ({ received: new Promise(() => {}), stop: () => {} }),
       },

@@ -17,8 +17,8 @@ function createReadingInbox() {
   const loop = {
     now: () => clock.now(),
     setTimer: clock.setTimer.bind(clock),
-    settled: queueMicrotask,
-    soon: (fn: () => void) => clock.setTimer(fn, 0),
+    afterMicrotasks: queueMicrotask,
+    onNextTurn: (fn: () => void) => clock.setTimer(fn, 0),
   };
   let finishRead = (_text: string) => {};
   const read = (buffer: Uint8Array) =>

@@ -25,8 +25,8 @@ function createOutbox(
   const events: string[] = [];
   const loop = {
     ...plainEventLoop,
-    soon: () => events.push("soon"),
-    settled: () => events.push("settled"),
+    onNextTurn: () => events.push("soon"),
+    afterMicrotasks: () => events.push("settled"),
   };
   const expiry = {
     now: () => 5,

@@ -23,13 +23,13 @@ const PROGRAM = {
   name: "app",
   workloads,
   workload: workloads.first,
-  named: undefined,
+  workloadArgument: undefined,
 };
 
 Deno.test("program help: a workload's help has its name, and its first two options in the summary", () => {
   const { name, does, common, flags } = describeProgram({
     ...PROGRAM,
-    named: "first",
+    workloadArgument: "first",
   });
   assertEquals([name, does, common], ["app first", "one", [
     "mode",

@@ -28,7 +28,7 @@ for (const [name, runtime] of Object.entries({ Deno: deno, "Node.js": node })) {
   Deno.test(`${name}: settled waits for a chain of promises`, async () => {
     let isDone = false;
     const settled = new Promise((resolve) =>
-      runtime.eventLoop.settled(() => resolve(isDone))
+      runtime.eventLoop.afterMicrotasks(() => resolve(isDone))
     );
     Promise.resolve().then().then().then(() => isDone = true);
     assertEquals(await settled, true);

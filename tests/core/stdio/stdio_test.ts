@@ -787,8 +787,8 @@ function createManualInbox(prompt = false, handlingMs = 0) {
     },
     loop: {
       now: () => now,
-      settled: (fn) => fn(),
-      soon: (fn) => fn(),
+      afterMicrotasks: (fn) => fn(),
+      onNextTurn: (fn) => fn(),
       setTimer: (fn, delayMs) => {
         timers.push(fn);
         delays.push(delayMs);

@@ -4,7 +4,7 @@ import { lastingLogs } from "../../../bench/lasting_logs.ts";
 import { ErrorCode, RpcError } from "../../../lib/util/errors.ts";
 import type { AnyNode } from "../../../lib/core/node/node.ts";
 import { kafkaWorkload, partitionDrops } from "../../../lib/testing/sim/mod.ts";
-import { pollsBehind } from "../../../lib/testing/checkers/kafka.ts";
+import { measurePollLags } from "../../../lib/testing/checkers/kafka.ts";
 import { TestNode } from "../../../lib/testing/unit/mod.ts";
 import { kafka } from "../../../lib/protocols/solutions/kafka.ts";
 import { byForm, everyNth } from "../../support/form.ts";
@@ -126,7 +126,7 @@ Deno.test("kafka: polls catch up within 1.3 s and six latencies after a partitio
       assertEquals([outcome, reasons], ["pass", []]);
       assert(history.every(({ status }) => status === "ok"));
       const behind = (from: number) =>
-        Math.max(...pollsBehind(
+        Math.max(...measurePollLags(
           history.filter(({ f, invokedAt }) =>
             f === "send" || invokedAt > from
           ),

@@ -1,7 +1,10 @@
 /** The checker for logs. */
 import { assert, assertEquals } from "@std/assert";
 import type { Finding } from "../../../lib/testing/checkers/history.ts";
-import { checkLogs, pollsBehind } from "../../../lib/testing/checkers/kafka.ts";
+import {
+  checkLogs,
+  measurePollLags,
+} from "../../../lib/testing/checkers/kafka.ts";
 import {
   commit,
   FINAL,
@@ -255,12 +258,15 @@ Deno.test("pollsBehind returns the age of the oldest message that each regular p
     poll(0, [], FINAL),
     poll(0, [], { probe: true }),
   ].map((step) => ({ ...step, invokedAt: 10 }));
-  assertEquals(pollsBehind(historyOf([send("a", 0), send("b", 1), ...polls])), [
-    9,
-    7,
-    7,
-    0,
-  ]);
+  assertEquals(
+    measurePollLags(historyOf([send("a", 0), send("b", 1), ...polls])),
+    [
+      9,
+      7,
+      7,
+      0,
+    ],
+  );
 });
 
 Deno.test("logs: one node's final polls don't make up for another's", () => {

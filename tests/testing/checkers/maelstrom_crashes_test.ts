@@ -2,8 +2,8 @@
 import { assertEquals } from "@std/assert";
 import {
   checkIdsComparable,
-  checkLogsFilled,
   checkOffsetsSmall,
+  checkPolledLogsNonEmpty,
 } from "../../../lib/testing/checkers/maelstrom_crashes.ts";
 import { WholeFloat } from "../../../lib/util/whole_float.ts";
 import { LOST, poll, send } from "./kafka/steps.ts";
@@ -79,12 +79,14 @@ Deno.test("Maelstrom's crashes: the highest offsets of all logs must total less 
 Deno.test("Maelstrom's crashes: a log that polls return must have a message in one of them", () => {
   const empty = [send("a", 0), poll(0, [], LOST), poll(0, null), poll(0, [])];
   assertProblems(
-    checkLogsFilled(historyOf(empty)),
+    checkPolledLogsNonEmpty(historyOf(empty)),
     "maelstrom-crash: malformed-result, operations [2]",
     `Maelstrom's checker crashes because polls returned the key "k", but never with a message: leave out keys without messages`,
   );
   assertEquals(
-    passTexts(checkLogsFilled(historyOf([...empty, poll(0, [[0, "a"]])]))),
+    passTexts(
+      checkPolledLogsNonEmpty(historyOf([...empty, poll(0, [[0, "a"]])])),
+    ),
     ["maelstrom-crash: each polled log has a message"],
   );
 });

@@ -11,7 +11,7 @@ import {
   usesClient,
 } from "../../../lib/testing/maelstrom/workload.ts";
 import {
-  isOwnWorkload,
+  isGyreOnlyWorkload,
   WORKLOAD_NAMES,
   WORKLOADS,
 } from "../../../lib/testing/maelstrom/workloads.ts";
@@ -51,7 +51,7 @@ Deno.test("workloads: each trait belongs to the right workloads", () => {
     "g-set",
     "txn-rw-register",
   ]);
-  assertEquals([...WORKLOAD_NAMES, "other"].filter(isOwnWorkload), [
+  assertEquals([...WORKLOAD_NAMES, "other"].filter(isGyreOnlyWorkload), [
     "callbacks",
   ]);
   assertEquals(WORKLOADS["lin-kv"]?.expectedErrors, [20, 22]);

@@ -12,7 +12,7 @@ Deno.test("Trace: counts its lines, and passes them on", () => {
   const trace = new Trace((line) => received.push(line));
   trace.add("a");
   trace.add("b");
-  assertEquals([trace.lines, received], [2, ["a", "b"]]);
+  assertEquals([trace.lineCount, received], [2, ["a", "b"]]);
 });
 
 Deno.test("Trace: hashes have 16 digits, and don't change between versions", () => {

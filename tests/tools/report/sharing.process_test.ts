@@ -5,7 +5,7 @@ import {
   coloured,
   guardConsole,
 } from "../../../lib/tools/report/terminal/safe_console.ts";
-import { harmless } from "../../../lib/util/harmless.ts";
+import { sanitizeForTerminal } from "../../../lib/util/sanitize_for_terminal.ts";
 import { test } from "../../support/permissions.ts";
 import { testCommand } from "../../support/test_command.ts";
 
@@ -27,7 +27,7 @@ Deno.test("the console keeps Gyre's colours, but not a node's", () => {
 
 Deno.test("harmless JSON has the same value", () => {
   const value = "\x1b[31m\r\n\\\x7f\x9b\u202e";
-  assertEquals(JSON.parse(harmless(JSON.stringify(value))), value);
+  assertEquals(JSON.parse(sanitizeForTerminal(JSON.stringify(value))), value);
 });
 
 test("a shortened value is hidden, but ordinary words stay", () => {

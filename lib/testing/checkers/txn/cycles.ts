@@ -1,6 +1,6 @@
 /** Finds, names and describes cycles of dependencies between transactions. */
 import { groupBy } from "../../../util/group_by.ts";
-import { listed } from "../../../util/listed.ts";
+import { joinWithAnd } from "../../../util/join_with_and.ts";
 import {
   type Anomaly,
   type Cycle,
@@ -182,7 +182,7 @@ function describeCycle(cycle: readonly Dependency[]): Problem {
     const next = operationNumbers[(i + 1) % operationNumbers.length];
     return `operation ${from.index} (${from.node}) ${label} operation ${next}`;
   }).join(";\n");
-  const subject = `operations ${listed(operationNumbers)}`;
+  const subject = `operations ${joinWithAnd(operationNumbers)}`;
   const text =
     `${subject} fit no order, as each must come before the next:\n${reasons}`;
   const keys = steps.map(({ key }) => key).filter((key) => key !== undefined);

@@ -2,7 +2,7 @@
  * Rules for a value that a client added to a set, but that is missing from a
  * later read.
  */
-import { listed } from "../../../util/listed.ts";
+import { joinWithAnd } from "../../../util/join_with_and.ts";
 import { lastItem, type NonEmpty } from "../../../util/non_empty.ts";
 import { plural } from "../../../util/plural.ts";
 import {
@@ -126,7 +126,7 @@ function describeUnsentValue(cause: MissingValue): Phrase[] {
   const [origin, ...others] = listHolders(cause);
   const reached = others.length > MAX_NAMED_NODES
     ? `${others.length} others`
-    : listed(others);
+    : joinWithAnd(others);
   const phrases: Phrase[] = [
     `${origin} got ${formatValue(value)}`,
     code === undefined ? "" : ` and answered with error ${error}`,

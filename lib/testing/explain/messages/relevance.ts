@@ -26,7 +26,7 @@ export function hasData({ body }: TracedMessage): boolean {
  * Returns a comparison key that is equal for messages whose bodies differ only
  * in their ids.
  */
-export function exactContentOf({ body }: TracedMessage): string {
+export function toExactContentKey({ body }: TracedMessage): string {
   return canonical([body.type, dataOf(body)]);
 }
 

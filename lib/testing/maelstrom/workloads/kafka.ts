@@ -2,15 +2,19 @@
  * The workload `kafka`. Its operations are "send", "poll", "commit", and "committed",
  * which lists the committed offsets.
  */
-import { checkLogs, checkLogsFrom, pollsBehind } from "../../checkers/kafka.ts";
+import {
+  checkLogs,
+  checkLogsFrom,
+  measurePollLags,
+} from "../../checkers/kafka.ts";
 import type {
   Finding,
   HistoryEntry,
   Operation,
 } from "../../checkers/history.ts";
 import {
-  checkLogsFilled,
   checkOffsetsSmall,
+  checkPolledLogsNonEmpty,
 } from "../../checkers/maelstrom_crashes.ts";
 import { isPoll, isSend } from "../../checkers/kafka/operations.ts";
 import { checkPolls } from "../../checkers/kafka/polls.ts";
@@ -154,7 +158,7 @@ export const kafkaWorkload: Workload = {
       { f: "committed", value: keys },
     ]);
   },
-  latencies: (history) => ({ "polls behind": pollsBehind(history) }),
+  latencies: (history) => ({ "polls behind": measurePollLags(history) }),
   check: (history) => checkLogs(history),
 };
 
@@ -187,7 +191,9 @@ export function kafkaTest(options: WorkloadOptions): TestWorkload {
     isProvisional: ({ check }) => check === "unseen",
     checkBeyondMaelstrom(history) {
       // Unlike Maelstrom's tests, a short run often polls a log that nobody writes to.
-      const emptyLogFindings = options.isShort ? [] : checkLogsFilled(history);
+      const emptyLogFindings = options.isShort
+        ? []
+        : checkPolledLogsNonEmpty(history);
       return [
         ...checkOffsetsSmall(history),
         ...emptyLogFindings,

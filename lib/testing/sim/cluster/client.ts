@@ -25,13 +25,13 @@ export interface ClientWorld extends Scheduler {
   /** Returns the number of times that a node has started. */
   incarnation(node: string): number;
   /** Allocates the history index for a follow-up of a completed operation. */
-  numberFollowUp(entry: HistoryEntry): number;
+  allocateFollowUpIndex(entry: HistoryEntry): number;
   /** Called twice per operation: when it is sent, and when it ends. */
   recorded(entry: HistoryEntry): void;
   /** Reports a node's reply that Maelstrom would not accept. */
   violated(check: string, text: string, node: string, facts: Facts): void;
   /** Whether the network may deliver a reply twice. */
-  readonly mayRepeat: boolean;
+  readonly mayDuplicateReplies: boolean;
   /**
    * Whether to accept a reply from any node, as Maelstrom does. Otherwise only
    * the node that received the request may reply.
@@ -176,7 +176,7 @@ export class Client {
    * Queues an operation. It is sent once the client has started and all earlier
    * operations have ended.
    */
-  ask(planned: PlannedOperation): void {
+  enqueue(planned: PlannedOperation): void {
     this.#queue.push(planned);
     if (this.#isStarted && this.#current === undefined) this.#sendNext();
   }
@@ -258,7 +258,7 @@ export class Client {
     if (request.isDuplicated) return;
     request.replyCount++;
     request.firstReplyId ??= reply.msg_id;
-    const isCopy = this.#world.mayRepeat &&
+    const isCopy = this.#world.mayDuplicateReplies &&
       request.firstReplyId === reply.msg_id;
     if (request.replyCount === 1 || isCopy) return;
     this.#report(request, describeRepeatedReply(request));
@@ -384,7 +384,7 @@ export class Client {
     if (followUpDepth < MAX_FOLLOW_UP_DEPTH) {
       this.#planFollowUps(entry, followUpDepth + 1);
     }
-    this.#world.recorded(entry); // may call `ask`, which sends the next request
+    this.#world.recorded(entry); // may call `enqueue`, which sends the next request
     if (!this.isBusy) this.#sendNext();
   }
 
@@ -400,7 +400,7 @@ export class Client {
       this.#viewForWorkload(node),
     );
     const planned = operations.map((operation): PlannedOperation => ({
-      index: this.#world.numberFollowUp(entry),
+      index: this.#world.allocateFollowUpIndex(entry),
       operation,
       node,
       final,

@@ -11,7 +11,7 @@ import {
   type FaultKind,
   type FaultWindow,
   type NodeFault,
-  SHAPES,
+  PARTITION_SHAPES,
 } from "../../trace/fault.ts";
 import type { SimulationOptions } from "../options.ts";
 import { majoritySize, partitionDrops } from "./partition_drops.ts";
@@ -129,7 +129,7 @@ function planFault(
       return { kind, ...window, src: node, dest, factor };
     }
     case "partition": {
-      const shape = random.pick(SHAPES);
+      const shape = random.pick(PARTITION_SHAPES);
       const drops = partitionDrops(shape, random.shuffle(nodes));
       return { kind, ...window, shape, drops };
     }

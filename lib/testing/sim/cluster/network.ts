@@ -80,7 +80,7 @@ export class Network {
    * Decides at random whether a kind of fault affects a message. Each active
    * fault of that kind is tried with its own probability.
    */
-  happens(kind: MessageFault["kind"]): boolean {
+  shouldInject(kind: MessageFault["kind"]): boolean {
     for (const fault of this.#activeFaults) {
       if (fault.kind === kind && this.#random.chance(fault.probability)) {
         return true;
@@ -105,7 +105,7 @@ export class Network {
    *
    * @param maxSlowUs The highest latency that slow links may cause, in µs.
    */
-  latencyUs(
+  drawLatencyUs(
     src: string,
     dest: string,
     route: Route,
@@ -120,7 +120,7 @@ export class Network {
         latencyUs = Math.min(latencyUs * fault.factor, maxUs);
       }
     }
-    if (route === "cluster" && this.happens("reordering")) {
+    if (route === "cluster" && this.shouldInject("reordering")) {
       const meanUs = Math.max(
         MIN_REORDERING_MEAN_US,
         this.#latency.meanMs * 1000,

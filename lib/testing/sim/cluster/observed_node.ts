@@ -13,7 +13,7 @@ import type {
 } from "../../../core/node/node.ts";
 import { overridesSend } from "../../../core/node/node.ts";
 import { FORMS } from "../../../core/node/call_forms.ts";
-import { isRightRpc, repairRpc } from "../../../core/node/rpc_forms.ts";
+import { isValidRpcCall, repairRpc } from "../../../core/node/rpc_forms.ts";
 import { latestRpcIdOf } from "../../../core/node/hooks.ts";
 import type { RpcCallback } from "../../../core/rpc/pending_rpcs.ts";
 import type { LogFacts } from "../../../core/node/log_facts.ts";
@@ -199,7 +199,13 @@ export function createObservedClass(
       options?: RpcOptions,
     ): Promise<R & Body> | number {
       if (
-        !isRightRpc(arguments.length, dest, body, callbackOrOptions, options)
+        !isValidRpcCall(
+          arguments.length,
+          dest,
+          body,
+          callbackOrOptions,
+          options,
+        )
       ) {
         // Throws, or warns and calls `rpc` again with corrected arguments.
         const { rpc } = ObservedNode.prototype;

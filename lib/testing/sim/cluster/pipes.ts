@@ -94,8 +94,8 @@ export class Pipes {
       onSignals: () => ({ received: this.#signal.promise, stop: () => {} }),
       eventLoop: {
         now: () => this.#world.nowUs() / 1000,
-        settled: (fn) => this.#tasks.addCompletion(fn),
-        soon: (fn) => this.#tasks.addImmediate(fn),
+        afterMicrotasks: (fn) => this.#tasks.addCompletion(fn),
+        onNextTurn: (fn) => this.#tasks.addImmediate(fn),
         setTimer: (fn, delayMs) => this.#tasks.setTimer(fn, delayMs),
       },
     };

@@ -7,7 +7,7 @@ import type {
 import { NODE_DEFAULTS } from "../../../core/node/options.ts";
 import { ErrorCode, RpcError } from "../../../util/errors.ts";
 import { isThenable } from "../../../util/guard.ts";
-import { isTooDeep, TOO_DEEP } from "../../../util/json_depth.ts";
+import { isTooDeep, TOO_DEEP_DESCRIPTION } from "../../../util/json_depth.ts";
 import type { Random } from "../../../util/random.ts";
 import { RpcOracle } from "../../checkers/rpc_oracle.ts";
 import type { Invariant } from "../../checkers/oracle_world.ts";
@@ -233,7 +233,10 @@ export class ProcessObserver implements NodeObserver {
   readSentLine(line: string): Envelope | undefined {
     const envelope = this.#sentLineReader.read(line);
     if (isTooDeep(line)) {
-      this.#reportViolation("bad-input", `the node sent ${TOO_DEEP}`);
+      this.#reportViolation(
+        "bad-input",
+        `the node sent ${TOO_DEEP_DESCRIPTION}`,
+      );
       return undefined;
     }
     if (envelope === undefined) {

@@ -1,5 +1,5 @@
 /** Checks that nodes make progress after the faults. */
-import { listed } from "../../../util/listed.ts";
+import { joinWithAnd } from "../../../util/join_with_and.ts";
 import { plural } from "../../../util/plural.ts";
 import type { Problem } from "../../checkers/finding.ts";
 import type { HistoryEntry, Operation } from "../../checkers/history.ts";
@@ -173,9 +173,9 @@ function describeOutage(
 }
 
 function listNodes(nodes: readonly string[]): string {
-  if (nodes.length <= MAX_NAMED_NODES) return listed(nodes);
+  if (nodes.length <= MAX_NAMED_NODES) return joinWithAnd(nodes);
   const named = nodes.slice(0, MAX_NAMED_NODES - 1);
-  return listed([...named, `${nodes.length - named.length} others`]);
+  return joinWithAnd([...named, `${nodes.length - named.length} others`]);
 }
 
 function describeLastRequest(lastEnded: HistoryEntry | undefined): string {

@@ -109,7 +109,7 @@ export class Clients {
    */
   ask(client: string, node: string, operation: Operation): void {
     this.#unfinishedLoadCount++;
-    this.getOrCreate(client).ask({
+    this.getOrCreate(client).enqueue({
       index: this.#nextIndex++,
       operation,
       node,
@@ -189,13 +189,13 @@ export class Clients {
         schedule: (us, fn) => scheduler.schedule(us, fn),
         request: (message) => send(toEnvelope(message)),
         recorded: (entry) => this.#record(entry),
-        numberFollowUp: (entry) => {
+        allocateFollowUpIndex: (entry) => {
           if (isLoad(entry)) this.#unfinishedLoadCount++;
           return this.#nextIndex++;
         },
         incarnation: (node) => processes.require(node).incarnation,
         violated: (...violation) => recorder.recordViolation(...violation),
-        mayRepeat: true,
+        mayDuplicateReplies: true,
       },
       workload,
       this.#timeouts(workload),
@@ -242,7 +242,7 @@ export class Clients {
     scheduler.at(atUs, () => {
       const index = this.#nextIndex++;
       const operation = { f, key, value };
-      client.ask({ index, operation, node, final: true, probe: true });
+      client.enqueue({ index, operation, node, final: true, probe: true });
     });
     this.#keepRunningWhileBusy([client], endUs);
   }
@@ -256,7 +256,7 @@ export class Clients {
       const client = this.getOrCreate(clientId(i % clients.length));
       for (const operation of operations) {
         const index = this.#nextIndex++;
-        client.ask({ index, operation, node, final: true });
+        client.enqueue({ index, operation, node, final: true });
       }
     }
     this.#keepRunningWhileBusy(

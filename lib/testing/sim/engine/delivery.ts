@@ -97,9 +97,9 @@ export class Delivery {
     }
     this.#countLoadMessage(src, dest);
     this.#maybeSendStray(envelope);
-    if (network.happens("loss")) {
+    if (network.shouldInject("loss")) {
       this.recordLoss(envelope, "loss");
-    } else if (network.happens("duplication")) {
+    } else if (network.shouldInject("duplication")) {
       this.recordDuplicate(envelope);
       // If one copy were corrupted, a node could reject it and execute the other.
       this.#scheduleArrival(envelope, "intact");
@@ -174,7 +174,7 @@ export class Delivery {
     const involvesClient = clients.has(src) || clients.has(dest);
     const route = involvesClient ? "client" : "cluster";
     const maxSlowUs = this.#recoveredAtUs - scheduler.nowUs;
-    return network.latencyUs(src, dest, route, maxSlowUs);
+    return network.drawLatencyUs(src, dest, route, maxSlowUs);
   }
 
   #countLoadMessage(src: string, dest: string): void {
@@ -193,7 +193,9 @@ export class Delivery {
   #maybeSendStray({ dest, message }: Envelope): void {
     const { network, processes } = this.#parts;
     const isReply = message?.body.in_reply_to !== undefined;
-    if (!isReply || !processes.has(dest) || !network.happens("stray")) return;
+    if (!isReply || !processes.has(dest) || !network.shouldInject("stray")) {
+      return;
+    }
     // The sender must differ from the real one, even if a service is named "nobody".
     const wrongSender = message.src === NOBODY ? "no one" : NOBODY;
     const stray = toEnvelope({ ...message, src: wrongSender });
@@ -255,7 +257,7 @@ export class Delivery {
       if (!setUp.isReady(dest)) return this.recordLoss(envelope, "starting");
       client.arrived(messageOf(envelope), process.clock.arrivalMs);
     }
-    if (deliveryMode === "corruptible" && network.happens("corruption")) {
+    if (deliveryMode === "corruptible" && network.shouldInject("corruption")) {
       counts.garbled++;
       recorder.recordRawEvent("recv", `"m":${number},"garbled":true`);
       const garbled = network.garble(line);

@@ -67,7 +67,7 @@ export class OperationPlanner {
     if (onlyOperations && !onlyOperations.includes(index)) return;
     scheduler.at(
       atUs,
-      () => client.ask({ index, operation, node, final: false }),
+      () => client.enqueue({ index, operation, node, final: false }),
     );
   }
 

@@ -55,7 +55,7 @@ function createWorld(
     ask: (node, operation) => {
       const client = clients.require(node);
       const index = allocateIndex();
-      client.ask({ index, operation, node, final: false, probe: true });
+      client.enqueue({ index, operation, node, final: false, probe: true });
     },
   };
 }

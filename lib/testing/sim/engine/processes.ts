@@ -86,7 +86,7 @@ function createWorld(parts: ProcessParts): ProcessWorld {
     startTurn: (process) => loop.startTurn(process),
     continueTurn: () => loop.continueTurn(),
     sentMessageCount: () => counts.messages,
-    shouldRefuseRequest: () => network.happens("refusal"),
+    shouldRefuseRequest: () => network.shouldInject("refusal"),
     send: (envelope) => {
       // This message was sent from a microtask. More microtasks may follow, so
       // the turn must wait for the queue to drain.

@@ -35,7 +35,7 @@ export class Recorder {
 
   /** The number of events in the trace. */
   get eventCount(): number {
-    return this.#trace.lines;
+    return this.#trace.lineCount;
   }
 
   /** The hash of the trace. Don't read it before the simulation has ended. */

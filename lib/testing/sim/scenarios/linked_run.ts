@@ -8,7 +8,11 @@ import {
 import { callbacks } from "../../../protocols/solutions/callbacks.ts";
 import { memoized } from "../../../util/memoized.ts";
 import { usesClient } from "../../maelstrom/workload.ts";
-import { createReplicaSetUp, REPLICATED, seededReplicas } from "./replicas.ts";
+import {
+  createReplicaSetUp,
+  RAFT_WORKLOADS,
+  seededReplicas,
+} from "./replicas.ts";
 import type { Scenario } from "./scenario.ts";
 import { SCENARIOS } from "./scenarios.ts";
 
@@ -76,7 +80,7 @@ function chooseNodes(
 ): Pick<Scenario, "setUp" | "crashes"> {
   const { workload, options, isCalm } = run;
   if (isCalm) return { ...scenario, setUp: calmSetUp(run, scenario) };
-  if (REPLICATED.has(workload)) return seededReplicas(workload, options);
+  if (RAFT_WORKLOADS.has(workload)) return seededReplicas(workload, options);
   return scenario;
 }
 
@@ -86,7 +90,7 @@ function chooseNodes(
  */
 function calmSetUp(run: LinkedRun, scenario: Scenario): Scenario["setUp"] {
   if (run.workload === "callbacks") return callbacks;
-  if (!REPLICATED.has(run.workload)) return scenario.setUp;
+  if (!RAFT_WORKLOADS.has(run.workload)) return scenario.setUp;
   return createReplicaSetUp(run.workload, {
     compactAfter: CALM_COMPACT_AFTER,
     plainElections: run.hasPlainElections,

@@ -30,7 +30,7 @@ const REPLICA_SET_UPS: Readonly<
 };
 
 /** The names of the workloads whose nodes replicate their state with Raft. */
-export const REPLICATED: ReadonlySet<string> = new Set(
+export const RAFT_WORKLOADS: ReadonlySet<string> = new Set(
   Object.keys(REPLICA_SET_UPS),
 );
 

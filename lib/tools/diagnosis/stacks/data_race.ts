@@ -9,7 +9,7 @@ import type { Race } from "../../runner/threads/races.ts";
 import type { SourceMark } from "../story/story.ts";
 import type { Blame } from "../../../testing/explain/pointers.ts";
 import type { TestResult } from "../../runner/result.ts";
-import { listed } from "../../../util/listed.ts";
+import { joinWithAnd } from "../../../util/join_with_and.ts";
 import { fileAndLine, shortName } from "../words/thread_lines.ts";
 import { alignColumns } from "../../../util/columns.ts";
 import { raceFixText } from "../words/race_fix.ts";
@@ -126,7 +126,7 @@ export function raceLines(
   const nodes = [...new Set(logged.map(({ node }) => node))];
   const notes = [
     nodes.length === 1 && `The log of ${nodes[0]} has their stacks.`,
-    nodes.length > 1 && `The logs of ${listed(nodes)} have their stacks.`,
+    nodes.length > 1 && `The logs of ${joinWithAnd(nodes)} have their stacks.`,
     forLines && `For files and lines, ${forLines}.`,
   ].filter(Boolean).join(" ");
   return races.flatMap((race) => [

@@ -1,7 +1,7 @@
 /** The rule for nodes that have stopped while each needs a reply from the next. */
 import type { TestResult } from "../../runner/result.ts";
 import { tableOf } from "../../runner/trace.ts";
-import { listed } from "../../../util/listed.ts";
+import { joinWithAnd } from "../../../util/join_with_and.ts";
 import { hasIgnoredNode } from "../analysis/stuck.ts";
 import { REACTION_MS } from "../../../testing/explain/messages/timing.ts";
 import {
@@ -47,9 +47,9 @@ function mutualWaitNotes(result: TestResult, label: "Seen" | "Hint"): Note[] {
     `${one.src} sent ${formatType(one)} to ${one.dest}`
   );
   const text = `${
-    listed(circle.map(({ src }) => src))
+    joinWithAnd(circle.map(({ src }) => src))
   } seem to wait for each other's replies: ${
-    listed(sends)
+    joinWithAnd(sends)
   }. These messages arrived, but the nodes have sent nothing since. A node must answer others while it waits.`;
   return [{ label, kind: "mutual-wait", text }];
 }

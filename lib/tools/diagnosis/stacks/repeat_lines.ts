@@ -11,8 +11,8 @@ import { formatValue } from "../../../testing/explain/phrases.ts";
 import { RUNTIMES } from "../../languages/runtimes.ts";
 import type { Stack } from "../../languages/shared/observer.ts";
 import type { Place } from "../../languages/shared/place.ts";
-import { listed } from "../../../util/listed.ts";
-import { thousands } from "../../../util/thousands.ts";
+import { joinWithAnd } from "../../../util/join_with_and.ts";
+import { formatThousands } from "../../../util/format_thousands.ts";
 import {
   MAX_CALLS,
   type Remark,
@@ -103,7 +103,7 @@ function itemsOf({ stuck, sent, frequent }: SourceLines): Item[] {
       stack: one.stack,
     })),
     ...frequent.map(({ type, count, share, stack }, i): Item => {
-      const text = `${thousands(count)} messages ${formatValue(type)}, ${
+      const text = `${formatThousands(count)} messages ${formatValue(type)}, ${
         Math.round(100 * share)
       } % of the nodes' traffic`;
       const brief = `Sent ${text}`;
@@ -215,7 +215,7 @@ function lackText(lack: Lack, { isRealTime }: SourceLines): string {
   switch (lack.kind) {
     case "language":
       return `Gyre finds them only in ${
-        listed(
+        joinWithAnd(
           RUNTIMES.filter(({ observer }) => observer).map(({ name }) => name)
             .sort(),
         )

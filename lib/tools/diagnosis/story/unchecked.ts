@@ -3,7 +3,7 @@ import { WORKLOADS } from "../../../testing/maelstrom/workloads.ts";
 import { addedArguments } from "../../runner/samples/words.ts";
 import { missedCases } from "../words/gap_words.ts";
 import { type Note, uncheckedNote } from "../words/note.ts";
-import { listed } from "../../../util/listed.ts";
+import { joinWithAnd } from "../../../util/join_with_and.ts";
 import type { EndedRun } from "../examine.ts";
 
 /** Returns all of them, for a report. */
@@ -25,7 +25,9 @@ export function uncheckedNotes(ended: EndedRun): Note[] {
   const { options: { workload }, blindSpots = [] } = ended;
   const duties = dutiesOf(ended);
   if (duties.length === 0) {
-    return blindSpots.length > 0 ? [uncheckedNote(listed(blindSpots))] : [];
+    return blindSpots.length > 0
+      ? [uncheckedNote(joinWithAnd(blindSpots))]
+      : [];
   }
   const all = [
     ...duties,
@@ -56,6 +58,8 @@ function missingConditions({ result, options }: EndedRun): string[] {
   ];
   return [
     ...nodes === 1 ? ["several nodes, as this run had only one"] : [],
-    ...faults.length > 0 ? [`${listed(faults)}, as this run had none`] : [],
+    ...faults.length > 0
+      ? [`${joinWithAnd(faults)}, as this run had none`]
+      : [],
   ];
 }

@@ -21,7 +21,7 @@ import type { CausedFault } from "../../runner/nemesis.ts";
 import type { Rejection } from "../../runner/network.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { groupBy } from "../../../util/group_by.ts";
-import { listed } from "../../../util/listed.ts";
+import { joinWithAnd } from "../../../util/join_with_and.ts";
 import { plural } from "../../../util/plural.ts";
 import {
   contentText,
@@ -123,7 +123,9 @@ export function wholeRunLines(
   return [
     ...steps.filter((step) => kept.has(step)).map(lineOf),
     ...leftOut.length === 0 ? [] : [
-      `  Left out: ${listed(leftOut)}. The report has the messages and logs.`,
+      `  Left out: ${
+        joinWithAnd(leftOut)
+      }. The report has the messages and logs.`,
     ],
   ];
 }

@@ -17,8 +17,8 @@ import {
 import {
   contains,
   containsUnderKey,
-  exactContentOf,
   hasData,
+  toExactContentKey,
 } from "../../../testing/explain/messages/relevance.ts";
 import {
   guessKeyName,
@@ -157,7 +157,7 @@ function folded(
   const contentOf = (call: TracedMessage) =>
     linkOf(call) +
     [call, table.at(call.reply) ?? call].map((one) =>
-      isStore(one.dest) ? table.contentOf(one) : exactContentOf(one)
+      isStore(one.dest) ? table.contentOf(one) : toExactContentKey(one)
     );
   const counts = [...groupBy(calls, shapeOf).values()].flatMap((group) => {
     const different = [...groupBy(group, contentOf).values()].map(([one]) =>

@@ -1,5 +1,5 @@
 /** The few words with which every output qualifies a pass. */
-import { listed } from "../../../util/listed.ts";
+import { joinWithAnd } from "../../../util/join_with_and.ts";
 import { plural } from "../../../util/plural.ts";
 import type { Ending } from "../analysis/ending.ts";
 import {
@@ -116,7 +116,7 @@ export function reservedPassesText(passes: readonly NamedEnding[]): string {
 export function stuckText({ nodes, waitsForLock }: Stuck): string {
   const who = nodes.length > MAX_STUCK
     ? `${nodes[0]} and ${nodes.length - 1} other nodes`
-    : listed(nodes);
+    : joinWithAnd(nodes);
   const [singular, several] = waitsForLock
     ? ["is", "are"]
     : ["seems to be", "seem to be"];

@@ -2,7 +2,7 @@
 import type { Limits } from "../../../testing/maelstrom/challenges.ts";
 import type { Gap } from "../../../testing/maelstrom/gaps.ts";
 import type { TestResult } from "../../runner/result.ts";
-import { listed } from "../../../util/listed.ts";
+import { joinWithAnd } from "../../../util/join_with_and.ts";
 import type { Summary } from "../analysis/summary.ts";
 
 const MISSING: Readonly<Record<Exclude<Gap["kind"], "no-final-read">, string>> =
@@ -56,7 +56,7 @@ export function missedCases({ findings }: TestResult): string[] {
     .filter(({ outcome, kind }) => outcome === "pass" && kind === "unchecked")
     .map(({ text }) => text);
   return cases.length > 0
-    ? [`${listed(cases)}, as this run had too few requests`]
+    ? [`${joinWithAnd(cases)}, as this run had too few requests`]
     : [];
 }
 
@@ -66,6 +66,6 @@ export function shortfallText({ undecided, limits }: Summary): string {
   const misses = limits.filter(({ met, doubtful }) => !met && !doubtful)
     .map(({ figure }) => FIGURE_NAMES[figure]);
   return misses.length > 0
-    ? `the run is valid, but misses the limit on ${listed(misses)}`
+    ? `the run is valid, but misses the limit on ${joinWithAnd(misses)}`
     : "the run is valid, but --strict allows no such hints";
 }

@@ -15,8 +15,8 @@ import { CHALLENGES } from "../../../testing/maelstrom/challenges.ts";
 import { plural } from "../../../util/plural.ts";
 import type { HistoryEntry } from "../../../testing/checkers/history.ts";
 import { type LateRun, TOLERATED } from "../analysis/lag.ts";
-import { thousands } from "../../../util/thousands.ts";
-import { listed } from "../../../util/listed.ts";
+import { formatThousands } from "../../../util/format_thousands.ts";
+import { joinWithAnd } from "../../../util/join_with_and.ts";
 
 /** The maximum number of kinds of errors that are named. */
 const MAX_KINDS = 3;
@@ -119,7 +119,7 @@ export function lateLines({ late }: Summary): string[] {
 
 /** Says how late Gyre was. */
 function lagText({ share, longestMs, sent, planned }: LateRun): string {
-  const [ms, some, all] = [longestMs, sent, planned].map(thousands);
+  const [ms, some, all] = [longestMs, sent, planned].map(formatThousands);
   const requests = share > TOLERATED.share && sent < planned
     ? `it sent only ${some} of ${all} requests, and `
     : "";
@@ -131,7 +131,7 @@ export function challengeLines(
   { challenge, verdict, limits }: Summary,
 ): string[] {
   if (challenge === undefined || challenge.changed.length === 0) return [];
-  const flags = listed(challenge.changed.map((name) => `--${name}`));
+  const flags = joinWithAnd(challenge.changed.map((name) => `--${name}`));
   const isExempt = verdict === "valid" && limits.length === 0 &&
     CHALLENGES.get(challenge.id)!.limits !== undefined;
   return [

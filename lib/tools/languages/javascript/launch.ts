@@ -10,7 +10,7 @@ import { dirname, isAbsolute, posix } from "node:path";
 import process from "node:process";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { system } from "../../system/system.ts";
-import { IS_SOURCE, LIB } from "../../../util/installation.ts";
+import { IS_SOURCE, LIB_URL } from "../../../util/installation.ts";
 import type { Launch, ScriptFile } from "../runtime.ts";
 import { hasAny, isFile } from "../shared/folders.ts";
 import {
@@ -161,7 +161,7 @@ function asNodeModule(script: Script): Launch {
   const stdio = stdioOf(project);
   if (stdio !== undefined) return servingNode(asProject(script), stdio);
   if (IS_SOURCE) {
-    const config = fileURLToPath(new URL("../deno.json", LIB));
+    const config = fileURLToPath(new URL("../deno.json", LIB_URL));
     return servingNode(withDeno(script, [["--config", config]]));
   }
   throw new ProgramError(

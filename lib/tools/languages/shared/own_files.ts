@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { getOrInsert } from "../../../util/get_or_insert.ts";
-import { LIB } from "../../../util/installation.ts";
+import { LIB_URL } from "../../../util/installation.ts";
 import { orElse } from "../../../util/or_else.ts";
 import { ancestorsOf, textOf } from "./folders.ts";
 
@@ -25,7 +25,7 @@ export function isOwnFile(file: string): boolean {
 export function isGyreFile(file: string): boolean {
   const path = pathOf(file);
   if (!IN_GYRE.test(path.replaceAll("\\", "/"))) return false;
-  return path.startsWith(pathOf(LIB)) ||
+  return path.startsWith(pathOf(LIB_URL)) ||
     ancestorsOf(path).some((folder) =>
       ["lib/", "dist/npm/"].some((part) =>
         path.startsWith(join(folder, part))

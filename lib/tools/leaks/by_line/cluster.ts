@@ -5,7 +5,7 @@
 import type { Operation } from "../../../testing/checkers/history.ts";
 import { isReply } from "../../../testing/explain/messages/linker.ts";
 import { maelstromServices } from "../../../testing/maelstrom/services.ts";
-import { isOwnWorkload } from "../../../testing/maelstrom/workloads.ts";
+import { isGyreOnlyWorkload } from "../../../testing/maelstrom/workloads.ts";
 import { topology } from "../../../testing/maelstrom/topology.ts";
 import type { Machine, NodeProcess } from "../../process/machine.ts";
 import type { Message } from "../../../core/rpc/message.ts";
@@ -103,7 +103,7 @@ export class Cluster {
       time: machine.time,
       random: new Random(seed, "latency"),
       latency,
-      isOwnWorkload: isOwnWorkload(options.workload),
+      isGyreOnlyWorkload: isGyreOnlyWorkload(options.workload),
       services,
       delaysUs: (message) => this.#route(message),
       onSend: (message) => this.#count(message),

@@ -1,7 +1,7 @@
 /** The text of the verdict for a program that has a probe. */
 import { serviceFaultOf } from "../../report/text/service_fault.ts";
 import { probeAdvice } from "../../languages/runtimes.ts";
-import { listed } from "../../../util/listed.ts";
+import { joinWithAnd } from "../../../util/join_with_and.ts";
 import { amount, counted, rounded } from "../amounts.ts";
 import { effortLines, reasonText, stormLines } from "../reasons.ts";
 import type { LeakOptions } from "../sample.ts";
@@ -155,7 +155,7 @@ function openLines({ reason }: NoVerdict, run: Run): LeakStatement[] {
     );
   }
   if (cleared.length > 0) {
-    const topics = listed(cleared.map((one) => TOPICS[one]));
+    const topics = joinWithAnd(cleared.map((one) => TOPICS[one]));
     lines.push(`Nothing kept growing with ${topics}.`);
   }
   if (run.lateReplies?.hasGrown) {

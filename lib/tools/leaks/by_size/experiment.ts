@@ -3,7 +3,7 @@
  * Maelstrom's services do answer.
  */
 import { maelstromServices } from "../../../testing/maelstrom/services.ts";
-import { isOwnWorkload } from "../../../testing/maelstrom/workloads.ts";
+import { isGyreOnlyWorkload } from "../../../testing/maelstrom/workloads.ts";
 import { topology } from "../../../testing/maelstrom/topology.ts";
 import type { Operation } from "../../../testing/checkers/history.ts";
 import type { Machine, NodeProcess } from "../../process/machine.ts";
@@ -76,7 +76,7 @@ export class Experiment {
       time: machine.time,
       random: new Random(seed, "latency"),
       latency,
-      isOwnWorkload: isOwnWorkload(options.workload),
+      isGyreOnlyWorkload: isGyreOnlyWorkload(options.workload),
       services,
       onSend: (message) => this.#count(message, message.dest in services),
       onRejection: ({ kind, text }) =>

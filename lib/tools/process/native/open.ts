@@ -2,7 +2,7 @@
 import process from "node:process";
 import { fileURLToPath } from "node:url";
 import { wasmExample } from "../../languages/runtimes.ts";
-import { LIB } from "../../../util/installation.ts";
+import { LIB_URL } from "../../../util/installation.ts";
 import { quoted } from "../../../util/shell.ts";
 import type { Guests } from "../guest.ts";
 import { MachineError, type Pace } from "../machine.ts";
@@ -58,7 +58,7 @@ async function loadTracer(): Promise<Tracer | Lack> {
     };
   }
   if (!("deno" in versions)) {
-    const main = quoted(fileURLToPath(new URL("../gyre.js", LIB)));
+    const main = quoted(fileURLToPath(new URL("../gyre.js", LIB_URL)));
     return {
       reason: "virtual time needs Deno for native programs",
       step: `replace npx gyre with npx -y ${DENO} run -A ${main}`,

@@ -6,7 +6,7 @@ import {
 } from "../../diagnosis/analysis/summary.ts";
 import { FIGURE_NAMES } from "../../diagnosis/words/gap_words.ts";
 import type { Limits } from "../../../testing/maelstrom/challenges.ts";
-import { thousands } from "../../../util/thousands.ts";
+import { formatThousands } from "../../../util/format_thousands.ts";
 import { figureText, missText } from "../text/limits_table.ts";
 import { differenceLines, figureLines } from "../text/traffic_lines.ts";
 import { pane } from "./first_screen.ts";
@@ -36,9 +36,9 @@ export function figuresPane({ figures, limits, traffic }: Summary): Html {
     "refused": fail,
     "without a known result": info,
   }).map(([name, count]) =>
-    markup`<tr><td>${name}</td><td class="number">${thousands(count)}</td>${
-      hasLimits && markup`<td colspan="2"></td>`
-    }</tr>`
+    markup`<tr><td>${name}</td><td class="number">${
+      formatThousands(count)
+    }</td>${hasLimits && markup`<td colspan="2"></td>`}</tr>`
   );
   const missed = limits.filter(({ met }) => !met);
   const reasons = traffic &&

@@ -9,7 +9,7 @@ import type { Note } from "../../diagnosis/words/note.ts";
 import { type Content, Html, mapText, markup } from "../../../util/html.ts";
 import { LOGO, page } from "./page.ts";
 import { hiderOf } from "./secrets.ts";
-import { protectFromCuts } from "../../../util/shorten.ts";
+import { registerSecrets } from "../../../util/shorten.ts";
 
 /** The facts about a command that its run doesn't have. */
 export interface Invocation {
@@ -34,7 +34,7 @@ export function invocationOf(
   },
 ): Invocation {
   const variables = Object.fromEntries(env);
-  protectFromCuts(variables);
+  registerSecrets(variables);
   return {
     gyre,
     program,

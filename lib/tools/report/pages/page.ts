@@ -1,6 +1,6 @@
 /** The HTML skeleton and styles that all pages share. */
 import { EMBEDDED } from "../../../util/embedded.ts";
-import { harmless } from "../../../util/harmless.ts";
+import { sanitizeForTerminal } from "../../../util/sanitize_for_terminal.ts";
 import { escape } from "../../../util/html.ts";
 
 /** The playground's logo. */
@@ -21,7 +21,7 @@ export function page(title: string, body: string, style = ""): string {
 <style>${EMBEDDED["pages/theme.css"]}${
     EMBEDDED["pages/page.css"]
   }${style}</style>
-${harmless(body)}
+${sanitizeForTerminal(body)}
 </html>
 `;
 }

@@ -7,7 +7,7 @@ import { readAsset } from "../../process/assets.ts";
 import type { SentMessage } from "../../runner/network.ts";
 import type { TestResult } from "../../runner/result.ts";
 import { tableOf } from "../../runner/trace.ts";
-import { thousands } from "../../../util/thousands.ts";
+import { formatThousands } from "../../../util/format_thousands.ts";
 import { type LogLine, logText } from "../../diagnosis/words/event_words.ts";
 import type { Hide } from "./secrets.ts";
 import type { Diagnosis } from "../../diagnosis/diagnose.ts";
@@ -69,7 +69,7 @@ export function playerPart(
   const leftOut = part.length < messageCount
     ? ` The player has only those from ${from} to ${to} s; the others would make this page too large.`
     : "";
-  const total = thousands(diagnosis.counts.internal);
+  const total = formatThousands(diagnosis.counts.internal);
   return `<p>The nodes exchanged ${total} messages with each other and with services.
 Press Play to watch them, and the clients' requests and replies. Without latency, a message is shown for 40 ms.${leftOut}</p>
 <iframe id="player" title="Player" data-start-ms="${startMs}"></iframe>

@@ -1,7 +1,7 @@
 /** Filters all that a command prints to the console, because any line may quote a node or a file name. */
 import process from "node:process";
 import { format } from "node:util";
-import { harmless } from "../../../util/harmless.ts";
+import { sanitizeForTerminal } from "../../../util/sanitize_for_terminal.ts";
 
 // deno-lint-ignore no-control-regex
 const COLOURED = /(\x1b\[\d+m[^\x1b]*\x1b\[0m)/;
@@ -11,7 +11,7 @@ const ownTexts = new Set<string>();
 
 /** Gives a text an ANSI colour that the console keeps. */
 export function coloured(text: string, code: number): string {
-  const own = `\x1b[${code}m${harmless(text)}\x1b[0m`;
+  const own = `\x1b[${code}m${sanitizeForTerminal(text)}\x1b[0m`;
   ownTexts.add(own);
   return own;
 }
@@ -26,7 +26,8 @@ export function guardConsole(): void {
     const print = console[name];
     console[name] = (...values: unknown[]) => {
       const text = format(...values).split(COLOURED)
-        .map((part) => ownTexts.has(part) ? part : harmless(part)).join("");
+        .map((part) => ownTexts.has(part) ? part : sanitizeForTerminal(part))
+        .join("");
       try {
         print(text);
       } catch (error) {

@@ -1,6 +1,6 @@
 /** Shows progress on stderr. */
 import process from "node:process";
-import { harmless } from "../../../util/harmless.ts";
+import { sanitizeForTerminal } from "../../../util/sanitize_for_terminal.ts";
 
 /** Moves to the start of the line, and clears it. */
 const CLEAR = "\r\x1b[K";
@@ -46,7 +46,7 @@ export class StatusLine {
   }
 
   #print(raw: string): void {
-    const text = harmless(raw);
+    const text = sanitizeForTerminal(raw);
     const { isTTY, columns } = process.stderr;
     // A line that wraps can't be overwritten.
     const line = isTTY

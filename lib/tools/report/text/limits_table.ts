@@ -4,7 +4,7 @@ import type { TrafficFigures } from "../../diagnosis/analysis/traffic_figures.ts
 import { FIGURE_NAMES } from "../../diagnosis/words/gap_words.ts";
 import type { Limits } from "../../../testing/maelstrom/challenges.ts";
 import { alignColumns } from "../../../util/columns.ts";
-import { thousands } from "../../../util/thousands.ts";
+import { formatThousands } from "../../../util/format_thousands.ts";
 import {
   differenceLines,
   FIGURE_LAYOUT,
@@ -20,7 +20,7 @@ export function figureText(
   if (value === undefined) return "-";
   return figure === "messagesPerOperation"
     ? value.toFixed(1)
-    : `${thousands(value)} ms`;
+    : `${formatThousands(value)} ms`;
 }
 
 /**
@@ -44,7 +44,7 @@ export function limitLines(
         FIGURE_NAMES[figure],
         figureText(figure, value),
         hasLast ? figureText(figure, before) : "",
-        thousands(limit),
+        formatThousands(limit),
       ];
     }),
   ], { ...FIGURE_LAYOUT, widths: [22, 10, hasLast ? 11 : 0, 8] });

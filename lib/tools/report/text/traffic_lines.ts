@@ -9,9 +9,9 @@ import type { CheckedLimit } from "../../diagnosis/analysis/summary.ts";
 import { formatSeconds } from "../../../testing/explain/phrases.ts";
 import type { Limits } from "../../../testing/maelstrom/challenges.ts";
 import { alignColumns } from "../../../util/columns.ts";
-import { listed } from "../../../util/listed.ts";
+import { joinWithAnd } from "../../../util/join_with_and.ts";
 import { plural } from "../../../util/plural.ts";
-import { thousands } from "../../../util/thousands.ts";
+import { formatThousands } from "../../../util/format_thousands.ts";
 import { plainText } from "../../diagnosis/words/event_words.ts";
 import { excerpt } from "../../../util/shorten.ts";
 
@@ -119,7 +119,7 @@ function routeLines(subject: string, route: Route | undefined): string[] {
       msText(totalMs - waitedMs)
     } on the network, and waited in nodes for ${msText(waitedMs)} (${
       percent(waitedMs, totalMs)
-    })${keepers.length > 0 ? `: ${listed(keepers)}` : ""}.`,
+    })${keepers.length > 0 ? `: ${joinWithAnd(keepers)}` : ""}.`,
   ];
 }
 
@@ -178,5 +178,5 @@ function percent(part: number, whole: number): string {
 }
 
 export function msText(ms: number): string {
-  return `${thousands(Math.round(ms))} ms`;
+  return `${formatThousands(Math.round(ms))} ms`;
 }

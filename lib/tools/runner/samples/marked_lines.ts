@@ -1,5 +1,5 @@
 /** Shows an expected and a found line. Marks enclose their difference, and stay in place if a line wraps. */
-import { visible } from "../../../util/characters.ts";
+import { escapeInvisible } from "../../../util/characters.ts";
 import type { Difference } from "./difference.ts";
 import { excerpt, shorten, shortenStart } from "../../../util/shorten.ts";
 
@@ -10,7 +10,7 @@ const MAX_LINE = 3 * MAX_PART;
 export function markedLines(difference: Difference): string[] {
   const { expected, found, allowsMessages } = difference;
   const [must, is] = expected && found
-    ? marked(expected, found).map(visible)
+    ? marked(expected, found).map(escapeInvisible)
     : [
       allowsMessages ? "(only messages)" : wholeLine(expected),
       wholeLine(found),
@@ -20,7 +20,7 @@ export function markedLines(difference: Difference): string[] {
 
 /** Shows a line without marks. */
 export function wholeLine(line = "(no more output)"): string {
-  return visible(shorten(line, MAX_LINE)) || "(an empty line)";
+  return escapeInvisible(shorten(line, MAX_LINE)) || "(an empty line)";
 }
 
 function marked(one: string, other: string): [string, string] {

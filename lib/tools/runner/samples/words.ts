@@ -1,6 +1,6 @@
 /** The results of samples in words. */
 import { exitText } from "../../process/machine.ts";
-import { harmless } from "../../../util/harmless.ts";
+import { sanitizeForTerminal } from "../../../util/sanitize_for_terminal.ts";
 import { plural } from "../../../util/plural.ts";
 import type { SampleResult } from "./check.ts";
 import { FIRST_ID_FLAG, startsWithRandomId } from "./first_id.ts";
@@ -52,7 +52,7 @@ export function evidenceLines(result: SampleResult): string[] {
 export function logLines(log: readonly string[]): string[] {
   if (log.length === 0) return [];
   const end = log.slice(-LOG.lines)
-    .map((line) => `  ${harmless(excerpt(line, 0, LOG.width))}`);
+    .map((line) => `  ${sanitizeForTerminal(excerpt(line, 0, LOG.width))}`);
   return ["The end of stderr:", ...end];
 }
 

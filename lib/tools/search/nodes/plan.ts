@@ -19,7 +19,7 @@ import {
   withFewerKinds,
 } from "../../../testing/sim/scenarios/linked_run.ts";
 import {
-  REPLICATED,
+  RAFT_WORKLOADS,
   seededReplicas,
 } from "../../../testing/sim/scenarios/replicas.ts";
 import type { Scenario } from "../../../testing/sim/scenarios/scenario.ts";
@@ -28,7 +28,7 @@ import {
   WITHOUT_DUPLICATION,
 } from "../../../testing/sim/scenarios/scenarios.ts";
 import { SERVE_DEFAULTS } from "../../../core/stdio/options.ts";
-import { listed } from "../../../util/listed.ts";
+import { joinWithAnd } from "../../../util/join_with_and.ts";
 import type { Demands } from "../judge.ts";
 import { type ChallengeChoices, challengeOptions } from "./challenge.ts";
 import { load, type NodeModule, urlOf } from "./load.ts";
@@ -167,7 +167,7 @@ function planScenario(choices: Choices, node: NodeModule | undefined): Planned {
   const isCrowded = random.chance(0.02);
   const scenario = scenarioOf(choices, node, isCrowded ? "callbacks" : chosen);
   const workload = scenario.name;
-  const isReplicated = REPLICATED.has(workload);
+  const isReplicated = RAFT_WORKLOADS.has(workload);
   const outline = { random, workload, isCrowded };
 
   const { nodes, operations, burst } = drawSize(outline, seed);
@@ -222,7 +222,7 @@ function drawSize({ random, workload, isCrowded }: Outline, seed: number) {
   if (isCrowded) {
     return { nodes: Math.ceil(nodes / 3), operations: 3000, burst: 3000 };
   }
-  const mayHaveSeven = REPLICATED.has(workload);
+  const mayHaveSeven = RAFT_WORKLOADS.has(workload);
   return {
     nodes: mayHaveSeven && new Random(seed, "seven").chance(0.1) ? 7 : nodes,
     operations: random.chance(0.1) ? 1000 : few,
@@ -301,7 +301,7 @@ export function settingsLines(
     .filter(({ value, usual }) => typeof value === "number" && value !== usual)
     .map(({ name, value, usual }) => `${name} ${value} (default: ${usual})`);
   return texts.length > 0
-    ? [`In this run, the nodes had ${listed(texts)}.`]
+    ? [`In this run, the nodes had ${joinWithAnd(texts)}.`]
     : [];
 }
 

@@ -4,7 +4,7 @@ import {
   findSimulatedFlood,
 } from "../../../../lib/testing/explain/detectors/storm.ts";
 import { findCircleEndingIn } from "../../../../lib/testing/explain/detectors/simulated_circle.ts";
-import { exactContentOf } from "../../../../lib/testing/explain/messages/relevance.ts";
+import { toExactContentKey } from "../../../../lib/testing/explain/messages/relevance.ts";
 import { timeOut } from "./timeout.ts";
 import { errorBody, play, present, Run, tell, upTo } from "../scripted_run.ts";
 
@@ -139,7 +139,7 @@ Deno.test("a simulated circle needs four rounds of the same request, without a p
   function hasCircle(run: Run): boolean {
     const table = run.table();
     return table.messages.some((message) =>
-      findCircleEndingIn(message, table, exactContentOf)
+      findCircleEndingIn(message, table, toExactContentKey)
     );
   }
   assertEquals([6, 7].filter((count) => hasCircle(bounce(count))), [7]);

@@ -2,8 +2,8 @@ import { assert, assertEquals } from "@std/assert";
 import {
   contains,
   containsUnderKey,
-  exactContentOf,
   hasData,
+  toExactContentKey,
 } from "../../../../lib/testing/explain/messages/relevance.ts";
 import { createMessage } from "../scripted_run.ts";
 
@@ -12,7 +12,7 @@ Deno.test("the type and the ids of a message are not its data", () => {
   assert(!hasData(createMessage(ids)));
   assert(hasData(createMessage({ a: 0 })));
   assertEquals(
-    exactContentOf(createMessage({ ...ids, a: 0 })),
+    toExactContentKey(createMessage({ ...ids, a: 0 })),
     '["tell",{"a":0}]',
   );
   assert(!contains({ type: 1, ...ids }, 1));

@@ -45,17 +45,17 @@ function setUp(
       ...time,
       request: () => {},
       incarnation: () => 1,
-      numberFollowUp: ({ index }) => index + 1,
+      allocateFollowUpIndex: ({ index }) => index + 1,
       recorded: () => {},
       violated: (check, text, _node, facts) =>
         violations.push({ check, text, ...facts }),
-      mayRepeat: true,
+      mayDuplicateReplies: true,
       ...world,
     },
     { ...echoWorkload, ...workload },
     { requestMs: 10, replyMs: 20 },
   );
-  client.ask(OPERATION);
+  client.enqueue(OPERATION);
   assertEquals([client.current, client.gaveUp], [undefined, false]);
   client.start();
   return { time, violations, client, entry: client.current! };
@@ -90,7 +90,7 @@ Deno.test("Client: after a timeout it continues as another process, and notes a 
     "timeout",
     true,
   ]);
-  client.ask(OPERATION);
+  client.enqueue(OPERATION);
   client.receive(reply());
   assertEquals([entry.status, entry.isAnsweredLate], ["info", true]);
   assertEquals([client.current?.process, client.gaveUp], ["c1.1", false]);
@@ -167,7 +167,7 @@ Deno.test("Client: a second reply is a violation, unless the network explains it
   const replyTwice = (
     { secondId = 1, mayRepeat = true, isDuplicated = false },
   ) => {
-    const { client, violations } = setUp({ mayRepeat });
+    const { client, violations } = setUp({ mayDuplicateReplies: mayRepeat });
     if (isDuplicated) client.duplicated(REQUEST);
     for (const msg_id of [1, secondId]) client.receive(reply({ msg_id }));
     return violations;
@@ -236,7 +236,7 @@ Deno.test("Client: a reply that breaks its schema is a violation", () => {
 
 Deno.test("Client: follow-ups come before waiting operations, and end after 10,000", () => {
   const { client } = setUp({}, { followUp: () => [{ f: "again" }] });
-  client.ask(OPERATION);
+  client.enqueue(OPERATION);
   client.timeoutEvent();
   assertEquals([client.current?.follows, client.current?.probe], [
     4,

@@ -20,7 +20,7 @@ Deno.test("Network: a slow link delays one direction up to a limit, and never sp
   });
   network.begin({ kind: "slow", ...WINDOW, src: "n0", dest: "n1", factor: 3 });
   const latency = (src: string, dest: string, maxUs = Infinity) =>
-    network.latencyUs(src, dest, "cluster", maxUs);
+    network.drawLatencyUs(src, dest, "cluster", maxUs);
   assertEquals(
     [latency("n0", "n1"), latency("n0", "n2"), latency("n2", "n1")],
     [6000, 2000, 2000],
@@ -38,7 +38,12 @@ Deno.test("Network: reordering adds up to 20 latencies of at least 1 ms, except 
       latency: { distribution: "constant", meanMs },
     });
     network.begin({ kind: "reordering", ...WINDOW, probability: 1 });
-    return network.latencyUs(src, "n1", src === "c1" ? "client" : "cluster", 0);
+    return network.drawLatencyUs(
+      src,
+      "n1",
+      src === "c1" ? "client" : "cluster",
+      0,
+    );
   };
   assertEquals([slowest(0, "n0"), slowest(2, "n0"), slowest(2, "c1")], [
     19_999,

@@ -32,7 +32,9 @@ Deno.test("Pipes: the limits default to those of a real process", () => {
 
 Deno.test("Pipes: a step completes a read before it runs a task", () => {
   const { world, pipes, read, eventLoop } = setUp();
-  eventLoop.soon(() => world.transfers.push(`task at ${eventLoop.now()}`));
+  eventLoop.onNextTurn(() =>
+    world.transfers.push(`task at ${eventLoop.now()}`)
+  );
   pipes.stdin.deliver(envelope("a"));
   read();
   pipes.step();

@@ -1,6 +1,6 @@
 import { assert, assertEquals, assertThrows } from "@std/assert";
 import { ErrorCode, RpcError } from "../../../../lib/util/errors.ts";
-import { TOO_DEEP } from "../../../../lib/util/json_depth.ts";
+import { TOO_DEEP_DESCRIPTION } from "../../../../lib/util/json_depth.ts";
 import type { ProcessObserver } from "../../../../lib/testing/sim/cluster/process_observer.ts";
 import { ENDED_KEPT } from "../../../../lib/testing/sim/mod.ts";
 import { TestProcess } from "./test_process.ts";
@@ -93,7 +93,7 @@ Deno.test("ProcessObserver: an invalid or too deeply nested message is a violati
   );
   assertEquals(test.violations, [
     "bad-input: the node sent an invalid message: junk",
-    `bad-input: the node sent ${TOO_DEEP}`,
+    `bad-input: the node sent ${TOO_DEEP_DESCRIPTION}`,
   ]);
 });
 

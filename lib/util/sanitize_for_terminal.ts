@@ -16,6 +16,6 @@ const UNSAFE_CONTROL = /[\0-\x08\x0b-\x1f\x7f-\x9f\u202a-\u202e\u2066-\u2069]/g;
  * with escapes such as `\u001b`. The escapes are valid in JSON strings, so
  * sanitized `JSON.stringify` output still parses to the same value.
  */
-export function harmless(text: string): string {
+export function sanitizeForTerminal(text: string): string {
   return text.replace(COLOUR_OR_CR, "").replace(UNSAFE_CONTROL, unicodeEscape);
 }
