@@ -1,5 +1,5 @@
 /** Notices a flood of messages that would hold up virtual time for minutes. */
-import { findCircle } from "../../testing/explain/detectors/circle.ts";
+import { findForwardingLoop } from "../../testing/explain/detectors/forwarding_loop.ts";
 import { findErrorLoop } from "../../testing/explain/detectors/error_loop.ts";
 import { STORM_PER_REQUEST } from "../../testing/explain/detectors/storm.ts";
 import { isReplyLike } from "../../testing/explain/messages/linker.ts";
@@ -99,7 +99,7 @@ function areTooMany(
   const asked = table.internal.filter((one) => !table.isAcknowledgement(one));
   const standsStill = perSecond >= STANDSTILL_PER_SECOND &&
     (repeatsFast(messages, asked, table) || explodes(messages, requests));
-  return standsStill || findCircle(asked, table) !== undefined;
+  return standsStill || findForwardingLoop(asked, table) !== undefined;
 }
 
 /** Returns the number of internal messages per second. */

@@ -1,10 +1,10 @@
 /**
  * Rules for floods: runs with far too many messages. A flood is either a
- * circle, in which nodes forward a message to each other forever, or a storm,
- * in which one node keeps resending a message.
+ * forwarding loop, in which nodes pass a message to each other forever, or a
+ * storm, in which one node keeps resending a message.
  */
 import { lastItem, type NonEmpty } from "../../../util/non_empty.ts";
-import type { Circle, Flood, Storm } from "../detectors/flood.ts";
+import type { Flood, ForwardingLoop, Storm } from "../detectors/flood.ts";
 import { findSimulatedFlood } from "../detectors/storm.ts";
 import {
   isError,
@@ -50,7 +50,7 @@ export const FLOOD_RULES: Rules<Flood> = {
   circle: {
     ...FLOOD_DEFAULTS,
     holdsDespiteDelays: "always",
-    describe: describeCircle,
+    describe: describeForwardingLoop,
     marks({ messages: [first, ...rest] }, subject) {
       const nextHops = rest.slice(0, MAX_EVIDENCE - 1);
       return markRepeats([first, ...nextHops], subject, { maxLaterCopies: 1 });
@@ -67,7 +67,7 @@ export const FLOOD_RULES: Rules<Flood> = {
   },
 };
 
-function describeCircle({ node, messages }: Circle): Phrase[] {
+function describeForwardingLoop({ node, messages }: ForwardingLoop): Phrase[] {
   const [first] = messages;
   const opening = isError(first)
     ? "Errors answer errors without end: "
@@ -96,7 +96,7 @@ function describeStorm(storm: Storm): Phrase[] {
  * Marks the copies of the repeated message, and the client request that started
  * the flood.
  *
- * @param round One trip around a circle, or the first message of a storm. All
+ * @param round One trip around a loop, or the first message of a storm. All
  * its messages but the first are marked, followed by up to `maxLaterCopies`
  * copies that were sent after the round.
  */

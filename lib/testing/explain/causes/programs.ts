@@ -21,7 +21,7 @@ import { listKinds, type Rule, type Rules } from "./rule.ts";
 import { RULES } from "./rules.ts";
 import { STORE_RULES } from "./stores.ts";
 import { VALUE_RULES } from "./values.ts";
-import { weighCircle, weighStorm } from "./weigh_floods.ts";
+import { weighForwardingLoop, weighStorm } from "./weigh_floods.ts";
 
 /**
  * Defaults for rules about a reply that the node printed but the client
@@ -165,7 +165,11 @@ const PROGRAM_RULES: Rules<ProgramCause> = {
 
 /** The rule for every kind of cause, the most important first. */
 export const ALL_RULES: Readonly<Record<AnyCause["kind"], Rule>> = {
-  circle: { ...FLOOD_RULES.circle, find: findProgramFlood, weigh: weighCircle },
+  circle: {
+    ...FLOOD_RULES.circle,
+    find: findProgramFlood,
+    weigh: weighForwardingLoop,
+  },
   storm: { ...FLOOD_RULES.storm, find: findProgramFlood, weigh: weighStorm },
   ...PROGRAM_RULES,
   ...STORE_RULES,

@@ -6,7 +6,7 @@
  */
 import type { HistoryEntry } from "../../checkers/history.ts";
 import type { AnyCause } from "../detectors/cause.ts";
-import type { Circle, Storm } from "../detectors/flood.ts";
+import type { ForwardingLoop, Storm } from "../detectors/flood.ts";
 import { isStore, type TracedMessage } from "../messages/message.ts";
 import {
   guessKeyName,
@@ -16,16 +16,19 @@ import {
 import type { WeighOptions } from "./rule.ts";
 
 /**
- * Assesses a circle, in which nodes forward a message forever. Returns a copy
+ * Assesses a loop, in which nodes forward a message forever. Returns a copy
  * with `isUnrelated` and `isFact` filled in.
  */
-export function weighCircle(circle: Circle, subject: Subject): AnyCause {
+export function weighForwardingLoop(
+  loop: ForwardingLoop,
+  subject: Subject,
+): AnyCause {
   const [failed] = subject.operations;
-  // A circle delays all replies, so it can explain any timeout.
+  // A loop delays all replies, so it can explain any timeout.
   const hasWrongReply = failed !== undefined && !failed.unanswered;
   const isUnrelated = hasWrongReply &&
-    !concernsProblem(circle.messages[0], subject);
-  return { ...circle, isUnrelated, isFact: isUnrelated };
+    !concernsProblem(loop.messages[0], subject);
+  return { ...loop, isUnrelated, isFact: isUnrelated };
 }
 
 /**
@@ -43,7 +46,7 @@ export function weighStorm(
   const [repeated] = storm.messages;
   const isUnrelated = !mayExplainFailure(repeated, subject);
   // If the message encodes its values, for example as ranges, the storm may
-  // really be a circle. It is then reported without advice.
+  // really be a loop. It is then reported without advice.
   const isFact = isUnrelated || subject.table.mayEncodeValues(repeated);
   const remedy = isFact ? undefined : storm.remedy;
   return { ...storm, remedy, isUnrelated, isFact };

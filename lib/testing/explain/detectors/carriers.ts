@@ -32,7 +32,7 @@ export function listCarriers(
     usedLinks.add(linkOf(message));
     const isEcho = usedLinks.has(reverseLinkOf(message)) &&
       isBetweenNodes(message) && table.isAcknowledgement(message);
-    if (!isEcho || table.findCrash(message.dest, 0, message.sentMs)) {
+    if (!isEcho || table.findCrashUntil(message.dest, message.sentMs)) {
       carriers.push(message);
     }
   }
@@ -45,17 +45,19 @@ export function listCarriers(
  * the value again, it is the first carrier after that crash.
  */
 export function findArrivalBefore(
-  { node, invokedAt }: HistoryEntry,
+  read: HistoryEntry,
   carriers: readonly TracedMessage[],
   table: MessageTable,
 ): TracedMessage | undefined {
   const arrived = carriers
-    .filter(({ dest, arrivedMs }) => dest === node && arrivedMs <= invokedAt)
+    .filter((carrier) => carrier.dest === read.node).filter((carrier) =>
+      carrier.arrivedMs <= read.invokedAt
+    )
     .sort(byArrival);
   const last = arrived.at(-1);
   if (last === undefined) return undefined;
-  const firstSinceCrash = arrived.find(({ arrivedMs }) =>
-    !table.findCrash(node, arrivedMs, last.arrivedMs)
+  const firstSinceCrash = arrived.find((carrier) =>
+    !table.findCrash(read.node, carrier.arrivedMs, last.arrivedMs)
   );
   return firstSinceCrash ?? last;
 }

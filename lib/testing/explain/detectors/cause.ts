@@ -79,8 +79,8 @@ export interface StoreCause extends Evidence {
  * A cause that is not specific to a set's value or to a key-value store.
  *
  * Causes of too many messages:
- * - `circle`: nodes pass the same message around forever, or answer errors
- *   with errors. The messages are one round.
+ * - `circle`: a forwarding loop. Nodes pass the same message around forever, or
+ *   answer errors with errors. The messages are one trip around the loop.
  * - `storm`: a node sent the same message `count` times. The messages are its
  *   first copies, each followed by its reply. `perRequest` is missing for an
  *   endless loop of retries, and in a run without client requests.

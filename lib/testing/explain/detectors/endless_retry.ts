@@ -23,7 +23,7 @@ export function explainRetryLoop(
   const copies = findMostFrequentFailure(loop, table);
   if (copies === undefined) return undefined;
   const [first] = copies;
-  const error = table.at(first.reply);
+  const error = table.firstReplyTo(first);
   if (error === undefined) return undefined;
   return {
     kind: "storm",
@@ -44,12 +44,11 @@ function findMostFrequentFailure(
   { node, pattern, tries }: RetryLoop,
   table: MessageTable,
 ): NonEmpty<TracedMessage> | undefined {
-  const failed = table.internal
-    .filter((request) =>
-      request.src === node && matchesPattern(request, pattern)
-    )
-    .slice(-tries)
-    .filter((request) => table.errorOf(request));
+  const matching = table.internal.filter((request) =>
+    request.src === node && matchesPattern(request, pattern)
+  );
+  const attempts = matching.slice(-tries);
+  const failed = attempts.filter((request) => table.errorOf(request));
   const groups = groupBy(failed, (request) => {
     const code = table.errorOf(request)?.["code"];
     return `${toRetryPatterns(request).exact} ${code}`;

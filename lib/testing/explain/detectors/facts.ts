@@ -79,7 +79,7 @@ function findOrigin(
   reply: TracedMessage,
   table: MessageTable,
 ): TracedMessage {
-  const lastInput = table.at(reply.after);
+  const lastInput = table.lastInputBefore(reply);
   if (lastInput === undefined) return reply;
   const isRpcReply = lastInput.request !== undefined && isInternal(lastInput);
   return isRpcReply && contains(lastInput.body, id) ? lastInput : reply;

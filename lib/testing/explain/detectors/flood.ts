@@ -4,9 +4,10 @@ import type { TracedMessage } from "../messages/message.ts";
 import type { PlainCause } from "./cause.ts";
 
 /** Nodes forward a message to each other forever. */
-export interface Circle extends PlainCause {
+export interface ForwardingLoop extends PlainCause {
+  /** Reports and stored runs call a forwarding loop a circle. */
   kind: "circle";
-  /** One trip around the circle, starting and ending at `node`. */
+  /** One trip around the loop, starting and ending at `node`. */
   messages: Readonly<NonEmpty<TracedMessage>>;
 }
 
@@ -22,4 +23,4 @@ export interface Storm extends PlainCause {
 }
 
 /** An explanation for excessive traffic. */
-export type Flood = Circle | Storm;
+export type Flood = ForwardingLoop | Storm;

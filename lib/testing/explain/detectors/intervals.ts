@@ -52,9 +52,17 @@ export function findSteadyInterval(
 
 /** Whether a node sent a message immediately after an input had reached it. */
 export function isSentRightAfter(
-  { src, sentMs }: TracedMessage,
+  output: TracedMessage,
   input: TracedMessage,
 ): boolean {
-  return input.dest === src && input.arrivedMs <= sentMs &&
-    sentMs < input.arrivedMs + MAX_REACTION_DELAY_MS;
+  return input.dest === output.src && input.arrivedMs <= output.sentMs &&
+    output.sentMs < input.arrivedMs + MAX_REACTION_DELAY_MS;
+}
+
+/**
+ * Whether `a` was sent before `b`. Compares the messages' sequence numbers,
+ * because their send times may be equal.
+ */
+export function isSentBefore(a: TracedMessage, b: TracedMessage): boolean {
+  return a.m < b.m;
 }

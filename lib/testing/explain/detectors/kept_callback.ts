@@ -21,7 +21,7 @@ export function findKeptCallback(
   );
   if (rpc === undefined) return undefined;
 
-  const reply = table.at(rpc.reply);
+  const reply = table.firstReplyTo(rpc);
   const wasAnswered = reply !== undefined &&
     reply.sentMs < countQuery.invokedAt;
   return {

@@ -12,6 +12,7 @@ import type { Subject } from "../messages/subject.ts";
 import type { MessageTable } from "../messages/table.ts";
 import { REACTION_MS } from "../messages/timing.ts";
 import type { LateInput } from "./cause.ts";
+import { isSentBefore } from "./intervals.ts";
 
 /**
  * A reply counts as late if the node was idle for this long before sending it.
@@ -66,7 +67,7 @@ function listExchanges(table: MessageTable): Exchange[] {
   const exchanges: Exchange[] = [];
   for (const request of table.messages) {
     if (!isClient(request.src)) continue;
-    const reply = table.at(request.reply);
+    const reply = table.firstReplyTo(request);
     if (!reply || reply.body.type !== `${request.body.type}_ok`) continue;
     const delayMs = reply.sentMs - request.arrivedMs;
     exchanges.push({ request, reply, delayMs });
@@ -81,8 +82,8 @@ function findTrigger(
   reply: TracedMessage,
   table: MessageTable,
 ): TracedMessage | undefined {
-  const input = table.messages.find(({ dest, arrivedMs }) =>
-    dest === reply.src && arrivedMs > reply.sentMs - REACTION_MS
+  const input = table.messages.find((message) =>
+    message.dest === reply.src && message.arrivedMs > reply.sentMs - REACTION_MS
   );
   if (input === undefined || !isClient(input.src)) return undefined;
   return input.arrivedMs <= reply.sentMs ? input : undefined;
@@ -116,7 +117,7 @@ function hadReasonToWait(
 
 function isUnanswered(message: TracedMessage, table: MessageTable): boolean {
   if (!table.isRequest(message)) return false;
-  const reply = table.at(message.reply);
+  const reply = table.firstReplyTo(message);
   return reply === undefined || !hasArrived(reply);
 }
 
@@ -130,6 +131,8 @@ function arrivedWithPreviousInput(
   const untilMs = request.arrivedMs;
   const fromMs = untilMs - REACTION_MS;
   return table.messages
-    .filter(({ dest, m }) => dest === request.dest && m < request.m)
+    .filter((input) => input.dest === request.dest).filter((input) =>
+      isSentBefore(input, request)
+    )
     .some(({ arrivedMs }) => fromMs < arrivedMs && arrivedMs <= untilMs);
 }

@@ -10,6 +10,7 @@ import type { Subject } from "../messages/subject.ts";
 import type { MessageTable } from "../messages/table.ts";
 import { REACTION_MS } from "../messages/timing.ts";
 import type { PlainCause } from "./cause.ts";
+import { isSentBefore } from "./intervals.ts";
 
 /**
  * After this many failed RPCs, a handler is considered stuck in a retry loop.
@@ -68,21 +69,24 @@ export function explainMissingReply(
   const request = findUnansweredRequest(subject);
   if (request === undefined) return undefined;
   const { dest: node, sentMs: atMs, arrivedMs } = request;
-  const reply = table.at(request.reply);
+  const reply = table.firstReplyTo(request);
   const messages: Exchange = reply ? [request, reply] : [request];
   const operations = subject.operations.slice(0, 1);
   const evidence = { node, atMs, messages, operations };
   if (lastItem(messages).lost !== undefined) {
     return { ...evidence, kind: "undelivered" };
   }
-  if (reply || isTruncated || !hasArrived(request)) return undefined;
+  if (reply || !hasArrived(request)) return undefined;
+  // The reply may be in the part of the run that was not recorded.
+  if (isTruncated) return undefined;
 
   const lastRpc = findLastRpc(request, table);
   if (lastRpc) {
     return { ...evidence, kind: "waiting", messages: [request, ...lastRpc] };
   }
-  const hasSentMore = table.messages.some(({ m, src, sentMs }) =>
-    src === node && m > request.m && sentMs >= arrivedMs
+  const hasSentMore = table.messages.some((output) =>
+    output.src === node && isSentBefore(request, output) &&
+    output.sentMs >= request.arrivedMs
   );
   if (hasSentMore) return undefined;
   const crash = table.findCrash(node, arrivedMs, Infinity);
@@ -102,20 +106,22 @@ function findLastRpc(
   request: TracedMessage,
   table: MessageTable,
 ): Exchange | undefined {
-  const inputs = new Set([request]);
+  const chainInputs = new Set([request]);
   let last: Exchange | undefined;
   let errorCount = 0;
   for (const rpc of table.internal) {
-    const input = table.at(rpc.after);
-    if (!input || !inputs.has(input) || !table.isRequest(rpc)) continue;
-    if (rpc.sentMs > input.arrivedMs + REACTION_MS) continue;
+    const input = table.lastInputBefore(rpc);
+    if (input === undefined) continue;
+    const continuesChain = chainInputs.has(input) &&
+      rpc.sentMs <= input.arrivedMs + REACTION_MS;
+    if (!continuesChain || !table.isRequest(rpc)) continue;
 
-    const reply = table.at(rpc.reply);
+    const reply = table.firstReplyTo(rpc);
     if (reply === undefined) return [rpc];
     last = [rpc, reply];
     if (isError(reply)) errorCount++;
     if (!hasArrived(reply) || errorCount === MAX_FAILED_RPCS) break;
-    inputs.add(reply);
+    chainInputs.add(reply);
   }
   return last;
 }

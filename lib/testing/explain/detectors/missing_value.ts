@@ -185,9 +185,10 @@ function explainAsLost(
   // If nothing was sent to the reading node, an earlier hop may have been lost.
   const suspects = carriersToReader.length > 0 ? carriersToReader : carriers;
   for (const [node, attempts] of groupBy(suspects, ({ dest }) => dest)) {
-    const retry = attempts.find(({ lost }) => lost === undefined);
+    if (isStore(node)) continue;
+    const retry = attempts.find((attempt) => attempt.lost === undefined);
     const lost = retry ? attempts.slice(0, attempts.indexOf(retry)) : attempts;
-    if (isStore(node) || !isNonEmpty(lost)) continue;
+    if (!isNonEmpty(lost)) continue;
     if (retry && !isOverdue(retry, lastItem(lost), read)) continue;
     return {
       ...toEvidence(omission),
@@ -233,11 +234,12 @@ function explainAsStuck(
   if (!isSpreading && mayHaveHiddenCarrier(addition, read.node, table)) {
     return undefined;
   }
+  const [_clientRequest, ...forwarded] = carriers;
   return {
     ...toEvidence(omission),
     kind: isSpreading ? "value-spreading" : "value-not-sent",
-    messages: carriers.slice(1),
-    crash: table.findCrash(addition.node, 0, read.invokedAt),
+    messages: forwarded,
+    crash: table.findCrashUntil(addition.node, read.invokedAt),
     remedy: isSpreading ? remedyForDelay(carriers, table) : undefined,
   };
 }
@@ -251,8 +253,10 @@ function isStillSpreading(
     message === table.values.firstArrivalAt(message.dest, addition.value)
   );
   if (lastToNewNode === undefined) return false;
-  return lastToNewNode.sentMs > addition.invokedAt + SPREADING_WINDOW_MS &&
-    lastToNewNode.sentMs > read.invokedAt - SPREADING_WINDOW_MS;
+  const { sentMs } = lastToNewNode;
+  const isLongAfterAddition = sentMs > addition.invokedAt + SPREADING_WINDOW_MS;
+  const isRecent = sentMs > read.invokedAt - SPREADING_WINDOW_MS;
+  return isLongAfterAddition && isRecent;
 }
 
 /**
@@ -267,7 +271,7 @@ function explainAsDroppedElsewhere(
   // the value, never forwarded it, and didn't crash.
   const hasOnlyClientRequest = carriers.length === 1;
   const mayBlameOrigin = addition.status === "ok" && hasOnlyClientRequest &&
-    !table.findCrash(addition.node, 0, read.invokedAt);
+    !table.findCrashUntil(addition.node, read.invokedAt);
   const incompleteReads = table.history.filter(({ final, result }) =>
     final && Array.isArray(result) && !contains(result, addition.value)
   );

@@ -21,12 +21,13 @@ export interface OwnSum extends PlainCause {
 export function findOwnSum(subject: Subject): OwnSum | undefined {
   const { problem, operations: [read], history, table } = subject;
   if (problem.check !== "counter" || !read) return undefined;
-  const { node, invokedAt: atMs, completedAt } = read;
+  const { node, invokedAt: atMs } = read;
   const additions = history.filter((operation) =>
-    changesSum(operation) && operation.invokedAt < completedAt
+    changesSum(operation) && operation.invokedAt < read.completedAt
   );
   const lastAddition = additions.at(-1);
-  if (!lastAddition || !hasOnlyOwnAdditions(read, additions)) return undefined;
+  if (lastAddition === undefined) return undefined;
+  if (!hasOnlyOwnAdditions(read, additions)) return undefined;
   if (receivedExpectedSum(node, lastAddition, subject)) return undefined;
   const accesses = selectCounterAccesses(replayStores(table), read, history);
   if (accesses.length > 0) return undefined;
@@ -52,7 +53,8 @@ function hasOnlyOwnAdditions(
 ): boolean {
   const own = additions.filter(({ node }) => node === read.node);
   const ownSum = own.reduce((sum, { value }) => sum + Number(value), 0);
-  return read.result === ownSum && own.length < additions.length;
+  const othersHaveAdded = own.length < additions.length;
+  return othersHaveAdded && read.result === ownSum;
 }
 
 function receivedExpectedSum(

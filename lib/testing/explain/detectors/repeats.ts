@@ -8,6 +8,7 @@ import type { Remedy } from "./cause.ts";
 import {
   computeQuartiles,
   findSteadyInterval,
+  isSentBefore,
   isSentRightAfter,
 } from "./intervals.ts";
 
@@ -53,7 +54,8 @@ function findTimerInterval(copies: Copies): number | undefined {
   // bursts, which take up more than half of the total time.
   const spanMs = lastItem(copies).sentMs - copies[0].sentMs;
   const hasLongPauses = intervalMs * copies.length < spanMs / 2;
-  return spanMs < MIN_SPAN_MS || hasLongPauses ? undefined : intervalMs;
+  const mayBeBursts = spanMs < MIN_SPAN_MS || hasLongPauses;
+  return mayBeBursts ? undefined : intervalMs;
 }
 
 function remedyForTimer(
@@ -63,11 +65,8 @@ function remedyForTimer(
 ): Remedy | undefined {
   const [first, second] = copies;
   const node = first.src;
-  const roundTripsMs = copies.map(({ reply, sentMs }) =>
-    (table.at(reply)?.arrivedMs ?? Infinity) - sentMs
-  );
-  const replyMs = computeQuartiles(roundTripsMs).median;
-  const isAnswered = replyMs < Infinity;
+  const replyMs = measureMedianRoundTrip(copies, table);
+  const isAnswered = replyMs !== undefined;
   if (isAnswered && everyMs <= replyMs) {
     return { kind: "wait-for-reply", node, everyMs, replyMs };
   }
@@ -78,6 +77,22 @@ function remedyForTimer(
     return { kind: "repeat-less", node, everyMs, isAnswered };
   }
   return undefined;
+}
+
+/**
+ * Returns the median time until a reply arrived, in ms, or `undefined` if at
+ * least half of the copies got no reply.
+ */
+function measureMedianRoundTrip(
+  copies: Copies,
+  table: MessageTable,
+): number | undefined {
+  const roundTripsMs = copies.map((copy) => {
+    const reply = table.firstReplyTo(copy);
+    return reply ? reply.arrivedMs - copy.sentMs : Infinity;
+  });
+  const { median } = computeQuartiles(roundTripsMs);
+  return Number.isFinite(median) ? median : undefined;
 }
 
 /**
@@ -110,7 +125,9 @@ function isStaleCas(copies: Copies, table: MessageTable): boolean {
     .filter(({ body }) =>
       body.type === "read" && canonical(body["key"]) === key
     );
-  const hasReadBefore = reads.some(({ m }) => m <= first.m);
-  const readsInLoop = reads.filter(({ m }) => first.m < m && m < last.m);
+  const hasReadBefore = reads.some((read) => !isSentBefore(first, read));
+  const readsInLoop = reads.filter((read) =>
+    isSentBefore(first, read) && isSentBefore(read, last)
+  );
   return hasReadBefore && readsInLoop.length < copies.length / 2;
 }

@@ -74,9 +74,10 @@ function mayBeRetry(
  * type, id and data.
  */
 function isForwarded(request: TracedMessage, table: MessageTable): boolean {
-  const { src: node, sentMs, body: { type, msg_id: id } } = request;
+  const { type, msg_id: id } = request.body;
   return table.messages
-    .filter(({ dest, arrivedMs }) => dest === node && arrivedMs <= sentMs)
+    .filter((input) => input.dest === request.src)
+    .filter((input) => input.arrivedMs <= request.sentMs)
     .filter(({ body }) => body.type === type && body.msg_id === id)
     .some((input) => repeatsData(request, input, table));
 }

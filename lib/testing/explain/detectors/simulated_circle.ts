@@ -1,7 +1,7 @@
 /**
- * Detects a circle in a simulation: a message that nodes forward to each other
- * forever. Each copy is assumed to be a reaction to the last message that its
- * sender received.
+ * Detects a forwarding loop (a "circle" in reports) in a simulation: nodes pass
+ * a message to each other forever. Each copy is assumed to be a reaction to the
+ * last message that its sender received. A round is one trip around the loop.
  */
 import { isNonEmpty } from "../../../util/non_empty.ts";
 import { isReply } from "../messages/linker.ts";
@@ -11,28 +11,28 @@ import {
   type TracedMessage,
 } from "../messages/message.ts";
 import type { MessageTable } from "../messages/table.ts";
-import type { Circle } from "./flood.ts";
+import type { ForwardingLoop } from "./flood.ts";
 
 /** The search covers only this many messages from the start of a run. */
 const MAX_SEARCHED_MESSAGES = 20_000;
-/** In a circle, a node sends the same message at least this many times. */
-const MIN_ROUNDS = 4;
+/** A message must return to a node this many times to count as looping. */
+const MIN_ROUNDS = 3;
 
-/** Returns the first circle that any of `messages` completes. */
-export function findSimulatedCircle(
+/** Returns the first loop that any of `messages` completes. */
+export function findSimulatedLoop(
   messages: readonly TracedMessage[],
   table: MessageTable,
-): Circle | undefined {
+): ForwardingLoop | undefined {
   const contentOf = (message: TracedMessage) => table.contentOf(message);
   for (const message of messages.slice(0, MAX_SEARCHED_MESSAGES)) {
-    const circle = findCircleEndingIn(message, table, contentOf);
-    if (circle) return circle;
+    const loop = findCircleEndingIn(message, table, contentOf);
+    if (loop) return loop;
   }
   return undefined;
 }
 
 /**
- * Returns the circle that `last` completes, if any. To rule out periodic
+ * Returns the loop that `last` completes, if any. To rule out periodic
  * gossip, which also repeats messages, the chain must start with a client
  * request, and each node must forward the message the instant it arrives.
  *
@@ -42,16 +42,17 @@ export function findCircleEndingIn(
   last: TracedMessage,
   table: MessageTable,
   contentOf: (message: TracedMessage) => string,
-): Circle | undefined {
+): ForwardingLoop | undefined {
   if (!isInternal(last) || isReply(last)) return undefined;
   const earlierCopies = traceBackToClient(last, table, contentOf);
   if (earlierCopies === undefined) return undefined;
   const startsRound = ({ src }: TracedMessage) => src === last.src;
-  const timesSent = earlierCopies.filter(startsRound).length + 1;
-  const lastRound = earlierCopies.slice(
-    earlierCopies.findLastIndex(startsRound),
-  );
-  if (timesSent < MIN_ROUNDS || !isNonEmpty(lastRound)) return undefined;
+  const completedRounds = earlierCopies.filter(startsRound).length;
+  if (completedRounds < MIN_ROUNDS) return undefined;
+
+  const lastRoundStart = earlierCopies.findLastIndex(startsRound);
+  const lastRound = earlierCopies.slice(lastRoundStart);
+  if (!isNonEmpty(lastRound)) return undefined;
   return {
     kind: "circle",
     node: last.src,
@@ -74,8 +75,10 @@ function traceBackToClient(
   const earlierCopies: TracedMessage[] = [];
   let copy = last;
   while (true) {
-    const input = table.at(copy.after);
-    if (!input || input.arrivedMs < copy.sentMs) return undefined;
+    const input = table.lastInputBefore(copy);
+    if (input === undefined) return undefined;
+    const wasDelayed = input.arrivedMs < copy.sentMs;
+    if (wasDelayed) return undefined;
     if (isClient(input.src)) return earlierCopies;
     if (contentOf(input) !== contentOf(last)) return undefined;
     earlierCopies.unshift(input);

@@ -1,19 +1,19 @@
 /**
  * Explains a flood: a run with far too many messages. A flood is either a
- * circle, in which nodes forward a message to each other forever, or a storm,
- * in which one node keeps resending a message.
+ * forwarding loop, in which nodes forward a message to each other forever, or a
+ * storm, in which one node keeps resending a message.
  */
 import { groupBy } from "../../../util/group_by.ts";
 import { isNonEmpty, type NonEmpty } from "../../../util/non_empty.ts";
 import { isError, linkOf, type TracedMessage } from "../messages/message.ts";
 import type { Subject } from "../messages/subject.ts";
 import type { MessageTable } from "../messages/table.ts";
-import { findCircle } from "./circle.ts";
+import { findForwardingLoop } from "./forwarding_loop.ts";
 import { findErrorLoop } from "./error_loop.ts";
-import type { Circle, Flood, Storm } from "./flood.ts";
+import type { Flood, ForwardingLoop, Storm } from "./flood.ts";
 import { findUnansweredRequest } from "./missing_reply.ts";
 import { remedyForRepeats } from "./repeats.ts";
-import { findSimulatedCircle } from "./simulated_circle.ts";
+import { findSimulatedLoop } from "./simulated_circle.ts";
 
 /** The minimum number of messages per client request that counts as a storm. */
 export const STORM_PER_REQUEST = 100;
@@ -46,30 +46,30 @@ type Copies = NonEmpty<TracedMessage>;
 
 /** Explains a flood in a simulation. */
 export function findSimulatedFlood(subject: Subject): Flood | undefined {
-  return findFlood(subject, findSimulatedCircle);
+  return findFlood(subject, findSimulatedLoop);
 }
 
 /**
  * Explains a flood among real programs, which take time to forward a message.
  */
 export function findProgramFlood(subject: Subject): Flood | undefined {
-  return findFlood(subject, findCircle);
+  return findFlood(subject, findForwardingLoop);
 }
 
 function findFlood(
   subject: Subject,
-  searchForCircle: typeof findCircle,
+  searchForLoop: typeof findForwardingLoop,
 ): Flood | undefined {
   const { table } = subject;
-  const errorCircle = findErrorCircle(table);
-  if (errorCircle) return errorCircle;
+  const errorLoop = explainErrorLoop(table);
+  if (errorLoop) return errorLoop;
   if (countMessagesPerRequest(table) < STORM_PER_REQUEST) return undefined;
 
   const nonReplies = table.internal.filter((sent) =>
     !table.isAcknowledgement(sent)
   );
-  const circle = searchForCircle(nonReplies, table);
-  if (circle) return circle;
+  const loop = searchForLoop(nonReplies, table);
+  if (loop) return loop;
   const replyCount = table.internal.length - nonReplies.length;
   const areRepliesSuspect =
     replyCount > MAX_REPLIES_PER_MESSAGE * nonReplies.length;
@@ -83,18 +83,17 @@ function findFlood(
 function countMessagesPerRequest(
   { messagesPerRequest, internal }: MessageTable,
 ): number {
-  return messagesPerRequest > 0
-    ? Math.round(messagesPerRequest)
-    : internal.length;
+  const hasRequests = messagesPerRequest > 0;
+  return hasRequests ? Math.round(messagesPerRequest) : internal.length;
 }
 
 /** Finds two nodes that answer each other's errors with errors. */
-function findErrorCircle(table: MessageTable): Circle | undefined {
+function explainErrorLoop(table: MessageTable): ForwardingLoop | undefined {
   if (!table.internal.some(isError)) return undefined;
   // Leave out ordinary requests that failed, and the errors that answer them.
   // They are not part of a loop.
   const suspects = table.internal.filter((message) => {
-    const request = table.at(message.request) ?? message;
+    const request = table.requestAnsweredBy(message) ?? message;
     return isError(request) || !table.errorOf(request);
   });
   const errors = findErrorLoop(suspects, isError);
@@ -134,7 +133,8 @@ function findStorm(
   const hasRequests = table.messagesPerRequest > 0;
   if (!hasRequests && copies.length === 1) return undefined;
 
-  const following = [table.at(first.reply), second, table.at(second?.reply)];
+  const secondReply = second ? table.firstReplyTo(second) : undefined;
+  const following = [table.firstReplyTo(first), second, secondReply];
   return {
     kind: "storm",
     node: first.src,
@@ -180,9 +180,9 @@ function isBusy(node: string, table: MessageTable): boolean {
   const traffic = table.internal.filter(({ src, dest }) =>
     src === node || dest === node
   );
-  return traffic.some(({ sentMs }, i) => {
+  return traffic.some((earlier, i) => {
     const later = traffic[i + BUSY_THRESHOLD.messageCount];
     return later !== undefined &&
-      later.sentMs - sentMs <= BUSY_THRESHOLD.periodMs;
+      later.sentMs - earlier.sentMs <= BUSY_THRESHOLD.periodMs;
   });
 }

@@ -18,7 +18,7 @@ export function findUselessReply(
   const { table } = subject;
   const request = findUnansweredRequest(subject);
   if (request === undefined) return undefined;
-  const reply = table.at(request.reply);
+  const reply = table.firstReplyTo(request);
   if (reply) return explainLateReply(request, reply, table);
   return findMisdirectedReply(request, table) ??
     findUnfinishedLine(request, table);
@@ -38,7 +38,9 @@ function explainLateReply(
   if (table.hadFault(node, request.sentMs, sentMs)) return undefined;
   const followsEndOfInput = table.pipeEvents
     .filter((event) => event.e === "eof" && event.node === node)
-    .some(({ t }) => t <= sentMs && sentMs < t + FLUSH_WINDOW_MS);
+    .map((event) => event.t).some((eofMs) =>
+      eofMs <= sentMs && sentMs < eofMs + FLUSH_WINDOW_MS
+    );
   return {
     kind: followsEndOfInput ? "buffered" : "slow",
     node,
@@ -60,8 +62,7 @@ function findMisdirectedReply(
   const later = table.messages.slice(table.messages.indexOf(request) + 1);
   for (const message of later) {
     if (message.src === client && table.isRequest(message)) break;
-    const answersOtherRequest = table.at(message.request)?.reply === message.m;
-    if (answersOtherRequest) continue;
+    if (isMatchedReply(message, table)) continue;
 
     const messages = [request, message] as const;
     if (message.src === node && message.dest === client) {
@@ -74,6 +75,12 @@ function findMisdirectedReply(
     }
   }
   return undefined;
+}
+
+/** Whether a message is already known to be the first reply to some request. */
+function isMatchedReply(message: TracedMessage, table: MessageTable): boolean {
+  const request = table.requestAnsweredBy(message);
+  return request !== undefined && table.firstReplyTo(request) === message;
 }
 
 /**
@@ -92,8 +99,8 @@ function findUnfinishedLine(
   request: TracedMessage,
   table: MessageTable,
 ): UnfinishedLine | undefined {
-  const unfinished = table.pipeEvents.find(({ e, node }) =>
-    e === "unfinished" && node === request.dest
+  const unfinished = table.pipeEvents.find((event) =>
+    event.e === "unfinished" && event.node === request.dest
   );
   if (unfinished?.text === undefined) return undefined;
   const looksLikeMessage = unfinished.text.startsWith("{");

@@ -2,9 +2,11 @@
  * Suggests a fix when a value that was added to a set was lost in transit or
  * propagated too slowly.
  */
+import { getOrInsert } from "../../../util/get_or_insert.ts";
 import { groupBy } from "../../../util/group_by.ts";
 import { lastItem, type NonEmpty } from "../../../util/non_empty.ts";
 import {
+  byArrival,
   isBetweenNodes,
   isClient,
   isError,
@@ -166,9 +168,8 @@ function repeatsAnyValue(table: MessageTable): boolean {
     if (!isBetweenNodes(message) || table.isAcknowledgement(message)) continue;
     for (const value of values) {
       const key = `${linkOf(message)} ${value}`;
-      const first = firstCarriers.get(key);
-      if (first === undefined) firstCarriers.set(key, message);
-      else if (first !== message) return true;
+      const first = getOrInsert(firstCarriers, key, () => message);
+      if (first !== message) return true;
     }
   }
   return false;
@@ -190,9 +191,11 @@ export function remedyForDelay(
   for (const [node, [firstSent]] of bySender) {
     // Skip replies, because a node that is polled doesn't choose when to send.
     if (firstSent.request !== undefined) continue;
-    const receivedMs = carriers
-      .filter(({ dest }) => dest === node)
-      .reduce((ms, { arrivedMs }) => Math.min(ms, arrivedMs), Infinity);
+    const [firstReceived] = carriers.filter(({ dest }) => dest === node).sort(
+      byArrival,
+    );
+    if (firstReceived === undefined) continue;
+    const receivedMs = firstReceived.arrivedMs;
     if (table.hadFault(node, receivedMs)) continue;
     const heldMs = firstSent.sentMs - receivedMs;
     const inFlightMs = firstSent.arrivedMs - firstSent.sentMs;

@@ -6,6 +6,7 @@ import {
   isClient,
   isInternal,
   isStore,
+  type TracedFault,
   type TracedMessage,
 } from "./message.ts";
 import { extractPayloads, type Payload } from "./payloads.ts";
@@ -36,6 +37,26 @@ export class MessageTable extends Links {
   get values(): SetValues {
     this.#values ??= new SetValues(this);
     return this.#values;
+  }
+
+  /** Returns the last message that a node received before sending `output`. */
+  lastInputBefore(output: TracedMessage): TracedMessage | undefined {
+    return this.at(output.after);
+  }
+
+  /** Returns the first reply sent to a request, even if the reply was lost. */
+  firstReplyTo(request: TracedMessage): TracedMessage | undefined {
+    return this.at(request.reply);
+  }
+
+  /** Returns the request that a message answers, if any. */
+  requestAnsweredBy(message: TracedMessage): TracedMessage | undefined {
+    return this.at(message.request);
+  }
+
+  /** Returns a node's first crash at or before `untilMs`. */
+  findCrashUntil(node: string, untilMs: number): TracedFault | undefined {
+    return this.findCrash(node, 0, untilMs);
   }
 
   /**

@@ -1,7 +1,7 @@
 import { assert, assertEquals } from "@std/assert";
 import type { HistoryEntry } from "../../../../lib/testing/checkers/history.ts";
 import {
-  weighCircle,
+  weighForwardingLoop,
   weighStorm,
 } from "../../../../lib/testing/explain/causes/weigh_floods.ts";
 import type { Storm } from "../../../../lib/testing/explain/detectors/flood.ts";
@@ -18,7 +18,7 @@ function judge(subject: Subject): string[] {
     messages: [message],
     remedy: { kind: "forward-once" },
   } as const;
-  const circle = weighCircle({ ...flood, kind: "circle" }, subject);
+  const circle = weighForwardingLoop({ ...flood, kind: "circle" }, subject);
   const storm = weighStorm({ ...flood, kind: "storm", count: 1 }, subject, {
     isRatioMeaningful: true,
   });

@@ -31,7 +31,7 @@ export function replayStores(table: MessageTable): Access[] {
   const accesses: Access[] = [];
   const lastWriteByKey = new Map<string, Access>();
   for (const reply of table.internal) {
-    const request = table.at(reply.request);
+    const request = table.requestAnsweredBy(reply);
     if (!request || !isStore(reply.src) || !revealsState(reply)) continue;
     const storeKey = toStoreKey(request);
     const lastWrite = lastWriteByKey.get(storeKey);

@@ -57,8 +57,9 @@ function overcountsGrowOnlySum(
 ): boolean {
   // The checker lists the wrong result, followed by the sums that it expected.
   const greatestPossibleSum = Number(problem.values?.at(-1));
-  return Number(read.result) > greatestPossibleSum &&
-    !history.some(({ value }) => Number(value) < 0);
+  const isTooLarge = Number(read.result) > greatestPossibleSum;
+  const isDecrement = ({ value }: HistoryEntry) => Number(value) < 0;
+  return isTooLarge && !history.some(isDecrement);
 }
 
 /**

@@ -4,6 +4,7 @@
  */
 import type { HistoryEntry } from "../../../checkers/history.ts";
 import type { Subject } from "../../messages/subject.ts";
+import { isSentBefore } from "../intervals.ts";
 import {
   type Access,
   findPendingAdditions,
@@ -67,6 +68,6 @@ function isLostAfter(
 ): boolean {
   if (addition.status !== "ok" || addition.value === 0) return false;
   const isRetry = (access: Access) =>
-    access.reply.m > conflict.reply.m && isDuring(access, addition);
+    isSentBefore(conflict.reply, access.reply) && isDuring(access, addition);
   return !accesses.some((access) => access.didWrite && isRetry(access));
 }

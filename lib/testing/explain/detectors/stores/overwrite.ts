@@ -68,8 +68,8 @@ function* listReplacements(
 ): Generator<Replacement> {
   const lastReads = new Map<string, Access>();
   for (const access of accesses) {
-    const { request: { src, body, sentMs }, storeKey, lastWrite, didWrite } =
-      access;
+    const { storeKey, lastWrite, didWrite } = access;
+    const { src, body, sentMs } = access.request;
     const nodeAndKey = `${src} ${storeKey}`;
     if (body.type === "read") lastReads.set(nodeAndKey, access);
     if (!didWrite || !lastWrite) continue;
@@ -168,7 +168,7 @@ function findTriggeringReply(
   subject: Subject,
 ): TracedMessage | undefined {
   const { table, operations } = subject;
-  const { sentMs, after } = write.request;
+  const { sentMs } = write.request;
   // A program may receive several messages before it reacts to the first. A
   // read made while serving a failed operation therefore counts even if its
   // reply is old, or is not the node's latest input.
@@ -178,11 +178,11 @@ function findTriggeringReply(
     return lastRead.reply;
   }
 
-  const lastInput = table.at(after);
+  const lastInput = table.lastInputBefore(write.request);
   if (lastInput === undefined) return undefined;
   const isRecent = sentMs - lastInput.arrivedMs < MAX_READ_AGE_MS;
   if (!isRecent && !hasReadForProblem) return undefined;
-  const request = table.at(lastInput.request);
+  const request = table.requestAnsweredBy(lastInput);
   const answersRead = request?.body.type === "read" &&
     toStoreKey(request) === write.storeKey;
   return answersRead ? lastInput : undefined;
@@ -217,7 +217,8 @@ function findOutdatedRead(
 function knewReplacedValue(
   { write, replaced, lastRead, crash }: Replacement,
 ): boolean {
-  if (replaced.request.src === write.request.src && !crash) return true;
+  const replacesOwnValue = replaced.request.src === write.request.src;
+  if (replacesOwnValue && !crash) return true;
   const hasReadSince = lastRead !== undefined &&
     lastRead.lastWrite === replaced;
   if (!hasReadSince) return false;

@@ -8,6 +8,7 @@ import { findWriters, findWrongValues } from "../../messages/focus.ts";
 import { containsUnderKey } from "../../messages/relevance.ts";
 import type { Subject } from "../../messages/subject.ts";
 import type { Remedy } from "../cause.ts";
+import { isSentBefore } from "../intervals.ts";
 import {
   type Access,
   findWriteOfSameValue,
@@ -43,8 +44,10 @@ export function findStaleRead(
     );
   }
   const stale = selectStale(sources, subject).find((access) => {
-    const { request, value: actual, lastWrite: { value: missed } } = access;
-    return isCounter || explainsProblem({ request, missed, actual }, subject);
+    if (isCounter) return true;
+    const { request, value: actual } = access;
+    const missed = access.lastWrite.value;
+    return explainsProblem({ request, missed, actual }, subject);
   });
   return stale ? toStaleRead(stale, operation, allAccesses) : undefined;
 }
@@ -134,9 +137,10 @@ function listPrecedingAccesses(
   operation: HistoryEntry,
   accesses: readonly Access[],
 ): Access[] {
-  const { src, dest, m } = read.request;
+  const { src, dest } = read.request;
   const earlier = accesses.filter(({ request }) =>
-    request.src === src && request.dest === dest && request.m < m
+    request.src === src && request.dest === dest &&
+    isSentBefore(request, read.request)
   );
   if (isDuring(read, operation)) {
     return earlier.filter((access) => isDuring(access, operation));
@@ -146,5 +150,6 @@ function listPrecedingAccesses(
   const previousPollIndex = earlier.findLastIndex(({ storeKey }) =>
     storeKey === read.storeKey
   );
-  return earlier.slice(previousPollIndex + 1);
+  const isFirstPoll = previousPollIndex === -1;
+  return isFirstPoll ? earlier : earlier.slice(previousPollIndex + 1);
 }

@@ -1,6 +1,6 @@
 import { assert, assertEquals } from "@std/assert";
-import { findCircle } from "../../../../lib/testing/explain/detectors/circle.ts";
-import type { Circle } from "../../../../lib/testing/explain/detectors/flood.ts";
+import { findForwardingLoop } from "../../../../lib/testing/explain/detectors/forwarding_loop.ts";
+import type { ForwardingLoop } from "../../../../lib/testing/explain/detectors/flood.ts";
 import {
   LOST,
   nameMessage,
@@ -25,9 +25,9 @@ function circulate(
   return run;
 }
 
-function find(run: Run): Circle | undefined {
+function find(run: Run): ForwardingLoop | undefined {
   const table = run.table();
-  return findCircle(table.internal, table);
+  return findForwardingLoop(table.internal, table);
 }
 
 Deno.test("a circle needs 250 copies that were each forwarded within 10 ms", () => {

@@ -1,6 +1,6 @@
 /**
- * Detects a circle in a test of real programs: a message that nodes forward to
- * each other forever. A round is one trip around the circle.
+ * Detects a forwarding loop in a test of real programs: nodes pass a message to
+ * each other forever. A round is one trip around the loop.
  *
  * A program reads messages in batches, so the message that it forwards is not
  * necessarily the last that it received. This module therefore pairs copies by
@@ -11,11 +11,7 @@
  */
 import { getOrInsert } from "../../../util/get_or_insert.ts";
 import { groupBy } from "../../../util/group_by.ts";
-import {
-  isNonEmpty,
-  lastItem,
-  type NonEmpty,
-} from "../../../util/non_empty.ts";
+import { lastItem, type NonEmpty } from "../../../util/non_empty.ts";
 import {
   hasArrived,
   isClient,
@@ -24,13 +20,13 @@ import {
   type TracedMessage,
 } from "../messages/message.ts";
 import type { MessageTable } from "../messages/table.ts";
-import type { Circle } from "./flood.ts";
+import type { ForwardingLoop } from "./flood.ts";
 import { findSteadyInterval } from "./intervals.ts";
 
 /** A copy counts as forwarded if it is sent within this time of an arrival. */
 const MAX_FORWARDING_DELAY_MS = 10;
 /**
- * The minimum number of forwarded copies in a circle. It is high because a fast
+ * The minimum number of forwarded copies in a loop. It is high because a fast
  * timer can look like forwarding for a while.
  */
 const MIN_FORWARDED_COPIES = 250;
@@ -42,11 +38,11 @@ const MIN_FORWARDED_SHARE = 0.9;
  * forwards the message only once.
  */
 const MIN_FORWARDED_ON_LINK = 8;
-/** The largest number of nodes in a circle. */
-const MAX_CIRCLE_NODES = 64;
+/** The largest number of nodes in a loop. */
+const MAX_LOOP_NODES = 64;
 /**
- * Only circles of up to this many nodes are checked for periodic gossip. With
- * more nodes, timers are unlikely to fire in exactly the order of a circle.
+ * Only loops of up to this many nodes are checked for periodic gossip. With
+ * more nodes, timers are unlikely to fire in exactly the order of a loop.
  */
 const MAX_TIMER_NODES = 3;
 /** Intervals shorter than this are assumed not to come from a timer. */
@@ -64,6 +60,15 @@ interface Hop {
   previous?: Hop;
 }
 
+/** The outcome of pairing sent copies with received copies. */
+type Pairing =
+  /** `hops` holds all copies up to and including the one that closes a loop. */
+  | { kind: "loop"; hops: Hop[]; closingHop: Hop }
+  /** The copies can be paired, but give too little evidence of a loop. */
+  | { kind: "no-loop" }
+  /** A node sent more copies than it had received. */
+  | { kind: "surplus-copy" };
+
 /** The state of the pairing for one sender and one receiver. */
 interface LinkState {
   /** The position in the sender's inbox of the next copy to forward. */
@@ -75,15 +80,15 @@ interface LinkState {
 }
 
 /**
- * Returns a circle with its first round as evidence, or `undefined` if there is
- * no circle.
+ * Returns a loop with its first round as evidence, or `undefined` if there is
+ * no loop.
  *
  * @param messages The messages between nodes, excluding replies.
  */
-export function findCircle(
+export function findForwardingLoop(
   messages: readonly TracedMessage[],
   table: MessageTable,
-): Circle | undefined {
+): ForwardingLoop | undefined {
   const byContent = groupBy(messages, (message) => table.contentOf(message));
   for (const copies of byContent.values()) {
     if (!mayBeEndless(copies, table)) continue;
@@ -111,9 +116,10 @@ function mayBeEndless(
   if (copies.length < MIN_FORWARDED_COPIES) return false;
   // If a peer's message triggered the first copy, the content changes from hop
   // to hop, as with a hop count. Such messages die out by themselves.
-  const trigger = table.at(copies[0].after);
+  const trigger = table.lastInputBefore(copies[0]);
+  if (!trigger || !isClient(trigger.src)) return false;
   const lastOfRun = table.messages.at(-1);
-  if (!trigger || !lastOfRun || !isClient(trigger.src)) return false;
+  if (lastOfRun === undefined) return false;
   const halfwayMs = (trigger.sentMs + lastOfRun.sentMs) / 2;
   return lastItem(copies).sentMs >= halfwayMs;
 }
@@ -122,34 +128,34 @@ function findFirstRound(
   copies: NonEmpty<TracedMessage>,
 ): NonEmpty<TracedMessage> | undefined {
   // Many programs don't forward a message back to its sender. Try that
-  // assumption first, so that a two-node circle is reported only if nothing
+  // assumption first, so that a two-node loop is reported only if nothing
   // else fits.
-  let hops = pairCopies(copies, { neverSendsBack: true });
-  if (hops === "impossible") {
-    hops = pairCopies(copies, { neverSendsBack: false });
+  let pairing = pairCopies(copies, { neverSendsBack: true });
+  if (pairing.kind === "surplus-copy") {
+    pairing = pairCopies(copies, { neverSendsBack: false });
   }
-  if (hops === "impossible" || !isNonEmpty(hops)) return undefined;
+  if (pairing.kind !== "loop") return undefined;
 
+  const { hops, closingHop } = pairing;
   const round = hops.map(traceRound).find((round) => round !== undefined);
-  const isShort = round !== undefined && round.length <= MAX_TIMER_NODES;
-  return isShort && mayComeFromTimers(hops) ? undefined : round;
+  if (round === undefined) return undefined;
+  const mayBeGossip = round.length <= MAX_TIMER_NODES &&
+    mayComeFromTimers(hops, closingHop);
+  return mayBeGossip ? undefined : round;
 }
 
 /**
  * Pairs each sent copy with the received copy that it forwards. Stops at the
- * first copy that closes a circle once enough copies have been forwarded.
+ * first copy that closes a loop once enough copies have been forwarded.
  *
  * `neverSendsBack` assumes that nodes don't forward a copy to its sender.
- *
- * @returns The hops up to and including the closing copy, or an empty array if
- * no copy qualifies. Returns "impossible" if a node sent more copies than it
- * had received.
  */
 function pairCopies(
   copies: NonEmpty<TracedMessage>,
   { neverSendsBack }: { neverSendsBack: boolean },
-): Hop[] | "impossible" {
+): Pairing {
   const hops = copies.map((message): Hop => ({ message }));
+  const originNode = copies[0].src;
   const inboxes = sortIntoInboxes(hops);
   const links = new Map<string, LinkState>();
   let pairedCount = 0;
@@ -157,7 +163,10 @@ function pairCopies(
   for (const [i, hop] of hops.entries()) {
     const { src, dest, sentMs, lost } = hop.message;
     const key = linkOf(hop.message);
-    const forwardsClientRequest = src === copies[0].src && !links.has(key);
+    // The node that got the client's request sends its first copy to each peer
+    // without having received a copy.
+    const isFirstOnLink = !links.has(key);
+    const forwardsClientRequest = src === originNode && isFirstOnLink;
     const link = getOrInsert(links, key, createLinkState);
     if (lost !== undefined) link.hasLoss = true;
     if (forwardsClientRequest) continue;
@@ -168,7 +177,7 @@ function pairCopies(
     if (received === undefined || received.message.arrivedMs > sentMs) {
       // The sender had nothing to forward. Only a retry can explain this copy.
       if (followsLoss(hop.message, links)) continue;
-      return "impossible";
+      return { kind: "surplus-copy" };
     }
     link.position++;
     pairedCount++;
@@ -180,9 +189,11 @@ function pairCopies(
     const hasEnoughEvidence = forwardedCount >= MIN_FORWARDED_COPIES &&
       forwardedCount >= MIN_FORWARDED_SHARE * pairedCount &&
       link.forwardedCount >= MIN_FORWARDED_ON_LINK;
-    if (hasEnoughEvidence && traceRound(hop)) return hops.slice(0, i + 1);
+    if (hasEnoughEvidence && traceRound(hop)) {
+      return { kind: "loop", hops: hops.slice(0, i + 1), closingHop: hop };
+    }
   }
-  return [];
+  return { kind: "no-loop" };
 }
 
 /** Advances `link.position` past any consecutive copies from `peer`. */
@@ -222,17 +233,17 @@ function sortIntoInboxes(hops: readonly Hop[]): Map<string, Hop[]> {
 /**
  * Follows the forwarding chain backwards from `last` until it reaches a copy
  * that the receiver of `last` sent. Returns that round in sending order, or
- * `undefined` if the chain doesn't form a circle.
+ * `undefined` if the chain doesn't form a loop.
  */
 function traceRound(last: Hop): NonEmpty<TracedMessage> | undefined {
   const { src, dest } = last.message;
-  // A node's message to itself is a circle only if it forwards another such
+  // A node's message to itself is a loop only if it forwards another such
   // message.
   if (src === dest && last.previous?.message.src !== src) return undefined;
   const round: NonEmpty<TracedMessage> = [last.message];
   let hop = last;
   while (hop.message.src !== dest) {
-    if (!hop.previous || round.length === MAX_CIRCLE_NODES) return undefined;
+    if (!hop.previous || round.length === MAX_LOOP_NODES) return undefined;
     hop = hop.previous;
     round.unshift(hop.message);
   }
@@ -244,11 +255,11 @@ function traceRound(last: Hop): NonEmpty<TracedMessage> | undefined {
  * in turn, which looks like forwarding. But timers have a steady interval, and
  * a copy has to wait for the next tick.
  */
-function mayComeFromTimers(hops: NonEmpty<Hop>): boolean {
-  const lastLink = linkOf(lastItem(hops).message);
+function mayComeFromTimers(hops: readonly Hop[], closingHop: Hop): boolean {
+  const closingLink = linkOf(closingHop.message);
   const copiesOnLink = hops
     .map(({ message }) => message)
-    .filter((message) => linkOf(message) === lastLink);
+    .filter((message) => linkOf(message) === closingLink);
   const intervalMs = findSteadyInterval(copiesOnLink);
   if (intervalMs === undefined || intervalMs < MIN_TIMER_INTERVAL_MS) {
     return false;
