@@ -34,7 +34,8 @@ export class ArrivalTimes {
   readonly #loop: EventLoop;
   #readCount = 0;
   #isReading = false;
-  #readBeganAt = 0;
+  /** Updated and used only during an overflow, which saves reading the clock. */
+  #overflowReadBeganAt = 0;
   /** The latest moment at which the input was known to be empty. */
   #emptyAt: number;
   /** Input that is read up to `until` is assumed to date from `readableAt`. */
@@ -57,9 +58,9 @@ export class ArrivalTimes {
     const wasReading = this.#isReading;
     this.#cancelCheck = this.#loop.setTimer(() => {
       // Input that was readable at the last check would have been read by now.
-      if (wasReading && this.#isReading && this.#readCount === readCount) {
-        this.#emptyAt = checkedAt;
-      }
+      const isSameReadPending = wasReading && this.#isReading &&
+        this.#readCount === readCount;
+      if (isSameReadPending) this.#emptyAt = checkedAt;
       this.startChecks();
     }, CHECK_INTERVAL_MS);
   }
@@ -73,7 +74,7 @@ export class ArrivalTimes {
   beginRead(): void {
     this.#readCount++;
     this.#isReading = true;
-    if (this.#overflow) this.#readBeganAt = this.#loop.now();
+    if (this.#overflow) this.#overflowReadBeganAt = this.#loop.now();
   }
 
   /**
@@ -100,7 +101,7 @@ export class ArrivalTimes {
 
   #dropEndedOverflow(now: number): void {
     if (this.#overflow === undefined) return;
-    const hadToWait = now - this.#readBeganAt > OVERFLOW_GAP_MS;
+    const hadToWait = now - this.#overflowReadBeganAt > OVERFLOW_GAP_MS;
     if (hadToWait || now > this.#overflow.until) this.#overflow = undefined;
   }
 }

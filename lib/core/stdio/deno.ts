@@ -165,12 +165,12 @@ export function onSignals(): { received: Promise<string>; stop: () => void } {
     ? ["SIGINT"]
     : ["SIGINT", "SIGTERM"];
   const { promise, resolve } = deferred<string>();
-  const listeners = names.map((name) => [name, () => resolve(name)] as const);
-  for (const [name, fn] of listeners) Deno.addSignalListener(name, fn);
+  const listeners = names.map((name) => ({ name, fn: () => resolve(name) }));
+  for (const { name, fn } of listeners) Deno.addSignalListener(name, fn);
   return {
     received: promise,
     stop: () => {
-      for (const [name, fn] of listeners) Deno.removeSignalListener(name, fn);
+      for (const { name, fn } of listeners) Deno.removeSignalListener(name, fn);
     },
   };
 }

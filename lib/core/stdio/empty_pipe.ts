@@ -22,6 +22,9 @@ const RECENT_READ_MARGIN_MS = 4;
  */
 const GRACE_MS = 25;
 
+/** A time before every reading of the clock, for events that have not happened. */
+const DISTANT_PAST = -Infinity;
+
 /** A pending call of {@linkcode EmptyPipeDetector.whenEmpty}. */
 interface Waiter {
   /** The number of reads that had started before the call. */
@@ -40,10 +43,10 @@ export class EmptyPipeDetector {
   readonly #input: { readonly prompt?: boolean };
   #startedReadCount = 0;
   #isReading = false;
-  /** The sequence number of the latest read that emptied the pipe, from 1. */
-  #emptyingReadNumber = 0;
-  #emptiedAt = -Infinity;
-  #graceEndsAt = -Infinity;
+  /** The number of reads that had started when a read last emptied the pipe. */
+  #readCountWhenEmptied = 0;
+  #emptiedAt = DISTANT_PAST;
+  #graceEndsAt = DISTANT_PAST;
   #waiter: Waiter | undefined;
   #polling: Promise<void> | undefined;
 
@@ -73,7 +76,7 @@ export class EmptyPipeDetector {
   endRead(byteCount: number, now: number): void {
     this.#isReading = false;
     if (byteCount >= READ_BYTES) return; // the pipe may hold more input
-    this.#emptyingReadNumber = this.#startedReadCount;
+    this.#readCountWhenEmptied = this.#startedReadCount;
     this.#emptiedAt = now;
   }
 
@@ -131,20 +134,28 @@ export class EmptyPipeDetector {
       this.#extendWaitIfLate(loop.now() - wakeAt);
       await nextTurn(loop); // lets the node handle what has been read
       const now = loop.now();
-      if (this.#waiter === undefined || now < this.#graceEndsAt) continue;
+      if (this.#waiter === undefined) break; // `stop` was called
+      if (now < this.#graceEndsAt) continue;
       const isReadStillPending = this.#isReading &&
         this.#startedReadCount === watchedReadNumber;
-      // Under steady input, no read stays pending, so a read that emptied the
-      // pipe also counts. That read must be recent, because more replies may
-      // have arrived while the node was handling its input.
-      const wasJustEmptied =
-        this.#emptyingReadNumber > this.#waiter.earlierReadCount &&
-        now - this.#emptiedAt < pollMs + RECENT_READ_MARGIN_MS;
+      const wasJustEmptied = this.#wasJustEmptied(this.#waiter, now, pollMs);
       if (isReadStillPending || wasJustEmptied) {
         this.#waiter.resolve();
         this.#waiter = undefined;
       }
     }
     this.#polling = undefined;
+  }
+
+  /**
+   * Under steady input, no read stays pending, so a read that emptied the pipe
+   * also ends the wait. That read must be recent, because more replies may have
+   * arrived while the node was handling its input.
+   */
+  #wasJustEmptied(waiter: Waiter, now: number, pollMs: number): boolean {
+    const beganDuringWait =
+      this.#readCountWhenEmptied > waiter.earlierReadCount;
+    const isRecent = now - this.#emptiedAt < pollMs + RECENT_READ_MARGIN_MS;
+    return beganDuringWait && isRecent;
   }
 }

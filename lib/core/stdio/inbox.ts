@@ -88,7 +88,8 @@ export class Inbox {
     arrivalTimes?.beginRead();
     // If the pipe was full, the writer probably has more to send. The grace
     // period starts only now, because handling the backlog may have been slow.
-    if (this.#foundBacklog && arrivalTimes) this.#detector.expectMoreInput();
+    const canWriterBlock = arrivalTimes !== undefined; // false in a simulation
+    if (this.#foundBacklog && canWriterBlock) this.#detector.expectMoreInput();
     this.#detector.beginRead();
   }
 
@@ -99,9 +100,9 @@ export class Inbox {
     const bytes = count ?? 0;
     this.#detector.endRead(bytes, now);
     this.#hasEnded = count === null;
-    const arrivedAt = arrivalTimes?.endRead(bytes, now) ?? now;
+    const readableAtOnLoopClock = arrivalTimes?.endRead(bytes, now) ?? now;
     // The two clocks may have different origins, so only the age carries over.
-    this.#readableAt = nodeClock.now() - (loop.now() - arrivedAt);
+    this.#readableAt = nodeClock.now() - (loop.now() - readableAtOnLoopClock);
     const text = count === null ? decoder.end() : decoder.decodeRead(count);
     // Until the input ends, the decoder returns only whole lines.
     const hasSeveralLines = text.indexOf("\n") < text.length - 1;

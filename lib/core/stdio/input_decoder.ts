@@ -10,6 +10,8 @@ const BUFFER_BYTES = 2 * READ_BYTES;
 /** Only this many bytes from the start of a skipped line are reported. */
 const REPORTED_BYTES = 100;
 const NEWLINE = 10;
+/** The lenient decoder emits this character for bytes that are not UTF-8. */
+const REPLACEMENT_CHARACTER = "\ufffd";
 /** A byte order mark, in UTF-8. */
 const BOM = [0xef, 0xbb, 0xbf];
 
@@ -33,7 +35,7 @@ export class InputDecoder {
   #unfinishedLength = 0;
   /** Whether the bytes up to the next newline belong to a line that is too long. */
   #isSkipping = false;
-  readonly #decoder = new TextDecoder("utf-8", { ignoreBOM: true });
+  readonly #lenientDecoder = new TextDecoder("utf-8", { ignoreBOM: true });
   readonly #strictDecoder = new TextDecoder("utf-8", {
     fatal: true,
     ignoreBOM: true,
@@ -60,7 +62,7 @@ export class InputDecoder {
   decodeRead(count: number): string {
     const end = this.#unfinishedLength + count;
     const linesEnd = this.#findEndOfLines(end);
-    if (linesEnd === this.#unfinishedLength) { // no newline
+    if (linesEnd === undefined) {
       this.#keepUnfinishedLine(0, end);
       return "";
     }
@@ -71,11 +73,13 @@ export class InputDecoder {
     return text;
   }
 
-  /** Returns the position after the latest read's last newline, or the read's start if it has none. */
-  #findEndOfLines(end: number): number {
+  /** Returns the position after the latest read's last newline, if it has one. */
+  #findEndOfLines(end: number): number | undefined {
     if (this.#buffer[end - 1] === NEWLINE) return end; // fast path
     const newBytes = this.#buffer.subarray(this.#unfinishedLength, end);
-    return this.#unfinishedLength + newBytes.lastIndexOf(NEWLINE) + 1;
+    const lastNewline = newBytes.lastIndexOf(NEWLINE);
+    if (lastNewline === -1) return undefined;
+    return this.#unfinishedLength + lastNewline + 1;
   }
 
   /** Keeps an unfinished line for the next read, unless it is already too long. */
@@ -86,6 +90,11 @@ export class InputDecoder {
       this.#unfinishedLength = 0;
       this.#skipTooLong(this.#buffer.subarray(start, end));
     }
+    this.#moveUnfinishedLineToFront(start, end);
+  }
+
+  /** Also resizes the buffer, if necessary. */
+  #moveUnfinishedLineToFront(start: number, end: number): void {
     const size = this.#chooseBufferSize();
     if (size !== this.#buffer.length) {
       const line = this.#buffer.subarray(start, start + this.#unfinishedLength);
@@ -117,8 +126,8 @@ export class InputDecoder {
     this.#hasSeenLine = true;
     const longestPossibleLine = bytes.length - 1; // without its newline
     if (longestPossibleLine <= this.#options.maxLineBytes) {
-      const text = this.#decoder.decode(bytes);
-      if (!text.includes("\ufffd")) return text; // all of it is UTF-8
+      const text = this.#lenientDecoder.decode(bytes);
+      if (!text.includes(REPLACEMENT_CHARACTER)) return text;
     }
     return this.#decodeLineByLine(bytes);
   }
@@ -149,7 +158,7 @@ export class InputDecoder {
 
   #skip(line: Uint8Array, reason: string): void {
     this.#hasSeenLine = true;
-    const start = this.#decoder.decode(line.subarray(0, REPORTED_BYTES));
+    const start = this.#lenientDecoder.decode(line.subarray(0, REPORTED_BYTES));
     this.#options.onSkipped(start, reason);
   }
 }

@@ -71,7 +71,8 @@ export class IdleCollector {
       this.#peakPendingRpcCount,
       this.#countPendingRpcs(),
     );
-    if (this.#cancelTimer === undefined) this.#scheduleCheck();
+    const isCheckScheduled = this.#cancelTimer !== undefined;
+    if (!isCheckScheduled) this.#scheduleCheck();
   }
 
   /** Ends the checks. */
@@ -101,7 +102,8 @@ export class IdleCollector {
     const hasGrown = rss >= this.#rssAfterCollection + MIN_GROWTH_BYTES;
     const liveBytes = heapUsed -
       this.#peakPendingRpcCount * GARBAGE_BYTES_PER_RPC;
-    return hasGrown && liveBytes <= MAX_HEAP_BYTES &&
+    const isQuickToCollect = liveBytes <= MAX_HEAP_BYTES;
+    return hasGrown && isQuickToCollect &&
       this.#countPendingRpcs() <= MAX_IDLE_PENDING_RPCS;
   }
 

@@ -46,7 +46,9 @@ export class Outbox {
   readonly #expiry: ExpiryOptions | undefined;
   readonly #batch = new LineBatch();
   #unwrittenBytes = 0;
-  #isWriteScheduled = false;
+  /** Whether a flush is coming, from the event loop or at the end of `runAndFlush`. */
+  #isFlushPending = false;
+  /** The running write loop, if any. It also writes lines that are queued later. */
   #writing: Promise<void> | undefined;
   #writeCount = 0;
   #droppedLineCount = 0;
@@ -104,12 +106,13 @@ export class Outbox {
    * Queues a line for writing. Does nothing once the output has failed.
    *
    * @param line The line, without a newline.
-   * @param expiresAt The line is dropped if it can't be written by then.
+   * @param expiresAt The line is dropped if it can't be written by then. By
+   * default, it never expires.
    * @throws {RpcError} Temporarily unavailable (code 11): the buffer is full.
    */
   send(line: string, expiresAt = Infinity): void {
     if (this.#failure) return;
-    const bytes = line.length + 1;
+    const bytes = line.length + "\n".length; // exact for ASCII
     if (this.#unwrittenBytes + bytes > this.#maxBytes) {
       throw new RpcError(
         ErrorCode.temporarilyUnavailable,
@@ -118,8 +121,8 @@ export class Outbox {
     }
     this.#batch.add(line, expiresAt);
     this.#unwrittenBytes += bytes;
-    if (this.#isWriteScheduled || this.#writing) return;
-    this.#schedule((write) => this.#loop.onNextTurn(write));
+    if (this.#isFlushPending || this.#writing) return;
+    this.#scheduleFlush((write) => this.#loop.onNextTurn(write));
   }
 
   /**
@@ -127,8 +130,8 @@ export class Outbox {
    * all replies go out together. Call this before handling the input.
    */
   batchWrites(): void {
-    if (!this.#isWriteScheduled) {
-      this.#schedule((write) => this.#loop.afterMicrotasks(write));
+    if (!this.#isFlushPending) {
+      this.#scheduleFlush((write) => this.#loop.afterMicrotasks(write));
     }
   }
 
@@ -139,17 +142,17 @@ export class Outbox {
    * @param fn Must not throw.
    */
   runAndFlush(fn: () => void): void {
-    this.#isWriteScheduled = true; // keeps `send` from scheduling a write
+    this.#isFlushPending = true; // keeps `send` from scheduling a write
     fn();
-    this.#isWriteScheduled = false;
+    this.#isFlushPending = false;
     if (this.#batch.size > 0) this.flush();
     else this.batchWrites();
   }
 
-  #schedule(defer: (write: () => void) => void): void {
-    this.#isWriteScheduled = true;
+  #scheduleFlush(defer: (write: () => void) => void): void {
+    this.#isFlushPending = true;
     defer(() => {
-      this.#isWriteScheduled = false;
+      this.#isFlushPending = false;
       this.flush();
     });
   }
@@ -191,24 +194,29 @@ export class Outbox {
         // Without any `await`, this method would clear `#writing` before `flush` sets it.
         if (bytes.length === 0) await Promise.resolve();
         for (let offset = 0; offset < bytes.length;) {
-          const fitsInOneWrite = offset === 0 &&
-            bytes.length <= MAX_WRITE_BYTES;
-          offset += await this.#output.write(
-            fitsInOneWrite
-              ? bytes
-              : bytes.subarray(offset, offset + MAX_WRITE_BYTES),
-          );
+          offset += await this.#output.write(chunkAt(bytes, offset));
           this.#writeCount++;
         }
         this.#unwrittenBytes -= batchBytes;
       }
     } catch (error) {
-      this.#failure = error as Error;
-      this.#batch.clear();
-      this.#unwrittenBytes = 0;
-      this.#whenFailed.resolve(this.#failure);
+      this.#fail(error as Error);
     }
     // Nothing was awaited since the batch was found empty, so no line is left behind.
     this.#writing = undefined;
   }
+
+  /** Ends the output, and discards the queued lines. */
+  #fail(error: Error): void {
+    this.#failure = error;
+    this.#batch.clear();
+    this.#unwrittenBytes = 0;
+    this.#whenFailed.resolve(error);
+  }
+}
+
+/** Returns the bytes for one write. Avoids allocating a view if all of them fit. */
+function chunkAt(bytes: Uint8Array, offset: number): Uint8Array {
+  if (offset === 0 && bytes.length <= MAX_WRITE_BYTES) return bytes;
+  return bytes.subarray(offset, offset + MAX_WRITE_BYTES);
 }

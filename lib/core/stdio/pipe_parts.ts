@@ -10,7 +10,7 @@ import { SERVE_DEFAULTS, type ServeOptions } from "./options.ts";
 import { Outbox, type Output } from "./outbox.ts";
 
 /** The parts of a runtime, such as Deno, that `pipe` needs. */
-export interface PipeHost {
+export interface PipeRuntime {
   /** The default input. */
   stdin: Input;
   /** The default output. */
@@ -59,7 +59,7 @@ export type ServedNode = Pick<
 /** The runtime, limits and log of a pipe. */
 export interface PipeSettings
   extends Pick<ServeOptions, "logLevel" | "maxLineBytes" | "maxOutputBytes"> {
-  runtime: PipeHost;
+  runtime: PipeRuntime;
   /** Receives log lines of every level, regardless of `logLevel`. */
   log: (level: LogLevel, text: string) => unknown;
 }
@@ -69,7 +69,7 @@ export interface PipeParts {
   node: ServedNode;
   inbox: Inbox;
   outbox: Outbox;
-  runtime: PipeHost;
+  runtime: PipeRuntime;
   maxLineBytes: number;
   /** Writes a log line. It never throws. */
   log: (level: LogLevel, text: string) => void;

@@ -87,9 +87,8 @@ function parseFirstMsgId(text: string, label: string): number {
 /** Returns the flags that a program has with its selected workload. */
 export function collectFlags({ version, workload }: Program): ProgramFlags {
   const { options = {}, firstMsgId } = workload;
-  const workloadFlags = Object.entries(options).map((
-    [name, option],
-  ) => [name, toFlag(option)]);
+  const workloadFlags = Object.entries(options)
+    .map(([name, option]) => [name, toFlag(option)]);
   const idFlag = NODE_FLAGS["first-msg-id"];
   const flags: ProgramFlags = {
     ...Object.fromEntries(workloadFlags),

@@ -59,9 +59,8 @@ function describeWorkloads(
   workloads: Workloads,
 ): Partial<CommandLine> {
   const { name, commands, examples } = program;
-  const descriptions = Object.entries(workloads).map((
-    [workload, { does }],
-  ) => [workload, does]);
+  const descriptions = Object.entries(workloads)
+    .map(([workloadName, workload]) => [workloadName, workload.does]);
   const flags = collectFlags(program);
   const idFlag = {
     ...flags["first-msg-id"],

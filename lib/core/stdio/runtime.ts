@@ -3,10 +3,10 @@ import { systemClock } from "../../util/clock.ts";
 import { isOldEngine } from "../../util/v8_version.ts";
 import { type EventLoop, sleep } from "./event_loop.ts";
 import type { Output } from "./outbox.ts";
-import type { PipeHost } from "./pipe_parts.ts";
+import type { PipeRuntime } from "./pipe_parts.ts";
 
 /** The current process, behind one interface for Deno, Node.js and Bun. */
-export interface Process extends Omit<PipeHost, "collectGarbageWhenIdle"> {
+export interface Process extends Omit<PipeRuntime, "collectGarbageWhenIdle"> {
   /** The command-line arguments, without the program's name. */
   args: readonly string[];
   /** The default log output. */

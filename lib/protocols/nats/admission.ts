@@ -115,24 +115,25 @@ export class Admission {
    * @throws {Error} A running node objects, or this user may not run the nodes.
    */
   async start(): Promise<ReadonlySet<string>> {
-    const { client } = this.#connection;
     await this.#checkPermissions();
     await this.#listen();
     this.#announce();
-    this.#connection.onReconnect(() => this.#announce());
-    const announceTimer = setInterval(
-      () => this.#nextRound(),
-      ANNOUNCE_INTERVAL_MS,
-    );
-    client.closed().then(() => clearInterval(announceTimer));
+    this.#keepAnnouncing();
     const timer = setTimeout(this.#startDecided.resolve, OBJECTION_WINDOW_MS);
     await this.#startDecided.promise;
     clearTimeout(timer);
-    await this.#connection.flush(); // reads the objections that have arrived
+    await this.#connection.flush(); // handles announcements that are still in flight
     if (this.#refusal) throw this.#refusal;
     this.#phase = "running";
     this.update();
     return this.#restartedIds;
+  }
+
+  /** Announces periodically and after each reconnect, until the connection closes. */
+  #keepAnnouncing(): void {
+    this.#connection.onReconnect(() => this.#announce());
+    const timer = setInterval(() => this.#nextRound(), ANNOUNCE_INTERVAL_MS);
+    this.#connection.client.closed().then(() => clearInterval(timer));
   }
 
   /**
@@ -158,7 +159,8 @@ export class Admission {
         onAnnouncement: (other) => this.#handleAnnouncement(other),
         onRollCall: () => this.#announce(),
       });
-    if (await listenTo("*")) return;
+    const isWildcardAllowed = await listenTo("*");
+    if (isWildcardAllowed) return;
     const subject = this.#subjects.presence("*");
     this.#options.print(
       `this user may not subscribe to ${subject}: allow that, so that wrong settings of a node are refused at its start`,
@@ -167,13 +169,13 @@ export class Admission {
   }
 
   #buildPresence(id: string): Presence {
-    const { nodeIds, workload, isNew, source, stateOf } = this.#options;
+    const { nodeIds, workload, isNew, recoverFrom, stateOf } = this.#options;
     return {
       id,
       nodeIds,
       workload,
       isNew,
-      source,
+      source: recoverFrom,
       ...stateOf(id),
       hasClients: this.#idsWithClients.has(id),
       standoff: this.#localNodes.get(id)?.standoff,
@@ -226,11 +228,10 @@ export class Admission {
    * the announcement could change a verdict.
    */
   #recordAnnouncement(other: Presence): void {
-    const known = this.#roster.findPrevious(other);
-    if (!known) this.#recordNodesWithClients(); // before the newcomer counts as a rival
+    const previous = this.#roster.findPrevious(other);
+    if (!previous) this.#recordNodesWithClients(); // before the newcomer counts as a rival
     this.#roster.add(other);
-    const hasChanged = !known || clusterOf(known) !== clusterOf(other) ||
-      JSON.stringify(known.spent) !== JSON.stringify(other.spent);
+    const hasChanged = !previous || hasClusterStateChanged(previous, other);
     const duplicatesLocalNode = this.#localNodes.has(other.id);
     if (hasChanged || duplicatesLocalNode) this.#resolveConflicts();
   }
@@ -241,9 +242,8 @@ export class Admission {
    */
   #recordNodesWithClients(): void {
     for (const id of this.#localNodes.keys()) {
-      if (
-        this.#idsWithClients.has(id) || !this.#options.stateOf(id).hasClients
-      ) continue;
+      if (this.#idsWithClients.has(id)) continue;
+      if (!this.#options.stateOf(id).hasClients) continue;
       const own = this.#buildPresence(id);
       const hasRival = this.#roster.nodes.some((peer) => collides(own, peer));
       if (!hasRival) this.#idsWithClients.add(id);
@@ -274,4 +274,13 @@ export class Admission {
     this.#refusal = new Error(objection);
     this.#startDecided.resolve();
   }
+}
+
+/** Whether a node has changed its cluster, or its record of used-up `--recover` values. */
+function hasClusterStateChanged(
+  previous: Presence,
+  current: Presence,
+): boolean {
+  return clusterOf(previous) !== clusterOf(current) ||
+    JSON.stringify(previous.spent) !== JSON.stringify(current.spent);
 }

@@ -69,10 +69,13 @@ export class ConflictState {
    */
   admitOrRefuse(line: string, endpoint: Endpoint): boolean {
     const { id, nodeIds, roster } = this.#options;
-    if (this.#mutedSinceRound !== undefined) return false;
+    const isMuted = this.#mutedSinceRound !== undefined;
+    if (isMuted) return false;
     if (this.#standoff === undefined) return true;
     const { src, body } = decode(line);
-    if (nodeIds.includes(src) || body.in_reply_to !== undefined) return true;
+    const isClientRequest = !nodeIds.includes(src) &&
+      body.in_reply_to === undefined;
+    if (!isClientRequest) return true;
     // Another process with this node's id may execute the request. Stay silent in
     // that case, because a definite error would wrongly claim that the request had
     // no effect.
@@ -90,9 +93,8 @@ export class ConflictState {
     const { roster, onEvicted } = this.#options;
     this.#mutedSinceRound ??= roster.round;
     const evictionRound = this.#mutedSinceRound + EVICTION_DELAY_ROUNDS;
-    if (winners.some(({ round }) => round >= evictionRound)) {
-      onEvicted(new Error(describeStop(own, winners)));
-    }
+    const isConfirmed = winners.some((winner) => winner.round >= evictionRound);
+    if (isConfirmed) onEvicted(new Error(describeStop(own, winners)));
   }
 
   #refuseClients(own: Presence, rival: Presence): void {

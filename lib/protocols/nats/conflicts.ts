@@ -74,22 +74,31 @@ export function judgeConflict(
   const isInRivalCluster = logLengthOf(own) > 0 &&
     clusterOf(other) !== undefined;
   if (!isCollision && !isInRivalCluster) return "continue";
+  return judgeRivalClusters(own, other, running);
+}
 
+/** Applies the four cases that {@linkcode judgeConflict} lists. */
+function judgeRivalClusters(
+  own: Presence,
+  other: Presence,
+  running: readonly Presence[],
+): Verdict {
   const ours = examineSide(own, other, running);
   const theirs = examineSide(other, own, running);
-  // Case 1
+  // Case 1: the operator must choose.
   if (ours.isEstablished && theirs.isEstablished) return "refuse";
   const isStray = !ours.hasQuorum && theirs.serves && theirs.nodeCount > 1;
-  // Case 2
+  // Case 2: a recovered cluster replaces its predecessor.
   if (isRecoveredFrom(own, other)) return "continue";
   if (isRecoveredFrom(other, own)) return isStray ? "stop" : "refuse";
-  // Case 3
-  if (!isCollision) return isStray ? "stop" : "continue";
-  // Case 4
+  // Case 3: the same settings, and different ids.
+  if (!collides(own, other)) return isStray ? "stop" : "continue";
+  // Case 4: a shared id, or different settings.
   const order = compareRanks(ours, theirs);
   const loses = order === 0 ? losesTie(own, other) : order < 0;
   if (!loses) return "continue";
-  return isStray || !ours.hasData ? "stop" : "refuse";
+  const mustStop = isStray || !ours.hasData;
+  return mustStop ? "stop" : "refuse";
 }
 
 /**
@@ -155,13 +164,17 @@ function findAllies(
   rival: Presence,
   running: readonly Presence[],
 ): Presence[] {
-  const withSameSettings = running.filter(({ nodeIds, workload, replica }) => {
-    if (replica && !replica.raft) return false; // it has no cluster yet
-    return workload === node.workload &&
-      isSameList(nodeIds, node.nodeIds);
-  });
+  const withSameSettings = running.filter((candidate) =>
+    !isWaitingForCluster(candidate) && candidate.workload === node.workload &&
+    isSameList(candidate.nodeIds, node.nodeIds)
+  );
   if (!haveSameSettings(node, rival)) return withSameSettings;
   return withSameSettings.filter((ally) => clusterOf(ally) === clusterOf(node));
+}
+
+function isWaitingForCluster({ replica }: Presence): boolean {
+  if (!replica) return false; // the node doesn't use Raft
+  return !replica.raft;
 }
 
 function holdsData(node: Presence): boolean {

@@ -105,7 +105,7 @@ export class Connection {
     return this.#isConnected;
   }
 
-  /** The size of the longest message that the server accepts, in bytes. */
+  /** The size of the longest message that the server accepts, in bytes; `Infinity` if unknown. */
   get maxMessageBytes(): number {
     return this.client.info?.max_payload ?? Infinity;
   }
@@ -116,7 +116,7 @@ export class Connection {
   }
 
   async #watchStatus(print: (text: string) => void): Promise<void> {
-    let lastPrinted = "";
+    let lastPrinted: string | undefined;
     const printUnlessRepeated = (text: string) => {
       if (text !== lastPrinted) print(text); // each login retry reports the same error
       lastPrinted = text;
@@ -187,7 +187,8 @@ export async function connectTo(
       // Retry here, because the library's `waitOnFirstConnect` would also retry
       // certificate errors.
       const failure = new ConnectionFailure(login, error as Error);
-      if (!waitsForServer || !failure.isUnreachable) throw failure;
+      const shouldRetry = waitsForServer && failure.isUnreachable;
+      if (!shouldRetry) throw failure;
       if (isFirstAttempt) {
         print(
           `${failure.message}; trying again. Start it, or set NATS_URL to its address`,

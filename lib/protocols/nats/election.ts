@@ -76,13 +76,13 @@ export function recoverySourceOf(
  * be serving. Without Raft, every node must be running and accepting clients.
  */
 export function canServeClients(running: readonly Presence[]): boolean {
-  if (running.some(({ replica }) => replica)) {
-    return examineClusters(running).filter((cluster) => cluster.serves)
-      .length === 1;
+  const usesRaft = running.some((node) => node.replica);
+  if (usesRaft) {
+    const serving = examineClusters(running).filter(({ serves }) => serves);
+    return serving.length === 1;
   }
-  const acceptingIds = running.filter((node) => !node.standoff).map(({ id }) =>
-    id
-  );
+  const acceptingNodes = running.filter((node) => !node.standoff);
+  const acceptingIds = acceptingNodes.map((node) => node.id);
   const expectedIds = running.flatMap(({ nodeIds }) => nodeIds);
   return acceptingIds.length > 0 &&
     expectedIds.every((id) => acceptingIds.includes(id));
@@ -114,16 +114,17 @@ function examineCluster(
   newestFirst.sort(byNewestLog);
   const { members, lastIndex: entries } = newestFirst[0].log;
   const votes = Object.fromEntries(
-    members.toSorted().map((
-      member,
-    ) => [serverOf(member), classifyVoter(member, clusterNodes, running)]),
+    members.toSorted().map((member) => {
+      const status = classifyVoter(member, clusterNodes, running);
+      return [serverOf(member), status];
+    }),
   );
-  const needed = Math.floor(members.length / 2) + 1;
-  const able = Object.values(votes).filter((vote) => vote === "able");
+  const quorum = Math.floor(members.length / 2) + 1;
+  const ableVoters = Object.values(votes).filter((status) => status === "able");
   const isServing = clusterNodes.some((node) =>
     leadsMajority(node, clusterNodes)
   );
-  const canElect = isServing || able.length >= needed;
+  const canElect = isServing || ableVoters.length >= quorum;
   const recover = canElect
     ? undefined
     : suggestRecovery(id, newestFirst, running);
@@ -132,7 +133,7 @@ function examineCluster(
     nodes,
     entries,
     serves: isServing,
-    needed,
+    needed: quorum,
     votes,
     canElect,
     recover,
@@ -148,13 +149,14 @@ function leadsMajority(
   leader: RaftNode,
   cluster: readonly RaftNode[],
 ): boolean {
-  const { role, member, term } = leader.raft;
-  if (role !== "leader") return false;
+  if (leader.raft.role !== "leader") return false;
   const followers = new Set<string>();
   for (const { raft, presence } of cluster) {
-    const follows = raft.leader === member && raft.term === term;
+    const follows = raft.leader === leader.raft.member &&
+      raft.term === leader.raft.term;
     const takesPart = raft.isMember || raft.role === "leader";
-    if (follows && takesPart && !presence.standoff) {
+    const acceptsClients = !presence.standoff;
+    if (follows && takesPart && acceptsClients) {
       followers.add(serverOf(raft.member));
     }
   }

@@ -22,6 +22,12 @@ export interface Recipient {
 const PING = '{"ping":true}';
 const PONG = '{"pong":true}';
 
+/** A ping needs a `msg_id`, because only requests get a notice if undelivered. */
+const PING_MSG_ID = 0;
+
+/** UTF-8 needs at most this many bytes per UTF-16 code unit. */
+const MAX_BYTES_PER_CODE_UNIT = 3;
+
 /** Error messages truncate an invalid id to this many characters. */
 const MAX_SHOWN_ID_LENGTH = 40;
 
@@ -130,8 +136,8 @@ export class Endpoint {
    */
   refuse(line: string, error: SendBody): void {
     const { src, body: { msg_id, in_reply_to } } = decode(line);
-    if (msg_id === undefined || in_reply_to !== undefined) return;
-    this.reply(src, { ...error, in_reply_to: msg_id });
+    const isRequest = msg_id !== undefined && in_reply_to === undefined;
+    if (isRequest) this.reply(src, { ...error, in_reply_to: msg_id });
   }
 
   /** Sends a message that expects no reply. */
@@ -148,7 +154,7 @@ export class Endpoint {
    * settles.
    */
   ping(dest: string): Promise<void> {
-    this.send(PING, { dest, msgId: 0 });
+    this.send(PING, { dest, msgId: PING_MSG_ID });
     return new Promise((resolve) => {
       this.#onPong = resolve;
     });
@@ -156,7 +162,8 @@ export class Endpoint {
 
   #checkLength(line: string): void {
     const limit = this.#connection.maxMessageBytes;
-    if (3 * line.length <= limit) return; // a character has up to 3 bytes
+    // Fast path: a short line fits whatever its characters are.
+    if (MAX_BYTES_PER_CODE_UNIT * line.length <= limit) return;
     const { length } = new TextEncoder().encode(line);
     if (length <= limit) return;
     throw new RpcError(
@@ -166,7 +173,8 @@ export class Endpoint {
   }
 
   #handleMessage({ subject, data }: Msg): void {
-    if (this.#subscription === undefined) return;
+    const isClosed = this.#subscription === undefined;
+    if (isClosed) return;
     const { src, msgId } = this.#subjects.parse(subject);
     const isDeliveryFailure = msgId !== undefined;
     if (isDeliveryFailure) {

@@ -217,16 +217,21 @@ export function buildLoginInstructions(
   user: string | undefined,
   env: Environment,
 ): LoginInstructions {
-  const { url, user: userVariable, ...others } = VARIABLES;
+  const { url: urlVariable, user: userVariable, ...otherVariables } = VARIABLES;
   const options: Record<string, string> = {};
-  const needed: string[] = [];
+  const variables: string[] = [];
+
   const servers = natsOption ?? readVariable("url", env);
-  if (servers?.includes("@")) needed.push(url);
+  const mayContainSecret = servers?.includes("@");
+  if (mayContainSecret) variables.push(urlVariable);
   else if (servers !== undefined) options["--nats"] = servers;
-  if (user === undefined) needed.push(userVariable);
+
+  if (user === undefined) variables.push(userVariable);
   else options["--user"] = user;
-  needed.push(...Object.values(others));
-  return { options, variables: needed.filter((name) => env[name]) };
+
+  variables.push(...Object.values(otherVariables));
+  const isSet = (name: string) => Boolean(env[name]);
+  return { options, variables: variables.filter(isSet) };
 }
 
 /** Whether a login has a user name, credentials or TLS settings. */

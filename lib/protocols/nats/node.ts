@@ -188,13 +188,16 @@ export async function serve(
   const { log = stderr.log } = options;
   const signals = (await currentProcess()).onSignals();
   try {
-    const membership = await Promise.race([
+    const membershipOrSignal = await Promise.race([
       connect(node, { ...options, log }),
       signals.received,
     ]);
-    if (typeof membership === "string") return 0; // a signal came first
+    const wasInterrupted = typeof membershipOrSignal === "string";
+    if (wasInterrupted) return 0;
+    const membership = membershipOrSignal;
     const reason = await Promise.race([signals.received, membership.evicted]);
-    if (reason instanceof Error) return 1; // the eviction is already logged
+    const wasEvicted = reason instanceof Error;
+    if (wasEvicted) return 1; // the eviction is already logged
     signals.stop(); // a second signal ends the process at once
     await membership.close();
     log("info", `stopped at ${reason}`);

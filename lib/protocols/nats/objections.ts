@@ -1,6 +1,6 @@
 /**
- * Checks whether the nodes that a launcher is about to start conflict with a
- * running node.
+ * Checks a launcher's planned start against the nodes that are already running.
+ * An objection is a reason to refuse the start, worded as an error message.
  */
 import type { Settings } from "../raft/settings.ts";
 import { describeMismatch, describeProcess } from "./conflict_texts.ts";
@@ -18,13 +18,13 @@ export interface PlannedStart extends Settings {
   /** Whether the user wants an empty cluster. */
   isNew: boolean;
   /** The value of `--recover`. */
-  source?: RecoverValue | undefined;
+  recoverFrom?: RecoverValue | undefined;
 }
 
 /**
- * Returns an error message if the planned start conflicts with the node `other`.
+ * Returns the objection that the node `other` raises to the planned start, if any.
  *
- * @param running All known nodes. They are consulted on whether the `--recover` value is already spent.
+ * @param running All running nodes.
  */
 export function findObjection(
   start: PlannedStart,
@@ -35,8 +35,8 @@ export function findObjection(
     return `${other.id} is already running: ${describeProcess(other)}`;
   }
   return describeMismatch(start, other) ??
-    objectToRecovery(start, other, running) ??
-    objectToNewCluster(start, other);
+    findRecoveryObjection(start, other, running) ??
+    findNewClusterObjection(start, other);
 }
 
 /**
@@ -51,41 +51,53 @@ export function findRestarted(
 }
 
 /**
- * Objects if two machines try to recover from the same failure with different
- * nodes' journals.
+ * Returns an objection if two machines try to recover from the same failure with
+ * different nodes' journals.
  */
-function objectToRecovery(
-  { source: ours }: PlannedStart,
+function findRecoveryObjection(
+  { recoverFrom: ours }: PlannedStart,
   other: Presence,
   running: readonly Presence[],
 ): string | undefined {
-  const { source: theirs, journal } = other;
-  // A node announces its journal only until its recovery is over.
-  if (!ours || !theirs || !journal) return undefined;
+  const theirs = recoveryInProgressOf(other);
+  if (!ours || !theirs) return undefined;
   const isSameFailure = theirs.cluster === ours.cluster &&
     theirs.number === ours.number;
-  if (!isSameFailure || theirs.id === ours.id) return undefined;
+  const isSameJournal = theirs.id === ours.id;
+  if (!isSameFailure || isSameJournal) return undefined;
+  // A value is spent once its cluster has served again. It then has no effect.
   if (isSpent(ours, running)) return undefined;
   const value = formatRecoverValue(theirs);
   return `${other.id} runs with --recover ${value}: use the same value on all machines`;
 }
 
-function objectToNewCluster(
+/** Returns a node's `--recover` value, unless its recovery is over. */
+function recoveryInProgressOf(node: Presence): RecoverValue | undefined {
+  // A node announces its journal only while it is recovering.
+  const isRecovering = Boolean(node.journal);
+  return isRecovering ? node.source : undefined;
+}
+
+/** Returns an objection if `--new` is used while an existing cluster is serving. */
+function findNewClusterObjection(
   start: PlannedStart,
   other: Presence,
 ): string | undefined {
   if (!start.isNew || !isServing(other)) return undefined;
   // If all machines start with --new, the first machines may already be serving
   // when the last one starts.
-  if (other.isNew && findRestarted(start, other).length === 0) return undefined;
+  const isPartOfSameStart = other.isNew &&
+    findRestarted(start, other).length === 0;
+  if (isPartOfSameStart) return undefined;
   const process = describeProcess(other);
   return `--new is refused while ${other.id} is running (${process}): leave it out to join the cluster, or stop all nodes first`;
 }
 
 /**
- * Whether a node is initialized. A replica that is still waiting for a cluster is
- * excluded, because it has no data to lose.
+ * Whether a node has finished starting. A replica that is still waiting for a
+ * cluster doesn't count, because it has no data to lose.
  */
 function isServing({ uptimeMs, replica }: Presence): boolean {
-  return uptimeMs !== undefined && !replica?.waiting;
+  const hasAnsweredInit = uptimeMs !== undefined;
+  return hasAnsweredInit && !replica?.waiting;
 }

@@ -58,7 +58,8 @@ export class Participant {
       send: (line) => queueMicrotask(() => node.receive(line)),
       print: (text) => log("info", text),
     });
-    if (nodeIds === undefined) return;
+    const isClient = nodeIds === undefined;
+    if (isClient) return;
     this.#admission = new Admission(connection, subjects, {
       nodeIds,
       only: [id],
@@ -114,17 +115,20 @@ export class Participant {
 
   #receive(line: string): void {
     const { id } = this.#options;
-    const isAdmitted =
-      this.#admission?.admitOrRefuse(id, line, this.#endpoint) ??
-        true;
+    const isAdmitted = this.#admission === undefined ||
+      this.#admission.admitOrRefuse(id, line, this.#endpoint);
     if (isAdmitted) this.#node.receive(line);
   }
 
+  /** Handles the node's messages to its launcher locally, and publishes all others. */
   #send(line: string, dest: string, msgId: number | undefined): void {
     if (dest === LAUNCHER) {
       this.#replicaWatch.handleStatus(JSON.parse(line).body);
-    } else if (dest === INIT_SENDER) this.#handleInitReply(line);
-    else this.#endpoint.send(line, { dest, msgId });
+    } else if (dest === INIT_SENDER) {
+      this.#handleInitReply(line);
+    } else {
+      this.#endpoint.send(line, { dest, msgId });
+    }
   }
 
   #handleInitReply(line: string): void {

@@ -120,10 +120,11 @@ export async function listen(
       }
       // Ignore the requests that older Gyre versions send on these subjects.
       if (message.reply) return;
-      if (message.data.length === 0) return listener.onRollCall?.();
+      const isRollCall = message.data.length === 0;
+      if (isRollCall) return listener.onRollCall?.();
       const presence = parsePresence(message.string());
-      const id = subjects.parse(message.subject).src;
-      if (presence) listener.onAnnouncement({ ...presence, id });
+      const sender = subjects.parse(message.subject).src;
+      if (presence) listener.onAnnouncement({ ...presence, id: sender });
     },
   });
   await connection.flush(); // wait for a possible denial
@@ -133,8 +134,8 @@ export async function listen(
 function parsePresence(text: string): Presence | undefined {
   try {
     const presence: Presence = { ...DEFAULTS, ...JSON.parse(text) };
-    const { owner, nodeIds, heard, source } = presence;
-    if (source) source.number ??= 1; // older Gyre versions omit it
+    const { owner, nodeIds, heard, source: recoverFrom } = presence;
+    if (recoverFrom) recoverFrom.number ??= 1; // older Gyre versions omit it
     const isValid = typeof owner === "string" && Array.isArray(nodeIds) &&
       Array.isArray(heard);
     return isValid ? presence : undefined;

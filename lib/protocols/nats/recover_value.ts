@@ -61,6 +61,7 @@ export function suggestRecoverValue(
   });
 }
 
+/** Returns 0 if no value is spent, because failure numbers start at 1. */
 function highestSpentNumber(cluster: string, nodes: SpentRecords): number {
   return Math.max(0, ...nodes.map(({ spent }) => spent?.[cluster] ?? 0));
 }

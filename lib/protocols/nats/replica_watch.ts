@@ -31,11 +31,8 @@ export interface ReplicaWatchOptions extends Launch {
 export class ReplicaWatch {
   readonly #options: ReplicaWatchOptions;
   #latest: { status: ReplicaStatus; atMs: number } | undefined;
-  /**
-   * The replica's current wait for a cluster. The reason is empty if it is not
-   * waiting.
-   */
-  #wait = { reason: "", sinceMs: 0, isLogged: false };
+  /** The replica's current wait for a cluster, if it is waiting. */
+  #wait: { reason: string; sinceMs: number; isLogged: boolean } | undefined;
   /** The last member id seen as admitted, so that each rejoin is logged only once. */
   #admittedMember: string | undefined;
 
@@ -70,22 +67,22 @@ export class ReplicaWatch {
     if (before?.journalError && !status.journalError) {
       print("can use its journal again");
     }
-    this.#logWait(status.waiting ?? "");
+    if (status.waiting) this.#trackWait(status.waiting);
+    else this.#wait = undefined;
     if (status.raft) {
       this.#logLeader(status.raft, before?.raft);
       this.#logRejoining(status.raft);
     }
   }
 
-  #logWait(reason: string): void {
+  /** Times a wait, and logs its reason once if the wait is long. */
+  #trackWait(reason: string): void {
     const nowMs = performance.now();
-    if (reason !== this.#wait.reason) {
+    if (this.#wait?.reason !== reason) {
       this.#wait = { reason, sinceMs: nowMs, isLogged: false };
     }
     const { sinceMs, isLogged } = this.#wait;
-    if (reason === "" || isLogged || nowMs - sinceMs < LOG_WAIT_AFTER_MS) {
-      return;
-    }
+    if (isLogged || nowMs - sinceMs < LOG_WAIT_AFTER_MS) return;
     this.#wait.isLogged = true;
     this.#options.print(reason);
   }
@@ -103,11 +100,13 @@ export class ReplicaWatch {
   }
 
   #logRejoining({ member, isMember, leader, founders }: RaftState): void {
-    if (!isMember || !leader || this.#admittedMember === member) return;
+    const isAdmitted = isMember && Boolean(leader);
+    if (!isAdmitted || this.#admittedMember === member) return;
     this.#admittedMember = member;
     // Older Gyre versions don't report the founders, so a rejoin can't be
     // detected.
-    if (founders === undefined || founders.includes(member)) return;
+    if (founders === undefined) return;
+    if (founders.includes(member)) return; // an original member
     this.#options.print(`has rejoined the cluster as ${member}`);
   }
 }

@@ -81,6 +81,7 @@ export class Host {
     let remaining = only.length;
     const admission: Admission = new Admission(connection, subjects, {
       ...options,
+      recoverFrom: source,
       stateOf(id) {
         const spent = records.get(id)?.numbers;
         const state = { ...launcherOf(id).state, spent };

@@ -52,13 +52,13 @@ Deno.test("objections: a recovery in progress allows no other journal for the sa
   const source = { id: "n1", cluster: "k", number: 1 };
   const theirs = { source: { ...source, id: "n2" }, journal: {} as never };
   assertEquals(
-    objection({ source }, theirs),
+    objection({ recoverFrom: source }, theirs),
     "n2 runs with --recover n2@k: use the same value on all machines",
   );
   assertEquals(objection({}, theirs), undefined);
   for (const change of [{ id: "n2" }, { cluster: "m" }, { number: 2 }]) {
     assertEquals(
-      objection({ source: { ...source, ...change } }, theirs),
+      objection({ recoverFrom: { ...source, ...change } }, theirs),
       undefined,
     );
   }
@@ -67,7 +67,10 @@ Deno.test("objections: a recovery in progress allows no other journal for the sa
       spent: { k: 1 },
     }]
   ) {
-    assertEquals(objection({ source }, { ...theirs, ...change }), undefined);
+    assertEquals(
+      objection({ recoverFrom: source }, { ...theirs, ...change }),
+      undefined,
+    );
   }
 });
 

@@ -3,7 +3,7 @@
  * stdout.
  */
 import type { ServeOptions } from "../../../core/stdio/options.ts";
-import type { PipeHost } from "../../../core/stdio/pipe_parts.ts";
+import type { PipeRuntime } from "../../../core/stdio/pipe_parts.ts";
 import { deferred } from "../../../util/deferred.ts";
 import type { Random } from "../../../util/random.ts";
 import type { BytesOptions, ResolvedBytesOptions } from "./bytes_options.ts";
@@ -85,7 +85,7 @@ export class Pipes {
   }
 
   /** The runtime that the process uses. */
-  get runtime(): PipeHost {
+  get runtime(): PipeRuntime {
     return {
       isSimulated: true,
       // `prompt` declares that reads don't depend on another thread.
