@@ -47,7 +47,8 @@ export function checkFaults(faults: unknown, name: string): void {
   checkList(faults, name);
   const kinds = faults.filter((fault) => typeof fault === "string");
   for (const kind of kinds) checkKindOrWipe(kind, name);
-  if (kinds.length === faults.length) return;
+  const hasOnlyKinds = kinds.length === faults.length;
+  if (hasOnlyKinds) return;
   if (kinds.length > 0) {
     const kind = show(kinds[0]);
     throw new TypeError(
@@ -69,7 +70,8 @@ function checkFault(fault: unknown, name: string): void {
     `'${name}', a fault of kind '${kind}',`,
   );
   const areNumbers = typeof at === "number" && typeof until === "number";
-  if (areNumbers && at >= 0 && until >= at) return;
+  const isValidPeriod = areNumbers && at >= 0 && until >= at;
+  if (isValidPeriod) return;
   const times = `${show(at)} and ${show(until)}`;
   throw new RangeError(
     `'${name}' must have an 'at' from 0 and an 'until' not before it, in ms, got ${times}`,

@@ -91,6 +91,8 @@ export interface Counterexample {
  */
 type Path = { lastAction: string; before: Path } | undefined;
 
+const EMPTY_PATH: Path = undefined;
+
 /**
  * Tries all schedules of one action, then of two, and so on, until one leads to a
  * problem or a limit is reached. States are compared by a hash of 53 bits. With a
@@ -129,12 +131,9 @@ export function explore(options: ExploreOptions): Exploration {
     maxMs = Infinity,
     onDepth = () => {},
   } = options;
-  for (const [name, value] of Object.entries({ maxDepth, maxStates, maxMs })) {
-    if (value >= 0) continue;
-    throw new RangeError(
-      `'${name}' must be a number from 0, got ${value}`,
-    );
-  }
+  checkLimit(maxDepth, "maxDepth");
+  checkLimit(maxStates, "maxStates");
+  checkLimit(maxMs, "maxMs");
   const search = new BreadthFirstSearch(start, maxStates, maxMs);
   const { result } = search;
   while (result.counterexample === undefined && result.depth < maxDepth) {
@@ -144,6 +143,12 @@ export function explore(options: ExploreOptions): Exploration {
   return result;
 }
 
+function checkLimit(value: number, name: string): void {
+  if (value >= 0) return; // false for NaN
+  throw new RangeError(`'${name}' must be a number from 0, got ${value}`);
+}
+
+/** The search stops at a counterexample, at a limit, or when no new states remain. */
 type NextStep = "continue" | "stop";
 
 /** The state of one call of {@linkcode explore}. */
@@ -161,7 +166,7 @@ class BreadthFirstSearch {
   /** The hashes of all states that have been reached. */
   readonly #seen = new Set<number>();
   /** The paths to the states whose actions have yet to be tried. */
-  #frontier: Path[] = [undefined];
+  #frontier: Path[] = [EMPTY_PATH];
 
   constructor(start: () => Explorable, maxStates: number, maxMs: number) {
     this.#start = start;
@@ -197,15 +202,18 @@ class BreadthFirstSearch {
     for (const [i, action] of system.actions().entries()) {
       // An action can't be undone, so each needs a system of its own.
       if (i > 0) system = this.#recreate(schedule);
-      result.counterexample = tryAction(system, action, schedule);
-      if (result.counterexample !== undefined) return "stop";
-      const state = hashState(system.state());
-      if (this.#seen.has(state)) {
+      const problem = actAndCheck(system, action);
+      if (problem !== undefined) {
+        result.counterexample = { schedule: [...schedule, action], problem };
+        return "stop";
+      }
+      const hash = hashState(system.state());
+      if (this.#seen.has(hash)) {
         result.seenAgain++;
         continue;
       }
       if (result.states >= this.#maxStates) return "stop";
-      this.#seen.add(state);
+      this.#seen.add(hash);
       result.states++;
       this.#frontier.push({ lastAction: action, before: path });
     }
@@ -267,9 +275,11 @@ export function walk(
       const actions = system.actions();
       if (actions.length === 0) break;
       const action = random.pick(actions);
-      const counterexample = tryAction(system, action, schedule);
-      if (counterexample) return { walks: walkCount + 1, counterexample };
       schedule.push(action);
+      const problem = actAndCheck(system, action);
+      if (problem !== undefined) {
+        return { walks: walkCount + 1, counterexample: { schedule, problem } };
+      }
     }
   }
   return { walks, counterexample: undefined };
@@ -302,28 +312,20 @@ export function replay(
       );
     }
     onAction(action);
-    const counterexample = tryAction(system, action, []);
-    if (counterexample !== undefined) return counterexample.problem;
+    const newProblem = actAndCheck(system, action);
+    if (newProblem !== undefined) return newProblem;
   }
   return system.problem();
 }
 
-/** Executes an action. Returns a counterexample if it throws or leads to a problem. */
-function tryAction(
-  system: Explorable,
-  action: string,
-  before: readonly string[],
-): Counterexample | undefined {
-  let problem: string | undefined;
+/** Executes an action, and returns the resulting problem, if any. An exception counts as a problem. */
+function actAndCheck(system: Explorable, action: string): string | undefined {
   try {
     system.act(action);
-    problem = system.problem();
+    return system.problem();
   } catch (error) {
-    problem = `'${action}' throws ${error}`;
+    return `'${action}' throws ${error}`;
   }
-  return problem === undefined
-    ? undefined
-    : { schedule: [...before, action], problem };
 }
 
 function toSchedule(path: Path): string[] {

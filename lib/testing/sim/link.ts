@@ -166,7 +166,6 @@ export async function encodeLink(run: LinkedRun): Promise<string> {
   const deflated = await transformBytes(
     new TextEncoder().encode(json),
     new CompressionStream("deflate"),
-    Infinity,
   );
   return `${VERSION}.${encodeBase64Url(deflated)}`;
 }
@@ -285,7 +284,7 @@ function decodeBase64Url(text: string): Uint8Array<ArrayBuffer> {
 async function transformBytes(
   bytes: Uint8Array<ArrayBuffer>,
   stream: GenericTransformStream,
-  maxBytes: number,
+  maxBytes = Infinity,
 ): Promise<Uint8Array> {
   let length = 0;
   const sizeLimiter = new TransformStream<Uint8Array, Uint8Array<ArrayBuffer>>({

@@ -103,8 +103,8 @@ export class Playback {
    */
   async goTo(limit: RunLimit): Promise<void> {
     const { step = Infinity, atMs = Infinity } = limit;
-    const isWithinLimit = ({ simulation: { steps, nowMs } }: Replay) =>
-      steps <= step && nowMs <= atMs;
+    const isWithinLimit = ({ simulation }: Replay) =>
+      simulation.steps <= step && simulation.nowMs <= atMs;
     if (!isWithinLimit(this.#current)) {
       this.#checkpoints = this.#checkpoints.filter(isWithinLimit);
       this.#current = this.#checkpoints.pop() ??
@@ -132,6 +132,8 @@ export class Playback {
    * @throws {Error} The change would have no effect, or the run has ended.
    */
   async intervene(action: InterventionAction): Promise<Intervention> {
+    // Discard the future first, because the intervention emits lines of its own.
+    // Restore it if the intervention is rejected.
     const laterTrace = this.#trace.splice(this.#current.emitted.trace);
     const laterLog = this.#log.splice(this.#current.emitted.log);
     try {
@@ -174,14 +176,14 @@ export class Playback {
   async prepare(ms: number): Promise<boolean> {
     const deadline = performance.now() + ms;
     const isOutOfTime = () => performance.now() >= deadline;
-    const { steps } = this.simulation;
+    const currentStep = this.simulation.steps;
     for (const [rank, distance] of CHECKPOINT_DISTANCES.entries()) {
-      const step = steps - distance;
-      if (step <= 0) break;
-      const { simulation } = this.#getOrAddCheckpoint(rank);
-      const isCloseEnough = simulation.steps > step - distance;
-      if (isCloseEnough) continue;
-      await simulation.runUntil({ step, when: isOutOfTime });
+      const targetStep = currentStep - distance;
+      if (targetStep <= 0) break;
+      const checkpoint = this.#getOrAddCheckpoint(rank).simulation;
+      const stepsBehind = currentStep - checkpoint.steps;
+      if (stepsBehind < 2 * distance) continue;
+      await checkpoint.runUntil({ step: targetStep, when: isOutOfTime });
       if (isOutOfTime()) return true;
     }
     return false;

@@ -1,10 +1,13 @@
 /** Reduces a failing simulation to a smaller one. */
 import { isNonEmpty, type NonEmpty } from "../../util/non_empty.ts";
+import type { HistoryEntry } from "../checkers/history.ts";
 import { SIMULATION_DEFAULTS, type SimulationOptions } from "./options.ts";
 import type { SimulationResult, Violation } from "./result.ts";
 import { Simulation } from "./simulation.ts";
 
 const DEFAULT_MAX_RUNS = 300;
+/** The index that means that no candidate fails, as with `findIndex`. */
+const NONE_FAILING = -1;
 
 /** The smallest simulation so far that fails in the same way. */
 export interface ShrunkSoFar {
@@ -76,8 +79,9 @@ export async function shrink(
   await shrinker.removeAllFaults();
   await shrinker.removeNodes();
   await shrinker.removeOperations(); // before faults, because it makes runs faster
+  const hasRemovedFaults = await shrinker.removeFaults();
   // Some operations may only have mattered because of the faults.
-  if (await shrinker.removeFaults()) await shrinker.removeOperations();
+  if (hasRemovedFaults) await shrinker.removeOperations();
   const { best, runs, cutShort } = shrinker;
   return { ...best, runs, cutShort };
 }
@@ -123,9 +127,13 @@ export async function reduceList(
       if (!isNonEmpty(candidates) || shouldStop()) break;
       const index = await firstFailing(candidates);
       const failing = candidates[index];
-      if (failing !== undefined) kept = failing;
-      const chunksTried = failing === undefined ? candidates.length : index + 1;
-      end -= chunksTried * size;
+      if (failing === undefined) {
+        end -= candidates.length * size;
+      } else {
+        kept = failing;
+        // The later candidates still contain the removed chunk, so they are redone.
+        end -= (index + 1) * size;
+      }
     }
   }
   return kept.length < list.length;
@@ -166,12 +174,22 @@ function checkLimits(
   }
 }
 
+/**
+ * Whether `onlyOperations` can select an operation. The simulation adds final
+ * operations, probes and follow-ups by itself.
+ */
+function isPlanned(entry: HistoryEntry): boolean {
+  return !entry.final && !entry.probe && entry.follows === undefined;
+}
+
 type FailingRun = Pick<ShrunkSoFar, "options" | "result">;
 
 /** Tries smaller simulations, and keeps the smallest in which one check still fails. */
 class Shrinker {
   best: FailingRun;
+  /** The number of simulations run, including the original one. */
   runs = 1;
+  /** The limit that has ended the search, if any. */
   cutShort: string | undefined;
   readonly #failingCheck: string;
   readonly #limits: ShrinkOptions;
@@ -200,12 +218,12 @@ class Shrinker {
 
   async removeNodes(): Promise<void> {
     const { options } = this.best;
-    const { nodes = SIMULATION_DEFAULTS.nodes, needs = 1 } = options;
+    const { nodes = SIMULATION_DEFAULTS.nodes, needs: minNodes = 1 } = options;
     const { onlyFaults = [], onlyOperations } = options;
     // With fewer nodes, the selected indexes would refer to different faults
     // and operations.
     if (onlyFaults.length > 0 || onlyOperations !== undefined) return;
-    for (let count = needs; count < nodes; count++) {
+    for (let count = minNodes; count < nodes; count++) {
       if (await this.#tryChange({ nodes: count })) return;
     }
   }
@@ -220,12 +238,8 @@ class Shrinker {
   }
 
   async removeOperations(): Promise<void> {
-    // `onlyOperations` can't select final operations, probes or follow-ups,
-    // which the simulation adds by itself.
     const planned = this.best.result.history
-      .filter(({ final, probe, follows }) =>
-        !final && !probe && follows === undefined
-      )
+      .filter(isPlanned)
       .map(({ index }) => index)
       .sort((a, b) => a - b);
     await this.#reduce(
@@ -242,10 +256,13 @@ class Shrinker {
     list: readonly number[],
     fails: (list: readonly number[]) => Promise<boolean>,
   ): Promise<boolean> {
-    if (list.length === 0 || !await fails(list)) return false;
+    if (list.length === 0) return false;
+    const failsWithWholeList = await fails(list);
+    if (!failsWithWholeList) return false;
     return await reduceList(
       list,
-      async ([rest]) => await fails(rest) ? 0 : -1,
+      // Without parallelism, there is only one candidate, at index 0.
+      async ([candidate]) => await fails(candidate) ? 0 : NONE_FAILING,
       () => this.#stopIfLimitReached(),
     );
   }

@@ -111,11 +111,9 @@ export class Simulation {
    */
   async runUntil(limit: RunLimit): Promise<void> {
     const { step = Infinity, atMs = Infinity, when } = limit;
-    for (const [name, value] of Object.entries({ step, atMs })) {
-      if (!Number.isNaN(value)) continue;
-      throw new RangeError(`'${name}' must be a number, got NaN`);
-    }
-    this.#engine.prepareInspection();
+    checkNotNaN(step, "step");
+    checkNotNaN(atMs, "atMs");
+    this.#engine.planWithTracking();
     await this.#continue({ step, atUs: toMicroseconds(atMs), when });
   }
 
@@ -129,7 +127,7 @@ export class Simulation {
    * limit at which {@linkcode Simulation.runUntil} stopped.
    */
   get nowMs(): number {
-    return this.#reachedUs / 1000;
+    return this.#engine.loop.reachedUs / 1000;
   }
 
   /** The result; `undefined` until the simulation has ended. */
@@ -178,7 +176,7 @@ export class Simulation {
     }
     const engine = this.#engine;
     engine.checkIntervention(action);
-    engine.prepareInspection();
+    engine.planWithTracking();
     const { kind } = action;
     if (engine.isOver || engine.parts.recorder.hasViolations) {
       throw new Error(`Cannot ${kind}: the simulation is over`);
@@ -190,6 +188,8 @@ export class Simulation {
     const { steps: step, nowMs: atMs } = this;
     const intervention = { step, atMs, ...action };
     engine.ensureInterventionRunner().insert(intervention);
+    // With the current step as its limit, the loop applies the intervention but
+    // runs no event.
     await this.#continue({ step, atUs: toMicroseconds(atMs) });
     return intervention;
   }
@@ -222,7 +222,7 @@ export class Simulation {
    * @throws {Error} The simulation was started by {@linkcode Simulation.run}, which doesn't record messages in flight.
    */
   snapshot(): Snapshot {
-    const inFlight = this.#engine.prepareInspection();
+    const inFlight = this.#engine.planWithTracking();
     return this.#atReachedTime(() => takeSnapshot(this.#engine, inFlight));
   }
 
@@ -249,11 +249,6 @@ export class Simulation {
     }
   }
 
-  get #reachedUs(): number {
-    const { parts, loop } = this.#engine;
-    return Math.max(parts.scheduler.nowUs, loop.reachedUs);
-  }
-
   /**
    * Calls `fn` with the clock set to the time that `runUntil` has reached,
    * which may lie between two events. The clock is restored afterwards, so that
@@ -262,12 +257,18 @@ export class Simulation {
   #atReachedTime<T>(fn: () => T): T {
     const { scheduler } = this.#engine.parts;
     const { nowUs } = scheduler;
-    scheduler.nowUs = this.#reachedUs;
+    scheduler.nowUs = this.#engine.loop.reachedUs;
     try {
       return fn();
     } finally {
       scheduler.nowUs = nowUs;
     }
+  }
+}
+
+function checkNotNaN(value: number, name: string): void {
+  if (Number.isNaN(value)) {
+    throw new RangeError(`'${name}' must be a number, got NaN`);
   }
 }
 

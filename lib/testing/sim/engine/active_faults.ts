@@ -7,7 +7,7 @@ import type { SharedParts } from "./parts.ts";
 /** The parts of a simulation that faults act on. */
 export interface FaultTargets extends SharedParts {
   /** Starts a crashed node. */
-  start(node: string): void;
+  startNode(node: string): void;
 }
 
 /** The faults that are active now. */
@@ -51,9 +51,10 @@ export class ActiveFaults {
   /**
    * Starts a fault, and schedules its end.
    *
-   * @param number The fault's number in the trace. Defaults to the next unused number.
+   * @param plannedNumber The fault's number in the plan. An unplanned fault gets the next unused number.
    */
-  begin(fault: Fault, number: number = this.#nextNumber++): void {
+  begin(fault: Fault, plannedNumber?: number): void {
+    const number = plannedNumber ?? this.#nextNumber++;
     const { scheduler, recorder, network, processes } = this.#parts;
     this.#active.set(fault, number);
     const { at: _, until, ...details } = fault;
@@ -76,6 +77,7 @@ export class ActiveFaults {
     this.#active.delete(fault);
     recorder.recordEvent("heal", { fault: number });
     network.end(fault);
+    // Crashes or pauses of one node may overlap. Only the last to end revives it.
     if (fault.kind === "crash" && !this.#isActive("crash", fault.node)) {
       this.#restart(fault.node);
     } else if (fault.kind === "pause" && !this.#isActive("pause", fault.node)) {
@@ -99,7 +101,7 @@ export class ActiveFaults {
     // running.
     process.checkEndedIfOverdue();
     process.kill();
-    this.#parts.start(node);
+    this.#parts.startNode(node);
   }
 
   #isActive(kind: "crash" | "pause", node: string): boolean {
@@ -120,21 +122,22 @@ export class ActiveFaults {
    * recent one wins.
    */
   #applyToProcess(process: NodeProcess): void {
-    let rate = 1;
+    let clockRate = 1;
     process.messageMs = 0;
     process.callbackMs = 0;
     process.wallOffsetMs = 0;
     process.throwProbability = 0;
     for (const fault of this.#active.keys()) {
       if (fault.kind === "throw") process.throwProbability = fault.probability;
-      if (!("node" in fault) || fault.node !== process.id) continue;
-      if (fault.kind === "drift") rate = fault.rate;
+      const targetsProcess = "node" in fault && fault.node === process.id;
+      if (!targetsProcess) continue;
+      if (fault.kind === "drift") clockRate = fault.rate;
       if (fault.kind === "wall-clock") process.wallOffsetMs += fault.byMs;
       if (fault.kind === "busy") {
         process.messageMs = fault.messageMs;
         process.callbackMs = fault.callbackMs;
       }
     }
-    process.setClockRate(rate);
+    process.setClockRate(clockRate);
   }
 }

@@ -20,6 +20,8 @@ import { planRecovery } from "./plan_recovery.ts";
 
 /** The delay before retrying a final operation that a node has refused. */
 const FINAL_RETRY_MS = FINAL_RETRY_WINDOW_MS / FINAL_RETRIES;
+/** The minimum interval between checks for idle clients, so that time always advances. */
+const MIN_IDLE_POLL_MS = 1;
 
 /** A placeholder for runs without a workload, where only interventions create clients. */
 const NO_WORKLOAD: Workload = {
@@ -95,7 +97,7 @@ export class Clients {
   getOrCreate(id: string): Client {
     let client = this.#clients.get(id);
     if (client === undefined) {
-      client = this.#create(id);
+      client = this.#addClient(id);
       if (this.#areStarted) client.start();
     }
     return client;
@@ -125,7 +127,7 @@ export class Clients {
   plan(workload: Workload, random: Random): void {
     const { options, recoveryMs } = this.#parts;
     const { operations, onlyOperations, durationMs, quietMs } = options;
-    const targets = this.#createLoadClients();
+    const targets = this.#addLoadClients();
     const loadClients = this.all;
     const parts = { ...this.#parts, workload, targets, random };
     new OperationPlanner(parts).scheduleFrom(0);
@@ -133,7 +135,7 @@ export class Clients {
     this.#unfinishedLoadCount = onlyOperations?.length ?? operations;
     this.#recovery = planRecovery({
       ...this.#parts,
-      createClient: () => this.#createNext(),
+      createClient: () => this.#addNextClient(),
       allocateIndex: () => this.#nextIndex++,
     });
     const finalUs = (durationMs + recoveryMs + quietMs) * 1000;
@@ -147,22 +149,22 @@ export class Clients {
   }
 
   /** Creates the clients of the load. Without `clientsPerNode`, all nodes share them. */
-  #createLoadClients(): Target[] {
+  #addLoadClients(): Target[] {
     const { options, nodeIds } = this.#parts;
     if (options.clientsPerNode === undefined) {
       const length = options.clients ?? nodeIds.length;
-      const clients = Array.from({ length }, () => this.#createNext());
+      const clients = Array.from({ length }, () => this.#addNextClient());
       return nodeIds.map((node) => ({ node, clients }));
     }
     const targets = nodeIds.map((node): Target => ({ node, clients: [] }));
     for (let i = 0; i < options.clientsPerNode; i++) {
-      for (const { clients } of targets) clients.push(this.#createNext());
+      for (const { clients } of targets) clients.push(this.#addNextClient());
     }
     return targets;
   }
 
-  #createNext(): Client {
-    return this.#create(clientId(this.#clients.size));
+  #addNextClient(): Client {
+    return this.#addClient(clientId(this.#clients.size));
   }
 
   /**
@@ -179,7 +181,7 @@ export class Clients {
     return { requestMs, replyMs: Math.max(requestMs, maelstromMs) };
   }
 
-  #create(id: string): Client {
+  #addClient(id: string): Client {
     const { scheduler, recorder, processes, send } = this.#parts;
     const { workload = NO_WORKLOAD } = this.#parts;
     const client = new Client(
@@ -204,23 +206,22 @@ export class Clients {
     return client;
   }
 
-  /**
-   * Records an operation's invocation or completion. A completion may also
-   * schedule a retry, or report a probe's result to the recovery period.
-   */
+  /** Records an entry. Clients report each entry twice: when it is invoked, and when it ends. */
   #record(entry: HistoryEntry): void {
-    const { recorder } = this.#parts;
-    const isInvocation = entry.completedAt === Infinity &&
-      entry.error === undefined;
-    if (isInvocation) {
-      this.history.push(entry);
-      return recorder.recordRawEvent("invoke", formatInvocation(entry));
-    }
-    recorder.recordRawEvent("complete", formatCompletion(entry));
-    const isFollowUp = entry.follows !== undefined;
+    if (isPending(entry)) this.#onInvoked(entry);
+    else this.#onCompleted(entry);
+  }
+
+  #onInvoked(entry: HistoryEntry): void {
+    this.history.push(entry);
+    this.#parts.recorder.recordRawEvent("invoke", formatInvocation(entry));
+  }
+
+  #onCompleted(entry: HistoryEntry): void {
+    this.#parts.recorder.recordRawEvent("complete", formatCompletion(entry));
     if (entry.final) this.#retryIfRefused(entry);
     else if (isLoad(entry)) this.#unfinishedLoadCount--;
-    else if (!isFollowUp) this.#recovery?.ended(entry);
+    else if (!isFollowUp(entry)) this.#recovery?.ended(entry);
   }
 
   /**
@@ -229,12 +230,12 @@ export class Clients {
    */
   #retryIfRefused(entry: HistoryEntry): void {
     const { workload, scheduler, options } = this.#parts;
-    const { f, key, value, node, request, follows } = entry;
-    if (!workload?.repeatsFinal || follows !== undefined) return;
-    const id = `${node} ${canonical(request)}`;
-    const retryCount = this.#finalRetryCounts.get(id) ?? 0;
+    const { f, key, value, node, request } = entry;
+    if (!workload?.repeatsFinal || isFollowUp(entry)) return;
+    const retryKey = `${node} ${canonical(request)}`;
+    const retryCount = this.#finalRetryCounts.get(retryKey) ?? 0;
     if (!isRefused(entry) || retryCount === FINAL_RETRIES) return;
-    this.#finalRetryCounts.set(id, retryCount + 1);
+    this.#finalRetryCounts.set(retryKey, retryCount + 1);
     const client = this.getOrCreate(clientOf(entry));
     const atUs = scheduler.nowUs + FINAL_RETRY_MS * 1000;
     const endUs = atUs + options.quietMs * 1000;
@@ -277,11 +278,21 @@ export class Clients {
     const { options, scheduler } = this.#parts;
     scheduler.at(atUs, () => {
       if (!clients.some(({ isBusy }) => isBusy)) return fn();
-      const delayUs = Math.max(1, options.quietMs) * 1000;
+      const delayUs = Math.max(MIN_IDLE_POLL_MS, options.quietMs) * 1000;
       scheduler.endUs += delayUs;
       this.#onceIdle(clients, atUs + delayUs, fn);
     });
   }
+}
+
+/** Whether an operation has neither a completion time nor an error, such as a timeout. */
+function isPending({ completedAt, error }: HistoryEntry): boolean {
+  return completedAt === Infinity && error === undefined;
+}
+
+/** Whether the workload derived an operation from the result of an earlier one. */
+function isFollowUp(entry: HistoryEntry): boolean {
+  return entry.follows !== undefined;
 }
 
 function isLoad({ final, probe }: HistoryEntry): boolean {

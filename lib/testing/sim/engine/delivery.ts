@@ -147,17 +147,21 @@ export class Delivery {
     this.#parts.recorder.recordSend(envelope.number, envelope.line);
   }
 
+  #recordReceive({ number }: Envelope): void {
+    this.#parts.recorder.recordRawEvent("recv", `"m":${number}`);
+  }
+
   /** Schedules the arrival of a message after a random latency. */
   #scheduleArrival(envelope: Envelope, deliveryMode: DeliveryMode): void {
-    const us = deliveryMode === "set-up"
+    const latencyUs = deliveryMode === "set-up"
       ? this.#drawSetUpLatencyUs(envelope)
       : this.#drawLatencyUs(envelope);
     if (this.#inFlight) {
-      return this.#inFlight.depart(envelope, us, deliveryMode);
+      return this.#inFlight.depart(envelope, latencyUs, deliveryMode);
     }
     const { scheduler } = this.#parts;
     scheduler.at(
-      scheduler.nowUs + us,
+      scheduler.nowUs + latencyUs,
       () => this.#arrive(envelope, deliveryMode),
     );
   }
@@ -193,7 +197,8 @@ export class Delivery {
   #maybeSendStray({ dest, message }: Envelope): void {
     const { network, processes } = this.#parts;
     const isReply = message?.body.in_reply_to !== undefined;
-    if (!isReply || !processes.has(dest) || !network.shouldInject("stray")) {
+    if (!isReply || !processes.has(dest)) return;
+    if (!network.shouldInject("stray")) {
       return;
     }
     // The sender must differ from the real one, even if a service is named "nobody".
@@ -204,9 +209,9 @@ export class Delivery {
   }
 
   #arriveSetUp(envelope: Envelope): void {
-    const { recorder, processes, setUp } = this.#parts;
-    const { dest, number } = envelope;
-    recorder.recordRawEvent("recv", `"m":${number}`);
+    const { processes, setUp } = this.#parts;
+    const { dest } = envelope;
+    this.#recordReceive(envelope);
     if (!isSetUpClient(dest)) return processes.require(dest).arrive(envelope);
     const message = messageOf(envelope);
     this.#checkSetUpReply(message);
@@ -226,8 +231,8 @@ export class Delivery {
 
   #arrive(envelope: Envelope, deliveryMode: DeliveryMode): void {
     if (deliveryMode === "set-up") return this.#arriveSetUp(envelope);
-    const { recorder, network, processes, clients, services } = this.#parts;
-    const { src, dest, number } = envelope;
+    const { network, processes, clients, services } = this.#parts;
+    const { src, dest } = envelope;
     if (network.separates(src, dest)) {
       return this.recordLoss(envelope, "partition");
     }
@@ -237,12 +242,18 @@ export class Delivery {
     }
     const client = clients.get(dest);
     const service = services.get(dest);
-    if (client || service) recorder.recordRawEvent("recv", `"m":${number}`);
-    if (client) return client.receive(messageOf(envelope));
-    if (service) return this.#serve(service, messageOf(envelope));
-    if (process) return this.recordLoss(envelope, "down");
-    this.#checkUnknownReceiver(src, dest);
-    this.recordLoss(envelope, "nobody");
+    if (client) {
+      this.#recordReceive(envelope);
+      client.receive(messageOf(envelope));
+    } else if (service) {
+      this.#recordReceive(envelope);
+      this.#serve(service, messageOf(envelope));
+    } else if (process) {
+      this.recordLoss(envelope, "down");
+    } else {
+      this.#checkUnknownReceiver(src, dest);
+      this.recordLoss(envelope, "nobody");
+    }
   }
 
   #arriveAtNode(
@@ -268,7 +279,7 @@ export class Delivery {
         garbled: true,
       });
     }
-    recorder.recordRawEvent("recv", `"m":${number}`);
+    this.#recordReceive(envelope);
     process.arrive(envelope);
   }
 
@@ -278,8 +289,10 @@ export class Delivery {
    */
   #checkUnknownReceiver(src: string, dest: string): void {
     const { processes, services } = this.#parts;
+    if (!processes.has(src)) return;
+    // A service that the user has removed keeps its key in the map.
     const isRemovedService = services.has(dest);
-    if (!processes.has(src) || isRemovedService || dest === NOBODY) return;
+    if (isRemovedService || dest === NOBODY) return;
     // Raft's replicas may report to their launcher, which a simulation lacks.
     if (dest === LAUNCHER) return;
     const text = `${src} wrote to "${dest}", which does not exist`;

@@ -86,7 +86,7 @@ export class Engine {
       rejections: this.#rejections,
     });
     this.faults = new ActiveFaults(
-      { ...parts, start: (node) => this.#startNode(node) },
+      { ...parts, startNode: (node) => this.#startNode(node) },
       plan.faults.length,
     );
     this.clients = new Clients({
@@ -108,10 +108,14 @@ export class Engine {
       plannedFaults: plan.faults,
     });
 
-    if (options.interventions) this.#setInterventions(options.interventions);
+    const { interventions } = options;
+    if (interventions) {
+      for (const action of interventions) this.checkIntervention(action);
+      this.#planWithInterventions(interventions);
+    }
   }
 
-  /** The result; `undefined` until the simulation has ended. */
+  /** The result. It is set shortly after `isOver`, once late rejections have been reported. */
   get result(): SimulationResult | undefined {
     return this.#result;
   }
@@ -126,7 +130,7 @@ export class Engine {
     return this.#isClusterReady;
   }
 
-  /** Whether the simulation has ended. */
+  /** Whether the last phase is complete, so that no more events will run. */
   get isOver(): boolean {
     return this.#phases.isOver;
   }
@@ -136,10 +140,9 @@ export class Engine {
     return this.loop.interventionRunner?.outcomes ?? [];
   }
 
-  /** Returns the intervention runner. The first call also calls `prepareInspection`. */
+  /** Returns the intervention runner. If there is none yet, plans the run and creates one. */
   ensureInterventionRunner(): InterventionRunner {
-    this.loop.interventionRunner ??= this.#createInterventionRunner([]);
-    return this.loop.interventionRunner;
+    return this.loop.interventionRunner ?? this.#planWithInterventions([]);
   }
 
   /**
@@ -161,7 +164,7 @@ export class Engine {
    * Throws if the run has started without tracking, because earlier messages
    * would be missing.
    */
-  prepareInspection(): InFlightMessages {
+  planWithTracking(): InFlightMessages {
     if (this.#delivery.inFlight === undefined && this.#hasStarted) {
       throw new Error(
         "Cannot inspect a simulation that 'run' has started: start it with 'step', 'runUntil' or 'snapshot'",
@@ -216,22 +219,26 @@ export class Engine {
     );
   }
 
-  #setInterventions(interventions: readonly Intervention[]): void {
-    for (const action of interventions) this.checkIntervention(action);
-    this.loop.interventionRunner = this.#createInterventionRunner(
-      interventions,
-    );
+  /** Plans the run, and gives the event loop a runner for the interventions. */
+  #planWithInterventions(
+    interventions: readonly Intervention[],
+  ): InterventionRunner {
+    const inFlight = this.planWithTracking();
+    const runner = this.#createInterventionRunner(interventions, inFlight);
+    this.loop.interventionRunner = runner;
+    return runner;
   }
 
   #createInterventionRunner(
     interventions: readonly Intervention[],
+    inFlight: InFlightMessages,
   ): InterventionRunner {
     const { options, scheduler, recorder, processes, counts } = this.parts;
     return new InterventionRunner({
       nowUs: () => scheduler.nowUs,
       healsAtMs: options.durationMs,
       processes,
-      inFlight: this.prepareInspection(),
+      inFlight,
       sentMessageCount: () => counts.messages,
       activeFaults: () => this.faults.faults,
       begin: (fault) => this.faults.begin(fault),
@@ -240,7 +247,7 @@ export class Engine {
       duplicated: (envelope) => this.#delivery.recordDuplicate(envelope),
       send: (message) => {
         this.#hasForeignMessages = true;
-        this.clients.getOrCreate(message.src);
+        this.clients.getOrCreate(message.src); // the reply needs a receiver
         this.#delivery.send(toEnvelope(message));
       },
       ask: (client, node, operation) =>
@@ -296,13 +303,19 @@ export class Engine {
   async #continueExclusively(limit: StepLimit | undefined): Promise<void> {
     if (this.#result !== undefined) return;
     await this.#simulate(limit);
+    if (!this.isOver) {
+      // The run has only paused at the limit, so there is no result yet.
+      await nextEventLoopTurn(); // lets the runtime report unhandled rejections
+      this.loop.reportRejectionIfAny();
+      return;
+    }
+
     // Copy the counters, because real timers may change them during the wait
     // below.
     const counts = { ...this.parts.counts };
     const sometimes = { ...this.parts.sometimes };
-    if (this.isOver) this.parts.recorder.close();
+    this.parts.recorder.close();
     await nextEventLoopTurn(); // lets the runtime report unhandled rejections
-    if (!this.isOver) return this.loop.reportRejection();
     const hasRejections = this.#rejections.reasons.length > 0;
     if (hasRejections && this.#findReportedRejection() === undefined) {
       await this.#reportRejectionAtEnd();
@@ -378,9 +391,7 @@ export class Engine {
    */
   async #locateRejection(): Promise<Violation | undefined> {
     const { onTrace: _onTrace, onLog: _onLog, ...options } = this.parts.options;
-    const interventions = this.interventions.map(({ intervention }) =>
-      intervention
-    );
+    const interventions = this.interventions.map((item) => item.intervention);
     const rerun = new Engine({ ...options, interventions });
     rerun.loop.checksRejectionsPerEvent = true;
     await rerun.#rejections.collectDuring(() => rerun.#simulate());

@@ -54,8 +54,6 @@ export interface EventLoopParts extends SharedParts {
 export class EventLoop {
   /** The number of events that have run. */
   stepCount = 0;
-  /** The time that the last `run` has reached, in µs. It may lie between two events. */
-  reachedUs = 0;
   /** The id of the node that ran during the latest event, if any. */
   actingNode: string | undefined;
   /** Whether to look for unhandled rejections after each event, which is slow. */
@@ -63,8 +61,10 @@ export class EventLoop {
   /** Applies the user's interventions, such as dropping a message. Created on demand. */
   interventionRunner: InterventionRunner | undefined;
   readonly #parts: EventLoopParts;
-  /** The process whose turn has not ended. */
-  #currentProcess: NodeProcess | undefined;
+  /** The time limit at which `run` paused, if any. The clock may already be past it. */
+  #pausedAtUs: number | undefined;
+  /** The process that is in the synchronous part of its turn, if any. */
+  #processInSyncTurn: NodeProcess | undefined;
   /** Whether the current turn continues asynchronously. */
   #isTurnAsync = false;
 
@@ -72,14 +72,24 @@ export class EventLoop {
     this.#parts = parts;
   }
 
+  /**
+   * The time that the simulation has reached. It is ahead of the scheduler's
+   * clock if a time limit has paused the loop between two events.
+   */
+  get reachedUs(): number {
+    const { nowUs } = this.#parts.scheduler;
+    if (this.#pausedAtUs === undefined) return nowUs;
+    return Math.max(nowUs, this.#pausedAtUs);
+  }
+
   /** Whether the synchronous part of a turn is running, rather than one of its microtasks. */
   get isInSyncTurn(): boolean {
-    return this.#currentProcess !== undefined;
+    return this.#processInSyncTurn !== undefined;
   }
 
   /** Starts the turn of a process. */
   startTurn(process: NodeProcess): void {
-    this.#currentProcess = process;
+    this.#processInSyncTurn = process;
     this.actingNode = process.id;
   }
 
@@ -95,13 +105,13 @@ export class EventLoop {
   async run(limit: StepLimit | undefined): Promise<StopReason> {
     const { recorder, userChecks } = this.#parts;
     while (!recorder.hasViolations) {
-      const stop = this.#runNext(limit);
-      if (stop !== undefined) return stop;
+      const outcome = this.#runNext(limit);
+      if (outcome !== "continue") return outcome;
       // Ending a turn may start another. The awaits stay in this function,
       // because an async helper would add microtasks to every turn.
-      while (this.#currentProcess !== undefined) {
-        const process = this.#currentProcess;
-        this.#currentProcess = undefined;
+      while (this.#processInSyncTurn !== undefined) {
+        const process = this.#processInSyncTurn;
+        this.#processInSyncTurn = undefined;
         if (!this.#isTurnAsync) {
           await microtaskTurns(microtaskRoundsFor(process));
         }
@@ -115,14 +125,14 @@ export class EventLoop {
       }
       if (this.checksRejectionsPerEvent && this.actingNode !== undefined) {
         await nextEventLoopTurn(); // lets the runtime report unhandled rejections
-        this.reportRejection();
+        this.reportRejectionIfAny();
       }
     }
     return "end";
   }
 
   /** Blames the first unhandled rejection, if there is one, on the node that ran last. */
-  reportRejection(): void {
+  reportRejectionIfAny(): void {
     const { recorder, rejections: { reasons } } = this.#parts;
     if (reasons.length === 0) return;
     recorder.recordViolation(
@@ -136,17 +146,17 @@ export class EventLoop {
    * Runs the next intervention or event. Returns a reason if the loop must stop
    * instead.
    */
-  #runNext(limit: StepLimit | undefined): StopReason | undefined {
+  #runNext(limit: StepLimit | undefined): StopReason | "continue" {
     const { scheduler, recorder, options: { maxEvents } } = this.#parts;
     const { queue } = scheduler;
     const interventionUs = this.#timeOfDueIntervention(limit?.atUs);
     if (interventionUs !== undefined) {
       scheduler.nowUs = interventionUs;
       this.interventionRunner?.applyNext();
-      return undefined;
+      return "continue";
     }
     if (queue.nextTime > scheduler.endUs) return "end";
-    if (limit !== undefined && this.#applyLimit(limit)) return "limit";
+    if (limit !== undefined && this.#pauseIfAtLimit(limit)) return "limit";
     this.stepCount++;
     if (this.stepCount > maxEvents) {
       recorder.recordViolation(
@@ -159,24 +169,23 @@ export class EventLoop {
     this.actingNode = undefined;
     const event = queue.take();
     event();
-    return undefined;
+    return "continue";
   }
 
-  /** Returns whether to stop before the next event, and updates `reachedUs`. */
-  #applyLimit({ step, atUs, when }: StepLimit): boolean {
+  /** Returns whether a limit is reached before the next event, and updates `#pausedAtUs`. */
+  #pauseIfAtLimit({ step, atUs, when }: StepLimit): boolean {
     if (this.stepCount >= step) return true;
     if (this.#parts.scheduler.queue.nextTime > atUs) {
-      this.reachedUs = atUs;
+      this.#pausedAtUs = atUs;
       return true;
     }
-    // An earlier run may have stopped between two events, which leaves
-    // `reachedUs` ahead of the scheduler. Reset it so that `when` sees the time
-    // of the last step, and restore it if the loop stops here.
-    const { reachedUs } = this;
-    this.reachedUs = 0;
-    const stops = when?.() === true;
-    if (stops) this.reachedUs = reachedUs;
-    return stops;
+    // `when` must see the time of the last step, even if an earlier call of `run`
+    // paused at a later time. That pause still applies if no further event runs.
+    const earlierPauseUs = this.#pausedAtUs;
+    this.#pausedAtUs = undefined;
+    const isConditionMet = when?.() === true;
+    if (isConditionMet) this.#pausedAtUs = earlierPauseUs;
+    return isConditionMet;
   }
 
   /** Returns the time of the next intervention in µs, if it is due before the next event. */
@@ -187,13 +196,15 @@ export class EventLoop {
     const { step, atMs } = intervention;
     const hasReachedStep = step !== undefined && this.stepCount >= step;
     if (atMs === undefined) {
-      return step === undefined || hasReachedStep ? nowUs : undefined;
+      const isDueNow = step === undefined || hasReachedStep;
+      return isDueNow ? nowUs : undefined;
     }
     const atUs = Math.max(nowUs, Math.round(atMs * 1000));
     if (atUs > Math.min(limitUs, endUs, queue.nextTime)) return undefined;
     // On a tie, the event runs first, unless the intervention's `step` has been
     // reached.
-    return atUs < queue.nextTime || hasReachedStep ? atUs : undefined;
+    const precedesEvent = atUs < queue.nextTime || hasReachedStep;
+    return precedesEvent ? atUs : undefined;
   }
 }
 

@@ -75,22 +75,31 @@ export class Phases {
 
   /** Extends the current phase, or starts the next. Call this when the event loop has stopped. */
   advance(): void {
-    if (this.#phase === "requests") {
-      for (const process of this.#processes) process.isWindingDown = true;
-      this.#phase = "draining";
+    switch (this.#phase) {
+      case "requests":
+        this.#startDraining();
+        break;
+      case "draining":
+        this.#drain();
+        break;
+      case "stopping":
+        this.#checkProcessesEnded();
+        this.#end();
+        break;
     }
-    if (this.#phase === "draining") return this.#drain();
-    if (!this.#parts.recorder.hasViolations) {
-      for (const process of this.#processes) process.checkEnded();
-    }
-    this.#end();
   }
 
   get #processes(): NodeProcess[] {
     return [...this.#parts.processes.values()];
   }
 
-  /** Postpones the end while RPCs are pending, and then checks the nodes. */
+  #startDraining(): void {
+    for (const process of this.#processes) process.isWindingDown = true;
+    this.#phase = "draining";
+    this.#drain();
+  }
+
+  /** Postpones the end if RPCs are pending. Otherwise checks the nodes, and starts the next phase. */
   #drain(): void {
     const { scheduler, recorder, options } = this.#parts;
     const drainMs = Math.max(
@@ -103,8 +112,9 @@ export class Phases {
     }
     this.#endedEarly = recorder.hasViolations;
     if (!this.#endedEarly) this.#checkNodes();
-    if (options.bytes === undefined) this.#end();
-    else this.#stopProcesses();
+    const usesPipes = options.bytes !== undefined;
+    if (usesPipes) this.#stopProcesses();
+    else this.#end();
   }
 
   #checkNodes(): void {
@@ -142,6 +152,12 @@ export class Phases {
     this.#parts.scheduler.endUs += STOP_TIMEOUT_MS * 1000;
   }
 
+  #checkProcessesEnded(): void {
+    if (this.#parts.recorder.hasViolations) return;
+    for (const process of this.#processes) process.checkEnded();
+  }
+
+  /** Enters the last phase, and checks the history unless a violation has cut it short. */
   #end(): void {
     const { recorder, counts, clients, checkHistory } = this.#parts;
     this.#phase = "over";

@@ -21,7 +21,7 @@ export class Recorder {
    * timestamp for every line would be slow.
    */
   #prefix = "";
-  #prefixUs = -1;
+  #prefixUs: number | undefined;
 
   /**
    * Creates a recorder with an empty trace.

@@ -42,10 +42,10 @@ export function judgeHistory(
 ): Finding[] {
   if (workload === undefined) return hasChecks ? [] : [NOTHING_CHECKED];
   // A workload may have a stricter checker for nodes that keep their data in a service.
-  const stricter = hasServiceWrites
+  const stricterFindings = hasServiceWrites
     ? workload.checkStored?.(history)
     : undefined;
-  const workloadFindings = stricter || workload.check(history);
+  const workloadFindings = stricterFindings || workload.check(history);
   validateFindings(workloadFindings);
   const findings = [...workloadFindings, ...checkSucceeded(history)];
   return hasForeignMessages ? findings.map(downgradeFailure) : findings;
