@@ -43,17 +43,17 @@ export interface InterventionWorld {
   /** Returns the active faults. */
   activeFaults(): Fault[];
   /** Starts a fault, and schedules its end. */
-  begin(fault: Fault): void;
+  beginFault(fault: Fault): void;
   /** Ends an active fault. */
-  end(fault: Fault): void;
+  endFault(fault: Fault): void;
   /** Records that a message is lost. */
-  lose(envelope: Envelope, why: string): void;
+  recordLoss(envelope: Envelope, why: string): void;
   /** Records that a message is duplicated. */
-  duplicated(envelope: Envelope): void;
+  recordDuplicate(envelope: Envelope): void;
   /** Sends a client's message. */
   send(message: Message): void;
   /** Queues an operation for a client to send. */
-  ask(client: string, node: string, operation: Operation): void;
+  enqueueOperation(client: string, node: string, operation: Operation): void;
   /** Records an event in the trace. */
   trace(name: string, fields: object): void;
 }
@@ -229,7 +229,11 @@ export class InterventionRunner {
       case "send":
         return this.#send(action);
       case "ask":
-        return this.#world.ask(action.client, action.node, action.operation);
+        return this.#world.enqueueOperation(
+          action.client,
+          action.node,
+          action.operation,
+        );
     }
   }
 
@@ -243,14 +247,14 @@ export class InterventionRunner {
     switch (kind) {
       case "drop":
         inFlight.drop(found);
-        return this.#world.lose(found.envelope, "dropped");
+        return this.#world.recordLoss(found.envelope, "dropped");
       case "deliver":
         return inFlight.reschedule(found, this.#world.nowUs());
       case "delay":
         return inFlight.reschedule(found, found.arrivesAtUs + delayUs);
       case "duplicate":
         inFlight.duplicate(found, delayUs);
-        return this.#world.duplicated(found.envelope);
+        return this.#world.recordDuplicate(found.envelope);
     }
   }
 
@@ -299,21 +303,21 @@ export class InterventionRunner {
   #mend(mended: Link): void {
     for (const fault of this.#world.activeFaults()) {
       if (fault.kind !== "partition" || !cutsLink(fault, mended)) continue;
-      this.#world.end(fault);
+      this.#world.endFault(fault);
       const stillCut = toLinks(fault.drops).filter(({ src, dest }) =>
         src !== mended.src || dest !== mended.dest
       );
       if (stillCut.length === 0) continue;
       const at = this.#world.nowUs() / 1000;
       const drops = toDrops(stillCut);
-      this.#world.begin({ ...fault, at, shape: "links", drops });
+      this.#world.beginFault({ ...fault, at, shape: "links", drops });
     }
   }
 
   /** Replaces all partitions. The nodes that are in no group stay together. */
   #partition(groups: readonly (readonly string[])[]): void {
     for (const fault of this.#world.activeFaults()) {
-      if (fault.kind === "partition") this.#world.end(fault);
+      if (fault.kind === "partition") this.#world.endFault(fault);
     }
     const groupByNode = new Map<string, readonly string[]>();
     for (const group of groups) {
@@ -330,12 +334,12 @@ export class InterventionRunner {
   /** Starts a fault that lasts until all faults end. */
   #beginFault(fault: WithoutTimes<Fault>): void {
     const at = this.#world.nowUs() / 1000;
-    this.#world.begin({ ...fault, at, until: this.#world.healsAtMs });
+    this.#world.beginFault({ ...fault, at, until: this.#world.healsAtMs });
   }
 
   #endFaults(kind: Fault["kind"], node: string): void {
     for (const fault of this.#activeFaultsOf(kind, node)) {
-      this.#world.end(fault);
+      this.#world.endFault(fault);
     }
   }
 

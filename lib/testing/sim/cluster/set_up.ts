@@ -21,13 +21,13 @@ const INIT_TIMEOUT_US = 10_000_000;
 /** The environment of a {@linkcode SetUp}. */
 export interface SetUpWorld {
   /** Sends a request. The network must not drop it. */
-  request(message: Message): void;
+  sendRequest(message: Message): void;
   /** Called once all nodes have been initialized. */
-  ready(): void;
+  onReady(): void;
   /** Called when a node replies with an error or the wrong type. */
-  failed(text: string, node: string, facts: Facts): void;
+  onFailure(text: string, node: string, facts: Facts): void;
   /** Calls `fn` after `delayUs` µs, and returns a function that cancels the call. */
-  after(delayUs: number, fn: () => void): () => void;
+  scheduleAfter(delayUs: number, fn: () => void): () => void;
   /** Whether a node's process has been paused since it last started. */
   wasPaused(node: string): boolean;
 }
@@ -180,7 +180,7 @@ export class SetUp {
     }
     if (!this.#isComplete && allNodes.every(isDone)) {
       this.#isComplete = true;
-      this.#world.ready();
+      this.#world.onReady();
     }
   }
 
@@ -191,17 +191,20 @@ export class SetUp {
     const text =
       `${src} replied to ${quotedType} with error ${code}: ${reason}`;
     if (code !== ErrorCode.notSupported) {
-      return this.#world.failed(text, src, { kind: "no-set-up", type });
+      return this.#world.onFailure(text, src, { kind: "no-set-up", type });
     }
     const hint =
       `This workload's nodes must reply to it, even if they don't need it: node.on(${quotedType}, () => ({}))`;
-    this.#world.failed(`${text}. ${hint}`, src, { kind: "unsupported", type });
+    this.#world.onFailure(`${text}. ${hint}`, src, {
+      kind: "unsupported",
+      type,
+    });
   }
 
   #reportWrongType({ src, body }: Message, type: string): void {
     const text =
       `${src} replied to "${type}" with "${body.type}" instead of "${type}_ok"`;
-    this.#world.failed(text, src, { kind: "no-set-up", type });
+    this.#world.onFailure(text, src, { kind: "no-set-up", type });
   }
 
   /**
@@ -216,8 +219,8 @@ export class SetUp {
     progress.latestClient = `${SET_UP_CLIENT}${this.#clientCount++}`;
     progress.noReplyReason = undefined;
     const body = { ...request, msg_id: MSG_ID };
-    this.#world.request({ src: progress.latestClient, dest: node, body });
-    progress.cancelRetry = this.#world.after(INIT_TIMEOUT_US, () => {
+    this.#world.sendRequest({ src: progress.latestClient, dest: node, body });
+    progress.cancelRetry = this.#world.scheduleAfter(INIT_TIMEOUT_US, () => {
       if (progress.wasSetUp || this.#world.wasPaused(node)) {
         this.#sendNext(progress);
       }

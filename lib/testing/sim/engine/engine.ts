@@ -206,11 +206,11 @@ export class Engine {
     );
     return new SetUp(
       {
-        request: (message) => this.#delivery.sendSetUp(toEnvelope(message)),
-        ready: () => this.#startClientsAndFaults(),
-        failed: (text, node, facts) =>
+        sendRequest: (message) => this.#delivery.sendSetUp(toEnvelope(message)),
+        onReady: () => this.#startClientsAndFaults(),
+        onFailure: (text, node, facts) =>
           recorder.recordViolation("set-up", text, node, facts),
-        after: (us, fn) => scheduler.schedule(scheduler.nowUs + us, fn),
+        scheduleAfter: (us, fn) => scheduler.schedule(scheduler.nowUs + us, fn),
         wasPaused: (node) => processes.require(node).turns.wasPaused,
       },
       nodeIds,
@@ -241,16 +241,16 @@ export class Engine {
       inFlight,
       sentMessageCount: () => counts.messages,
       activeFaults: () => this.faults.faults,
-      begin: (fault) => this.faults.begin(fault),
-      end: (fault) => this.faults.end(fault),
-      lose: (envelope, why) => this.#delivery.recordLoss(envelope, why),
-      duplicated: (envelope) => this.#delivery.recordDuplicate(envelope),
+      beginFault: (fault) => this.faults.begin(fault),
+      endFault: (fault) => this.faults.end(fault),
+      recordLoss: (envelope, why) => this.#delivery.recordLoss(envelope, why),
+      recordDuplicate: (envelope) => this.#delivery.recordDuplicate(envelope),
       send: (message) => {
         this.#hasForeignMessages = true;
         this.clients.getOrCreate(message.src); // the reply needs a receiver
         this.#delivery.send(toEnvelope(message));
       },
-      ask: (client, node, operation) =>
+      enqueueOperation: (client, node, operation) =>
         this.clients.ask(client, node, operation),
       trace: (name, fields) => recorder.recordEvent(name, fields),
     }, interventions);

@@ -9,11 +9,11 @@ function start({ paused = "" } = {}) {
   const events: unknown[] = [];
   const setUp = new SetUp(
     {
-      request: ({ src, dest, body }) =>
+      sendRequest: ({ src, dest, body }) =>
         events.push(`${src} ${dest} ${body.type}`),
-      ready: () => events.push("ready"),
-      failed: (text, node, facts) => events.push({ text, node, ...facts }),
-      after: (us, fn) => time.schedule(time.us + us, fn),
+      onReady: () => events.push("ready"),
+      onFailure: (text, node, facts) => events.push({ text, node, ...facts }),
+      scheduleAfter: (us, fn) => time.schedule(time.us + us, fn),
       wasPaused: (node) => node === paused,
     },
     ["n0", "n1"],
