@@ -25,9 +25,8 @@ export function formatOperation(
 ): string {
   const { index, f, node, completedAt, request = { type: f } } = operation;
   const sent = `${clientOf(operation)} sent ${formatBody(request)} to ${node}`;
-  const completionTime = completedAt === Infinity
-    ? ""
-    : ` at ${formatTime(completedAt)}`;
+  const hasCompleted = completedAt !== Infinity;
+  const completionTime = hasCompleted ? ` at ${formatTime(completedAt)}` : "";
   const result = describeResult(operation);
   return `operation ${index}: ${sent}, result${completionTime}: ${result}`;
 }

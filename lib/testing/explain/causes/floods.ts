@@ -47,6 +47,7 @@ const FLOOD_DEFAULTS: Omit<
 
 /** The rules for floods in simulations. */
 export const FLOOD_RULES: Rules<Flood> = {
+  // "circle" is the stored name of a forwarding loop.
   circle: {
     ...FLOOD_DEFAULTS,
     holdsDespiteDelays: "always",
@@ -77,18 +78,17 @@ function describeForwardingLoop({ node, messages }: ForwardingLoop): Phrase[] {
 }
 
 function describeStorm(storm: Storm): Phrase[] {
-  const { node, perRequest = 0, count, messages: [first, next] } = storm;
+  const { node, perRequest, count, messages: [first, next] } = storm;
   const sentences: string[] = [];
-  if (perRequest > 0) {
+  if (perRequest !== undefined && perRequest > 0) {
     sentences.push(`The nodes sent ${perRequest} messages per request`);
   }
   if (count > 1) {
     const message = `the same ${formatType(first)} to ${first.dest}`;
     sentences.push(`${node} sent ${message} at least ${count} times`);
   }
-  const outcome = next && isError(next)
-    ? `, and got ${describeErrorReply(next)}`
-    : "";
+  const gotError = next !== undefined && isError(next);
+  const outcome = gotError ? `, and got ${describeErrorReply(next)}` : "";
   return [sentences.join(". "), outcome];
 }
 
@@ -123,6 +123,7 @@ function findLaterCopies(
 ): TracedMessage[] {
   const link = linkOf(round[0]);
   const content = table.contentOf(round[0]);
+  // A message's number, `m`, serves as its index in `table.messages`.
   const start = lastItem(round).m + 1;
   return table.messages
     .slice(start, start + MAX_SEARCHED_MESSAGES)
@@ -140,8 +141,10 @@ function findClientRequest(
   { history, table }: Subject,
 ): TracedMessage | undefined {
   if (isStore(message.dest)) return undefined;
-  const addition = history
-    .filter(({ f, invokedAt }) => f === "add" && invokedAt <= message.sentMs)
+  const earlierAdditions = history.filter((operation) =>
+    operation.f === "add" && operation.invokedAt <= message.sentMs
+  );
+  const addition = earlierAdditions
     .slice(-MAX_SEARCHED_ADDITIONS)
     .find(({ value }) => table.carries(message, value));
   return addition ? table.requestOf(addition) : undefined;

@@ -35,7 +35,7 @@ const SAME_ID_LABEL: Label = { kind: "same-id", text: "the same id" };
  * Defaults for rules that report an observation rather than a proven cause.
  * Such rules point the user to the failed operations.
  */
-export const FACT_DEFAULTS: Omit<Rule, "find" | "describe"> = {
+export const OBSERVATION_DEFAULTS: Omit<Rule, "find" | "describe"> = {
   hides: [],
   label: "Seen",
   sourceToShow: "unused",
@@ -47,15 +47,15 @@ export const FACT_DEFAULTS: Omit<Rule, "find" | "describe"> = {
 /** Rules for missing replies, and for wrong replies with no known cause. */
 export const OPERATION_RULES: Rules<OwnSum | MissingReply | OperationFacts> = {
   "no-messages": {
-    ...FACT_DEFAULTS,
+    ...OBSERVATION_DEFAULTS,
     find: findOwnSum,
     holdsDespiteDelays: "after-recovery",
-    describe: (
-      { node },
-    ) => [`${node} returned only the sum of its own additions`],
+    describe({ node }) {
+      return [`${node} returned only the sum of its own additions`];
+    },
   },
   "undelivered": {
-    ...FACT_DEFAULTS,
+    ...OBSERVATION_DEFAULTS,
     find: explainMissingReply,
     label: "Cause",
     describe({ messages }) {
@@ -66,7 +66,7 @@ export const OPERATION_RULES: Rules<OwnSum | MissingReply | OperationFacts> = {
     blame: () => ({}),
   },
   "waiting": {
-    ...FACT_DEFAULTS,
+    ...OBSERVATION_DEFAULTS,
     find: explainMissingReply,
     sourceToShow: "stuck",
     describe({ node, atMs, messages: [request, rpc, reply] }) {
@@ -80,7 +80,7 @@ export const OPERATION_RULES: Rules<OwnSum | MissingReply | OperationFacts> = {
     marks: ({ messages: [, rpc] }) => mark(rpc, "last"),
   },
   "silent": {
-    ...FACT_DEFAULTS,
+    ...OBSERVATION_DEFAULTS,
     find: explainMissingReply,
     sourceToShow: "stuck",
     describe({ node, atMs, messages: [request], crash }) {
@@ -91,13 +91,13 @@ export const OPERATION_RULES: Rules<OwnSum | MissingReply | OperationFacts> = {
     },
   },
   "conflict": {
-    ...FACT_DEFAULTS,
+    ...OBSERVATION_DEFAULTS,
     find: collectFacts,
     describe: describeConflict,
     drawsOperations: true,
   },
   "same-id": {
-    ...FACT_DEFAULTS,
+    ...OBSERVATION_DEFAULTS,
     find: collectFacts,
     describe: describeDuplicateId,
     marks: ({ messages }, subject) => [
@@ -108,7 +108,7 @@ export const OPERATION_RULES: Rules<OwnSum | MissingReply | OperationFacts> = {
     ],
   },
   "operations": {
-    ...FACT_DEFAULTS,
+    ...OBSERVATION_DEFAULTS,
     find: collectFacts,
     label: undefined,
     sourceToShow: "stuck",
@@ -158,7 +158,8 @@ function describeDuplicateId(
 ): Phrase[] {
   const sentences = operations.map((operation, i) => {
     const { node, result, completedAt } = operation;
-    const origin = messages[i]?.src ?? node;
+    const reply = messages[i];
+    const origin = reply?.src ?? node;
     const relay = origin === node ? "" : ` through ${node}`;
     const clientResult = `${clientOf(operation)} got ${formatValue(result)}`;
     return say`${clientResult} from ${origin}${relay} at ${at(completedAt)}`;
@@ -181,7 +182,8 @@ function describeConflict({ operations }: OperationFacts): Phrase[] {
   }
   const otherAction = describeRegisterOperation(contradicted);
   const other = `${otherAction} at ${contradicted.node}`;
-  return contradicted.completedAt < invokedAt
+  const hadCompleted = contradicted.completedAt < failed.invokedAt;
+  return hadCompleted
     ? say`${start}, but ${other} had completed before`
     : say`${start}, which fits no order of the concurrent operations, such as ${other}`;
 }

@@ -16,7 +16,7 @@ import { MAX_BODY_LENGTH } from "../evidence_lines.ts";
 import { at, formatType, formatValue, say } from "../phrases.ts";
 import { FLOOD_RULES } from "./floods.ts";
 import { mark } from "./marks.ts";
-import { FACT_DEFAULTS, OPERATION_RULES } from "./operations.ts";
+import { OBSERVATION_DEFAULTS, OPERATION_RULES } from "./operations.ts";
 import { listKinds, type Rule, type Rules } from "./rule.ts";
 import { RULES } from "./rules.ts";
 import { STORE_RULES } from "./stores.ts";
@@ -28,7 +28,7 @@ import { weighForwardingLoop, weighStorm } from "./weigh_floods.ts";
  * couldn't use.
  */
 const REPLY_DEFAULTS: Omit<Rule<ProgramCause>, "describe"> = {
-  ...FACT_DEFAULTS,
+  ...OBSERVATION_DEFAULTS,
   find: findUselessReply,
   // The node did reply, which rules out the other explanations for a timeout.
   hides: [...listKinds(RULES), "reused-id"],
@@ -40,20 +40,20 @@ const REPLY_DEFAULTS: Omit<Rule<ProgramCause>, "describe"> = {
 /**
  * Defaults for rules about risky behaviour that may not have caused a failure.
  */
-const HINT_DEFAULTS = { ...FACT_DEFAULTS, label: "Hint" } as const;
+const HINT_DEFAULTS = { ...OBSERVATION_DEFAULTS, label: "Hint" } as const;
 
 const PROGRAM_RULES: Rules<ProgramCause> = {
   "kept-callback": {
-    ...FACT_DEFAULTS,
+    ...OBSERVATION_DEFAULTS,
     find: findKeptCallback,
     hides: [...REPLY_DEFAULTS.hides, "late-input"],
     describe(cause) {
-      const { node, messages: [rpc, reply], ms } = cause;
+      const { node, messages: [rpc, reply], ms: ageMs } = cause;
       return [
         `the RPC with the 'msg_id' ${formatValue(rpc.body.msg_id)} `,
         reply ? "was answered" : "got no reply",
         `, and ${node} still counted ${describeCallback(cause)} `,
-        ...say`${at(ms)} after sending it`,
+        ...say`${at(ageMs)} after sending it`,
       ];
     },
     marks(cause) {
@@ -107,12 +107,12 @@ const PROGRAM_RULES: Rules<ProgramCause> = {
     // Keep reporting floods, because a flood may be why the reply was slow.
     hides: REPLY_DEFAULTS.hides.filter((kind) => !(kind in FLOOD_RULES)),
     holdsDespiteDelays: "never",
-    describe: ({ node, ms, messages: [request] }) =>
-      say`${node} replied to ${formatType(request)} only after ${at(ms)}`,
+    describe: ({ node, ms: delayMs, messages: [request] }) =>
+      say`${node} replied to ${formatType(request)} only after ${at(delayMs)}`,
     blame: () => ({}),
   },
   "late-input": {
-    ...FACT_DEFAULTS,
+    ...OBSERVATION_DEFAULTS,
     find(subject) {
       const hasFailed = subject.problem.kind !== undefined;
       return hasFailed ? findLateInput(subject) : undefined;
@@ -120,16 +120,16 @@ const PROGRAM_RULES: Rules<ProgramCause> = {
     // Unread messages from peers also explain why a counter node returns only
     // the sum of its own additions.
     hides: ["no-messages"],
-    describe: ({ node, atMs, ms, messages: [request] }) => [
+    describe: ({ node, atMs, ms: delayMs, messages: [request] }) => [
       `${node} acted on a line only when the next one came: `,
       ...say`it got ${formatType(request)} at ${at(atMs)}, `,
-      ...say`and replied ${at(ms)} later, right after its next input`,
+      ...say`and replied ${at(delayMs)} later, right after its next input`,
     ],
     marks: REPLY_DEFAULTS.marks,
     blame: () => ({}),
   },
   "no-type": {
-    ...FACT_DEFAULTS,
+    ...OBSERVATION_DEFAULTS,
     remedy: { kind: "add-type" },
     find: findMissingType,
     label: "Cause",
@@ -165,6 +165,7 @@ const PROGRAM_RULES: Rules<ProgramCause> = {
 
 /** The rule for every kind of cause, the most important first. */
 export const ALL_RULES: Readonly<Record<AnyCause["kind"], Rule>> = {
+  // "circle" is the stored name of a forwarding loop.
   circle: {
     ...FLOOD_RULES.circle,
     find: findProgramFlood,

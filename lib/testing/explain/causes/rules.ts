@@ -41,9 +41,9 @@ export function findCauses<C extends AnyCause>(
   const firstWithOperations = causes.find(({ operations }) =>
     operations !== undefined
   );
-  return causes.filter((cause) =>
-    ruleFor(cause).label !== undefined || cause === firstWithOperations
-  );
+  const isRedundant = (cause: C) =>
+    ruleFor(cause).label === undefined && cause !== firstWithOperations;
+  return causes.filter((cause) => !isRedundant(cause));
 }
 
 /**
@@ -54,7 +54,8 @@ function runDetectors<C extends AnyCause>(
   subject: Subject,
 ): C[] {
   const causes: C[] = [];
-  for (const find of new Set(rules.map((rule) => rule.find))) {
+  const detectors = new Set(rules.map((rule) => rule.find));
+  for (const find of detectors) {
     const found = find(subject);
     if (Array.isArray(found)) {
       causes.push(...found.toSorted((a, b) => a.atMs - b.atMs));

@@ -112,9 +112,11 @@ function describeOverwrite(cause: Overwrite): Phrase[] {
   const { read, key, time, latestValue } = describeAccess(cause);
   const racesWithItself = latest.writer === node && !crash;
   const writer = racesWithItself ? "another of its requests" : latest.writer;
-  const value = formatValue(body.type === "cas" ? body["to"] : body["value"]);
+  const newValue = formatValue(
+    body.type === "cas" ? body["to"] : body["value"],
+  );
   const bothWrites =
-    say`stored ${latestValue} in ${key}. At ${time}, ${node} overwrote that with ${value}`;
+    say`stored ${latestValue} in ${key}. At ${time}, ${node} overwrote that with ${newValue}`;
   const isBlindWrite = seen === undefined && readReply === undefined;
   if (isBlindWrite) {
     const when = crash ? " after its crash" : "";
@@ -131,8 +133,13 @@ function describeOverwrite(cause: Overwrite): Phrase[] {
  */
 function wasReadStale({ messages }: Overwrite): boolean {
   const [, replacedWrite, readReply] = messages;
-  if (!readReply || replacedWrite.reply === undefined) return false;
-  return readReply.m > replacedWrite.reply;
+  const readReplyNumber = readReply?.m;
+  const writeReplyNumber = replacedWrite.reply;
+  if (readReplyNumber === undefined || writeReplyNumber === undefined) {
+    return false;
+  }
+  // Messages are numbered in send order.
+  return readReplyNumber > writeReplyNumber;
 }
 
 /**
@@ -151,7 +158,7 @@ function markAccess(
     : undefined;
   return [
     ...mark(request, "access", { label: labels.request }),
-    ...mark(table.at(request.reply), "evidence", { label: labels.reply }),
+    ...mark(table.firstReplyTo(request), "evidence", { label: labels.reply }),
     ...mark(replacedWrite, "write"),
     ...markReplies({ operations, table }),
   ];
@@ -165,7 +172,7 @@ function blameKey({ messages }: StoreMisuse, { table }: Subject): RuleBlame {
   const { key } = messages[0].body;
   const timesMs = messages
     .flatMap(listExchange)
-    .map((m) => table.at(m)?.sentMs)
+    .map((messageNumber) => table.at(messageNumber)?.sentMs)
     .filter((sentMs) => sentMs !== undefined);
   const filter = {
     key: typeof key === "string" ? key : canonical(key),

@@ -122,7 +122,8 @@ function describeArrival({ node, value, messages }: SentValue): string {
 }
 
 function describeUnsentValue(cause: MissingValue): Phrase[] {
-  const { node, value, operations: [{ code, error }], crash } = cause;
+  const { node, value, operations: [addition], crash } = cause;
+  const { code, error } = addition;
   const [origin, ...others] = listHolders(cause);
   const reached = others.length > MAX_NAMED_NODES
     ? `${others.length} others`
@@ -171,7 +172,7 @@ function markArrival(cause: SentValue, subject: Subject): Mark[] {
   const { node, messages: [arrival], operations: [, ...reads] } = cause;
   const label: Label = { kind: "gets-value", text: `${node} gets the value` };
   return [
-    ...mark(table.at(arrival.reply), "receipt"),
+    ...mark(table.firstReplyTo(arrival), "receipt"),
     ...markReplies({ operations: reads, table }),
     ...markReplies(subject),
     ...mark(arrival, "carrier", { label }),
@@ -190,7 +191,7 @@ function markLastHop(cause: MissingValue, subject: Subject): Mark[] {
   if (lastHop) {
     return [
       ...mark(lastHop, "carrier"),
-      ...mark(table.at(lastHop.reply), "receipt"),
+      ...mark(table.firstReplyTo(lastHop), "receipt"),
       ...markReceipt(subject),
     ];
   }
@@ -230,6 +231,7 @@ function blameHolder(cause: MissingValue, { table }: Subject): RuleBlame {
   return {
     node: culprit ?? addition.node,
     atMs: addition.invokedAt,
+    // The fallback is only a guess, so a replay has no symptom to look for.
     symptom: culprit ? { kind: "withheld", value, dest: node } : undefined,
     // Any node may have delayed the value, so don't filter by node.
     filter: createFilter(cause, []),
@@ -249,6 +251,7 @@ function createFilter(cause: MissingValue, nodes: string[]): Conditions {
   return {
     ends: nodes,
     value: isCollection(value) ? undefined : String(value),
+    // The time of an event that never happened is `Infinity`.
     toMs: Math.max(...timesMs.filter(Number.isFinite)),
   };
 }

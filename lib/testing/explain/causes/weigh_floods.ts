@@ -57,10 +57,12 @@ function mayExplainFailure(repeated: TracedMessage, subject: Subject): boolean {
   // If a node never answered a set-up request such as `init`, and the repeated
   // message gets no error, the handler of that request probably runs the
   // sending loop. The storm is then a symptom, not the cause.
-  if (problem.kind === "no-set-up" && !table.errorOf(repeated)) return false;
+  const isSymptom = problem.kind === "no-set-up" && !table.errorOf(repeated);
+  if (isSymptom) return false;
   if (failed === undefined) return true;
   // A storm can delay a reply, but doesn't show why a reply is wrong.
-  return failed.unanswered !== undefined && concernsProblem(repeated, subject);
+  const hasTimedOut = failed.unanswered !== undefined;
+  return hasTimedOut && concernsProblem(repeated, subject);
 }
 
 /**

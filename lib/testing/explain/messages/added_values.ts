@@ -31,6 +31,7 @@ export class AddedValues {
    * matches "7": numbers become strings when nodes use them as JSON keys.
    */
   readonly #rankByValue: Record<string, number> = Object.create(null);
+  /** Whether any added value is an array or an object. */
   #hasCollections = false;
 
   constructor(table: Links) {
@@ -43,14 +44,15 @@ export class AddedValues {
       const operation = hasSetReads ? table.operationOf(request) : undefined;
       const value = operation?.f === "add"
         ? operation.value
-        : request.body["message"] ?? request.body["element"];
+        : readAddedValue(request);
       if (value !== undefined) this.#add(request, value);
     }
   }
 
   /** Returns the rank of a value, or `undefined` if no client added it. */
   rankOf(value: unknown): number | undefined {
-    if (typeof value === "number") return this.#rankByValue[value]; // the fast path
+    // Fast path: numbers need no conversion.
+    if (typeof value === "number") return this.#rankByValue[value];
     if (!isCollection(value)) return this.#rankByValue[`${value}`];
     return this.#hasCollections
       ? this.#rankByValue[canonical(value)]
@@ -70,4 +72,9 @@ export class AddedValues {
     this.#rankByValue[key] = rank;
     this.requests.push({ message: request, parts: [rank] });
   }
+}
+
+/** Returns the value in a `broadcast` request or a g-set `add` request. */
+function readAddedValue({ body }: TracedMessage): unknown {
+  return body["message"] ?? body["element"];
 }

@@ -63,10 +63,8 @@ export function toCandidate(
 export function dropLessPlausible(
   candidates: readonly Candidate[],
 ): Candidate[] {
-  return dropLosers(
-    dropLosers(candidates, spansFarFewerRanks),
-    isLessPlausible,
-  );
+  const wideRanging = dropLosers(candidates, spansFarFewerRanks);
+  return dropLosers(wideRanging, isLessPlausible);
 }
 
 /**
@@ -88,8 +86,8 @@ export function hasSingleValues({ cells }: Candidate): boolean {
 export function isSequenceNumber({ cells }: Candidate): boolean {
   const [start] = cells[0].parts;
   if (start !== 0 && start !== 1) return false;
-  return countsUp(cells, start, linkOf) ||
-    countsUp(cells, start, ({ src }) => src);
+  const senderOf = (message: TracedMessage) => message.src;
+  return countsUp(cells, start, linkOf) || countsUp(cells, start, senderOf);
 }
 
 /** Whether the messages with the same key count up by one from `start`. */
@@ -152,7 +150,8 @@ function isLessPlausible(candidate: Candidate, rival: Candidate): boolean {
 
   const list = findEnclosingList(candidate);
   const rivalList = findEnclosingList(rival);
-  if (list === rivalList || rivalList === undefined) {
+  const isRivalInSeparateList = rivalList !== undefined && rivalList !== list;
+  if (!isRivalInSeparateList) {
     return isTrivialSubset(candidate, rival);
   }
   // A single number beside a list is probably the list's length or offset.
@@ -167,15 +166,21 @@ function isLessPlausible(candidate: Candidate, rival: Candidate): boolean {
  * values.
  */
 function isTrivialSubset(
-  { ranks, rankLimit }: Candidate,
+  candidate: Candidate,
   rival: Candidate,
 ): boolean {
-  const isConstant = ranks.size === 1;
+  const isConstant = candidate.ranks.size === 1;
   // A count has no gaps. One rank may be missing, because it may start at 1.
-  const isCount = ranks.size >= rankLimit - 1;
+  const isCount = candidate.ranks.size >= candidate.rankLimit - 1;
   if (!isConstant && !isCount) return false;
-  return ranks.size < rival.ranks.size &&
-    [...ranks].every((rank) => rival.ranks.has(rank));
+  return isProperSubset(candidate.ranks, rival.ranks);
+}
+
+function isProperSubset(
+  a: ReadonlySet<number>,
+  b: ReadonlySet<number>,
+): boolean {
+  return a.size < b.size && [...a].every((item) => b.has(item));
 }
 
 /**
@@ -199,5 +204,6 @@ function findEnclosingList({ field: { path } }: Candidate): string | undefined {
   // A step is ".name" for a property, and "[]", "keys" or "values" otherwise.
   const index = path.findLastIndex((step) => !step.startsWith("."));
   if (index === -1) return undefined;
-  return path.slice(0, index + 1).join("").replace(/keys$/, "values");
+  const listPath = path.slice(0, index + 1).join("");
+  return listPath.replace(/keys$/, "values");
 }

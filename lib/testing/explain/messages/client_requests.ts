@@ -39,10 +39,12 @@ export function matchClientRequests(
 }
 
 function matchesOperation(
-  { dest, sentMs, body }: TracedMessage,
-  { node, invokedAt, request }: HistoryEntry,
+  message: TracedMessage,
+  operation: HistoryEntry,
 ): boolean {
-  if (request && request.type !== body.type) return false;
+  const { request } = operation;
+  if (request && request.type !== message.body.type) return false;
   // Outside simulations, a request is sent slightly after its operation begins.
-  return node === dest && isAtOrBefore(invokedAt, sentMs);
+  return operation.node === message.dest &&
+    isAtOrBefore(operation.invokedAt, message.sentMs);
 }

@@ -6,6 +6,7 @@ import { groupBy } from "../../../util/group_by.ts";
 import type { NonEmpty } from "../../../util/non_empty.ts";
 import { isNonZeroId, isReplyLike } from "./linker.ts";
 import {
+  arrivedBeforeSending,
   byArrival,
   isBetweenNodes,
   linkOf,
@@ -26,6 +27,7 @@ export function findAcknowledgementTypes(
     isBetweenNodes(message) && !isReplyLike(message)
   );
   const triggerTypes = new Set(triggers.map(({ body }) => body.type));
+  // An acknowledgement and its trigger must have different types.
   if (triggerTypes.size < 2) return new Set();
 
   const triggersByLink = groupBy(triggers.sort(byArrival), linkOf);
@@ -54,9 +56,7 @@ function allHaveTriggers(
     if (answer === undefined) break;
     const isTooOld = trigger.arrivedMs < answer.sentMs - REACTION_MS;
     if (isTooOld || trigger.body.type === answer.body.type) continue;
-    const cameFirst = trigger.arrivedMs <= answer.sentMs &&
-      trigger.m < answer.m;
-    if (!cameFirst) return false;
+    if (!arrivedBeforeSending(trigger, answer)) return false;
     matchedCount++;
   }
   return matchedCount === answers.length;

@@ -83,27 +83,24 @@ function splitField(field: Field, isData: DataPredicate): Field[] {
 
 /** Unpacks one level of nesting, and groups the contents by path step. */
 function splitOneLevel(
-  { path, cells }: Field,
+  field: Field,
   isData: DataPredicate,
 ): CellsByStep {
+  const { path, cells } = field;
   const steps: CellsByStep = new Map();
-  // `[1, 2]` may be a tuple or a batch of two values. If both are plausible,
-  // produce fields for both interpretations. When nested in another list, a
-  // possible tuple is always treated as a tuple.
-  const isTuple = mayBeTuples(cells);
-  const isInsideList = path.includes("[]");
-  const isList = !isTuple || (!isInsideList && mayBeBatches(cells));
+  const isBody = path.length === 0;
+  const { asTuples, asLists } = interpretArrays(field);
 
   function addItems(message: TracedMessage, items: unknown[]): void {
-    if (isTuple) {
+    if (asTuples) {
       items.forEach((item, i) => addParts(steps, `.${i}`, message, [item]));
     }
-    if (isList) addParts(steps, "[]", message, items.slice());
+    if (asLists) addParts(steps, "[]", message, items.slice());
   }
 
   function addEntries(message: TracedMessage, object: object): void {
     for (const [key, value] of Object.entries(object)) {
-      if (path.length === 0 && HEADER_FIELDS.includes(key)) continue;
+      if (isBody && HEADER_FIELDS.includes(key)) continue;
       if (isMapEntry(key, value)) {
         addParts(steps, "keys", message, [key]);
         addParts(steps, "values", message, [value]);
@@ -115,7 +112,8 @@ function splitOneLevel(
 
   /** Whether a key is data, rather than the name of a property. */
   function isMapEntry(key: string, value: unknown): boolean {
-    if (steps.has(`.${key}`)) return false;
+    const isKnownProperty = steps.has(`.${key}`);
+    if (isKnownProperty) return false;
     if (isNumeric(key) || steps.size > MAX_KEYS) return true;
     // In a vector clock such as `{ n1: 3 }`, each node's number is its own
     // field.
@@ -134,6 +132,19 @@ function splitOneLevel(
     }
   }
   return steps;
+}
+
+/**
+ * Decides how to split the arrays in a field. `[1, 2]` may be a tuple or a batch
+ * of two values. If both are plausible, each interpretation gets its own fields.
+ */
+function interpretArrays(
+  { path, cells }: Field,
+): { asTuples: boolean; asLists: boolean } {
+  if (!mayBeTuples(cells)) return { asTuples: false, asLists: true };
+  const isInsideList = path.includes("[]");
+  if (isInsideList) return { asTuples: true, asLists: false };
+  return { asTuples: true, asLists: mayBeBatches(cells) };
 }
 
 /** Adds parts to a message's cell at a step. Takes ownership of `parts`. */
@@ -175,7 +186,8 @@ function mayBeBatches(cells: readonly Cell[]): boolean {
     const batch = items.join();
     for (const item of items) {
       const key = `${linkOf(message)} ${item}`;
-      if (getOrInsert(batchByItem, key, () => batch) !== batch) return false;
+      const firstBatch = getOrInsert(batchByItem, key, () => batch);
+      if (firstBatch !== batch) return false;
     }
   }
   return true;

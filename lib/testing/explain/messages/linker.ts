@@ -4,6 +4,7 @@
  * The id 0 needs care. It is a valid `msg_id`, but Go also serializes an unset
  * integer field as 0, so `in_reply_to: 0` alone doesn't make a message a reply.
  */
+import { getOrInsert } from "../../../util/get_or_insert.ts";
 import type { TracedBody } from "../../trace/event.ts";
 import { isClient, type TracedMessage } from "./message.ts";
 
@@ -70,7 +71,7 @@ export class Linker<Value> {
    */
   add(message: AddressedBody, value: Value | undefined): Value | undefined {
     const { body } = message;
-    const request = this.#findRequest(message);
+    const request = this.#matchReply(message);
     if (value !== undefined && !isReply({ body, request })) {
       this.set(message, value);
     }
@@ -82,20 +83,26 @@ export class Linker<Value> {
    * `msg_id`.
    */
   get({ src, dest, body }: AddressedBody): Value | undefined {
-    return this.#requestsBetween(src, dest).get(normalizeId(body.msg_id));
+    return this.#lookUp(src, dest, normalizeId(body.msg_id));
   }
 
   /** Stores the value for a request, unless it has no `msg_id`. */
   set({ src, dest, body }: AddressedBody, value: Value): void {
     if (body.msg_id == null) return;
-    this.#requestsBetween(src, dest).set(normalizeId(body.msg_id), value);
+    const byReceiver = getOrInsert(this.#bySender, src, createMap);
+    const byId = getOrInsert(byReceiver, dest, createMap);
+    byId.set(normalizeId(body.msg_id), value);
   }
 
-  #findRequest({ src, dest, body }: AddressedBody): Value | undefined {
+  /**
+   * Returns the value of the request that a message answers. If the message has
+   * a zero id that matches no request, records that its type leaves ids unset.
+   */
+  #matchReply({ src, dest, body }: AddressedBody): Value | undefined {
     const { in_reply_to: id, type } = body;
     if (id == null) return undefined;
     const key = normalizeId(id);
-    const request = this.#requestsBetween(dest, src).get(key);
+    const request = this.#lookUp(dest, src, key);
     // A client doesn't accept "1" in reply to 1.
     const isExactId = key === id;
     if (isClient(dest)) return isExactId ? request : undefined;
@@ -107,24 +114,19 @@ export class Linker<Value> {
     return this.#typesWithUnsetId.has(type) ? undefined : request;
   }
 
-  #requestsBetween(src: string, dest: string): Map<Id, Value> {
-    let byReceiver = this.#bySender.get(src);
-    if (byReceiver === undefined) {
-      byReceiver = new Map();
-      this.#bySender.set(src, byReceiver);
-    }
-    let byId = byReceiver.get(dest);
-    if (byId === undefined) {
-      byId = new Map();
-      byReceiver.set(dest, byId);
-    }
-    return byId;
+  #lookUp(src: string, dest: string, id: Id): Value | undefined {
+    return this.#bySender.get(src)?.get(dest)?.get(id);
   }
+}
+
+function createMap<Key, Value>(): Map<Key, Value> {
+  return new Map();
 }
 
 /** Returns the same key for ids that have the same text, such as 1 and "1". */
 function normalizeId(id: unknown): Id {
   if (typeof id === "number" || typeof id === "bigint") return id;
   const text = `${id}`;
-  return `${Number(text)}` === text ? Number(text) : text;
+  const number = Number(text);
+  return String(number) === text ? number : text;
 }

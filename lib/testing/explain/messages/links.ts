@@ -88,14 +88,20 @@ export class Links {
 
   /** The number of internal messages per client request; 0 without requests. */
   get messagesPerRequest(): number {
-    const { messagesBetweenNodes: total = 0 } = this.facts;
-    if (total > 0) return this.#divideByRequestCount(total, Infinity);
+    const { messagesBetweenNodes } = this.facts;
+    const isTotalKnown = messagesBetweenNodes !== undefined &&
+      messagesBetweenNodes > 0;
+    if (isTotalKnown) return this.#divideByRequestCount(messagesBetweenNodes);
     // The trace may end early, and later requests would lower the ratio.
     const traceEndMs = this.messages.at(-1)?.sentMs ?? 0;
     return this.#divideByRequestCount(this.internal.length, traceEndMs);
   }
 
-  #divideByRequestCount(messageCount: number, untilMs: number): number {
+  /**
+   * Divides by the number of client requests in the history up to `untilMs`.
+   * Without a history, counts all client requests in the trace.
+   */
+  #divideByRequestCount(messageCount: number, untilMs = Infinity): number {
     const operations = this.facts.history?.filter(({ invokedAt }) =>
       isAtOrBefore(invokedAt, untilMs)
     );
@@ -106,8 +112,9 @@ export class Links {
   }
 
   /** Returns a message by its number. */
-  at(m: number | undefined): TracedMessage | undefined {
-    return m === undefined ? undefined : this.#messageByNumber[m];
+  at(messageNumber: number | undefined): TracedMessage | undefined {
+    if (messageNumber === undefined) return undefined;
+    return this.#messageByNumber[messageNumber];
   }
 
   /** Returns the message that started an operation. */
@@ -167,8 +174,10 @@ export class Links {
    * Whether a fault, such as a crash or a pause, affected a node in a period.
    */
   hadFault(node: string, fromMs: number, untilMs = Infinity): boolean {
+    const overlapsPeriod = (fault: TracedFault) =>
+      fault.fromMs < untilMs && fault.untilMs > fromMs;
     return this.faults.some((fault) =>
-      fault.node === node && fault.fromMs < untilMs && fault.untilMs > fromMs
+      fault.node === node && overlapsPeriod(fault)
     );
   }
 
@@ -178,9 +187,10 @@ export class Links {
     fromMs: number,
     untilMs: number,
   ): TracedFault | undefined {
+    const startsInPeriod = (fault: TracedFault) =>
+      fromMs <= fault.fromMs && fault.fromMs <= untilMs;
     return this.faults.find((fault) =>
-      fault.kind === "crash" && fault.node === node &&
-      fromMs <= fault.fromMs && fault.fromMs <= untilMs
+      fault.kind === "crash" && fault.node === node && startsInPeriod(fault)
     );
   }
 
@@ -201,13 +211,13 @@ export class Links {
     return undefined;
   }
 
-  #addMessage({ t, m, src, dest, body }: SendEvent): TracedMessage {
+  #addMessage({ t: sentMs, m, src, dest, body }: SendEvent): TracedMessage {
     const message: TracedMessage = {
       m,
       src,
       dest,
       body,
-      sentMs: t,
+      sentMs,
       arrivedMs: Infinity,
       arrivals: 0,
       after: this.#lastReceived.get(src),
@@ -226,12 +236,12 @@ export class Links {
     return message;
   }
 
-  #addArrival({ t, m }: DeliveryEvent): void {
-    const message = this.at(m);
+  #addArrival({ t: arrivedMs, m: messageNumber }: DeliveryEvent): void {
+    const message = this.at(messageNumber);
     if (message === undefined) return;
-    if (message.arrivals === 0) message.arrivedMs = t;
+    if (message.arrivals === 0) message.arrivedMs = arrivedMs;
     message.arrivals++;
-    this.#lastReceived.set(message.dest, m);
+    this.#lastReceived.set(message.dest, messageNumber);
   }
 
   #addLoss(loss: DeliveryEvent): void {
@@ -244,8 +254,8 @@ export class Links {
   }
 
   #startFault(event: FaultEvent): void {
-    const { t, kind, node } = event;
-    const fault = { kind, node, fromMs: t, untilMs: Infinity };
+    const { t: fromMs, kind, node } = event;
+    const fault = { kind, node, fromMs, untilMs: Infinity };
     this.faults.push(fault);
     this.#faultByNumber.set(event.fault, fault);
   }
@@ -262,11 +272,14 @@ export class Links {
  * crash.
  */
 function explainsLoss(
-  { kind, node, untilMs }: TracedFault,
+  fault: TracedFault,
   loss: DeliveryEvent,
   receiver: string,
 ): boolean {
-  if (untilMs < loss.t) return false;
-  if (loss.why === "down") return kind === "crash" && node === receiver;
-  return kind === loss.why;
+  const { t: lostMs, why: reason } = loss;
+  if (fault.untilMs < lostMs) return false;
+  if (reason === "down") {
+    return fault.kind === "crash" && fault.node === receiver;
+  }
+  return fault.kind === reason;
 }

@@ -19,7 +19,7 @@ export interface TracedFault {
 
 /** A message in a trace. */
 export interface TracedMessage {
-  /** The message number, which is unique within the trace. */
+  /** The message number. A trace numbers its messages in send order. */
   m: number;
   /** The sender's id. */
   src: string;
@@ -115,4 +115,22 @@ export function reverseLinkOf({ src, dest }: Endpoints): string {
 /** Orders messages by their first arrivals. */
 export function byArrival(a: TracedMessage, b: TracedMessage): number {
   return a.arrivedMs - b.arrivedMs || a.m - b.m;
+}
+
+/** Whether `a` was sent before `b`, even if their send times are equal. */
+export function wasSentBefore(a: TracedMessage, b: TracedMessage): boolean {
+  return a.m < b.m;
+}
+
+/** Whether `input` had arrived by the time that `output` was sent. */
+export function arrivedBeforeSending(
+  input: TracedMessage,
+  output: TracedMessage,
+): boolean {
+  return input.arrivedMs <= output.sentMs && wasSentBefore(input, output);
+}
+
+/** Orders messages as they were sent. */
+export function bySendOrder(a: TracedMessage, b: TracedMessage): number {
+  return a.m - b.m;
 }

@@ -1,7 +1,12 @@
 /** Computes per-type statistics for messages among nodes and services. */
 import { groupBy } from "../../../util/group_by.ts";
 import type { NonEmpty } from "../../../util/non_empty.ts";
-import { hasArrived, type TracedMessage, typeLabelOf } from "./message.ts";
+import {
+  bySendOrder,
+  hasArrived,
+  type TracedMessage,
+  typeLabelOf,
+} from "./message.ts";
 import type { SetValues } from "./set_values.ts";
 import type { MessageTable } from "./table.ts";
 
@@ -43,10 +48,10 @@ export function countMessageTypes(
     const [first] = messages;
     const type = typeLabelOf(first.body);
     const service = serviceOf(first, table);
-    const name = service ? { type, service } : { type };
+    const identity = service ? { type, service } : { type };
     const failed = messages.filter((message) => table.errorOf(message)).length;
     const valueCounts = valueCounter?.count(messages);
-    return { ...name, count: messages.length, failed, ...valueCounts };
+    return { ...identity, count: messages.length, failed, ...valueCounts };
   });
 }
 
@@ -58,7 +63,7 @@ function groupByServiceAndType(table: MessageTable): NonEmpty<TracedMessage>[] {
     const byType = groupBy(messages, ({ body }) => typeLabelOf(body));
     for (const group of byType.values()) groups.push(group);
   }
-  return groups.sort((a, b) => b.length - a.length || a[0].m - b[0].m);
+  return groups.sort((a, b) => b.length - a.length || bySendOrder(a[0], b[0]));
 }
 
 function serviceOf(
@@ -83,14 +88,17 @@ class ValueCounter {
     for (const { cells } of valueFields) {
       // Skip fields whose numbers always come in pairs. A pair may be the
       // bounds of a range, which represents more than two values.
-      if (cells.every(({ parts }) => parts.length % 2 === 0)) continue;
-      for (const { message: { m }, parts } of cells) {
-        const others = this.#ranksByMessage[m];
-        this.#ranksByMessage[m] = others
-          ? [...new Set(others.concat(parts))]
-          : parts;
-      }
+      const mayHoldRanges = cells.every(({ parts }) => parts.length % 2 === 0);
+      if (mayHoldRanges) continue;
+      for (const { message, parts } of cells) this.#addRanks(message.m, parts);
     }
+  }
+
+  #addRanks(messageNumber: number, ranks: number[]): void {
+    const earlierRanks = this.#ranksByMessage[messageNumber];
+    this.#ranksByMessage[messageNumber] = earlierRanks
+      ? [...new Set(earlierRanks.concat(ranks))]
+      : ranks;
   }
 
   count(

@@ -12,7 +12,12 @@ import { groupBy } from "../../../util/group_by.ts";
 import { lastItem, type NonEmpty } from "../../../util/non_empty.ts";
 import { type Cell, type Field, isNumeric } from "./fields.ts";
 import type { Links } from "./links.ts";
-import { isClient, linkOf, type TracedMessage } from "./message.ts";
+import {
+  isClient,
+  linkOf,
+  type TracedMessage,
+  wasSentBefore,
+} from "./message.ts";
 import { dataOf } from "./relevance.ts";
 import type { SetValues } from "./set_values.ts";
 
@@ -94,7 +99,8 @@ function mayAffectRouting(
 ): boolean {
   const parts = [...distinctParts(field.cells)];
   if (parts.length > MAX_ROUTING_VALUES) return false;
-  if (groupByLink(field.cells).every(areAllEqual)) return false;
+  const isConstantPerLink = groupByLink(field.cells).every(areAllEqual);
+  if (isConstantPerLink) return false;
   const isName = (part: unknown) =>
     table.internalIds.has(part) || !DIGIT.test(`${part}`);
   if (parts.every(isName)) return true;
@@ -113,17 +119,19 @@ function areConsecutive(distinct: readonly number[]): boolean {
  */
 function behavesLikeHopCount(
   { cells }: Field,
-  { facts: { completeFromMessage = 0 } }: Links,
+  table: Links,
   payloads: Payloads,
 ): boolean {
   const payloadKey = ({ message }: Cell) => canonical(payloads.get(message));
   const byPayload = [...groupBy(cells, payloadKey).values()];
   const starts = distinctParts(byPayload.map(([first]) => first));
   // If the trace lacks the first messages, the real starts are unknown.
-  if (starts.size > 1 && completeFromMessage === 0) return false;
-  return byPayload.flatMap(groupByLink).some((copies) =>
-    distinctParts(copies).size < copies.length
-  );
+  const { completeFromMessage = 0 } = table.facts;
+  const hasFirstMessages = completeFromMessage === 0;
+  if (hasFirstMessages && starts.size > 1) return false;
+  const repeatsNumber = (copies: readonly Cell[]) =>
+    distinctParts(copies).size < copies.length;
+  return byPayload.flatMap(groupByLink).some(repeatsNumber);
 }
 
 /** Selects the payload fields of a message type that carries no set values. */
@@ -147,10 +155,10 @@ function selectDataFields(
  * stay the same after a client has given the sender new data.
  */
 function isConstant(field: Field, writes: readonly TracedMessage[]): boolean {
-  const links = groupByLink(field.cells);
-  if (!links.every(areAllEqual)) return false;
+  const cellsByLink = groupByLink(field.cells);
+  if (!cellsByLink.every(areAllEqual)) return false;
   return field.cells.every(isEmptyOrAddress) ||
-    links.some((cells) => spansWrite(cells, writes));
+    cellsByLink.some((cells) => spansWrite(cells, writes));
 }
 
 /**
@@ -163,8 +171,9 @@ function spansWrite(
 ): boolean {
   const first = cells[0].message;
   const last = lastItem(cells).message;
-  return writes.some(({ dest, m }) =>
-    dest === first.src && first.m < m && m < last.m
+  return writes.some((write) =>
+    write.dest === first.src && wasSentBefore(first, write) &&
+    wasSentBefore(write, last)
   );
 }
 
@@ -191,7 +200,9 @@ function isCounter(field: Field, clientNumberCount: number): boolean {
     const versions = new Set(cells.map(({ parts }) => parts.join()));
     // A list that only rearranges the same items has no new state.
     const stateCount = Math.min(versions.size, distinctParts(cells).size);
-    return stateCount > maxDataStates && stateCount > sendTimes.size / 2;
+    const exceedsClientInput = stateCount > maxDataStates;
+    const changesOften = stateCount > sendTimes.size / 2;
+    return exceedsClientInput && changesOften;
   });
 }
 

@@ -46,9 +46,10 @@ export function contains(body: unknown, value: unknown): boolean {
     if (!isCollection(part)) return part === value;
     if (isCollection(value) && canonical(part) === text) return true;
     if (Array.isArray(part)) return part.some(occursIn);
-    return Object.entries(part).some(([name, inner]) =>
-      !HEADER_FIELDS.includes(name) && (name === text || occursIn(inner))
-    );
+    return Object.entries(part).some(([name, inner]) => {
+      if (HEADER_FIELDS.includes(name)) return false;
+      return name === text || occursIn(inner);
+    });
   }
 
   return occursIn(body);

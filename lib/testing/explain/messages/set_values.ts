@@ -24,7 +24,9 @@ import {
 import { type Cell, type Field, splitIntoFields } from "./fields.ts";
 import type { Links } from "./links.ts";
 import {
+  arrivedBeforeSending,
   byArrival,
+  bySendOrder,
   hasArrived,
   isBetweenNodes,
   type TracedMessage,
@@ -81,7 +83,7 @@ export class SetValues {
     this.isTraceable = chosen.explainsReads;
     const isRuledOut = (candidate: Candidate) =>
       this.isTraceable &&
-      !this.#isKnownToSenders(candidate, this.firstArrivals);
+      !this.#sendersHadValues(candidate, this.firstArrivals);
     this.unconfirmedFields = plausible.filter((candidate) =>
       !this.valueFields.includes(candidate) && !isRuledOut(candidate)
     );
@@ -145,30 +147,31 @@ export class SetValues {
     const narrow = hasDropped ? this.#buildHypothesis(likely) : widest;
     if (narrow.explainsReads) return narrow;
 
+    const isInAcknowledgement = ({ cells }: Candidate) =>
+      this.#table.isAcknowledgement(cells[0].message);
     const widerCandidates = candidates.filter((candidate) =>
       likely.includes(candidate) ||
-      !this.#table.isAcknowledgement(candidate.cells[0].message)
+      !isInAcknowledgement(candidate)
     );
     const wider = this.#buildHypothesis(widerCandidates);
     return wider.explainsReads ? wider : this.#buildHypothesis(candidates);
   }
 
+  /** Whether a field probably holds a counter or an id, rather than values. */
   #looksLikeBookkeeping(candidate: Candidate): boolean {
     const { cells, rankLimit } = candidate;
-    const last = lastItem(cells).message;
-    // All ranks in the field are below `rankLimit`. If clients had added twice
-    // that many values by the time the field was last sent, the field never
-    // carried the newer half of the values.
-    const lacksNewerHalf = this.#added.wasAddedBefore(
-      2 * rankLimit - 1,
-      last.m,
-    );
+    const lastMessage = lastItem(cells).message;
+    const addedAtLeast = (count: number) =>
+      this.#added.wasAddedBefore(count - 1, lastMessage.m);
+    // The field only ever holds the first `rankLimit` values. Compare that with
+    // how many values clients had added by the time the field was last sent.
+    const lacksNewerHalf = addedAtLeast(2 * rankLimit);
     if (lacksNewerHalf) return true;
-    const lacksNewest = this.#added.wasAddedBefore(rankLimit, last.m);
+    const lacksNewest = addedAtLeast(rankLimit + 1);
     if (lacksNewest && isSequenceNumber(candidate)) return true;
     // A single number in an acknowledgement may be an id or a count.
-    return hasSingleValues(candidate) && isBetweenNodes(last) &&
-      this.#table.isAcknowledgement(last);
+    return hasSingleValues(candidate) && isBetweenNodes(lastMessage) &&
+      this.#table.isAcknowledgement(lastMessage);
   }
 
   /**
@@ -180,7 +183,7 @@ export class SetValues {
   #buildHypothesis(candidates: Candidate[]): Hypothesis {
     const firstArrivals = this.#findFirstArrivals(candidates);
     const possible = candidates.filter((candidate) =>
-      this.#isKnownToSenders(candidate, firstArrivals)
+      this.#sendersHadValues(candidate, firstArrivals)
     );
     if (possible.length < candidates.length) {
       return this.#buildHypothesis(possible);
@@ -192,10 +195,12 @@ export class SetValues {
   #findFirstArrivals(candidates: readonly Candidate[]): FirstArrivals {
     const firstArrivals: FirstArrivals = new Map();
     const createRow = () => new Array(this.#added.requests.length);
-    for (const { message, parts } of this.#cellsWithRequests(candidates)) {
+    for (
+      const { message, parts: ranks } of this.#cellsWithRequests(candidates)
+    ) {
       if (!hasArrived(message)) continue;
       const byRank = getOrInsert(firstArrivals, message.dest, createRow);
-      for (const rank of parts) {
+      for (const rank of ranks) {
         const first = byRank[rank];
         if (!first || byArrival(message, first) < 0) byRank[rank] = message;
       }
@@ -211,16 +216,16 @@ export class SetValues {
   /**
    * Whether each sender had received all the values that it put into a field.
    */
-  #isKnownToSenders(
+  #sendersHadValues(
     { cells }: Candidate,
     firstArrivals: FirstArrivals,
   ): boolean {
     const { completeFromMessage = 0 } = this.#table.facts;
-    return cells.every(({ message: { src, sentMs, m }, parts }) => {
-      const byRank = firstArrivals.get(src) ?? [];
-      return parts.every((rank) => {
+    return cells.every(({ message, parts: ranks }) => {
+      const byRank = firstArrivals.get(message.src) ?? [];
+      return ranks.every((rank) => {
         const first = byRank[rank];
-        if (first && first.arrivedMs <= sentMs && first.m < m) return true;
+        if (first && arrivedBeforeSending(first, message)) return true;
         // The value may have come in a part of the run that the trace lacks.
         return this.#added.wasAddedBefore(rank, completeFromMessage);
       });
@@ -233,7 +238,8 @@ export class SetValues {
   #explainsReads(firstArrivals: FirstArrivals): boolean {
     const allReads = this.#table.history.filter(isSetRead);
     for (const [node, reads] of groupBy(allReads, (read) => read.node)) {
-      // A run needs about a million lookups here, hence the typed array.
+      // A run needs about a million lookups here, hence the typed array. A
+      // value that never reached the node has the arrival time `Infinity`.
       const arrivedMs = Float64Array.from(
         this.#added.requests,
         (_, rank) => firstArrivals.get(node)?.[rank]?.arrivedMs ?? Infinity,
@@ -243,7 +249,8 @@ export class SetValues {
         if (reply === undefined) continue;
         const hasUnexplainedValue = read.result.some((value) => {
           const rank = this.#added.rankOf(value);
-          return rank !== undefined && arrivedMs[rank]! > reply.sentMs;
+          if (rank === undefined) return false; // No client added the value.
+          return arrivedMs[rank]! > reply.sentMs;
         });
         if (hasUnexplainedValue) return false;
       }
@@ -260,5 +267,5 @@ function selectMessages(
   return cells
     .filter(({ parts }) => parts.includes(rank))
     .map(({ message }) => message)
-    .sort((a, b) => a.m - b.m);
+    .sort(bySendOrder);
 }

@@ -1,6 +1,9 @@
 /** Traces how each value that a client added to a set spread to all nodes. */
 import type { MessageTable } from "./table.ts";
 
+/** The arrival time of a value that didn't reach a node. */
+const NEVER = Infinity;
+
 /** A message on a value's route. */
 export interface Hop {
   /** The message's number. */
@@ -35,9 +38,11 @@ export function findRoutes(
   nodes: readonly string[],
 ): Route[] {
   const routes: Route[] = [];
-  for (const { f, status, value } of table.history) {
-    if (f !== "add" || status !== "ok") continue;
-    const route = findRoute(value, table, nodes);
+  for (const operation of table.history) {
+    const isAcknowledgedAdd = operation.f === "add" &&
+      operation.status === "ok";
+    if (!isAcknowledgedAdd) continue;
+    const route = findRoute(operation.value, table, nodes);
     if (route === undefined) return [];
     routes.push(route);
   }
@@ -50,9 +55,11 @@ function findRoute(
   nodes: readonly string[],
 ): Route | undefined {
   const reachedMs = (node: string) =>
-    table.values.firstArrivalAt(node, value)?.arrivedMs ?? Infinity;
-  const lastNode = nodes.reduce((a, b) => reachedMs(b) > reachedMs(a) ? b : a);
-  if (reachedMs(lastNode) === Infinity) return undefined;
+    table.values.firstArrivalAt(node, value)?.arrivedMs ?? NEVER;
+  const lastNode = nodes.reduce((latest, node) =>
+    reachedMs(node) > reachedMs(latest) ? node : latest
+  );
+  if (reachedMs(lastNode) === NEVER) return undefined;
 
   const messages = table.routeTo(lastNode, value);
   const hops = messages.map(({ m, src, dest, sentMs, arrivedMs }) => ({

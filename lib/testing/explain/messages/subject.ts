@@ -40,7 +40,8 @@ export function createSubject(
   const failure = findings.find(({ outcome, kind }) =>
     outcome !== "pass" && kind !== undefined
   );
-  const problem = failure ?? { check: "" };
+  const noProblem: Subject["problem"] = { check: "" };
+  const problem = failure ?? noProblem;
   const operations = lookUpOperations(history, problem.operations);
   return { problem, operations, history, table, isTruncated };
 }
@@ -69,9 +70,13 @@ export function guessKeyName({ body }: TracedMessage): string | undefined {
  * sent.
  */
 export function listInvolvedValues(
-  { problem: { values = [] }, operations }: Subject,
+  { problem, operations }: Subject,
 ): unknown[] {
+  const { values = [] } = problem;
   // A transaction's value is a list of lists, such as `[["append", 9, 16]]`.
-  const sent = operations.map(({ value = [] }) => value).flat(2);
+  const sent = operations
+    .map(({ value }) => value)
+    .filter((value) => value !== undefined)
+    .flat(2);
   return [...values.slice(0, 1), ...sent];
 }

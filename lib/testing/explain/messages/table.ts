@@ -56,7 +56,8 @@ export class MessageTable extends Links {
 
   /** Returns a node's first crash at or before `untilMs`. */
   findCrashUntil(node: string, untilMs: number): TracedFault | undefined {
-    return this.findCrash(node, 0, untilMs);
+    const runStartMs = 0;
+    return this.findCrash(node, runStartMs, untilMs);
   }
 
   /**
@@ -68,9 +69,9 @@ export class MessageTable extends Links {
       return this.#payloads.get(message) ?? {};
     }
     const { dest, body } = message;
-    const names = isStore(dest) ? STORE_FIELDS.get(body.type) : undefined;
-    if (names === undefined) return dataOf(body);
-    return Object.fromEntries(names.map((name) => [name, body[name]]));
+    const fieldNames = isStore(dest) ? STORE_FIELDS.get(body.type) : undefined;
+    if (fieldNames === undefined) return dataOf(body);
+    return Object.fromEntries(fieldNames.map((name) => [name, body[name]]));
   }
 
   /** Whether a message has any data besides its bookkeeping. */
