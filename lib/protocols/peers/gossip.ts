@@ -163,7 +163,7 @@ export class Gossip<D> {
   readonly #epoch: number;
   readonly #links: Map<string, GossipLink<D>> = new Map();
   /** The delay for batching updates, which the topology sets. */
-  #delayMs = 1;
+  #batchDelayMs = 1;
   #isSendScheduled = false;
 
   /**
@@ -208,7 +208,7 @@ export class Gossip<D> {
    */
   add(delta: D): void {
     FORMS.add.check(arguments, this.#node);
-    this.#merge(delta, undefined);
+    this.#mergeAndForward(delta, undefined);
   }
 
   /** Number of updates that are kept because a peer has not acknowledged them. */
@@ -225,7 +225,7 @@ export class Gossip<D> {
       link.tick();
       if (mayContactPeers) link.greetIfUnknown();
     }
-    this.#selectPeers();
+    this.#applyTopology();
   }
 
   #receive({ src, body }: Message<GossipBody<D>>): void {
@@ -241,7 +241,7 @@ export class Gossip<D> {
     const hasPeerRestarted = link.updatePeer(body);
     if (ackedEpoch === this.#epoch) link.receiveAcks(acks);
     if (batch !== undefined) {
-      if (delta !== undefined) this.#merge(delta, link);
+      if (delta !== undefined) this.#mergeAndForward(delta, link);
       link.acknowledge(batch, urgent ? URGENT_ACK_MS : this.#ackMs);
     }
     // Send the state only after merging: the message may be a late one from before
@@ -250,7 +250,7 @@ export class Gossip<D> {
     else if (link.canSend) this.#scheduleSend();
   }
 
-  #merge(delta: D, from: GossipLink<D> | undefined): void {
+  #mergeAndForward(delta: D, from: GossipLink<D> | undefined): void {
     // Create the links before merging, because a new link sends the whole state
     // unless that is empty.
     this.#ensureLinks();
@@ -270,7 +270,7 @@ export class Gossip<D> {
   #scheduleSend(): void {
     if (this.#isSendScheduled) return;
     this.#isSendScheduled = true;
-    this.#node.after(this.#delayMs, () => {
+    this.#node.after(this.#batchDelayMs, () => {
       this.#isSendScheduled = false;
       for (const link of this.#links.values()) {
         if (link.canSend) link.send();
@@ -280,7 +280,7 @@ export class Gossip<D> {
 
   /** Creates the initial links on first use, because the node has no id before `init`. */
   #ensureLinks(): void {
-    if (this.#links.size === 0) this.#selectPeers();
+    if (this.#links.size === 0) this.#applyTopology();
   }
 
   /**
@@ -288,34 +288,35 @@ export class Gossip<D> {
    * sends. An unreachable peer remains a peer, but the topology may add a
    * substitute until it replies.
    */
-  #selectPeers(): void {
+  #applyTopology(): void {
     const { nodeId, nodeIds } = this.#node;
     const reachable = nodeIds.filter((id) =>
       !this.#links.get(id)?.isUnreachable
     );
     const { peers, delayMs } = this.#topology(nodeId, reachable);
     checkDuration(delayMs, "delayMs");
-    this.#delayMs = delayMs;
+    this.#batchDelayMs = delayMs;
     const regularPeers = this.#topology(nodeId, nodeIds).peers;
-    const all = new Set([...regularPeers, ...peers]);
-    for (const peer of all) this.#getOrCreateLink(peer);
+    const allPeers = new Set([...regularPeers, ...peers]);
+    for (const peer of allPeers) this.#getOrCreateLink(peer);
     for (const [peer, link] of this.#links) {
-      link.isPeer = all.has(peer);
+      link.isPeer = allPeers.has(peer);
       if (link.canSend) this.#scheduleSend();
     }
   }
 
   #getOrCreateLink(peer: string): GossipLink<D> {
-    let link = this.#links.get(peer);
-    if (link === undefined) {
-      link = new GossipLink(this.#node, this.#options, {
-        epoch: this.#epoch,
-        retryMs: this.#retryMs,
-        maxParts: this.#maxParts,
-        send: (body) => this.#node.send(peer, { type: this.#type, ...body }),
-      });
-      this.#links.set(peer, link);
-    }
+    return this.#links.get(peer) ?? this.#addLink(peer);
+  }
+
+  #addLink(peer: string): GossipLink<D> {
+    const link = new GossipLink(this.#node, this.#options, {
+      epoch: this.#epoch,
+      retryMs: this.#retryMs,
+      maxParts: this.#maxParts,
+      send: (body) => this.#node.send(peer, { type: this.#type, ...body }),
+    });
+    this.#links.set(peer, link);
     return link;
   }
 }

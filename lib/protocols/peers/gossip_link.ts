@@ -96,13 +96,13 @@ export class GossipLink<D> {
   #isBlocked = false;
   /** Numbers of received messages to acknowledge. */
   #pendingAcks: number[] = [];
-  #nextBatch = 0;
+  #nextBatchNumber = 0;
   /**
    * The time at which pending acknowledgements are sent, unless they can
-   * piggyback on an earlier update.
+   * piggyback on an earlier update; `undefined` if no send is scheduled.
    */
-  #ackAt = Infinity;
-  #cancelAck = () => {};
+  #ackDueAtMs: number | undefined;
+  #cancelAckTimer: (() => void) | undefined;
 
   constructor(
     node: AnyNode,
@@ -150,7 +150,7 @@ export class GossipLink<D> {
       this.#stateParts.length + this.#unsentUpdates.length > 0;
   }
 
-  /** Age of the oldest message in flight, in ms. */
+  /** Age of the oldest message in flight, in ms; 0 if none is in flight. */
   get #oldestInFlightAgeMs(): number {
     const [oldest] = this.#inFlight.values();
     return oldest === undefined ? 0 : this.#node.now() - oldest.sentAt;
@@ -174,11 +174,13 @@ export class GossipLink<D> {
   /** Acknowledges a received message within `ms` milliseconds. */
   acknowledge(batch: number, ms: number): void {
     this.#pendingAcks.push(batch);
-    const at = this.#node.now() + ms;
-    if (at >= this.#ackAt) return;
-    this.#cancelAck();
-    this.#ackAt = at;
-    this.#cancelAck = this.#node.after(ms, () => this.send());
+    const dueAtMs = this.#node.now() + ms;
+    const isScheduledInTime = this.#ackDueAtMs !== undefined &&
+      this.#ackDueAtMs <= dueAtMs;
+    if (isScheduledInTime) return;
+    this.#cancelAckTimer?.();
+    this.#ackDueAtMs = dueAtMs;
+    this.#cancelAckTimer = this.#node.after(ms, () => this.send());
   }
 
   /**
@@ -187,7 +189,7 @@ export class GossipLink<D> {
    */
   receiveAcks(batches: readonly number[]): void {
     for (const batch of batches) this.#inFlight.delete(batch);
-    if (this.#isBlocked && this.#inFlight.size === 0) this.#unblock();
+    if (this.#isBlocked && this.#inFlight.size === 0) this.#resumeSending();
   }
 
   /**
@@ -195,8 +197,8 @@ export class GossipLink<D> {
    * Returns whether the peer has restarted. If so, all pending messages and
    * acknowledgements are dropped, because the peer needs the whole state.
    */
-  updatePeer({ epoch, far }: GossipBody<D>): boolean {
-    this.#isPeerOfRemote = !far;
+  updatePeer({ epoch, far: expectsNoUpdates }: GossipBody<D>): boolean {
+    this.#isPeerOfRemote = !expectsNoUpdates;
     const hasRestarted = this.#hasHeardFromPeer && this.#peerEpoch !== epoch;
     this.#peerEpoch = epoch;
     if (hasRestarted) {
@@ -256,7 +258,7 @@ export class GossipLink<D> {
       delta: this.#unsentUpdates.shift(),
       sentAt: oldest.sentAt,
     };
-    this.#inFlight.set(this.#nextBatch++, merged);
+    this.#inFlight.set(this.#nextBatchNumber++, merged);
     for (const update of unsent) this.queue(update);
   }
 
@@ -280,7 +282,7 @@ export class GossipLink<D> {
   #sendBatches(): void {
     const maxInFlight = this.#hasHeardFromPeer ? MAX_IN_FLIGHT : 1;
     do {
-      const batch = this.#nextBatch++;
+      const batch = this.#nextBatchNumber++;
       const delta = this.#takeNextUpdate();
       this.#inFlight.set(batch, { delta, sentAt: this.#node.now() });
       // Any remaining updates must wait for the acknowledgement, so mark it as
@@ -297,6 +299,10 @@ export class GossipLink<D> {
     this.send();
   }
 
+  /**
+   * Removes and returns the next update to send, if any. If the peer needs the
+   * whole state, first replaces the queue with the parts of that state.
+   */
   #takeNextUpdate(): D | undefined {
     if (this.#needsFullState && this.#stateParts.length === 0) {
       const state = this.#state.full();
@@ -311,7 +317,7 @@ export class GossipLink<D> {
     return this.#stateParts.shift() ?? this.#unsentUpdates.shift();
   }
 
-  #unblock(): void {
+  #resumeSending(): void {
     this.#isBlocked = false;
     this.send();
   }
@@ -324,8 +330,8 @@ export class GossipLink<D> {
   #transmit(
     message: Pick<GossipBody<D>, "batch" | "delta" | "urgent">,
   ): void {
-    this.#cancelAck();
-    this.#ackAt = Infinity;
+    this.#cancelAckTimer?.();
+    this.#ackDueAtMs = undefined;
     const acks = this.#pendingAcks;
     this.#pendingAcks = [];
     if (acks.length === 0 && message.batch === undefined) return;

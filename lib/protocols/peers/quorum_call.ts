@@ -122,10 +122,15 @@ export class QuorumCall {
     }
     const answers = this.#answers;
     answers.push(answer);
-    if (isNonEmpty(answers) && answers.length >= this.#request.quorumSize) {
-      this.#end();
+    if (this.#isQuorum(answers)) {
+      this.#stopAsking();
       this.#result.resolve(answers);
     }
+  }
+
+  /** A quorum is never empty, because `start` requires a `quorumSize` of at least 1. */
+  #isQuorum(answers: Answer[]): answers is NonEmpty<Answer> {
+    return answers.length >= this.#request.quorumSize;
   }
 
   #handleFailure(error: Error): void {
@@ -151,14 +156,13 @@ export class QuorumCall {
    * indefinite.
    */
   #errorCode(): number {
-    const codes = this.#failures.filter(isDefiniteError).map(({ code }) =>
-      code
-    );
-    if (!isNonEmpty(codes) || codes.length < this.#askedCount) {
-      return ErrorCode.timeout;
-    }
-    const [first] = codes;
-    return codes.every((code) => code === first) ? first : ErrorCode.abort;
+    const refusals = this.#failures.filter(isDefiniteError);
+    if (!isNonEmpty(refusals)) return ErrorCode.timeout;
+    const haveAllRefused = refusals.length >= this.#askedCount;
+    if (!haveAllRefused) return ErrorCode.timeout;
+    const { code } = refusals[0];
+    const isUnanimous = refusals.every((refusal) => refusal.code === code);
+    return isUnanimous ? code : ErrorCode.abort;
   }
 
   #abort(): void {
@@ -169,11 +173,11 @@ export class QuorumCall {
   }
 
   #reject(error: unknown): void {
-    this.#end();
+    this.#stopAsking();
     this.#result.reject(error);
   }
 
-  #end(): void {
+  #stopAsking(): void {
     this.#isSettled = true;
     this.#cancelHedge?.();
     this.#removeAbortListener?.();

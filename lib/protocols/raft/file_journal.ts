@@ -76,30 +76,33 @@ export class FileJournal implements Journal {
   }
 
   append(line: string): void {
-    const before = this.#checkVersion();
-    // Appending would recreate the deleted file without its earlier lines.
-    if (!before && this.#version && !this.#version.isSetAside) {
+    const before = this.#assertUnchanged();
+    const shouldExist = this.#version !== undefined &&
+      !this.#version.isSetAside;
+    if (shouldExist && before === undefined) {
+      // Appending would recreate the deleted file without its earlier lines.
       throw new Error(`${this.#path} has been removed`);
     }
     this.#version = undefined; // an error may leave a part of the line
     this.#write(this.#path, "a", line);
     const after = this.#readVersion();
-    if (before && before.inode !== after?.inode) {
+    const wasReplaced = before !== undefined && before.inode !== after?.inode;
+    if (wasReplaced) {
       // Another process replaced the file during the write, so the line may be
       // lost. Keeping the stale version makes this write and all later writes
       // throw.
       this.#version = before;
-      this.#checkVersion();
+      this.#assertUnchanged();
     } else {
       this.#version = after;
     }
   }
 
   replace(line: string): void {
-    this.#checkVersion();
+    this.#assertUnchanged();
     const tempPath = `${this.#path}.new`;
     this.#write(tempPath, "w", line);
-    this.#checkVersion();
+    this.#assertUnchanged();
     withPermissionHint(() => renameSync(tempPath, this.#path));
     this.#version = this.#readVersion();
     // Sync the directory, or a power cut could undo the rename. Windows can't open
@@ -147,7 +150,7 @@ export class FileJournal implements Journal {
    * Returns the file's current version. Throws if another process has changed the
    * file, because two processes must never act as the same Raft member.
    */
-  #checkVersion(): FileVersion | undefined {
+  #assertUnchanged(): FileVersion | undefined {
     const current = this.#readVersion();
     const known = this.#version;
     if (current === undefined || known === undefined) return current;
@@ -197,7 +200,8 @@ export function journalsIn(
 function splitIntoCompleteLines(text: string): string[] {
   // The first line is written atomically, so a partial first line means
   // corruption. Return it, so that the journal is not mistaken for an empty one.
-  if (text !== "" && !text.includes("\n")) return [text];
+  const isFirstLinePartial = text !== "" && !text.includes("\n");
+  if (isFirstLinePartial) return [text];
   return text.split("\n").slice(0, -1);
 }
 

@@ -20,6 +20,9 @@ import type { Result } from "./sessions.ts";
 /** The bounds of the backoff between attempts. */
 const RETRY_DELAYS_MS = { minDelayMs: 10, maxDelayMs: 40 };
 
+/** An RPC to the leader times out after this many election timeouts. */
+const ELECTION_TIMEOUTS_PER_RPC = 2;
+
 interface ForwarderOptions {
   node: AnyNode;
   journaled: JournaledRaft;
@@ -85,8 +88,8 @@ export class Forwarder {
     const retryIf = (error: unknown, isRetryable: boolean) => {
       const isDefinite = error instanceof RpcError && error.definite;
       if (!isDefinite) isMaybeApplied = true;
-      return isRetryable &&
-        (isMaybeApplied || this.#node.now() < unavailableAt);
+      if (!isRetryable) return false;
+      return isMaybeApplied || this.#node.now() < unavailableAt;
     };
     // Errors are expensive to create, and attempts often fail for the same reason,
     // so cache the errors by message.
@@ -118,20 +121,22 @@ export class Forwarder {
     if (leader === this.#journaled.raft.id) {
       return await this.#requests.handle(request, limits);
     }
-    const timeoutMs = 2 * this.#settings.electionTimeoutMs;
+    const timeoutMs = ELECTION_TIMEOUTS_PER_RPC *
+      this.#settings.electionTimeoutMs;
     const { result } = await this.#node.rpc<{ result: Result }>(
       serverOf(leader),
       { type: "raft_request", ...request },
       { ...limits, timeoutMs, signal: this.#leaderRpcController.signal },
     ).catch((error: RpcError) => {
-      throw interpretError(error, leader);
+      throw downgradeUnlessFromLeader(error, leader);
     });
     return result;
   }
 
   /** An error message if the configuration has too few members to commit anything. */
   get #tooFewMembersReason(): string | undefined {
-    const { minCopies, raft: { log: { members } } } = this.#journaled;
+    const { minCopies, raft } = this.#journaled;
+    const { members } = raft.log;
     if (members.length >= minCopies) return undefined;
     const ids = joinWithAnd(members.map(serverOf));
     return `the cluster needs ${minCopies} members, and has only ${ids}: start the other nodes`;
@@ -150,7 +155,7 @@ export class Forwarder {
  * After a restart, a new incarnation of the server may refuse a duplicate of a
  * request that the leader had already accepted.
  */
-function interpretError(error: RpcError, leader: Member): RpcError {
+function downgradeUnlessFromLeader(error: RpcError, leader: Member): RpcError {
   if (!error.definite) return error;
   if (error.details["refusedBy"] !== leader) return maybeApplied(error.message);
   return new RpcError(error.code, error.message); // without the internal details

@@ -118,9 +118,10 @@ export class Founding {
   get refusalReason(): string | undefined {
     const { cluster, isBlank, raft } = this.#journaled;
     if (isBlank || raft.leader !== undefined) return undefined;
-    const isInOtherCluster = (peer: Peer) =>
-      peer.founders && peer.hasLeader && !this.#describeMismatch(peer) &&
-      clusterIdOf(peer.founders) !== cluster;
+    const isInOtherCluster = (peer: Peer): boolean => {
+      if (!peer.founders || !peer.hasLeader) return false;
+      return this.#isCompatible(peer) && clusterIdOf(peer.founders) !== cluster;
+    };
     const foreignPeers = this.#recentPeers.filter(isInOtherCluster);
     if (!this.#isMajority(foreignPeers)) return undefined;
     const ids = joinWithAnd(foreignPeers.map(({ nodeId }) => nodeId).sort());
@@ -150,28 +151,28 @@ export class Founding {
    */
   joinLegacyCluster({ type, cluster }: RaftMessage): void {
     const isFromLeader = type === "appendEntries" || type === "installSnapshot";
-    if (!this.#journaled.isBlank || cluster !== undefined || !isFromLeader) {
-      return;
-    }
+    const isFromLegacyLeader = isFromLeader && cluster === undefined;
+    if (!this.#journaled.isBlank || !isFromLegacyLeader) return;
     this.#journaled.enter(this.#node.nodeIds.map(firstMemberOf));
   }
 
   #handleIntroduction(src: string, peer: Introduction): void {
     const candidatesBefore = this.#buildIntroduction().candidates;
     this.#peers.set(src, { ...peer, nodeId: src, heardAtMs: this.#node.now() });
-    if (!this.#describeMismatch(peer)) {
+    if (this.#isCompatible(peer)) {
       if (peer.founders) this.#joinIfSafe(peer.founders, peer.hasLeader);
       else if (this.#journaled.isBlank) this.#tryToFoundCluster();
     }
     // Peers wait for two events: this node learning of all candidates, and this
-    // node entering the cluster. Broadcast either event without waiting for the
+    // node joining the cluster. Broadcast either event without waiting for the
     // next tick.
     const { candidates } = this.#buildIntroduction();
-    const knowsAll = candidates.length === this.#node.nodeIds.length;
-    const hasEntered = candidates.length === 0;
+    const knowsAllCandidates = candidates.length === this.#node.nodeIds.length;
+    const isInCluster = candidates.length === 0;
     const hasChanged = !isSameList(candidates, candidatesBefore);
-    if (hasChanged && (knowsAll || hasEntered)) this.#introduceToAll();
-    else if (!peer.isAnswer) this.#introduce(src, { isAnswer: true });
+    if (hasChanged && (knowsAllCandidates || isInCluster)) {
+      this.#introduceToAll();
+    } else if (!peer.isAnswer) this.#introduce(src, { isAnswer: true });
   }
 
   /**
@@ -216,12 +217,13 @@ export class Founding {
 
   get #mayFoundCluster(): boolean {
     const blank = this.#blankNodes;
-    if (blank.length === this.#sortedNodeIds.length) {
+    const areAllNodesBlank = blank.length === this.#sortedNodeIds.length;
+    if (areAllNodesBlank) {
       // If most nodes have lost data, an empty cluster would hide that loss.
       return this.#isMajority(blank.filter((node) => !node.hasLostState));
     }
-    const areAllPeersBlank = this.#blankPeers.length === this.#peers.size;
-    return areAllPeersBlank &&
+    const areKnownPeersBlank = this.#blankPeers.length === this.#peers.size;
+    return areKnownPeersBlank &&
       this.#isMajority(blank.filter((node) => node.isNew));
   }
 
@@ -243,12 +245,16 @@ export class Founding {
 
   get #blankPeers(): Introduction[] {
     return [...this.#peers.values()].filter((peer) =>
-      !peer.founders && !this.#describeMismatch(peer)
+      !peer.founders && this.#isCompatible(peer)
     );
   }
 
   get #sortedNodeIds(): string[] {
     return [...this.#node.nodeIds].sort();
+  }
+
+  #isCompatible(peer: Introduction): boolean {
+    return this.#describeMismatch(peer) === undefined;
   }
 
   /**

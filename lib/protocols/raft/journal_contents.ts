@@ -18,7 +18,8 @@ export function openJournalCopy(
   const copy = new MemoryJournal();
   for (const line of lines) copy.append(line);
   // The incarnation and the founders matter only if the journal is empty.
-  return new RaftStorage(copy, memberOf(id, ""), [], nodeIds);
+  const placeholderMember = memberOf(id, "");
+  return new RaftStorage(copy, placeholderMember, [], nodeIds);
 }
 
 /**

@@ -42,8 +42,8 @@ export class JournaledRaft {
   #cluster: string | undefined;
   #startCount = 1;
   #firstTermSinceStart = 0;
-  #journalError: string | undefined;
-  #retryAt = 0;
+  /** Set while the journal is failing. */
+  #failure: { text: string; retryAtMs: number } | undefined;
 
   /**
    * @param settings Timeouts, limits and the journal.
@@ -159,7 +159,7 @@ export class JournaledRaft {
 
   /** The journal's last error; `undefined` if the journal works. */
   get journalError(): string | undefined {
-    return this.#journalError;
+    return this.#failure?.text;
   }
 
   /** Writes the changes of the state to the journal. Throws if that fails. */
@@ -175,7 +175,7 @@ export class JournaledRaft {
     try {
       step();
     } catch (error) {
-      if (this.#journalError === undefined) throw error;
+      if (this.#failure === undefined) throw error;
     }
   }
 
@@ -189,9 +189,8 @@ export class JournaledRaft {
     // Under Maelstrom, the founders are known in advance. Elsewhere, the nodes
     // must first agree on the founders.
     const founders = isToldOfRestarts ? nodeIds.map(firstMemberOf) : [];
-    const id = isToldOfRestarts && !isRestarted
-      ? firstMemberOf(nodeId)
-      : this.#newMember();
+    const isKnownFirstStart = isToldOfRestarts && !isRestarted;
+    const id = isKnownFirstStart ? firstMemberOf(nodeId) : this.#newMember();
     const { journal } = this.#settings;
     if (!journal) return this.#createRaft(id, founders);
     const storage = this.#useJournal(() => {
@@ -231,24 +230,23 @@ export class JournaledRaft {
 
   /**
    * Runs a journal operation. A failure is logged and rethrown as an indefinite
-   * RPC error. Further calls then fail fast until `#retryAt`.
+   * RPC error. Further calls then fail fast for `JOURNAL_RETRY_MS`.
    */
   #useJournal<T>(operation: () => T): T {
-    if (this.#journalError !== undefined && this.#node.now() < this.#retryAt) {
-      throw maybeApplied(this.#journalError);
+    if (this.#failure && this.#node.now() < this.#failure.retryAtMs) {
+      throw maybeApplied(this.#failure.text);
     }
     try {
       const result = operation();
-      this.#journalError = undefined;
+      this.#failure = undefined;
       return result;
     } catch (error) {
       const { nodeId } = this.#node;
       const reason = describeError(error);
       const text =
         `${nodeId} can't use its journal and stays out of the cluster until it can: ${reason}`;
-      if (text !== this.#journalError) logFailure(this.#node, new Error(text));
-      this.#journalError = text;
-      this.#retryAt = this.#node.now() + JOURNAL_RETRY_MS;
+      if (text !== this.journalError) logFailure(this.#node, new Error(text));
+      this.#failure = { text, retryAtMs: this.#node.now() + JOURNAL_RETRY_MS };
       throw maybeApplied(text);
     }
   }

@@ -39,9 +39,9 @@ export class LauncherLink {
 
   /**
    * Reports the status immediately if the leader has changed. Call this before
-   * sending Raft's messages: the launcher must mark its `--recover` value as spent
-   * before a write is acknowledged, or a restart with that value could discard the
-   * write.
+   * sending Raft's messages: the launcher must learn that a recovery has finished
+   * before any write is acknowledged. Otherwise a restart with the same `--recover`
+   * value could repeat the recovery and discard the write.
    */
   reportLeader(): void {
     const { leader } = this.#journaled.raft;
@@ -55,16 +55,21 @@ export class LauncherLink {
    * nothing while the first report is unanswered.
    */
   report(): void {
-    if (this.#lastReport !== undefined && !this.#hasLauncherReplied) return;
+    const isAwaitingReply = this.#lastReport !== undefined &&
+      !this.#hasLauncherReplied;
+    if (isAwaitingReply) return;
     const status = this.#buildStatus();
     const changeKey = toChangeKey(status);
     const atMs = this.#node.now();
-    const last = this.#lastReport;
-    if (
-      last?.changeKey === changeKey && atMs < last.atMs + REPORT_INTERVAL_MS
-    ) return;
+    if (!this.#isReportDue(changeKey, atMs)) return;
     this.#lastReport = { changeKey, atMs };
     sendToPeer(this.#node, LAUNCHER, { type: "raft_status", ...status });
+  }
+
+  #isReportDue(changeKey: string, nowMs: number): boolean {
+    const last = this.#lastReport;
+    if (last === undefined || last.changeKey !== changeKey) return true;
+    return nowMs >= last.atMs + REPORT_INTERVAL_MS;
   }
 
   #buildStatus(): ReplicaStatus {

@@ -10,6 +10,9 @@ import { checkPeer } from "./peers.ts";
 import type { Raft } from "./raft.ts";
 import type { Result, SessionCommand, Sessions } from "./sessions.ts";
 
+/** The timeout of a request whose deadline has already passed. */
+const MIN_TIMEOUT_MS = 1;
+
 /** A command or a query for the state machine. */
 export type MachineRequest =
   | { command: SessionCommand; query?: undefined }
@@ -139,7 +142,7 @@ export class LeaderRequests {
     const remainingMs = Math.ceil(deadline - this.#node.now());
     const timeoutMs = Math.min(
       this.#settings.requestTimeoutMs,
-      Math.max(1, remainingMs),
+      Math.max(MIN_TIMEOUT_MS, remainingMs),
     );
     try {
       return await Promise.race([

@@ -24,7 +24,10 @@ export class Progress {
    * leadership for reads.
    */
   round = 0;
-  /** The index that a joining server must reach before it becomes a member. */
+  /**
+   * The index that a joining server must reach before it becomes a member. It is
+   * unreachable until the leader sets a target.
+   */
   catchUpIndex = Infinity;
   /** The snapshot being sent. Defined if and only if the state is `snapshot`. */
   snapshot: Snapshot | undefined;
@@ -74,7 +77,9 @@ export class Progress {
     this.#inFlightLastIndexes = this.#inFlightLastIndexes.filter((last) =>
       last > this.matchIndex && last < this.nextIndex
     );
-    if (this.snapshot && index < this.snapshot.index) return;
+    const stillNeedsSnapshot = this.snapshot !== undefined &&
+      index < this.snapshot.index;
+    if (stillNeedsSnapshot) return;
     this.state = "replicate";
     this.snapshot = undefined;
   }

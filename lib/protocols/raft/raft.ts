@@ -11,6 +11,7 @@
  *
  * @module
  */
+import { getOrInsert } from "../../util/get_or_insert.ts";
 import { Log } from "./log.ts";
 import {
   type AppendEntries,
@@ -120,6 +121,10 @@ type CampaignKind = "preVote" | "election" | "transfer";
 const DEFAULT_MAX_IN_FLIGHT = 16;
 /** The maximum number of unconfirmed heartbeat rounds for reads. */
 const MAX_ROUNDS_IN_FLIGHT = 8;
+/** The round of a read that has not joined a round yet. No reply can confirm it. */
+const UNASSIGNED_ROUND = Infinity;
+/** The term of a missing entry. Real entries have terms from 1. */
+const NO_TERM = 0;
 
 /** A member of a Raft cluster. */
 export class Raft {
@@ -140,7 +145,7 @@ export class Raft {
   #electionTimeout = 0;
   #votes: Map<Member, boolean> = new Map();
   /** The last term in which this member gave way to another pre-candidate. */
-  #gaveWayInTerm = -1;
+  #gaveWayInTerm: number | undefined;
   /** Whether the leader requested this election. */
   #isTransfer = false;
   // Volatile state of leaders.
@@ -318,7 +323,7 @@ export class Raft {
   read(): number | undefined {
     if (this.#role !== "leader") return undefined;
     const id = ++this.#lastReadId;
-    this.#reads.push({ id, index: undefined, round: Infinity });
+    this.#reads.push({ id, index: undefined, round: UNASSIGNED_ROUND });
     return id;
   }
 
@@ -343,9 +348,11 @@ export class Raft {
     for (const member of this.#progress.keys()) {
       if (isEarlierIncarnation(member)) this.#progress.delete(member);
     }
-    const progress = this.#progress.get(joiner) ??
-      new Progress(1, this.#options.maxInFlight);
-    this.#progress.set(joiner, progress);
+    const progress = getOrInsert(
+      this.#progress,
+      joiner,
+      () => new Progress(1, this.#options.maxInFlight),
+    );
     // The joiner must catch up first (§4.2.1 of the thesis). The target index is
     // fixed, because a slow server might never reach a moving target.
     progress.catchUpIndex = Math.min(progress.catchUpIndex, this.agreedIndex);
@@ -422,7 +429,7 @@ export class Raft {
     if (message.term < this.#currentTerm) return this.#rejectStaleTerm(message); // §5.1
     if (message.term > this.#currentTerm) {
       if (this.#isDisruptive(message)) return;
-      if (!hasPlannedTerm(message)) this.#becomeFollower(message.term); // §5.1
+      if (!hasProspectiveTerm(message)) this.#becomeFollower(message.term); // §5.1
     }
     switch (message.type) {
       case "requestVote":
@@ -501,10 +508,9 @@ export class Raft {
     // Without pre-votes, the timer keeps running. Otherwise a candidate that can't
     // win would reset the timer with every new term, and delay the viable
     // candidates.
-    if (this.#options.plainElections && !wasLeader && leader === undefined) {
-      return;
-    }
-    this.#resetElectionTimer();
+    const keepsTimer = this.#options.plainElections && !wasLeader &&
+      leader === undefined;
+    if (!keepsTimer) this.#resetElectionTimer();
   }
 
   /**
@@ -571,7 +577,7 @@ export class Raft {
       voteGranted,
     };
     this.#send(from, reply, voteGranted ? term : this.#currentTerm);
-    if (preVote && !isUpToDate) this.#hastenElection();
+    if (preVote && !isUpToDate) this.#expireTimerIfLeaderless();
   }
 
   /**
@@ -601,7 +607,7 @@ export class Raft {
    * recently. Called when a pre-candidate's log is too old to get this member's
    * vote.
    */
-  #hastenElection(): void {
+  #expireTimerIfLeaderless(): void {
     const hasLostLeader = this.#electionElapsed >= this.#options.electionTicks;
     if (this.#role === "follower" && hasLostLeader) {
       this.#electionElapsed = this.#electionTimeout;
@@ -611,7 +617,8 @@ export class Raft {
   #handleRequestVoteReply(
     { from, term, preVote, voteGranted }: RequestVoteReply & RaftMessage,
   ): void {
-    if (this.#role !== (preVote ? "preCandidate" : "candidate")) return;
+    const requesterRole = preVote ? "preCandidate" : "candidate";
+    if (this.#role !== requesterRole) return;
     const isForOtherElection = voteGranted && term !== this.#campaignTerm;
     if (isForOtherElection) return;
     this.#votes.set(from, voteGranted);
@@ -657,7 +664,8 @@ export class Raft {
     for (const [member, progress] of this.#progress) {
       const countBefore = this.#outbox.length;
       this.#replicate(member, progress);
-      if (this.#outbox.length > countBefore) continue;
+      const hasSentData = this.#outbox.length > countBefore;
+      if (hasSentData) continue;
       if (this.#isHeartbeatDue) this.#sendHeartbeat(member, progress);
       else if (hasNewRound) this.#sendRound(member, progress);
     }
@@ -714,7 +722,7 @@ export class Raft {
       success: true,
       prevLogIndex,
       conflictIndex: 0,
-      conflictTerm: 0,
+      conflictTerm: NO_TERM,
       round,
     } as const;
     if (prevLogIndex < this.#commitIndex) {
@@ -723,7 +731,7 @@ export class Raft {
       return this.#send(from, { ...reply, matchIndex: this.#commitIndex });
     }
     if (this.#log.termAt(prevLogIndex) !== prevLogTerm) {
-      const conflict = this.#conflictAt(prevLogIndex);
+      const conflict = this.#findConflictHint(prevLogIndex);
       return this.#send(from, {
         ...reply,
         ...conflict,
@@ -756,10 +764,12 @@ export class Raft {
    * Returns the hint that lets the leader skip a whole term after a mismatch (end
    * of §5.3).
    */
-  #conflictAt(index: number): { conflictIndex: number; conflictTerm: number } {
+  #findConflictHint(
+    index: number,
+  ): { conflictIndex: number; conflictTerm: number } {
     const conflictTerm = this.#log.termAt(index);
     if (conflictTerm === undefined) {
-      return { conflictIndex: this.#log.lastIndex + 1, conflictTerm: 0 };
+      return { conflictIndex: this.#log.lastIndex + 1, conflictTerm: NO_TERM };
     }
     let conflictIndex = index;
     while (this.#log.termAt(conflictIndex - 1) === conflictTerm) {
@@ -781,10 +791,10 @@ export class Raft {
   #nextIndexAfter(
     { prevLogIndex, conflictIndex, conflictTerm }: AppendEntriesReply,
   ): number {
-    if (conflictTerm === 0) return conflictIndex;
+    if (conflictTerm === NO_TERM) return conflictIndex;
     // Entries of later terms can't match. The search also ends at the start of the log.
     let index = prevLogIndex - 1;
-    while ((this.#log.termAt(index) ?? 0) > conflictTerm) index--;
+    while ((this.#log.termAt(index) ?? NO_TERM) > conflictTerm) index--;
     return this.#log.termAt(index) === conflictTerm
       ? index + 1
       : Math.min(conflictIndex, index + 1);
@@ -824,7 +834,9 @@ export class Raft {
       this.#agreedIndex = this.#findCommittableIndex(this.#agreedIndex, 1);
     }
     // A leader steps down once its own removal is committed (§4.2.2 of the thesis).
-    if (this.#log.membersIndex <= this.#commitIndex && !this.#isMember) {
+    const isConfigurationCommitted =
+      this.#log.membersIndex <= this.#commitIndex;
+    if (isConfigurationCommitted && !this.#isMember) {
       this.#becomeFollower(this.#currentTerm);
     }
   }
@@ -982,7 +994,9 @@ export class Raft {
    * in flight. Returns whether it did.
    */
   #beginRound(): boolean {
-    const waiting = this.#reads.filter(({ round }) => round === Infinity);
+    const waiting = this.#reads.filter(({ round }) =>
+      round === UNASSIGNED_ROUND
+    );
     if (waiting.length === 0) return false;
     // Until it commits an entry of its term, a leader's commit index may be too low.
     if (this.#log.termAt(this.#commitIndex) !== this.#currentTerm) return false;
@@ -1003,7 +1017,8 @@ export class Raft {
    * `matchIndex`, so it always passes the log check.
    */
   #sendRound(member: Member, { matchIndex }: Progress): void {
-    if (matchIndex + 1 < this.#log.firstIndex) return; // it is receiving a snapshot
+    const isMatchCompacted = matchIndex + 1 < this.#log.firstIndex;
+    if (isMatchCompacted) return; // the term at `matchIndex` is no longer known
     this.#sendEntries(member, matchIndex, []);
   }
 
@@ -1032,9 +1047,11 @@ export class Raft {
    * majority.
    */
   get #mayChangeMembers(): boolean {
-    return this.#role === "leader" && this.#transferee === undefined &&
-      this.#log.membersIndex <= this.agreedIndex &&
+    if (this.#role !== "leader" || this.#transferee !== undefined) return false;
+    const isChangePending = this.#log.membersIndex > this.agreedIndex;
+    const hasAgreedInThisTerm =
       this.#log.termAt(this.agreedIndex) === this.#currentTerm;
+    return !isChangePending && hasAgreedInThisTerm;
   }
 
   #changeMembers(members: readonly Member[]): void {
@@ -1089,7 +1106,7 @@ export class Raft {
         matchIndex: 0,
         prevLogIndex: 0,
         conflictIndex: 0,
-        conflictTerm: 0,
+        conflictTerm: NO_TERM,
         round: 0,
       });
     }
@@ -1100,7 +1117,7 @@ export class Raft {
  * Whether a message carries the term of a future election, as pre-vote requests
  * and granted pre-votes do.
  */
-function hasPlannedTerm(message: RaftMessage): boolean {
+function hasProspectiveTerm(message: RaftMessage): boolean {
   if (message.type === "requestVote") return message.preVote;
   return message.type === "requestVoteReply" && message.preVote &&
     message.voteGranted;

@@ -35,7 +35,7 @@ export class Rejoining {
   readonly #journaled: JournaledRaft;
   readonly #onAdmit: () => void;
   /** The configuration index from the latest `raft_welcome`, if any has arrived. */
-  #membersIndex: number | undefined;
+  #welcomeMembersIndex: number | undefined;
 
   /**
    * Registers the handlers of `raft_hello` and `raft_welcome`.
@@ -56,8 +56,9 @@ export class Rejoining {
    * that starts independently also asks whenever it has no leader, because another
    * incarnation may have replaced it in the configuration.
    */
-  sayHello(): void {
-    const { raft: { id, leader, commitIndex, log }, cluster } = this.#journaled;
+  requestAdmissionIfNeeded(): void {
+    const { raft, cluster } = this.#journaled;
+    const { id, leader, commitIndex, log } = raft;
     // An uncommitted configuration can be lost when the leader changes.
     const isAdmitted = log.members.includes(id) &&
       log.membersIndex <= commitIndex;
@@ -66,7 +67,7 @@ export class Rejoining {
     if (isAdmitted && !mayBeReplaced) return;
     const hello: Hello = {
       member: id,
-      membersIndex: this.#membersIndex,
+      membersIndex: this.#welcomeMembersIndex,
       cluster,
     };
     for (const server of this.#node.nodeIds) {
@@ -80,9 +81,9 @@ export class Rejoining {
     checkPeer(this.#node, src);
     if (!this.#journaled.isFromOwnCluster({ cluster })) return;
     if (to !== this.#journaled.raft.id) return; // it is for an earlier incarnation
-    if (membersIndex === this.#membersIndex) return; // it is a duplicate
-    this.#membersIndex = membersIndex;
-    this.sayHello();
+    if (membersIndex === this.#welcomeMembersIndex) return; // it is a duplicate
+    this.#welcomeMembersIndex = membersIndex;
+    this.requestAdmissionIfNeeded();
   }
 
   /**

@@ -49,7 +49,7 @@ interface SavedState {
 }
 
 /** The number of ticks between attempts to join or rejoin the cluster. */
-const HELLO_INTERVAL_TICKS = 2;
+const JOIN_INTERVAL_TICKS = 2;
 /**
  * Scales the snapshot interval with the size of the state, to bound the cost per
  * entry. After a snapshot of a million characters, the next is due in 10,000
@@ -123,15 +123,15 @@ export class Replica<Command, Query> {
     this.#registerRaftInputs();
 
     const flushSoon = () => this.#flushSoon();
-    const parts = { node, journaled, settings };
+    const sharedOptions = { node, journaled, settings };
     this.#rejoining = new Rejoining(node, journaled, flushSoon);
     const requests = new LeaderRequests({
-      ...parts,
+      ...sharedOptions,
       sessions: this.#sessions,
       onAccept: flushSoon,
     });
     this.#requests = requests;
-    this.#forwarder = new Forwarder({ ...parts, founding, requests });
+    this.#forwarder = new Forwarder({ ...sharedOptions, founding, requests });
   }
 
   /**
@@ -192,9 +192,12 @@ export class Replica<Command, Query> {
     if (!raft.log.members.includes(session)) {
       throw notApplied(`${session} is not a member of the cluster yet`);
     }
-    const base = (startCount - 1) * COMMANDS_PER_PROCESS;
+    const rangeStart = (startCount - 1) * COMMANDS_PER_PROCESS;
     const [oldestUnsettled = number] = this.#unsettledNumbers;
-    const numbers = { number: base + number, settled: base + oldestUnsettled };
+    const numbers = {
+      number: rangeStart + number,
+      settled: rangeStart + oldestUnsettled,
+    };
     if (!this.#node.startsIndependently) {
       return { session, ...numbers, command };
     }
@@ -224,10 +227,10 @@ export class Replica<Command, Query> {
     const { isBlank } = this.#journaled;
     const raft = this.#journaled.ensureWritten();
     if (!this.#mayContactPeers) return;
-    const isHelloDue = this.#tickCount % HELLO_INTERVAL_TICKS === 0;
+    const isJoinAttemptDue = this.#tickCount % JOIN_INTERVAL_TICKS === 0;
     this.#tickCount++;
-    if (isHelloDue) {
-      if (!isBlank) this.#rejoining.sayHello();
+    if (isJoinAttemptDue) {
+      if (!isBlank) this.#rejoining.requestAdmissionIfNeeded();
       if (isBlank || this.#node.startsIndependently) this.#founding.tick();
     }
     if (isBlank) return;
@@ -297,8 +300,8 @@ export class Replica<Command, Query> {
     // stays queued for the next flush.
     this.#journaled.save();
     this.#launcher.reportLeader();
-    const { snapshot, committed, reads, messages } = this.#journaled.raft
-      .ready();
+    const { raft } = this.#journaled;
+    const { snapshot, committed, reads, messages } = raft.ready();
     if (snapshot) this.#restore(snapshot);
     for (const { entry } of committed) this.#apply(entry);
     for (const id of reads) {

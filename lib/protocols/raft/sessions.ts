@@ -31,7 +31,8 @@ export type Result =
   & Pick<SessionCommand, "process">;
 
 interface Session {
-  settled: number;
+  /** Commands with a lower number are settled. */
+  settledBelow: number;
   /** Results by command number. */
   results: Map<number, Result>;
 }
@@ -39,7 +40,7 @@ interface Session {
 /** The serialized form of the sessions in a snapshot. */
 export type SavedSessions = [
   member: Member,
-  settled: number,
+  settledBelow: number,
   results: [number: number, result: Result][],
 ][];
 
@@ -63,7 +64,7 @@ export class Sessions {
     }
     for (const member of members) {
       if (this.#sessions.has(member)) continue;
-      this.#sessions.set(member, { settled: 0, results: new Map() });
+      this.#sessions.set(member, { settledBelow: 0, results: new Map() });
     }
   }
 
@@ -89,7 +90,8 @@ export class Sessions {
     apply: (command: unknown) => Result,
   ): Result | undefined {
     const session = this.#sessions.get(member);
-    if (session === undefined || number < session.settled) return undefined;
+    if (session === undefined) return undefined;
+    if (number < session.settledBelow) return undefined;
     let result = session.results.get(number);
     if (result === undefined) {
       result = apply(command);
@@ -103,8 +105,8 @@ export class Sessions {
   /** Returns all sessions, for a snapshot. */
   save(): SavedSessions {
     const saved: SavedSessions = [];
-    for (const [member, { settled, results }] of this.#sessions) {
-      saved.push([member, settled, [...results]]);
+    for (const [member, { settledBelow, results }] of this.#sessions) {
+      saved.push([member, settledBelow, [...results]]);
     }
     return saved;
   }
@@ -116,17 +118,17 @@ export class Sessions {
    */
   restore(saved: SavedSessions): void {
     this.#sessions.clear();
-    for (const [member, settled, results] of saved) {
-      this.#sessions.set(member, { settled, results: new Map(results) });
+    for (const [member, settledBelow, results] of saved) {
+      this.#sessions.set(member, { settledBelow, results: new Map(results) });
     }
   }
 }
 
 /** Drops the results that nobody will ask for again. */
-function forgetSettled(session: Session, settled: number): void {
-  if (settled <= session.settled) return;
-  session.settled = settled;
+function forgetSettled(session: Session, settledBelow: number): void {
+  if (settledBelow <= session.settledBelow) return;
+  session.settledBelow = settledBelow;
   for (const number of session.results.keys()) {
-    if (number < settled) session.results.delete(number);
+    if (number < settledBelow) session.results.delete(number);
   }
 }

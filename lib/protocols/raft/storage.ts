@@ -18,6 +18,10 @@ const FORMAT_WITHOUT_FOUNDERS = 2;
 /** The original format, which has neither `founders` nor `format`. */
 const FIRST_FORMAT = 1;
 
+// Line numbers, for error messages.
+const STATE_LINE = 1;
+const FIRST_CHANGE_LINE = 2;
+
 /** The journal's first line: the whole state. */
 interface PersistentState {
   format: number;
@@ -125,14 +129,19 @@ export class RaftStorage {
       Object.assign(written, { currentTerm, votedFor, snapshot, entries });
       return this.#rewriteJournal();
     }
-    const same = this.#countWrittenEntries(log);
-    const isLogWritten = same === written.entries.length &&
-      snapshot.index + same === log.lastIndex;
+    const unchangedCount = this.#countWrittenEntries(log);
+    const isLogWritten = unchangedCount === written.entries.length &&
+      snapshot.index + unchangedCount === log.lastIndex;
     const isVoteWritten = currentTerm === written.currentTerm &&
       votedFor === written.votedFor;
     if (isLogWritten && isVoteWritten) return;
-    const entries = log.slice(snapshot.index + same + 1);
-    const change: Change = { currentTerm, votedFor, same, entries };
+    const entries = log.slice(snapshot.index + unchangedCount + 1);
+    const change: Change = {
+      currentTerm,
+      votedFor,
+      same: unchangedCount,
+      entries,
+    };
     this.#mayAppend = false;
     this.#journal.append(JSON.stringify(change));
     this.#mayAppend = true;
@@ -192,9 +201,11 @@ function replay(
 ): PersistentState | undefined {
   const [firstLine, ...changeLines] = lines;
   if (firstLine === undefined) return undefined;
-  const state = parseLine<PersistentState | null>(firstLine, 1);
+  const state = parseLine<PersistentState | null>(firstLine, STATE_LINE);
   checkFormat(state?.format ?? FIRST_FORMAT);
-  const changes = changeLines.map((line, i) => parseLine<Change>(line, i + 2));
+  const changes = changeLines.map((line, i) =>
+    parseLine<Change>(line, FIRST_CHANGE_LINE + i)
+  );
   if (state?.node !== owner) {
     const found = state?.node ?? "an unknown node";
     throw new Error(
