@@ -70,7 +70,7 @@ export interface LoadContext {
   /** Whether a node runs and has been set up. Otherwise it gets no requests. */
   isReady(node: string): boolean;
   /** A node broke the protocol. */
-  violated: ClientWorld["violated"];
+  violated: ClientWorld["reportViolation"];
 }
 
 /** Clients that send requests. Each waits for the reply before it sends the next one. */
@@ -301,11 +301,11 @@ export class Load {
     const world: ClientWorld = {
       nowUs: () => time.nowUs(),
       schedule: (us, fn) => time.schedule(us, fn),
-      request: (message) => network.send(message),
+      sendRequest: (message) => network.send(message),
       incarnation,
       allocateFollowUpIndex: () => this.#operations++,
-      recorded: (entry) => this.#recorded(entry),
-      violated,
+      onHistoryEntry: (entry) => this.#recorded(entry),
+      reportViolation: violated,
       mayDuplicateReplies: false,
       acceptsAnySender: true,
     };

@@ -21,15 +21,20 @@ import type { Scheduler } from "../../../util/scheduler.ts";
 /** The environment of a {@linkcode Client}. */
 export interface ClientWorld extends Scheduler {
   /** Sends a request. */
-  request(message: Message): void;
+  sendRequest(message: Message): void;
   /** Returns the number of times that a node has started. */
   incarnation(node: string): number;
   /** Allocates the history index for a follow-up of a completed operation. */
   allocateFollowUpIndex(entry: HistoryEntry): number;
   /** Called twice per operation: when it is sent, and when it ends. */
-  recorded(entry: HistoryEntry): void;
+  onHistoryEntry(entry: HistoryEntry): void;
   /** Reports a node's reply that Maelstrom would not accept. */
-  violated(check: string, text: string, node: string, facts: Facts): void;
+  reportViolation(
+    check: string,
+    text: string,
+    node: string,
+    facts: Facts,
+  ): void;
   /** Whether the network may deliver a reply twice. */
   readonly mayDuplicateReplies: boolean;
   /**
@@ -121,7 +126,7 @@ export class Client {
    * identify the callback in its event queue.
    */
   readonly timeoutEvent: () => void = () => {
-    if (this.#current !== undefined) this.#timeOut(this.#current);
+    if (this.#inFlight !== undefined) this.#timeOut(this.#inFlight);
   };
   readonly #world: ClientWorld;
   readonly #workload: Workload;
@@ -129,13 +134,14 @@ export class Client {
   readonly #queue: PlannedOperation[] = [];
   readonly #history: HistoryEntry[] = [];
   /** The request in flight, if any. */
-  #current: SentRequest | undefined;
+  #inFlight: SentRequest | undefined;
   #gaveUp = false;
   /** The requests that were sent, by `msg_id`. */
   readonly #sentRequests: Map<number, SentRequest> = new Map();
   #cancelTimeout: () => void = () => {};
   #isStarted = false;
   #lastMsgId = 0;
+  /** The suffix of the process name in the history, as in "c1.0". */
   #processNumber = 0;
 
   /** Creates a client. It sends requests once it has been started. */
@@ -153,7 +159,7 @@ export class Client {
 
   /** The operation in flight, if any. */
   get current(): HistoryEntry | undefined {
-    return this.#current?.entry;
+    return this.#inFlight?.entry;
   }
 
   /** Whether the latest request has timed out. */
@@ -163,7 +169,7 @@ export class Client {
 
   /** Whether the client is waiting for a reply. */
   get isBusy(): boolean {
-    return this.#current !== undefined;
+    return this.#inFlight !== undefined;
   }
 
   /** Starts to send requests. */
@@ -178,14 +184,14 @@ export class Client {
    */
   enqueue(planned: PlannedOperation): void {
     this.#queue.push(planned);
-    if (this.#isStarted && this.#current === undefined) this.#sendNext();
+    if (this.#isStarted && !this.isBusy) this.#sendNext();
   }
 
   /**
    * Called when the network duplicates a request. The node may then reply
    * twice.
    */
-  duplicated({ body }: Message): void {
+  onRequestDuplicated({ body }: Message): void {
     const request = this.#findRequest(body.msg_id);
     if (request) request.isDuplicated = true;
   }
@@ -195,7 +201,7 @@ export class Client {
    *
    * @param at The time, in ms on the node's clock.
    */
-  arrived({ body }: Message, at: number): void {
+  onRequestArrived({ body }: Message, at: number): void {
     const request = this.#findRequest(body.msg_id);
     if (request) request.arrivedAt = at;
   }
@@ -211,7 +217,9 @@ export class Client {
    */
   checkReplyTime({ src, body }: Message, sentAt: number): void {
     const request = this.#findRequest(body.in_reply_to);
-    if (request?.entry.node !== src || request.arrivedAt === undefined) return;
+    if (request?.arrivedAt === undefined) return;
+    const isFromAskedNode = src === request.entry.node;
+    if (!isFromAskedNode) return;
     const { replyMs } = this.#timeouts;
     const tookMs = sentAt - request.arrivedAt;
     if (tookMs <= replyMs) return;
@@ -222,7 +230,7 @@ export class Client {
    * Called when the handler of a request has returned nothing, or the node has
    * called `reply`.
    */
-  handled(handled: HandledRequest, handling: Handling): void {
+  onRequestHandled(handled: HandledRequest, handling: Handling): void {
     const request = this.#findRequest(handled.msgId);
     if (request === undefined) return;
     if (handling === "replied") request.hasNodeReplied = true;
@@ -240,7 +248,7 @@ export class Client {
     const isFromAskedNode = src === entry.node;
     if (isFromAskedNode) this.#checkAnsweredOnce(request, body);
     if (entry.unanswered) entry.isAnsweredLate = true;
-    if (request !== this.#current) return;
+    if (request !== this.#inFlight) return;
     if (!isFromAskedNode && !this.#world.acceptsAnySender) return;
     if (body.type === "error") this.#handleError(request, body);
     else this.#handleResult(request, body);
@@ -265,7 +273,7 @@ export class Client {
   }
 
   #report({ entry }: SentRequest, { check, text, facts }: ReplyProblem): void {
-    this.#world.violated(check, text, entry.node, facts);
+    this.#world.reportViolation(check, text, entry.node, facts);
   }
 
   #sendNext(): void {
@@ -279,7 +287,7 @@ export class Client {
     const entry = this.#createEntry(planned, operation, body, nowUs);
     const msgId = ++this.#lastMsgId;
     this.#gaveUp = false;
-    this.#current = {
+    this.#inFlight = {
       entry,
       type: body.type,
       followUpDepth: planned.followUpDepth ?? 0,
@@ -290,11 +298,11 @@ export class Client {
       hasNodeReplied: false,
       noReplyReason: undefined,
     };
-    this.#sentRequests.set(msgId, this.#current);
-    this.#world.recorded(entry);
+    this.#sentRequests.set(msgId, this.#inFlight);
+    this.#world.onHistoryEntry(entry);
     const deadlineUs = nowUs + Math.round(this.#timeouts.requestMs * 1000);
     this.#cancelTimeout = this.#world.schedule(deadlineUs, this.timeoutEvent);
-    this.#world.request({
+    this.#world.sendRequest({
       src: this.id,
       dest: planned.node,
       body: { ...body, msg_id: msgId },
@@ -314,6 +322,7 @@ export class Client {
       node,
       request,
       invokedAt: nowUs / 1000,
+      // Unless its result becomes known, the operation may take effect at any time.
       completedAt: Infinity,
       status: "info",
       final,
@@ -334,12 +343,12 @@ export class Client {
     if (problem !== undefined) {
       this.#report(request, problem);
       entry.error = problem.text;
-      return this.#end(request, "info");
+      return this.#endOperation(request, "info");
     }
     entry.result = this.#workload.result
       ? this.#workload.result(entry, body)
       : body["value"];
-    this.#end(request, "ok");
+    this.#endOperation(request, "ok");
   }
 
   #handleError(request: SentRequest, body: Body): void {
@@ -351,40 +360,42 @@ export class Client {
     if (typeof code === "number") entry.code = code;
     if (Object.keys(details).length > 0) entry.details = details;
     const hadNoEffect = typeof code === "number" && isDefinite(code);
-    this.#end(request, hadNoEffect ? "fail" : "info");
+    this.#endOperation(request, hadNoEffect ? "fail" : "info");
   }
 
   #timeOut(request: SentRequest): void {
     const { entry, noReplyReason, hasNodeReplied } = request;
-    if (noReplyReason === undefined || hasNodeReplied) {
-      entry.error = "no reply";
-      entry.unanswered = "timeout";
-    } else {
+    const isHandlerAtFault = noReplyReason !== undefined && !hasNodeReplied;
+    if (isHandlerAtFault) {
       entry.error = `no reply: ${noReplyReason}`;
       entry.unanswered = "empty-handler";
+    } else {
+      entry.error = "no reply";
+      entry.unanswered = "timeout";
     }
     this.#gaveUp = true;
-    this.#end(request, "info");
+    this.#endOperation(request, "info");
   }
 
-  #end(
+  #endOperation(
     { entry, followUpDepth }: SentRequest,
     status: HistoryEntry["status"],
   ): void {
     this.#cancelTimeout();
-    this.#current = undefined;
+    this.#inFlight = undefined;
     entry.status = status;
     // After a restart, either of the node's processes may have executed it.
     if (this.#world.incarnation(entry.node) !== entry.incarnation) {
       entry.incarnation = undefined;
     }
-    if (status === "info") this.#processNumber++;
+    const isResultUnknown = status === "info";
+    if (isResultUnknown) this.#processNumber++;
     else entry.completedAt = this.#world.nowUs() / 1000;
     this.#history.push(entry);
     if (followUpDepth < MAX_FOLLOW_UP_DEPTH) {
       this.#planFollowUps(entry, followUpDepth + 1);
     }
-    this.#world.recorded(entry); // may call `enqueue`, which sends the next request
+    this.#world.onHistoryEntry(entry); // may call `enqueue`, which sends the next request
     if (!this.isBusy) this.#sendNext();
   }
 

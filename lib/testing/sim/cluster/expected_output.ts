@@ -70,7 +70,7 @@ export class ExpectedOutput {
     this.#byteCount += bytes.length;
     this.#charCount += countChars(envelope);
     if (this.#charCount > this.#maxChars) {
-      this.#world.violated(
+      this.#world.reportViolation(
         `${this.#charCount} characters are unwritten (limit: ${this.#maxChars})`,
       );
     }
@@ -105,14 +105,16 @@ export class ExpectedOutput {
       if (line === undefined) {
         return this.#reportMismatch(bytes.subarray(start));
       }
-      const end = this.#firstLineOffset + bytes.length - start;
+      const remainingCount = bytes.length - start;
+      const end = this.#firstLineOffset + remainingCount;
       const expected = line.bytes.subarray(this.#firstLineOffset, end);
       const isMatch = expected.every((byte, i) => byte === bytes[start + i]);
       if (!isMatch) return this.#reportMismatch(bytes.subarray(start));
       start += expected.length;
       this.#firstLineOffset += expected.length;
       this.#byteCount -= expected.length;
-      if (this.#firstLineOffset < line.bytes.length) return;
+      const isLineComplete = this.#firstLineOffset >= line.bytes.length;
+      if (!isLineComplete) return;
       this.#firstLineOffset = 0;
       this.#lines.shift();
       this.#charCount -= countChars(line.envelope);
@@ -123,7 +125,9 @@ export class ExpectedOutput {
   #reportMismatch(bytes: Uint8Array): void {
     const actual = quoteLine(decoder.decode(bytes));
     const expected = quoteLine(this.#lines[0]?.envelope.line);
-    this.#world.violated(`the process wrote ${actual} instead of ${expected}`);
+    this.#world.reportViolation(
+      `the process wrote ${actual} instead of ${expected}`,
+    );
   }
 }
 

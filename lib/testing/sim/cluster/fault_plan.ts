@@ -214,16 +214,17 @@ export function planAllFaults(
 
   const random = new Random(seed, "recovery");
   const shuffled = random.shuffle(nodeIds);
-  const majority = majoritySize(nodeIds.length);
-  const minority = shuffled.slice(majority);
+  const majorityCount = majoritySize(nodeIds.length);
+  const minority = shuffled.slice(majorityCount);
   const planned = confineCrashes(drawn, nodeIds, minority, crashes);
 
   const outageKinds = OUTAGE_KINDS.filter((kind) => kinds.includes(kind));
-  if (recoveryMs === 0 || outageKinds.length === 0) {
+  const hasRecoveryPeriod = recoveryMs !== 0;
+  if (!hasRecoveryPeriod || outageKinds.length === 0) {
     return { faults: planned, healthy: nodeIds };
   }
   // `needs` is the number of nodes that the system requires to make progress.
-  const healthyCount = needs ?? majority;
+  const healthyCount = needs ?? majorityCount;
   const window = { at: durationMs, until: durationMs + recoveryMs };
   for (const node of shuffled.slice(healthyCount)) {
     planned.push(planOutage(random.pick(outageKinds), node, nodeIds, window));
@@ -234,6 +235,7 @@ export function planAllFaults(
 /** Adds the cut links to a partition that has only a shape. */
 function withDrops(fault: Fault, nodeIds: readonly string[]): Fault {
   if (fault.kind !== "partition" || fault.shape === "links") return fault;
+  // The fault's own `drops`, if it has any, take precedence.
   return { drops: partitionDrops(fault.shape, nodeIds), ...fault };
 }
 
@@ -264,9 +266,11 @@ function confineCrashes(
 ): Fault[] {
   return faults.flatMap((fault) => {
     if (fault.kind !== "crash") return [fault];
-    if (crashes === "all" && !fault.wipe) return [fault];
-    if (minority.includes(fault.node)) return [fault];
-    const node = minority[nodeIds.indexOf(fault.node) % minority.length];
-    return node === undefined ? [] : [{ ...fault, node }];
+    const mayHitAnyNode = crashes === "all" && !fault.wipe;
+    if (mayHitAnyNode || minority.includes(fault.node)) return [fault];
+    const nodeIndex = nodeIds.indexOf(fault.node);
+    const substitute = minority[nodeIndex % minority.length];
+    if (substitute === undefined) return []; // the minority is empty
+    return [{ ...fault, node: substitute }];
   });
 }

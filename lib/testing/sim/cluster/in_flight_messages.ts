@@ -1,5 +1,6 @@
 /** Tracks messages that have been sent but have not arrived yet. */
 import { type Envelope, messageOf } from "./envelope.ts";
+import { getOrInsert } from "../../../util/get_or_insert.ts";
 import type { Scheduler } from "../../../util/scheduler.ts";
 import type { Message } from "../../../core/rpc/message.ts";
 
@@ -78,7 +79,7 @@ export class InFlightMessages {
     deliveryMode: DeliveryMode,
   ): void {
     const sentAtUs = this.#world.nowUs();
-    const copies = this.#copiesOf(envelope.number);
+    const copies = getOrInsert(this.#copies, envelope.number, () => []);
     const latest = copies.at(-1);
     const copy: MessageCopy = {
       envelope,
@@ -92,7 +93,6 @@ export class InFlightMessages {
       },
     };
     copies.push(copy);
-    this.#copies.set(envelope.number, copies);
     this.reschedule(copy, copy.arrivesAtUs);
   }
 
@@ -145,9 +145,9 @@ export class InFlightMessages {
    * sent.
    */
   list(): MessageInFlight[] {
-    return this.#allCopies().map(toPlainData).sort((a, b) =>
-      a.message - b.message
-    );
+    return this.#allCopies()
+      .sort((a, b) => a.envelope.number - b.envelope.number)
+      .map(toPlainData);
   }
 
   #copiesOf(messageNumber: number): MessageCopy[] {

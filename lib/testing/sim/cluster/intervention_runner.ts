@@ -106,10 +106,9 @@ export class InterventionRunner {
    *   that have already been applied, which are skipped.
    */
   replan(interventions: readonly Intervention[]): void {
-    const future = interventions.slice(this.#appliedCount).map(
-      toPendingOutcome,
-    );
-    this.#outcomes.splice(this.#appliedCount, Infinity, ...future);
+    const pending = interventions.slice(this.#appliedCount);
+    this.#outcomes.length = this.#appliedCount;
+    this.#outcomes.push(...pending.map(toPendingOutcome));
   }
 
   /** Applies the next intervention, if there is one. */
@@ -118,12 +117,18 @@ export class InterventionRunner {
     if (intervention === undefined) return;
     const number = this.#appliedCount++;
     const { step: _step, atMs: _atMs, ...action } = intervention;
-    const why = this.findObstacle(action);
-    this.#world.trace("intervene", { number, ...action, why });
-    this.#outcomes[number] = why === undefined
-      ? { intervention, outcome: "done" }
-      : { intervention, outcome: "without effect", why };
-    if (why === undefined) this.#apply(action);
+    const obstacle = this.findObstacle(action);
+    this.#world.trace("intervene", { number, ...action, why: obstacle });
+    if (obstacle === undefined) {
+      this.#outcomes[number] = { intervention, outcome: "done" };
+      this.#apply(action);
+    } else {
+      this.#outcomes[number] = {
+        intervention,
+        outcome: "without effect",
+        why: obstacle,
+      };
+    }
   }
 
   /**
@@ -155,17 +160,18 @@ export class InterventionRunner {
   }
 
   #findMessageObstacle(
-    { message, copy }: MessageIntervention,
+    { message: messageNumber, copy: copyIndex }: MessageIntervention,
   ): string | undefined {
-    const found = this.#world.inFlight.find(message, copy);
-    const subject = copy === undefined
-      ? `message ${message}`
-      : `message ${message}, copy ${copy},`;
-    if (found?.deliveryMode === "set-up") {
+    const target = this.#world.inFlight.find(messageNumber, copyIndex);
+    const subject = copyIndex === undefined
+      ? `message ${messageNumber}`
+      : `message ${messageNumber}, copy ${copyIndex},`;
+    if (target?.deliveryMode === "set-up") {
       return `${subject} initializes a node, so it always arrives`;
     }
-    if (found !== undefined) return undefined;
-    return message < this.#world.sentMessageCount()
+    if (target !== undefined) return undefined;
+    const wasSent = messageNumber < this.#world.sentMessageCount();
+    return wasSent
       ? `${subject} has arrived, or was lost`
       : `${subject} has not been sent yet`;
   }
@@ -239,22 +245,22 @@ export class InterventionRunner {
 
   #applyToMessage({ kind, message, copy, ms = 0 }: MessageIntervention): void {
     const { inFlight } = this.#world;
-    const found = inFlight.find(message, copy);
-    if (found === undefined) {
+    const target = inFlight.find(message, copy);
+    if (target === undefined) {
       throw new Error(`message ${message} is not in flight`);
     }
     const delayUs = Math.round(ms * 1000);
     switch (kind) {
       case "drop":
-        inFlight.drop(found);
-        return this.#world.recordLoss(found.envelope, "dropped");
+        inFlight.drop(target);
+        return this.#world.recordLoss(target.envelope, "dropped");
       case "deliver":
-        return inFlight.reschedule(found, this.#world.nowUs());
+        return inFlight.reschedule(target, this.#world.nowUs());
       case "delay":
-        return inFlight.reschedule(found, found.arrivesAtUs + delayUs);
+        return inFlight.reschedule(target, target.arrivesAtUs + delayUs);
       case "duplicate":
-        inFlight.duplicate(found, delayUs);
-        return this.#world.recordDuplicate(found.envelope);
+        inFlight.duplicate(target, delayUs);
+        return this.#world.recordDuplicate(target.envelope);
     }
   }
 
@@ -302,11 +308,11 @@ export class InterventionRunner {
    */
   #mend(mended: Link): void {
     for (const fault of this.#world.activeFaults()) {
-      if (fault.kind !== "partition" || !cutsLink(fault, mended)) continue;
+      if (fault.kind !== "partition") continue;
+      if (!cutsLink(fault, mended)) continue;
       this.#world.endFault(fault);
-      const stillCut = toLinks(fault.drops).filter(({ src, dest }) =>
-        src !== mended.src || dest !== mended.dest
-      );
+      const stillCut = toLinks(fault.drops)
+        .filter((link) => !isSameLink(link, mended));
       if (stillCut.length === 0) continue;
       const at = this.#world.nowUs() / 1000;
       const drops = toDrops(stillCut);
@@ -319,16 +325,8 @@ export class InterventionRunner {
     for (const fault of this.#world.activeFaults()) {
       if (fault.kind === "partition") this.#world.endFault(fault);
     }
-    const groupByNode = new Map<string, readonly string[]>();
-    for (const group of groups) {
-      for (const node of group) groupByNode.set(node, group);
-    }
     const nodes = [...this.#world.processes.keys()];
-    const links = nodes.flatMap((src) =>
-      nodes.filter((dest) => groupByNode.get(src) !== groupByNode.get(dest))
-        .map((dest) => ({ src, dest }))
-    );
-    this.#cut(links);
+    this.#cut(findLinksBetweenGroups(nodes, groups));
   }
 
   /** Starts a fault that lasts until all faults end. */
@@ -355,4 +353,27 @@ type WithoutTimes<F> = F extends Fault ? Omit<F, keyof FaultWindow> : never;
 
 function toPendingOutcome(intervention: Intervention): InterventionOutcome {
   return { intervention, outcome: "to come" };
+}
+
+function isSameLink(a: Link, b: Link): boolean {
+  return a.src === b.src && a.dest === b.dest;
+}
+
+/** The nodes that are in none of the groups count as one more group. */
+function findLinksBetweenGroups(
+  nodes: readonly string[],
+  groups: readonly (readonly string[])[],
+): Link[] {
+  const groupByNode = new Map<string, readonly string[]>();
+  for (const group of groups) {
+    for (const node of group) groupByNode.set(node, group);
+  }
+  const links: Link[] = [];
+  for (const src of nodes) {
+    for (const dest of nodes) {
+      const isSameGroup = groupByNode.get(src) === groupByNode.get(dest);
+      if (!isSameGroup) links.push({ src, dest });
+    }
+  }
+  return links;
 }

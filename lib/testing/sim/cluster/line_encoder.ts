@@ -65,20 +65,25 @@ export class LineEncoder {
       ? this.#damage(envelope.line)
       : encoder.encode(envelope.line);
     const endsWithReturn = this.#usesCrlf && termination === "terminated";
-    const isPadded = this.#drawPadding(envelope);
+    const isPadded = this.#decideToPad(envelope);
     this.#isFirstLine = false;
     if (!isPadded && !endsWithReturn) return content;
 
-    // Padding takes a valid line exactly to the limit, and a garbled one beyond it.
-    const excess = envelope.garbled
-      ? 1 + this.#random.int(this.#maxLineBytes)
-      : 0;
-    let length = endsWithReturn ? content.length + 1 : content.length;
-    if (isPadded) length = Math.max(length, this.#maxLineBytes + excess);
+    // Drawn even if the line is not padded, because known seeds depend on it.
+    const paddedLength = this.#drawPaddedLength(envelope);
+    const minLength = endsWithReturn ? content.length + 1 : content.length;
+    const length = isPadded ? Math.max(minLength, paddedLength) : minLength;
     const line = new Uint8Array(length).fill(SPACE);
     line.set(content);
     if (endsWithReturn) line[length - 1] = CARRIAGE_RETURN;
     return line;
+  }
+
+  /** A valid line is padded exactly to the limit, and a garbled one beyond it. */
+  #drawPaddedLength({ garbled }: Envelope): number {
+    if (!garbled) return this.#maxLineBytes;
+    const excessBytes = 1 + this.#random.int(this.#maxLineBytes);
+    return this.#maxLineBytes + excessBytes;
   }
 
   #damage(line: string): Uint8Array {
@@ -95,7 +100,7 @@ export class LineEncoder {
   }
 
   /** Decides whether to pad a line with spaces. */
-  #drawPadding({ garbled }: Envelope): boolean {
+  #decideToPad({ garbled }: Envelope): boolean {
     if (this.#isFirstLine || this.#maxLineBytes > MAX_PADDED_BYTES) {
       return false;
     }

@@ -92,9 +92,9 @@ export class Network {
   /** Whether an active partition blocks messages from `src` to `dest`. */
   separates(src: string, dest: string): boolean {
     for (const fault of this.#activeFaults) {
-      if (fault.kind === "partition" && fault.drops?.[dest]?.includes(src)) {
-        return true;
-      }
+      if (fault.kind !== "partition") continue;
+      const blockedSenders = fault.drops?.[dest];
+      if (blockedSenders?.includes(src)) return true;
     }
     return false;
   }
@@ -114,6 +114,7 @@ export class Network {
     const latency = route === "client" ? this.#clientLatency : this.#latency;
     let latencyUs = drawLatencyUs(latency, this.#random);
     if (this.#activeFaults.size === 0) return latencyUs;
+    // The limit must not make a slow link faster than a normal one.
     const maxUs = Math.max(latencyUs, maxSlowUs);
     for (const fault of this.#activeFaults) {
       if (fault.kind === "slow" && fault.src === src && fault.dest === dest) {

@@ -183,12 +183,14 @@ export class NodeProcess implements ObservedProcess {
   get #state(): NodeSnapshot["state"] {
     if (this.#node === undefined) return "down";
     if (this.isPaused) return "paused";
-    return this.messageMs > 0 || this.callbackMs > 0 ? "slow" : "up";
+    const isSlow = this.messageMs > 0 || this.callbackMs > 0;
+    return isSlow ? "slow" : "up";
   }
 
   /**
-   * Returns the last time at which the process was blocked, in ms on its clock.
-   * Ongoing backpressure first advances that time to now.
+   * Returns the last time at which a pause, other work or backpressure held the
+   * process up, in ms on its clock. Ongoing backpressure first advances that
+   * time to now.
    */
   heldUpUntilMs(): number {
     return this.turns.heldUpUntilMs();
@@ -199,6 +201,11 @@ export class NodeProcess implements ObservedProcess {
     return this.#node !== undefined && this.#pipes?.ending === undefined;
   }
 
+  /** The pipes, if the process has any and has not been asked to end. */
+  get #listeningPipes(): Pipes | undefined {
+    return this.isListening ? this.#pipes : undefined;
+  }
+
   // ---- Start, end and faults ----
 
   /** Starts the process with a new node. Only the disk keeps its data. */
@@ -207,7 +214,7 @@ export class NodeProcess implements ObservedProcess {
     if (this.losesDisk) this.journal.wipe();
     this.losesDisk = false;
     const firstMsgId = this.#options.firstMsgId();
-    this.#observer.started(firstMsgId);
+    this.#observer.onStart(firstMsgId);
     this.timers = new ProcessTimers();
     this.#getUserData = undefined;
     this.#lineIo.abandonWait();
@@ -216,7 +223,9 @@ export class NodeProcess implements ObservedProcess {
     this.#node = this.#options.create(nodeOptions, this.#observer);
     if (this.#options.bytes) {
       this.#connectPipes(this.#node, this.#options.bytes);
-    } else this.#node.connect(this.#createTransport());
+    } else {
+      this.#node.connect(this.#createTransport());
+    }
   }
 
   /**
@@ -225,10 +234,12 @@ export class NodeProcess implements ObservedProcess {
    */
   crash(): void {
     const { random } = this.#options;
-    if (this.#pipes === undefined || !this.isListening) return this.kill();
-    const isGraceful = random.chance(GRACEFUL_CRASH_PROBABILITY);
-    if (isGraceful) this.#pipes.end(random.pick(ENDINGS));
-    else this.kill();
+    const pipes = this.#listeningPipes;
+    if (pipes !== undefined && random.chance(GRACEFUL_CRASH_PROBABILITY)) {
+      pipes.end(random.pick(ENDINGS));
+    } else {
+      this.kill();
+    }
   }
 
   /**
@@ -239,13 +250,14 @@ export class NodeProcess implements ObservedProcess {
    *   triggers a write, which is how a process detects a broken pipe.
    */
   stop(finalRequest: Envelope): void {
-    if (this.#pipes === undefined || !this.isListening) return;
+    const pipes = this.#listeningPipes;
+    if (pipes === undefined) return;
     this.turns.resume();
-    const { stdin } = this.#pipes;
+    const { stdin } = pipes;
     const ending = this.#options.random.pick(ENDINGS);
     if (ending === "end of input") stdin.deliver(finalRequest, "unterminated");
     if (ending === "broken pipe") stdin.deliver(finalRequest);
-    this.#pipes.end(ending);
+    pipes.end(ending);
   }
 
   /**
@@ -272,7 +284,7 @@ export class NodeProcess implements ObservedProcess {
   /** Ends the process at once. Its memory, input and timers are lost. */
   kill(): void {
     if (this.#node && this.#observer.oracle.pendingCount > 0) {
-      this.#world.happened("crash with RPCs pending");
+      this.#world.countRareEvent("crash with RPCs pending");
     }
     this.#node = undefined;
     this.#pipes?.kill();
@@ -335,7 +347,7 @@ export class NodeProcess implements ObservedProcess {
       return;
     }
     this.turns.end();
-    this.#observer.turnEnded(this.#node);
+    this.#observer.onTurnEnd(this.#node);
     this.#pipes?.checkIdle();
     this.turns.schedule();
   }
@@ -438,9 +450,9 @@ export class NodeProcess implements ObservedProcess {
         if (isAlive()) this.turns.schedule();
       },
       send: (envelope) => world.send(envelope),
-      transferred: (direction, count) =>
+      recordTransfer: (direction, count) =>
         world.trace(direction, `"node":"${this.id}","bytes":${count}`),
-      violated: (text) => this.#reportViolation("every-line", text),
+      reportViolation: (text) => this.#reportViolation("every-line", text),
     };
   }
 
@@ -456,7 +468,8 @@ export class NodeProcess implements ObservedProcess {
     const { incarnation } = this;
     return {
       send: (line) => {
-        if (incarnation !== this.incarnation || !this.#node) return;
+        const hasCrashed = incarnation !== this.incarnation || !this.#node;
+        if (hasCrashed) return;
         this.#observer.throwIfRefused(line);
         const envelope = this.#observer.readSentLine(line);
         if (envelope) this.#world.send(envelope);
@@ -469,6 +482,6 @@ export class NodeProcess implements ObservedProcess {
   }
 
   #reportViolation(invariant: Invariant, text: string): void {
-    this.#world.violated(invariant, text, this.id);
+    this.#world.reportViolation(invariant, text, this.id);
   }
 }

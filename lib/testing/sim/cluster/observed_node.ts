@@ -123,23 +123,23 @@ export function createObservedClass(
         return result;
       });
       this.#observer.timerAdded("every");
-      let isActive = true;
+      let isCounted = true;
       return () => {
         stop();
-        if (isActive) this.#observer.timerRemoved("every");
-        isActive = false;
+        if (isCounted) this.#observer.timerRemoved("every");
+        isCounted = false;
       };
     }
 
     override after(ms: number, fn: () => unknown): () => void {
       FORMS.after.check(arguments, this);
-      let isActive = true;
-      const deactivate = () => {
-        if (isActive) this.#observer.timerRemoved("after");
-        isActive = false;
+      let isCounted = true;
+      const reportRemoval = () => {
+        if (isCounted) this.#observer.timerRemoved("after");
+        isCounted = false;
       };
       const cancel = super.after(ms, () => {
-        deactivate();
+        reportRemoval();
         if (!this.#observer.admitUserTimer("after")) return;
         const result = fn();
         this.#observer.trackResult(
@@ -151,7 +151,7 @@ export function createObservedClass(
       this.#observer.timerAdded("after");
       return () => {
         cancel();
-        deactivate();
+        reportRemoval();
       };
     }
 
@@ -198,15 +198,14 @@ export function createObservedClass(
       callbackOrOptions?: RpcOptions | RpcCallback<R & Body>,
       options?: RpcOptions,
     ): Promise<R & Body> | number {
-      if (
-        !isValidRpcCall(
-          arguments.length,
-          dest,
-          body,
-          callbackOrOptions,
-          options,
-        )
-      ) {
+      const isValidCall = isValidRpcCall(
+        arguments.length,
+        dest,
+        body,
+        callbackOrOptions,
+        options,
+      );
+      if (!isValidCall) {
         // Throws, or warns and calls `rpc` again with corrected arguments.
         const { rpc } = ObservedNode.prototype;
         return repairRpc(this, rpc, arguments) as Promise<R & Body> | number;

@@ -114,7 +114,11 @@ export class PipeIo implements ProcessIo {
       );
     }
     const countDropped = () => transport.droppedReplies ?? 0;
-    const send = (line: string, write: () => void, expiresAt?: number) => {
+    const observeSend = (
+      line: string,
+      write: () => void,
+      expiresAt?: number,
+    ): void => {
       if (!isAlive()) return;
       observer.throwIfRefused(line);
       write();
@@ -123,14 +127,17 @@ export class PipeIo implements ProcessIo {
     };
     this.#pipes.trackDroppedReplies(countDropped);
     return {
-      send: (line) => send(line, () => transport.send(line)),
-      sendReply: (line, expiresAt) =>
-        send(line, () => sendReply.call(transport, line, expiresAt), expiresAt),
+      send: (line) => observeSend(line, () => transport.send(line)),
+      sendReply: (line, expiresAt) => {
+        const write = () => sendReply.call(transport, line, expiresAt);
+        observeSend(line, write, expiresAt);
+      },
       get droppedReplies() {
         return countDropped();
       },
       caughtUp: (lateMs) => {
         observer.oracle.onWaitForInput();
+        // The transport returns no promise if there is no input to wait for.
         const inputRead = caughtUp.call(transport, lateMs);
         this.#isCatchingUp = inputRead !== undefined;
         return inputRead?.then(() => {

@@ -53,8 +53,8 @@ export class Pipes {
    * held back until the next step.
    */
   #releaseLine: (() => void) | undefined;
-  #ending: Ending | undefined;
-  #askedToEndAtUs = 0;
+  /** How and when the process was asked to end, if it was. */
+  #endRequest: { ending: Ending; atUs: number } | undefined;
 
   /**
    * @param random Chooses input chunk sizes and output delays.
@@ -158,7 +158,7 @@ export class Pipes {
 
   /** The way in which the process was asked to end, if it was. */
   get ending(): Ending | undefined {
-    return this.#ending;
+    return this.#endRequest?.ending;
   }
 
   /**
@@ -168,15 +168,16 @@ export class Pipes {
    */
   get isOverdue(): boolean {
     this.#expectedOutput.removeDropped();
+    if (this.#endRequest === undefined) return false;
     if (this.canStep || this.stdin.hasChunksInFlight) return false;
     const cutoffUs = this.#world.nowUs() - EXIT_TIMEOUT_US;
-    if (this.#ending === "broken pipe") {
+    if (this.ending === "broken pipe") {
       // A process notices a broken pipe only when a write fails.
       const { failedAtUs } = this.#stdout;
       return failedAtUs !== undefined && failedAtUs < cutoffUs;
     }
-    return this.#expectedOutput.byteCount === 0 &&
-      this.#askedToEndAtUs < cutoffUs;
+    const isFlushed = this.#expectedOutput.byteCount === 0;
+    return isFlushed && this.#endRequest.atUs < cutoffUs;
   }
 
   /**
@@ -196,7 +197,7 @@ export class Pipes {
    * process may drop the line instead once `expiresAt` has passed.
    */
   expectOutput(envelope: Envelope, expiresAt = Infinity): void {
-    if (this.#ending !== "broken pipe") {
+    if (this.ending !== "broken pipe") {
       this.#expectedOutput.add(envelope, expiresAt);
     }
   }
@@ -212,22 +213,21 @@ export class Pipes {
   /** Reports a violation if an idle process has stopped writing or reading. */
   checkIdle(): void {
     this.#expectedOutput.removeDropped();
-    if (this.canStep || this.#ending !== undefined) return;
+    if (this.canStep || this.ending !== undefined) return;
     const { lineCount, byteCount } = this.#expectedOutput;
     if (lineCount > 0 && !this.#stdout.isWaitingForReader) {
-      this.#world.violated(
+      this.#world.reportViolation(
         `the idle process doesn't write ${lineCount} pending lines`,
       );
     }
     if (byteCount === 0 && !this.stdin.hasPendingRead) {
-      this.#world.violated("the idle process doesn't read its input");
+      this.#world.reportViolation("the idle process doesn't read its input");
     }
   }
 
   /** Asks the process to end. */
   end(ending: Ending): void {
-    this.#ending = ending;
-    this.#askedToEndAtUs = this.#world.nowUs();
+    this.#endRequest = { ending, atUs: this.#world.nowUs() };
     if (ending === "end of input") this.stdin.close();
     else if (ending === "broken pipe") this.#stdout.breakPipe();
     else this.#tasks.addCompletion(() => this.#signal.resolve(ending));
@@ -246,26 +246,28 @@ export class Pipes {
    */
   checkExit(code: number, nodeTimerCount: number): void {
     const exitText = `the process ended with exit code ${code}`;
-    const expectedCode = this.#ending === "broken pipe" ? 1 : 0;
-    if (this.#ending === undefined) {
-      this.#world.violated(`${exitText} although nothing asked it to end`);
+    const expectedCode = this.ending === "broken pipe" ? 1 : 0;
+    if (this.ending === undefined) {
+      this.#world.reportViolation(
+        `${exitText} although nothing asked it to end`,
+      );
     } else if (code !== expectedCode) {
-      this.#world.violated(`${exitText} after "${this.#ending}"`);
+      this.#world.reportViolation(`${exitText} after "${this.ending}"`);
     }
     const leftovers = this.#describeLeftovers(nodeTimerCount);
     if (leftovers !== undefined) {
-      this.#world.violated(`after the process had ended, ${leftovers}`);
+      this.#world.reportViolation(`after the process had ended, ${leftovers}`);
     }
   }
 
   #describeLeftovers(nodeTimerCount: number): string | undefined {
     this.#expectedOutput.removeDropped();
     const unread = this.stdin.unreadLineCount + this.stdin.pendingSkipCount;
-    if (this.#ending === "end of input" && unread > 0) {
+    if (this.ending === "end of input" && unread > 0) {
       return `the node had not got ${unread} lines`;
     }
     const unwritten = this.#expectedOutput.lineCount;
-    if (this.#ending !== "broken pipe" && unwritten > 0) {
+    if (this.ending !== "broken pipe" && unwritten > 0) {
       return `${unwritten} lines were unwritten`;
     }
     const { timerCount } = this.#tasks;
@@ -282,8 +284,8 @@ export class Pipes {
     this.#expectedOutput.removeDropped();
     const { byteCount } = this.#expectedOutput;
     const limit = this.#options.maxOutputBytes / 2;
-    if (byteCount > limit && this.#ending !== "broken pipe") {
-      this.#world.violated(
+    if (byteCount > limit && this.ending !== "broken pipe") {
+      this.#world.reportViolation(
         `the process reads stdin while ${byteCount} bytes are unwritten (limit: ${limit})`,
       );
     }

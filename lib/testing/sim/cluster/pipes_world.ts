@@ -17,11 +17,11 @@ export interface PipesWorld extends Scheduler {
    * Called when the process has read bytes from stdin, or written them to
    * stdout.
    */
-  transferred(direction: "read" | "write", byteCount: number): void;
+  recordTransfer(direction: "read" | "write", byteCount: number): void;
   /**
    * Reports a violation, such as a line that was lost, changed or reordered.
    */
-  violated(text: string): void;
+  reportViolation(text: string): void;
 }
 
 const MAX_QUOTED_CHARS = 200;

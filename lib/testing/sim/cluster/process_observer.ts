@@ -56,13 +56,13 @@ export interface ObserverWorld {
   /** Whether the user may take snapshots of the simulation. */
   isInspected(): boolean;
   /** Counts a rare event. */
-  happened(event: Sometimes): void;
+  countRareEvent(event: Sometimes): void;
   /**
    * Called when a handler has returned nothing, or its node has called `reply`.
    */
   handled(node: string, request: HandledRequest, handling: Handling): void;
   /** Reports a broken invariant. */
-  violated(invariant: Invariant, text: string, node: string): void;
+  reportViolation(invariant: Invariant, text: string, node: string): void;
 }
 
 /** The process that a {@linkcode ProcessObserver} observes. */
@@ -88,7 +88,7 @@ export interface ObservedProcess {
   /** The input and output. */
   readonly io: ProcessIo;
   /**
-   * Returns the last time at which the process was blocked, in ms on its clock.
+   * Returns the last time at which the process was held up, in ms on its clock.
    */
   heldUpUntilMs(): number;
 }
@@ -146,6 +146,7 @@ export class ProcessObserver implements NodeObserver {
     this.#world = world;
     this.#process = process;
     this.#options = options;
+    // Both are placeholders until `onStart` supplies the first `msg_id`.
     this.#oracle = this.#createOracle(0);
     this.#sentLineReader = new SentLineReader(process.id);
   }
@@ -168,9 +169,11 @@ export class ProcessObserver implements NodeObserver {
     const { timers, clock } = this.#process;
     const hasOneShotTimer = timers.size > this.#timerCounts.every;
     const mayAwaitTimer = this.hasUnfinishedWork && hasOneShotTimer;
+    const rpcsDrainInMs = Math.max(this.#oracle.maxDrainMs, 0);
+    if (!mayAwaitTimer) return rpcsDrainInMs;
     // The extra millisecond lets the timer fire before the wait ends.
-    const timerMs = (timers.nextTime - clock.nowUs) / 1000 + 1;
-    return Math.max(this.#oracle.maxDrainMs, mayAwaitTimer ? timerMs : 0);
+    const timerFiresInMs = (timers.nextTime - clock.nowUs) / 1000 + 1;
+    return Math.max(rpcsDrainInMs, timerFiresInMs);
   }
 
   /**
@@ -178,7 +181,7 @@ export class ProcessObserver implements NodeObserver {
    *
    * @param firstMsgId The `msg_id` of the node's first message.
    */
-  started(firstMsgId: number): void {
+  onStart(firstMsgId: number): void {
     this.#oracle = this.#createOracle(firstMsgId);
     this.#sentLineReader = new SentLineReader(this.#process.id, firstMsgId);
     this.#unfinishedWork = new UnfinishedWork();
@@ -187,13 +190,13 @@ export class ProcessObserver implements NodeObserver {
   }
 
   /** Called when a turn starts with a timer. */
-  timerTurnStarted(): void {
+  onTimerTurnStart(): void {
     // Assume that this is the reaper's timer until `admitUserTimer` is called.
     this.#isReaperTurn = true;
   }
 
   /** Compares the node with the oracle at the end of a turn. */
-  turnEnded(node: AnyNode): void {
+  onTurnEnd(node: AnyNode): void {
     const hasReaped = this.#isReaperTurn && !this.#process.io.isExpiryDeferred;
     this.#oracle.onTurnEnd(node, hasReaped);
     this.#isReaperTurn = false;
@@ -270,6 +273,10 @@ export class ProcessObserver implements NodeObserver {
     this.#sentLineReader.acceptAnyId();
   }
 
+  /**
+   * Registers an RPC with the oracle. The returned listener records the RPC's
+   * end, and returns whether its callback must throw an injected error.
+   */
   rpcSent(
     id: number,
     dest: string,
@@ -298,7 +305,7 @@ export class ProcessObserver implements NodeObserver {
         reply,
         process.callbackMs,
       );
-      this.#rpcEnded(rpc, outcome);
+      this.#recordRpcEnd(rpc, outcome);
       const mustThrow = style === "callback" &&
         this.#options.random.chance(process.throwProbability);
       if (mustThrow) this.#oracle.onCallbackError();
@@ -316,7 +323,7 @@ export class ProcessObserver implements NodeObserver {
       this.#process.io.isWriting;
     this.#wasRefusedByFault = false;
     if (!isTemporarilyUnavailable(error)) return;
-    if (isTableFull) this.#world.happened("full table");
+    if (isTableFull) this.#world.countRareEvent("full table");
     if (!isJustified) {
       this.#reportViolation(
         "bounded",
@@ -380,7 +387,7 @@ export class ProcessObserver implements NodeObserver {
       hasUnreadReply: (rpc) => process.io.hasUnreadReply(rpc),
       isCatchingUp: () => process.io.isCatchingUp,
       heldUpUntilMs: () => process.heldUpUntilMs(),
-      countRareEvent: (event) => this.#world.happened(event),
+      countRareEvent: (event) => this.#world.countRareEvent(event),
       reportViolation: (invariant, text) =>
         this.#reportViolation(invariant, text),
     }, {
@@ -399,11 +406,15 @@ export class ProcessObserver implements NodeObserver {
   #expectedTimeoutMs({ timeoutMs, deadline }: RpcOptions): number {
     const requestedMs = timeoutMs ?? this.#options.nodeOptions.rpcTimeoutMs ??
       NODE_DEFAULTS.rpcTimeoutMs;
-    const leftMs = (deadline ?? Infinity) - this.#process.clock.nowMs;
-    return leftMs < requestedMs ? Math.ceil(leftMs) : requestedMs;
+    const untilDeadlineMs = (deadline ?? Infinity) - this.#process.clock.nowMs;
+    const isCutShort = untilDeadlineMs < requestedMs;
+    return isCutShort ? Math.ceil(untilDeadlineMs) : requestedMs;
   }
 
-  #rpcEnded({ id, dest }: ObservedRpc, outcome: EndedCallback["how"]): void {
+  #recordRpcEnd(
+    { id, dest }: ObservedRpc,
+    outcome: EndedCallback["how"],
+  ): void {
     const { id: node, clock, callbackMs } = this.#process;
     // Further RPCs may expire in microtasks of the same turn.
     if (outcome !== "replied") this.#world.continueTurn();
@@ -423,7 +434,7 @@ export class ProcessObserver implements NodeObserver {
   }
 
   #reportViolation(invariant: Invariant, text: string): void {
-    this.#world.violated(invariant, text, this.#process.id);
+    this.#world.reportViolation(invariant, text, this.#process.id);
   }
 }
 

@@ -16,6 +16,9 @@ import type {
 /** The probability that a timer goes first if input is waiting as well. */
 const TIMER_FIRST_PROBABILITY = 0.5;
 
+/** The time of a turn or timer that is not scheduled. */
+const NEVER = Infinity;
+
 /** Options of {@linkcode ProcessTurns}. */
 export interface TurnOptions {
   world: ObserverWorld & Scheduler;
@@ -39,7 +42,7 @@ export class ProcessTurns {
    * the event queue.
    */
   readonly wakeEvent: () => void = () => {
-    this.#wakeAtUs = Infinity;
+    this.#wakeAtUs = NEVER;
     this.take();
   };
   readonly #world: TurnOptions["world"];
@@ -51,11 +54,11 @@ export class ProcessTurns {
   #wasPaused = false;
   /**
    * The last time on the node's clock at which a pause, other work or
-   * backpressure blocked the process.
+   * backpressure held the process up; `-Infinity` if that has never happened.
    */
   #heldUpUntilUs = -Infinity;
-  /** The time of the scheduled turn; `Infinity` if there is none. */
-  #wakeAtUs = Infinity;
+  /** The time of the scheduled turn; `NEVER` if there is none. */
+  #wakeAtUs = NEVER;
   #cancelWake: (() => void) | undefined;
 
   constructor({ world, process, observer, random, onStart }: TurnOptions) {
@@ -92,7 +95,7 @@ export class ProcessTurns {
     if (!this.#isPaused) return;
     this.#isPaused = false;
     if (this.#observer.oracle.hasOverdueRpc) {
-      this.#world.happened("pause across a deadline");
+      this.#world.countRareEvent("pause across a deadline");
     }
     this.markHeldUp();
     this.schedule();
@@ -105,7 +108,7 @@ export class ProcessTurns {
   }
 
   /**
-   * Returns the last time at which the process was blocked, in ms on its clock.
+   * Returns the last time at which the process was held up, in ms on its clock.
    * Ongoing backpressure first advances that time to now.
    */
   heldUpUntilMs(): number {
@@ -114,7 +117,7 @@ export class ProcessTurns {
   }
 
   /**
-   * Records that the process was blocked until now, so that the oracle doesn't
+   * Records that the process was held up until now, so that the oracle doesn't
    * blame the node for a late timeout.
    */
   markHeldUp(): void {
@@ -124,17 +127,17 @@ export class ProcessTurns {
   /** Schedules the next turn, unless an earlier one is scheduled. */
   schedule(): void {
     if (this.#process.node === undefined || this.#isPaused) return;
-    const at = this.#nextTurnUs();
-    if (at >= this.#wakeAtUs) return;
+    const nextTurnUs = this.#nextTurnUs();
+    if (nextTurnUs >= this.#wakeAtUs) return;
     this.#cancelWake?.();
-    this.#wakeAtUs = at;
-    this.#cancelWake = this.#world.schedule(at, this.wakeEvent);
+    this.#wakeAtUs = nextTurnUs;
+    this.#cancelWake = this.#world.schedule(nextTurnUs, this.wakeEvent);
   }
 
   /** Replaces the scheduled turn, even if the new time is later. */
   reschedule(): void {
     this.#cancelWake?.();
-    this.#wakeAtUs = Infinity;
+    this.#wakeAtUs = NEVER;
     this.schedule();
   }
 
@@ -143,7 +146,7 @@ export class ProcessTurns {
    * invalid delay is reported as a violation.
    */
   setTimer(fn: () => void, delayMs: number): () => void {
-    if (!Number.isInteger(delayMs) || delayMs < 0 || delayMs > MAX_DELAY_MS) {
+    if (!isValidDelay(delayMs)) {
       this.#reportViolation(
         "in-proportion",
         `the node set a timer with an invalid delay: ${delayMs}`,
@@ -204,8 +207,8 @@ export class ProcessTurns {
     const isInvalid = garbled && line !== ""; // a node ignores empty lines
     if (isInvalid) {
       this.#observer.oracle.onInvalidLine();
-    } else if (idOf(node) === undefined && message?.body.type !== "init") {
-      this.#world.happened("request before init");
+    } else if (precedesInit(envelope, node)) {
+      this.#world.countRareEvent("request before init");
     }
     try {
       node.receive(line, readableAt);
@@ -219,7 +222,7 @@ export class ProcessTurns {
     const { clock, timers, io } = this.#process;
     if (io.canStep) return clock.nextTurnUs;
     const dueUs = timers.nextTime;
-    return dueUs === Infinity ? Infinity : clock.nextTurnUsAt(dueUs);
+    return dueUs === NEVER ? NEVER : clock.nextTurnUsAt(dueUs);
   }
 
   /**
@@ -236,7 +239,7 @@ export class ProcessTurns {
 
   #fireTimer(): void {
     this.start();
-    this.#observer.timerTurnStarted();
+    this.#observer.onTimerTurnStart();
     const timer = this.#process.timers.take();
     try {
       timer();
@@ -249,8 +252,17 @@ export class ProcessTurns {
   }
 
   #reportViolation(invariant: Invariant, text: string): void {
-    this.#world.violated(invariant, text, this.#process.id);
+    this.#world.reportViolation(invariant, text, this.#process.id);
   }
+}
+
+function isValidDelay(delayMs: number): boolean {
+  return Number.isInteger(delayMs) && delayMs >= 0 && delayMs <= MAX_DELAY_MS;
+}
+
+/** Whether a line reaches a node before `init` has given the node its id. */
+function precedesInit({ message }: Envelope, node: AnyNode): boolean {
+  return idOf(node) === undefined && message?.body.type !== "init";
 }
 
 function isMessage(line: string): boolean {

@@ -10,11 +10,11 @@ import { NodeMap } from "./node_map.ts";
 export interface RecoveryWorld {
   /**
    * Sends an operation to a node. The caller passes its result to
-   * {@linkcode Recovery.ended}.
+   * {@linkcode Recovery.onOperationEnd}.
    */
-  ask(node: string, operation: Operation): void;
+  sendOperation(node: string, operation: Operation): void;
   /** Calls a function after a delay in ms. */
-  after(ms: number, fn: () => void): void;
+  scheduleAfter(ms: number, fn: () => void): void;
 }
 
 /** A recovery period, and the nodes that are unreachable during that period. */
@@ -63,6 +63,7 @@ export class Recovery {
     attempt: number,
   ) => readonly Operation[];
   readonly #progress = new NodeMap<Progress>();
+  /** Set only if some nodes are unreachable during the period. */
   #outage: Outage | undefined;
   #isOver = false;
 
@@ -70,7 +71,8 @@ export class Recovery {
    * Creates a recovery period. It starts with {@linkcode Recovery.begin}.
    *
    * @param nodes The ids of the healthy nodes.
-   * @param planAttempt Returns the operations of an attempt.
+   * @param planAttempt Returns the operations of an attempt. Attempts are
+   *   numbered from 0.
    */
   constructor(
     world: RecoveryWorld,
@@ -101,7 +103,7 @@ export class Recovery {
    * Records an operation's result. Sends the next operation after a success,
    * and schedules a new attempt after a failure.
    */
-  ended(entry: HistoryEntry): void {
+  onOperationEnd(entry: HistoryEntry): void {
     const { node, status } = entry;
     const progress = this.#progress.require(node);
     progress.lastEnded = entry;
@@ -110,8 +112,9 @@ export class Recovery {
       this.#sendNext(node);
     } else {
       progress.successCount = 0;
-      progress.operations = this.#planAttempt(node, progress.attemptCount++);
-      this.#world.after(RETRY_DELAY_MS, () => this.#sendNext(node));
+      progress.operations = this.#planAttempt(node, progress.attemptCount);
+      progress.attemptCount++;
+      this.#world.scheduleAfter(RETRY_DELAY_MS, () => this.#sendNext(node));
     }
   }
 
@@ -121,14 +124,13 @@ export class Recovery {
    */
   end(): StuckNode[] {
     this.#isOver = true;
-    return [...this.#progress]
-      .filter(([, { successCount, operations }]) =>
-        successCount < operations.length
-      )
-      .map(([node, progress]) => ({
-        node,
-        problem: this.#describeProblem(node, progress),
-      }));
+    const stuckNodes: StuckNode[] = [];
+    for (const [node, progress] of this.#progress) {
+      const hasSucceeded = progress.successCount >= progress.operations.length;
+      if (hasSucceeded) continue;
+      stuckNodes.push({ node, problem: this.#describeProblem(node, progress) });
+    }
+    return stuckNodes;
   }
 
   #describeProblem(
@@ -159,7 +161,7 @@ export class Recovery {
     const operation = progress.operations[progress.successCount];
     if (operation === undefined || this.#isOver) return;
     progress.requestCount++;
-    this.#world.ask(node, operation);
+    this.#world.sendOperation(node, operation);
   }
 }
 

@@ -52,7 +52,9 @@ export class SentLineReader {
     if (!line.startsWith(this.#prefix)) return undefined;
     const hasValidId = line.endsWith(`,"msg_id":${this.#nextId}}}`) ||
       !line.includes('"msg_id":');
-    if (!hasValidId || line.includes('"in_reply_to":')) return undefined;
+    if (!hasValidId) return undefined;
+    const mayBeReply = line.includes('"in_reply_to":');
+    if (mayBeReply) return undefined;
     const destStart = this.#prefix.length;
     const dest = line.slice(destStart, line.indexOf('"', destStart));
     if (dest.includes("\\")) return undefined; // escapes need the parser
@@ -73,6 +75,7 @@ export class SentLineReader {
   #isValid({ src, dest, body: { type, msg_id } }: Message): boolean {
     if (src !== this.#src) return false;
     if (typeof dest !== "string" || typeof type !== "string") return false;
-    return !this.#checksIds || msg_id === undefined || msg_id === this.#nextId;
+    if (!this.#checksIds) return true;
+    return msg_id === undefined || msg_id === this.#nextId;
   }
 }

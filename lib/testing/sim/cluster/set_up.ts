@@ -38,7 +38,8 @@ interface Progress {
   /** The requests that the node must answer, in order. */
   readonly requests: readonly SendBody[];
   /**
-   * The number of requests that the node has answered since it last started.
+   * The number of requests that the node has answered since it last started,
+   * including any that a restarted node skips.
    */
   answeredCount: number;
   /** Whether the node has ever completed its set-up. */
@@ -51,7 +52,11 @@ interface Progress {
   cancelRetry?: () => void;
 }
 
-function isDone({ requests, answeredCount }: Progress): boolean {
+function hasAnsweredInit({ answeredCount }: Progress): boolean {
+  return answeredCount > 0;
+}
+
+function hasAnsweredAll({ requests, answeredCount }: Progress): boolean {
   return answeredCount === requests.length;
 }
 
@@ -114,7 +119,7 @@ export class SetUp {
    * set-up requests since it last started.
    */
   isReady(node: string): boolean {
-    return this.#isComplete && isDone(this.#progress.require(node));
+    return this.#isComplete && hasAnsweredAll(this.#progress.require(node));
   }
 
   /** Describes the reply that a node still owes, if there is one. */
@@ -132,7 +137,11 @@ export class SetUp {
    * Called when a node's handler has returned nothing, or the node has called
    * `reply`.
    */
-  handled(node: string, request: HandledRequest, handling: Handling): void {
+  onRequestHandled(
+    node: string,
+    request: HandledRequest,
+    handling: Handling,
+  ): void {
     const progress = this.#progress.require(node);
     if (request.src !== progress.latestClient) return;
     progress.noReplyReason = handling === "replied"
@@ -141,7 +150,7 @@ export class SetUp {
   }
 
   /** Sends `init` to a node whose process has just started. */
-  started(node: string): void {
+  onProcessStart(node: string): void {
     const progress = this.#progress.require(node);
     progress.answeredCount = 0;
     this.#sendNext(progress);
@@ -153,7 +162,10 @@ export class SetUp {
   receive(message: Message): void {
     const { src, dest, body } = message;
     const progress = this.#progress.get(src);
-    if (progress?.latestClient !== dest || body.in_reply_to !== MSG_ID) return;
+    if (progress === undefined) return;
+    const answersLatestRequest = dest === progress.latestClient &&
+      body.in_reply_to === MSG_ID;
+    if (!answersLatestRequest) return;
     const type = unansweredRequest(progress)?.type;
     if (type === undefined) return;
     if (body.type === `${type}_ok`) this.#advance(progress);
@@ -169,16 +181,16 @@ export class SetUp {
     // A restarted node gets only `init`.
     if (progress.wasSetUp) progress.answeredCount = progress.requests.length;
     else progress.answeredCount++;
-    progress.wasSetUp = isDone(progress);
+    progress.wasSetUp = hasAnsweredAll(progress);
 
     const allNodes = [...this.#progress.values()];
     if (this.#haveAllAnsweredInit) {
       this.#sendNext(progress);
-    } else if (allNodes.every(({ answeredCount }) => answeredCount > 0)) {
+    } else if (allNodes.every(hasAnsweredInit)) {
       this.#haveAllAnsweredInit = true;
       for (const waiting of allNodes) this.#sendNext(waiting);
     }
-    if (!this.#isComplete && allNodes.every(isDone)) {
+    if (!this.#isComplete && allNodes.every(hasAnsweredAll)) {
       this.#isComplete = true;
       this.#world.onReady();
     }
@@ -221,9 +233,8 @@ export class SetUp {
     const body = { ...request, msg_id: MSG_ID };
     this.#world.sendRequest({ src: progress.latestClient, dest: node, body });
     progress.cancelRetry = this.#world.scheduleAfter(INIT_TIMEOUT_US, () => {
-      if (progress.wasSetUp || this.#world.wasPaused(node)) {
-        this.#sendNext(progress);
-      }
+      const mayRetry = progress.wasSetUp || this.#world.wasPaused(node);
+      if (mayRetry) this.#sendNext(progress);
     });
   }
 }

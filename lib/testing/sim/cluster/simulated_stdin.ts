@@ -88,25 +88,27 @@ export class SimulatedStdin {
 
   /** Whether a read is pending, and would get bytes or the end of the input. */
   get canCompleteRead(): boolean {
+    return this.hasPendingRead && this.#isReadable;
+  }
+
+  get #isReadable(): boolean {
     const isAtEnd = this.#isClosed && !this.hasChunksInFlight;
-    return this.hasPendingRead && (this.#unreadChunks.length > 0 || isAtEnd);
+    return this.#unreadChunks.length > 0 || isAtEnd;
   }
 
   /** Whether an unread line is the reply to an RPC. */
   hasUnreadReply(rpc: ObservedRpc): boolean {
-    return this.#expectedLines.some(({ envelope: { src, message } }) =>
-      message?.body.in_reply_to === rpc.id && mayAnswer(rpc, src)
-    );
+    return this.#expectedLines.some((line) => isReplyTo(rpc, line.envelope));
   }
 
   /** Writes a line into the pipe. */
   deliver(envelope: Envelope, termination: Termination = "terminated"): void {
     const line = this.#encoder.encode(envelope, termination);
     const bytes = termination === "terminated" ? appendLineFeed(line) : line;
-    if (line.length > this.#maxLineBytes || !isUtf8(line)) {
-      this.#expectedSkips.push(
-        decodeLine(line.subarray(0, SKIPPED_PREFIX_BYTES)),
-      );
+    const mustBeSkipped = line.length > this.#maxLineBytes || !isUtf8(line);
+    if (mustBeSkipped) {
+      const prefix = line.subarray(0, SKIPPED_PREFIX_BYTES);
+      this.#expectedSkips.push(decodeLine(prefix));
       this.#sendInChunks(bytes);
     } else {
       this.#sendInChunks(bytes, { envelope, text: decodeLine(line) });
@@ -131,12 +133,14 @@ export class SimulatedStdin {
 
   /** Completes the pending read, if possible. Returns whether it did. */
   completeRead(): boolean {
-    if (this.#pendingRead === undefined || !this.canCompleteRead) return false;
+    if (this.#pendingRead === undefined) return false;
+    if (!this.#isReadable) return false;
     const { buffer, resolve } = this.#pendingRead;
     this.#pendingRead = undefined;
     const count = this.#fill(buffer);
-    this.#world.transferred("read", count);
-    resolve(count === 0 ? null : count);
+    this.#world.recordTransfer("read", count);
+    const isEndOfInput = count === 0;
+    resolve(isEndOfInput ? null : count);
     return true;
   }
 
@@ -149,7 +153,7 @@ export class SimulatedStdin {
     if (expected?.text !== line) {
       const quotedExpected = quoteLine(expected?.text);
       const quotedActual = quoteLine(line);
-      this.#world.violated(
+      this.#world.reportViolation(
         `the node got ${quotedActual} from stdin instead of ${quotedExpected}`,
       );
     }
@@ -162,11 +166,11 @@ export class SimulatedStdin {
    */
   checkSkipped(start: string): void {
     const expected = this.#expectedSkips.shift();
-    if (
-      expected !== undefined && stripFraming(expected) === stripFraming(start)
-    ) return;
+    const isMatch = expected !== undefined &&
+      stripFraming(expected) === stripFraming(start);
+    if (isMatch) return;
     const quotedExpected = quoteLine(expected);
-    this.#world.violated(
+    this.#world.reportViolation(
       `the process skipped ${quoteLine(start)} instead of ${quotedExpected}`,
     );
   }
@@ -174,13 +178,17 @@ export class SimulatedStdin {
   #sendInChunks(bytes: Uint8Array, line?: ExpectedLine): void {
     let start = 0;
     while (start < bytes.length) {
-      const end = this.#random.chance(SINGLE_CHUNK_PROBABILITY)
-        ? bytes.length
-        : start + 1 + this.#random.int(bytes.length - start);
+      const end = start + this.#drawChunkLength(bytes.length - start);
       const completedLine = end === bytes.length ? line : undefined;
       this.#sendChunk(bytes.subarray(start, end), completedLine);
       start = end;
     }
+  }
+
+  /** Returns a length from 1 to `maxLength`. */
+  #drawChunkLength(maxLength: number): number {
+    if (this.#random.chance(SINGLE_CHUNK_PROBABILITY)) return maxLength;
+    return 1 + this.#random.int(maxLength);
   }
 
   /** Delivers a chunk after a random delay, preserving the order of chunks. */
@@ -221,6 +229,10 @@ export class SimulatedStdin {
     }
     return count;
   }
+}
+
+function isReplyTo(rpc: ObservedRpc, { src, message }: Envelope): boolean {
+  return message?.body.in_reply_to === rpc.id && mayAnswer(rpc, src);
 }
 
 function appendLineFeed(line: Uint8Array): Uint8Array {

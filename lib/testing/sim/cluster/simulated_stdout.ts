@@ -107,7 +107,7 @@ export class SimulatedStdout {
 
   #consume({ bytes, resolve }: PendingWrite, count: number): void {
     const { world, expected } = this.#options;
-    world.transferred("write", count);
+    world.recordTransfer("write", count);
     expected.consume(bytes.subarray(0, count));
     this.#complete(() => resolve(count));
   }

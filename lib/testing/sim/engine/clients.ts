@@ -189,14 +189,15 @@ export class Clients {
       {
         nowUs: () => scheduler.nowUs,
         schedule: (us, fn) => scheduler.schedule(us, fn),
-        request: (message) => send(toEnvelope(message)),
-        recorded: (entry) => this.#record(entry),
+        sendRequest: (message) => send(toEnvelope(message)),
+        onHistoryEntry: (entry) => this.#record(entry),
         allocateFollowUpIndex: (entry) => {
           if (isLoad(entry)) this.#unfinishedLoadCount++;
           return this.#nextIndex++;
         },
         incarnation: (node) => processes.require(node).incarnation,
-        violated: (...violation) => recorder.recordViolation(...violation),
+        reportViolation: (...violation) =>
+          recorder.recordViolation(...violation),
         mayDuplicateReplies: true,
       },
       workload,
@@ -221,7 +222,7 @@ export class Clients {
     this.#parts.recorder.recordRawEvent("complete", formatCompletion(entry));
     if (entry.final) this.#retryIfRefused(entry);
     else if (isLoad(entry)) this.#unfinishedLoadCount--;
-    else if (!isFollowUp(entry)) this.#recovery?.ended(entry);
+    else if (!isFollowUp(entry)) this.#recovery?.onOperationEnd(entry);
   }
 
   /**

@@ -125,7 +125,7 @@ export class Delivery {
   recordDuplicate(envelope: Envelope): void {
     const { counts, clients } = this.#parts;
     counts.duplicated++;
-    clients.get(envelope.src)?.duplicated(messageOf(envelope));
+    clients.get(envelope.src)?.onRequestDuplicated(messageOf(envelope));
   }
 
   /**
@@ -266,7 +266,7 @@ export class Delivery {
     const client = clients.get(src);
     if (client !== undefined) {
       if (!setUp.isReady(dest)) return this.recordLoss(envelope, "starting");
-      client.arrived(messageOf(envelope), process.clock.arrivalMs);
+      client.onRequestArrived(messageOf(envelope), process.clock.arrivalMs);
     }
     if (deliveryMode === "corruptible" && network.shouldInject("corruption")) {
       counts.garbled++;

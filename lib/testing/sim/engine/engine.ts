@@ -293,7 +293,7 @@ export class Engine {
     this.loop.actingNode = id;
     processes.require(id).start();
     recorder.recordEvent("start", { node: id });
-    this.#setUp.started(id);
+    this.#setUp.onProcessStart(id);
   }
 
   /**

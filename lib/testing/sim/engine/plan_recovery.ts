@@ -51,8 +51,8 @@ function createWorld(
   const clients = new NodeMap<Client>();
   for (const node of nodes) clients.set(node, createClient());
   return {
-    after: (ms, fn) => scheduler.at(scheduler.nowUs + ms * 1000, fn),
-    ask: (node, operation) => {
+    scheduleAfter: (ms, fn) => scheduler.at(scheduler.nowUs + ms * 1000, fn),
+    sendOperation: (node, operation) => {
       const client = clients.require(node);
       const index = allocateIndex();
       client.enqueue({ index, operation, node, final: false, probe: true });

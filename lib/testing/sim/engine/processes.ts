@@ -97,13 +97,15 @@ function createWorld(parts: ProcessParts): ProcessWorld {
     rpcSent: () => counts.rpcs++,
     rpcEnded: (outcome) => counts[outcome]++,
     isInspected: () => delivery.inFlight !== undefined,
-    happened: (event) => sometimes[event]++,
+    countRareEvent: (event) => sometimes[event]++,
     handled: (node, request, handling) => {
-      clients.get(request.src)?.handled(request, handling);
-      if (isSetUpClient(request.src)) setUp.handled(node, request, handling);
+      clients.get(request.src)?.onRequestHandled(request, handling);
+      if (isSetUpClient(request.src)) {
+        setUp.onRequestHandled(node, request, handling);
+      }
     },
     onLog: createLogListener(parts),
-    violated: (invariant, text, node) =>
+    reportViolation: (invariant, text, node) =>
       recorder.recordViolation(invariant, text, node),
   };
 }

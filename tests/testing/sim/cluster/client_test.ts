@@ -43,11 +43,11 @@ function setUp(
     "c1",
     {
       ...time,
-      request: () => {},
+      sendRequest: () => {},
       incarnation: () => 1,
       allocateFollowUpIndex: ({ index }) => index + 1,
-      recorded: () => {},
-      violated: (check, text, _node, facts) =>
+      onHistoryEntry: () => {},
+      reportViolation: (check, text, _node, facts) =>
         violations.push({ check, text, ...facts }),
       mayDuplicateReplies: true,
       ...world,
@@ -100,7 +100,7 @@ Deno.test("Client: blames a timeout on a silent handler, unless the node has cal
   const timeOutAfter = (...handlings: ("replied" | "returned nothing")[]) => {
     const { client, entry } = setUp();
     for (const handling of handlings) {
-      client.handled({ src: "c1", type: "echo", msgId: 1 }, handling);
+      client.onRequestHandled({ src: "c1", type: "echo", msgId: 1 }, handling);
     }
     client.timeoutEvent();
     return [entry.unanswered, entry.error];
@@ -155,10 +155,10 @@ Deno.test("Client: accepts a reply from another node only with `acceptsAnySender
 Deno.test("Client: ignores news about requests that it hasn't sent", () => {
   const { client, entry, violations } = setUp();
   const foreign = reply({ msg_id: 9, in_reply_to: 9 });
-  client.duplicated(foreign);
-  client.arrived(foreign, 0);
+  client.onRequestDuplicated(foreign);
+  client.onRequestArrived(foreign, 0);
   client.checkReplyTime(foreign, 99);
-  client.handled({ src: "c1", type: "echo", msgId: 9 }, "replied");
+  client.onRequestHandled({ src: "c1", type: "echo", msgId: 9 }, "replied");
   client.receive(foreign);
   assertEquals([client.current, violations], [entry, []]);
 });
@@ -168,7 +168,7 @@ Deno.test("Client: a second reply is a violation, unless the network explains it
     { secondId = 1, mayRepeat = true, isDuplicated = false },
   ) => {
     const { client, violations } = setUp({ mayDuplicateReplies: mayRepeat });
-    if (isDuplicated) client.duplicated(REQUEST);
+    if (isDuplicated) client.onRequestDuplicated(REQUEST);
     for (const msg_id of [1, secondId]) client.receive(reply({ msg_id }));
     return violations;
   };
@@ -188,7 +188,7 @@ Deno.test("Client: a second reply is a violation, unless the network explains it
 Deno.test("Client: a reply is overdue more than `replyMs` after the request has reached the node", () => {
   const { client, violations } = setUp();
   client.checkReplyTime(reply(), 999);
-  client.arrived(REQUEST, 100);
+  client.onRequestArrived(REQUEST, 100);
   client.checkReplyTime(reply(), 120);
   client.checkReplyTime(reply({}, "n1"), 999);
   client.checkReplyTime(reply(), 120.2);

@@ -66,10 +66,10 @@ export class FakePipesWorld extends FakeTime implements PipesWorld {
   send({ line }: Envelope): void {
     this.sent.push(line);
   }
-  transferred(direction: string, bytes: number): void {
+  recordTransfer(direction: string, bytes: number): void {
     this.transfers.push(`${direction} ${bytes}`);
   }
-  violated(text: string): void {
+  reportViolation(text: string): void {
     this.violations.push(text);
   }
 }

@@ -9,15 +9,15 @@ function setUp(unreachable: string[] = []) {
   const asked: string[] = [];
   const recovery = new Recovery(
     {
-      ask: (_, { f }) => asked.push(f),
-      after: (ms, fn) => clock.setTimer(fn, ms),
+      sendOperation: (_, { f }) => asked.push(f),
+      scheduleAfter: (ms, fn) => clock.setTimer(fn, ms),
     },
     ["n0"],
     (_, attempt) => [{ f: `write ${attempt}` }, { f: `read ${attempt}` }],
   );
   recovery.begin({ unreachable, nodeCount: 9, at: 10, until: 20 });
   const end = (entry: Partial<HistoryEntry>) =>
-    recovery.ended(
+    recovery.onOperationEnd(
       {
         node: "n0",
         f: "write",

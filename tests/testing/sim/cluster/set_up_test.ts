@@ -19,8 +19,8 @@ function start({ paused = "" } = {}) {
     ["n0", "n1"],
     { type: "topology" },
   );
-  setUp.started("n0");
-  setUp.started("n1");
+  setUp.onProcessStart("n0");
+  setUp.onProcessStart("n1");
   assertEquals(events.splice(0), ["c00 n0 init", "c01 n1 init"]);
   /** Returns the events that a reply causes. */
   function reply(src: string, dest: string, body: Body): unknown[] {
@@ -41,7 +41,7 @@ Deno.test("SetUp: each round waits for all nodes, and a restarted node gets only
   assertEquals(setUp.isReady("n0"), false);
   assertEquals(reply("n1", "c03", { type: "topology_ok" }), ["ready"]);
   assertEquals(reply("n1", "c03", { type: "topology_ok" }), []);
-  setUp.started("n0");
+  setUp.onProcessStart("n0");
   time.runTo(10_000_000);
   assertEquals([events.splice(0), setUp.isReady("n0")], [[
     "c04 n0 init",
@@ -89,15 +89,15 @@ Deno.test("SetUp: blames a silent handler only for the latest request, and only 
   const { setUp } = start();
   const request = { src: "c00", type: "init", msgId: 1 };
   const missing = 'n0 has not replied to "init"';
-  setUp.handled("n0", request, "returned nothing");
+  setUp.onRequestHandled("n0", request, "returned nothing");
   assertEquals(
     setUp.describeMissingReply("n0"),
     `${missing}: the handler of "init" returned nothing`,
   );
-  setUp.handled("n0", request, "replied");
+  setUp.onRequestHandled("n0", request, "replied");
   assertEquals(setUp.describeMissingReply("n0"), missing);
-  setUp.handled("n0", request, "returned nothing");
-  setUp.started("n0");
-  setUp.handled("n0", request, "returned nothing");
+  setUp.onRequestHandled("n0", request, "returned nothing");
+  setUp.onProcessStart("n0");
+  setUp.onRequestHandled("n0", request, "returned nothing");
   assertEquals(setUp.describeMissingReply("n0"), missing);
 });

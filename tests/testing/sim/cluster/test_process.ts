@@ -47,10 +47,10 @@ export class TestProcess {
       rpcSent: () => {},
       rpcEnded: () => {},
       isInspected: () => true,
-      happened: (event) => this.rareEvents.push(event),
+      countRareEvent: (event) => this.rareEvents.push(event),
       handled: (_node, { type }, handling) =>
         this.handlings.push(`${type} ${handling}`),
-      violated: (invariant, text) =>
+      reportViolation: (invariant, text) =>
         this.violations.push(`${invariant}: ${text}`),
     }, {
       id: "n0",
