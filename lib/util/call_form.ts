@@ -152,7 +152,8 @@ export class CallForm {
 
   #isValid(args: ArrayLike<unknown>, index: number): boolean {
     const rule = this.#rules[index];
-    if (rule === undefined) return args[index] === undefined;
+    const isExtraArgument = rule === undefined;
+    if (isExtraArgument) return args[index] === undefined;
     if (index >= args.length) return rule.mayBeMissing;
     const value = args[index];
     if (value === undefined && rule.mayBeMissing) return true;

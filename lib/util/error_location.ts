@@ -16,6 +16,10 @@ const PACKAGE_PATH = /\/node_modules\/|\/npm\/registry/;
  */
 const OWN_FILE_AND_POSITION = /(util\/error_location\.\w+)?:\d+:\d+$/;
 
+/** The root of a library that wasn't loaded from a local file. */
+const UNKNOWN_ROOT = "";
+
+/** Caches the result of `findLibraryRoot`. */
 let libraryRoot: string | undefined;
 
 /**
@@ -35,16 +39,17 @@ export function errorLocation(error: unknown): string | undefined {
 
 function isUserCode(location: string): boolean {
   libraryRoot ??= findLibraryRoot();
+  if (libraryRoot === UNKNOWN_ROOT) return false;
   return !location.startsWith(libraryRoot) && !PACKAGE_PATH.test(location);
 }
 
 /**
  * Returns this library's directory as it appears in stack traces, or the path of
- * the bundle that contains the library. Returns "" if the library wasn't loaded
- * from a local file, in which case no location is treated as user code.
+ * the bundle that contains the library.
  */
 function findLibraryRoot(): string {
-  const [ownLocation = ""] = parseStackLocations(new Error());
+  const [ownLocation] = parseStackLocations(new Error());
+  if (ownLocation === undefined) return UNKNOWN_ROOT;
   return ownLocation.replace(OWN_FILE_AND_POSITION, "");
 }
 
@@ -65,10 +70,8 @@ function parseStackLocations(error: unknown): string[] {
   // User code can set `stack` to any value.
   const stack = toStringSafely(stackOf(error));
   // The message is removed, because it may look like a stack.
-  const frames = stack.replace(toStringSafely(error), "").slice(
-    -MAX_SEARCHED_CHARS,
-  );
-  return [...frames.matchAll(FRAME)].flatMap(([_frame, ...location]) =>
-    location
-  );
+  const frames = stack.replace(toStringSafely(error), "");
+  const matches = frames.slice(-MAX_SEARCHED_CHARS).matchAll(FRAME);
+  return Array.from(matches, ([, location]) => location)
+    .filter((location) => location !== undefined);
 }

@@ -1,6 +1,9 @@
 /** A queue of future events in virtual time. */
 import { DeadlineHeap, type HeapEntry } from "./deadline_heap.ts";
 
+/** The position of an event until the heap has placed it. */
+const NOT_IN_HEAP = -1;
+
 interface ScheduledEvent extends HeapEntry {
   readonly fn: () => void;
 }
@@ -79,7 +82,7 @@ export class EventQueue {
   }
 
   #insert(deadline: number, fn: () => void): ScheduledEvent {
-    const event = { id: this.#nextId++, position: -1, fn };
+    const event = { id: this.#nextId++, position: NOT_IN_HEAP, fn };
     this.#heap.push(event, deadline);
     return event;
   }

@@ -96,11 +96,12 @@ function markBigint(_key: string, value: unknown): unknown {
  */
 export function firstObject(text: string): string | undefined {
   let depth = 0;
-  for (const { 0: token, index } of text.matchAll(TOKEN)) {
+  for (const match of text.matchAll(TOKEN)) {
+    const [token] = match;
     if (token === "{") depth++;
     if (token !== "}") continue;
     depth--;
-    if (depth === 0) return text.slice(0, index + 1);
+    if (depth === 0) return text.slice(0, match.index + 1);
   }
   return undefined;
 }

@@ -100,9 +100,8 @@ function formatExamples({ name, examples = {} }: CommandHelp): string {
 
 function formatLists({ lists = {} }: CommandHelp): string[] {
   const sections = Object.entries(lists).map(([heading, list]) => {
-    const lines = Object.entries(list).map((entry) =>
-      formatHelpEntry(...entry)
-    );
+    const lines = Object.entries(list)
+      .map(([term, description]) => formatHelpEntry(term, description));
     return formatSection(heading, lines);
   });
   return sections.filter((section) => section !== "");
@@ -132,7 +131,8 @@ function formatSection(heading: string, lines: readonly string[]): string {
 export function formatHelpEntry(term: string, description: string): string {
   const lines = description.split("\n")
     .flatMap(wrapDescription);
-  if (term.length > TERM_WIDTH) lines.unshift("");
+  const termNeedsOwnLine = term.length > TERM_WIDTH;
+  if (termNeedsOwnLine) lines.unshift("");
   return lines.map((line, index) => {
     const label = index === 0 ? term : "";
     return `  ${label.padEnd(TERM_WIDTH)}  ${line}`.trimEnd();
@@ -144,9 +144,8 @@ export function groupFlags(
   { flags, groups = {} }: CommandHelp,
 ): [heading: string, names: readonly string[]][] {
   const grouped = Object.values(groups).flat();
-  const ungrouped = Object.entries(flags)
-    .filter(([name, flag]) => flag.help && !grouped.includes(name))
-    .map(([name]) => name);
+  const visible = Object.keys(flags).filter((name) => flags[name]?.help);
+  const ungrouped = visible.filter((name) => !grouped.includes(name));
   const heading = grouped.length > 0 ? "Other options" : "Options";
   return [...Object.entries(groups), [heading, ungrouped]];
 }
@@ -156,8 +155,6 @@ export function describeFlag(name: string, flag: Flag): Entry {
   const { value, short, help = "", default: defaultValue = "" } = flag;
   const names = short ? `-${short}, --${name}` : `--${name}`;
   const syntax = value ? `${names} ${value}` : names;
-  return [
-    syntax,
-    defaultValue === "" ? help : `${help} (default ${defaultValue})`,
-  ];
+  const hasDefault = defaultValue !== "";
+  return [syntax, hasDefault ? `${help} (default ${defaultValue})` : help];
 }

@@ -104,7 +104,8 @@ export function parseFlags<T extends Flags>(
       throw unknownOptionError(args[index] ?? rawName, flags);
     }
     checkValue(token, flag);
-    if (rawValues.has(name) && !syntax.allowsRepeats && !flag.repeat) {
+    const mayRepeat = syntax.allowsRepeats || flag.repeat !== undefined;
+    if (rawValues.has(name) && !mayRepeat) {
       throw new UsageError(`Option '${rawName}' is given twice`);
     }
     labels[name] = rawName;
@@ -160,7 +161,9 @@ function checkValue(token: OptionToken, flag: Flag): void {
   if (value === undefined) {
     throw new UsageError(`Option '${rawName}' needs a value`);
   }
-  if (!inlineValue && OPTION_PREFIX.test(value)) {
+  // In `--seed --quiet`, `parseArgs` takes "--quiet" as the value of `--seed`.
+  const hasConsumedNextOption = !inlineValue && OPTION_PREFIX.test(value);
+  if (hasConsumedNextOption) {
     throw new UsageError(
       `Option '${rawName}' needs a value: write --${name}=${value} if that is '${value}'`,
     );

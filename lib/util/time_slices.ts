@@ -35,7 +35,9 @@ export class TimeSlice {
    */
   tryStartStep(): boolean {
     if (this.#stepCount === STEPS_PER_BATCH) return false;
-    if (this.#stepCount > 0 && this.#pollDeadline()) return false;
+    // The clock was read just before the batch, so its first step needs no check.
+    const isFirstOfBatch = this.#stepCount === 0;
+    if (!isFirstOfBatch && this.#pollDeadline()) return false;
     this.#stepCount++;
     return true;
   }

@@ -120,6 +120,8 @@ export function flagsWithTrait<Trait extends string>(
   return names.filter((name) => flags[name]?.traits?.includes(trait));
 }
 
+const MAX_INT32 = 2 ** 31 - 1;
+
 /** The numbers that a flag accepts. */
 export interface NumberRange {
   min: number;
@@ -139,7 +141,7 @@ export interface NumberRange {
  * @param words Words that stand for numbers, such as `{ total: 1 }`.
  */
 export function numberIn(
-  { min, max = 2 ** 31 - 1, whole = true }: NumberRange,
+  { min, max = MAX_INT32, whole = true }: NumberRange,
   words: Readonly<Record<string, number>> = {},
 ): Parser<number> {
   const numbersByWord = new Map(Object.entries(words));
@@ -147,8 +149,9 @@ export function numberIn(
     const named = numbersByWord.get(text);
     if (named !== undefined) return named;
     const value = text.trim() === "" ? NaN : Number(text); // `Number("")` is 0
-    const isRightKind = !whole || Number.isInteger(value);
-    if (isRightKind && value >= min && value <= max) return value;
+    const hasForbiddenFraction = whole && !Number.isInteger(value);
+    const isInRange = value >= min && value <= max;
+    if (isInRange && !hasForbiddenFraction) return value;
     const alternatives = Object.keys(words)
       .map((word) => `'${word}' or `)
       .join("");

@@ -24,7 +24,7 @@ export class Handlers {
   readonly #running: Set<Promise<void>> = new Set();
   readonly #replier: Replier;
   readonly #maxRunning: number;
-  #isInitialized = false;
+  #hasInitSucceeded = false;
   /** The reply to `init`, while its async handler runs. */
   #pendingInit: Promise<ReplyBody> | undefined;
 
@@ -75,9 +75,8 @@ export class Handlers {
     }
     try {
       const result = handler(request, limits);
-      const mayReplyLater = origin.msgId !== undefined &&
-        (result === undefined || isThenable(result));
-      if (mayReplyLater) {
+      const expectsReply = origin.msgId !== undefined;
+      if (expectsReply && mayReplyLater(result)) {
         this.#replier.requestTimes.recordUnanswered(request, origin.readableAt);
       }
       if (isThenable(result)) this.#replyWhenSettled(request, origin, result);
@@ -115,7 +114,7 @@ export class Handlers {
     limits: RpcOptions,
   ): ReplyBody | Promise<ReplyBody> {
     if (this.#pendingInit) return this.#pendingInit;
-    if (this.#isInitialized) return { type: "init_ok" };
+    if (this.#hasInitSucceeded) return { type: "init_ok" };
     const result = this.#byType.get("init")?.(request, limits);
     if (!isThenable(result)) return this.#completeInit(result);
     this.#pendingInit = Promise.resolve(result)
@@ -130,8 +129,13 @@ export class Handlers {
 
   #completeInit(result: HandlerResult): ReplyBody {
     if (result instanceof Error) throw result;
-    this.#isInitialized = true;
+    this.#hasInitSucceeded = true;
     this.#pendingInit = undefined;
     return { type: "init_ok" };
   }
+}
+
+/** Whether a handler that returned this result may still call `node.reply`. */
+function mayReplyLater(result: unknown): boolean {
+  return result === undefined || isThenable(result);
 }

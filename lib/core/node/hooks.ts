@@ -76,7 +76,8 @@ export abstract class NodeHooks {
    */
   get mayContactPeers(): boolean {
     const { receivedCount, uptimeMs } = getParts(this);
-    return receivedCount() > 1 || this.startsIndependently ||
+    const hasReceivedMoreThanInit = receivedCount() > 1;
+    return hasReceivedMoreThanInit || this.startsIndependently ||
       uptimeMs() >= INIT_TIMEOUT_MS;
   }
 

@@ -222,6 +222,7 @@ export class Kv<V = unknown> {
     const to = compute(from);
     if (canonical(to) === canonical(from)) return to;
     try {
+      // The expected value `null` makes the creation fail if the key now has a value.
       if (from === undefined) await this.#casOrCreate(key, null, to, limits);
       else await this.cas(key, from, to, limits);
     } catch (error) {

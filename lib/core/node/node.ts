@@ -62,6 +62,9 @@ import { reportToWatcher } from "./watcher.ts";
 /** Invalid input lines are truncated to this many characters in the log. */
 const MAX_LOGGED_LENGTH = 100;
 
+/** Stands in for the request type of an invalid line. */
+const UNKNOWN_TYPE = "";
+
 /**
  * A Maelstrom node: answers requests with its handlers, and sends messages and
  * RPCs. It is independent of stdin and stdout: {@linkcode Node.receive} takes a
@@ -140,7 +143,7 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
       log: output = (...line) => this.#sender.transport?.log?.(...line),
     } = options;
     const log = new NodeLog(output, (facts) => this.beforeLog(facts));
-    const mistakes = this.#createMistakes(log, options);
+    const mistakes = this.#createMistakeLogger(log, options);
     const sender = new Sender(mistakes, options.firstMsgId);
     const identity = this.#identity;
     const parts = { node: this as AnyNode, clock, identity, log, sender };
@@ -178,7 +181,7 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
    * Creates the reporter of API misuse. It falls back to the console if the node
    * has no logger.
    */
-  #createMistakes(log: NodeLog, options: NodeOptions): MistakeLogger {
+  #createMistakeLogger(log: NodeLog, options: NodeOptions): MistakeLogger {
     return new MistakeLogger((text) => {
       const output = options.log ?? this.#sender.transport?.log;
       if (output) log.warnOfMistake(text);
@@ -643,10 +646,11 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
     this.#log.write("warn", hint ? `${warning}; ${hint}` : warning);
     if (error instanceof InvalidMessageError && error.replyTo) {
       const { src, dest, msgId } = error.replyTo;
-      // The reply would have no sender.
-      if (nodeId === undefined && dest === "") return;
+      // Before `init`, the reply is sent from the line's `dest`, which is "" if invalid.
+      const hasReplySender = nodeId !== undefined || dest !== "";
+      if (!hasReplySender) return;
       this.#replier.refuse(
-        { src, dest, type: "", msgId, readableAt },
+        { src, dest, type: UNKNOWN_TYPE, msgId, readableAt },
         ErrorCode.malformedRequest,
         error.message,
       );

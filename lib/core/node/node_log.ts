@@ -77,7 +77,7 @@ export class NodeLog {
     if (this.#earlyReadWarning !== undefined || this.#isWriting) return;
     this.#earlyReadWarning =
       `node.${property} was read before init, when it is empty: read it in a handler, such as that of "init", not while the node is set up`;
-    this.#warnOfEarlyRead();
+    this.#writeEarlyReadWarningIfConnected();
   }
 
   /**
@@ -87,10 +87,10 @@ export class NodeLog {
   markConnected(): void {
     if (this.#isConnected) return;
     this.#isConnected = true;
-    this.#warnOfEarlyRead();
+    this.#writeEarlyReadWarningIfConnected();
   }
 
-  #warnOfEarlyRead(): void {
+  #writeEarlyReadWarningIfConnected(): void {
     if (!this.#isConnected || this.#earlyReadWarning === undefined) return;
     this.writeWithFacts({ kind: "early-read" }, "warn", this.#earlyReadWarning);
   }

@@ -158,8 +158,12 @@ export class Replier {
   }
 
   /** Returns whether a reply is overdue. If so, it is counted and logged as dropped. */
-  #dropIfOverdue(request: TimedRequest, expiresAt = Infinity): boolean {
-    if (expiresAt === Infinity) return false;
+  #dropIfOverdue(
+    request: TimedRequest,
+    expiresAt: number | undefined,
+  ): boolean {
+    const neverExpires = expiresAt === undefined || expiresAt === Infinity;
+    if (neverExpires) return false;
     const now = this.#parts.clock.now();
     if (expiresAt >= now) return false;
     this.limits.reportDropped(request, now - expiresAt);
@@ -168,15 +172,16 @@ export class Replier {
 
   #send(origin: Origin, body: unknown, timing: Timing = "later"): void {
     checkReplyBody(body);
-    if (origin.msgId === undefined) return;
+    if (origin.msgId === undefined) return; // the sender expects no reply
     const { identity, sender } = this.#parts;
     const expiresAt = this.limits.expiryOf(origin, identity.nodeIds);
     // `sendReply` checks the time once for many replies. Reading the clock for each
     // of them would cost 5% more CPU time.
     const transportChecksExpiry = timing === "at once" &&
       sender.transport?.sendReply !== undefined;
-    if (!transportChecksExpiry && this.#dropIfOverdue(origin, expiresAt)) {
-      return;
+    if (!transportChecksExpiry) {
+      const wasDropped = this.#dropIfOverdue(origin, expiresAt);
+      if (wasDropped) return;
     }
     // The missing fields are set on this copy, to avoid copying the body twice.
     const reply = this.#copyBody(body) as SendBody & Required<BodyIds>;

@@ -11,7 +11,7 @@ export interface Origin extends TimedRequest {
   msgId: number | undefined;
 }
 
-/** The origin of a request whose arrival time is known. */
+/** The origin of a request for which the time that it became readable is known. */
 export interface TimedOrigin extends Origin {
   readableAt: number;
 }
@@ -37,9 +37,9 @@ export function chooseReplyType(
   isForwardedReply: boolean,
 ): string {
   if (type === "error") return type;
-  const isCopied = type === requestType || isForwardedReply;
-  const ownType = isCopied ? undefined : type;
-  return ownType ?? `${requestType}_ok`;
+  const isTypeInherited = type === requestType || isForwardedReply;
+  if (isTypeInherited) return `${requestType}_ok`;
+  return type ?? `${requestType}_ok`;
 }
 
 /** Returns the type of the request that a reply of this type answers. */
@@ -81,7 +81,8 @@ export function copyOf<B extends object>(body: B): B {
 /**
  * Copies a body for a reply. Once `type` and the ids are set, its fields have the
  * order `type`, the other fields, `in_reply_to`, `msg_id`. That matters to tests
- * that compare a node's output as text.
+ * that compare a node's output as text. The empty `type` only reserves the first
+ * position: the caller overwrites it.
  */
 export function withTypeFirst(body: ReplyBody): ReplyBody {
   const hasIds = "msg_id" in body || "in_reply_to" in body;

@@ -73,7 +73,7 @@ export class ReplyLimits {
    * on the node's clock.
    *
    * @param nodeIds The cluster's nodes: only clients time out.
-   * @returns `undefined` if there is no limit.
+   * @returns `undefined` if the sender is not a client or `readableAt` is unknown, and `Infinity` if the limit is disabled.
    */
   expiryOf(
     request: TimedRequest,
@@ -81,15 +81,12 @@ export class ReplyLimits {
   ): number | undefined {
     const { src, type, readableAt } = request;
     const cached = this.#cachedExpiry;
-    const isCached = cached !== undefined && readableAt === cached.readableAt &&
-      type === cached.type &&
-      src === cached.src;
-    if (isCached) return cached.expiresAt;
-    const hasLimit = readableAt !== undefined && !nodeIds.includes(src) &&
-      !SERVICES.has(src);
+    if (cached && haveSameExpiry(request, cached)) return cached.expiresAt;
+    const hasLimit = readableAt !== undefined && isClient(src, nodeIds);
     const expiresAt = hasLimit ? readableAt + this.#limitOf(type) : undefined;
     // Don't cache before `init`, when peers can't be told apart from clients.
-    if (nodeIds.length > 0) {
+    const isInitialized = nodeIds.length > 0;
+    if (isInitialized) {
       this.#cachedExpiry = { src, type, readableAt, expiresAt };
     }
     return expiresAt;
@@ -116,6 +113,14 @@ export class ReplyLimits {
   #limitOf(type: string): number {
     return this.#limitMsByType.get(type) ?? this.defaultMs;
   }
+}
+
+function haveSameExpiry(a: TimedRequest, b: TimedRequest): boolean {
+  return a.readableAt === b.readableAt && a.type === b.type && a.src === b.src;
+}
+
+function isClient(id: string, nodeIds: readonly string[]): boolean {
+  return !nodeIds.includes(id) && !SERVICES.has(id);
 }
 
 function checkReplyLimit(limitMs: number): void {

@@ -1,6 +1,6 @@
 /**
- * Tracks when requests arrived, so that time limits also apply to replies sent with
- * `node.reply` or `node.send`.
+ * Tracks when requests became readable, so that time limits also apply to replies
+ * sent with `node.reply` or `node.send`.
  */
 
 /** The maximum number of clients that are remembered. */
@@ -8,22 +8,22 @@ const MAX_CLIENTS = 10_000;
 
 /** Stores the time at which each request became readable, in ms on the node's clock. */
 export class RequestTimes {
-  /** The arrival times of requests whose handlers did not return a reply synchronously. */
+  /** The times of requests whose handlers did not return a reply synchronously. */
   readonly #byRequest: WeakMap<object, number> = new WeakMap();
   readonly #latestByClient: Map<string, number> = new Map();
   // Requests that are read in one batch often have the same sender and time.
   // Remembering the last pair avoids redundant map updates.
   #lastSrc: string | undefined;
-  #lastTime: number | undefined;
+  #lastReadableAt: number | undefined;
 
   /**
-   * Records when a client's latest request arrived. Evicts the oldest client if the
-   * map is full.
+   * Records when a client's latest request became readable. If the map is full,
+   * the client that was seen first is evicted.
    */
   recordLatest(src: string, time: number): void {
-    if (src === this.#lastSrc && time === this.#lastTime) return;
+    if (src === this.#lastSrc && time === this.#lastReadableAt) return;
     this.#lastSrc = src;
-    this.#lastTime = time;
+    this.#lastReadableAt = time;
     this.#latestByClient.set(src, time);
     if (this.#latestByClient.size <= MAX_CLIENTS) return;
     const firstSeen = this.#latestByClient.keys().next();
@@ -36,9 +36,9 @@ export class RequestTimes {
   }
 
   /**
-   * Returns a request's arrival time, or `undefined` for an unknown client. For an
-   * object that wasn't recorded, such as a copy of a request, it returns an upper
-   * bound: the arrival time of the client's latest request.
+   * Returns when a request became readable, or `undefined` for an unknown client.
+   * For an object that wasn't recorded, such as a copy of a request, it returns an
+   * upper bound: the time of the client's latest request.
    */
   readableAt(request: { src: string }): number | undefined {
     return this.#byRequest.get(request) ??

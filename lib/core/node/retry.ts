@@ -19,7 +19,7 @@ import { warnOfWallClock } from "./wall_clock.ts";
 
 export type { RetryOptions };
 
-const RETRY_SIGNATURE = new CallForm(
+const RETRY_FORM = new CallForm(
   "retry",
   ["node", NODE, "essential"],
   ["attempt", FUNCTION, "essential"],
@@ -98,13 +98,13 @@ export async function retry<T>(
   attempt: (options: RpcOptions) => Promise<T>,
   options: RetryOptions = {},
 ): Promise<T> {
-  RETRY_SIGNATURE.check(arguments, node);
+  RETRY_FORM.check(arguments, node);
   options = optionsOrEmpty(options);
   const policy = readPolicy(node, options);
   const { deadline, rpcOptions, retryIf } = policy;
   const { signal } = rpcOptions;
   let backoffMs = policy.minDelayMs;
-  let mayHaveHappened = false;
+  let mayHaveTakenEffect = false;
   for (let attempts = 1;; attempts++) {
     signal?.throwIfAborted();
     try {
@@ -114,17 +114,17 @@ export async function retry<T>(
       const isDefinite = error instanceof RpcError && error.definite;
       const wantsRetry = retryIf(error, isRetriedByDefault(error, policy));
       const delayMs = Math.max(1, node.random() * backoffMs);
-      const isAtLimit = attempts >= policy.maxAttempts ||
-        node.now() + delayMs >= deadline;
+      const isLastAttempt = attempts >= policy.maxAttempts;
+      const isAtLimit = isLastAttempt || node.now() + delayMs >= deadline;
       if (!wantsRetry || isAtLimit) {
         const isStoppedByDefaultPolicy = !isAtLimit && !options.retryIf;
         if (isStoppedByDefaultPolicy && isPlainTimeout(error)) {
           throw withNotRetriedHint(error);
         }
-        if (isDefinite && mayHaveHappened) throw toIndefiniteError(error);
+        if (isDefinite && mayHaveTakenEffect) throw toIndefiniteError(error);
         throw error;
       }
-      if (!isDefinite && !policy.readOnly) mayHaveHappened = true;
+      if (!isDefinite && !policy.readOnly) mayHaveTakenEffect = true;
       await node.sleep(delayMs, { signal });
       backoffMs = Math.min(2 * backoffMs, policy.maxDelayMs);
     }

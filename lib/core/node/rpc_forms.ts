@@ -47,8 +47,12 @@ export function isValidRpcCall(
   if (argumentCount > 4 || typeof dest !== "string" || !isObject(body)) {
     return false;
   }
-  if (isCallback(third)) return fourth === undefined || isOptions(fourth);
-  return fourth === undefined && (third === undefined || isOptions(third));
+  if (isCallback(third)) return isOptionsOrAbsent(fourth);
+  return fourth === undefined && isOptionsOrAbsent(third);
+}
+
+function isOptionsOrAbsent(value: unknown): boolean {
+  return value === undefined || isOptions(value);
 }
 
 /**
@@ -70,22 +74,22 @@ export function repairRpc(
     CALLBACK_FORM.check(args, node);
     return call(third, toOptions(others[0]));
   }
-  const callback = others.find(isCallback);
+  const misplacedCallback = others.find(isCallback);
   try {
     // A misplaced callback gets a warning of its own below.
-    PROMISE_FORM.check(callback ? [dest, body] : args, node);
+    PROMISE_FORM.check(misplacedCallback ? [dest, body] : args, node);
   } catch (error) {
     return Promise.reject(error);
   }
   const promise: Promise<Body> = call(toOptions(third));
-  if (callback) {
+  if (misplacedCallback) {
     mistakeLoggerOf(node).warn(
       MISPLACED_CALLBACK_WARNING,
       MISPLACED_CALLBACK_WARNING,
     );
     promise.then(
-      (reply) => callback(undefined, reply),
-      (error: RpcError) => callback(error, undefined),
+      (reply) => misplacedCallback(undefined, reply),
+      (error: RpcError) => misplacedCallback(error, undefined),
     ).catch((error) => node.unhandled(error));
   }
   return promise;

@@ -51,16 +51,18 @@ export class RpcPlanner {
     const { deadline = Infinity, timeoutMs = this.defaultTimeoutMs } = options;
     checkDuration(timeoutMs, "timeoutMs");
     const now = clock.now();
-    if (deadline === Infinity) return { request: body, now, timeoutMs };
+    const hasDeadline = deadline !== Infinity;
+    if (!hasDeadline) return { request: body, now, timeoutMs };
     const remainingMs = Math.min(timeoutMs, timeLeft(deadline, now));
     if (remainingMs < 1) {
       throw new RpcError(ErrorCode.timeout, `no time is left to ask ${dest}`);
     }
+    const isShortenedByDeadline = remainingMs < timeoutMs;
     return {
       request: { ...body, deadline_ms: Math.floor(remainingMs) },
       now,
       // Timeout errors are cached by their timeout, so a fraction would defeat the cache.
-      timeoutMs: remainingMs < timeoutMs ? Math.ceil(remainingMs) : timeoutMs,
+      timeoutMs: isShortenedByDeadline ? Math.ceil(remainingMs) : timeoutMs,
     };
   }
 }

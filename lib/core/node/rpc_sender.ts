@@ -86,9 +86,10 @@ export class RpcSender {
    */
   sendIfRpcRequest(dest: string, body: SendBody): number | undefined {
     const attachedTicket = (body as TicketedBody)[this.#ticketKey];
-    const ticket = attachedTicket ?? this.#guessTicket(dest);
+    const ticket = attachedTicket ?? this.#claimTicketByGuess(dest);
     if (ticket === undefined || ticket.state === "revoked") return undefined;
-    if (attachedTicket?.wasGuessed) {
+    const wasGuessWrong = attachedTicket?.wasGuessed;
+    if (wasGuessWrong) {
       mistakeLoggerOf(this.#parts.node).warn(
         WRONG_GUESS_WARNING,
         WRONG_GUESS_WARNING,
@@ -111,15 +112,18 @@ export class RpcSender {
    * override that builds a new body loses the ticket, so the first message that it
    * sends synchronously to the RPC's destination is assumed to be the request.
    */
-  #guessTicket(dest: string): Ticket | undefined {
+  #claimTicketByGuess(dest: string): Ticket | undefined {
     const ticket = this.#currentTicket;
     if (ticket?.state !== "unused") return undefined;
-    if (
-      ticket.expectedReplier !== undefined && ticket.expectedReplier !== dest
-    ) {
-      return undefined;
-    }
+    if (!acceptsReplyFrom(ticket, dest)) return undefined;
     ticket.wasGuessed = true;
     return ticket;
   }
+}
+
+function acceptsReplyFrom(
+  { expectedReplier }: Ticket,
+  nodeId: string,
+): boolean {
+  return expectedReplier === undefined || expectedReplier === nodeId;
 }

@@ -60,7 +60,7 @@ export class Rpcs {
     if (this.#isClosed) throw createShutdownError("RPC");
     if (signal?.aborted) throw createAbortError(signal);
     const id = sender.takeMsgId();
-    if (signal) callback = this.#abortGroups.leaveOnCall(signal, id, callback);
+    if (signal) callback = this.#abortGroups.wrapCallback(signal, id, callback);
     try {
       if (signal) this.#abortGroups.join(signal, id);
       // Register first, because a transport may deliver the reply synchronously.
@@ -74,7 +74,8 @@ export class Rpcs {
       rpcSender.send(id, dest, request, mayForward);
     } catch (error) {
       if (signal) this.#abortGroups.leave(signal, id);
-      if (this.#pending.withdraw(id)) throw error;
+      const wasPending = this.#pending.withdraw(id);
+      if (wasPending) throw error;
       log.reportFailure("the transport", error); // the callback has already run
     } finally {
       this.#reaper.update();

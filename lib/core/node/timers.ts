@@ -26,13 +26,13 @@ export class Timers {
   /** Starts periodic work. */
   start(): void {
     this.#isStarted = true;
-    for (const work of this.#periodicTasks) work.start();
+    for (const task of this.#periodicTasks) task.start();
   }
 
   /** Cancels all timers, rejects pending sleeps, and prevents new timers from starting. */
   stop(): void {
     this.#isStopped = true;
-    for (const work of this.#periodicTasks) work.stop();
+    for (const task of this.#periodicTasks) task.stop();
     for (const cancel of this.#delayCancellers) cancel();
     for (const reject of this.#sleepRejecters) {
       reject(createShutdownError("sleep"));
@@ -50,19 +50,19 @@ export class Timers {
       cancel = this.#clock.setTimer(tick, Math.ceil(ms));
       this.#log.guard("periodic work", fn);
     };
-    const work = {
+    const task = {
       start: () => {
         cancel ??= this.#clock.setTimer(tick, Math.ceil(ms));
       },
       stop: () => {
         cancel?.();
-        this.#periodicTasks.delete(work);
+        this.#periodicTasks.delete(task);
       },
     };
-    if (this.#isStopped) return work.stop;
-    this.#periodicTasks.add(work);
-    if (this.#isStarted) work.start();
-    return work.stop;
+    if (this.#isStopped) return task.stop;
+    this.#periodicTasks.add(task);
+    if (this.#isStarted) task.start();
+    return task.stop;
   }
 
   /** Calls `fn` once after a delay. Returns a function that cancels the call. */

@@ -32,16 +32,7 @@ export class AbortGroups {
    * @throws {RpcError} Temporarily unavailable (code 11): the signal has too many RPCs.
    */
   join(signal: AbortSignal, msgId: number): void {
-    let group = this.#groups.get(signal);
-    if (group === undefined) {
-      const ids = new Set<number>();
-      const stopListening = onAbort(
-        signal,
-        () => this.#cancelAll(signal, ids.values()),
-      );
-      group = { ids, stopListening };
-      this.#groups.set(signal, group);
-    }
+    const group = this.#groups.get(signal) ?? this.#addGroup(signal);
     try {
       group.ids.add(msgId);
     } catch { // V8 limits the size of a Set
@@ -60,7 +51,7 @@ export class AbortGroups {
   }
 
   /** Wraps an RPC's callback, so that the RPC leaves its group when it ends. */
-  leaveOnCall(
+  wrapCallback(
     signal: AbortSignal,
     msgId: number,
     callback: RpcCallback,
@@ -69,6 +60,15 @@ export class AbortGroups {
       this.leave(signal, msgId);
       return callback(error, reply);
     };
+  }
+
+  /** Registers an empty group, and starts listening to its signal. */
+  #addGroup(signal: AbortSignal): Group {
+    const ids = new Set<number>();
+    const cancelGroup = () => this.#cancelAll(signal, ids.values());
+    const group = { ids, stopListening: onAbort(signal, cancelGroup) };
+    this.#groups.set(signal, group);
+    return group;
   }
 
   /** Cancels a group's RPCs, yielding to the event loop between time slices. */

@@ -32,9 +32,11 @@ export class EndedRpcs {
   ): "late" | "duplicate" | "stray" | "unknown" {
     const slot = msgId % CAPACITY;
     const ended = this.#ids[slot]!;
-    if (Math.abs(ended) !== msgId + 1) return "unknown";
+    const isRemembered = Math.abs(ended) === msgId + 1;
+    if (!isRemembered) return "unknown";
     if (this.#destHashes[slot] !== hash(src)) return "stray";
-    return ended > 0 ? "duplicate" : "late";
+    const wasAnswered = ended > 0;
+    return wasAnswered ? "duplicate" : "late";
   }
 }
 

@@ -20,7 +20,7 @@ const NUMBER_SYMBOL = /[.eE+-]/;
 
 /** Returns the digits of the first integer that a JavaScript number would round. */
 export function findRoundedInteger(line: string): string | undefined {
-  if (!hasLongInteger(line)) return undefined; // fast path
+  if (!hasLongDigitRun(line)) return undefined; // fast path
   for (let at = 0; at < line.length; at++) {
     const char = line.charCodeAt(at);
     if (char === QUOTE) at = endOfString(line, at);
@@ -37,14 +37,16 @@ export function findRoundedInteger(line: string): string | undefined {
 
 function readNumber(line: string, start: number): string {
   let end = start;
-  while (
-    isDigit(line.charCodeAt(end)) || NUMBER_SYMBOL.test(line.charAt(end))
-  ) end++;
+  while (isPartOfNumber(line, end)) end++;
   return line.slice(start, end);
 }
 
+function isPartOfNumber(line: string, at: number): boolean {
+  return isDigit(line.charCodeAt(at)) || NUMBER_SYMBOL.test(line.charAt(at));
+}
+
 /** Whether a line has enough digits in a row for an integer that may be rounded. */
-function hasLongInteger(line: string): boolean {
+function hasLongDigitRun(line: string): boolean {
   // A run of 16 digits includes a position that is a multiple of 16.
   for (let at = 0; at < line.length; at += MIN_UNSAFE_DIGITS) {
     if (!isDigit(line.charCodeAt(at))) continue;
@@ -121,7 +123,7 @@ export function pruneBelow(line: string, maxDepth: number): string {
         copyFrom = line.length; // in case the value never ends
       }
       depth++;
-    } else if (char === CLOSING_BRACKET || char === CLOSING_BRACE) {
+    } else if (isClosing(char)) {
       depth--;
       if (depth === maxDepth) copyFrom = at + 1;
     }
@@ -131,6 +133,10 @@ export function pruneBelow(line: string, maxDepth: number): string {
 
 function isOpening(char: number): boolean {
   return char === OPENING_BRACKET || char === OPENING_BRACE;
+}
+
+function isClosing(char: number): boolean {
+  return char === CLOSING_BRACKET || char === CLOSING_BRACE;
 }
 
 /** Returns the index of the quote that closes a string, or else the length of the line. */

@@ -38,7 +38,7 @@ export interface Message<B = Body> {
 export class InvalidMessageError extends Error {
   /** Always "InvalidMessageError". */
   override name = "InvalidMessageError";
-  /** The fields needed for an error reply, if the line contains them. */
+  /** The fields needed for an error reply, if the line contains them. A missing or invalid `dest` becomes "". */
   readonly replyTo: { src: string; dest: string; msgId: number } | undefined;
 
   /**
@@ -56,11 +56,11 @@ export class InvalidMessageError extends Error {
 function findReplyAddress(message: unknown): InvalidMessageError["replyTo"] {
   if (!isObject(message)) return undefined;
   const { src, dest, body } = message;
-  if (!isId(src) || !isObject(body)) return undefined;
+  if (!isAddress(src) || !isObject(body)) return undefined;
   const { msg_id, in_reply_to } = body;
   const expectsReply = isMsgId(msg_id) && !isMsgId(in_reply_to);
   if (!expectsReply) return undefined;
-  return { src, dest: isId(dest) ? dest : "", msgId: msg_id };
+  return { src, dest: isAddress(dest) ? dest : "", msgId: msg_id };
 }
 
 /**
@@ -83,7 +83,7 @@ const MAX_SHOWN_LENGTH = 40;
 /** The nesting depth needed to reach `src` and `body.msg_id`. */
 const ENVELOPE_DEPTH = 2;
 
-function isId(value: unknown): value is string {
+function isAddress(value: unknown): value is string {
   return typeof value === "string" && value !== "";
 }
 
@@ -194,8 +194,8 @@ export function show(value: unknown): string {
 export function findShapeProblem(message: unknown): string | undefined {
   if (!isObject(message)) return "the message is not an object";
   const { src, dest, body } = message;
-  if (!isId(src)) return "'src' is not a non-empty string";
-  if (!isId(dest)) return "'dest' is not a non-empty string";
+  if (!isAddress(src)) return "'src' is not a non-empty string";
+  if (!isAddress(dest)) return "'dest' is not a non-empty string";
   if (!isObject(body)) return "'body' is not an object";
   const { type, msg_id, in_reply_to } = body;
   if (typeof type !== "string") return "'body.type' is not a string";
@@ -221,7 +221,9 @@ export function findExceededLimit(line: string): string | undefined {
   const isTooDeep = mayExceedCount(line, "[{", MAX_DEPTH) &&
     pruneBelow(line, MAX_DEPTH) !== line;
   if (isTooDeep) return `the message is nested deeper than ${MAX_DEPTH} levels`;
-  if (mayExceedCount(line, "[{:", MAX_PARTS) && countParts(line) > MAX_PARTS) {
+  const hasTooManyParts = mayExceedCount(line, "[{:", MAX_PARTS) &&
+    countParts(line) > MAX_PARTS;
+  if (hasTooManyParts) {
     return `the message has more than ${MAX_PARTS} objects, arrays and fields`;
   }
   return undefined;
