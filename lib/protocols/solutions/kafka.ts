@@ -47,6 +47,7 @@
  * @module
  */
 import type { AnyNode } from "../../core/node/node.ts";
+import { getOrInsert } from "../../util/get_or_insert.ts";
 import { Gossip } from "../peers/gossip.ts";
 import { star } from "../peers/topology.ts";
 import { Log } from "./kafka_log.ts";
@@ -59,7 +60,12 @@ import {
   readOffsets,
   readSend,
 } from "./kafka_requests.ts";
-import { joinUpdates, splitUpdate, type Update } from "./kafka_updates.ts";
+import {
+  joinUpdates,
+  type Segment,
+  splitUpdate,
+  type Update,
+} from "./kafka_updates.ts";
 
 /** The time for which a node batches updates before gossiping them, in ms. */
 const BATCH_DELAY_MS = 25;
@@ -103,6 +109,7 @@ class GossipedLogs {
   readonly #logs = new Map<string, Log>();
   readonly #node: AnyNode;
   readonly #gossip: Gossip<Update>;
+  readonly #createLog = (): Log => new Log(this.#node.nodeIds);
 
   constructor(node: AnyNode) {
     this.#node = node;
@@ -152,9 +159,11 @@ class GossipedLogs {
    * this node's own promises.
    */
   #merge(update: Update): Update | undefined {
-    const segments = update.segments
-      .map((segment) => this.#getOrCreateLog(segment.key).add(segment))
-      .filter((added) => added !== undefined);
+    const segments: Segment[] = [];
+    for (const segment of update.segments) {
+      const newPart = this.#getOrCreateLog(segment.key).add(segment);
+      if (newPart !== undefined) segments.push(newPart);
+    }
     const changedKeys = new Set(segments.map(({ key }) => key));
     for (const key of changedKeys) this.#addUnblockedSegments(key);
     const commits = this.#mergeCommits(update);
@@ -170,32 +179,34 @@ class GossipedLogs {
    */
   #addUnblockedSegments(key: string): void {
     const log = this.#getOrCreateLog(key);
-    for (
-      let segment = log.takeUnblockedSegment();
-      segment;
-      segment = log.takeUnblockedSegment()
-    ) {
+    let segment = log.takeUnblockedSegment();
+    while (segment !== undefined) {
       this.#gossip.add({ segments: [segment], committed: {} });
+      segment = log.takeUnblockedSegment();
     }
   }
 
   /** Raises the committed offsets, and returns the offsets that changed. */
   #mergeCommits({ committed }: Update): KeyOffset[] {
-    const raised = Object.entries(committed)
-      .filter(([key, offset]) =>
-        offset > (this.committedOffsets.get(key) ?? NO_OFFSET)
-      );
-    for (const [key, offset] of raised) this.committedOffsets.set(key, offset);
+    const raised: KeyOffset[] = [];
+    for (const commit of Object.entries(committed)) {
+      const [key, offset] = commit;
+      const current = this.committedOffsets.get(key) ?? NO_OFFSET;
+      if (offset > current) {
+        this.committedOffsets.set(key, offset);
+        raised.push(commit);
+      }
+    }
     return raised;
   }
 
   /**
-   * Gives up this node's unused offsets below the end of a log, so that the log
-   * can become complete.
+   * Gives up this node's unused offsets below the highest promise of any node, so
+   * that the log can become complete.
    */
   #giveUpUnusedOffsets(key: string): void {
     const log = this.#getOrCreateLog(key);
-    const { end } = log;
+    const end = log.highestPromisedOffset;
     if (log.promisedOffset(this.#node.nodeId) < end) {
       this.#publishSegment(key, end, []);
     }
@@ -212,11 +223,6 @@ class GossipedLogs {
   }
 
   #getOrCreateLog(key: string): Log {
-    let log = this.#logs.get(key);
-    if (log === undefined) {
-      log = new Log(this.#node.nodeIds);
-      this.#logs.set(key, log);
-    }
-    return log;
+    return getOrInsert(this.#logs, key, this.#createLog);
   }
 }

@@ -32,7 +32,7 @@ export class Log {
    * The highest offset that any node has promised, or `-Infinity` before the first
    * segment.
    */
-  get end(): number {
+  get highestPromisedOffset(): number {
     return Math.max(...this.#promisedOffsets.values());
   }
 
@@ -51,17 +51,17 @@ export class Log {
    * the segment is buffered for `takeUnblockedSegment`.
    */
   add(segment: Segment): Segment | undefined {
-    const from = this.promisedOffset(segment.node);
-    if (segment.from > from) {
+    const promised = this.promisedOffset(segment.node);
+    if (segment.from > promised) {
       this.#outOfOrderSegments.push(segment);
       return undefined;
     }
-    if (segment.to <= from) return undefined;
-    const entries = segment.entries.filter(([offset]) => offset >= from);
+    if (segment.to <= promised) return undefined;
+    const entries = segment.entries.filter(([offset]) => offset >= promised);
     this.#promisedOffsets.set(segment.node, segment.to);
     this.#pendingEntries.push(...entries);
     this.#extendCompletePrefix();
-    return { ...segment, from, entries };
+    return { ...segment, from: promised, entries };
   }
 
   /**
@@ -69,10 +69,11 @@ export class Log {
    * is one.
    */
   takeUnblockedSegment(): Segment | undefined {
-    const index = this.#outOfOrderSegments.findIndex(({ node, from }) =>
-      from <= this.promisedOffset(node)
+    const index = this.#outOfOrderSegments.findIndex((segment) =>
+      segment.from <= this.promisedOffset(segment.node)
     );
-    return index < 0 ? undefined : this.#outOfOrderSegments.splice(index, 1)[0];
+    if (index === -1) return undefined;
+    return this.#outOfOrderSegments.splice(index, 1)[0];
   }
 
   /** Moves messages below the promises of all nodes to the complete prefix. */
@@ -94,7 +95,15 @@ export class Log {
    * `offset`.
    */
   readFrom(offset: number): readonly Entry[] {
-    // Offsets have gaps, so the first entry is found by binary search.
+    const start = this.#countEntriesBelow(offset);
+    return this.#completePrefix.slice(start, start + MAX_POLL_ENTRIES);
+  }
+
+  /**
+   * Counts the entries of the complete prefix below `offset`. This takes a binary
+   * search, because offsets have gaps.
+   */
+  #countEntriesBelow(offset: number): number {
     let low = 0;
     let high = this.#completePrefix.length;
     while (low < high) {
@@ -103,7 +112,7 @@ export class Log {
       if (middleOffset < offset) low = middle + 1;
       else high = middle;
     }
-    return this.#completePrefix.slice(low, low + MAX_POLL_ENTRIES);
+    return low;
   }
 
   /** Returns the whole log, as one segment for each node. */

@@ -18,7 +18,7 @@ export const MAX_POLL_ENTRIES = 100;
 /**
  * Reads a `send` request.
  *
- * @throws {RpcError} The request is malformedRequestError.
+ * @throws {RpcError} The request is malformed.
  */
 export function readSend({ key, msg }: Body): { key: string; msg: unknown } {
   if (typeof key !== "string") {
@@ -33,7 +33,7 @@ export function readSend({ key, msg }: Body): { key: string; msg: unknown } {
 /**
  * Reads the keys of a `list_committed_offsets` request.
  *
- * @throws {RpcError} The request is malformedRequestError.
+ * @throws {RpcError} The request is malformed.
  */
 export function readKeys({ keys }: Body): string[] {
   if (Array.isArray(keys)) return keys;
@@ -45,7 +45,7 @@ export function readKeys({ keys }: Body): string[] {
 /**
  * Reads the offsets of a `poll` or `commit_offsets` request.
  *
- * @throws {RpcError} The request is malformedRequestError.
+ * @throws {RpcError} The request is malformed.
  */
 export function readOffsets({ type, offsets }: Body): KeyOffset[] {
   if (isObject(offsets)) {

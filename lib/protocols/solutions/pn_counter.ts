@@ -43,6 +43,7 @@ export function pnCounter(node: AnyNode): void {
  * @returns A function that returns the counter's value, as far as this node knows.
  */
 export function serveCounter(node: AnyNode, minDelta?: number): () => number {
+  // Distinguishes this process from the node's processes before a restart.
   const incarnation = node.random();
   const knownSums = new Map<string, Sums>();
   const gossip = new Gossip<SumsByProcess>(node, {
@@ -54,12 +55,12 @@ export function serveCounter(node: AnyNode, minDelta?: number): () => number {
   });
   node.on("add", ({ body: { delta } }) => {
     assertValidDelta(delta, minDelta);
-    const process = `${node.nodeId} ${incarnation}`;
-    const [increases, decreases] = knownSums.get(process) ?? ZERO_SUMS;
+    const processId = `${node.nodeId} ${incarnation}`;
+    const [increases, decreases] = knownSums.get(processId) ?? ZERO_SUMS;
     const sums: Sums = delta > 0
       ? [increases + delta, decreases]
       : [increases, decreases - delta];
-    gossip.add({ [process]: sums });
+    gossip.add({ [processId]: sums });
     return {};
   });
   const currentValue = () => {
@@ -78,17 +79,17 @@ function mergeSums(
   knownSums: Map<string, Sums>,
   update: SumsByProcess,
 ): SumsByProcess | undefined {
-  const raised: [process: string, sums: Sums][] = [];
-  for (const [process, sums] of Object.entries(update)) {
+  const raised: [processId: string, sums: Sums][] = [];
+  for (const [processId, sums] of Object.entries(update)) {
     const [increases, decreases] = sums;
-    const [knownIncreases, knownDecreases] = knownSums.get(process) ??
+    const [knownIncreases, knownDecreases] = knownSums.get(processId) ??
       ZERO_SUMS;
     if (increases <= knownIncreases && decreases <= knownDecreases) continue;
-    knownSums.set(process, [
+    knownSums.set(processId, [
       Math.max(increases, knownIncreases),
       Math.max(decreases, knownDecreases),
     ]);
-    raised.push([process, sums]);
+    raised.push([processId, sums]);
   }
   return raised.length > 0 ? Object.fromEntries(raised) : undefined;
 }

@@ -1,5 +1,6 @@
 /** Maelstrom's `kafka` with Raft: linearizable logs without gaps. */
 import type { AnyNode } from "../../core/node/node.ts";
+import { getOrInsert } from "../../util/get_or_insert.ts";
 import {
   Replica,
   type ReplicaOptions,
@@ -75,17 +76,22 @@ function createLogStateMachine(): StateMachine<Command, Query> {
     return msgs.map((msg, i) => [from + i, msg]);
   }
 
+  function append(key: string, msg: unknown): { offset: number } {
+    const log = getOrInsert(logs, key, () => []);
+    log.push(msg);
+    return { offset: log.length - 1 };
+  }
+
+  function raiseCommittedOffsets(offsets: readonly KeyOffset[]): void {
+    for (const [key, offset] of offsets) {
+      committed.set(key, Math.max(offset, committed.get(key) ?? 0));
+    }
+  }
+
   return {
     apply(command) {
-      if (command.type === "send") {
-        const log = logs.get(command.key) ?? [];
-        logs.set(command.key, log);
-        log.push(command.msg);
-        return { offset: log.length - 1 };
-      }
-      for (const [key, offset] of command.offsets) {
-        committed.set(key, Math.max(offset, committed.get(key) ?? 0));
-      }
+      if (command.type === "send") return append(command.key, command.msg);
+      raiseCommittedOffsets(command.offsets);
       return {};
     },
     read: (query) =>

@@ -35,16 +35,17 @@ type Write = readonly [
  * writes.
  */
 export function txnRwRegister(node: AnyNode): void {
+  // Distinguishes this process from the node's processes before a restart.
   const incarnation = node.random();
   /** The winning write of each key, by the key's canonical JSON. */
   const registers = new Map<string, Write>();
-  let time = 0;
+  let lamportTime = 0;
   const gossip = new Gossip<Write[]>(node, {
     merge(writes) {
       const applied: Write[] = [];
       for (const write of writes) {
         const [key, , writtenAt] = write;
-        time = Math.max(time, writtenAt);
+        lamportTime = Math.max(lamportTime, writtenAt);
         const keyJson = canonical(key);
         const current = registers.get(keyJson);
         if (current && !isLater(write, current)) continue;
@@ -61,15 +62,16 @@ export function txnRwRegister(node: AnyNode): void {
     const operations = readOperations(body, "w");
     const writer = `${node.nodeId} ${incarnation}`;
     const ownWrites = new Map<string, Write>();
-    time++;
+    lamportTime++;
     const txn = operations.map(([f, key, value]) => {
       const keyJson = canonical(key);
-      if (f === "w") ownWrites.set(keyJson, [key, value, time, writer]);
+      if (f === "w") ownWrites.set(keyJson, [key, value, lamportTime, writer]);
       const latest = ownWrites.get(keyJson) ?? registers.get(keyJson);
       if (latest === undefined) return [f, key, null];
       const [, latestValue] = latest;
       return [f, key, latestValue];
     });
+    // This also applies the writes locally, because `add` calls `merge`.
     gossip.add([...ownWrites.values()]);
     return { txn };
   });

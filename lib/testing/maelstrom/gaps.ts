@@ -47,15 +47,19 @@ function findFinalGap(
   const finalRequests = history.filter(({ final, follows }) =>
     final && follows === undefined
   );
+  if (!isNonEmpty(finalRequests)) return undefined;
   const requestsTo = (id: string) =>
     finalRequests.filter(({ node }) => node === id);
-  const nodes = nodeIds.filter((id) =>
-    requestsTo(id).every(({ status }) => status !== "ok")
-  );
-  if (!isNonEmpty(finalRequests) || nodes.length === 0) return undefined;
-  const isSilent = nodes.map(requestsTo).every((requests) =>
-    requests.length > 0 && requests.every(({ unanswered }) => unanswered)
-  );
+  const hasServedNone = (id: string) =>
+    requestsTo(id).every(({ status }) => status !== "ok");
+  const nodes = nodeIds.filter(hasServedNone);
+  if (nodes.length === 0) return undefined;
+  const isSilent = nodes.map(requestsTo).every(wereAllIgnored);
   const type = requestTypeOf(finalRequests[0]);
   return { kind: "no-final-read", type, nodes, of: nodeIds.length, isSilent };
+}
+
+/** Whether there is at least one request, and no request got a reply. */
+function wereAllIgnored(requests: readonly HistoryEntry[]): boolean {
+  return requests.length > 0 && requests.every(({ unanswered }) => unanswered);
 }

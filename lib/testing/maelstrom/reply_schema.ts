@@ -133,6 +133,8 @@ function checkValue(
   schema: Schema,
   path: string,
 ): string | undefined {
+  // Each branch returns if the value has the right shape. All other values fall
+  // through to the mismatch at the end.
   if (typeof schema === "string") {
     if (TYPE_PREDICATES[schema](value)) return undefined;
   } else if ("literal" in schema) {

@@ -171,7 +171,8 @@ export function hadNoEffect(
   readOnlyKind?: string,
 ): boolean {
   if (status === "fail") return true;
-  return f === readOnlyKind && (code !== undefined || unanswered !== undefined);
+  const hasErrorOrTimeout = code !== undefined || unanswered !== undefined;
+  return f === readOnlyKind && hasErrorOrTimeout;
 }
 
 /**
@@ -182,9 +183,10 @@ export function countAcknowledged(
   history: readonly HistoryEntry[],
   kind?: string,
 ): number {
-  return history.filter(({ f, status, final }) =>
-    status === "ok" && !final && (kind === undefined || f === kind)
-  ).length;
+  return history.filter((entry) => {
+    const matchesKind = kind === undefined || entry.f === kind;
+    return matchesKind && entry.status === "ok" && !entry.final;
+  }).length;
 }
 
 /**

@@ -25,7 +25,11 @@ Deno.test("kafka log: only the part below all promises can be read, but all of i
   for (const added of segments) log.add(added);
   assertEquals(log.readFrom(1), [[1, "b"], [2, "a"]]);
   assertEquals(log.toSegments("k"), segments);
-  assertEquals([log.end, log.nextOffset("a"), log.nextOffset("b")], [5, 6, 5]);
+  assertEquals([
+    log.highestPromisedOffset,
+    log.nextOffset("a"),
+    log.nextOffset("b"),
+  ], [5, 6, 5]);
 });
 
 Deno.test("kafka log: only the new part of a segment is added", () => {

@@ -51,9 +51,11 @@ function compareAndSet(
   current: unknown,
   formatFrom: (value: unknown) => string,
 ): Outcome {
-  if (current === undefined) {
-    if (!isTruthy(create_if_not_exists)) return { reply: MISSING_KEY_REPLY };
-  } else if (canonical(current) !== canonical(from)) {
+  const keyExists = current !== undefined;
+  if (!keyExists && !isTruthy(create_if_not_exists)) {
+    return { reply: MISSING_KEY_REPLY };
+  }
+  if (keyExists && canonical(current) !== canonical(from)) {
     const text = `current value ${toEdn(current)} is not ${formatFrom(from)}`;
     return { reply: errorReply(ErrorCode.preconditionFailed, text) };
   }
@@ -77,7 +79,8 @@ function toEdn(value: unknown): string {
       .map(([key, part]) => `${toEdn(key)} ${toEdn(part)}`);
     return `{${entries.join(", ")}}`;
   }
-  return value === undefined || value === null ? "nil" : canonical(value);
+  if (value === undefined || value === null) return "nil";
+  return canonical(value);
 }
 
 /**

@@ -90,10 +90,10 @@ export class LwwKv implements Service {
 /** Copies each value of `from` into `to`, unless `to` has a newer value. */
 function merge(from: Replica, to: Replica): void {
   to.clock = Math.max(to.clock, from.clock);
-  for (const [key, value] of from.values) {
+  for (const [key, incoming] of from.values) {
     const existing = to.values.get(key);
-    if (existing === undefined || value.time >= existing.time) {
-      to.values.set(key, value);
+    if (existing === undefined || incoming.time >= existing.time) {
+      to.values.set(key, incoming);
     }
   }
 }

@@ -2,6 +2,7 @@
 import type { SendBody } from "../../../core/node/node.ts";
 import type { Message } from "../../../core/rpc/message.ts";
 import { canonical } from "../../../util/canonical.ts";
+import { getOrInsert } from "../../../util/get_or_insert.ts";
 import type { Chooser } from "../../../util/random.ts";
 import { evaluate, KV_TYPES } from "./kv_operations.ts";
 import type { Service } from "./service.ts";
@@ -14,6 +15,8 @@ interface Version {
 
 /** The number of states that `seq-kv` remembers, including the newest, as in Maelstrom. */
 const REMEMBERED_STATE_COUNT = 32;
+/** The number of the state in which the store is empty. */
+const INITIAL_STATE = 0;
 
 /**
  * `seq-kv`: a sequentially consistent key-value store. Each update creates a new
@@ -33,7 +36,7 @@ export class SeqKv implements Service {
   /** The number of the last state that each client saw. */
   readonly #lastSeenStates: Map<string, number> = new Map();
   /** The number of the newest state. Each update increments it. */
-  #newestState = 0;
+  #newestState: number = INITIAL_STATE;
 
   /**
    * Creates an empty store.
@@ -54,15 +57,18 @@ export class SeqKv implements Service {
   handle(request: Message): SendBody | undefined {
     if (!KV_TYPES.has(request.body.type)) return undefined;
     const key = canonical(request.body["key"]);
-    const seen = this.#lastSeenStates.get(request.src) ?? 0;
-    const pickedState = seen + this.#random.int(this.#newestState - seen + 1);
+    const pickedState = this.#pickState(request.src);
     const current = this.#valueIn(this.#toRememberedState(pickedState), key);
     const { reply, newValue } = evaluate(request.body, current);
-    const isUnchanged = newValue === undefined ||
-      (current !== undefined && canonical(newValue) === canonical(current));
-    if (!isUnchanged) return this.#update(request, key);
+    if (changesValue(current, newValue)) return this.#update(request, key);
     this.#lastSeenStates.set(request.src, pickedState);
     return reply;
+  }
+
+  /** Picks a random state that is no older than the last state that a client saw. */
+  #pickState(client: string): number {
+    const lastSeen = this.#lastSeenStates.get(client) ?? INITIAL_STATE;
+    return lastSeen + this.#random.int(this.#newestState - lastSeen + 1);
   }
 
   /**
@@ -79,12 +85,11 @@ export class SeqKv implements Service {
   }
 
   #addVersion(key: string, value: unknown): void {
-    const versions = this.#versions.get(key) ?? [];
-    this.#versions.set(key, versions);
+    const versions = getOrInsert(this.#versions, key, () => []);
     versions.push({ state: this.#newestState, value });
     // Drop the versions that were replaced before the oldest remembered state.
     const lastForgotten = this.#newestState - REMEMBERED_STATE_COUNT;
-    while (versions[1] && versions[1].state <= lastForgotten) versions.shift();
+    while (isOldestSuperseded(versions, lastForgotten)) versions.shift();
   }
 
   /** Maps a forgotten state to the newer one that has taken its slot in Maelstrom's ring buffer. */
@@ -97,4 +102,22 @@ export class SeqKv implements Service {
     const versions = this.#versions.get(key);
     return versions?.findLast((version) => version.state <= state)?.value;
   }
+}
+
+/**
+ * Whether an operation changes a key. `current` is `undefined` if the key doesn't
+ * exist, and `newValue` is `undefined` if the operation writes nothing.
+ */
+function changesValue(current: unknown, newValue: unknown): boolean {
+  if (newValue === undefined) return false;
+  return current === undefined || canonical(newValue) !== canonical(current);
+}
+
+/** Whether a key's oldest version had already been replaced in the given state. */
+function isOldestSuperseded(
+  versions: readonly Version[],
+  state: number,
+): boolean {
+  const successor = versions[1];
+  return successor !== undefined && successor.state <= state;
 }

@@ -70,7 +70,7 @@ export class CallbackTarget implements SimulatedPeer {
    */
   receive(
     { src, body }: Message,
-    time: Scheduler,
+    scheduler: Scheduler,
     send: (reply: Message) => void,
   ): void {
     const { type, echo, msg_id: msgId } = body;
@@ -79,14 +79,16 @@ export class CallbackTarget implements SimulatedPeer {
     this.rpcs.set(echo, rpc);
     const index = this.#rpcCountByNode.get(src) ?? 0;
     this.#rpcCountByNode.set(src, index + 1);
-    const schedule = this.#chooseSchedule(index, time.nowUs() / 1000);
+    const nowMs = scheduler.nowUs() / 1000;
+    this.#firstRpcAtMs ??= nowMs;
+    const schedule = this.#chooseSchedule(index, nowMs - this.#firstRpcAtMs);
     if (msgId === undefined) return;
 
     const isRefused = index % REFUSAL_PERIOD === REFUSAL_INDEX;
     const reply = isRefused ? REFUSAL : { type: "echo_ok", echo };
     for (const delayMs of schedule) {
-      time.schedule(time.nowUs() + delayMs * 1000, () => {
-        rpc.repliedAt.push(time.nowUs() / 1000);
+      scheduler.schedule(scheduler.nowUs() + delayMs * 1000, () => {
+        rpc.repliedAt.push(scheduler.nowUs() / 1000);
         send({
           src: this.id,
           dest: src,
@@ -98,11 +100,10 @@ export class CallbackTarget implements SimulatedPeer {
 
   /**
    * Chooses when to reply to an RPC. `index` counts the earlier RPCs from the same
-   * node. The first call starts the initial phase.
+   * node. `elapsedMs` is the time since the first RPC from any node.
    */
-  #chooseSchedule(index: number, nowMs: number): ReplySchedule {
-    this.#firstRpcAtMs ??= nowMs;
-    const isInitialPhase = nowMs - this.#firstRpcAtMs < INITIAL_PHASE_MS;
+  #chooseSchedule(index: number, elapsedMs: number): ReplySchedule {
+    const isInitialPhase = elapsedMs < INITIAL_PHASE_MS;
     const schedules = isInitialPhase ? BASIC_SCHEDULES : ALL_SCHEDULES;
     // A node's first RPCs use each basic schedule once, so that even a short test
     // covers all three.

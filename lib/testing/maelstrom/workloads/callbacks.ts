@@ -133,8 +133,11 @@ export function callbacksTest(
     f === "fire" && status !== "fail" && !target.rpcs.has(index);
   return {
     ...callbacksWorkload,
-    generate: (random, index) =>
-      index === 0 || random.chance(0.5) ? fire(index) : { f: "pending" },
+    generate(random, index) {
+      const isFirstOperation = index === 0;
+      if (isFirstOperation || random.chance(0.5)) return fire(index);
+      return { f: "pending" };
+    },
     replies: {
       send_fire_forget: { pending: "integer" },
       pending_count: { count: "integer" },

@@ -32,10 +32,10 @@ export const gSetWorkload: Workload = {
     f === "add" ? { type: "add", element: value } : { type: "read" },
   replies: REPLIES,
   result: ({ f }, { value }) => f === "read" ? value ?? [] : undefined,
-  probe: (
-    _,
-    number,
-  ) => [{ f: "add", value: FIRST_PROBE_KEY + number }, { f: "read" }],
+  probe: (_, number) => [
+    { f: "add", value: FIRST_PROBE_KEY + number },
+    { f: "read" },
+  ],
   final: () => [{ f: "read" }],
   latencies: (history) => ({ "until all know": stableLatencies(history) }),
   check: (history) => checkSet(history),
@@ -92,19 +92,18 @@ export function setTest(
  * allowed. If no final read succeeded, the last successful read is checked instead.
  */
 function checkLastReads(history: readonly HistoryEntry[]): Finding[] {
-  const reads = history.filter(({ f, status }) =>
-    f === "read" && status === "ok"
-  ).filter(hasListResult);
+  const reads = history.filter(isSuccessfulRead).filter(hasListResult);
   const finalReads = reads.filter(({ final }) => final);
   const lastReads = finalReads.length > 0 ? finalReads : reads.slice(-1);
-  const cutoff = lastReads.at(-1)?.invokedAt ?? -Infinity;
+  const lastRead = lastReads.at(-1);
 
   // `checkSet` is stricter than Maelstrom. Make the additions that Maelstrom
   // doesn't require indeterminate, and strip unknown and duplicate elements from
   // the reads.
   const adds = history.filter(({ f }) => f === "add")
     .map((add): HistoryEntry => {
-      const isRequired = wasKnownBefore(cutoff, add, reads);
+      const isRequired = lastRead !== undefined &&
+        wasKnownBefore(lastRead.invokedAt, add, reads);
       return { ...add, status: isRequired ? "ok" : "info" };
     });
   const added = new Set(adds.map(({ value }) => value));
@@ -116,12 +115,17 @@ function checkLastReads(history: readonly HistoryEntry[]): Finding[] {
   const findings = checkSet([...adds, ...cleanedReads]);
 
   const hasPassed = findings.every(({ outcome }) => outcome === "pass");
-  if (hasPassed && cleanedReads.every(({ result }) => result.length === 0)) {
+  const areReadsEmpty = cleanedReads.every(({ result }) => result.length === 0);
+  if (hasPassed && areReadsEmpty) {
     const text = "no final read returned an element, so nothing was checked";
     const kind = finalReads.length === 0 ? "no-final-read" : "unchecked";
     return [undecided("set", text, kind)];
   }
   return findings;
+}
+
+function isSuccessfulRead({ f, status }: HistoryEntry): boolean {
+  return f === "read" && status === "ok";
 }
 
 /** Whether an addition was acknowledged, or its element was read, before `time`. */
@@ -131,8 +135,9 @@ function wasKnownBefore(
   reads: readonly SetRead[],
 ): boolean {
   if (add.status === "ok" && add.completedAt < time) return true;
-  return reads.some(({ completedAt, result }) =>
-    completedAt > add.invokedAt && completedAt < time &&
-    result.includes(add.value)
-  );
+  return reads.some((read) => {
+    const isInWindow = add.invokedAt < read.completedAt &&
+      read.completedAt < time;
+    return isInWindow && read.result.includes(add.value);
+  });
 }

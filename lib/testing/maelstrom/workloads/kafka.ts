@@ -120,9 +120,8 @@ export const kafkaWorkload: Workload = {
   request({ f, key, value }) {
     if (f === "send") return { type: f, key, msg: value };
     if (f === "poll") return { type: f, offsets: value };
-    return f === "commit"
-      ? { type: "commit_offsets", offsets: value }
-      : { type: "list_committed_offsets", keys: value };
+    if (f === "commit") return { type: "commit_offsets", offsets: value };
+    return { type: "list_committed_offsets", keys: value };
   },
   replies: REPLIES,
   result({ f }, { offset, msgs, offsets }) {
@@ -188,6 +187,7 @@ export function kafkaTest(options: WorkloadOptions): TestWorkload {
     },
     optionalRequestTypes: ["list_committed_offsets"],
     check: checkLikeMaelstrom,
+    // A later poll may still return a message that no client has seen yet.
     isProvisional: ({ check }) => check === "unseen",
     checkBeyondMaelstrom(history) {
       // Unlike Maelstrom's tests, a short run often polls a log that nobody writes to.
@@ -212,7 +212,8 @@ export function kafkaTest(options: WorkloadOptions): TestWorkload {
 /** Reports only the problems that Maelstrom's own checker would find. */
 function checkLikeMaelstrom(history: readonly HistoryEntry[]): Finding[] {
   // Maelstrom doesn't notice if a client's first poll of a log skips the log's
-  // first messages.
+  // first messages. A poll from offset 0 is therefore checked only from the first
+  // offset that it returned.
   const findings = checkLogsFrom(
     history,
     ({ requested, first }) => requested === 0 ? first : requested,

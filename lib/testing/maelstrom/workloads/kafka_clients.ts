@@ -45,6 +45,7 @@ export class KafkaClients {
    * end.
    */
   readonly #unpolledEndOffsets: Offsets = {};
+  /** The time at which the next client crashes. The first crash is due at once. */
   #nextCrashAtMs = -Infinity;
 
   constructor(options: WorkloadOptions) {
@@ -60,12 +61,7 @@ export class KafkaClients {
   generate(random: Random, client: WorkloadClient): Operation {
     this.#crashIfDue(random, client);
     if (random.chance(ASSIGN_SHARE)) return this.#generateAssignment(random);
-    if (random.chance(0.5)) {
-      // A short test may end before any assignment, so each poll adds a log.
-      const added = this.#isShortTest ? { [this.#keys.pick(random)]: 0 } : {};
-      const value = { ...added, ...this.#positions.get(client.id) };
-      return { f: "poll", value };
-    }
+    if (random.chance(0.5)) return this.#generatePoll(random, client.id);
     const { key, value } = this.#keys.pickWrite(random);
     return { f: "send", key: String(key), value };
   }
@@ -114,10 +110,18 @@ export class KafkaClients {
     // The interval is drawn even without a crash, so that timing doesn't shift
     // later draws.
     const intervalMs = 2 * random.fraction() * this.#meanCrashIntervalMs;
+    // Workloads have no clock, so the client's last request supplies the time.
     const nowMs = history.at(-1)?.invokedAt;
     if (nowMs === undefined || nowMs < this.#nextCrashAtMs) return;
     this.#positions.delete(id);
     this.#nextCrashAtMs = nowMs + intervalMs;
+  }
+
+  #generatePoll(random: Random, clientId: string): Operation {
+    // A short test may end before any assignment, so each poll adds a log.
+    const extraLog = this.#isShortTest ? { [this.#keys.pick(random)]: 0 } : {};
+    const offsets = { ...extraLog, ...this.#positions.get(clientId) };
+    return { f: "poll", value: offsets };
   }
 
   /**

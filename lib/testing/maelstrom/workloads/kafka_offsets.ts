@@ -38,7 +38,9 @@ export function lastPolledOffsets(poll: Poll): Map<string, Offset> {
   if (poll.status !== "ok") return offsets;
   for (const { key, records } of splitIntoBatches(poll)) {
     const last = records.at(-1);
-    if (last !== undefined) offsets.set(key, last[0]);
+    if (last === undefined) continue;
+    const [offset] = last;
+    offsets.set(key, offset);
   }
   return offsets;
 }

@@ -145,9 +145,8 @@ class RegisterClients {
     const group = Math.floor(index / this.#groupSize);
     const { key } = this.#useRegister(group, client);
     const isInFirstHalf = index % this.#groupSize < this.#groupSize / 2;
-    const isRead = group < this.#completeGroupCount
-      ? isInFirstHalf
-      : random.chance(0.5);
+    const isGroupComplete = group < this.#completeGroupCount;
+    const isRead = isGroupComplete ? isInFirstHalf : random.chance(0.5);
     if (isRead) return { f: "read", key };
     const value = random.int(VALUE_COUNT);
     if (random.chance(WRITE_SHARE)) return { f: "write", key, value };
@@ -169,20 +168,24 @@ class RegisterClients {
     const register = this.#registers[group];
     if (register === undefined) throw new RangeError(`Unknown client "${id}"`);
     const last = history.at(-1);
-    if (last?.status === "info" && last.f !== "read") {
-      register.unknownWriteCount++;
-    }
+    // The status "info" means that the outcome is unknown.
+    const wasUnknownWrite = last?.status === "info" && last.f !== "read";
+    if (wasUnknownWrite) register.unknownWriteCount++;
     register.operationCount++;
+    if (!this.#needsReplacement(register)) return register;
+    const replacement = this.#createRegister();
+    this.#registers[group] = replacement;
+    return replacement;
+  }
+
+  #needsReplacement(register: Register): boolean {
+    // Each client of the group is one process, and each unknown write adds another.
     const maxUnknownWrites = Math.max(
       0,
       MAX_PROCESSES_PER_REGISTER - this.#groupSize,
     );
-    const isUsedUp = register.unknownWriteCount > maxUnknownWrites ||
+    return register.unknownWriteCount > maxUnknownWrites ||
       register.operationCount > MAX_OPERATIONS_PER_REGISTER;
-    if (!isUsedUp) return register;
-    const replacement = this.#createRegister();
-    this.#registers[group] = replacement;
-    return replacement;
   }
 
   #createRegister(): Register {

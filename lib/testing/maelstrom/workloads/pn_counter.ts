@@ -95,13 +95,15 @@ function summarize(
  * treated as indeterminate, so the sum may or may not include them.
  */
 function checkFinalSums(history: readonly HistoryEntry[]): Finding[] {
-  const relevantEntries = history.filter(({ f, final }) => f === "add" || final)
-    .map((entry): HistoryEntry =>
-      entry.status === "fail"
-        ? { ...entry, status: "info", completedAt: Infinity }
-        : entry
-    );
-  return checkCounter(relevantEntries).filter(({ kind }) =>
-    kind !== "no-final-read"
+  const relevantEntries = history.filter(({ f, final }) =>
+    f === "add" || final
   );
+  const findings = checkCounter(relevantEntries.map(makeFailureIndeterminate));
+  return findings.filter(({ kind }) => kind !== "no-final-read");
+}
+
+/** Turns a failed operation into one that never completed, and so may take effect. */
+function makeFailureIndeterminate(entry: HistoryEntry): HistoryEntry {
+  if (entry.status !== "fail") return entry;
+  return { ...entry, status: "info", completedAt: Infinity };
 }

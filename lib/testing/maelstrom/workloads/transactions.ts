@@ -136,6 +136,11 @@ export function transactionsTest(
   };
 }
 
+function hasCommittedWrite(txn: HistoryEntry): boolean {
+  if (txn.status !== "ok") return false;
+  return requestedOperations(txn).some(([type]) => type !== "r");
+}
+
 /**
  * A history shows nothing about isolation unless a transaction has read another
  * transaction's write.
@@ -143,10 +148,7 @@ export function transactionsTest(
 function findMissingEvidence(
   history: readonly HistoryEntry[],
 ): MissingEvidence | undefined {
-  const hasWritten = history.some((txn) =>
-    txn.status === "ok" && requestedOperations(txn).some(([f]) => f !== "r")
-  );
-  if (!hasWritten) return "no-write";
+  if (!history.some(hasCommittedWrite)) return "no-write";
   const reads = transactionReads(history);
   const hasSeenOtherWrite = reads.some(({ writers }) => writers.length > 0);
   return hasSeenOtherWrite ? undefined : "no-read";
