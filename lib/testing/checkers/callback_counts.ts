@@ -66,7 +66,6 @@ export function classifyRpcs(
   rpcs: readonly Rpc[],
   graceMs: number,
 ): CallbackCount {
-  const { invokedAt, completedAt } = entry;
   const count: CallbackCount = {
     entry,
     reportedCount: entry.result as number,
@@ -79,19 +78,20 @@ export function classifyRpcs(
   for (const rpc of rpcs) {
     const { trigger } = rpc;
     const answeredAt = firstReplyAt(rpc);
-    if (trigger.invokedAt > completedAt) break;
+    if (trigger.invokedAt > entry.completedAt) break;
 
     // The node took its count at an unknown time between request and reply.
-    const isRegistered = trigger === entry || trigger.completedAt <= invokedAt;
-    const isUnanswered = answeredAt > completedAt;
+    const isRegistered = trigger === entry ||
+      trigger.completedAt <= entry.invokedAt;
+    const isUnanswered = answeredAt > entry.completedAt;
     if (isRegistered && isUnanswered) {
       count.unansweredCount++;
-      if (isTooYoungToExpire(rpc, completedAt)) {
+      if (isTooYoungToExpire(rpc, entry.completedAt)) {
         count.certainlyPending.push(rpc);
       }
     }
 
-    const mayBePending = invokedAt < removalDeadline(rpc) + graceMs;
+    const mayBePending = entry.invokedAt < removalDeadline(rpc) + graceMs;
     if (mayBePending) count.maxPendingCount++;
     else if (isUnanswered) count.expired.push(rpc);
     else count.answered.push(rpc);

@@ -57,13 +57,7 @@ function explainHighCount(
   wrong: CallbackCount,
   counts: NonEmpty<CallbackCount>,
 ): Problem {
-  const {
-    reportedCount,
-    maxPendingCount,
-    expired,
-    answered,
-    entry,
-  } = wrong;
+  const { reportedCount, maxPendingCount, expired, answered, entry } = wrong;
   const maximum = describePending(maxPendingCount);
   const fact = `${entry.node} counts ${reportedCount}, but at most ${maximum}`;
   if (excessOf(wrong) > expired.length + answered.length) {
@@ -117,18 +111,21 @@ function describeStoppedReaper(
     const duration = formatSeconds(msUntilLast(counts[0]));
     return `expired callbacks are never removed, or only after more than ${duration}`;
   }
-  const countReaped = (
-    { reportedCount, unansweredCount }: CallbackCount,
-  ) => unansweredCount - reportedCount;
+  const finalReapedCount = countReaped(last);
   // The reaper has been idle since its total first reached the final value.
   const idleSince = counts.find((count) =>
-    countReaped(count) >= countReaped(last)
+    countReaped(count) >= finalReapedCount
   );
   if (idleSince && msUntilLast(idleSince) > STOPPED_REAPER_THRESHOLD_MS) {
     const duration = formatSeconds(msUntilLast(idleSince));
     return `reaping has stopped, as far as the test can see: it removed none in the last ${duration}`;
   }
   return undefined;
+}
+
+/** Returns the number of unanswered RPCs that the node no longer counts as pending. */
+function countReaped(count: CallbackCount): number {
+  return count.unansweredCount - count.reportedCount;
 }
 
 /** Returns the most likely reason why a node counts too few callbacks. */
@@ -174,7 +171,9 @@ function ageOfYoungestMissing(
 ): number {
   const missingCount = certainlyPending.length - reportedCount;
   const youngest = certainlyPending[missingCount - 1];
-  if (youngest === undefined) return 0; // the count is negative
+  // A negative count omits more callbacks than exist. Treat that as an immediate
+  // removal.
+  if (youngest === undefined) return 0;
   return entry.completedAt - youngest.trigger.invokedAt;
 }
 
@@ -183,20 +182,14 @@ function hasExtraReplyBefore(
   { trigger, repliedAt }: Rpc,
   time: number,
 ): boolean {
-  const replies = repliedAt.filter((at) => at < time);
-  return replies.length > 1 ||
-    replies.some((at) => at > trigger.invokedAt + MIN_LIFETIME_MS);
+  const replyTimes = repliedAt.filter((at) => at < time);
+  const hasRepeatedReply = replyTimes.length > 1;
+  const earliestExpiry = trigger.invokedAt + MIN_LIFETIME_MS;
+  return hasRepeatedReply || replyTimes.some((at) => at > earliestExpiry);
 }
 
-function wrongCountProblem(
-  {
-    entry,
-    reportedCount,
-    certainlyPending,
-    maxPendingCount,
-  }: CallbackCount,
-  text: string,
-): Problem {
+function wrongCountProblem(count: CallbackCount, text: string): Problem {
+  const { entry, reportedCount, certainlyPending, maxPendingCount } = count;
   const values = [reportedCount, certainlyPending.length, maxPendingCount];
   return problem("wrong-value", [entry], text, { values });
 }

@@ -28,19 +28,28 @@ import { type Finding, type HistoryEntry, requestTypeOf } from "./history.ts";
 const COVERAGE_CASES: Readonly<
   Record<string, (count: CallbackCount) => boolean>
 > = {
-  "whether callbacks stay for 2 s": ({ entry, certainlyPending: [oldest] }) =>
-    oldest !== undefined &&
-    entry.invokedAt > oldest.trigger.completedAt + CLEARLY_EARLY_MS,
+  "whether callbacks stay for 2 s": hasCallbackNearExpiry,
   "whether callbacks always go within 3 s": ({ entry, expired }) =>
     !entry.final && expired.length > 0,
   "whether a reply removes its callback": showsRemovalByReply,
-  "late replies": ({ answered }) =>
-    answered.some((rpc) =>
-      firstReplyAt(rpc) > rpc.trigger.invokedAt + MAX_LIFETIME_MS
-    ),
-  "repeated replies": ({ answered }) =>
-    answered.some(({ repliedAt }) => repliedAt.length > 1),
+  "late replies": ({ answered }) => answered.some(wasAnsweredLate),
+  "repeated replies": ({ answered }) => answered.some(wasAnsweredRepeatedly),
 };
+
+/** Whether a count must include a callback that is almost old enough to expire. */
+function hasCallbackNearExpiry(count: CallbackCount): boolean {
+  const [oldest] = count.certainlyPending;
+  if (oldest === undefined) return false;
+  return count.entry.invokedAt > oldest.trigger.completedAt + CLEARLY_EARLY_MS;
+}
+
+function wasAnsweredLate(rpc: Rpc): boolean {
+  return firstReplyAt(rpc) > rpc.trigger.invokedAt + MAX_LIFETIME_MS;
+}
+
+function wasAnsweredRepeatedly(rpc: Rpc): boolean {
+  return rpc.repliedAt.length > 1;
+}
 
 /**
  * Reports each node's first mistake, and then the cases that the run didn't cover.
@@ -110,10 +119,12 @@ function checkCoverage(
       `${untested} lost no RPC, so its reaper was not tested. It needs more requests: raise --time-limit, --rate or --concurrency`,
     )];
   }
-  return Object.entries(COVERAGE_CASES).filter(([, covers]) =>
-    !counts.some(covers)
-  )
-    .map(([text]) => ({ check, outcome: "pass", kind: "unchecked", text }));
+  const gaps: Finding[] = [];
+  for (const [text, coversCase] of Object.entries(COVERAGE_CASES)) {
+    if (counts.some(coversCase)) continue;
+    gaps.push({ check, outcome: "pass", kind: "unchecked", text });
+  }
+  return gaps;
 }
 
 /** Whether a request timed out or got an unexpected error. */

@@ -47,7 +47,8 @@ export function checkCounter(
   const problems = successfulReads(history).map((read) => checker.check(read))
     .filter((found) => found !== undefined);
   if (problems.length > 0) return toFailures(CHECK, problems);
-  if (checker.finalSums === undefined) {
+  const hasTooManySums = checker.finalSums === undefined;
+  if (hasTooManySums) {
     return [undecided(CHECK, `more than ${MAX_SUMS} sums are possible`)];
   }
   const finals = finalReads(history);
@@ -62,9 +63,9 @@ class ReadChecker {
   readonly finalSums: ReadonlySet<number> | undefined;
   /**
    * The lower bound for final reads of an in-memory, grow-only counter: the highest
-   * value that a process which never crashed returned earlier.
+   * value that a process which never crashed returned earlier, if any.
    */
-  readonly #finalMinimum: number = -Infinity;
+  readonly #finalMinimum: number | undefined;
   /** The number of additions whose outcome is unknown. */
   readonly #uncertainCount: number;
   readonly #refusedAdds: readonly HistoryEntry[];
@@ -143,11 +144,10 @@ class ReadChecker {
       const { least, most } = findRange(sums);
       return reportContradiction("wrong-sum", [read], fact, [least, most]);
     }
-    if (result >= this.#finalMinimum) return undefined;
-    const fact = `${this.#finalMinimum} was returned before`;
-    return reportContradiction("stale-read", [read], fact, [
-      this.#finalMinimum,
-    ]);
+    const minimum = this.#finalMinimum;
+    if (minimum === undefined || result >= minimum) return undefined;
+    const fact = `${minimum} was returned before`;
+    return reportContradiction("stale-read", [read], fact, [minimum]);
   }
 
   /**
@@ -165,9 +165,7 @@ class ReadChecker {
     const most = allowed.positive + required.negative;
     if (result >= least && result <= most) return undefined;
     let fact = `the sum was between ${least} and ${most} at that time`;
-    if (
-      this.#refusedAdds.some(({ invokedAt }) => invokedAt < read.completedAt)
-    ) {
+    if (this.#refusedAdds.some((add) => add.invokedAt < read.completedAt)) {
       fact += ", without the additions that were refused";
     }
     return reportContradiction("wrong-sum", [read], fact, [least, most]);
@@ -220,15 +218,20 @@ function describeSums(sums: ReadonlySet<number>, result: number): string {
   return `between ${least} and ${most}${gap}`;
 }
 
-/** Returns the highest value that a process which never crashed returned before the final reads. */
+/**
+ * Returns the highest value that a process which never crashed returned before the
+ * final reads, or `undefined` if there was no such read.
+ */
 function highestSurvivingRead(
   history: readonly HistoryEntry[],
   incarnations: Incarnations,
-): number {
-  let highest = -Infinity;
+): number | undefined {
+  let highest: number | undefined;
   for (const read of successfulReads(history)) {
     if (read.final || !incarnations.processSurvived(read)) continue;
-    if (isSafeInteger(read.result)) highest = Math.max(highest, read.result);
+    const { result } = read;
+    if (!isSafeInteger(result)) continue;
+    highest = highest === undefined ? result : Math.max(highest, result);
   }
   return highest;
 }

@@ -36,6 +36,7 @@ export function possibleSums(
   for (const add of adds) {
     const mayBeLost = incarnations !== undefined &&
       !incarnations.processSurvived(add);
+    // Incarnations count from 1, so 0 means that the node had not started yet.
     const isProcessKnown = add.incarnation !== undefined && add.incarnation > 0;
     if (mayBeLost && isProcessKnown) {
       addToGroup(byCrashedProcess, processOf(add), add);
@@ -96,7 +97,11 @@ function sumsUntilCrash(adds: readonly HistoryEntry[]): number[] | undefined {
 /** Lists the sums in a bit set. For example, 0b101 with a `least` of -1 holds -1 and 1. */
 function decodeSums(bitSet: bigint, least: number): number[] {
   const lowestBitFirst = [...bitSet.toString(2)].reverse();
-  return lowestBitFirst.flatMap((bit, i) => bit === "1" ? [least + i] : []);
+  const sums: number[] = [];
+  for (const [i, bit] of lowestBitFirst.entries()) {
+    if (bit === "1") sums.push(least + i);
+  }
+  return sums;
 }
 
 /**
@@ -135,9 +140,9 @@ function peakTimes(adds: readonly HistoryEntry[]): number[] {
   const starts = adds.map((add) => ({ at: add.invokedAt, isStart: true }));
   // The sort is stable, so ends come first at equal times.
   const events = [...ends, ...starts].sort((a, b) => a.at - b.at);
-  // A peak is a start that is directly followed by an end.
-  const peaks = events.filter(({ isStart }, i) =>
-    isStart && !events[i + 1]?.isStart
-  );
+  const peaks = events.filter((event, i) => {
+    const isFollowedByStart = events[i + 1]?.isStart === true;
+    return event.isStart && !isFollowedByStart;
+  });
   return peaks.map(({ at }) => at);
 }

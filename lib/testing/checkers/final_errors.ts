@@ -38,20 +38,26 @@ export function isRefused(entry: HistoryEntry): boolean {
   return entry.code !== undefined && !isServed(entry);
 }
 
-/** Returns a finding for the first node that has refused all retries of a final request. */
-export function checkFinalErrors(history: readonly HistoryEntry[]): Finding[] {
+function isFinalRetry(
+  { final, probe = false, follows }: HistoryEntry,
+): boolean {
   // The history marks retries with `probe`. Follow-up requests inherit that flag,
   // but are not retries themselves.
-  const retries = history.filter(({ final, probe, follows }) =>
-    final && probe && follows === undefined
-  );
+  const isFollowUp = follows !== undefined;
+  return final && probe && !isFollowUp;
+}
+
+/** Returns a finding for the first node that has refused all retries of a final request. */
+export function checkFinalErrors(history: readonly HistoryEntry[]): Finding[] {
+  const retries = history.filter(isFinalRetry);
   const retriesByRequest = groupBy(
     retries,
     ({ node, request }) => `${node} ${canonical(request)}`,
   );
   const lastRetry = [...retriesByRequest.values()]
     .map((attempts) => attempts[FINAL_RETRIES - 1])
-    .find((attempt) => attempt !== undefined && isRefused(attempt));
+    .filter((attempt) => attempt !== undefined)
+    .find(isRefused);
   if (lastRetry === undefined) return [];
   const type = requestTypeOf(lastRetry);
   const attemptCount = 1 + FINAL_RETRIES;

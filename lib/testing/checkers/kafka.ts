@@ -67,32 +67,41 @@ export function checkLogsFrom(
   history: readonly HistoryEntry[],
   pollStart: PollStart,
 ): Finding[] {
-  const { ok, malformed } = splitByShape(
+  const { ok: successful, malformed } = splitByShape(
     history,
     hasValidResult,
     describeOperation,
   );
-  const batches = ok.filter(isPoll).flatMap(splitIntoBatches);
-  const sends = ok.filter(isSend);
-  const logs = new ObservedLogs(history, ok);
+  const batches = successful.filter(isPoll).flatMap(splitIntoBatches);
+  const sends = successful.filter(isSend);
+  const logs = new ObservedLogs(history, successful);
+  const passText = `${successful.length} operations`;
   const report = (check: string, problems: Iterable<Problem>) =>
-    toFindings(check, [...problems], `${ok.length} operations`);
-  const lost = findLostMessages(history, ok);
-  const noFinalPollText =
-    "no node answered its final polls until there was nothing more";
+    toFindings(check, [...problems], passText);
   return [
     report("shape", malformed),
-    report("unrequested", findUnrequestedKeys(ok)),
+    report("unrequested", findUnrequestedKeys(successful)),
     report("offsets", logs.conflicts),
     report("duplicates", logs.duplicates),
     report("unsent", logs.findUnsent(batches)),
     report("order", [...checkPollOrder(batches), ...checkSendOrder(sends)]),
     report("skipped", logs.findSkipped(batches, pollStart)),
-    lost
-      ? report("lost", lost)
-      : undecided("lost", noFinalPollText, "no-final-read"),
-    report("committed", checkCommittedOffsets(history, ok)),
+    checkNothingLost(history, successful, passText),
+    report("committed", checkCommittedOffsets(history, successful)),
   ].flat();
+}
+
+/** Runs the `lost` check, which is inconclusive if no log was polled to its end. */
+function checkNothingLost(
+  history: readonly HistoryEntry[],
+  successful: readonly HistoryEntry[],
+  passText: string,
+): Finding[] {
+  const losses = findLostMessages(history, successful);
+  const isConclusive = losses !== undefined;
+  if (isConclusive) return toFindings("lost", losses, passText);
+  const text = "no node answered its final polls until there was nothing more";
+  return [undecided("lost", text, "no-final-read")];
 }
 
 /**
@@ -103,9 +112,13 @@ export function checkLogsFrom(
  * @param history A history for {@linkcode checkLogs}.
  */
 export function measurePollLags(history: readonly HistoryEntry[]): number[] {
-  const { ok } = splitByShape(history, hasValidResult, describeOperation);
-  const sendsByLog = groupBy(ok.filter(isSend), ({ key }) => key);
-  const polls = ok.filter(isPoll).filter(({ final, probe }) =>
+  const { ok: successful } = splitByShape(
+    history,
+    hasValidResult,
+    describeOperation,
+  );
+  const sendsByLog = groupBy(successful.filter(isSend), ({ key }) => key);
+  const polls = successful.filter(isPoll).filter(({ final, probe }) =>
     !final && !probe
   );
   return polls.map((poll) => measureLag(poll, sendsByLog));
@@ -118,10 +131,10 @@ function measureLag(
 ): number {
   let oldestMissedAt = poll.invokedAt;
   for (const [key, requested] of Object.entries(poll.value)) {
-    const lastRecord = recordsOf(poll, key).at(-1);
-    const lastOffset = lastRecord ? lastRecord[0] : -Infinity;
+    const [lastOffset] = recordsOf(poll, key).at(-1) ?? [];
     for (const { result: offset, completedAt } of sendsByLog.get(key) ?? []) {
-      const isMissed = offset >= requested && offset > lastOffset;
+      const isBeyondResult = lastOffset === undefined || offset > lastOffset;
+      const isMissed = offset >= requested && isBeyondResult;
       if (isMissed) oldestMissedAt = Math.min(oldestMissedAt, completedAt);
     }
   }
@@ -129,8 +142,10 @@ function measureLag(
 }
 
 /** Finds replies that mention a log for which the client didn't ask. */
-function* findUnrequestedKeys(ok: readonly HistoryEntry[]): Generator<Problem> {
-  for (const entry of ok) {
+function* findUnrequestedKeys(
+  successful: readonly HistoryEntry[],
+): Generator<Problem> {
+  for (const entry of successful) {
     if (!isPoll(entry) && !isListing(entry)) continue;
     const requested = isPoll(entry) ? Object.keys(entry.value) : entry.value;
     const extraKey = Object.keys(entry.result).find((key) =>
@@ -168,12 +183,12 @@ function* checkPollOrder(batches: readonly Batch[]): Generator<Problem> {
 function* checkSendOrder(sends: readonly Send[]): Generator<Problem> {
   const earlierSends = new Map<string, Send[]>();
   for (const send of sends) {
-    const { key, result: offset, incarnation, invokedAt } = send;
-    if (incarnation === undefined) continue;
+    const restartedDuringSend = send.incarnation === undefined;
+    if (restartedDuringSend) continue;
+    const { key, result: offset } = send;
     const processAndLog = `${processOf(send)} ${canonical(key)}`;
-    const conflicting = earlierSends.get(processAndLog)?.find((
-      { completedAt, result },
-    ) => completedAt < invokedAt && result >= offset);
+    const conflicting = earlierSends.get(processAndLog)
+      ?.find((earlier) => isOutOfOrder(earlier, send));
     addToGroup(earlierSends, processAndLog, send);
     if (conflicting === undefined) continue;
     const subject = describeOperation(send);
@@ -182,4 +197,9 @@ function* checkSendOrder(sends: readonly Send[]): Generator<Problem> {
     const values = [offset, conflicting.result];
     yield keyProblem("wrong-order", [send, conflicting], text, key, values);
   }
+}
+
+/** Whether `send` began after `earlier` had completed, yet got no higher offset. */
+function isOutOfOrder(earlier: Send, send: Send): boolean {
+  return earlier.completedAt < send.invokedAt && earlier.result >= send.result;
 }

@@ -99,13 +99,15 @@ export function checkRegisters(
     return [undecided(CHECK, "no operations")];
   }
   // A read without a result constrains nothing, and would only widen the search.
-  const relevant = history.filter(({ f, status }) =>
-    f !== "read" || status !== "info"
-  );
+  const relevant = history.filter((entry) => !isReadWithUnknownOutcome(entry));
   const byKey = groupBy(relevant, ({ key }) => canonical(key));
   return [...byKey].map(([key, entries]) =>
     toFinding(key, entries, isLinearizable(entries, model, maxSteps))
   );
+}
+
+function isReadWithUnknownOutcome({ f, status }: HistoryEntry): boolean {
+  return f === "read" && status === "info";
 }
 
 /** Describes the result of the search for one register, whose `key` is canonical JSON. */

@@ -88,10 +88,7 @@ export function checkListAppend(
   const prohibited = prohibitedBy(options.consistencyModels ?? [defaultModel]);
   const checklist = createChecklist(prohibited, options);
   const { all, committed, possiblyCommitted, malformed, unchecked } =
-    selectCheckable(
-      history,
-      isListOrNull,
-    );
+    selectCheckable(history, isListOrNull);
   checklist.addAll("shape", malformed);
   const rules = { prohibited, likeElle };
   for (const entry of committed) {
@@ -188,8 +185,9 @@ function checkLastElement(
   if (last === undefined) return;
   const append = appends.get(last);
   if (append === undefined) return;
-  const { writer, isLast } = append;
-  if (isLast || writer === read.reader) return;
+  const { writer, isLast: isWritersLastAppend } = append;
+  const isOwnAppend = writer === read.reader;
+  if (isWritersLastAppend || isOwnAppend) return;
   const clause = `to which operation ${writer.index} appended more at once`;
   const values = [parseCanonical(last)];
   checklist.add(

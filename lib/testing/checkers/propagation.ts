@@ -37,9 +37,9 @@ export function measurePropagation(
     history.filter(({ f }) => f === "add")
       .map((add) => [canonical(add.value), add]),
   );
-  const reads = history.filter(({ f, status }) =>
-    f === "read" && status === "ok"
-  ).filter(hasListResult);
+  const reads = history
+    .filter(({ f, status }) => f === "read" && status === "ok")
+    .filter(hasListResult);
   const index = new ReadIndex(reads);
   const latestFirst = reads.toSorted((a, b) => a.invokedAt - b.invokedAt)
     .reverse();
@@ -56,8 +56,9 @@ export function measurePropagation(
 
     if (index.contains(lastRead, element)) {
       const knownAt = Math.min(...witnesses.map((entry) => entry.completedAt));
-      const absentAt = lastAbsences.get(element) ?? -Infinity;
-      const latencyMs = Math.max(0, absentAt - knownAt);
+      const absentAt = lastAbsences.get(element);
+      const wasMissedOnceKnown = absentAt !== undefined && absentAt > knownAt;
+      const latencyMs = wasMissedOnceKnown ? absentAt - knownAt : 0;
       propagation.latenciesMs.push(roundToMicroseconds(latencyMs));
     } else if (witnesses.some((entry) => precedes(entry, lastRead))) {
       propagation.lost++;

@@ -84,8 +84,12 @@ function isUpToDate(log: LogEnd, other: LogEnd): boolean {
 }
 
 /** Whether a member leads the same term as when it was last checked. */
-function stillLeads({ role, currentTerm }: Raft, seen: MemberState): boolean {
-  return seen.isLeader && role === "leader" && seen.term === currentTerm;
+function stillLeads(
+  { role, currentTerm }: Raft,
+  lastSeen: MemberState,
+): boolean {
+  return lastSeen.isLeader && role === "leader" &&
+    lastSeen.term === currentTerm;
 }
 
 /**
@@ -131,24 +135,26 @@ export class RaftChecker {
 
   /** Checks the changes to a member since its last step, and remembers its new state. */
   #checkMember(raft: Raft): void {
-    const seen = getOrInsert(this.#lastSeenStates, raft, createMemberState);
+    const lastSeen = getOrInsert(this.#lastSeenStates, raft, createMemberState);
     const committedBefore = this.#committed.length;
     const { currentTerm: term, votedFor, log, id } = raft;
     const isLeader = raft.role === "leader";
-    if (seen.term !== term || seen.votedFor !== votedFor) {
+    if (lastSeen.term !== term || lastSeen.votedFor !== votedFor) {
       this.#checkSingleVote(raft);
-      this.#checkCandidateLog(raft, seen);
+      this.#checkCandidateLog(raft, lastSeen);
     }
-    this.#checkLog(raft, seen);
-    this.#checkCommitted(raft, seen);
-    if (log.snapshot !== seen.snapshot) this.#checkSnapshot(id, log.snapshot);
-    if (isLeader && !stillLeads(raft, seen)) this.#checkNewLeader(raft);
+    this.#checkLog(raft, lastSeen);
+    this.#checkCommitted(raft, lastSeen);
+    if (log.snapshot !== lastSeen.snapshot) {
+      this.#checkSnapshot(id, log.snapshot);
+    }
+    if (isLeader && !stillLeads(raft, lastSeen)) this.#checkNewLeader(raft);
     this.#checkFollower(raft);
-    this.#checkReads(raft, seen, committedBefore);
-    seen.snapshot = log.snapshot;
-    seen.term = term;
-    seen.isLeader = isLeader;
-    seen.votedFor = votedFor;
+    this.#checkReads(raft, lastSeen, committedBefore);
+    lastSeen.snapshot = log.snapshot;
+    lastSeen.term = term;
+    lastSeen.isLeader = isLeader;
+    lastSeen.votedFor = votedFor;
   }
 
   /** Checks that a member follows nobody but the elected leader of its term. */
@@ -182,9 +188,9 @@ export class RaftChecker {
    */
   #checkCandidateLog(
     { id, role, currentTerm, votedFor, log }: Raft,
-    seen: MemberState,
+    lastSeen: MemberState,
   ): void {
-    const startsElection = role === "candidate" && seen.term < currentTerm;
+    const startsElection = role === "candidate" && lastSeen.term < currentTerm;
     if (startsElection) {
       const { lastTerm, lastIndex } = log;
       this.#candidateLogEnds.set(`${id} ${currentTerm}`, {
@@ -193,30 +199,32 @@ export class RaftChecker {
       });
     }
     const end = this.#candidateLogEnds.get(`${votedFor} ${currentTerm}`);
-    if (end === undefined || isUpToDate(end, seen)) return;
+    if (end === undefined || isUpToDate(end, lastSeen)) return;
     this.#recordViolation(
       "election-restriction",
-      `${id} votes for ${votedFor}, whose log is older: it ends at index ${end.lastIndex} of term ${end.lastTerm}, and ${id}'s at index ${seen.lastIndex} of term ${seen.lastTerm}`,
+      `${id} votes for ${votedFor}, whose log is older: it ends at index ${end.lastIndex} of term ${end.lastTerm}, and ${id}'s at index ${lastSeen.lastIndex} of term ${lastSeen.lastTerm}`,
     );
   }
 
   /**
    * Checks the entries that changed since the member's last step, and copies them
-   * to `seen`. Changes always form a suffix of the log, so the scan runs backwards.
+   * to `lastSeen`. Changes always form a suffix of the log, so the scan runs backwards.
    */
-  #checkLog(raft: Raft, seen: MemberState): void {
+  #checkLog(raft: Raft, lastSeen: MemberState): void {
     const { log, id, currentTerm } = raft;
-    const { entries } = seen;
-    const mayOnlyAppend = stillLeads(raft, seen);
-    if (mayOnlyAppend && log.lastIndex < seen.lastIndex) {
+    const { entries } = lastSeen;
+    const mayOnlyAppend = stillLeads(raft, lastSeen);
+    if (mayOnlyAppend && log.lastIndex < lastSeen.lastIndex) {
       this.#recordViolation(
         "leader-append-only",
-        `${id}, the leader of term ${currentTerm}, removes entries: its log ended at ${seen.lastIndex}, and now at ${log.lastIndex}`,
+        `${id}, the leader of term ${currentTerm}, removes entries: its log ended at ${lastSeen.lastIndex}, and now at ${log.lastIndex}`,
       );
     }
     for (let index = log.lastIndex; index >= log.firstIndex; index--) {
       const entry = log.entryAt(index);
-      if (entry === undefined || entry === entries[index]) break;
+      if (entry === undefined) break;
+      const isUnchanged = entry === entries[index];
+      if (isUnchanged) break;
       if (mayOnlyAppend && entries[index] !== undefined) {
         this.#recordViolation(
           "leader-append-only",
@@ -226,8 +234,9 @@ export class RaftChecker {
       entries[index] = entry;
       this.#checkLogMatching(raft, index, entry);
     }
-    seen.lastIndex = log.lastIndex;
-    seen.lastTerm = log.lastTerm;
+    lastSeen.lastIndex = log.lastIndex;
+    lastSeen.lastTerm = log.lastTerm;
+    // Drop any entries that the member has truncated from its log.
     entries.length = log.lastIndex + 1;
   }
 
@@ -240,13 +249,15 @@ export class RaftChecker {
     const text = this.#stringify(entry);
     const previousTerm = log.termAt(index - 1);
     const key = `${index} ${entry.term}`;
-    const known = this.#loggedEntries.get(key);
-    if (known === undefined) {
+    const firstSeen = this.#loggedEntries.get(key);
+    if (firstSeen === undefined) {
       this.#loggedEntries.set(key, { text, previousTerm });
-    } else if (known.text !== text || known.previousTerm !== previousTerm) {
+    } else if (
+      firstSeen.text !== text || firstSeen.previousTerm !== previousTerm
+    ) {
       this.#recordViolation(
         "log-matching",
-        `entry ${index} of term ${entry.term} differs between logs: ${id} has ${text} after term ${previousTerm}, another member ${known.text} after term ${known.previousTerm}`,
+        `entry ${index} of term ${entry.term} differs between logs: ${id} has ${text} after term ${previousTerm}, another member ${firstSeen.text} after term ${firstSeen.previousTerm}`,
       );
     }
   }
@@ -257,15 +268,15 @@ export class RaftChecker {
    */
   #checkCommitted(
     { log, id, commitIndex, currentTerm }: Raft,
-    seen: MemberState,
+    lastSeen: MemberState,
   ): void {
-    if (commitIndex < seen.commitIndex) {
+    if (commitIndex < lastSeen.commitIndex) {
       this.#recordViolation(
         "state-machine-safety",
-        `${id}'s commit index went back from ${seen.commitIndex} to ${commitIndex}`,
+        `${id}'s commit index went back from ${lastSeen.commitIndex} to ${commitIndex}`,
       );
     }
-    const from = Math.max(seen.commitIndex + 1, log.firstIndex);
+    const from = Math.max(lastSeen.commitIndex + 1, log.firstIndex);
     for (let i = from; i <= commitIndex; i++) {
       const entry = log.entryAt(i);
       if (entry === undefined) {
@@ -276,21 +287,21 @@ export class RaftChecker {
         break;
       }
       const text = this.#stringify(entry);
-      const known = this.#committed[i - 1];
-      if (known === undefined) {
+      const firstSeen = this.#committed[i - 1];
+      if (firstSeen === undefined) {
         this.#committed[i - 1] = {
           text,
           term: entry.term,
           committedInTerm: currentTerm,
         };
-      } else if (known.text !== text) {
+      } else if (firstSeen.text !== text) {
         this.#recordViolation(
           "state-machine-safety",
-          `${id} has committed ${text} at index ${i}, another member ${known.text}`,
+          `${id} has committed ${text} at index ${i}, another member ${firstSeen.text}`,
         );
       }
     }
-    seen.commitIndex = commitIndex;
+    lastSeen.commitIndex = commitIndex;
   }
 
   /**
@@ -300,25 +311,28 @@ export class RaftChecker {
    */
   #checkReads(
     { id, reads, answeredReads }: Raft,
-    seen: MemberState,
+    lastSeen: MemberState,
     committedBefore: number,
   ): void {
     // A read that was not pending before has been requested in this step.
     const requiredIndex = (read: PendingRead) =>
-      seen.requiredIndexByRead.get(read) ?? committedBefore;
-    if (answeredReads !== seen.answeredReads) {
+      lastSeen.requiredIndexByRead.get(read) ?? committedBefore;
+    const hasNewAnswers = answeredReads !== lastSeen.answeredReads;
+    if (hasNewAnswers) {
       for (const read of answeredReads) {
         const required = requiredIndex(read);
-        if (read.index !== undefined && read.index >= required) continue;
+        const isFresh = read.index !== undefined && read.index >= required;
+        if (isFresh) continue;
         this.#recordViolation(
           "read-linearizability",
           `${id} answers a read with the state at index ${read.index}, but index ${required} was committed before the request`,
         );
       }
     }
-    seen.answeredReads = answeredReads;
-    if (reads.length > 0 || seen.requiredIndexByRead.size > 0) {
-      seen.requiredIndexByRead = new Map(
+    lastSeen.answeredReads = answeredReads;
+    // Most steps involve no reads, and need no new map.
+    if (reads.length > 0 || lastSeen.requiredIndexByRead.size > 0) {
+      lastSeen.requiredIndexByRead = new Map(
         reads.map((read) => [read, requiredIndex(read)]),
       );
     }
@@ -326,9 +340,9 @@ export class RaftChecker {
 
   /** Checks that all snapshots of the same index are equal. */
   #checkSnapshot(id: Member, { index, data }: Snapshot): void {
-    const known = getOrInsert(this.#snapshotDataByIndex, index, () => data);
-    if (data === known) return;
-    const difference = `${show(data)}, not ${show(known)}`;
+    const firstSeen = getOrInsert(this.#snapshotDataByIndex, index, () => data);
+    if (data === firstSeen) return;
+    const difference = `${show(data)}, not ${show(firstSeen)}`;
     this.#recordViolation(
       "state-machine-safety",
       `${id}'s state at index ${index} differs from another member's: ${difference}`,
@@ -350,7 +364,9 @@ export class RaftChecker {
     this.#leaderByTerm.set(currentTerm, id);
     this.#committed.forEach(({ term, committedInTerm }, i) => {
       const index = i + 1;
-      if (committedInTerm >= currentTerm || index < log.firstIndex) return;
+      const wasCommittedEarlier = committedInTerm < currentTerm;
+      const isInSnapshot = index < log.firstIndex;
+      if (!wasCommittedEarlier || isInSnapshot) return;
       if (log.termAt(index) === term) return;
       this.#recordViolation(
         "leader-completeness",
@@ -406,7 +422,8 @@ export class RaftChecker {
       if (matchIndex < firstShared - 1) continue;
       const term = log.termAt(matchIndex);
       const otherTerm = other.log.termAt(matchIndex);
-      if (term !== undefined && term === otherTerm) continue;
+      const isReplicated = term !== undefined && term === otherTerm;
+      if (isReplicated) continue;
       const actual = otherTerm === undefined
         ? "no such entry"
         : `one of term ${otherTerm}, not ${term}`;

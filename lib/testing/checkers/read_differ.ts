@@ -76,7 +76,8 @@ export class ReadDiffer {
     const added = this.#addItems(node, read.result, prefixLength);
     const removed: string[] = [];
     for (const { id, json } of replaced) {
-      if (changeCount(node, id, -1) === 0) removed.push(json);
+      const remainingCount = changeCount(node, id, -1);
+      if (remainingCount === 0) removed.push(json);
     }
     for (const json of added) node.elements.add(json);
     for (const json of removed) node.elements.delete(json);
@@ -93,13 +94,16 @@ export class ReadDiffer {
     for (let i = start; i < list.length; i++) {
       const element = this.#intern(list[i]);
       node.items.push(element);
-      if (changeCount(node, element.id, 1) === 1) added.push(element.json);
+      const count = changeCount(node, element.id, 1);
+      const isFirstOccurrence = count === 1;
+      if (isFirstOccurrence) added.push(element.json);
     }
     return added;
   }
 
   #intern(item: unknown): SetElement {
     const key = typeof item === "number" ? item : canonical(item);
+    // This is a hot path, where `getOrInsert` would cost a closure per item.
     let element = this.#internedElements.get(key);
     if (element === undefined) {
       element = { id: this.#internedElements.size, json: String(key) };

@@ -78,13 +78,13 @@ export function previousReads(
   const previous = new Map<HistoryEntry, HistoryEntry>();
   const allReads = history.filter(({ f }) => f === "read");
   for (const reads of confirmedByProcess(allReads).values()) {
-    const earlier: HistoryEntry[] = [];
+    const earlierReads: HistoryEntry[] = [];
     for (const read of reads) {
-      const last = earlier.findLast(({ completedAt }) =>
-        completedAt < read.invokedAt
+      const latest = earlierReads.findLast((earlier) =>
+        earlier.completedAt < read.invokedAt
       );
-      if (last) previous.set(read, last);
-      earlier.push(read);
+      if (latest) previous.set(read, latest);
+      earlierReads.push(read);
     }
   }
   return previous;

@@ -127,14 +127,19 @@ export class ReapChecker {
         `RPC ${rpc.id} timed out ${rpc.deadline - now} ms before its deadline`,
       );
     }
-    if (now < rpc.deadline + inputGraceMs && this.#world.hasUnreadReply(rpc)) {
+    const isInGracePeriod = now < rpc.deadline + inputGraceMs;
+    if (isInGracePeriod && this.#world.hasUnreadReply(rpc)) {
       this.#world.reportViolation(
         "never-early",
         `RPC ${rpc.id} timed out while its reply could be read`,
       );
     }
-    const earliest = Math.max(rpc.deadline, this.#world.heldUpUntilMs());
-    const lateMs = now - earliest - this.#callbackMsInTurn;
+    // The node is not to blame for time in which it was blocked or ran callbacks.
+    const earliestTimeoutAt = Math.max(
+      rpc.deadline,
+      this.#world.heldUpUntilMs(),
+    );
+    const lateMs = now - earliestTimeoutAt - this.#callbackMsInTurn;
     const toleranceMs = TIMER_RESOLUTION_MS + EPSILON_MS;
     if (lateMs > reapIntervalMs + inputCheckMs + toleranceMs) {
       this.#world.reportViolation(

@@ -54,9 +54,13 @@ export class RpcOracle {
   #rpcAwaitingCallback: ObservedRpc | undefined;
   /** The number of pending RPCs that use each abort signal. */
   readonly #pendingCountBySignal = new Map<AbortSignal, number>();
-  /** The time at which the current reap first waited for input. */
-  #reapBeganAt = -Infinity;
-  #highestMsgId = -1;
+  /**
+   * The time at which the latest reap first waited for input. It is cleared when
+   * the node reports a reap.
+   */
+  #reapBeganAt: number | undefined;
+  /** The `msg_id` of the latest RPC, if the node has sent any. */
+  #latestRpcId: number | undefined;
   /** The number of timers that fired although no RPC had expired. */
   #idleWakeCount = 0;
   #isClosed = false;
@@ -112,13 +116,8 @@ export class RpcOracle {
     return false;
   }
 
-  /**
-   * Whether a reap is in progress: an RPC that had expired when the reap began is
-   * still pending.
-   */
-  get #isReaping(): boolean {
-    return [...this.#pending.values()]
-      .some(({ deadline }) => deadline <= this.#reapBeganAt);
+  #hasRpcDueBy(time: number): boolean {
+    return this.listPending().some((rpc) => rpc.deadline <= time);
   }
 
   /** Whether the maximum number of RPCs is pending. */
@@ -158,7 +157,7 @@ export class RpcOracle {
     }
     if (signal) this.#countSignalUse(signal, 1);
     this.#pending.set(id, rpc);
-    this.#highestMsgId = id;
+    this.#latestRpcId = id;
     this.#expectedStats.registered++;
     return rpc;
   }
@@ -254,7 +253,7 @@ export class RpcOracle {
       this.#reapChecker.onTimeout(rpc, callbackMs);
       this.#expectedStats.reaped++;
       return "reaped";
-    } else if (!rpc.signal?.aborted && !this.#isClosed) {
+    } else if (!this.#mayCancel(rpc)) {
       this.#world.reportViolation(
         "replies-checked",
         `RPC ${rpc.id} to ${rpc.dest} failed with "${error.message}", which nobody sent`,
@@ -264,13 +263,20 @@ export class RpcOracle {
     return "cancelled";
   }
 
+  #mayCancel(rpc: ObservedRpc): boolean {
+    return rpc.signal?.aborted === true || this.#isClosed;
+  }
+
   /**
    * Called when the node postpones a reap to read pending input first. Checks that
    * the total delay stays within `inputGraceMs`.
    */
   onWaitForInput(): void {
     const now = this.#world.now();
-    if (!this.#isReaping) this.#reapBeganAt = now;
+    // A reap lasts until all RPCs that had expired at its start have ended.
+    const beganAt = this.#reapBeganAt;
+    const continuesReap = beganAt !== undefined && this.#hasRpcDueBy(beganAt);
+    this.#reapBeganAt = continuesReap ? beganAt : now;
     const waitedMs = now - this.#reapBeganAt;
     if (waitedMs > this.#limits.inputGraceMs + TIMER_RESOLUTION_MS) {
       this.#world.reportViolation(
@@ -285,7 +291,7 @@ export class RpcOracle {
     this.#reapChecker.onReapReport(report);
     // The next reap gets a new grace period, even for RPCs that have already
     // expired.
-    this.#reapBeganAt = -Infinity;
+    this.#reapBeganAt = undefined;
   }
 
   /** Called when the node is closing. It may cancel pending RPCs from now on. */
@@ -326,8 +332,8 @@ export class RpcOracle {
     }
     const { hasReapedInTurn } = this.#reapChecker;
     this.#reapChecker.checkAndClearReport();
-    this.#checkListeners();
-    if (isTimerTurn && !hasReapedInTurn) this.#countIdleWake();
+    this.#checkAndForgetUnusedSignals();
+    if (isTimerTurn && !hasReapedInTurn) this.#onIdleWake();
     this.#reapChecker.checkStall();
     if (hasReapedInTurn && this.hasOverdueRpc) {
       this.#world.countRareEvent("reap cut by its slice");
@@ -344,8 +350,8 @@ export class RpcOracle {
     this.#compareCounters("exactly-once", RPC_COUNTERS, stats);
     // A node remembers only its recent RPCs, and counts replies to older RPCs as
     // unknown. The model doesn't imitate that, so long runs skip this comparison.
-    const remembersAll =
-      this.#highestMsgId - this.#limits.firstMsgId < REMEMBERED_MESSAGES;
+    const remembersAll = this.#latestRpcId === undefined ||
+      this.#latestRpcId - this.#limits.firstMsgId < REMEMBERED_MESSAGES;
     if (remembersAll) {
       this.#compareCounters("replies-checked", REPLY_COUNTERS, stats);
     }
@@ -409,7 +415,7 @@ export class RpcOracle {
    * Counts a wake-up at which no RPC had expired, and reports a violation if there
    * are too many.
    */
-  #countIdleWake(): void {
+  #onIdleWake(): void {
     const wakesPeriodically = this.#limits.reapIntervalMs > 0;
     if (wakesPeriodically) return;
     this.#idleWakeCount++;
@@ -432,7 +438,7 @@ export class RpcOracle {
    * Stops tracking signals whose RPCs have all ended, and checks that the node has
    * removed its listeners from them.
    */
-  #checkListeners(): void {
+  #checkAndForgetUnusedSignals(): void {
     for (const [signal, count] of this.#pendingCountBySignal) {
       if (count > 0) continue;
       this.#pendingCountBySignal.delete(signal);
@@ -462,7 +468,8 @@ export class RpcOracle {
         `${timerCount} timers are set while ${this.pendingCount} RPCs are pending`,
       );
     }
-    if (timerCount < 1 && this.pendingCount > 0 && !isHeldUp) {
+    const needsTimer = this.pendingCount > 0 && !isHeldUp;
+    if (needsTimer && timerCount < 1) {
       this.#world.reportViolation(
         "exactly-once",
         `no timer is set while ${this.pendingCount} RPCs are pending`,

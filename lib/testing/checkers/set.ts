@@ -126,6 +126,7 @@ class ReadChecker {
     const diff = this.#differ.advance(read);
     const repeated = this.#findRepeated(read, diff);
     const unsent = this.#findUnsent(read, diff);
+    if (unsent.length > 0) this.#readsWithUnsent.add(read);
     const missing = this.#findLost(read, diff) ??
       this.#findMissingOwnWrite(read, diff) ?? this.#findForgotten(read, diff);
     return [repeated, ...unsent, missing].filter((found) =>
@@ -138,7 +139,8 @@ class ReadChecker {
    * Elements that were never added are left to `#findUnsent`.
    */
   #findRepeated(read: SetRead, { elements }: ReadDiff): Problem | undefined {
-    if (read.result.length === elements.size) return undefined;
+    const isEachElementUnique = read.result.length === elements.size;
+    if (isEachElementUnique) return undefined;
     const counts = new Map<string, number>();
     for (const element of listElements(read)) {
       const count = 1 + (counts.get(element) ?? 0);
@@ -151,10 +153,7 @@ class ReadChecker {
     return undefined;
   }
 
-  /**
-   * Finds the elements that no client had sent by the end of the read. If there are
-   * any, adds the read to `#readsWithUnsent`.
-   */
+  /** Finds the elements that no client had sent by the end of the read. */
   #findUnsent(
     read: SetRead,
     { elements, added, previous }: ReadDiff,
@@ -169,8 +168,8 @@ class ReadChecker {
     const candidates = previousReadPassed ? added : [...elements];
     if (!candidates.some(isUnsent)) return [];
 
-    this.#readsWithUnsent.add(read);
-    return [...new Set(listElements(read))].filter(isUnsent).map((element) => {
+    const distinctElements = [...new Set(listElements(read))];
+    return distinctElements.filter(isUnsent).map((element) => {
       const text = `contains ${element}, which ${this.#explainUnsent(element)}`;
       const values = [parseCanonical(element)];
       return readProblem("unsent-value", [read], text, values);
@@ -217,9 +216,10 @@ class ReadChecker {
     { elements }: ReadDiff,
   ): Problem | undefined {
     const confirmed = this.#confirmedByProcess?.get(processOf(read));
-    const add = confirmed?.find(({ completedAt, value }) =>
-      completedAt < read.invokedAt && !elements.has(canonical(value))
-    );
+    const add = confirmed?.find((ownAdd) => {
+      const precedesRead = ownAdd.completedAt < read.invokedAt;
+      return precedesRead && !elements.has(canonical(ownAdd.value));
+    });
     if (add === undefined) return undefined;
     const element = canonical(add.value);
     const text =

@@ -36,13 +36,14 @@ export function transactionReads(
   for (const reader of transactions) {
     if (reader.status !== "ok" || !Array.isArray(reader.result)) continue;
     const writtenKeys = new Set<unknown>();
-    for (const [f, key, value] of completedOperations(reader)) {
-      if (f !== "r") writtenKeys.add(key);
+    for (const [kind, key, value] of completedOperations(reader)) {
+      const isWrite = kind !== "r";
+      if (isWrite) writtenKeys.add(key);
       if (writtenKeys.has(key)) continue;
       const writers = findWriters(writes, key, value)
         .filter((writer) => writer !== reader);
       const latest = earlierWritersByKey.get(key)
-        ?.findLast(({ completedAt }) => completedAt < reader.invokedAt);
+        ?.findLast((writer) => writer.completedAt < reader.invokedAt);
       reads.push({ reader, writers, latest });
     }
     for (const key of writtenKeys) addToGroup(earlierWritersByKey, key, reader);

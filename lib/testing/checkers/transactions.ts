@@ -93,10 +93,7 @@ export function checkTransactions(
     : "read-committed";
   const prohibited = prohibitedBy(consistencyModels ?? [defaultModel]);
   const { all, committed, possiblyCommitted, malformed, unchecked } =
-    selectCheckable(
-      history,
-      (value) => value !== undefined,
-    );
+    selectCheckable(history, isValidReadResult);
   const passText = `${committed.length} transactions`;
   const accesses = committed.flatMap(listAccesses);
   const readers = indexReaders(accesses);
@@ -117,7 +114,8 @@ export function checkTransactions(
   const { agreed, disagreements } = compareFinalReads(accesses);
   const orders = orderByData(accesses, agreed);
   let agreement: Finding[] = [];
-  if (consistencyModels === undefined) {
+  const usesDefaultRequirements = consistencyModels === undefined;
+  if (usesDefaultRequirements) {
     checklist.enable("own-writes", "monotonic");
     // `addSessionOrders` mutates `orders`, so it must run before the steps below.
     const reversals = addSessionOrders(accesses, orders);
@@ -138,6 +136,11 @@ export function checkTransactions(
     checklist.add(cycle.anomaly, cycle.problem);
   }
   return [...checklist.toFindings(passText), ...agreement, ...unchecked];
+}
+
+/** A register may hold any JSON value, so only a missing result is invalid. */
+function isValidReadResult(value: unknown): boolean {
+  return value !== undefined;
 }
 
 function createChecklist({ prohibited, likeElle }: ReadContext): Checklist {
