@@ -144,9 +144,10 @@ export class TestNode {
   readonly #realTimers: RealTimers = new RealTimers();
   /**
    * Resolves once the node has answered `init`, or its `init` handler is
-   * waiting for a message or a timer.
+   * waiting for a message or a timer. It is `undefined` if the constructor sent
+   * no `init`, or the node answered synchronously.
    */
-  readonly #initialized: Promise<void> | undefined;
+  readonly #initSettled: Promise<void> | undefined;
   #initOk: Message | undefined;
   #serviceRequests: ServiceRequest[] = [];
   readonly #messages: Message[] = [];
@@ -200,8 +201,8 @@ export class TestNode {
     });
     this.#realTimers.run(() => setUp(this.node, process));
     if (!init) return;
-    this.#receive(formatInit(nodeId, nodeIds));
-    if (this.#initOk === undefined) this.#initialized = this.#settle();
+    this.#passToNode(formatInit(nodeId, nodeIds));
+    if (this.#initOk === undefined) this.#initSettled = this.#settle();
   }
 
   /** All messages that the node has sent, including its `init_ok`. */
@@ -221,12 +222,12 @@ export class TestNode {
     FORMS.deliver.check(arguments);
     const line = typeof message === "string" ? message : this.#toLine(message);
     const receive = () => {
-      this.#receive(line);
+      this.#passToNode(line);
       return this.#settle();
     };
-    const isInitializing = this.#initialized !== undefined &&
+    const isInitializing = this.#initSettled !== undefined &&
       this.#initOk === undefined;
-    return isInitializing ? this.#initialized.then(receive) : receive();
+    return isInitializing ? this.#initSettled.then(receive) : receive();
   }
 
   /**
@@ -255,7 +256,7 @@ export class TestNode {
    */
   async advance(ms: number): Promise<void> {
     FORMS.advance.check(arguments);
-    await this.#initialized;
+    await this.#initSettled;
     await this.#realTimers.run(() =>
       this.clock.advanceSettled(ms, () => this.#settle())
     );
@@ -267,13 +268,14 @@ export class TestNode {
     if (text.startsWith(MISTAKE_PREFIX)) console.warn(`${level}: ${text}`);
   }
 
-  #receive(line: string): void {
+  #passToNode(line: string): void {
     this.#realTimers.run(() => this.node.receive(line));
   }
 
   /** Throws if a handler waits for a real timer. */
   #checkRealTimers(): void {
-    if (this.node.stats().running > 0) this.#realTimers.check();
+    const hasRunningHandler = this.node.stats().running > 0;
+    if (hasRunningHandler) this.#realTimers.check();
   }
 
   #toLine(delivery: Delivery): string {
@@ -296,6 +298,7 @@ export class TestNode {
     return JSON.stringify(message);
   }
 
+  /** Records a message from the node, and queues it if it is a request to a service. */
   #capture(line: string): void {
     const message = decode(line);
     this.#messages.push(message);
@@ -304,7 +307,8 @@ export class TestNode {
       this.#initOk ??= message;
     }
     const service = this.#services.get(dest);
-    if (service && body.in_reply_to === undefined) {
+    const isRequest = body.in_reply_to === undefined;
+    if (service && isRequest) {
       this.#serviceRequests.push({ service, message });
     }
   }
@@ -323,7 +327,7 @@ export class TestNode {
   #answer({ service, message: { src, dest, body } }: ServiceRequest): void {
     const reply = service.handle({ src, dest, body });
     if (reply === undefined) return;
-    this.#receive(JSON.stringify({
+    this.#passToNode(JSON.stringify({
       src: dest,
       dest: src,
       body: { ...reply, in_reply_to: body.msg_id },

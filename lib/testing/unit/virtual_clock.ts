@@ -41,9 +41,9 @@ export class VirtualClock implements Clock {
    *   adjust such a delay.
    */
   setTimer(fn: () => void, delayMs: number): () => void {
-    if (
-      !Number.isInteger(delayMs) || delayMs < 0 || delayMs > MAX_DELAY_MS
-    ) {
+    const isValidDelay = Number.isInteger(delayMs) && delayMs >= 0 &&
+      delayMs <= MAX_DELAY_MS;
+    if (!isValidDelay) {
       throw new RangeError(
         `'delayMs' must be a whole number from 0 to ${MAX_DELAY_MS}, got ${delayMs}`,
       );
@@ -72,7 +72,7 @@ export class VirtualClock implements Clock {
     checkDuration(ms);
     const end = this.#now + ms;
     while (this.nextTime <= end) this.fireNext(end);
-    this.#now = Math.max(this.#now, end);
+    this.#catchUpTo(end);
   }
 
   /**
@@ -92,7 +92,7 @@ export class VirtualClock implements Clock {
     const end = this.#now + ms;
     await settle(); // async code may still set timers
     while (this.fireNext(end)) await settle();
-    this.#now = Math.max(this.#now, end);
+    this.#catchUpTo(end);
   }
 
   /**
@@ -104,7 +104,7 @@ export class VirtualClock implements Clock {
    */
   fireNext(end: number): boolean {
     if (this.#queue.nextTime > end) return false;
-    this.#now = Math.max(this.#now, this.#queue.nextTime);
+    this.#catchUpTo(this.#queue.nextTime);
     const timer = this.#queue.take();
     timer();
     return true;
@@ -120,6 +120,11 @@ export class VirtualClock implements Clock {
   busy(ms: number): void {
     checkDuration(ms);
     this.#now += ms;
+  }
+
+  /** Moves the clock to `time`, unless `busy` has already moved it further. */
+  #catchUpTo(time: number): void {
+    this.#now = Math.max(this.#now, time);
   }
 }
 

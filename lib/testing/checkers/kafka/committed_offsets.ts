@@ -14,10 +14,13 @@ import {
   type Listing,
   type Offset,
   type Offsets,
+  positionId,
 } from "./operations.ts";
 
 /** Stands for a log without a committed offset. It is below all real offsets. */
 const NO_OFFSET = -1;
+/** The commit time of an offset that no client tried to commit. */
+const NEVER = Infinity;
 
 /** A committed offset, and the operation in which a node confirmed or listed it. */
 interface KnownOffset {
@@ -58,8 +61,8 @@ function* findUncommitted(
   for (const { status, value, invokedAt } of commits) {
     if (status === "fail") continue;
     for (const [key, offset] of Object.entries(value)) {
-      const id = `${offset} ${key}`;
-      const earliest = firstCommitTimes.get(id) ?? Infinity;
+      const id = positionId(key, offset);
+      const earliest = firstCommitTimes.get(id) ?? NEVER;
       firstCommitTimes.set(id, Math.min(earliest, invokedAt));
     }
   }
@@ -67,8 +70,9 @@ function* findUncommitted(
     for (const [key, offset] of Object.entries(listing.result)) {
       // Nodes may report 0 or -1 for a log without a committed offset.
       if (offset <= 0) continue;
-      const committedAt = firstCommitTimes.get(`${offset} ${key}`) ?? Infinity;
-      if (committedAt <= listing.completedAt) continue;
+      const firstCommitAt = firstCommitTimes.get(positionId(key, offset)) ??
+        NEVER;
+      if (firstCommitAt <= listing.completedAt) continue;
       const subject = describeOperation(listing);
       const text =
         `${subject} says ${offset} of key "${key}", which nobody committed`;
@@ -97,8 +101,9 @@ function* findStaleFinalListings(
   for (const listing of commitsAndFinalListings.filter(isListing)) {
     for (const key of listing.value) {
       const highest = highestByLog.get(key);
+      if (highest === undefined) continue;
       const listed = listing.result[key];
-      if (highest === undefined || !isBelow(listed, highest)) continue;
+      if (!isBelow(listed, highest)) continue;
       const { offset, entry } = highest;
       const shown = listed ?? "missing";
       const text =
@@ -142,9 +147,10 @@ function findDecrease(
 ): Problem | undefined {
   for (const key of listing.value) {
     const listed = listing.result[key];
-    const higher = getKnownOffsets(key)?.find((known) =>
-      known.entry.completedAt < listing.invokedAt && isBelow(listed, known)
-    );
+    const higher = getKnownOffsets(key)?.find((known) => {
+      const precedesListing = known.entry.completedAt < listing.invokedAt;
+      return precedesListing && isBelow(listed, known);
+    });
     if (higher === undefined) continue;
     const claim = `${describeOperation(listing)} says ${listed ?? "nothing"}`;
     const text =

@@ -1,5 +1,6 @@
 /** Checks that the polls at the end of a run return every confirmed message, on every node. */
 import { canonical } from "../../../util/canonical.ts";
+import { getOrInsert } from "../../../util/get_or_insert.ts";
 import { groupBy } from "../../../util/group_by.ts";
 import { keyProblem, type Problem } from "../finding.ts";
 import type { HistoryEntry } from "../history.ts";
@@ -41,6 +42,7 @@ export function findLostMessages(
   const successfulSet = new Set(successful);
 
   const lost: Problem[] = [];
+  // Without confirmed messages, nothing can be lost, so no polls are needed.
   let isConclusive = sends.length === 0;
   for (const polls of groupBy(finalPolls, ({ node }) => node).values()) {
     const scans = collectScans(polls, successfulSet);
@@ -53,7 +55,8 @@ export function findLostMessages(
       if (!hasReachedEnd) continue;
       isConclusive = true;
       for (const send of confirmedSends) {
-        const isLost = send.result >= startOffset && !offsets.has(send.result);
+        const sentOffset = send.result;
+        const isLost = sentOffset >= startOffset && !offsets.has(sentOffset);
         if (isLost) lost.push(reportLoss(send, lastPoll));
       }
     }
@@ -69,9 +72,11 @@ function collectScans(
   const scans = new Map<string, Scan>();
   for (const poll of polls) {
     for (const [key, startOffset] of Object.entries(poll.value)) {
-      const scan = scans.get(key) ??
-        { startOffset, offsets: new Set(), lastPoll: poll };
-      scans.set(key, scan);
+      const scan = getOrInsert(scans, key, () => ({
+        startOffset,
+        offsets: new Set<Offset>(),
+        lastPoll: poll,
+      }));
       scan.lastPoll = poll;
       if (!successfulSet.has(poll)) continue;
       for (const offset of polledOffsets(poll, key)) scan.offsets.add(offset);

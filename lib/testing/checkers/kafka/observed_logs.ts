@@ -15,6 +15,7 @@ import {
   isPoll,
   isSend,
   type Offset,
+  type Poll,
   type Send,
   splitIntoBatches,
 } from "./operations.ts";
@@ -108,21 +109,28 @@ export class ObservedLogs {
       const requested = poll.value[key];
       const offsets = records.map(([offset]) => offset);
       if (requested === undefined || !isNonEmpty(offsets)) continue;
-      const from = pollStart({ requested, first: offsets[0] });
-      const to = lastItem(offsets);
-      const polled = new Set(offsets);
-      for (
-        const { offset, json, entry } of this.#getOrCreateLog(key).values()
-      ) {
-        if (offset < from || offset > to || polled.has(offset)) continue;
-        const subject = describeOperation(poll);
-        const text =
-          `${subject} skips message ${json} of key "${key}", to which operation ${entry.index} gave offset ${offset}`;
-        const values = [parseCanonical(json)];
-        yield keyProblem("missing-values", [poll, entry], text, key, values);
-        break;
-      }
+      const start = pollStart({ requested, first: offsets[0] });
+      const skipped = this.#findOmitted(key, start, offsets);
+      if (skipped) yield reportSkip(poll, skipped);
     }
+  }
+
+  /** Finds a known message from `start` to the last polled offset that was not polled. */
+  #findOmitted(
+    key: string,
+    start: Offset,
+    polledOffsets: NonEmpty<Offset>,
+  ): Observation | undefined {
+    const log = this.#logs.get(key);
+    if (log === undefined) return undefined;
+    const end = lastItem(polledOffsets);
+    const polled = new Set(polledOffsets);
+    for (const observation of log.values()) {
+      const { offset } = observation;
+      const isInRange = start <= offset && offset <= end;
+      if (isInRange && !polled.has(offset)) return observation;
+    }
+    return undefined;
   }
 
   /** Records a message at an offset, and any conflict or duplicate that this reveals. */
@@ -181,6 +189,17 @@ function explainUnsent(
 ): string {
   if (failedSend) return `operation ${failedSend.index} failed to send`;
   return sends.length === 0 ? "nobody sent" : "nobody sent before";
+}
+
+function reportSkip(
+  poll: Poll,
+  { entry, key, offset, json }: Observation,
+): Problem {
+  const subject = describeOperation(poll);
+  const text =
+    `${subject} skips message ${json} of key "${key}", to which operation ${entry.index} gave offset ${offset}`;
+  const values = [parseCanonical(json)];
+  return keyProblem("missing-values", [poll, entry], text, key, values);
 }
 
 function reportConflict(

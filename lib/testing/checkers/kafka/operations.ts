@@ -89,6 +89,11 @@ function isInteger(value: unknown): value is number | bigint {
   return Number.isSafeInteger(value) || typeof value === "bigint";
 }
 
+/** Returns a map key for an offset in a log. */
+export function positionId(key: string, offset: Offset): string {
+  return `${offset} ${key}`;
+}
+
 export function offsetAfter(offset: Offset): Offset {
   return typeof offset === "bigint" ? offset + 1n : offset + 1;
 }

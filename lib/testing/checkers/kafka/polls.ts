@@ -13,6 +13,7 @@ import {
   type Offset,
   type Poll,
   polledOffsets,
+  positionId,
   type Send,
   splitIntoBatches,
 } from "./operations.ts";
@@ -30,7 +31,7 @@ interface AnsweredPoll {
  */
 interface Consumer {
   /** The first failed commit that made the client discard polled messages. */
-  firstFailedCommit?: HistoryEntry;
+  firstFailedCommit: HistoryEntry | undefined;
 }
 
 /**
@@ -41,17 +42,31 @@ interface Consumer {
  * - `refused-commit`: no client skips the messages of a failed poll.
  */
 export function checkPolls(history: readonly HistoryEntry[]): Finding[] {
-  const failedCommits = new Map(
-    history.filter((entry) => isCommit(entry) && entry.status !== "ok")
-      .map((commit) => [commit.follows, commit]),
-  );
-  const polls = history.filter(isPoll).filter(({ status }) => status === "ok")
-    .map((poll) => ({ poll, failedCommit: failedCommits.get(poll.index) }));
+  const polls = collectAnsweredPolls(history);
   const passText = `${polls.length} polls`;
   return [
     ...toFindings("refused-commit", findFirstSkip(polls), passText),
     ...toFindings("unseen", findUnseen(history, polls), passText),
   ];
+}
+
+function collectAnsweredPolls(
+  history: readonly HistoryEntry[],
+): AnsweredPoll[] {
+  const failedCommits = history.filter((entry) =>
+    isCommit(entry) && !hasOkReply(entry)
+  );
+  const failedCommitsByPollIndex = new Map(
+    failedCommits.map((commit) => [commit.follows, commit]),
+  );
+  return history.filter(isPoll).filter(hasOkReply).map((poll) => ({
+    poll,
+    failedCommit: failedCommitsByPollIndex.get(poll.index),
+  }));
+}
+
+function hasOkReply(entry: HistoryEntry): boolean {
+  return entry.status === "ok";
 }
 
 /**
@@ -70,16 +85,17 @@ function findFirstSkip(polls: readonly AnsweredPoll[]): Problem[] {
       const readsFromStart = (poll.value[key] ?? 0) === 0;
       if (readsFromStart) consumers.delete(id);
       const consumer = consumers.get(id);
+      const hasMessages = records.length > 0;
       if (failedCommit) {
-        if (consumer && records.length > 0) {
+        if (consumer && hasMessages) {
           consumer.firstFailedCommit ??= failedCommit;
         }
         continue;
       }
-      if (records.length === 0) {
+      if (!hasMessages) {
         consumers.delete(id);
       } else if (consumer === undefined) {
-        consumers.set(id, {});
+        consumers.set(id, { firstFailedCommit: undefined });
       } else if (consumer.firstFailedCommit) {
         return [reportSkip(consumer.firstFailedCommit, poll, key)];
       }
@@ -127,8 +143,8 @@ function explainUnseen(
   history: readonly HistoryEntry[],
   polls: readonly AnsweredPoll[],
 ): { entries: HistoryEntry[]; text: string } {
-  const failedFinalEntry = history.findLast(({ final, status }) =>
-    final && status !== "ok"
+  const failedFinalEntry = history.findLast((entry) =>
+    entry.final && !hasOkReply(entry)
   );
   if (failedFinalEntry) {
     const cause = describeFailure(failedFinalEntry);
@@ -155,11 +171,12 @@ function findUnpolledSends(
   for (const { poll, failedCommit } of polls) {
     if (failedCommit) continue;
     for (const { key, records } of splitIntoBatches(poll)) {
-      for (const [offset] of records) polled.add(`${offset} ${key}`);
+      for (const [offset] of records) polled.add(positionId(key, offset));
     }
   }
-  return history.filter(isSend).filter(({ status, key, result: offset }) =>
-    status === "ok" && !polled.has(`${offset} ${key}`)
+  const acknowledged = history.filter(isSend).filter(hasOkReply);
+  return acknowledged.filter((send) =>
+    !polled.has(positionId(send.key, send.result))
   );
 }
 

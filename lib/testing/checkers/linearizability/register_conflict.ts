@@ -55,14 +55,15 @@ function findRelatedOperations(
   const lastConflicting = sortedByStart.findLast((entry) => {
     const hadSucceeded = entry.status === "ok" &&
       entry.completedAt < stuckEntry.invokedAt;
-    return hadSucceeded && valueAfter(entry) !== null &&
-      !leavesCompatibleValue(entry);
+    if (!hadSucceeded) return false;
+    const keyExisted = valueAfter(entry) !== null;
+    return keyExisted && !leavesCompatibleValue(entry);
   });
   const lastCompatibleWrite = sortedByStart.findLast((entry) => {
-    const mayHaveWritten = entry.f !== "read" && entry.status !== "fail" &&
-      entry.invokedAt <= stuckEntry.completedAt;
-    return entry !== stuckEntry && mayHaveWritten &&
-      leavesCompatibleValue(entry);
+    if (entry === stuckEntry) return false;
+    const mayHaveWritten = entry.f !== "read" && entry.status !== "fail";
+    const startedInTime = entry.invokedAt <= stuckEntry.completedAt;
+    return mayHaveWritten && startedInTime && leavesCompatibleValue(entry);
   });
   return [lastConflicting, lastCompatibleWrite].filter((entry) =>
     entry !== undefined

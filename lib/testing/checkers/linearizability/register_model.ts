@@ -23,7 +23,9 @@ export const registerModel: SequentialModel<unknown> = {
     }
     switch (f) {
       case "read":
-        return status !== "ok" || isEqual(result, state) ? state : undefined;
+        // A read with an unknown outcome has no result that could contradict the state.
+        if (status !== "ok") return state;
+        return isEqual(result, state) ? state : undefined;
       case "write":
         return value;
       case "cas": {

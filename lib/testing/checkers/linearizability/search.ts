@@ -2,7 +2,7 @@
 import { canonical } from "../../../util/canonical.ts";
 import type { Finding, HistoryEntry } from "../history.ts";
 import { isReadOnly, type SequentialModel } from "./model.ts";
-import { type Call, Timeline } from "./timeline.ts";
+import { type Call, NEVER, Timeline } from "./timeline.ts";
 
 /** The result of a search. */
 export interface LinearizabilityResult {
@@ -77,8 +77,8 @@ function searchWithStrategy<State>(
   const path: { choice: ChoicePoint<State>; taken: Call }[] = [];
   let choice = createChoicePoint(timeline, model.initial, model, strategy);
   // The dead end with the longest path is the one to report.
-  let deepestDeadEnd = -1;
   let stuckAt: HistoryEntry | undefined;
+  let stuckDepth = 0;
 
   for (let steps = 0;; steps++) {
     // Operations with an unknown outcome need not have happened.
@@ -99,8 +99,10 @@ function searchWithStrategy<State>(
       choice = createChoicePoint(timeline, state, model, strategy);
     } else {
       // No candidate is left, so undo the last choice.
-      if (path.length > deepestDeadEnd) {
-        deepestDeadEnd = path.length;
+      const isDeepestDeadEnd = stuckAt === undefined ||
+        path.length > stuckDepth;
+      if (isDeepestDeadEnd) {
+        stuckDepth = path.length;
         stuckAt = choice.firstToEnd;
       }
       const last = path.pop();
@@ -127,7 +129,9 @@ function createChoicePoint<State>(
     candidates.push(link);
     link = link.next;
   }
-  const firstToEnd = link && link.time < Infinity ? link.entry : undefined;
+  const firstReturn = link;
+  const hasKnownEnd = firstReturn !== undefined && firstReturn.time < NEVER;
+  const firstToEnd = hasKnownEnd ? firstReturn.entry : undefined;
 
   // A read-only operation doesn't change the state. If the model accepts such an
   // operation now, it is safe to linearize it without trying the other candidates.

@@ -3,6 +3,12 @@ import type { HistoryEntry } from "../history.ts";
 
 const BITS_PER_WORD = 32;
 
+/**
+ * The end time of an operation with an unknown outcome (status "info"). Such an
+ * operation may take effect at any time after its start.
+ */
+export const NEVER = Infinity;
+
 /** A link of the doubly linked list. */
 interface Link {
   entry: HistoryEntry;
@@ -18,7 +24,7 @@ export interface Call extends Link {
   end: Return;
 }
 
-/** The end of an operation. Its time is `Infinity` if the outcome is unknown. */
+/** The end of an operation. Its time is `NEVER` if the outcome is unknown. */
 interface Return extends Link {
   kind: "return";
 }
@@ -37,11 +43,10 @@ export class Timeline {
       Math.ceil(history.length / BITS_PER_WORD),
     );
     const calls = history.map((entry, i) => this.#createCall(entry, i));
+    const returns = calls.map(({ end }) => end);
     // The sort is stable, so calls precede returns with the same time. An operation
     // that starts exactly when another ends therefore counts as concurrent with it.
-    const links = [...calls, ...calls.map(({ end }) => end)].sort((a, b) =>
-      a.time - b.time
-    );
+    const links = [...calls, ...returns].sort((a, b) => a.time - b.time);
     let previous = this.#head;
     for (const link of links) {
       link.previous = previous;
@@ -89,7 +94,7 @@ export class Timeline {
     const end: Return = {
       kind: "return",
       entry,
-      time: entry.status === "info" ? Infinity : entry.completedAt,
+      time: entry.status === "info" ? NEVER : entry.completedAt,
       previous: this.#head,
       next: undefined,
     };

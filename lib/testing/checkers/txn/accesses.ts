@@ -40,10 +40,16 @@ export function listAccesses(entry: HistoryEntry): Access[] {
   const accesses = new Map<string, Access>();
   for (const [f, rawKey, value] of operations) {
     const key = canonical(rawKey);
-    const access = accesses.get(key) ?? { entry, key };
-    if (f === "w") access.written = value;
-    else if (!accesses.has(key)) access.read = value;
-    accesses.set(key, access);
+    const access = accesses.get(key);
+    const isWrite = f === "w";
+    if (access) {
+      // Only a read that is the first use of its key counts as external.
+      if (isWrite) access.written = value;
+    } else if (isWrite) {
+      accesses.set(key, { entry, key, written: value });
+    } else {
+      accesses.set(key, { entry, key, read: value });
+    }
   }
   return [...accesses.values()];
 }

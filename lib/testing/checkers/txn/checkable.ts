@@ -96,12 +96,11 @@ function findRepeatedWrites(
       const keyJson = canonical(key);
       const version = versionId(keyJson, canonical(value));
       const first = firstWriters.get(version);
-      if (first === undefined) firstWriters.set(version, entry);
-      else if (!problemsByKey.has(keyJson)) {
-        problemsByKey.set(
-          keyJson,
-          reportRepeatedWrite(first, entry, key, value),
-        );
+      if (first === undefined) {
+        firstWriters.set(version, entry);
+      } else if (!problemsByKey.has(keyJson)) {
+        const problem = reportRepeatedWrite(first, entry, key, value);
+        problemsByKey.set(keyJson, problem);
       }
     }
   }

@@ -1,4 +1,5 @@
 /** Collects problems by check, and converts them into findings. */
+import { getOrInsert } from "../../../util/get_or_insert.ts";
 import { type Problem, toFindings } from "../finding.ts";
 import type { Finding } from "../history.ts";
 
@@ -9,9 +10,7 @@ export class Checklist {
   /** Enables checks. They are reported in the order in which they were first enabled. */
   enable(...checks: readonly string[]): void {
     for (const check of checks) {
-      if (!this.#problemsByCheck.has(check)) {
-        this.#problemsByCheck.set(check, []);
-      }
+      getOrInsert(this.#problemsByCheck, check, () => []);
     }
   }
 

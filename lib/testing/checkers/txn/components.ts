@@ -1,5 +1,8 @@
 /** Finds the strongly connected components of large directed graphs. */
 
+/** The `visitNumber` and `lowLink` of a vertex that the search has not reached. */
+const UNVISITED = 0;
+
 /**
  * A vertex and its outgoing edges. The search stores its state in the vertices, so a
  * graph can be searched only once.
@@ -7,10 +10,10 @@
 export class Vertex<T> {
   readonly value: T;
   readonly successors: Vertex<T>[] = [];
-  /** The 1-based position in depth-first order, or 0 if the vertex is unvisited. */
-  visitNumber = 0;
+  /** The 1-based position in depth-first order. */
+  visitNumber = UNVISITED;
   /** The lowest `visitNumber` of any vertex on the stack known to be reachable from here. */
-  lowLink = 0;
+  lowLink = UNVISITED;
   nextSuccessorIndex = 0;
   isOnStack = false;
 
@@ -54,12 +57,12 @@ export function findCyclicComponents<T>(vertices: Iterable<Vertex<T>>): T[][] {
   }
 
   for (const root of vertices) {
-    if (root.visitNumber === 0) enter(root);
+    if (root.visitNumber === UNVISITED) enter(root);
     for (let vertex = path.at(-1); vertex; vertex = path.at(-1)) {
       const next = vertex.successors[vertex.nextSuccessorIndex];
       vertex.nextSuccessorIndex++;
       if (next === undefined) leave(vertex);
-      else if (next.visitNumber === 0) enter(next);
+      else if (next.visitNumber === UNVISITED) enter(next);
       else if (next.isOnStack) {
         vertex.lowLink = Math.min(vertex.lowLink, next.visitNumber);
       }

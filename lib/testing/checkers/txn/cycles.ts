@@ -62,9 +62,9 @@ export function findMostSevereCycle(
 ): FoundCycle | undefined {
   for (const suffix of CYCLE_ORDERS) {
     const timeKind = TIME_KIND_BY_SUFFIX[suffix];
-    if (timeKind && !dependencies.some(({ kind }) => kind === timeKind)) {
-      continue;
-    }
+    const lacksRequiredKind = timeKind !== undefined &&
+      !dependencies.some(({ kind }) => kind === timeKind);
+    if (lacksRequiredKind) continue;
     for (const name of CYCLES) {
       const anomaly: Anomaly = `${name}${suffix}`;
       if (!prohibited.has(anomaly)) continue;
@@ -136,6 +136,7 @@ function findSingleAntiDependencyCycle(
     );
     if (pathBack === undefined) continue;
     shortest = [antiDependency, ...pathBack];
+    // From now on, only a strictly shorter path is an improvement.
     maxLength = pathBack.length - 1;
   }
   return shortest;

@@ -94,9 +94,9 @@ function splitByComponent(constraints: Constraints): Constraints[] {
   }
   for (const dependency of constraints.dataDependencies) {
     const component = componentByMember.get(dependency.from);
-    if (component && component === componentByMember.get(dependency.to)) {
-      component.dataDependencies.push(dependency);
-    }
+    if (component === undefined) continue;
+    const staysInComponent = componentByMember.get(dependency.to) === component;
+    if (staysInComponent) component.dataDependencies.push(dependency);
   }
   for (const entry of constraints.realTimeOrdered) {
     componentByMember.get(entry)?.realTimeOrdered.push(entry);
@@ -128,6 +128,7 @@ function buildVertices(
 ): Iterable<GraphVertex> {
   const vertices = new Map<HistoryEntry, GraphVertex>();
   function getOrAddVertex(entry: HistoryEntry): GraphVertex {
+    // This runs twice per edge, so it avoids the closure that `getOrInsert` needs.
     let vertex = vertices.get(entry);
     if (vertex === undefined) {
       vertex = new Vertex(entry);
@@ -162,7 +163,8 @@ function addRealTimeEdges(
       continue;
     }
     // Consecutive ends share a moment, unless a transaction starts between them.
-    if (moment.successors.length > 0) {
+    const hasStartSinceMoment = moment.successors.length > 0;
+    if (hasStartSinceMoment) {
       const next: GraphVertex = new Vertex("moment");
       moment.successors.push(next);
       moment = next;

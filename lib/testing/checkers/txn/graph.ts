@@ -1,4 +1,5 @@
 /** Directed graphs, and a search for cycles. */
+import { getOrInsert } from "../../../util/get_or_insert.ts";
 import { findCyclicComponents, Vertex } from "./components.ts";
 
 /** A path, as a linked list from its end back to its start. */
@@ -15,10 +16,12 @@ export class Graph<V, L = void> {
 
   /** Adds an edge. If the edge already exists, it keeps its original label. */
   add(from: V, to: V, label: L): void {
-    const successors = this.#adjacency.get(from);
-    if (successors === undefined) {
-      this.#adjacency.set(from, new Map([[to, label]]));
-    } else if (!successors.has(to)) successors.set(to, label);
+    const successors = getOrInsert(
+      this.#adjacency,
+      from,
+      createMap<V, L>,
+    );
+    if (!successors.has(to)) successors.set(to, label);
   }
 
   /** Returns all edges. */
@@ -37,8 +40,10 @@ export class Graph<V, L = void> {
   shortestCycle(): L[] | undefined {
     let shortest: L[] | undefined;
     for (const vertex of this.cyclicComponents().flat()) {
-      const length = shortest?.length ?? Infinity;
-      shortest = this.shortestPath(vertex, vertex, length - 1) ?? shortest;
+      // Once a cycle is known, search only for strictly shorter cycles.
+      const maxLength = shortest ? shortest.length - 1 : Infinity;
+      const cycle = this.shortestPath(vertex, vertex, maxLength);
+      if (cycle) shortest = cycle;
     }
     return shortest;
   }
@@ -50,6 +55,7 @@ export class Graph<V, L = void> {
   shortestPath(from: V, to: V, maxLength = Infinity): L[] | undefined {
     const visited = new Set<V>();
     const queue: Path<V, L>[] = [{ end: from, length: 0 }];
+    // The loop also visits the paths that it appends to the queue.
     for (const prefix of queue) {
       const length = prefix.length + 1;
       if (length > maxLength) break;
@@ -78,6 +84,10 @@ export class Graph<V, L = void> {
     }
     return findCyclicComponents(vertices.values());
   }
+}
+
+function createMap<Key, Value>(): Map<Key, Value> {
+  return new Map();
 }
 
 function collectLabels<V, L>(path: Path<V, L>): L[] {

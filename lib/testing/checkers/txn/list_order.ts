@@ -81,7 +81,9 @@ function* findSwappedAppends(
     if (position === undefined) continue;
     const previous = lastAppendByWriter.get(writer);
     lastAppendByWriter.set(writer, { value, position });
-    if (previous === undefined || previous.position < position) continue;
+    if (previous === undefined) continue;
+    const isInOrder = previous.position < position;
+    if (isInOrder) continue;
     const clause =
       `to which operation ${writer.index} appended ${previous.value} before ${value}`;
     const values = [previous.value, value].map(parseCanonical);
@@ -145,11 +147,15 @@ function addAppendDependencies(
     }
   }
 
-  order.forEach((element, i) => addSuccessor(order[i - 1], element));
+  let lastObserved: string | undefined;
+  for (const element of order) {
+    addSuccessor(lastObserved, element);
+    lastObserved = element;
+  }
   // Elements that were never read must come after the last observed element.
   const observed = new Set(order);
   for (const element of appends.keys()) {
-    if (!observed.has(element)) addSuccessor(order.at(-1), element);
+    if (!observed.has(element)) addSuccessor(lastObserved, element);
   }
 }
 

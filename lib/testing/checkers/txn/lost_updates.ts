@@ -23,10 +23,9 @@ export function findLostUpdates(committed: readonly HistoryEntry[]): Problem[] {
     committed.flatMap(listUpdates),
     ({ key, valueRead }) => versionId(key, valueRead),
   );
-  return [...updatesByVersion.values()].filter((updates) => updates.length > 1)
-    .map(
-      reportLostUpdate,
-    );
+  return [...updatesByVersion.values()]
+    .filter((updates) => updates.length > 1)
+    .map(reportLostUpdate);
 }
 
 /** Returns one update for each key that a transaction read and later wrote. */

@@ -121,7 +121,8 @@ function findWriterViolation(
     return unsentValueViolation("unwritten", "which nobody wrote");
   }
   const { writer, isLast } = write;
-  if (writer.invokedAt > reader.completedAt && !likeElle) {
+  const wasWrittenAfterRead = writer.invokedAt > reader.completedAt;
+  if (wasWrittenAfterRead && !likeElle) {
     return unsentValueViolation("unwritten", "which nobody wrote before");
   }
   if (writer === reader) return findFutureRead(read, write, context);
@@ -139,7 +140,7 @@ function findWriterViolation(
 /** Classifies a read of a value that the same transaction writes later. */
 function findFutureRead(
   { reader, view }: Read,
-  { key, value, isLast }: Write,
+  { key, value, isLast: isLastWrite }: Write,
   { readers, likeElle }: ReadContext,
 ): Violation | undefined {
   const clause = "which it wrote only after that";
@@ -149,7 +150,8 @@ function findFutureRead(
   // write to the key, and another transaction also read the value.
   const reads = readers.get(versionId(key, value));
   const hasOtherReader = reads?.some(({ entry }) => entry !== reader);
-  const isCycle = view === undefined && isLast && hasOtherReader;
+  const isFirstUse = view === undefined;
+  const isCycle = isFirstUse && isLastWrite && hasOtherReader;
   return isCycle ? unsentValueViolation("G1c", clause) : undefined;
 }
 

@@ -9,6 +9,7 @@ import { keyProblem, parseCanonical, type Problem } from "../finding.ts";
 import type { HistoryEntry } from "../history.ts";
 import { processOf } from "../incarnations.ts";
 import type { Access } from "./accesses.ts";
+import type { Graph } from "./graph.ts";
 import { INITIAL_VALUE, type VersionOrders } from "./version_orders.ts";
 
 /**
@@ -67,13 +68,17 @@ export function* findMissedOwnWrites(
     const order = orders.get(access.key);
     if (access.read === undefined || order === undefined) continue;
     const read = canonical(access.read);
-    const missed = writesBySession.get(sessionId(access))?.find((write) => {
-      if (!precedes(write, access)) return false;
-      const written = canonical(write.written);
-      return read !== written && order.reaches(read, written);
-    });
+    const ownWrites = writesBySession.get(sessionId(access));
+    const missed = ownWrites?.find((write) =>
+      precedes(write, access) && isOlder(read, canonical(write.written), order)
+    );
     if (missed) yield reportMissedWrite(access, missed);
   }
+}
+
+/** Whether `value` comes strictly before `other` in a register's version order. */
+function isOlder(value: string, other: string, order: Graph<string>): boolean {
+  return value !== other && order.reaches(value, other);
 }
 
 function sessionId({ entry, key }: Access): string {
@@ -94,6 +99,7 @@ function groupBySession(
 }
 
 function toObservation({ entry, read, written }: Access): Observation {
+  // `??` would be wrong here, because a read of the initial value returns `null`.
   const firstValue = canonical(read === undefined ? written : read);
   const lastValue = written === undefined ? firstValue : canonical(written);
   return { entry, firstValue, lastValue };
@@ -129,10 +135,11 @@ function isReversal(
 ): boolean {
   const value = after.firstValue;
   if (value === INITIAL_VALUE) return true;
-  return observations.some((observation) =>
-    precedes(observation, before) &&
-    (observation.firstValue === value || observation.lastValue === value)
-  );
+  return observations.some((observation) => {
+    const sawValue = observation.firstValue === value ||
+      observation.lastValue === value;
+    return sawValue && precedes(observation, before);
+  });
 }
 
 function reportReversal(key: string, { before, after }: ValueChange): Problem {

@@ -1,7 +1,7 @@
 /** Computes the real-time order and the per-process order of operations. */
 import type { HistoryEntry } from "../history.ts";
 
-/** The time from an operation's request to its reply. */
+/** The time from an operation's request to its reply, or to `Infinity` without one. */
 type Interval = Pick<HistoryEntry, "invokedAt" | "completedAt">;
 
 /** Two operations, where `before` completed before `after` started. */
@@ -26,11 +26,15 @@ export function startsAndEnds<T extends Interval>(
     entry,
     isStart: true,
   }));
-  const ends = entries.filter(({ completedAt }) => completedAt < Infinity)
+  const ends = entries.filter(hasReply)
     .map((entry) => ({ time: entry.completedAt, entry, isStart: false }));
   // The sort is stable, so starts precede ends with the same time. An operation that
   // starts exactly when another ends therefore counts as concurrent with it.
   return [...starts, ...ends].sort((a, b) => a.time - b.time);
+}
+
+function hasReply({ completedAt }: Interval): boolean {
+  return completedAt < Infinity;
 }
 
 /** Returns the pairs of successive operations of each client process. */

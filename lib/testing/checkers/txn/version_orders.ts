@@ -75,8 +75,8 @@ export function orderByData(
     order.add(INITIAL_VALUE, value);
     if (read !== undefined) order.add(canonical(read), value);
     const final = finalValues.get(key);
-    const wasOverwritten = final !== undefined && final !== INITIAL_VALUE &&
-      final !== value;
+    if (final === undefined) continue;
+    const wasOverwritten = final !== INITIAL_VALUE && final !== value;
     if (wasOverwritten) order.add(value, final);
   }
   return orders;
@@ -105,9 +105,10 @@ function orderKeyByRealTime(accesses: readonly Access[]): Graph<string> {
     for (const value of [after.read, after.written]) {
       if (value === undefined) continue;
       const later = canonical(value);
+      if (later === earlier) continue;
       // Skip an edge that contradicts the order so far. In that case, other
       // dependencies already form a cycle that reveals the anomaly.
-      if (later === earlier || order.reaches(later, earlier)) continue;
+      if (order.reaches(later, earlier)) continue;
       order.add(earlier, later);
     }
   }
