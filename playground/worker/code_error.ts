@@ -43,7 +43,7 @@ export interface Evidence {
   /** The failed checks. */
   problems: readonly Problem[];
   /** A message that nodes pass on without end. */
-  circle: Failure | undefined;
+  forwardingLoop: Failure | undefined;
   /** Whether too many messages are in flight. */
   isFlood: boolean;
 }
@@ -56,7 +56,8 @@ export function codeErrorIn(
   const { nowMs, events } = snapshot;
   const { lastError, problems, fields } = known;
   const hasTrouble =
-    (lastError ?? known.rejection ?? problems[0] ?? known.circle) !== undefined;
+    (lastError ?? known.rejection ?? problems[0] ?? known.forwardingLoop) !==
+      undefined;
   const misspelt = hasTrouble ? wrongMemberIn(script) : undefined;
   if (misspelt !== undefined) return misspelt;
   if (lastError !== undefined) {
@@ -80,7 +81,7 @@ export function codeErrorIn(
     unheardIn(known.told, script) ??
     (problems.some(lacksValue) ? wrongFieldIn(fields, script) : undefined) ??
     malformedIn(problems, script) ??
-    known.circle ??
+    known.forwardingLoop ??
     (known.isFlood ? floodOf(snapshot) : undefined) ??
     missingKeyIn(
       trace.slice(Math.max(0, events - LINES), events),

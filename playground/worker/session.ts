@@ -19,7 +19,7 @@ import { resolveWorkload } from "../../lib/testing/maelstrom/workload.ts";
 import { endOf, isReplicated } from "../runs.ts";
 import { askedByHand } from "./asked.ts";
 
-import { Circles } from "./circles.ts";
+import { LoopDetector } from "./loop_detector.ts";
 import { codeErrorIn, FLOOD } from "./code_error.ts";
 import { Disks } from "./disks.ts";
 import { extended } from "./extended.ts";
@@ -57,7 +57,7 @@ interface Run {
   isReplicated: boolean;
   run: ShownRun;
   recorder: Recorder;
-  circles: Circles;
+  loopDetector: LoopDetector;
   disks: Disks | undefined;
   /** The user's code and its output. Undefined for the library's nodes. */
   own: {
@@ -128,7 +128,7 @@ export class SimulatedSession implements Session {
         isReplicated: replicated,
         run: shown,
         recorder: new Recorder(shown.playback.trace),
-        circles: new Circles(shown.playback.trace),
+        loopDetector: new LoopDetector(shown.playback.trace),
         disks: replicated && run.hasDisks
           ? new Disks(options, this.#alive)
           : undefined,
@@ -211,7 +211,7 @@ export class SimulatedSession implements Session {
       run.forgetLater();
       recorder.forget();
       this.#there.disks?.forget();
-      this.#there.circles = new Circles(run.playback.trace);
+      this.#there.loopDetector = new LoopDetector(run.playback.trace);
       this.#forgetBreak();
       const { interventions } = run.playback;
       return { frame: this.#frame(), interventions };
@@ -292,7 +292,7 @@ export class SimulatedSession implements Session {
             ...snapshot.violations,
             ...known.filter(({ outcome }) => outcome === "fail"),
           ],
-          circle: there.circles.within(events),
+          forwardingLoop: there.loopDetector.findWithin(events),
           isFlood: this.#floods(snapshot),
           workload: resolveWorkload(options.workload!),
         }),

@@ -3,7 +3,7 @@ import { assertEquals } from "@std/assert";
 import type { HistoryEntry, LogEntry } from "../../lib/testing/sim/mod.ts";
 import { toSimulationOptions } from "../../lib/testing/sim/scenarios/linked_run.ts";
 import { runOf } from "../../playground/runs.ts";
-import { Circles } from "../../playground/worker/circles.ts";
+import { LoopDetector } from "../../playground/worker/loop_detector.ts";
 import { explainSet } from "../../playground/worker/lost_set.ts";
 
 import {
@@ -159,9 +159,9 @@ Deno.test("a message that goes round is reported, but not retries or changing on
         },
         { t: 10 * m + 10, e: "recv", m },
       ]).map((event) => JSON.stringify(event));
-    const circles = new Circles(trace);
-    const found = circles.within(trace.length);
-    assertEquals(circles.within(14), undefined);
+    const loopDetector = new LoopDetector(trace);
+    const found = loopDetector.findWithin(trace.length);
+    assertEquals(loopDetector.findWithin(14), undefined);
     return found && [found.message.split(". ")[0], found.atMs];
   };
   assertEquals(find(() => ({ news: 7 })), [

@@ -13,7 +13,7 @@ import { findErrorLoop } from "./error_loop.ts";
 import type { Flood, ForwardingLoop, Storm } from "./flood.ts";
 import { findUnansweredRequest } from "./missing_reply.ts";
 import { remedyForRepeats } from "./repeats.ts";
-import { findSimulatedLoop } from "./simulated_circle.ts";
+import { findSimulatedLoop } from "./simulated_loop.ts";
 
 /** The minimum number of messages per client request that counts as a storm. */
 export const STORM_PER_REQUEST = 100;

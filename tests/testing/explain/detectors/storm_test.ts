@@ -3,7 +3,7 @@ import {
   findProgramFlood,
   findSimulatedFlood,
 } from "../../../../lib/testing/explain/detectors/storm.ts";
-import { findCircleEndingIn } from "../../../../lib/testing/explain/detectors/simulated_circle.ts";
+import { findLoopEndingIn } from "../../../../lib/testing/explain/detectors/simulated_loop.ts";
 import { toExactContentKey } from "../../../../lib/testing/explain/messages/relevance.ts";
 import { timeOut } from "./timeout.ts";
 import { errorBody, play, present, Run, tell, upTo } from "../scripted_run.ts";
@@ -139,7 +139,7 @@ Deno.test("a simulated circle needs four rounds of the same request, without a p
   function hasCircle(run: Run): boolean {
     const table = run.table();
     return table.messages.some((message) =>
-      findCircleEndingIn(message, table, toExactContentKey)
+      findLoopEndingIn(message, table, toExactContentKey)
     );
   }
   assertEquals([6, 7].filter((count) => hasCircle(bounce(count))), [7]);

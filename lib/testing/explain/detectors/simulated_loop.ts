@@ -25,7 +25,7 @@ export function findSimulatedLoop(
 ): ForwardingLoop | undefined {
   const contentOf = (message: TracedMessage) => table.contentOf(message);
   for (const message of messages.slice(0, MAX_SEARCHED_MESSAGES)) {
-    const loop = findCircleEndingIn(message, table, contentOf);
+    const loop = findLoopEndingIn(message, table, contentOf);
     if (loop) return loop;
   }
   return undefined;
@@ -38,7 +38,7 @@ export function findSimulatedLoop(
  *
  * @param contentOf Returns a key that is equal for all copies of a message.
  */
-export function findCircleEndingIn(
+export function findLoopEndingIn(
   last: TracedMessage,
   table: MessageTable,
   contentOf: (message: TracedMessage) => string,

@@ -1,0 +1,35 @@
+/** Looks for a forwarding loop while a run plays. */
+import { describeCause } from "../../lib/testing/explain/causes/rules.ts";
+import { findLoopEndingIn } from "../../lib/testing/explain/detectors/simulated_loop.ts";
+import { toExactContentKey } from "../../lib/testing/explain/messages/relevance.ts";
+import { MessageTable } from "../../lib/testing/explain/messages/table.ts";
+import type { Failure } from "../failure.ts";
+
+/** Reads each line of a trace once. */
+export class LoopDetector {
+  readonly #trace: readonly string[];
+  readonly #table = new MessageTable();
+  #linesRead = 0;
+  #found: Failure | undefined;
+
+  /** @param trace The lines of the trace. More may be added. */
+  constructor(trace: readonly string[]) {
+    this.#trace = trace;
+  }
+
+  /** Returns the first loop in the first `lineCount` lines, as a failure. */
+  findWithin(lineCount: number): Failure | undefined {
+    while (!this.#found && this.#linesRead < lineCount) {
+      const sent = this.#table.add(this.#trace[this.#linesRead++]!);
+      const loop = sent &&
+        findLoopEndingIn(sent, this.#table, toExactContentKey);
+      this.#found = loop && {
+        message: `${
+          describeCause(loop)
+        }. Pass it on only the first time, and remember it before you do`,
+        atMs: loop.atMs,
+      };
+    }
+    return this.#linesRead <= lineCount ? this.#found : undefined;
+  }
+}
