@@ -29,7 +29,7 @@ export interface Note {
 /** Returns the banners inside the drawn time span. */
 export function layOutBanners(rows: readonly Row[]): Banner[] {
   const banners: Banner[] = [];
-  function add({ y, part }: Row, text: string, colour: string): void {
+  function addIfVisible({ y, part }: Row, text: string, colour: string): void {
     if (part === "inside") banners.push({ y, text, colour });
   }
 
@@ -37,28 +37,29 @@ export function layOutBanners(rows: readonly Row[]): Banner[] {
   for (const row of rows) {
     const { event } = row;
     if (event.e === "violation") {
-      add(row, formatBanner(event), FAILED_COLOUR);
+      addIfVisible(row, formatBanner(event), FAILED_COLOUR);
     } else if (event.e === "fault") {
       activeFaults.set(event.fault, event);
-      add(row, formatBanner(event), FAULT_COLOUR);
+      addIfVisible(row, formatBanner(event), FAULT_COLOUR);
     } else if (event.e === "heal") {
       const fault = activeFaults.get(event.fault);
       if (fault === undefined) continue;
       activeFaults.delete(event.fault);
       const text = describeFaultEnd(fault, [...activeFaults.values()]);
-      add(row, `${event.t} ms: ${text}`, HEAL_COLOUR);
+      addIfVisible(row, `${event.t} ms: ${text}`, HEAL_COLOUR);
     }
   }
   return banners;
 }
 
 function describeFaultEnd(
-  { kind, node }: FaultEvent,
+  ended: FaultEvent,
   stillActive: readonly FaultEvent[],
 ): string {
   const hasOverlap = stillActive.some((other) =>
-    other.kind === kind && other.node === node
+    other.kind === ended.kind && other.node === ended.node
   );
+  const { kind } = ended;
   return hasOverlap ? `${kind} ends, another goes on` : `${kind} ends`;
 }
 
@@ -68,15 +69,28 @@ function describeFaultEnd(
  */
 export function layOutNotes(rows: readonly Row[], lanes: Lanes): Note[] {
   const notes: Note[] = [];
-  const top: Note = { y: LINE_HEIGHT, texts: new Map() };
+  const topNote: Note = { y: LINE_HEIGHT, texts: new Map() };
   for (const { event, y, part } of rows) {
     if (event.e !== "note" || part === "after") continue;
-    const note: Note = part === "before" ? top : { y, texts: new Map() };
-    for (const [id, text] of Object.entries(event.texts)) {
-      const x = lanes.get(id);
-      if (x !== undefined) note.texts.set(x, text);
+    const texts = placeCaptions(event.texts, lanes);
+    if (part === "inside") {
+      notes.push({ y, texts });
+    } else {
+      for (const [x, text] of texts) topNote.texts.set(x, text);
     }
-    if (note !== top) notes.push(note);
   }
-  return [...notes, top].filter(({ texts }) => texts.size > 0);
+  return [...notes, topNote].filter(({ texts }) => texts.size > 0);
+}
+
+/** Keys captions by their lane's x coordinate, and drops any without a lane. */
+function placeCaptions(
+  captionsById: Readonly<Record<string, string>>,
+  lanes: Lanes,
+): Note["texts"] {
+  const captionsByX = new Map<number, string>();
+  for (const [id, caption] of Object.entries(captionsById)) {
+    const x = lanes.get(id);
+    if (x !== undefined) captionsByX.set(x, caption);
+  }
+  return captionsByX;
 }

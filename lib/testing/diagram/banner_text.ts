@@ -16,6 +16,9 @@ export function formatBanner(event: FaultEvent | ViolationEvent): string {
 
 /**
  * Breaks `text` into lines that fit a diagram's width, at spaces if possible.
+ *
+ * @param diagramWidth Must leave room for at least one character between the
+ * margins. Every diagram does, because it is at least as wide as a legend entry.
  */
 export function wrapBanner(text: string, diagramWidth: number): string[] {
   const availableWidth = diagramWidth - 2 * BANNER_MARGIN;
@@ -25,8 +28,10 @@ export function wrapBanner(text: string, diagramWidth: number): string[] {
   const lines: string[] = [];
   let rest = text;
   while (rest.length > maxLength) {
-    const space = rest.lastIndexOf(" ", maxLength);
-    const end = space > 0 ? space : maxLength;
+    const lastSpace = rest.lastIndexOf(" ", maxLength);
+    // Breaking at a leading space would produce an empty line.
+    const canBreakAtSpace = lastSpace > 0;
+    const end = canBreakAtSpace ? lastSpace : maxLength;
     lines.push(rest.slice(0, end));
     rest = rest.slice(end).trimStart();
   }

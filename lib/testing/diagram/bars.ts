@@ -44,12 +44,17 @@ export function layOutBars(
   return tracker.finish(height);
 }
 
+/** Identifies an RPC. A `msg_id` is unique only within its node. */
+function toRpcKey(node: string, msgId: number): string {
+  return `${node} ${msgId}`;
+}
+
 /** Pairs the start and end events of RPCs and faults to form bars. */
 class BarTracker {
   readonly #lanes: Lanes;
   /** The pending RPCs, by node and `msg_id`. */
   readonly #pendingRpcs = new Map<string, OpenBar>();
-  /** The active crashes and pauses, by the fault's number. */
+  /** The active crashes and pauses, by the fault's id. */
   readonly #outages = new Map<number, OpenBar>();
   readonly #closedBars: Bar[] = [];
 
@@ -57,37 +62,37 @@ class BarTracker {
     this.#lanes = lanes;
   }
 
-  startRpc({ t, node, id }: RpcStartEvent, y: number): void {
-    this.#pendingRpcs.set(`${node} ${id}`, {
+  startRpc({ t: atMs, node, id }: RpcStartEvent, y: number): void {
+    this.#pendingRpcs.set(toRpcKey(node, id), {
       node,
       kind: "waiting",
-      tooltip: `${node}: RPC ${id} waits from ${t} ms`,
+      tooltip: `${node}: RPC ${id} waits from ${atMs} ms`,
       column: this.#findFreeColumn(node),
       fromY: y,
     });
   }
 
-  endRpc({ t, node, id, how }: RpcEndEvent, y: number): void {
-    const key = `${node} ${id}`;
+  endRpc({ t: atMs, node, id, how: outcome }: RpcEndEvent, y: number): void {
+    const key = toRpcKey(node, id);
     const bar = this.#pendingRpcs.get(key);
     if (bar === undefined) return;
     this.#pendingRpcs.delete(key);
-    const tooltip = `${bar.tooltip} to ${t} ms: ${how}`;
-    this.#close({ ...bar, kind: how, tooltip }, y);
+    const tooltip = `${bar.tooltip} to ${atMs} ms: ${outcome}`;
+    this.#close({ ...bar, kind: outcome, tooltip }, y);
   }
 
   startFault(event: FaultEvent, y: number): void {
     if (event.kind !== "crash" && event.kind !== "pause") return;
-    const { fault, node, kind } = event;
+    const { fault: faultId, node, kind } = event;
     const tooltip = `${node}: ${kind}`;
-    this.#outages.set(fault, { node, kind, tooltip, column: 0, fromY: y });
+    this.#outages.set(faultId, { node, kind, tooltip, column: 0, fromY: y });
     if (kind === "crash") this.#cancelRpcs(node, y);
   }
 
-  endFault({ fault }: HealEvent, y: number): void {
-    const bar = this.#outages.get(fault);
+  endFault({ fault: faultId }: HealEvent, y: number): void {
+    const bar = this.#outages.get(faultId);
     if (bar === undefined) return;
-    this.#outages.delete(fault);
+    this.#outages.delete(faultId);
     this.#close(bar, y);
   }
 
@@ -119,8 +124,9 @@ class BarTracker {
 
   #close(bar: OpenBar, toY: number): void {
     const laneX = this.#lanes.get(bar.node);
+    if (laneX === undefined) return;
     // A bar that lies wholly outside the drawn time span has no height.
-    if (laneX === undefined || toY <= bar.fromY) return;
+    if (toY <= bar.fromY) return;
     this.#closedBars.push({ ...bar, laneX, toY });
   }
 }

@@ -35,7 +35,7 @@ const LOST_ARROW_GAP = 14;
  */
 const IN_FLIGHT_ARROW = { fraction: 0.45, descent: 8 };
 /** The leftward bulge of a node's message to itself. */
-const LOOP_WIDTH = 26;
+const SELF_MESSAGE_BULGE = 26;
 /** The distance from a lane to a label on its left. */
 const LEFT_LABEL_DISTANCE = 10;
 /** The distance of a label above its arrow. */
@@ -102,7 +102,7 @@ export function drawArrows(arrows: readonly Arrow[], layout: Layout): string[] {
   const placedLabels: LabelBox[] = [];
   return arrows.map((arrow) => {
     const style = chooseStroke(arrow, layout);
-    if (arrow.fromX === arrow.toX) return drawLoop(arrow, style);
+    if (arrow.fromX === arrow.toX) return drawSelfMessage(arrow, style);
 
     const start = { x: arrow.fromX, y: arrow.fromY };
     const tip = findTip(arrow);
@@ -131,19 +131,19 @@ function chooseStroke(
 }
 
 function drawTooltip({ event, end, lossReason }: Arrow): string {
-  const { t, m, src, dest, body } = event;
-  let summary = `${t} ms: message ${m} ${src} to ${dest}`;
+  const { t: sentMs, m: messageNumber, src, dest, body } = event;
+  let summary = `${sentMs} ms: message ${messageNumber} ${src} to ${dest}`;
   if (end === "lost") summary += `, lost: ${lossReason}`;
   if (end === "open") summary += ", on its way";
   return title(`${summary}\n${JSON.stringify(body)}`);
 }
 
 /** Draws a node's message to itself as a curve. */
-function drawLoop(arrow: Arrow, style: Attributes): string {
+function drawSelfMessage(arrow: Arrow, style: Attributes): string {
   const { fromX: x, event } = arrow;
   const top = round(arrow.fromY);
   const bottom = round(arrow.toY);
-  const left = x - LOOP_WIDTH;
+  const left = x - SELF_MESSAGE_BULGE;
   const d = `M${x} ${top}C${left} ${top} ${left} ${bottom} ${x} ${bottom}`;
   const attributes = { d, ...style, "data-m": event.m };
   return element("path", attributes, drawTooltip(arrow));
@@ -163,7 +163,8 @@ function findTip(arrow: Arrow): Point {
  */
 function measureProgress({ fromX, toX, end, lossReason }: Arrow): number {
   if (end === "open") return IN_FLIGHT_ARROW.fraction;
-  if (end === "recv" || ABSENT_RECEIVER_REASONS.has(lossReason)) return 1;
+  const reachesLane = end === "recv" || ABSENT_RECEIVER_REASONS.has(lossReason);
+  if (reachesLane) return 1;
   return Math.max(1 / 2, 1 - LOST_ARROW_GAP / Math.abs(toX - fromX));
 }
 
@@ -198,8 +199,10 @@ function placeLabelAt(distance: number, arrow: Arrow): LabelBox {
 }
 
 function overlap(a: LabelBox, b: LabelBox): boolean {
-  return Math.abs(a.y - b.y) < LABEL_FONT_SIZE &&
-    a.left < b.left + b.width && b.left < a.left + a.width;
+  const overlapsVertically = Math.abs(a.y - b.y) < LABEL_FONT_SIZE;
+  const overlapsHorizontally = a.left < b.left + b.width &&
+    b.left < a.left + a.width;
+  return overlapsVertically && overlapsHorizontally;
 }
 
 function drawLabel(arrow: Arrow, { x, y }: Point): string {

@@ -4,10 +4,8 @@ import type { Lanes } from "./lanes.ts";
 
 /** A range of a trace's events, and the messages to draw. */
 export interface Excerpt {
-  /** The index of the first event; `Infinity` if there is none. */
-  firstIndex: number;
-  /** The index of the last event; -1 if there is none. */
-  lastIndex: number;
+  /** The inclusive range of events, or `undefined` if none was selected. */
+  range: { firstIndex: number; lastIndex: number } | undefined;
   /** The message numbers (`m`) of the messages to draw. */
   messageNumbers: Set<number>;
 }
@@ -22,29 +20,28 @@ export function selectExcerpt(
   lanes: Lanes,
   { fromMs, toMs }: { fromMs: number; toMs: number },
 ): Excerpt {
-  const excerpt: Excerpt = {
-    firstIndex: Infinity,
-    lastIndex: -1,
-    messageNumbers: new Set(),
-  };
-  function include(index: number): void {
-    excerpt.firstIndex = Math.min(excerpt.firstIndex, index);
-    excerpt.lastIndex = Math.max(excerpt.lastIndex, index);
+  const messageNumbers = new Set<number>();
+  let range: Excerpt["range"];
+  function extendRangeTo(index: number): void {
+    range ??= { firstIndex: index, lastIndex: index };
+    range.firstIndex = Math.min(range.firstIndex, index);
+    range.lastIndex = Math.max(range.lastIndex, index);
   }
 
   const ends = findMessageEnds(events);
   for (const [index, event] of events.entries()) {
     if (event.t > toMs) continue;
-    if (event.t >= fromMs) include(index);
+    if (event.t >= fromMs) extendRangeTo(index);
     if (event.e !== "send") continue;
     if (!lanes.has(event.src) || !lanes.has(event.dest)) continue;
     const end = ends.get(event.m);
-    if (end && end.atMs < fromMs) continue;
-    excerpt.messageNumbers.add(event.m);
-    include(index);
-    if (end) include(end.index);
+    const endedBeforeSpan = end !== undefined && end.atMs < fromMs;
+    if (endedBeforeSpan) continue;
+    messageNumbers.add(event.m);
+    extendRangeTo(index);
+    if (end) extendRangeTo(end.index);
   }
-  return excerpt;
+  return { range, messageNumbers };
 }
 
 /** The event at which the last copy of a message arrived or was lost. */

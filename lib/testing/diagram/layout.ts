@@ -189,6 +189,10 @@ function measureWidth(
   return Math.ceil(Math.max(...rightEdges));
 }
 
+/**
+ * Starts an arrow at each send, and ends the arrow at the message's first
+ * arrival or loss. Each further copy gets its own arrow from the same start.
+ */
 function layOutArrows(
   rows: readonly Row[],
   messages: ReadonlyMap<number, StyledMessage>,

@@ -115,17 +115,18 @@ function drawPage(page: Page, layout: Layout, legend: Legend): string {
 
 /** Draws everything that touches a slice, from the back to the front. */
 function drawSlice(slice: Slice, layout: Layout): string[] {
-  const touches = ({ fromY, toY }: Slice) =>
-    toY >= slice.fromY && fromY <= slice.toY;
-  const isInside = ({ y }: { y: number }) => touches({ fromY: y, toY: y });
+  const touchesSlice = (shape: Slice) =>
+    shape.toY >= slice.fromY && shape.fromY <= slice.toY;
+  const isInside = ({ y }: { y: number }) => y >= slice.fromY && y <= slice.toY;
+  const bars = layout.bars.filter(touchesSlice);
   const banners = layout.banners.filter(({ y }) =>
-    touches({ fromY: y - BANNER_OVERHANG, toY: y })
+    touchesSlice({ fromY: y - BANNER_OVERHANG, toY: y })
   );
   return [
     ...drawTimeAxis(layout.rows.filter(isInside), layout),
     ...drawLanes(slice, layout),
-    ...layout.bars.filter(touches).map((bar) => drawBar(bar, layout.laneGap)),
-    ...drawArrows(layout.arrows.filter(touches), layout),
+    ...bars.map((bar) => drawBar(bar, layout.laneGap)),
+    ...drawArrows(layout.arrows.filter(touchesSlice), layout),
     ...banners.map((banner) => drawBanner(banner, layout)),
     ...layout.notes.filter(isInside).map(drawNote),
   ];

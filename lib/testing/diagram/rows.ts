@@ -59,8 +59,9 @@ export function placeRows(
   frame: Frame,
 ): { rows: Row[]; height: number } {
   // Notes from before the excerpt are repeated in a line at the top.
-  const hasEarlierNotes = events.slice(0, excerpt.firstIndex)
-    .some(({ e }) => e === "note");
+  const hasEarlierNotes = events.some((event, index) =>
+    event.e === "note" && locateInExcerpt(index, excerpt) === "before"
+  );
   let y = hasEarlierNotes ? LINE_HEIGHT : TOP_PADDING;
   let previousMs: number | undefined;
   const rows: Row[] = [];
@@ -75,18 +76,18 @@ export function placeRows(
       y += measureIdleTime(idleMs, frame) + height;
       previousMs = event.t;
     }
-    const padding = index > excerpt.lastIndex ? BOTTOM_PADDING : 0;
+    // An empty excerpt has all rows at the bottom, so that no bar is visible.
+    const isAtBottom = part === "after" || excerpt.range === undefined;
+    const padding = isAtBottom ? BOTTOM_PADDING : 0;
     rows.push({ event, y: y + padding, part });
   }
   return { rows, height: y + BOTTOM_PADDING };
 }
 
-function locateInExcerpt(
-  index: number,
-  { firstIndex, lastIndex }: Excerpt,
-): Row["part"] {
-  if (index < firstIndex) return "before";
-  return index > lastIndex ? "after" : "inside";
+/** If the excerpt is empty, every event counts as coming before it. */
+function locateInExcerpt(index: number, { range }: Excerpt): Row["part"] {
+  if (range === undefined || index < range.firstIndex) return "before";
+  return index > range.lastIndex ? "after" : "inside";
 }
 
 function rowHeightOf({ isDense }: Frame): number {
@@ -99,6 +100,7 @@ function measureIdleTime(idleMs: number, frame: Frame): number {
   return Math.min(height, MAX_IDLE_ROWS * rowHeight);
 }
 
+/** Returns the height that an event needs, which is 0 if it is not drawn. */
 function measureEvent(event: KnownEvent, frame: Frame): number {
   const rowHeight = rowHeightOf(frame);
   switch (event.e) {

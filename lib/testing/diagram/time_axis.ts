@@ -29,9 +29,13 @@ export function drawTimeAxis(rows: readonly Row[], frame: Frame): string[] {
   const ticks: Row[] = [];
   for (const row of rows) {
     if (row.part !== "inside" || !TICKED_EVENTS.has(row.event.e)) continue;
-    const last = ticks.at(-1);
-    const isTooClose = last !== undefined && row.y - last.y < minGap;
-    if (!isTooClose && row.event.t !== last?.event.t) ticks.push(row);
+    const previous = ticks.at(-1);
+    if (previous !== undefined) {
+      const isTooClose = row.y - previous.y < minGap;
+      const hasSameTime = row.event.t === previous.event.t;
+      if (isTooClose || hasSameTime) continue;
+    }
+    ticks.push(row);
   }
   return ticks.map((tick) => drawTick(tick, frame));
 }

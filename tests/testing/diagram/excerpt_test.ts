@@ -12,14 +12,12 @@ function select(events: KnownEvent[]): Excerpt {
 
 Deno.test("excerpt: includes both ends of its time span", () => {
   assertEquals(select([4, 5, 6, 7].map((t) => note(t))), {
-    firstIndex: 1,
-    lastIndex: 2,
-    messageNumbers: new Set(),
+    range: { firstIndex: 1, lastIndex: 2 },
+    messageNumbers: new Set<number>(),
   });
   assertEquals(select([note(4)]), {
-    firstIndex: Infinity,
-    lastIndex: -1,
-    messageNumbers: new Set(),
+    range: undefined,
+    messageNumbers: new Set<number>(),
   });
 });
 
@@ -37,8 +35,7 @@ Deno.test("excerpt: grows to show the whole of each message in flight between it
     note(9),
   ];
   assertEquals(select(events), {
-    firstIndex: 1,
-    lastIndex: 8,
+    range: { firstIndex: 1, lastIndex: 8 },
     messageNumbers: new Set([1, 2, 3]),
   });
 });

@@ -37,8 +37,8 @@ class DisturbedPeriod {
   constructor(node: AnyNode, { journal }: SimulatedProcess) {
     this.#node = node;
     this.#endsAt = node.now() + DISTURBED_MS;
-    this.#isFirstProcess =
-      getOrInsert(firstNodes, journal, () => node) === node;
+    const firstNode = getOrInsert(firstNodes, journal, () => node);
+    this.#isFirstProcess = node === firstNode;
   }
 
   get hasRestarted(): boolean {
@@ -77,7 +77,8 @@ export function withElections(
     const stop = node.every(intervalMs, () => {
       if (period.isOver) return stop();
       const raft = raftOf(node);
-      if (raft === undefined || !random.chance(ELECTION_PROBABILITY)) return;
+      if (raft === undefined) return;
+      if (!random.chance(ELECTION_PROBABILITY)) return;
       if (raft.role === "leader") {
         raft.transferLeadership(random.pick(raft.log.members));
       } else {
@@ -86,8 +87,9 @@ export function withElections(
     });
     node.after(lastTransferAtMs, () => {
       const raft = raftOf(node);
+      if (raft === undefined) return;
       // A restart resets this timer, so it would fire later than intended.
-      if (raft === undefined || period.hasRestarted) return;
+      if (period.hasRestarted) return;
       const successor = raft.log.members.find((member) => member !== raft.id);
       if (successor !== undefined) raft.transferLeadership(successor);
     });

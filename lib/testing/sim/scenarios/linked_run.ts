@@ -54,7 +54,7 @@ export function withFewerKinds(workload: Workload, seed: number): Workload {
  * @throws {Error} There is no scenario with the link's workload.
  */
 export function toSimulationOptions(run: LinkedRun): SimulationOptions {
-  const { options, leavesOut } = run;
+  const { options, leavesOut: omitsSomeKinds } = run;
   const scenario = findScenario(run.workload);
   const { workload, checks } = scenario;
   const { setUp, crashes } = chooseNodes(run, scenario);
@@ -63,7 +63,9 @@ export function toSimulationOptions(run: LinkedRun): SimulationOptions {
     setUp,
     crashes,
     checks,
-    workload: leavesOut ? withFewerKinds(workload, options.seed) : workload,
+    workload: omitsSomeKinds
+      ? withFewerKinds(workload, options.seed)
+      : workload,
   };
 }
 
@@ -79,7 +81,7 @@ function chooseNodes(
   scenario: Scenario,
 ): Pick<Scenario, "setUp" | "crashes"> {
   const { workload, options, isCalm } = run;
-  if (isCalm) return { ...scenario, setUp: calmSetUp(run, scenario) };
+  if (isCalm) return { ...scenario, setUp: createCalmSetUp(run, scenario) };
   if (RAFT_WORKLOADS.has(workload)) return seededReplicas(workload, options);
   return scenario;
 }
@@ -88,7 +90,10 @@ function chooseNodes(
  * Returns the set-up function for "calm" nodes, which run without random
  * timeouts or extra elections.
  */
-function calmSetUp(run: LinkedRun, scenario: Scenario): Scenario["setUp"] {
+function createCalmSetUp(
+  run: LinkedRun,
+  scenario: Scenario,
+): Scenario["setUp"] {
   if (run.workload === "callbacks") return callbacks;
   if (!RAFT_WORKLOADS.has(run.workload)) return scenario.setUp;
   return createReplicaSetUp(run.workload, {

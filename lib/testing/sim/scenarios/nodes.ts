@@ -32,6 +32,7 @@ export function callbacksWithPromises(node: Node): void {
       signal: controller.signal,
     });
     const pending = node.pendingCount;
+    // An RPC that the node refuses to send never becomes pending.
     const wasRefused = pending === pendingBefore;
     if (wasRefused) await reply; // throws, so that the client gets the error
     reply.catch(() => {}); // timeouts and aborts are expected
@@ -62,10 +63,11 @@ export function linKvProxy(node: AnyNode): void {
 export function txnListAppendProxy(node: Node<TxnListAppendProtocol>): void {
   const database = node.kv<[key: unknown, list: unknown[]][]>("lin-kv");
   node.on("txn", async ({ body }, limits) => {
-    let txn: ListAppendOperation[] = [];
-    await database.update("lists", (before = []) => {
-      const lists = new Map(before);
-      txn = body.txn.map(([action, key, value]) => {
+    // `update` retries after a conflict. The last attempt is the one that commits.
+    let completedTxn: ListAppendOperation[] = [];
+    await database.update("lists", (storedLists = []) => {
+      const lists = new Map(storedLists);
+      completedTxn = body.txn.map(([action, key, value]) => {
         const list = lists.get(key);
         if (action === "r") return [action, key, list ?? null];
         lists.set(key, [...list ?? [], value]);
@@ -73,6 +75,6 @@ export function txnListAppendProxy(node: Node<TxnListAppendProtocol>): void {
       });
       return [...lists];
     }, limits);
-    return { txn };
+    return { txn: completedTxn };
   });
 }

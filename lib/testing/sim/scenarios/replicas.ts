@@ -41,8 +41,9 @@ const MESSAGE_SIZES = [1000, 16_384];
 /** A `maxMessageSize` with room for only one log entry. */
 const SINGLE_ENTRY_SIZE = 100;
 /**
- * Runs with at least this many operations never use `SINGLE_ENTRY_SIZE`,
- * because sending a snapshot would take too many messages.
+ * Runs with at least this many operations never get a storm (see
+ * {@linkcode seededReplicas}). A storm uses `SINGLE_ENTRY_SIZE`, with which
+ * sending a snapshot would take too many messages.
  */
 const STORM_OPERATION_LIMIT = 1000;
 /** Timeouts that cause many elections. They need a fast network. */
@@ -116,6 +117,7 @@ export function seededReplicas(
   const { seed, network, operations = SIMULATION_DEFAULTS.operations } = run;
   const { meanMs } = network?.latency ?? DEFAULT_LATENCY;
   // Each choice has its own stream of random numbers, so none affects another.
+  // The names seed the streams, so changing a name would change the runs.
   const chance = (stream: string, probability: number) =>
     new Random(seed, stream).chance(probability);
   const hasShortTimeouts = meanMs <= FAST_LATENCY_MS &&

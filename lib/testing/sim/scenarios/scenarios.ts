@@ -75,11 +75,14 @@ function showSetSize(create: (node: AnyNode) => GossipedSet): SetUp {
   };
 }
 
-function counterScenario(workload: Workload, minDelta?: number): Scenario {
+function counterScenario(
+  workload: Workload,
+  { minDelta }: { minDelta?: number } = {},
+): Scenario {
   return {
     setUp: (node, { show }) => {
-      const value = serveCounter(node, minDelta);
-      show(() => `counter ${value()}`);
+      const readCounter = serveCounter(node, minDelta);
+      show(() => `counter ${readCounter()}`);
     },
     workload: allowLossInCrashes(workload, checkCounter),
     faults: WITHOUT_DUPLICATION,
@@ -137,7 +140,7 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     workload: allowLossInCrashes(broadcastWorkload, checkSet),
     faults: FAULT_KINDS,
   },
-  "g-counter": counterScenario(gCounterWorkload, 0),
+  "g-counter": counterScenario(gCounterWorkload, { minDelta: 0 }),
   "pn-counter": counterScenario(pnCounterWorkload),
   "txn-rw-register": {
     setUp: txnRwRegister,
