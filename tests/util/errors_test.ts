@@ -1,4 +1,4 @@
-import { assertEquals } from "@std/assert";
+import { assertEquals, assertThrows } from "@std/assert";
 import {
   ErrorCode,
   isDefinite,
@@ -42,4 +42,12 @@ Deno.test("isRpcError: it refuses imitations, damaged errors and revoked proxies
 Deno.test("OptionError: it keeps the option and the problem apart", () => {
   const { message, option, problem } = new OptionError("rate", "is 0");
   assertEquals([message, option, problem], ["'rate' is 0", "rate", "is 0"]);
+});
+
+Deno.test("errors: a wrong code shows the right form of the call", () => {
+  assertThrows(
+    () => new RpcError(0.5, ""),
+    TypeError,
+    "'code' must be an integer, got 0.5: use new RpcError(code, text?, options?)",
+  );
 });

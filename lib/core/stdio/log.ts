@@ -113,8 +113,9 @@ export function filteredLog(
 ): Log {
   checkLevel(level);
   return (lineLevel, ...line) => {
+    if (!isShown(lineLevel, level)) return undefined;
     // The result may be a promise, whose rejection the caller handles.
-    if (isShown(lineLevel, level)) return log(lineLevel, ...line);
+    return log(lineLevel, ...line);
   };
 }
 

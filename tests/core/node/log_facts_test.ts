@@ -94,3 +94,9 @@ Deno.test("log: closing counts the running handlers, and its cancellations are n
     "warn: 2 handlers were still running after 5 ms",
   ]);
 });
+
+Deno.test("log: a node without a transport counts an invalid line, and doesn't throw", () => {
+  const node = new Node();
+  node.receive("not JSON");
+  assertEquals(node.stats().invalid_lines, 1);
+});

@@ -9,6 +9,7 @@ import {
 Deno.test("countParts: it counts objects, arrays and fields outside strings", () => {
   assertEquals(countParts('{"a[:":[1,{}],"\\"{\\\\":2}'), 5);
   assertEquals(countParts('["unfinished[['), 1);
+  assertEquals(countParts('""[]'), 1);
 });
 
 Deno.test("pruneBelow: deeper values become null, even unfinished ones", () => {

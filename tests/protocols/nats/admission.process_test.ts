@@ -228,3 +228,22 @@ test("admission: clients make a node used only while it has no rival", async () 
     true,
   ]);
 });
+
+test("admission: a user who may not run a node announces nothing", async () => {
+  const client = new FakeClient();
+  client.forbidden.add("gyre.n1.>");
+  const admission = new Admission(client.connection, SUBJECTS, {
+    nodeIds: ["n1"],
+    only: ["n1"],
+    isNew: false,
+    stateOf: () => ({ pid: 5, heard: [] }),
+    print() {},
+    onEvicted() {},
+  });
+  await assertRejects(
+    () => admission.start(),
+    Error,
+    "doesn't let this user run n1",
+  );
+  assertEquals(client.take(), []);
+});
