@@ -42,7 +42,7 @@ export const INTERVENTION_KINDS: readonly InterventionKind[] = Object.keys(
 /** The maximum time, about 32 years, which is still a safe integer in µs. */
 const MAX_MS = 1e12;
 /** The maximum clock rate. Faster clocks would lose microsecond precision. */
-const MAX_RATE = 1000;
+const MAX_CLOCK_RATE = 1000;
 /** Matches "c1" to "c999999". */
 const CLIENT_ID = /^c[1-9]\d{0,5}$/;
 
@@ -59,7 +59,7 @@ const FIELD_CHECKS: Readonly<Record<string, Check>> = {
   ms: checkTime,
   messageMs: checkTime,
   callbackMs: checkTime,
-  rate: between(1 / MAX_RATE, MAX_RATE),
+  rate: between(1 / MAX_CLOCK_RATE, MAX_CLOCK_RATE),
   wallOffsetMs: between(-MAX_MS, MAX_MS),
   client: checkClient,
   body: satisfying(
@@ -84,8 +84,11 @@ export interface InterventionTargets {
 /**
  * Checks an intervention.
  *
- * @throws {TypeError} A field is missing, unknown or of the wrong type.
- * @throws {RangeError} The kind or a value doesn't exist or is out of range.
+ * @throws {TypeError} A field is missing or unknown; the intervention, `body`,
+ *   `operation` or `groups` has the wrong shape; or the kind is "ask" and there
+ *   is no workload.
+ * @throws {RangeError} The kind, an id or a numeric field is invalid, or
+ *   `groups` lists a node twice.
  */
 export function checkIntervention(
   intervention: Intervention,
@@ -108,6 +111,7 @@ export function checkIntervention(
     {
       ...FIELD_CHECKS,
       node: checkNode,
+      // "send" goes from a client to a node. A link may join any two endpoints.
       src: kind === "send" ? checkClient : checkEndpoint,
       dest: kind === "send" ? checkNode : checkEndpoint,
       groups: (groups, name) => checkGroups(groups, name, checkNode),

@@ -50,11 +50,16 @@ const NETWORK_CHECKS: Checks<NetworkOptions> = {
 /** The checks of {@linkcode BytesOptions}. */
 const BYTES_CHECKS: Checks<BytesOptions> = {
   lines: checkFunction,
+  // The limits are listed only so that they count as known options. Their
+  // values reach the pipes unchecked.
   maxLineBytes: anything,
   maxOutputBytes: anything,
 };
 
-/** The check for each option. The engine validates the values that depend on the seed. */
+/**
+ * The check for each option. {@linkcode checkSelections} checks the entries of
+ * `onlyFaults` and `onlyOperations` later, once the faults are planned.
+ */
 const SIMULATION_CHECKS: Checks<SimulationOptions> = {
   seed: wholeNumber(0),
   nodes: wholeNumber(1, 10_000), // more would exhaust the memory
@@ -89,8 +94,10 @@ const SIMULATION_CHECKS: Checks<SimulationOptions> = {
 /**
  * Checks a simulation's options.
  *
- * @throws {TypeError} An option doesn't exist or has the wrong type.
- * @throws {RangeError} An option is out of range.
+ * @throws {TypeError} An option is unknown, or is not the object, list or
+ *   function that it must be.
+ * @throws {RangeError} An option that takes a number or one of several names
+ *   has an invalid value, or `needs` exceeds `nodes`.
  */
 export function checkOptions(options: SimulationOptions): void {
   if (typeof options !== "object" || options === null) {
@@ -99,8 +106,8 @@ export function checkOptions(options: SimulationOptions): void {
       `a simulation needs options, such as { seed: 1, setUp, workload: echoWorkload }, got ${actual}`,
     );
   }
-  const fields = { checks: SIMULATION_CHECKS, required: ["seed", "setUp"] };
-  checkFields(options, fields, "a simulation");
+  const rules = { checks: SIMULATION_CHECKS, required: ["seed", "setUp"] };
+  checkFields(options, rules, "a simulation");
   const { nodes = SIMULATION_DEFAULTS.nodes, needs = 1 } = options;
   if (needs > nodes) {
     throw new RangeError(
@@ -134,10 +141,10 @@ function checkUserChecks(checks: unknown, name: string): void {
  */
 export function checkWorkload(workload: unknown): void {
   if (typeof workload !== "object" || workload === null) {
-    const exports = suggestExports(String(workload)).join(", ");
+    const suggestions = suggestExports(String(workload)).join(", ");
     const actual = show(workload);
     throw new TypeError(
-      `'workload' must be an object, such as the export ${exports} of @gyre/node/sim, got ${actual}`,
+      `'workload' must be an object, such as the export ${suggestions} of @gyre/node/sim, got ${actual}`,
     );
   }
   for (const method of ["generate", "request", "check"]) {
@@ -150,7 +157,10 @@ export function checkWorkload(workload: unknown): void {
  * for "lin-kv". Returns all workload exports if none matches.
  */
 function suggestExports(name: string): string[] {
-  const camelCase = name.replace(/-(\w)/g, (_, letter) => letter.toUpperCase());
+  const camelCase = name.replace(
+    /-(\w)/g,
+    (_, letter: string) => letter.toUpperCase(),
+  );
   const match = `${camelCase}Workload`;
   return Object.hasOwn(WORKLOADS, match) ? [match] : Object.keys(WORKLOADS);
 }
@@ -158,7 +168,8 @@ function suggestExports(name: string): string[] {
 /**
  * Checks the options that select some of the planned faults and operations.
  *
- * @throws {RangeError} A selected number doesn't exist.
+ * @throws {OptionError} An entry of `onlyFaults` or `onlyOperations` is not the
+ *   index of a planned fault or operation.
  */
 export function checkSelections(
   { onlyFaults = [], onlyOperations = [], operations }: FullSimulationOptions,

@@ -77,6 +77,7 @@ interface SentRequest {
   readonly type: string;
   /** The position in a chain of follow-ups; 0 for an ordinary operation. */
   readonly followUpDepth: number;
+  /** The number of replies from the node. Counting stops once `isDuplicated`. */
   replyCount: number;
   /** The `msg_id` of the first reply that has one. */
   firstReplyId: number | undefined;
@@ -89,7 +90,7 @@ interface SentRequest {
    * The time at which the request last reached the node, in ms on the node's
    * clock.
    */
-  arrivedAt: number | undefined;
+  arrivedAtMs: number | undefined;
   /**
    * Whether the node has called `reply`. The network may still lose that reply.
    */
@@ -111,8 +112,9 @@ export interface ClientTimeouts {
 
 /**
  * A client that waits for each reply before it sends the next request. After a
- * timeout, the result of the operation is unknown. The client then continues
- * under a new process name, as a Jepsen client does.
+ * timeout, an indefinite error or a malformed reply, the result of the
+ * operation is unknown. The client then continues under a new process name, as
+ * a Jepsen client does.
  *
  * An operation ends as "ok", as "fail" if it certainly had no effect, or as
  * "info" if it may have had one. The workload may react to the result with
@@ -132,11 +134,15 @@ export class Client {
   readonly #workload: Workload;
   readonly #timeouts: ClientTimeouts;
   readonly #queue: PlannedOperation[] = [];
+  /** The operations that have ended, oldest first. */
   readonly #history: HistoryEntry[] = [];
   /** The request in flight, if any. */
   #inFlight: SentRequest | undefined;
   #gaveUp = false;
-  /** The requests that were sent, by `msg_id`. */
+  /**
+   * All sent requests, by `msg_id`. Ended requests stay, so that the client can
+   * recognize late and repeated replies.
+   */
   readonly #sentRequests: Map<number, SentRequest> = new Map();
   #cancelTimeout: () => void = () => {};
   #isStarted = false;
@@ -199,11 +205,11 @@ export class Client {
   /**
    * Called when a request has reached its node.
    *
-   * @param at The time, in ms on the node's clock.
+   * @param arrivedAtMs The time, in ms on the node's clock.
    */
-  onRequestArrived({ body }: Message, at: number): void {
+  onRequestArrived({ body }: Message, arrivedAtMs: number): void {
     const request = this.#findRequest(body.msg_id);
-    if (request) request.arrivedAt = at;
+    if (request) request.arrivedAtMs = arrivedAtMs;
   }
 
   /**
@@ -212,16 +218,16 @@ export class Client {
    * of them a message. Only the time at the node counts, as Maelstrom's clients
    * have no latency.
    *
-   * @param sentAt The time at which the node sent the reply, in ms on the
+   * @param sentAtMs The time at which the node sent the reply, in ms on the
    *   node's clock.
    */
-  checkReplyTime({ src, body }: Message, sentAt: number): void {
+  checkReplyTime({ src, body }: Message, sentAtMs: number): void {
     const request = this.#findRequest(body.in_reply_to);
-    if (request?.arrivedAt === undefined) return;
+    if (request?.arrivedAtMs === undefined) return;
     const isFromAskedNode = src === request.entry.node;
     if (!isFromAskedNode) return;
     const { replyMs } = this.#timeouts;
-    const tookMs = sentAt - request.arrivedAt;
+    const tookMs = sentAtMs - request.arrivedAtMs;
     if (tookMs <= replyMs) return;
     this.#report(request, describeLateReply(request, tookMs, replyMs));
   }
@@ -266,9 +272,9 @@ export class Client {
     if (request.isDuplicated) return;
     request.replyCount++;
     request.firstReplyId ??= reply.msg_id;
-    const isCopy = this.#world.mayDuplicateReplies &&
+    const isNetworkDuplicate = this.#world.mayDuplicateReplies &&
       request.firstReplyId === reply.msg_id;
-    if (request.replyCount === 1 || isCopy) return;
+    if (request.replyCount === 1 || isNetworkDuplicate) return;
     this.#report(request, describeRepeatedReply(request));
   }
 
@@ -294,7 +300,7 @@ export class Client {
       replyCount: 0,
       firstReplyId: undefined,
       isDuplicated: false,
-      arrivedAt: undefined,
+      arrivedAtMs: undefined,
       hasNodeReplied: false,
       noReplyReason: undefined,
     };
@@ -353,10 +359,13 @@ export class Client {
 
   #handleError(request: SentRequest, body: Body): void {
     const { entry } = request;
+    // The details are the fields that the node added to a standard error.
     const { type: _type, msg_id: _id, in_reply_to: _to, ...error } = body;
     const { code, text, ...details } = error;
-    const name = code === undefined ? "an error without a 'code'" : `${code}`;
-    entry.error = text === undefined ? name : `${name}: ${text}`;
+    const codeText = code === undefined
+      ? "an error without a 'code'"
+      : `${code}`;
+    entry.error = text === undefined ? codeText : `${codeText}: ${text}`;
     if (typeof code === "number") entry.code = code;
     if (Object.keys(details).length > 0) entry.details = details;
     const hadNoEffect = typeof code === "number" && isDefinite(code);
@@ -384,7 +393,7 @@ export class Client {
     this.#cancelTimeout();
     this.#inFlight = undefined;
     entry.status = status;
-    // After a restart, either of the node's processes may have executed it.
+    // After a restart, either incarnation may have executed the operation.
     if (this.#world.incarnation(entry.node) !== entry.incarnation) {
       entry.incarnation = undefined;
     }

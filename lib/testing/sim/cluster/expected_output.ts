@@ -13,11 +13,12 @@ interface UnwrittenLine {
   envelope: Envelope;
   /** The encoded line, including its line feed. */
   bytes: Uint8Array;
-  /** The time after which the process may drop the line. */
-  expiresAt: number;
+  /** The time after which the process may drop the line; `Infinity` for never. */
+  expiresAtMs: number;
 }
 
 const encoder = new TextEncoder();
+// `ignoreBOM` keeps a byte order mark in the text instead of stripping it.
 const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
 
 /**
@@ -37,6 +38,10 @@ export class ExpectedOutput {
   /** The number of bytes of the first line that have been written. */
   #firstLineOffset = 0;
   #byteCount = 0;
+  /**
+   * The length of `#lines` in UTF-16 code units. Unlike `#byteCount`, it counts
+   * a partly written line in full.
+   */
   #charCount = 0;
   /** The number of dropped replies that have been removed from `#lines`. */
   #removedCount = 0;
@@ -62,11 +67,11 @@ export class ExpectedOutput {
 
   /**
    * Adds a line that the node has sent. The process may drop the line after
-   * `expiresAt`. Reports a violation if the buffer is now over capacity.
+   * `expiresAtMs`. Reports a violation if the buffer is now over capacity.
    */
-  add(envelope: Envelope, expiresAt: number): void {
+  add(envelope: Envelope, expiresAtMs: number): void {
     const bytes = encoder.encode(envelope.line + "\n");
-    this.#lines.push({ envelope, bytes, expiresAt });
+    this.#lines.push({ envelope, bytes, expiresAtMs });
     this.#byteCount += bytes.length;
     this.#charCount += countChars(envelope);
     if (this.#charCount > this.#maxChars) {
@@ -85,7 +90,9 @@ export class ExpectedOutput {
     const count = this.countDropped() - this.#removedCount;
     if (count === 0) return;
     this.#removedCount += count;
-    const byExpiry = this.#lines.toSorted((a, b) => a.expiresAt - b.expiresAt);
+    const byExpiry = this.#lines.toSorted((a, b) =>
+      a.expiresAtMs - b.expiresAtMs
+    );
     const dropped = new Set(byExpiry.slice(0, count));
     this.#lines = this.#lines.filter((line) => !dropped.has(line));
     for (const { bytes, envelope } of dropped) {
@@ -105,8 +112,9 @@ export class ExpectedOutput {
       if (line === undefined) {
         return this.#reportMismatch(bytes.subarray(start));
       }
-      const remainingCount = bytes.length - start;
-      const end = this.#firstLineOffset + remainingCount;
+      const remainingByteCount = bytes.length - start;
+      const end = this.#firstLineOffset + remainingByteCount;
+      // `subarray` stops at the end of the line if the bytes go beyond it.
       const expected = line.bytes.subarray(this.#firstLineOffset, end);
       const isMatch = expected.every((byte, i) => byte === bytes[start + i]);
       if (!isMatch) return this.#reportMismatch(bytes.subarray(start));

@@ -27,6 +27,8 @@ const MAX_LENGTH_FRACTION = 0.4;
  * be up for a while before the recovery period takes a minority down again.
  */
 const PERIOD_FRACTION_WITH_WIPES = 0.65;
+/** The probability that a crash lasts no longer than `QUICK_RESTART_MS`. */
+const QUICK_RESTART_PROBABILITY = 0.5;
 
 /** A range of whole numbers, including both ends. */
 interface Range {
@@ -51,15 +53,14 @@ function draw(random: Random, { min, max }: Range): number {
 }
 
 /**
- * Plans one to three random faults of each kind.
+ * Plans one to three random faults of each kind, ordered by start time.
  *
- * @param nodes The nodes' ids.
  * @param durationMs The time by which all faults have ended, in ms.
  */
 export function planFaults(
   random: Random,
   kinds: readonly FaultKind[],
-  nodes: readonly string[],
+  nodeIds: readonly string[],
   durationMs: number,
 ): Fault[] {
   const faults: Fault[] = [];
@@ -67,53 +68,54 @@ export function planFaults(
     const count = draw(random, { min: 1, max: MAX_FAULTS_PER_KIND });
     for (let i = 0; i < count; i++) {
       const window = drawWindow(random, durationMs);
-      faults.push(planFault(random, kind, nodes, window));
+      faults.push(planFault(random, kind, nodeIds, window));
     }
   }
   return faults.sort((a, b) => a.at - b.at);
 }
 
 function drawWindow(random: Random, durationMs: number): FaultWindow {
-  const latestStart = Math.floor(durationMs * LATEST_START_FRACTION);
-  const maxLength = Math.floor(durationMs * MAX_LENGTH_FRACTION) + 1;
-  const at = draw(random, { min: 0, max: latestStart });
-  const length = draw(random, { min: 1, max: maxLength });
-  return { at, until: Math.min(at + length, durationMs) };
+  const latestStartMs = Math.floor(durationMs * LATEST_START_FRACTION);
+  // Adding 1 keeps the range of lengths from being empty in a very short period.
+  const maxLengthMs = Math.floor(durationMs * MAX_LENGTH_FRACTION) + 1;
+  const at = draw(random, { min: 0, max: latestStartMs });
+  const lengthMs = draw(random, { min: 1, max: maxLengthMs });
+  return { at, until: Math.min(at + lengthMs, durationMs) };
 }
 
 /**
  * Draws a node and a probability. Both are drawn for every fault, even if
  * unused, to keep the random sequence stable.
  */
-function drawTarget(
+function drawNodeAndProbability(
   random: Random,
-  nodes: readonly string[],
+  nodeIds: readonly string[],
 ): { node: string; probability: number } {
-  const node = random.pick(nodes);
+  const node = random.pick(nodeIds);
   return { node, probability: draw(random, AFFECTED_PERCENT) / 100 };
 }
 
 /**
- * Plans a crash. Half of all crashes are so short that messages to the old
- * process reach the new one.
+ * Plans a crash. Some crashes are so short that messages to the old process
+ * can reach the new one.
  */
 function planCrash(
   random: Random,
   node: string,
   { at, until }: FaultWindow,
 ): NodeFault {
-  const quickRestartAt = Math.min(at + draw(random, QUICK_RESTART_MS), until);
-  const isQuick = random.chance(0.5);
-  return { kind: "crash", at, until: isQuick ? quickRestartAt : until, node };
+  const quickRestartAtMs = Math.min(at + draw(random, QUICK_RESTART_MS), until);
+  const isQuick = random.chance(QUICK_RESTART_PROBABILITY);
+  return { kind: "crash", at, until: isQuick ? quickRestartAtMs : until, node };
 }
 
 function planFault(
   random: Random,
   kind: FaultKind,
-  nodes: readonly string[],
+  nodeIds: readonly string[],
   window: FaultWindow,
 ): Fault {
-  const { node, probability } = drawTarget(random, nodes);
+  const { node, probability } = drawNodeAndProbability(random, nodeIds);
   switch (kind) {
     case "loss":
     case "duplication":
@@ -124,20 +126,20 @@ function planFault(
     case "throw":
       return { kind, ...window, probability };
     case "slow": {
-      const dest = random.pick(nodes);
+      const dest = random.pick(nodeIds);
       const factor = draw(random, SLOW_LINK_FACTOR);
       return { kind, ...window, src: node, dest, factor };
     }
     case "partition": {
       const shape = random.pick(PARTITION_SHAPES);
-      const drops = partitionDrops(shape, random.shuffle(nodes));
+      const drops = partitionDrops(shape, random.shuffle(nodeIds));
       return { kind, ...window, shape, drops };
     }
     case "crash":
       return planCrash(random, node, window);
     case "wipe": {
-      // The second draw is redundant, but known seeds depend on it.
-      const target = drawTarget(random, nodes);
+      // The second draw is redundant, but saved seeds depend on it.
+      const target = drawNodeAndProbability(random, nodeIds);
       return { ...planCrash(random, target.node, window), wipe: true };
     }
     case "pause":
@@ -202,14 +204,14 @@ export function planAllFaults(
     const complete = given.map((fault) => withDrops(fault, nodeIds));
     return { faults: complete, healthy: nodeIds };
   }
-  const faultPeriodMs = hasWipes(kinds)
+  const randomFaultsEndMs = hasWipes(kinds)
     ? Math.floor(PERIOD_FRACTION_WITH_WIPES * durationMs)
     : durationMs;
   const drawn = planFaults(
     new Random(seed, "faults"),
     kinds,
     nodeIds,
-    faultPeriodMs,
+    randomFaultsEndMs,
   );
 
   const random = new Random(seed, "recovery");
@@ -248,6 +250,7 @@ function planOutage(
 ): Fault {
   if (kind !== "partition") return { kind, ...window, node };
   const others = nodeIds.filter((other) => other !== node);
+  // The shape "single" isolates the first node of the list.
   const drops = partitionDrops("single", [node, ...others]);
   return { kind, ...window, shape: "single", drops };
 }

@@ -48,13 +48,17 @@ export interface InFlightWorld extends Scheduler {
 /** One copy of a message in flight. Only a duplicated message has several. */
 export interface MessageCopy {
   readonly envelope: Envelope;
-  /** Tells the copies of a message apart. The first is 0. */
+  /**
+   * Distinguishes the copies that are in flight together. The original is 0. A
+   * new copy may reuse the index of one that has arrived or was dropped.
+   */
   readonly index: number;
   readonly sentAtUs: number;
   arrivesAtUs: number;
   deliveryMode: DeliveryMode;
   /** The scheduled function that delivers this copy. */
   readonly arrive: () => void;
+  /** Cancels the scheduled call of `arrive`. Unset until it is scheduled. */
   cancelArrival?: () => void;
 }
 
@@ -114,7 +118,7 @@ export class InFlightMessages {
     return copies.toSorted((a, b) => a.arrivesAtUs - b.arrivesAtUs)[0];
   }
 
-  /** Removes a copy, so that it never arrives. */
+  /** Removes a copy that is in flight, so that it never arrives. */
   drop(copy: MessageCopy): void {
     copy.cancelArrival?.();
     this.#remove(copy);
@@ -147,7 +151,7 @@ export class InFlightMessages {
   list(): MessageInFlight[] {
     return this.#allCopies()
       .sort((a, b) => a.envelope.number - b.envelope.number)
-      .map(toPlainData);
+      .map(toMessageInFlight);
   }
 
   #copiesOf(messageNumber: number): MessageCopy[] {
@@ -158,6 +162,7 @@ export class InFlightMessages {
     return [...this.#copies.values()].flat();
   }
 
+  /** Forgets a copy, which must be in flight. */
   #remove(copy: MessageCopy): void {
     const { number } = copy.envelope;
     const copies = this.#copiesOf(number);
@@ -166,7 +171,7 @@ export class InFlightMessages {
   }
 }
 
-function toPlainData(copy: MessageCopy): MessageInFlight {
+function toMessageInFlight(copy: MessageCopy): MessageInFlight {
   const { envelope } = copy;
   // `messageOf` caches its result in the envelope, which a snapshot must not change.
   const { body } = messageOf({ ...envelope });

@@ -35,6 +35,7 @@ export interface MessageIntervention {
   copy?: number;
   /**
    * The delay of the message, or of its duplicate, in ms. Required for "delay".
+   * Not allowed for "drop" and "deliver".
    *
    * @default {0}
    */
@@ -50,7 +51,7 @@ export interface LinkIntervention {
   /** The receiver. */
   dest: string;
   /**
-   * Whether messages from `dest` to `src` still pass.
+   * Whether to leave the direction from `dest` to `src` unchanged.
    *
    * @default {false}
    */
@@ -59,7 +60,7 @@ export interface LinkIntervention {
 
 /**
  * Divides the nodes into groups that can't reach each other. Replaces all
- * earlier cuts.
+ * active cuts and partitions, including those of planned faults.
  */
 export interface PartitionIntervention {
   /** The action. */
@@ -95,13 +96,13 @@ export interface SlowIntervention {
   callbackMs?: number;
 }
 
-/** Changes a node's clocks. */
+/** Changes a node's clocks. An omitted setting keeps its current value. */
 export interface ClockIntervention {
   /** The action. */
   kind: "clock";
   /** The node. */
   node: string;
-  /** The speed of the monotonic clock. Must be positive; 1 is normal speed. */
+  /** The speed of the monotonic clock, from 0.001 to 1000; 1 is normal. */
   rate?: number;
   /** The offset of the wall clock, in ms. */
   wallOffsetMs?: number;

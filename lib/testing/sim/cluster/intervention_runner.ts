@@ -111,19 +111,22 @@ export class InterventionRunner {
     this.#outcomes.push(...pending.map(toPendingOutcome));
   }
 
-  /** Applies the next intervention, if there is one. */
+  /**
+   * Applies the next intervention, if there is one, and records its outcome. An
+   * intervention that meets an obstacle is recorded as "without effect".
+   */
   applyNext(): void {
     const intervention = this.next;
     if (intervention === undefined) return;
-    const number = this.#appliedCount++;
+    const index = this.#appliedCount++;
     const { step: _step, atMs: _atMs, ...action } = intervention;
     const obstacle = this.findObstacle(action);
-    this.#world.trace("intervene", { number, ...action, why: obstacle });
+    this.#world.trace("intervene", { number: index, ...action, why: obstacle });
     if (obstacle === undefined) {
-      this.#outcomes[number] = { intervention, outcome: "done" };
+      this.#outcomes[index] = { intervention, outcome: "done" };
       this.#apply(action);
     } else {
-      this.#outcomes[number] = {
+      this.#outcomes[index] = {
         intervention,
         outcome: "without effect",
         why: obstacle,
@@ -132,8 +135,9 @@ export class InterventionRunner {
   }
 
   /**
-   * Returns the reason why an intervention would have no effect now, if there
-   * is one.
+   * Returns the reason why an intervention can't be applied now, if there is
+   * one. Until the faults end, the kinds "partition", "slow", "clock", "send"
+   * and "ask" always apply, even if they change nothing.
    */
   findObstacle(action: InterventionAction): string | undefined {
     const { healsAtMs } = this.#world;
@@ -194,8 +198,10 @@ export class InterventionRunner {
     const process = this.#world.processes.require(node);
     switch (kind) {
       case "crash":
+        // A process that is shutting down counts as down.
         return process.isListening ? undefined : `${node} is down`;
       case "restart": {
+        // A restart works by ending the crash fault, so it needs an active one.
         const hasCrashed = this.#activeFaultsOf("crash", node).length > 0;
         return hasCrashed ? undefined : `${node} is not down`;
       }
@@ -247,6 +253,7 @@ export class InterventionRunner {
     const { inFlight } = this.#world;
     const target = inFlight.find(message, copy);
     if (target === undefined) {
+      // Unreachable: `findObstacle` has found the message.
       throw new Error(`message ${message} is not in flight`);
     }
     const delayUs = Math.round(ms * 1000);
@@ -283,8 +290,9 @@ export class InterventionRunner {
   }
 
   #send({ src, dest, body }: SendIntervention): void {
-    const msg_id = this.#nextMsgId++;
-    this.#world.send({ src, dest, body: { msg_id, ...body } });
+    const msgId = this.#nextMsgId++;
+    // The body's own `msg_id`, if it has one, takes precedence.
+    this.#world.send({ src, dest, body: { msg_id: msgId, ...body } });
   }
 
   #isCut(link: Link): boolean {
@@ -359,7 +367,10 @@ function isSameLink(a: Link, b: Link): boolean {
   return a.src === b.src && a.dest === b.dest;
 }
 
-/** The nodes that are in none of the groups count as one more group. */
+/**
+ * Lists the links between nodes of different groups. The nodes that are in none
+ * of the groups count as one more group.
+ */
 function findLinksBetweenGroups(
   nodes: readonly string[],
   groups: readonly (readonly string[])[],

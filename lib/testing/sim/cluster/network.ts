@@ -31,6 +31,7 @@ export const DEFAULT_LATENCY: Latency = {
   distribution: "exponential",
   meanMs: 5,
 };
+const DEFAULT_CLIENT_LATENCY: Latency = { distribution: "constant", meanMs: 0 };
 /**
  * Reordering holds a message back for up to this many times the mean latency.
  */
@@ -60,8 +61,7 @@ export class Network {
   constructor(random: Random, options: NetworkOptions = {}) {
     this.#random = random;
     this.#latency = options.latency ?? DEFAULT_LATENCY;
-    this.#clientLatency = options.clientLatency ??
-      { distribution: "constant", meanMs: 0 };
+    this.#clientLatency = options.clientLatency ?? DEFAULT_CLIENT_LATENCY;
   }
 
   /**
@@ -101,7 +101,7 @@ export class Network {
 
   /**
    * Draws a message's latency in µs, including delays from slow links and
-   * reordering.
+   * reordering. Reordering affects only the "cluster" route.
    *
    * @param maxSlowUs The highest latency that slow links may cause, in µs.
    */
@@ -143,6 +143,7 @@ export class Network {
     if (corruption === "numeric type" && BODY_WITH_TYPE.test(line)) {
       return line.replace(BODY_WITH_TYPE, '"body":{"type":7');
     }
+    // Truncation is also the fallback if the body doesn't start with its type.
     return line.slice(0, this.#random.int(line.length));
   }
 }

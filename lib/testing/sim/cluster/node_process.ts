@@ -158,8 +158,8 @@ export class NodeProcess implements ObservedProcess {
   }
 
   /** Sets the function that supplies the user's data for snapshots. */
-  show(fn: () => unknown): void {
-    this.#getUserData = fn;
+  show(getUserData: () => unknown): void {
+    this.#getUserData = getUserData;
   }
 
   /**
@@ -243,11 +243,13 @@ export class NodeProcess implements ObservedProcess {
   }
 
   /**
-   * Asks a process with pipes to exit, in a randomly chosen way. Resumes the
-   * process first if it is paused.
+   * Asks a process with pipes to end, in a randomly chosen way. Resumes the
+   * process first if it is paused. Does nothing if the process has no pipes or
+   * has already been asked to end.
    *
-   * @param finalRequest A final request, delivered unless the process gets SIGTERM. It
-   *   triggers a write, which is how a process detects a broken pipe.
+   * @param finalRequest A request that is delivered unless the process gets
+   *   SIGTERM. At the end of input, it tests a last line without a line feed.
+   *   With a broken pipe, it triggers the write that detects the break.
    */
   stop(finalRequest: Envelope): void {
     const pipes = this.#listeningPipes;
@@ -330,6 +332,7 @@ export class NodeProcess implements ObservedProcess {
     }
   }
 
+  /** Returns a copy of an envelope that records when its line became readable. */
   #withArrivalTime(envelope: Envelope): Envelope {
     return { ...envelope, readableAt: this.clock.arrivalMs };
   }
@@ -386,6 +389,7 @@ export class NodeProcess implements ObservedProcess {
       firstMsgId,
       clock: this.#createNodeClock(),
       onReap: (report) => {
+        // The oracle models only the current incarnation.
         if (incarnation === this.incarnation) {
           this.#observer.oracle.onReapReport(report);
         }
@@ -419,11 +423,11 @@ export class NodeProcess implements ObservedProcess {
   }
 
   /** Connects the node to pipes. */
-  #connectPipes(node: AnyNode, bytes: ResolvedBytesOptions): void {
+  #connectPipes(node: AnyNode, bytesOptions: ResolvedBytesOptions): void {
     const { random, stallsUntilUs } = this.#options;
     const isAlive = (): boolean => this.#pipes === pipes;
     const world = this.#createPipesWorld(isAlive);
-    const pipes = new Pipes(world, random, bytes, stallsUntilUs);
+    const pipes = new Pipes(world, random, bytesOptions, stallsUntilUs);
     this.#pipes = pipes;
     const io = new PipeIo(pipes, {
       observer: this.#observer,
@@ -431,8 +435,8 @@ export class NodeProcess implements ObservedProcess {
       isAlive,
     });
     this.#io = io;
-    io.run(node).then((code) => {
-      if (isAlive()) this.#handleExit(code, pipes);
+    io.run(node).then((exitCode) => {
+      if (isAlive()) this.#handleExit(exitCode, pipes);
     });
     this.turns.startAsync();
   }
@@ -441,8 +445,9 @@ export class NodeProcess implements ObservedProcess {
     const world = this.#world;
     return {
       nowUs: () => world.nowUs(),
-      schedule: (us, fn) => world.schedule(us, fn),
+      schedule: (atUs, fn) => world.schedule(atUs, fn),
       setTimer: (fn, delayMs) => {
+        // The delay is on the process's clock, which may run fast or slow.
         const delayUs = Math.ceil(delayMs * 1000 / this.clock.rate);
         return world.schedule(world.nowUs() + delayUs, fn);
       },
@@ -450,15 +455,15 @@ export class NodeProcess implements ObservedProcess {
         if (isAlive()) this.turns.schedule();
       },
       send: (envelope) => world.send(envelope),
-      recordTransfer: (direction, count) =>
-        world.trace(direction, `"node":"${this.id}","bytes":${count}`),
+      recordTransfer: (direction, byteCount) =>
+        world.trace(direction, `"node":"${this.id}","bytes":${byteCount}`),
       reportViolation: (text) => this.#reportViolation("every-line", text),
     };
   }
 
-  #handleExit(code: number, pipes: Pipes): void {
-    this.#world.trace("exit", `"node":"${this.id}","code":${code}`);
-    pipes.checkExit(code, this.timers.size);
+  #handleExit(exitCode: number, pipes: Pipes): void {
+    this.#world.trace("exit", `"node":"${this.id}","code":${exitCode}`);
+    pipes.checkExit(exitCode, this.timers.size);
     this.checkDrained();
     this.kill();
   }
