@@ -842,11 +842,12 @@ Deno.test("an intervention in the past discards the later trace, and setInterven
   assertEquals(playback.simulation.result!.hash, hash);
 });
 
-Deno.test("an intervention before the first step gives the same run with or without a snapshot", async () => {
-  const [plain, inspected] = [new Simulation(CALM), new Simulation(CALM)];
-  inspected.snapshot();
-  for (const simulation of [plain, inspected]) {
-    await simulation.intervene({ kind: "crash", node: "n0" });
-  }
-  assertEquals((await plain.run()).hash, (await inspected.run()).hash);
+Deno.test("intervene after a plain run says how to start a simulation that allows it", async () => {
+  const simulation = new Simulation(CALM);
+  await simulation.run();
+  await assertRejects(
+    () => simulation.intervene({ kind: "crash", node: "n0" }),
+    Error,
+    "start it with 'step'",
+  );
 });
