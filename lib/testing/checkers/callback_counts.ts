@@ -27,7 +27,7 @@ const REPLY_PROCESSING_MS = 250;
 /** An RPC as recorded by its target, the test service that receives it. */
 export interface SeenRpc {
   msgId: number | undefined;
-  /** The times of the target's replies, on the clock of the history. */
+  /** The times of the target's replies, in ms on the clock of the history. */
   repliedAt: number[];
 }
 
@@ -45,13 +45,13 @@ export interface CallbackCount {
   reportedCount: number;
   /** The RPCs that are certainly pending, oldest first. */
   certainlyPending: Rpc[];
-  /** The number of RPCs that may be pending. */
+  /** The number of RPCs that may be pending, including `certainlyPending`. */
   maxPendingCount: number;
   /** The RPCs that must have expired, and have no reply yet. */
   expired: Rpc[];
   /** The answered RPCs whose callbacks must have been removed by now. */
   answered: Rpc[];
-  /** The number of RPCs of any age that have no reply yet. */
+  /** The number of RPCs, expired or not, that were certainly sent and have no reply yet. */
   unansweredCount: number;
 }
 
@@ -77,13 +77,13 @@ export function classifyRpcs(
   };
   for (const rpc of rpcs) {
     const { trigger } = rpc;
-    const answeredAt = firstReplyAt(rpc);
     if (trigger.invokedAt > entry.completedAt) break;
 
-    // The node took its count at an unknown time between request and reply.
+    // The node took its count at an unknown time between request and reply. It must
+    // include the RPC that the same request triggered.
     const isRegistered = trigger === entry ||
       trigger.completedAt <= entry.invokedAt;
-    const isUnanswered = answeredAt > entry.completedAt;
+    const isUnanswered = firstReplyAt(rpc) > entry.completedAt;
     if (isRegistered && isUnanswered) {
       count.unansweredCount++;
       if (isTooYoungToExpire(rpc, entry.completedAt)) {
@@ -99,8 +99,8 @@ export function classifyRpcs(
   return count;
 }
 
-function isTooYoungToExpire({ trigger }: Rpc, time: number): boolean {
-  return time < trigger.invokedAt + MIN_LIFETIME_MS;
+function isTooYoungToExpire({ trigger }: Rpc, timeMs: number): boolean {
+  return timeMs < trigger.invokedAt + MIN_LIFETIME_MS;
 }
 
 /**

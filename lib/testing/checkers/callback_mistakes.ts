@@ -29,7 +29,8 @@ const STOPPED_REAPER_THRESHOLD_MS = 4000;
 const MIN_SHOWN_AGE_MS = 100;
 
 /**
- * Explains a node's first wrong count, if it has one.
+ * Explains a node's first wrong count, if it has one. If the node keeps expired
+ * callbacks, the problem may cite a later count that shows this more clearly.
  *
  * @param counts All counts of the node, in order.
  * @param rpcs All RPCs of the node.
@@ -40,10 +41,20 @@ export function findWrongCount(
 ): Problem | undefined {
   const wrong = counts.find((count) => isTooLow(count) || isTooHigh(count));
   if (wrong === undefined) return undefined;
-  if (!isTooLow(wrong)) return explainHighCount(wrong, counts);
+  return isTooLow(wrong)
+    ? explainLowCount(wrong, counts, rpcs)
+    : explainHighCount(wrong, counts);
+}
+
+/** Explains a count that is too low. */
+function explainLowCount(
+  wrong: CallbackCount,
+  counts: readonly CallbackCount[],
+  rpcs: readonly Rpc[],
+): Problem {
   const { entry, reportedCount, certainlyPending } = wrong;
   const minimum = describePending(certainlyPending.length);
-  const reason = explainLowCount(wrong, counts, rpcs);
+  const reason = guessLowCountReason(wrong, counts, rpcs);
   const text =
     `${entry.node} counts ${reportedCount}, but at least ${minimum}: ${reason}`;
   return wrongCountProblem(wrong, text);
@@ -129,7 +140,7 @@ function countReaped(count: CallbackCount): number {
 }
 
 /** Returns the most likely reason why a node counts too few callbacks. */
-function explainLowCount(
+function guessLowCountReason(
   wrong: CallbackCount,
   counts: readonly CallbackCount[],
   rpcs: readonly Rpc[],
@@ -145,6 +156,7 @@ function explainLowCount(
   const hadExtraReply = rpcs.some((rpc) =>
     hasExtraReplyBefore(rpc, wrong.entry.completedAt)
   );
+  // A timeout this short would have caused a low count before any extra reply.
   if (hadExtraReply && ageMs < CLEARLY_EARLY_MS) {
     return "a late or repeated reply lowers the count, although its callback has gone";
   }
@@ -177,12 +189,12 @@ function ageOfYoungestMissing(
   return entry.completedAt - youngest.trigger.invokedAt;
 }
 
-/** Whether an RPC got a repeated or late reply before `time`. */
+/** Whether an RPC got a repeated or late reply before `timeMs`. */
 function hasExtraReplyBefore(
   { trigger, repliedAt }: Rpc,
-  time: number,
+  timeMs: number,
 ): boolean {
-  const replyTimes = repliedAt.filter((at) => at < time);
+  const replyTimes = repliedAt.filter((at) => at < timeMs);
   const hasRepeatedReply = replyTimes.length > 1;
   const earliestExpiry = trigger.invokedAt + MIN_LIFETIME_MS;
   return hasRepeatedReply || replyTimes.some((at) => at > earliestExpiry);

@@ -29,6 +29,7 @@ const COVERAGE_CASES: Readonly<
   Record<string, (count: CallbackCount) => boolean>
 > = {
   "whether callbacks stay for 2 s": hasCallbackNearExpiry,
+  // The final count follows a pause, in which even a slow node can catch up.
   "whether callbacks always go within 3 s": ({ entry, expired }) =>
     !entry.final && expired.length > 0,
   "whether a reply removes its callback": showsRemovalByReply,
@@ -52,7 +53,8 @@ function wasAnsweredRepeatedly(rpc: Rpc): boolean {
 }
 
 /**
- * Reports each node's first mistake, and then the cases that the run didn't cover.
+ * Reports at most one mistake per node, and then the cases that the run didn't cover.
+ * A failed request takes precedence over a wrong RPC, and that over a wrong count.
  *
  * @param seenRpcs The RPCs that reached their target, by the index of their operation.
  * @param graceMs The extra time that a node gets to remove a callback.
@@ -104,7 +106,7 @@ function matchRpcs(
  * gap yields a passing finding that names the untested case.
  */
 function checkCoverage(
-  counts: CallbackCount[],
+  counts: readonly CallbackCount[],
   nodeIds: readonly string[],
 ): Finding[] {
   const check = "proof";
@@ -153,7 +155,7 @@ function findWrongRpc(
   fires: readonly HistoryEntry[],
   seenRpcs: ReadonlyMap<unknown, SeenRpc>,
 ): Problem | undefined {
-  const ids = new Set<number>();
+  const usedMsgIds = new Set<number>();
   for (const fire of fires.filter(({ status }) => status === "ok")) {
     const rpc = seenRpcs.get(fire.index);
     if (rpc === undefined) {
@@ -161,12 +163,12 @@ function findWrongRpc(
         `${fire.node} acknowledged send_fire_forget, but never sent the payload to its target`;
       return problem("missing-values", [fire], text);
     }
-    if (rpc.msgId === undefined || ids.has(rpc.msgId)) {
+    if (rpc.msgId === undefined || usedMsgIds.has(rpc.msgId)) {
       const text =
         `${fire.node} sent an RPC without a msg_id of its own, so no reply can find its callback`;
       return problem("wrong-value", [fire], text);
     }
-    ids.add(rpc.msgId);
+    usedMsgIds.add(rpc.msgId);
   }
   return undefined;
 }

@@ -70,7 +70,10 @@ interface Rules {
   mildestProhibitedCycle: Cycle;
   /** The strongest order that transactions must respect. */
   order?: CycleOrder;
-  /** Whether a transaction may read aborted or intermediate writes. */
+  /**
+   * Whether a transaction may read aborted or intermediate writes. If so, reads may
+   * also disagree on the order of a list.
+   */
   allowsDirtyReads?: true;
   /** Whether a transaction must read the same value of a key each time. */
   requiresRepeatableReads?: true;
@@ -140,7 +143,7 @@ const MODELS: Readonly<Record<ConsistencyModel, Rules>> = {
   "strict-serializable": { ...SERIALIZABLE, ...IN_REAL_TIME },
 };
 
-/** All consistency models, weaker ones first. */
+/** All consistency models, roughly from weakest to strongest. Some are incomparable. */
 export const CONSISTENCY_MODELS: readonly ConsistencyModel[] = Object.keys(
   MODELS,
 ) as ConsistencyModel[];
@@ -156,9 +159,10 @@ export type Anomaly =
   | `${Cycle}${CycleOrder}`;
 
 /**
- * Returns the anomalies that at least one of the models prohibits.
+ * Returns the anomalies that at least one of the models prohibits. Omits
+ * `lost-update` if the result includes `G2-item`.
  *
- * @throws {RangeError} A model doesn't exist.
+ * @throws {RangeError} One of `models` is not in {@linkcode CONSISTENCY_MODELS}.
  */
 export function prohibitedBy(
   models: readonly ConsistencyModel[],

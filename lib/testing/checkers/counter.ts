@@ -34,10 +34,11 @@ const MAX_LISTED_SUMS = 3;
 /**
  * Checks a counter. Every `read` must return a value that is possible with the
  * additions (`add`) sent before. Every final read must return the sum of all
- * confirmed additions and any of the unconfirmed ones.
+ * confirmed additions and any of those with an unknown outcome. With `inMemory`, a
+ * crash may also lose confirmed additions, but all final reads must agree.
  *
  * @param history Operations `add`, whose value is the amount to add, and `read`.
- * @param options Further requirements for reads.
+ * @param options The guarantees that the counter gives for reads.
  */
 export function checkCounter(
   history: readonly HistoryEntry[],
@@ -107,6 +108,7 @@ class ReadChecker {
     }
   }
 
+  /** Returns the first problem with a successful read, if any. */
   check(read: HistoryEntry): Problem | undefined {
     const { result } = read;
     if (!isSafeInteger(result)) {
@@ -125,6 +127,7 @@ class ReadChecker {
         expected,
       );
     }
+    // If there are too many sums to list, even a final read only has its range checked.
     return read.final && this.finalSums
       ? this.#checkFinal(read, result, this.finalSums)
       : this.#checkRange(read, result);
@@ -141,8 +144,8 @@ class ReadChecker {
         const additions = plural(this.#uncertainCount, "addition");
         fact += `, as ${additions} may or may not have happened`;
       }
-      const { least, most } = findRange(sums);
-      return reportContradiction("wrong-sum", [read], fact, [least, most]);
+      const { least, greatest } = findRange(sums);
+      return reportContradiction("wrong-sum", [read], fact, [least, greatest]);
     }
     const minimum = this.#finalMinimum;
     if (minimum === undefined || result >= minimum) return undefined;
@@ -155,20 +158,23 @@ class ReadChecker {
    * possible while the read was in flight.
    */
   #checkRange(read: HistoryEntry, result: number): Problem | undefined {
-    const allowed = this.#requestedTotals.until(read.completedAt, "inclusive");
+    const requested = this.#requestedTotals.until(
+      read.completedAt,
+      "inclusive",
+    );
     const confirmed = this.#confirmedTotalsByProcess.get(processOf(read));
     const required = confirmed?.until(read.invokedAt, "exclusive") ??
       ZERO_TOTALS;
     // The sum is lowest if all requested decreases have taken effect, but only those
     // increases that this process has confirmed. The opposite gives the highest sum.
-    const least = allowed.negative + required.positive;
-    const most = allowed.positive + required.negative;
-    if (result >= least && result <= most) return undefined;
-    let fact = `the sum was between ${least} and ${most} at that time`;
+    const least = requested.negative + required.positive;
+    const greatest = requested.positive + required.negative;
+    if (result >= least && result <= greatest) return undefined;
+    let fact = `the sum was between ${least} and ${greatest} at that time`;
     if (this.#refusedAdds.some((add) => add.invokedAt < read.completedAt)) {
       fact += ", without the additions that were refused";
     }
-    return reportContradiction("wrong-sum", [read], fact, [least, most]);
+    return reportContradiction("wrong-sum", [read], fact, [least, greatest]);
   }
 }
 
@@ -200,22 +206,26 @@ function findDisagreements(
   });
 }
 
-function findRange(sums: ReadonlySet<number>): { least: number; most: number } {
+function findRange(
+  sums: ReadonlySet<number>,
+): { least: number; greatest: number } {
   let least = Infinity;
-  let most = -Infinity;
+  let greatest = -Infinity;
   for (const sum of sums) {
     least = Math.min(least, sum);
-    most = Math.max(most, sum);
+    greatest = Math.max(greatest, sum);
   }
-  return { least, most };
+  return { least, greatest };
 }
 
 /** Describes the possible sums, to explain why `result` is not among them. */
 function describeSums(sums: ReadonlySet<number>, result: number): string {
   if (sums.size <= MAX_LISTED_SUMS) return [...sums].join(" or ");
-  const { least, most } = findRange(sums);
-  const gap = result > least && result < most ? `, and never ${result}` : "";
-  return `between ${least} and ${most}${gap}`;
+  const { least, greatest } = findRange(sums);
+  const gap = result > least && result < greatest
+    ? `, and never ${result}`
+    : "";
+  return `between ${least} and ${greatest}${gap}`;
 }
 
 /**

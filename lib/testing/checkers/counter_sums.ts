@@ -31,7 +31,7 @@ export function possibleSums(
   incarnations: Incarnations | undefined,
 ): Set<number> | undefined {
   let certainSum = 0;
-  const uncertain: number[] = [];
+  const uncertainDeltas: number[] = [];
   const byCrashedProcess = new Map<string, HistoryEntry[]>();
   for (const add of adds) {
     const mayBeLost = incarnations !== undefined &&
@@ -41,14 +41,14 @@ export function possibleSums(
     if (mayBeLost && isProcessKnown) {
       addToGroup(byCrashedProcess, processOf(add), add);
     } else if (mayBeLost || add.status !== "ok") {
-      uncertain.push(deltaOf(add));
+      uncertainDeltas.push(deltaOf(add));
     } else {
       certainSum += deltaOf(add);
     }
   }
   return sumChoices([
     [certainSum],
-    ...uncertain.map((delta) => [0, delta]),
+    ...uncertainDeltas.map((delta) => [0, delta]),
     ...Array.from(byCrashedProcess.values(), sumsUntilCrash),
   ]);
 }
@@ -89,14 +89,16 @@ function sumsUntilCrash(adds: readonly HistoryEntry[]): number[] | undefined {
   }
   if (greatest - least > MAX_SPAN) return undefined;
 
-  let sums = 1n << BigInt(-least); // the initial sum, 0
-  for (const time of peakTimes(adds)) sums |= sumsAt(time, adds, least);
-  return decodeSums(sums, least);
+  let sumBits = 1n << BigInt(-least); // the initial sum, 0
+  for (const timeMs of peakTimes(adds)) {
+    sumBits |= sumBitsAt(timeMs, adds, least);
+  }
+  return decodeSums(sumBits, least);
 }
 
 /** Lists the sums in a bit set. For example, 0b101 with a `least` of -1 holds -1 and 1. */
-function decodeSums(bitSet: bigint, least: number): number[] {
-  const lowestBitFirst = [...bitSet.toString(2)].reverse();
+function decodeSums(sumBits: bigint, least: number): number[] {
+  const lowestBitFirst = [...sumBits.toString(2)].reverse();
   const sums: number[] = [];
   for (const [i, bit] of lowestBitFirst.entries()) {
     if (bit === "1") sums.push(least + i);
@@ -105,21 +107,21 @@ function decodeSums(bitSet: bigint, least: number): number[] {
 }
 
 /**
- * Returns the sums that are possible at `time`: the completed additions plus any
+ * Returns the sums that are possible at `timeMs`: the completed additions plus any
  * subset of the additions in flight. Bit `i` of the result stands for the sum
  * `bitZeroSum + i`.
  */
-function sumsAt(
-  time: number,
+function sumBitsAt(
+  timeMs: number,
   adds: readonly HistoryEntry[],
   bitZeroSum: number,
 ): bigint {
   let lowest = 0;
   let sumBits = 1n; // bit `i` stands for the sum `lowest + i`
   for (const add of adds) {
-    if (add.invokedAt > time) continue;
+    if (add.invokedAt > timeMs) continue;
     const delta = deltaOf(add);
-    if (add.completedAt <= time) {
+    if (add.completedAt <= timeMs) {
       lowest += delta;
     } else {
       // An optional -3 equals a certain -3 and an optional +3, so all shifts go left.

@@ -40,19 +40,22 @@ import {
  * - `unsent`: polls return only messages that were sent to that key before, and
  *   whose send did not fail.
  * - `order`: the offsets in a poll increase, and start at the requested one or
- *   later. The offsets of successive sends to a node increase, too.
+ *   later. The offsets of successive sends to a log on one node increase, too, until
+ *   the node restarts.
  * - `skipped`: a poll omits no known message between the requested offset and the
  *   last offset returned. A client that resumed from there would never see it.
  * - `lost`: the final polls of each node return all confirmed messages. Final
  *   polls are repeated until they return no more messages.
- * - `committed`: a node reports only offsets that a client has committed, or 0. Until
- *   it restarts, it never reports a lower offset than it has already confirmed or
- *   reported. At the end, all nodes report the same offsets, and these are at least
- *   as high as every confirmed commit.
+ * - `committed`: a node reports only offsets that a client has tried to commit. An
+ *   offset of 0 or less needs no commit. Until a node restarts, it never reports a
+ *   lower offset than it has already confirmed or reported. At the end, all nodes
+ *   report the same offsets, and these are at least as high as every confirmed commit.
  *
  * @param history Operations with these fields:
  *   - `send`: `key` is the log, `value` is the message, and `result` is its offset.
- *   - `poll` and `commit`: `value` maps logs to offsets.
+ *   - `poll`: `value` maps logs to offsets, and `result` maps them to lists of
+ *     `[offset, message]`.
+ *   - `commit`: `value` maps logs to offsets.
  *   - `committed`: `value` lists the logs, and `result` maps them to offsets.
  */
 export function checkLogs(history: readonly HistoryEntry[]): Finding[] {
@@ -166,6 +169,7 @@ function* findUnrequestedKeys(
  */
 function* checkPollOrder(batches: readonly Batch[]): Generator<Problem> {
   for (const { poll, key, records } of batches) {
+    // An unrequested log has no start offset. The `unrequested` check reports it.
     let minOffset = poll.value[key] ?? 0;
     for (const [offset] of records) {
       if (offset < minOffset) {
@@ -183,8 +187,8 @@ function* checkPollOrder(batches: readonly Batch[]): Generator<Problem> {
 function* checkSendOrder(sends: readonly Send[]): Generator<Problem> {
   const earlierSends = new Map<string, Send[]>();
   for (const send of sends) {
-    const restartedDuringSend = send.incarnation === undefined;
-    if (restartedDuringSend) continue;
+    // If the node restarted during the send, either process may have replied.
+    if (send.incarnation === undefined) continue;
     const { key, result: offset } = send;
     const processAndLog = `${processOf(send)} ${canonical(key)}`;
     const conflicting = earlierSends.get(processAndLog)

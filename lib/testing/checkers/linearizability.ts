@@ -80,13 +80,13 @@ export interface RegistersOptions {
 }
 
 /**
- * Checks that a history of registers, one for each key, is linearizable. As in
- * Maelstrom, an operation that was refused did not happen, and a read that
+ * Checks that a history of registers, one for each key, is linearizable. By default,
+ * as in Maelstrom, an operation that was refused did not happen, and a read that
  * returns `null` is compatible with any value.
  *
  * @param history Operations `read`, `write` and `cas`.
- * @param maxSteps The maximum number of search steps per key. If the search needs
- *   more, the outcome is "unknown".
+ * @param maxSteps The maximum number of search steps per key, by default a million.
+ *   If the search needs more, the outcome is "unknown".
  * @param options Whether to check more than Maelstrom does.
  */
 export function checkRegisters(

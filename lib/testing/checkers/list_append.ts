@@ -55,7 +55,8 @@ export interface ListAppendOptions {
  * These checks apply to every consistency model:
  * - `shape`: the reply has the requested operations. Each read has a list, or
  *   `null` if the list is empty.
- * - `internal`: a transaction reads its own earlier appends.
+ * - `internal`: a transaction reads its own earlier appends. With `likeElle`, this
+ *   check depends on the model, too.
  * - `duplicates`: no read contains an element twice.
  * - `unwritten`: a read contains only appended elements.
  *
@@ -66,7 +67,8 @@ export interface ListAppendOptions {
  *   and a transaction's elements are in the order in which it appended them.
  * - `G1a`: no read contains an element of a failed transaction.
  * - `G1b`: no read ends between two appends of another transaction.
- * - `lost-update`: no two transactions append to the same list after reading it.
+ * - `lost-update`: no two transactions read the same version of a list and then
+ *   append to it.
  * - `G0`, `G1c`, `G-single-item`, `G-nonadjacent-item`, `G2-item`, and the same
  *   with `-process` or `-realtime`: there is no such cycle of dependencies.
  *
@@ -77,7 +79,7 @@ export interface ListAppendOptions {
  * checker can miss an anomaly only if it involves such elements.
  *
  * @param history Operations `txn`.
- * @throws {RangeError} A consistency model doesn't exist.
+ * @throws {RangeError} `consistencyModels` contains an unknown model.
  */
 export function checkListAppend(
   history: readonly HistoryEntry[],
@@ -86,7 +88,7 @@ export function checkListAppend(
   const { realTime = true, likeElle = false } = options;
   const defaultModel = realTime ? "strict-serializable" : "serializable";
   const prohibited = prohibitedBy(options.consistencyModels ?? [defaultModel]);
-  const checklist = createChecklist(prohibited, options);
+  const checklist = createChecklist(prohibited, likeElle);
   const { all, committed, possiblyCommitted, malformed, unchecked } =
     selectCheckable(history, isListOrNull);
   checklist.addAll("shape", malformed);
@@ -117,10 +119,11 @@ export function checkListAppend(
 
 function createChecklist(
   prohibited: ReadonlySet<Anomaly>,
-  { likeElle }: ListAppendOptions,
+  likeElle: boolean,
 ): Checklist {
   const checklist = new Checklist();
   checklist.enable("shape");
+  // Elle reports `internal` only if the model prohibits it, which the loop below covers.
   if (!likeElle) checklist.enable("internal");
   checklist.enable("duplicates", "unwritten");
   for (const anomaly of prohibited) {

@@ -27,15 +27,16 @@ export function checkIdsComparable(
   );
 }
 
+/** Compares each id with the least and greatest so far. Returns at most one problem. */
 function findIncomparableIds(history: readonly HistoryEntry[]): Problem[] {
   const [first, ...others] = history.filter(({ status }) => status === "ok");
   if (first === undefined) return [];
   let least = first;
   let greatest = first;
   for (const entry of others) {
-    const orderVsLeast = compare(entry.result, least.result);
+    const orderVsLeast = compareLikeClojure(entry.result, least.result);
     if (orderVsLeast === undefined) return [reportIncomparable([least, entry])];
-    const orderVsGreatest = compare(entry.result, greatest.result);
+    const orderVsGreatest = compareLikeClojure(entry.result, greatest.result);
     if (orderVsGreatest === undefined) {
       return [reportIncomparable([greatest, entry])];
     }
@@ -56,7 +57,7 @@ function reportIncomparable(entries: readonly HistoryEntry[]): Problem {
  * Compares JSON values like Clojure's `compare`. Returns `undefined` where Clojure
  * throws: for objects, and for values of different types other than `null`.
  */
-function compare(a: unknown, b: unknown): number | undefined {
+function compareLikeClojure(a: unknown, b: unknown): number | undefined {
   if (a === null) return b === null ? 0 : -1;
   if (b === null) return 1;
   if (Array.isArray(a) && Array.isArray(b)) return compareLists(a, b);
@@ -75,7 +76,7 @@ function compareLists(
 ): number | undefined {
   if (a.length !== b.length) return a.length - b.length;
   for (const [i, item] of a.entries()) {
-    const order = compare(item, b[i]);
+    const order = compareLikeClojure(item, b[i]);
     if (order !== 0) return order;
   }
   return 0;
@@ -97,6 +98,7 @@ export function checkOffsetsSmall(history: readonly HistoryEntry[]): Finding[] {
   return toFindings(CHECK, findHugeOffset(history), "the offsets are small");
 }
 
+/** Reports the send, if any, with which the logs reach {@linkcode MAX_TOTAL_OFFSETS}. */
 function findHugeOffset(history: readonly HistoryEntry[]): Problem[] {
   const highestByLog = new Map<string, number>();
   let total = 0;
@@ -115,7 +117,10 @@ function findHugeOffset(history: readonly HistoryEntry[]): Problem[] {
   return [];
 }
 
-/** Checks that no log appears in poll results only with an empty list of messages. */
+/**
+ * Checks that each log in the polls' results has a message in at least one of them.
+ * Maelstrom's checker crashes otherwise.
+ */
 export function checkPolledLogsNonEmpty(
   history: readonly HistoryEntry[],
 ): Finding[] {

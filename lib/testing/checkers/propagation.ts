@@ -40,7 +40,8 @@ export function measurePropagation(
   const reads = history
     .filter(({ f, status }) => f === "read" && status === "ok")
     .filter(hasListResult);
-  const index = new ReadIndex(reads);
+  const readIndex = new ReadIndex(reads);
+  // Unlike a descending sort, this puts the later request first if start times are equal.
   const latestFirst = reads.toSorted((a, b) => a.invokedAt - b.invokedAt)
     .reverse();
   const lastAbsences = findLastAbsences(latestFirst, adds.keys());
@@ -48,13 +49,14 @@ export function measurePropagation(
   const propagation: Propagation = { latenciesMs: [], lost: 0 };
   for (const [element, add] of adds) {
     const lastRead = latestFirst.find((read) => !precedes(read, add));
+    // Reads that ended before the addition began say nothing about the element.
     if (lastRead === undefined) continue;
     // The operations whose replies made the element known.
     const witnesses = add.status === "ok" ? [add] : [];
-    const firstRead = index.findFirstRead(element, add);
+    const firstRead = readIndex.findFirstRead(element, add);
     if (firstRead) witnesses.push(firstRead);
 
-    if (index.contains(lastRead, element)) {
+    if (readIndex.contains(lastRead, element)) {
       const knownAt = Math.min(...witnesses.map((entry) => entry.completedAt));
       const absentAt = lastAbsences.get(element);
       const wasMissedOnceKnown = absentAt !== undefined && absentAt > knownAt;
@@ -108,8 +110,8 @@ class ReadIndex {
   }
 
   /**
-   * Returns the first read that contains `element`, ignoring reads that ended
-   * before `add` began.
+   * Returns the earliest-ending read that contains `element`, ignoring reads that
+   * ended before `add` began.
    */
   findFirstRead(element: string, add: HistoryEntry): SetRead | undefined {
     const first = this.#firstReadByElement.get(element);
@@ -129,7 +131,7 @@ function findLastAbsences(
   latestFirst: readonly SetRead[],
   added: Iterable<string>,
 ): Map<string, number> {
-  const absentAt = new Map<string, number>();
+  const lastAbsences = new Map<string, number>();
   const alwaysPresent = new Set(added);
   const differ = new ReadDiffer();
   for (const read of latestFirst) {
@@ -140,8 +142,8 @@ function findLastAbsences(
     for (const element of candidates) {
       if (elements.has(element) || !alwaysPresent.has(element)) continue;
       alwaysPresent.delete(element);
-      absentAt.set(element, read.invokedAt);
+      lastAbsences.set(element, read.invokedAt);
     }
   }
-  return absentAt;
+  return lastAbsences;
 }

@@ -23,8 +23,7 @@ type Property = typeof PROPERTIES[number];
 
 /** An entry that a member knows to be committed. */
 interface CommittedEntry {
-  /** The entry as JSON. */
-  text: string;
+  json: string;
   term: number;
   /** The current term of the first member that was observed committing the entry. */
   committedInTerm: number;
@@ -32,8 +31,7 @@ interface CommittedEntry {
 
 /** An entry of some member's log. Raft identifies it by its index and term. */
 interface LoggedEntry {
-  /** The entry as JSON. */
-  text: string;
+  json: string;
   /** The term of the preceding entry in the log. */
   previousTerm: number | undefined;
 }
@@ -120,7 +118,8 @@ export class RaftChecker {
   /**
    * Checks the cluster after a step.
    *
-   * @param steppedMember The member that took the step; `undefined` if its node has no Raft state yet.
+   * @param steppedMember The member that took the step, or `undefined` if its node
+   *   has no Raft state yet.
    */
   check(
     members: ReadonlyMap<Member, Raft>,
@@ -199,6 +198,7 @@ export class RaftChecker {
       });
     }
     const end = this.#candidateLogEnds.get(`${votedFor} ${currentTerm}`);
+    // `lastSeen` has the voter's log as it was before this step.
     if (end === undefined || isUpToDate(end, lastSeen)) return;
     this.#recordViolation(
       "election-restriction",
@@ -246,18 +246,18 @@ export class RaftChecker {
    * that index (§5.3).
    */
   #checkLogMatching({ log, id }: Raft, index: number, entry: Entry): void {
-    const text = this.#stringify(entry);
+    const json = this.#stringify(entry);
     const previousTerm = log.termAt(index - 1);
     const key = `${index} ${entry.term}`;
     const firstSeen = this.#loggedEntries.get(key);
     if (firstSeen === undefined) {
-      this.#loggedEntries.set(key, { text, previousTerm });
+      this.#loggedEntries.set(key, { json, previousTerm });
     } else if (
-      firstSeen.text !== text || firstSeen.previousTerm !== previousTerm
+      firstSeen.json !== json || firstSeen.previousTerm !== previousTerm
     ) {
       this.#recordViolation(
         "log-matching",
-        `entry ${index} of term ${entry.term} differs between logs: ${id} has ${text} after term ${previousTerm}, another member ${firstSeen.text} after term ${firstSeen.previousTerm}`,
+        `entry ${index} of term ${entry.term} differs between logs: ${id} has ${json} after term ${previousTerm}, another member ${firstSeen.json} after term ${firstSeen.previousTerm}`,
       );
     }
   }
@@ -286,18 +286,18 @@ export class RaftChecker {
         );
         break;
       }
-      const text = this.#stringify(entry);
+      const json = this.#stringify(entry);
       const firstSeen = this.#committed[i - 1];
       if (firstSeen === undefined) {
         this.#committed[i - 1] = {
-          text,
+          json,
           term: entry.term,
           committedInTerm: currentTerm,
         };
-      } else if (firstSeen.text !== text) {
+      } else if (firstSeen.json !== json) {
         this.#recordViolation(
           "state-machine-safety",
-          `${id} has committed ${text} at index ${i}, another member ${firstSeen.text}`,
+          `${id} has committed ${json} at index ${i}, another member ${firstSeen.json}`,
         );
       }
     }
@@ -375,7 +375,7 @@ export class RaftChecker {
     });
   }
 
-  /** Checks that a member that lacks a committed entry couldn't win an election now. */
+  /** Checks that a member that lacks the last committed entry couldn't win an election now. */
   #checkStaleMemberCannotWin(
     { log, id }: Raft,
     members: ReadonlyMap<Member, Raft>,
@@ -385,7 +385,9 @@ export class RaftChecker {
     if (committed === undefined) return;
     const isInSnapshot = index < log.firstIndex;
     const hasEntry = isInSnapshot || log.termAt(index) === committed.term;
-    if (hasEntry || !log.members.includes(id)) return;
+    if (hasEntry) return;
+    const isInOwnConfiguration = log.members.includes(id);
+    if (!isInOwnConfiguration) return;
     const voters = log.members.filter((member) => {
       const other = members.get(member);
       return other !== undefined && isUpToDate(log, other.log);

@@ -8,6 +8,7 @@ export interface SetRead extends HistoryEntry {
   result: readonly unknown[];
 }
 
+/** Whether an operation returned a list. The caller must check that it is a read. */
 export function hasListResult(entry: HistoryEntry): entry is SetRead {
   return Array.isArray(entry.result);
 }
@@ -23,7 +24,7 @@ export interface ReadDiff {
    */
   readonly elements: ReadonlySet<string>;
   /** The node's previous read. */
-  readonly previous: HistoryEntry | undefined;
+  readonly previous: SetRead | undefined;
   /** Elements that the previous read lacks. */
   readonly added: readonly string[];
   /** Elements of the previous read that this one lacks. */
@@ -65,36 +66,36 @@ export class ReadDiffer {
    * read that it replaces.
    */
   advance(read: SetRead): ReadDiff {
-    const node = getOrInsert(this.#stateByNode, read.node, createNodeState);
-    const previous = node.read;
-    node.read = read;
+    const state = getOrInsert(this.#stateByNode, read.node, createNodeState);
+    const previous = state.read;
+    state.read = read;
     const prefixLength = previous
       ? commonPrefixLength(previous.result, read.result)
       : 0;
-    const replaced = node.items.splice(prefixLength);
+    const replaced = state.items.splice(prefixLength);
     // Add first, so that an element that has only moved never drops to a count of 0.
-    const added = this.#addItems(node, read.result, prefixLength);
+    const added = this.#addItems(state, read.result, prefixLength);
     const removed: string[] = [];
     for (const { id, json } of replaced) {
-      const remainingCount = changeCount(node, id, -1);
+      const remainingCount = changeCount(state, id, -1);
       if (remainingCount === 0) removed.push(json);
     }
-    for (const json of added) node.elements.add(json);
-    for (const json of removed) node.elements.delete(json);
-    return { elements: node.elements, previous, added, removed };
+    for (const json of added) state.elements.add(json);
+    for (const json of removed) state.elements.delete(json);
+    return { elements: state.elements, previous, added, removed };
   }
 
   /** Adds the items of a list from `start` on. Returns the elements that are new to the node. */
   #addItems(
-    node: NodeState,
+    state: NodeState,
     list: readonly unknown[],
     start: number,
   ): string[] {
     const added: string[] = [];
     for (let i = start; i < list.length; i++) {
       const element = this.#intern(list[i]);
-      node.items.push(element);
-      const count = changeCount(node, element.id, 1);
+      state.items.push(element);
+      const count = changeCount(state, element.id, 1);
       const isFirstOccurrence = count === 1;
       if (isFirstOccurrence) added.push(element.json);
     }
@@ -129,6 +130,7 @@ function changeCount(
   return count;
 }
 
+/** Compares items with `===`. Equal objects may end the prefix early, which only costs time. */
 function commonPrefixLength(
   a: readonly unknown[],
   b: readonly unknown[],

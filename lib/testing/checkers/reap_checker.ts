@@ -32,7 +32,7 @@ export class ReapChecker {
    * because the promises of timed-out RPCs settle after `onReap` is called.
    */
   #uncheckedReport: ReapReport | undefined;
-  #lastExpired: ObservedRpc | undefined;
+  #lastTimedOut: ObservedRpc | undefined;
   #timeoutCountInTurn = 0;
   #callbackMsInTurn = 0;
 
@@ -51,7 +51,7 @@ export class ReapChecker {
    * the end of the turn. `callbackMs` is the duration of the RPC's callback.
    */
   onTimeout(rpc: ObservedRpc, callbackMs: number): void {
-    this.#checkTime(rpc);
+    this.#checkTiming(rpc);
     this.#checkOrder(rpc);
     // The node may have read its clock before any of this turn's callbacks.
     const maxAgeMs = this.#world.now() - rpc.registeredAt;
@@ -88,7 +88,10 @@ export class ReapChecker {
     );
   }
 
-  /** Checks at the end of a run that every timeout was reported. */
+  /**
+   * Checks at the end of a run that every timeout was reported. A report that is still
+   * unchecked is assumed to cover the remaining timeouts.
+   */
   checkAllReported(): void {
     if (this.#unreported.count > 0 && this.#uncheckedReport === undefined) {
       this.#world.reportViolation(
@@ -109,8 +112,9 @@ export class ReapChecker {
     const count = this.#timeoutCountInTurn;
     if (count === 0) return;
     const totalMs = this.#callbackMsInTurn;
-    const overrunMs = CALLBACKS_PER_CLOCK_READ * (totalMs / count);
-    if (totalMs > TIME_SLICE_MS + overrunMs + EPSILON_MS) {
+    const meanCallbackMs = totalMs / count;
+    const allowedOverrunMs = CALLBACKS_PER_CLOCK_READ * meanCallbackMs;
+    if (totalMs > TIME_SLICE_MS + allowedOverrunMs + EPSILON_MS) {
       this.#world.reportViolation(
         "no-long-stalls",
         `${count} RPCs timed out in one turn of ${totalMs} ms`,
@@ -118,7 +122,8 @@ export class ReapChecker {
     }
   }
 
-  #checkTime(rpc: ObservedRpc): void {
+  /** Checks that an RPC timed out neither too early nor too late. */
+  #checkTiming(rpc: ObservedRpc): void {
     const now = this.#world.now();
     const { reapIntervalMs, inputGraceMs, inputCheckMs } = this.#limits;
     if (now < rpc.deadline) {
@@ -149,9 +154,10 @@ export class ReapChecker {
     }
   }
 
+  /** Checks that an RPC was not due before the previous one to time out, and records it. */
   #checkOrder(rpc: ObservedRpc): void {
-    const last = this.#lastExpired;
-    this.#lastExpired = rpc;
+    const last = this.#lastTimedOut;
+    this.#lastTimedOut = rpc;
     if (last === undefined || !isDueBefore(rpc, last)) return;
     this.#world.reportViolation(
       "in-order",
@@ -160,6 +166,7 @@ export class ReapChecker {
   }
 }
 
+/** Whether `a` must time out before `b`. At equal deadlines, the lower id goes first. */
 function isDueBefore(a: ObservedRpc, b: ObservedRpc): boolean {
   return a.deadline === b.deadline ? a.id < b.id : a.deadline < b.deadline;
 }

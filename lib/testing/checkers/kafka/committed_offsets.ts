@@ -51,7 +51,10 @@ function offsetsOf(entry: Commit | Listing): Offsets {
   return isCommit(entry) ? entry.value : entry.result;
 }
 
-/** Finds offsets that were listed before any client had tried to commit them. */
+/**
+ * Finds positive offsets that were listed before any client had tried to commit them.
+ * Commits that definitely failed don't count.
+ */
 function* findUncommitted(
   listings: readonly Listing[],
   commits: readonly Commit[],
@@ -94,8 +97,8 @@ function* findStaleFinalListings(
   const highestByLog = new Map<string, KnownOffset>();
   for (const entry of commitsAndFinalListings) {
     for (const [key, offset] of Object.entries(offsetsOf(entry))) {
-      const highest = highestByLog.get(key)?.offset ?? NO_OFFSET;
-      if (offset > highest) highestByLog.set(key, { offset, entry });
+      const highestOffset = highestByLog.get(key)?.offset ?? NO_OFFSET;
+      if (offset > highestOffset) highestByLog.set(key, { offset, entry });
     }
   }
   for (const listing of commitsAndFinalListings.filter(isListing)) {
@@ -143,7 +146,7 @@ function* findDecreases(
 /** Reports the first offset in a listing that is lower than a previously known offset. */
 function findDecrease(
   listing: Listing,
-  getKnownOffsets: (key: string) => KnownOffset[] | undefined,
+  getKnownOffsets: (key: string) => readonly KnownOffset[] | undefined,
 ): Problem | undefined {
   for (const key of listing.value) {
     const listed = listing.result[key];

@@ -42,7 +42,7 @@ interface Observation {
 export class ObservedLogs {
   /** Problems in which different messages were observed at the same offset. */
   readonly conflicts: Problem[] = [];
-  /** Problems in which a message appears in its log more often than it was sent. */
+  /** Problems in which a message has several offsets, and too few sends to explain them. */
   readonly duplicates: Problem[] = [];
   /** The sends by {@linkcode messageId}. A test may send a message more than once. */
   readonly #sendsByMessage: ReadonlyMap<string, Send[]>;
@@ -150,7 +150,11 @@ export class ObservedLogs {
     this.#recordCopy(observation);
   }
 
-  /** Records a copy of a message. Adds to `duplicates` if copies outnumber sends. */
+  /**
+   * Records a copy of a message. Adds to `duplicates` if the copies outnumber the sends
+   * that may have succeeded. A first copy is never a duplicate: if nobody sent it,
+   * `findUnsent` reports it.
+   */
   #recordCopy(observation: Observation): void {
     const id = messageId(observation.key, observation.json);
     const copies = this.#copiesByMessage.get(id);

@@ -7,6 +7,7 @@ import { plural } from "../../../util/plural.ts";
 import { keyProblem, type Problem, problem, toFindings } from "../finding.ts";
 import { type Finding, type HistoryEntry, requestTypeOf } from "../history.ts";
 import {
+  type Commit,
   isCommit,
   isPoll,
   isSend,
@@ -22,7 +23,7 @@ import {
 interface AnsweredPoll {
   poll: Poll;
   /** The commit that followed the poll, if it was refused or its outcome is unknown. */
-  failedCommit: HistoryEntry | undefined;
+  failedCommit: Commit | undefined;
 }
 
 /**
@@ -31,7 +32,7 @@ interface AnsweredPoll {
  */
 interface Consumer {
   /** The first failed commit that made the client discard polled messages. */
-  firstFailedCommit: HistoryEntry | undefined;
+  firstFailedCommit: Commit | undefined;
 }
 
 /**
@@ -53,8 +54,8 @@ export function checkPolls(history: readonly HistoryEntry[]): Finding[] {
 function collectAnsweredPolls(
   history: readonly HistoryEntry[],
 ): AnsweredPoll[] {
-  const failedCommits = history.filter((entry) =>
-    isCommit(entry) && !hasOkReply(entry)
+  const failedCommits = history.filter(isCommit).filter((commit) =>
+    !hasOkReply(commit)
   );
   const failedCommitsByPollIndex = new Map(
     failedCommits.map((commit) => [commit.follows, commit]),
@@ -72,7 +73,8 @@ function hasOkReply(entry: HistoryEntry): boolean {
 /**
  * Finds the first failed poll between two successful polls by the same client of the
  * same log. For example, if three polls return offsets 0, 1 and 2, and the second
- * poll's commit fails, the client appears to jump from 0 to 2.
+ * poll's commit fails, the client appears to jump from 0 to 2. All three polls must
+ * return messages, and no successful poll between them may be empty.
  *
  * @returns At most one problem.
  */
@@ -82,6 +84,7 @@ function findFirstSkip(polls: readonly AnsweredPoll[]): Problem[] {
   for (const { poll, failedCommit } of polls) {
     for (const { key, records } of splitIntoBatches(poll)) {
       const id = `${poll.process} ${key}`;
+      // A client that starts over gets any discarded messages again.
       const readsFromStart = (poll.value[key] ?? 0) === 0;
       if (readsFromStart) consumers.delete(id);
       const consumer = consumers.get(id);
@@ -104,7 +107,7 @@ function findFirstSkip(polls: readonly AnsweredPoll[]): Problem[] {
   return [];
 }
 
-function reportSkip(commit: HistoryEntry, poll: Poll, key: string): Problem {
+function reportSkip(commit: Commit, poll: Poll, key: string): Problem {
   const text =
     `${commit.node} refused operation ${commit.index}, "commit_offsets", with error ${commit.error}. ` +
     `That fails the poll before it, so the client skips those messages of key "${key}" in operation ${poll.index}`;

@@ -10,7 +10,10 @@ export interface LinearizabilityResult {
   outcome: Finding["outcome"];
   /** The number of steps that the search took. */
   steps: number;
-  /** The operation that could not be linearized at the search's deepest dead end. */
+  /**
+   * The operation that could not be linearized at the search's deepest dead end.
+   * It is `undefined` if the search passed, or if its last attempt met no dead end.
+   */
   stuckAt: HistoryEntry | undefined;
 }
 
@@ -115,7 +118,7 @@ function searchWithStrategy<State>(
 
 /**
  * Collects the candidates for the next operation. An operation qualifies if it
- * starts before any remaining operation ends.
+ * starts no later than the earliest end of a remaining operation.
  */
 function createChoicePoint<State>(
   timeline: Timeline,
@@ -138,8 +141,12 @@ function createChoicePoint<State>(
   const readOnlyCall = candidates.find(({ entry }) =>
     isReadOnly(model, entry) && model.step(state, entry) !== undefined
   );
-  if (readOnlyCall) candidates = [readOnlyCall];
-  else if (strategy === "earliest-end") candidates.sort(compareByEndTime);
+  if (readOnlyCall) {
+    candidates = [readOnlyCall];
+  } else if (strategy === "earliest-end") {
+    // The timeline is already in the order that "earliest-start" needs.
+    candidates.sort(compareByEndTime);
+  }
   return { state, firstToEnd, candidates, nextCandidateIndex: 0 };
 }
 
