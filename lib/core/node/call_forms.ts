@@ -1,6 +1,7 @@
 /**
  * The signatures of a node's methods, used to validate arguments at run time. An
- * invalid "essential" argument throws; other invalid arguments only log a warning.
+ * invalid argument throws if it is "essential" or "essential if given", and
+ * otherwise only logs a warning.
  * The signatures of `node.rpc` are in `rpc_forms.ts`.
  */
 import {
@@ -38,6 +39,11 @@ export const OPTIONAL_RPC_OPTIONS: Parameter = [
   "optional",
 ];
 
+const SLEEP_OPTIONS: ParameterKind = {
+  ...OPTIONS,
+  name: "an object, such as { signal }",
+};
+
 const REQUEST: ParameterKind = {
   name: "the whole message that the handler got",
   accepts: (value) => isObject(value) && isObject(value["body"]),
@@ -55,6 +61,7 @@ const LINE: ParameterKind = {
 
 const ERROR: ParameterKind = { name: "an Error", accepts: isObject };
 
+/** The signatures by method name. `create` is the constructor. */
 export const FORMS = {
   create: new CallForm("new Node", ["options", OPTIONS, "optional"]),
   receive: new CallForm(
@@ -95,11 +102,7 @@ export const FORMS = {
   sleep: new CallForm(
     "node.sleep",
     ["ms", NUMBER, "essential"],
-    [
-      "options",
-      { ...OPTIONS, name: "an object, such as { signal }" },
-      "optional",
-    ],
+    ["options", SLEEP_OPTIONS, "optional"],
   ),
   stats: new CallForm("node.stats"),
   connect: new CallForm("node.connect", ["transport", TRANSPORT, "expected"]),

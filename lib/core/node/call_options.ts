@@ -15,9 +15,9 @@ export interface RpcOptions {
   /**
    * The latest time for the reply, in ms on the node's clock
    * ({@linkcode Node.now}, not `Date.now()`). Several RPCs may share a deadline.
-   * The time left is sent as `deadline_ms`, and limits the RPCs of the other
-   * node's handler. With less than 1 ms left nothing is sent, and the RPC times
-   * out (code 0).
+   * The time left is sent as `deadline_ms`, and the receiver's handler can pass
+   * it on to its own RPCs. With less than 1 ms left, nothing is sent and the RPC
+   * times out (code 0).
    *
    * @default none
    */
@@ -86,7 +86,7 @@ export interface RetryOptions extends RpcOptions {
    * Decides whether to retry after an error.
    *
    * @param byDefault The decision without this option.
-   * @default {byDefault}
+   * @default returns `byDefault`
    */
   retryIf?: (error: unknown, byDefault: boolean) => boolean;
 }
@@ -95,7 +95,7 @@ export interface RetryOptions extends RpcOptions {
 export interface ReadOptions extends RpcOptions {
   /**
    * Whether the read must return the latest value. With `seq-kv`, this costs an
-   * extra write before the read: see {@linkcode Kv}.
+   * extra write before the read: see {@linkcode Kv}. With `lww-kv`, the read fails.
    *
    * @default {false}
    */
@@ -192,6 +192,14 @@ const CALL_OPTIONS: Readonly<Record<keyof CallOptions, true>> = {
   hedgeMs: true,
 };
 
+/** The options that `node.rpc` itself uses, and therefore suggests. */
+const RPC_OPTION_NAMES: readonly (keyof RpcOptions)[] = [
+  "timeoutMs",
+  "deadline",
+  "signal",
+  "mayForward",
+];
+
 /**
  * Checks that every option is known to at least one RPC helper.
  *
@@ -203,8 +211,8 @@ export function checkCallOptions(options: object, subject: string): void {
 }
 
 /**
- * Warns once about each unknown option of `node.rpc`. Throwing would break programs
- * that pass extra options but otherwise work.
+ * Warns once about each option of `node.rpc` that no RPC helper knows. Throwing
+ * would break programs that pass extra options but otherwise work.
  */
 export function warnOfUnknownOptions(node: object, options: RpcOptions): void {
   for (const name in options) {
@@ -212,8 +220,8 @@ export function warnOfUnknownOptions(node: object, options: RpcOptions): void {
     const problem = `node.rpc ignores the unknown option '${name}'`;
     const mistakes = mistakeLoggerOf(node);
     if (!mistakes.wouldWarn(problem)) continue;
-    const known = ["timeoutMs", "deadline", "signal", "mayForward"];
-    const advice = didYouMean(name, known) || `: use ${known.join(", ")}`;
+    const advice = didYouMean(name, RPC_OPTION_NAMES) ||
+      `: use ${RPC_OPTION_NAMES.join(", ")}`;
     mistakes.warn(problem, problem + advice);
   }
 }

@@ -15,7 +15,7 @@ import {
 import type { Replier } from "./replier.ts";
 import type { Origin, TimedOrigin } from "./replies.ts";
 
-/** The limits of a request without `deadline_ms`. */
+/** A handler's `limits` argument if the request sets no deadline. */
 const NO_LIMITS: RpcOptions = Object.freeze({});
 
 /** Runs handlers, and replies with their results and errors. */
@@ -59,6 +59,8 @@ export class Handlers {
   /**
    * Calls a handler, and replies with its result or error. If `maxRunning` handlers
    * are already running, the request is refused instead.
+   *
+   * @param limits The deadline of the request, for the handler to pass to its RPCs.
    */
   run(
     handler: Handler,
@@ -127,6 +129,7 @@ export class Handlers {
     return this.#pendingInit;
   }
 
+  /** Marks `init` as successful, unless its handler returned an error. Any other result is ignored. */
   #completeInit(result: HandlerResult): ReplyBody {
     if (result instanceof Error) throw result;
     this.#hasInitSucceeded = true;

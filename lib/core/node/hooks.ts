@@ -11,8 +11,9 @@ interface Parts {
   sender: Sender;
   rpcSender: RpcSender;
   rpcs: Rpcs;
-  /** Returns the number of messages received. */
+  /** Returns the number of valid messages received. */
   receivedCount(): number;
+  /** Returns the time since the node was created. */
   uptimeMs(): number;
 }
 
@@ -71,7 +72,7 @@ export abstract class NodeHooks {
    * Whether the other nodes have probably started, so that it is safe to contact
    * them. If a node sends a message to a peer that hasn't started, Maelstrom stops
    * reading the sender's output. This becomes `true` once the node has received a
-   * message besides `init`, or 10 s after its creation. If nodes start
+   * second message (the first is normally `init`), or 10 s after its creation. If nodes start
    * independently, it is `true` as soon as `init` arrives.
    */
   get mayContactPeers(): boolean {
@@ -110,18 +111,20 @@ export abstract class NodeHooks {
 
 /**
  * Returns a node's id, or `undefined` before `init`. Unlike
- * {@linkcode Node.nodeId}, it never logs a warning.
+ * {@linkcode Node.nodeId}, it logs no warning, unless the node comes from another
+ * copy of this library.
  */
 export function idOf(node: { readonly nodeId: string }): string | undefined {
   const parts = partsByNode.get(node);
   if (parts) return parts.identity.nodeId;
-  // The node comes from another copy of this module, so only its getter is available.
+  // This copy of the module did not create the node, so only its getter is available.
   return node.nodeId || undefined;
 }
 
 /**
  * Returns the `msg_id` of a node's latest RPC, which the promise form of `rpc`
- * doesn't expose.
+ * doesn't expose. Returns `undefined` before the first RPC, or if an override of
+ * `send` threw during the latest one.
  */
 export function latestRpcIdOf(node: NodeHooks): number | undefined {
   return getParts(node).rpcSender.latestId;

@@ -42,7 +42,12 @@ interface Init {
   maxMessageBytes: number;
 }
 
-/** The facts that a node learns from its first `init`. See the getters of `Node`. */
+/** The reason why an `init` is refused. */
+interface InvalidInit {
+  problem: string;
+}
+
+/** The facts that a node learns from its first valid `init`. The getters of `Node` and `NodeHooks` describe them. */
 export class Identity {
   /** Undefined before `init`. */
   nodeId: string | undefined;
@@ -54,7 +59,7 @@ export class Identity {
   maxMessageBytes: number = Infinity;
 
   /**
-   * Stores the contents of the node's first `init`.
+   * Stores the contents of the node's first valid `init`.
    *
    * @param messageNumber The message's `id`. Maelstrom numbers all messages of a run from 0.
    */
@@ -64,9 +69,10 @@ export class Identity {
     this.nodeIds = Object.freeze([...nodeIds]);
     this.peers = Object.freeze(nodeIds.filter((id) => id !== nodeId));
     // A run of Maelstrom starts with one `init` and one `init_ok` for each node.
-    const isAfterSetUp = messageNumber !== undefined &&
+    // Any later `init` goes to a node that has restarted.
+    const isAfterSetup = messageNumber !== undefined &&
       messageNumber >= 2 * nodeIds.length;
-    this.isRestarted = init.isRestarted ?? isAfterSetUp;
+    this.isRestarted = init.isRestarted ?? isAfterSetup;
     this.startsIndependently = init.isRestarted !== undefined;
     this.isJournalOutdated = init.isJournalOutdated;
     this.maxMessageBytes = init.maxMessageBytes;
@@ -80,7 +86,7 @@ export class Identity {
 export function readInit(
   body: Body,
   identity: Identity,
-): Init | { problem: string } {
+): Init | InvalidInit {
   const { node_id: nodeId, node_ids: nodeIds } = body;
   // A field that is `null` counts as absent.
   const isRestarted = body["restarted"] ?? undefined;
@@ -101,13 +107,12 @@ export function readInit(
   if (maxBytes !== undefined && !isPositiveInteger(maxBytes)) {
     return invalidField("max_message_bytes", "an integer from 1", maxBytes);
   }
-  const maxMessageBytes = maxBytes ?? Infinity;
-  const init = {
+  const init: Init = {
     nodeId,
     nodeIds,
     isRestarted,
     isJournalOutdated,
-    maxMessageBytes,
+    maxMessageBytes: maxBytes ?? Infinity,
   };
   const problem = findConflict(init, identity);
   return problem === undefined ? init : { problem };
@@ -117,7 +122,7 @@ function invalidField(
   name: keyof LaunchInfo,
   expected: string,
   value: unknown,
-): { problem: string } {
+): InvalidInit {
   return { problem: `'${name}' is not ${expected}: ${show(value)}` };
 }
 

@@ -35,8 +35,8 @@ export type Key = string | number;
  * - `lww-kv` loses writes. Each request goes to one of two replicas, which don't
  *   exchange their values. Its compare-and-set can't create keys.
  *
- * A value of `null` is treated as missing. For high contention, see the counter
- * with one key per node in `docs/nodes/recipes.md`.
+ * `readOr` and `update` treat a value of `null` as missing. For high contention,
+ * see the counter with one key per node in `docs/nodes/recipes.md`.
  *
  * @example A counter for few clients: if several nodes `update` a key at once, one succeeds and the others retry
  * ```ts
@@ -64,7 +64,7 @@ export type Key = string | number;
  */
 export class Kv<V = unknown> {
   readonly #node: RpcCaller;
-  readonly #service: string;
+  readonly #service: KvService;
 
   /**
    * Creates a client; `node.kv(service)` is shorter.
@@ -86,17 +86,20 @@ export class Kv<V = unknown> {
    */
   async read(key: Key, options: ReadOptions = {}): Promise<V> {
     KV_FORMS.read.check(arguments, this.#node);
-    const { sync = false, ...limits } = withCallSite(optionsOrEmpty(options));
-    if (sync) await this.#catchUp(limits);
+    const { sync = false, ...rpcOptions } = withCallSite(
+      optionsOrEmpty(options),
+    );
+    if (sync) await this.#catchUp(rpcOptions);
     const { value } = await this.#request<{ value: V }>(
       { type: "read", key },
-      limits,
+      rpcOptions,
     );
     return value;
   }
 
   /**
-   * Returns the value of a key, or a fallback if the key does not exist.
+   * Returns the value of a key, or a fallback if the key does not exist or its
+   * value is `null`.
    *
    * @param fallback The result for a key without a value.
    * @param options Options of {@linkcode Kv.read}.
@@ -176,6 +179,7 @@ export class Kv<V = unknown> {
    * @param fn Returns the new value for the current one, or for `undefined` if there is none. It may be called several times. If it returns an equal value, nothing is written. An error that it throws ends the update.
    * @param options Options of {@linkcode retry}.
    * @returns The new value.
+   * @throws {TypeError} `fn` returned `NaN` or an infinite number.
    * @throws {RpcError} The update failed. Unless the error is definite, the change may have been applied.
    */
   async update(
@@ -187,23 +191,24 @@ export class Kv<V = unknown> {
     options = optionsOrEmpty(options);
     const { retryIf = (_, byDefault) => byDefault } = options;
     // An error of `fn` ends the update, even if its code would allow a retry.
-    let callbackError: unknown;
+    let computeError: unknown;
     function compute(from: V | undefined): V {
       try {
+        // `fn` may mutate its argument, but the compare-and-set needs the original.
         const to = fn(structuredClone(from));
         checkFinite(to, from);
         return to;
       } catch (error) {
-        callbackError = error;
+        computeError = error;
         throw error;
       }
     }
-    const attempt = (limits: RpcOptions) =>
-      this.#tryUpdate(key, compute, limits);
+    const attempt = (rpcOptions: RpcOptions) =>
+      this.#tryUpdate(key, compute, rpcOptions);
     return await retry(this.#node, attempt, {
       ...withCallSite(options),
       retryIf: (error, byDefault) =>
-        error !== callbackError && retryIf(error, byDefault),
+        error !== computeError && retryIf(error, byDefault),
     });
   }
 
@@ -214,19 +219,20 @@ export class Kv<V = unknown> {
   async #tryUpdate(
     key: Key,
     compute: (value: V | undefined) => V,
-    limits: RpcOptions,
+    options: RpcOptions,
   ): Promise<V> {
-    const from = await this.readOr(key, undefined, limits).catch((error) => {
+    const from = await this.readOr(key, undefined, options).catch((error) => {
       throw isIndefinite(error) ? toRetryableError(error) : error; // a read changes nothing
     });
     const to = compute(from);
     if (canonical(to) === canonical(from)) return to;
     try {
       // The expected value `null` makes the creation fail if the key now has a value.
-      if (from === undefined) await this.#casOrCreate(key, null, to, limits);
-      else await this.cas(key, from, to, limits);
+      if (from === undefined) await this.#casOrCreate(key, null, to, options);
+      else await this.cas(key, from, to, options);
     } catch (error) {
       const hasChanged = hasCode(error, ErrorCode.preconditionFailed);
+      // If a creation fails with this code, the store can't create keys, so a retry is futile.
       const hasVanished = from !== undefined &&
         hasCode(error, ErrorCode.keyDoesNotExist);
       throw hasChanged || hasVanished ? toRetryableError(error) : error;
@@ -234,8 +240,11 @@ export class Kv<V = unknown> {
     return to;
   }
 
-  /** Makes `seq-kv` return the latest values to this node, by writing to a dummy key. */
-  async #catchUp(limits: RpcOptions): Promise<void> {
+  /**
+   * Makes `seq-kv` return the latest values to this node, by writing to a dummy key.
+   * `lin-kv` always returns them, and `lww-kv` can't guarantee them.
+   */
+  async #catchUp(options: RpcOptions): Promise<void> {
     if (this.#service === "lin-kv") return;
     if (this.#service === "lww-kv") {
       throw new RpcError(
@@ -245,25 +254,25 @@ export class Kv<V = unknown> {
     }
     const value = [this.#node.now(), this.#node.random()]; // unique, so the write is a real change
     const key = `sync ${this.#node.nodeId}`;
-    await this.#request({ type: "write", key, value }, limits);
+    await this.#request({ type: "write", key, value }, options);
   }
 
   async #casOrCreate(
     key: Key,
     from: V | null,
     to: V,
-    limits?: RpcOptions,
+    options?: RpcOptions,
   ): Promise<void> {
     const body = { type: "cas", key, from, to, create_if_not_exists: true };
-    await this.#request(body, limits);
+    await this.#request(body, options);
   }
 
   #request<R>(
     body: { type: string; key: Key; [field: string]: unknown },
-    limits?: RpcOptions,
+    options?: RpcOptions,
   ): Promise<R> {
-    const options = optionsOrEmpty(limits);
-    return this.#node.rpc(this.#service, body, options) as Promise<R>;
+    const rpcOptions = optionsOrEmpty(options);
+    return this.#node.rpc(this.#service, body, rpcOptions) as Promise<R>;
   }
 }
 

@@ -57,10 +57,13 @@ import { Rpcs } from "./rpcs.ts";
 import { Sender } from "./sender.ts";
 import type { NodeStats } from "./stats.ts";
 import { Timers } from "./timers.ts";
-import { reportToWatcher } from "./watcher.ts";
+import { attachWatcher } from "./watcher.ts";
 
 /** Invalid input lines are truncated to this many characters in the log. */
 const MAX_LOGGED_LENGTH = 100;
+
+/** How long `close` waits for running handlers by default. */
+const DEFAULT_GRACE_MS = 1000;
 
 /** Stands in for the request type of an invalid line. */
 const UNKNOWN_TYPE = "";
@@ -140,7 +143,7 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
     const {
       clock = NODE_DEFAULTS.clock,
       random = Math.random,
-      log: output = (...line) => this.#sender.transport?.log?.(...line),
+      log: output = (...args) => this.#sender.transport?.log?.(...args),
     } = options;
     const log = new NodeLog(output, (facts) => this.beforeLog(facts));
     const mistakes = this.#createMistakeLogger(log, options);
@@ -164,7 +167,7 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
     this.#rpcs = new Rpcs({ ...parts, rpcSender }, options);
     this.#timers = new Timers(clock, log);
 
-    reportToWatcher(this.#handlers, this.#rpcs, this.#timers);
+    attachWatcher(this.#handlers, this.#rpcs, this.#timers);
     this.#startedAt = clock.now();
     connectHooks(this, {
       identity,
@@ -178,8 +181,8 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
   }
 
   /**
-   * Creates the reporter of API misuse. It falls back to the console if the node
-   * has no logger.
+   * Creates the logger for API misuse. It falls back to the console if the node
+   * and its transport have no `log` function.
    */
   #createMistakeLogger(log: NodeLog, options: NodeOptions): MistakeLogger {
     return new MistakeLogger((text) => {
@@ -215,7 +218,7 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
       FORMS.receive.check(arguments, this);
     }
     if (line === "") return;
-    let message;
+    let message: Message;
     try {
       message = decode(line);
     } catch (error) {
@@ -325,7 +328,7 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
     this.#handlers.run(handler, message, origin, { deadline });
   }
 
-  /** Takes the node's id from the first `init`, and runs the handler of `init`. */
+  /** Takes the node's id from the first valid `init`, and runs the handler of `init`. */
   #init(message: Message, origin: TimedOrigin): void {
     const init = readInit(message.body, this.#identity);
     if ("problem" in init) {
@@ -583,10 +586,11 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
     } catch (error) {
       return Promise.reject(error);
     }
+    // The timer is set through `this.after`, so that an override also sees sleeps.
     return this.#timers.sleep(
       ms,
       optionsOrEmpty(options).signal,
-      (ms, fn) => this.after(ms, fn),
+      (delayMs, fn) => this.after(delayMs, fn),
     );
   }
 
@@ -647,8 +651,8 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
     if (error instanceof InvalidMessageError && error.replyTo) {
       const { src, dest, msgId } = error.replyTo;
       // Before `init`, the reply is sent from the line's `dest`, which is "" if invalid.
-      const hasReplySender = nodeId !== undefined || dest !== "";
-      if (!hasReplySender) return;
+      const hasOwnAddress = nodeId !== undefined || dest !== "";
+      if (!hasOwnAddress) return;
       this.#replier.refuse(
         { src, dest, type: UNKNOWN_TYPE, msgId, readableAt },
         ErrorCode.malformedRequest,
@@ -672,10 +676,10 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
    * and waits for running handlers. Repeated calls wait for the same shutdown.
    * While cancelling RPCs, the node yields to the event loop every 2 ms.
    *
-   * @param graceMs The longest wait for handlers, in ms from 0 to 24 days, or `Infinity`.
+   * @param graceMs The longest wait for handlers, in ms from 0 to 24 days, or `Infinity`. The default is 1000.
    * @throws {RangeError} `graceMs` is out of range. The node stays open.
    */
-  async close(graceMs = 1000): Promise<void> {
+  async close(graceMs: number = DEFAULT_GRACE_MS): Promise<void> {
     FORMS.close.check(arguments, this);
     if (!isInRange(graceMs, 0, MAX_DELAY_MS) && graceMs !== Infinity) {
       const range = `from 0 to ${MAX_DELAY_MS} ms (24 days), or Infinity`;
@@ -714,6 +718,7 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
 export interface Node<Handled = Untyped, Asked = Handled>
   extends Pick<NodePeers, "peers"> {}
 
+/** Saved at load time, so that a patch of the prototype also counts as an override. */
 const originalSend: unknown = Node.prototype.send;
 
 /** Whether a subclass or an assignment has replaced a node's `send`. */

@@ -65,7 +65,7 @@ export interface Transport {
   /**
    * Writes a log line. Used only if the node has no `log` option.
    *
-   * @param text The line.
+   * @param text The text of the log line.
    * @param place The source location of an error: see {@linkcode NodeOptions.log}.
    */
   log?(level: LogLevel, text: string, place?: string): unknown;
@@ -86,9 +86,9 @@ export interface NodeOptions {
    */
   rpcTimeoutMs?: number | undefined;
   /**
-   * Look for expired callbacks at this interval, in ms, instead of at the earliest deadline.
+   * The interval at which the node looks for expired RPCs, in ms.
    *
-   * @default {undefined}
+   * @default none: the node looks at the earliest deadline
    */
   reapIntervalMs?: number | undefined;
   /**
@@ -147,7 +147,7 @@ export interface NodeOptions {
    */
   random?: (() => number) | undefined;
   /**
-   * Called after callbacks have expired. Errors it throws are logged and counted.
+   * Called after RPCs have expired. Errors it throws are logged and counted.
    *
    * @default nothing is called
    */
@@ -176,7 +176,7 @@ export const MAX_RUNNING = 1_000_000_000;
 /** The highest `firstMsgId`. It leaves 2^52 ids below the largest safe integer. */
 export const MAX_FIRST_MSG_ID: number = 2 ** 52;
 
-/** The names of {@linkcode NodeOptions}. */
+/** The keys of {@linkcode NodeOptions}, for rejecting unknown options. */
 export const NODE_OPTIONS: Readonly<Record<keyof NodeOptions, true>> = {
   clock: true,
   rpcTimeoutMs: true,
@@ -203,7 +203,7 @@ export interface HandlerOptions {
   replyLimitMs?: number | undefined;
 }
 
-/** The names of {@linkcode HandlerOptions}. */
+/** The keys of {@linkcode HandlerOptions}, for rejecting unknown options. */
 export const HANDLER_OPTIONS: Readonly<Record<keyof HandlerOptions, true>> = {
   replyLimitMs: true,
 };

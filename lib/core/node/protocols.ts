@@ -105,8 +105,8 @@ export type TxnRead<Value = unknown, Key = unknown> = [
 ];
 
 /**
- * An operation of `txn-list-append`. A read returns `Value[]`, or `unknown` if
- * `Value` isn't specified.
+ * An operation of `txn-list-append`. The value of a read is `Value[] | null`, or
+ * `unknown` if `Value` isn't specified.
  */
 export type ListAppendOperation<Value = unknown, Key = unknown> =
   | TxnRead<unknown extends Value ? Value : Value[], Key>

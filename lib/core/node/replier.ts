@@ -29,7 +29,10 @@ interface ReplierParts {
   sender: Sender;
 }
 
-/** Whether a reply is sent synchronously, during `Node.receive`, or afterwards. */
+/**
+ * "at once" marks the result of a synchronous handler, whose expiry check may be left
+ * to the transport. All other replies, including errors, count as "later".
+ */
 type Timing = "at once" | "later";
 
 /**
@@ -48,16 +51,16 @@ export class Replier {
   readonly #loggedMissingReplies: Set<string> = new Set();
 
   /**
-   * @param ordersFields Whether replies start with `type`, and end with their ids.
+   * @param ordersReplies Whether replies start with `type`, and end with their ids.
    * @param limitMs The default time limit of replies to clients.
    */
   constructor(
     parts: ReplierParts,
-    ordersFields: boolean,
+    ordersReplies: boolean,
     limitMs: number = NODE_DEFAULTS.replyLimitMs,
   ) {
     this.#parts = parts;
-    this.#copyBody = ordersFields ? withTypeFirst : copyOf;
+    this.#copyBody = ordersReplies ? withTypeFirst : copyOf;
     this.#firstMsgId = parts.sender.nextMsgId;
     this.limits = new ReplyLimits(
       limitMs,
@@ -75,7 +78,8 @@ export class Replier {
   }
 
   /**
-   * Replies with a handler's result.
+   * Replies with a handler's result. `undefined` sends nothing, and a returned
+   * `Error` is treated as if it had been thrown.
    *
    * @param origin The request's fields from before the handler could change them.
    */
@@ -92,12 +96,12 @@ export class Replier {
     } catch (error) {
       // The request may have taken effect, so report a crash, which is an
       // indefinite error.
-      const field = findPromiseField(result);
+      const promiseField = findPromiseField(result);
       const crash = this.#reportCrash(
         "the reply to",
         origin.type,
         error,
-        field,
+        promiseField,
       );
       this.replyWithError(origin, crash);
     }
@@ -150,6 +154,7 @@ export class Replier {
   applyTimeLimit(dest: string, body: SendBody): number | "overdue" | undefined {
     const { type, in_reply_to } = body;
     if (in_reply_to === undefined || in_reply_to === null) return undefined;
+    // `Node.send` doesn't get the request, so assume that it is the client's latest.
     const readableAt = this.requestTimes.readableAt({ src: dest });
     const request = { src: dest, type: requestTypeOf(type), readableAt };
     const { nodeIds } = this.#parts.identity;
@@ -187,7 +192,7 @@ export class Replier {
     const reply = this.#copyBody(body) as SendBody & Required<BodyIds>;
     const msgId = sender.takeMsgId();
     // A handler may return the reply to its own RPC. That body's `in_reply_to` is
-    // an id that this node has issued.
+    // an id that this node has issued. Without the field, both comparisons are false.
     const isForwardedReply = body["in_reply_to"] >= this.#firstMsgId &&
       body["in_reply_to"] < msgId;
     reply.type = chooseReplyType(origin.type, body, isForwardedReply);
@@ -195,6 +200,7 @@ export class Replier {
     reply.msg_id = msgId;
     // A body that was copied from the request still has the request's time limit.
     if (reply["deadline_ms"] !== undefined) reply["deadline_ms"] = undefined;
+    // Before `init`, the node replies from the address that the request was sent to.
     const src = identity.nodeId ?? origin.dest;
     sender.writeOrReleaseId(src, origin.src, reply, msgId, expiresAt);
   }
@@ -218,14 +224,18 @@ export class Replier {
     );
   }
 
-  /** Logs an unexpected error, and returns the error for the client. */
+  /**
+   * Logs an unexpected error, and returns the error for the client.
+   *
+   * @param promiseField A field of the reply that holds a promise, which suggests a missing `await`.
+   */
   #reportCrash(
     culprit: "the handler of" | "the reply to",
     type: string,
     error: unknown,
-    field?: string,
+    promiseField?: string,
   ): RpcError {
-    const facts = { kind: "failure", type, field } as const;
+    const facts = { kind: "failure", type, field: promiseField } as const;
     this.#parts.log.reportFailure(
       `${culprit} ${JSON.stringify(type)}`,
       error,
@@ -235,7 +245,7 @@ export class Replier {
   }
 }
 
-/** Returns the field of a handler's result that is a promise. It calls no getters, which may throw. */
+/** Returns the first field of a handler's result that is a promise. It calls no getters, which may throw. */
 function findPromiseField(result: unknown): string | undefined {
   try {
     const descriptors = Object.getOwnPropertyDescriptors(result);

@@ -3,11 +3,12 @@
  * In contrast, a late reply answers one of this node's RPCs after that RPC has ended.
  */
 import { isInRange, quoteIfString } from "../../util/check_range.ts";
+import { INIT_TIMEOUT_MS } from "./init.ts";
 import type { LogLevel } from "./options.ts";
 import { SERVICES } from "./services.ts";
 
-/** The limit for `init_ok`, in ms: Maelstrom waits 10 s for it. */
-const INIT_LIMIT_MS = 9500;
+/** The lowest default limit for `init_ok`. It leaves the reply half a second to arrive. */
+const MIN_INIT_LIMIT_MS = INIT_TIMEOUT_MS - 500;
 
 /** The fields of a request that its time limit depends on. */
 export interface TimedRequest {
@@ -20,11 +21,11 @@ export interface TimedRequest {
 }
 
 /** A request with the expiry time of its reply. */
-interface Expiry extends TimedRequest {
+interface CachedExpiry extends TimedRequest {
   expiresAt: number | undefined;
 }
 
-/** Decides which replies to clients are overdue, and counts and logs them. */
+/** Computes when replies to clients expire, and counts and logs the dropped ones. */
 export class ReplyLimits {
   /** The limit for request types that have no specific limit, in ms. */
   readonly defaultMs: number;
@@ -32,7 +33,7 @@ export class ReplyLimits {
   /** Overrides of the default limit. */
   readonly #limitMsByType: Map<string, number> = new Map();
   /** The latest result of `expiryOf`. Requests that are read in one batch often share it. */
-  #cachedExpiry: Expiry | undefined;
+  #cachedExpiry: CachedExpiry | undefined;
   /** Types of request whose dropped reply has been logged. */
   readonly #loggedTypes: Set<string> = new Set();
   #droppedCount = 0;
@@ -48,7 +49,7 @@ export class ReplyLimits {
     checkReplyLimit(defaultMs);
     this.defaultMs = defaultMs;
     this.#log = log;
-    this.#limitMsByType.set("init", Math.max(defaultMs, INIT_LIMIT_MS));
+    this.#limitMsByType.set("init", Math.max(defaultMs, MIN_INIT_LIMIT_MS));
   }
 
   /** Number of replies dropped. */
@@ -83,7 +84,7 @@ export class ReplyLimits {
     const cached = this.#cachedExpiry;
     if (cached && haveSameExpiry(request, cached)) return cached.expiresAt;
     const hasLimit = readableAt !== undefined && isClient(src, nodeIds);
-    const expiresAt = hasLimit ? readableAt + this.#limitOf(type) : undefined;
+    const expiresAt = hasLimit ? readableAt + this.#limitMsOf(type) : undefined;
     // Don't cache before `init`, when peers can't be told apart from clients.
     const isInitialized = nodeIds.length > 0;
     if (isInitialized) {
@@ -101,7 +102,7 @@ export class ReplyLimits {
     this.#droppedCount++;
     if (this.#loggedTypes.has(type)) return;
     this.#loggedTypes.add(type);
-    const limitMs = this.#limitOf(type);
+    const limitMs = this.#limitMsOf(type);
     const ageMs = Math.round(limitMs + overdueMs);
     const request = `${JSON.stringify(type)} from ${src}`;
     this.#log(
@@ -110,7 +111,7 @@ export class ReplyLimits {
     );
   }
 
-  #limitOf(type: string): number {
+  #limitMsOf(type: string): number {
     return this.#limitMsByType.get(type) ?? this.defaultMs;
   }
 }

@@ -37,6 +37,9 @@ const RETRY_DEFAULTS = {
 /** By default, retries take at most this share of the time limit of a reply. */
 const SHARE_OF_REPLY_LIMIT = 0.9;
 
+/** The lower bound of `totalMs`, and of the wait between two attempts. */
+const MIN_DURATION_MS = 1;
+
 /** The validated options of one `retry` call, with defaults applied. */
 interface Policy
   extends Required<Omit<RetryOptions, keyof RpcOptions | "totalMs">> {
@@ -60,8 +63,8 @@ const RETRYABLE_CODES: ReadonlySet<number> = new Set<number>([
  * By default, transient definite errors are retried: 11 (temporarily unavailable),
  * 14 (aborted) and 30 (conflict). After an indefinite error, such as a timeout, the
  * attempt may have taken effect, so it is retried only if `idempotent` or
- * `readOnly` is set. If a timeout isn't retried for this reason, its error message
- * mentions these options.
+ * `readOnly` is set. If a timeout isn't retried for this reason, it becomes the
+ * `cause` of a new timeout error that mentions these options.
  *
  * Rejects with the last attempt's error. If that error is definite but an earlier
  * attempt may have taken effect, it is wrapped as the `cause` of an indefinite
@@ -100,7 +103,7 @@ export async function retry<T>(
 ): Promise<T> {
   RETRY_FORM.check(arguments, node);
   options = optionsOrEmpty(options);
-  const policy = readPolicy(node, options);
+  const policy = resolvePolicy(node, options);
   const { deadline, rpcOptions, retryIf } = policy;
   const { signal } = rpcOptions;
   let backoffMs = policy.minDelayMs;
@@ -113,7 +116,7 @@ export async function retry<T>(
       signal?.throwIfAborted();
       const isDefinite = error instanceof RpcError && error.definite;
       const wantsRetry = retryIf(error, isRetriedByDefault(error, policy));
-      const delayMs = Math.max(1, node.random() * backoffMs);
+      const delayMs = Math.max(MIN_DURATION_MS, node.random() * backoffMs);
       const isLastAttempt = attempts >= policy.maxAttempts;
       const isAtLimit = isLastAttempt || node.now() + delayMs >= deadline;
       if (!wantsRetry || isAtLimit) {
@@ -137,7 +140,7 @@ function isRetriedByDefault(error: unknown, policy: Policy): boolean {
   return policy.idempotent || policy.readOnly;
 }
 
-function readPolicy(node: RpcCaller, options: RetryOptions): Policy {
+function resolvePolicy(node: RpcCaller, options: RetryOptions): Policy {
   checkCallOptions(options, "retry");
   const {
     totalMs = defaultTotalMs(node),
@@ -149,9 +152,9 @@ function readPolicy(node: RpcCaller, options: RetryOptions): Policy {
     retryIf = (_, byDefault) => byDefault,
     ...rpcOptions
   } = options;
-  checkRange("totalMs", totalMs, 1, Infinity);
+  checkRange("totalMs", totalMs, MIN_DURATION_MS, Infinity);
   checkRange("maxAttempts", maxAttempts, 1, Infinity);
-  checkRange("minDelayMs", minDelayMs, 1, MAX_DELAY_MS);
+  checkRange("minDelayMs", minDelayMs, MIN_DURATION_MS, MAX_DELAY_MS);
   checkRange("maxDelayMs", maxDelayMs, minDelayMs, MAX_DELAY_MS);
   const { deadline = Infinity } = rpcOptions;
   checkRange("deadline", deadline, -Infinity, Infinity); // rejects NaN
@@ -170,7 +173,10 @@ function readPolicy(node: RpcCaller, options: RetryOptions): Policy {
 
 function defaultTotalMs({ replyLimitMs }: RpcCaller): number {
   const availableMs = SHARE_OF_REPLY_LIMIT * replyLimitMs;
-  return Math.max(1, Math.min(RETRY_DEFAULTS.totalMs, availableMs));
+  return Math.max(
+    MIN_DURATION_MS,
+    Math.min(RETRY_DEFAULTS.totalMs, availableMs),
+  );
 }
 
 function checkRange(
@@ -185,7 +191,7 @@ function checkRange(
   );
 }
 
-/** Whether an error is a plain timeout. A subclass must not be wrapped, because callers may test for it. */
+/** Whether an error is a timeout of exactly the class `RpcError`. Wrapping a subclass would break callers' `instanceof` checks. */
 function isPlainTimeout(error: unknown): error is RpcError {
   return error instanceof RpcError && error.constructor === RpcError &&
     error.code === ErrorCode.timeout;

@@ -9,6 +9,7 @@ import type { SendBody } from "./handler.ts";
 import type { Identity } from "./init.ts";
 import { type Sender, withId } from "./sender.ts";
 
+/** The parts of a node that an {@linkcode RpcSender} uses. */
 export interface RpcSenderParts {
   node: { send(dest: string, body: SendBody): void };
   isSendOverridden: () => boolean;
@@ -16,7 +17,9 @@ export interface RpcSenderParts {
   sender: Sender;
 }
 
+/** Identifies an RPC's request while it passes through an override of `send`. */
 interface Ticket {
+  /** The RPC's `msg_id`. */
   readonly id: number;
   /** The only node that may reply; `undefined` if any may. */
   readonly expectedReplier: string | undefined;
@@ -32,6 +35,7 @@ type TicketedBody = SendBody & { [key: symbol]: Ticket | undefined };
 const WRONG_GUESS_WARNING =
   "an override of send has sent another message ahead of an RPC's request, so the RPC may get the reply to that message: pass the request on first";
 
+/** Sends RPC requests, through the override of `Node.send` if there is one. */
 export class RpcSender {
   readonly #parts: RpcSenderParts;
   /** The ticket's key in a body. A spread copies it, and JSON leaves it out. */
@@ -44,7 +48,7 @@ export class RpcSender {
     this.#parts = parts;
   }
 
-  /** The id of the latest RPC that was sent; `undefined` after an override has thrown. */
+  /** The id of the latest RPC that was sent; `undefined` before the first, and after an override has thrown. */
   get latestId(): number | undefined {
     return this.#latestId;
   }
@@ -88,6 +92,7 @@ export class RpcSender {
     const attachedTicket = (body as TicketedBody)[this.#ticketKey];
     const ticket = attachedTicket ?? this.#claimTicketByGuess(dest);
     if (ticket === undefined || ticket.state === "revoked") return undefined;
+    // This body carries the ticket, so the body that claimed it earlier was not the request.
     const wasGuessWrong = attachedTicket?.wasGuessed;
     if (wasGuessWrong) {
       mistakeLoggerOf(this.#parts.node).warn(
@@ -111,6 +116,7 @@ export class RpcSender {
    * Finds the ticket for a body that has none, and marks the ticket as guessed. An
    * override that builds a new body loses the ticket, so the first message that it
    * sends synchronously to the RPC's destination is assumed to be the request.
+   * With `mayForward`, any destination qualifies.
    */
   #claimTicketByGuess(dest: string): Ticket | undefined {
     const ticket = this.#currentTicket;

@@ -22,7 +22,11 @@ export const WATCHER: unique symbol = Symbol.for("gyre.watcher");
  */
 const CALL_SITE = Symbol("start");
 
-/** @typeParam Calls The tool's own representation of a call stack. */
+/**
+ * The hooks through which a tool traces a node's work to the user's code.
+ *
+ * @typeParam Calls The tool's own representation of a call stack.
+ */
 export interface Watcher<Calls = unknown> {
   /** Captures the current call stack. */
   calls(): Calls;
@@ -44,7 +48,7 @@ type OptionsWithCallSite = RpcOptions & { [CALL_SITE]?: CallSite };
  * Makes a node's parts report to the watcher, if there is one. It wraps their methods,
  * so that a node without a watcher pays nothing for each RPC.
  */
-export function reportToWatcher(
+export function attachWatcher(
   handlers: Handlers,
   rpcs: Rpcs,
   timers: Timers,
@@ -81,6 +85,8 @@ function watchRpcs(watcher: Watcher, rpcs: Rpcs): void {
     const callSite = operationSite ?? captureCallSite(watcher);
     const watched = watchCallback(watcher, callSite, callback);
     const send = () => startRpc(dest, body, options, watched);
+    // An operation may send after the user's call has left the stack, so it supplies
+    // its own call site. A direct RPC leaves `startedBy` unchanged.
     const startedBy = operationSite?.calls ?? watcher.startedBy;
     return runOnBehalfOf(watcher, startedBy, send);
   };
@@ -114,7 +120,8 @@ function runOnBehalfOf<T>(watcher: Watcher, calls: unknown, run: () => T): T {
 
 /**
  * Adds the current call stack to the options of an operation such as `kv.update`,
- * which sends RPCs after the user's call has returned.
+ * which sends RPCs after the user's call has returned. If the options already have
+ * the call site of an outer operation, it is kept. Without a watcher, nothing is added.
  */
 export function withCallSite<T extends RpcOptions>(options: T): T {
   const watcher = currentWatcher();
@@ -135,9 +142,9 @@ function captureCallSite(watcher: Watcher): CallSite {
  * Replaces an error's stack trace with the RPC's call site, because the original
  * trace shows only library code. A frozen error is shared, so it is copied first.
  */
-function withStackOf(callSite: CallSite, shared: RpcError): RpcError {
-  const error = copyIfFrozen(shared);
-  const [_title, ...frames] = String(callSite.error.stack).split("\n");
+function withStackOf(callSite: CallSite, original: RpcError): RpcError {
+  const error = copyIfFrozen(original);
+  const [_header, ...frames] = String(callSite.error.stack).split("\n");
   error.stack = [String(error), ...frames].join("\n");
   return error;
 }

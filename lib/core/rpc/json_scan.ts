@@ -18,13 +18,17 @@ const MIN_UNSAFE_DIGITS = 16;
 /** The characters of a JSON number other than its digits. */
 const NUMBER_SYMBOL = /[.eE+-]/;
 
-/** Returns the digits of the first integer that a JavaScript number would round. */
+/**
+ * Returns the digits, without a sign, of the first integer that would lose both its
+ * value and its printed digits as a JavaScript number. Strings, and numbers with a
+ * fraction or an exponent, are skipped.
+ */
 export function findRoundedInteger(line: string): string | undefined {
   if (!hasLongDigitRun(line)) return undefined; // fast path
   for (let at = 0; at < line.length; at++) {
-    const char = line.charCodeAt(at);
-    if (char === QUOTE) at = endOfString(line, at);
-    else if (isDigit(char)) {
+    const code = line.charCodeAt(at);
+    if (code === QUOTE) at = findClosingQuote(line, at);
+    else if (isDigit(code)) {
       const literal = readNumber(line, at);
       const isLongInteger = literal.length >= MIN_UNSAFE_DIGITS &&
         !NUMBER_SYMBOL.test(literal);
@@ -59,8 +63,8 @@ function hasLongDigitRun(line: string): boolean {
   return false;
 }
 
-function isDigit(char: number): boolean {
-  return char >= ZERO && char <= NINE;
+function isDigit(code: number): boolean {
+  return code >= ZERO && code <= NINE;
 }
 
 /** Whether converting an integer to a number changes both its value and its printed digits. */
@@ -68,6 +72,7 @@ function isRounded(integer: string): boolean {
   const number = Number(integer);
   // JavaScript writes 2^60, which ends in 6976, as 1152921504606847000.
   if (String(number) === integer) return false;
+  // `BigInt(Infinity)` would throw.
   return number === Infinity || BigInt(number) !== BigInt(integer);
 }
 
@@ -81,7 +86,8 @@ export function mayExceedCount(
   chars: string,
   limit: number,
 ): boolean {
-  // In valid JSON, each bracket has a closing bracket, and each colon has a key.
+  // In valid JSON, each bracket has a closing bracket, and each colon has a key,
+  // so each occurrence outside a string takes at least two characters.
   if (line.length <= 2 * limit) return false;
   let count = 0;
   for (const char of chars) {
@@ -99,9 +105,9 @@ export function mayExceedCount(
 export function countParts(line: string): number {
   let count = 0;
   for (let at = 0; at < line.length; at++) {
-    const char = line.charCodeAt(at);
-    if (char === QUOTE) at = endOfString(line, at);
-    else if (isOpening(char) || char === COLON) count++;
+    const code = line.charCodeAt(at);
+    if (code === QUOTE) at = findClosingQuote(line, at);
+    else if (isOpening(code) || code === COLON) count++;
   }
   return count;
 }
@@ -115,15 +121,15 @@ export function pruneBelow(line: string, maxDepth: number): string {
   let copyFrom = 0;
   let depth = 0;
   for (let at = 0; at < line.length; at++) {
-    const char = line.charCodeAt(at);
-    if (char === QUOTE) at = endOfString(line, at);
-    else if (isOpening(char)) {
+    const code = line.charCodeAt(at);
+    if (code === QUOTE) at = findClosingQuote(line, at);
+    else if (isOpening(code)) {
       if (depth === maxDepth) {
         pruned += line.slice(copyFrom, at) + "null";
         copyFrom = line.length; // in case the value never ends
       }
       depth++;
-    } else if (isClosing(char)) {
+    } else if (isClosing(code)) {
       depth--;
       if (depth === maxDepth) copyFrom = at + 1;
     }
@@ -131,16 +137,16 @@ export function pruneBelow(line: string, maxDepth: number): string {
   return pruned + line.slice(copyFrom);
 }
 
-function isOpening(char: number): boolean {
-  return char === OPENING_BRACKET || char === OPENING_BRACE;
+function isOpening(code: number): boolean {
+  return code === OPENING_BRACKET || code === OPENING_BRACE;
 }
 
-function isClosing(char: number): boolean {
-  return char === CLOSING_BRACKET || char === CLOSING_BRACE;
+function isClosing(code: number): boolean {
+  return code === CLOSING_BRACKET || code === CLOSING_BRACE;
 }
 
 /** Returns the index of the quote that closes a string, or else the length of the line. */
-function endOfString(line: string, start: number): number {
+function findClosingQuote(line: string, start: number): number {
   let quote = line.indexOf('"', start + 1);
   while (quote !== -1 && isEscaped(line, quote)) {
     quote = line.indexOf('"', quote + 1);

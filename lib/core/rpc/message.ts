@@ -38,7 +38,7 @@ export interface Message<B = Body> {
 export class InvalidMessageError extends Error {
   /** Always "InvalidMessageError". */
   override name = "InvalidMessageError";
-  /** The fields needed for an error reply, if the line contains them. A missing or invalid `dest` becomes "". */
+  /** The fields needed for an error reply, if the line is a request with a valid `src` and `msg_id`. A missing or invalid `dest` becomes "". */
   readonly replyTo: { src: string; dest: string; msgId: number } | undefined;
 
   /**
@@ -92,10 +92,12 @@ function isMsgId(value: unknown): value is number {
 }
 
 /**
- * Parses a line, and checks that it is a valid message: `src`, `dest` and
- * `body.type` are strings, `msg_id` and `in_reply_to` are absent or integers from 0
- * to below 2^53, and the message is within {@linkcode MAX_DEPTH} and
- * {@linkcode MAX_PARTS}. Ids that are `null` are removed.
+ * Parses a line, and checks that it is a valid message:
+ *
+ * - `src` and `dest` are non-empty strings, and `body.type` is a string.
+ * - `msg_id` and `in_reply_to` are absent, or integers from 0 to below 2^53. Ids
+ *   that are `null` are removed.
+ * - The message is within {@linkcode MAX_DEPTH} and {@linkcode MAX_PARTS}.
  *
  * JavaScript numbers can't represent all integers above 2^53. Such an integer is
  * accepted only if parsing preserves its exact value or its printed digits, which
@@ -120,14 +122,15 @@ export function decode(line: string): Message {
   if (limitProblem !== undefined) {
     throw new InvalidMessageError(limitProblem, parseEnvelope(line));
   }
-  let message;
+  let parsed: unknown;
   try {
-    message = JSON.parse(line);
+    parsed = JSON.parse(line);
   } catch (error) {
     throw new InvalidMessageError(`not JSON: ${(error as Error).message}`);
   }
-  const problem = findShapeProblem(message) ?? findIntegerProblem(line);
-  if (problem !== undefined) throw new InvalidMessageError(problem, message);
+  const problem = findShapeProblem(parsed) ?? findIntegerProblem(line);
+  if (problem !== undefined) throw new InvalidMessageError(problem, parsed);
+  const message = parsed as Message;
   dropNullIds(message.body);
   return message;
 }
@@ -176,7 +179,7 @@ export function dropNullIds(body: Body): void {
   if (ids.in_reply_to === null) delete ids.in_reply_to;
 }
 
-/** Formats a value for an error message, truncating long values. */
+/** Formats a value for an error message. Long values are truncated, and the contents of arrays and objects are omitted. */
 export function show(value: unknown): string {
   if (Array.isArray(value)) return "an array";
   if (typeof value === "object" && value !== null) return "an object";
@@ -188,8 +191,7 @@ export function show(value: unknown): string {
 
 /**
  * Returns the reason why a value is not a valid message; `undefined` if it is one.
- *
- * @param message Any value.
+ * Size limits are left to {@linkcode findExceededLimit}.
  */
 export function findShapeProblem(message: unknown): string | undefined {
   if (!isObject(message)) return "the message is not an object";
