@@ -42,19 +42,19 @@ export interface NodeObserver {
    * Called before an RPC passes through a `send` method that the user has
    * overridden.
    */
-  sendsThroughOverride(): void;
+  onSendThroughOverride(): void;
   /**
    * Called when the node has sent an RPC whose `msg_id` is `id`. Returns the
    * listener that the node must call when the RPC ends.
    */
-  rpcSent(
+  onRpcSent(
     id: number,
     dest: string,
     options: RpcOptions,
     style: RpcStyle,
   ): RpcEndListener;
-  /** Called when sending an RPC has failed. */
-  rpcRefused(error: unknown): void;
+  /** Called when sending an RPC with a callback has thrown. */
+  onRpcRefused(error: unknown): void;
   /**
    * Called when the node has queued microtasks that the simulation must wait
    * for.
@@ -77,21 +77,21 @@ export interface NodeObserver {
    * Called when the node replies to a request, or a handler returns nothing.
    * The simulation uses this to explain missing replies.
    */
-  handled(request: HandledRequest, handling: Handling): void;
+  onRequestHandled(request: HandledRequest, handling: Handling): void;
   /** Called for each `node.every` and `node.after`. */
-  timerAdded(kind: TimerKind): void;
+  onTimerAdded(kind: TimerKind): void;
   /**
    * Called once when an `every` or `after` timer is cancelled, or has fired for
    * the last time.
    */
-  timerRemoved(kind: TimerKind): void;
+  onTimerRemoved(kind: TimerKind): void;
   /**
    * Records that an `every` or `after` timer is due, and returns whether its
    * callback may run.
    */
   admitUserTimer(kind: TimerKind): boolean;
   /** Called when the node is closing. */
-  closing(): void;
+  onClose(): void;
 }
 
 /** The method of the node that has set a timer. */

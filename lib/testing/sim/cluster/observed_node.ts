@@ -33,10 +33,10 @@ import type {
 const nextReapKey: unique symbol = Symbol("nextReap");
 
 /**
- * Returns the time at which an observed node next looks for expired RPCs;
- * `Infinity` if no check is scheduled.
+ * Returns the time at which an observed node next looks for expired RPCs, in
+ * ms on its clock; `Infinity` if no check is scheduled.
  */
-export function nextReapTime(observedNode: AnyNode): number {
+export function nextReapAtMs(observedNode: AnyNode): number {
   return Reflect.get(observedNode, nextReapKey);
 }
 
@@ -88,14 +88,15 @@ export function createObservedClass(
       FORMS.on.check(arguments, this);
       const handle = applyMiddleware(this, type, handler);
       super.on<B>(type, (request: Message<B & Body>, limits) => {
-        const summary = summarize(request); // the handler may change the request
+        // Summarize first, because the handler may change the request.
+        const summary = summarizeRequest(request);
         const result = handle(request, limits);
         this.#observer.trackResult(
           result,
           () => describeHandler(type, summary),
           (value) => {
             if (value !== undefined) return;
-            this.#observer.handled(summary, "returned nothing");
+            this.#observer.onRequestHandled(summary, "returned nothing");
           },
         );
         return result as HandlerResult;
@@ -108,7 +109,7 @@ export function createObservedClass(
     ): void {
       FORMS.reply.check(arguments, this);
       super.reply(request, body);
-      this.#observer.handled(summarize(request), "replied");
+      this.#observer.onRequestHandled(summarizeRequest(request), "replied");
     }
 
     override every(ms: number, fn: () => unknown): () => void {
@@ -122,21 +123,21 @@ export function createObservedClass(
         );
         return result;
       });
-      this.#observer.timerAdded("every");
-      let isCounted = true;
+      this.#observer.onTimerAdded("every");
+      let isActive = true;
       return () => {
         stop();
-        if (isCounted) this.#observer.timerRemoved("every");
-        isCounted = false;
+        if (isActive) this.#observer.onTimerRemoved("every");
+        isActive = false;
       };
     }
 
     override after(ms: number, fn: () => unknown): () => void {
       FORMS.after.check(arguments, this);
-      let isCounted = true;
+      let isActive = true;
       const reportRemoval = () => {
-        if (isCounted) this.#observer.timerRemoved("after");
-        isCounted = false;
+        if (isActive) this.#observer.onTimerRemoved("after");
+        isActive = false;
       };
       const cancel = super.after(ms, () => {
         reportRemoval();
@@ -148,7 +149,7 @@ export function createObservedClass(
         );
         return result;
       });
-      this.#observer.timerAdded("after");
+      this.#observer.onTimerAdded("after");
       return () => {
         cancel();
         reportRemoval();
@@ -167,7 +168,7 @@ export function createObservedClass(
     }
 
     override close(...args: Parameters<Node["close"]>): Promise<void> {
-      this.#observer.closing();
+      this.#observer.onClose();
       this.#observer.continueTurn();
       return super.close(...args);
     }
@@ -210,7 +211,7 @@ export function createObservedClass(
         const { rpc } = ObservedNode.prototype;
         return repairRpc(this, rpc, arguments) as Promise<R & Body> | number;
       }
-      if (overridesSend(this)) this.#observer.sendsThroughOverride();
+      if (overridesSend(this)) this.#observer.onSendThroughOverride();
       if (typeof callbackOrOptions !== "function") {
         return this.#rpcWithPromise<R>(dest, body, callbackOrOptions ?? {});
       }
@@ -239,7 +240,8 @@ export function createObservedClass(
       const id = latestRpcIdOf(this);
       const wasRefused = id === undefined || id === previousId;
       if (wasRefused) return promise;
-      const onRpcEnd = observer.rpcSent(id, dest, options, "promise");
+      // Errors are injected only into callbacks, so the listener's result is unused.
+      const onRpcEnd = observer.onRpcSent(id, dest, options, "promise");
       return promise.then((reply) => {
         observer.continueTurn();
         onRpcEnd(undefined, reply);
@@ -275,16 +277,16 @@ export function createObservedClass(
           () => super.rpc<R>(dest, body, observedCallback, options),
         );
       } catch (error) {
-        observer.rpcRefused(error);
+        observer.onRpcRefused(error);
         throw error;
       }
-      onRpcEnd = observer.rpcSent(id, dest, options, "callback");
+      onRpcEnd = observer.onRpcSent(id, dest, options, "callback");
       return id;
     }
   };
 }
 
-function summarize(
+function summarizeRequest(
   { src, body: { type, msg_id } }: Message<{ type: string } & BodyIds>,
 ): HandledRequest {
   return { src, type, msgId: msg_id ?? undefined };

@@ -12,7 +12,7 @@ import type { ProcessTurns } from "./process_turns.ts";
 export interface PipedProcess {
   /** Checks the node. Its `oracle` predicts the node's RPCs and counters. */
   readonly observer: ProcessObserver;
-  /** Runs the node's code, one message or timer at a time. */
+  /** Runs the node's code, one timer or step of I/O at a time. */
   readonly turns: ProcessTurns;
   /** Whether the process still runs on these pipes. */
   isAlive(): boolean;
@@ -60,6 +60,7 @@ export class PipeIo implements ProcessIo {
     return this.#isCatchingUp;
   }
 
+  /** On pipes, RPC timeouts are deferred for as long as catching up lasts. */
   get isExpiryDeferred(): boolean {
     return this.#isCatchingUp;
   }
@@ -79,10 +80,12 @@ export class PipeIo implements ProcessIo {
     const process = this.#process;
     const servedNode: ServedNode = {
       connect: (transport) => node.connect(this.#observeTransport(transport)),
-      // The envelope has the exact time of arrival, so the process's estimate is ignored.
+      // The envelope has the exact time of arrival, so the process's estimate
+      // (the second argument) is ignored.
       receive: (line) => {
         if (!process.isAlive()) return;
         const envelope = pipes.stdin.checkReceived(line);
+        // Pass on the text that was read: unlike the envelope's, it may be padded.
         if (envelope) process.turns.passLine(node, { ...envelope, line });
       },
       reject: (linePrefix, error) => {
@@ -103,7 +106,7 @@ export class PipeIo implements ProcessIo {
 
   /**
    * Wraps the real transport, so that the simulation can inject send failures
-   * and validate the node's messages.
+   * and validate the node's messages, and knows when the node catches up.
    */
   #observeTransport(transport: Transport): Transport {
     const { observer, isAlive } = this.#process;
@@ -117,20 +120,20 @@ export class PipeIo implements ProcessIo {
     const observeSend = (
       line: string,
       write: () => void,
-      expiresAt?: number,
+      expiresAtMs?: number,
     ): void => {
       if (!isAlive()) return;
       observer.throwIfRefused(line);
-      write();
+      write(); // if this throws, the line must not be expected on stdout
       const envelope = observer.readSentLine(line);
-      if (envelope) this.#pipes.expectOutput(envelope, expiresAt);
+      if (envelope) this.#pipes.expectOutput(envelope, expiresAtMs);
     };
     this.#pipes.trackDroppedReplies(countDropped);
     return {
       send: (line) => observeSend(line, () => transport.send(line)),
-      sendReply: (line, expiresAt) => {
-        const write = () => sendReply.call(transport, line, expiresAt);
-        observeSend(line, write, expiresAt);
+      sendReply: (line, expiresAtMs) => {
+        const write = () => sendReply.call(transport, line, expiresAtMs);
+        observeSend(line, write, expiresAtMs);
       },
       get droppedReplies() {
         return countDropped();

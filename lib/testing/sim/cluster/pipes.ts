@@ -47,6 +47,7 @@ export class Pipes {
   readonly #tasks: TaskQueue;
   readonly #world: PipesWorld;
   readonly #options: Required<BytesOptions>;
+  /** Resolves with the name of the signal that the process receives. */
   readonly #signal = deferred<string>();
   /**
    * Passes the next line to the node. Set while a line that has been read is
@@ -125,6 +126,7 @@ export class Pipes {
     };
   }
 
+  /** Whether {@linkcode Pipes.step} has anything to do. */
   get canStep(): boolean {
     return this.isReading || !this.#tasks.isEmpty;
   }
@@ -140,8 +142,8 @@ export class Pipes {
   }
 
   /**
-   * Whether the process has stopped reading because too much output is
-   * unwritten.
+   * Whether the process has unwritten output and no pending read. This is how
+   * backpressure looks from outside the process.
    */
   get hasBackpressure(): boolean {
     return !this.stdin.hasPendingRead && this.isWriting;
@@ -163,8 +165,10 @@ export class Pipes {
 
   /**
    * Whether a process that was asked to end should have exited by now: it is
-   * idle, and the exit timeout has passed. First removes any dropped replies
-   * from the expected output.
+   * idle, its output is written, and the exit timeout has passed since the
+   * request. After a broken pipe, output may remain, and the timeout runs from
+   * the last failed write. First removes any dropped replies from the expected
+   * output.
    */
   get isOverdue(): boolean {
     this.#expectedOutput.removeDropped();
@@ -194,11 +198,12 @@ export class Pipes {
 
   /**
    * Records that a line that the node has sent must appear on stdout. The
-   * process may drop the line instead once `expiresAt` has passed.
+   * process may drop the line instead once `expiresAtMs` has passed. Does
+   * nothing if the pipe is broken, as no line can appear then.
    */
-  expectOutput(envelope: Envelope, expiresAt = Infinity): void {
+  expectOutput(envelope: Envelope, expiresAtMs = Infinity): void {
     if (this.ending !== "broken pipe") {
-      this.#expectedOutput.add(envelope, expiresAt);
+      this.#expectedOutput.add(envelope, expiresAtMs);
     }
   }
 
@@ -210,7 +215,10 @@ export class Pipes {
     this.#expectedOutput.countDropped = countDropped;
   }
 
-  /** Reports a violation if an idle process has stopped writing or reading. */
+  /**
+   * Reports a violation if an idle process has stopped writing or reading,
+   * unless it was asked to end.
+   */
   checkIdle(): void {
     this.#expectedOutput.removeDropped();
     if (this.canStep || this.ending !== undefined) return;
@@ -234,7 +242,10 @@ export class Pipes {
     this.#world.wake();
   }
 
-  /** Discards the unwritten output and future tasks of a killed process. */
+  /**
+   * Ignores the future tasks of a killed process. Its pending write never
+   * reaches the reader.
+   */
   kill(): void {
     this.#tasks.close();
   }
@@ -262,13 +273,14 @@ export class Pipes {
 
   #describeLeftovers(nodeTimerCount: number): string | undefined {
     this.#expectedOutput.removeDropped();
-    const unread = this.stdin.unreadLineCount + this.stdin.pendingSkipCount;
-    if (this.ending === "end of input" && unread > 0) {
-      return `the node had not got ${unread} lines`;
+    const unreadCount = this.stdin.unreadLineCount +
+      this.stdin.pendingSkipCount;
+    if (this.ending === "end of input" && unreadCount > 0) {
+      return `the node had not got ${unreadCount} lines`;
     }
-    const unwritten = this.#expectedOutput.lineCount;
-    if (this.ending !== "broken pipe" && unwritten > 0) {
-      return `${unwritten} lines were unwritten`;
+    const unwrittenCount = this.#expectedOutput.lineCount;
+    if (this.ending !== "broken pipe" && unwrittenCount > 0) {
+      return `${unwrittenCount} lines were unwritten`;
     }
     const { timerCount } = this.#tasks;
     if (timerCount > 0) return `${timerCount} timers were still set`;
@@ -278,15 +290,16 @@ export class Pipes {
 
   /**
    * Starts a read. Reports a violation if the output buffer is more than half
-   * full, because the process must then apply backpressure.
+   * full, because the process must then apply backpressure. A broken pipe is
+   * exempt, because its output can never be written.
    */
   #read(buffer: Uint8Array): Promise<number | null> {
     this.#expectedOutput.removeDropped();
     const { byteCount } = this.#expectedOutput;
-    const limit = this.#options.maxOutputBytes / 2;
-    if (byteCount > limit && this.ending !== "broken pipe") {
+    const limitBytes = this.#options.maxOutputBytes / 2;
+    if (byteCount > limitBytes && this.ending !== "broken pipe") {
       this.#world.reportViolation(
-        `the process reads stdin while ${byteCount} bytes are unwritten (limit: ${limit})`,
+        `the process reads stdin while ${byteCount} bytes are unwritten (limit: ${limitBytes})`,
       );
     }
     return this.stdin.read(buffer);

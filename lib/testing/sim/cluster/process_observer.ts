@@ -34,6 +34,9 @@ import type { ProcessIo } from "./process_io.ts";
 import type { ProcessTimers } from "./process_timers.ts";
 import { UnfinishedWork } from "./unfinished_work.ts";
 
+/** The way in which an RPC ended: a reply, a timeout or a cancellation. */
+type RpcOutcome = EndedCallback["how"];
+
 /** The environment of a {@linkcode ProcessObserver}. */
 export interface ObserverWorld {
   /** Returns the simulated time in whole µs. */
@@ -50,9 +53,9 @@ export interface ObserverWorld {
    */
   trace(name: string, fields: string): void;
   /** Called when an RPC was sent. */
-  rpcSent(): void;
+  onRpcSent(): void;
   /** Called when an RPC has ended. */
-  rpcEnded(outcome: EndedCallback["how"]): void;
+  onRpcEnded(outcome: RpcOutcome): void;
   /** Whether the user may take snapshots of the simulation. */
   isInspected(): boolean;
   /** Counts a rare event. */
@@ -60,7 +63,11 @@ export interface ObserverWorld {
   /**
    * Called when a handler has returned nothing, or its node has called `reply`.
    */
-  handled(node: string, request: HandledRequest, handling: Handling): void;
+  onRequestHandled(
+    node: string,
+    request: HandledRequest,
+    handling: Handling,
+  ): void;
   /** Reports a broken invariant. */
   reportViolation(invariant: Invariant, text: string, node: string): void;
 }
@@ -88,7 +95,8 @@ export interface ObservedProcess {
   /** The input and output. */
   readonly io: ProcessIo;
   /**
-   * Returns the last time at which the process was held up, in ms on its clock.
+   * Returns the last time at which a pause, other work or backpressure delayed
+   * the process, in ms on its clock; `-Infinity` if none has.
    */
   heldUpUntilMs(): number;
 }
@@ -203,7 +211,8 @@ export class ProcessObserver implements NodeObserver {
   }
 
   /**
-   * Checks that no RPC or async work is left when the process or run ends.
+   * Runs the oracle's final checks when the process or run ends. Reporting
+   * unfinished async work is left to the caller.
    *
    * @returns A description of the unfinished async work, if any.
    */
@@ -231,7 +240,8 @@ export class ProcessObserver implements NodeObserver {
 
   /**
    * Wraps a line that the node has sent in a timestamped envelope. If the line
-   * is invalid, reports a violation and returns `undefined`.
+   * is invalid or nested too deeply, reports a violation and returns
+   * `undefined`.
    */
   readSentLine(line: string): Envelope | undefined {
     const envelope = this.#sentLineReader.read(line);
@@ -269,7 +279,7 @@ export class ProcessObserver implements NodeObserver {
     return this.#process.incarnation;
   }
 
-  sendsThroughOverride(): void {
+  onSendThroughOverride(): void {
     this.#sentLineReader.acceptAnyId();
   }
 
@@ -277,7 +287,7 @@ export class ProcessObserver implements NodeObserver {
    * Registers an RPC with the oracle. The returned listener records the RPC's
    * end, and returns whether its callback must throw an injected error.
    */
-  rpcSent(
+  onRpcSent(
     id: number,
     dest: string,
     options: RpcOptions,
@@ -294,11 +304,12 @@ export class ProcessObserver implements NodeObserver {
       signal,
       mayForward,
     );
-    this.#world.rpcSent();
+    this.#world.onRpcSent();
     this.#world.trace("rpc", `"node":"${process.id}","id":${id}`);
     return (error, reply) => {
-      const hasCrashed = incarnation !== process.incarnation || !process.node;
-      if (hasCrashed) return false;
+      const hasProcessEnded = incarnation !== process.incarnation ||
+        !process.node;
+      if (hasProcessEnded) return false;
       const outcome = this.#oracle.onRpcSettled(
         rpc,
         error,
@@ -314,10 +325,12 @@ export class ProcessObserver implements NodeObserver {
   }
 
   /**
-   * A node may refuse an RPC as "temporarily unavailable" only if it has too
-   * many pending RPCs, or if its output is full.
+   * Reports a violation if the node refused an RPC as "temporarily unavailable"
+   * without a reason: too many pending RPCs, an injected fault, or a full output
+   * buffer. The observer can't see how full that buffer is, so it accepts any
+   * unwritten output as a reason.
    */
-  rpcRefused(error: unknown): void {
+  onRpcRefused(error: unknown): void {
     const { isFull: isTableFull, pendingCount } = this.#oracle;
     const isJustified = isTableFull || this.#wasRefusedByFault ||
       this.#process.io.isWriting;
@@ -343,31 +356,33 @@ export class ProcessObserver implements NodeObserver {
   ): void {
     if (!isThenable(result)) return onValue(result);
     this.#world.continueTurn();
-    if (!(result instanceof Promise)) return; // calling `then` could have side effects
+    // Other thenables aren't tracked: calling `then` could have side effects.
+    if (!(result instanceof Promise)) return;
     const description = `${describe()} at ${this.#world.nowUs() / 1000} ms`;
     this.#unfinishedWork.add(result, description, onValue);
   }
 
-  handled(request: HandledRequest, handling: Handling): void {
-    this.#world.handled(this.#process.id, request, handling);
+  onRequestHandled(request: HandledRequest, handling: Handling): void {
+    this.#world.onRequestHandled(this.#process.id, request, handling);
   }
 
-  timerAdded(kind: TimerKind): void {
+  onTimerAdded(kind: TimerKind): void {
     this.#timerCounts[kind]++;
   }
 
-  timerRemoved(kind: TimerKind): void {
+  onTimerRemoved(kind: TimerKind): void {
     this.#timerCounts[kind]--;
   }
 
   admitUserTimer(kind: TimerKind): boolean {
     this.#isReaperTurn = false;
     if (!this.#process.isWindingDown) return true;
-    // While winding down, a timer fires only if unfinished work may be waiting for it.
+    // While winding down, periodic timers stop. A one-shot timer fires only if
+    // unfinished work may be waiting for it.
     return kind === "after" && this.hasUnfinishedWork;
   }
 
-  closing(): void {
+  onClose(): void {
     this.#oracle.onClose();
   }
 
@@ -413,14 +428,14 @@ export class ProcessObserver implements NodeObserver {
 
   #recordRpcEnd(
     { id, dest }: ObservedRpc,
-    outcome: EndedCallback["how"],
+    outcome: RpcOutcome,
   ): void {
     const { id: node, clock, callbackMs } = this.#process;
     // Further RPCs may expire in microtasks of the same turn.
     if (outcome !== "replied") this.#world.continueTurn();
     clock.addWorkTime(callbackMs);
     this.#world.trace("end", `"node":"${node}","id":${id},"how":"${outcome}"`);
-    this.#world.rpcEnded(outcome);
+    this.#world.onRpcEnded(outcome);
     if (!this.#world.isInspected()) return;
     this.#recentlyEndedRpcs.push({
       id,

@@ -13,7 +13,7 @@ import type {
   ProcessObserver,
 } from "./process_observer.ts";
 
-/** The probability that a timer goes first if input is waiting as well. */
+/** The probability that a timer goes first if I/O is ready as well. */
 const TIMER_FIRST_PROBABILITY = 0.5;
 
 /** The time of a turn or timer that is not scheduled. */
@@ -25,7 +25,7 @@ export interface TurnOptions {
   process: ObservedProcess;
   /** Checks the node. Its `oracle` predicts the node's RPCs and counters. */
   observer: ProcessObserver;
-  /** Chooses between a timer and input if both are ready. */
+  /** Chooses between a timer and I/O if both are ready. */
   random: Random;
   /** Tells the simulation that a turn has started. */
   onStart: () => void;
@@ -124,7 +124,10 @@ export class ProcessTurns {
     this.#heldUpUntilUs = this.#process.clock.nowUs;
   }
 
-  /** Schedules the next turn, unless an earlier one is scheduled. */
+  /**
+   * Schedules the next turn, unless one is scheduled for that time or earlier.
+   * Does nothing if the process is down, paused, or has no timer or I/O ahead.
+   */
   schedule(): void {
     if (this.#process.node === undefined || this.#isPaused) return;
     const nextTurnUs = this.#nextTurnUs();
@@ -160,7 +163,7 @@ export class ProcessTurns {
 
   /**
    * Takes a turn now, or schedules one if the process is busy or has nothing to
-   * do yet.
+   * do yet. Does nothing if the process is down or paused.
    */
   take(): void {
     const { node, io } = this.#process;
@@ -198,11 +201,12 @@ export class ProcessTurns {
    * the handling time, and reports a violation if the node throws.
    */
   passLine(node: AnyNode, envelope: Envelope): void {
-    const { line, number, message, garbled, readableAt } = envelope;
+    const { line, number: messageNumber, message, garbled, readableAt } =
+      envelope;
     this.#process.clock.addWorkTime(this.#process.messageMs);
     // The envelope of a reply always has the parsed message.
     if (message?.body.in_reply_to !== undefined) {
-      this.#observer.oracle.onReply(message, number);
+      this.#observer.oracle.onReply(message, messageNumber);
     }
     const isInvalid = garbled && line !== ""; // a node ignores empty lines
     if (isInvalid) {
@@ -227,7 +231,7 @@ export class ProcessTurns {
 
   /**
    * Decides whether this turn fires a timer. The choice is random if both a
-   * timer and I/O are ready.
+   * timer and I/O are ready, except that a line already read goes first.
    */
   #shouldFireTimer(): boolean {
     const { clock, timers, io } = this.#process;
@@ -240,9 +244,9 @@ export class ProcessTurns {
   #fireTimer(): void {
     this.start();
     this.#observer.onTimerTurnStart();
-    const timer = this.#process.timers.take();
+    const callback = this.#process.timers.take();
     try {
-      timer();
+      callback();
     } catch (error) {
       this.#reportViolation(
         "failures-contained",
@@ -260,7 +264,7 @@ function isValidDelay(delayMs: number): boolean {
   return Number.isInteger(delayMs) && delayMs >= 0 && delayMs <= MAX_DELAY_MS;
 }
 
-/** Whether a line reaches a node before `init` has given the node its id. */
+/** Whether a line other than `init` reaches a node that has no id yet. */
 function precedesInit({ message }: Envelope, node: AnyNode): boolean {
   return idOf(node) === undefined && message?.body.type !== "init";
 }

@@ -1,4 +1,4 @@
-/** Checks that nodes make progress after the faults. */
+/** Checks that nodes make progress after the faults, or despite an outage. */
 import { joinWithAnd } from "../../../util/join_with_and.ts";
 import { plural } from "../../../util/plural.ts";
 import type { Problem } from "../../checkers/finding.ts";
@@ -13,8 +13,8 @@ export interface RecoveryWorld {
    * {@linkcode Recovery.onOperationEnd}.
    */
   sendOperation(node: string, operation: Operation): void;
-  /** Calls a function after a delay in ms. */
-  scheduleAfter(ms: number, fn: () => void): void;
+  /** Calls a function after a delay. */
+  scheduleAfter(delayMs: number, fn: () => void): void;
 }
 
 /** A recovery period, and the nodes that are unreachable during that period. */
@@ -47,6 +47,7 @@ interface Progress {
   successCount: number;
   /** The number of operations sent in all attempts. */
   requestCount: number;
+  /** The operation that ended most recently. A later one may be in flight. */
   lastEnded: HistoryEntry | undefined;
 }
 
@@ -70,21 +71,21 @@ export class Recovery {
   /**
    * Creates a recovery period. It starts with {@linkcode Recovery.begin}.
    *
-   * @param nodes The ids of the healthy nodes.
+   * @param healthyNodes The ids of the nodes that must make progress.
    * @param planAttempt Returns the operations of an attempt. Attempts are
    *   numbered from 0.
    */
   constructor(
     world: RecoveryWorld,
-    nodes: readonly string[],
+    healthyNodes: readonly string[],
     planAttempt: (node: string, attempt: number) => readonly Operation[],
   ) {
     this.#world = world;
-    this.#healthyNodes = nodes;
+    this.#healthyNodes = healthyNodes;
     this.#planAttempt = planAttempt;
   }
 
-  /** Sends the first operations. */
+  /** Starts the period by sending each healthy node its first operation. */
   begin(outage: Outage): void {
     if (outage.unreachable.length > 0) this.#outage = outage;
     for (const node of this.#healthyNodes) {
@@ -155,7 +156,7 @@ export class Recovery {
     };
   }
 
-  /** Sends a node its next operation, unless it is done. */
+  /** Sends a node its next operation, unless none is left or time is up. */
   #sendNext(node: string): void {
     const progress = this.#progress.require(node);
     const operation = progress.operations[progress.successCount];
@@ -184,6 +185,7 @@ function describeLastRequest(lastEnded: HistoryEntry | undefined): string {
   if (lastEnded === undefined) return "the last one has no reply yet";
   const { f: operationName, request, index, error, unanswered } = lastEnded;
   const operation = `${request?.type ?? operationName} (operation ${index})`;
+  // A success is followed at once by the next request, which hasn't ended.
   if (error === undefined) {
     return `the last one has no reply yet. ${operation} before it succeeded`;
   }

@@ -15,14 +15,14 @@ import {
 /** The `msg_id` of a client's only request. */
 const MSG_ID = 1;
 
-/** The timeout of `init`, in µs, as in Maelstrom. */
-const INIT_TIMEOUT_US = 10_000_000;
+/** The timeout of each set-up request. It equals Maelstrom's for `init`. */
+const REQUEST_TIMEOUT_US = 10_000_000;
 
 /** The environment of a {@linkcode SetUp}. */
 export interface SetUpWorld {
   /** Sends a request. The network must not drop it. */
   sendRequest(message: Message): void;
-  /** Called once all nodes have been initialized. */
+  /** Called once all nodes have answered all their set-up requests. */
   onReady(): void;
   /** Called when a node replies with an error or the wrong type. */
   onFailure(text: string, node: string, facts: Facts): void;
@@ -70,10 +70,10 @@ function unansweredRequest(progress: Progress): SendBody | undefined {
  * answered that, the workload's clients begin. Each request comes from a new
  * client, whose first `msg_id` is 1.
  *
- * A restarted node gets `init` again, but not the workload's request. If the
- * node doesn't reply in time, the request has expired, so a new `init` is sent.
- * On a node's first start, a request is retried only if the node was paused,
- * because Maelstrom gives up on a node that is simply too slow.
+ * A node that restarts after completing its set-up gets only `init` again. If
+ * it doesn't reply in time, the request has expired, so a new `init` is sent.
+ * Until a node has completed its set-up once, a request is retried only if the
+ * node was paused, because Maelstrom gives up on a node that is simply too slow.
  */
 export class SetUp {
   readonly #world: SetUpWorld;
@@ -122,7 +122,7 @@ export class SetUp {
     return this.#isComplete && hasAnsweredAll(this.#progress.require(node));
   }
 
-  /** Describes the reply that a node still owes, if there is one. */
+  /** Describes a node's first unanswered request, even if it is still unsent. */
   describeMissingReply(node: string): string | undefined {
     const progress = this.#progress.require(node);
     const request = unansweredRequest(progress);
@@ -178,7 +178,7 @@ export class SetUp {
    * Notifies the world once all nodes are set up.
    */
   #advance(progress: Progress): void {
-    // A restarted node gets only `init`.
+    // A node that was set up before its restart gets only `init`.
     if (progress.wasSetUp) progress.answeredCount = progress.requests.length;
     else progress.answeredCount++;
     progress.wasSetUp = hasAnsweredAll(progress);
@@ -232,7 +232,7 @@ export class SetUp {
     progress.noReplyReason = undefined;
     const body = { ...request, msg_id: MSG_ID };
     this.#world.sendRequest({ src: progress.latestClient, dest: node, body });
-    progress.cancelRetry = this.#world.scheduleAfter(INIT_TIMEOUT_US, () => {
+    progress.cancelRetry = this.#world.scheduleAfter(REQUEST_TIMEOUT_US, () => {
       const mayRetry = progress.wasSetUp || this.#world.wasPaused(node);
       if (mayRetry) this.#sendNext(progress);
     });

@@ -11,15 +11,16 @@ import { type PipesWorld, quoteLine } from "./pipes_world.ts";
 
 /** The probability that the stream starts with a byte order mark. */
 const BYTE_ORDER_MARK_PROBABILITY = 0.1;
-/** The probability that the rest of a line arrives in one chunk. */
+/** The probability that the rest of a line is sent without drawing a split. */
 const SINGLE_CHUNK_PROBABILITY = 0.7;
 /** The probability that a chunk follows the previous one without a delay. */
 const NO_DELAY_PROBABILITY = 0.5;
 const MAX_CHUNK_DELAY_US = 1000;
-/** A process reports this many bytes of a line that it skips. */
+/** A process reports at most this many bytes of a line that it skips. */
 const SKIPPED_PREFIX_BYTES = 100;
 const LINE_FEED = 0x0a;
 
+// `ignoreBOM` keeps a leading byte order mark in the decoded text.
 const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
 
 /** A line that the node has yet to receive. */
@@ -47,10 +48,11 @@ export class SimulatedStdin {
   readonly #encoder: LineEncoder;
   /** The chunks that have arrived and are unread. */
   readonly #unreadChunks: Uint8Array[] = [];
+  /** The lines that have arrived in full, and that the node must receive. */
   readonly #expectedLines: ExpectedLine[] = [];
-  /** The start of each line that the process has yet to skip. */
+  /** The prefix of each line that the process has yet to skip. */
   readonly #expectedSkips: string[] = [];
-  #chunksInFlight = 0;
+  #inFlightChunkCount = 0;
   #lastChunkArrivesAtUs = 0;
   #pendingRead: PendingRead | undefined;
   #isClosed = false;
@@ -79,7 +81,7 @@ export class SimulatedStdin {
   }
 
   get hasChunksInFlight(): boolean {
-    return this.#chunksInFlight > 0;
+    return this.#inFlightChunkCount > 0;
   }
 
   get hasPendingRead(): boolean {
@@ -101,7 +103,10 @@ export class SimulatedStdin {
     return this.#expectedLines.some((line) => isReplyTo(rpc, line.envelope));
   }
 
-  /** Writes a line into the pipe. */
+  /**
+   * Writes a line into the pipe, and records whether the process must pass it
+   * to the node or skip it.
+   */
   deliver(envelope: Envelope, termination: Termination = "terminated"): void {
     const line = this.#encoder.encode(envelope, termination);
     const bytes = termination === "terminated" ? appendLineFeed(line) : line;
@@ -162,19 +167,20 @@ export class SimulatedStdin {
 
   /**
    * Consumes the next expected skip. Reports a violation unless it matches
-   * `start`, the beginning of the line that the process skipped.
+   * `prefix`, the beginning of the line that the process skipped.
    */
-  checkSkipped(start: string): void {
+  checkSkipped(prefix: string): void {
     const expected = this.#expectedSkips.shift();
     const isMatch = expected !== undefined &&
-      stripFraming(expected) === stripFraming(start);
+      stripFraming(expected) === stripFraming(prefix);
     if (isMatch) return;
     const quotedExpected = quoteLine(expected);
     this.#world.reportViolation(
-      `the process skipped ${quoteLine(start)} instead of ${quotedExpected}`,
+      `the process skipped ${quoteLine(prefix)} instead of ${quotedExpected}`,
     );
   }
 
+  /** Sends bytes. The node must receive `line`, if given, once all arrive. */
   #sendInChunks(bytes: Uint8Array, line?: ExpectedLine): void {
     let start = 0;
     while (start < bytes.length) {
@@ -202,14 +208,14 @@ export class SimulatedStdin {
       this.#world.wake();
     };
     if (!this.hasChunksInFlight && delayUs === 0) return arrive();
-    this.#chunksInFlight++;
+    this.#inFlightChunkCount++;
     const earliestUs = Math.max(
       this.#world.nowUs(),
       this.#lastChunkArrivesAtUs,
     );
     this.#lastChunkArrivesAtUs = earliestUs + delayUs;
     this.#world.schedule(this.#lastChunkArrivesAtUs, () => {
-      this.#chunksInFlight--;
+      this.#inFlightChunkCount--;
       arrive();
     });
   }

@@ -6,12 +6,17 @@ import type { TaskQueue } from "./task_queue.ts";
 
 /**
  * The kinds of reader. A "quick" reader consumes a whole write immediately. A
- * "piecewise" reader consumes part of a write after a short delay. A "stalling"
- * reader consumes a whole write, but sometimes only after seconds.
+ * "piecewise" reader consumes some or all of a write after a short delay. A
+ * "stalling" reader consumes a whole write after a delay that sometimes lasts
+ * seconds.
  */
 const READER_KINDS = ["quick", "piecewise", "stalling"] as const;
+type ReaderKind = typeof READER_KINDS[number];
+
+/** The limit on a reader's delay when it doesn't stall. */
 const MAX_DELAY_US = 1000;
 const MAX_STALL_US = 3_000_000;
+/** The probability that a "stalling" reader stalls on a write. */
 const STALL_PROBABILITY = 0.1;
 
 /** Options of a {@linkcode SimulatedStdout}. */
@@ -23,7 +28,7 @@ export interface StdoutOptions {
   tasks: TaskQueue;
   /** Checks the bytes that the reader consumes. */
   expected: ExpectedOutput;
-  /** The time from which the reader no longer stalls. */
+  /** The time from which the reader starts no new stall. */
   stallsUntilUs: number;
 }
 
@@ -40,7 +45,7 @@ interface PendingWrite {
  */
 export class SimulatedStdout {
   readonly #options: StdoutOptions;
-  readonly #readerKind: typeof READER_KINDS[number];
+  readonly #readerKind: ReaderKind;
   #pendingWrite: PendingWrite | undefined;
   #isWriting = false;
   #isBroken = false;
@@ -56,6 +61,7 @@ export class SimulatedStdout {
     return this.#isWriting;
   }
 
+  /** Whether a write has neither been consumed nor failed. */
   get isWaitingForReader(): boolean {
     return this.#pendingWrite !== undefined;
   }
@@ -67,9 +73,10 @@ export class SimulatedStdout {
 
   /**
    * Starts a write. It resolves with the number of bytes that the reader has
-   * consumed.
+   * consumed, and rejects if the pipe is broken.
    */
   write(bytes: Uint8Array): Promise<number> {
+    // The reader must not expect replies that the process has dropped.
     this.#options.expected.removeDropped();
     this.#isWriting = true;
     return new Promise((resolve, reject) => {
@@ -100,6 +107,7 @@ export class SimulatedStdout {
       ? 1 + random.int(length)
       : length;
     world.schedule(nowUs + delayUs, () => {
+      // In the meantime, the process may have ended or the pipe may have broken.
       const isPending = !tasks.isClosed && this.#pendingWrite === write;
       if (isPending) this.#consume(write, count);
     });

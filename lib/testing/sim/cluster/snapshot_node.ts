@@ -1,7 +1,7 @@
 /** Copies the state of a simulated node into plain data. */
 import type { AnyNode } from "../../../core/node/node.ts";
 import type { NodeSnapshot } from "./node_snapshot.ts";
-import { nextReapTime } from "./observed_node.ts";
+import { nextReapAtMs } from "./observed_node.ts";
 
 /** The fields of a snapshot that only a running node has. */
 type NodeFields = Pick<
@@ -23,7 +23,7 @@ export function snapshotNode(
 ): NodeFields {
   if (node === undefined) return {};
   const fields: NodeFields = { stats: node.stats() };
-  const reapsAtMs = nextReapTime(node);
+  const reapsAtMs = nextReapAtMs(node);
   if (reapsAtMs !== Infinity) fields.reapsAtMs = reapsAtMs;
   try {
     if (getUserData !== undefined) {

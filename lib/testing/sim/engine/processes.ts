@@ -94,11 +94,11 @@ function createWorld(parts: ProcessParts): ProcessWorld {
       delivery.send(envelope);
     },
     trace: (name, fields) => recorder.recordRawEvent(name, fields),
-    rpcSent: () => counts.rpcs++,
-    rpcEnded: (outcome) => counts[outcome]++,
+    onRpcSent: () => counts.rpcs++,
+    onRpcEnded: (outcome) => counts[outcome]++,
     isInspected: () => delivery.inFlight !== undefined,
     countRareEvent: (event) => sometimes[event]++,
-    handled: (node, request, handling) => {
+    onRequestHandled: (node, request, handling) => {
       clients.get(request.src)?.onRequestHandled(request, handling);
       if (isSetUpClient(request.src)) {
         setUp.onRequestHandled(node, request, handling);

@@ -41,7 +41,7 @@ Deno.test("ProcessObserver: keeps the last RPCs that have ended, until a restart
 
 Deno.test("ProcessObserver: ignores the end of an RPC from before a crash", async () => {
   const test = await TestProcess.start();
-  const end = test.observer.rpcSent(1, "n1", {}, "callback");
+  const end = test.observer.onRpcSent(1, "n1", {}, "callback");
   test.process.kill();
   assertEquals(
     [end(undefined, { type: "ok" }), test.process.snapshot().ended],
@@ -72,11 +72,11 @@ Deno.test("ProcessObserver: only a full table or a fault justifies error 11", as
   assertThrows(() => test.rpc(), RpcError, "the output is full, as planned");
   test.refuses = false;
   assertEquals([test.violations, test.rareEvents], [[], []]);
-  test.observer.rpcRefused(
+  test.observer.onRpcRefused(
     new RpcError(ErrorCode.temporarilyUnavailable, "full"),
   );
-  test.observer.rpcRefused(new RpcError(ErrorCode.crash, "closed"));
-  test.observer.rpcRefused(new TypeError());
+  test.observer.onRpcRefused(new RpcError(ErrorCode.crash, "closed"));
+  test.observer.onRpcRefused(new TypeError());
   test.rpc();
   assertThrows(() => test.rpc(), RpcError);
   assertEquals(test.violations, ["bounded: an RPC was refused with 0 pending"]);

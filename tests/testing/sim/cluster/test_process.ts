@@ -44,11 +44,11 @@ export class TestProcess {
       sentMessageCount: () => 0,
       shouldRefuseRequest: () => this.refuses,
       trace: () => {},
-      rpcSent: () => {},
-      rpcEnded: () => {},
+      onRpcSent: () => {},
+      onRpcEnded: () => {},
       isInspected: () => true,
       countRareEvent: (event) => this.rareEvents.push(event),
-      handled: (_node, { type }, handling) =>
+      onRequestHandled: (_node, { type }, handling) =>
         this.handlings.push(`${type} ${handling}`),
       reportViolation: (invariant, text) =>
         this.violations.push(`${invariant}: ${text}`),
