@@ -3,7 +3,7 @@
  * for replies, and a heap finds them by deadline, for the reaper.
  *
  * Invariant: each pending RPC is in both. It leaves both before its callback
- * runs, so the callback runs exactly once, and may send and cancel RPCs.
+ * runs, so the callback never runs twice, and may send and cancel RPCs.
  */
 import { DeadlineHeap, type HeapEntry } from "../../util/deadline_heap.ts";
 import type { RpcError } from "../../util/errors.ts";
@@ -108,9 +108,9 @@ export class PendingRpcs {
     return true;
   }
 
-  /** Calls the callback of the RPC that a message answers. Returns the outcome, which is also counted. */
+  /** Ends the RPC that a reply answers, if it is pending and the sender may answer it. Counts and returns the outcome. */
   settle({ src, body }: Message): ReplyOutcome {
-    const id = body.in_reply_to!;
+    const id = body.in_reply_to!; // the caller passes only replies
     const rpc = this.#table.get(id);
     if (rpc && (rpc.dest === src || this.#forwardable.has(rpc))) {
       this.#counts.replied++;

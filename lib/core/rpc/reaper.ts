@@ -83,7 +83,7 @@ export class Reaper {
     const { pending } = this.#options;
     while (!this.#isStopped && pending.firstDeadline <= reap.input.cutoff) {
       if (!slice.tryStartStep()) return this.#pause(reap, slice);
-      const rpc = pending.first!;
+      const rpc = pending.first!; // a deadline has passed, so there is an RPC
       const ageMs = rpc.timeoutMs + (slice.now - pending.firstDeadline);
       reap.count++;
       reap.oldestAgeMs = Math.max(reap.oldestAgeMs, ageMs);
@@ -95,10 +95,10 @@ export class Reaper {
   /** Lets other code run, so that a long reap doesn't stall the node. */
   #pause(reap: Reap, slice: TimeSlice): void {
     const resume = () => this.#expire(reap, slice);
-    const awaitNextSlice = () => {
+    const waitForNextSlice = () => {
       if (!this.#isStopped) reap.input.waitAfterTurn(() => this.#expire(reap));
     };
-    slice.pause(resume, awaitNextSlice);
+    slice.pause(resume, waitForNextSlice);
   }
 
   /** Ends the reap in progress, if there is one, and reports it. */

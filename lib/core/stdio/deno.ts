@@ -8,7 +8,7 @@ import { deferred } from "../../util/deferred.ts";
 import type { EventLoop } from "./event_loop.ts";
 import type { Input } from "./inbox.ts";
 import type { Output } from "./outbox.ts";
-import { plainEventLoop, retryWhileFull } from "./runtime.ts";
+import { type MemoryUsage, plainEventLoop, retryWhileFull } from "./runtime.ts";
 import { socketInput, socketOutput } from "./sockets.ts";
 
 // Outside Deno, `args`, `stdin` and `stdout` are undefined and never used.
@@ -83,7 +83,7 @@ class SwitchingStreams implements Input, Output {
     const reading = (this.#socketInput ?? Deno.stdin).read(buffer);
     if (this.#smallReadCount < SMALL_READS_BEFORE_SWITCH) {
       // The caller handles a failed read.
-      reading.then((bytes) => this.#countRead(bytes), () => {});
+      reading.then((byteCount) => this.#countRead(byteCount), () => {});
     }
     return reading;
   }
@@ -96,8 +96,8 @@ class SwitchingStreams implements Input, Output {
   }
 
   /** Counts small reads, and starts loading the modules at the threshold. */
-  #countRead(bytes: number | null): void {
-    if (bytes === null || bytes >= SMALL_READ_BYTES) return;
+  #countRead(byteCount: number | null): void {
+    if (byteCount === null || byteCount >= SMALL_READ_BYTES) return;
     this.#smallReadCount++;
     if (this.#smallReadCount === SMALL_READS_BEFORE_SWITCH) this.#loadModules();
   }
@@ -134,7 +134,9 @@ const ATOMIC_WRITE_BYTES = 512;
 
 /** Writes to stdout without blocking. */
 function openStdoutSocket({ Socket }: typeof Net): Output {
-  const socket = new Socket({ fd: 1, readable: false }); // stdout does not block from now on
+  // Opening the socket also makes `Deno.stdout.writeSync` non-blocking.
+  const socket = new Socket({ fd: 1, readable: false });
+  // Stdout may also be a TCP socket, whose writes are not atomic.
   const isPipe = socket.remoteAddress === undefined;
   const { write } = socketOutput(socket);
   return {
@@ -151,8 +153,8 @@ function openStdoutSocket({ Socket }: typeof Net): Output {
   };
 }
 
-/** Memory used by the process, as `ps` shows it, and by V8's heap including garbage, in bytes. */
-export function memoryUsage(): { rss: number; heapUsed: number } {
+/** Memory used by the process and its heap, in bytes. */
+export function memoryUsage(): MemoryUsage {
   return Deno.memoryUsage();
 }
 

@@ -1,7 +1,7 @@
 /**
  * Detects when all available input has been read. A pipe can't be asked whether
  * it is empty, so this module watches the reads instead: if a read stays
- * pending, the pipe is empty.
+ * pending, or has just returned less than it asked for, the pipe is empty.
  */
 import { deferred } from "../../util/deferred.ts";
 import { type EventLoop, nextTurn, sleep } from "./event_loop.ts";
@@ -113,6 +113,10 @@ export class EmptyPipeDetector {
     return this.#polling;
   }
 
+  /**
+   * A late timer suggests that the process was stalled, so a background thread
+   * may be behind with its read. Reads on the main thread need no extra time.
+   */
   #extendWaitIfLate(lateMs: number): void {
     if (this.#readsOnMainThread || lateMs < LATE_TIMER_MS) return;
     if (this.#waiter === undefined || this.#waiter.wasExtended) return;

@@ -69,14 +69,15 @@ export class Inbox {
 
   /**
    * Waits for input, and returns its complete lines as one string, which is
-   * empty if no line is complete yet. Returns `undefined` after the input ends.
+   * empty if no line is complete yet. At the end of the input, returns the
+   * unfinished line, if any. Later calls return `undefined`.
    */
   async read(): Promise<string | undefined> {
     if (this.#hasEnded) return undefined;
     const { input, decoder } = this.#options;
     this.#beginRead();
-    const count = await input.read(decoder.readBuffer);
-    return this.#endRead(count);
+    const result = await input.read(decoder.readBuffer);
+    return this.#endRead(result);
   }
 
   #beginRead(): void {
@@ -94,21 +95,21 @@ export class Inbox {
   }
 
   /** Records what a read shows about the pipe, and returns its text. */
-  #endRead(count: number | null): string {
+  #endRead(result: number | null): string {
     const { decoder, loop, nodeClock, arrivalTimes } = this.#options;
     const now = loop.now();
-    const bytes = count ?? 0;
-    this.#detector.endRead(bytes, now);
-    this.#hasEnded = count === null;
-    const readableAtOnLoopClock = arrivalTimes?.endRead(bytes, now) ?? now;
+    const byteCount = result ?? 0;
+    this.#detector.endRead(byteCount, now);
+    this.#hasEnded = result === null;
+    const readableAtOnLoopClock = arrivalTimes?.endRead(byteCount, now) ?? now;
     // The two clocks may have different origins, so only the age carries over.
     this.#readableAt = nodeClock.now() - (loop.now() - readableAtOnLoopClock);
-    const text = count === null ? decoder.end() : decoder.decodeRead(count);
+    const text = result === null ? decoder.end() : decoder.decodeRead(result);
     // Until the input ends, the decoder returns only whole lines.
     const hasSeveralLines = text.indexOf("\n") < text.length - 1;
     this.#isSingleLine = text !== "" && !hasSeveralLines;
     // A single large message does not count as a backlog.
-    this.#foundBacklog = bytes >= FULL_PIPE_BYTES && hasSeveralLines;
+    this.#foundBacklog = byteCount >= FULL_PIPE_BYTES && hasSeveralLines;
     return text;
   }
 

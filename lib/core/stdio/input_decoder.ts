@@ -19,7 +19,7 @@ const BOM = [0xef, 0xbb, 0xbf];
 export interface InputDecoderOptions {
   maxLineBytes: number;
   /** Called for each skipped line, with the first characters of the line. */
-  onSkipped: (start: string, reason: string) => void;
+  onSkipped: (prefix: string, reason: string) => void;
 }
 
 /**
@@ -56,11 +56,11 @@ export class InputDecoder {
   }
 
   /**
-   * Consumes `count` bytes that were read into `readBuffer`. Returns the text
+   * Consumes `byteCount` bytes that were read into `readBuffer`. Returns the text
    * up to the last newline, and keeps the unfinished line for the next call.
    */
-  decodeRead(count: number): string {
-    const end = this.#unfinishedLength + count;
+  decodeRead(byteCount: number): string {
+    const end = this.#unfinishedLength + byteCount;
     const linesEnd = this.#findEndOfLines(end);
     if (linesEnd === undefined) {
       this.#keepUnfinishedLine(0, end);
@@ -124,9 +124,12 @@ export class InputDecoder {
       bytes = bytes.subarray(BOM.length);
     }
     this.#hasSeenLine = true;
-    const longestPossibleLine = bytes.length - 1; // without its newline
-    if (longestPossibleLine <= this.#options.maxLineBytes) {
+    // Fast path: decode all lines at once. An unfinished last line has no newline,
+    // but `#keepUnfinishedLine` has already checked its length.
+    const maxPossibleLineBytes = bytes.length - 1; // without its newline
+    if (maxPossibleLineBytes <= this.#options.maxLineBytes) {
       const text = this.#lenientDecoder.decode(bytes);
+      // Valid input may contain this character too, so the slow path decides.
       if (!text.includes(REPLACEMENT_CHARACTER)) return text;
     }
     return this.#decodeLineByLine(bytes);
@@ -158,7 +161,9 @@ export class InputDecoder {
 
   #skip(line: Uint8Array, reason: string): void {
     this.#hasSeenLine = true;
-    const start = this.#lenientDecoder.decode(line.subarray(0, REPORTED_BYTES));
-    this.#options.onSkipped(start, reason);
+    const prefix = this.#lenientDecoder.decode(
+      line.subarray(0, REPORTED_BYTES),
+    );
+    this.#options.onSkipped(prefix, reason);
   }
 }

@@ -59,6 +59,7 @@ const MAX_FLUSH_MS = 1000;
  *
  * @param level The least important level that is logged.
  * @param name Returns the prefix of each log line.
+ * @param output The stream to write to. The default is stderr.
  * @throws {RangeError} There is no such level.
  */
 export function stderrLog(
@@ -112,10 +113,10 @@ export function filteredLog(
   level: LogLevel,
 ): Log {
   checkLevel(level);
-  return (lineLevel, ...line) => {
+  return (lineLevel, ...rest) => {
     if (!isShown(lineLevel, level)) return undefined;
     // The result may be a promise, whose rejection the caller handles.
-    return log(lineLevel, ...line);
+    return log(lineLevel, ...rest);
   };
 }
 

@@ -32,7 +32,7 @@ export const stdin: Input = {
 };
 
 let output: Output | undefined;
-/** The default output. */
+/** The default output. It is opened by the first write. */
 export const stdout: Output = {
   write(bytes) {
     output ??= openOutput();
@@ -45,9 +45,9 @@ export const stderr: Output = fileOutput(2);
 
 function openInput(): Input {
   try {
-    if (CAN_USE_SOCKETS) return socketInput(openSocket);
+    if (CAN_USE_SOCKETS) return socketInput(openInputSocket);
   } catch {
-    // The stream is not a pipe or a socket, so fall back to file I/O.
+    // Stdin is not a pipe, a socket or a terminal, so fall back to file I/O.
   }
   return fileInput(0);
 }
@@ -60,13 +60,13 @@ function openOutput(): Output {
       );
     }
   } catch {
-    // The stream is not a pipe or a socket, so fall back to file I/O.
+    // Stdout is not a pipe or a socket, so fall back to file I/O.
   }
   return fileOutput(1);
 }
 
 /** Opens a pipe, a socket or a terminal as a socket. */
-function openSocket(
+function openInputSocket(
   options: net.SocketConstructorOpts & { fd: number },
 ): net.Socket {
   return tty.isatty(options.fd)

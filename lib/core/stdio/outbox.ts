@@ -37,7 +37,7 @@ export interface ExpiryOptions {
   onDropped(count: number): void;
 }
 
-/** Gathers outgoing lines, and writes them once per turn of the event loop. */
+/** Gathers outgoing lines, and writes them in batches, by default on the next turn of the event loop. */
 export class Outbox {
   readonly #output: Output;
   readonly #maxBytes: number;
@@ -76,7 +76,10 @@ export class Outbox {
     return this.#unwrittenBytes;
   }
 
-  /** Whether so much is unwritten that no more input should be read. */
+  /**
+   * Whether so much is unwritten that no more input should be read. With a small
+   * `maxBytes`, half of it is reserved for replies to the input already read.
+   */
   get isBackedUp(): boolean {
     return this.#unwrittenBytes >
       Math.min(BACK_PRESSURE_BYTES, this.#maxBytes / 2);
@@ -106,21 +109,21 @@ export class Outbox {
    * Queues a line for writing. Does nothing once the output has failed.
    *
    * @param line The line, without a newline.
-   * @param expiresAt The line is dropped if it can't be written by then. By
-   * default, it never expires.
+   * @param expiresAt The line is dropped if it is still queued by then, and the
+   * outbox has {@linkcode ExpiryOptions}. By default, it never expires.
    * @throws {RpcError} Temporarily unavailable (code 11): the buffer is full.
    */
   send(line: string, expiresAt = Infinity): void {
     if (this.#failure) return;
-    const bytes = line.length + "\n".length; // exact for ASCII
-    if (this.#unwrittenBytes + bytes > this.#maxBytes) {
+    const byteCount = line.length + "\n".length; // exact for ASCII
+    if (this.#unwrittenBytes + byteCount > this.#maxBytes) {
       throw new RpcError(
         ErrorCode.temporarilyUnavailable,
-        `${this.#unwrittenBytes} bytes wait to be written: ${bytes} more would exceed the limit of ${this.#maxBytes}`,
+        `${this.#unwrittenBytes} bytes wait to be written: ${byteCount} more would exceed the limit of ${this.#maxBytes}`,
       );
     }
     this.#batch.add(line, expiresAt);
-    this.#unwrittenBytes += bytes;
+    this.#unwrittenBytes += byteCount;
     if (this.#isFlushPending || this.#writing) return;
     this.#scheduleFlush((write) => this.#loop.onNextTurn(write));
   }
@@ -187,6 +190,7 @@ export class Outbox {
   async #writeAll(): Promise<void> {
     try {
       while (this.#batch.size > 0) {
+        // Earlier batches are written, so all unwritten bytes belong to this one.
         const batchBytes = this.#unwrittenBytes;
         const lines = this.#takeUnexpired();
         const text = lines.length === 0 ? "" : lines.join("\n") + "\n";

@@ -47,6 +47,7 @@ export async function readCommandLine(
   args: readonly string[],
   programOptions: NamedProgramOptions,
 ): Promise<ParsedCommand> {
+  // A workload named "help" takes precedence over the command.
   const isHelpCommand = args[0] === "help" &&
     !Object.hasOwn(definition, "help");
   if (isHelpCommand) args = withHelpFlag(args.slice(1));
@@ -66,7 +67,7 @@ export async function readCommandLine(
   if (programOptions.version !== undefined && values.version) {
     return { text: `${programOptions.name} ${programOptions.version}` };
   }
-  return await loadNode(program, values);
+  return await loadNodeCommand(program, values);
 }
 
 /**
@@ -92,7 +93,13 @@ function singleNodeProgram(
   };
 }
 
-/** Selects the workload that the first argument names, or else the first workload. */
+/**
+ * Selects the workload that the first argument names. If that argument is absent
+ * or an option, selects the first workload.
+ *
+ * @throws {UsageError} The workload is unknown, or is not the first argument.
+ * @throws {TypeError} There is no workload to default to.
+ */
 function selectWorkload(
   workloads: Workloads,
   args: readonly string[],
@@ -163,6 +170,7 @@ function suggestWorkload(
   const commandByOption = new Map<string, string>();
   for (const [workload, { options = {} }] of Object.entries(workloads)) {
     for (const option of Object.keys(options)) {
+      // If several workloads have the option, suggest the first.
       if (commandByOption.has(option)) continue;
       commandByOption.set(option, `${name} ${workload} --${option}`);
     }
@@ -178,7 +186,7 @@ function usageErrorWithHint(reason: string): UsageError {
   return new UsageError(`${reason} (try --help)`);
 }
 
-async function loadNode(
+async function loadNodeCommand(
   program: Program,
   values: FlagValues<ProgramFlags>,
 ): Promise<NodeCommand> {

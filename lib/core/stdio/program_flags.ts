@@ -21,7 +21,7 @@ import type { Program, Subcommand, SubcommandOption } from "./program_types.ts";
 const LOG_LEVEL_LIST = LOG_LEVELS.join(", ");
 const parseDuration = numberIn({ min: 1, max: MAX_DELAY_MS, whole: false });
 /** The upper limit of `--max-line-bytes`: about V8's maximum string length. */
-const MAX_LINE_BYTES = 512 * 1024 * 1024;
+const LINE_BYTES_LIMIT = 512 * 1024 * 1024;
 
 /** The flags of every node. */
 const NODE_FLAGS = {
@@ -54,7 +54,7 @@ const NODE_FLAGS = {
     value: "N",
     help: "maximum length of an input line; longer lines are skipped",
     default: SERVE_DEFAULTS.maxLineBytes,
-    parse: numberIn({ min: 1, max: MAX_LINE_BYTES }),
+    parse: numberIn({ min: 1, max: LINE_BYTES_LIMIT }),
   },
   "first-msg-id": {
     value: "N",
@@ -78,6 +78,7 @@ const NODE_FLAGS = {
  */
 export type ProgramFlags = typeof NODE_FLAGS & { version?: Flag };
 
+/** Parses a message id, or the word "random", which picks one. */
 function parseFirstMsgId(text: string, label: string): number {
   const random = Math.floor(Math.random() * MAX_FIRST_MSG_ID);
   const parse = numberIn({ min: 0, max: MAX_FIRST_MSG_ID }, { random });
@@ -127,7 +128,7 @@ export function pickWorkloadValues(
   return workloadValues;
 }
 
-/** Returns an option's default; empty if it has none. */
+/** Returns an option's default: its duration, its first choice, or "" for a text option. */
 function defaultOf(option: SubcommandOption): string {
   if ("ms" in option) return String(option.ms);
   if ("values" in option) return String(option.values[0]);

@@ -13,7 +13,7 @@ import {
   type ParsedCommand,
   readCommandLine,
 } from "./program.ts";
-import type { ProgramOptions, SetUp, Subcommand } from "./program_types.ts";
+import type { ProgramOptions, SetUp, Workloads } from "./program_types.ts";
 import { plainEventLoop, type Process } from "./runtime.ts";
 import { type Connect, serveNode } from "./serve.ts";
 
@@ -41,15 +41,16 @@ export const RUN_OPTIONS: Record<keyof RunOptions, true> = {
 };
 
 /**
- * Reads the command line, and then prints the help or serves a node. If the output
- * is stdout, `console` is redirected to stderr until this function returns.
+ * Reads the command line, and then prints the help or the version, or serves a
+ * node. If the output is stdout, `console` is redirected to stderr until
+ * this function returns.
  *
  * @param definition The function that sets up the node, or workloads by name.
  * @param connect Connects the node to its streams. It must write to `options.output`.
  * @returns The exit code: 0, 1 if a stream has failed, or 2 for an invalid command line.
  */
 export async function runProgram(
-  definition: SetUp | Readonly<Record<string, Subcommand>>,
+  definition: SetUp | Workloads,
   options: Omit<RunOptions, "input" | "lines"> & Pick<CommandLine, "examples">,
   connect: Connect,
 ): Promise<number> {
@@ -72,7 +73,7 @@ export async function runProgram(
 
 async function runCommandLine(
   process: Process,
-  definition: SetUp | Readonly<Record<string, Subcommand>>,
+  definition: SetUp | Workloads,
   options: RunOptions & { output: Output },
   connect: Connect,
 ): Promise<number> {

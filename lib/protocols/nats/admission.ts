@@ -1,5 +1,6 @@
 /**
- * Refuses to start nodes that conflict with running nodes. This check only catches
+ * Announces a launcher's nodes, refuses to start them if they conflict with running
+ * nodes, and resolves conflicts that appear later. The check at startup only catches
  * mistakes early, because unreachable nodes can't object. Raft's safety relies on
  * `lib/protocols/raft/founding.ts` instead.
  */
@@ -59,8 +60,8 @@ export class Admission {
   /** The local nodes that have not been evicted, by id. */
   readonly #localNodes = new Map<string, ConflictState>();
   /**
-   * The local nodes that got a client's request outside a conflict. Requests during a
-   * conflict don't count, because they may be meant for the rival.
+   * The local nodes that have had clients. A node is not added while it has a
+   * rival, because the requests may be meant for the rival.
    */
   readonly #idsWithClients = new Set<string>();
 
@@ -153,6 +154,7 @@ export class Admission {
     }
   }
 
+  /** Listens to all announcements or, if the server denies that, to those of the local ids. */
   async #listen(): Promise<void> {
     const listenTo = (id: string) =>
       listen(this.#connection, this.#subjects, id, {
@@ -197,6 +199,7 @@ export class Admission {
   }
 
   #nextRound(): void {
+    // Announcements can't arrive while disconnected, so peers must not age.
     if (!this.#connection.isConnected) return;
     this.#roster.nextRound();
     this.#recordNodesWithClients();
@@ -225,7 +228,8 @@ export class Admission {
 
   /**
    * Stores a running node's announcement. Re-evaluates conflicts immediately if
-   * the announcement could change a verdict.
+   * the node is new, its cluster state has changed, or it has a local id. Other
+   * changes wait for the next update.
    */
   #recordAnnouncement(other: Presence): void {
     const previous = this.#roster.findPrevious(other);

@@ -26,10 +26,10 @@ interface Side {
   /** Whether the side has data, several nodes and a quorum. */
   isEstablished: boolean;
   /** Whether the side currently answers clients. */
-  serves: boolean;
+  isServing: boolean;
 }
 
-/** Whether the first launcher was started before the second. */
+/** Whether the first launcher was started before the second. Their ids break a tie. */
 export function isOlder(first: LauncherStart, second: LauncherStart): boolean {
   if (first.startedAt === second.startedAt) return first.owner < second.owner;
   return first.startedAt < second.startedAt;
@@ -45,8 +45,9 @@ export function collides(own: Presence, other: Presence): boolean {
  * The rule is that at most one of two clusters answers clients, and that Gyre
  * leaves the choice to the operator if both are established.
  *
- * If a node runs twice in one cluster, one of its processes stops. Between two
- * clusters, the first match applies:
+ * If a node runs twice in one cluster, one of its processes stops. Unless the two
+ * nodes {@linkcode collides | collide}, a node continues if its log is empty or the
+ * other node has no cluster. Otherwise, between two clusters, the first match applies:
  *
  * 1. Both are established (they have data, several nodes and a quorum): both refuse.
  * 2. `--recover` created one cluster from the other: the old cluster loses.
@@ -87,7 +88,7 @@ function judgeRivalClusters(
   const theirs = examineSide(other, own, running);
   // Case 1: the operator must choose.
   if (ours.isEstablished && theirs.isEstablished) return "refuse";
-  const isStray = !ours.hasQuorum && theirs.serves && theirs.nodeCount > 1;
+  const isStray = !ours.hasQuorum && theirs.isServing && theirs.nodeCount > 1;
   // Case 2: a recovered cluster replaces its predecessor.
   if (isRecoveredFrom(own, other)) return "continue";
   if (isRecoveredFrom(other, own)) return isStray ? "stop" : "refuse";
@@ -111,7 +112,11 @@ function yieldsToTwin(own: Presence, twin: Presence): boolean {
   return followsLeader(twin);
 }
 
-/** Returns a negative number if the first side ranks lower, and 0 for a tie. */
+/**
+ * Ranks sides by being established, then by size, then by having data. A quorum
+ * counts last, and only if both have data. Returns a negative number if the first
+ * side ranks lower, and 0 for a tie.
+ */
 function compareRanks(a: Side, b: Side): number {
   if (a.isEstablished !== b.isEstablished) return a.isEstablished ? 1 : -1;
   if (a.nodeCount !== b.nodeCount) return a.nodeCount - b.nodeCount;
@@ -150,20 +155,21 @@ function examineSide(
     hasData,
     hasQuorum,
     isEstablished,
-    serves: canServeClients(allies),
+    isServing: canServeClients(allies),
   };
 }
 
 /**
  * Returns the nodes on `node`'s side of a conflict: the nodes that share its
  * settings. If the rival shares the settings too, allies must also be in the same
- * Raft cluster.
+ * Raft cluster. A node that still waits for a cluster is on neither side.
  */
 function findAllies(
   node: Presence,
   rival: Presence,
   running: readonly Presence[],
 ): Presence[] {
+  // Stricter than `haveSameSettings`, for which an unknown setting matches any.
   const withSameSettings = running.filter((candidate) =>
     !isWaitingForCluster(candidate) && candidate.workload === node.workload &&
     isSameList(candidate.nodeIds, node.nodeIds)
@@ -180,7 +186,8 @@ function isWaitingForCluster({ replica }: Presence): boolean {
 function holdsData(node: Presence): boolean {
   const reported = node.replica?.raft?.hasData;
   if (reported !== undefined) return reported;
-  // Older Gyre versions report only the log's length. The first entry is a
+  // A node without Raft is assumed to hold data once it has had clients. Older
+  // Gyre versions report only the log's length, and the first entry is a
   // leader's no-op, not data.
   return node.hasClients === true || logLengthOf(node) > 1;
 }

@@ -53,8 +53,9 @@ export class ConnectionFailure extends Error {
    * @param login The servers and the login.
    * @param error The client's error.
    */
-  constructor(login: Login, error: Error & { code?: string }) {
+  constructor(login: Login, error: Error) {
     super(describeFailure(login, error));
+    // The library may wrap the system error, which has the code.
     const { code } = (error.cause ?? error) as { code?: string };
     this.isUnreachable = UNREACHABLE_ERRORS.has(code ?? error.name);
   }
@@ -199,7 +200,7 @@ export async function connectTo(
   }
 }
 
-/** Makes a single attempt to connect. Rejects with the library's unwrapped error. */
+/** Makes a single attempt to connect. Rejects with the library's own error. */
 export async function connectOnce(
   { connect, credsAuthenticator }: NatsLibrary,
   login: Login,

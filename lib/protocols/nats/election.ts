@@ -41,6 +41,7 @@ export interface RaftCluster {
   needed: number;
   /** Each member's ability to vote, by node id. */
   votes: Record<string, VoterStatus>;
+  /** Whether the cluster is serving, or enough members are able to vote. */
   canElect: boolean;
   /** The suggested `gyre up --recover` value, if the cluster can't elect a leader. */
   recover?: string | undefined;
@@ -147,29 +148,30 @@ function byNewestLog({ log: a }: RaftNode, { log: b }: RaftNode): number {
 /** Whether a node leads, and a majority of all nodes follows it and accepts clients. */
 function leadsMajority(
   leader: RaftNode,
-  cluster: readonly RaftNode[],
+  clusterNodes: readonly RaftNode[],
 ): boolean {
   if (leader.raft.role !== "leader") return false;
-  const followers = new Set<string>();
-  for (const { raft, presence } of cluster) {
+  const supporterIds = new Set<string>();
+  for (const { raft, presence } of clusterNodes) {
     const follows = raft.leader === leader.raft.member &&
       raft.term === leader.raft.term;
+    // The leader counts itself, even if it is not a member.
     const takesPart = raft.isMember || raft.role === "leader";
     const acceptsClients = !presence.standoff;
     if (follows && takesPart && acceptsClients) {
-      followers.add(serverOf(raft.member));
+      supporterIds.add(serverOf(raft.member));
     }
   }
-  return 2 * followers.size > leader.presence.nodeIds.length;
+  return 2 * supporterIds.size > leader.presence.nodeIds.length;
 }
 
 function classifyVoter(
   member: Member,
-  cluster: readonly RaftNode[],
+  clusterNodes: readonly RaftNode[],
   running: readonly Presence[],
 ): VoterStatus {
   const id = serverOf(member);
-  const clusterNode = cluster.find(({ presence }) => presence.id === id);
+  const clusterNode = clusterNodes.find(({ presence }) => presence.id === id);
   if (clusterNode) {
     return clusterNode.raft.member === member ? "able" : "otherMember";
   }
@@ -181,7 +183,7 @@ function classifyVoter(
 
 /** Returns the value of `--recover` for the newest journal that isn't empty. */
 function suggestRecovery(
-  cluster: string,
+  clusterId: string,
   newestFirst: readonly RaftNode[],
   running: readonly Presence[],
 ): string | undefined {
@@ -190,7 +192,7 @@ function suggestRecovery(
   );
   if (source === undefined) return undefined;
   return suggestRecoverValue(
-    { id: serverOf(source.raft.member), cluster },
+    { id: serverOf(source.raft.member), cluster: clusterId },
     running,
   );
 }

@@ -51,7 +51,8 @@ export class Endpoint {
    * @param subjects The cluster's subjects.
    * @param id The id of the node, service or client.
    * @param receive Called with the JSON text of each incoming message.
-   * @param nodeIds The senders to record in `heardFrom`.
+   * @param nodeIds The senders to record in `heardFrom`. Any other sender counts as
+   * a client.
    */
   constructor(
     connection: Connection,
@@ -105,7 +106,7 @@ export class Endpoint {
    *
    * @param line The message as JSON.
    * @param recipient The destination, and the `msg_id` of a request.
-   * @throws {RpcError} The message was definitely not sent: there is no connection (code 11), or it is too long or has an invalid receiver (12).
+   * @throws {RpcError} The message was definitely not sent: there is no connection (code 11), or it is too long or has an invalid receiver (code 12).
    */
   send(line: string, { dest, msgId }: Recipient): void {
     if (!this.#connection.isConnected) {
@@ -152,6 +153,8 @@ export class Endpoint {
    *
    * Only one ping can be in flight: after another call, the earlier promise never
    * settles.
+   *
+   * @throws {RpcError} Synchronously, if {@linkcode Endpoint.send} throws.
    */
   ping(dest: string): Promise<void> {
     this.send(PING, { dest, msgId: PING_MSG_ID });
@@ -176,6 +179,7 @@ export class Endpoint {
     const isClosed = this.#subscription === undefined;
     if (isClosed) return;
     const { src, msgId } = this.#subjects.parse(subject);
+    // Only the reply subject that `send` attaches to a request has a message id.
     const isDeliveryFailure = msgId !== undefined;
     if (isDeliveryFailure) {
       const body = { ...notRunning(src), in_reply_to: msgId };

@@ -44,13 +44,14 @@ const ADDRESS_PATTERN =
   /^(?:(?<scheme>nats|tls):\/\/)?(?:(?<userInfo>[^@\s]*)@)?(?<host>\[[\da-f:.]+\]|[^:/?#@\s]+)(?::(?<port>\d+))?\/?$/i;
 
 /**
- * Reads the servers from the option `--nats` and the rest of the login from
- * environment variables, which other users of the machine can't see.
+ * Reads a login from the options and the environment. Options take precedence over
+ * `NATS_URL`, and a login in that URL over the other variables. Secrets come only
+ * from the environment, which other users of the machine can't see.
  *
  * @param natsOption The value of `--nats`, if there is one.
  * @param user The value of `--user`, if there is one.
  * @param env The environment variables.
- * @throws {UsageError} An address is wrong, a file can't be read, or the option contains a password.
+ * @throws {UsageError} An address is wrong, a file can't be read, or `--nats` contains a login.
  */
 export function readLogin(
   natsOption: string | undefined,
@@ -71,7 +72,7 @@ export function readLogin(
     user: user ?? fromUrl?.user ?? readVariable("user", env),
     password: fromUrl?.password ?? readVariable("password", env),
     token: fromUrl?.token ?? readVariable("token", env),
-    credentials: readFile("credentials", env),
+    credentials: readFileNamedBy("credentials", env),
     tls: readTls(addresses, env),
   };
 }
@@ -88,7 +89,7 @@ function readVariable(
  * Reads the file that an environment variable names; `undefined` if the variable
  * is unset.
  */
-function readFile(
+function readFileNamedBy(
   name: keyof typeof VARIABLES,
   env: Environment,
 ): string | undefined {
@@ -115,9 +116,10 @@ function readTls(
   const tls: TlsOptions = {};
   let isEncrypted = addresses.some((address) => address.isEncrypted);
   for (const name of ["ca", "cert", "key"] as const) {
-    const contents = readFile(name, env);
+    const contents = readFileNamedBy(name, env);
     if (contents === undefined) continue;
     isEncrypted = true;
+    // An empty file turns TLS on, but leaves this setting at its default.
     if (contents !== "") tls[name] = contents;
   }
   return isEncrypted ? tls : undefined;
@@ -234,7 +236,7 @@ export function buildLoginInstructions(
   return { options, variables: variables.filter(isSet) };
 }
 
-/** Whether a login has a user name, credentials or TLS settings. */
+/** Whether a login has a user name, a password, a token, a credentials file or TLS settings. */
 export function hasCredentialsOrTls(login: Login): boolean {
   const { user, password, token, credentials, tls } = login;
   return [user, password, token, credentials, tls]
