@@ -24,8 +24,8 @@ const MAX_IDLE_WAKES_PER_RPC = 2;
 const RPC_COUNTERS = ["registered", "replied", "reaped", "cancelled"] as const;
 /**
  * The `node.stats()` counters for replies that settle no RPC. Such a reply arrives
- * after a timeout (late), is repeated (duplicate), comes from the wrong node
- * (stray), or matches no known RPC (unknown).
+ * after a timeout or cancellation (late), is repeated (duplicate), comes from the
+ * wrong node (stray), or matches no known RPC (unknown).
  */
 const REPLY_COUNTERS = ["late", "duplicate", "stray", "unknown"] as const;
 type Counter =
@@ -33,10 +33,13 @@ type Counter =
   | typeof REPLY_COUNTERS[number]
   | "invalid_lines";
 
+type RpcOutcome = "replied" | "reaped" | "cancelled";
+
 /** An RPC that is no longer pending. */
 interface EndedRpc {
-  dest: string;
-  /** The counter that a further reply from `dest` must increase. */
+  /** The node that replied, or the destination if none did. */
+  peer: string;
+  /** The counter that a further reply from `peer` must increase. */
   nextReplyCounter: "duplicate" | "late";
 }
 
@@ -58,7 +61,7 @@ export class RpcOracle {
    * The time at which the latest reap first waited for input. It is cleared when
    * the node reports a reap.
    */
-  #reapBeganAt: number | undefined;
+  #reapStartMs: number | undefined;
   /** The `msg_id` of the latest RPC, if the node has sent any. */
   #latestRpcId: number | undefined;
   /** The number of timers that fired although no RPC had expired. */
@@ -100,11 +103,11 @@ export class RpcOracle {
     if (this.pendingCount === 0) return 0;
     const { reapIntervalMs, inputGraceMs, inputCheckMs } = this.#limits;
     const now = this.#world.now();
-    let lastDeadline = now;
+    let lastDeadlineMs = now;
     for (const { deadline } of this.#pending.values()) {
-      lastDeadline = Math.max(lastDeadline, deadline);
+      lastDeadlineMs = Math.max(lastDeadlineMs, deadline);
     }
-    return lastDeadline - now + reapIntervalMs + inputGraceMs + inputCheckMs;
+    return lastDeadlineMs - now + reapIntervalMs + inputGraceMs + inputCheckMs;
   }
 
   /** Whether the deadline of a pending RPC has passed. */
@@ -116,8 +119,8 @@ export class RpcOracle {
     return false;
   }
 
-  #hasRpcDueBy(time: number): boolean {
-    return this.listPending().some((rpc) => rpc.deadline <= time);
+  #hasRpcDueBy(timeMs: number): boolean {
+    return this.listPending().some((rpc) => rpc.deadline <= timeMs);
   }
 
   /** Whether the maximum number of RPCs is pending. */
@@ -166,6 +169,7 @@ export class RpcOracle {
    * Predicts the effect of a reply. Call this before the node handles the reply.
    *
    * @param sequence The number of messages that the cluster had sent before the reply.
+   * @throws {TypeError} The message has no `in_reply_to`.
    */
   onReply(reply: Message, sequence: number): void {
     const id = reply.body.in_reply_to;
@@ -186,7 +190,7 @@ export class RpcOracle {
   /** Counts a reply whose RPC is not pending. */
   #countUnexpectedReply(id: number, src: string): void {
     const ended = this.#ended.get(id);
-    if (ended && ended.dest !== src) {
+    if (ended && ended.peer !== src) {
       this.#expectedStats.stray++;
       return;
     }
@@ -211,7 +215,7 @@ export class RpcOracle {
       );
     }
     rpc.answer = reply.body;
-    this.#ended.set(rpc.id, { dest: reply.src, nextReplyCounter: "duplicate" });
+    this.#ended.set(rpc.id, { peer: reply.src, nextReplyCounter: "duplicate" });
     this.#pending.delete(rpc.id);
     this.#rpcAwaitingCallback = rpc;
   }
@@ -221,14 +225,13 @@ export class RpcOracle {
    * callback or settles its promise.
    *
    * @param callbackMs The time that the callback takes, in ms.
-   * @returns The RPC's outcome.
    */
   onRpcSettled(
     rpc: ObservedRpc,
     error: RpcError | undefined,
     reply: Body | undefined,
     callbackMs: number,
-  ): "replied" | "reaped" | "cancelled" {
+  ): RpcOutcome {
     if (rpc.isSettled) {
       this.#world.reportViolation(
         "exactly-once",
@@ -243,7 +246,7 @@ export class RpcOracle {
       this.#expectedStats.replied++;
       return "replied";
     }
-    this.#ended.set(rpc.id, { dest: rpc.dest, nextReplyCounter: "late" });
+    this.#ended.set(rpc.id, { peer: rpc.dest, nextReplyCounter: "late" });
     if (error === undefined) {
       this.#world.reportViolation(
         "replies-checked",
@@ -274,10 +277,10 @@ export class RpcOracle {
   onWaitForInput(): void {
     const now = this.#world.now();
     // A reap lasts until all RPCs that had expired at its start have ended.
-    const beganAt = this.#reapBeganAt;
-    const continuesReap = beganAt !== undefined && this.#hasRpcDueBy(beganAt);
-    this.#reapBeganAt = continuesReap ? beganAt : now;
-    const waitedMs = now - this.#reapBeganAt;
+    const startMs = this.#reapStartMs;
+    const continuesReap = startMs !== undefined && this.#hasRpcDueBy(startMs);
+    this.#reapStartMs = continuesReap ? startMs : now;
+    const waitedMs = now - this.#reapStartMs;
     if (waitedMs > this.#limits.inputGraceMs + TIMER_RESOLUTION_MS) {
       this.#world.reportViolation(
         "bounded",
@@ -291,7 +294,7 @@ export class RpcOracle {
     this.#reapChecker.onReapReport(report);
     // The next reap gets a new grace period, even for RPCs that have already
     // expired.
-    this.#reapBeganAt = undefined;
+    this.#reapStartMs = undefined;
   }
 
   /** Called when the node is closing. It may cancel pending RPCs from now on. */
@@ -316,12 +319,12 @@ export class RpcOracle {
    * @param isTimerTurn Whether the reaper's timer started the turn.
    */
   onTurnEnd(node: AnyNode, isTimerTurn: boolean): void {
-    const expected = this.#rpcAwaitingCallback;
+    const answered = this.#rpcAwaitingCallback;
     this.#rpcAwaitingCallback = undefined;
-    if (expected !== undefined && !expected.isSettled) {
+    if (answered !== undefined && !answered.isSettled) {
       this.#world.reportViolation(
         "exactly-once",
-        `RPC ${expected.id} got its reply, but its callback was not called`,
+        `RPC ${answered.id} got its reply, but its callback was not called`,
       );
     }
     if (node.pendingCount !== this.pendingCount) {
@@ -356,6 +359,7 @@ export class RpcOracle {
       this.#compareCounters("replies-checked", REPLY_COUNTERS, stats);
     }
     this.#compareCounters("bad-input", ["invalid_lines"], stats);
+    // The node also counts failures outside RPC callbacks, so this is a lower bound.
     if (stats.failures < this.#expectedStats.failures) {
       this.#world.reportViolation(
         "failures-contained",
@@ -413,7 +417,7 @@ export class RpcOracle {
 
   /**
    * Counts a wake-up at which no RPC had expired, and reports a violation if there
-   * are too many.
+   * are too many. A periodic reaper is exempt, since it wakes regardless of deadlines.
    */
   #onIdleWake(): void {
     const wakesPeriodically = this.#limits.reapIntervalMs > 0;
@@ -436,7 +440,7 @@ export class RpcOracle {
 
   /**
    * Stops tracking signals whose RPCs have all ended, and checks that the node has
-   * removed its listeners from them.
+   * removed its listeners from those that have not been aborted.
    */
   #checkAndForgetUnusedSignals(): void {
     for (const [signal, count] of this.#pendingCountBySignal) {
@@ -451,7 +455,10 @@ export class RpcOracle {
     }
   }
 
-  /** Checks that the reaper has one timer while RPCs are pending, and none otherwise. */
+  /**
+   * Checks that the reaper has a timer while RPCs are pending, unless the process is
+   * blocked. Also limits its timers with a delay to one, or to none if it is idle.
+   */
   #checkTimers(): void {
     const timerCount = this.#world.timerCount() - this.#world.userTimerCount();
     // A process is "held up" while a pause, other work or backpressure blocks it.

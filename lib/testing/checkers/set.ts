@@ -43,7 +43,10 @@ const CHECK = "set";
  * added before (`add`). It may repeat an element only if clients have added it
  * several times. Every final read must return all confirmed elements.
  *
- * @param history Operations `add` and `read`.
+ * With `inMemory`, an element may be lost if every process that confirmed or
+ * returned it has crashed, but the final reads must agree.
+ *
+ * @param history The `add` and `read` operations.
  * @param options Further requirements for reads.
  */
 export function checkSet(
@@ -58,9 +61,11 @@ export function checkSet(
   if (problems.length > 0) return toFailures(CHECK, problems);
   const finals = finalReads(history);
   if (!isNonEmpty(finals)) return noFinalRead(CHECK);
+  // A crash excuses a lost element only if all nodes have lost it.
   const disagreements = options.inMemory ? findDisagreements(finals) : [];
-  const text = `every final read has all ${required.length} confirmed elements`;
-  return toFindings(CHECK, disagreements, text);
+  const passText =
+    `every final read has all ${required.length} confirmed elements`;
+  return toFindings(CHECK, disagreements, passText);
 }
 
 /** Returns the elements that every final read must contain. */
@@ -127,6 +132,7 @@ class ReadChecker {
     const repeated = this.#findRepeated(read, diff);
     const unsent = this.#findUnsent(read, diff);
     if (unsent.length > 0) this.#readsWithUnsent.add(read);
+    // One absent element can fail all three checks, so report only the first failure.
     const missing = this.#findLost(read, diff) ??
       this.#findMissingOwnWrite(read, diff) ?? this.#findForgotten(read, diff);
     return [repeated, ...unsent, missing].filter((found) =>
@@ -148,7 +154,7 @@ class ReadChecker {
       const adds = this.#addsByElement.get(element);
       if (adds === undefined || count <= adds.length) continue;
       const text = `contains ${element} more than once`;
-      return readProblem("duplicate", [read], text, [parseCanonical(element)]);
+      return reportRead("duplicate", [read], text, [parseCanonical(element)]);
     }
     return undefined;
   }
@@ -168,18 +174,19 @@ class ReadChecker {
     const candidates = previousReadPassed ? added : [...elements];
     if (!candidates.some(isUnsent)) return [];
 
+    // Report the elements in the order in which this read returned them.
     const distinctElements = [...new Set(listElements(read))];
     return distinctElements.filter(isUnsent).map((element) => {
       const text = `contains ${element}, which ${this.#explainUnsent(element)}`;
       const values = [parseCanonical(element)];
-      return readProblem("unsent-value", [read], text, values);
+      return reportRead("unsent-value", [read], text, values);
     });
   }
 
-  #wasSentBy(time: number, element: string): boolean {
+  #wasSentBy(timeMs: number, element: string): boolean {
     const adds = this.#addsByElement.get(element);
     return adds !== undefined &&
-      adds.some(({ invokedAt }) => invokedAt <= time);
+      adds.some(({ invokedAt }) => invokedAt <= timeMs);
   }
 
   #explainUnsent(element: string): string {
@@ -202,7 +209,7 @@ class ReadChecker {
     const examples = lost.slice(0, MAX_LISTED).join(", ");
     const more = lost.length > MAX_LISTED ? ", …" : "";
     const text = `is missing ${lost.length} of ${total}: ${examples}${more}`;
-    return readProblem(
+    return reportRead(
       "missing-values",
       [read],
       text,
@@ -224,7 +231,7 @@ class ReadChecker {
     const element = canonical(add.value);
     const text =
       `is missing ${element}, which ${read.node} had confirmed in operation ${add.index}`;
-    return readProblem("stale-read", [read, add], text, [add.value]);
+    return reportRead("stale-read", [read, add], text, [add.value]);
   }
 
   /** Finds an element that a read lacks, although its process had returned it. */
@@ -244,10 +251,11 @@ class ReadChecker {
     const text =
       `is missing ${forgotten}, which ${read.node} had returned in operation ${earlierRead.index}`;
     const values = [parseCanonical(forgotten)];
-    return readProblem("stale-read", [read, earlierRead], text, values);
+    return reportRead("stale-read", [read, earlierRead], text, values);
   }
 }
 
+/** Returns a read's elements as canonical JSON, or none if its result is malformed. */
 function listElements(read: HistoryEntry): string[] {
   return hasListResult(read) ? read.result.map(canonical) : [];
 }
@@ -256,7 +264,7 @@ function listElements(read: HistoryEntry): string[] {
  * Reports a read, the first of `entries`. `text` continues a sentence that
  * starts with the read's name.
  */
-function readProblem(
+function reportRead(
   kind: FindingKind,
   entries: NonEmpty<HistoryEntry>,
   text: string,

@@ -52,9 +52,10 @@ const ANOMALIES_WITHOUT_OWN_CHECK: readonly Anomaly[] = [
 
 /**
  * Checks transactions (`txn`) whose operations are `["r", key, value]` and
- * `["w", key, value]`. Keys to which a value is written twice are not checked.
+ * `["w", key, value]`. Keys to which the same value is written twice are not checked.
  *
- * These checks apply to every consistency model:
+ * These checks apply to every consistency model, but `likeElle` skips `unwritten`,
+ * and checks `internal` only for models that imply read-atomic:
  * - `shape`: the reply has the requested operations, with values for the reads.
  * - `internal`: a transaction reads its own earlier writes.
  * - `unwritten`: a read returns `null` or a value that was written before.
@@ -79,9 +80,9 @@ const ANOMALIES_WITHOUT_OWN_CHECK: readonly Anomaly[] = [
  * order in which each node read the values. Strict serializability adds real-time
  * order. Only a committed transaction's last write to a key creates dependencies.
  *
- * @param history Operations `txn`. Final transactions must be read-only.
+ * @param history The `txn` operations. Final transactions must be read-only.
  * @param options The guarantees to check.
- * @throws {RangeError} A consistency model doesn't exist.
+ * @throws {RangeError} `consistencyModels` contains an unknown name.
  */
 export function checkTransactions(
   history: readonly HistoryEntry[],
@@ -97,7 +98,7 @@ export function checkTransactions(
   const passText = `${committed.length} transactions`;
   const accesses = committed.flatMap(listAccesses);
   const readers = indexReaders(accesses);
-  const context = {
+  const context: ReadContext = {
     writes: writesByVersion(all),
     readers,
     prohibited,
@@ -113,7 +114,7 @@ export function checkTransactions(
 
   const { agreed, disagreements } = compareFinalReads(accesses);
   const orders = orderByData(accesses, agreed);
-  let agreement: Finding[] = [];
+  let agreementFindings: Finding[] = [];
   const usesDefaultRequirements = consistencyModels === undefined;
   if (usesDefaultRequirements) {
     checklist.enable("own-writes", "monotonic");
@@ -121,7 +122,7 @@ export function checkTransactions(
     const reversals = addSessionOrders(accesses, orders);
     checklist.addAll("monotonic", reversals);
     checklist.addAll("own-writes", findMissedOwnWrites(accesses, orders));
-    agreement = committed.some(({ final }) => final)
+    agreementFindings = committed.some(({ final }) => final)
       ? toFindings("agreement", disagreements, passText)
       : noFinalRead("agreement");
   }
@@ -135,7 +136,11 @@ export function checkTransactions(
   for (const cycle of dependencies.findCycles(possiblyCommitted, prohibited)) {
     checklist.add(cycle.anomaly, cycle.problem);
   }
-  return [...checklist.toFindings(passText), ...agreement, ...unchecked];
+  return [
+    ...checklist.toFindings(passText),
+    ...agreementFindings,
+    ...unchecked,
+  ];
 }
 
 /** A register may hold any JSON value, so only a missing result is invalid. */
@@ -146,6 +151,7 @@ function isValidReadResult(value: unknown): boolean {
 function createChecklist({ prohibited, likeElle }: ReadContext): Checklist {
   const checklist = new Checklist();
   checklist.enable("shape");
+  // Elle has no `unwritten` check, and checks `internal` only if a model prohibits it.
   if (!likeElle) checklist.enable("internal", "unwritten");
   for (const anomaly of prohibited) {
     if (!ANOMALIES_WITHOUT_OWN_CHECK.includes(anomaly)) {

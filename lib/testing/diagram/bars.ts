@@ -18,7 +18,10 @@ export interface Bar {
   node: string;
   kind: RpcState | "crash" | "pause";
   tooltip: string;
-  /** Concurrent RPCs lie side by side. Column 0 is next to the lane. */
+  /**
+   * Concurrent RPCs lie side by side, with column 0 next to the lane. Crashes and
+   * pauses always have column 0.
+   */
   column: number;
   laneX: number;
   fromY: number;
@@ -113,6 +116,7 @@ class BarTracker {
     return column;
   }
 
+  /** Ends the bars of the RPCs that a node loses in a crash. */
   #cancelRpcs(node: string, y: number): void {
     for (const [key, bar] of this.#pendingRpcs) {
       if (bar.node !== node) continue;
@@ -122,6 +126,7 @@ class BarTracker {
     }
   }
 
+  /** Completes a bar, or drops it if it would be invisible. */
   #close(bar: OpenBar, toY: number): void {
     const laneX = this.#lanes.get(bar.node);
     if (laneX === undefined) return;

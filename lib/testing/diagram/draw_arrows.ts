@@ -1,5 +1,6 @@
 /**
- * Draws the messages of a diagram as arrows between lanes. All sizes are in px.
+ * Draws the messages of a diagram as arrows between lanes. Sizes are in px, unless
+ * stated otherwise.
  */
 import type { Arrow, Layout } from "./layout.ts";
 import { FAILED_COLOUR } from "./message_colours.ts";
@@ -21,14 +22,14 @@ import {
   translate,
 } from "./svg.ts";
 
-/** The width of a line, and the size of its arrowhead. */
+/** The width of a line, and the size of its arrowhead in multiples of that width. */
 const NORMAL_SIZES = { stroke: 1.3, head: 6 };
 const DENSE_SIZES = { stroke: 1, head: 5 };
 /**
- * The arrow of a lost message stops this far short of the receiver's lane, but
- * always covers at least half the distance.
+ * The arrow of a message that is lost in the network stops `gap` short of the
+ * receiver's lane, but covers at least `minFraction` of the distance.
  */
-const LOST_ARROW_GAP = 14;
+const LOST_ARROW = { gap: 14, minFraction: 0.5 };
 /**
  * The arrow of a message that is still in flight when the trace ends covers
  * `fraction` of the distance to its receiver, and drops by `descent`.
@@ -42,6 +43,8 @@ const LEFT_LABEL_DISTANCE = 10;
 const LABEL_LIFT = 2;
 /** A label keeps this distance from the left edge of the diagram. */
 const MIN_LABEL_X = 4;
+const LABEL_HALO_WIDTH = 2.5;
+const REPLY_DASH_PATTERN = "5 2";
 /**
  * The loss reasons which mean that the receiver wasn't running. Such a message
  * crossed the network, so its arrow reaches the receiver's lane.
@@ -125,7 +128,7 @@ function chooseStroke(
     stroke: colour,
     "stroke-width": isDense ? DENSE_SIZES.stroke : NORMAL_SIZES.stroke,
     fill: "none",
-    "stroke-dasharray": isReply ? "5 2" : undefined,
+    "stroke-dasharray": isReply ? REPLY_DASH_PATTERN : undefined,
     "marker-end": end === "recv" ? toArrowheadUrl(colour) : undefined,
   };
 }
@@ -138,7 +141,7 @@ function drawTooltip({ event, end, lossReason }: Arrow): string {
   return title(`${summary}\n${JSON.stringify(body)}`);
 }
 
-/** Draws a node's message to itself as a curve. */
+/** Draws a node's message to itself as a curve, without a label or a cross. */
 function drawSelfMessage(arrow: Arrow, style: Attributes): string {
   const { fromX: x, event } = arrow;
   const top = round(arrow.fromY);
@@ -165,19 +168,21 @@ function measureProgress({ fromX, toX, end, lossReason }: Arrow): number {
   if (end === "open") return IN_FLIGHT_ARROW.fraction;
   const reachesLane = end === "recv" || ABSENT_RECEIVER_REASONS.has(lossReason);
   if (reachesLane) return 1;
-  return Math.max(1 / 2, 1 - LOST_ARROW_GAP / Math.abs(toX - fromX));
+  const { gap, minFraction } = LOST_ARROW;
+  return Math.max(minFraction, 1 - gap / Math.abs(toX - fromX));
 }
 
 /**
  * Places a label near the start of its arrow, or further along to avoid
- * overlapping another label.
+ * overlapping another label. It moves by half its width at a time, and accepts an
+ * overlap once it is within its own width of the receiver's lane.
  */
 function placeLabel(arrow: Arrow, placed: readonly LabelBox[]): LabelBox {
   const arrowWidth = Math.abs(arrow.toX - arrow.fromX);
   let distance = pointsRight(arrow) ? LABEL_DISTANCE : LEFT_LABEL_DISTANCE;
   while (true) {
     const box = placeLabelAt(distance, arrow);
-    const isFree = !placed.some((other) => overlap(box, other));
+    const isFree = !placed.some((other) => boxesOverlap(box, other));
     const hasRoomToMove = distance + 2 * box.width < arrowWidth;
     if (isFree || !hasRoomToMove) return box;
     distance += box.width / 2;
@@ -198,7 +203,7 @@ function placeLabelAt(distance: number, arrow: Arrow): LabelBox {
   return { x: right, y, left: right - width, width };
 }
 
-function overlap(a: LabelBox, b: LabelBox): boolean {
+function boxesOverlap(a: LabelBox, b: LabelBox): boolean {
   const overlapsVertically = Math.abs(a.y - b.y) < LABEL_FONT_SIZE;
   const overlapsHorizontally = a.left < b.left + b.width &&
     b.left < a.left + a.width;
@@ -212,7 +217,7 @@ function drawLabel(arrow: Arrow, { x, y }: Point): string {
     "font-size": LABEL_FONT_SIZE,
     fill: arrow.colour,
     "text-anchor": pointsRight(arrow) ? undefined : "end",
-    ...halo({ width: 2.5 }),
+    ...halo({ width: LABEL_HALO_WIDTH }),
   }, escapeXml(arrow.label));
 }
 

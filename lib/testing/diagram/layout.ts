@@ -72,7 +72,8 @@ export interface Layout extends Frame {
 /**
  * Lays out the events of a trace.
  *
- * @throws {RangeError} An option is out of range.
+ * @throws {RangeError} `fromMs` is negative or after `toMs`, `laneGap` is not
+ *   positive, or one of them is NaN.
  */
 export function layOut(
   events: readonly KnownEvent[],
@@ -80,8 +81,8 @@ export function layOut(
 ): Layout {
   const { fromMs = 0, toMs = Infinity, laneGap = DEFAULT_LANE_GAP } = options;
   checkRanges(fromMs, toMs, laneGap);
-  const ids = chooseLanes(events, options.lanes);
-  const lanes = new Map(ids.map((id, i) => [id, placeLane(i, laneGap)]));
+  const laneIds = chooseLanes(events, options.lanes);
+  const lanes = new Map(laneIds.map((id, i) => [id, placeLane(i, laneGap)]));
   const excerpt = selectExcerpt(events, lanes, { fromMs, toMs });
   const isDense = excerpt.messageNumbers.size > MAX_LABELLED_MESSAGES;
   const isLabelled = !isDense && laneGap >= MIN_LABELLED_GAP;
@@ -152,8 +153,8 @@ function styleMessages(
 }
 
 /**
- * Returns the length of the longest label. For each kind of message, such as
- * "read", the label of its reply, "read_ok", counts too.
+ * Returns the length of the longest label, in characters. For each kind of message,
+ * such as "read", the label of its reply, "read_ok", counts too.
  */
 function measureLongestLabel(
   messages: Iterable<StyledMessage>,
@@ -169,7 +170,10 @@ function measureLongestLabel(
  * Returns a width that fits the lanes, their names, the labels and the legend.
  */
 function measureWidth(
-  { lanes, laneGap, isLabelled }: Omit<Frame, "width" | "isDense">,
+  { lanes, laneGap, isLabelled }: Pick<
+    Frame,
+    "lanes" | "laneGap" | "isLabelled"
+  >,
   maxLabelLength: number,
 ): number {
   const lastLaneX = placeLane(lanes.size - 1, laneGap);

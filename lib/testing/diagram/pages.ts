@@ -27,7 +27,7 @@ import {
 } from "./svg.ts";
 import { drawTimeAxis } from "./time_axis.ts";
 
-/** Most image viewers and browsers can't render a taller image. */
+/** Many image viewers and browsers can't render a taller image. */
 const MAX_PAGE_HEIGHT = 32_767;
 /** The height of the strip with the lanes' names. */
 const NAMES_HEIGHT = 24;
@@ -48,6 +48,8 @@ const TEXT_LIFT = { banner: 3, note: 2 };
 
 const HEADING_STYLE = { x: MARGIN, y: 12, "font-weight": 700 };
 const LANE_STYLE = { stroke: "#bdc1c6" };
+const RULE_OPACITY = 0.35;
+const BANNER_TEXT_STYLE = { "font-weight": 600, ...halo({ width: 3 }) };
 const LANE_TEXT_STYLE = {
   "font-weight": 700,
   fill: "#202124",
@@ -61,19 +63,20 @@ interface Slice {
 }
 
 interface Page extends Slice {
+  /** The page number as text, if there are several pages. */
   heading: string | undefined;
 }
 
 /** Draws a layout, on several pages if it is too tall for one. */
 export function drawPages(layout: Layout): NonEmpty<string> {
   const legend = drawLegend(layout);
-  const sliceHeight = MAX_PAGE_HEIGHT - legend.height - NAMES_HEIGHT -
+  const maxSliceHeight = MAX_PAGE_HEIGHT - legend.height - NAMES_HEIGHT -
     BOTTOM_MARGIN;
-  const pageCount = Math.ceil(layout.height / sliceHeight);
+  const pageCount = Math.ceil(layout.height / maxSliceHeight);
 
   function drawPageAt(index: number): string {
-    const fromY = index * sliceHeight;
-    const toY = Math.min(fromY + sliceHeight, layout.height);
+    const fromY = index * maxSliceHeight;
+    const toY = Math.min(fromY + maxSliceHeight, layout.height);
     const heading = pageCount > 1
       ? `page ${index + 1} of ${pageCount}`
       : undefined;
@@ -88,6 +91,7 @@ export function drawPages(layout: Layout): NonEmpty<string> {
 function drawPage(page: Page, layout: Layout, legend: Legend): string {
   const { width } = layout;
   const bodyY = legend.height + NAMES_HEIGHT;
+  // The last slice may be so thin that its height rounds to 0.
   const bodyHeight = Math.max(1, round(page.toY - page.fromY));
   const height = bodyY + bodyHeight + BOTTOM_MARGIN;
   // The nested SVG clips everything that continues on another page.
@@ -161,7 +165,10 @@ function drawLaneNames(y: number, { lanes }: Layout): string[] {
 function drawBanner({ y, text, colour }: Banner, { width }: Layout): string {
   const left = { x: RULE_MARGIN, y };
   const right = { x: width - RULE_MARGIN, y };
-  const rule = line(left, right, { stroke: colour, "stroke-opacity": 0.35 });
+  const rule = line(left, right, {
+    stroke: colour,
+    "stroke-opacity": RULE_OPACITY,
+  });
 
   const textLines = wrapBanner(text, width);
   const spans = textLines.map((textLine, i) => {
@@ -169,7 +176,7 @@ function drawBanner({ y, text, colour }: Banner, { width }: Layout): string {
     const baseline = y - TEXT_LIFT.banner - linesBelow * LINE_HEIGHT;
     return tspan({ x: BANNER_MARGIN, y: baseline }, textLine);
   });
-  const style = { fill: colour, "font-weight": 600, ...halo({ width: 3 }) };
+  const style = { fill: colour, ...BANNER_TEXT_STYLE };
   return rule + element("text", style, spans.join(""));
 }
 

@@ -23,6 +23,7 @@ const RPC_EVENTS_PER_ROW = 3;
  * has doubled this many times.
  */
 const DOUBLINGS_PER_ROW = 3;
+/** The maximum height of the idle time between two events, in rows. */
 const MAX_IDLE_ROWS = 3;
 
 /** The properties of a diagram that are known before its events are placed. */
@@ -63,18 +64,18 @@ export function placeRows(
     event.e === "note" && locateInExcerpt(index, excerpt) === "before"
   );
   let y = hasEarlierNotes ? LINE_HEIGHT : TOP_PADDING;
-  let previousMs: number | undefined;
+  let lastDrawnMs: number | undefined;
   const rows: Row[] = [];
   for (const [index, event] of events.entries()) {
     const isHiddenMessage = "m" in event &&
       !excerpt.messageNumbers.has(event.m);
     if (isHiddenMessage) continue;
     const part = locateInExcerpt(index, excerpt);
-    const height = part === "inside" ? measureEvent(event, frame) : 0;
-    if (height > 0) {
-      const idleMs = previousMs === undefined ? 0 : event.t - previousMs;
-      y += measureIdleTime(idleMs, frame) + height;
-      previousMs = event.t;
+    const eventHeight = part === "inside" ? measureEvent(event, frame) : 0;
+    if (eventHeight > 0) {
+      const idleMs = lastDrawnMs === undefined ? 0 : event.t - lastDrawnMs;
+      y += measureIdleGap(idleMs, frame) + eventHeight;
+      lastDrawnMs = event.t;
     }
     // An empty excerpt has all rows at the bottom, so that no bar is visible.
     const isAtBottom = part === "after" || excerpt.range === undefined;
@@ -94,13 +95,13 @@ function rowHeightOf({ isDense }: Frame): number {
   return isDense ? DENSE_ROW_HEIGHT : ROW_HEIGHT;
 }
 
-function measureIdleTime(idleMs: number, frame: Frame): number {
+function measureIdleGap(idleMs: number, frame: Frame): number {
   const rowHeight = rowHeightOf(frame);
   const height = rowHeight * Math.log2(1 + idleMs) / DOUBLINGS_PER_ROW;
   return Math.min(height, MAX_IDLE_ROWS * rowHeight);
 }
 
-/** Returns the height that an event needs, which is 0 if it is not drawn. */
+/** Returns the height that an event needs, or 0 if it takes no space. */
 function measureEvent(event: KnownEvent, frame: Frame): number {
   const rowHeight = rowHeightOf(frame);
   switch (event.e) {

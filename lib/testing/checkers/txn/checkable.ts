@@ -12,7 +12,7 @@ import {
 /** The transactions of a history. */
 interface Transactions {
   all: readonly HistoryEntry[];
-  /** The transactions with a valid reply. */
+  /** The successful transactions with a well-formed reply. */
   committed: readonly HistoryEntry[];
 }
 
@@ -20,7 +20,7 @@ interface Transactions {
 export interface CheckableHistory extends Transactions {
   /** The committed transactions, followed by the transactions with an unknown outcome. */
   possiblyCommitted: HistoryEntry[];
-  /** A problem for each invalid reply. */
+  /** A problem for each malformed reply. */
   malformed: Problem[];
   /** A finding with the outcome "unknown" for each excluded key. */
   unchecked: Finding[];
@@ -49,6 +49,7 @@ export function selectCheckable(
     { all: history, committed: ok },
     new Set(problemsByKey.keys()),
   );
+  // As in Jepsen, the status "info" means that the outcome is unknown.
   const indeterminate = all.filter(({ status }) => status === "info");
   const possiblyCommitted = [...committed, ...indeterminate];
   const unchecked = [...problemsByKey.values()].map((problem): Finding => ({
@@ -68,14 +69,14 @@ function hasValidReply(
   if (!Array.isArray(result) || result.length !== requested.length) {
     return false;
   }
-  return requested.every(([f, key, value], i) => {
+  return requested.every(([action, key, value], i) => {
     const operation: unknown = result[i];
     if (!Array.isArray(operation) || operation.length !== 3) return false;
-    const [repliedF, repliedKey, repliedValue] = operation;
-    if (repliedF !== f || canonical(repliedKey) !== canonical(key)) {
+    const [repliedAction, repliedKey, repliedValue] = operation;
+    if (repliedAction !== action || canonical(repliedKey) !== canonical(key)) {
       return false;
     }
-    return f === "r"
+    return action === "r"
       ? isValidRead(repliedValue)
       : canonical(repliedValue) === canonical(value);
   });
@@ -91,8 +92,8 @@ function findRepeatedWrites(
   const firstWriters = new Map<string, HistoryEntry>();
   const problemsByKey = new Map<string, Problem>();
   for (const entry of history) {
-    for (const [f, key, value] of requestedOperations(entry)) {
-      if (f === "r") continue;
+    for (const [action, key, value] of requestedOperations(entry)) {
+      if (action === "r") continue;
       const keyJson = canonical(key);
       const version = versionId(keyJson, canonical(value));
       const first = firstWriters.get(version);
@@ -134,6 +135,7 @@ function omitKeys(
   const all: HistoryEntry[] = [];
   const committed: HistoryEntry[] = [];
   for (const entry of transactions.all) {
+    // Both lists must share one copy, because the checks compare entries by identity.
     const copy = { ...entry, value: requestedOperations(entry).filter(isKept) };
     all.push(copy);
     if (committedSet.has(entry)) {

@@ -55,7 +55,10 @@ const TIME_KIND_BY_SUFFIX: Readonly<
   "-realtime": "realtime",
 };
 
-/** Finds the most severe prohibited anomaly, and returns its shortest cycle. */
+/**
+ * Finds the most severe prohibited anomaly, and reports one of its cycles. A cycle
+ * of reads and writes alone is more severe than any that relies on time.
+ */
 export function findMostSevereCycle(
   dependencies: readonly Dependency[],
   prohibited: ReadonlySet<Anomaly>,
@@ -68,7 +71,7 @@ export function findMostSevereCycle(
     for (const name of CYCLES) {
       const anomaly: Anomaly = `${name}${suffix}`;
       if (!prohibited.has(anomaly)) continue;
-      const cycle = findShortestCycle(name, dependencies, timeKind);
+      const cycle = findCycleOfKind(name, dependencies, timeKind);
       if (cycle) return { anomaly, problem: describeCycle(cycle) };
     }
   }
@@ -76,11 +79,10 @@ export function findMostSevereCycle(
 }
 
 /**
- * Returns a shortest cycle of one kind, as named by Adya and by Jepsen's checker
- * Elle. A cycle of a more severe kind may match too, so the caller must rule those
- * out first.
+ * Returns a short cycle of the given kind (see {@linkcode CYCLES}). A cycle of a more
+ * severe kind may match too, so the caller must rule those out first.
  */
-function findShortestCycle(
+function findCycleOfKind(
   name: Cycle,
   dependencies: readonly Dependency[],
   timeKind: DependencyKind | undefined,
@@ -127,22 +129,25 @@ function findSingleAntiDependencyCycle(
 ): Dependency[] | undefined {
   const graph = buildGraph(otherDependencies);
   let shortest: Dependency[] | undefined;
-  let maxLength = Infinity;
+  let maxPathLength = Infinity;
   for (const antiDependency of antiDependencies) {
     const pathBack = graph.shortestPath(
       antiDependency.to,
       antiDependency.from,
-      maxLength,
+      maxPathLength,
     );
     if (pathBack === undefined) continue;
     shortest = [antiDependency, ...pathBack];
     // From now on, only a strictly shorter path is an improvement.
-    maxLength = pathBack.length - 1;
+    maxPathLength = pathBack.length - 1;
   }
   return shortest;
 }
 
-/** Returns a shortest cycle without two anti-dependencies in a row. */
+/**
+ * Returns a cycle without two anti-dependencies in a row. The search minimizes only
+ * the number of other dependencies.
+ */
 function findNonadjacentCycle(
   antiDependencies: readonly Dependency[],
   otherDependencies: readonly Dependency[],
@@ -165,6 +170,7 @@ function findNonadjacentCycle(
 /**
  * Collapses each run of time-based dependencies into its first dependency. Time
  * order is transitive, so "1 before 2, 2 before 3" can be shown as "1 before 3".
+ * The kept dependency retains its `to`, so use the `from` of the next one instead.
  */
 function collapseTimeChains(cycle: readonly Dependency[]): Dependency[] {
   const isTimeBased = cycle.map(({ key }) => key === undefined);

@@ -67,6 +67,8 @@ export class Dependencies {
     const constraints: Constraints = {
       dataDependencies: this.#dataDependencies,
       realTimeOrdered: prohibited.has("G0-realtime") ? possiblyCommitted : [],
+      // A transaction with an unknown outcome may take effect after its client has
+      // moved on, so only successful transactions are ordered by process.
       processOrdered: prohibited.has("G0-process")
         ? possiblyCommitted.filter(({ status }) => status === "ok")
         : [],
@@ -142,6 +144,8 @@ function buildVertices(
   for (const [from, to] of processOrder(processOrdered)) {
     getOrAddVertex(from).successors.push(getOrAddVertex(to));
   }
+  // Add the remaining vertices in the given order, not in order of time. The order
+  // of the vertices affects the order in which cycles are reported.
   for (const entry of realTimeOrdered) getOrAddVertex(entry);
   addRealTimeEdges(realTimeOrdered, getOrAddVertex);
   return vertices.values();

@@ -45,10 +45,10 @@ export function checkInternalConsistency(
 ): void {
   const operations = completedOperations(reader);
   const viewsByKey = new Map<string, ListView>();
-  for (const [i, [f, rawKey, value]] of operations.entries()) {
+  for (const [i, [action, rawKey, value]] of operations.entries()) {
     const key = canonical(rawKey);
     const view = getOrInsert(viewsByKey, key, createEmptyView);
-    if (f === "append") {
+    if (action === "append") {
       view.appended.push(canonical(value));
       view.suffix.push(canonical(value));
       view.hasJustReadNull = false;
@@ -56,13 +56,15 @@ export function checkInternalConsistency(
     }
 
     const read = { reader, key, elements: toElements(value) };
+    // If reads needn't be repeatable, other transactions may change the list at any
+    // time, so only the transaction's own appends are required.
     const contradiction = options.prohibited.has("non-repeatable-read")
       ? findUnexpectedChange(read, value, view, options)
       : findMissingAppend(read, view);
     if (contradiction) checklist.add("internal", contradiction);
     // Elle classifies a read of the transaction's own later append as `G1c` (a cycle
     // of reads and writes), because the transaction depends on itself.
-    const futureRead = findFutureRead(read, operations.slice(i));
+    const futureRead = findFutureRead(read, operations.slice(i + 1));
     if (futureRead && options.prohibited.has("G1c")) {
       checklist.add(options.likeElle ? "G1c" : "internal", futureRead);
     }
@@ -84,22 +86,24 @@ function createEmptyView(): ListView {
 /** Reports a read that doesn't match the transaction's previous read and appends. */
 function findUnexpectedChange(
   read: ListRead,
-  result: unknown,
+  rawResult: unknown,
   view: ListView,
   { likeElle }: InternalCheckOptions,
 ): Problem | undefined {
   // Elle doesn't compare a read with an immediately preceding read of `null`.
   if (likeElle && view.hasJustReadNull) return undefined;
+  // If the read is shorter than the suffix, no slice of it matches, so a negative
+  // start is harmless.
   const start = view.isSuffixWholeList
     ? 0
     : read.elements.length - view.suffix.length;
   const expected = formatList(view.suffix);
   if (formatList(read.elements.slice(start)) === expected) return undefined;
-  const list = view.isSuffixWholeList
+  const expectation = view.isSuffixWholeList
     ? expected
     : `a list that ends with ${expected}`;
-  const clause = `where it had ${list} itself`;
-  return reportInvalidRead("wrong-value", read, clause, [result]);
+  const clause = `where it had ${expectation} itself`;
+  return reportInvalidRead("wrong-value", read, clause, [rawResult]);
 }
 
 /** Reports a read that lacks an element which its transaction had appended. */
@@ -118,10 +122,10 @@ function findMissingAppend(
 /** Reports a read that contains an element which its transaction has yet to append. */
 function findFutureRead(
   read: ListRead,
-  remaining: readonly TxnOperation[],
+  laterOperations: readonly TxnOperation[],
 ): Problem | undefined {
-  for (const [f, key, value] of remaining) {
-    if (f !== "append" || canonical(key) !== read.key) continue;
+  for (const [action, key, value] of laterOperations) {
+    if (action !== "append" || canonical(key) !== read.key) continue;
     const element = canonical(value);
     if (!read.elements.includes(element)) continue;
     const clause = `of which it appended ${element} only after that`;

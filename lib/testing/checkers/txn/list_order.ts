@@ -18,6 +18,7 @@ import {
 interface InferredOrder {
   /** The elements in order, or `undefined` if there are conflicts or duplicates. */
   order: string[] | undefined;
+  /** The reads that diverge from the longest, or that reorder a transaction's appends. */
   conflicts: Problem[];
 }
 
@@ -76,6 +77,7 @@ function* findSwappedAppends(
     HistoryEntry,
     { value: string; position: number }
   >();
+  // `appends` lists each transaction's appends in the order in which it made them.
   for (const { value, writer } of appends.values()) {
     const position = positions.get(value);
     if (position === undefined) continue;
@@ -91,7 +93,7 @@ function* findSwappedAppends(
   }
 }
 
-/** Adds the write-read, write-write and read-write dependencies that follow from a list's order. */
+/** Adds the `wr`, `ww` and `rw` dependencies that follow from a list's order. */
 export function addListDependencies(
   list: ListHistory,
   order: readonly string[],
@@ -159,7 +161,10 @@ function addAppendDependencies(
   }
 }
 
-/** Returns the transaction that appended an element, unless it failed. */
+/**
+ * Returns the transaction that appended an element, unless it failed. An `element`
+ * of `undefined` stands for the start of the list, which has no writer.
+ */
 function findWriter(
   { appends }: ListHistory,
   element: string | undefined,

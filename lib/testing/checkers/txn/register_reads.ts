@@ -5,6 +5,8 @@
  * - `G1a`: it returned a value written by a failed transaction.
  * - `G1b`: it returned a value that its writer overwrote before committing.
  * - `G1c`: it is part of a cycle of reads and writes.
+ *
+ * A further check, `unwritten`, finds reads of values that nobody had written yet.
  */
 import { canonical } from "../../../util/canonical.ts";
 import type { Anomaly } from "../consistency.ts";
@@ -59,12 +61,14 @@ export function checkReads(
   checklist: Checklist,
 ): void {
   const viewsByKey = new Map<string, KeyView>();
-  for (const [f, key, value] of completedOperations(reader)) {
+  for (const [action, key, value] of completedOperations(reader)) {
     const keyJson = canonical(key);
     const view = viewsByKey.get(keyJson);
-    const hasWritten = f === "w" || view?.hasWritten === true;
+    const hasWritten = action === "w" || view?.hasWritten === true;
     viewsByKey.set(keyJson, { value, hasWritten });
-    if (f !== "w") checkRead({ reader, key, value, view }, context, checklist);
+    if (action !== "w") {
+      checkRead({ reader, key, value, view }, context, checklist);
+    }
   }
 }
 
@@ -75,6 +79,7 @@ function checkRead(
 ): void {
   const { view, value } = read;
   if (view) {
+    // The value is the transaction's own write, or was checked at an earlier read.
     if (canonical(view.value) === canonical(value)) return;
     const violation = findInternalViolation(view, context);
     if (violation) {
@@ -121,6 +126,7 @@ function findWriterViolation(
     return unsentValueViolation("unwritten", "which nobody wrote");
   }
   const { writer, isLast } = write;
+  // Elle doesn't compare the times of a read and its write.
   const wasWrittenAfterRead = writer.invokedAt > reader.completedAt;
   if (wasWrittenAfterRead && !likeElle) {
     return unsentValueViolation("unwritten", "which nobody wrote before");
@@ -137,7 +143,10 @@ function findWriterViolation(
   return undefined;
 }
 
-/** Classifies a read of a value that the same transaction writes later. */
+/**
+ * Classifies a read of a value that the same transaction writes later. With
+ * `likeElle`, it also gets reads of overwritten own writes, and ignores them.
+ */
 function findFutureRead(
   { reader, view }: Read,
   { key, value, isLast: isLastWrite }: Write,
@@ -167,9 +176,9 @@ function recordViolation(
   { check, kind, clause, writer, expected }: Violation,
   checklist: Checklist,
 ): void {
-  const version = `${canonical(value)} of key ${canonical(key)}`;
+  const versionText = `${canonical(value)} of key ${canonical(key)}`;
   const text =
-    `operation ${reader.index} (${reader.node}) read ${version}, ${clause}`;
+    `operation ${reader.index} (${reader.node}) read ${versionText}, ${clause}`;
   const entries = writer ? [reader, writer] : [reader];
   const values = expected ? [value, expected.value] : [value];
   checklist.add(check, keyProblem(kind, entries, text, key, values));

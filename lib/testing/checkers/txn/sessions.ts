@@ -67,10 +67,11 @@ export function* findMissedOwnWrites(
   for (const access of accesses) {
     const order = orders.get(access.key);
     if (access.read === undefined || order === undefined) continue;
-    const read = canonical(access.read);
+    const readJson = canonical(access.read);
     const ownWrites = writesBySession.get(sessionId(access));
     const missed = ownWrites?.find((write) =>
-      precedes(write, access) && isOlder(read, canonical(write.written), order)
+      precedes(write, access) &&
+      isOlder(readJson, canonical(write.written), order)
     );
     if (missed) yield reportMissedWrite(access, missed);
   }
@@ -105,11 +106,15 @@ function toObservation({ entry, read, written }: Access): Observation {
   return { entry, firstValue, lastValue };
 }
 
+/** Whether the transaction of `a` completed before that of `b` started. */
 function precedes(a: Observation | Access, b: Observation | Access): boolean {
   return a.entry.completedAt < b.entry.invokedAt;
 }
 
-/** Finds value changes by comparing each observation with the last one that precedes it. */
+/**
+ * Finds value changes by comparing each observation with the last one that precedes
+ * it. Concurrent observations are not compared, because their order is unknown.
+ */
 function findChanges(observations: readonly Observation[]): ValueChange[] {
   const changes: ValueChange[] = [];
   const earlier: Observation[] = [];

@@ -87,14 +87,15 @@ function describeStorm(storm: Storm): Phrase[] {
     const message = `the same ${formatType(first)} to ${first.dest}`;
     sentences.push(`${node} sent ${message} at least ${count} times`);
   }
+  // `next` is the reply to `first` if there is one, and otherwise another copy.
   const gotError = next !== undefined && isError(next);
   const outcome = gotError ? `, and got ${describeErrorReply(next)}` : "";
   return [sentences.join(". "), outcome];
 }
 
 /**
- * Marks the copies of the repeated message, and the client request that started
- * the flood.
+ * Marks the copies of the repeated message, and the client request that may have
+ * started the flood.
  *
  * @param round One trip around a loop, or the first message of a storm. All
  * its messages but the first are marked, followed by up to `maxLaterCopies`
@@ -110,12 +111,13 @@ function markRepeats(
   const repeats = [...rest, ...later].flatMap((copy) =>
     mark(copy, "evidence", { label: REPEAT_LABEL })
   );
-  return [...repeats, ...mark(findClientRequest(first, subject), "context")];
+  return [...repeats, ...mark(findAddRequest(first, subject), "context")];
 }
 
 /**
  * Returns the copies of a round's first message that were sent after the round,
- * with the same sender and receiver.
+ * with the same sender and receiver. Searches only the next
+ * {@linkcode MAX_SEARCHED_MESSAGES} messages.
  */
 function findLaterCopies(
   round: Readonly<NonEmpty<TracedMessage>>,
@@ -133,10 +135,10 @@ function findLaterCopies(
 }
 
 /**
- * Returns the client request that recently added one of the values in
- * `message`. Returns `undefined` for messages to a key-value store.
+ * Returns the earliest of the recent `add` requests whose value `message`
+ * carries. Returns `undefined` for messages to a key-value store.
  */
-function findClientRequest(
+function findAddRequest(
   message: TracedMessage,
   { history, table }: Subject,
 ): TracedMessage | undefined {

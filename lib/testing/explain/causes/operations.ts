@@ -46,6 +46,7 @@ export const OBSERVATION_DEFAULTS: Omit<Rule, "find" | "describe"> = {
 
 /** Rules for missing replies, and for wrong replies with no known cause. */
 export const OPERATION_RULES: Rules<OwnSum | MissingReply | OperationFacts> = {
+  // "no-messages" is the stored name of an `OwnSum`.
   "no-messages": {
     ...OBSERVATION_DEFAULTS,
     find: findOwnSum,
@@ -63,6 +64,7 @@ export const OPERATION_RULES: Rules<OwnSum | MissingReply | OperationFacts> = {
       const sent = `${lost.src} sent ${formatType(lost)} to ${lost.dest}`;
       return say`${sent}, but ${describeLoss(lost)}`;
     },
+    // Blame the cause's own node and time, rather than the failed operations.
     blame: () => ({}),
   },
   "waiting": {
@@ -110,6 +112,7 @@ export const OPERATION_RULES: Rules<OwnSum | MissingReply | OperationFacts> = {
   "operations": {
     ...OBSERVATION_DEFAULTS,
     find: collectFacts,
+    // This fallback explains nothing, so the report shows only its evidence.
     label: undefined,
     sourceToShow: "stuck",
     describe: describeStartTimes,
@@ -158,8 +161,9 @@ function describeDuplicateId(
 ): Phrase[] {
   const sentences = operations.map((operation, i) => {
     const { node, result, completedAt } = operation;
-    const reply = messages[i];
-    const origin = reply?.src ?? node;
+    // `messages` holds the message in which each id originated. Its sender differs
+    // from `node` if `node` only relayed the id.
+    const origin = messages[i]?.src ?? node;
     const relay = origin === node ? "" : ` through ${node}`;
     const clientResult = `${clientOf(operation)} got ${formatValue(result)}`;
     return say`${clientResult} from ${origin}${relay} at ${at(completedAt)}`;
@@ -169,7 +173,7 @@ function describeDuplicateId(
   return sentences.reduce((later, earlier) => say`${earlier}. ${later}`);
 }
 
-/** Describes a register operation and the operation that it contradicts. */
+/** Describes a register operation and the operation that it contradicts, if any. */
 function describeConflict({ operations }: OperationFacts): Phrase[] {
   const [failed, contradicted] = operations;
   const { node, key, invokedAt } = failed;
