@@ -16,7 +16,7 @@ export interface Explorable {
    */
   actions(): readonly string[];
   /**
-   * Executes an action.
+   * Executes an action. An exception counts as a problem.
    *
    * @param action One of {@linkcode Explorable.actions}.
    */
@@ -56,7 +56,7 @@ export interface ExploreOptions {
    * @default {Infinity}
    */
   maxMs?: number;
-  /** Called with the progress so far each time the search completes a depth. */
+  /** Called with the progress so far after each completed depth that has new states. */
   onDepth?: (soFar: Exploration) => void;
 }
 
@@ -89,7 +89,7 @@ export interface Counterexample {
  * A schedule as a linked list, so that schedules share common prefixes.
  * `undefined` is the empty schedule.
  */
-type Path = { lastAction: string; before: Path } | undefined;
+type Path = { lastAction: string; prefix: Path } | undefined;
 
 const EMPTY_PATH: Path = undefined;
 
@@ -162,7 +162,7 @@ class BreadthFirstSearch {
   };
   readonly #start: () => Explorable;
   readonly #maxStates: number;
-  readonly #deadline: number;
+  readonly #deadlineMs: number;
   /** The hashes of all states that have been reached. */
   readonly #seen = new Set<number>();
   /** The paths to the states whose actions have yet to be tried. */
@@ -171,7 +171,7 @@ class BreadthFirstSearch {
   constructor(start: () => Explorable, maxStates: number, maxMs: number) {
     this.#start = start;
     this.#maxStates = maxStates;
-    this.#deadline = performance.now() + maxMs;
+    this.#deadlineMs = performance.now() + maxMs;
     const system = start();
     const problem = system.problem();
     if (problem !== undefined) {
@@ -185,7 +185,7 @@ class BreadthFirstSearch {
     const paths = this.#frontier;
     this.#frontier = [];
     for (const path of paths) {
-      if (performance.now() >= this.#deadline) return "stop";
+      if (performance.now() >= this.#deadlineMs) return "stop";
       if (this.#expand(path) === "stop") return "stop";
     }
     this.result.complete = this.#frontier.length === 0;
@@ -215,11 +215,12 @@ class BreadthFirstSearch {
       if (result.states >= this.#maxStates) return "stop";
       this.#seen.add(hash);
       result.states++;
-      this.#frontier.push({ lastAction: action, before: path });
+      this.#frontier.push({ lastAction: action, prefix: path });
     }
     return "continue";
   }
 
+  /** Creates a system in the state that a schedule leads to. */
   #recreate(schedule: readonly string[]): Explorable {
     const system = this.#start();
     for (const action of schedule) system.act(action);
@@ -240,7 +241,8 @@ export interface WalkOptions {
    */
   walks?: number;
   /**
-   * The number of actions per walk.
+   * The maximum number of actions per walk. A walk ends sooner if no action is
+   * possible.
    *
    * @default {500}
    */
@@ -255,7 +257,8 @@ export interface WalkOptions {
 
 /**
  * Tries long random schedules. This reaches deeper states than {@linkcode
- * explore}, but is not exhaustive.
+ * explore}, but is not exhaustive. It looks for a problem after each action, but
+ * not in the initial state.
  *
  * @param options The system, and the limits.
  * @returns The number of walks, and the first schedule that leads to a problem, if one was found.
@@ -263,9 +266,9 @@ export interface WalkOptions {
 export function walk(
   { start, seed, walks = 1000, length = 500, maxMs = Infinity }: WalkOptions,
 ): { walks: number; counterexample: Counterexample | undefined } {
-  const startedAt = performance.now();
+  const startedAtMs = performance.now();
   for (let walkCount = 0; walkCount < walks; walkCount++) {
-    if (performance.now() - startedAt >= maxMs) {
+    if (performance.now() - startedAtMs >= maxMs) {
       return { walks: walkCount, counterexample: undefined };
     }
     const random = new Random(seed + walkCount, "walk");
@@ -330,7 +333,7 @@ function actAndCheck(system: Explorable, action: string): string | undefined {
 
 function toSchedule(path: Path): string[] {
   const schedule: string[] = [];
-  for (let rest = path; rest !== undefined; rest = rest.before) {
+  for (let rest = path; rest !== undefined; rest = rest.prefix) {
     schedule.push(rest.lastAction);
   }
   return schedule.reverse();

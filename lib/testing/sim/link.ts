@@ -1,4 +1,4 @@
-/** Encodes a run as text for a link. */
+/** Encodes a run as text for a link, and decodes it. */
 import { show } from "../../core/rpc/message.ts";
 import type { NodeOptions } from "../../core/node/node.ts";
 import { isObject } from "../../util/is_object.ts";
@@ -106,7 +106,7 @@ const RUN_FIELDS: Names<LinkedRun> = {
  * reused, because importing it would add all checkers to the playground's
  * bundle.
  */
-const OPTIONS: Names<LinkedOptions> = {
+const LINKED_OPTIONS: Names<LinkedOptions> = {
   seed: true,
   nodes: true,
   nodeOptions: true,
@@ -128,7 +128,7 @@ const OPTIONS: Names<LinkedOptions> = {
   interventions: true,
 };
 
-const NODE_OPTIONS: Names<NonNullable<LinkedOptions["nodeOptions"]>> = {
+const LINKED_NODE_OPTIONS: Names<NonNullable<LinkedOptions["nodeOptions"]>> = {
   rpcTimeoutMs: true,
   reapIntervalMs: true,
   inputGraceMs: true,
@@ -145,7 +145,7 @@ const LINKED_BYTES_OPTIONS: Names<NonNullable<LinkedOptions["bytes"]>> = {
 /**
  * Encodes a run for the fragment of a URL: a version, a full stop, and the run's
  * JSON, compressed with a checksum (RFC 1950) and in base64url (RFC 4648).
- * Options that are not plain data, such as functions, are omitted.
+ * Options outside {@linkcode LinkedOptions}, such as functions, are omitted.
  *
  * @example
  * ```ts
@@ -159,8 +159,10 @@ const LINKED_BYTES_OPTIONS: Names<NonNullable<LinkedOptions["bytes"]>> = {
  */
 export async function encodeLink(run: LinkedRun): Promise<string> {
   const { nodeOptions, bytes } = run.options;
-  const options = pick(run.options, OPTIONS);
-  if (nodeOptions) options["nodeOptions"] = pick(nodeOptions, NODE_OPTIONS);
+  const options = pick(run.options, LINKED_OPTIONS);
+  if (nodeOptions) {
+    options["nodeOptions"] = pick(nodeOptions, LINKED_NODE_OPTIONS);
+  }
   if (bytes) options["bytes"] = pick(bytes, LINKED_BYTES_OPTIONS);
   const json = JSON.stringify({ ...pick(run, RUN_FIELDS), options });
   const deflated = await transformBytes(
@@ -196,13 +198,16 @@ export async function decodeLink(link: string): Promise<LinkedRun> {
 
 async function inflateJson(base64: string): Promise<unknown> {
   try {
-    const json = await transformBytes(
+    const jsonBytes = await transformBytes(
       decodeBase64Url(base64),
       new DecompressionStream("deflate"),
       MAX_JSON_BYTES,
     );
-    return JSON.parse(new TextDecoder("utf-8", { fatal: true }).decode(json));
+    return JSON.parse(
+      new TextDecoder("utf-8", { fatal: true }).decode(jsonBytes),
+    );
   } catch (error) {
+    // `transformBytes` reports oversized data with a `RangeError`.
     if (error instanceof RangeError) throw unreadableLinkError(error.message);
     throw unreadableLinkError("it has been changed or cut off");
   }
@@ -226,10 +231,10 @@ function checkRun(run: unknown): asserts run is LinkedRun {
   if (source !== undefined && typeof source !== "string") {
     throw unreadableLinkError(`'source' must be a string, got ${show(source)}`);
   }
-  checkFields(options, OPTIONS, "'options'");
+  checkFields(options, LINKED_OPTIONS, "'options'");
   const { nodeOptions, bytes } = options;
   if (nodeOptions !== undefined) {
-    checkFields(nodeOptions, NODE_OPTIONS, "'nodeOptions'");
+    checkFields(nodeOptions, LINKED_NODE_OPTIONS, "'nodeOptions'");
   }
   if (bytes !== undefined) checkFields(bytes, LINKED_BYTES_OPTIONS, "'bytes'");
 }
@@ -286,14 +291,14 @@ async function transformBytes(
   stream: GenericTransformStream,
   maxBytes = Infinity,
 ): Promise<Uint8Array> {
-  let length = 0;
+  let byteCount = 0;
   const sizeLimiter = new TransformStream<Uint8Array, Uint8Array<ArrayBuffer>>({
-    transform(part, controller) {
-      length += part.length;
-      if (length > maxBytes) {
+    transform(chunk, controller) {
+      byteCount += chunk.length;
+      if (byteCount > maxBytes) {
         throw new RangeError(`it holds more than ${maxBytes} bytes`);
       }
-      controller.enqueue(new Uint8Array(part));
+      controller.enqueue(new Uint8Array(chunk));
     },
   });
   const readable = new Blob([bytes]).stream().pipeThrough(stream)

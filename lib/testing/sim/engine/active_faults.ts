@@ -14,7 +14,7 @@ export interface FaultTargets extends SharedParts {
 export class ActiveFaults {
   readonly #parts: FaultTargets;
   /** Maps each active fault to its number in the trace. */
-  readonly #active: Map<Fault, number> = new Map();
+  readonly #numberByFault: Map<Fault, number> = new Map();
   #nextNumber: number;
 
   /** @param plannedCount The number of planned faults. Unplanned faults are numbered from there. */
@@ -25,25 +25,26 @@ export class ActiveFaults {
 
   /** The active faults, with their numbers. */
   listWithNumbers(): ActingFault[] {
-    return [...this.#active].map(([fault, number]) => ({ number, fault }));
+    return [...this.#numberByFault].map(([fault, number]) => ({
+      number,
+      fault,
+    }));
   }
 
   /** The active faults. */
   get faults(): Fault[] {
-    return [...this.#active.keys()];
+    return [...this.#numberByFault.keys()];
   }
 
   /**
    * Returns the ids of the senders that a partition currently cuts off from a
    * node.
-   *
-   * @param node The node's id.
    */
-  cutOffFrom(node: string): string[] {
+  sendersCutOffFrom(nodeId: string): string[] {
     const ids = new Set<string>();
-    for (const fault of this.#active.keys()) {
+    for (const fault of this.#numberByFault.keys()) {
       if (fault.kind !== "partition") continue;
-      for (const id of fault.drops?.[node] ?? []) ids.add(id);
+      for (const id of fault.drops?.[nodeId] ?? []) ids.add(id);
     }
     return [...ids];
   }
@@ -56,25 +57,25 @@ export class ActiveFaults {
   begin(fault: Fault, plannedNumber?: number): void {
     const number = plannedNumber ?? this.#nextNumber++;
     const { scheduler, recorder, network, processes } = this.#parts;
-    this.#active.set(fault, number);
-    const { at: _, until, ...details } = fault;
+    this.#numberByFault.set(fault, number);
+    const { at: _at, until: untilMs, ...details } = fault;
     recorder.recordEvent("fault", { fault: number, ...details });
     network.begin(fault);
     if (fault.kind === "crash") this.#crash(fault);
     else if (fault.kind === "pause") processes.get(fault.node)?.turns.pause();
     else this.#applyToAllProcesses();
     scheduler.at(
-      Math.max(scheduler.nowUs, until * 1000),
+      Math.max(scheduler.nowUs, untilMs * 1000),
       () => this.end(fault),
     );
   }
 
   /** Ends a fault. Does nothing if it has ended already. */
   end(fault: Fault): void {
-    const number = this.#active.get(fault);
+    const number = this.#numberByFault.get(fault);
     if (number === undefined) return;
     const { recorder, network, processes } = this.#parts;
-    this.#active.delete(fault);
+    this.#numberByFault.delete(fault);
     recorder.recordEvent("heal", { fault: number });
     network.end(fault);
     // Crashes or pauses of one node may overlap. Only the last to end revives it.
@@ -127,7 +128,8 @@ export class ActiveFaults {
     process.callbackMs = 0;
     process.wallOffsetMs = 0;
     process.throwProbability = 0;
-    for (const fault of this.#active.keys()) {
+    for (const fault of this.#numberByFault.keys()) {
+      // A "throw" fault names no node: it affects every process.
       if (fault.kind === "throw") process.throwProbability = fault.probability;
       const targetsProcess = "node" in fault && fault.node === process.id;
       if (!targetsProcess) continue;

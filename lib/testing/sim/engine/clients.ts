@@ -19,7 +19,7 @@ import type { SharedParts } from "./parts.ts";
 import { planRecovery } from "./plan_recovery.ts";
 
 /** The delay before retrying a final operation that a node has refused. */
-const FINAL_RETRY_MS = FINAL_RETRY_WINDOW_MS / FINAL_RETRIES;
+const FINAL_RETRY_DELAY_MS = FINAL_RETRY_WINDOW_MS / FINAL_RETRIES;
 /** The minimum interval between checks for idle clients, so that time always advances. */
 const MIN_IDLE_POLL_MS = 1;
 
@@ -45,6 +45,10 @@ export interface ClientParts extends SharedParts {
  * 1. The load: the workload's random operations, while faults occur.
  * 2. Probes, which test that the healthy nodes make progress after the faults.
  * 3. Final operations, which read the state of each node after a quiet period.
+ *
+ * The history marks the last two kinds with the flags `probe` and `final`. An
+ * entry with both flags belongs to a retry of a refused final operation. A
+ * follow-up inherits the flags of the operation that it follows.
  */
 export class Clients {
   /** The operations that were sent, with their results. */
@@ -103,18 +107,13 @@ export class Clients {
     return client;
   }
 
-  /**
-   * Queues an extra load operation, creating the client if necessary.
-   *
-   * @param client The client's id.
-   * @param node The node's id.
-   */
-  ask(client: string, node: string, operation: Operation): void {
+  /** Queues an extra load operation, creating the client if necessary. */
+  enqueueLoad(clientId: string, nodeId: string, operation: Operation): void {
     this.#unfinishedLoadCount++;
-    this.getOrCreate(client).enqueue({
+    this.getOrCreate(clientId).enqueue({
       index: this.#nextIndex++,
       operation,
-      node,
+      node: nodeId,
       final: false,
     });
   }
@@ -131,6 +130,7 @@ export class Clients {
     const loadClients = this.all;
     const parts = { ...this.#parts, workload, targets, random };
     new OperationPlanner(parts).scheduleFrom(0);
+    // The load reserves all its indexes, even if `onlyOperations` skips some.
     this.#nextIndex = operations;
     this.#unfinishedLoadCount = onlyOperations?.length ?? operations;
     this.#recovery = planRecovery({
@@ -163,8 +163,9 @@ export class Clients {
     return targets;
   }
 
+  /** Adds a client with the next id: "c1", "c2" and so on. */
   #addNextClient(): Client {
-    return this.#addClient(clientId(this.#clients.size));
+    return this.#addClient(`c${this.#clients.size + 1}`);
   }
 
   /**
@@ -222,12 +223,13 @@ export class Clients {
     this.#parts.recorder.recordRawEvent("complete", formatCompletion(entry));
     if (entry.final) this.#retryIfRefused(entry);
     else if (isLoad(entry)) this.#unfinishedLoadCount--;
-    else if (!isFollowUp(entry)) this.#recovery?.onOperationEnd(entry);
+    else if (isRecoveryProbe(entry)) this.#recovery?.onOperationEnd(entry);
   }
 
   /**
    * Retries a refused final operation after a delay, and extends the run to
-   * cover the retry.
+   * cover the retry. The workload must opt in with `repeatsFinal`. An operation
+   * gets at most `FINAL_RETRIES` retries, and a follow-up gets none.
    */
   #retryIfRefused(entry: HistoryEntry): void {
     const { workload, scheduler, options } = this.#parts;
@@ -238,7 +240,7 @@ export class Clients {
     if (!isRefused(entry) || retryCount === FINAL_RETRIES) return;
     this.#finalRetryCounts.set(retryKey, retryCount + 1);
     const client = this.getOrCreate(clientOf(entry));
-    const atUs = scheduler.nowUs + FINAL_RETRY_MS * 1000;
+    const atUs = scheduler.nowUs + FINAL_RETRY_DELAY_MS * 1000;
     const endUs = atUs + options.quietMs * 1000;
     scheduler.endUs = Math.max(scheduler.endUs, endUs);
     scheduler.at(atUs, () => {
@@ -255,7 +257,7 @@ export class Clients {
     if (operations.length === 0) return;
     const { options, scheduler, nodeIds } = this.#parts;
     for (const [i, node] of nodeIds.entries()) {
-      const client = this.getOrCreate(clientId(i % clients.length));
+      const client = clients[i % clients.length]!;
       for (const operation of operations) {
         const index = this.#nextIndex++;
         client.enqueue({ index, operation, node, final: true });
@@ -267,6 +269,7 @@ export class Clients {
     );
   }
 
+  /** From `fromUs` on, postpones the simulation's end until the clients are idle. */
   #keepRunningWhileBusy(clients: readonly Client[], fromUs: number): void {
     this.#onceIdle(clients, fromUs, () => {});
   }
@@ -300,12 +303,13 @@ function isLoad({ final, probe }: HistoryEntry): boolean {
   return !final && !probe;
 }
 
-/** Returns "c1" for the index 0, and so on. */
-function clientId(index: number): string {
-  return `c${index + 1}`;
+/** Whether `Recovery` sent an operation. It doesn't track the follow-ups. */
+function isRecoveryProbe(entry: HistoryEntry): boolean {
+  return entry.probe === true && !entry.final && !isFollowUp(entry);
 }
 
-// The following functions format the fields of the trace's events as JSON.
+// The following functions format the fields of the trace's events for
+// `Recorder.recordRawEvent`: as JSON without the enclosing braces.
 
 function formatInvocation(
   { index, f, key, value, node, process }: HistoryEntry,

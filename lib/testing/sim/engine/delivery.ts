@@ -19,8 +19,8 @@ import type { SharedParts } from "./parts.ts";
 /** The maximum latency of set-up requests, such as `init`, and their replies. */
 const MAX_SET_UP_LATENCY_MS = 50;
 /**
- * The maximum latency of `init` after a restart. It is high so that messages
- * from peers often arrive before `init`.
+ * The maximum latency of set-up requests after a restart. It is high so that
+ * messages from peers often arrive before `init`.
  */
 const MAX_RESTART_LATENCY_MS = 1000;
 /**
@@ -83,8 +83,8 @@ export class Delivery {
   }
 
   /**
-   * Sends a message, which the network may lose, duplicate or corrupt. Does
-   * nothing once the simulation has ended.
+   * Sends a message, which the network may lose, duplicate or corrupt. Replies
+   * to set-up requests are exempt. Does nothing once the simulation has ended.
    */
   send(envelope: Envelope): void {
     const { recorder, network, clients } = this.#parts;
@@ -119,8 +119,8 @@ export class Delivery {
   }
 
   /**
-   * Records that a message arrives twice, so that its client accepts two
-   * replies.
+   * Counts a duplicated message. If a client sent it, tells that client to
+   * accept a second reply.
    */
   recordDuplicate(envelope: Envelope): void {
     const { counts, clients } = this.#parts;
@@ -198,9 +198,7 @@ export class Delivery {
     const { network, processes } = this.#parts;
     const isReply = message?.body.in_reply_to !== undefined;
     if (!isReply || !processes.has(dest)) return;
-    if (!network.shouldInject("stray")) {
-      return;
-    }
+    if (!network.shouldInject("stray")) return;
     // The sender must differ from the real one, even if a service is named "nobody".
     const wrongSender = message.src === NOBODY ? "no one" : NOBODY;
     const stray = toEnvelope({ ...message, src: wrongSender });
@@ -218,7 +216,7 @@ export class Delivery {
     setUp.receive(message);
   }
 
-  /** Checks the schema of a reply to a set-up request, such as `topology`. */
+  /** Checks the schema of a successful reply to a set-up request, such as `topology`. */
   #checkSetUpReply({ src, body }: Message): void {
     const { recorder, workload } = this.#parts;
     if (!body.type.endsWith("_ok")) return;
@@ -229,6 +227,7 @@ export class Delivery {
     recorder.recordViolation("malformed-reply", text, src, facts);
   }
 
+  /** Hands a message to its receiver, or records why it is lost. */
   #arrive(envelope: Envelope, deliveryMode: DeliveryMode): void {
     if (deliveryMode === "set-up") return this.#arriveSetUp(envelope);
     const { network, processes, clients, services } = this.#parts;
@@ -271,10 +270,10 @@ export class Delivery {
     if (deliveryMode === "corruptible" && network.shouldInject("corruption")) {
       counts.garbled++;
       recorder.recordRawEvent("recv", `"m":${number},"garbled":true`);
-      const garbled = network.garble(line);
+      const garbledLine = network.garble(line);
       return process.arrive({
         ...envelope,
-        line: garbled,
+        line: garbledLine,
         message: undefined,
         garbled: true,
       });
@@ -292,7 +291,9 @@ export class Delivery {
     if (!processes.has(src)) return;
     // A service that the user has removed keeps its key in the map.
     const isRemovedService = services.has(dest);
-    if (isRemovedService || dest === NOBODY) return;
+    if (isRemovedService) return;
+    // A node may answer the sender of a stray reply.
+    if (dest === NOBODY) return;
     // Raft's replicas may report to their launcher, which a simulation lacks.
     if (dest === LAUNCHER) return;
     const text = `${src} wrote to "${dest}", which does not exist`;
@@ -302,6 +303,7 @@ export class Delivery {
     });
   }
 
+  /** Passes a request to a service, and sends its reply, if any. Services ignore replies. */
   #serve(service: Service, request: Message): void {
     const { src, dest, body } = request;
     if (body.in_reply_to !== undefined) return;

@@ -94,15 +94,19 @@ export class Engine {
       healthy: plan.healthy,
       send: (envelope) => this.#delivery.send(envelope),
     });
-    const cluster = { ...parts, clients: this.clients, setUp: this.#setUp };
-    this.#delivery = new Delivery(cluster);
+    const clusterParts = {
+      ...parts,
+      clients: this.clients,
+      setUp: this.#setUp,
+    };
+    this.#delivery = new Delivery(clusterParts);
     this.#phases = new Phases({
-      ...cluster,
+      ...clusterParts,
       userChecks,
       checkHistory: () => this.checkHistory(),
     });
     addProcesses({
-      ...cluster,
+      ...clusterParts,
       loop: this.loop,
       delivery: this.#delivery,
       plannedFaults: plan.faults,
@@ -110,7 +114,9 @@ export class Engine {
 
     const { interventions } = options;
     if (interventions) {
-      for (const action of interventions) this.checkIntervention(action);
+      for (const intervention of interventions) {
+        this.checkIntervention(intervention);
+      }
       this.#planWithInterventions(interventions);
     }
   }
@@ -250,8 +256,8 @@ export class Engine {
         this.clients.getOrCreate(message.src); // the reply needs a receiver
         this.#delivery.send(toEnvelope(message));
       },
-      enqueueOperation: (client, node, operation) =>
-        this.clients.ask(client, node, operation),
+      enqueueOperation: (clientId, nodeId, operation) =>
+        this.clients.enqueueLoad(clientId, nodeId, operation),
       trace: (name, fields) => recorder.recordEvent(name, fields),
     }, interventions);
   }
@@ -270,7 +276,7 @@ export class Engine {
     for (const [number, fault] of this.#plannedFaults.entries()) {
       if (onlyFaults && !onlyFaults.includes(number)) continue;
       const begin = () => this.faults.begin(fault, number);
-      scheduler.at(fault.at * 1000, () => this.#onceReady(begin));
+      scheduler.at(fault.at * 1000, () => this.#onceClusterReady(begin));
     }
     if (workload) this.clients.plan(workload, random);
     // One quiet period precedes the final operations, and one follows them.
@@ -283,7 +289,7 @@ export class Engine {
     this.clients.start();
   }
 
-  #onceReady(fn: () => void): void {
+  #onceClusterReady(fn: () => void): void {
     if (this.#isClusterReady) fn();
     else this.#readyCallbacks.push(fn);
   }
@@ -387,11 +393,15 @@ export class Engine {
 
   /**
    * Finds the node and time of the first rejection, in a slower rerun that
-   * waits for the runtime after each event.
+   * waits for the runtime after each event in which a node ran. Returns
+   * `undefined` if the rerun reports no rejection.
    */
   async #locateRejection(): Promise<Violation | undefined> {
+    // Omit the listeners, so that the user doesn't see each event twice.
     const { onTrace: _onTrace, onLog: _onLog, ...options } = this.parts.options;
-    const interventions = this.interventions.map((item) => item.intervention);
+    const interventions = this.interventions.map((outcome) =>
+      outcome.intervention
+    );
     const rerun = new Engine({ ...options, interventions });
     rerun.loop.checksRejectionsPerEvent = true;
     await rerun.#rejections.collectDuring(() => rerun.#simulate());

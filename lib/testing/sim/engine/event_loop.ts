@@ -27,13 +27,13 @@ const MICROTASK_ROUNDS_WITH_HANDLERS = 24;
 
 /**
  * The reason why the loop stopped: "limit" if it reached the caller's limit, or
- * "end" if time ran out or a check failed.
+ * "end" if no event is left before the scheduler's end or a violation occurred.
  */
 export type StopReason = "limit" | "end";
 
 /** Limits of a run. The run stops as soon as any limit is reached. */
 export interface StepLimit {
-  /** The total number of steps at which to stop. */
+  /** The value of `stepCount` at which to stop. Each event is one step. */
   step: number;
   /** The simulated time at which to stop, in whole µs. */
   atUs: number;
@@ -49,14 +49,15 @@ export interface EventLoopParts extends SharedParts {
 
 /**
  * Runs events and interventions. An event may give a process a "turn", in which
- * its node runs. The turn's microtasks finish before the next event.
+ * its node runs. Before the next event, the loop drains the microtask queue if
+ * the turn is marked as async, and otherwise waits a fixed number of rounds.
  */
 export class EventLoop {
   /** The number of events that have run. */
   stepCount = 0;
   /** The id of the node that ran during the latest event, if any. */
   actingNode: string | undefined;
-  /** Whether to look for unhandled rejections after each event, which is slow. */
+  /** Whether to look for unhandled rejections after each event in which a node ran. This is slow. */
   checksRejectionsPerEvent = false;
   /** Applies the user's interventions, such as dropping a message. Created on demand. */
   interventionRunner: InterventionRunner | undefined;
@@ -131,7 +132,7 @@ export class EventLoop {
     return "end";
   }
 
-  /** Blames the first unhandled rejection, if there is one, on the node that ran last. */
+  /** Blames the first unhandled rejection, if there is one, on `actingNode`. */
   reportRejectionIfAny(): void {
     const { recorder, rejections: { reasons } } = this.#parts;
     if (reasons.length === 0) return;
@@ -188,7 +189,12 @@ export class EventLoop {
     return isConditionMet;
   }
 
-  /** Returns the time of the next intervention in µs, if it is due before the next event. */
+  /**
+   * Returns the time of the next intervention in µs, if it is due before the
+   * next event. With `atMs`, the time decides, and must not exceed `limitUs` or
+   * the scheduler's end. Otherwise the intervention is due at its `step`, or at
+   * once if it has none.
+   */
   #timeOfDueIntervention(limitUs = Infinity): number | undefined {
     const intervention = this.interventionRunner?.next;
     if (intervention === undefined) return undefined;

@@ -30,6 +30,8 @@ const COUNTER_BY_STATUS: Record<OperationStatus, keyof SimulationCounts> = {
   info: "unknown",
 };
 
+type Phase = "requests" | "draining" | "stopping" | "over";
+
 /** The parts of a simulation that {@linkcode Phases} needs. */
 export interface PhaseParts extends SharedParts {
   readonly clients: Clients;
@@ -44,14 +46,14 @@ export interface PhaseParts extends SharedParts {
  *
  * 1. "requests": clients send requests.
  * 2. "draining": periodic work has stopped, and pending RPCs end.
- * 3. "stopping": processes exit. Only runs with the option `bytes` have this phase.
- * 4. "over": the history has been checked.
+ * 3. "stopping": processes exit. This phase requires the option `bytes`.
+ * 4. "over": the history has been checked, unless a violation cut it short.
  *
  * A phase lasts until the scheduler's `endUs`, or until a violation.
  */
 export class Phases {
   readonly #parts: PhaseParts;
-  #phase: "requests" | "draining" | "stopping" | "over" = "requests";
+  #phase: Phase = "requests";
   #drainRounds = 0;
   /** Whether a violation has cut the history short. */
   #endedEarly = false;
@@ -66,14 +68,14 @@ export class Phases {
   }
 
   /**
-   * The findings of the history checkers. Empty unless the simulation ran to
-   * completion.
+   * The findings of the history checkers. Empty until the last phase, and if a
+   * violation has cut the history short.
    */
   get findings(): Finding[] {
     return this.#findings;
   }
 
-  /** Extends the current phase, or starts the next. Call this when the event loop has stopped. */
+  /** Extends the current phase, or starts the next. Call this when the event loop returns "end". */
   advance(): void {
     switch (this.#phase) {
       case "requests":
@@ -99,7 +101,11 @@ export class Phases {
     this.#drain();
   }
 
-  /** Postpones the end if RPCs are pending. Otherwise checks the nodes, and starts the next phase. */
+  /**
+   * Postpones the end, up to `MAX_DRAIN_ROUNDS` times, while nodes wait for RPCs
+   * or timers. Then checks the nodes, unless there is a violation already, and
+   * starts the next phase.
+   */
   #drain(): void {
     const { scheduler, recorder, options } = this.#parts;
     const drainMs = Math.max(
@@ -117,6 +123,7 @@ export class Phases {
     else this.#end();
   }
 
+  /** Runs the final checks of the nodes, and adds up their late replies. */
   #checkNodes(): void {
     const { recorder, counts, setUp, userChecks, clients } = this.#parts;
     for (const process of this.#processes) {

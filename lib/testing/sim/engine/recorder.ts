@@ -11,7 +11,7 @@ export interface ViolationOrigin extends Pick<Violation, "event" | "atMs"> {
 
 /** Records events in the trace, with their times, and collects violations. */
 export class Recorder {
-  /** The violations, in order. */
+  /** The violations in order of detection, except that a late one comes first. */
   readonly violations: Violation[] = [];
   #isClosed = false;
   readonly #scheduler: VirtualScheduler;
@@ -51,7 +51,7 @@ export class Recorder {
     return this.#isClosed;
   }
 
-  /** Marks the end of the simulation. Later events are left out of the trace. */
+  /** Marks the end of the simulation. The trace ignores events while it is closed. */
   close(): void {
     this.#isClosed = true;
   }
@@ -63,7 +63,8 @@ export class Recorder {
   }
 
   /**
-   * Records a frequent event, for which `JSON.stringify` would be too slow.
+   * Records an event whose fields are already formatted. Frequent events use
+   * this method directly, because `JSON.stringify` would be too slow.
    *
    * @param fields A JSON object without its braces, such as `"m":7,"why":"loss"`.
    */
@@ -77,10 +78,10 @@ export class Recorder {
    *
    * @param line The message as JSON.
    */
-  recordSend(number: number, line: string): void {
+  recordSend(messageNumber: number, line: string): void {
     if (this.#isClosed) return;
     const rest = line.slice(1); // the message's fields and its closing brace
-    this.#trace.add(`${this.#linePrefix()}"send","m":${number},${rest}`);
+    this.#trace.add(`${this.#linePrefix()}"send","m":${messageNumber},${rest}`);
   }
 
   /**
@@ -128,6 +129,7 @@ export class Recorder {
     return { ...culprit, ...facts, check, text, event, atMs };
   }
 
+  /** Returns the start of a trace line, up to the event's name. */
   #linePrefix(): string {
     const { nowUs } = this.#scheduler;
     if (this.#prefixUs !== nowUs) {

@@ -19,7 +19,7 @@ export function takeSnapshot(
     nodes: [...processes.values()].map((process) => ({
       ...process.snapshot(),
       ready: engine.isNodeReady(process.id),
-      unheard: engine.faults.cutOffFrom(process.id),
+      unheard: engine.faults.sendersCutOffFrom(process.id),
     })),
     clients: engine.clients.all.map(snapshotClient),
     services: [...services.keys()],
