@@ -24,7 +24,7 @@ export interface ClusterOptions {
   /**
    * The ids of the cluster's nodes.
    *
-   * @default none: a client
+   * @default none, which connects a client
    */
   nodeIds?: readonly string[] | undefined;
   /**
@@ -115,7 +115,7 @@ export interface Membership {
  * ```
  *
  * @param options The node's id, the cluster and the server.
- * @throws {Error} The server refuses the login or the node, a running node objects, or its `init` has failed.
+ * @throws {Error} The server refuses the login or the node, a running node objects, or the node's `init` fails.
  * @throws {TypeError} An option is unknown, or `nodeIds` lacks the `id`.
  */
 export async function connect(
@@ -195,12 +195,15 @@ export async function serve(
     const wasInterrupted = typeof membershipOrSignal === "string";
     if (wasInterrupted) return 0;
     const membership = membershipOrSignal;
-    const reason = await Promise.race([signals.received, membership.evicted]);
-    const wasEvicted = reason instanceof Error;
+    const signalOrError = await Promise.race([
+      signals.received,
+      membership.evicted,
+    ]);
+    const wasEvicted = signalOrError instanceof Error;
     if (wasEvicted) return 1; // the eviction is already logged
     signals.stop(); // a second signal ends the process at once
     await membership.close();
-    log("info", `stopped at ${reason}`);
+    log("info", `stopped at ${signalOrError}`);
     return 0;
   } catch (error) {
     log("error", (error as Error).message);

@@ -31,7 +31,7 @@ export class Participant {
   readonly #replicaWatch: ReplicaWatch;
   /** Undefined for a client, because clients can't conflict with nodes. */
   readonly #admission: Admission | undefined;
-  readonly #startedAt: number;
+  readonly #startedAtMs: number;
   readonly #initReply = deferred<void>();
   readonly #eviction = deferred<Error>();
   #isInitialized = false;
@@ -46,7 +46,7 @@ export class Participant {
     this.#node = node;
     this.#connection = connection;
     this.#options = options;
-    this.#startedAt = node.now();
+    this.#startedAtMs = node.now();
     const receive = (line: string) => this.#receive(line);
     this.#endpoint = new Endpoint(connection, subjects, id, receive, nodeIds);
     this.#replicaWatch = new ReplicaWatch({
@@ -81,14 +81,15 @@ export class Participant {
    * @throws {Error} A node or the server objects, or `init` has failed.
    */
   async join(): Promise<void> {
+    // A client is initialized as if it were the only node.
     const { id, nodeIds = [id], isNew } = this.#options;
     const restartedIds = await this.#admission?.start();
     this.#connectNode();
     await this.#endpoint.open();
     const { maxMessageBytes } = this.#connection;
     const isRestarted = restartedIds?.has(id) ?? false;
-    const init = initLine(id, nodeIds, { isRestarted, isNew, maxMessageBytes });
-    this.#node.receive(init);
+    const line = initLine(id, nodeIds, { isRestarted, isNew, maxMessageBytes });
+    this.#node.receive(line);
     await this.#initReply.promise;
     this.#isInitialized = true;
   }
@@ -137,8 +138,9 @@ export class Participant {
     else this.#initReply.reject(new Error(`init failed: ${body.text}`));
   }
 
+  /** The state that the node's announcements carry. */
   get #state(): NodeState {
-    const uptimeMs = Math.round(this.#node.now() - this.#startedAt);
+    const uptimeMs = Math.round(this.#node.now() - this.#startedAtMs);
     return {
       ...this.#replicaWatch.state,
       pid: process.pid,
@@ -149,6 +151,7 @@ export class Participant {
     };
   }
 
+  /** Closes the node after it has lost a conflict, then resolves `evicted`. */
   #evict(reason: Error): void {
     const { log } = this.#options;
     this.#endpoint.close();

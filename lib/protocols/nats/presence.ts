@@ -22,6 +22,7 @@ export interface NodeState {
   heard: readonly string[];
   /** Whether a client has sent the node a message. */
   hasClients?: boolean | undefined;
+  /** The number of the node's RPCs that await a reply. */
   pendingRpcs?: number | undefined;
   /** The number of messages dropped because the node was not reading its input. */
   dropped?: number | undefined;
@@ -85,7 +86,7 @@ export interface Presence extends NodeState, Settings {
 }
 
 /** Defaults for the fields that older Gyre versions don't announce. */
-const DEFAULTS = {
+const LEGACY_DEFAULTS = {
   nodeIds: [],
   heard: [],
   startedAt: 0,
@@ -93,7 +94,7 @@ const DEFAULTS = {
   isNew: false,
 };
 
-interface Listener {
+interface PresenceListener {
   onAnnouncement(presence: Presence): void;
   /** Called when a process requests announcements with {@linkcode callRoll}. */
   onRollCall?(): void;
@@ -102,14 +103,14 @@ interface Listener {
 /**
  * Subscribes to announcements, until the connection closes.
  *
- * @param id The node whose announcements to get, or "*" for all.
+ * @param id The node whose announcements to get, or "*" for all. Only "*" also receives roll calls.
  * @returns Whether the server allows the subscription.
  */
 export async function listen(
   connection: Connection,
   subjects: Subjects,
   id: string,
-  listener: Listener,
+  listener: PresenceListener,
 ): Promise<boolean> {
   let isAllowed = true;
   connection.client.subscribe(subjects.presence(id), {
@@ -131,9 +132,13 @@ export async function listen(
   return isAllowed;
 }
 
+/**
+ * Parses an announcement. Returns `undefined` if it isn't JSON, or if `owner`,
+ * `nodeIds` or `heard` has the wrong type. The other fields are trusted.
+ */
 function parsePresence(text: string): Presence | undefined {
   try {
-    const presence: Presence = { ...DEFAULTS, ...JSON.parse(text) };
+    const presence: Presence = { ...LEGACY_DEFAULTS, ...JSON.parse(text) };
     const { owner, nodeIds, heard, source: recoverFrom } = presence;
     if (recoverFrom) recoverFrom.number ??= 1; // older Gyre versions omit it
     const isValid = typeof owner === "string" && Array.isArray(nodeIds) &&

@@ -96,7 +96,8 @@ export async function rpcAll(
  *
  * The error is definite (the request had no effect) only if every node refused
  * with a definite error. It then has their common code, or 14 (abort) if the
- * codes differ. The error's `cause` is an `AggregateError` of all failures.
+ * codes differ. Otherwise its code is 0 (timeout), even if no RPC timed out.
+ * The error's `cause` is an `AggregateError` of all failures.
  *
  * @example A majority
  * ```ts

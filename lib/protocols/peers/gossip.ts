@@ -63,13 +63,13 @@ export interface GossipOptions<D> {
   type?: string;
   /**
    * The longest time for which an acknowledgement is held back, so that it can
-   * share a message with an update, in ms, from 1 to 24 days.
+   * share a message with an update, in ms. The range is 1 ms to 24 days.
    *
    * @default {500}
    */
   ackMs?: number;
   /**
-   * The acknowledgement timeout in ms, from 2 to 24 days. It must exceed
+   * The acknowledgement timeout in ms, from 2 ms to 48 days. It must exceed
    * `ackMs` plus the round trip. After the timeout, a message is resent every
    * `retryMs / 2`.
    *
@@ -162,7 +162,7 @@ export class Gossip<D> {
   /** A random id of this process, by which peers notice a restart. */
   readonly #epoch: number;
   readonly #links: Map<string, GossipLink<D>> = new Map();
-  /** The delay for batching updates, which the topology sets. */
+  /** The delay for batching updates. `#applyTopology` sets it before the first send. */
   #batchDelayMs = 1;
   #isSendScheduled = false;
 
@@ -211,7 +211,7 @@ export class Gossip<D> {
     this.#mergeAndForward(delta, undefined);
   }
 
-  /** Number of updates that are kept because a peer has not acknowledged them. */
+  /** Number of messages that are queued or unacknowledged, summed over all peers. */
   get unacknowledged(): number {
     let count = 0;
     for (const link of this.#links.values()) count += link.unacknowledgedCount;
@@ -239,6 +239,8 @@ export class Gossip<D> {
     this.#ensureLinks();
     const link = this.#getOrCreateLink(src);
     const hasPeerRestarted = link.updatePeer(body);
+    // Batch numbers restart with each process, so ignore acknowledgements that
+    // were meant for an earlier one.
     if (ackedEpoch === this.#epoch) link.receiveAcks(acks);
     if (batch !== undefined) {
       if (delta !== undefined) this.#mergeAndForward(delta, link);
@@ -293,11 +295,14 @@ export class Gossip<D> {
     const reachable = nodeIds.filter((id) =>
       !this.#links.get(id)?.isUnreachable
     );
-    const { peers, delayMs } = this.#topology(nodeId, reachable);
+    const { peers: reachablePeers, delayMs } = this.#topology(
+      nodeId,
+      reachable,
+    );
     checkDuration(delayMs, "delayMs");
     this.#batchDelayMs = delayMs;
     const regularPeers = this.#topology(nodeId, nodeIds).peers;
-    const allPeers = new Set([...regularPeers, ...peers]);
+    const allPeers = new Set([...regularPeers, ...reachablePeers]);
     for (const peer of allPeers) this.#getOrCreateLink(peer);
     for (const [peer, link] of this.#links) {
       link.isPeer = allPeers.has(peer);

@@ -18,7 +18,7 @@ export interface GossipBody<D> {
   epoch: number;
   /** The sequence number to acknowledge. Absent if the message only carries `acks`. */
   batch?: number;
-  /** The update. The first message to a peer may have none. */
+  /** The update. A greeting or a probe has none. */
   delta?: D | undefined;
   /**
    * Whether the sender is blocked on the acknowledgement, which must then be
@@ -61,8 +61,8 @@ export interface GossipLinkOptions<D> {
 /** A message that has not been acknowledged. */
 interface SentBatch<D> {
   delta: D | undefined;
-  /** The time at which the message was first sent. */
-  sentAt: number;
+  /** Resending keeps this time. Merged messages keep the earliest of their times. */
+  firstSentAtMs: number;
 }
 
 /**
@@ -88,7 +88,7 @@ export class GossipLink<D> {
   #needsFullState: boolean;
   /** The unsent parts of the whole state. */
   #stateParts: D[] = [];
-  /** Unsent updates. */
+  /** The queued updates, one element per message. */
   #unsentUpdates: D[] = [];
   /** Unacknowledged messages by number, the oldest first. */
   readonly #inFlight: Map<number, SentBatch<D>> = new Map();
@@ -129,7 +129,7 @@ export class GossipLink<D> {
     return this.#isActive && !this.#isBlocked && this.#hasUpdates;
   }
 
-  /** Number of updates that are unsent or unacknowledged. */
+  /** Number of messages that are queued or unacknowledged. */
   get unacknowledgedCount(): number {
     return this.#inFlight.size + this.#unsentUpdates.length +
       this.#stateParts.length;
@@ -153,7 +153,7 @@ export class GossipLink<D> {
   /** Age of the oldest message in flight, in ms; 0 if none is in flight. */
   get #oldestInFlightAgeMs(): number {
     const [oldest] = this.#inFlight.values();
-    return oldest === undefined ? 0 : this.#node.now() - oldest.sentAt;
+    return oldest === undefined ? 0 : this.#node.now() - oldest.firstSentAtMs;
   }
 
   /**
@@ -171,16 +171,16 @@ export class GossipLink<D> {
     }
   }
 
-  /** Acknowledges a received message within `ms` milliseconds. */
-  acknowledge(batch: number, ms: number): void {
+  /** Acknowledges a received message within `maxDelayMs`. */
+  acknowledge(batch: number, maxDelayMs: number): void {
     this.#pendingAcks.push(batch);
-    const dueAtMs = this.#node.now() + ms;
+    const dueAtMs = this.#node.now() + maxDelayMs;
     const isScheduledInTime = this.#ackDueAtMs !== undefined &&
       this.#ackDueAtMs <= dueAtMs;
     if (isScheduledInTime) return;
     this.#cancelAckTimer?.();
     this.#ackDueAtMs = dueAtMs;
-    this.#cancelAckTimer = this.#node.after(ms, () => this.send());
+    this.#cancelAckTimer = this.#node.after(maxDelayMs, () => this.send());
   }
 
   /**
@@ -219,7 +219,11 @@ export class GossipLink<D> {
     if (isIdle && this.isPeer && !this.#hasHeardFromPeer) this.#sendBatches();
   }
 
-  /** Repeats the messages that were not acknowledged in time. Call this periodically. */
+  /**
+   * Once the oldest message in flight is overdue, resends the messages as one, and
+   * blocks the link until that is acknowledged. An inactive link with nothing in
+   * flight drops its queue instead. Call this periodically.
+   */
   tick(): void {
     if (this.#inFlight.size === 0) {
       if (!this.#isActive && this.#hasUpdates) this.#fallBackToFullState();
@@ -256,7 +260,7 @@ export class GossipLink<D> {
     }
     const merged = {
       delta: this.#unsentUpdates.shift(),
-      sentAt: oldest.sentAt,
+      firstSentAtMs: oldest.firstSentAtMs,
     };
     this.#inFlight.set(this.#nextBatchNumber++, merged);
     for (const update of unsent) this.queue(update);
@@ -269,7 +273,7 @@ export class GossipLink<D> {
     this.#needsFullState = true;
   }
 
-  /** Sends updates and acknowledgements, if there are any. */
+  /** Sends any pending acknowledgements, along with updates if `canSend` is true. */
   send(): void {
     if (this.canSend) this.#sendBatches();
     else this.#transmit({});
@@ -284,7 +288,7 @@ export class GossipLink<D> {
     do {
       const batch = this.#nextBatchNumber++;
       const delta = this.#takeNextUpdate();
-      this.#inFlight.set(batch, { delta, sentAt: this.#node.now() });
+      this.#inFlight.set(batch, { delta, firstSentAtMs: this.#node.now() });
       // Any remaining updates must wait for the acknowledgement, so mark it as
       // urgent.
       this.#isBlocked = this.#hasUpdates;
@@ -293,7 +297,10 @@ export class GossipLink<D> {
     } while (this.#isBlocked && this.#inFlight.size < maxInFlight);
   }
 
-  /** Sends the whole state to a peer that has restarted. */
+  /**
+   * Starts sending the whole state to a peer that has restarted. If the state is
+   * empty or the link is inactive, only acknowledgements are sent now.
+   */
   sendState(): void {
     this.#needsFullState = this.#state.full() !== undefined;
     this.send();
@@ -326,7 +333,7 @@ export class GossipLink<D> {
     return this.#state.split?.(delta, this.#options.maxParts) ?? [delta];
   }
 
-  /** Sends a message with all pending acknowledgements. */
+  /** Sends a message with all pending acknowledgements, unless it would be empty. */
   #transmit(
     message: Pick<GossipBody<D>, "batch" | "delta" | "urgent">,
   ): void {

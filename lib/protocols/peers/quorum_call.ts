@@ -12,7 +12,10 @@ import { ErrorCode, isDefinite, RpcError } from "../../util/errors.ts";
 import { isNonEmpty, type NonEmpty } from "../../util/non_empty.ts";
 import { onAbort } from "../../util/on_abort.ts";
 
-/** Matches the error that `node.rpc` throws for any other invalid node id. */
+/**
+ * The error text for an `undefined` element of `dests`, which plain JavaScript can
+ * pass. It is worded like the error of `node.rpc` for an invalid node id.
+ */
 const MISSING_DEST_TEXT =
   `'dest' must be ${DEST.name}, got undefined: use node.rpc(dest, body, callback, options?)`;
 
@@ -50,6 +53,7 @@ export class QuorumCall {
   readonly #callerSignal: AbortSignal | undefined;
   readonly #rpcOptions: RpcOptions;
   readonly #result = deferred<NonEmpty<Answer>>();
+  /** Cancels the RPCs in flight when the call settles. */
   readonly #rpcController = new AbortController();
   readonly #answers: Answer[] = [];
   readonly #failures: Error[] = [];
@@ -76,7 +80,7 @@ export class QuorumCall {
   start(): Promise<NonEmpty<Answer>> {
     this.#removeAbortListener = onAbort(
       this.#callerSignal,
-      () => this.#abort(),
+      () => this.#handleAbort(),
     );
     const { dests, hedgeMs } = this.#request;
     const initialCount = hedgeMs === undefined ? dests.length : 1;
@@ -165,7 +169,7 @@ export class QuorumCall {
     return isUnanimous ? code : ErrorCode.abort;
   }
 
-  #abort(): void {
+  #handleAbort(): void {
     const cause = this.#callerSignal?.reason;
     this.#reject(
       new RpcError(ErrorCode.crash, "RPCs cancelled: aborted", { cause }),

@@ -84,7 +84,7 @@ export class FileJournal implements Journal {
       throw new Error(`${this.#path} has been removed`);
     }
     this.#version = undefined; // an error may leave a part of the line
-    this.#write(this.#path, "a", line);
+    this.#writeLine(this.#path, "a", line);
     const after = this.#readVersion();
     const wasReplaced = before !== undefined && before.inode !== after?.inode;
     if (wasReplaced) {
@@ -101,7 +101,7 @@ export class FileJournal implements Journal {
   replace(line: string): void {
     this.#assertUnchanged();
     const tempPath = `${this.#path}.new`;
-    this.#write(tempPath, "w", line);
+    this.#writeLine(tempPath, "w", line);
     this.#assertUnchanged();
     withPermissionHint(() => renameSync(tempPath, this.#path));
     this.#version = this.#readVersion();
@@ -128,7 +128,7 @@ export class FileJournal implements Journal {
       if (this.#version) this.#version.isSetAside = true;
     } else {
       withPermissionHint(() => copyFileSync(this.#path, backupPath));
-      syncToDisk(backupPath, "r+");
+      syncToDisk(backupPath, "r+"); // on Windows, fsync needs write access
       this.replace(line);
     }
     const summary = summarizeJournal(new FileJournal(backupPath));
@@ -148,7 +148,8 @@ export class FileJournal implements Journal {
 
   /**
    * Returns the file's current version. Throws if another process has changed the
-   * file, because two processes must never act as the same Raft member.
+   * file, because two processes must never act as the same Raft member. A
+   * missing file passes the check, as does any file while `#version` is unknown.
    */
   #assertUnchanged(): FileVersion | undefined {
     const current = this.#readVersion();
@@ -162,14 +163,14 @@ export class FileJournal implements Journal {
     );
   }
 
-  #write(path: string, flags: string, line: string): void {
-    syncToDisk(path, flags, (file) => writeFileSync(file, `${line}\n`));
+  #writeLine(path: string, flags: "a" | "w", line: string): void {
+    syncToDisk(path, flags, (fd) => writeFileSync(fd, `${line}\n`));
   }
 }
 
 /**
- * The journals of a cluster's nodes in one directory, a file for each node id:
- * several nodes on one machine can share the directory.
+ * Keeps the journals of a cluster's nodes in one directory, with a file per node id.
+ * Several nodes on one machine can share the directory.
  *
  * @example
  * ```ts
@@ -182,7 +183,7 @@ export class FileJournal implements Journal {
  * ```
  *
  * @param directory The directory, which is created if it doesn't exist. Use an absolute path for Maelstrom, which starts nodes in the system's temporary directory.
- * @returns Opens a node's journal: the `journal` option of a `Replica`.
+ * @returns A function that opens a node's journal, for the `journal` option of a `Replica`.
  * @throws {Error} The directory can't be created or read.
  */
 export function journalsIn(
@@ -215,15 +216,15 @@ function findUnusedPath(path: string): string {
 /** Opens a file or directory, runs `change` if given, and calls fsync. */
 function syncToDisk(
   path: string,
-  flags: string,
-  change?: (file: number) => void,
+  flags: "a" | "w" | "r" | "r+",
+  change?: (fd: number) => void,
 ): void {
-  const file = withPermissionHint(() => openSync(path, flags));
+  const fd = withPermissionHint(() => openSync(path, flags));
   try {
-    change?.(file);
-    fsyncSync(file);
+    change?.(fd);
+    fsyncSync(fd);
   } finally {
-    closeSync(file);
+    closeSync(fd);
   }
 }
 

@@ -81,7 +81,7 @@ export class Forwarder {
     options: RetryOptions,
   ): Promise<unknown> {
     const { requestTimeoutMs, unavailableAfterMs } = this.#settings;
-    const unavailableAt = this.#node.now() + unavailableAfterMs;
+    const unavailableAtMs = this.#node.now() + unavailableAfterMs;
     let isMaybeApplied = false;
     // Once an attempt may have been applied, ignore `unavailableAfterMs` and keep
     // retrying, to learn the outcome.
@@ -89,7 +89,7 @@ export class Forwarder {
       const isDefinite = error instanceof RpcError && error.definite;
       if (!isDefinite) isMaybeApplied = true;
       if (!isRetryable) return false;
-      return isMaybeApplied || this.#node.now() < unavailableAt;
+      return isMaybeApplied || this.#node.now() < unavailableAtMs;
     };
     // Errors are expensive to create, and attempts often fail for the same reason,
     // so cache the errors by message.
@@ -113,8 +113,8 @@ export class Forwarder {
     const { journalError } = this.#journaled;
     if (journalError) throw unavailableError(journalError);
     if (leader === undefined) throw unavailableError(this.#noLeaderReason);
-    const shortage = this.#tooFewMembersReason;
-    if (shortage) throw unavailableError(shortage);
+    const tooFewMembersReason = this.#tooFewMembersReason;
+    if (tooFewMembersReason) throw unavailableError(tooFewMembersReason);
 
     const request = { ...createRequest(), leader, term };
     if (request.command) checkSize(this.#node, request.command);
@@ -142,6 +142,7 @@ export class Forwarder {
     return `the cluster needs ${minCopies} members, and has only ${ids}: start the other nodes`;
   }
 
+  /** Adds details only for nodes that start independently, as only they need founding. */
   get #noLeaderReason(): string {
     const text = "no leader is known";
     if (!this.#node.startsIndependently) return text;

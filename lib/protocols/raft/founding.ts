@@ -55,9 +55,13 @@ interface Peer extends Introduction {
 /**
  * Finds a cluster for a blank node: a node without state, which is either new or
  * has lost its disk. A blank node takes no part in Raft. It joins an existing
- * cluster that has a leader. It founds a new cluster only if all nodes are blank,
- * or if a majority was started with `--new`. A peer that has never been heard from
- * is not assumed to be blank.
+ * cluster that has a leader. It founds a new cluster only in two cases:
+ *
+ * - All nodes are blank, and a majority is not known to have lost its state.
+ * - Some nodes are absent, the others are blank, and a majority of all nodes was
+ *   started with `--new`.
+ *
+ * A peer that has never been heard from is not assumed to be blank.
  */
 export class Founding {
   /** The launcher's settings. Holds defaults until the `raft_launch` message arrives. */
@@ -88,9 +92,9 @@ export class Founding {
     const { nodeId, nodeIds } = this.#node;
     const peers = this.#recentPeers;
     for (const peer of peers) {
-      const difference = this.#describeMismatch(peer);
-      if (difference) {
-        return `${peer.nodeId} ${difference}: start all nodes alike`;
+      const mismatch = this.#describeMismatch(peer);
+      if (mismatch) {
+        return `${peer.nodeId} ${mismatch}: start all nodes alike`;
       }
     }
     const blankIds = new Set([nodeId]);
@@ -135,7 +139,7 @@ export class Founding {
   tick(): void {
     // Silent peers are forgotten only with `--new`, which permits founding without
     // them.
-    if (this.#blankNodes.some(({ isNew }) => isNew)) {
+    if (this.#selfAndBlankPeers.some(({ isNew }) => isNew)) {
       this.#peers = new Map(
         this.#recentPeers.map((peer) => [peer.nodeId, peer]),
       );
@@ -177,8 +181,8 @@ export class Founding {
 
   /**
    * Joins a peer's cluster. A blank node joins if the cluster has a leader or
-   * lists the node as a founder. Any other node switches clusters only while its
-   * log is empty.
+   * lists the node as a founder. Any other node switches clusters only if its
+   * log is empty, it has no leader, and the peer's cluster has one.
    */
   #joinIfSafe(founders: readonly Member[], hasLeader: boolean): void {
     const { isBlank, cluster, raft } = this.#journaled;
@@ -205,7 +209,9 @@ export class Founding {
     const { candidates } = this.#buildIntroduction();
     const agrees = (other: Introduction) =>
       isSameList(other.candidates, candidates);
-    if (!this.#mayFoundCluster || !this.#blankNodes.every(agrees)) return;
+    if (!this.#mayFoundCluster || !this.#selfAndBlankPeers.every(agrees)) {
+      return;
+    }
     const founders = this.#sortedNodeIds.map((nodeId) => {
       const candidate = candidates.find((member) =>
         serverOf(member) === nodeId
@@ -215,8 +221,9 @@ export class Founding {
     this.#journaled.enter(founders);
   }
 
+  /** Whether one of the cases in the class comment applies. This node must be blank. */
   get #mayFoundCluster(): boolean {
-    const blank = this.#blankNodes;
+    const blank = this.#selfAndBlankPeers;
     const areAllNodesBlank = blank.length === this.#sortedNodeIds.length;
     if (areAllNodesBlank) {
       // If most nodes have lost data, an empty cluster would hide that loss.
@@ -231,8 +238,8 @@ export class Founding {
     return 2 * nodes.length > this.#node.nodeIds.length;
   }
 
-  /** This node's own introduction, followed by the introductions of its blank peers. */
-  get #blankNodes(): Introduction[] {
+  /** The introductions of this node, blank or not, and of its blank peers. */
+  get #selfAndBlankPeers(): Introduction[] {
     return [this.#buildIntroduction(), ...this.#blankPeers];
   }
 
@@ -243,6 +250,7 @@ export class Founding {
     );
   }
 
+  /** The blank peers whose settings match this node's. */
   get #blankPeers(): Introduction[] {
     return [...this.#peers.values()].filter((peer) =>
       !peer.founders && this.#isCompatible(peer)
@@ -277,6 +285,7 @@ export class Founding {
       nodeIds: this.#sortedNodeIds,
       founders: isBlank ? undefined : founders,
       candidates: isBlank ? [id, ...others].sort() : [],
+      // A journal that had survived the restart would have counted two starts.
       hasLostState: this.#node.isRestarted && startCount === 1,
       hasLeader: leader !== undefined,
       isAnswer: false,

@@ -20,7 +20,7 @@ function setAsideAndStartEmpty(journal: Journal): Journal {
   };
 }
 
-/** The delay before the journal is retried after an error, in ms. */
+/** The delay before the journal is retried after an error. */
 const JOURNAL_RETRY_MS = 1000;
 
 /**
@@ -35,7 +35,7 @@ const JOURNAL_RETRY_MS = 1000;
 export class JournaledRaft {
   readonly #node: AnyNode;
   readonly #settings: ReplicaSettings;
-  readonly #onRaftCreated: (raft: Raft, members: readonly Member[]) => void;
+  readonly #onRaftCreated: (raft: Raft, founders: readonly Member[]) => void;
   #raft: Raft | undefined;
   #storage: RaftStorage | undefined;
   #founders: readonly Member[] = [];
@@ -52,7 +52,7 @@ export class JournaledRaft {
   constructor(
     node: AnyNode,
     settings: ReplicaSettings,
-    onRaftCreated: (raft: Raft, members: readonly Member[]) => void,
+    onRaftCreated: (raft: Raft, founders: readonly Member[]) => void,
   ) {
     this.#node = node;
     this.#settings = settings;
@@ -206,16 +206,16 @@ export class JournaledRaft {
 
   #createRaft(
     id: Member,
-    members: readonly Member[],
+    founders: readonly Member[],
     stored?: StoredState,
   ): Raft {
     const { electionTimeoutMs, heartbeatMs, maxMessageSize } = this.#settings;
-    this.#founders = members;
-    this.#cluster = clusterIdOf(members);
+    this.#founders = founders;
+    this.#cluster = clusterIdOf(founders);
     const raft = new Raft({
       id,
       stored,
-      members,
+      members: founders,
       // With a single tick, followers would time out between two heartbeats.
       electionTicks: Math.max(2, Math.ceil(electionTimeoutMs / heartbeatMs)),
       heartbeatTicks: 1,
@@ -224,7 +224,7 @@ export class JournaledRaft {
       minCopies: this.minCopies,
       maxMessageSize: charsPerMessage(this.#node, maxMessageSize),
     });
-    this.#onRaftCreated(raft, members);
+    this.#onRaftCreated(raft, founders);
     return raft;
   }
 

@@ -52,8 +52,9 @@ export class LeaderRequests {
   readonly #sessions: Sessions;
   readonly #settings: ReplicaSettings;
   readonly #onAccept: () => void;
-  /** Accepted commands that are not applied yet. */
+  /** Accepted commands that are not applied yet, keyed by `keyOf`. */
   readonly #pendingCommands: Map<string, Deferred<Result>> = new Map();
+  /** Accepted queries, keyed by the id that `Raft.read` returned. */
   readonly #pendingQueries: Map<number, PendingQuery> = new Map();
   /**
    * The commands that were in flight when this node last stepped down with any
@@ -108,7 +109,7 @@ export class LeaderRequests {
   settle(command: SessionCommand, result: Result | undefined): void {
     const key = keyOf(command);
     const pending = this.#pendingCommands.get(key);
-    if (pending === undefined) return; // another leader has accepted it
+    if (pending === undefined) return; // no request is waiting on this node
     this.#pendingCommands.delete(key);
     if (result) return pending.resolve(result);
     pending.reject(maybeApplied(`the session of ${command.session} has ended`));
@@ -190,9 +191,12 @@ export class LeaderRequests {
     const key = keyOf(command);
     const duplicate = this.#pendingCommands.get(key);
     if (duplicate) return duplicate.promise;
+    // A session is named after a member, and lasts as long as its membership.
     const hasSession = leader.log.members.includes(command.session);
     const index = hasSession ? leader.propose(command) : undefined;
     if (index === undefined) {
+      // The error is indefinite: a duplicate of this request may yet be accepted in
+      // this term.
       throw maybeApplied(`${leader.id} does not accept commands now`);
     }
     const answer = deferred<Result>();
@@ -211,6 +215,7 @@ export class LeaderRequests {
   }
 }
 
+/** Identifies a command across its retries. */
 function keyOf({ session, number, process }: SessionCommand): string {
   return `${number} ${session} ${process}`;
 }

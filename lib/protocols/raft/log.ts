@@ -35,17 +35,17 @@ export class Log {
     this.#configuration = { index: 0, members };
   }
 
-  /** The index of the last entry; 0 if the log is empty. */
+  /** The index of the last entry, even if compacted; 0 if there is none. */
   get lastIndex(): number {
     return this.#lastCompacted.index + this.#entries.length;
   }
 
-  /** The term of the last entry; 0 if the log is empty. */
+  /** The term of the last entry, even if compacted; 0 if there is none. */
   get lastTerm(): number {
     return this.#entries.at(-1)?.term ?? this.#lastCompacted.term;
   }
 
-  /** The index of the first entry that the log still contains. */
+  /** The index of the first retained entry; `lastIndex + 1` if there is none. */
   get firstIndex(): number {
     return this.#lastCompacted.index + 1;
   }
@@ -69,7 +69,7 @@ export class Log {
     return this.#configuration.members;
   }
 
-  /** The index of the latest configuration. */
+  /** The index of the entry or snapshot from which `members` was taken. */
   get membersIndex(): number {
     return this.#configuration.index;
   }
@@ -108,21 +108,21 @@ export class Log {
   /**
    * Returns a range of entries.
    *
-   * @param from The first index.
+   * @param from The first index, at least `firstIndex`.
    * @param to The last index, inclusive.
-   * @param maxSize The maximum total size, in characters. The first entry is returned even if it exceeds the limit.
+   * @param maxChars The maximum total length of the entries' JSON. The first entry is returned even if it exceeds the limit.
    */
-  slice(from: number, to = this.lastIndex, maxSize = Infinity): Entry[] {
+  slice(from: number, to = this.lastIndex, maxChars = Infinity): Entry[] {
     const entries = this.#entries.slice(
       from - this.firstIndex,
       to - this.firstIndex + 1,
     );
-    if (maxSize === Infinity) return entries;
+    if (maxChars === Infinity) return entries;
     let size = 0;
     let count = 0;
     for (const entry of entries) {
       size += sizeOf(entry);
-      if (size > maxSize && count > 0) return entries.slice(0, count);
+      if (size > maxChars && count > 0) return entries.slice(0, count);
       count++;
     }
     return entries;
@@ -138,7 +138,7 @@ export class Log {
   /**
    * Removes an entry and all later ones.
    *
-   * @param index The entry's index.
+   * @param index The entry's index, from `firstIndex` to `lastIndex + 1`.
    */
   truncate(index: number): void {
     this.#entries.length = index - this.firstIndex;

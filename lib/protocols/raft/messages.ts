@@ -103,6 +103,7 @@ export interface AppendEntriesReply {
   conflictIndex: number;
   /** After a failure: the term at `prevLogIndex`; 0 if there is no entry. */
   conflictTerm: number;
+  /** Echoes the request's `round`. */
   round: number;
 }
 
@@ -117,6 +118,7 @@ export interface InstallSnapshot {
   data: string;
   /** Whether this is the last chunk. */
   done: boolean;
+  /** See {@linkcode AppendEntries.round}. */
   round: number;
 }
 
@@ -128,6 +130,7 @@ export interface InstallSnapshotReply {
   offset: number;
   /** The index up to which the log matches the leader's: at least `lastIncludedIndex` once the snapshot is installed. */
   matchIndex: number;
+  /** Echoes the request's `round`. */
   round: number;
 }
 
@@ -161,7 +164,7 @@ export const MESSAGE_TYPES: readonly Payload["type"][] = [
 export type RaftMessage = Payload & {
   from: Member;
   to: Member;
-  /** The sender's term. */
+  /** The sender's term. Pre-vote requests and grants carry the planned election's term. */
   term: number;
   /** The id of the sender's cluster, if it has one. */
   cluster?: string | undefined;

@@ -38,9 +38,9 @@ export interface ReplicaOptions {
    */
   requestTimeoutMs?: number | undefined;
   /**
-   * Time that a request waits for a leader, in ms. Then it fails with error 11,
-   * which is definite. A request that a leader may have accepted is retried until
-   * `requestTimeoutMs` instead.
+   * Time that a request waits for a leader, in ms. Then it fails with the definite
+   * error 11 (temporarily unavailable). A request that a leader may have accepted
+   * is retried until `requestTimeoutMs` instead.
    *
    * @default {Infinity}
    */
@@ -60,7 +60,7 @@ export interface ReplicaOptions {
    */
   maxMessageSize?: number | undefined;
   /**
-   * Whether elections follow figure 2 of Raft's paper: there are no pre-votes, and
+   * Whether elections follow figure 2 of the Raft paper: there are no pre-votes, and
    * a leader only steps down when it learns of a later term. This is for teaching.
    * A node that was cut off deposes the leader when it returns, and a leader that is
    * cut off keeps all requests in memory until then.
@@ -71,8 +71,8 @@ export interface ReplicaOptions {
   /**
    * The node's journal, or a function that opens it by node id, such as
    * `journalsIn` of `@gyre/node/journal` returns. A restarted node continues with
-   * the state in its journal. Each node needs its own journal, and each cluster
-   * new ones.
+   * the state in its journal. Each node needs its own journal, and a new cluster
+   * needs new journals.
    *
    * @default none: a restarted node rejoins the cluster with an empty state
    */
@@ -82,7 +82,7 @@ export interface ReplicaOptions {
 /** The validated options, with defaults filled in. */
 export interface ReplicaSettings
   extends Record<keyof typeof REPLICA_DEFAULTS, number> {
-  /** Whether elections follow figure 2 of Raft's paper. */
+  /** Whether elections follow figure 2 of the Raft paper. */
   plainElections: boolean;
   /** Opens the node's journal. */
   journal: ((nodeId: string) => Journal) | undefined;
@@ -128,6 +128,7 @@ export function replicaSettings(options: ReplicaOptions): ReplicaSettings {
     plainElections,
     journal: journalOpener(journal),
   };
+  // `settings` has a key for every option, so it serves as the list of valid names.
   checkNames(options, settings, "a Replica");
   return settings;
 }
