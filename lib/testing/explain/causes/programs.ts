@@ -17,7 +17,7 @@ import { at, formatType, formatValue, say } from "../phrases.ts";
 import { FLOOD_RULES } from "./floods.ts";
 import { mark } from "./marks.ts";
 import { OBSERVATION_DEFAULTS, OPERATION_RULES } from "./operations.ts";
-import { listKinds, type Rule, type Rules } from "./rule.ts";
+import { listKinds, type Rule, type RuleBlame, type Rules } from "./rule.ts";
 import { RULES } from "./rules.ts";
 import { STORE_RULES } from "./stores.ts";
 import { VALUE_RULES } from "./values.ts";
@@ -109,7 +109,7 @@ const PROGRAM_RULES: Rules<ProgramCause> = {
     holdsDespiteDelays: "never",
     describe: ({ node, ms: delayMs, messages: [request] }) =>
       say`${node} replied to ${formatType(request)} only after ${at(delayMs)}`,
-    blame: () => ({}),
+    blame: keepDefaultBlame,
   },
   "late-input": {
     ...OBSERVATION_DEFAULTS,
@@ -126,7 +126,7 @@ const PROGRAM_RULES: Rules<ProgramCause> = {
       ...say`and replied ${at(delayMs)} later, right after its next input`,
     ],
     marks: REPLY_DEFAULTS.marks,
-    blame: () => ({}),
+    blame: keepDefaultBlame,
   },
   "no-type": {
     ...OBSERVATION_DEFAULTS,
@@ -177,6 +177,11 @@ export const ALL_RULES: Readonly<Record<AnyCause["kind"], Rule>> = {
   ...VALUE_RULES,
   ...OPERATION_RULES,
 };
+
+/** Overrides nothing, so the report points to the cause's node and time. */
+function keepDefaultBlame(): RuleBlame {
+  return {};
+}
 
 function describeCallback({ isCertain }: { isCertain: boolean }): string {
   return isCertain ? "its callback" : "its callback, or an earlier one,";

@@ -110,6 +110,7 @@ function describeOverwrite(cause: Overwrite): Phrase[] {
   const { node, seen, latest, crash } = cause;
   const [{ body }, _replacedWrite, readReply] = cause.messages;
   const { read, key, time, latestValue } = describeAccess(cause);
+  // After a crash, the node has forgotten its own write, so there is no race.
   const racesWithItself = latest.writer === node && !crash;
   const writer = racesWithItself ? "another of its requests" : latest.writer;
   const newValue = formatValue(
@@ -143,8 +144,8 @@ function wasReadStale({ messages }: Overwrite): boolean {
 }
 
 /**
- * Marks the faulty request, its reply, any write that it replaced, and the
- * replies to clients.
+ * Marks the faulty request, its reply, and the replies to clients. For an
+ * overwrite, also marks the replaced write.
  */
 function markAccess(
   cause: StoreMisuse,

@@ -125,14 +125,14 @@ function describeUnsentValue(cause: MissingValue): Phrase[] {
   const { node, value, operations: [addition], crash } = cause;
   const { code, error } = addition;
   const [origin, ...others] = listHolders(cause);
-  const reached = others.length > MAX_NAMED_NODES
+  const otherHolders = others.length > MAX_NAMED_NODES
     ? `${others.length} others`
     : joinWithAnd(others);
   const phrases: Phrase[] = [
     `${origin} got ${formatValue(value)}`,
     code === undefined ? "" : ` and answered with error ${error}`,
     `, but no message with it was sent to ${node}`,
-    others.length > 0 ? `, although it reached ${reached}` : "",
+    others.length > 0 ? `, although it reached ${otherHolders}` : "",
   ];
   if (crash) phrases.push(...say`. ${origin} crashed at ${at(crash.fromMs)}`);
   return phrases;
@@ -182,7 +182,9 @@ function markArrival(cause: SentValue, subject: Subject): Mark[] {
 
 /**
  * Marks the last message that delivered the value to any node, along with its
- * reply and the reply to the client that added the value.
+ * reply and the reply to the client that added the value. If the value never
+ * got past its first node, marks that node's last delivered message instead,
+ * ignoring acknowledgements.
  */
 function markLastHop(cause: MissingValue, subject: Subject): Mark[] {
   const { table } = subject;
@@ -195,7 +197,6 @@ function markLastHop(cause: MissingValue, subject: Subject): Mark[] {
       ...markReceipt(subject),
     ];
   }
-  // The value never left its first node, so show what that node sent instead.
   const lastCall = table.internal.findLast((message) =>
     message.src === addition.node && hasArrived(message) &&
     !table.isAcknowledgement(message)
@@ -241,7 +242,8 @@ function blameHolder(cause: MissingValue, { table }: Subject): RuleBlame {
 /**
  * Creates a `gyre show` filter for the messages that carry the value to or from
  * `nodes`, up to the time of the cause's last evidence. An empty list of nodes
- * matches all nodes.
+ * matches all nodes. If the value is a collection, the filter matches messages
+ * with any content.
  */
 function createFilter(cause: MissingValue, nodes: string[]): Conditions {
   const { value, messages, operations: [addition] } = cause;

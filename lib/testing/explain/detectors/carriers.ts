@@ -50,8 +50,8 @@ export function findArrivalBefore(
   table: MessageTable,
 ): TracedMessage | undefined {
   const arrived = carriers
-    .filter((carrier) => carrier.dest === read.node).filter((carrier) =>
-      carrier.arrivedMs <= read.invokedAt
+    .filter(({ dest, arrivedMs }) =>
+      dest === read.node && arrivedMs <= read.invokedAt
     )
     .sort(byArrival);
   const last = arrived.at(-1);
@@ -59,6 +59,7 @@ export function findArrivalBefore(
   const firstSinceCrash = arrived.find((carrier) =>
     !table.findCrash(read.node, carrier.arrivedMs, last.arrivedMs)
   );
+  // No carrier qualifies if the node crashed just as the last one arrived.
   return firstSinceCrash ?? last;
 }
 
@@ -72,16 +73,18 @@ export function mayHaveHiddenCarrier(
   table: MessageTable,
 ): boolean {
   const knowsValueFields = table.values.valueFields.length > 0;
-  const mentionsValue = (part: unknown) => hasToken(part, `${addition.value}`);
+  const token = `${addition.value}`;
 
-  return table.internal.some((message) => {
+  function mayHideValue(message: TracedMessage): boolean {
     if (message.sentMs < addition.invokedAt || isError(message)) return false;
     // If no field is known to carry values, any payload between nodes may
-    // contain the value in encoded form.
-    if (!knowsValueFields && isBetweenNodes(message)) {
-      return table.hasPayload(message);
-    }
-    if (message.dest !== node) return false;
+    // encode the value. Its route is then unknown, so every receiver counts.
+    const mayBeEncoded = !knowsValueFields && isBetweenNodes(message);
+    if (mayBeEncoded) return table.hasPayload(message);
+    return message.dest === node && mentionsValue(message);
+  }
+
+  function mentionsValue(message: TracedMessage): boolean {
     const parts = Object.values(table.payloadOf(message)).flat();
     // `listCarriers` already covers the fields that are known to carry values.
     // If there are such fields, a matching number in any other field is a
@@ -89,8 +92,10 @@ export function mayHaveHiddenCarrier(
     const suspects = knowsValueFields
       ? parts.filter((part) => !isNumeric(part))
       : parts;
-    return suspects.some(mentionsValue);
-  });
+    return suspects.some((part) => hasToken(part, token));
+  }
+
+  return table.internal.some(mayHideValue);
 }
 
 /** Whether a token occurs in a value's JSON: "3,17" has "17", but not "7". */

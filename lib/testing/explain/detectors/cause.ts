@@ -32,7 +32,7 @@ export interface Evidence {
  * - `value-forgotten`: the node received the value, but then crashed.
  * - `value-ignored`: the node received the value, but left it out of a read.
  * - `value-as-string`: the node returned a number as a string.
- * - `value-spreading`: the value was still propagating when the run ended.
+ * - `value-spreading`: the value was still propagating at the final read.
  * - `value-not-sent`: the value was never sent to the node.
  */
 export interface ValueCause extends Evidence {

@@ -38,8 +38,8 @@ const MIN_FORWARDED_SHARE = 0.9;
  * forwards the message only once.
  */
 const MIN_FORWARDED_ON_LINK = 8;
-/** The largest number of nodes in a loop. */
-const MAX_LOOP_NODES = 64;
+/** The search gives up on a round with more hops than this. */
+const MAX_ROUND_HOPS = 64;
 /**
  * Only loops of up to this many nodes are checked for periodic gossip. With
  * more nodes, timers are unlikely to fire in exactly the order of a loop.
@@ -66,7 +66,7 @@ type Pairing =
   | { kind: "loop"; hops: Hop[]; closingHop: Hop }
   /** The copies can be paired, but give too little evidence of a loop. */
   | { kind: "no-loop" }
-  /** A node sent more copies than it had received. */
+  /** A node sent a peer more copies than arrivals and losses can explain. */
   | { kind: "surplus-copy" };
 
 /** The state of the pairing for one sender and one receiver. */
@@ -83,7 +83,7 @@ interface LinkState {
  * Returns a loop with its first round as evidence, or `undefined` if there is
  * no loop.
  *
- * @param messages The messages between nodes, excluding replies.
+ * @param messages The internal messages, excluding acknowledgements.
  */
 export function findForwardingLoop(
   messages: readonly TracedMessage[],
@@ -124,6 +124,10 @@ function mayBeEndless(
   return lastItem(copies).sentMs >= halfwayMs;
 }
 
+/**
+ * Returns the first round of a loop, or `undefined` if the copies form no loop
+ * or may be periodic gossip.
+ */
 function findFirstRound(
   copies: NonEmpty<TracedMessage>,
 ): NonEmpty<TracedMessage> | undefined {
@@ -137,7 +141,7 @@ function findFirstRound(
   if (pairing.kind !== "loop") return undefined;
 
   const { hops, closingHop } = pairing;
-  const round = hops.map(traceRound).find((round) => round !== undefined);
+  const round = hops.map(traceRound).find((traced) => traced !== undefined);
   if (round === undefined) return undefined;
   const mayBeGossip = round.length <= MAX_TIMER_NODES &&
     mayComeFromTimers(hops, closingHop);
@@ -243,7 +247,7 @@ function traceRound(last: Hop): NonEmpty<TracedMessage> | undefined {
   const round: NonEmpty<TracedMessage> = [last.message];
   let hop = last;
   while (hop.message.src !== dest) {
-    if (!hop.previous || round.length === MAX_LOOP_NODES) return undefined;
+    if (!hop.previous || round.length === MAX_ROUND_HOPS) return undefined;
     hop = hop.previous;
     round.unshift(hop.message);
   }

@@ -37,6 +37,7 @@ interface Exchange {
 export function findLateInput(
   { table, isTruncated }: Subject,
 ): LateInput | undefined {
+  // Only a complete trace can prove that the node had no reason to wait.
   if (isTruncated) return undefined;
   const lateExchanges: Exchange[] = [];
   const quicklyAnsweredTypes = new Set<string>();
@@ -76,7 +77,8 @@ function listExchanges(table: MessageTable): Exchange[] {
 }
 
 /**
- * Returns the client request that reached the node just before it sent `reply`.
+ * Returns the first input that reached the node within {@linkcode REACTION_MS}
+ * before it sent `reply`, provided that the input came from a client.
  */
 function findTrigger(
   reply: TracedMessage,
@@ -91,8 +93,8 @@ function findTrigger(
 
 /**
  * Whether something else can explain the late reply: the node was active
- * shortly before `trigger` arrived, had an RPC in flight, or was affected by an
- * injected fault.
+ * shortly before `trigger` arrived, had sent an RPC whose reply never arrived,
+ * or was affected by an injected fault.
  */
 function hadReasonToWait(
   trigger: TracedMessage,
@@ -108,10 +110,10 @@ function hadReasonToWait(
   const hadOutput = table.messages.some(({ src, sentMs }) =>
     src === node && isInPeriod(sentMs)
   );
-  const hadPendingRpc = table.internal.some((rpc) =>
+  const hadUnansweredRpc = table.internal.some((rpc) =>
     rpc.src === node && rpc.sentMs < untilMs && isUnanswered(rpc, table)
   );
-  return hadInput || hadOutput || hadPendingRpc ||
+  return hadInput || hadOutput || hadUnansweredRpc ||
     table.hadFault(node, fromMs, reply.sentMs);
 }
 
@@ -130,9 +132,8 @@ function arrivedWithPreviousInput(
 ): boolean {
   const untilMs = request.arrivedMs;
   const fromMs = untilMs - REACTION_MS;
-  return table.messages
-    .filter((input) => input.dest === request.dest).filter((input) =>
-      isSentBefore(input, request)
-    )
-    .some(({ arrivedMs }) => fromMs < arrivedMs && arrivedMs <= untilMs);
+  return table.messages.some((input) =>
+    input.dest === request.dest && isSentBefore(input, request) &&
+    fromMs < input.arrivedMs && input.arrivedMs <= untilMs
+  );
 }

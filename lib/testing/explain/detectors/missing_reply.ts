@@ -76,6 +76,7 @@ export function explainMissingReply(
   if (lastItem(messages).lost !== undefined) {
     return { ...evidence, kind: "undelivered" };
   }
+  // The node is not stuck if it replied, or has yet to receive the request.
   if (reply || !hasArrived(request)) return undefined;
   // The reply may be in the part of the run that was not recorded.
   if (isTruncated) return undefined;
@@ -86,7 +87,7 @@ export function explainMissingReply(
   }
   const hasSentMore = table.messages.some((output) =>
     output.src === node && isSentBefore(request, output) &&
-    output.sentMs >= request.arrivedMs
+    output.sentMs >= arrivedMs
   );
   if (hasSentMore) return undefined;
   const crash = table.findCrash(node, arrivedMs, Infinity);

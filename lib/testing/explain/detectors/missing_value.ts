@@ -30,8 +30,8 @@ import {
 } from "./value_remedies.ts";
 
 /**
- * A value counts as still spreading if it was last sent to a new node within
- * this window before the read, but not within this window after it was added.
+ * The time after an addition, and before a read, that
+ * {@linkcode isStillSpreading} counts as close to that operation.
  */
 const SPREADING_WINDOW_MS = 5000;
 
@@ -135,8 +135,8 @@ function toEvidence({ addition, read }: Omission): ValueEvidence {
  * inference can be inconclusive.
  */
 function areAllCarriersKnown({ addition, read, table }: Omission): boolean {
-  const doubtful = table.values.findUnconfirmedCarriers(addition.value);
-  const mayHaveReachedNode = doubtful.some((message) =>
+  const unconfirmed = table.values.findUnconfirmedCarriers(addition.value);
+  const mayHaveReachedNode = unconfirmed.some((message) =>
     message.dest === read.node && !table.isAcknowledgement(message)
   );
   return table.values.isTraceable && !mayHaveReachedNode;
@@ -204,7 +204,7 @@ function explainAsLost(
 }
 
 /**
- * Whether a retry missed its receiver's final read because the sender waited
+ * Whether `read` is the final read of the retry's receiver, and the retry came
  * too long after the last lost attempt.
  */
 function isOverdue(
@@ -244,6 +244,10 @@ function explainAsStuck(
   };
 }
 
+/**
+ * Whether the value was sent to the reading node at all, or was still reaching
+ * new nodes long after the addition and around the time of the read.
+ */
 function isStillSpreading(
   { addition, read, table }: Omission,
   carriers: Carriers,

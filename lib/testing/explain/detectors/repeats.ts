@@ -58,6 +58,10 @@ function findTimerInterval(copies: Copies): number | undefined {
   return mayBeBursts ? undefined : intervalMs;
 }
 
+/**
+ * Returns a remedy if the timer fires before a reply can arrive, keeps firing
+ * despite replies, or has a very short interval.
+ */
 function remedyForTimer(
   copies: Copies,
   everyMs: number,
@@ -120,14 +124,14 @@ function isStaleCas(copies: Copies, table: MessageTable): boolean {
   if (code !== ErrorCode.preconditionFailed) return false;
 
   const key = canonical(first.body["key"]);
-  const reads = table.messages
-    .filter(({ src, dest }) => src === first.src && dest === first.dest)
-    .filter(({ body }) =>
-      body.type === "read" && canonical(body["key"]) === key
-    );
+  const reads = table.messages.filter(({ src, dest, body }) =>
+    src === first.src && dest === first.dest && body.type === "read" &&
+    canonical(body["key"]) === key
+  );
   const hasReadBefore = reads.some((read) => !isSentBefore(first, read));
   const readsInLoop = reads.filter((read) =>
     isSentBefore(first, read) && isSentBefore(read, last)
   );
-  return hasReadBefore && readsInLoop.length < copies.length / 2;
+  const rarelyRereads = readsInLoop.length < copies.length / 2;
+  return hasReadBefore && rarelyRereads;
 }

@@ -8,9 +8,9 @@ import { isNonEmpty, type NonEmpty } from "../../../util/non_empty.ts";
 import { isError, linkOf, type TracedMessage } from "../messages/message.ts";
 import type { Subject } from "../messages/subject.ts";
 import type { MessageTable } from "../messages/table.ts";
-import { findForwardingLoop } from "./forwarding_loop.ts";
 import { findErrorLoop } from "./error_loop.ts";
 import type { Flood, ForwardingLoop, Storm } from "./flood.ts";
+import { findForwardingLoop } from "./forwarding_loop.ts";
 import { findUnansweredRequest } from "./missing_reply.ts";
 import { remedyForRepeats } from "./repeats.ts";
 import { findSimulatedLoop } from "./simulated_loop.ts";
@@ -56,6 +56,10 @@ export function findProgramFlood(subject: Subject): Flood | undefined {
   return findFlood(subject, findForwardingLoop);
 }
 
+/**
+ * Looks for a loop of errors first. If traffic is heavy, goes on to look for a
+ * forwarding loop, and then for a storm.
+ */
 function findFlood(
   subject: Subject,
   searchForLoop: typeof findForwardingLoop,
@@ -65,8 +69,8 @@ function findFlood(
   if (errorLoop) return errorLoop;
   if (countMessagesPerRequest(table) < STORM_PER_REQUEST) return undefined;
 
-  const nonReplies = table.internal.filter((sent) =>
-    !table.isAcknowledgement(sent)
+  const nonReplies = table.internal.filter((message) =>
+    !table.isAcknowledgement(message)
   );
   const loop = searchForLoop(nonReplies, table);
   if (loop) return loop;
@@ -131,6 +135,7 @@ function findStorm(
     isBusy(first.src, table);
   if (findUnansweredRequest(subject) && !mayDelayReplies) return undefined;
   const hasRequests = table.messagesPerRequest > 0;
+  // Without client requests there is no ratio, so only repeats show a storm.
   if (!hasRequests && copies.length === 1) return undefined;
 
   const secondReply = second ? table.firstReplyTo(second) : undefined;

@@ -42,7 +42,7 @@ export interface Loss {
 }
 
 /**
- * Returns a remedy if the trace shows what is wrong with the last sender's
+ * Returns a remedy if the trace shows what is wrong with the senders'
  * retries.
  */
 export function remedyForLoss(
@@ -53,6 +53,7 @@ export function remedyForLoss(
   // A crash or a pause may have kept the node from retrying.
   if (table.hadFault(last.src, last.sentMs)) return undefined;
   if (retry) {
+    // A first attempt by another node says nothing about how that node retries.
     const hasTriedBefore = lost.some(({ src }) => src === retry.src);
     return hasTriedBefore ? remedyForLateRetry(retry, table) : undefined;
   }
@@ -126,6 +127,7 @@ function hadChanceToRetry(
 
 /**
  * Returns the first lost message of the same type for each sender and receiver.
+ * Returns an empty array if the nodes also send other types of requests.
  */
 function findSimilarLosses(
   { body: { type } }: TracedMessage,
@@ -191,11 +193,11 @@ export function remedyForDelay(
   for (const [node, [firstSent]] of bySender) {
     // Skip replies, because a node that is polled doesn't choose when to send.
     if (firstSent.request !== undefined) continue;
-    const [firstReceived] = carriers.filter(({ dest }) => dest === node).sort(
-      byArrival,
-    );
+    const incoming = carriers.filter(({ dest }) => dest === node);
+    const [firstReceived] = incoming.sort(byArrival);
     if (firstReceived === undefined) continue;
     const receivedMs = firstReceived.arrivedMs;
+    // A crash or a pause may explain the delay.
     if (table.hadFault(node, receivedMs)) continue;
     const heldMs = firstSent.sentMs - receivedMs;
     const inFlightMs = firstSent.arrivedMs - firstSent.sentMs;

@@ -81,7 +81,7 @@ export function hasSingleValues({ cells }: Candidate): boolean {
 
 /**
  * Whether a field counts a sender's messages from 0 or 1, in total or per
- * receiver.
+ * receiver. Only the first rank in each cell is compared.
  */
 export function isSequenceNumber({ cells }: Candidate): boolean {
   const [start] = cells[0].parts;
@@ -189,10 +189,10 @@ function isProperSubset(
  */
 function mayFormRange(a: Candidate, b: Candidate): boolean {
   if (findEnclosingList(a) !== findEnclosingList(b)) return false;
-  const partsInB = new Map(b.cells.map((cell) => [cell.message, cell.parts]));
+  const ranksInB = new Map(b.cells.map((cell) => [cell.message, cell.parts]));
   return a.cells.some(({ message, parts }) => {
-    const others = partsInB.get(message);
-    return others !== undefined && others.join() !== parts.join();
+    const otherRanks = ranksInB.get(message);
+    return otherRanks !== undefined && otherRanks.join() !== parts.join();
   });
 }
 
@@ -201,7 +201,7 @@ function mayFormRange(a: Candidate, b: Candidate): boolean {
  * ".items[].id". The keys and the values of a map get the same path.
  */
 function findEnclosingList({ field: { path } }: Candidate): string | undefined {
-  // A step is ".name" for a property, and "[]", "keys" or "values" otherwise.
+  // Only the steps into a property or a tuple's item start with a dot.
   const index = path.findLastIndex((step) => !step.startsWith("."));
   if (index === -1) return undefined;
   const listPath = path.slice(0, index + 1).join("");

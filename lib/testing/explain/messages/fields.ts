@@ -19,8 +19,10 @@ import { HEADER_FIELDS, isCollection } from "./relevance.ts";
 
 /** A field whose path is longer than this is not split any further. */
 const MAX_DEPTH = 12;
-/** Beyond this many different keys, an object is treated as a map. */
-const MAX_KEYS = 64;
+/** Once a field has more steps than this, each new key counts as a map key. */
+const MAX_STEPS = 64;
+/** A shorter list is never treated as a tuple. */
+const MIN_TUPLE_LENGTH = 2;
 /** A longer list is never treated as a tuple. */
 const MAX_TUPLE_LENGTH = 4;
 /** A placeholder path step for unsplittable parts, whose path is unchanged. */
@@ -53,7 +55,8 @@ type CellsByStep = Map<string, NonEmpty<Cell>>;
  * Returns the innermost fields of the given messages, grouped by type.
  *
  * @param isData Recognizes data values. A collection that it accepts is not
- * split, and a key that it accepts is treated as a map key.
+ * split, and a key that it accepts is treated as a map key unless the key's
+ * value is numeric. Numeric keys are map keys in any case.
  */
 export function splitIntoFields(
   messages: readonly TracedMessage[],
@@ -114,7 +117,7 @@ function splitOneLevel(
   function isMapEntry(key: string, value: unknown): boolean {
     const isKnownProperty = steps.has(`.${key}`);
     if (isKnownProperty) return false;
-    if (isNumeric(key) || steps.size > MAX_KEYS) return true;
+    if (isNumeric(key) || steps.size > MAX_STEPS) return true;
     // In a vector clock such as `{ n1: 3 }`, each node's number is its own
     // field.
     return isData(key) && !isNumeric(value);
@@ -135,13 +138,14 @@ function splitOneLevel(
 }
 
 /**
- * Decides how to split the arrays in a field. `[1, 2]` may be a tuple or a batch
- * of two values. If both are plausible, each interpretation gets its own fields.
+ * Decides how to split the arrays in a field. `[1, 2]` may be a tuple or a
+ * batch of two values. If both are plausible, each gets its own fields.
  */
 function interpretArrays(
   { path, cells }: Field,
 ): { asTuples: boolean; asLists: boolean } {
   if (!mayBeTuples(cells)) return { asTuples: false, asLists: true };
+  // The enclosing list is taken to be the batch, so its items are tuples.
   const isInsideList = path.includes("[]");
   if (isInsideList) return { asTuples: true, asLists: false };
   return { asTuples: true, asLists: mayBeBatches(cells) };
@@ -167,7 +171,9 @@ function addParts(
 function mayBeTuples(cells: NonEmpty<Cell>): boolean {
   const [first] = cells[0].parts;
   if (!Array.isArray(first)) return false;
-  if (first.length < 2 || first.length > MAX_TUPLE_LENGTH) return false;
+  if (first.length < MIN_TUPLE_LENGTH || first.length > MAX_TUPLE_LENGTH) {
+    return false;
+  }
   const hasSameLength = (part: unknown) =>
     Array.isArray(part) && part.length === first.length;
   return cells.every(({ parts }) => parts.every(hasSameLength));

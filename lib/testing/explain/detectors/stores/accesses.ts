@@ -26,6 +26,7 @@ export interface Access {
 
 /**
  * Returns the accesses of a run, in the order in which the stores handled them.
+ * Skips requests whose error reveals nothing about the key's value.
  */
 export function replayStores(table: MessageTable): Access[] {
   const accesses: Access[] = [];
@@ -69,7 +70,7 @@ function determineEffect(
   if (type !== "cas") return { didWrite: true, value };
   // seq-kv may evaluate a no-op `cas`, whose `from` equals its `to`, against a
   // stale value. Treat such a `cas` as a read, because it leaves the latest
-  // value unchanged.
+  // value unchanged. Without an earlier write, however, it created the key.
   const isNoOpCas = reply.src === "seq-kv" && lastWrite !== undefined &&
     areEqual(from, to);
   return { didWrite: !isNoOpCas, value: to };

@@ -26,7 +26,7 @@ import {
 /** A read older than this may be unrelated to the write that follows it. */
 const MAX_READ_AGE_MS = 1000;
 /** Matches JSON with a zero or an empty collection, as in an initial value. */
-const INITIAL_VALUE = /\b0\b|\[\]|\{\}/;
+const INITIAL_VALUE_PATTERN = /\b0\b|\[\]|\{\}/;
 
 /** A `write` or a `cas` that replaced an earlier value. */
 interface Replacement {
@@ -35,7 +35,7 @@ interface Replacement {
   replaced: Access;
   /** The writing node's last read of the key. */
   lastRead: Access | undefined;
-  /** A crash of the writing node since the earlier value was stored. */
+  /** The writing node's first crash since the earlier value was stored. */
   crash: TracedFault | undefined;
 }
 
@@ -82,10 +82,12 @@ function* listReplacements(
   }
 }
 
+/** Whether losing the replaced value could have caused the failed check. */
 function concernsProblem(
   { write, replaced }: Replacement,
   subject: Subject,
 ): boolean {
+  // Any lost update to one of a counter's keys can change the sum.
   if (isAboutCounter(subject)) return true;
   const { problem, operations } = subject;
   const isDuringProblem = isDuringAny(write, operations) ||
@@ -128,7 +130,8 @@ function checkReplacement(
     return toOverwriteAfterRead(replacement, outdatedRead.reply);
   }
 
-  // A transaction may ask for a write without a read.
+  // A transaction may ask for a write without a read. The first operation is
+  // taken to represent the whole workload.
   const mayBeRequested = subject.history[0]?.f === "txn";
   const isHarmless = mayBeRequested || knewReplacedValue(replacement) ||
     equalsReplaced(write.value);
@@ -146,7 +149,7 @@ function checkWriteAfterRead(
   // Several nodes that find the key missing may all write the same initial
   // value, which is harmless.
   const isInitialization = seen === undefined &&
-    INITIAL_VALUE.test(canonical(write.value));
+    INITIAL_VALUE_PATTERN.test(canonical(write.value));
   const assumedValue = isInitialization ? write.value : seen;
   if (areEquivalent(assumedValue, replaced.value, subject)) return undefined;
   return toOverwriteAfterRead(replacement, readReply);
@@ -171,7 +174,8 @@ function findTriggeringReply(
   const { sentMs } = write.request;
   // A program may receive several messages before it reacts to the first. A
   // read made while serving a failed operation therefore counts even if its
-  // reply is old, or is not the node's latest input.
+  // reply is old, or is not the node's latest input. Counters are exempt,
+  // because their failed operation is a read of the sum, not an update.
   const hasReadForProblem = lastRead !== undefined &&
     !isAboutCounter(subject) && isDuringAny(lastRead, operations);
   if (hasReadForProblem && lastRead.reply.arrivedMs <= sentMs) {
@@ -211,8 +215,8 @@ function findOutdatedRead(
 }
 
 /**
- * Whether the node had stored or read the replaced value, and hasn't crashed
- * since.
+ * Whether the node had stored the replaced value, or had read the key while it
+ * held that value. Anything that the node learned before `crash` doesn't count.
  */
 function knewReplacedValue(
   { write, replaced, lastRead, crash }: Replacement,
@@ -234,6 +238,7 @@ function mayBeMirror(
   subject: Subject,
 ): boolean {
   if (isAboutCounter(subject) || crash) return false;
+  // Reading a key and then writing a non-list suggests an update, not a copy.
   const updatesRecord = lastRead !== undefined &&
     !Array.isArray(extractEntries(write.value));
   return storesCollection(replaced) && !updatesRecord;

@@ -26,7 +26,8 @@ type StaleAccess = Access & { lastWrite: Access };
  * Finds a stale read that explains the result of `operation`. Only the node's
  * last access to each key is considered.
  *
- * @param suspects The accesses to search.
+ * @param suspects The accesses to search. For a counter, these must be limited
+ * to the keys that make up its sum.
  * @param allAccesses The accesses of the whole run.
  */
 export function findStaleRead(
@@ -43,12 +44,15 @@ export function findStaleRead(
       reply.dest === operation.node && reply.arrivedMs <= operation.invokedAt
     );
   }
-  const stale = selectStale(sources, subject).find((access) => {
-    if (isCounter) return true;
-    const { request, value: actual } = access;
-    const missed = access.lastWrite.value;
-    return explainsProblem({ request, missed, actual }, subject);
-  });
+  const staleReads = selectStale(sources, subject);
+  // All of a counter's keys contribute to its sum, so any stale read matters.
+  const stale = isCounter ? staleReads[0] : staleReads.find(
+    ({ request, value, lastWrite }) =>
+      explainsProblem(
+        { request, missed: lastWrite.value, actual: value },
+        subject,
+      ),
+  );
   return stale ? toStaleRead(stale, operation, allAccesses) : undefined;
 }
 
