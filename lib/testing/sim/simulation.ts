@@ -62,6 +62,7 @@ export class Simulation {
     if (this.#wasRunCalled) {
       throw new Error("Cannot run a simulation twice: create a new one");
     }
+    this.#checkNotRunning();
     this.#wasRunCalled = true;
     await this.#continue(undefined);
     const { result } = this.#engine;
@@ -237,10 +238,14 @@ export class Simulation {
     return this.#engine.checkHistory(history);
   }
 
-  async #continue(limit: StepLimit | undefined): Promise<void> {
+  #checkNotRunning(): void {
     if (this.#isRunning) {
       throw new Error("Cannot continue: the simulation is running, await it");
     }
+  }
+
+  async #continue(limit: StepLimit | undefined): Promise<void> {
+    this.#checkNotRunning();
     this.#isRunning = true;
     try {
       await this.#engine.continue(limit);

@@ -29,3 +29,11 @@ Deno.test("Simulation: an option that is undefined has its default", () => {
     3,
   );
 });
+
+Deno.test("run() can be retried after it was rejected during a step", async () => {
+  const simulation = smallRun();
+  const step = simulation.step();
+  await assertRejects(() => simulation.run(), Error, "simulation is running");
+  await step;
+  assertEquals((await simulation.run()).outcome, "pass");
+});
