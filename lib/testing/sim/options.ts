@@ -102,7 +102,8 @@ export interface SimulationOptions {
    */
   topology?: TopologyShape;
   /**
-   * The number of operations.
+   * The number of planned operations. Final operations, probes and follow-ups
+   * come on top of these.
    *
    * @default {100}
    */
@@ -143,9 +144,9 @@ export interface SimulationOptions {
   quietMs?: number;
   /** Your own checks. Pass a function if they have state: each simulation calls it once. */
   checks?: readonly Check[] | (() => readonly Check[]) | undefined;
-  /** Runs only the faults with these numbers, counted from 0. */
+  /** Runs only the faults with these indexes, counted from 0. */
   onlyFaults?: readonly number[] | undefined;
-  /** Runs only the operations with these numbers, counted from 0. */
+  /** Runs only the operations with these indexes, counted from 0. */
   onlyOperations?: readonly number[] | undefined;
   /**
    * Changes to make during the run, in this order. An intervention that has no
@@ -162,7 +163,8 @@ export interface SimulationOptions {
    */
   onLog?: (entry: LogEntry) => void;
   /**
-   * The maximum number of events. Exceeding it is a violation.
+   * The maximum number of steps (see {@linkcode Simulation.steps}).
+   * Exceeding it is a violation.
    *
    * @default {100_000_000}
    */

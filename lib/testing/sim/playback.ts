@@ -15,7 +15,7 @@ const CHECKPOINT_DISTANCES: readonly number[] = [250, 2500, 25_000];
 /** One of several simulations of the same run. */
 interface Replay {
   readonly simulation: Simulation;
-  /** Counts of the trace and log lines that this simulation has emitted. */
+  /** The numbers of trace and log lines that this simulation has emitted. */
   readonly emitted: { trace: number; log: number };
 }
 
@@ -37,10 +37,10 @@ interface Replay {
  *   workload: echoWorkload,
  * });
  * await playback.goTo({ step: 100 });
- * const then = playback.simulation.snapshot();
+ * const earlier = playback.simulation.snapshot();
  * await playback.goTo({ atMs: 9000 });
  * await playback.goTo({ step: 100 });
- * assertEquals(playback.simulation.snapshot(), then);
+ * assertEquals(playback.simulation.snapshot(), earlier);
  *
  * await playback.intervene({ kind: "crash", node: "n1" });
  * await playback.goTo({ step: 120 });
@@ -58,7 +58,8 @@ export class Playback {
   /**
    * Creates a playback at the start of the run.
    *
-   * @param options The simulation's options. `onTrace` and `onLog` get each line once, when it first occurs.
+   * @param options The simulation's options. `onTrace` and `onLog` don't get
+   *   replayed lines again, unless a change of the interventions discarded them.
    * @throws {TypeError} An option doesn't exist or has the wrong type.
    * @throws {RangeError} An option is out of range.
    */
@@ -99,7 +100,7 @@ export class Playback {
    * Goes forward or back to a limit. Going back replays the run from an earlier
    * step, so `when` may stop the replay before it reaches `step` or `atMs`.
    *
-   * @throws {RangeError} A limit is not a number.
+   * @throws {RangeError} A limit is `NaN`.
    */
   async goTo(limit: RunLimit): Promise<void> {
     const { step = Infinity, atMs = Infinity } = limit;
@@ -127,8 +128,8 @@ export class Playback {
    * interventions remain planned.
    *
    * @returns The intervention, with the step and time at which it was applied.
-   * @throws {TypeError} The kind or a field doesn't exist.
-   * @throws {RangeError} A value doesn't exist or is out of range.
+   * @throws {TypeError} A field is missing, unknown or malformed.
+   * @throws {RangeError} A kind or an id is unknown, or a number is out of range.
    * @throws {Error} The change would have no effect, or the run has ended.
    */
   async intervene(action: InterventionAction): Promise<Intervention> {
@@ -143,6 +144,7 @@ export class Playback {
       this.#log.push(...laterLog);
       throw error;
     } finally {
+      // The checkpoints must replay the same run as the current simulation.
       for (const { simulation } of this.#checkpoints) {
         simulation.planInterventions(this.interventions);
       }
@@ -152,8 +154,8 @@ export class Playback {
   /**
    * Replaces all interventions, and runs again up to the current time.
    *
-   * @throws {TypeError} An intervention has a missing or unknown field.
-   * @throws {RangeError} A value doesn't exist or is out of range.
+   * @throws {TypeError} An intervention has a missing, unknown or malformed field.
+   * @throws {RangeError} A kind or an id is unknown, or a number is out of range.
    */
   async setInterventions(
     interventions: readonly Intervention[],
@@ -171,11 +173,11 @@ export class Playback {
    * earlier steps. Call it while idle, as it replays the run up to three times.
    *
    * @param ms The time limit, in ms of real time.
-   * @returns Whether more remains to be done.
+   * @returns Whether the time ran out, so that work may remain for another call.
    */
   async prepare(ms: number): Promise<boolean> {
-    const deadline = performance.now() + ms;
-    const isOutOfTime = () => performance.now() >= deadline;
+    const deadlineMs = performance.now() + ms;
+    const isOutOfTime = () => performance.now() >= deadlineMs;
     const currentStep = this.simulation.steps;
     for (const [rank, distance] of CHECKPOINT_DISTANCES.entries()) {
       const targetStep = currentStep - distance;

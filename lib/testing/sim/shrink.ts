@@ -6,7 +6,7 @@ import type { SimulationResult, Violation } from "./result.ts";
 import { Simulation } from "./simulation.ts";
 
 const DEFAULT_MAX_RUNS = 300;
-/** The index that means that no candidate fails, as with `findIndex`. */
+/** The result of `findFirstFailing` if no candidate fails. */
 const NONE_FAILING = -1;
 
 /** The smallest simulation so far that fails in the same way. */
@@ -45,7 +45,7 @@ export interface ShrinkOptions {
    * it.
    */
   accepts?: (options: SimulationOptions) => Promise<boolean>;
-  /** Called after each simulation with the smallest one so far. */
+  /** Called after each simulation but the original, with the smallest one so far. */
   onRun?: (best: ShrunkSoFar) => void;
 }
 
@@ -54,7 +54,11 @@ export interface ShrinkOptions {
  * remove all faults, then nodes, operations and single faults. Lists are reduced
  * by halves, quarters, and so on, as in delta debugging (Zeller and Hildebrandt, 2002).
  *
- * @param options The options of a failing simulation.
+ * If several checks fail, only the most important violation is compared: the
+ * first of the workload's checks, or else the first of all.
+ *
+ * @param options The options of a failing simulation. `onTrace` and `onLog` are dropped.
+ * @param limits The limits and callbacks of the search.
  * @throws {Error} The simulation has no violation.
  * @throws {RangeError} A limit is out of range.
  */
@@ -63,7 +67,7 @@ export async function shrink(
   limits: ShrinkOptions = {},
 ): Promise<Shrunk> {
   checkLimits(limits);
-  const startedAt = performance.now();
+  const startedAtMs = performance.now();
   const { onTrace: _onTrace, onLog: _onLog, ...silentOptions } = options;
   const result = await new Simulation(silentOptions).run();
   const check = rankViolations(result)[0]?.check;
@@ -72,7 +76,7 @@ export async function shrink(
       `Cannot shrink: seed ${options.seed} has no violation with these options`,
     );
   }
-  const shrinker = new Shrinker(check, limits, startedAt, {
+  const shrinker = new Shrinker(check, limits, startedAtMs, {
     options: silentOptions,
     result,
   });
@@ -103,14 +107,16 @@ export function rankViolations(
  * fails. It works from the end: for `[1, 2, 3, 4]`, it tries `[]`, then `[1, 2]`
  * and `[3, 4]`, then `[1, 2, 3]`, and so on.
  *
- * @param firstFailing Returns the index of the first candidate that still fails, or -1.
+ * @param findFirstFailing Returns the index of the first candidate that still fails, or -1.
  * @param shouldStop Returns `true` to end the search.
- * @param parallelism The maximum number of candidates per call of `firstFailing`.
- * @returns Whether anything was removed. The reduced list is not returned, so `firstFailing` must save it.
+ * @param parallelism The maximum number of candidates per call of `findFirstFailing`.
+ * @returns Whether anything was removed. The reduced list is not returned, so `findFirstFailing` must save it.
  */
 export async function reduceList(
   list: readonly number[],
-  firstFailing: (candidates: Readonly<NonEmpty<number[]>>) => Promise<number>,
+  findFirstFailing: (
+    candidates: Readonly<NonEmpty<number[]>>,
+  ) => Promise<number>,
   shouldStop: () => boolean,
   parallelism = 1,
 ): Promise<boolean> {
@@ -125,7 +131,7 @@ export async function reduceList(
         maxCount: parallelism,
       });
       if (!isNonEmpty(candidates) || shouldStop()) break;
-      const index = await firstFailing(candidates);
+      const index = await findFirstFailing(candidates);
       const failing = candidates[index];
       if (failing === undefined) {
         end -= candidates.length * size;
@@ -192,18 +198,18 @@ class Shrinker {
   /** The limit that has ended the search, if any. */
   cutShort: string | undefined;
   readonly #failingCheck: string;
-  readonly #limits: ShrinkOptions;
-  readonly #startedAt: number;
+  readonly #searchOptions: ShrinkOptions;
+  readonly #startedAtMs: number;
 
   constructor(
-    check: string,
-    limits: ShrinkOptions,
-    startedAt: number,
+    failingCheck: string,
+    searchOptions: ShrinkOptions,
+    startedAtMs: number,
     best: FailingRun,
   ) {
-    this.#failingCheck = check;
-    this.#limits = limits;
-    this.#startedAt = startedAt;
+    this.#failingCheck = failingCheck;
+    this.#searchOptions = searchOptions;
+    this.#startedAtMs = startedAtMs;
     this.best = best;
   }
 
@@ -216,6 +222,7 @@ class Shrinker {
     if (faults.length > 0) await this.#tryChange({ onlyFaults: [] });
   }
 
+  /** Tries cluster sizes in ascending order, and keeps the first that fails. */
   async removeNodes(): Promise<void> {
     const { options } = this.best;
     const { nodes = SIMULATION_DEFAULTS.nodes, needs: minNodes = 1 } = options;
@@ -230,13 +237,14 @@ class Shrinker {
 
   /** Removes faults. Returns whether it removed any. */
   async removeFaults(): Promise<boolean> {
-    const all = this.best.result.faults.map((_, index) => index);
+    const allIndexes = this.best.result.faults.map((_, index) => index);
     return await this.#reduce(
-      this.best.options.onlyFaults ?? all,
+      this.best.options.onlyFaults ?? allIndexes,
       (onlyFaults) => this.#tryChange({ onlyFaults }),
     );
   }
 
+  /** Removes planned operations. */
   async removeOperations(): Promise<void> {
     const planned = this.best.result.history
       .filter(isPlanned)
@@ -257,6 +265,8 @@ class Shrinker {
     fails: (list: readonly number[]) => Promise<boolean>,
   ): Promise<boolean> {
     if (list.length === 0) return false;
+    // Selecting the whole list may change the run, because the history lacks the
+    // operations that never started.
     const failsWithWholeList = await fails(list);
     if (!failsWithWholeList) return false;
     return await reduceList(
@@ -269,7 +279,7 @@ class Shrinker {
 
   /**
    * Runs the simulation with changed options, and keeps them if the same check
-   * fails. Returns whether it kept them.
+   * fails and `accepts` doesn't reject them. Returns whether it kept them.
    */
   async #tryChange(change: Partial<SimulationOptions>): Promise<boolean> {
     if (this.#stopIfLimitReached()) return false;
@@ -278,18 +288,19 @@ class Shrinker {
     const result = await new Simulation(options).run();
     const failsSameCheck =
       rankViolations(result)[0]?.check === this.#failingCheck;
-    let isKept = false;
-    if (failsSameCheck) isKept = await this.#limits.accepts?.(options) ?? true;
+    const isKept = failsSameCheck &&
+      (await this.#searchOptions.accepts?.(options) ?? true);
     if (isKept) this.best = { options, result };
-    this.#limits.onRun?.({ ...this.best, runs: this.runs });
+    this.#searchOptions.onRun?.({ ...this.best, runs: this.runs });
     return isKept;
   }
 
   /** Returns whether a limit is reached. If so, records that limit in `cutShort`. */
   #stopIfLimitReached(): boolean {
-    const { maxRuns = DEFAULT_MAX_RUNS, maxMs = Infinity } = this.#limits;
+    const { maxRuns = DEFAULT_MAX_RUNS, maxMs = Infinity } =
+      this.#searchOptions;
     if (this.runs >= maxRuns) this.cutShort = `${maxRuns} runs`;
-    else if (performance.now() - this.#startedAt >= maxMs) {
+    else if (performance.now() - this.#startedAtMs >= maxMs) {
       this.cutShort = `${maxMs / 1000} s`;
     }
     return this.cutShort !== undefined;

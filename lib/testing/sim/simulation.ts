@@ -22,6 +22,11 @@ import type { Snapshot } from "./snapshot.ts";
  * the microtask queue. Otherwise it takes a fast path, and waits for only four
  * rounds of microtasks (24 while earlier async handlers are unfinished).
  *
+ * A simulation that {@linkcode Simulation.run} starts is "untracked": it doesn't
+ * record the messages in flight, so it rejects steps, snapshots and
+ * interventions. To track it, pass the option `interventions`, or take a step
+ * or a snapshot first.
+ *
  * Only one simulation runs at a time in a process. The others wait, so that an
  * unhandled promise rejection can be attributed to the right one.
  *
@@ -44,7 +49,7 @@ export class Simulation {
   #wasRunCalled = false;
 
   /**
-   * Creates a simulation. It starts with the first call of another method.
+   * Creates a simulation without starting it.
    *
    * @throws {TypeError} An option doesn't exist or has the wrong type.
    * @throws {RangeError} An option is out of range.
@@ -75,8 +80,8 @@ export class Simulation {
   /**
    * Runs the next step.
    *
-   * @returns `false` if the simulation has ended.
-   * @throws {Error} The simulation is running.
+   * @returns `false` if no step was left to run.
+   * @throws {Error} The simulation is running, or `run` started it untracked.
    */
   async step(): Promise<boolean> {
     const { steps } = this;
@@ -107,8 +112,8 @@ export class Simulation {
    * assertEquals((await simulation.run()).outcome, "pass");
    * ```
    *
-   * @throws {Error} The simulation is running.
-   * @throws {RangeError} A limit is not a number.
+   * @throws {Error} The simulation is running, or `run` started it untracked.
+   * @throws {RangeError} A limit is `NaN`.
    */
   async runUntil(limit: RunLimit): Promise<void> {
     const { step = Infinity, atMs = Infinity, when } = limit;
@@ -167,9 +172,11 @@ export class Simulation {
    * ```
    *
    * @returns The intervention, with the step and time at which it was applied.
-   * @throws {TypeError} The kind or a field doesn't exist.
-   * @throws {RangeError} A value doesn't exist or is out of range.
-   * @throws {Error} The change would have no effect, for example because the message has arrived. Or the simulation has ended, or is running.
+   * @throws {TypeError} A field is missing, unknown or malformed.
+   * @throws {RangeError} A kind or an id is unknown, or a number is out of range.
+   * @throws {Error} The change would have no effect, for example because the
+   *   message has arrived.
+   * @throws {Error} The simulation is running, has ended or has a violation.
    */
   async intervene(action: InterventionAction): Promise<Intervention> {
     if (this.#isRunning) {
@@ -207,11 +214,14 @@ export class Simulation {
    * Replaces the future interventions.
    *
    * @param interventions All interventions from the beginning. Those that have happened already are skipped.
-   * @throws {TypeError} An intervention has a missing or unknown field.
-   * @throws {RangeError} A value doesn't exist or is out of range.
+   * @throws {TypeError} An intervention has a missing, unknown or malformed field.
+   * @throws {RangeError} A kind or an id is unknown, or a number is out of range.
+   * @throws {Error} `run` started the simulation untracked.
    */
   planInterventions(interventions: readonly Intervention[]): void {
-    for (const action of interventions) this.#engine.checkIntervention(action);
+    for (const intervention of interventions) {
+      this.#engine.checkIntervention(intervention);
+    }
     this.#engine.ensureInterventionRunner().replan(interventions);
   }
 
@@ -220,7 +230,7 @@ export class Simulation {
    * without limit: see {@linkcode Simulation.history},
    * {@linkcode Simulation.verdicts} and the option `onTrace`.
    *
-   * @throws {Error} The simulation was started by {@linkcode Simulation.run}, which doesn't record messages in flight.
+   * @throws {Error} `run` started the simulation untracked.
    */
   snapshot(): Snapshot {
     const inFlight = this.#engine.planWithTracking();

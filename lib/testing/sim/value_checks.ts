@@ -13,7 +13,7 @@ export type Check = (value: unknown, name: string) => void;
 /** A check for each property of `T`. Omitting a property is a compile error. */
 export type Checks<T> = Readonly<Record<keyof Required<T>, Check>>;
 
-/** Accepts every value. */
+/** Accepts every value. Use it to allow a field without checking it. */
 export const anything: Check = () => {};
 
 /**
@@ -76,6 +76,7 @@ export function orFunction(check: Check): Check {
 
 /** The rules for validating an object's fields. */
 export interface FieldRules {
+  /** The check of each allowed field, by name. */
   checks: Readonly<Record<string, Check>>;
   /** The fields that are checked even if they are `undefined`. */
   required?: readonly string[];
@@ -83,7 +84,11 @@ export interface FieldRules {
   prefix?: string;
 }
 
-/** Rejects unknown fields, and checks the others. `subject` describes the object in errors. */
+/**
+ * Rejects unknown fields, and checks those that are defined or required.
+ *
+ * @param subject Describes the object in errors.
+ */
 export function checkFields(
   object: object,
   { checks, required = [], prefix = "" }: FieldRules,
@@ -105,8 +110,8 @@ export function objectWithFields(
 ): Check {
   return (value, name) => {
     checkObject(value, name);
-    const fields = { checks, required, prefix: `${name}.` };
-    checkFields(value, fields, `'${name}'`);
+    const rules = { checks, required, prefix: `${name}.` };
+    checkFields(value, rules, `'${name}'`);
   };
 }
 
@@ -128,11 +133,12 @@ export function checkVariant(
   checks: FieldRules["checks"],
   subject: string,
 ): void {
-  const known: Record<string, Check> = {};
+  const variantChecks: Record<string, Check> = {};
   for (const name of [...required, ...optional]) {
-    known[name] = checks[name] ?? anything;
+    variantChecks[name] = checks[name] ?? anything;
   }
-  checkFields(value, { checks: known }, subject);
+  // `required` is not passed on, so that a missing field gets the error below.
+  checkFields(value, { checks: variantChecks }, subject);
   for (const name of required) {
     if (Reflect.get(value, name) === undefined) {
       throw new TypeError(`${subject} must have a '${name}'`);

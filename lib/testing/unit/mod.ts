@@ -127,8 +127,8 @@ const INIT_CLIENT = "c0";
 const chooseNewest: Chooser = { int: (count) => count - 1 };
 
 /**
- * A node under test. It only receives the messages that a test delivers, and
- * time only passes when a test advances it.
+ * A node under test. It receives only `init`, the replies of services, and the
+ * messages that a test delivers. Time passes only when a test advances it.
  */
 export class TestNode {
   /** The node under test. */
@@ -187,7 +187,8 @@ export class TestNode {
     const random = new Random(seed, `numbers ${nodeId}`);
     this.node = new Node({
       random: () => random.fraction(),
-      replyLimitMs: CLIENT_TIMEOUT_MS, // needs no margin for latency
+      // Replies have no latency here, so they may take the client's whole timeout.
+      replyLimitMs: CLIENT_TIMEOUT_MS,
       ...nodeOptions,
       log,
       clock: this.clock,
@@ -212,7 +213,8 @@ export class TestNode {
 
   /**
    * Delivers a message to the node. Synchronous handlers have run when this
-   * method returns. Await the promise if handlers are async.
+   * method returns, unless an async `init` handler delays the delivery. Await
+   * the promise if handlers are async or call a service.
    *
    * @param message The message, or a line of text, which may be invalid.
    * @throws {TypeError} The message is invalid, for example without `src`, or
@@ -239,9 +241,9 @@ export class TestNode {
    */
   sent(): Message[] {
     FORMS.sent.check(arguments);
-    const sent = this.#messages.slice(this.#nextUnreadIndex);
+    const unread = this.#messages.slice(this.#nextUnreadIndex);
     this.#nextUnreadIndex = this.#messages.length;
-    const messages = sent.filter((message) => message !== this.#initOk);
+    const messages = unread.filter((message) => message !== this.#initOk);
     if (messages.length === 0) this.#checkRealTimers();
     return messages;
   }
@@ -315,7 +317,7 @@ export class TestNode {
 
   /** Lets services reply and promises settle. */
   async #settle(): Promise<void> {
-    for (;;) {
+    while (true) {
       await nextMacrotask();
       const requests = this.#serviceRequests;
       if (requests.length === 0) return;
@@ -336,18 +338,22 @@ export class TestNode {
 }
 
 function checkIds(nodeId: unknown, nodeIds: unknown): void {
-  const id = show(nodeId);
+  const shownId = show(nodeId);
   if (typeof nodeId !== "string" || nodeId === "") {
-    throw new TypeError(`'nodeId' must be a non-empty string, got ${id}`);
+    throw new TypeError(`'nodeId' must be a non-empty string, got ${shownId}`);
   }
-  const ids = JSON.stringify(nodeIds);
+  const shownIds = JSON.stringify(nodeIds);
   const areStrings = Array.isArray(nodeIds) &&
     nodeIds.every((item) => typeof item === "string");
   if (!areStrings) {
-    throw new TypeError(`'nodeIds' must be an array of strings, got ${ids}`);
+    throw new TypeError(
+      `'nodeIds' must be an array of strings, got ${shownIds}`,
+    );
   }
   if (!nodeIds.includes(nodeId)) {
-    throw new TypeError(`'nodeIds' must contain 'nodeId', ${id}, got ${ids}`);
+    throw new TypeError(
+      `'nodeIds' must contain 'nodeId', ${shownId}, got ${shownIds}`,
+    );
   }
 }
 

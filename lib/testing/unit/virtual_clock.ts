@@ -23,19 +23,19 @@ import { show } from "../../core/rpc/message.ts";
  * ```
  */
 export class VirtualClock implements Clock {
-  #now = 0;
+  #nowMs = 0;
   readonly #queue = new EventQueue();
 
   /** Returns the virtual time in ms since the clock was created. */
   now(): number {
-    return this.#now;
+    return this.#nowMs;
   }
 
   /**
    * Sets a timer.
    *
    * @param fn Called when the timer fires.
-   * @param delayMs The delay: a whole number of ms, from 0 to 24 days.
+   * @param delayMs The delay: a whole number of ms, from 0 to about 24 days.
    * @returns A function that cancels the timer.
    * @throws {RangeError} The delay is out of range. A real timer would silently
    *   adjust such a delay.
@@ -48,15 +48,15 @@ export class VirtualClock implements Clock {
         `'delayMs' must be a whole number from 0 to ${MAX_DELAY_MS}, got ${delayMs}`,
       );
     }
-    return this.#queue.schedule(this.#now + delayMs, fn);
+    return this.#queue.schedule(this.#nowMs + delayMs, fn);
   }
 
-  /** The number of timers that have not fired. */
+  /** The number of timers that have neither fired nor been canceled. */
   get timers(): number {
     return this.#queue.size;
   }
 
-  /** The time of the next timer; `Infinity` if there is none. */
+  /** The time of the next timer in ms; `Infinity` if there is none. */
   get nextTime(): number {
     return this.#queue.nextTime;
   }
@@ -70,9 +70,9 @@ export class VirtualClock implements Clock {
    */
   advance(ms: number): void {
     checkDuration(ms);
-    const end = this.#now + ms;
-    while (this.nextTime <= end) this.fireNext(end);
-    this.#catchUpTo(end);
+    const endMs = this.#nowMs + ms;
+    while (this.nextTime <= endMs) this.fireNext(endMs);
+    this.#catchUpTo(endMs);
   }
 
   /**
@@ -89,10 +89,10 @@ export class VirtualClock implements Clock {
     settle: () => Promise<void>,
   ): Promise<void> {
     checkDuration(ms);
-    const end = this.#now + ms;
+    const endMs = this.#nowMs + ms;
     await settle(); // async code may still set timers
-    while (this.fireNext(end)) await settle();
-    this.#catchUpTo(end);
+    while (this.fireNext(endMs)) await settle();
+    this.#catchUpTo(endMs);
   }
 
   /**
@@ -105,8 +105,8 @@ export class VirtualClock implements Clock {
   fireNext(end: number): boolean {
     if (this.#queue.nextTime > end) return false;
     this.#catchUpTo(this.#queue.nextTime);
-    const timer = this.#queue.take();
-    timer();
+    const callback = this.#queue.take();
+    callback();
     return true;
   }
 
@@ -119,12 +119,12 @@ export class VirtualClock implements Clock {
    */
   busy(ms: number): void {
     checkDuration(ms);
-    this.#now += ms;
+    this.#nowMs += ms;
   }
 
-  /** Moves the clock to `time`, unless `busy` has already moved it further. */
-  #catchUpTo(time: number): void {
-    this.#now = Math.max(this.#now, time);
+  /** Moves the clock to `timeMs`, unless `busy` has already moved it further. */
+  #catchUpTo(timeMs: number): void {
+    this.#nowMs = Math.max(this.#nowMs, timeMs);
   }
 }
 

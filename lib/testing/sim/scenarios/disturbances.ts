@@ -11,7 +11,7 @@ import type { SimulatedProcess } from "../../unit/simulated_process.ts";
 import { addMiddleware } from "../cluster/middleware.ts";
 import type { SetUp } from "./scenario.ts";
 
-/** Disturbances end after this time, so that the cluster can make progress. */
+/** Random disturbances end this long after a node's start, so that the cluster can make progress. */
 const DISTURBED_MS = 6000;
 /** The probability that a node causes an election in one interval. */
 const ELECTION_PROBABILITY = 0.1;
@@ -31,12 +31,12 @@ const firstNodes = new WeakMap<SimulatedProcess["journal"], AnyNode>();
 /** The period in which a node is disturbed: the first seconds of its first process. */
 class DisturbedPeriod {
   readonly #node: AnyNode;
-  readonly #endsAt: number;
+  readonly #endsAtMs: number;
   readonly #isFirstProcess: boolean;
 
   constructor(node: AnyNode, { journal }: SimulatedProcess) {
     this.#node = node;
-    this.#endsAt = node.now() + DISTURBED_MS;
+    this.#endsAtMs = node.now() + DISTURBED_MS;
     const firstNode = getOrInsert(firstNodes, journal, () => node);
     this.#isFirstProcess = node === firstNode;
   }
@@ -49,7 +49,7 @@ class DisturbedPeriod {
   }
 
   get isOver(): boolean {
-    return this.hasRestarted || this.#node.now() > this.#endsAt;
+    return this.hasRestarted || this.#node.now() > this.#endsAtMs;
   }
 }
 
@@ -62,9 +62,10 @@ export interface ElectionOptions {
 }
 
 /**
- * Starts elections and transfers leadership at random. When all faults are
- * over, the leader transfers its leadership once more, which shows whether a
- * new leader has every committed entry.
+ * Starts elections and transfers leadership at random during each node's
+ * {@linkcode DisturbedPeriod}. At `lastTransferAtMs`, a leader that has never
+ * restarted transfers its leadership once more, which shows whether a new
+ * leader has every committed entry.
  */
 export function withElections(
   setUp: SetUp,
@@ -91,6 +92,7 @@ export function withElections(
       // A restart resets this timer, so it would fire later than intended.
       if (period.hasRestarted) return;
       const successor = raft.log.members.find((member) => member !== raft.id);
+      // Every node tries this, but it has an effect only on a leader.
       if (successor !== undefined) raft.transferLeadership(successor);
     });
   };
@@ -110,7 +112,7 @@ function forceElection(node: AnyNode, { id, currentTerm: term }: Raft): void {
 /**
  * Delivers a duplicate of each Raft message after a random delay, and drops the
  * original of some `appendEntries`. As a result, logs diverge and stale
- * messages arrive.
+ * messages arrive. This lasts for the receiver's {@linkcode DisturbedPeriod}.
  */
 export function withLateMessages(setUp: SetUp, latencyMs: number): SetUp {
   return (node, process) => {

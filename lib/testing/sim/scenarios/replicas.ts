@@ -36,7 +36,7 @@ export const RAFT_WORKLOADS: ReadonlySet<string> = new Set(
 
 /** The values from which each replica draws its `compactAfter`, in log entries. */
 const COMPACTION_THRESHOLDS = [4, 40, 1000];
-/** The values from which each replica draws its `maxMessageSize`. */
+/** The values from which each replica draws its `maxMessageSize`, in characters. */
 const MESSAGE_SIZES = [1000, 16_384];
 /** A `maxMessageSize` with room for only one log entry. */
 const SINGLE_ENTRY_SIZE = 100;
@@ -50,8 +50,16 @@ const STORM_OPERATION_LIMIT = 1000;
 const SHORT_TIMEOUTS = { electionTimeoutMs: 100, heartbeatMs: 25 };
 /** A network counts as fast if its mean latency is at most this value. */
 const FAST_LATENCY_MS = 5;
-/** The usual interval at which a node may cause an extra election. */
+/** The interval at which a node may cause an extra election, except in a storm. */
 const ELECTION_INTERVAL_MS = 100;
+
+/** The probability of each feature, in the runs that are eligible for it. */
+const PROBABILITIES = {
+  shortTimeouts: 0.5,
+  disk: 0.25,
+  extraElections: 0.5,
+  storm: 0.5,
+};
 
 /** Options of a simulated replica. */
 export interface SimulatedReplicaOptions extends ReplicaOptions {
@@ -68,6 +76,7 @@ export interface SimulatedReplicaOptions extends ReplicaOptions {
  * say otherwise, the seed chooses `compactAfter` and `maxMessageSize`.
  *
  * @param workload The name of a workload that uses Raft, such as "lin-kv".
+ * @throws {RangeError} The workload doesn't use Raft.
  */
 export function createReplicaSetUp(
   workload: string,
@@ -109,6 +118,7 @@ function ignoreDuplicateRequests(node: AnyNode): void {
  * minority may.
  *
  * @param workload The name of a workload that uses Raft, such as "lin-kv".
+ * @throws {RangeError} The workload doesn't use Raft.
  */
 export function seededReplicas(
   workload: string,
@@ -121,15 +131,16 @@ export function seededReplicas(
   const chance = (stream: string, probability: number) =>
     new Random(seed, stream).chance(probability);
   const hasShortTimeouts = meanMs <= FAST_LATENCY_MS &&
-    chance("impatient", 0.5);
-  const hasDisk = chance("disk", 0.25);
-  const hasExtraElections = chance("restless", 0.5);
+    chance("impatient", PROBABILITIES.shortTimeouts);
+  const hasDisk = chance("disk", PROBABILITIES.disk);
+  const hasExtraElections = chance("restless", PROBABILITIES.extraElections);
   const hasStorm = hasExtraElections && operations < STORM_OPERATION_LIMIT &&
-    chance("storm", 0.5);
+    chance("storm", PROBABILITIES.storm);
 
   const timeouts = hasShortTimeouts ? SHORT_TIMEOUTS : {};
   const options: SimulatedReplicaOptions = { ...timeouts, hasDisk };
   if (hasStorm) options.maxMessageSize = SINGLE_ENTRY_SIZE;
+  // The mean may be 0, but a storm's interval and delays must be positive.
   const latencyMs = Math.max(FAST_LATENCY_MS, meanMs);
 
   let setUp = createReplicaSetUp(workload, options);

@@ -11,6 +11,7 @@ import { kafka } from "../../../protocols/solutions/kafka.ts";
 import { serveCounter } from "../../../protocols/solutions/pn_counter.ts";
 import { txnRwRegister } from "../../../protocols/solutions/txn_rw_register.ts";
 import { uniqueIds } from "../../../protocols/solutions/unique_ids.ts";
+import { plural } from "../../../util/plural.ts";
 import {
   broadcastWorkload,
   callbacksWorkload,
@@ -31,7 +32,6 @@ import {
   uniqueIdsWorkload,
   type Workload,
 } from "../mod.ts";
-import { plural } from "../../../util/plural.ts";
 import {
   callbacksWithPromises,
   linKvProxy,
@@ -55,7 +55,13 @@ const WITHOUT_DUPLICATION_OR_CRASHES = WITHOUT_DUPLICATION.filter((kind) =>
   kind !== "crash"
 );
 
-/** Allows a crash to lose values that only the crashed node knew, unless the nodes use a store. */
+/** The probability that a node of the "callbacks" scenario uses callbacks rather than promises. */
+const CALLBACK_STYLE_PROBABILITY = 0.5;
+
+/**
+ * Allows a crash to lose values that only the crashed node knew. If the nodes
+ * write to a service, the workload's original check applies, as `checkStored`.
+ */
 function allowLossInCrashes(
   workload: Workload,
   check: typeof checkSet,
@@ -68,9 +74,9 @@ function allowLossInCrashes(
 }
 
 /** Returns a set-up function whose nodes show the size of their set in snapshots. */
-function showSetSize(create: (node: AnyNode) => GossipedSet): SetUp {
+function showSetSize(serve: (node: AnyNode) => GossipedSet): SetUp {
   return (node, { show }) => {
-    const set = create(node);
+    const set = serve(node);
     show(() => plural(set.elements().length, "value"));
   };
 }
@@ -94,7 +100,7 @@ function raftScenario(name: string, workload: Workload): Scenario {
     setUp: createReplicaSetUp(name),
     workload,
     faults: FAULT_KINDS,
-    crashes: "minority",
+    crashes: "minority", // without a disk, a crashed replica loses its log
     checks: raftChecks,
   };
 }
@@ -103,7 +109,9 @@ function raftScenario(name: string, workload: Workload): Scenario {
 export const SCENARIOS: Readonly<Record<string, Scenario>> = {
   callbacks: {
     setUp: (node, { random }) =>
-      random.chance(0.5) ? callbacks(node) : callbacksWithPromises(node),
+      random.chance(CALLBACK_STYLE_PROBABILITY)
+        ? callbacks(node)
+        : callbacksWithPromises(node),
     workload: callbacksWorkload,
     faults: FAULT_KINDS,
   },
