@@ -29,12 +29,14 @@ export interface ParameterKind {
  */
 type Requirement = "essential" | "essential if given" | "expected" | "optional";
 
+/** A parameter in the signature of a {@linkcode CallForm}. */
 export type Parameter = readonly [
   name: string,
   kind: ParameterKind,
   requirement: Requirement,
 ];
 
+/** Accepts any argument, even an explicit `undefined`. */
 export const ANYTHING: ParameterKind = { name: "a value", accepts: () => true };
 
 export const STRING: ParameterKind = {
@@ -58,6 +60,7 @@ export const ARRAY: ParameterKind = {
   accepts: Array.isArray,
 };
 
+/** A shallow check that rejects only functions. It doesn't prove serializability. */
 export const JSON_VALUE: ParameterKind = {
   name: "a JSON value",
   accepts: (value) => typeof value !== "function",
@@ -68,7 +71,7 @@ export const OPTIONS: ParameterKind = {
   accepts: isOptions,
 };
 
-/** Creates a parameter type that accepts any object with all the given methods. */
+/** Creates a parameter kind that accepts any object with all the given methods. */
 export function withMethods(name: string, ...methods: string[]): ParameterKind {
   return {
     name,
@@ -128,7 +131,7 @@ export class CallForm {
    * Validates the arguments of a call, and reports the first invalid argument. A
    * warning is logged at most once per node and parameter.
    *
-   * @param node The node whose log gets the warning.
+   * @param node The node whose log gets the warning. Defaults to the console.
    * @throws {TypeError | RangeError} An essential argument is missing or invalid.
    */
   check(args: ArrayLike<unknown>, node?: unknown): void {
@@ -138,16 +141,21 @@ export class CallForm {
     }
   }
 
-  #report(args: ArrayLike<unknown>, firstInvalid: number, node: unknown): void {
-    const text = this.#describeMistake(args, firstInvalid);
+  /**
+   * Throws if any essential argument is invalid, and warns otherwise. The message
+   * describes the first invalid argument, even if a later one causes the throw.
+   */
+  #report(args: ArrayLike<unknown>, invalidIndex: number, node: unknown): void {
+    const message = this.#describeMistake(args, invalidIndex);
     const violatedRule = this.#rules.find(({ isEssential }, index) =>
       isEssential && !this.#isValid(args, index)
     );
     if (violatedRule) {
       const ErrorClass = violatedRule.kind.errorClass ?? TypeError;
-      throw new ErrorClass(text);
+      throw new ErrorClass(message);
     }
-    mistakeLoggerOf(node).warn(`${this.text} ${firstInvalid}`, text);
+    const deduplicationKey = `${this.text} ${invalidIndex}`;
+    mistakeLoggerOf(node).warn(deduplicationKey, message);
   }
 
   #isValid(args: ArrayLike<unknown>, index: number): boolean {

@@ -72,7 +72,7 @@ export interface RpcErrorOptions extends ErrorOptions {
   details?: object | undefined;
 }
 
-/** The fields that every error reply has. */
+/** The fields that the protocol defines, which `details` must not override. */
 const RESERVED_FIELDS: ReadonlySet<string> = new Set([
   "type",
   "code",
@@ -120,7 +120,7 @@ const CONSTRUCTOR_FORM = new CallForm(
  * ```
  */
 export class RpcError extends Error {
-  /** "RpcError". */
+  /** The name of the error class, as shown in stack traces. */
   override name = "RpcError";
   /** The error's code: see {@linkcode ErrorCode}. */
   readonly code: number;
@@ -133,14 +133,14 @@ export class RpcError extends Error {
    * @param code The code: see {@linkcode ErrorCode}.
    * @param text A human-readable message.
    * @param options `cause` is the underlying error, `details` are additional fields of the reply.
-   * @throws {TypeError} The code is not an integer.
+   * @throws {TypeError} The code is not a safe integer.
    */
   constructor(code: number, text: string, options?: RpcErrorOptions) {
     super(text, options);
     CONSTRUCTOR_FORM.check(arguments);
     this.code = code;
     this.details = options?.details
-      ? omitReserved(options.details)
+      ? omitReservedFields(options.details)
       : NO_DETAILS;
   }
 
@@ -150,7 +150,7 @@ export class RpcError extends Error {
   }
 }
 
-function omitReserved(fields: object): Readonly<Record<string, unknown>> {
+function omitReservedFields(fields: object): Readonly<Record<string, unknown>> {
   return Object.fromEntries(
     Object.entries(fields).filter(([key]) => !RESERVED_FIELDS.has(key)),
   );

@@ -20,7 +20,7 @@ export interface CommandHelp<T extends Flags = Flags> {
   flags: T;
   /**
    * Definition lists shown above the flags, keyed by heading. Each list maps terms
-   * to their descriptions. `-h` shows only the first list.
+   * to their descriptions. `-h` shows only the first non-empty list.
    */
   lists?: Readonly<Record<string, Readonly<Record<string, string>>>>;
   /** Maps section headings to flag names. Ungrouped flags go in a final section. */
@@ -38,16 +38,22 @@ export interface CommandHelp<T extends Flags = Flags> {
 type Entry = [term: string, description: string];
 
 const PAGE_WIDTH = 80;
+/** The width of the left column. `wrapDescription` fills the rest of the page. */
 const TERM_WIDTH = 20;
 
-/** Returns the full help if `args` includes `--help`, and the summary otherwise. */
+/**
+ * Returns the full help if `args` is omitted or includes `--help`, and the summary
+ * otherwise.
+ *
+ * @throws {TypeError} A section to be shown names an unknown flag.
+ */
 export function formatHelp(
   command: CommandHelp,
   args: readonly string[] = ["--help"],
 ): string {
   const body = args.includes("--help")
     ? formatFullBody(command)
-    : formatShortBody(command);
+    : formatSummaryBody(command);
   return [formatTitle(command), formatExamples(command), ...body]
     .filter((paragraph) => paragraph !== "")
     .map(wrapParagraph)
@@ -58,12 +64,12 @@ function formatFullBody(command: CommandHelp): string[] {
   const { about = "", notes = [] } = command;
   const flags = { ...command.flags, ...HELP_FLAG };
   const usage = `Usage: ${listUsageLines(command).join("\n       ")}`;
-  const options = groupFlags({ ...command, flags })
+  const flagSections = groupFlags({ ...command, flags })
     .map(([heading, names]) => formatFlags(heading, names, flags));
-  return [about, usage, ...formatLists(command), ...options, ...notes];
+  return [about, usage, ...formatLists(command), ...flagSections, ...notes];
 }
 
-function formatShortBody(command: CommandHelp): string[] {
+function formatSummaryBody(command: CommandHelp): string[] {
   const { name, flags, common = Object.keys(flags) } = command;
   const [firstUsageLine] = listUsageLines(command);
   const [firstList = ""] = formatLists(command);
@@ -139,7 +145,10 @@ export function formatHelpEntry(term: string, description: string): string {
   }).join("\n");
 }
 
-/** Returns the headings of the help, each with the names of its flags. */
+/**
+ * Returns the headings of the help, each with the names of its flags. The last
+ * section holds the ungrouped flags that have a help text, and may be empty.
+ */
 export function groupFlags(
   { flags, groups = {} }: CommandHelp,
 ): [heading: string, names: readonly string[]][] {

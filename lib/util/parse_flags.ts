@@ -16,9 +16,9 @@ import {
 export interface Syntax<T extends Flags> {
   /** The flags, without `--help`. */
   flags: T;
-  /** Whether the command accepts positional arguments. */
+  /** Whether the command accepts positional arguments, before or after `--`. */
   positionals?: boolean;
-  /** Whether every flag may be repeated, in which case the last value wins. */
+  /** Whether every flag may be repeated. The last value wins, except with `repeat: "all"`. */
   allowsRepeats?: boolean;
 }
 
@@ -51,6 +51,7 @@ interface OptionToken {
   name: string;
   rawName: string;
   value: string | undefined;
+  /** Whether the value is in the same argument, as in `--seed=1`. */
   inlineValue: boolean | undefined;
   /** The index in `args`. Combined short flags, as in `-ab`, share an index. */
   index: number;
@@ -64,8 +65,8 @@ const OPTION_PREFIX = /^-[^\d.]/;
  * one line and suggest a similar flag, and negative values such as `--limit -5` are
  * accepted.
  *
- * @returns The arguments, or "help" for `--help`.
- * @throws {UsageError} A flag is unknown or repeated, or a value is missing or invalid.
+ * @returns The arguments, or "help" for `--help` or `-h`.
+ * @throws {UsageError} A flag is unknown or wrongly repeated, a value is missing or invalid, or a positional argument is unexpected.
  */
 export function parseFlags<T extends Flags>(
   syntax: Syntax<T>,
@@ -85,6 +86,7 @@ export function parseFlags<T extends Flags>(
   let isAfterTerminator = false;
 
   function addPositional(arg: string): void {
+    // `parseArgs` takes an option with a typographic dash for a positional argument.
     if (!isAfterTerminator && isOption(arg)) {
       throw unknownOptionError(arg, flags);
     }
@@ -103,7 +105,7 @@ export function parseFlags<T extends Flags>(
     if (flag === undefined) {
       throw unknownOptionError(args[index] ?? rawName, flags);
     }
-    checkValue(token, flag);
+    checkValuePresence(token, flag);
     const mayRepeat = syntax.allowsRepeats || flag.repeat !== undefined;
     if (rawValues.has(name) && !mayRepeat) {
       throw new UsageError(`Option '${rawName}' is given twice`);
@@ -150,8 +152,8 @@ function withoutValue(arg: string): string {
   return arg.replace(/=.*/s, "");
 }
 
-/** Throws if a required value is missing, or if a boolean flag is given a value. */
-function checkValue(token: OptionToken, flag: Flag): void {
+/** Throws if a required value is missing, or if a switch is given a value. */
+function checkValuePresence(token: OptionToken, flag: Flag): void {
   const { name, rawName, value, inlineValue } = token;
   const isSwitch = flag.value === undefined;
   if (isSwitch) {

@@ -46,7 +46,8 @@ export class Random implements Chooser {
    * @param stream A name that selects an independent sequence for the same seed.
    */
   constructor(seed: number, stream: string) {
-    const seedWord = (n: number) => hashString(`${seed} ${stream} ${n}`);
+    const seedWord = (index: number) =>
+      hashString(`${seed} ${stream} ${index}`);
     this.#high0 = seedWord(1);
     this.#low0 = seedWord(2);
     this.#high1 = seedWord(3);
@@ -54,22 +55,23 @@ export class Random implements Chooser {
   }
 
   /** Advances the state, and returns 32 random bits as a signed integer. */
-  #next(): number {
+  #nextSigned(): number {
     const high0 = this.#high0;
     const low0 = this.#low0;
     const bits = (low0 + this.#low1) | 0;
-    const high = this.#high1 ^ high0;
-    const low = this.#low1 ^ low0;
+    const xorHigh = this.#high1 ^ high0;
+    const xorLow = this.#low1 ^ low0;
     // s0 = rotl(s0, 24) ^ x ^ (x << 16) and s1 = rotl(x, 37), where x = s0 ^ s1
-    this.#high0 = (high0 << 24 | low0 >>> 8) ^ high ^ (high << 16 | low >>> 16);
-    this.#low0 = (low0 << 24 | high0 >>> 8) ^ low ^ (low << 16);
-    this.#high1 = low << 5 | high >>> 27;
-    this.#low1 = high << 5 | low >>> 27;
+    this.#high0 = (high0 << 24 | low0 >>> 8) ^ xorHigh ^
+      (xorHigh << 16 | xorLow >>> 16);
+    this.#low0 = (low0 << 24 | high0 >>> 8) ^ xorLow ^ (xorLow << 16);
+    this.#high1 = xorLow << 5 | xorHigh >>> 27;
+    this.#low1 = xorHigh << 5 | xorLow >>> 27;
     return bits;
   }
 
   #nextUnsigned(): number {
-    return this.#next() >>> 0;
+    return this.#nextSigned() >>> 0;
   }
 
   /**
@@ -78,13 +80,13 @@ export class Random implements Chooser {
    * @param n The number of choices, from 1 to 2^32.
    */
   int(n: number): number {
-    if (n <= 1) return 0;
+    if (n <= 1) return 0; // a forced choice draws no number
     // Rejection sampling: discard draws at or above `limit` to avoid modulo bias.
     const limit = UINT32_RANGE - UINT32_RANGE % n;
     for (;;) {
       // Shift the signed value into [0, 2^32). `#nextUnsigned` maps the bits
       // differently, so using it would change the results of existing seeds.
-      const drawn = this.#next() + UINT32_RANGE / 2;
+      const drawn = this.#nextSigned() + UINT32_RANGE / 2;
       if (drawn < limit) return drawn % n;
     }
   }

@@ -23,7 +23,7 @@ export interface Flag<Trait extends string = string> {
   short?: string;
   /** The help text, to which the default is appended. Omit it to hide the flag. */
   help?: string;
-  /** The default, as a user would type it. */
+  /** The default, as a user would type it. Not applied to switches or `repeat: "all"`. */
   default?: string | number;
   /** Converts the raw value. By default, the value remains a string. */
   parse?: Parser<unknown>;
@@ -41,6 +41,7 @@ export type Flags<Trait extends string = string> = Readonly<
   Record<string, Flag<Trait>>
 >;
 
+/** The type that a flag's parser returns, or `string` if it has no parser. */
 type Parsed<F> = F extends { parse: Parser<infer T> } ? T : string;
 
 /**
@@ -90,11 +91,11 @@ export function parseValues<T extends Flags>(
   rawValues: ReadonlyMap<string, readonly string[]>,
   labels: Readonly<Record<string, string>> = {},
 ): FlagValues<T> {
-  const values = Object.entries(flags).map(([name, flag]) => {
+  const entries = Object.entries(flags).map(([name, flag]) => {
     const label = labels[name] ?? `--${name}`;
     return [name, parseValue(flag, rawValues.get(name) ?? [], label)];
   });
-  return Object.fromEntries(values);
+  return Object.fromEntries(entries);
 }
 
 /** Parses one flag. `rawValues` has an entry for each occurrence of the flag. */
@@ -107,8 +108,8 @@ function parseValue(
   if (isSwitch) return rawValues.length > 0;
   const { parse = (text) => text } = flag;
   if (flag.repeat === "all") return rawValues.map((text) => parse(text, label));
-  const text = rawValues.at(-1) ?? flag.default;
-  return text === undefined ? undefined : parse(String(text), label);
+  const rawValue = rawValues.at(-1) ?? flag.default;
+  return rawValue === undefined ? undefined : parse(String(rawValue), label);
 }
 
 /** Filters `names` (by default, all flags) down to the flags that have a trait. */
@@ -138,7 +139,7 @@ export interface NumberRange {
 /**
  * Creates a parser for numbers in an inclusive range.
  *
- * @param words Words that stand for numbers, such as `{ total: 1 }`.
+ * @param words Words that stand for numbers, such as `{ total: 1 }`. They bypass the range check.
  */
 export function numberIn(
   { min, max = MAX_INT32, whole = true }: NumberRange,
@@ -174,7 +175,7 @@ export function oneOf<const T extends string>(words: readonly T[]): Parser<T> {
   };
 }
 
-/** Creates a parser for a comma-separated list. Empty items are ignored. */
+/** Creates a parser for a comma-separated list. It trims items, and skips empty ones. */
 export function listOf<T>(parse: Parser<T>): Parser<T[]> {
   return (text, label) =>
     text.split(",").map((item) => item.trim()).filter((item) => item !== "")

@@ -104,7 +104,7 @@ export interface Ready {
 }
 
 /**
- * A read that waits until a majority confirms that this member still led when
+ * A read that waits until a quorum confirms that this member still led when
  * the read began (§8; §6.4 of the thesis).
  */
 export interface PendingRead {
@@ -141,6 +141,7 @@ export class Raft {
   /** The highest commit index that this term's leader has sent. */
   #leaderCommit = 0;
   #lastApplied = 0;
+  // The timeout and the three `Elapsed` fields count ticks.
   #electionElapsed = 0;
   #electionTimeout = 0;
   #votes: Map<Member, boolean> = new Map();
@@ -152,16 +153,19 @@ export class Raft {
   #heartbeatElapsed = 0;
   #isHeartbeatDue = false;
   #progress: Map<Member, Progress> = new Map();
+  /** The target of the leadership transfer in progress. */
   #transferee: Member | undefined;
   #transferElapsed = 0;
   #reads: PendingRead[] = [];
   #lastReadId = 0;
+  /** The latest round of heartbeats that was started to confirm reads. */
   #round = 0;
   #confirmedRound = 0;
   // Output of the next `ready`.
   #outbox: RaftMessage[] = [];
   #snapshotToRestore: Snapshot | undefined;
   #confirmedReads: PendingRead[] = [];
+  /** The reads that the previous `ready` returned. */
   #answeredReads: PendingRead[] = [];
   /** The chunks received so far of a snapshot from the leader. */
   #incomingSnapshot: { from: Member; index: number; data: string } | undefined;
@@ -281,7 +285,10 @@ export class Raft {
     return Math.max(0, this.#electionTimeout - this.#electionElapsed);
   }
 
-  /** Starts an election at once, without a pre-vote. Used for the first election of a cluster. */
+  /**
+   * Starts an election at once, without a pre-vote, unless this member leads or is
+   * outside the configuration. Used for the first election of a cluster.
+   */
   campaign(): void {
     if (this.#role !== "leader" && this.#isMember) this.#campaign("election");
   }
@@ -379,7 +386,7 @@ export class Raft {
    * Replaces applied entries with a snapshot.
    *
    * @param data The state of the state machine, as text.
-   * @param keepCount The number of applied entries to keep for lagging followers.
+   * @param keepCount The minimum number of applied entries to keep for lagging followers.
    */
   compact(data: string, keepCount: number): void {
     const index = this.#lastApplied;
@@ -505,9 +512,8 @@ export class Raft {
     }
     this.#role = "follower";
     this.#leader = leader;
-    // Without pre-votes, the timer keeps running. Otherwise a candidate that can't
-    // win would reset the timer with every new term, and delay the viable
-    // candidates.
+    // Without pre-votes, a new term alone must not reset the timer: a candidate that
+    // can't win would keep delaying the viable candidates.
     const keepsTimer = this.#options.plainElections && !wasLeader &&
       leader === undefined;
     if (!keepsTimer) this.#resetElectionTimer();
@@ -587,7 +593,7 @@ export class Raft {
   #mayVoteFor({ from, term, preVote }: RequestVote & RaftMessage): boolean {
     if (preVote && term > this.#currentTerm) return true;
     if (this.#votedFor !== undefined) return this.#votedFor === from;
-    return this.#leader === undefined;
+    return this.#leader === undefined; // otherwise the election is already decided
   }
 
   /**
@@ -667,12 +673,15 @@ export class Raft {
       const hasSentData = this.#outbox.length > countBefore;
       if (hasSentData) continue;
       if (this.#isHeartbeatDue) this.#sendHeartbeat(member, progress);
-      else if (hasNewRound) this.#sendRound(member, progress);
+      else if (hasNewRound) this.#requestRoundConfirmation(member, progress);
     }
     this.#isHeartbeatDue = false;
   }
 
-  /** Sends missing entries to a member, up to the limit of messages in flight. */
+  /**
+   * Sends missing entries to a member, up to the limit of messages in flight. Starts
+   * sending the snapshot instead if those entries have been compacted.
+   */
   #replicate(member: Member, progress: Progress): void {
     const needsSnapshot = progress.nextIndex < this.#log.firstIndex;
     if (needsSnapshot && progress.state !== "snapshot") {
@@ -692,6 +701,7 @@ export class Raft {
 
   #sendHeartbeat(member: Member, progress: Progress): void {
     const { snapshot, offset, nextIndex } = progress;
+    // The current chunk doubles as the heartbeat, in case it was lost.
     if (snapshot) return this.#sendChunk(member, snapshot, offset);
     // The heartbeat refers to the last entry sent. If that entry was lost, the
     // member rejects the heartbeat, which triggers a retransmission.
@@ -784,11 +794,11 @@ export class Raft {
     if (progress === undefined) return;
     if (success) return this.#recordMatch(from, progress, matchIndex);
     if (progress.isStale(prevLogIndex)) return;
-    progress.probe(this.#nextIndexAfter(message));
+    progress.probe(this.#nextIndexAfterRejection(message));
   }
 
   /** Returns the index to probe next, based on the conflict hint in a rejection. */
-  #nextIndexAfter(
+  #nextIndexAfterRejection(
     { prevLogIndex, conflictIndex, conflictTerm }: AppendEntriesReply,
   ): number {
     if (conflictTerm === NO_TERM) return conflictIndex;
@@ -823,7 +833,7 @@ export class Raft {
     if (from === this.#transferee) this.#handOverIfCaughtUp();
   }
 
-  /** Commits the entries that a majority has, if the last one is of this term (§5.3, §5.4.2). */
+  /** Commits the entries that a quorum has, if the last one is of this term (§5.3, §5.4.2). */
   #advanceCommitIndex(): void {
     const { minCopies } = this.#options;
     this.#commitIndex = this.#findCommittableIndex(
@@ -948,7 +958,10 @@ export class Raft {
     });
   }
 
-  /** Adds a chunk to the incoming snapshot, if it is the next one. */
+  /**
+   * Appends a chunk if it is the next one, and installs the snapshot when complete.
+   * A first chunk, or a chunk of another snapshot, discards the data so far.
+   */
   #receiveChunk(message: InstallSnapshot & RaftMessage): void {
     const { from, lastIncludedIndex: index, offset, data, done } = message;
     const previous = this.#incomingSnapshot;
@@ -958,10 +971,10 @@ export class Raft {
     this.#incomingSnapshot = incoming;
     if (offset !== incoming.data.length) return;
     incoming.data += data;
-    if (done) this.#install(message, incoming.data);
+    if (done) this.#installSnapshot(message, incoming.data);
   }
 
-  #install(message: InstallSnapshot, data: string): void {
+  #installSnapshot(message: InstallSnapshot, data: string): void {
     const { lastIncludedIndex: index, lastIncludedTerm: term, members } =
       message;
     this.#incomingSnapshot = undefined;
@@ -990,8 +1003,9 @@ export class Raft {
   // ---- Reads (§8; §6.4 of the thesis) ----
 
   /**
-   * Starts a round of heartbeats for all new reads, unless too many rounds are
-   * in flight. Returns whether it did.
+   * Starts a round of heartbeats for all new reads, and returns whether it did. The
+   * reads keep waiting while no entry of this term is committed, or too many rounds
+   * are in flight.
    */
   #beginRound(): boolean {
     const waiting = this.#reads.filter(({ round }) =>
@@ -1016,13 +1030,13 @@ export class Raft {
    * Asks a member to confirm the current round. The heartbeat refers to
    * `matchIndex`, so it always passes the log check.
    */
-  #sendRound(member: Member, { matchIndex }: Progress): void {
+  #requestRoundConfirmation(member: Member, { matchIndex }: Progress): void {
     const isMatchCompacted = matchIndex + 1 < this.#log.firstIndex;
     if (isMatchCompacted) return; // the term at `matchIndex` is no longer known
     this.#sendEntries(member, matchIndex, []);
   }
 
-  /** Releases the reads whose round a majority has confirmed. */
+  /** Releases the reads whose round a quorum has confirmed. */
   #confirmReads(): void {
     this.#confirmedRound = this.#reachedByQuorum(
       "round",
@@ -1042,9 +1056,9 @@ export class Raft {
   // ---- Membership (§4 of the thesis), and leadership transfer (§3.10) ----
 
   /**
-   * Only one change at a time is safe, and only after an entry of this term is
-   * committed. Otherwise two leaders with different changes could both have a
-   * majority.
+   * Whether this member may start a configuration change. Only one change at a time
+   * is safe, and only after a majority has stored an entry of this term. Otherwise
+   * two leaders with different changes could both have a majority.
    */
   get #mayChangeMembers(): boolean {
     if (this.#role !== "leader" || this.#transferee !== undefined) return false;
@@ -1061,9 +1075,9 @@ export class Raft {
   /** Adds and removes progress records to match the configuration, after an append. */
   #updateProgress(): void {
     const { members, membersIndex, lastIndex } = this.#log;
-    const isNewLeader = this.#progress.size === 0;
+    const tracksNoFollowers = this.#progress.size === 0;
     const isNewConfiguration = membersIndex === lastIndex;
-    if (!isNewLeader && !isNewConfiguration) return;
+    if (!tracksNoFollowers && !isNewConfiguration) return;
     for (const member of this.#progress.keys()) {
       if (!members.includes(member)) this.#progress.delete(member);
     }

@@ -53,7 +53,7 @@ const JOIN_INTERVAL_TICKS = 2;
 /**
  * Scales the snapshot interval with the size of the state, to bound the cost per
  * entry. After a snapshot of a million characters, the next is due in 10,000
- * entries.
+ * entries, unless `compactAfter` is higher.
  */
 const SNAPSHOT_CHARS_PER_ENTRY = 100;
 /**
@@ -86,6 +86,7 @@ export class Replica<Command, Query> {
   readonly #launcher: LauncherLink;
   /** Identifies this process in its commands. Used only if nodes start independently. */
   #processName: string | undefined;
+  /** The number of ticks since this node was first allowed to contact its peers. */
   #tickCount = 0;
   #hasTickedRaft = false;
   #isFlushScheduled = false;
@@ -94,7 +95,7 @@ export class Replica<Command, Query> {
   readonly #unsettledNumbers: Set<number> = new Set();
 
   /**
-   * Registers the handlers of the messages between nodes.
+   * Creates a replica, and registers its timer and message handlers on the node.
    *
    * @param machine The state machine, in the same initial state on all nodes.
    * @param options Timeouts, limits and the journal.
@@ -166,7 +167,8 @@ export class Replica<Command, Query> {
   }
 
   /**
-   * Applies a command on all nodes, exactly once.
+   * Applies a command on all nodes: exactly once if the call succeeds, and at most
+   * once otherwise.
    *
    * @param limits The time limit of the client's request: the second argument of its handler.
    * @returns The result of the state machine.
@@ -223,6 +225,10 @@ export class Replica<Command, Query> {
 
   // ---- Raft input ----
 
+  /**
+   * Drives founding, rejoining and Raft's clock. A blank node has not joined a
+   * cluster yet, so it takes part only in founding.
+   */
   #tick(): void {
     const { isBlank } = this.#journaled;
     const raft = this.#journaled.ensureWritten();
@@ -320,6 +326,7 @@ export class Replica<Command, Query> {
 
   #apply({ members, command }: Entry): void {
     if (members) this.#sessions.setMembers(members);
+    // Configuration changes and a leader's first entry have no command.
     if (command === undefined) return;
     const sessionCommand = command as SessionCommand;
     const result = this.#sessions.apply(
@@ -344,18 +351,18 @@ export class Replica<Command, Query> {
   #compactIfDue(): void {
     const { raft } = this.#journaled;
     const { commitIndex, log: { snapshot } } = raft;
-    const interval = Math.max(
+    const entriesPerSnapshot = Math.max(
       this.#settings.compactAfter,
       snapshot.data.length / SNAPSHOT_CHARS_PER_ENTRY,
     );
-    if (commitIndex - snapshot.index < interval) return;
+    if (commitIndex - snapshot.index < entriesPerSnapshot) return;
     const saved: SavedState = {
       state: this.#machine.save(),
       sessions: this.#sessions.save(),
     };
     raft.compact(
       JSON.stringify(saved),
-      Math.ceil(interval * RETAINED_FRACTION),
+      Math.ceil(entriesPerSnapshot * RETAINED_FRACTION),
     );
   }
 }

@@ -8,7 +8,7 @@ import type { Member } from "./messages.ts";
 export interface SessionCommand {
   /** The session's owner: the member that received the command from a client. */
   session: Member;
-  /** The command's sequence number in the session, starting at 0. */
+  /** The command's sequence number in the session. Numbers may have gaps. */
   number: number;
   /**
    * The session's low-water mark. Commands with a lower number are settled: their
@@ -25,7 +25,10 @@ export interface SessionCommand {
   command: unknown;
 }
 
-/** The result of a command: a value, or an error that the state machine threw. */
+/**
+ * The result of a command: a value, or an error that the state machine threw. A
+ * cached result also records the command's `process`, if it has one.
+ */
 export type Result =
   & ({ value: unknown } | { code: number; text: string })
   & Pick<SessionCommand, "process">;
@@ -71,10 +74,12 @@ export class Sessions {
   /**
    * Returns the cached result of an applied command.
    *
-   * @returns `undefined` if the command is not applied yet or is settled, or another process has used its number.
+   * @returns `undefined` if the command is not applied yet or is settled, its session has ended, or another process has used its number.
    */
-  resultOf({ session, number, process }: SessionCommand): Result | undefined {
-    const result = this.#sessions.get(session)?.results.get(number);
+  resultOf(
+    { session: member, number, process }: SessionCommand,
+  ): Result | undefined {
+    const result = this.#sessions.get(member)?.results.get(number);
     return result?.process === process ? result : undefined;
   }
 
@@ -82,19 +87,19 @@ export class Sessions {
    * Applies a command and caches the result. A duplicate gets the cached result
    * instead. Also discards the results that the command declares settled.
    *
-   * @param apply Applies the state machine's command.
+   * @param execute Applies the state machine's command.
    * @returns The result; `undefined` if the command is settled, its session has ended, or another process has used its number.
    */
   apply(
     { session: member, number, settled, process, command }: SessionCommand,
-    apply: (command: unknown) => Result,
+    execute: (command: unknown) => Result,
   ): Result | undefined {
     const session = this.#sessions.get(member);
     if (session === undefined) return undefined;
     if (number < session.settledBelow) return undefined;
     let result = session.results.get(number);
     if (result === undefined) {
-      result = apply(command);
+      result = execute(command);
       if (process !== undefined) result = { ...result, process };
       session.results.set(number, result);
     }
@@ -113,8 +118,6 @@ export class Sessions {
 
   /**
    * Replaces all sessions with the sessions from a snapshot.
-   *
-   * @param saved The saved sessions.
    */
   restore(saved: SavedSessions): void {
     this.#sessions.clear();
@@ -124,7 +127,7 @@ export class Sessions {
   }
 }
 
-/** Drops the results that nobody will ask for again. */
+/** Raises a session's low-water mark, and drops the results below it. */
 function forgetSettled(session: Session, settledBelow: number): void {
   if (settledBelow <= session.settledBelow) return;
   session.settledBelow = settledBelow;

@@ -56,7 +56,7 @@ export class RaftStorage {
   /** The cluster's initial configuration, as loaded from the journal. */
   readonly founders: readonly Member[];
   readonly #journal: Journal;
-  /** The state that the journal contains. */
+  /** The state that the journal contains. It may be ahead while `#mayAppend` is false. */
   readonly #written: PersistentState;
   /** False if the next save must rewrite the journal, as after a failed write. */
   #mayAppend = false;
@@ -68,7 +68,7 @@ export class RaftStorage {
    * @param member The member's id if the journal is empty.
    * @param founders The initial configuration if the journal is empty.
    * @param nodeIds The ids of all nodes.
-   * @throws {Error} The journal has a line that is not JSON, belongs to another node, or has a newer format. The journal is left unchanged.
+   * @throws {Error} The journal has a line that is not JSON, belongs to another node, or has an unknown format. The journal is left unchanged.
    */
   constructor(
     journal: Journal,
@@ -116,8 +116,8 @@ export class RaftStorage {
   }
 
   /**
-   * Writes the changes since the last call, if there are any. If the journal
-   * throws, the next call writes the whole state.
+   * Writes the changes since the last call, if there are any. Rewrites the whole
+   * journal instead after a new snapshot, a failed write or a call of `enter`.
    *
    * @param state The member's state.
    */
@@ -129,7 +129,7 @@ export class RaftStorage {
       Object.assign(written, { currentTerm, votedFor, snapshot, entries });
       return this.#rewriteJournal();
     }
-    const unchangedCount = this.#countWrittenEntries(log);
+    const unchangedCount = this.#countUnchangedEntries(log);
     const isLogWritten = unchangedCount === written.entries.length &&
       snapshot.index + unchangedCount === log.lastIndex;
     const isVoteWritten = currentTerm === written.currentTerm &&
@@ -142,6 +142,7 @@ export class RaftStorage {
       same: unchangedCount,
       entries,
     };
+    // If `append` throws, it may leave a partial line, so the flag stays false.
     this.#mayAppend = false;
     this.#journal.append(JSON.stringify(change));
     this.#mayAppend = true;
@@ -159,9 +160,10 @@ export class RaftStorage {
   }
 
   /** Returns the number of entries after the snapshot that the log and the journal share. */
-  #countWrittenEntries(log: Log): number {
+  #countUnchangedEntries(log: Log): number {
     const { snapshot, entries } = this.#written;
-    // Changes are at the end of the log, so the search starts there.
+    // Changes are at the end of the log, so the search starts there. Comparing by
+    // identity works because `#written` holds the log's own entry objects.
     for (let count = log.lastIndex - snapshot.index; count > 0; count--) {
       if (log.entryAt(snapshot.index + count) === entries[count - 1]) {
         return count;
@@ -190,7 +192,8 @@ function formatOwner(id: string, nodeIds: readonly string[]): string {
 export function readOwner(
   firstLine: string,
 ): { id: string; nodeIds: string[] } {
-  const [id, nodeIds] = JSON.parse(firstLine).node.split(" of ");
+  const state: PersistentState = JSON.parse(firstLine);
+  const [id, nodeIds] = state.node.split(" of ") as [string, string];
   return { id, nodeIds: nodeIds.split(",") };
 }
 
@@ -201,6 +204,7 @@ function replay(
 ): PersistentState | undefined {
   const [firstLine, ...changeLines] = lines;
   if (firstLine === undefined) return undefined;
+  // A damaged line may be any JSON, even `null`. The owner check below rejects it.
   const state = parseLine<PersistentState | null>(firstLine, STATE_LINE);
   checkFormat(state?.format ?? FIRST_FORMAT);
   const changes = changeLines.map((line, i) =>

@@ -10,9 +10,9 @@
  * complete: no message can be added to it. A `poll` reads only from that prefix.
  * This is Lamport's total order of messages, with offsets as the clock.
  *
- * **Guarantees**
+ * **Guarantees**, as long as no node crashes
  * - Each offset holds at most one message. A node assigns offsets higher than any
- *   offset it has seen.
+ *   offset in its copy of the log.
  * - All nodes poll the same messages in the same order, and skip none.
  * - Every request is answered immediately, even during partitions.
  * - Committed offsets only grow. Nodes exchange them by gossip.
@@ -75,9 +75,9 @@ const NO_OFFSET = -1;
 /**
  * Registers the handlers of `send`, `poll`, `commit_offsets` and
  * `list_committed_offsets`. The handlers reply immediately from the node's own copy
- * of the logs, so they work during partitions. A poll contains all messages that
- * are older than 0.1 s and four network hops, as long as all nodes can reach the
- * first node.
+ * of the logs, so they work during partitions. A message becomes visible to polls
+ * within 0.1 s and four network hops, as long as all nodes can reach the first
+ * node.
  */
 export function kafka(node: AnyNode): void {
   const logs = new GossipedLogs(node);
@@ -147,9 +147,9 @@ class GossipedLogs {
    * to add nothing else below the offset `to`.
    */
   #publishSegment(key: string, to: number, entries: readonly Entry[]): void {
-    const node = this.#node.nodeId;
-    const from = this.#getOrCreateLog(key).promisedOffset(node);
-    const segment = { node, key, from, to, entries };
+    const { nodeId } = this.#node;
+    const from = this.#getOrCreateLog(key).promisedOffset(nodeId);
+    const segment = { node: nodeId, key, from, to, entries };
     this.#gossip.add({ segments: [segment], committed: {} });
   }
 
@@ -212,6 +212,7 @@ class GossipedLogs {
     }
   }
 
+  /** Returns all logs and committed offsets, or `undefined` if there are none. */
   #fullState(): Update | undefined {
     if (this.#logs.size === 0 && this.committedOffsets.size === 0) {
       return undefined;

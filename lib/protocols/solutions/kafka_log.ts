@@ -11,6 +11,7 @@ import type { Segment } from "./kafka_updates.ts";
  */
 export class Log {
   readonly #nodeIds: readonly string[];
+  /** The end of each node's last applied segment, by node id. */
   readonly #promisedOffsets: Map<string, number> = new Map();
   /** Segments that arrived before an earlier segment from the same node. */
   readonly #outOfOrderSegments: Segment[] = [];
@@ -24,8 +25,8 @@ export class Log {
   }
 
   /** Returns the offset below which all messages of a node are known. */
-  promisedOffset(node: string): number {
-    return this.#promisedOffsets.get(node) ?? 0;
+  promisedOffset(nodeId: string): number {
+    return this.#promisedOffsets.get(nodeId) ?? 0;
   }
 
   /**
@@ -37,11 +38,11 @@ export class Log {
   }
 
   /** Returns the lowest offset that a node owns and may still use. */
-  nextOffset(node: string): number {
+  nextOffset(nodeId: string): number {
     const nodeCount = this.#nodeIds.length;
-    const promised = this.promisedOffset(node);
+    const promised = this.promisedOffset(nodeId);
     const roundStart = promised - promised % nodeCount;
-    const offset = roundStart + this.#nodeIds.indexOf(node);
+    const offset = roundStart + this.#nodeIds.indexOf(nodeId);
     return offset < promised ? offset + nodeCount : offset;
   }
 
@@ -79,7 +80,7 @@ export class Log {
   /** Moves messages below the promises of all nodes to the complete prefix. */
   #extendCompletePrefix(): void {
     const end = Math.min(
-      ...this.#nodeIds.map((node) => this.promisedOffset(node)),
+      ...this.#nodeIds.map((nodeId) => this.promisedOffset(nodeId)),
     );
     const complete = this.#pendingEntries.filter(([offset]) => offset < end);
     if (complete.length === 0) return;
@@ -115,15 +116,18 @@ export class Log {
     return low;
   }
 
-  /** Returns the whole log, as one segment for each node. */
+  /**
+   * Returns the log as one segment for each node that has made a promise. Buffered
+   * out-of-order segments are left out.
+   */
   toSegments(key: string): Segment[] {
-    const all = [...this.#completePrefix, ...this.#pendingEntries];
-    return [...this.#promisedOffsets].map(([node, to]) => {
-      const index = this.#nodeIds.indexOf(node);
-      const entries = all.filter(([offset]) =>
-        offset % this.#nodeIds.length === index
+    const allEntries = [...this.#completePrefix, ...this.#pendingEntries];
+    return [...this.#promisedOffsets].map(([nodeId, to]) => {
+      const nodeIndex = this.#nodeIds.indexOf(nodeId);
+      const entries = allEntries.filter(([offset]) =>
+        offset % this.#nodeIds.length === nodeIndex
       );
-      return { node, key, from: 0, to, entries };
+      return { node: nodeId, key, from: 0, to, entries };
     });
   }
 }
