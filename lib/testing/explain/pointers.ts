@@ -23,7 +23,7 @@
  * - `rejected`: Maelstrom doesn't accept it.
  * - `evidence`: it shows the cause, but the source line that sent it doesn't
  *   matter.
- * - `context`: it provides context for the other marked messages.
+ * - `context`: it helps to understand the other marked messages.
  */
 export type Role =
   | "lost"
@@ -82,7 +82,7 @@ export interface Mark {
 export interface StoredMark extends Omit<Mark, "labels" | "alike"> {
   /** The joined texts of the mark's labels. */
   label?: string | undefined;
-  /** The count of other messages that were collapsed into this mark. */
+  /** The number of other messages that were collapsed into this mark. */
   more?: number | undefined;
 }
 

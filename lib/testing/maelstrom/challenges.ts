@@ -34,8 +34,11 @@ const EFFICIENT_BROADCAST_OPTIONS =
 const MULTI_NODE_LOG_OPTIONS =
   "-w kafka --node-count 2 --concurrency 2n --time-limit 20 --rate 1000";
 
-function transactionOptions(nodeCount: number, model: string): string {
-  return `-w txn-rw-register --node-count ${nodeCount} --concurrency 2n --time-limit 20 --rate 1000 --consistency-models ${model} --availability total`;
+function transactionOptions(
+  nodeCount: number,
+  consistencyModel: string,
+): string {
+  return `-w txn-rw-register --node-count ${nodeCount} --concurrency 2n --time-limit 20 --rate 1000 --consistency-models ${consistencyModel} --availability total`;
 }
 
 /** The challenges in course order, keyed by ids such as "3b". */
@@ -103,24 +106,27 @@ export const CHALLENGES: ReadonlyMap<string, Challenge> = new Map([
   }],
 ]);
 
-/** Returns the workload of a challenge; `undefined` if there is no such challenge. */
+/**
+ * Returns the workload of a challenge; `undefined` if there is no such
+ * challenge.
+ */
 export function workloadOf(id: string): string | undefined {
-  return findOptionValue(id, "-w");
+  return findFlagValue(id, "-w");
 }
 
 /**
  * Returns the numeric value of a flag in a challenge's options, or `NaN` if the
- * flag is absent.
+ * challenge or the flag is missing.
  */
 export function officialValue(
   id: string,
   flag: "node-count" | "time-limit" | "rate",
 ): number {
-  return Number(findOptionValue(id, `--${flag}`));
+  return Number(findFlagValue(id, `--${flag}`));
 }
 
-function findOptionValue(id: string, option: string): string | undefined {
+function findFlagValue(id: string, flag: string): string | undefined {
   const args = CHALLENGES.get(id)?.options.split(" ") ?? [];
-  const index = args.indexOf(option);
+  const index = args.indexOf(flag);
   return index === -1 ? undefined : args[index + 1];
 }

@@ -6,8 +6,8 @@ import { isObject } from "../../util/is_object.ts";
 import { excerpt } from "../../util/shorten.ts";
 
 /**
- * The expected type of a value. Like Maelstrom, `listOf` accepts `null` as an empty
- * list.
+ * The expected type of a value. Like Maelstrom, `listOf` accepts `null` as an
+ * empty list.
  */
 export type Schema =
   | "any"
@@ -78,15 +78,16 @@ const TYPE_PREDICATES: Readonly<
  * ```
  *
  * @param schema The fields that the reply must have.
- * @returns The problems, each with the name of the field; `undefined` if there are none.
+ * @returns The problems, each with the name of the field; `undefined` if
+ * there are none.
  */
 export function findSchemaErrors(
   body: Body,
   schema: ReplySchema,
 ): string | undefined {
-  const problems = Object.entries(schema).map(([name, field]) =>
+  const problems = Object.entries(schema).map(([name, fieldSchema]) =>
     Object.hasOwn(body, name)
-      ? checkValue(body[name], field, name)
+      ? checkValue(body[name], fieldSchema, name)
       : `missing field '${name}'`
   );
   for (const [name, value] of Object.entries(body)) {
@@ -98,16 +99,17 @@ export function findSchemaErrors(
 }
 
 /**
- * Validates a reply against the schema for the request type `type`. Returns the
+ * Validates a reply against the schema for its request's type. Returns the
  * details of the violation, or `undefined` if the reply is valid or there is no
- * schema.
+ * schema. In the details, `keys` names the missing fields, and `values` holds
+ * the values of the schema's other fields.
  */
 export function checkReplySchema(
   body: Body,
-  type: string,
+  requestType: string,
   schemas: ReplySchemas | undefined,
 ): Facts | undefined {
-  const schema = schemas?.[type];
+  const schema = schemas?.[requestType];
   if (schema === undefined) return undefined;
   const detail = findSchemaErrors(body, schema);
   if (detail === undefined) return undefined;
@@ -115,11 +117,18 @@ export function checkReplySchema(
   const missing = names.filter((name) => !Object.hasOwn(body, name));
   const present = names.filter((name) => Object.hasOwn(body, name));
   const values = present.map((name) => body[name]);
-  return { kind: "malformed-reply", type, keys: missing, values, detail };
+  return {
+    kind: "malformed-reply",
+    type: requestType,
+    keys: missing,
+    values,
+    detail,
+  };
 }
 
 /** Checks a field that the reply's own schema doesn't mention. */
 function checkExtraField(name: string, value: unknown): string | undefined {
+  // Serializers often write an unset field as null, so say how to fix that.
   if (name === "msg_id" && value === null) {
     return "'msg_id' must be an integer or left out, got null";
   }
@@ -127,7 +136,10 @@ function checkExtraField(name: string, value: unknown): string | undefined {
   return schema ? checkValue(value, schema, name) : `unknown field '${name}'`;
 }
 
-/** Returns the first problem in a value. `path` names the value, such as "msgs.k1[0]". */
+/**
+ * Returns the first problem in a value. `path` names the value, such as
+ * "msgs.k1[0]".
+ */
 function checkValue(
   value: unknown,
   schema: Schema,
@@ -212,7 +224,9 @@ function describeMismatch(
   return text;
 }
 
-/** Describes a schema for use in a sentence, such as "a list of [integer, any]". */
+/**
+ * Describes a schema for use in a sentence, such as "a list of [integer, any]".
+ */
 function describeSchema(schema: Schema): string {
   if (typeof schema === "string") {
     return schema === "integer" ? "an integer" : `a ${schema}`;

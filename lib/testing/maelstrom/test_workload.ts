@@ -9,7 +9,9 @@ import type { Message } from "../../core/rpc/message.ts";
 import type { Scheduler } from "../../util/scheduler.ts";
 import type { Workload } from "./workload.ts";
 
-/** Options that change which operations are generated, and how they are checked. */
+/**
+ * Options that change which operations are generated, and how they are checked.
+ */
 export interface WorkloadOptions {
   nodeIds: readonly string[];
   /** The number of clients. */
@@ -22,7 +24,10 @@ export interface WorkloadOptions {
   keyCount: number;
   /** The largest number of operations in a transaction. */
   maxTxnLength: number;
-  /** The number of writes after which a key is retired and replaced by a new key. */
+  /**
+   * The number of writes after which a key is retired and replaced by a new
+   * key.
+   */
   maxWritesPerKey: number;
   /**
    * Whether the test is too short to rely on rare operations, such as assigning
@@ -30,8 +35,8 @@ export interface WorkloadOptions {
    */
   isShort?: boolean;
   /**
-   * Returns how long Gyre may have delayed a node by pausing its threads, in ms.
-   * Deadline checks add this time as a tolerance.
+   * Returns how long Gyre may have delayed a node by pausing its threads, in
+   * ms. Deadline checks add this time as a tolerance.
    */
   pauseToleranceMs?: () => number;
 }
@@ -63,13 +68,16 @@ export interface SimulatedPeer {
   ): void;
 }
 
-/** The requests with which `gyre leaks` looks for memory that a node never frees. */
+/**
+ * The requests with which `gyre leaks` looks for memory that a node never
+ * frees.
+ */
 export interface LeakLoad {
   /** Returns an operation that gives a node something new to tell its peers. */
   createUpdate(index: number): Operation;
   /**
-   * Whether repeating an operation from `createUpdate` changes nothing, so that it
-   * may be sent to all nodes.
+   * Whether repeating an operation from `createUpdate` changes nothing, so that
+   * it may be sent to all nodes.
    */
   isIdempotent?: boolean;
   /**
@@ -78,8 +86,8 @@ export interface LeakLoad {
    */
   repeated: readonly Operation[];
   /**
-   * The time within which a node must remove the callback of an unanswered RPC, in
-   * ms.
+   * The time within which a node must remove the callback of an unanswered RPC,
+   * in ms.
    */
   maxCallbackLifetimeMs?: number;
 }
@@ -93,7 +101,10 @@ export interface LeakLoad {
  */
 export type MissingEvidence = "no-write" | "no-read" | "one-id" | "no-rules";
 
-/** The workload of a single test run. Unlike a plain `Workload`, it may be stateful. */
+/**
+ * The workload of a single test run. Unlike a plain `Workload`, it may be
+ * stateful.
+ */
 export interface TestWorkload extends Workload {
   /**
    * Whether a client is reused after an unsuccessful operation. If not, a new
@@ -101,7 +112,10 @@ export interface TestWorkload extends Workload {
    * undeliverable.
    */
   keepsClient(entry: HistoryEntry): boolean;
-  /** Whether a random idle client sends the next request. By default, clients take turns. */
+  /**
+   * Whether a random idle client sends the next request. By default, clients
+   * take turns.
+   */
   picksClientsAtRandom?: boolean;
   /**
    * Whether later operations could still clear a failure found in a partial
@@ -138,13 +152,13 @@ export interface TestWorkload extends Workload {
   /** The request types that may fail every time without failing the test. */
   optionalRequestTypes?: readonly string[];
   /**
-   * Returns a client's next final operation, or `undefined` if the client is done.
-   * The client pauses briefly before sending it.
+   * Returns a client's next final operation, or `undefined` if the client is
+   * done. The client pauses briefly before sending it.
    */
   nextFinal?(client: string): Operation | undefined;
   /**
-   * Copies an operation so that it can be sent again. Values that must be unique are
-   * replaced, because a node may ignore a value that it already has.
+   * Copies an operation so that it can be sent again. Values that must be
+   * unique are replaced, because a node may ignore a value that it already has.
    */
   withNewValues?(operation: Operation, newValue: () => number): Operation;
   /** A fixed wait before the final requests, in ms. */
@@ -161,7 +175,8 @@ export interface TestWorkload extends Workload {
 }
 
 /**
- * Whether Maelstrom's client concludes that an unsuccessful operation had no effect.
+ * Whether Maelstrom's client concludes that an unsuccessful operation had no
+ * effect.
  *
  * @param readOnlyKind A kind of operation that never changes state, so that any
  * error or timeout counts as a definite failure.
@@ -190,15 +205,20 @@ export function countAcknowledged(
 }
 
 /**
- * Names the nodes whose final request succeeded, such as "all 5 nodes". A report
- * mentions any nodes that failed first, so the rest are "the other 3 nodes".
+ * Names the nodes whose final request succeeded, such as "all 5 nodes". A
+ * report starts with the nodes that failed, so the rest are "the other 3
+ * nodes". The only node of a cluster is always "the node".
  */
 export function describeFinalReaders(
   history: readonly HistoryEntry[],
   nodeIds: readonly string[],
 ): string {
   if (nodeIds.length === 1) return "the node";
-  const { size } = new Set(finalReads(history).map(({ node }) => node));
-  if (size === nodeIds.length) return `all ${size} nodes`;
-  return size === 1 ? "the other node" : `the other ${size} nodes`;
+  const { size: readerCount } = new Set(
+    finalReads(history).map(({ node }) => node),
+  );
+  if (readerCount === nodeIds.length) return `all ${readerCount} nodes`;
+  return readerCount === 1
+    ? "the other node"
+    : `the other ${readerCount} nodes`;
 }

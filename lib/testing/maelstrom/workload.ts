@@ -21,8 +21,8 @@ export interface WorkloadClient {
 
 /**
  * Defines the operations that clients send, and how their results are checked. The
- * methods receive everything that they need as arguments, and use neither a clock
- * nor global state.
+ * methods must use neither a clock nor global state, so that runs are
+ * reproducible.
  *
  * @example Clients that release the locks they hold
  * ```ts
@@ -44,9 +44,10 @@ export interface WorkloadClient {
  */
 export interface Workload {
   /**
-   * Generates an operation. If the implementation declares the `client` parameter,
-   * it is called just before the client sends each operation. Otherwise all
-   * operations are generated in advance.
+   * Generates an operation. If the implementation declares the `client`
+   * parameter, it is called just before the client sends each operation.
+   * Otherwise all operations are generated in advance. The test is
+   * `generate.length`, so don't use default values or rest parameters.
    *
    * @param index The operation's number, from 0.
    * @param nodes The nodes' ids.
@@ -60,20 +61,20 @@ export interface Workload {
     client?: WorkloadClient,
   ): Operation;
   /**
-   * Builds the request for an operation. As in Maelstrom, the reply's type must be
-   * the request's type followed by `_ok`. Any other type is a `reply-type`
+   * Builds the request for an operation. As in Maelstrom, the reply's type must
+   * be the request's type followed by `_ok`. Any other type is a `reply-type`
    * violation.
    */
   request(operation: Operation): SendBody;
   /**
-   * Schemas of the replies, by the type of the request. A reply that doesn't match
-   * its schema is a `malformed-reply` violation. Without a schema, a reply may have
-   * any fields.
+   * Schemas of the replies, by the type of the request. A reply that doesn't
+   * match its schema is a `malformed-reply` violation. Without a schema, a
+   * reply may have any fields.
    */
   replies?: ReplySchemas;
   /**
-   * Extracts an operation's result from its reply. By default this is the body's
-   * `value`.
+   * Extracts an operation's result from its reply. By default this is the
+   * body's `value`.
    */
   result?(operation: Operation, reply: Body): unknown;
   /**
@@ -83,12 +84,15 @@ export interface Workload {
    * @param entry The completed operation.
    */
   followUp?(entry: HistoryEntry, client: WorkloadClient): Operation[];
-  /** The timeout of a client's request, in ms. By default 5,000, as in Maelstrom. */
+  /**
+   * The timeout of a client's request, in ms. By default 5,000, as in
+   * Maelstrom.
+   */
   timeoutMs?(meanLatencyMs: number): number;
   /**
-   * Whether a client is reused after a timeout, which makes late replies harmless.
-   * If false, a reply after the client's timeout is a `late-reply` violation. In
-   * Maelstrom, this also depends on the workload.
+   * Whether a client is reused after a timeout, which makes late replies
+   * harmless. If false, a reply after the client's timeout is a `late-reply`
+   * violation. In Maelstrom, this also depends on the workload.
    *
    * @default {false}
    */
@@ -101,25 +105,26 @@ export interface Workload {
    */
   prepare?(topology: Topology): SendBody;
   /**
-   * Returns operations that show whether a node makes progress after the faults.
-   * They are sent in order, and the sequence restarts if any operation fails.
-   * Include each kind of operation.
+   * Returns operations that show whether a node makes progress after the
+   * faults. They are sent in order, and the sequence restarts if any operation
+   * fails. Include each kind of operation.
    *
    * @param node The node's id.
    * @param number A different number for each node and each attempt.
    */
   probe?(node: string, number: number): Operation[];
   /**
-   * Returns the final operations. They are sent to every node in order, once the
-   * nodes have had time to recover from all faults.
+   * Returns the final operations. They are sent to every node in order, once
+   * the nodes have had time to recover from all faults.
    *
    * @param history All operations so far. Always present in a simulation.
    */
   final?(history?: readonly HistoryEntry[]): Operation[];
   /**
-   * Whether a final operation that gets an error is retried as a probe, up to four
-   * times within 30 s. Errors that a healthy node may return are not retried: a
-   * missing or existing key, a failed precondition, and a transaction conflict.
+   * Whether a final operation that gets an error is retried as a probe, up to
+   * four times within 30 s. Errors that a healthy node may return are not
+   * retried: a missing or existing key, a failed precondition, and a
+   * transaction conflict.
    *
    * @default {false}
    */
@@ -138,20 +143,26 @@ export interface Workload {
    */
   check(history: readonly HistoryEntry[]): Finding[];
   /**
-   * Replaces `check` if the nodes have written to a service such as `lin-kv`. Such
-   * data survives a crash, so this check can be stricter.
+   * Replaces `check` if the nodes have written to a service such as `lin-kv`.
+   * Such data survives a crash, so this check can be stricter.
    *
    * @param history All operations, in the order in which they were invoked.
    */
   checkStored?(history: readonly HistoryEntry[]): Finding[];
 }
 
-/** Whether operations depend on the client, so that they can't be generated in advance. */
+/**
+ * Whether operations depend on the client, so that they can't be generated in
+ * advance.
+ */
 export function usesClient({ generate }: Workload): boolean {
   return generate.length > 3; // `client` is the fourth parameter
 }
 
-/** Returns the optional `client` argument of `generate`, or throws if it is missing. */
+/**
+ * Returns the optional `client` argument of `generate`, or throws if it is
+ * missing.
+ */
 export function requireClient(
   client: WorkloadClient | undefined,
 ): WorkloadClient {
@@ -162,7 +173,8 @@ export function requireClient(
 /**
  * Returns the workload for one run.
  *
- * @param workload The workload, or a function that creates it with its own state.
+ * @param workload The workload, or a function that creates it with its own
+ * state.
  */
 export function resolveWorkload(
   workload: Workload | (() => Workload),

@@ -177,7 +177,8 @@ export const PARTITION_SHAPES: readonly PartitionShape[] = [
 ];
 
 /**
- * Describes a fault in words, without its times.
+ * Describes a fault in words, without its times. For a partition, only the
+ * links in `drops` are listed; the default for its shape is not applied.
  *
  * @example
  * ```ts
@@ -215,6 +216,7 @@ function describeDetails(fault: Fault): string {
     case "busy":
       return `${fault.node} needs ${fault.messageMs} ms for a message, ${fault.callbackMs} ms for a callback`;
     default: {
+      // Round the percentage to one decimal place.
       const perMille = Math.round(fault.probability * 1000);
       return `${perMille / 10}% of ${AFFECTED_EVENTS[fault.kind]}`;
     }

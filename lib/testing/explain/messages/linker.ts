@@ -60,8 +60,8 @@ export class Linker<Value> {
    */
   readonly #bySender = new Map<string, Map<string, Map<Id, Value>>>();
   /**
-   * The message types that have been seen with `in_reply_to: 0` but no matching
-   * request. For these types, 0 means "unset".
+   * The message types that have been seen with an `in_reply_to` of 0 or "" but
+   * no matching request. For these types, such an id means "unset".
    */
   readonly #typesWithUnsetId = new Set<string>();
 
@@ -95,8 +95,10 @@ export class Linker<Value> {
   }
 
   /**
-   * Returns the value of the request that a message answers. If the message has
-   * a zero id that matches no request, records that its type leaves ids unset.
+   * Returns the value of the request that a message answers. A zero id is
+   * ambiguous unless the message goes to a client or has a reply type. If an
+   * ambiguous id matches no request, records that the message's type leaves ids
+   * unset.
    */
   #matchReply({ src, dest, body }: AddressedBody): Value | undefined {
     const { in_reply_to: id, type } = body;

@@ -34,7 +34,7 @@ export interface RunFacts {
   nodes?: readonly string[] | undefined;
   /**
    * The total number of messages that involve no client. Set this if the trace
-   * may be incomplete.
+   * may be incomplete. A total of 0 counts as unknown.
    */
   messagesBetweenNodes?: number;
   /**
@@ -73,7 +73,7 @@ export class Links {
   readonly #messageByNumber: TracedMessage[] = [];
   readonly #faultByNumber = new Map<number, TracedFault>();
   readonly #linker = new Linker<TracedMessage>();
-  /** The number of the last message that each receiver got. */
+  /** The message number of the latest arrival at each receiver. */
   readonly #lastReceived = new Map<string, number>();
   #clientRequests: ClientRequests | undefined;
   #acknowledgementTypes: Set<string> | undefined;
@@ -145,7 +145,10 @@ export class Links {
     return isNode ? "node" : "service";
   }
 
-  /** Whether a message asks for a reply. */
+  /**
+   * Whether a message asks for a reply. Unlike `asksForReply`, this ignores the
+   * zero `msg_id` of an internal message whose type doesn't use ids.
+   */
   isRequest(message: TracedMessage): boolean {
     if (!asksForReply(message)) return false;
     if (isNonZeroId(message.body.msg_id) || !isInternal(message)) return true;
@@ -155,8 +158,8 @@ export class Links {
   }
 
   /**
-   * Whether a message is a reply, or has a type that nodes only send in
-   * response to a peer's message.
+   * Whether a message is a reply, has a reply type, or has a type that nodes
+   * only send in response to a peer's message.
    */
   isAcknowledgement(message: TracedMessage): boolean {
     if (isReplyLike(message)) return true;
@@ -164,14 +167,15 @@ export class Links {
     return this.#acknowledgementTypes.has(message.body.type);
   }
 
-  /** Returns the body of a request's reply, if that is an error. */
+  /** Returns the body of a request's first reply, if that is an error. */
   errorOf({ reply }: TracedMessage): TracedBody | undefined {
     const body = this.at(reply)?.body;
     return body?.type === "error" ? body : undefined;
   }
 
   /**
-   * Whether a fault, such as a crash or a pause, affected a node in a period.
+   * Whether a fault, such as a crash or a pause, affected a node between
+   * `fromMs` and `untilMs`, exclusive.
    */
   hadFault(node: string, fromMs: number, untilMs = Infinity): boolean {
     const overlapsPeriod = (fault: TracedFault) =>
@@ -198,10 +202,10 @@ export class Links {
    * Adds the next event, parsed or as a JSON line. Returns the new message if
    * the event is a "send".
    */
-  add(line: string | TraceEvent): TracedMessage | undefined {
-    const event: TraceEvent = typeof line === "string"
-      ? JSON.parse(line)
-      : line;
+  add(eventOrJson: string | TraceEvent): TracedMessage | undefined {
+    const event: TraceEvent = typeof eventOrJson === "string"
+      ? JSON.parse(eventOrJson)
+      : eventOrJson;
     if (isEvent(event, "send")) return this.#addMessage(event);
     if (isEvent(event, "recv")) this.#addArrival(event);
     else if (isEvent(event, "lost")) this.#addLoss(event);

@@ -9,7 +9,7 @@ import type { TracedBody } from "../../trace/event.ts";
 export interface TracedFault {
   /** The kind of fault, such as "crash". */
   kind: string;
-  /** The affected node; `undefined` for a network fault. */
+  /** The affected node; `undefined` if the fault doesn't target one node. */
   node: string | undefined;
   /** The start time, in ms. */
   fromMs: number;
@@ -35,7 +35,7 @@ export interface TracedMessage {
   arrivals: number;
   /** The reason why the message was lost, such as "partition". */
   lost?: string | undefined;
-  /** The partition or crash that caused the loss. */
+  /** The fault that explains the loss, such as a partition or a crash. */
   fault?: TracedFault | undefined;
   /**
    * The number of the last message that the sender received before sending this
@@ -61,7 +61,7 @@ export function isStore(id: string): boolean {
   return id.endsWith("-kv");
 }
 
-/** Whether a message is between nodes, or between a node and a service. */
+/** Whether a message involves no client, only nodes and services. */
 export function isInternal({ src, dest }: Endpoints): boolean {
   return !isClient(src) && !isClient(dest);
 }
@@ -112,7 +112,7 @@ export function reverseLinkOf({ src, dest }: Endpoints): string {
   return `${dest} ${src}`;
 }
 
-/** Orders messages by their first arrivals. */
+/** Orders messages by first arrival, and then by send order. */
 export function byArrival(a: TracedMessage, b: TracedMessage): number {
   return a.arrivedMs - b.arrivedMs || a.m - b.m;
 }
@@ -122,7 +122,10 @@ export function wasSentBefore(a: TracedMessage, b: TracedMessage): boolean {
   return a.m < b.m;
 }
 
-/** Whether `input` had arrived by the time that `output` was sent. */
+/**
+ * Whether `input` had arrived by the time that `output` was sent. Times can be
+ * equal, so `input` must also have been sent first.
+ */
 export function arrivedBeforeSending(
   input: TracedMessage,
   output: TracedMessage,

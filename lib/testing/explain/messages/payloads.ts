@@ -37,7 +37,7 @@ type Payloads = Map<TracedMessage, Payload>;
 
 /** The data that clients gave to the nodes. */
 interface ClientInput {
-  /** The requests that contain a number. */
+  /** The requests that contain a number, which are assumed to supply data. */
   writes: TracedMessage[];
   /** How many numbers those requests contain in total. */
   numberCount: number;
@@ -47,7 +47,7 @@ interface ClientInput {
  * Returns the payload of each message among nodes and services. Messages that
  * contain only bookkeeping are omitted.
  */
-export function extractPayloads(table: Links, values: SetValues): Payloads {
+export function extractPayloads(links: Links, values: SetValues): Payloads {
   const { fields, valueFields, isTraceable } = values;
   const payloads: Payloads = new Map();
   // Fields that are known to carry set values always count as payload.
@@ -56,12 +56,12 @@ export function extractPayloads(table: Links, values: SetValues): Payloads {
   );
   for (const field of knownFields) addField(payloads, field);
 
-  const input = readClientInput(table.messages);
+  const input = readClientInput(links.messages);
   for (const fieldsOfType of groupBy(fields, ({ type }) => type).values()) {
     const others = fieldsOfType.filter((field) => !knownFields.has(field));
     const carriesSetValues = others.length < fieldsOfType.length;
     const selected = carriesSetValues
-      ? others.filter((field) => mayAffectRouting(field, table, payloads))
+      ? others.filter((field) => mayAffectRouting(field, links, payloads))
       : selectDataFields(others, input);
     for (const field of selected) addField(payloads, field);
   }
@@ -94,18 +94,19 @@ function readClientInput(messages: readonly TracedMessage[]): ClientInput {
  */
 function mayAffectRouting(
   field: Field,
-  table: Links,
+  links: Links,
   payloads: Payloads,
 ): boolean {
   const parts = [...distinctParts(field.cells)];
   if (parts.length > MAX_ROUTING_VALUES) return false;
   const isConstantPerLink = groupByLink(field.cells).every(areAllEqual);
   if (isConstantPerLink) return false;
+  // A part without digits can't be a counter or a timestamp.
   const isName = (part: unknown) =>
-    table.internalIds.has(part) || !DIGIT.test(`${part}`);
+    links.internalIds.has(part) || !DIGIT.test(`${part}`);
   if (parts.every(isName)) return true;
   return areConsecutive(parts.map(Number)) && !isTimestamp(field) &&
-    behavesLikeHopCount(field, table, payloads);
+    behavesLikeHopCount(field, links, payloads);
 }
 
 function areConsecutive(distinct: readonly number[]): boolean {
@@ -119,14 +120,14 @@ function areConsecutive(distinct: readonly number[]): boolean {
  */
 function behavesLikeHopCount(
   { cells }: Field,
-  table: Links,
+  links: Links,
   payloads: Payloads,
 ): boolean {
   const payloadKey = ({ message }: Cell) => canonical(payloads.get(message));
   const byPayload = [...groupBy(cells, payloadKey).values()];
   const starts = distinctParts(byPayload.map(([first]) => first));
   // If the trace lacks the first messages, the real starts are unknown.
-  const { completeFromMessage = 0 } = table.facts;
+  const { completeFromMessage = 0 } = links.facts;
   const hasFirstMessages = completeFromMessage === 0;
   if (hasFirstMessages && starts.size > 1) return false;
   const repeatsNumber = (copies: readonly Cell[]) =>
@@ -162,8 +163,8 @@ function isConstant(field: Field, writes: readonly TracedMessage[]): boolean {
 }
 
 /**
- * Whether a sender got a write between its first and its last message on a
- * link.
+ * Whether a client sent a write to a node between that node's first and its
+ * last message on a link.
  */
 function spansWrite(
   cells: NonEmpty<Cell>,
@@ -177,6 +178,7 @@ function spansWrite(
   );
 }
 
+/** Whether the first part of every cell looks like a date or a Unix time. */
 function isTimestamp({ cells }: Field): boolean {
   return cells.every(({ parts: [part] }) =>
     ISO_TIME.test(`${part}`) || UNIX_TIME.test(`${part}`)
@@ -185,27 +187,29 @@ function isTimestamp({ cells }: Field): boolean {
 
 /**
  * Whether a field is a counter or a clock. On some link, it must have more
- * different values than the clients' input can explain. It must also change in
- * most of the milliseconds in which it is sent.
+ * different values than the clients' input can explain. It must also have more
+ * than half as many values as there are milliseconds in which it is sent.
  */
 function isCounter(field: Field, clientNumberCount: number): boolean {
+  // Without numbers from clients, there is no bound on the states of real data.
   if (clientNumberCount === 0) return false;
   // Real data has an initial state, and changes at most once for each number
   // that a client sent.
   const maxDataStates = clientNumberCount + 1;
   return groupByLink(field.cells).some((cells) => {
-    const sendTimes = new Set(
+    const sendTimesMs = new Set(
       cells.map(({ message }) => Math.floor(message.sentMs)),
     );
     const versions = new Set(cells.map(({ parts }) => parts.join()));
     // A list that only rearranges the same items has no new state.
     const stateCount = Math.min(versions.size, distinctParts(cells).size);
     const exceedsClientInput = stateCount > maxDataStates;
-    const changesOften = stateCount > sendTimes.size / 2;
+    const changesOften = stateCount > sendTimesMs.size / 2;
     return exceedsClientInput && changesOften;
   });
 }
 
+/** Whether each part is falsy, like 0, or is the sender's or receiver's id. */
 function isEmptyOrAddress({ message: { src, dest }, parts }: Cell): boolean {
   return parts.every((part) => !part || part === src || part === dest);
 }
@@ -219,7 +223,7 @@ function groupByLink(cells: readonly Cell[]): NonEmpty<Cell>[] {
 }
 
 function distinctParts(cells: readonly Cell[]): Set<unknown> {
-  const distinct = new Set();
+  const distinct = new Set<unknown>();
   for (const { parts } of cells) {
     for (const part of parts) distinct.add(part);
   }

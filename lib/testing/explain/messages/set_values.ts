@@ -42,6 +42,7 @@ type FirstArrivals = Map<string, (TracedMessage | undefined)[]>;
 interface Hypothesis {
   candidates: Candidate[];
   firstArrivals: FirstArrivals;
+  /** Whether the deliveries account for the added values in all reads. */
   explainsReads: boolean;
 }
 
@@ -60,16 +61,16 @@ export class SetValues {
   readonly isTraceable: boolean;
   /** The messages that first brought each value to each node. */
   readonly firstArrivals: FirstArrivals;
-  readonly #table: Links;
+  readonly #links: Links;
   readonly #added: AddedValues;
   readonly #carriersByRank = new Map<number, Set<TracedMessage>>();
 
-  constructor(table: Links) {
-    this.#table = table;
-    this.#added = new AddedValues(table);
+  constructor(links: Links) {
+    this.#links = links;
+    this.#added = new AddedValues(links);
     const isData = (part: unknown) =>
-      table.internalIds.has(part) || this.has(part);
-    this.fields = splitIntoFields(table.internal, isData);
+      links.internalIds.has(part) || this.has(part);
+    this.fields = splitIntoFields(links.internal, isData);
 
     const candidates = this.fields
       .map((field) => toCandidate(field, this.#added))
@@ -81,6 +82,7 @@ export class SetValues {
     this.valueFields = chosen.candidates;
     this.firstArrivals = chosen.firstArrivals;
     this.isTraceable = chosen.explainsReads;
+    // The first arrivals are reliable only if they explain the reads.
     const isRuledOut = (candidate: Candidate) =>
       this.isTraceable &&
       !this.#sendersHadValues(candidate, this.firstArrivals);
@@ -148,7 +150,7 @@ export class SetValues {
     if (narrow.explainsReads) return narrow;
 
     const isInAcknowledgement = ({ cells }: Candidate) =>
-      this.#table.isAcknowledgement(cells[0].message);
+      this.#links.isAcknowledgement(cells[0].message);
     const widerCandidates = candidates.filter((candidate) =>
       likely.includes(candidate) ||
       !isInAcknowledgement(candidate)
@@ -171,7 +173,7 @@ export class SetValues {
     if (lacksNewest && isSequenceNumber(candidate)) return true;
     // A single number in an acknowledgement may be an id or a count.
     return hasSingleValues(candidate) && isBetweenNodes(lastMessage) &&
-      this.#table.isAcknowledgement(lastMessage);
+      this.#links.isAcknowledgement(lastMessage);
   }
 
   /**
@@ -194,10 +196,10 @@ export class SetValues {
 
   #findFirstArrivals(candidates: readonly Candidate[]): FirstArrivals {
     const firstArrivals: FirstArrivals = new Map();
-    const createRow = () => new Array(this.#added.requests.length);
-    for (
-      const { message, parts: ranks } of this.#cellsWithRequests(candidates)
-    ) {
+    const createRow = () =>
+      new Array<TracedMessage | undefined>(this.#added.requests.length);
+    const cells = this.#cellsWithRequests(candidates);
+    for (const { message, parts: ranks } of cells) {
       if (!hasArrived(message)) continue;
       const byRank = getOrInsert(firstArrivals, message.dest, createRow);
       for (const rank of ranks) {
@@ -215,12 +217,14 @@ export class SetValues {
 
   /**
    * Whether each sender had received all the values that it put into a field.
+   * Values that were added before the complete part of the trace count as
+   * received.
    */
   #sendersHadValues(
     { cells }: Candidate,
     firstArrivals: FirstArrivals,
   ): boolean {
-    const { completeFromMessage = 0 } = this.#table.facts;
+    const { completeFromMessage = 0 } = this.#links.facts;
     return cells.every(({ message, parts: ranks }) => {
       const byRank = firstArrivals.get(message.src) ?? [];
       return ranks.every((rank) => {
@@ -233,10 +237,11 @@ export class SetValues {
   }
 
   /**
-   * Whether each added value that a read returned had reached the node by then.
+   * Whether each added value that a read returned had reached the node when it
+   * replied. Skips reads whose reply the trace lacks.
    */
   #explainsReads(firstArrivals: FirstArrivals): boolean {
-    const allReads = this.#table.history.filter(isSetRead);
+    const allReads = this.#links.history.filter(isSetRead);
     for (const [node, reads] of groupBy(allReads, (read) => read.node)) {
       // A run needs about a million lookups here, hence the typed array. A
       // value that never reached the node has the arrival time `Infinity`.
@@ -245,7 +250,7 @@ export class SetValues {
         (_, rank) => firstArrivals.get(node)?.[rank]?.arrivedMs ?? Infinity,
       );
       for (const read of reads) {
-        const reply = this.#table.replyTo(read);
+        const reply = this.#links.replyTo(read);
         if (reply === undefined) continue;
         const hasUnexplainedValue = read.result.some((value) => {
           const rank = this.#added.rankOf(value);

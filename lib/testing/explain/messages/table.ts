@@ -62,6 +62,9 @@ export class MessageTable extends Links {
 
   /**
    * Returns a message's data without bookkeeping such as ids and timestamps.
+   * Bookkeeping is inferred only for messages between nodes. A request to a
+   * store yields the fields that the store reads, and any other message yields
+   * all of its data fields.
    */
   payloadOf(message: TracedMessage): Payload {
     if (isBetweenNodes(message)) {
@@ -98,6 +101,7 @@ export class MessageTable extends Links {
     // Payloads are flattened, so search the original body for a collection.
     if (isCollection(value)) return contains(message.body, value);
     const payload = this.payloadOf(message);
+    // A value may also travel as text, for example as the key of an object.
     return contains(payload, value) || contains(payload, `${value}`);
   }
 
@@ -107,8 +111,8 @@ export class MessageTable extends Links {
    */
   mayEncodeValues(message: TracedMessage): boolean {
     const { isTraceable, valueFields, firstArrivals } = this.values;
-    const hasAddedValues = firstArrivals.size > 0;
-    const lacksValueFields = hasAddedValues && valueFields.length === 0;
+    const hasDeliveredValues = firstArrivals.size > 0;
+    const lacksValueFields = hasDeliveredValues && valueFields.length === 0;
     const hasUntracedValues = !isTraceable || lacksValueFields;
     return hasUntracedValues && hasData(message);
   }

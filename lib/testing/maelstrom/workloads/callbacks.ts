@@ -1,7 +1,7 @@
 /**
  * The workload `callbacks`, which has no Maelstrom counterpart. It tests that a
- * node removes the callbacks of its RPCs. The operation "fire" makes a node send an
- * RPC, and "pending" asks for its number of pending callbacks.
+ * node removes the callbacks of its RPCs. The operation "fire" makes a node
+ * send an RPC, and "pending" asks for its number of pending callbacks.
  */
 import { plural } from "../../../util/plural.ts";
 import { MAX_LIFETIME_MS } from "../../checkers/callback_counts.ts";
@@ -22,7 +22,11 @@ import { callbackSamples } from "./callback_samples.ts";
 import { CallbackTarget } from "./callback_target.ts";
 
 /** The share of a simulation's operations that send an RPC. */
-const FIRE_SHARE = 0.6;
+const SIMULATION_FIRE_SHARE = 0.6;
+/** The share of a simulation's other operations that are an `echo`. */
+const ECHO_SHARE = 0.5;
+/** The share of the operations of `gyre test` that send an RPC. */
+const TEST_FIRE_SHARE = 0.5;
 /** The share of a simulation's RPCs whose type the target has a handler for. */
 const SUPPORTED_RPC_SHARE = 0.8;
 /**
@@ -47,18 +51,19 @@ const UNCHECKED_REQUIREMENTS = [
 ];
 
 /**
- * The workload for the example node `callbacks`. Clients tell nodes to send RPCs,
- * both within the cluster and to a nonexistent node. Clients also send `echo`, and
- * query the number of pending callbacks, which must be 0 at the end.
+ * The workload for the example node `callbacks`. Clients tell nodes to send
+ * RPCs, both within the cluster and to a nonexistent node. Clients also send
+ * `echo`, and query the number of pending callbacks, which must be 0 at the
+ * end.
  */
 export const callbacksWorkload: Workload = {
   generate(random, index, nodes) {
-    if (random.chance(FIRE_SHARE)) {
+    if (random.chance(SIMULATION_FIRE_SHARE)) {
       const target = random.pick([...nodes, "nobody"]);
       const type = random.chance(SUPPORTED_RPC_SHARE) ? "echo" : "unheard-of";
       return { f: "fire", value: { target, payload: { type, echo: index } } };
     }
-    return random.chance(0.5)
+    return random.chance(ECHO_SHARE)
       ? { f: "echo", value: index }
       : { f: "pending", key: "pending" };
   },
@@ -79,11 +84,15 @@ export const callbacksWorkload: Workload = {
   final: () => [{ f: "pending", key: "pending" }],
   check: (history) => [
     ...checkEcho(history),
-    ...history.filter(hasImpossibleCount).map(toWrongCountFinding),
+    ...history.filter(hasWrongCount).map(toWrongCountFinding),
   ],
 };
 
-function hasImpossibleCount(
+/**
+ * Whether a reported count is wrong. A final count must be 0, and any other a
+ * non-negative integer.
+ */
+function hasWrongCount(
   { f, status, final, result }: HistoryEntry,
 ): boolean {
   if (f !== "pending" || status !== "ok") return false;
@@ -108,8 +117,9 @@ function toWrongCountFinding(
 }
 
 /**
- * The flags of `gyre test` for this workload. One node and a few seconds are enough.
- * With faults or latency, the checker wouldn't know when a reply reaches its node.
+ * The flags of `gyre test` for this workload. One node and a few seconds are
+ * enough. With faults or latency, the checker wouldn't know when a reply
+ * reaches its node.
  */
 export const CALLBACKS_FLAGS = {
   defaults: ["--nodes=n1", "--time-limit=7", "--rate=20"],
@@ -117,8 +127,8 @@ export const CALLBACKS_FLAGS = {
 };
 
 /**
- * Creates the `callbacks` workload for `gyre test`. A simulated peer receives the
- * RPCs.
+ * Creates the `callbacks` workload for `gyre test`. A simulated peer receives
+ * the RPCs.
  */
 export function callbacksTest(
   { nodeIds, pauseToleranceMs, seed }: WorkloadOptions,
@@ -134,8 +144,11 @@ export function callbacksTest(
   return {
     ...callbacksWorkload,
     generate(random, index) {
+      // Start with an RPC, so that even the shortest test has one to check.
       const isFirstOperation = index === 0;
-      if (isFirstOperation || random.chance(0.5)) return fire(index);
+      if (isFirstOperation || random.chance(TEST_FIRE_SHARE)) {
+        return fire(index);
+      }
       return { f: "pending" };
     },
     replies: {
@@ -150,6 +163,7 @@ export function callbacksTest(
     },
     unchecked: UNCHECKED_REQUIREMENTS,
     samples: callbackSamples(),
+    // This is a getter because the tolerance can grow during the test.
     get recoveryMs() {
       return MAX_LIFETIME_MS + RECOVERY_MARGIN_MS + (pauseToleranceMs?.() ?? 0);
     },

@@ -17,23 +17,31 @@ import {
 import { FIRST_PROBE_KEY } from "./keys.ts";
 
 /** The share of a simulation's operations that add an element. */
-const ADD_SHARE = 0.8;
+const SIMULATION_ADD_SHARE = 0.8;
+/** The share of the operations of `gyre test` that are reads. */
+const TEST_READ_SHARE = 0.5;
 
 const REPLIES: RepliesOf<GSetProtocol> = {
   add: {},
   read: { value: { listOf: "any" } },
 };
 
-/** The workload `g-set`: a grow-only set. At the end, every node must have all elements. */
+/**
+ * The workload `g-set`: a grow-only set. At the end, every node must have all
+ * elements.
+ */
 export const gSetWorkload: Workload = {
   generate: (random, index) =>
-    random.chance(ADD_SHARE) ? { f: "add", value: index } : { f: "read" },
+    random.chance(SIMULATION_ADD_SHARE)
+      ? { f: "add", value: index }
+      : { f: "read" },
   request: ({ f, value }) =>
     f === "add" ? { type: "add", element: value } : { type: "read" },
   replies: REPLIES,
+  // Maelstrom accepts `null` as an empty list.
   result: ({ f }, { value }) => f === "read" ? value ?? [] : undefined,
-  probe: (_, number) => [
-    { f: "add", value: FIRST_PROBE_KEY + number },
+  probe: (_node, probeNumber) => [
+    { f: "add", value: FIRST_PROBE_KEY + probeNumber },
     { f: "read" },
   ],
   final: () => [{ f: "read" }],
@@ -47,8 +55,8 @@ export function gSetTest(options: WorkloadOptions): TestWorkload {
 }
 
 /**
- * Adapts a set workload to `gyre test`. Half of the operations are reads, and the
- * others add 0, 1, 2, …
+ * Adapts a set workload to `gyre test`. Half of the operations are reads, and
+ * the others add 0, 1, 2, …
  *
  * @param noun The word for an element in the summary, such as "message".
  */
@@ -61,7 +69,9 @@ export function setTest(
   return {
     ...workload,
     generate: (random) =>
-      random.chance(0.5) ? { f: "read" } : { f: "add", value: nextElement++ },
+      random.chance(TEST_READ_SHARE)
+        ? { f: "read" }
+        : { f: "add", value: nextElement++ },
     keepsClient: () => false,
     withNewValues: (operation, newValue) =>
       operation.f === "add" ? { ...operation, value: newValue() } : operation,
@@ -73,6 +83,7 @@ export function setTest(
     hasStableLatencies: true,
     check: checkLastReads,
     checksOnlyFinalReads: true,
+    // A missing element may still arrive before the final reads.
     isProvisional: () => true,
     checkBeyondMaelstrom: (history) => checkSet(history, { ownWrites: true }),
     missingEvidence: (history) =>
@@ -88,8 +99,10 @@ export function setTest(
 
 /**
  * Applies Maelstrom's rule for sets: the final reads must contain every element
- * that was previously acknowledged or read. Unknown and duplicate elements are
- * allowed. If no final read succeeded, the last successful read is checked instead.
+ * that was acknowledged or read before the last of them began. Unknown and
+ * duplicate elements are allowed. If no final read succeeded, the last
+ * successful read is checked instead. A pass becomes undecided if those reads
+ * contain no added element.
  */
 function checkLastReads(history: readonly HistoryEntry[]): Finding[] {
   const reads = history.filter(isSuccessfulRead).filter(hasListResult);
@@ -128,16 +141,19 @@ function isSuccessfulRead({ f, status }: HistoryEntry): boolean {
   return f === "read" && status === "ok";
 }
 
-/** Whether an addition was acknowledged, or its element was read, before `time`. */
+/**
+ * Whether an addition was acknowledged, or its element was read, before
+ * `timeMs`.
+ */
 function wasKnownBefore(
-  time: number,
+  timeMs: number,
   add: HistoryEntry,
   reads: readonly SetRead[],
 ): boolean {
-  if (add.status === "ok" && add.completedAt < time) return true;
+  if (add.status === "ok" && add.completedAt < timeMs) return true;
   return reads.some((read) => {
     const isInWindow = add.invokedAt < read.completedAt &&
-      read.completedAt < time;
+      read.completedAt < timeMs;
     return isInWindow && read.result.includes(add.value);
   });
 }

@@ -1,6 +1,6 @@
 /**
- * The workload `kafka`. Its operations are "send", "poll", "commit", and "committed",
- * which lists the committed offsets.
+ * The workload `kafka`. Its operations are "send", "poll", "commit", and
+ * "committed", which lists the committed offsets.
  */
 import {
   checkLogs,
@@ -41,14 +41,19 @@ import { FIRST_PROBE_KEY, type KeyRotation, splitIntoChunks } from "./keys.ts";
 /** The largest number of logs in one final request. */
 const MAX_LOGS_PER_FINAL_REQUEST = 4;
 /**
- * A client stops its final polling after this many consecutive polls return no new
- * message.
+ * A client stops its final polling after this many consecutive polls from the
+ * same offsets.
  */
-const MAX_EMPTY_POLLS = 3;
+const MAX_IDENTICAL_POLLS = 3;
 const LOG_ROTATION: KeyRotation = { activeKeyCount: 4, operationsPerKey: 30 };
+/** The share of a simulation's operations that send a message. */
+const SEND_SHARE = 0.5;
 /** The share of non-send operations that list committed offsets. */
 const LISTING_SHARE = 0.2;
-/** The share of the polls that read the same logs as the client's previous poll. */
+/**
+ * The share of the polls that read the same logs as the client's previous poll.
+ * Without a previous poll, they read no logs.
+ */
 const SAME_LOGS_SHARE = 0.6;
 /** The checks of `checkLogs` that Maelstrom doesn't have. */
 const STRICTER_CHECKS = ["committed", "unrequested", "lost"];
@@ -62,8 +67,8 @@ const REPLIES: RepliesOf<KafkaProtocol> = {
 
 /**
  * Picks one of the logs that are active at operation number `index`. As in
- * Maelstrom, active logs are replaced one at a time. They start as 0, 1, 2 and 3.
- * Then 7 replaces 3, later 6 replaces 2, and so on.
+ * Maelstrom, active logs are replaced one at a time. They start as 0, 1, 2 and
+ * 3. Then 7 replaces 3, later 6 replaces 2, and so on.
  */
 function pickLog(random: Random, index: number): string {
   const { activeKeyCount, operationsPerKey } = LOG_ROTATION;
@@ -75,16 +80,19 @@ function pickLog(random: Random, index: number): string {
   return String(generation * activeKeyCount + slot);
 }
 
-/** Whether a client's last few operations were all final polls from the same offsets. */
+/**
+ * Whether a client's last few operations were all final polls from the same
+ * offsets.
+ */
 function hasFinalPollingStalled({ history }: WorkloadClient): boolean {
-  const polls = history.slice(-MAX_EMPTY_POLLS).filter((entry) =>
+  const polls = history.slice(-MAX_IDENTICAL_POLLS).filter((entry) =>
     isPoll(entry) && entry.final
   );
   const requests = new Set(polls.map(({ value }) => canonical(value)));
-  return polls.length === MAX_EMPTY_POLLS && requests.size === 1;
+  return polls.length === MAX_IDENTICAL_POLLS && requests.size === 1;
 }
 
-/** Generates a send half of the time, and otherwise a poll or a listing of committed offsets. */
+/** Generates a send, a poll, or a listing of committed offsets. */
 function generateOperation(
   random: Random,
   index: number,
@@ -92,7 +100,7 @@ function generateOperation(
   client?: WorkloadClient,
 ): Operation {
   const randomLog = () => pickLog(random, index);
-  if (random.chance(0.5)) {
+  if (random.chance(SEND_SHARE)) {
     return { f: "send", key: randomLog(), value: index };
   }
   if (random.chance(LISTING_SHARE)) {
@@ -140,10 +148,10 @@ export const kafkaWorkload: Workload = {
     if (hasFinalPollingStalled(client)) return [];
     return [{ f: "poll", value: positionsAfter(entry) }];
   },
-  probe(_, number) {
-    const key = String(FIRST_PROBE_KEY + number);
+  probe(_node, probeNumber) {
+    const key = String(FIRST_PROBE_KEY + probeNumber);
     return [
-      { f: "send", key, value: FIRST_PROBE_KEY + number },
+      { f: "send", key, value: FIRST_PROBE_KEY + probeNumber },
       { f: "poll", value: { [key]: 0 } },
       { f: "committed", value: [key] },
     ];
@@ -190,7 +198,8 @@ export function kafkaTest(options: WorkloadOptions): TestWorkload {
     // A later poll may still return a message that no client has seen yet.
     isProvisional: ({ check }) => check === "unseen",
     checkBeyondMaelstrom(history) {
-      // Unlike Maelstrom's tests, a short run often polls a log that nobody writes to.
+      // Unlike Maelstrom's tests, a short run often polls a log that nobody
+      // writes to.
       const emptyLogFindings = options.isShort
         ? []
         : checkPolledLogsNonEmpty(history);

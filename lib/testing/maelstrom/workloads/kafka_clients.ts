@@ -1,4 +1,6 @@
-/** Generates the operations of the workload `kafka` as Maelstrom's clients do. */
+/**
+ * Generates the operations of the workload `kafka` as Maelstrom's clients do.
+ */
 import type { Random } from "../../../util/random.ts";
 import type { HistoryEntry, Operation } from "../../checkers/history.ts";
 import {
@@ -21,16 +23,20 @@ import { KeyPool } from "./keys.ts";
 
 /** The share of the operations that assign a new set of logs to a client. */
 const ASSIGN_SHARE = 1 / 64;
-/** The share of log assignments that include every log with unpolled messages. */
+/** The share of the other operations that are polls. The rest are sends. */
+const POLL_SHARE = 0.5;
+/**
+ * The share of log assignments that include every log with unpolled messages.
+ */
 const CATCH_UP_SHARE = 1 / 3;
 /** The mean time until a client crashes and loses its log assignment. */
 const MEAN_CLIENT_LIFETIME_MS = 30_000;
 
 /**
  * Tracks the state of all clients in a test. About half of the operations are
- * sends. The rest poll the client's assigned logs, and are followed by a commit. In
- * the final phase, each client polls every log from offset 0 to the last
- * acknowledged offset.
+ * sends. A few assign new logs to a client, and the rest poll the assigned
+ * logs. A commit follows each poll that returns messages. In the final phase,
+ * each client polls every log from offset 0 to the last acknowledged offset.
  */
 export class KafkaClients {
   readonly #keys: KeyPool;
@@ -41,11 +47,13 @@ export class KafkaClients {
   /** The highest acknowledged offset of each log. */
   readonly #endOffsets: Offsets = {};
   /**
-   * The highest acknowledged offset of each log that no client has polled to the
-   * end.
+   * The highest acknowledged offset of each log that no client has polled to
+   * the end.
    */
   readonly #unpolledEndOffsets: Offsets = {};
-  /** The time at which the next client crashes. The first crash is due at once. */
+  /**
+   * The time at which the next client crashes. The first crash is due at once.
+   */
   #nextCrashAtMs = -Infinity;
 
   constructor(options: WorkloadOptions) {
@@ -55,18 +63,21 @@ export class KafkaClients {
   }
 
   /**
-   * Generates a client's next operation. May first simulate a client crash, which
-   * clears the client's log assignment.
+   * Generates a client's next operation. May first simulate a client crash,
+   * which clears the client's log assignment.
    */
   generate(random: Random, client: WorkloadClient): Operation {
     this.#crashIfDue(random, client);
     if (random.chance(ASSIGN_SHARE)) return this.#generateAssignment(random);
-    if (random.chance(0.5)) return this.#generatePoll(random, client.id);
+    if (random.chance(POLL_SHARE)) return this.#generatePoll(random, client.id);
     const { key, value } = this.#keys.pickWrite(random);
     return { f: "send", key: String(key), value };
   }
 
-  /** Records a completed operation, and returns the operations that must follow it. */
+  /**
+   * Records a completed operation, and returns the operations that must follow
+   * it.
+   */
   followUp(entry: HistoryEntry, clientId: string): Operation[] {
     if (isPoll(entry)) {
       this.#recordPoll(entry, clientId);
@@ -75,8 +86,8 @@ export class KafkaClients {
     if (entry.status !== "ok") return [];
     if (isListing(entry)) {
       // Maelstrom ignores the offsets in the reply.
-      const before = this.#positions.get(clientId);
-      this.#positions.set(clientId, startOffsets(entry.value, before));
+      const oldPositions = this.#positions.get(clientId);
+      this.#positions.set(clientId, startOffsets(entry.value, oldPositions));
     } else if (isSend(entry)) {
       raiseOffset(this.#endOffsets, entry.key, entry.result);
       raiseOffset(this.#unpolledEndOffsets, entry.key, entry.result);
@@ -85,8 +96,8 @@ export class KafkaClients {
   }
 
   /**
-   * Returns each client's first poll of the final phase, or no operation if all
-   * logs are empty.
+   * Returns each client's first poll of the final phase, or no operation if no
+   * send was acknowledged.
    */
   firstFinalPoll(): Operation[] {
     const keys = Object.keys(this.#endOffsets);
@@ -94,8 +105,8 @@ export class KafkaClients {
   }
 
   /**
-   * Returns a client's next poll of the final phase, or `undefined` once the client
-   * has read every log to the end.
+   * Returns a client's next poll of the final phase, or `undefined` once the
+   * client has read every log to the end.
    */
   nextFinalPoll(clientId: string): Operation | undefined {
     const positions = this.#positions.get(clientId) ?? {};
@@ -108,7 +119,7 @@ export class KafkaClients {
 
   #crashIfDue(random: Random, { id, history }: WorkloadClient): void {
     // The interval is drawn even without a crash, so that timing doesn't shift
-    // later draws.
+    // later draws. It is uniform between 0 and twice the mean.
     const intervalMs = 2 * random.fraction() * this.#meanCrashIntervalMs;
     // Workloads have no clock, so the client's last request supplies the time.
     const nowMs = history.at(-1)?.invokedAt;
@@ -126,8 +137,8 @@ export class KafkaClients {
 
   /**
    * Picks new logs for a client, and returns the operation that lists their
-   * committed offsets. The assignment takes effect in `followUp`, if that operation
-   * succeeds.
+   * committed offsets. The assignment takes effect in `followUp`, if that
+   * operation succeeds.
    */
   #generateAssignment(random: Random): Operation {
     const catchesUp = random.chance(CATCH_UP_SHARE);

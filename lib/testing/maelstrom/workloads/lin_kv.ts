@@ -41,7 +41,9 @@ const REPLIES: RepliesOf<KvProtocol> = {
   cas: {},
 };
 
-/** The workload `lin-kv`: linearizable registers with `read`, `write` and `cas`. */
+/**
+ * The workload `lin-kv`: linearizable registers with `read`, `write` and `cas`.
+ */
 export const linKvWorkload: Workload = {
   generate(random, index) {
     const key = pickKey(random, index, REGISTER_ROTATION);
@@ -62,8 +64,8 @@ export const linKvWorkload: Workload = {
   keepsClients: true,
   timeoutMs: (meanLatencyMs) =>
     Math.max(MIN_TIMEOUT_MS, TIMEOUT_LATENCY_FACTOR * meanLatencyMs),
-  probe(_, number) {
-    const key = FIRST_PROBE_KEY + number;
+  probe(_node, probeNumber) {
+    const key = FIRST_PROBE_KEY + probeNumber;
     return [
       { f: "write", key, value: 1 },
       { f: "read", key },
@@ -101,16 +103,26 @@ export function linKvTest(options: WorkloadOptions): TestWorkload {
 }
 
 /**
- * Maelstrom replaces a register once more processes than this have used it. A client
- * counts as a new process after each write with an unknown outcome.
+ * Maelstrom replaces a register once more processes than this have used it. A
+ * client counts as a new process after each write with an unknown outcome.
  */
 const MAX_PROCESSES_PER_REGISTER = 20;
-/** Gyre also replaces a register after this many operations, which keeps the check fast. */
+/**
+ * Gyre also replaces a register after this many operations, which keeps the
+ * check fast.
+ */
 const MAX_OPERATIONS_PER_REGISTER = 1000;
 /** The share of the updates that are a `write`. The others are a `cas`. */
 const WRITE_SHARE = 1 / 3;
+/** The share of an incomplete group's operations that are reads. */
+const INCOMPLETE_GROUP_READ_SHARE = 0.5;
+/** The number of client ids that setting up one node uses. */
+const SETUP_CLIENTS_PER_NODE = 2;
 
-/** A register's key, and the usage counts that decide when to replace the register. */
+/**
+ * A register's key, and the usage counts that decide when to replace the
+ * register.
+ */
 interface Register {
   key: number;
   operationCount: number;
@@ -119,11 +131,12 @@ interface Register {
 
 /**
  * Generates operations as Maelstrom does. Clients form groups of twice the node
- * count, and each group shares a register. The first half of a group reads, and the
- * second half updates. Maelstrom rejects a client count that leaves an incomplete
- * group. Gyre lets the clients of such a group both read and update.
+ * count, and each group shares a register. The first half of a group reads, and
+ * the second half updates. Maelstrom rejects a client count that leaves an
+ * incomplete group. Gyre lets the clients of such a group both read and update.
  */
 class RegisterClients {
+  readonly #setupClientCount: number;
   readonly #groupSize: number;
   readonly #completeGroupCount: number;
   /** The current register of each group. */
@@ -131,11 +144,12 @@ class RegisterClients {
   #nextKey = 0;
 
   constructor({ nodeIds, concurrency }: WorkloadOptions) {
+    this.#setupClientCount = SETUP_CLIENTS_PER_NODE * nodeIds.length;
     this.#groupSize = 2 * nodeIds.length;
-    const groups = concurrency / this.#groupSize;
-    this.#completeGroupCount = Math.floor(groups);
+    const fractionalGroupCount = concurrency / this.#groupSize;
+    this.#completeGroupCount = Math.floor(fractionalGroupCount);
     this.#registers = Array.from(
-      { length: Math.ceil(groups) },
+      { length: Math.ceil(fractionalGroupCount) },
       () => this.#createRegister(),
     );
   }
@@ -146,7 +160,9 @@ class RegisterClients {
     const { key } = this.#useRegister(group, client);
     const isInFirstHalf = index % this.#groupSize < this.#groupSize / 2;
     const isGroupComplete = group < this.#completeGroupCount;
-    const isRead = isGroupComplete ? isInFirstHalf : random.chance(0.5);
+    const isRead = isGroupComplete
+      ? isInFirstHalf
+      : random.chance(INCOMPLETE_GROUP_READ_SHARE);
     if (isRead) return { f: "read", key };
     const value = random.int(VALUE_COUNT);
     if (random.chance(WRITE_SHARE)) return { f: "write", key, value };
@@ -154,16 +170,18 @@ class RegisterClients {
   }
 
   /**
-   * Returns a client's zero-based index among the workload's clients. Client ids
-   * are "c0", "c1", …, but the lowest ids belong to the set-up clients, two for
-   * each node.
+   * Returns a client's zero-based index among the workload's clients. Client
+   * ids are "c0", "c1", …, but the lowest ids belong to the setup clients.
    */
   #clientIndex({ id }: WorkloadClient): number {
-    const setUpClientCount = this.#groupSize;
-    return Number(id.slice("c".length)) - setUpClientCount;
+    return Number(id.slice("c".length)) - this.#setupClientCount;
   }
 
-  /** Counts an operation on a group's register, and returns that register or its replacement. */
+  /**
+   * Counts an operation on a group's register, and also counts the client's
+   * previous operation if that was a write with an unknown outcome. Returns the
+   * register, or its replacement if a limit is exceeded.
+   */
   #useRegister(group: number, { id, history }: WorkloadClient): Register {
     const register = this.#registers[group];
     if (register === undefined) throw new RangeError(`Unknown client "${id}"`);

@@ -24,10 +24,18 @@ import {
   splitIntoChunks,
 } from "./keys.ts";
 
-/** The largest number of operations in a transaction, as in Maelstrom. */
+/**
+ * The largest number of operations in a simulation's transaction. This is
+ * Maelstrom's default.
+ */
 const MAX_TXN_LENGTH = 4;
+/** The share of a transaction's operations that are reads. */
+const READ_SHARE = 0.5;
 
 const KEY_ROTATION: KeyRotation = { activeKeyCount: 4, operationsPerKey: 30 };
+
+/** The name of the write operation: "w" for registers, "append" for lists. */
+type WriteType = "w" | "append";
 
 /**
  * Builds the schema of a `txn` reply, which lists the transaction's reads and
@@ -35,7 +43,7 @@ const KEY_ROTATION: KeyRotation = { activeKeyCount: 4, operationsPerKey: 30 };
  */
 function buildReplySchemas(
   readSchema: Schema,
-  writeType: string,
+  writeType: WriteType,
 ): ReplySchemas {
   const operations: Schema[] = [
     { tuple: [{ literal: "r" }, "any", readSchema] },
@@ -46,8 +54,7 @@ function buildReplySchemas(
 
 /** The differences between transactions over registers and over lists. */
 interface TransactionKind {
-  /** The name of the write operation. */
-  writeType: "w" | "append";
+  writeType: WriteType;
   /** The schema of the result of a read. */
   readSchema: Schema;
   check: Workload["check"];
@@ -63,7 +70,7 @@ export function transactionsWorkload(
       const txn = Array.from({ length }, (_, i) => {
         const key = pickKey(random, index, KEY_ROTATION);
         const uniqueValue = index * MAX_TXN_LENGTH + i;
-        return random.chance(0.5)
+        return random.chance(READ_SHARE)
           ? ["r", key, null]
           : [writeType, key, uniqueValue];
       });
@@ -73,8 +80,8 @@ export function transactionsWorkload(
     replies: buildReplySchemas(readSchema, writeType),
     keepsClients: true,
     result: (_, reply) => reply["txn"],
-    probe: (_, number) => {
-      const key = FIRST_PROBE_KEY + number;
+    probe(_node, probeNumber) {
+      const key = FIRST_PROBE_KEY + probeNumber;
       // Probes are repeated, so they must not write.
       return [{ f: "txn", value: [["r", key, null], ["r", key, null]] }];
     },
@@ -90,10 +97,13 @@ export function transactionsWorkload(
   };
 }
 
-/** Adapts a workload of transactions to `gyre test`. Like Maelstrom, it sends no final reads. */
+/**
+ * Adapts a workload of transactions to `gyre test`. Like Maelstrom, it sends no
+ * final reads.
+ */
 export function transactionsTest(
   workload: Workload,
-  writeType: "w" | "append",
+  writeType: WriteType,
   options: WorkloadOptions,
   check: typeof checkTransactions,
 ): TestWorkload {
@@ -101,7 +111,7 @@ export function transactionsTest(
   const keys = new KeyPool(options);
   const { final: _, ...withoutFinal } = workload;
   function generateOperation(random: Random): TxnOperation {
-    if (random.chance(0.5)) return ["r", keys.pick(random), null];
+    if (random.chance(READ_SHARE)) return ["r", keys.pick(random), null];
     const { key, value } = keys.pickWrite(random);
     return [writeType, key, value];
   }
@@ -117,7 +127,9 @@ export function transactionsTest(
     keepsClient: () => true,
     withNewValues(txn, newValue) {
       const value = requestedOperations(txn)
-        .map(([f, key]) => [f, key, f === writeType ? newValue() : null]);
+        .map((
+          [type, key],
+        ) => [type, key, type === writeType ? newValue() : null]);
       return { f: txn.f, value };
     },
     leakLoad: {
