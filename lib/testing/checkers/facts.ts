@@ -22,7 +22,8 @@
  * - `not-linearizable`: no order explains the operations on a key.
  * - `unavailable`: requests failed although they were required to succeed.
  * - `none-succeeded`: no request of a `type` succeeded.
- * - `no-final-read`, `unchecked`: the check had no data to examine, or reached a limit.
+ * - `no-final-read`: no read at the end of the run succeeded.
+ * - `unchecked`: the check had no data to examine, or reached a limit.
  *
  * Found while the nodes run:
  * - `no-progress`: a healthy node did not answer the requests sent after the faults.
@@ -63,8 +64,8 @@ export type FindingKind =
   | "repeated-reply"
   | "overdue-reply"
   | "unknown-receiver"
-  | "invalid-output"
-  | "misread-output";
+  | "misread-output"
+  | "invalid-output";
 
 /**
  * The kind of a problem, and the nodes, operations and data involved. Custom

@@ -10,18 +10,18 @@ import { problem } from "./finding.ts";
 import { type Finding, type HistoryEntry, requestTypeOf } from "./history.ts";
 
 /**
- * The number of times that a refused final request is retried. Even a correct node
+ * The maximum number of times that a refused final request is retried. Even a correct node
  * may refuse requests until it has discovered the leader.
  */
 export const FINAL_RETRIES = 4;
-/** The time over which the retries of a final request are spread, in ms. */
+/** The default total of the pauses before the retries of a final request, in ms. */
 export const FINAL_RETRY_WINDOW_MS = 30_000;
 
 /**
  * The errors that describe the data or a conflict, so a healthy node may return
  * them.
  */
-const LEGITIMATE_ERRORS: readonly (number | undefined)[] = [
+const LEGITIMATE_ERRORS: readonly number[] = [
   ErrorCode.keyDoesNotExist,
   ErrorCode.keyAlreadyExists,
   ErrorCode.preconditionFailed,
@@ -30,10 +30,11 @@ const LEGITIMATE_ERRORS: readonly (number | undefined)[] = [
 
 /** Whether a request succeeded or got a legitimate error, such as a missing key. */
 export function isServed({ status, code }: HistoryEntry): boolean {
-  return status === "ok" || LEGITIMATE_ERRORS.includes(code);
+  if (status === "ok") return true;
+  return code !== undefined && LEGITIMATE_ERRORS.includes(code);
 }
 
-/** Whether a request got an error other than the {@linkcode LEGITIMATE_ERRORS}. */
+/** Whether a request got an error reply other than the {@linkcode LEGITIMATE_ERRORS}. */
 export function isRefused(entry: HistoryEntry): boolean {
   return entry.code !== undefined && !isServed(entry);
 }
@@ -47,13 +48,14 @@ function isFinalRetry(
   return final && probe && !isFollowUp;
 }
 
-/** Returns a finding for the first node that has refused all retries of a final request. */
+/** Returns a finding for the first node that refused the last retry of a final request. */
 export function checkFinalErrors(history: readonly HistoryEntry[]): Finding[] {
   const retries = history.filter(isFinalRetry);
   const retriesByRequest = groupBy(
     retries,
     ({ node, request }) => `${node} ${canonical(request)}`,
   );
+  // A request with fewer than `FINAL_RETRIES` retries has not used up its attempts.
   const lastRetry = [...retriesByRequest.values()]
     .map((attempts) => attempts[FINAL_RETRIES - 1])
     .filter((attempt) => attempt !== undefined)
@@ -63,6 +65,6 @@ export function checkFinalErrors(history: readonly HistoryEntry[]): Finding[] {
   const attemptCount = 1 + FINAL_RETRIES;
   const text =
     `${lastRetry.node} refused its final "${type}" ${attemptCount} times on a healthy network: ${lastRetry.error}`;
-  const facts = problem("unavailable", [lastRetry], text, { type });
-  return [{ check: "progress", outcome: "fail", ...facts }];
+  const refusal = problem("unavailable", [lastRetry], text, { type });
+  return [{ check: "progress", outcome: "fail", ...refusal }];
 }

@@ -17,6 +17,7 @@ export interface Problem extends Facts {
  *
  * @param entries The operation with the wrong result, followed by the operations that
  *   it contradicts.
+ * @param facts Further facts, which override those derived from `entries`.
  */
 export function problem(
   kind: FindingKind,
@@ -113,7 +114,7 @@ export function undecided(
 export function parseCanonical(text: string): unknown {
   const bigint = parseUnsafeInteger(text);
   if (bigint !== undefined) return bigint;
-  // `JSON.parse` would reject "Infinity" and "NaN".
+  // `JSON.parse` would reject "Infinity" and "NaN", so try `Number` first.
   const number = Number(text);
   return String(number) === text ? number : JSON.parse(text);
 }

@@ -34,13 +34,13 @@ export interface HistoryEntry extends Operation {
   request?: SendBody;
   /** The time of the request, in ms of simulated time. */
   invokedAt: number;
-  /** The time of the reply, or `Infinity` if the outcome is unknown. */
+  /** The time of the reply in ms, or `Infinity` if the outcome is unknown. */
   completedAt: number;
   /** Whether the operation took effect. */
   status: OperationStatus;
   /** The result in the reply. */
   result?: unknown;
-  /** The error's code and text. */
+  /** A description of the error reply or timeout. */
   error?: string;
   /**
    * Set if the client timed out. "empty-handler" means that the node's handler
@@ -49,7 +49,7 @@ export interface HistoryEntry extends Operation {
   unanswered?: "timeout" | "empty-handler";
   /** Whether a reply came after the client had timed out. */
   isAnsweredLate?: boolean;
-  /** The error's code. */
+  /** The code of the error reply. Absent after a timeout. */
   code?: number;
   /** The other fields of the error reply, such as the leader to ask instead. */
   details?: Readonly<Record<string, unknown>>;
@@ -61,9 +61,13 @@ export interface HistoryEntry extends Operation {
   /**
    * Whether this is a probe: a request that is repeated after the faults, to see
    * whether the node recovers. Retries of a refused final request are probes, too.
+   * A follow-up inherits `probe` and `final` from the operation that it follows.
    */
   probe?: boolean;
-  /** The `index` of the operation that triggered this one, as a poll triggers a commit. */
+  /**
+   * Set if this is a follow-up: the `index` of the operation that triggered it, as a
+   * poll triggers a commit.
+   */
   follows?: number;
   /**
    * The node's incarnation, which grows with each restart. Absent if the node
@@ -94,7 +98,7 @@ export function countRequests(history: readonly HistoryEntry[]): number {
 
 /**
  * Returns the `type` of an operation's request, or the kind of the operation if
- * the history records no requests.
+ * the entry has no `request`.
  */
 export function requestTypeOf({ request, f }: HistoryEntry): string {
   return request?.type ?? f;

@@ -46,7 +46,7 @@ function isMeasured({ final, probe }: HistoryEntry): boolean {
   return !final && !probe;
 }
 
-/** Returns the latencies of successful operations, in ms, by kind. */
+/** Returns the latencies of the regular load's successful operations, in ms, by kind. */
 export function collectLatencies(
   history: readonly HistoryEntry[],
 ): Record<string, number[]> {
@@ -73,7 +73,10 @@ export function summarize(latencies: readonly number[]): LatencySummary {
   };
 }
 
-/** Returns a quantile by the nearest-rank method, or `NaN` if there are no latencies. */
+/**
+ * Returns a quantile by the nearest-rank method, rounded to whole microseconds, or
+ * `NaN` if there are no latencies.
+ */
 function quantile(sorted: Float64Array, fraction: number): number {
   const latency = sorted[Math.ceil(fraction * sorted.length) - 1];
   return latency === undefined ? NaN : roundToMicroseconds(latency);
@@ -82,7 +85,8 @@ function quantile(sorted: Float64Array, fraction: number): number {
 /**
  * Returns the metrics of a run.
  *
- * @param latencies The latencies by name, in ms.
+ * @param messages The total message counts of the regular load.
+ * @param latencies The latencies by name, in ms. Names without samples are omitted.
  */
 export function computeMetrics(
   history: readonly HistoryEntry[],
@@ -110,6 +114,7 @@ export function computeMetrics(
  * @param history Operations `add` and `read`.
  */
 export function stableLatencies(history: readonly HistoryEntry[]): number[] {
+  // Only the regular load's additions are measured, but any read can show their spread.
   return measurePropagation(
     history.filter((entry) => entry.f === "read" || isMeasured(entry)),
   ).latenciesMs;

@@ -32,7 +32,7 @@ export const INVARIANTS = {
 /** The name of an invariant. */
 export type Invariant = keyof typeof INVARIANTS;
 
-/** The RPC checker's interface to the simulated process that runs a node. */
+/** The RPC oracle's interface to the simulated process that runs a node. */
 export interface OracleWorld {
   /** Returns the time on the node's clock, in ms. */
   now(): number;
@@ -53,8 +53,8 @@ export interface OracleWorld {
   isCatchingUp(): boolean;
   /**
    * Returns the last time at which a pause, other work or backpressure blocked the
-   * process, in ms on the node's clock. Ongoing backpressure first advances that
-   * time to now.
+   * process, in ms on the node's clock. If there is backpressure now, this records
+   * and returns the current time.
    */
   heldUpUntilMs(): number;
   /** Counts a rare event. */
@@ -64,7 +64,7 @@ export interface OracleWorld {
 }
 
 /**
- * The node's settings and timing bounds, which determine what the checker
+ * The node's settings and timing bounds, which determine what the oracle
  * tolerates.
  */
 export interface ObservedLimits {

@@ -28,7 +28,9 @@ interface FinalState {
  * - `read-linearizability`: a read includes all entries that were committed before
  *   the request.
  *
- * At the end, all members must have the same log, completely committed.
+ * At the end, every node with a `Replica` must be a member. They must agree on the
+ * term, the leader and the end of the log, which must be fully committed and end in
+ * the current term. A violation of these rules is reported as `log-matching`.
  */
 export function raftChecks(): Check[] {
   const checker = new RaftChecker();
@@ -45,6 +47,7 @@ export function raftChecks(): Check[] {
   });
 }
 
+/** Evaluates all properties, and leaves the results in `checker.problems`. */
 function checkStep(
   checker: RaftChecker,
   nodes: ReadonlyMap<string, AnyNode>,
@@ -61,7 +64,7 @@ function checkStep(
   checker.check(members, steppedMember);
 }
 
-/** Checks that all nodes are members and have the same, settled log. */
+/** Checks that all Raft nodes are members and have the same, settled state. */
 function checkConverged(
   nodes: ReadonlyMap<string, AnyNode>,
 ): string | undefined {

@@ -51,8 +51,8 @@ export function refusedAdds(history: readonly HistoryEntry[]): HistoryEntry[] {
 export function successfulReads(
   history: readonly HistoryEntry[],
 ): HistoryEntry[] {
-  const others = history.filter(({ final }) => !final);
-  return [...finalReads(history), ...others]
+  const nonFinal = history.filter(({ final }) => !final);
+  return [...finalReads(history), ...nonFinal]
     .filter(({ f, status }) => f === "read" && status === "ok");
 }
 
@@ -70,7 +70,8 @@ export function noFinalRead(check: string): Finding[] {
 
 /**
  * Maps each successful read to the latest read that the same node answered before
- * the read began. Reads from before a restart don't count.
+ * the read began. "Latest" refers to the order of `history`. Both reads must have
+ * been handled by one incarnation of the node. Reads without a predecessor are omitted.
  */
 export function previousReads(
   history: readonly HistoryEntry[],

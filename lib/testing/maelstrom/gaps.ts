@@ -7,7 +7,7 @@ import { type HistoryEntry, requestTypeOf } from "../checkers/history.ts";
 import type { MissingEvidence, TestWorkload } from "./test_workload.ts";
 
 /**
- * A gap in which some nodes served none of the final requests, which check a node's
+ * A gap in which some nodes had no successful final request, which checks a node's
  * state at the end of a test. The field names are part of Gyre's JSON output.
  */
 export interface FinalGap {
@@ -18,14 +18,21 @@ export interface FinalGap {
   nodes: readonly string[];
   /** The size of the cluster, as in "2 of 5 nodes". */
   of: number;
-  /** Whether each node in `nodes` was sent final requests and replied to none. */
+  /** Whether each node in `nodes` was sent final requests and all of them timed out. */
   isSilent: boolean;
 }
 
 /** The reason why a valid history proves less than it should. */
 export type Gap = FinalGap | { kind: MissingEvidence | "no-request" };
 
-/** Returns the most serious gap of a valid history, if it has one. */
+/**
+ * Returns the most serious gap of a valid history, if it has one. In order:
+ *
+ * 1. There were no requests.
+ * 2. Final requests were sent, but succeeded on no node.
+ * 3. The workload lacks evidence of its own.
+ * 4. Final requests succeeded on only some nodes.
+ */
 export function findGap(
   workload: TestWorkload,
   history: readonly HistoryEntry[],
@@ -43,23 +50,24 @@ function findFinalGap(
   history: readonly HistoryEntry[],
   nodeIds: readonly string[],
 ): FinalGap | undefined {
-  // Follow-up requests, such as the commit after a poll, don't count.
+  // Follow-up requests, such as the commit after a poll, don't read a node's state.
   const finalRequests = history.filter(({ final, follows }) =>
     final && follows === undefined
   );
   if (!isNonEmpty(finalRequests)) return undefined;
   const requestsTo = (id: string) =>
     finalRequests.filter(({ node }) => node === id);
-  const hasServedNone = (id: string) =>
+  const hasNoSuccess = (id: string) =>
     requestsTo(id).every(({ status }) => status !== "ok");
-  const nodes = nodeIds.filter(hasServedNone);
+  const nodes = nodeIds.filter(hasNoSuccess);
   if (nodes.length === 0) return undefined;
-  const isSilent = nodes.map(requestsTo).every(wereAllIgnored);
+  const isSilent = nodes.map(requestsTo).every(haveAllTimedOut);
   const type = requestTypeOf(finalRequests[0]);
   return { kind: "no-final-read", type, nodes, of: nodeIds.length, isSilent };
 }
 
-/** Whether there is at least one request, and no request got a reply. */
-function wereAllIgnored(requests: readonly HistoryEntry[]): boolean {
-  return requests.length > 0 && requests.every(({ unanswered }) => unanswered);
+/** Whether there is at least one request, and every request timed out. */
+function haveAllTimedOut(requests: readonly HistoryEntry[]): boolean {
+  return requests.length > 0 &&
+    requests.every(({ unanswered }) => unanswered !== undefined);
 }

@@ -26,12 +26,12 @@ const LWW_REPLICA_COUNT = 2;
  * import { assertEquals } from "@std/assert";
  *
  * const kv = new LinKv();
- * const ask = (body: { type: string; [key: string]: unknown }) =>
+ * const send = (body: { type: string; [key: string]: unknown }) =>
  *   kv.handle({ src: "n1", dest: "lin-kv", body });
- * assertEquals(ask({ type: "read", key: "x" }).code, 20);
- * ask({ type: "write", key: "x", value: 1 });
- * assertEquals(ask({ type: "cas", key: "x", from: 2, to: 3 }).code, 22);
- * assertEquals(ask({ type: "read", key: "x" }), { type: "read_ok", value: 1 });
+ * assertEquals(send({ type: "read", key: "x" }).code, 20);
+ * send({ type: "write", key: "x", value: 1 });
+ * assertEquals(send({ type: "cas", key: "x", from: 2, to: 3 }).code, 22);
+ * assertEquals(send({ type: "read", key: "x" }), { type: "read_ok", value: 1 });
  * ```
  */
 export class LinKv implements Service {
@@ -40,7 +40,8 @@ export class LinKv implements Service {
   /**
    * Handles a request.
    *
-   * @param request A `read`, `write` or `cas`. Requests of other types get no reply.
+   * @param request A `read`, `write` or `cas`. Other types get no reply: the result
+   *   is then `undefined`, despite the declared type.
    */
   handle(request: Message): SendBody;
   // The public overload omits `undefined`, which only unsupported requests return.
@@ -63,7 +64,8 @@ export class LinTso implements Service {
   /**
    * Handles a request.
    *
-   * @param request A `ts`. Requests of other types get no reply.
+   * @param request A `ts`. Other types get no reply: the result
+   *   is then `undefined`, despite the declared type.
    */
   handle(request: Message): SendBody;
   // The public overload omits `undefined`, which only unsupported requests return.

@@ -16,7 +16,10 @@ export type TopologyShape =
   | "tree3"
   | "tree4";
 
-/** All of Maelstrom's topology shapes, its default first. */
+/**
+ * All of Maelstrom's topology shapes, its default first. Seeded searches pick from
+ * this list, so reordering it would change their runs.
+ */
 export const TOPOLOGY_SHAPES: readonly TopologyShape[] = [
   "grid",
   "line",
@@ -28,7 +31,8 @@ export const TOPOLOGY_SHAPES: readonly TopologyShape[] = [
 ];
 
 /**
- * Returns the neighbours of each node, as Maelstrom's `--topology` does.
+ * Returns the neighbours of each node, as Maelstrom's `--topology` does. As in
+ * Maelstrom, a line with a single node has no entry for that node.
  *
  * @example
  * ```ts
@@ -48,7 +52,6 @@ export function topology(
   shape: TopologyShape,
   nodes: readonly string[],
 ): Topology {
-  // Maelstrom returns an empty topology for a line with a single node.
   if (shape === "line" && nodes.length < 2) return {};
   const findNeighbours = NEIGHBOUR_FINDERS[shape];
   return Object.fromEntries(nodes.map((node, index) => {
@@ -75,14 +78,14 @@ const NEIGHBOUR_FINDERS: Record<TopologyShape, FindNeighbours> = {
   line: (index) => [index - 1, index + 1],
   total: (index, nodeCount) =>
     range(0, nodeCount).filter((other) => other !== index),
-  tree: tree(2),
-  tree2: tree(2),
-  tree3: tree(3),
-  tree4: tree(4),
+  tree: createTreeFinder(2),
+  tree2: createTreeFinder(2),
+  tree3: createTreeFinder(3),
+  tree4: createTreeFinder(4),
 };
 
 /** Connects each node to its parent and children in a tree that is filled row by row. */
-function tree(childrenPerNode: number): FindNeighbours {
+function createTreeFinder(childrenPerNode: number): FindNeighbours {
   return (index) => {
     const parent = Math.floor((index - 1) / childrenPerNode); // -1 for the root
     return [parent, ...range(childrenPerNode * index + 1, childrenPerNode)];

@@ -15,6 +15,7 @@ import { uniqueIdsTest } from "./workloads/unique_ids.ts";
 
 /** A workload's factory and its settings for `gyre test`. */
 export interface WorkloadEntry {
+  /** Creates the workload of one test. */
   create(options: WorkloadOptions): TestWorkload;
   /**
    * Whether the workload exists in Gyre but not in Maelstrom. Tests of such a
@@ -25,8 +26,8 @@ export interface WorkloadEntry {
   /** Command-line arguments that override the defaults of `gyre test`. */
   defaults?: readonly string[];
   /**
-   * The flags that `gyre test` rejects, because they would make the workload's
-   * checker unsound.
+   * The names, without `--`, of the flags that `gyre test` rejects because they would
+   * make the workload's checker unsound.
    */
   refused?: readonly string[];
   /** The error codes that a correct node may return in normal operation. */
@@ -54,7 +55,12 @@ export const WORKLOADS: Readonly<Record<string, WorkloadEntry>> = {
 /** The names of all workloads. */
 export const WORKLOAD_NAMES: readonly string[] = Object.keys(WORKLOADS);
 
-/** Creates the workload of one test. `name` is one of {@linkcode WORKLOAD_NAMES}. */
+/**
+ * Creates the workload of one test.
+ *
+ * @param name One of {@linkcode WORKLOAD_NAMES}.
+ * @throws {RangeError} If the workload is unknown.
+ */
 export function createWorkload(
   name: string,
   options: WorkloadOptions,

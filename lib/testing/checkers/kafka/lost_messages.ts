@@ -20,15 +20,20 @@ interface Scan {
   startOffset: Offset;
   /** The offsets that the polls returned. */
   offsets: Set<Offset>;
+  /** The latest poll, which may have failed. */
   lastPoll: Poll;
 }
 
 /**
- * Finds confirmed messages that are missing from a node's final polls.
+ * Finds confirmed messages that are missing from a node's final polls. A log is
+ * checked only if the node's polls reached its end, and only from the offset at which
+ * they started.
  *
+ * @param history All operations. A log whose last poll failed is not checked.
  * @param successful The successful operations whose results are well-formed.
  * @returns A problem for each lost message and node, or `undefined` if the check is
- *   inconclusive because no log with confirmed messages was polled to its end.
+ *   inconclusive because some logs have confirmed messages, but none of those logs
+ *   was polled to its end.
  */
 export function findLostMessages(
   history: readonly HistoryEntry[],
@@ -96,9 +101,9 @@ function returnedNoMessages(poll: Poll): boolean {
 }
 
 function reportLoss(send: Send, lastPoll: Poll): Problem {
-  const { key, value, result, index } = send;
+  const { key, value, result: offset, index } = send;
   const message = canonical(value);
   const text =
-    `${lastPoll.node}'s final polls lack ${message}, which operation ${index} sent to offset ${result} of key "${key}"`;
+    `${lastPoll.node}'s final polls lack ${message}, which operation ${index} sent to offset ${offset} of key "${key}"`;
   return keyProblem("missing-values", [lastPoll, send], text, key, [value]);
 }

@@ -12,7 +12,8 @@ export type Offsets = Record<string, Offset>;
 export type LogRecord = [offset: Offset, message: unknown];
 
 // In the following operation types, `f` is the operation's name and `value` is its
-// argument. `result` is present only if the operation succeeded.
+// argument. The type guards test only `f`, so callers may read `result` only if the
+// operation succeeded and passed `hasValidResult`.
 
 /** Appends the message `value` to a log. */
 export interface Send extends HistoryEntry {
@@ -49,18 +50,22 @@ export interface Batch {
   records: LogRecord[];
 }
 
+/** Whether an operation appends a message to a log. */
 export function isSend(entry: HistoryEntry): entry is Send {
   return entry.f === "send";
 }
 
+/** Whether an operation reads messages. */
 export function isPoll(entry: HistoryEntry): entry is Poll {
   return entry.f === "poll";
 }
 
+/** Whether an operation commits offsets. */
 export function isCommit(entry: HistoryEntry): entry is Commit {
   return entry.f === "commit";
 }
 
+/** Whether an operation lists committed offsets. */
 export function isListing(entry: HistoryEntry): entry is Listing {
   return entry.f === "committed";
 }
@@ -69,8 +74,10 @@ export function isListing(entry: HistoryEntry): entry is Listing {
 export function hasValidResult({ f, result }: HistoryEntry): boolean {
   if (f === "send") return isOffset(result);
   if (f === "commit") return true;
-  const isValid = f === "poll" ? isLogRecordsOrNull : isInteger;
-  return isObject(result) && Object.values(result).every(isValid);
+  if (!isObject(result)) return false;
+  if (f === "poll") return Object.values(result).every(isLogRecordsOrNull);
+  // A listing may report -1 for a log without a committed offset.
+  return Object.values(result).every(isInteger);
 }
 
 function isLogRecordsOrNull(value: unknown): boolean {
@@ -94,6 +101,7 @@ export function positionId(key: string, offset: Offset): string {
   return `${offset} ${key}`;
 }
 
+/** Returns the next offset, with the same numeric type. */
 export function offsetAfter(offset: Offset): Offset {
   return typeof offset === "bigint" ? offset + 1n : offset + 1;
 }

@@ -34,11 +34,13 @@ export function reportConflict(
 
 /**
  * Returns up to two operations that explain the conflict:
- * - The last preceding operation that read or wrote a value incompatible with
- *   `stuckEntry`.
- * - The last operation that may have written a compatible value.
+ * - The last operation that succeeded before `stuckEntry` started, and read or wrote
+ *   an incompatible value. A read of a missing key has no value, so it doesn't count.
+ * - The last other operation that may have written a compatible value by the time
+ *   `stuckEntry` ended.
  *
- * For the history "write 1, write 2, read 1", these are "write 2" and "write 1".
+ * "Last" refers to the start time. For the history "write 1, write 2, read 1", the
+ * two operations are "write 2" and "write 1".
  */
 function findRelatedOperations(
   stuckEntry: HistoryEntry,
@@ -56,8 +58,8 @@ function findRelatedOperations(
     const hadSucceeded = entry.status === "ok" &&
       entry.completedAt < stuckEntry.invokedAt;
     if (!hadSucceeded) return false;
-    const keyExisted = valueAfter(entry) !== null;
-    return keyExisted && !leavesCompatibleValue(entry);
+    const leavesValue = valueAfter(entry) !== null;
+    return leavesValue && !leavesCompatibleValue(entry);
   });
   const lastCompatibleWrite = sortedByStart.findLast((entry) => {
     if (entry === stuckEntry) return false;
@@ -72,7 +74,7 @@ function findRelatedOperations(
 
 /**
  * Returns a read's result, or the `from` value of a `cas`. Returns `null` if the
- * node reported that the key does not exist.
+ * node reported that the key does not exist, or if there is no such value.
  */
 function expectedValue(entry: HistoryEntry): unknown {
   if (entry.code === ErrorCode.keyDoesNotExist) return null;

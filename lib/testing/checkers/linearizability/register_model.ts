@@ -8,8 +8,9 @@ import type { SequentialModel } from "./model.ts";
  * A register with `read`, `write` and `cas`; the value of `cas` is `[from, to]`.
  *
  * The initial state, `null`, means that the key does not exist. The error
- * `keyDoesNotExist` is valid only in that state. The error `preconditionFailed` is
- * valid only for a `cas` whose `from` differs from the current value.
+ * `keyDoesNotExist` is valid only in that state, and never for a `write`. The error
+ * `preconditionFailed` is valid only for a `cas` whose `from` differs from the current
+ * value. Operations that failed with any other error are ignored.
  */
 export const registerModel: SequentialModel<unknown> = {
   initial: null,
@@ -47,8 +48,9 @@ Object.defineProperties(registerModel, {
 });
 
 /**
- * The register model of Knossos, Maelstrom's linearizability checker. Failed
- * operations and reads that return `null` are compatible with every state.
+ * The register model of Knossos, Maelstrom's linearizability checker. Reads that
+ * return `null` are compatible with every state. The model has no `constrainsState`,
+ * so the checker drops all failed operations before it calls `step`.
  */
 export const lenientRegisterModel: SequentialModel<unknown> = {
   initial: registerModel.initial,
@@ -70,6 +72,7 @@ function isErrorConsistent(state: unknown, entry: HistoryEntry): boolean {
   if (entry.code === ErrorCode.keyDoesNotExist) {
     return entry.f !== "write" && state === null;
   }
+  // `constrainsState` admits only one other error, `preconditionFailed`.
   if (entry.f !== "cas") return false;
   const [from] = casArguments(entry);
   return !isEqual(from, state);

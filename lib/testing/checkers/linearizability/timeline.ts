@@ -9,17 +9,23 @@ const BITS_PER_WORD = 32;
  */
 export const NEVER = Infinity;
 
-/** A link of the doubly linked list. */
-interface Link {
-  entry: HistoryEntry;
-  time: number;
-  previous: { next: Call | Return | undefined };
+/** The head of the list, or a link in it. */
+interface Predecessor {
   next: Call | Return | undefined;
+}
+
+/** A link of the doubly linked list. */
+interface Link extends Predecessor {
+  entry: HistoryEntry;
+  /** The time of the call or return, in ms. */
+  time: number;
+  previous: Predecessor;
 }
 
 /** The start of an operation. */
 export interface Call extends Link {
   kind: "call";
+  /** The position in the timeline's history, which may differ from `entry.index`. */
   historyIndex: number;
   end: Return;
 }
@@ -34,7 +40,7 @@ interface Return extends Link {
  * link remembers its neighbours, so backtracking restores it in O(1).
  */
 export class Timeline {
-  readonly #head: Link["previous"] = { next: undefined };
+  readonly #head: Predecessor = { next: undefined };
   /** A bit set of the removed operations, indexed by `historyIndex`. */
   readonly #removedBits: Uint32Array;
 
@@ -90,6 +96,7 @@ export class Timeline {
     this.#removedBits[word]! ^= 1 << (historyIndex % BITS_PER_WORD);
   }
 
+  /** Creates a call and its return. The constructor sets their real neighbours. */
   #createCall(entry: HistoryEntry, historyIndex: number): Call {
     const end: Return = {
       kind: "return",

@@ -17,7 +17,10 @@ export interface Access {
   entry: HistoryEntry;
   /** The key as canonical JSON. */
   key: string;
-  /** The value read, if the transaction's first operation on the key was a read. */
+  /**
+   * The value read, if the transaction succeeded and its first operation on the key
+   * was a read. A missing key is read as `null`.
+   */
   read?: unknown;
   /** The last value that the transaction wrote to the key. */
   written?: unknown;
@@ -54,7 +57,7 @@ export function listAccesses(entry: HistoryEntry): Access[] {
   return [...accesses.values()];
 }
 
-/** Maps each version to the transaction that wrote it. */
+/** Maps each version to the transaction that wrote it. Assumes that writes are unique. */
 export function indexWriters(accesses: readonly Access[]): Writers {
   const writers = new Map<string, HistoryEntry>();
   for (const { entry, key, written } of accesses) {

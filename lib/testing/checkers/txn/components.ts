@@ -14,7 +14,9 @@ export class Vertex<T> {
   visitNumber = UNVISITED;
   /** The lowest `visitNumber` of any vertex on the stack known to be reachable from here. */
   lowLink = UNVISITED;
+  /** The index in `successors` of the next edge to follow. */
   nextSuccessorIndex = 0;
+  /** Whether the vertex has been visited but not yet assigned to a component. */
   isOnStack = false;
 
   constructor(value: T) {
@@ -61,9 +63,11 @@ export function findCyclicComponents<T>(vertices: Iterable<Vertex<T>>): T[][] {
     for (let vertex = path.at(-1); vertex; vertex = path.at(-1)) {
       const next = vertex.successors[vertex.nextSuccessorIndex];
       vertex.nextSuccessorIndex++;
-      if (next === undefined) leave(vertex);
-      else if (next.visitNumber === UNVISITED) enter(next);
-      else if (next.isOnStack) {
+      if (next === undefined) {
+        leave(vertex);
+      } else if (next.visitNumber === UNVISITED) {
+        enter(next);
+      } else if (next.isOnStack) {
         vertex.lowLink = Math.min(vertex.lowLink, next.visitNumber);
       }
     }

@@ -5,6 +5,7 @@ import { findCyclicComponents, Vertex } from "./components.ts";
 /** A path, as a linked list from its end back to its start. */
 interface Path<V, L> {
   end: V;
+  /** The number of edges. */
   length: number;
   /** Absent if the path has no edges. */
   lastEdge?: { label: L; prefix: Path<V, L> };
@@ -53,6 +54,7 @@ export class Graph<V, L = void> {
    * `undefined` if there is no path with 1 to `maxLength` edges.
    */
   shortestPath(from: V, to: V, maxLength = Infinity): L[] | undefined {
+    // `from` starts unvisited, so that a path can return to it and form a cycle.
     const visited = new Set<V>();
     const queue: Path<V, L>[] = [{ end: from, length: 0 }];
     // The loop also visits the paths that it appends to the queue.
@@ -86,10 +88,12 @@ export class Graph<V, L = void> {
   }
 }
 
+/** A shared factory, so that `Graph.add` doesn't allocate a closure for each edge. */
 function createMap<Key, Value>(): Map<Key, Value> {
   return new Map();
 }
 
+/** Returns the labels of a path's edges, from its start to its end. */
 function collectLabels<V, L>(path: Path<V, L>): L[] {
   const labels: L[] = [];
   for (let edge = path.lastEdge; edge; edge = edge.prefix.lastEdge) {

@@ -29,13 +29,13 @@ export interface ListHistory {
  * from committed transactions.
  */
 export function collectLists(
-  all: readonly HistoryEntry[],
+  transactions: readonly HistoryEntry[],
   committed: readonly HistoryEntry[],
 ): Iterable<ListHistory> {
   const lists = new Map<string, ListHistory>();
   const getOrCreateList = (key: string) =>
     getOrInsert(lists, key, () => ({ key, appends: new Map(), reads: [] }));
-  for (const append of all.flatMap(listWrites)) {
+  for (const append of transactions.flatMap(listWrites)) {
     getOrCreateList(append.key).appends.set(append.value, append);
   }
   for (const reader of committed) {
@@ -52,7 +52,7 @@ export function collectLists(
   return lists.values();
 }
 
-/** Returns the elements of a read's result. A result of `null` is an empty list. */
+/** Returns the elements of a read's result. A non-array, such as `null`, has none. */
 export function toElements(result: unknown): string[] {
   return Array.isArray(result) ? result.map(canonical) : [];
 }
@@ -72,6 +72,7 @@ export function describeRead({ reader, elements }: ListRead): string {
  * Builds the problem report for an invalid read.
  *
  * @param clause The rest of a sentence such as "operation 3 (n1) read [1,2] of key 7, …".
+ * @param values The offending values, parsed rather than as canonical JSON.
  * @param conflicting A transaction that the read contradicts.
  */
 export function reportInvalidRead(

@@ -13,7 +13,7 @@ import { completedOperations, versionId } from "./operations.ts";
 interface Update {
   entry: HistoryEntry;
   key: string;
-  /** The value that the transaction read first. */
+  /** The value that the transaction read first, with `[]` normalized to `null`. */
   valueRead: string;
 }
 
@@ -62,6 +62,7 @@ function reportLostUpdate(updates: NonEmpty<Update>): Problem {
   const operationNumbers = entries.map(({ index }) => index).join(" and ");
   const text =
     `operations ${operationNumbers} each read ${valueRead} of key ${key} and then overwrote it`;
+  // A problem lists the faulty operation first, so start with the last update.
   return keyProblem(
     "lost-update",
     entries.toReversed(),

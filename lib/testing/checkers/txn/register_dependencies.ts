@@ -16,11 +16,12 @@ import { orderByRealTime, type VersionOrders } from "./version_orders.ts";
 /**
  * Returns the dependencies that can be part of a prohibited cycle.
  *
- * @param accesses The accesses of the committed transactions.
+ * @param committedAccesses The accesses of the committed transactions.
  * @param possiblyCommitted The transactions that committed or may have committed.
+ * @param orders The order of each register's values, without real-time constraints.
  */
 export function inferDependencies(
-  accesses: readonly Access[],
+  committedAccesses: readonly Access[],
   possiblyCommitted: readonly HistoryEntry[],
   orders: VersionOrders,
   { readers, prohibited, likeElle }: ReadContext,
@@ -28,19 +29,20 @@ export function inferDependencies(
   // Under strict serializability, real time also orders a register's values,
   // including values written by transactions with an unknown outcome. Maelstrom's
   // checker Elle doesn't infer this order, so `likeElle` disables it.
-  const usesRealTime = prohibited.has("G2-item-realtime") && !likeElle;
+  const isStrictSerializable = prohibited.has("G2-item-realtime");
+  const usesRealTime = isStrictSerializable && !likeElle;
   const relevantAccesses = usesRealTime
     ? possiblyCommitted.flatMap(listAccesses)
-    : accesses;
+    : committedAccesses;
   const writers = indexWriters(relevantAccesses);
 
   const dependencies = new Dependencies();
   addWriteDependencies("ww", writers, orders, dependencies);
   // Read dependencies matter only if circular information flow (G1c) is prohibited.
-  // Anti-dependencies matter only if read skew (G-single-item) is prohibited.
   if (prohibited.has("G1c")) {
-    addReadDependencies(accesses, writers, dependencies);
+    addReadDependencies(committedAccesses, writers, dependencies);
   }
+  // Anti-dependencies matter only if read skew (G-single-item) is prohibited.
   if (prohibited.has("G-single-item")) {
     addAntiDependencies(readers, writers, orders, dependencies);
   }
@@ -82,9 +84,10 @@ function addReadDependencies(
 ): void {
   for (const { entry, key, read } of accesses) {
     if (read === undefined) continue;
-    const writer = writers.get(versionId(key, canonical(read)));
+    const value = canonical(read);
+    const writer = writers.get(versionId(key, value));
     if (writer === undefined) continue;
-    const label = `wrote ${canonical(read)} to key ${key}, read by`;
+    const label = `wrote ${value} to key ${key}, read by`;
     dependencies.add("wr", writer, entry, label, key);
   }
 }

@@ -1,14 +1,15 @@
 /** Computes the real-time order and the per-process order of operations. */
 import type { HistoryEntry } from "../history.ts";
 
-/** The time from an operation's request to its reply, or to `Infinity` without one. */
+/** The time from an operation's request to its reply, or to `Infinity` if its outcome is unknown. */
 type Interval = Pick<HistoryEntry, "invokedAt" | "completedAt">;
 
-/** Two operations, where `before` completed before `after` started. */
+/** Two operations, where `before` precedes `after` in real time or in their process. */
 export type OrderedPair<T> = [before: T, after: T];
 
 /** The start or the end of an operation. */
 interface Boundary<T> {
+  /** The simulated time, in ms. */
   time: number;
   entry: T;
   isStart: boolean;
@@ -16,7 +17,7 @@ interface Boundary<T> {
 
 /**
  * Returns the starts and ends of operations, ordered by time. An operation
- * without a reply has no end.
+ * with an unknown outcome has no end.
  */
 export function startsAndEnds<T extends Interval>(
   entries: readonly T[],
@@ -26,14 +27,14 @@ export function startsAndEnds<T extends Interval>(
     entry,
     isStart: true,
   }));
-  const ends = entries.filter(hasReply)
+  const ends = entries.filter(hasCompleted)
     .map((entry) => ({ time: entry.completedAt, entry, isStart: false }));
   // The sort is stable, so starts precede ends with the same time. An operation that
   // starts exactly when another ends therefore counts as concurrent with it.
   return [...starts, ...ends].sort((a, b) => a.time - b.time);
 }
 
-function hasReply({ completedAt }: Interval): boolean {
+function hasCompleted({ completedAt }: Interval): boolean {
   return completedAt < Infinity;
 }
 

@@ -26,7 +26,10 @@ interface FinalValues {
   disagreements: Problem[];
 }
 
-/** Determines each key's final value, and reports final reads that disagree. */
+/**
+ * Determines each key's final value, and reports the final reads that differ from
+ * the key's first one. Assumes that final transactions only read.
+ */
 export function compareFinalReads(accesses: readonly Access[]): FinalValues {
   const firstReads = new Map<string, Access>();
   const agreed = new Map<string, string>();
@@ -61,7 +64,7 @@ function reportDisagreement(
 /**
  * Infers version orders from the values read and written. Each written value follows
  * the initial value and any value that its transaction first read from the key. It
- * precedes the key's final value.
+ * precedes the key's final value, if that is known and is another written value.
  */
 export function orderByData(
   accesses: readonly Access[],
@@ -74,10 +77,11 @@ export function orderByData(
     const value = canonical(written);
     order.add(INITIAL_VALUE, value);
     if (read !== undefined) order.add(canonical(read), value);
-    const final = finalValues.get(key);
-    if (final === undefined) continue;
-    const wasOverwritten = final !== INITIAL_VALUE && final !== value;
-    if (wasOverwritten) order.add(value, final);
+    const finalValue = finalValues.get(key);
+    if (finalValue === undefined) continue;
+    // No write restores the initial value, so reading it at the end implies no order.
+    const wasOverwritten = finalValue !== INITIAL_VALUE && finalValue !== value;
+    if (wasOverwritten) order.add(value, finalValue);
   }
   return orders;
 }
@@ -101,6 +105,7 @@ function orderKeyByRealTime(accesses: readonly Access[]): Graph<string> {
     return { invokedAt, completedAt, read, written };
   });
   for (const [before, after] of realTimeOrder(intervals)) {
+    // A transaction leaves the value that it wrote, or else the value that it read.
     const earlier = canonical(before.written ?? before.read);
     for (const value of [after.read, after.written]) {
       if (value === undefined) continue;

@@ -29,7 +29,8 @@ const MISSING_KEY_REPLY = errorReply(
  * Works out the effect of a `read`, `write` or `cas`. The caller stores the new value.
  *
  * @param current The key's value; `undefined` if the key doesn't exist.
- * @param formatFrom Formats the `from` of a failed `cas` for its error text.
+ * @param formatFrom Formats the `from` of a failed `cas` for its error text. `lww-kv`
+ *   prints it differently from the other services.
  */
 export function evaluate(
   request: Body,
@@ -66,7 +67,7 @@ function errorReply(code: number, text: string): SendBody {
   return { type: "error", code, text };
 }
 
-/** Only `false` and `null` are falsy in Clojure. */
+/** Only `false` and `null` are falsy in Clojure. A missing field counts as `null`. */
 function isTruthy(value: unknown): boolean {
   return value !== undefined && value !== null && value !== false;
 }
@@ -74,9 +75,10 @@ function isTruthy(value: unknown): boolean {
 /** Formats a JSON value like Clojure's `pr-str`, which Maelstrom's error texts use. */
 function toEdn(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map(toEdn).join(" ")}]`;
+  // A `WholeFloat` is an object, but represents a number such as 1.0.
   if (isObject(value) && !(value instanceof WholeFloat)) {
     const entries = Object.entries(value)
-      .map(([key, part]) => `${toEdn(key)} ${toEdn(part)}`);
+      .map(([key, field]) => `${toEdn(key)} ${toEdn(field)}`);
     return `{${entries.join(", ")}}`;
   }
   if (value === undefined || value === null) return "nil";

@@ -6,11 +6,18 @@ import type { Chooser } from "../../../util/random.ts";
 import { evaluate, KV_TYPES, toClojureString } from "./kv_operations.ts";
 import type { Service } from "./service.ts";
 
+/** A value and the Lamport timestamp of its write. */
+interface Version {
+  timestamp: number;
+  value: unknown;
+}
+
 /** One of the replicas of `lww-kv`. */
 interface Replica {
-  /** The Lamport time of the replica's next write. */
+  /** The Lamport timestamp of the replica's next write. */
   clock: number;
-  values: Map<string, { time: number; value: unknown }>;
+  /** The latest version of each key. Keys are canonical JSON. */
+  values: Map<string, Version>;
 }
 
 /** Options of {@linkcode LwwKv}. */
@@ -58,7 +65,8 @@ export class LwwKv implements Service {
   /**
    * Handles a request.
    *
-   * @param request A `read`, `write` or `cas`. Requests of other types get no reply.
+   * @param request A `read`, `write` or `cas`. Other types get no reply: the result
+   *   is then `undefined`, despite the declared type.
    */
   handle(request: Message): SendBody;
   // The public overload omits `undefined`, which only unsupported requests return.
@@ -75,7 +83,7 @@ export class LwwKv implements Service {
       toClojureString,
     );
     if (newValue !== undefined) {
-      replica.values.set(key, { time: replica.clock++, value: newValue });
+      replica.values.set(key, { timestamp: replica.clock++, value: newValue });
     }
     return reply;
   }
@@ -87,12 +95,15 @@ export class LwwKv implements Service {
   }
 }
 
-/** Copies each value of `from` into `to`, unless `to` has a newer value. */
+/**
+ * Copies each value of `from` into `to`, unless `to` has a newer value. Also advances
+ * the clock of `to`, so that its next write is newer than the copied values.
+ */
 function merge(from: Replica, to: Replica): void {
   to.clock = Math.max(to.clock, from.clock);
   for (const [key, incoming] of from.values) {
     const existing = to.values.get(key);
-    if (existing === undefined || incoming.time >= existing.time) {
+    if (existing === undefined || incoming.timestamp >= existing.timestamp) {
       to.values.set(key, incoming);
     }
   }

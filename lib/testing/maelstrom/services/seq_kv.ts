@@ -20,20 +20,20 @@ const INITIAL_STATE = 0;
 
 /**
  * `seq-kv`: a sequentially consistent key-value store. Each update creates a new
- * state of the store. An operation that changes nothing runs against a random
- * state, no older than the last state that its client saw. Any other operation runs
- * against the newest state. A client therefore sees states in order, but its reads
+ * state of the store. Each operation is tried against a random state, no older than
+ * the last state that its client saw. If it would change that state, it runs against
+ * the newest state instead. A client therefore sees states in order, but its reads
  * may be stale. Repeated reads eventually return the newest value.
  *
  * As in Maelstrom, only the last 32 states are kept, and a read of a discarded
- * state is served from a newer state. A client that is more than 32 states behind
+ * state is served from a newer state. A client that is 32 or more states behind
  * may therefore see a new value and then an older value.
  */
 export class SeqKv implements Service {
   readonly #random: Chooser;
   /** The versions of each key, oldest first. */
   readonly #versions: Map<string, Version[]> = new Map();
-  /** The number of the last state that each client saw. */
+  /** The number of the last state picked for each client, or created by it. */
   readonly #lastSeenStates: Map<string, number> = new Map();
   /** The number of the newest state. Each update increments it. */
   #newestState: number = INITIAL_STATE;
@@ -50,7 +50,8 @@ export class SeqKv implements Service {
   /**
    * Handles a request.
    *
-   * @param request A `read`, `write` or `cas`. Requests of other types get no reply.
+   * @param request A `read`, `write` or `cas`. Other types get no reply: the result
+   *   is then `undefined`, despite the declared type.
    */
   handle(request: Message): SendBody;
   // The public overload omits `undefined`, which only unsupported requests return.
@@ -92,10 +93,13 @@ export class SeqKv implements Service {
     while (isOldestSuperseded(versions, lastForgotten)) versions.shift();
   }
 
-  /** Maps a forgotten state to the newer one that has taken its slot in Maelstrom's ring buffer. */
+  /**
+   * Maps a forgotten state to the newer one that has taken its slot in Maelstrom's
+   * ring buffer. A remembered state maps to itself.
+   */
   #toRememberedState(state: number): number {
-    return this.#newestState -
-      (this.#newestState - state) % REMEMBERED_STATE_COUNT;
+    const age = this.#newestState - state;
+    return this.#newestState - (age % REMEMBERED_STATE_COUNT);
   }
 
   #valueIn(state: number, key: string): unknown {
