@@ -21,7 +21,7 @@ export type SendBody = { type: string; [key: string]: any };
  * type>_ok`. A `type` that was copied from the request or from another node's reply
  * is also replaced with that default, unless it is "error".
  */
-// deno-lint-ignore no-explicit-any -- as above
+// deno-lint-ignore no-explicit-any -- for the same reason as in `SendBody`
 export type ReplyBody = { type?: string | undefined; [key: string]: any };
 
 /**
@@ -53,7 +53,10 @@ export type TypedHandler<P, T extends RequestType<P>> = (
   limits: RpcOptions,
 ) => TypedResult<P, T> | PromiseLike<TypedResult<P, T>>;
 
-/** The handler of a type of request in a protocol. Every node can handle `init`, even if its protocol does not include it. */
+/**
+ * The handler of a type of request in a protocol. Every node can handle `init`,
+ * even if its protocol does not include it.
+ */
 export type HandlerOf<P, T> = T extends RequestType<P> ? TypedHandler<P, T>
   : TypedHandler<InitProtocol, "init">;
 

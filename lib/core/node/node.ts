@@ -630,7 +630,7 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
   connect(transport: Transport): void {
     FORMS.connect.check(arguments, this);
     this.#sender.transport = transport;
-    this.#log.markConnected();
+    this.#log.onConnected();
   }
 
   /**

@@ -6,16 +6,18 @@ import { MISTAKE_PREFIX } from "../../util/mistakes.ts";
 import type { LogFacts } from "./log_facts.ts";
 import type { LogLevel } from "./options.ts";
 
+/** `place` is the position in the source code at which an error was thrown. */
 type LogArgs = [level: LogLevel, text: string, place?: string];
 
-/** Writes log lines. It never throws, even if the user's log does. */
+/** Writes log lines. It never throws, even if the user's logger does. */
 export class NodeLog {
   readonly #output: (...args: LogArgs) => unknown;
   readonly #onFacts: (facts: LogFacts) => void;
   #failureCount = 0;
+  /** Whether `#output` is running. */
   #isWriting = false;
   #isConnected = false;
-  /** The warning about an id that was read before `init`. */
+  /** The warning about the first property that was read before `init`. */
   #earlyReadWarning: string | undefined;
 
   /** @param onFacts Called with a log line's structured data, just before the line is written. */
@@ -27,13 +29,13 @@ export class NodeLog {
     this.#onFacts = onFacts;
   }
 
-  /** The number of errors that the user's code has thrown. */
+  /** The number of reported failures, plus the errors thrown by the user's logger. */
   get failureCount(): number {
     return this.#failureCount;
   }
 
   write(...args: LogArgs): void {
-    const output = this.#output; // so that the user's log doesn't get this object as `this`
+    const output = this.#output; // so that the user's logger doesn't get this object as `this`
     this.#isWriting = true;
     guard(() => output(...args), () => this.#failureCount++);
     this.#isWriting = false;
@@ -53,6 +55,7 @@ export class NodeLog {
     this.#failureCount++;
     const text = `${culprit} failed: ${describeError(error)}`;
     const place = errorLocation(error);
+    // Without a place, the logger gets two arguments, not a third that is `undefined`.
     if (place) this.writeWithFacts({ ...facts, place }, "error", text, place);
     else this.writeWithFacts(facts, "error", text);
     const stack = stackOf(error);
@@ -84,7 +87,7 @@ export class NodeLog {
    * Called when the node gets a transport. Writes the deferred early-read warning,
    * if any, which the default logger would have dropped without a transport.
    */
-  markConnected(): void {
+  onConnected(): void {
     if (this.#isConnected) return;
     this.#isConnected = true;
     this.#writeEarlyReadWarningIfConnected();

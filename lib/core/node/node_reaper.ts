@@ -51,8 +51,11 @@ export function createReaper(
 }
 
 /**
- * Calls `then` once the transport has delivered all readable input. If the
- * transport fails, the error is logged and `then` is still called.
+ * Calls `then` once the transport has delivered all readable input. The call is
+ * synchronous unless the transport's `caughtUp` returns a promise. If `caughtUp`
+ * fails, the error is logged and `then` is still called.
+ *
+ * @param lateMs The delay with which the reaper's timer fired.
  */
 function afterInput(
   { sender, log }: ReaperParts,

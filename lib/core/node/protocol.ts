@@ -71,7 +71,10 @@ export type HandledType<P> = IsUntyped<P> extends true ? string
 export type HandledReply<P, T> = T extends keyof P ? ReplyFields<P, T>
   : InitProtocol["init"]["reply"];
 
-/** The fields of a handler's result that the protocol's reply does not have. `never` if the result may have any field. */
+/**
+ * The keys of a handler's result `R` that the reply's `Fields` lack, other than `type`
+ * and the ids. `never` if `R` is an error, is `void`, or has a string index signature.
+ */
 export type Surplus<R, Fields> = R extends Error | void ? never
   : string extends keyof R ? never
   : Exclude<

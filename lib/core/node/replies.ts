@@ -11,7 +11,7 @@ export interface Origin extends TimedRequest {
   msgId: number | undefined;
 }
 
-/** The origin of a request for which the time that it became readable is known. */
+/** The origin of a request with a known arrival time. */
 export interface TimedOrigin extends Origin {
   readableAt: number;
 }
@@ -42,26 +42,26 @@ export function chooseReplyType(
   return type ?? `${requestType}_ok`;
 }
 
-/** Returns the type of the request that a reply of this type answers. */
+/** Infers a request's type from its reply's type, by removing any `_ok` suffix. */
 export function requestTypeOf(replyType: unknown): string {
   return String(replyType).replace(/_ok$/, "");
 }
 
 /**
- * Rejects values that are not plain objects, such as an array, a `Map` or a `Date`.
+ * Checks that a value is a plain object or an instance of an ordinary class.
  *
- * @throws {TypeError} The value is not a plain object.
+ * @throws {TypeError} The value is a primitive, or a built-in such as an array or a `Map`.
  */
 export function checkReplyBody(body: unknown): asserts body is ReplyBody {
-  const kind = Object.prototype.toString.call(body);
-  if (kind === "[object Object]") return;
-  const shown = typeof body === "object" ? kind : show(body);
+  const tag = Object.prototype.toString.call(body);
+  if (tag === "[object Object]") return;
+  const shown = typeof body === "object" ? tag : show(body);
   throw new TypeError(
     `Cannot reply with ${shown}: a reply's body is an object with fields, such as { value: 1 }`,
   );
 }
 
-/** Rejects an RPC with an `in_reply_to`: the receiver would mistake it for a reply. */
+/** Throws if an RPC has an `in_reply_to`: the receiver would mistake it for a reply. */
 export function checkIsNotReply({ in_reply_to }: SendBody): void {
   if (in_reply_to === undefined || in_reply_to === null) return;
   const value = show(in_reply_to);

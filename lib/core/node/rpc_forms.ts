@@ -32,6 +32,7 @@ const CALLBACK_FORM = new CallForm(
 const MISPLACED_CALLBACK_WARNING =
   `the callback must be the third argument: use ${CALLBACK_FORM.text}`;
 
+/** The node whose `rpc` method was called. */
 interface Caller {
   unhandled(reason: unknown): void;
 }
@@ -58,7 +59,8 @@ function isOptionsOrAbsent(value: unknown): boolean {
 /**
  * Warns about a malformed call, then calls `rpc` with the arguments that were most
  * likely intended. Returns the `msg_id` if the third argument is a callback, and
- * otherwise a promise. An invalid `dest` or `body` throws or rejects, respectively.
+ * otherwise a promise. If `dest` or `body` is invalid, the callback form throws and
+ * the promise form rejects.
  *
  * @param rpc The method that was called.
  */
@@ -83,10 +85,8 @@ export function repairRpc(
   }
   const promise: Promise<Body> = call(toOptions(third));
   if (misplacedCallback) {
-    mistakeLoggerOf(node).warn(
-      MISPLACED_CALLBACK_WARNING,
-      MISPLACED_CALLBACK_WARNING,
-    );
+    const key = MISPLACED_CALLBACK_WARNING; // the text never varies
+    mistakeLoggerOf(node).warn(key, MISPLACED_CALLBACK_WARNING);
     promise.then(
       (reply) => misplacedCallback(undefined, reply),
       (error: RpcError) => misplacedCallback(error, undefined),
@@ -96,8 +96,8 @@ export function repairRpc(
 }
 
 /**
- * Converts an argument to options. A number is treated as a timeout; invalid values
- * are ignored.
+ * Converts an argument to options. A number in the range of valid timeouts becomes
+ * `timeoutMs`. Any other value that is not an options object is ignored.
  */
 function toOptions(value: unknown): RpcOptions {
   if (isOptions(value)) return value;

@@ -13,18 +13,20 @@ import { checkIsNotReply } from "./replies.ts";
 import { warnOfWallClock } from "./wall_clock.ts";
 
 interface PlannerParts {
+  /** The node whose log gets the warnings about options. */
   node: { now(): number };
   clock: Clock;
 }
 
 /** An RPC that is ready to be sent. It expires at `now + timeoutMs`. */
 interface Plan {
-  /** The body, with `deadline_ms` if the RPC has the option `deadline`. */
+  /** The body, with `deadline_ms` if the RPC has a finite `deadline`. */
   request: SendBody;
   now: number;
   timeoutMs: number;
 }
 
+/** Applies the node's default timeout and the caller's deadline to each RPC. */
 export class RpcPlanner {
   readonly defaultTimeoutMs: number;
   readonly #parts: PlannerParts;
@@ -53,7 +55,7 @@ export class RpcPlanner {
     const now = clock.now();
     const hasDeadline = deadline !== Infinity;
     if (!hasDeadline) return { request: body, now, timeoutMs };
-    const remainingMs = Math.min(timeoutMs, timeLeft(deadline, now));
+    const remainingMs = Math.min(timeoutMs, msUntil(deadline, now));
     if (remainingMs < 1) {
       throw new RpcError(ErrorCode.timeout, `no time is left to ask ${dest}`);
     }
@@ -68,7 +70,7 @@ export class RpcPlanner {
 }
 
 /** Returns the time until a deadline, in ms. Throws if the deadline is not a number. */
-function timeLeft(deadline: number, now: number): number {
+function msUntil(deadline: number, now: number): number {
   if (!isInRange(deadline, -Infinity, Infinity)) {
     const expected =
       "a time on the node's clock in ms, such as node.now() + 500";

@@ -7,7 +7,7 @@
 import { mistakeLoggerOf } from "../../util/mistakes.ts";
 import type { SendBody } from "./handler.ts";
 import type { Identity } from "./init.ts";
-import { type Sender, withId } from "./sender.ts";
+import { type Sender, withMsgId } from "./sender.ts";
 
 /** The parts of a node that an {@linkcode RpcSender} uses. */
 export interface RpcSenderParts {
@@ -60,7 +60,7 @@ export class RpcSender {
       const expectedReplier = mayForward ? undefined : dest;
       this.#callOverride(dest, body, { id, expectedReplier, state: "unused" });
     } else {
-      sender.writeOrReleaseId(identity.nodeId, dest, withId(body, id), id);
+      sender.writeOrReleaseId(identity.nodeId, dest, withMsgId(body, id), id);
     }
     this.#latestId = id;
   }
@@ -104,7 +104,7 @@ export class RpcSender {
     const { id, state: previousState } = ticket;
     ticket.state = "used"; // set first, because a transport may deliver synchronously
     try {
-      sender.write(identity.nodeId, dest, withId(body, id));
+      sender.write(identity.nodeId, dest, withMsgId(body, id));
     } catch (error) {
       ticket.state = previousState;
       throw error;

@@ -83,7 +83,7 @@ export class Rpcs {
     return id;
   }
 
-  /** Calls the callback that a reply belongs to. */
+  /** Passes a reply to its RPC's callback, if that RPC is still pending. */
   settle(reply: Message): ReplyOutcome {
     const outcome = this.#pending.settle(reply);
     if (outcome === "replied") this.#reaper.update();

@@ -53,7 +53,13 @@ export class Sender {
     expiresAt: number | undefined,
   ): number {
     const msgId = this.takeMsgId();
-    this.writeOrReleaseId(src, dest, withId(body, undefined), msgId, expiresAt);
+    this.writeOrReleaseId(
+      src,
+      dest,
+      withMsgId(body, undefined),
+      msgId,
+      expiresAt,
+    );
     return msgId;
   }
 
@@ -78,10 +84,13 @@ export class Sender {
   }
 
   /**
-   * Sends a message with the most specific method that the transport has.
+   * Sends a message through the first of these methods that the transport has:
+   * `sendReply` (only if the message expires), `sendTo`, `send`.
    *
    * @param src The node's id, which is unknown before `init`.
    * @param expiresAt The time after which a reply to a client must not be sent.
+   * @throws {NotConnectedError} The node has no transport.
+   * @throws {Error} The node has no id yet, or encoding or sending fails.
    */
   write(
     src: string | undefined,
@@ -102,14 +111,18 @@ export class Sender {
     } else if (transport.sendTo !== undefined) {
       const { in_reply_to, msg_id }: Body = body;
       const isReply = in_reply_to !== undefined;
-      transport.sendTo(line, dest, isReply ? undefined : msg_id);
-    } else transport.send(line);
+      // A reply has a `msg_id` too, but expects no answer.
+      const rpcId = isReply ? undefined : msg_id;
+      transport.sendTo(line, dest, rpcId);
+    } else {
+      transport.send(line);
+    }
     this.#sentCount++;
   }
 }
 
 /** Copies a body, and replaces or clears its `msg_id`. Ids that are `null` are removed. */
-export function withId(body: SendBody, msgId: number | undefined): SendBody {
+export function withMsgId(body: SendBody, msgId: number | undefined): SendBody {
   const copy = copyOf(body);
   // The condition avoids adding `msg_id: undefined` to a body without an id.
   if (copy["msg_id"] !== msgId) copy["msg_id"] = msgId;

@@ -6,11 +6,16 @@ import { onAbort } from "../../util/on_abort.ts";
 import { createShutdownError } from "../../util/shut_down.ts";
 import type { NodeLog } from "./node_log.ts";
 
+interface PeriodicTask {
+  start(): void;
+  stop(): void;
+}
+
 /** The timers of a node: see {@linkcode Node.every}, {@linkcode Node.after} and {@linkcode Node.sleep}. */
 export class Timers {
   readonly #clock: Clock;
   readonly #log: NodeLog;
-  readonly #periodicTasks: Set<{ start(): void; stop(): void }> = new Set();
+  readonly #periodicTasks: Set<PeriodicTask> = new Set();
   /** The functions that cancel the calls of {@linkcode Timers.after}. */
   readonly #delayCancellers: Set<() => void> = new Set();
   /** The functions that reject the promises of {@linkcode Timers.sleep}. */
@@ -45,17 +50,19 @@ export class Timers {
    */
   every(ms: number, fn: () => unknown): () => void {
     checkDuration(ms, "ms");
-    let cancel: (() => void) | undefined;
+    const intervalMs = Math.ceil(ms);
+    let cancelTimer: (() => void) | undefined;
     const tick = () => {
-      cancel = this.#clock.setTimer(tick, Math.ceil(ms));
+      // Schedule first, so that `fn` can cancel the next tick by stopping the task.
+      cancelTimer = this.#clock.setTimer(tick, intervalMs);
       this.#log.guard("periodic work", fn);
     };
-    const task = {
+    const task: PeriodicTask = {
       start: () => {
-        cancel ??= this.#clock.setTimer(tick, Math.ceil(ms));
+        cancelTimer ??= this.#clock.setTimer(tick, intervalMs);
       },
       stop: () => {
-        cancel?.();
+        cancelTimer?.();
         this.#periodicTasks.delete(task);
       },
     };

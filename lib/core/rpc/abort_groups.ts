@@ -19,7 +19,10 @@ export class AbortGroups {
   readonly #clock: Clock;
   readonly #cancel: (msgId: number, reason: RpcError) => void;
 
-  /** @param cancel Called for each RPC of an aborted signal, oldest first. RPCs that end before their turn are skipped. */
+  /**
+   * @param cancel Called for each RPC of an aborted signal, oldest first. RPCs that
+   * end before their turn are skipped.
+   */
   constructor(clock: Clock, cancel: (msgId: number, reason: RpcError) => void) {
     this.#clock = clock;
     this.#cancel = cancel;
@@ -75,6 +78,7 @@ export class AbortGroups {
   #cancelAll(signal: AbortSignal, ids: Iterator<number>): void {
     const reason = createAbortError(signal);
     runInTimeSlices(this.#clock, () => {
+      // A set's iterator is live, so it skips the RPCs that have left the group.
       const { done, value: msgId } = ids.next();
       if (!done) this.#cancel(msgId, reason);
       return !done;

@@ -31,14 +31,14 @@ interface ReapTimes {
   lastReapEndedAt: number;
 }
 
-/** Enough time to drain a full pipe. Granted even if the grace period is used up. */
+/** Enough time to drain a full pipe. Every reap gets this, or `graceMs` if less. */
 const MIN_WAIT_MS = 20;
 
 /** Returns the start of the grace period, which is never after `wokeAt`. */
 function startOfGrace(times: ReapTimes, graceMs: number): number {
   const { wokeAt, firstDeadline, lastReapEndedAt } = times;
   if (firstDeadline > lastReapEndedAt) return wokeAt;
-  // The first RPC fell due during the last reap, so it has been waiting since
+  // The first RPC was due when the last reap ended, so it has been waiting since
   // its deadline. A new grace period would add to that wait.
   const startForMinWait = Math.min(wokeAt, wokeAt + MIN_WAIT_MS - graceMs);
   return Math.max(firstDeadline, startForMinWait);
@@ -80,15 +80,15 @@ export class InputWait {
     const remainingMs = Math.ceil(this.#graceStart + graceMs - clock.now());
     if (remainingMs <= 0) return giveUp();
     afterInput(lateMs, end);
-    if (this.#currentWait !== wait) return; // there was no unread input
+    if (this.#currentWait !== wait) return; // the wait ended synchronously
     this.#currentWait.cancelTimer = clock.setTimer(giveUp, remainingMs);
   }
 
   /** Like `wait`, but yields to the event loop first, so that new input can arrive. */
   waitAfterTurn(then: () => void): void {
     const { clock } = this.#options;
-    const since = clock.now();
-    const resume = () => this.wait(clock.now() - since, then);
+    const yieldedAt = clock.now();
+    const resume = () => this.wait(clock.now() - yieldedAt, then);
     this.#currentWait = { cancelTimer: clock.setTimer(resume, 0) };
   }
 

@@ -36,7 +36,7 @@ export class ArrivalTimes {
   #isReading = false;
   /** Updated and used only during an overflow, which saves reading the clock. */
   #overflowReadBeganAt = 0;
-  /** The latest moment at which the input was known to be empty. */
+  /** The last time that the input counted as empty: a read ended, or a check found none. */
   #emptyAt: number;
   /** Input that is read up to `until` is assumed to date from `readableAt`. */
   #overflow: { readableAt: number; until: number } | undefined;
@@ -88,7 +88,7 @@ export class ArrivalTimes {
     this.#isReading = false;
     const emptyAt = this.#emptyAt;
     this.#emptyAt = now;
-    this.#dropEndedOverflow(now);
+    this.#clearOverflowIfEnded(now);
     const hasStartedChecks = this.#cancelCheck !== undefined;
     const hasStalled = hasStartedChecks && now - emptyAt > STALL_THRESHOLD_MS;
     const estimate = hasStalled ? emptyAt : now;
@@ -99,7 +99,7 @@ export class ArrivalTimes {
     return readableAt;
   }
 
-  #dropEndedOverflow(now: number): void {
+  #clearOverflowIfEnded(now: number): void {
     if (this.#overflow === undefined) return;
     const hadToWait = now - this.#overflowReadBeganAt > OVERFLOW_GAP_MS;
     if (hadToWait || now > this.#overflow.until) this.#overflow = undefined;

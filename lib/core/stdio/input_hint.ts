@@ -5,7 +5,7 @@ import { orElse } from "../../util/or_else.ts";
 /** Longer lines get no hint, because a hint may quote the whole line. */
 const MAX_LINE_LENGTH = 300;
 
-/** Matches a line that opens an object, and ends with a bracket, a comma or a colon. */
+/** Matches a line that opens an object, and ends with `{`, `[`, a comma or a colon. */
 const UNFINISHED_OBJECT = /^\s*\{(.*[{[,:])?\s*$/;
 
 type Fields = Record<string, unknown>;
@@ -17,6 +17,7 @@ type Fields = Record<string, unknown>;
  *
  * @param line A line that is not a valid message.
  * @param nodeId The node's id; `undefined` before `init`.
+ * @param nodeIds The ids of all nodes; ignored before `init`.
  */
 export function inputHint(
   line: string,
@@ -26,19 +27,19 @@ export function inputHint(
   if (line.length > MAX_LINE_LENGTH) return undefined;
   const dest = nodeId ?? "n1";
   // `init` makes a good example: every node answers it, even a second time.
-  const init = formatRequest(dest, {
+  const initLine = formatRequest(dest, {
     type: "init",
     node_id: dest,
     node_ids: nodeId === undefined ? [dest] : nodeIds,
   });
   if (startsMultilineObject(line)) {
-    return `write each message on one line, such as ${init}`;
+    return `write each message on one line, such as ${initLine}`;
   }
   const body = parseBareBody(line);
   if (body === undefined) return undefined;
   const hint = `put the body into an envelope: ${formatRequest(dest, body)}`;
   const needsInit = nodeId === undefined && body["type"] !== "init";
-  return needsInit ? `${hint} (but first send ${init})` : hint;
+  return needsInit ? `${hint} (but first send ${initLine})` : hint;
 }
 
 /**
@@ -64,6 +65,7 @@ function parseBareBody(line: string): Fields | undefined {
   if (!isObject(value)) return undefined;
   const hasOnlyBody = "body" in value && Object.keys(value).length === 1;
   const body = hasOnlyBody ? value["body"] : value;
+  // An object with a `body` field is a faulty envelope rather than a bare body.
   if (!isObject(body) || "body" in body) return undefined;
   return typeof body["type"] === "string" ? body : undefined;
 }

@@ -15,7 +15,7 @@ export interface MemoryRuntime {
 
 /**
  * The interval of idle checks, which run from an activity until the node is
- * idle.
+ * idle and the cooldown is over.
  */
 const CHECK_INTERVAL_MS = 1000;
 /**
@@ -28,8 +28,8 @@ const MIN_GROWTH_BYTES = 12 * 1024 * 1024;
  * With more pending RPCs than this, the memory is assumed to be still in use.
  */
 const MAX_IDLE_PENDING_RPCS = 1000;
-/** A larger heap takes too long to collect. */
-const MAX_HEAP_BYTES = 128 * 1024 * 1024;
+/** A heap with more live data takes too long to collect. */
+const MAX_LIVE_BYTES = 128 * 1024 * 1024;
 /**
  * The estimated garbage of a finished RPC and its callback. It is subtracted
  * from the heap size, because only live objects make a collection slow.
@@ -45,7 +45,8 @@ const COOLDOWN_FACTOR = 100;
 export class IdleCollector {
   readonly #countPendingRpcs: () => number;
   readonly #runtime: MemoryRuntime;
-  #rssAfterCollection: number;
+  /** The resident memory after the last collection, or else at construction. */
+  #baselineRssBytes: number;
   #cooldownEndsAt = 0;
   #activityCount = 0;
   /** The maximum number of pending RPCs since the last collection. */
@@ -58,7 +59,7 @@ export class IdleCollector {
   ) {
     this.#countPendingRpcs = countPendingRpcs;
     this.#runtime = runtime;
-    this.#rssAfterCollection = runtime.memoryUsage().rss;
+    this.#baselineRssBytes = runtime.memoryUsage().rss;
   }
 
   /**
@@ -75,7 +76,7 @@ export class IdleCollector {
     if (!isCheckScheduled) this.#scheduleCheck();
   }
 
-  /** Ends the checks. */
+  /** Cancels the scheduled check, if any. */
   stop(): void {
     this.#cancelTimer?.();
   }
@@ -91,7 +92,8 @@ export class IdleCollector {
     const isBusy = this.#activityCount > MAX_IDLE_ACTIVITY_COUNT;
     this.#activityCount = 0;
     if (isBusy || this.#runtime.now() < this.#cooldownEndsAt) {
-      return this.#scheduleCheck();
+      this.#scheduleCheck();
+      return;
     }
     this.#cancelTimer = undefined;
     if (this.#isWorthCollecting()) await this.#collect();
@@ -99,10 +101,10 @@ export class IdleCollector {
 
   #isWorthCollecting(): boolean {
     const { rss, heapUsed } = this.#runtime.memoryUsage();
-    const hasGrown = rss >= this.#rssAfterCollection + MIN_GROWTH_BYTES;
+    const hasGrown = rss >= this.#baselineRssBytes + MIN_GROWTH_BYTES;
     const liveBytes = heapUsed -
       this.#peakPendingRpcCount * GARBAGE_BYTES_PER_RPC;
-    const isQuickToCollect = liveBytes <= MAX_HEAP_BYTES;
+    const isQuickToCollect = liveBytes <= MAX_LIVE_BYTES;
     return hasGrown && isQuickToCollect &&
       this.#countPendingRpcs() <= MAX_IDLE_PENDING_RPCS;
   }
@@ -114,6 +116,6 @@ export class IdleCollector {
     await collect();
     const endedAt = now();
     this.#cooldownEndsAt = endedAt + COOLDOWN_FACTOR * (endedAt - startedAt);
-    this.#rssAfterCollection = memoryUsage().rss;
+    this.#baselineRssBytes = memoryUsage().rss;
   }
 }

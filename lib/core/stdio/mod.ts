@@ -52,7 +52,7 @@ export type { RunOptions, ServeOptions };
  * before startup doesn't fail, because the runtime replaces it with `/dev/null`. In
  * Deno, a stdout that another process has made non-blocking fails when it is full.
  * @throws {RangeError} `logLevel` is unknown.
- * @throws {TypeError} An option is unknown.
+ * @throws {TypeError} `options` has an unknown key.
  */
 export async function serve(
   node: AnyNode,
@@ -71,8 +71,8 @@ export async function serve(
  * `--max-line-bytes`, `--first-msg-id` and `--log-level`. If an option is invalid,
  * the program prints one line to stderr and ends.
  *
- * From this call on, `console.log` prints to stderr. That includes the set-up
- * function and modules that `load` imports.
+ * While the program runs, `console.log` prints to stderr, unless `output` is a stream
+ * other than stdout. That includes the set-up function and modules that `load` imports.
  *
  * @example A program with one node
  * ```ts ignore
@@ -98,10 +98,10 @@ export async function serve(
  * ```
  *
  * @param node The function that sets up the node, or workloads by name.
- * The first command-line argument selects a workload, by default the first.
+ * The first command-line argument selects a workload. The default is the first workload.
  * @param options The program's name, version, arguments, input and output.
  * @returns The exit code of {@linkcode serve}, or 2 for an invalid command line.
- * @throws {TypeError} An option is unknown.
+ * @throws {TypeError} `options` has an unknown key.
  */
 export async function run(
   node: SetUp | Readonly<Record<string, Subcommand>>,

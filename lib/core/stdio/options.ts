@@ -14,13 +14,13 @@ export interface ServeOptions {
   /**
    * The stream to read messages from.
    *
-   * @default {Deno.stdin}
+   * @default the process's stdin
    */
   input?: Input | undefined;
   /**
    * The stream to write messages to.
    *
-   * @default {Deno.stdout}
+   * @default the process's stdout
    */
   output?: Output | undefined;
   /**
@@ -32,7 +32,7 @@ export interface ServeOptions {
   /**
    * Maximum number of unwritten bytes, approximately. Beyond this limit,
    * sending fails with error 11 (temporarily unavailable). Reading pauses while
-   * the unwritten output exceeds half of the limit or 256 KiB.
+   * the unwritten output exceeds half of the limit or 256 KiB, whichever is less.
    *
    * @default {134_217_728}
    */

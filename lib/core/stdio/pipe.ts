@@ -14,7 +14,7 @@ import {
 } from "./pipe_parts.ts";
 import { Shutdown } from "./shutdown.ts";
 
-/** Runs a node until its input ends, and returns the exit code. */
+/** Runs a node until end of input, a signal or a stream error. Returns the exit code. */
 export function pipe(
   stdin: Input,
   lines: TransformStream<string, string>,
@@ -64,7 +64,7 @@ async function linesToNode(
   }
 }
 
-/** Replies are normally batched. A read of a single line takes a fast path. */
+/** Replies are batched, but a runtime may opt out for reads of a single line. */
 function shouldReplyAtOnce({ inbox, runtime }: PipeParts): boolean {
   return inbox.isSingleLine && runtime.writesLoneReplyAtOnce === true;
 }

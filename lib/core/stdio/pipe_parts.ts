@@ -60,7 +60,7 @@ export type ServedNode = Pick<
 export interface PipeSettings
   extends Pick<ServeOptions, "logLevel" | "maxLineBytes" | "maxOutputBytes"> {
   runtime: PipeRuntime;
-  /** Receives log lines of every level, regardless of `logLevel`. */
+  /** Must filter by level itself: `logLevel` only enables the pipe's `debug` lines. */
   log: (level: LogLevel, text: string) => unknown;
 }
 
@@ -113,7 +113,8 @@ export function buildParts(
     nodeClock: node,
     decoder: new InputDecoder({
       maxLineBytes,
-      onSkipped: (start, reason) => node.reject(start, new Error(reason)),
+      onSkipped: (lineStart, reason) =>
+        node.reject(lineStart, new Error(reason)),
     }),
     arrivalTimes: runtime.isSimulated ? undefined : new ArrivalTimes(loop),
   });

@@ -4,7 +4,7 @@ import { collectFlags } from "./program_flags.ts";
 import type { Program, Workloads } from "./program_types.ts";
 
 /** The number of a workload's own options that fit into the summary of `-h`. */
-const MAX_COMMON_OPTIONS = 2;
+const MAX_SUMMARY_OPTIONS = 2;
 
 /**
  * Returns the help content for the workload given on the command line, or for
@@ -37,7 +37,7 @@ export function describeProgram(program: Program): CommandLine {
       "The node's limits": ["max-pending", "max-running", "max-line-bytes"],
     },
     common: [
-      ...workloadOptionNames.slice(0, MAX_COMMON_OPTIONS),
+      ...workloadOptionNames.slice(0, MAX_SUMMARY_OPTIONS),
       "rpc-timeout",
       "log-level",
     ],
@@ -62,7 +62,7 @@ function describeWorkloads(
   const descriptions = Object.entries(workloads)
     .map(([workloadName, workload]) => [workloadName, workload.does]);
   const flags = collectFlags(program);
-  const idFlag = {
+  const firstMsgIdFlag = {
     ...flags["first-msg-id"],
     default: describeFirstMsgIds(workloads),
   };
@@ -74,7 +74,7 @@ function describeWorkloads(
       Commands: commands ?? {},
       Workloads: Object.fromEntries(descriptions),
     },
-    flags: { ...flags, "first-msg-id": idFlag },
+    flags: { ...flags, "first-msg-id": firstMsgIdFlag },
     notes: [`Run '${name} WORKLOAD --help' to see the workload's own options.`],
   };
   if (examples) overview.examples = examples;

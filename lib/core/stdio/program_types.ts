@@ -5,7 +5,7 @@ import type { AnyNode } from "../node/node.ts";
 /** Sets up a node: registers its handlers and periodic work. */
 export type SetUp = (node: AnyNode) => void;
 
-/** An option of one workload. */
+/** A command-line option of one workload: a choice, a duration or free text. */
 export type SubcommandOption =
   & {
     /** The option's help text, in lines of at most 56 characters. */

@@ -26,8 +26,8 @@ export interface MemoryUsage {
 }
 
 /**
- * Calls the global `setImmediate`. Importing it from `node:timers` would add 10
- * ms to Deno's startup. The global defers that cost to the first use of a
+ * Calls the global `setImmediate`. Importing it from `node:timers` would add
+ * 10 ms to Deno's startup. The global defers that cost to the first use of a
  * timer.
  */
 function setImmediate(fn: () => void): void {
@@ -68,12 +68,13 @@ export function retryWhileFull(write: Output["write"]): Output {
   };
 }
 
+/** V8's `gc` function. */
 type Gc = (options?: Record<"type" | "execution" | "flavor", string>) => void;
 
 /**
  * Collects all garbage and returns unused memory to the system, which an
  * ordinary collection does not. Before 2.9, Deno needs
- * `--v8-flags=--expose-gc` for this.
+ * `--v8-flags=--expose-gc` for this. Does nothing if `gc` is unavailable.
  */
 export async function collect(): Promise<void> {
   const gc = (globalThis as { gc?: Gc }).gc ?? await exposeGc();

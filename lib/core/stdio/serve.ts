@@ -38,7 +38,7 @@ export function connectTo(
 }
 
 /**
- * Serves a node until its input ends, and returns the exit code. A node that writes to
+ * Serves a node until it shuts down, and returns the exit code. A node that writes to
  * stdout owns the process, so it also gets the process's unhandled rejections.
  *
  * @param connect Connects the node to its streams. It must write to `options.output`.
@@ -62,10 +62,11 @@ export async function serveNode(
   }
 }
 
+/** Sets up the log, console and idle collector, runs the node, and cleans up. */
 async function serveInProcess(
   process: Process,
   node: AnyNode,
-  options: ServeOptions,
+  options: Omit<ServeOptions, "input" | "lines">,
   connect: Connect,
 ): Promise<number> {
   const {

@@ -10,6 +10,7 @@ import type { PipeParts } from "./pipe_parts.ts";
 /** Shutdown gives up on stdout if no write completes for this long. */
 const STALL_TIMEOUT_MS = 5000;
 
+/** Waits for a reason to stop a node, then closes the node and drains its output. */
 export class Shutdown {
   readonly #parts: PipeParts;
   #hasBegun = false;
@@ -41,17 +42,18 @@ export class Shutdown {
     await node.close();
     await inbox.stop();
     const writeError = await drain(outbox, runtime.eventLoop);
+    // Lost output is a failure, even if the shutdown began normally.
     const outcome = writeError ?? reason;
     if (outcome instanceof Error) {
       log("error", outcome.message);
       return 1;
     }
-    log("info", `stopped at ${outcome}: ${summarize(node.stats())}`);
+    log("info", `stopped at ${outcome}: ${summarizeStats(node.stats())}`);
     return 0;
   }
 }
 
-function summarize(stats: NodeStats): string {
+function summarizeStats(stats: NodeStats): string {
   const { registered, replied, reaped, cancelled, dropped_replies } = stats;
   const rpcs = plural(registered, "RPC");
   const parts = [
@@ -75,7 +77,8 @@ async function drain(
   while (outbox.unwrittenBytes > 0) {
     const writeCountBefore = outbox.writeCount;
     await waitAtMost(loop, outbox.flush(), STALL_TIMEOUT_MS);
-    if (outbox.writeCount === writeCountBefore) break;
+    const hasStalled = outbox.writeCount === writeCountBefore;
+    if (hasStalled) break;
   }
   if (outbox.failure) return toStdoutError(outbox.failure);
   if (outbox.unwrittenBytes === 0) return undefined;

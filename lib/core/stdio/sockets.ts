@@ -9,39 +9,42 @@ import type { Output } from "./outbox.ts";
 /** A call of `read` that has no result yet. */
 interface PendingRead {
   buffer: Uint8Array;
-  resolve(count: number | null): void;
+  resolve(byteCount: number | null): void;
   reject(error: Error): void;
 }
 
 /**
- * Reads stdin on demand. The socket reads at most one buffer ahead.
+ * Reads stdin on demand. The socket reads at most one buffer ahead. Calls of `read`
+ * must not overlap, and each needs a buffer of at least {@linkcode READ_BYTES}.
  *
  * @param open Opens stdin as a socket, or throws if that is not possible.
  */
 export function socketInput(
   open: (options: Net.SocketConstructorOpts & { fd: number }) => Net.Socket,
 ): Input {
-  const received = new Uint8Array(READ_BYTES);
+  const socketBuffer = new Uint8Array(READ_BYTES);
   let pendingRead: PendingRead | undefined;
   /**
    * A result that arrived while no read was pending. Its bytes are still in
-   * `received`.
+   * `socketBuffer`.
    */
-  let bufferedResult: { count: number | null } | undefined;
+  let bufferedResult: { byteCount: number | null } | undefined;
   let failure: Error | undefined;
 
   /**
    * Completes the pending read and returns true, or buffers the result and
-   * returns false if no read is pending. `count` is `null` at the end of the
+   * returns false if no read is pending. `byteCount` is `null` at the end of the
    * input.
    */
-  function deliver(count: number | null): boolean {
+  function deliver(byteCount: number | null): boolean {
     if (pendingRead === undefined) {
-      bufferedResult = { count };
+      bufferedResult = { byteCount };
       return false;
     }
-    if (count !== null) pendingRead.buffer.set(received.subarray(0, count));
-    pendingRead.resolve(count);
+    if (byteCount !== null) {
+      pendingRead.buffer.set(socketBuffer.subarray(0, byteCount));
+    }
+    pendingRead.resolve(byteCount);
     pendingRead = undefined;
     return true;
   }
@@ -51,7 +54,7 @@ export function socketInput(
     readable: true,
     writable: false,
     // The socket pauses if the callback returns `false`.
-    onread: { buffer: received, callback: deliver },
+    onread: { buffer: socketBuffer, callback: deliver },
   });
   socket.on("end", () => deliver(null));
   socket.on("error", (error) => {
@@ -66,13 +69,13 @@ export function socketInput(
         pendingRead = { buffer, resolve, reject };
       });
     }
-    const { count } = bufferedResult;
+    const { byteCount } = bufferedResult;
     bufferedResult = undefined;
-    if (count !== null) {
-      buffer.set(received.subarray(0, count));
+    if (byteCount !== null) {
+      buffer.set(socketBuffer.subarray(0, byteCount));
       socket.resume();
     }
-    return Promise.resolve(count);
+    return Promise.resolve(byteCount);
   }
   // `prompt` declares that reads complete on the main thread.
   return { prompt: true, read };

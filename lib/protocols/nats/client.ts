@@ -20,7 +20,7 @@ export async function importNatsLibrary(): Promise<NatsLibrary> {
   if (global.Deno?.build.standalone && !("require" in global)) {
     Object.assign(global, { require: createRequire(import.meta.url) });
   }
-  const [client, { NodeTransport }] = await Promise.all([
+  const [library, { NodeTransport }] = await Promise.all([
     loadModule("@nats-io/transport-node", import("@nats-io/transport-node")),
     loadModule(
       "@nats-io/transport-node/lib/node_transport.js",
@@ -29,12 +29,15 @@ export async function importNatsLibrary(): Promise<NatsLibrary> {
   ]);
   // The patches use members that the package's types declare differently.
   patchTls(NodeTransport.prototype as unknown as Transport);
-  return client;
+  return library;
 }
 
 /**
  * Awaits a module's import. If the module is not installed next to Gyre, falls
  * back to the running program's project.
+ *
+ * @param name The specifier for the fallback.
+ * @param loading The import. The caller starts it, because bundlers need a literal specifier.
  */
 async function loadModule<T>(
   name: string,
@@ -68,6 +71,6 @@ function isModuleNotFound(error: unknown): boolean {
  */
 function requireFromProject<T>(name: string): T {
   const require = createRequire(import.meta.url);
-  const [, program = ""] = process.argv;
-  return require(require.resolve(name, { paths: [program, process.cwd()] }));
+  const [, scriptPath = ""] = process.argv;
+  return require(require.resolve(name, { paths: [scriptPath, process.cwd()] }));
 }

@@ -49,23 +49,25 @@ export class ConflictState {
 
   /**
    * Compares the node's announcement, `own`, with each running node. Mutes or
-   * evicts the node, or starts or ends a standoff, according to the verdicts.
+   * evicts the node, or starts or ends a standoff, according to the verdicts. A muted
+   * node is unmuted once no verdict is "stop".
    */
   update(own: Presence, running: readonly Announcement[]): void {
-    const rivalsWith = (verdict: Verdict) =>
+    const rivalsWithVerdict = (verdict: Verdict) =>
       running.filter((other) => judgeConflict(own, other, running) === verdict);
-    const winners = rivalsWith("stop");
+    // A verdict applies to this node, so "stop" means that the other node wins.
+    const winners = rivalsWithVerdict("stop");
     if (isNonEmpty(winners)) return this.#muteOrEvict(own, winners);
     this.#mutedSinceRound = undefined;
-    const [rival] = rivalsWith("refuse");
+    const [rival] = rivalsWithVerdict("refuse");
     if (rival) this.#refuseClients(own, rival);
     else this.#acceptClients();
   }
 
   /**
-   * Returns whether a message may reach the node. During a standoff, also sends an
-   * error reply to a client's request, unless another process may serve the
-   * request.
+   * Returns whether a message may reach the node. A muted node gets none. During a
+   * standoff, only clients' requests are refused. They get an error reply, unless
+   * another process may serve them.
    */
   admitOrRefuse(line: string, endpoint: Endpoint): boolean {
     const { id, nodeIds, roster } = this.#options;

@@ -45,6 +45,7 @@ export function describeStop(
   rivals: NonEmpty<Presence>,
 ): string {
   const { id } = own;
+  // Prefer a rival with the same id or other settings: its message is more specific.
   const rival = rivals.find((other) => collides(own, other)) ?? rivals[0];
   const source = recoverySourceOf(rival);
   if (source && isRecoveredFrom(rival, own)) {
@@ -54,13 +55,14 @@ export function describeStop(
     return `the cluster has continued from the journal of ${source.id}, without that of ${id}. The journal of ${id} may hold acknowledged writes that the cluster lacks. If you can do without them: add --recover ${value}, which sets it aside and joins`;
   }
   if (collides(own, rival)) {
-    const process = describeProcess(rival);
+    const rivalProcess = describeProcess(rival);
     return describeMismatch(own, rival) ??
-      `${id} has been started again as ${process}: this one stops`;
+      `${id} has been started again as ${rivalProcess}: this one stops`;
   }
-  const others = joinWithAnd(rivals.map(({ id }) => id).sort());
+  const others = joinWithAnd(rivals.map((other) => other.id).sort());
   const problem = `${id} has the data of another cluster than ${others}`;
   const cluster = clusterOf(own);
+  // `--recover` needs a cluster and a journal to continue from.
   if (cluster === undefined || !own.replica?.raft?.hasJournal) {
     return `${problem}: to join them, start it again`;
   }

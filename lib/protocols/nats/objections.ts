@@ -15,7 +15,7 @@ import {
 export interface PlannedStart extends Settings {
   /** The ids of the nodes that this launcher starts (`--only`). */
   only: readonly string[];
-  /** Whether the user wants an empty cluster. */
+  /** Whether the user wants an empty cluster (`--new`). */
   isNew: boolean;
   /** The value of `--recover`. */
   recoverFrom?: RecoverValue | undefined;
@@ -41,13 +41,15 @@ export function findObjection(
 
 /**
  * Returns the ids of the planned nodes that must have run before, because `other`
- * has received messages from them.
+ * has received messages from them. Returns none if `other` is still starting.
  */
 export function findRestarted(
   { only }: PlannedStart,
   other: Presence,
 ): string[] {
-  return isServing(other) ? only.filter((id) => other.heard.includes(id)) : [];
+  return hasFinishedStarting(other)
+    ? only.filter((id) => other.heard.includes(id))
+    : [];
 }
 
 /**
@@ -83,21 +85,21 @@ function findNewClusterObjection(
   start: PlannedStart,
   other: Presence,
 ): string | undefined {
-  if (!start.isNew || !isServing(other)) return undefined;
+  if (!start.isNew || !hasFinishedStarting(other)) return undefined;
   // If all machines start with --new, the first machines may already be serving
   // when the last one starts.
   const isPartOfSameStart = other.isNew &&
     findRestarted(start, other).length === 0;
   if (isPartOfSameStart) return undefined;
-  const process = describeProcess(other);
-  return `--new is refused while ${other.id} is running (${process}): leave it out to join the cluster, or stop all nodes first`;
+  const otherProcess = describeProcess(other);
+  return `--new is refused while ${other.id} is running (${otherProcess}): leave it out to join the cluster, or stop all nodes first`;
 }
 
 /**
  * Whether a node has finished starting. A replica that is still waiting for a
  * cluster doesn't count, because it has no data to lose.
  */
-function isServing({ uptimeMs, replica }: Presence): boolean {
+function hasFinishedStarting({ uptimeMs, replica }: Presence): boolean {
   const hasAnsweredInit = uptimeMs !== undefined;
   return hasAnsweredInit && !replica?.waiting;
 }

@@ -18,12 +18,13 @@ export type Spent = Record<string, number>;
 /** Nodes, each with its own record of spent values. */
 type SpentRecords = readonly { spent?: Spent | undefined }[];
 
+/** `cluster` matches lazily, because `\w` would also consume the `_<number>` suffix. */
 const VALUE_PATTERN =
   /^(?<id>[\w-]+)@(?<cluster>\w+?)(?:_(?<number>[1-9]\d{0,8}))?$/;
 
 /**
- * Parses `NODE@CLUSTER` or `NODE@CLUSTER_NUMBER`. Returns `undefined` for invalid
- * text.
+ * Parses `<node>@<cluster>` or `<node>@<cluster>_<number>`. Returns `undefined` for
+ * invalid text.
  */
 export function parseRecoverValue(text: string): RecoverValue | undefined {
   const { id, cluster, number = "1" } = VALUE_PATTERN.exec(text)?.groups ?? {};
@@ -31,7 +32,7 @@ export function parseRecoverValue(text: string): RecoverValue | undefined {
   return { id, cluster, number: Number(number) };
 }
 
-/** Returns a value as the user types it. */
+/** Formats a value as the user types it, without the default number 1. */
 export function formatRecoverValue(
   { id, cluster, number }: RecoverValue,
 ): string {
