@@ -52,6 +52,10 @@ export function layOutBanners(rows: readonly Row[]): Banner[] {
   return banners;
 }
 
+/**
+ * Says that a fault ends. Mentions an overlapping fault of the same kind and
+ * node, because the effect then continues.
+ */
 function describeFaultEnd(
   ended: FaultEvent,
   stillActive: readonly FaultEvent[],

@@ -1,8 +1,12 @@
 /** A space-time diagram of a simulation, drawn from its trace. */
 import type { NonEmpty } from "../../util/non_empty.ts";
+import type { KnownEvent } from "../trace/known_event.ts";
 import { layOut } from "./layout.ts";
 import type { DiagramOptions } from "./options.ts";
 import { drawPages } from "./pages.ts";
+
+/** A line of a trace. Its fields are not validated. */
+type ParsedEvent = KnownEvent | { e: "complete" };
 
 /**
  * Draws a trace as SVG. Time runs downwards. Each client, node and service has
@@ -36,7 +40,9 @@ import { drawPages } from "./pages.ts";
  * assertEquals(diagram(trace).startsWith("<svg"), true);
  * ```
  *
+ * @param trace The events, as lines of JSON.
  * @param options The part to draw, and its appearance.
+ * @throws {SyntaxError} A line of the trace is not JSON.
  * @throws {RangeError} An option is out of range.
  */
 export function diagram(
@@ -49,8 +55,10 @@ export function diagram(
 /**
  * Draws a trace as {@linkcode diagram} does, and returns all pages.
  *
+ * @param trace The events, as lines of JSON.
  * @param options The part to draw, and its appearance.
  * @returns The SVG of each page, at least one.
+ * @throws {SyntaxError} A line of the trace is not JSON.
  * @throws {RangeError} An option is out of range.
  */
 export function diagrams(
@@ -64,9 +72,9 @@ function draw(
   trace: Iterable<string>,
   options: DiagramOptions,
 ): NonEmpty<string> {
-  const events = Array.from(trace, (line) => JSON.parse(line));
+  const events = Array.from(trace, (line): ParsedEvent => JSON.parse(line));
   // The completion of a client's operation is not drawn, and must not count
   // as an event of the chosen time span.
-  const relevant = events.filter(({ e }) => e !== "complete");
+  const relevant = events.filter((event) => event.e !== "complete");
   return drawPages(layOut(relevant, options));
 }

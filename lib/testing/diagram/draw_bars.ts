@@ -26,7 +26,7 @@ const OUTAGE_OPACITY = { crash: 0.6, pause: 0.3 };
 const MIN_HEIGHT = 1.5;
 /** The bars of concurrent RPCs lie side by side, in columns of this width. */
 const COLUMN_WIDTH = 5;
-const MAX_COLUMN = 9;
+const MAX_COLUMN_INDEX = 9;
 /**
  * The part of the gap between lanes that is reserved for outages and the first
  * column.
@@ -37,13 +37,14 @@ const RESERVED_WIDTH = 14;
 export function drawBar(bar: Bar, laneGap: number): string {
   const { fromY, toY, tooltip } = bar;
   return element("rect", {
-    ...chooseShape(bar, laneGap),
+    ...chooseAttributes(bar, laneGap),
     y: round(fromY),
     height: round(Math.max(MIN_HEIGHT, toY - fromY)),
   }, title(tooltip));
 }
 
-function chooseShape(
+/** Returns a bar's horizontal position, width and fill. */
+function chooseAttributes(
   { kind, laneX, column }: Bar,
   laneGap: number,
 ): Attributes {
@@ -58,7 +59,7 @@ function chooseShape(
   // The bars that don't fit before the next lane overlap in the last column.
   const availableWidth = Math.max(0, laneGap - RESERVED_WIDTH);
   const lastColumn = Math.min(
-    MAX_COLUMN,
+    MAX_COLUMN_INDEX,
     Math.floor(availableWidth / COLUMN_WIDTH),
   );
   const offset = Math.min(column, lastColumn) * COLUMN_WIDTH;

@@ -24,6 +24,10 @@ const SYMBOL_HEIGHT = 12;
 const SYMBOL_CENTRE = { x: SYMBOL_WIDTH / 2, y: -4 };
 const CAPTION_X = 28;
 
+const REPLY_STYLE = { stroke: "#555", "stroke-dasharray": "4 2" };
+/** One sample represents crashes and pauses, so it has their mean opacity. */
+const OUTAGE_STYLE = { fill: OUTAGE_BAR.colour, opacity: 0.45 };
+/** The colours of error replies, by caption. */
 const ERROR_COLOURS = new Map([
   ["refused", REFUSED_COLOUR],
   ["failed, or result unknown", FAILED_COLOUR],
@@ -77,8 +81,7 @@ function listArrowEntries({ arrows, colours }: Layout): Entry[] {
     entries.push({ symbol, caption });
   }
   if (arrows.some(({ isReply }) => isReply)) {
-    const dashed = { stroke: "#555", "stroke-dasharray": "4 2" };
-    entries.push({ symbol: drawSampleLine(dashed), caption: "reply" });
+    entries.push({ symbol: drawSampleLine(REPLY_STYLE), caption: "reply" });
   }
   if (arrows.some(({ end }) => end === "lost")) {
     entries.push({ symbol: translate(SYMBOL_CENTRE, CROSS), caption: "lost" });
@@ -95,8 +98,7 @@ function listBarEntries({ bars }: Layout): Entry[] {
     entries.push({ symbol, caption });
   }
   if (usedKinds.has("crash") || usedKinds.has("pause")) {
-    const style = { fill: OUTAGE_BAR.colour, opacity: 0.45 };
-    const symbol = drawSampleBar(OUTAGE_BAR.width, style);
+    const symbol = drawSampleBar(OUTAGE_BAR.width, OUTAGE_STYLE);
     entries.push({ symbol, caption: "node down or paused" });
   }
   return entries;

@@ -30,7 +30,8 @@ export class MessageStyler {
 
   constructor({ types = [], describe }: DiagramOptions) {
     this.#describe = describe;
-    for (const type of types) this.#assignColour(type);
+    // The listed types get the same colours whichever message comes first.
+    for (const type of types) this.#getOrAssignColour(type);
   }
 
   /**
@@ -51,15 +52,15 @@ export class MessageStyler {
     if (kind === "error") {
       return isDefinite(Number(code)) ? REFUSED_COLOUR : FAILED_COLOUR;
     }
-    return answer === "no" ? REFUSED_COLOUR : this.#assignColour(kind);
+    return answer === "no" ? REFUSED_COLOUR : this.#getOrAssignColour(kind);
   }
 
-  #assignColour(kind: string): string {
+  #getOrAssignColour(kind: string): string {
     return getOrInsert(this.colours, kind, () => this.#palette.next().value);
   }
 }
 
-/** Yields the items in order, and starts over after the last. */
+/** Yields the items in order, forever. `items` must not be empty. */
 function* cycle<T>(items: readonly T[]): Generator<T, never> {
   while (true) yield* items;
 }

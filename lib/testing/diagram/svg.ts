@@ -1,4 +1,7 @@
-/** Writes the markup of SVG elements. */
+/**
+ * Writes the markup of SVG elements. Functions that take a point round its y
+ * coordinate, and write its x coordinate as given.
+ */
 import { escape } from "../../util/html.ts";
 
 /** The control characters other than line feed and tab. */
@@ -46,12 +49,15 @@ export function line(from: Point, to: Point, style: Attributes): string {
   return element("line", { ...ends, ...style });
 }
 
-/** Returns a positioned part of a `text` element. */
+/** Returns a positioned part of a `text` element. Escapes the text. */
 export function tspan({ x, y }: Point, text: string): string {
   return element("tspan", { x, y: round(y) }, escapeXml(text));
 }
 
-/** Returns a `title` element, which viewers show as its parent's tooltip. */
+/**
+ * Returns a `title` element, which viewers show as its parent's tooltip.
+ * Escapes the text.
+ */
 export function title(text: string): string {
   return element("title", {}, escapeXml(text));
 }

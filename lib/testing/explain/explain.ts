@@ -43,9 +43,12 @@ export interface ExplainedRun {
  * import { describeCause, explain, gSetWorkload, Simulation } from "@gyre/node/sim";
  * import { assertEquals, assertStringIncludes } from "@std/assert";
  *
- * function setUp(node: Node) { // it tells no other node
+ * function setUp(node: Node) { // Bug: it never tells the other nodes.
  *   const value: unknown[] = [];
- *   node.on("add", ({ body }) => (value.push(body.element), {}));
+ *   node.on("add", ({ body }) => {
+ *     value.push(body.element);
+ *     return {};
+ *   });
  *   node.on("read", () => ({ value }));
  * }
  * const trace: string[] = [];
@@ -74,7 +77,10 @@ export function explain(run: ExplainedRun): Cause[] {
   return [...explanations, ...causes.filter(onlyListsOperations)];
 }
 
-/** Whether a cause only restates the operations of the finding. */
+/**
+ * Whether a cause comes from {@linkcode collectFacts}, which gathers the
+ * finding's operations instead of searching for a bug.
+ */
 function onlyListsOperations({ kind }: Cause): boolean {
   return RULES[kind].find === collectFacts;
 }

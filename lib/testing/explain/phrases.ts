@@ -1,10 +1,10 @@
 /**
  * Builds the sentences that describe a run, for the terminal and for web pages.
  */
-import type { HistoryEntry } from "../checkers/history.ts";
 import { canonicalStart } from "../../util/canonical.ts";
-import type { TracedMessage } from "./messages/message.ts";
 import { shorten } from "../../util/shorten.ts";
+import type { HistoryEntry } from "../checkers/history.ts";
+import type { TracedMessage } from "./messages/message.ts";
 
 /**
  * A sentence fragment: plain text, a time, or a reference to message number
@@ -12,9 +12,9 @@ import { shorten } from "../../util/shorten.ts";
  */
 export type Phrase = string | { atMs: number } | { text: string; m: number };
 
-/** The maximum length of a value in a sentence. */
+/** The default limit on the length of a value in a sentence. */
 const MAX_VALUE_LENGTH = 80;
-/** The maximum length of a message type or a value in a short label. */
+/** A tighter limit, for a message type or a value where space is short. */
 export const MAX_WORD_LENGTH = 40;
 /** The maximum length of a line that a node printed. */
 export const MAX_QUOTED_LINE_LENGTH = 300;

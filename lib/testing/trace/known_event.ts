@@ -48,6 +48,7 @@ export type FaultEvent = Fault & {
   t: number;
   e: "fault";
   fault: number;
+  /** The affected node, if the fault targets a single node. */
   node?: string;
 };
 

@@ -16,8 +16,10 @@ const WORD_BYTES = 4;
 // multiplication and a shift. Their constants come from FNV-1a and MurmurHash2.
 const LOW_SEED = 0x811c9dc5;
 const LOW_FACTOR = 0x01000193;
+const LOW_SHIFT = 15;
 const HIGH_SEED = 0x9747b28c;
 const HIGH_FACTOR = 0x5bd1e995;
+const HIGH_SHIFT = 13;
 
 /**
  * A stream of events, one JSON object per line. Each line is forwarded to an
@@ -77,14 +79,15 @@ export class Trace {
     const { written } = this.#encoder.encodeInto(chunk, this.#bytes);
     // Zero-pad the last word, which may still hold an earlier chunk's bytes.
     this.#bytes.fill(0, written, written + WORD_BYTES);
+    // Mix in the length, so that padding differs from real zero bytes.
     let low = this.#low ^ written;
     let high = this.#high;
     for (let i = 0; i < written; i += WORD_BYTES) {
       const word = this.#view.getUint32(i, /* littleEndian */ true);
       low = Math.imul(low ^ word, LOW_FACTOR);
-      low ^= low >>> 15;
+      low ^= low >>> LOW_SHIFT;
       high = Math.imul(high ^ word, HIGH_FACTOR);
-      high ^= high >>> 13;
+      high ^= high >>> HIGH_SHIFT;
     }
     this.#low = low;
     this.#high = high;

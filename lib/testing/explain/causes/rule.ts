@@ -93,6 +93,7 @@ export type Rules<C extends AnyCause> = {
 export function listKinds<Kind extends string>(
   rules: Readonly<Record<Kind, unknown>>,
 ): Kind[] {
+  // Unlike `Object.keys`, `for...in` preserves the type of the keys.
   const kinds: Kind[] = [];
   for (const kind in rules) kinds.push(kind);
   return kinds;

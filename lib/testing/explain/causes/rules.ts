@@ -20,9 +20,10 @@ export const RULES: Readonly<Record<Cause["kind"], Rule<Cause>>> = {
 };
 
 /**
- * Runs the rules' detectors and returns the causes in rule order, except for
- * causes that another cause hides. If a rule has a `remedy`, it is attached to
- * that rule's causes.
+ * Runs the rules' detectors and returns the causes in rule order. Causes from
+ * the same detector are ordered by time. Omits causes that another cause hides,
+ * and redundant lists of operations. If a rule has a `remedy`, it is attached
+ * to that rule's causes.
  */
 export function findCauses<C extends AnyCause>(
   rules: Readonly<Record<C["kind"], Rule<C>>>,

@@ -52,6 +52,10 @@ export function weighStorm(
   return { ...storm, remedy, isUnrelated, isFact };
 }
 
+/**
+ * Whether a storm may have caused the problem. If the problem names no
+ * operation, this is assumed unless the storm looks like a symptom.
+ */
 function mayExplainFailure(repeated: TracedMessage, subject: Subject): boolean {
   const { problem, operations: [failed], table } = subject;
   // If a node never answered a set-up request such as `init`, and the repeated
@@ -66,7 +70,9 @@ function mayExplainFailure(repeated: TracedMessage, subject: Subject): boolean {
 }
 
 /**
- * Whether a message mentions a key or value that the failed operations involve.
+ * Whether a message relates to the failed operations. A request to a store is
+ * matched by its key, if that names a log or register. Any other message must
+ * carry a value involved in the problem.
  */
 function concernsProblem(message: TracedMessage, subject: Subject): boolean {
   const { operations, table } = subject;

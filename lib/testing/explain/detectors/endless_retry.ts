@@ -36,7 +36,7 @@ export function explainRetryLoop(
 }
 
 /**
- * Returns the largest group of identical requests that failed with the same
+ * Returns the largest group of requests with the same exact pattern and
  * error code. A loop can have several groups, because both the `from` field of
  * a `cas` and the error may change between attempts.
  */
@@ -47,6 +47,7 @@ function findMostFrequentFailure(
   const matching = table.internal.filter((request) =>
     request.src === node && matchesPattern(request, pattern)
   );
+  // The loop ran until the test was stopped, so its requests are the last ones.
   const attempts = matching.slice(-tries);
   const failed = attempts.filter((request) => table.errorOf(request));
   const groups = groupBy(failed, (request) => {
@@ -62,6 +63,10 @@ function matchesPattern(request: TracedMessage, pattern: string): boolean {
   return pattern === loose || pattern === exact;
 }
 
+/**
+ * Suggests handling a missing key, or rereading a stale value. If the messages
+ * show neither, falls back to checking the `from` field of the `cas`.
+ */
 function chooseRemedy(
   copies: NonEmpty<TracedMessage>,
   error: TracedMessage,

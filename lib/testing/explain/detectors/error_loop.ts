@@ -5,8 +5,8 @@
 import { groupBy } from "../../../util/group_by.ts";
 
 /**
- * The maximum number of error replies to one ordinary (non-error) message. It
- * exceeds 1 because the network may duplicate the message.
+ * The number of error replies that one ordinary (non-error) message is assumed
+ * to account for. It exceeds 1 because the network may duplicate the message.
  */
 const MAX_ERRORS_PER_MESSAGE = 2;
 /**
@@ -21,9 +21,9 @@ interface Addressed {
 }
 
 /**
- * Returns the first error of an error loop, and the next error in the opposite
- * direction. Loops are detected by counting errors, because errors may lack the
- * ids needed to match them to requests.
+ * Finds two nodes in an error loop. Returns the first error between them, and
+ * the next error in the opposite direction. Loops are detected by counting,
+ * because errors may lack the ids needed to match them to requests.
  *
  * @param messages The messages between nodes, from the start of a run.
  */

@@ -12,7 +12,8 @@ import type { PlainCause } from "./cause.ts";
 import { isRounded } from "./rounding.ts";
 
 /**
- * The operations involved in a failed check. `messages` holds their replies.
+ * The operations involved in a failed check. `messages` holds their replies or,
+ * for "same-id", the messages in which the id originated.
  */
 export interface OperationFacts extends PlainCause {
   kind: "conflict" | "same-id" | "operations";
@@ -21,16 +22,21 @@ export interface OperationFacts extends PlainCause {
 }
 
 /**
- * Returns the operations involved in the problem, and any crash of the earlier
- * operation's node before the failed operation began. A duplicate id is also
- * traced back to the nodes that generated it.
+ * Returns the operations involved in the problem, or `undefined` if there are
+ * none. Includes any crash of the contradicted operation's node between the
+ * start of that operation and the start of the failed one. A duplicate id is
+ * also traced back to the nodes that generated it.
  */
 export function collectFacts(subject: Subject): OperationFacts | undefined {
   const { problem, operations, table } = subject;
   if (!isNonEmpty(operations)) return undefined;
-  const [failed, earlier] = operations;
-  const crash = earlier
-    ? table.findCrash(earlier.node, earlier.invokedAt, failed.invokedAt)
+  const [failed, contradicted] = operations;
+  const crash = contradicted
+    ? table.findCrash(
+      contradicted.node,
+      contradicted.invokedAt,
+      failed.invokedAt,
+    )
     : undefined;
   const replies = operations
     .map((operation) => table.replyTo(operation))
@@ -71,8 +77,8 @@ function traceDuplicateId(
 }
 
 /**
- * Returns the RPC reply that supplied the id, if the node received one just
- * before it sent `reply` to its client. Otherwise, returns `reply` itself.
+ * Returns the node's last input before `reply`, if that input is an RPC reply
+ * that contains the id. Otherwise, returns `reply` itself.
  */
 function findOrigin(
   id: unknown,

@@ -40,8 +40,9 @@ export function computeQuartiles(
 }
 
 /**
- * Returns the median gap between messages in ms, or `undefined` if the gaps are
- * too irregular to come from a timer.
+ * Returns the median gap between messages in ms. Returns `undefined` if there
+ * are no gaps, if their median is 0, or if they are too irregular to come from
+ * a timer.
  */
 export function findSteadyInterval(
   messages: readonly TracedMessage[],
@@ -50,7 +51,10 @@ export function findSteadyInterval(
   return upper - lower < MAX_JITTER * median ? median : undefined;
 }
 
-/** Whether a node sent a message immediately after an input had reached it. */
+/**
+ * Whether a node sent `output` within {@linkcode MAX_REACTION_DELAY_MS} of
+ * receiving `input`.
+ */
 export function isSentRightAfter(
   output: TracedMessage,
   input: TracedMessage,

@@ -47,6 +47,10 @@ function changesSum({ value }: HistoryEntry): boolean {
   return (value ?? 0) !== 0;
 }
 
+/**
+ * Whether a read returned the sum of its own node's additions, although other
+ * nodes had additions too.
+ */
 function hasOnlyOwnAdditions(
   read: HistoryEntry,
   additions: readonly HistoryEntry[],
@@ -57,6 +61,10 @@ function hasOnlyOwnAdditions(
   return othersHaveAdded && read.result === ownSum;
 }
 
+/**
+ * Whether the node received the least expected sum in a message that was sent
+ * after the last addition began.
+ */
 function receivedExpectedSum(
   node: string,
   lastAddition: HistoryEntry,
@@ -64,17 +72,19 @@ function receivedExpectedSum(
 ): boolean {
   // The checker lists the wrong result, followed by the sums that it expected.
   const [_result, leastExpectedSum] = problem.values ?? [];
-  return table.internal
-    .filter((message) => message.dest === node && hasArrived(message))
-    .filter((message) => message.sentMs >= lastAddition.invokedAt)
-    .some((message) =>
-      !isError(message) && table.carries(message, leastExpectedSum)
-    );
+  const received = table.internal.filter((message) =>
+    message.dest === node && hasArrived(message) &&
+    message.sentMs >= lastAddition.invokedAt
+  );
+  return received.some((message) =>
+    !isError(message) && table.carries(message, leastExpectedSum)
+  );
 }
 
 /**
- * Whether the nodes appear to share their counts: either `node` received data
- * from a peer, or some node kept sending after the last addition.
+ * Whether the nodes appear to share their counts: `node` received data from a
+ * peer, or nodes sent data or gossiped too long after the last addition to be
+ * reacting to it.
  */
 function sharesCounts(
   node: string,
@@ -92,10 +102,10 @@ function sharesCounts(
   );
   // Several late messages suggest periodic gossip. Even empty messages count,
   // because serialization may have dropped their data: a `Map` becomes `{}`.
-  const periodic = sentLater.filter((message) =>
+  const gossip = sentLater.filter((message) =>
     !table.isAcknowledgement(message) && !table.errorOf(message)
   );
-  if (periodic.length > 1) return true;
+  if (gossip.length > 1) return true;
   return sentLater.concat(received).some((message) =>
     table.hasPayload(message)
   );

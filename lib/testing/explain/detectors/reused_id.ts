@@ -13,8 +13,9 @@ import type { MessageTable } from "../messages/table.ts";
 import type { ReusedId } from "./cause.ts";
 
 /**
- * Finds the first two distinct requests with the same sender, receiver and
- * `msg_id`. Gives up if the second request was merely forwarded.
+ * Finds the first two requests with the same sender, receiver and `msg_id` that
+ * neither a retry nor a restart explains. Gives up if the second request was
+ * merely forwarded.
  */
 export function findReusedId({ table }: Subject): ReusedId | undefined {
   // The last request with each combination of sender, receiver and `msg_id`.
@@ -75,11 +76,13 @@ function mayBeRetry(
  */
 function isForwarded(request: TracedMessage, table: MessageTable): boolean {
   const { type, msg_id: id } = request.body;
-  return table.messages
-    .filter((input) => input.dest === request.src)
-    .filter((input) => input.arrivedMs <= request.sentMs)
-    .filter(({ body }) => body.type === type && body.msg_id === id)
-    .some((input) => repeatsData(request, input, table));
+  const earlierInputs = table.messages.filter(({ dest, arrivedMs }) =>
+    dest === request.src && arrivedMs <= request.sentMs
+  );
+  return earlierInputs.some((input) =>
+    input.body.type === type && input.body.msg_id === id &&
+    repeatsData(request, input, table)
+  );
 }
 
 function repeatsData(
@@ -90,6 +93,8 @@ function repeatsData(
   if (isInternal(input)) {
     return table.contentOf(input) === table.contentOf(request);
   }
+  // `contentOf` strips bookkeeping from messages between nodes but not from a
+  // client's request, so the two are not comparable. Look for each value.
   const clientValues = Object.values(dataOf(input.body));
   return clientValues.every((value) => contains(request.body, value));
 }

@@ -13,12 +13,15 @@ import {
 import type { MessageTable } from "../messages/table.ts";
 import type { ForwardingLoop } from "./flood.ts";
 
-/** The search covers only this many messages from the start of a run. */
+/** Limits the search, because each message is traced back along its chain. */
 const MAX_SEARCHED_MESSAGES = 20_000;
 /** A message must return to a node this many times to count as looping. */
 const MIN_ROUNDS = 3;
 
-/** Returns the first loop that any of `messages` completes. */
+/**
+ * Returns the first loop that a message completes, among the first {@linkcode
+ * MAX_SEARCHED_MESSAGES} of `messages`.
+ */
 export function findSimulatedLoop(
   messages: readonly TracedMessage[],
   table: MessageTable,

@@ -25,8 +25,9 @@ export function findUselessReply(
 }
 
 /**
- * Explains a correct reply that came after the timeout. Returns `undefined` if
- * an injected fault may have delayed the reply.
+ * Explains a reply that came after the timeout. Returns `undefined` if the
+ * reply never arrived, isn't a success, or may have been delayed by an injected
+ * fault.
  */
 function explainLateReply(
   request: TracedMessage,
@@ -36,11 +37,10 @@ function explainLateReply(
   if (!hasArrived(reply) || !hasSuccessType(reply, request)) return undefined;
   const { src: node, sentMs } = reply;
   if (table.hadFault(node, request.sentMs, sentMs)) return undefined;
-  const followsEndOfInput = table.pipeEvents
-    .filter((event) => event.e === "eof" && event.node === node)
-    .map((event) => event.t).some((eofMs) =>
-      eofMs <= sentMs && sentMs < eofMs + FLUSH_WINDOW_MS
-    );
+  const followsEndOfInput = table.pipeEvents.some((event) =>
+    event.e === "eof" && event.node === node &&
+    event.t <= sentMs && sentMs < event.t + FLUSH_WINDOW_MS
+  );
   return {
     kind: followsEndOfInput ? "buffered" : "slow",
     node,
@@ -65,6 +65,7 @@ function findMisdirectedReply(
     if (isMatchedReply(message, table)) continue;
 
     const messages = [request, message] as const;
+    // The address is right, so only the id can have prevented a match.
     if (message.src === node && message.dest === client) {
       return { node, atMs, kind: "wrong-id", messages };
     }
@@ -95,6 +96,7 @@ function isMisaddressed(reply: TracedMessage, request: TracedMessage): boolean {
   return reply.src === client && reply.dest === node;
 }
 
+/** Finds output that the request's receiver never ended with a line break. */
 function findUnfinishedLine(
   request: TracedMessage,
   table: MessageTable,

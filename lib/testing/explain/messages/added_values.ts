@@ -34,14 +34,14 @@ export class AddedValues {
   /** Whether any added value is an array or an object. */
   #hasCollections = false;
 
-  constructor(table: Links) {
-    const hasSetReads = table.history.some(isSetRead);
-    for (const request of table.messages) {
+  constructor(links: Links) {
+    const hasSetReads = links.history.some(isSetRead);
+    for (const request of links.messages) {
       if (!isClient(request.src)) continue;
       // Take the value from the history if possible, because custom workloads
       // may use other field names. Counter workloads also have an "add"
       // operation, so only use the history if reads return lists.
-      const operation = hasSetReads ? table.operationOf(request) : undefined;
+      const operation = hasSetReads ? links.operationOf(request) : undefined;
       const value = operation?.f === "add"
         ? operation.value
         : readAddedValue(request);
@@ -54,6 +54,7 @@ export class AddedValues {
     // Fast path: numbers need no conversion.
     if (typeof value === "number") return this.#rankByValue[value];
     if (!isCollection(value)) return this.#rankByValue[`${value}`];
+    // Serializing is slow, so skip it if no client added a collection.
     return this.#hasCollections
       ? this.#rankByValue[canonical(value)]
       : undefined;

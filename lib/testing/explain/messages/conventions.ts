@@ -56,6 +56,7 @@ function allHaveTriggers(
     if (answer === undefined) break;
     const isTooOld = trigger.arrivedMs < answer.sentMs - REACTION_MS;
     if (isTooOld || trigger.body.type === answer.body.type) continue;
+    // The remaining triggers arrived later still, so they can't match either.
     if (!arrivedBeforeSending(trigger, answer)) return false;
     matchedCount++;
   }

@@ -101,19 +101,22 @@ class ValueCounter {
       : ranks;
   }
 
+  /** Returns the totals for `messages`, or `{}` if they carry no values. */
   count(
     messages: readonly TracedMessage[],
   ): Pick<MessageTypeStats, "values" | "nothingNew"> {
     let valueCount = 0;
-    let redundantCount = 0;
+    let nothingNewCount = 0;
     for (const message of messages) {
       const ranks = this.#ranksByMessage[message.m] ?? [];
-      const firstByRank = this.#firstArrivals.get(message.dest);
-      const hasNewValue = ranks.some((rank) => firstByRank?.[rank] === message);
+      const firstArrivalByRank = this.#firstArrivals.get(message.dest);
+      const hasNewValue = ranks.some((rank) =>
+        firstArrivalByRank?.[rank] === message
+      );
       valueCount += ranks.length;
-      if (hasArrived(message) && !hasNewValue) redundantCount++;
+      if (hasArrived(message) && !hasNewValue) nothingNewCount++;
     }
     if (valueCount === 0) return {};
-    return { values: valueCount, nothingNew: redundantCount };
+    return { values: valueCount, nothingNew: nothingNewCount };
   }
 }

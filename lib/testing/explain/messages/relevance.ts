@@ -40,15 +40,15 @@ export function isCollection(value: unknown): value is object {
  * count, too: both `{ seen: [7] }` and `{ seen: { "7": true } }` contain 7.
  */
 export function contains(body: unknown, value: unknown): boolean {
-  const text = typeof value === "string" ? value : canonical(value);
+  const valueText = typeof value === "string" ? value : canonical(value);
 
   function occursIn(part: unknown): boolean {
     if (!isCollection(part)) return part === value;
-    if (isCollection(value) && canonical(part) === text) return true;
+    if (isCollection(value) && canonical(part) === valueText) return true;
     if (Array.isArray(part)) return part.some(occursIn);
     return Object.entries(part).some(([name, inner]) => {
       if (HEADER_FIELDS.includes(name)) return false;
-      return name === text || occursIn(inner);
+      return name === valueText || occursIn(inner);
     });
   }
 
@@ -57,8 +57,8 @@ export function contains(body: unknown, value: unknown): boolean {
 
 /**
  * Whether a body associates a key with a value, at any depth. For the key 9 and
- * the value 16, it recognizes `{ "9": [16] }`, `["w", 9, 16]` and `{ key: 9,
- * msg: 16 }`. The key and the value may also appear as strings.
+ * the value 16, it recognizes `{ "9": [16] }`, `["w", 9, 16]` and
+ * `{ key: 9, msg: 16 }`. The key and the value may also appear as strings.
  *
  * @param value If omitted, any value matches.
  */

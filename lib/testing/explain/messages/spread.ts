@@ -32,6 +32,8 @@ export interface Route {
 /**
  * Returns the route of each acknowledged value, the fastest first. Returns no
  * routes at all if some value never reached some node.
+ *
+ * @param nodes The ids of all nodes. Must not be empty.
  */
 export function findRoutes(
   table: MessageTable,
@@ -49,6 +51,7 @@ export function findRoutes(
   return routes.sort((a, b) => a.totalMs - b.totalMs);
 }
 
+/** Returns a value's route, or `undefined` if it didn't reach every node. */
 function findRoute(
   value: unknown,
   table: MessageTable,
@@ -75,6 +78,7 @@ function findRoute(
   return { value, startMs, totalMs, hops };
 }
 
+/** Removes floating-point error from a difference of times. Returns ms. */
 function roundToMicroseconds(ms: number): number {
   return Math.round(ms * 1000) / 1000;
 }

@@ -1,19 +1,19 @@
 /** The subject of an explanation: one problem that a checker found in a run. */
+import { canonical } from "../../../util/canonical.ts";
 import type { Facts } from "../../checkers/facts.ts";
 import type { HistoryEntry } from "../../checkers/history.ts";
-import { canonical } from "../../../util/canonical.ts";
 import type { TracedMessage } from "./message.ts";
 import type { MessageTable } from "./table.ts";
 
 /**
- * Matches a number, unless it belongs to a node's id ("n1") or to a version
- * ("v2").
+ * Matches a number, unless it follows "n" or "v", as in a node's id ("n1") or a
+ * version ("v2").
  */
 const KEY_NUMBER = /(?<![nv\d])\d+/;
 
 /** A problem, and the run in which it occurred. */
 export interface Subject {
-  /** The finding to explain. Its `kind` is undefined if all checks passed. */
+  /** The finding to explain. If there is none, its `kind` is undefined. */
   problem: Facts & { check: string };
   /**
    * The operation that shows the problem, followed by the operations that it
@@ -67,7 +67,8 @@ export function guessKeyName({ body }: TracedMessage): string | undefined {
 
 /**
  * Returns the first value of a problem, and the values that its operations
- * sent.
+ * sent. Lists are flattened, so a transaction also contributes its keys and
+ * function names.
  */
 export function listInvolvedValues(
   { problem, operations }: Subject,

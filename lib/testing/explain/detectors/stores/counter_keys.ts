@@ -27,7 +27,7 @@ interface ConsultedKey {
 /**
  * Identifies the keys from which the result of a client's `read` may have been
  * computed. Returns every node's accesses to these keys until the read
- * completed.
+ * completed, or an empty array if no keys can account for the result.
  */
 export function selectCounterAccesses(
   allAccesses: readonly Access[],
@@ -37,7 +37,7 @@ export function selectCounterAccesses(
   const { f, result } = read;
   if (f !== "read" || typeof result !== "number") return [];
   const accesses = selectUntil(allAccesses, read);
-  const additionCount = history.filter(({ f }) => f === "add").length;
+  const additionCount = history.filter((entry) => entry.f === "add").length;
   const keys = findConsultedKeys(accesses, read)
     .filter((key) => !isAuxiliary(key, read, additionCount));
   if (!mayAccountFor(keys, result)) return [];
@@ -53,8 +53,7 @@ export function selectCounterAccesses(
 
 /**
  * Returns the keys that the node read while serving `read`. If there are none,
- * the node may have cached its result, so returns all keys that it read
- * earlier.
+ * returns all keys that it read earlier, because it may have cached its result.
  */
 function findConsultedKeys(
   accesses: readonly Access[],
@@ -67,7 +66,7 @@ function findConsultedKeys(
   const freshLookups = lookups.filter((access) => isDuring(access, read));
   const consulted = freshLookups.length > 0 ? freshLookups : lookups;
   const storeKeys = new Set(consulted.map(({ storeKey }) => storeKey));
-  const changes = groupBy(
+  const changesByKey = groupBy(
     accesses.filter(isChange),
     ({ storeKey }) => storeKey,
   );
@@ -76,7 +75,7 @@ function findConsultedKeys(
     .map(({ storeKey, value }) => ({
       storeKey,
       value,
-      changes: changes.get(storeKey) ?? [],
+      changes: changesByKey.get(storeKey) ?? [],
     }));
 }
 

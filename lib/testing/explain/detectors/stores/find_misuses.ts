@@ -22,6 +22,7 @@ import { isAboutCounter } from "./versions.ts";
 export function findStoreMisuses(subject: Subject): StoreMisuse[] {
   const { operations, history, table } = subject;
   const [failed] = operations;
+  // These misuses explain wrong results, not errors or timeouts.
   if (failed?.status !== "ok") return [];
 
   const accesses = replayStores(table);
@@ -56,8 +57,8 @@ function overcountsGrowOnlySum(
   { problem, history }: Subject,
 ): boolean {
   // The checker lists the wrong result, followed by the sums that it expected.
-  const greatestPossibleSum = Number(problem.values?.at(-1));
-  const isTooLarge = Number(read.result) > greatestPossibleSum;
+  const greatestExpectedSum = Number(problem.values?.at(-1));
+  const isTooLarge = Number(read.result) > greatestExpectedSum;
   const isDecrement = ({ value }: HistoryEntry) => Number(value) < 0;
   return isTooLarge && !history.some(isDecrement);
 }

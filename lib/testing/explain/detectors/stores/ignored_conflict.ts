@@ -20,7 +20,8 @@ const MAX_EXAMINED_CONFLICTS = 1000;
 
 /**
  * Finds the first failed `cas` after which the node acknowledged the addition
- * without a successful retry.
+ * without a successful retry. Gives up if a node appears to store its sum in
+ * the background.
  *
  * @param accesses The accesses to the counter's keys.
  */
@@ -59,7 +60,7 @@ export function findIgnoredConflict(
 
 /**
  * Whether a node acknowledged an addition without storing anything after a
- * conflict.
+ * conflict. An addition of 0 needs no write, so it is never lost.
  */
 function isLostAfter(
   conflict: Access,

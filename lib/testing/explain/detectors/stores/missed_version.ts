@@ -43,12 +43,13 @@ export function explainsProblem(
   const isOtherKey = keyName !== undefined && keys.length > 0 && !isProblemKey;
   if (isOtherKey) return false;
 
-  // The key holds a log or a set.
+  // The key holds a log or a set. This comes before the test for duplicates,
+  // which would mistake the entries for counters.
   const isList = Array.isArray(extractEntries(missed));
   if (isList) return dropsInvolvedValue(miss, subject);
 
   // Two operations got the same id or offset.
-  const [result, otherResult] = operations.map(({ result }) => result);
+  const [result, otherResult] = operations.map((entry) => entry.result);
   const isDuplicate = result !== undefined && result === otherResult;
   if (isDuplicate) return mayExplainDuplicate(miss, Number(result));
 
@@ -58,7 +59,10 @@ export function explainsProblem(
 
   // A plain value can match by chance, so the key must match, too.
   if (!isProblemKey) return false;
+  // The request found or left the key empty, so it dropped the whole version.
   if (actual === undefined) return dropsInvolvedValue(miss, subject);
+  // One plain value in place of another can explain a wrong value, but not a
+  // missing one.
   if (kind === "missing-values") return false;
   // The wrong version matters if the node passed it on to its client.
   return contains(result, decode(actual));

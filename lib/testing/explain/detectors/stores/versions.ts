@@ -35,7 +35,10 @@ export function areEquivalent(
     : areEqual(a, b);
 }
 
-/** Parses a JSON-encoded string. Returns any other version unchanged. */
+/**
+ * Parses a JSON-encoded string, unless it is nested too deeply. Returns any
+ * other version unchanged.
+ */
 export function decode(version: unknown): unknown {
   if (typeof version !== "string" || isTooDeep(version)) return version;
   return orElse(() => JSON.parse(version), version);
@@ -45,8 +48,8 @@ export function decode(version: unknown): unknown {
  * Strips the metadata from a version that holds entries, such as a log or a
  * set. For such a version, the result is always an array, so callers can test
  * for it with `Array.isArray`. For example, `{ items: [7], length: 1 }` becomes
- * `[{ items: [7] }]`. A primitive or a flat record, such as `{ offset: 3 }`, is
- * only decoded.
+ * `[{ items: [7] }]`. An array, a primitive or a flat record, such as
+ * `{ offset: 3 }`, is only decoded.
  */
 export function extractEntries(version: unknown): unknown {
   const value = decode(version);
@@ -58,7 +61,10 @@ export function extractEntries(version: unknown): unknown {
   return entries.length > 0 ? [Object.fromEntries(entries)] : value;
 }
 
-/** Returns all numbers in a version, ordered by the names of their fields. */
+/**
+ * Returns all numbers in a version. They are sorted by field name, so that
+ * versions with the same fields can be compared position by position.
+ */
 export function extractNumbers(version: unknown): number[] {
   const value = decode(version);
   if (typeof value === "number") return [value];
