@@ -103,7 +103,7 @@ export class VirtualClock implements Clock {
    * @returns Whether a timer fired.
    */
   fireNext(end: number): boolean {
-    if (this.#queue.nextTime > end) return false;
+    if (this.#queue.size === 0 || this.#queue.nextTime > end) return false;
     this.#catchUpTo(this.#queue.nextTime);
     const callback = this.#queue.take();
     callback();

@@ -22,3 +22,11 @@ Deno.test("VirtualClock: a busy timer delays later ones, and time never goes bac
   clock.advance(3);
   assertEquals([fired, clock.now()], [[11], 11]);
 });
+
+Deno.test("VirtualClock: `fireNext(Infinity)` does nothing once no timer is left", () => {
+  const clock = new VirtualClock();
+  clock.setTimer(() => {}, 5);
+  assertEquals(clock.fireNext(Infinity), true);
+  assertEquals(clock.fireNext(Infinity), false);
+  assertEquals(clock.now(), 5);
+});
