@@ -140,8 +140,9 @@ export class Playback {
     try {
       return await this.simulation.intervene(action);
     } catch (error) {
-      this.#trace.push(...laterTrace);
-      this.#log.push(...laterLog);
+      // Spreading a long list into `push` would overflow the stack.
+      for (const line of laterTrace) this.#trace.push(line);
+      for (const entry of laterLog) this.#log.push(entry);
       throw error;
     } finally {
       // The checkpoints must replay the same run as the current simulation.

@@ -116,3 +116,18 @@ Deno.test("Playback: uses no checkpoint that is too late, or has other intervent
   await playback.stepBack();
   assertEquals(playback.interventions, [PAUSE]);
 });
+
+Deno.test("Playback: a rejected intervention restores a long future", async () => {
+  const { playback } = setUp();
+  await playback.goTo({ step: 1 });
+  // More lines than a call can take as arguments. Simulating them would be slow.
+  const length = 200_000;
+  Object.assign(playback.trace, { length });
+  Object.assign(playback.log, { length });
+  await assertRejects(
+    () => playback.intervene({ kind: "resume", node: "n0" }),
+    Error,
+    "n0",
+  );
+  assertEquals([playback.trace.length, playback.log.length], [length, length]);
+});
