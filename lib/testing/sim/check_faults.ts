@@ -35,13 +35,15 @@ const checkKind: (
 ) => asserts kind is Fault["kind"] = oneOf(FAULT_KINDS);
 /** A list of kinds may also have "wipe", which stands for crashes that erase the disk. */
 const checkKindOrWipe = oneOf([...FAULT_KINDS, "wipe"]);
+/** A "links" partition has no predefined shape: its `drops` list the cut links. */
 const checkShape = oneOf([...PARTITION_SHAPES, "links"]);
 
 /**
  * Accepts a list of kinds, such as `["crash"]`, or a list of complete faults.
  *
  * @throws {TypeError} The list mixes kinds and faults, or a field is missing or unknown.
- * @throws {RangeError} A kind or shape doesn't exist, or a time is out of range.
+ * @throws {RangeError} A kind or shape doesn't exist, or `at` or `until` is
+ *   missing or invalid.
  */
 export function checkFaults(faults: unknown, name: string): void {
   checkList(faults, name);
@@ -63,6 +65,7 @@ function checkFault(fault: unknown, name: string): void {
   const { kind, at, until } = fault;
   checkKind(kind, `${name}.kind`);
   const { required, optional = [] } = FIELDS_BY_KIND[kind];
+  // The common fields count as optional here, because they have their own checks.
   checkVariant(
     fault,
     { required, optional: [...COMMON_FIELDS, ...optional] },

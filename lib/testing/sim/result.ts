@@ -24,7 +24,7 @@ export interface Violation extends Facts {
   text: string;
   /** The number of the trace event at which the problem was found. */
   event: number;
-  /** The simulated time, in ms. */
+  /** The simulated time at which the problem was found, in ms. */
   atMs: number;
   /** The node at fault, if a single node is to blame. */
   node?: string;
@@ -87,6 +87,6 @@ export interface SimulationResult {
   sometimes: SometimesCounts;
   /** Messages per operation, and latencies. */
   metrics: SimulationMetrics;
-  /** The simulated time, in ms. */
+  /** The simulated time at the end of the run, in ms. */
   simulatedMs: number;
 }

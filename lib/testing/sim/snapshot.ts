@@ -58,7 +58,7 @@ export interface Snapshot {
   ready: boolean;
   /** Whether the simulation has ended. */
   over: boolean;
-  /** The next event. Absent once the simulation has ended. */
+  /** The next event. Absent if none is queued, or the simulation has ended. */
   next?: NextEvent;
   /** The nodes, ordered by id. */
   nodes: NodeSnapshot[];
@@ -74,7 +74,7 @@ export interface Snapshot {
   interventions: InterventionOutcome[];
   /** The number of operations in the history. */
   operations: number;
-  /** Counts of messages and RPCs. */
+  /** Counts of messages, RPCs and operations. */
   counts: SimulationCounts;
   /** The violations so far. */
   violations: Violation[];

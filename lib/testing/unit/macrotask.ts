@@ -12,8 +12,8 @@ const { process, setImmediate } = globalThis as {
  *
  * Deno, Node.js and Bun have `process.nextTick`. It runs before real events
  * such as timers, which therefore can't interrupt a simulation. Browsers use a
- * `MessageChannel`, because their `setTimeout` takes 4 ms. A channel would not
- * work in Deno, which may deliver a message before all microtasks have run.
+ * `MessageChannel`, because their `setTimeout` can take 4 ms. A channel would
+ * not work in Deno, which may deliver a message before all microtasks have run.
  */
 const afterMicrotasks: Schedule = process?.nextTick?.bind(process) ??
   setImmediate ?? queueTask;

@@ -1,6 +1,6 @@
 /**
- * Detects real timers that a node under test sets: virtual time doesn't fire
- * them.
+ * Detects the `setTimeout` timers of a node under test, which virtual time
+ * doesn't fire.
  */
 
 /** The part of Node.js's `AsyncLocalStorage` that this module uses. */
@@ -75,7 +75,7 @@ function patchGlobalTimers(): void {
 
 /** The real timers that one node's code has set. */
 export class RealTimers {
-  /** The delay in ms of each timer that has not fired yet. */
+  /** The delay in ms of each timer that has neither fired nor been cleared. */
   readonly pendingDelays: Map<unknown, number> = new Map();
 
   /** The first instance permanently patches the global timer functions. */

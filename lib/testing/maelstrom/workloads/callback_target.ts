@@ -28,7 +28,7 @@ const INITIAL_PHASE_MS = 2500;
 
 /**
  * An error reply must remove its callback like any other reply. To test that, the
- * target refuses the third of every four RPCs.
+ * target refuses the third of every four RPCs from each node.
  */
 const REFUSAL_PERIOD = 4;
 const REFUSAL_INDEX = 2;
@@ -77,14 +77,14 @@ export class CallbackTarget implements SimulatedPeer {
     if (type !== "echo" || this.rpcs.has(echo)) return;
     const rpc: SeenRpc = { msgId, repliedAt: [] };
     this.rpcs.set(echo, rpc);
-    const index = this.#rpcCountByNode.get(src) ?? 0;
-    this.#rpcCountByNode.set(src, index + 1);
+    const rpcIndex = this.#rpcCountByNode.get(src) ?? 0;
+    this.#rpcCountByNode.set(src, rpcIndex + 1);
     const nowMs = scheduler.nowUs() / 1000;
     this.#firstRpcAtMs ??= nowMs;
-    const schedule = this.#chooseSchedule(index, nowMs - this.#firstRpcAtMs);
-    if (msgId === undefined) return;
+    const schedule = this.#chooseSchedule(rpcIndex, nowMs - this.#firstRpcAtMs);
+    if (msgId === undefined) return; // the sender expects no reply
 
-    const isRefused = index % REFUSAL_PERIOD === REFUSAL_INDEX;
+    const isRefused = rpcIndex % REFUSAL_PERIOD === REFUSAL_INDEX;
     const reply = isRefused ? REFUSAL : { type: "echo_ok", echo };
     for (const delayMs of schedule) {
       scheduler.schedule(scheduler.nowUs() + delayMs * 1000, () => {
@@ -99,14 +99,14 @@ export class CallbackTarget implements SimulatedPeer {
   }
 
   /**
-   * Chooses when to reply to an RPC. `index` counts the earlier RPCs from the same
+   * Chooses when to reply to an RPC. `rpcIndex` counts the earlier RPCs from the same
    * node. `elapsedMs` is the time since the first RPC from any node.
    */
-  #chooseSchedule(index: number, elapsedMs: number): ReplySchedule {
+  #chooseSchedule(rpcIndex: number, elapsedMs: number): ReplySchedule {
     const isInitialPhase = elapsedMs < INITIAL_PHASE_MS;
     const schedules = isInitialPhase ? BASIC_SCHEDULES : ALL_SCHEDULES;
     // A node's first RPCs use each basic schedule once, so that even a short test
     // covers all three.
-    return BASIC_SCHEDULES[index] ?? this.#random.pick(schedules);
+    return BASIC_SCHEDULES[rpcIndex] ?? this.#random.pick(schedules);
   }
 }

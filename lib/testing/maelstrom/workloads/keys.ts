@@ -1,4 +1,4 @@
-/** Key selection that several workloads share. */
+/** Key selection and batching that several workloads share. */
 import type { Random } from "../../../util/random.ts";
 import type { WorkloadOptions } from "../test_workload.ts";
 
@@ -52,7 +52,7 @@ interface Slot {
  */
 export class KeyPool {
   readonly #slots: Slot[];
-  readonly #maxWrites: number;
+  readonly #maxWritesPerKey: number;
   #nextKey: number;
 
   constructor({ keyCount, maxWritesPerKey }: WorkloadOptions) {
@@ -61,7 +61,7 @@ export class KeyPool {
       (_, key) => ({ key, writeCount: 0 }),
     );
     this.#nextKey = keyCount;
-    this.#maxWrites = maxWritesPerKey;
+    this.#maxWritesPerKey = maxWritesPerKey;
   }
 
   /** Picks a key to read. */
@@ -75,7 +75,7 @@ export class KeyPool {
    */
   pickWrite(random: Random): { key: number; value: number } {
     const slot = this.#pickSlot(random);
-    if (slot.writeCount === this.#maxWrites) {
+    if (slot.writeCount === this.#maxWritesPerKey) {
       slot.key = this.#nextKey++;
       slot.writeCount = 0;
     }
@@ -86,12 +86,12 @@ export class KeyPool {
   #pickSlot(random: Random): Slot {
     // If there are too many slots, skip the first ones, whose weights are negligible.
     const count = Math.min(this.#slots.length, MAX_WEIGHTED_SLOTS);
-    const skipped = this.#slots.length - count;
+    const skippedCount = this.#slots.length - count;
     // Slot 0 wins with a ticket from 1 to 2, slot 1 from 2 to 4, slot 2 from 4 to 8, …
     const ticket = 1 + random.fraction() * (2 ** count - 1);
     // The modulo guards against a logarithm that rounds up to `count`.
     const index = Math.floor(Math.log2(ticket)) % count;
-    const slot = this.#slots[skipped + index];
+    const slot = this.#slots[skippedCount + index];
     if (slot) return slot;
     throw new RangeError(`Cannot pick one of ${count} keys`);
   }

@@ -15,7 +15,9 @@ import {
 } from "../test_workload.ts";
 
 /** The share of a simulation's operations that are additions. */
-const ADD_SHARE = 0.8;
+const SIMULATION_ADD_SHARE = 0.8;
+/** The share of the operations of `gyre test` that are reads. */
+const TEST_READ_SHARE = 0.5;
 /**
  * Deltas range from -5 to 5 in a simulation. In `gyre test` they range from -5 to
  * 4, as in Maelstrom.
@@ -33,7 +35,7 @@ const REPLIES: RepliesOf<CounterProtocol> = {
  */
 export const pnCounterWorkload: Workload = {
   generate: (random) =>
-    random.chance(ADD_SHARE)
+    random.chance(SIMULATION_ADD_SHARE)
       ? { f: "add", value: random.int(2 * MAX_DELTA + 1) - MAX_DELTA }
       : { f: "read" },
   request: ({ f, value }) =>
@@ -49,7 +51,7 @@ export function pnCounterTest({ nodeIds }: WorkloadOptions): TestWorkload {
   return {
     ...pnCounterWorkload,
     generate: (random) =>
-      random.chance(0.5)
+      random.chance(TEST_READ_SHARE)
         ? { f: "read" }
         : { f: "add", value: random.int(2 * MAX_DELTA) - MAX_DELTA },
     keepsClient: () => false,

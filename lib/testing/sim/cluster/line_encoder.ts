@@ -27,7 +27,7 @@ const PROBABILITIES = {
   strayByteOrderMark: 0.2,
   /** A garbled line is not UTF-8. */
   invalidByte: 0.3,
-  /** A garbled line exceeds the length limit. */
+  /** A garbled line is padded beyond the length limit. */
   tooLong: 0.3,
 } as const;
 
@@ -64,18 +64,18 @@ export class LineEncoder {
     const content = envelope.garbled
       ? this.#damage(envelope.line)
       : encoder.encode(envelope.line);
-    const endsWithReturn = this.#usesCrlf && termination === "terminated";
+    const endsWithCr = this.#usesCrlf && termination === "terminated";
     const isPadded = this.#decideToPad(envelope);
     this.#isFirstLine = false;
-    if (!isPadded && !endsWithReturn) return content;
+    if (!isPadded && !endsWithCr) return content;
 
     // Drawn even if the line is not padded, because known seeds depend on it.
     const paddedLength = this.#drawPaddedLength(envelope);
-    const minLength = endsWithReturn ? content.length + 1 : content.length;
+    const minLength = endsWithCr ? content.length + 1 : content.length;
     const length = isPadded ? Math.max(minLength, paddedLength) : minLength;
     const line = new Uint8Array(length).fill(SPACE);
     line.set(content);
-    if (endsWithReturn) line[length - 1] = CARRIAGE_RETURN;
+    if (endsWithCr) line[length - 1] = CARRIAGE_RETURN;
     return line;
   }
 

@@ -34,7 +34,7 @@ export class LineIo implements ProcessIo {
   }
 
   get hasBacklog(): boolean {
-    return this.canStep;
+    return this.#unread.length > 0;
   }
 
   get isExpiryDeferred(): boolean {

@@ -44,11 +44,11 @@ export interface NodeObserver {
    */
   onSendThroughOverride(): void;
   /**
-   * Called when the node has sent an RPC whose `msg_id` is `id`. Returns the
-   * listener that the node must call when the RPC ends.
+   * Called when the node has sent an RPC. Returns the listener that the node
+   * must call when the RPC ends.
    */
   onRpcSent(
-    id: number,
+    msgId: number,
     dest: string,
     options: RpcOptions,
     style: RpcStyle,

@@ -1,7 +1,7 @@
 /** The state of one node at a moment: plain data that can be cloned. */
 import type { NodeStats } from "../../../core/node/node.ts";
 
-/** A pending RPC. Times are in ms on the node's clock. */
+/** A pending RPC. Times are in ms on the node's monotonic clock. */
 export interface PendingCallback {
   /** The RPC's `msg_id`. */
   id: number;
@@ -9,7 +9,7 @@ export interface PendingCallback {
   dest: string;
   /** The time at which the RPC was sent. */
   registeredAtMs: number;
-  /** The deadline. */
+  /** The time at which the RPC times out. */
   deadlineMs: number;
   /**
    * The remaining fraction of the timeout: 1 when the RPC is sent, and 0 at the
@@ -26,7 +26,7 @@ export interface EndedCallback {
   dest: string;
   /** The result: a reply, a timeout ("reaped") or a cancellation. */
   how: "replied" | "reaped" | "cancelled";
-  /** The simulated time, in ms. */
+  /** The simulated time at which the RPC ended, in ms. */
   atMs: number;
 }
 

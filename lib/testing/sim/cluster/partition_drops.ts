@@ -8,7 +8,7 @@ export function majoritySize(nodeCount: number): number {
 
 /**
  * Returns the links that a partition cuts: for each receiving node, the senders
- * that are cut off from it.
+ * that are cut off from it. Nodes that receive from everyone are left out.
  *
  * @example
  * ```ts
@@ -39,8 +39,7 @@ export function partitionDrops(
 }
 
 /**
- * Whether messages pass between two of `nodeCount` nodes, which are given by their
- * indexes.
+ * Whether messages pass from the node at index `from` to the node at index `to`.
  */
 function isLinkOpen(
   shape: PartitionShape,
@@ -60,7 +59,7 @@ function isLinkOpen(
       return isSameSide || to === boundary || from === boundary;
     case "apart":
       return false;
-    default:
+    default: // no message crosses the boundary
       return isSameSide;
   }
 }
@@ -71,9 +70,9 @@ function isLinkOpen(
  * these are the next two nodes and the previous node.
  */
 function isRingNeighbour(from: number, to: number, nodeCount: number): boolean {
-  const neighbours = majoritySize(nodeCount) - 1;
+  const neighbourCount = majoritySize(nodeCount) - 1;
   const stepsAhead = (from - to + nodeCount) % nodeCount;
   const stepsBehind = nodeCount - stepsAhead;
-  return stepsAhead <= Math.ceil(neighbours / 2) ||
-    stepsBehind <= Math.floor(neighbours / 2);
+  return stepsAhead <= Math.ceil(neighbourCount / 2) ||
+    stepsBehind <= Math.floor(neighbourCount / 2);
 }

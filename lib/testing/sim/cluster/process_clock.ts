@@ -5,6 +5,8 @@
  * in which the process handles one message or timer, takes no simulated time.
  * Instead, this clock jumps ahead during the turn, and the process is busy
  * until the simulation has caught up.
+ *
+ * "World" times are simulated times. "Local" times are readings of this clock.
  */
 export class ProcessClock {
   readonly #worldNowUs: () => number;
@@ -33,16 +35,16 @@ export class ProcessClock {
   }
 
   set rate(rate: number) {
-    const now = this.#worldNowUs();
+    const worldUs = this.#worldNowUs();
     // While the process is busy, the base is already at the end of its work.
-    if (now > this.#baseWorldUs) {
-      this.#baseLocalUs = this.#toLocalUs(now);
-      this.#baseWorldUs = now;
+    if (worldUs > this.#baseWorldUs) {
+      this.#baseLocalUs = this.#toLocalUs(worldUs);
+      this.#baseWorldUs = worldUs;
     }
     this.#rate = rate;
   }
 
-  /** The current time on this clock, in whole µs. */
+  /** The current time on this clock, in µs. */
   get nowUs(): number {
     return this.#toLocalUs(this.#worldNowUs()) + this.#turnWorkUs;
   }

@@ -11,16 +11,16 @@ export class SentLineReader {
   readonly #src: string;
   /** The text that precedes the receiver's id in a line of this node. */
   readonly #prefix: string;
-  #nextId: number;
-  #checksIds = true;
+  #nextMsgId: number;
+  #checksMsgIds = true;
 
   /**
    * @param src The node's id.
-   * @param firstId The `msg_id` of the node's first message.
+   * @param firstMsgId The `msg_id` of the node's first message.
    */
-  constructor(src: string, firstId = 0) {
+  constructor(src: string, firstMsgId = 0) {
     this.#src = src;
-    this.#nextId = firstId;
+    this.#nextMsgId = firstMsgId;
     this.#prefix = `{"src":${JSON.stringify(src)},"dest":"`;
   }
 
@@ -29,16 +29,17 @@ export class SentLineReader {
    * a request.
    */
   acceptAnyId(): void {
-    this.#checksIds = false;
+    this.#checksMsgIds = false;
   }
 
   /**
    * Returns a line's envelope, and advances the expected `msg_id`. Returns
    * `undefined` if the line is malformed, or has the wrong sender or `msg_id`.
+   * A request in the usual layout is assumed to be valid JSON.
    */
   read(line: string): Envelope | undefined {
     const envelope = this.#scanRequest(line) ?? this.#parse(line);
-    if (envelope !== undefined) this.#nextId++;
+    if (envelope !== undefined) this.#nextMsgId++;
     return envelope;
   }
 
@@ -47,13 +48,16 @@ export class SentLineReader {
    * so requests in this usual layout are recognized without parsing:
    *
    *     {"src":"n0","dest":"n1","body":{"type":"ping","msg_id":7}}
+   *
+   * Returns `undefined` if the line needs the parser.
    */
   #scanRequest(line: string): Envelope | undefined {
     if (!line.startsWith(this.#prefix)) return undefined;
-    const hasValidId = line.endsWith(`,"msg_id":${this.#nextId}}}`) ||
+    const hasValidId = line.endsWith(`,"msg_id":${this.#nextMsgId}}}`) ||
       !line.includes('"msg_id":');
     if (!hasValidId) return undefined;
     const mayBeReply = line.includes('"in_reply_to":');
+    // Replies need a parsed `message`, so that they can be matched to their RPCs.
     if (mayBeReply) return undefined;
     const destStart = this.#prefix.length;
     const dest = line.slice(destStart, line.indexOf('"', destStart));
@@ -75,7 +79,7 @@ export class SentLineReader {
   #isValid({ src, dest, body: { type, msg_id } }: Message): boolean {
     if (src !== this.#src) return false;
     if (typeof dest !== "string" || typeof type !== "string") return false;
-    if (!this.#checksIds) return true;
-    return msg_id === undefined || msg_id === this.#nextId;
+    if (!this.#checksMsgIds) return true;
+    return msg_id === undefined || msg_id === this.#nextMsgId;
   }
 }

@@ -18,6 +18,7 @@ export class TaskQueue {
     this.#world = world;
   }
 
+  /** Whether no task is ready to run. Timers that are not yet due don't count. */
   get isEmpty(): boolean {
     return this.#completions.length === 0 && this.#immediates.length === 0;
   }
@@ -60,13 +61,13 @@ export class TaskQueue {
       disarm();
       task();
     };
-    const cancel = this.#world.setTimer(
+    const cancelWorldTimer = this.#world.setTimer(
       () => this.addCompletion(fire),
       delayMs,
     );
     return () => {
       disarm();
-      cancel();
+      cancelWorldTimer();
     };
   }
 

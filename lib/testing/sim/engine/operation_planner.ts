@@ -29,7 +29,7 @@ export interface PlannerParts extends SharedParts {
 /**
  * Divides a simulation's duration into equal slots, and starts one operation at a
  * random time in each. With the option `burst`, that many operations start
- * together at the beginning of their first slot.
+ * within `BURST_US` of the beginning of their first slot.
  */
 export class OperationPlanner {
   readonly #parts: PlannerParts;
@@ -42,14 +42,14 @@ export class OperationPlanner {
   }
 
   /**
-   * Schedules a batch of operations, starting at the index `first`. The next
+   * Schedules a batch of operations, starting at the index `firstIndex`. The next
    * batch is scheduled when its first slot begins.
    */
-  scheduleFrom(first: number): void {
+  scheduleFrom(firstIndex: number): void {
     const { scheduler, options: { operations, burst } } = this.#parts;
     const burstsPerBatch = Math.ceil(BATCH_SIZE / burst);
-    const end = Math.min(first + burstsPerBatch * burst, operations);
-    for (let index = first; index < end; index++) this.#schedule(index);
+    const end = Math.min(firstIndex + burstsPerBatch * burst, operations);
+    for (let index = firstIndex; index < end; index++) this.#schedule(index);
     if (end < operations) {
       scheduler.at(this.#slotStartUs(end), () => this.scheduleFrom(end));
     }
@@ -75,7 +75,8 @@ export class OperationPlanner {
     const { workload, random, nodeIds, options: { seed } } = this.#parts;
     if (!usesClient(workload)) return workload.generate(random, index, nodeIds);
     // The operation depends on the client's earlier results, so generate it
-    // lazily.
+    // lazily. It gets its own generator, so that its timing doesn't affect the
+    // draws of other operations.
     return (client) => {
       const ownRandom = new Random(seed, `operation ${index}`);
       return workload.generate(ownRandom, index, nodeIds, client);

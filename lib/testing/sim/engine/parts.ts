@@ -51,7 +51,7 @@ export interface SharedParts {
  * @throws {TypeError} The `workload` or `services` function returned an invalid value.
  */
 export function createSharedParts(options: FullSimulationOptions): SharedParts {
-  const { seed, nodes, checks = [] } = options;
+  const { seed, nodes: nodeCount, checks = [] } = options;
   const workload = options.workload === undefined
     ? undefined
     : resolveWorkload(options.workload);
@@ -61,7 +61,7 @@ export function createSharedParts(options: FullSimulationOptions): SharedParts {
     options,
     workload,
     checks: typeof checks === "function" ? checks() : checks,
-    nodeIds: Array.from({ length: nodes }, (_, i) => `n${i}`),
+    nodeIds: Array.from({ length: nodeCount }, (_, i) => `n${i}`),
     recoveryMs: workload?.probe === undefined ? 0 : options.recoveryMs,
     scheduler,
     recorder: new Recorder(scheduler, options.onTrace),
@@ -77,9 +77,11 @@ function createServices(
   options: FullSimulationOptions,
 ): SharedParts["services"] {
   const random = new Random(options.seed, "services");
-  const added = options.services?.(random);
-  checkServices(added);
-  return new Map(Object.entries({ ...maelstromServices(random), ...added }));
+  const userServices = options.services?.(random);
+  checkServices(userServices);
+  return new Map(
+    Object.entries({ ...maelstromServices(random), ...userServices }),
+  );
 }
 
 function createCounts(): SimulationCounts {

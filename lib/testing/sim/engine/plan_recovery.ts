@@ -31,15 +31,20 @@ export function planRecovery(parts: RecoveryParts): Recovery | undefined {
     return probe(node, uniqueNumber);
   });
 
-  const at = options.durationMs;
-  const until = at + recoveryMs;
+  const startMs = options.durationMs;
+  const endMs = startMs + recoveryMs;
   // Begin one microsecond late, so that faults that end at `durationMs` heal
   // first.
-  scheduler.at(at * 1000 + 1, () => {
+  scheduler.at(startMs * 1000 + 1, () => {
     const unreachable = findUnreachableNodes(parts);
-    recovery.begin({ unreachable, nodeCount: nodeIds.length, at, until });
+    recovery.begin({
+      unreachable,
+      nodeCount: nodeIds.length,
+      at: startMs,
+      until: endMs,
+    });
   });
-  scheduler.at(until * 1000, () => recovery.end());
+  scheduler.at(endMs * 1000, () => recovery.end());
   return recovery;
 }
 
@@ -62,8 +67,8 @@ function createWorld(
 
 /**
  * Returns the nodes outside `healthy` that are currently down, paused or
- * partitioned. Such a node may also be reachable, because the option
- * `onlyFaults` can remove its fault.
+ * partitioned. A node outside `healthy` may still be reachable, because the
+ * option `onlyFaults` can remove its fault.
  */
 function findUnreachableNodes(parts: RecoveryParts): string[] {
   const { nodeIds, healthy, network, processes } = parts;

@@ -37,7 +37,7 @@ function createProcess(
 ): NodeProcess {
   const { seed, setUp, nodeOptions = {}, nodeClass = Node, bytes } = options;
   const ObservedNode = createObservedClass(nodeClass);
-  const mayRestart = plannedFaults.some(({ kind }) => kind === "crash");
+  const hasPlannedCrash = plannedFaults.some(({ kind }) => kind === "crash");
   const msgIdRandom = new Random(seed, `ids ${id}`);
   const process: NodeProcess = new NodeProcess(world, {
     id,
@@ -49,8 +49,8 @@ function createProcess(
     firstMsgId() {
       if (nodeOptions.firstMsgId !== undefined) return nodeOptions.firstMsgId;
       // If ids began at 0 after every restart, a late reply could match a new
-      // RPC.
-      const needsRandomIds = mayRestart || process.incarnation > 1;
+      // RPC. An intervention can restart a node even if no crash is planned.
+      const needsRandomIds = hasPlannedCrash || process.incarnation > 1;
       return needsRandomIds ? draw52Bits(msgIdRandom) : 0;
     },
     random: new Random(seed, `host ${id}`),
@@ -82,14 +82,14 @@ function createWorld(parts: ProcessParts): ProcessWorld {
   const { loop, delivery, clients, setUp } = parts;
   return {
     nowUs: () => scheduler.nowUs,
-    schedule: (us, fn) => scheduler.schedule(us, fn),
+    schedule: (atUs, fn) => scheduler.schedule(atUs, fn),
     startTurn: (process) => loop.startTurn(process),
     continueTurn: () => loop.continueTurn(),
     sentMessageCount: () => counts.messages,
     shouldRefuseRequest: () => network.shouldInject("refusal"),
     send: (envelope) => {
-      // This message was sent from a microtask. More microtasks may follow, so
-      // the turn must wait for the queue to drain.
+      // If a microtask sent this message, more microtasks may follow, so the
+      // turn must wait for the queue to drain.
       if (!loop.isInSyncTurn) loop.continueTurn();
       delivery.send(envelope);
     },

@@ -14,9 +14,8 @@ let latestRun: Promise<unknown> = Promise.resolve();
 
 /**
  * Runs a simulation after all earlier ones have paused or ended. The runtime
- * reports unhandled rejections per process, so only one simulation may run.
- *
- * @param run Runs the simulation.
+ * reports unhandled rejections per process, so only one simulation may run at a
+ * time.
  */
 export function runExclusively<T>(run: () => Promise<T>): Promise<T> {
   const result = latestRun.then(async () => {
@@ -60,10 +59,10 @@ type LogLine = Omit<LogEntry, "atMs" | "node">;
 /** Returns the log lines about an unhandled rejection: the error, and its stack if it has one. */
 export function rejectionLogEntries(reason: unknown): LogLine[] {
   const text = `a promise that nobody handles failed: ${describeError(reason)}`;
-  const error: LogLine = { level: "error", kind: "rejection", text };
-  const place = errorLocation(reason);
-  if (place) error.place = place;
+  const errorLine: LogLine = { level: "error", kind: "rejection", text };
+  const location = errorLocation(reason);
+  if (location) errorLine.place = location;
   const stack = stackOf(reason);
-  if (stack === undefined) return [error];
-  return [error, { level: "debug", text: stack }];
+  if (stack === undefined) return [errorLine];
+  return [errorLine, { level: "debug", text: stack }];
 }

@@ -37,15 +37,20 @@ export class UserChecks {
     }
   }
 
-  #report({ name }: Check, text: unknown): void {
-    if (text === undefined) return;
-    if (typeof text !== "string") {
-      const actual = show(text);
+  /**
+   * Records a check's problem, if there is one, as a violation.
+   *
+   * @throws {TypeError} The check returned neither a string nor `undefined`.
+   */
+  #report({ name }: Check, problem: unknown): void {
+    if (problem === undefined) return;
+    if (typeof problem !== "string") {
+      const actual = show(problem);
       throw new TypeError(
         `the check '${name}' must return a string that describes the problem, or undefined if there is none, got ${actual}`,
       );
     }
-    this.#parts.recorder.recordViolation(name, text);
+    this.#parts.recorder.recordViolation(name, problem);
   }
 
   /** Returns the running nodes. The map is cached until a node starts or stops. */

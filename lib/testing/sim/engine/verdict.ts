@@ -31,7 +31,8 @@ export interface HistoryContext {
 }
 
 /**
- * Checks a history with the workload's checker, and checks that some operations succeeded.
+ * Checks a history with the workload's checker, and checks that some operations
+ * succeeded. Failures become "unknown" if `hasForeignMessages` is set.
  *
  * @throws {TypeError} The workload's checker has returned something invalid.
  */
@@ -78,7 +79,10 @@ function downgradeFailure(finding: Finding): Finding {
   return { ...finding, outcome: "unknown", text };
 }
 
-/** Returns the outcome of a simulation and its reasons. */
+/**
+ * Returns the outcome of a simulation and its reasons. Only violations fail a
+ * simulation, so the caller must record failed findings as violations first.
+ */
 export function decideOutcome(
   violations: readonly Violation[],
   findings: readonly Finding[],

@@ -26,7 +26,10 @@ const MAX_REDRAWS = 20;
  */
 const CALM_COMPACT_AFTER = 1000;
 
-/** Returns a workload that leaves out some kinds of operation, chosen by the seed. */
+/**
+ * Returns a workload that leaves out some kinds of operation, chosen by the seed.
+ * Such a kind still occurs if `MAX_REDRAWS` redraws find no other.
+ */
 export function withFewerKinds(workload: Workload, seed: number): Workload {
   const isLeftOut = memoized((kind: string) =>
     new Random(seed, `without ${kind}`).chance(LEAVE_OUT_PROBABILITY)
@@ -57,7 +60,7 @@ export function toSimulationOptions(run: LinkedRun): SimulationOptions {
   const { options, leavesOut: omitsSomeKinds } = run;
   const scenario = findScenario(run.workload);
   const { workload, checks } = scenario;
-  const { setUp, crashes } = chooseNodes(run, scenario);
+  const { setUp, crashes } = chooseImplementation(run, scenario);
   return {
     ...options,
     setUp,
@@ -76,7 +79,7 @@ function findScenario(name: string): Scenario {
   throw new Error(`there is no workload '${name}': there are ${names}`);
 }
 
-function chooseNodes(
+function chooseImplementation(
   run: LinkedRun,
   scenario: Scenario,
 ): Pick<Scenario, "setUp" | "crashes"> {

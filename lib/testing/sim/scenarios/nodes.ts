@@ -31,16 +31,16 @@ export function callbacksWithPromises(node: Node): void {
       timeoutMs: Math.max(1, node.random() * node.rpcTimeoutMs),
       signal: controller.signal,
     });
-    const pending = node.pendingCount;
+    const pendingAfter = node.pendingCount;
     // An RPC that the node refuses to send never becomes pending.
-    const wasRefused = pending === pendingBefore;
+    const wasRefused = pendingAfter === pendingBefore;
     if (wasRefused) await reply; // throws, so that the client gets the error
     reply.catch(() => {}); // timeouts and aborts are expected
     if (node.random() < NEW_SIGNAL_PROBABILITY) {
       if (node.random() < ABORT_PROBABILITY) controller.abort();
       controller = new AbortController();
     }
-    return { pending };
+    return { pending: pendingAfter };
   });
   node.on("stats", () => node.stats());
 }

@@ -20,18 +20,18 @@ export function showReplica(
   process: SimulatedProcess,
   tickMs: number,
 ): void {
-  let lastTickAt = node.now();
+  let lastTickAtMs = node.now();
   onReplicaTick(node, () => {
-    lastTickAt = node.now();
+    lastTickAtMs = node.now();
   });
   process.show(() => {
     const raft = raftOf(node);
     if (raft === undefined) return undefined;
-    return takeSnapshot(raft, tickMs, node.now() - lastTickAt);
+    return snapshotReplica(raft, tickMs, node.now() - lastTickAtMs);
   });
 }
 
-function takeSnapshot(
+function snapshotReplica(
   raft: Raft,
   tickMs: number,
   sinceTickMs: number,
