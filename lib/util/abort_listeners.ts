@@ -76,6 +76,7 @@ function instrument(signal: AbortSignal): Recording {
   return recording;
 }
 
+/** Returns the callbacks that are registered on a signal with `onAbort`. */
 function callbacksOf(signal: AbortSignal): ReadonlySet<object> {
   return sharedListenerOf(signal)?.callbacks ?? new Set();
 }

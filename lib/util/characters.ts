@@ -1,9 +1,11 @@
 /**
  * Detects and describes "odd" characters: the curly quotes, unusual spaces and
- * invisible characters that web pages and editors slip into copied text.
+ * invisible characters that web pages and editors slip into copied text, and
+ * the replacement character that stands for an undecodable byte.
  */
 import { hexCode, unicodeEscape } from "./unicode_escape.ts";
 
+/** The reason why a character is odd. */
 export type OddKind = "quote" | "space" | "invisible" | "undecodable";
 
 interface Category {
@@ -27,8 +29,9 @@ const NOT_ASCII = /\P{ASCII}/gu;
 const PRINTABLE_ASCII = /[ -~]/;
 const CONTROL = /\p{Cc}/u;
 /** Control characters, formatting characters, and all spaces but the plain one. */
-const INVISIBLE = /(?! )[\p{Cc}\p{Cf}\p{Z}]/gu;
+const NEEDS_ESCAPE = /(?! )[\p{Cc}\p{Cf}\p{Z}]/gu;
 
+/** A character that {@linkcode oddCharacters} has found. */
 export interface OddCharacter {
   character: string;
   kind: OddKind;
@@ -59,12 +62,18 @@ export function describeCharacter(character: string): string {
   return `${name} (U+${hexCode(character).toUpperCase()})`;
 }
 
-/** Replaces invisible characters, such as a byte order mark, with `\uXXXX` escapes. */
+/**
+ * Replaces control characters (including line breaks), formatting characters and
+ * unusual spaces with `\uXXXX` escapes.
+ */
 export function escapeInvisible(text: string): string {
-  return text.replace(INVISIBLE, unicodeEscape);
+  return text.replace(NEEDS_ESCAPE, unicodeEscape);
 }
 
-/** Removes invisible characters, and replaces unusual spaces with plain ones. */
+/**
+ * Removes formatting characters, such as a byte order mark, and replaces unusual
+ * spaces with plain ones. Keeps control characters.
+ */
 export function withPlainSpaces(text: string): string {
   return text.replace(/\p{Cf}/gu, "").replace(/(?! )\p{Z}/gu, " ");
 }

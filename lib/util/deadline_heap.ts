@@ -15,7 +15,7 @@ export interface HeapEntry {
 const CHILDREN = 4;
 /**
  * V8 doesn't release an array's capacity on `pop`. If the heap reaches this size
- * and later shrinks, its arrays are copied to free the memory.
+ * and later falls below a quarter of its peak, its arrays are copied to free memory.
  */
 const MIN_SIZE_TO_SHRINK = 1000;
 

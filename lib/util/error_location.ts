@@ -26,6 +26,8 @@ let libraryRoot: string | undefined;
  * Returns the topmost stack location in user code, such as
  * "file:///home/me/node.ts:7:11". Frames in this library and in installed packages
  * are skipped. If the error has no user frame, its cause is searched too.
+ * Returns `undefined` if neither has one, or if the library wasn't loaded from a
+ * local file.
  *
  * @param error Any thrown value.
  */
@@ -39,13 +41,15 @@ export function errorLocation(error: unknown): string | undefined {
 
 function isUserCode(location: string): boolean {
   libraryRoot ??= findLibraryRoot();
+  // Without the root, the library's frames can't be told from the user's.
   if (libraryRoot === UNKNOWN_ROOT) return false;
   return !location.startsWith(libraryRoot) && !PACKAGE_PATH.test(location);
 }
 
 /**
  * Returns this library's directory as it appears in stack traces, or the path of
- * the bundle that contains the library.
+ * the bundle that contains the library. Returns `UNKNOWN_ROOT` if the stack has no
+ * local frame.
  */
 function findLibraryRoot(): string {
   const [ownLocation] = parseStackLocations(new Error());

@@ -49,7 +49,7 @@ export class EventQueue {
   /**
    * Adds an event.
    *
-   * @param time The time, in any unit.
+   * @param time The time, in any unit that all events share.
    * @returns A function that cancels the event.
    */
   schedule(time: number, fn: () => void): () => void {
@@ -60,7 +60,7 @@ export class EventQueue {
   /**
    * Adds an event that can't be cancelled. Slightly faster than `schedule`.
    *
-   * @param time The time, in any unit.
+   * @param time The time, in any unit that all events share.
    */
   add(time: number, fn: () => void): void {
     this.#insert(time, fn);
@@ -81,9 +81,9 @@ export class EventQueue {
     return event.fn;
   }
 
-  #insert(deadline: number, fn: () => void): ScheduledEvent {
+  #insert(time: number, fn: () => void): ScheduledEvent {
     const event = { id: this.#nextId++, position: NOT_IN_HEAP, fn };
-    this.#heap.push(event, deadline);
+    this.#heap.push(event, time);
     return event;
   }
 }

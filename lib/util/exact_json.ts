@@ -5,7 +5,7 @@
 import { orElse } from "./or_else.ts";
 import { NUMBER_MARK, unmark, WholeFloat } from "./whole_float.ts";
 
-// A number that `JSON.parse` may change matches one of these two patterns. Testing
+// Every unsafe integer and whole float matches one of these two patterns. Testing
 // them one after the other is faster than a combined pattern.
 const MANY_DIGITS = new RegExp("\\d".repeat(16)); // ten times as fast as \d{16}
 const WHOLE_FLOAT = /\d(?:\.0+(?!\d)|[eE][-+\d])/;
@@ -21,9 +21,9 @@ const INTEGER = /^-?\d+$/;
 
 /** Parses an integer beyond the safe range as a bigint; `undefined` for any other token. */
 export function parseUnsafeInteger(token: string): bigint | undefined {
-  const isLargeInteger = INTEGER.test(token) &&
+  const isUnsafeInteger = INTEGER.test(token) &&
     !Number.isSafeInteger(Number(token));
-  return isLargeInteger ? BigInt(token) : undefined;
+  return isUnsafeInteger ? BigInt(token) : undefined;
 }
 
 /**
@@ -49,7 +49,9 @@ export function parsesExactly(text: string): boolean {
  * numbers only after rounding, so these numbers are first rewritten as strings
  * prefixed with {@linkcode NUMBER_MARK}. The reviver then converts those strings.
  *
- * @param toExact Returns the value of a token, or `undefined` to leave it to `JSON.parse`.
+ * @param toExact Returns the value of a token, or `undefined` to leave it to
+ * `JSON.parse`. It also receives strings and braces, and is not called at all if
+ * {@linkcode parsesExactly} accepts the text.
  * @throws {SyntaxError} The text is not JSON.
  */
 export function parseExact(
@@ -68,6 +70,7 @@ export function parseExact(
   return JSON.parse(marked, (_key, value) => {
     const isMarked = typeof value === "string" && value.startsWith(NUMBER_MARK);
     if (!isMarked) return value;
+    // A string of the original text may start with the mark too.
     return toExact(value.slice(NUMBER_MARK.length)) ?? value;
   });
 }
@@ -81,7 +84,7 @@ export function tryParseExact(text: string): unknown {
 export function stringifyExact(value: unknown): string {
   try {
     return unmark(JSON.stringify(value)); // several times as fast as with a replacer
-  } catch { // the value contains a bigint
+  } catch { // probably a bigint; any other error is thrown again below
     return unmark(JSON.stringify(value, markBigint));
   }
 }

@@ -7,7 +7,7 @@ export function escape(text: string): string {
 }
 
 /** Decodes the entities in Gyre's pages. `&amp;` is last, so that nothing is decoded twice. */
-function unescape(html: string): string {
+function decodeEntities(html: string): string {
   return html
     .replaceAll("&lt;", "<")
     .replaceAll("&gt;", ">")
@@ -26,8 +26,9 @@ const SCRIPT_OR_TEXT = new RegExp(
 );
 
 /**
- * Applies `transform` to every text node and `aria-label` in a page's body, leaving
- * tags and scripts intact. `transform` receives and returns unescaped text.
+ * Applies `transform` to every text node and `aria-label` in `html`, leaving tags
+ * and scripts intact. Text before the first tag is skipped. `transform` receives and
+ * returns unescaped text.
  */
 export function mapText(
   html: string,
@@ -36,8 +37,9 @@ export function mapText(
   return html.replace(SCRIPT_OR_TEXT, (part) => {
     const isScript = part.startsWith("<");
     if (isScript) return part;
-    const text = unescape(part);
+    const text = decodeEntities(part);
     const transformed = transform(text);
+    // Unchanged text is kept as it is, because `escape` doesn't restore every entity.
     return transformed === text ? part : escape(transformed);
   });
 }
@@ -65,6 +67,7 @@ export function markup(
   literals: TemplateStringsArray,
   ...contents: readonly Content[]
 ): Html {
+  // No content follows the last literal, and `undefined` renders as "".
   const parts = literals.map((literal, i) => literal + render(contents[i]));
   return new Html(parts.join(""));
 }

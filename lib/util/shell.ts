@@ -3,7 +3,7 @@
  * targets both cmd and PowerShell.
  */
 
-/** This file also runs in browsers, which have no `process`. */
+// `process` is optional, because this file also runs in browsers.
 const isWindows: boolean =
   (globalThis as { process?: { platform: string } }).process?.platform ===
     "win32";
@@ -13,27 +13,30 @@ const PLAIN_SH_WORD = /^[\w.,:/-]+$/;
 
 /** The characters that have no special meaning in cmd or PowerShell. */
 const PLAIN_CHARS = String.raw`\p{L}\p{N}_.:/\\-`;
-const PLAIN_WINDOWS_WORD = RegExp(`^[${PLAIN_CHARS}]+$`, "u");
+const PLAIN_WINDOWS_WORD = new RegExp(`^[${PLAIN_CHARS}]+$`, "u");
 /**
  * Options that need quotes: PowerShell may drop a bare `--`, and splits a short
  * option at a dot or a colon.
  */
 const FRAGILE_OPTION = /^--$|^-[^-].*[.:]/;
-/** A run of special characters, and any backslashes before it, which would otherwise escape its opening quote. */
-const SPECIAL_RUN = RegExp(String.raw`\\*[^${PLAIN_CHARS}]+`, "gu");
+/**
+ * A run of special characters. It includes any backslashes before it, which would
+ * otherwise escape its opening quote.
+ */
+const SPECIAL_RUN = new RegExp(String.raw`\\*[^${PLAIN_CHARS}]+`, "gu");
 /** `$name` (PowerShell) or `%name%` (cmd), which expand even inside double quotes. */
 const VARIABLE = /\$|%.*%/;
 /**
  * Arguments for which partial quoting can't prevent variable expansion. They
- * contain a quote, a backtick, `$$`, `$?`, `$^`, `$(` or `${`, or start with a
- * special character.
+ * contain a quote, a backtick, `$$`, `$?`, `$^`, `$(` or `${`, or start with
+ * anything but a word character, a dot or a backslash.
  */
 const NEEDS_ESCAPES = /["`“”„]|\$[$?^({]|^[^\w.\\]/;
 /** Backslashes before an inner quote, or before the closing one. */
 const BACKSLASHES_BEFORE_QUOTE = /\\+(?="|$)/g;
 /** The characters that PowerShell interprets inside double quotes. */
 const SPECIAL_IN_QUOTES = /[`$“”„]/g;
-/** The assignment of a variable before a command, such as "GOOS=wasip1 ". */
+/** A variable assignment and the space after it, such as "GOOS=wasip1 ". */
 const ASSIGNMENT = /(\w+=\w+) /g;
 
 /** Quotes an argument for the user's shell if necessary. */
@@ -76,7 +79,8 @@ export function quotedForWindows(text: string): string {
 
 /**
  * Adapts a command that starts with environment variable assignments, such as
- * "GOOS=wasip1 go build", to the user's shell.
+ * "GOOS=wasip1 go build", to the user's shell. The command must not contain
+ * double quotes, or arguments that look like assignments.
  */
 export function adaptEnvAssignments(command: string): string {
   if (!isWindows) return command;

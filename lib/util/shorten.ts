@@ -1,7 +1,8 @@
 /**
  * Truncates node output without leaking secrets. Reports redact a secret by
  * searching for its full value, so they would miss a secret that was cut in half.
- * These functions therefore redact any secret that spans a cut.
+ * These functions therefore redact any secret that spans a cut. The redaction
+ * mark and the ellipsis can make a result longer than the requested length.
  */
 import { HIDDEN, listSpellings } from "./secrets.ts";
 
@@ -36,8 +37,9 @@ export function excerpt(
   from: number,
   to: number = text.length,
 ): string {
-  const start = findSecretSpanning(text, from)?.to ?? from;
-  const end = findSecretSpanning(text, to)?.from ?? to;
+  // Move each boundary inwards, past any secret that it would split.
+  const start = findSecretRangeAt(text, from)?.to ?? from;
+  const end = findSecretRangeAt(text, to)?.from ?? to;
   const isInsideSecret = start > end;
   if (isInsideSecret) return HIDDEN;
   const before = start > from ? HIDDEN : "";
@@ -57,14 +59,14 @@ export function shortenStart(text: string, length: number): string {
     : text;
 }
 
-/** Replaces the middle of long text with an ellipsis. */
+/** Keeps `lengthPerEnd` characters at each end, and replaces the rest with an ellipsis. */
 export function shortenMiddle(text: string, lengthPerEnd: number): string {
   if (text.length <= 2 * lengthPerEnd) return text;
   return excerpt(text, 0, lengthPerEnd) + shortenStart(text, lengthPerEnd);
 }
 
 /** Returns the range covered by all secrets that span the index `cut`, if any do. */
-function findSecretSpanning(
+function findSecretRangeAt(
   text: string,
   cut: number,
 ): { from: number; to: number } | undefined {

@@ -1,5 +1,8 @@
 /** Suggestions for misspelt names. */
 
+/** The number of characters that a name needs for each tolerated edit. */
+const CHARS_PER_EDIT = 3;
+
 /**
  * Returns a suffix for an error message that suggests the closest known name, such
  * as ": did you mean --aim?". Returns "" if no name is similar.
@@ -15,8 +18,8 @@ export function didYouMean(given: string, known: readonly string[]): string {
 /**
  * Returns the known name that is closest to `given`. A unique prefix match wins.
  * Otherwise, the name with the smallest edit distance is chosen, provided that the
- * distance is at most a third of the length of `given`. Case and punctuation are
- * ignored.
+ * distance is at most a third of the length of `given`. The earlier name wins a
+ * tie. Case and punctuation are ignored.
  *
  * @param given The unknown name.
  * @param known The known names.
@@ -27,7 +30,7 @@ export function closestName(
   known: readonly string[],
 ): string | undefined {
   const name = normalizeName(given);
-  if (name === "") return undefined;
+  if (name === "") return undefined; // it would be a prefix of every name
   const completions = known.filter((other) =>
     normalizeName(other).startsWith(name)
   );
@@ -44,7 +47,7 @@ function closestByEditDistance(
   name: string,
   known: readonly string[],
 ): string | undefined {
-  let maxDistance = Math.floor(name.length / 3);
+  let maxDistance = Math.floor(name.length / CHARS_PER_EDIT);
   let best: string | undefined;
   for (const candidate of known) {
     const other = normalizeName(candidate);

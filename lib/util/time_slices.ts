@@ -13,20 +13,20 @@ const STEPS_PER_BATCH = 8;
 /** A time budget of {@linkcode SLICE_MS}, which starts at its creation. */
 export class TimeSlice {
   readonly #clock: Clock;
-  readonly #deadline: number;
-  #now: number;
+  readonly #deadlineMs: number;
+  #nowMs: number;
   /** The number of steps since the start, or since the last pause. */
   #stepCount = 0;
 
   constructor(clock: Clock) {
     this.#clock = clock;
-    this.#now = clock.now();
-    this.#deadline = this.#now + SLICE_MS;
+    this.#nowMs = clock.now();
+    this.#deadlineMs = this.#nowMs + SLICE_MS;
   }
 
-  /** The time at which the current step started, in ms. */
+  /** The clock's latest reading, in ms. During a step, it is the step's start time. */
   get now(): number {
-    return this.#now;
+    return this.#nowMs;
   }
 
   /**
@@ -57,8 +57,8 @@ export class TimeSlice {
 
   /** Updates `now` from the clock, and returns whether the deadline has passed. */
   #pollDeadline(): boolean {
-    this.#now = this.#clock.now();
-    return this.#now >= this.#deadline;
+    this.#nowMs = this.#clock.now();
+    return this.#nowMs >= this.#deadlineMs;
   }
 }
 

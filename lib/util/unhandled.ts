@@ -16,7 +16,7 @@ interface Process {
  * Returns `process` in Node.js and Bun, and `undefined` elsewhere. Deno is excluded
  * because it supports the web event, and its `process` is slow to load.
  */
-function processWithEvents(): Process | undefined {
+function findProcess(): Process | undefined {
   if ("Deno" in globalThis) return undefined;
   const { process } = globalThis as { process?: Process };
   // In a browser, `process` may be a bundler's stub without events.
@@ -29,11 +29,14 @@ interface RejectionEvent extends Event {
   promise: Promise<unknown>;
 }
 
+/** Options of {@linkcode onUnhandledRejection}. */
 interface UnhandledOptions {
   /**
    * Whether to detach the existing `process` listeners in Node.js and Bun until
    * reporting stops. A test runner's listener would otherwise fail the current test
    * on a rejection that the caller expects.
+   *
+   * @default {false}
    */
   suspendOtherListeners?: boolean;
 }
@@ -66,6 +69,7 @@ export function onUnhandledRejection(
 }
 
 function listenToWebEvents(listener: Listener): () => void {
+  // Node.js has no global `addEventListener`.
   const web: Partial<typeof globalThis> = globalThis;
   function onEvent(event: Event): void {
     event.preventDefault();
@@ -80,7 +84,7 @@ function listenToProcess(
   listener: Listener,
   { suspendOtherListeners }: UnhandledOptions,
 ): () => void {
-  const process = processWithEvents();
+  const process = findProcess();
   if (process === undefined) return () => {};
   const suspended = suspendOtherListeners
     ? process.listeners("unhandledRejection")

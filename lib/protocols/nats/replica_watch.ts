@@ -23,7 +23,7 @@ export interface ReplicaWatchOptions extends Launch {
   send(line: string): void;
   /** Logs a message about the node. */
   print(text: string): void;
-  /** Called when the replica reports a new cluster or leader. */
+  /** Called when the replica reports a change of cluster or leader, or the loss of either. */
   onChange(): void;
 }
 
@@ -56,21 +56,21 @@ export class ReplicaWatch {
     const { id, isNew, workload, send, print, onChange } = this.#options;
     // Only Gyre's own replica sends this type, so its fields need no check.
     const status = body as unknown as ReplicaStatus;
-    const before = this.#latest?.status;
+    const previous = this.#latest?.status;
     this.#latest = { status, atMs: performance.now() };
-    if (before === undefined) {
-      const body = { type: "raft_launch", isNew, workload };
-      send(JSON.stringify({ src: LAUNCHER, dest: id, body }));
+    if (previous === undefined) {
+      const launch = { type: "raft_launch", isNew, workload };
+      send(JSON.stringify({ src: LAUNCHER, dest: id, body: launch }));
     }
-    if (hasNewClusterOrLeader(status.raft, before?.raft)) onChange();
+    if (hasClusterOrLeaderChanged(status.raft, previous?.raft)) onChange();
     // The node logs the journal's errors itself.
-    if (before?.journalError && !status.journalError) {
+    if (previous?.journalError && !status.journalError) {
       print("can use its journal again");
     }
     if (status.waiting) this.#trackWait(status.waiting);
     else this.#wait = undefined;
     if (status.raft) {
-      this.#logLeader(status.raft, before?.raft);
+      this.#logLeader(status.raft, previous?.raft);
       this.#logRejoining(status.raft);
     }
   }
@@ -87,14 +87,16 @@ export class ReplicaWatch {
     this.#options.print(reason);
   }
 
-  #logLeader(now: RaftState, before: RaftState | undefined): void {
+  #logLeader(current: RaftState, previous: RaftState | undefined): void {
     const { print } = this.#options;
-    const { member, leader, term } = now;
+    const { member, leader, term } = current;
     if (leader === undefined) {
-      if (before?.leader) print(`has lost the leader of term ${before.term}`);
+      if (previous?.leader) {
+        print(`has lost the leader of term ${previous.term}`);
+      }
       return;
     }
-    if (leader === before?.leader && term === before.term) return;
+    if (leader === previous?.leader && term === previous.term) return;
     if (leader === member) print(`is elected leader in term ${term}`);
     else print(`follows ${serverOf(leader)} in term ${term}`);
   }
@@ -111,10 +113,11 @@ export class ReplicaWatch {
   }
 }
 
-function hasNewClusterOrLeader(
-  now: RaftState | undefined,
-  before: RaftState | undefined,
+function hasClusterOrLeaderChanged(
+  current: RaftState | undefined,
+  previous: RaftState | undefined,
 ): boolean {
-  const isSameCluster = now?.founders?.join() === before?.founders?.join();
-  return !isSameCluster || now?.leader !== before?.leader;
+  const isSameCluster =
+    current?.founders?.join() === previous?.founders?.join();
+  return !isSameCluster || current?.leader !== previous?.leader;
 }

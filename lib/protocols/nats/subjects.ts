@@ -9,7 +9,7 @@ import { ErrorCode } from "../../util/errors.ts";
 /** The reserved receiver id to which announcements are published. */
 const PRESENCE_RECEIVER = "up";
 
-/** Whether a name can be part of a subject. */
+/** Whether a name can be part of a subject, and is not reserved. */
 export function isToken(name: string): boolean {
   return /^[\w-]+$/.test(name) && name !== PRESENCE_RECEIVER;
 }
@@ -27,10 +27,10 @@ export function checkToken(label: string, name: string): void {
   );
 }
 
-/** Returns the error reply for a request that no subscriber received. */
-export function notRunning(node: string): SendBody {
+/** Returns the error reply for a request to a node that is not running. */
+export function notRunning(nodeId: string): SendBody {
   const code = ErrorCode.nodeNotFound;
-  return { type: "error", code, text: `${node} is not running` };
+  return { type: "error", code, text: `${nodeId} is not running` };
 }
 
 /** Builds and reads the subjects of one cluster. */
@@ -55,19 +55,24 @@ export class Subjects {
     return `${this.#cluster}.${dest}.>`;
   }
 
-  /** The subject of the server's notice that nobody received a request. */
+  /**
+   * The reply subject of a request, on which the server reports that nobody
+   * received it. The notice goes back to `src`, so `src` is the receiver here.
+   */
   undelivered(src: string, dest: string, msgId: number): string {
     return `${this.#cluster}.${src}.${dest}.${msgId}`;
   }
 
   /** The subject of a node's announcements. Pass "*" to match all nodes. */
-  presence(node: string): string {
-    return `${this.#cluster}.${PRESENCE_RECEIVER}.${node}`;
+  presence(nodeId: string): string {
+    return `${this.#cluster}.${PRESENCE_RECEIVER}.${nodeId}`;
   }
 
   /**
    * Extracts the sender from a subject. `msgId` is set only for the notice of an
-   * undelivered request.
+   * undelivered request, whose `src` is the request's destination.
+   *
+   * @throws {TypeError} The subject names no sender.
    */
   parse(subject: string): { src: string; msgId: number | undefined } {
     const [_cluster, _receiver, src, msgId] = subject.split(".");

@@ -18,6 +18,8 @@ export interface Transport {
   setupHandlers(): void;
 }
 
+const NEWLINE = "\n".charCodeAt(0);
+
 const patchedPrototypes = new WeakSet<Transport>();
 
 /** Patches the transport's prototype. Repeated calls have no effect. */
@@ -36,7 +38,7 @@ function pauseBeforeHandshake(prototype: Transport): void {
   const { peekInfo, setupHandlers } = prototype;
   prototype.peekInfo = function (this: Transport) {
     this.socket.prependListener("data", (bytes: Uint8Array) => {
-      if (bytes.includes("\n".charCodeAt(0))) this.socket.pause();
+      if (bytes.includes(NEWLINE)) this.socket.pause();
     });
     return peekInfo.call(this);
   };
@@ -63,10 +65,11 @@ function patchCertificateCheck(prototype: Transport): void {
       tls: { ...hostOptions, ...this.options.tls },
     };
     const socket = await startTLS.call(this);
+    // If Deno 2.7 rejects the certificate, it returns a socket without one, and
+    // emits the error only once the socket is read.
     const certificate = socket.getPeerCertificate() ?? {};
-    const isAccepted = Object.keys(certificate).length > 0;
-    if (isAccepted) return socket;
-    // Deno 2.7 reports a rejected certificate only once the socket is read.
+    const hasCertificate = Object.keys(certificate).length > 0;
+    if (hasCertificate) return socket;
     return await new Promise((_, reject) =>
       socket.on("error", reject).resume()
     );

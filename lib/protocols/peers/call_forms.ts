@@ -1,7 +1,7 @@
 /**
  * The signatures of this folder's public functions, which are checked at run time
- * for users of plain JavaScript. A wrong argument throws if it is "essential", and
- * causes a warning otherwise.
+ * for users of plain JavaScript. A wrong argument causes an error if its parameter
+ * is "essential", and a warning otherwise.
  */
 import {
   BODY,

@@ -7,8 +7,8 @@ export interface GossipPeers {
   /** The ids of the peers. */
   peers: readonly string[];
   /**
-   * The time for which the node collects updates before it sends them, in ms,
-   * from 1 to 24 days.
+   * The time for which the node collects updates before it sends them, in ms.
+   * Must be between 1 ms and 24 days.
    */
   delayMs: number;
 }
@@ -41,13 +41,15 @@ export interface StarOptions {
    */
   hubs?: number;
   /**
-   * The time for which a hub collects updates, in ms, from 1 to 24 days.
+   * The time for which a hub collects updates, in ms.
+   * Must be between 1 ms and 24 days.
    *
    * @default {200}
    */
   hubDelayMs?: number;
   /**
-   * The time for which the other nodes collect updates, in ms, from 1 to 24 days.
+   * The time for which the other nodes collect updates, in ms.
+   * Must be between 1 ms and 24 days.
    *
    * @default {1}
    */
@@ -58,7 +60,8 @@ export interface StarOptions {
  * Creates the topology with the fewest messages. All nodes send their updates
  * to the first node, the hub, which forwards them in batches to all other
  * nodes. An update takes at most two hops, plus `leafDelayMs` and `hubDelayMs`.
- * While the hub is unreachable, the next reachable node replaces it.
+ * While the hub is unreachable, the next reachable node replaces it. With
+ * several hubs, each of the first `hubs` nodes plays this role.
  *
  * @example
  * ```ts

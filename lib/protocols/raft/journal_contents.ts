@@ -12,13 +12,13 @@ import { RaftStorage, readOwner } from "./storage.ts";
  */
 export function openJournalCopy(
   lines: readonly string[],
-  id: string,
+  nodeId: string,
   nodeIds: readonly string[],
 ): RaftStorage {
   const copy = new MemoryJournal();
   for (const line of lines) copy.append(line);
   // The incarnation and the founders matter only if the journal is empty.
-  const placeholderMember = memberOf(id, "");
+  const placeholderMember = memberOf(nodeId, "");
   return new RaftStorage(copy, placeholderMember, [], nodeIds);
 }
 
@@ -44,8 +44,9 @@ export function toRaftState(
   };
 }
 
-/** The cluster of a journal, and the length of its log. */
+/** The cluster of a journal, and the last index of its log. */
 export interface JournalSummary {
+  /** The cluster's name, as shown to operators. */
   cluster: string;
   lastIndex: number;
 }
@@ -66,7 +67,7 @@ export function summarizeJournal(
     if (founders.length === 0) return undefined;
     const cluster = clusterNameOf(clusterIdOf(founders));
     return { cluster, lastIndex: stored.log.lastIndex };
-  } catch {
+  } catch { // the journal is unreadable or corrupt
     return undefined;
   }
 }

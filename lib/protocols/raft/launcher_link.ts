@@ -42,6 +42,8 @@ export class LauncherLink {
    * sending Raft's messages: the launcher must learn that a recovery has finished
    * before any write is acknowledged. Otherwise a restart with the same `--recover`
    * value could repeat the recovery and discard the write.
+   *
+   * Does nothing until the launcher has replied.
    */
   reportLeader(): void {
     const { leader } = this.#journaled.raft;
@@ -60,9 +62,9 @@ export class LauncherLink {
     if (isAwaitingReply) return;
     const status = this.#buildStatus();
     const changeKey = toChangeKey(status);
-    const atMs = this.#node.now();
-    if (!this.#isReportDue(changeKey, atMs)) return;
-    this.#lastReport = { changeKey, atMs };
+    const nowMs = this.#node.now();
+    if (!this.#isReportDue(changeKey, nowMs)) return;
+    this.#lastReport = { changeKey, atMs: nowMs };
     sendToPeer(this.#node, LAUNCHER, { type: "raft_status", ...status });
   }
 
@@ -72,6 +74,7 @@ export class LauncherLink {
     return nowMs >= last.atMs + REPORT_INTERVAL_MS;
   }
 
+  /** Omits the Raft state while the journal fails or the replica waits for a cluster. */
   #buildStatus(): ReplicaStatus {
     const pendingRpcs = this.#node.pendingCount;
     const { journalError } = this.#journaled;

@@ -10,7 +10,10 @@ import type { SessionCommand } from "./sessions.ts";
  * the message's other fields.
  */
 const BYTES_PER_CHAR = 4;
-/** A command of up to this many characters needs no exact check, unless the limit is unusually low. */
+/**
+ * A command of up to this many characters is accepted without further checks,
+ * unless the node's `maxMessageBytes` is too low to guarantee that it fits.
+ */
 const SMALL_COMMAND_CHARS = 10_000;
 /** A placeholder for the longest incarnation name or cluster id: 48 bits in base 36. */
 const LONGEST_RANDOM_NAME = "z".repeat(10);
@@ -22,7 +25,7 @@ const encoder = new TextEncoder();
  * Builds the worst-case `appendEntries` message for a command. The `raft_request`
  * that forwards the command is always smaller.
  */
-function buildLargestMessage(node: AnyNode, command: unknown): string {
+function buildLargestMessage(node: AnyNode, command: SessionCommand): string {
   const longestNodeId = node.nodeIds.reduce((a, b) =>
     a.length < b.length ? b : a
   );
@@ -49,7 +52,8 @@ function buildLargestMessage(node: AnyNode, command: unknown): string {
  * Checks that a command fits into a message between nodes. A leader could never
  * replicate an oversized command, and would lose its leadership.
  *
- * @param refusedBy This member's id, for a forwarded command. The forwarding node needs the id to treat the error as definite.
+ * @param refusedBy This member's id, for a forwarded command. The forwarding node
+ * needs the id to treat the error as definite.
  * @throws {RpcError} The command is too large. The error is definite.
  */
 export function checkSize(
@@ -78,20 +82,21 @@ function findSizeProblem(
   const line = buildLargestMessage(node, command);
   const exceededLimit = findExceededLimit(line);
   if (exceededLimit !== undefined) return exceededLimit;
-  const bytes = encoder.encode(line).length;
-  if (bytes <= maxMessageBytes) return undefined;
-  return `it needs ${bytes} bytes, and the limit is ${maxMessageBytes}`;
+  const byteCount = encoder.encode(line).length;
+  if (byteCount <= maxMessageBytes) return undefined;
+  return `it needs ${byteCount} bytes, and the limit is ${maxMessageBytes}`;
 }
 
 /**
  * Returns how many characters of entries or of a snapshot a message can carry.
+ * The network is assumed to fit at least one, so that a transfer always advances.
  *
- * @param maxMessageSize The configured maximum, in characters.
+ * @param maxChars The configured maximum.
  */
 export function charsPerMessage(
   { maxMessageBytes }: AnyNode,
-  maxMessageSize: number,
+  maxChars: number,
 ): number {
   const networkLimit = Math.floor(maxMessageBytes / BYTES_PER_CHAR);
-  return Math.min(maxMessageSize, Math.max(1, networkLimit));
+  return Math.min(maxChars, Math.max(1, networkLimit));
 }

@@ -17,7 +17,10 @@ export class Progress {
   /** The index up to which the member's log is known to match the leader's (figure 2). */
   matchIndex = 0;
   state: "probe" | "replicate" | "snapshot" = "probe";
-  /** Whether the member has replied since the leader last checked for a majority. */
+  /**
+   * Whether the member has replied since the leader last checked for a majority.
+   * Starts as `true`, so that the member has a full period in which to reply.
+   */
   active = true;
   /**
    * The latest heartbeat round that the member has acknowledged. Rounds confirm
@@ -26,7 +29,7 @@ export class Progress {
   round = 0;
   /**
    * The index that a joining server must reach before it becomes a member. It is
-   * unreachable until the leader sets a target.
+   * `Infinity` until the leader sets a target.
    */
   catchUpIndex = Infinity;
   /** The snapshot being sent. Defined if and only if the state is `snapshot`. */
@@ -54,7 +57,8 @@ export class Progress {
   }
 
   /**
-   * Records that entries were sent.
+   * Records that entries were sent. In the `replicate` state, advances `nextIndex`
+   * without waiting for the acknowledgement.
    *
    * @param lastIndex The index of the last entry sent.
    */
@@ -85,9 +89,10 @@ export class Progress {
   }
 
   /**
-   * Returns to the state `probe`.
+   * Returns to the `probe` state.
    *
-   * @param nextIndex The index to probe next.
+   * @param nextIndex The index to probe next. It is raised above `matchIndex` if
+   * necessary.
    */
   probe(nextIndex: number): void {
     this.nextIndex = Math.max(nextIndex, this.matchIndex + 1);

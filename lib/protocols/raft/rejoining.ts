@@ -17,7 +17,7 @@ interface Hello {
   cluster: string | undefined;
 }
 
-/** The body of a `raft_welcome`: the leader's answer. */
+/** The body of a `raft_welcome`: the leader tells a joining server which index to echo. */
 interface Welcome {
   to: Member;
   membersIndex: number;
@@ -33,20 +33,24 @@ interface Welcome {
 export class Rejoining {
   readonly #node: AnyNode;
   readonly #journaled: JournaledRaft;
-  readonly #onAdmit: () => void;
+  readonly #onAdmissionStep: () => void;
   /** The configuration index from the latest `raft_welcome`, if any has arrived. */
   #welcomeMembersIndex: number | undefined;
 
   /**
    * Registers the handlers of `raft_hello` and `raft_welcome`.
    *
-   * @param journaled The node's Raft.
-   * @param onAdmit Called on the leader after each step of an admission, so that Raft's output can be flushed.
+   * @param onAdmissionStep Called on the leader after each step of an admission,
+   * so that Raft's output can be flushed.
    */
-  constructor(node: AnyNode, journaled: JournaledRaft, onAdmit: () => void) {
+  constructor(
+    node: AnyNode,
+    journaled: JournaledRaft,
+    onAdmissionStep: () => void,
+  ) {
     this.#node = node;
     this.#journaled = journaled;
-    this.#onAdmit = onAdmit;
+    this.#onAdmissionStep = onAdmissionStep;
     node.on<Hello>("raft_hello", (message) => this.#handleHello(message));
     node.on<Welcome>("raft_welcome", (message) => this.#handleWelcome(message));
   }
@@ -62,9 +66,9 @@ export class Rejoining {
     // An uncommitted configuration can be lost when the leader changes.
     const isAdmitted = log.members.includes(id) &&
       log.membersIndex <= commitIndex;
-    const mayBeReplaced = this.#node.startsIndependently &&
+    const mayHaveBeenReplaced = this.#node.startsIndependently &&
       leader === undefined;
-    if (isAdmitted && !mayBeReplaced) return;
+    if (isAdmitted && !mayHaveBeenReplaced) return;
     const hello: Hello = {
       member: id,
       membersIndex: this.#welcomeMembersIndex,
@@ -88,7 +92,8 @@ export class Rejoining {
 
   /**
    * On the leader, advances the sender's admission if the hello names the latest
-   * configuration index. Otherwise replies with that index.
+   * configuration index. Otherwise replies with that index. A hello is ignored
+   * during a membership change, because Raft allows only one change at a time.
    */
   #handleHello({ src, body: hello }: Message<Hello>): void {
     const raft = this.#journaled.ensureWritten();
@@ -99,7 +104,8 @@ export class Rejoining {
     if (role !== "leader" || isChangePending) return;
     if (hello.membersIndex === membersIndex) {
       raft.admit(hello.member);
-      return this.#onAdmit();
+      this.#onAdmissionStep();
+      return;
     }
     const welcome: Welcome = {
       to: hello.member,

@@ -13,8 +13,8 @@ export type BroadcastAim = "speed" | "thrift";
 /**
  * Gossip settings for each aim. Both use a star, in which one node, the hub, relays
  * all updates. With 25 nodes, 100 ms between them and 100 operations/s, they achieve:
- * - speed: at most 0.4 s until all nodes have a message, 1.8 messages per operation
- * - thrift: at most 1.2 s, 0.75 messages per operation
+ * - speed: at most 0.4 s until all nodes have a value, 1.8 network messages per operation
+ * - thrift: at most 1.2 s, 0.75 network messages per operation
  *
  * With `thrift`, `ackMs` is longer than the hub's delay, so that acknowledgements
  * piggyback on updates. A lost update still reaches all nodes in just under 2 s:
@@ -50,7 +50,7 @@ export interface BroadcastOptions {
  *
  * A node that crashes loses the messages that it has not sent yet. After a restart,
  * it recovers all other messages from its peers within 0.4 s of its first request,
- * or 10 s after its `init`.
+ * or 10 s after its `init` if no request arrives.
  */
 export function broadcast(node: AnyNode, options: BroadcastOptions = {}): void {
   serveBroadcast(node, options);

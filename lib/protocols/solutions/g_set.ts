@@ -21,11 +21,11 @@ export interface GossipedSet {
 /**
  * Creates a grow-only set that nodes share by `Gossip`.
  *
- * @param options Overrides the default topology and timing of `Gossip`.
+ * @param settings Overrides the default topology and timing of `Gossip`.
  */
 export function gossipedSet(
   node: AnyNode,
-  options: GossipSettings = {},
+  settings: GossipSettings = {},
 ): GossipedSet {
   /** The elements by canonical JSON, so that equal objects are stored once. */
   const elementsByJson = new Map<string, unknown>();
@@ -40,11 +40,11 @@ export function gossipedSet(
       }
       return added.length > 0 ? added : undefined;
     },
-    join: (a, b) => [...a, ...b],
+    join: (older, newer) => [...older, ...newer],
     split: chunks,
     full: () =>
       elementsByJson.size > 0 ? [...elementsByJson.values()] : undefined,
-    ...options,
+    ...settings,
   });
   return {
     add: (element) => gossip.add([element]),

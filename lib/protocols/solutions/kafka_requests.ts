@@ -31,9 +31,10 @@ export function readSend({ key, msg }: Body): { key: string; msg: unknown } {
 }
 
 /**
- * Reads the keys of a `list_committed_offsets` request.
+ * Reads the keys of a `list_committed_offsets` request. Their types are not
+ * checked: a key that isn't a string matches no log, so the reply leaves it out.
  *
- * @throws {RpcError} The request is malformed.
+ * @throws {RpcError} `keys` is not a list.
  */
 export function readKeys({ keys }: Body): string[] {
   if (Array.isArray(keys)) return keys;
@@ -58,7 +59,7 @@ export function readOffsets({ type, offsets }: Body): KeyOffset[] {
   );
 }
 
-/** Builds the reply to a `poll`. It leaves out logs without new messages. */
+/** Builds the reply to a `poll`. It leaves out logs that have no messages from the given offset on. */
 export function pollReply(
   offsets: readonly KeyOffset[],
   readLog: (key: string, offset: number) => readonly Entry[],

@@ -36,15 +36,15 @@ function joinSegments(segments: readonly Segment[]): Segment[] {
   const joined: Segment[] = [];
   const lastByNodeAndLog = new Map<string, Segment>();
   for (const segment of segments) {
-    const id = `${segment.node} ${segment.key}`;
-    const last = lastByNodeAndLog.get(id);
+    const nodeAndLog = `${segment.node} ${segment.key}`;
+    const last = lastByNodeAndLog.get(nodeAndLog);
     if (last?.to === segment.from) {
       last.to = segment.to;
       last.entries = [...last.entries, ...segment.entries];
     } else {
       const copy = { ...segment }; // updates for other peers share the original
       joined.push(copy);
-      lastByNodeAndLog.set(id, copy);
+      lastByNodeAndLog.set(nodeAndLog, copy);
     }
   }
   return joined;
@@ -67,14 +67,14 @@ export function splitUpdate(
     splitSegment(segment, maxItems)
   );
   for (const segment of shortSegments) {
-    const size = 1 + segment.entries.length;
-    if (itemCount + size > capacity) {
+    const segmentItemCount = 1 + segment.entries.length;
+    if (itemCount + segmentItemCount > capacity) {
       piece = { segments: [], committed: {} };
       pieces.push(piece);
       itemCount = 0;
     }
     piece.segments.push(segment);
-    itemCount += size;
+    itemCount += segmentItemCount;
   }
   return pieces;
 }
@@ -87,6 +87,7 @@ function splitSegment(segment: Segment, maxEntries: number): Segment[] {
   for (let start = 0; start < segment.entries.length; start += maxEntries) {
     const end = start + maxEntries;
     const entries = segment.entries.slice(start, end);
+    // Each piece extends to the next piece's first message, so the ranges leave no gap.
     const nextOffset = segment.entries[end]?.[0];
     const to = nextOffset ?? segment.to;
     pieces.push({ ...segment, from, to, entries });

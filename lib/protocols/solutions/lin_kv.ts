@@ -22,6 +22,10 @@ type Command =
   | { type: "write"; key: unknown; value: unknown }
   | { type: "cas"; key: unknown; from: unknown; to: unknown; create: boolean };
 
+interface Query {
+  key: unknown;
+}
+
 /**
  * Registers the handlers of `read`, `write` and `cas`. `cas` accepts
  * `create_if_not_exists`. Keys and values can be any JSON values.
@@ -50,38 +54,43 @@ export function linKv(node: AnyNode, options: ReplicaOptions = {}): void {
     return {};
   });
   node.on("cas", async ({ body }, limits) => {
-    const command = {
+    const command: Command = {
       type: "cas",
       key: requireField(body, "key"),
       from: requireField(body, "from"),
       to: requireField(body, "to"),
       create: body["create_if_not_exists"] === true,
-    } as const;
+    };
     await replica.command(command, limits);
     return {};
   });
 }
 
 /** Creates the key-value state machine that Raft replicates. */
-function createRegisters(): StateMachine<Command, { key: unknown }> {
+function createRegisters(): StateMachine<Command, Query> {
   /** The values, by the canonical JSON of their keys. */
   let registers = new Map<string, unknown>();
 
-  function requireValue(key: string): unknown {
-    if (registers.has(key)) return registers.get(key);
-    throw new RpcError(ErrorCode.keyDoesNotExist, `key ${key} does not exist`);
+  function requireValue(keyJson: string): unknown {
+    if (registers.has(keyJson)) return registers.get(keyJson);
+    throw new RpcError(
+      ErrorCode.keyDoesNotExist,
+      `key ${keyJson} does not exist`,
+    );
   }
 
   return {
     apply(command) {
-      const key = canonical(command.key);
+      const keyJson = canonical(command.key);
       if (command.type === "write") {
-        registers.set(key, command.value);
+        registers.set(keyJson, command.value);
         return;
       }
-      const createsKey = command.create && !registers.has(key);
-      if (!createsKey) checkCasPrecondition(requireValue(key), command.from);
-      registers.set(key, command.to);
+      const createsKey = command.create && !registers.has(keyJson);
+      if (!createsKey) {
+        checkCasPrecondition(requireValue(keyJson), command.from);
+      }
+      registers.set(keyJson, command.to);
     },
     read: ({ key }) => requireValue(canonical(key)),
     save: () => [...registers],
@@ -96,12 +105,12 @@ function createRegisters(): StateMachine<Command, { key: unknown }> {
  * `cas` expects.
  */
 function checkCasPrecondition(value: unknown, expected: unknown): void {
-  const current = canonical(value);
-  const from = canonical(expected);
-  if (current === from) return;
+  const actualJson = canonical(value);
+  const expectedJson = canonical(expected);
+  if (actualJson === expectedJson) return;
   throw new RpcError(
     ErrorCode.preconditionFailed,
-    `the current value is ${current}, not ${from}`,
+    `the current value is ${actualJson}, not ${expectedJson}`,
   );
 }
 

@@ -14,8 +14,8 @@ type SumsByProcess = Record<string, Sums>;
 const ZERO_SUMS: Sums = [0, 0];
 
 /**
- * The time for which a node batches updates, in ms. An update reaches all nodes
- * within 1 s.
+ * The time for which a node batches updates, in ms. Without faults, an update
+ * waits at most twice: at its own node and at the hub.
  */
 const BATCH_DELAY_MS = 300;
 
@@ -30,7 +30,7 @@ const BATCH_DELAY_MS = 300;
  *
  * A restarted node starts a new pair of sums from zero. The `add` requests of the
  * last 0.3 s before a crash may be lost. Each restart adds two numbers to the
- * state. A `delta` that is not an integer is refused as malformed.
+ * state. A `delta` that is not a safe integer is refused as malformed.
  */
 export function pnCounter(node: AnyNode): void {
   serveCounter(node);
@@ -74,7 +74,10 @@ export function serveCounter(node: AnyNode, minDelta?: number): () => number {
   return currentValue;
 }
 
-/** Raises `knownSums` to the sums of an update, and returns the part of the update that was new. */
+/**
+ * Raises `knownSums` to the sums of an update. Returns the part of the update that
+ * was new, or `undefined` if nothing was.
+ */
 function mergeSums(
   knownSums: Map<string, Sums>,
   update: SumsByProcess,

@@ -46,11 +46,10 @@ export function replicatedKafka(
   options: ReplicaOptions = {},
 ): void {
   const replica = new Replica(node, createLogStateMachine(), options);
-  node.on(
-    "send",
-    ({ body }, limits) =>
-      replica.command({ type: "send", ...readSend(body) }, limits),
-  );
+  node.on("send", ({ body }, limits) => {
+    const { key, msg } = readSend(body);
+    return replica.command({ type: "send", key, msg }, limits);
+  });
   node.on("commit_offsets", ({ body }, limits) => {
     const offsets = readOffsets(body);
     return replica.command({ type: "commit_offsets", offsets }, limits);
@@ -71,6 +70,7 @@ function createLogStateMachine(): StateMachine<Command, Query> {
   let committed = new Map<string, number>();
 
   function readLog(key: string, offset: number): Entry[] {
+    // `slice` would count a negative offset from the end.
     const from = Math.max(0, offset);
     const msgs = logs.get(key)?.slice(from, from + MAX_POLL_ENTRIES) ?? [];
     return msgs.map((msg, i) => [from + i, msg]);

@@ -8,10 +8,10 @@ import { Replica, type ReplicaOptions } from "../raft/replica.ts";
 import { type Operation, readOperations } from "./operations.ts";
 
 /** The write operation of a workload. */
-interface WriteKind<F extends string> {
-  type: F;
+interface WriteKind<WriteType extends string> {
+  type: WriteType;
   /** Computes a key's new value from its current value and the operation's argument. */
-  apply(current: unknown, value: unknown): unknown;
+  apply(current: unknown, argument: unknown): unknown;
 }
 
 /**
@@ -20,31 +20,35 @@ interface WriteKind<F extends string> {
  *
  * @param write The write operation of the workload.
  */
-function serveTransactions<F extends string>(
+function serveTransactions<WriteType extends string>(
   node: AnyNode,
-  write: WriteKind<F>,
+  write: WriteKind<WriteType>,
   options: ReplicaOptions,
 ): void {
   /** The values, by the canonical JSON of their keys. */
   let values = new Map<string, unknown>();
-  const execute = (txn: Operation<F>[]): Operation<F>[] =>
-    txn.map(([f, key, value]) => {
+  const execute = (txn: Operation<WriteType>[]): Operation<WriteType>[] =>
+    txn.map(([type, key, value]) => {
       const keyJson = canonical(key);
-      if (f === "r") return [f, key, values.get(keyJson) ?? null];
+      if (type === "r") return [type, key, values.get(keyJson) ?? null];
       values.set(keyJson, write.apply(values.get(keyJson), value));
-      return [f, key, value];
+      return [type, key, value];
     });
-  const replica = new Replica<Operation<F>[], Operation<F>[]>(node, {
-    apply: execute,
-    read: execute,
-    save: () => [...values],
-    restore(state) {
-      values = new Map(state as [key: string, value: unknown][]);
+  const replica = new Replica<Operation<WriteType>[], Operation<WriteType>[]>(
+    node,
+    {
+      apply: execute,
+      read: execute, // only read-only transactions are submitted as queries
+      save: () => [...values],
+      restore(state) {
+        values = new Map(state as [key: string, value: unknown][]);
+      },
     },
-  }, options);
+    options,
+  );
   node.on("txn", async ({ body }, limits) => {
     const txn = readOperations(body, write.type);
-    const isReadOnly = txn.every(([f]) => f === "r");
+    const isReadOnly = txn.every(([type]) => type === "r");
     const result = isReadOnly
       ? replica.read(txn, limits)
       : replica.command(txn, limits);

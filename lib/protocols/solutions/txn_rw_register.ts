@@ -21,12 +21,12 @@ type Write = readonly [
  * The node executes each transaction immediately on its own copy of the registers,
  * so it stays available during partitions. Nodes exchange writes by gossip.
  *
- * **Guarantee: read committed.** All writes of a transaction are sent together, so
- * other transactions see only the last value that it wrote to a key. Each
+ * **Guarantee: read committed.** A transaction publishes its writes when it ends,
+ * and other transactions see only the last value that it wrote to a key. Each
  * transaction gets a Lamport time, which is later than any write that its node has
  * seen. For each key, all nodes keep the write with the latest time. Transactions
- * that depend on each other therefore have the same order for all keys. All nodes
- * agree after about 0.3 s.
+ * that depend on each other therefore have the same order for all keys. Without
+ * faults, all nodes agree after about 0.3 s.
  *
  * **Not guaranteed.** Two transactions on different nodes can read the same value
  * and both replace it (a lost update). Reads can be stale. A node that crashes
@@ -44,8 +44,8 @@ export function txnRwRegister(node: AnyNode): void {
     merge(writes) {
       const applied: Write[] = [];
       for (const write of writes) {
-        const [key, , writtenAt] = write;
-        lamportTime = Math.max(lamportTime, writtenAt);
+        const [key, , time] = write;
+        lamportTime = Math.max(lamportTime, time);
         const keyJson = canonical(key);
         const current = registers.get(keyJson);
         if (current && !isLater(write, current)) continue;
@@ -63,13 +63,16 @@ export function txnRwRegister(node: AnyNode): void {
     const writer = `${node.nodeId} ${incarnation}`;
     const ownWrites = new Map<string, Write>();
     lamportTime++;
-    const txn = operations.map(([f, key, value]) => {
+    const txn = operations.map(([type, key, value]) => {
       const keyJson = canonical(key);
-      if (f === "w") ownWrites.set(keyJson, [key, value, lamportTime, writer]);
+      if (type === "w") {
+        ownWrites.set(keyJson, [key, value, lamportTime, writer]);
+      }
+      // A write finds itself here, so its result echoes its value.
       const latest = ownWrites.get(keyJson) ?? registers.get(keyJson);
-      if (latest === undefined) return [f, key, null];
+      if (latest === undefined) return [type, key, null];
       const [, latestValue] = latest;
-      return [f, key, latestValue];
+      return [type, key, latestValue];
     });
     // This also applies the writes locally, because `add` calls `merge`.
     gossip.add([...ownWrites.values()]);
@@ -83,6 +86,10 @@ function isLater(write: Write, other: Write): boolean {
   return time === otherTime ? writer > otherWriter : time > otherTime;
 }
 
+/**
+ * Drops superseded writes. `merge` passes on only winning writes, so the last
+ * write to a key is also the latest.
+ */
 function keepLastPerKey(writes: readonly Write[]): Write[] {
   const byKey = new Map<string, Write>();
   for (const write of writes) {
