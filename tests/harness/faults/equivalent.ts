@@ -14,6 +14,10 @@ export const EQUIVALENT: Readonly<Record<string, Record<string, string>>> = {
   },
   "lib/core/rpc/pending_rpcs.ts": {
     "register: -1 → +1": "The heap sets the position before anything reads it.",
+    'cancel: "unanswered" → ""':
+      'Any value but "answered" has the same effect.',
+    'expire: "unanswered" → ""':
+      'Any value but "answered" has the same effect.',
     "#end: isThenable(result) → true":
       "A promise of any other result never rejects. It only costs time.",
   },
