@@ -108,7 +108,7 @@ function onSite(href: string): string {
 function isSource(path: string, href: string): boolean {
   try {
     const { isDirectory } = Deno.statSync(join(root, dirname(path), href));
-    return isDirectory || /\.(ts|yml)$/.test(href);
+    return isDirectory || /\.(ts|py|yml)$/.test(href);
   } catch {
     return false; // it may be to a part of a page
   }
