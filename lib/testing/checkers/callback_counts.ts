@@ -68,6 +68,7 @@ export function classifyRpcs(
 ): CallbackCount {
   const count: CallbackCount = {
     entry,
+    // The workload accepts only replies whose count is an integer.
     reportedCount: entry.result as number,
     certainlyPending: [],
     maxPendingCount: 0,

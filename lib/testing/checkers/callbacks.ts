@@ -22,6 +22,12 @@ import { type Problem, problem, toFindings, undecided } from "./finding.ts";
 import { type Finding, type HistoryEntry, requestTypeOf } from "./history.ts";
 
 /**
+ * RPCs by their `echo` field. A correct node sends the `index` of the "fire"
+ * operation there, but a faulty node may send any value.
+ */
+type RpcsByEcho = ReadonlyMap<unknown, SeenRpc>;
+
+/**
  * The cases that a short run may fail to exercise. Each key is the text to report,
  * and each predicate tells whether a count covers the case.
  */
@@ -56,12 +62,12 @@ function wasAnsweredRepeatedly(rpc: Rpc): boolean {
  * Reports at most one mistake per node, and then the cases that the run didn't cover.
  * A failed request takes precedence over a wrong RPC, and that over a wrong count.
  *
- * @param seenRpcs The RPCs that reached their target, by the index of their operation.
+ * @param seenRpcs The RPCs that reached their target.
  * @param graceMs The extra time that a node gets to remove a callback.
  */
 export function checkCallbacks(
   history: readonly HistoryEntry[],
-  seenRpcs: ReadonlyMap<unknown, SeenRpc>,
+  seenRpcs: RpcsByEcho,
   nodeIds: readonly string[],
   graceMs = 0,
 ): Finding[] {
@@ -90,7 +96,7 @@ export function checkCallbacks(
  */
 function matchRpcs(
   fires: readonly HistoryEntry[],
-  seenRpcs: ReadonlyMap<unknown, SeenRpc>,
+  seenRpcs: RpcsByEcho,
 ): Rpc[] {
   const rpcs: Rpc[] = [];
   for (const fire of fires) {
@@ -153,7 +159,7 @@ function findFailedRequest(
 /** Finds an RPC that was never sent, or whose `msg_id` is missing or reused. */
 function findWrongRpc(
   fires: readonly HistoryEntry[],
-  seenRpcs: ReadonlyMap<unknown, SeenRpc>,
+  seenRpcs: RpcsByEcho,
 ): Problem | undefined {
   const usedMsgIds = new Set<number>();
   for (const fire of fires.filter(({ status }) => status === "ok")) {

@@ -10,13 +10,13 @@ export interface Check {
    *
    * @param nodes The running nodes, by id.
    * @param nowMs The simulated time, in ms.
-   * @param acted The id of the node that took the step.
+   * @param steppedNodeId The id of the node that took the step.
    * @returns A description of the problem, or `undefined` if there is none.
    */
   check(
     nodes: ReadonlyMap<string, AnyNode>,
     nowMs: number,
-    acted: string,
+    steppedNodeId: string,
   ): string | undefined;
   /**
    * Checks the nodes at the end, when they have had time to recover from all faults.

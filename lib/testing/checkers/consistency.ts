@@ -175,10 +175,10 @@ export function prohibitedBy(
 
 function listProhibited(model: ConsistencyModel): Anomaly[] {
   if (!Object.hasOwn(MODELS, model)) {
-    const known = CONSISTENCY_MODELS.join(", ");
+    const knownNames = CONSISTENCY_MODELS.join(", ");
     const unknown = JSON.stringify(model);
     throw new RangeError(
-      `'consistencyModels' must be some of ${known}: current value has ${unknown}`,
+      `'consistencyModels' must be some of ${knownNames}: current value has ${unknown}`,
     );
   }
   const rules = MODELS[model];

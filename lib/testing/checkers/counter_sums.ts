@@ -15,6 +15,7 @@ const MAX_SPAN = 1_000_000;
 
 /** Returns the amount of an `add` operation, which may be negative. */
 export function deltaOf(add: HistoryEntry): number {
+  // The amount comes from the workload, not from a node, so it needs no check.
   return add.value as number;
 }
 

@@ -7,9 +7,10 @@ import type { Finding, HistoryEntry } from "./history.ts";
 /** Options of {@linkcode checkEcho}. */
 export interface EchoOptions {
   /**
-   * Whether a node may answer with an error. Maelstrom's `echo` workload forbids
-   * errors, although it tolerates a missing reply. The error `malformedRequest` is
-   * always allowed, because the network may have corrupted the request.
+   * Whether a node may answer with a definite error (status "fail"). Maelstrom's
+   * `echo` workload forbids errors. Operations with an unknown outcome, such as
+   * timeouts, are always allowed. So is the error `malformedRequest`, because the
+   * network may have corrupted the request.
    *
    * @default {true}
    */

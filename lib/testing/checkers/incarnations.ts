@@ -7,21 +7,24 @@ import type { HistoryEntry } from "./history.ts";
 
 /** Determines which node processes survived until the end of a run. */
 export class Incarnations {
-  readonly #lastByNode: Map<string, number> = new Map();
+  readonly #lastIncarnationByNode = new Map<string, number>();
 
-  /** Finds the last incarnation of each node. */
+  /** Finds the last incarnation of each node that appears in `history`. */
   constructor(history: readonly HistoryEntry[]) {
     for (const { node, incarnation = 0 } of history) {
-      this.#lastByNode.set(
+      this.#lastIncarnationByNode.set(
         node,
-        Math.max(incarnation, this.#lastByNode.get(node) ?? 0),
+        Math.max(incarnation, this.#lastIncarnationByNode.get(node) ?? 0),
       );
     }
   }
 
-  /** Whether the process that handled an operation survived until the end. */
+  /**
+   * Whether the process that handled an operation is its node's last in the
+   * history. Returns false if the node restarted during the operation.
+   */
   processSurvived({ node, incarnation }: HistoryEntry): boolean {
-    return incarnation === this.#lastByNode.get(node);
+    return incarnation === this.#lastIncarnationByNode.get(node);
   }
 }
 

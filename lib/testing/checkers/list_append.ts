@@ -78,8 +78,10 @@ export interface ListAppendOptions {
  * Elements that were never read come last in their list, in an unknown order. The
  * checker can miss an anomaly only if it involves such elements.
  *
- * @param history Operations `txn`.
- * @throws {RangeError} `consistencyModels` contains an unknown model.
+ * @param history The `txn` operations.
+ * @param options The guarantees to check.
+ * @throws {RangeError} `consistencyModels` contains a name that is not a
+ * {@linkcode ConsistencyModel}.
  */
 export function checkListAppend(
   history: readonly HistoryEntry[],
@@ -153,13 +155,13 @@ function checkElements(
     writer?: HistoryEntry,
   ) => reportInvalidRead(kind, read, clause, [parseCanonical(element)], writer);
 
-  const seen = new Set<string>();
+  const seenElements = new Set<string>();
   for (const element of read.elements) {
-    if (seen.has(element)) {
+    if (seenElements.has(element)) {
       const clause = `with ${element} more than once`;
       checklist.add("duplicates", elementProblem("duplicate", element, clause));
     }
-    seen.add(element);
+    seenElements.add(element);
     const writer = appends.get(element)?.writer;
     if (writer === undefined) {
       const clause = `of which nobody appended ${element}`;
@@ -184,15 +186,15 @@ function checkLastElement(
   read: ListRead,
   checklist: Checklist,
 ): void {
-  const last = read.elements.at(-1);
-  if (last === undefined) return;
-  const append = appends.get(last);
+  const lastElement = read.elements.at(-1);
+  if (lastElement === undefined) return;
+  const append = appends.get(lastElement);
   if (append === undefined) return;
   const { writer, isLast: isWritersLastAppend } = append;
   const isOwnAppend = writer === read.reader;
   if (isWritersLastAppend || isOwnAppend) return;
   const clause = `to which operation ${writer.index} appended more at once`;
-  const values = [parseCanonical(last)];
+  const values = [parseCanonical(lastElement)];
   checklist.add(
     "G1b",
     reportInvalidRead("dirty-read", read, clause, values, writer),

@@ -81,10 +81,10 @@ export function previousReads(
   for (const reads of confirmedByProcess(allReads).values()) {
     const earlierReads: HistoryEntry[] = [];
     for (const read of reads) {
-      const latest = earlierReads.findLast((earlier) =>
+      const previousRead = earlierReads.findLast((earlier) =>
         earlier.completedAt < read.invokedAt
       );
-      if (latest) previous.set(read, latest);
+      if (previousRead) previous.set(read, previousRead);
       earlierReads.push(read);
     }
   }

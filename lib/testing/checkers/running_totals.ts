@@ -8,13 +8,18 @@ export interface Totals {
   negative: number;
 }
 
+/** The totals up to and including an addition at `timeMs`. */
+interface PrefixSum extends Totals {
+  timeMs: number;
+}
+
 /** The totals before the first addition. */
 export const ZERO_TOTALS: Readonly<Totals> = { positive: 0, negative: 0 };
 
 /** Answers queries for the totals of all additions up to a given time. */
 export class RunningTotals {
   /** The totals after each addition, ordered by time. */
-  readonly #prefixSums: (Totals & { time: number })[] = [];
+  readonly #prefixSums: PrefixSum[] = [];
 
   /** @param timeField Selects whether an addition counts from its request or its reply. */
   constructor(
@@ -26,15 +31,15 @@ export class RunningTotals {
     for (const add of adds.toSorted((a, b) => a[timeField] - b[timeField])) {
       positive += Math.max(0, deltaOf(add));
       negative += Math.min(0, deltaOf(add));
-      this.#prefixSums.push({ time: add[timeField], positive, negative });
+      this.#prefixSums.push({ timeMs: add[timeField], positive, negative });
     }
   }
 
   /**
-   * Returns the totals up to `time`, by binary search. `bound` determines whether
-   * additions at exactly `time` are included.
+   * Returns the totals up to `timeMs`, by binary search. `bound` determines whether
+   * additions at exactly `timeMs` are included.
    */
-  until(time: number, bound: "inclusive" | "exclusive"): Readonly<Totals> {
+  until(timeMs: number, bound: "inclusive" | "exclusive"): Readonly<Totals> {
     let totals = ZERO_TOTALS;
     let low = 0;
     let high = this.#prefixSums.length;
@@ -42,8 +47,8 @@ export class RunningTotals {
       const middle = (low + high) >>> 1;
       const prefixSum = this.#prefixSums[middle]!;
       const isIncluded = bound === "inclusive"
-        ? prefixSum.time <= time
-        : prefixSum.time < time;
+        ? prefixSum.timeMs <= timeMs
+        : prefixSum.timeMs < timeMs;
       if (isIncluded) {
         totals = prefixSum;
         low = middle + 1;

@@ -29,8 +29,8 @@ function reportNoSuccess(
   type: string,
   entries: NonEmpty<HistoryEntry>,
 ): Finding {
-  const lastRefused = entries.findLast(({ error }) => error !== undefined);
-  const reason = lastRefused?.error ?? "no reply";
+  const lastWithError = entries.findLast(({ error }) => error !== undefined);
+  const reason = lastWithError?.error ?? "no reply";
   const text = `none of ${entries.length} "${type}" succeeded: ${reason}`;
   const facts = problem("none-succeeded", [entries[0]], text, { type });
   return { check: CHECK, outcome: "unknown", ...facts };

@@ -9,16 +9,23 @@ import {
   writesByVersion,
 } from "./txn/operations.ts";
 
+/**
+ * A key as a node returned it. The workloads use integers, so a `Map` can compare
+ * the keys of valid replies directly. Only {@linkcode versionId} needs them as JSON.
+ */
+type ReplyKey = unknown;
+
 /** A read of a key that its own transaction had not written before. */
 export interface TransactionRead {
+  /** The transaction that contains the read. */
   reader: HistoryEntry;
   /** The other transactions whose writes the read observed. */
   writers: HistoryEntry[];
   /**
-   * The latest transaction that wrote the key and was acknowledged before `reader`
-   * began.
+   * The last transaction, in the order of the history, that wrote the key and was
+   * acknowledged before `reader` began. Another may have been acknowledged later.
    */
-  latest: HistoryEntry | undefined;
+  latestWriter: HistoryEntry | undefined;
 }
 
 /**
@@ -31,22 +38,26 @@ export function transactionReads(
   const transactions = history.filter(({ f }) => f === "txn");
   const writes = writesByVersion(transactions);
   /** The successful transactions so far that wrote each key. */
-  const earlierWritersByKey = new Map<unknown, HistoryEntry[]>();
+  const earlierWritersByKey = new Map<ReplyKey, HistoryEntry[]>();
   const reads: TransactionRead[] = [];
-  for (const reader of transactions) {
-    if (reader.status !== "ok" || !Array.isArray(reader.result)) continue;
-    const writtenKeys = new Set<unknown>();
-    for (const [kind, key, value] of completedOperations(reader)) {
+  for (const transaction of transactions) {
+    if (transaction.status !== "ok" || !Array.isArray(transaction.result)) {
+      continue;
+    }
+    const writtenKeys = new Set<ReplyKey>();
+    for (const [kind, key, value] of completedOperations(transaction)) {
       const isWrite = kind !== "r";
       if (isWrite) writtenKeys.add(key);
       if (writtenKeys.has(key)) continue;
       const writers = findWriters(writes, key, value)
-        .filter((writer) => writer !== reader);
-      const latest = earlierWritersByKey.get(key)
-        ?.findLast((writer) => writer.completedAt < reader.invokedAt);
-      reads.push({ reader, writers, latest });
+        .filter((writer) => writer !== transaction);
+      const latestWriter = earlierWritersByKey.get(key)
+        ?.findLast((writer) => writer.completedAt < transaction.invokedAt);
+      reads.push({ reader: transaction, writers, latestWriter });
     }
-    for (const key of writtenKeys) addToGroup(earlierWritersByKey, key, reader);
+    for (const key of writtenKeys) {
+      addToGroup(earlierWritersByKey, key, transaction);
+    }
   }
   return reads;
 }
@@ -54,7 +65,7 @@ export function transactionReads(
 /** Returns the writer of a register's value, or the writers of a list's elements. */
 function findWriters(
   writes: ReadonlyMap<string, Write>,
-  key: unknown,
+  key: ReplyKey,
   result: unknown,
 ): HistoryEntry[] {
   const values: unknown[] = Array.isArray(result) ? result : [result];

@@ -82,7 +82,8 @@ const ANOMALIES_WITHOUT_OWN_CHECK: readonly Anomaly[] = [
  *
  * @param history The `txn` operations. Final transactions must be read-only.
  * @param options The guarantees to check.
- * @throws {RangeError} `consistencyModels` contains an unknown name.
+ * @throws {RangeError} `consistencyModels` contains a name that is not a
+ * {@linkcode ConsistencyModel}.
  */
 export function checkTransactions(
   history: readonly HistoryEntry[],

@@ -27,12 +27,12 @@ export function checkUniqueIds(history: readonly HistoryEntry[]): Finding[] {
       continue;
     }
     // A problem lists the faulty operation first. Here that is the later reply.
-    const latestFirst = firstEntry.completedAt > entry.completedAt
+    const duplicateAndOriginal = firstEntry.completedAt > entry.completedAt
       ? [firstEntry, entry]
       : [entry, firstEntry];
     const text = `operations ${firstEntry.index} and ${index} both got ${id}`;
     problems.push(
-      problem("duplicate", latestFirst, text, { values: [result] }),
+      problem("duplicate", duplicateAndOriginal, text, { values: [result] }),
     );
   }
   return toFindings("unique-ids", problems, `${firstEntryById.size} ids`);

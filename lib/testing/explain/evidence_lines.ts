@@ -9,6 +9,12 @@ export const MAX_BODY_LENGTH = 160;
 /** The width of the timestamp column, in characters. */
 const TIME_COLUMN_WIDTH = 9;
 
+/** A message body. A faulty program may omit the `type`. */
+interface PrintableBody {
+  readonly type?: string;
+  readonly [field: string]: unknown;
+}
+
 /** Prefixes `text` with a right-aligned timestamp. */
 export function formatTimelineLine(
   atMs: number,
@@ -41,7 +47,7 @@ function describeResult({ status, result, error, code }: HistoryEntry): string {
 
 /** Formats a message's type and fields. */
 export function formatBody(
-  { type = "a message without 'type'", ...fields }: { type?: string },
+  { type = "a message without 'type'", ...fields }: PrintableBody,
 ): string {
   return Object.keys(fields).length === 0
     ? type

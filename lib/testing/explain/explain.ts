@@ -11,8 +11,8 @@ import { MessageTable } from "./messages/table.ts";
 /** The record of a simulation, or of a test with real programs. */
 export interface ExplainedRun {
   /**
-   * Findings or violations, the most important first. Passed checks are
-   * ignored.
+   * Findings or violations, the most important first. Only one is explained:
+   * the first that has a `kind`, and whose `outcome` is not "pass".
    */
   findings: readonly (Facts & { check: string; outcome?: string })[];
   /** The clients' operations. */

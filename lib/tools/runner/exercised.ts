@@ -39,7 +39,8 @@ export class Exercised {
     if (causedFaults.some(isPartition)) this.partitioned++;
     if (disruptions.some(isPartition)) this.cut++;
     const reads = this.sharedReads > 0 ? [] : transactionReads(history);
-    const startMs = reads.find(({ latest }) => latest)?.latest?.completedAt ??
+    const startMs = reads.find(({ latestWriter }) => latestWriter)?.latestWriter
+      ?.completedAt ??
       0;
     const hadTime = (ms: number) =>
       messagesBetweenNodes === 0
@@ -48,9 +49,13 @@ export class Exercised {
           disruptions.every(({ fromMs, untilMs }) =>
             ms < fromMs || ms > untilMs + CATCH_UP_MS
           );
-    for (const { reader: { node, invokedAt }, writers, latest } of reads) {
+    for (
+      const { reader: { node, invokedAt }, writers, latestWriter } of reads
+    ) {
       if (writers.some((writer) => writer.node !== node)) this.sharedReads++;
-      if (latest && latest.node !== node && hadTime(invokedAt)) this.chances++;
+      if (
+        latestWriter && latestWriter.node !== node && hadTime(invokedAt)
+      ) this.chances++;
     }
     return this;
   }

@@ -6,10 +6,12 @@ import { historyOf, type Step } from "./history.ts";
 
 /** Returns the reads, with indexes in place of transactions. */
 const link = (...steps: Step[]) =>
-  transactionReads(historyOf(steps)).map(({ reader, writers, latest }) => ({
+  transactionReads(historyOf(steps)).map((
+    { reader, writers, latestWriter },
+  ) => ({
     reader: reader.index,
     writers: writers.map(({ index }) => index),
-    latest: latest?.index,
+    latestWriter: latestWriter?.index,
   }));
 
 Deno.test("transactionReads finds the writers, and the latest write acknowledged before the read", () => {
@@ -20,14 +22,14 @@ Deno.test("transactionReads finds the writers, and the latest write acknowledged
       txn([w(7, 3)], { completedAt: 6 }),
       txn([r(7, 1)]),
     ),
-    [{ reader: 3, writers: [0], latest: 1 }],
+    [{ reader: 3, writers: [0], latestWriter: 1 }],
   );
   assertEquals(
     link(
       txn([append(7, 1)], { status: "info" }),
       txn([r(7, [1, 2, 3]), append(7, 2)]),
     ),
-    [{ reader: 1, writers: [0], latest: undefined }],
+    [{ reader: 1, writers: [0], latestWriter: undefined }],
   );
 });
 

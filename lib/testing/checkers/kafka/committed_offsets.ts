@@ -65,8 +65,8 @@ function* findUncommitted(
     if (status === "fail") continue;
     for (const [key, offset] of Object.entries(value)) {
       const id = positionId(key, offset);
-      const earliest = firstCommitTimes.get(id) ?? NEVER;
-      firstCommitTimes.set(id, Math.min(earliest, invokedAt));
+      const earliestMs = firstCommitTimes.get(id) ?? NEVER;
+      firstCommitTimes.set(id, Math.min(earliestMs, invokedAt));
     }
   }
   for (const listing of listings) {

@@ -96,11 +96,11 @@ function findRepeatedWrites(
       if (action === "r") continue;
       const keyJson = canonical(key);
       const version = versionId(keyJson, canonical(value));
-      const first = firstWriters.get(version);
-      if (first === undefined) {
+      const firstWriter = firstWriters.get(version);
+      if (firstWriter === undefined) {
         firstWriters.set(version, entry);
       } else if (!problemsByKey.has(keyJson)) {
-        const problem = reportRepeatedWrite(first, entry, key, value);
+        const problem = reportRepeatedWrite(firstWriter, entry, key, value);
         problemsByKey.set(keyJson, problem);
       }
     }

@@ -110,10 +110,10 @@ function addReadDependencies(
 ): void {
   const { key, reads } = list;
   for (const { reader, elements } of reads) {
-    const last = elements.at(-1);
-    const writer = findWriter(list, last);
+    const lastElement = elements.at(-1);
+    const writer = findWriter(list, lastElement);
     if (writer === undefined) continue;
-    const label = `appended ${last} to key ${key}, read by`;
+    const label = `appended ${lastElement} to key ${key}, read by`;
     dependencies.add("wr", writer, reader, label, key);
   }
 }

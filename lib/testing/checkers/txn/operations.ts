@@ -17,6 +17,7 @@ export interface Write {
 
 /** Returns the operations in a transaction's request. */
 export function requestedOperations(txn: Operation): readonly TxnOperation[] {
+  // The request comes from the workload, not from a node, so it needs no check.
   return txn.value as TxnOperation[];
 }
 
@@ -48,7 +49,10 @@ export function listWrites(writer: HistoryEntry): Write[] {
   return writes;
 }
 
-/** Returns the writes of all transactions, by {@linkcode versionId}. */
+/**
+ * Returns the requested writes of all transactions, even failed ones, by
+ * {@linkcode versionId}. Of two equal writes, the later one in `history` is kept.
+ */
 export function writesByVersion(
   history: readonly HistoryEntry[],
 ): Map<string, Write> {

@@ -42,9 +42,12 @@ interface Read {
   view: KeyView | undefined;
 }
 
+/** The name of a check that a read can fail. */
+type ReadCheck = Anomaly | "unwritten";
+
 /** The reason why a read is invalid. */
 interface Violation {
-  check: Anomaly | "unwritten";
+  check: ReadCheck;
   kind: FindingKind;
   /** The rest of a sentence such as "operation 3 (n1) read 1 of key 7, …". */
   clause: string;
@@ -165,7 +168,7 @@ function findFutureRead(
 }
 
 function unsentValueViolation(
-  check: Violation["check"],
+  check: ReadCheck,
   clause: string,
 ): Violation {
   return { check, kind: "unsent-value", clause };

@@ -36,13 +36,13 @@ export function compareFinalReads(accesses: readonly Access[]): FinalValues {
   const disagreements: Problem[] = [];
   for (const access of accesses.filter(({ entry }) => entry.final)) {
     const { key, read } = access;
-    const first = firstReads.get(key);
-    if (first === undefined) {
+    const firstRead = firstReads.get(key);
+    if (firstRead === undefined) {
       firstReads.set(key, access);
       agreed.set(key, canonical(read));
-    } else if (canonical(read) !== canonical(first.read)) {
+    } else if (canonical(read) !== canonical(firstRead.read)) {
       agreed.delete(key);
-      disagreements.push(reportDisagreement(first, access));
+      disagreements.push(reportDisagreement(firstRead, access));
     }
   }
   return { agreed, disagreements };

@@ -248,8 +248,8 @@ function blameHolder(cause: MissingValue, { table }: Subject): RuleBlame {
 function createFilter(cause: MissingValue, nodes: string[]): Conditions {
   const { value, messages, operations: [addition] } = cause;
   const timesMs = [addition.invokedAt, addition.completedAt];
-  const last = messages.at(-1);
-  if (last) timesMs.push(last.sentMs, last.arrivedMs);
+  const lastMessage = messages.at(-1);
+  if (lastMessage) timesMs.push(lastMessage.sentMs, lastMessage.arrivedMs);
   return {
     ends: nodes,
     value: isCollection(value) ? undefined : String(value),

@@ -8,11 +8,8 @@ import type { HistoryEntry } from "../../checkers/history.ts";
 import type { AnyCause } from "../detectors/cause.ts";
 import type { ForwardingLoop, Storm } from "../detectors/flood.ts";
 import { isStore, type TracedMessage } from "../messages/message.ts";
-import {
-  guessKeyName,
-  listInvolvedValues,
-  type Subject,
-} from "../messages/subject.ts";
+import { guessKeyName } from "../messages/relevance.ts";
+import { listInvolvedValues, type Subject } from "../messages/subject.ts";
 import type { WeighOptions } from "./rule.ts";
 
 /**

@@ -54,13 +54,13 @@ export function findArrivalBefore(
       dest === read.node && arrivedMs <= read.invokedAt
     )
     .sort(byArrival);
-  const last = arrived.at(-1);
-  if (last === undefined) return undefined;
+  const lastArrival = arrived.at(-1);
+  if (lastArrival === undefined) return undefined;
   const firstSinceCrash = arrived.find((carrier) =>
-    !table.findCrash(read.node, carrier.arrivedMs, last.arrivedMs)
+    !table.findCrash(read.node, carrier.arrivedMs, lastArrival.arrivedMs)
   );
   // No carrier qualifies if the node crashed just as the last one arrived.
-  return firstSinceCrash ?? last;
+  return firstSinceCrash ?? lastArrival;
 }
 
 /**

@@ -108,7 +108,7 @@ function findLastRpc(
   table: MessageTable,
 ): Exchange | undefined {
   const chainInputs = new Set([request]);
-  let last: Exchange | undefined;
+  let lastExchange: Exchange | undefined;
   let errorCount = 0;
   for (const rpc of table.internal) {
     const input = table.lastInputBefore(rpc);
@@ -119,10 +119,10 @@ function findLastRpc(
 
     const reply = table.firstReplyTo(rpc);
     if (reply === undefined) return [rpc];
-    last = [rpc, reply];
+    lastExchange = [rpc, reply];
     if (isError(reply)) errorCount++;
     if (!hasArrived(reply) || errorCount === MAX_FAILED_RPCS) break;
     chainInputs.add(reply);
   }
-  return last;
+  return lastExchange;
 }

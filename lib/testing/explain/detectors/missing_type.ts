@@ -12,12 +12,14 @@ const MESSAGE_WITH_TYPE = /"type":\s*"\w/;
 
 /**
  * Explains the run's first crash if the error output complains about a message
- * type, and the last message that the node received from a peer had no `type`.
+ * type, and the last message that the node received from a peer or a service
+ * had no `type`. "Last" refers to the order of sending.
  */
 export function findMissingType({ table }: Subject): MissingType | undefined {
   const exit = table.pipeEvents.find(({ e }) => e === "exit");
   if (exit?.text === undefined) return undefined;
   if (!MISSING_TYPE_ERROR.test(exit.text)) return undefined;
+  // If the error quotes a message with a type, the node failed on that message.
   if (MESSAGE_WITH_TYPE.test(exit.text)) return undefined;
 
   const lastInput = table.internal.findLast((message) =>

@@ -16,6 +16,8 @@ import {
 const SHORT_INTERVAL_MS = 50;
 /** The minimum number of copies needed to recognize a pattern. */
 const MIN_COPIES = 5;
+/** The number of copies, counted from the end, to examine for forwarding. */
+const RECENT_COPY_COUNT = 5;
 /**
  * Copies that span less time than this may be one burst rather than periodic.
  */
@@ -38,9 +40,11 @@ export function remedyForRepeats(
   }
   // If the request fails, repeating it less often would only hide the error.
   if (table.errorOf(first)) return undefined;
-  const everyMs = findTimerInterval(copies);
-  if (everyMs === undefined || mayBeForwarded(copies, table)) return undefined;
-  return remedyForTimer(copies, everyMs, table);
+  const intervalMs = findTimerInterval(copies);
+  if (intervalMs === undefined || mayBeForwarded(copies, table)) {
+    return undefined;
+  }
+  return remedyForTimer(copies, intervalMs, table);
 }
 
 /**
@@ -64,21 +68,21 @@ function findTimerInterval(copies: Copies): number | undefined {
  */
 function remedyForTimer(
   copies: Copies,
-  everyMs: number,
+  intervalMs: number,
   table: MessageTable,
 ): Remedy | undefined {
   const [first, second] = copies;
   const node = first.src;
   const replyMs = measureMedianRoundTrip(copies, table);
   const isAnswered = replyMs !== undefined;
-  if (isAnswered && everyMs <= replyMs) {
-    return { kind: "wait-for-reply", node, everyMs, replyMs };
+  if (isAnswered && intervalMs <= replyMs) {
+    return { kind: "wait-for-reply", node, everyMs: intervalMs, replyMs };
   }
   // If the copies share a `msg_id`, it is unclear which one a reply answers.
   const hasFreshIds = second?.body.msg_id !== first.body.msg_id;
   const ignoresReplies = isAnswered && hasFreshIds;
-  if (ignoresReplies || everyMs < SHORT_INTERVAL_MS) {
-    return { kind: "repeat-less", node, everyMs, isAnswered };
+  if (ignoresReplies || intervalMs < SHORT_INTERVAL_MS) {
+    return { kind: "repeat-less", node, everyMs: intervalMs, isAnswered };
   }
   return undefined;
 }
@@ -105,7 +109,7 @@ function measureMedianRoundTrip(
  */
 function mayBeForwarded(copies: Copies, table: MessageTable): boolean {
   const content = table.contentOf(copies[0]);
-  return copies.slice(-MIN_COPIES).every((copy) =>
+  return copies.slice(-RECENT_COPY_COUNT).every((copy) =>
     table.internal.some((input) =>
       isSentRightAfter(copy, input) && table.contentOf(input) === content
     )

@@ -49,17 +49,21 @@ export function remedyForLoss(
   { lost, retry, readMs }: Loss,
   table: MessageTable,
 ): Remedy | undefined {
-  const last = lastItem(lost);
+  const lastLostMessage = lastItem(lost);
   // A crash or a pause may have kept the node from retrying.
-  if (table.hadFault(last.src, last.sentMs)) return undefined;
+  if (table.hadFault(lastLostMessage.src, lastLostMessage.sentMs)) {
+    return undefined;
+  }
   if (retry) {
     // A first attempt by another node says nothing about how that node retries.
     const hasTriedBefore = lost.some(({ src }) => src === retry.src);
     return hasTriedBefore ? remedyForLateRetry(retry, table) : undefined;
   }
-  const tries = lost.filter(({ src }) => src === last.src);
-  if (tries.length > 1) return remedyForGivingUp(last, tries, readMs, table);
-  const neverRetries = hadChanceToRetry(last, readMs, table) &&
+  const tries = lost.filter(({ src }) => src === lastLostMessage.src);
+  if (tries.length > 1) {
+    return remedyForGivingUp(lastLostMessage, tries, readMs, table);
+  }
+  const neverRetries = hadChanceToRetry(lastLostMessage, readMs, table) &&
     !repeatsAnyValue(table);
   return neverRetries ? { kind: "repeat" } : undefined;
 }

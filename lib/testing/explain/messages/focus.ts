@@ -7,8 +7,8 @@ import { canonical } from "../../../util/canonical.ts";
 import { containsUnderKey } from "./relevance.ts";
 import type { Subject } from "./subject.ts";
 
-/** The operation types that store values under a key. */
-const WRITE_OPERATIONS: readonly string[] = ["send", "txn"];
+/** The kinds of operation that write to logs, or within transactions. */
+const WRITE_KINDS: readonly string[] = ["send", "txn"];
 
 /**
  * Returns up to two values that are wrong or missing. If the problem compares
@@ -25,7 +25,7 @@ export function findWrongValues({ problem }: Subject): unknown[] {
 
 /**
  * Returns the first item of `a` that differs from its counterpart in `b`, and
- * that counterpart.
+ * that counterpart. Returns an empty list if `a` is a prefix of `b`.
  */
 function findFirstDifference(a: unknown[], b: unknown[]): unknown[] {
   for (const [i, item] of a.entries()) {
@@ -41,7 +41,7 @@ export function findWriters(subject: Subject): HistoryEntry[] {
   const { problem, history } = subject;
   const key = problem.keys?.[0];
   if (problem.kind !== "disagreement" || key === undefined) return [];
-  const writes = history.filter(({ f }) => WRITE_OPERATIONS.includes(f));
+  const writes = history.filter(({ f }) => WRITE_KINDS.includes(f));
   return findWrongValues(subject)
     .map((value) =>
       writes.find(({ request }) => containsUnderKey(request, key, value))

@@ -12,7 +12,10 @@ import { isClient, type TracedMessage } from "./message.ts";
 export type AddressedBody = Pick<TracedMessage, "src" | "dest" | "body">;
 
 /** A message, and the request that a {@linkcode Linker} has found for it. */
-export type LinkedMessage = AddressedBody & { request?: unknown };
+export interface LinkedMessage extends AddressedBody {
+  /** Callers represent a request as they like: only its presence matters here. */
+  request?: unknown;
+}
 
 type Id = number | bigint | string;
 

@@ -63,7 +63,7 @@ export class Links {
   /** The messages that involve no client, only nodes and services. */
   readonly internal: TracedMessage[] = [];
   /** The ids of the senders and receivers of internal messages. */
-  readonly internalIds = new Set<unknown>();
+  readonly internalIds = new Set<string>();
   readonly history: readonly HistoryEntry[];
   readonly facts: RunFacts;
   readonly faults: TracedFault[] = [];

@@ -103,7 +103,8 @@ function mayAffectRouting(
   if (isConstantPerLink) return false;
   // A part without digits can't be a counter or a timestamp.
   const isName = (part: unknown) =>
-    links.internalIds.has(part) || !DIGIT.test(`${part}`);
+    (typeof part === "string" && links.internalIds.has(part)) ||
+    !DIGIT.test(`${part}`);
   if (parts.every(isName)) return true;
   return areConsecutive(parts.map(Number)) && !isTimestamp(field) &&
     behavesLikeHopCount(field, links, payloads);

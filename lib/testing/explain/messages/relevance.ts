@@ -9,6 +9,12 @@ export const HEADER_FIELDS: readonly string[] = [
   "in_reply_to",
 ];
 
+/**
+ * Matches a number, unless it follows "n" or "v", as in a node's id ("n1") or a
+ * version ("v2").
+ */
+const KEY_NUMBER = /(?<![nv\d])\d+/;
+
 /** Returns a body without its {@linkcode HEADER_FIELDS}. */
 export function dataOf(
   body: Readonly<Record<string, unknown>>,
@@ -95,4 +101,13 @@ export function containsUnderKey(
   }
 
   return isCollection(body) && occursIn(body);
+}
+
+/**
+ * Guesses which of the workload's logs or registers a request to a store is
+ * about. Logs and registers have numeric names, so this returns "7" for the key
+ * "n1/log/7/0".
+ */
+export function guessKeyName({ body }: TracedMessage): string | undefined {
+  return KEY_NUMBER.exec(canonical(body["key"]))?.[0];
 }

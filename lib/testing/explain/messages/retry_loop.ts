@@ -39,9 +39,15 @@ export type RetryPatterns = {
   exact: string;
 };
 
+interface StoreRequest {
+  /** The id of the store. */
+  dest: string;
+  body: Readonly<Record<string, unknown>>;
+}
+
 /** Returns the patterns of a request to a store. */
 export function toRetryPatterns(
-  { dest, body }: { dest: string; body: Readonly<Record<string, unknown>> },
+  { dest, body }: StoreRequest,
 ): RetryPatterns {
   const loose = canonical([dest, body["type"], body["key"]]);
   return { loose, exact: loose + canonical([body["from"]]) };

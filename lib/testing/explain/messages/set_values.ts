@@ -69,7 +69,8 @@ export class SetValues {
     this.#links = links;
     this.#added = new AddedValues(links);
     const isData = (part: unknown) =>
-      links.internalIds.has(part) || this.has(part);
+      (typeof part === "string" && links.internalIds.has(part)) ||
+      this.has(part);
     this.fields = splitIntoFields(links.internal, isData);
 
     const candidates = this.fields

@@ -1,20 +1,30 @@
 /** The subject of an explanation: one problem that a checker found in a run. */
-import { canonical } from "../../../util/canonical.ts";
 import type { Facts } from "../../checkers/facts.ts";
 import type { HistoryEntry } from "../../checkers/history.ts";
-import type { TracedMessage } from "./message.ts";
 import type { MessageTable } from "./table.ts";
 
+/** A checker's finding, or a violation of a simulation's invariant. */
+export interface CheckResult extends Facts {
+  /** The check's name. */
+  check: string;
+  /**
+   * Anything but "pass" counts as a problem. A violation has no outcome. The
+   * type is `string` because the public `ExplainedRun` accepts any.
+   */
+  outcome?: string;
+}
+
 /**
- * Matches a number, unless it follows "n" or "v", as in a node's id ("n1") or a
- * version ("v2").
+ * The problem of a run that has no finding to explain. Such a run still needs a
+ * subject, because floods are reported even if all checks pass. With no `kind`
+ * and an empty `check`, it matches no detector that asks for a specific one.
  */
-const KEY_NUMBER = /(?<![nv\d])\d+/;
+const NO_PROBLEM: Readonly<CheckResult> = { check: "" };
 
 /** A problem, and the run in which it occurred. */
 export interface Subject {
-  /** The finding to explain. If there is none, its `kind` is undefined. */
-  problem: Facts & { check: string };
+  /** The finding to explain, or {@linkcode NO_PROBLEM}. */
+  problem: Readonly<CheckResult>;
   /**
    * The operation that shows the problem, followed by the operations that it
    * contradicts.
@@ -29,19 +39,18 @@ export interface Subject {
 
 /**
  * Creates the subject for the first finding that didn't pass and has a `kind`.
- * If there is no such finding, the subject's problem is an empty placeholder.
+ * If there is no such finding, the problem is {@linkcode NO_PROBLEM}.
  */
 export function createSubject(
   table: MessageTable,
-  findings: readonly (Subject["problem"] & { outcome?: string })[] = [],
+  findings: readonly CheckResult[] = [],
   { isTruncated = false }: { isTruncated?: boolean | undefined } = {},
 ): Subject {
   const { history } = table;
   const failure = findings.find(({ outcome, kind }) =>
     outcome !== "pass" && kind !== undefined
   );
-  const noProblem: Subject["problem"] = { check: "" };
-  const problem = failure ?? noProblem;
+  const problem = failure ?? NO_PROBLEM;
   const operations = lookUpOperations(history, problem.operations);
   return { problem, operations, history, table, isTruncated };
 }
@@ -57,15 +66,6 @@ export function lookUpOperations(
 }
 
 /**
- * Guesses which of the workload's logs or registers a request to a store is
- * about. Logs and registers have numeric names, so this returns "7" for the key
- * "n1/log/7/0".
- */
-export function guessKeyName({ body }: TracedMessage): string | undefined {
-  return KEY_NUMBER.exec(canonical(body["key"]))?.[0];
-}
-
-/**
  * Returns the first value of a problem, and the values that its operations
  * sent. Lists are flattened, so a transaction also contributes its keys and
  * function names.
@@ -74,10 +74,12 @@ export function listInvolvedValues(
   { problem, operations }: Subject,
 ): unknown[] {
   const { values = [] } = problem;
+  // Later values may be there only for comparison, like the bounds of a sum.
+  const faultyValues = values.slice(0, 1);
   // A transaction's value is a list of lists, such as `[["append", 9, 16]]`.
-  const sent = operations
+  const sentValues = operations
     .map(({ value }) => value)
     .filter((value) => value !== undefined)
     .flat(2);
-  return [...values.slice(0, 1), ...sent];
+  return [...faultyValues, ...sentValues];
 }

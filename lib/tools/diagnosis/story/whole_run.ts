@@ -255,7 +255,7 @@ function operationStep(
   const fate = fateOf(message);
   const phase = final ? "final " : probe ? "probing " : "";
   const shape = `${phase}${request?.type} ${status} ${entry.code} ${fate}`;
-  const values = formatBody({ type: shape, ...{ request, result, error } });
+  const values = formatBody({ type: shape, request, result, error });
   return {
     atMs: entry.invokedAt,
     order: message.m,

@@ -17,13 +17,11 @@ import {
 import {
   contains,
   containsUnderKey,
+  guessKeyName,
   hasData,
   toExactContentKey,
 } from "../../../testing/explain/messages/relevance.ts";
-import {
-  guessKeyName,
-  type Subject,
-} from "../../../testing/explain/messages/subject.ts";
+import type { Subject } from "../../../testing/explain/messages/subject.ts";
 
 /** Up to this many similar calls are not folded. */
 const MAX_ALIKE = 3;

@@ -2,6 +2,7 @@ import { assert, assertEquals } from "@std/assert";
 import {
   contains,
   containsUnderKey,
+  guessKeyName,
   hasData,
   toExactContentKey,
 } from "../../../../lib/testing/explain/messages/relevance.ts";
@@ -57,4 +58,11 @@ Deno.test("a key is not its own value, and any value will do if none is given", 
   assert(!containsUnderKey({ key: 9 }, 9, 9));
   assert(!containsUnderKey([9], 9, 9));
   assert(containsUnderKey({ 9: 1 }, 9));
+});
+
+Deno.test("a key is named by its first number that is no node's id or version", () => {
+  const names = ["n12/v2/log/73/0", 5, "sum"].map((key) =>
+    guessKeyName(createMessage({ key }))
+  );
+  assertEquals(names, ["73", "5", undefined]);
 });

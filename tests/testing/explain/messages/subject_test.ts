@@ -1,10 +1,9 @@
 import { assertEquals } from "@std/assert";
 import {
   createSubject,
-  guessKeyName,
   listInvolvedValues,
 } from "../../../../lib/testing/explain/messages/subject.ts";
-import { createMessage, play, Run, upTo } from "../scripted_run.ts";
+import { play, Run, upTo } from "../scripted_run.ts";
 
 Deno.test("the subject is the first finding that didn't pass and has a kind", () => {
   const run = play((run) =>
@@ -18,13 +17,6 @@ Deno.test("the subject is the first finding that didn't pass and has a kind", ()
   assertEquals([problem.check, isTruncated], ["failed", false]);
   assertEquals(operations, run.history.toReversed());
   assertEquals(createSubject(run.table()).problem, { check: "" });
-});
-
-Deno.test("a key is named by its first number that is no node's id or version", () => {
-  const names = ["n12/v2/log/73/0", 5, "sum"].map((key) =>
-    guessKeyName(createMessage({ key }))
-  );
-  assertEquals(names, ["73", "5", undefined]);
 });
 
 Deno.test("a problem involves its first value, and all that its operations sent", () => {

@@ -31,7 +31,10 @@ Deno.test("the lists in a map are one field, and reading them leaves the body un
     msg_id: 7,
     byNode,
   }]);
-  const fields = splitIntoFields(messages, (key) => ids.has(key));
+  const fields = splitIntoFields(
+    messages,
+    (key) => typeof key === "string" && ids.has(key),
+  );
   assertEquals(fields.map(({ cells }) => cells[0]!.parts), [["n0", "n1"], [
     1,
     2,

@@ -6,12 +6,12 @@
  * matches the keys and values that the checker complained about.
  */
 import type { TracedMessage } from "../../messages/message.ts";
-import { contains, isCollection } from "../../messages/relevance.ts";
 import {
+  contains,
   guessKeyName,
-  listInvolvedValues,
-  type Subject,
-} from "../../messages/subject.ts";
+  isCollection,
+} from "../../messages/relevance.ts";
+import { listInvolvedValues, type Subject } from "../../messages/subject.ts";
 import {
   areEqual,
   decode,

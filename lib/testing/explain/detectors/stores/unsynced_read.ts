@@ -10,7 +10,9 @@ import { selectCounterAccesses } from "./counter_keys.ts";
 
 /**
  * Searches a passing run for a final read that could have been stale: the node
- * read a key that another node had written, without writing to seq-kv itself.
+ * read a key that another node had written, and sent seq-kv no write or `cas`
+ * while it served the client.
+ *
  * Final reads are the client reads that check the counter at the end of a run.
  */
 export function findUnsyncedRead(
@@ -23,9 +25,10 @@ export function findUnsyncedRead(
     const ownAccesses = accesses.filter((access) =>
       access.reply.src === "seq-kv" && isDuring(access, read)
     );
-    if (ownAccesses.some(({ request }) => request.body.type !== "read")) {
-      continue;
-    }
+    const hasTriedToWrite = ownAccesses.some(({ request }) =>
+      request.body.type !== "read"
+    );
+    if (hasTriedToWrite) continue;
     const riskyRead = selectCounterAccesses(accesses, read, history)
       .find((access) =>
         ownAccesses.includes(access) && followsOtherWriter(access)
