@@ -19,11 +19,13 @@ export interface Banner {
   colour: string;
 }
 
+/** Captions, keyed by the x coordinate of their lane. */
+type LaneCaptions = Map<number, string>;
+
 /** A row of per-lane captions, such as the role of each node. */
 export interface Note {
   y: number;
-  /** The captions, keyed by the x coordinate of their lane. */
-  texts: Map<number, string>;
+  texts: LaneCaptions;
 }
 
 /** Returns the banners inside the drawn time span. */
@@ -90,7 +92,7 @@ export function layOutNotes(rows: readonly Row[], lanes: Lanes): Note[] {
 function placeCaptions(
   captionsById: Readonly<Record<string, string>>,
   lanes: Lanes,
-): Note["texts"] {
+): LaneCaptions {
   const captionsByX = new Map<number, string>();
   for (const [id, caption] of Object.entries(captionsById)) {
     const x = lanes.get(id);

@@ -43,7 +43,8 @@ type ParsedEvent = KnownEvent | { e: "complete" };
  * @param trace The events, as lines of JSON.
  * @param options The part to draw, and its appearance.
  * @throws {SyntaxError} A line of the trace is not JSON.
- * @throws {RangeError} An option is out of range.
+ * @throws {RangeError} `fromMs` is negative or after `toMs`, `laneGap` is not
+ *   positive, one of these is `NaN`, or `lanes` has an id without a lane.
  */
 export function diagram(
   trace: Iterable<string>,
@@ -59,7 +60,8 @@ export function diagram(
  * @param options The part to draw, and its appearance.
  * @returns The SVG of each page, at least one.
  * @throws {SyntaxError} A line of the trace is not JSON.
- * @throws {RangeError} An option is out of range.
+ * @throws {RangeError} `fromMs` is negative or after `toMs`, `laneGap` is not
+ *   positive, one of these is `NaN`, or `lanes` has an id without a lane.
  */
 export function diagrams(
   trace: Iterable<string>,

@@ -2,10 +2,16 @@
 import type { KnownEvent } from "../trace/known_event.ts";
 import type { Lanes } from "./lanes.ts";
 
+/** An inclusive range of indices into a trace's events. */
+interface EventRange {
+  firstIndex: number;
+  lastIndex: number;
+}
+
 /** A range of a trace's events, and the messages to draw. */
 export interface Excerpt {
-  /** The inclusive range of events, or `undefined` if none was selected. */
-  range: { firstIndex: number; lastIndex: number } | undefined;
+  /** The selected events, or `undefined` if there are none. */
+  range: EventRange | undefined;
   /** The message numbers (`m`) of the messages to draw. */
   messageNumbers: Set<number>;
 }
@@ -21,7 +27,7 @@ export function selectExcerpt(
   { fromMs, toMs }: { fromMs: number; toMs: number },
 ): Excerpt {
   const messageNumbers = new Set<number>();
-  let range: Excerpt["range"];
+  let range: EventRange | undefined;
   function extendRangeTo(index: number): void {
     range ??= { firstIndex: index, lastIndex: index };
     range.firstIndex = Math.min(range.firstIndex, index);

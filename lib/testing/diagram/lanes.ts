@@ -15,23 +15,24 @@ export type Lanes = ReadonlyMap<string, number>;
  * Returns the lanes' ids from left to right: clients, nodes, and then services
  * and unknown receivers. The clients that only initialize nodes get no lane.
  *
- * @param wanted The ids to keep, in any order. By default, all are kept.
- * @throws {OptionError} A wanted id is not in the trace.
+ * @param wantedIds The ids to keep, in any order. By default, all are kept.
+ * @throws {OptionError} A wanted id is not in the trace, or belongs to a client
+ *   that only initializes nodes.
  */
 export function chooseLanes(
   events: readonly KnownEvent[],
-  wanted: readonly string[] | undefined,
+  wantedIds: readonly string[] | undefined,
 ): string[] {
   const ids = listParticipants(events);
-  if (wanted === undefined) return ids;
-  const unknown = wanted.find((id) => !ids.includes(id));
-  if (unknown !== undefined) {
+  if (wantedIds === undefined) return ids;
+  const unknownId = wantedIds.find((id) => !ids.includes(id));
+  if (unknownId !== undefined) {
     throw new OptionError(
       "lanes",
-      `has ${show(unknown)}, but in the trace are ${ids.join(", ")}`,
+      `has ${show(unknownId)}, but in the trace are ${ids.join(", ")}`,
     );
   }
-  return ids.filter((id) => wanted.includes(id));
+  return ids.filter((id) => wantedIds.includes(id));
 }
 
 function listParticipants(events: readonly KnownEvent[]): string[] {
@@ -41,13 +42,13 @@ function listParticipants(events: readonly KnownEvent[]): string[] {
     if (event.e === "start") nodes.add(event.node);
     if (event.e === "send") addresses.add(event.src).add(event.dest);
   }
-  const others = [...addresses].filter((id) =>
+  const nonNodeIds = [...addresses].filter((id) =>
     !nodes.has(id) && !isSetUpClient(id)
   );
   return [
-    ...others.filter(isClient).sort(compareIds),
+    ...nonNodeIds.filter(isClient).sort(compareIds),
     ...[...nodes].sort(compareIds),
-    ...others.filter((id) => !isClient(id)).sort(),
+    ...nonNodeIds.filter((id) => !isClient(id)).sort(),
   ];
 }
 

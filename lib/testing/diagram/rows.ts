@@ -38,6 +38,9 @@ export interface Frame {
   isLabelled: boolean;
 }
 
+/** The part of the trace that an event is in, relative to the excerpt. */
+type TracePart = "before" | "inside" | "after";
+
 /** An event and its position. */
 export interface Row {
   event: KnownEvent;
@@ -46,8 +49,7 @@ export interface Row {
    * trace) are clamped to the top or bottom of the diagram.
    */
   y: number;
-  /** The event's position relative to the excerpt. */
-  part: "before" | "inside" | "after";
+  part: TracePart;
 }
 
 /**
@@ -86,7 +88,7 @@ export function placeRows(
 }
 
 /** If the excerpt is empty, every event counts as coming before it. */
-function locateInExcerpt(index: number, { range }: Excerpt): Row["part"] {
+function locateInExcerpt(index: number, { range }: Excerpt): TracePart {
   if (range === undefined || index < range.firstIndex) return "before";
   return index > range.lastIndex ? "after" : "inside";
 }

@@ -2,6 +2,7 @@
  * Draws a diagram's time axis. Each tick has a time label and a grid line. All
  * sizes are in px.
  */
+import type { EventName } from "../trace/known_event.ts";
 import { AXIS_WIDTH, MARGIN } from "./metrics.ts";
 import type { Frame, Row } from "./rows.ts";
 import { element, line, round } from "./svg.ts";
@@ -10,7 +11,13 @@ import { element, line, round } from "./svg.ts";
  * The events that can get a tick. Faults and violations need none, because
  * their captions include the time.
  */
-const TICKED_EVENTS = new Set(["send", "recv", "lost", "end", "note"]);
+const TICKED_EVENTS = new Set<EventName>([
+  "send",
+  "recv",
+  "lost",
+  "end",
+  "note",
+]);
 const MIN_TICK_GAP = 22;
 const MIN_DENSE_TICK_GAP = 30;
 /** From this time on, ticks show whole ms. */
@@ -21,18 +28,18 @@ const LABEL_COLOUR = "#5f6368";
 const GRID_COLOUR = "#f0f1f3";
 
 /**
- * Draws a tick for each eligible row, unless the row has the same time as the
- * previous tick or is too close to that tick.
+ * Draws a tick for each row of the excerpt whose event is in `TICKED_EVENTS`,
+ * unless the row has the same time as the previous tick or is too close to it.
  */
 export function drawTimeAxis(rows: readonly Row[], frame: Frame): string[] {
   const minGap = frame.isDense ? MIN_DENSE_TICK_GAP : MIN_TICK_GAP;
   const ticks: Row[] = [];
   for (const row of rows) {
     if (row.part !== "inside" || !TICKED_EVENTS.has(row.event.e)) continue;
-    const previous = ticks.at(-1);
-    if (previous !== undefined) {
-      const isTooClose = row.y - previous.y < minGap;
-      const hasSameTime = row.event.t === previous.event.t;
+    const previousTick = ticks.at(-1);
+    if (previousTick !== undefined) {
+      const isTooClose = row.y - previousTick.y < minGap;
+      const hasSameTime = row.event.t === previousTick.event.t;
       if (isTooClose || hasSameTime) continue;
     }
     ticks.push(row);
@@ -44,11 +51,11 @@ function drawTick({ event, y }: Row, { width }: Frame): string {
   const left = { x: AXIS_WIDTH, y };
   const right = { x: width - MARGIN, y };
   const decimals = event.t < NO_DECIMALS_FROM_MS ? 1 : 0;
-  const time = element("text", {
+  const label = element("text", {
     x: left.x + LABEL_OFFSET.x,
     y: round(y + LABEL_OFFSET.y),
     "text-anchor": "end",
     fill: LABEL_COLOUR,
   }, `${event.t.toFixed(decimals)} ms`);
-  return line(left, right, { stroke: GRID_COLOUR }) + time;
+  return line(left, right, { stroke: GRID_COLOUR }) + label;
 }

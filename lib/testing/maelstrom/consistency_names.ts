@@ -54,6 +54,7 @@ export const MODEL_NAMES: readonly string[] = [
  * of {@linkcode MODEL_NAMES}.
  */
 export function resolveModels(names: readonly string[]): ConsistencyModel[] {
+  // The cast is safe: the rest of `MODEL_NAMES` is `CONSISTENCY_MODELS`.
   return names.filter((name) => !MODELS_WITHOUT_RULES.includes(name))
     .map((name) => ALIASES[name] ?? name as ConsistencyModel);
 }

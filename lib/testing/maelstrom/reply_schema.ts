@@ -94,8 +94,8 @@ export function findSchemaErrors(
     if (Object.hasOwn(schema, name)) continue;
     problems.push(checkExtraField(name, value));
   }
-  const found = problems.filter((problem) => problem !== undefined);
-  return found.length > 0 ? found.join("; ") : undefined;
+  const foundProblems = problems.filter((problem) => problem !== undefined);
+  return foundProblems.length > 0 ? foundProblems.join("; ") : undefined;
 }
 
 /**

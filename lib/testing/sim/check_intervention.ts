@@ -37,7 +37,7 @@ const FIELDS_BY_KIND: Readonly<Record<InterventionKind, Variant>> = {
 /** All kinds of interventions. */
 export const INTERVENTION_KINDS: readonly InterventionKind[] = Object.keys(
   FIELDS_BY_KIND,
-) as InterventionKind[];
+) as InterventionKind[]; // `Object.keys` widens the keys to `string`
 
 /** The maximum time, about 32 years, which is still a safe integer in µs. */
 const MAX_MS = 1e12;

@@ -164,7 +164,7 @@ class BreadthFirstSearch {
   readonly #maxStates: number;
   readonly #deadlineMs: number;
   /** The hashes of all states that have been reached. */
-  readonly #seen = new Set<number>();
+  readonly #seenHashes = new Set<number>();
   /** The paths to the states whose actions have yet to be tried. */
   #frontier: Path[] = [EMPTY_PATH];
 
@@ -177,7 +177,7 @@ class BreadthFirstSearch {
     if (problem !== undefined) {
       this.result.counterexample = { schedule: [], problem };
     }
-    this.#seen.add(hashState(system.state()));
+    this.#seenHashes.add(hashState(system.state()));
   }
 
   /** Tries all schedules that are one action longer than the longest so far. */
@@ -208,12 +208,12 @@ class BreadthFirstSearch {
         return "stop";
       }
       const hash = hashState(system.state());
-      if (this.#seen.has(hash)) {
+      if (this.#seenHashes.has(hash)) {
         result.seenAgain++;
         continue;
       }
       if (result.states >= this.#maxStates) return "stop";
-      this.#seen.add(hash);
+      this.#seenHashes.add(hash);
       result.states++;
       this.#frontier.push({ lastAction: action, prefix: path });
     }

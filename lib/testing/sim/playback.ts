@@ -49,7 +49,7 @@ interface Replay {
  */
 export class Playback {
   readonly #options: SimulationOptions;
-  #current: Replay;
+  #currentReplay: Replay;
   /** Simulations that have stopped at earlier steps, the earliest first. */
   #checkpoints: Replay[] = [];
   readonly #trace: string[] = [];
@@ -65,12 +65,12 @@ export class Playback {
    */
   constructor(options: SimulationOptions) {
     this.#options = options;
-    this.#current = this.#createReplay(options.interventions ?? []);
+    this.#currentReplay = this.#createReplay(options.interventions ?? []);
   }
 
   /** The simulation at the current step. Going back replaces it with another instance. */
   get simulation(): Simulation {
-    return this.#current.simulation;
+    return this.#currentReplay.simulation;
   }
 
   /**
@@ -100,15 +100,15 @@ export class Playback {
    * Goes forward or back to a limit. Going back replays the run from an earlier
    * step, so `when` may stop the replay before it reaches `step` or `atMs`.
    *
-   * @throws {RangeError} A limit is `NaN`.
+   * @throws {RangeError} `limit.step` or `limit.atMs` is `NaN`.
    */
   async goTo(limit: RunLimit): Promise<void> {
     const { step = Infinity, atMs = Infinity } = limit;
     const isWithinLimit = ({ simulation }: Replay) =>
       simulation.steps <= step && simulation.nowMs <= atMs;
-    if (!isWithinLimit(this.#current)) {
+    if (!isWithinLimit(this.#currentReplay)) {
       this.#checkpoints = this.#checkpoints.filter(isWithinLimit);
-      this.#current = this.#checkpoints.pop() ??
+      this.#currentReplay = this.#checkpoints.pop() ??
         this.#createReplay(this.interventions);
     }
     await this.simulation.runUntil(limit);
@@ -135,8 +135,8 @@ export class Playback {
   async intervene(action: InterventionAction): Promise<Intervention> {
     // Discard the future first, because the intervention emits lines of its own.
     // Restore it if the intervention is rejected.
-    const laterTrace = this.#trace.splice(this.#current.emitted.trace);
-    const laterLog = this.#log.splice(this.#current.emitted.log);
+    const laterTrace = this.#trace.splice(this.#currentReplay.emitted.trace);
+    const laterLog = this.#log.splice(this.#currentReplay.emitted.log);
     try {
       return await this.simulation.intervene(action);
     } catch (error) {
@@ -162,7 +162,7 @@ export class Playback {
     interventions: readonly Intervention[],
   ): Promise<void> {
     const { nowMs: atMs } = this.simulation;
-    this.#current = this.#createReplay(interventions);
+    this.#currentReplay = this.#createReplay(interventions);
     this.#checkpoints = [];
     this.#trace.length = 0;
     this.#log.length = 0;

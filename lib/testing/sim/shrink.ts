@@ -60,7 +60,8 @@ export interface ShrinkOptions {
  * @param options The options of a failing simulation. `onTrace` and `onLog` are dropped.
  * @param limits The limits and callbacks of the search.
  * @throws {Error} The simulation has no violation.
- * @throws {RangeError} A limit is out of range.
+ * @throws {RangeError} `maxRuns` is not a positive integer, or `maxMs` is
+ *   negative or `NaN`.
  */
 export async function shrink(
   options: SimulationOptions,

@@ -113,7 +113,7 @@ export class Simulation {
    * ```
    *
    * @throws {Error} The simulation is running, or `run` started it untracked.
-   * @throws {RangeError} A limit is `NaN`.
+   * @throws {RangeError} `limit.step` or `limit.atMs` is `NaN`.
    */
   async runUntil(limit: RunLimit): Promise<void> {
     const { step = Infinity, atMs = Infinity, when } = limit;

@@ -74,10 +74,12 @@ export function orFunction(check: Check): Check {
   };
 }
 
+/** The check of each allowed field, by name. */
+type FieldChecks = Readonly<Record<string, Check>>;
+
 /** The rules for validating an object's fields. */
 export interface FieldRules {
-  /** The check of each allowed field, by name. */
-  checks: Readonly<Record<string, Check>>;
+  checks: FieldChecks;
   /** The fields that are checked even if they are `undefined`. */
   required?: readonly string[];
   /** The text before a field's name in errors, such as "bytes.". */
@@ -105,7 +107,7 @@ export function checkFields(
 
 /** Accepts an object whose fields pass `checks`, and that has no other fields. */
 export function objectWithFields(
-  checks: FieldRules["checks"],
+  checks: FieldChecks,
   required: readonly string[] = [],
 ): Check {
   return (value, name) => {
@@ -130,7 +132,7 @@ export interface Variant {
 export function checkVariant(
   value: object,
   { required, optional = [] }: Variant,
-  checks: FieldRules["checks"],
+  checks: FieldChecks,
   subject: string,
 ): void {
   const variantChecks: Record<string, Check> = {};

@@ -97,10 +97,16 @@ export type KnownEvent =
   | NoteEvent
   | StartEvent;
 
+/** The name of a known event, such as "send". */
+export type EventName = KnownEvent["e"];
+
+/** The known event with a given name. */
+type NamedEvent<Name extends EventName> = KnownEvent & { e: Name };
+
 /** Narrows an event by its name. The other fields are not validated. */
-export function isEvent<Name extends KnownEvent["e"]>(
+export function isEvent<Name extends EventName>(
   event: TraceEvent,
   name: Name,
-): event is KnownEvent & { e: Name } {
+): event is NamedEvent<Name> {
   return event.e === name;
 }

@@ -33,8 +33,8 @@ export class Trace {
   #lineCount = 0;
   /** The lines that have not been hashed yet. */
   #buffer = "";
-  #low = LOW_SEED;
-  #high = HIGH_SEED;
+  #lowHash = LOW_SEED;
+  #highHash = HIGH_SEED;
 
   /** @param sink Called with each line, without a newline. */
   constructor(sink?: (line: string) => void) {
@@ -53,7 +53,7 @@ export class Trace {
    */
   get hash(): string {
     this.#flush();
-    return toHex(this.#high) + toHex(this.#low);
+    return toHex(this.#highHash) + toHex(this.#lowHash);
   }
 
   /**
@@ -80,8 +80,8 @@ export class Trace {
     // Zero-pad the last word, which may still hold an earlier chunk's bytes.
     this.#bytes.fill(0, written, written + WORD_BYTES);
     // Mix in the length, so that padding differs from real zero bytes.
-    let low = this.#low ^ written;
-    let high = this.#high;
+    let low = this.#lowHash ^ written;
+    let high = this.#highHash;
     for (let i = 0; i < written; i += WORD_BYTES) {
       const word = this.#view.getUint32(i, /* littleEndian */ true);
       low = Math.imul(low ^ word, LOW_FACTOR);
@@ -89,8 +89,8 @@ export class Trace {
       high = Math.imul(high ^ word, HIGH_FACTOR);
       high ^= high >>> HIGH_SHIFT;
     }
-    this.#low = low;
-    this.#high = high;
+    this.#lowHash = low;
+    this.#highHash = high;
   }
 }
 

@@ -22,7 +22,8 @@ export const NODE_OPTIONS: Omit<typeof ALL_NODE_OPTIONS, "clock"> =
  * Checks the `services` option.
  *
  * @param services Services by id. `null` removes a default service.
- * @throws {TypeError} A service has no `handle` method.
+ * @throws {TypeError} The option or a service is not an object, or a service
+ *   has no `handle` method.
  */
 export function checkServices(
   services: Record<string, Service | null> | undefined,

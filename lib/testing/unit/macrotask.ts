@@ -2,6 +2,7 @@
 
 type Schedule = (fn: () => void) => unknown;
 
+// Browsers have neither global, so the cast makes both optional.
 const { process, setImmediate } = globalThis as {
   process?: { nextTick?: Schedule };
   setImmediate?: Schedule;

@@ -3,6 +3,9 @@
  * doesn't fire.
  */
 
+/** Identifies a timer: a number or an object, depending on the runtime. */
+type TimerHandle = Parameters<typeof clearTimeout>[0];
+
 /** The part of Node.js's `AsyncLocalStorage` that this module uses. */
 interface Context {
   run<T>(store: RealTimers, fn: () => T): T;
@@ -20,6 +23,7 @@ const context: Context | undefined = createContext();
  * Loads `node:async_hooks` without an import, which would fail in a browser.
  */
 function createContext(): Context | undefined {
+  // The casts declare Node.js APIs that other runtimes may lack.
   const { process } = globalThis as {
     process?: { getBuiltinModule?: (id: string) => unknown };
   };
@@ -41,10 +45,10 @@ function patchGlobalTimers(): void {
   if (areGlobalsPatched || context === undefined) return;
   areGlobalsPatched = true;
   const { setTimeout, clearTimeout } = globalThis;
-  const owners = new Map<unknown, RealTimers>();
-  const untrack = (timer: unknown) => {
-    owners.get(timer)?.pendingDelays.delete(timer);
-    owners.delete(timer);
+  const ownerByTimer = new Map<TimerHandle, RealTimers>();
+  const untrack = (timer: TimerHandle) => {
+    ownerByTimer.get(timer)?.pendingDelays.delete(timer);
+    ownerByTimer.delete(timer);
   };
   const trackingSetTimeout = (
     fn: (...args: unknown[]) => void,
@@ -57,11 +61,12 @@ function patchGlobalTimers(): void {
       untrack(timer);
       fn(...args);
     }, ms);
-    owners.set(timer, owner);
+    ownerByTimer.set(timer, owner);
     owner.pendingDelays.set(timer, ms ?? 0);
     return timer;
   };
   // Keep the properties of Node.js's `setTimeout`, such as its promisified form.
+  // The compiler doesn't see them being copied, hence the cast.
   Object.defineProperties(
     trackingSetTimeout,
     Object.getOwnPropertyDescriptors(setTimeout),
@@ -76,7 +81,7 @@ function patchGlobalTimers(): void {
 /** The real timers that one node's code has set. */
 export class RealTimers {
   /** The delay in ms of each timer that has neither fired nor been cleared. */
-  readonly pendingDelays: Map<unknown, number> = new Map();
+  readonly pendingDelays: Map<TimerHandle, number> = new Map();
 
   /** The first instance permanently patches the global timer functions. */
   constructor() {

@@ -59,9 +59,12 @@ export class SeqKv implements Service {
     if (!KV_TYPES.has(request.body.type)) return undefined;
     const key = canonical(request.body["key"]);
     const pickedState = this.#pickState(request.src);
-    const current = this.#valueIn(this.#toRememberedState(pickedState), key);
-    const { reply, newValue } = evaluate(request.body, current);
-    if (changesValue(current, newValue)) return this.#update(request, key);
+    const currentValue = this.#valueIn(
+      this.#toRememberedState(pickedState),
+      key,
+    );
+    const { reply, newValue } = evaluate(request.body, currentValue);
+    if (changesValue(currentValue, newValue)) return this.#update(request, key);
     this.#lastSeenStates.set(request.src, pickedState);
     return reply;
   }

@@ -47,7 +47,10 @@ const MIN_NODE_NUMBER = 3;
 /** Answers `echo` promptly, slowly, twice, too late or never, and records what it did. */
 export class CallbackTarget implements SimulatedPeer {
   readonly id: string;
-  /** The RPCs received so far, keyed by their `echo` field. */
+  /**
+   * The RPCs received so far, keyed by their `echo` field. The key is `unknown`
+   * because a faulty node may send any value there, or none.
+   */
   readonly rpcs = new Map<unknown, SeenRpc>();
   readonly #random: Random;
   readonly #rpcCountByNode = new Map<string, number>();

@@ -70,6 +70,7 @@ export const callbacksWorkload: Workload = {
   request({ f, value }) {
     if (f === "echo") return { type: "echo", echo: value };
     if (f === "pending") return { type: "pending_count" };
+    // The remaining operation is "fire", whose value is `{ target, payload }`.
     return { type: "send_fire_forget", ...(value as Record<string, unknown>) };
   },
   result({ f }, { echo, count, pending }) {

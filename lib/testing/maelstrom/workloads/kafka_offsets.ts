@@ -14,8 +14,8 @@ export function raiseOffset(
   key: string,
   offset: Offset,
 ): void {
-  const current = offsets[key] ?? 0;
-  offsets[key] = offset > current ? offset : current;
+  const currentOffset = offsets[key] ?? 0;
+  offsets[key] = offset > currentOffset ? offset : currentOffset;
 }
 
 /**
@@ -31,15 +31,15 @@ export function startOffsets(
 
 /**
  * Returns the last offset that a poll returned for each log. Omits logs without
- * messages.
+ * messages. The map is empty unless the poll succeeded.
  */
 export function lastPolledOffsets(poll: Poll): Map<string, Offset> {
   const offsets = new Map<string, Offset>();
   if (poll.status !== "ok") return offsets;
   for (const { key, records } of splitIntoBatches(poll)) {
-    const last = records.at(-1);
-    if (last === undefined) continue;
-    const [offset] = last;
+    const lastRecord = records.at(-1);
+    if (lastRecord === undefined) continue;
+    const [offset] = lastRecord;
     offsets.set(key, offset);
   }
   return offsets;
@@ -48,8 +48,8 @@ export function lastPolledOffsets(poll: Poll): Map<string, Offset> {
 /** Returns the offsets from which a client continues after a poll. */
 export function positionsAfter(poll: Poll): Offsets {
   const positions = { ...poll.value };
-  for (const [key, last] of lastPolledOffsets(poll)) {
-    raiseOffset(positions, key, offsetAfter(last));
+  for (const [key, lastOffset] of lastPolledOffsets(poll)) {
+    raiseOffset(positions, key, offsetAfter(lastOffset));
   }
   return positions;
 }

@@ -185,9 +185,10 @@ class RegisterClients {
   #useRegister(group: number, { id, history }: WorkloadClient): Register {
     const register = this.#registers[group];
     if (register === undefined) throw new RangeError(`Unknown client "${id}"`);
-    const last = history.at(-1);
+    const lastEntry = history.at(-1);
     // The status "info" means that the outcome is unknown.
-    const wasUnknownWrite = last?.status === "info" && last.f !== "read";
+    const wasUnknownWrite = lastEntry?.status === "info" &&
+      lastEntry.f !== "read";
     if (wasUnknownWrite) register.unknownWriteCount++;
     register.operationCount++;
     if (!this.#needsReplacement(register)) return register;

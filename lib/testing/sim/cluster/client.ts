@@ -44,12 +44,17 @@ export interface ClientWorld extends Scheduler {
   readonly acceptsAnySender?: boolean;
 }
 
+/** An operation, or a function that creates one from its client's state. */
+export type OperationSource =
+  | Operation
+  | ((client: WorkloadClient) => Operation);
+
 /** An operation that a client will send. */
 export interface PlannedOperation {
   /** The operation's index in the history. */
   index: number;
   /** The operation, or a function that generates it when the client is free. */
-  operation: Operation | ((client: WorkloadClient) => Operation);
+  operation: OperationSource;
   /** The node to send the request to. */
   node: string;
   /** Whether the operation reads the final state at the end of the run. */

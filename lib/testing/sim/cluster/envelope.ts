@@ -29,7 +29,10 @@ export interface Envelope {
   readonly garbled?: boolean;
 }
 
-/** Parses an envelope's line, and caches the message in the envelope. */
+/**
+ * Parses an envelope's line, and caches the message in the envelope. The result
+ * is not validated, so the envelope must not be garbled.
+ */
 export function messageOf(envelope: Envelope): Message {
   envelope.message ??= JSON.parse(envelope.line) as Message;
   return envelope.message;

@@ -84,10 +84,10 @@ export class InFlightMessages {
   ): void {
     const sentAtUs = this.#world.nowUs();
     const copies = getOrInsert(this.#copies, envelope.number, () => []);
-    const latest = copies.at(-1);
+    const lastCopy = copies.at(-1);
     const copy: MessageCopy = {
       envelope,
-      index: latest === undefined ? 0 : latest.index + 1,
+      index: lastCopy === undefined ? 0 : lastCopy.index + 1,
       sentAtUs,
       arrivesAtUs: sentAtUs + latencyUs,
       deliveryMode,

@@ -17,7 +17,7 @@ export class LineIo implements ProcessIo {
   readonly isWriting = false;
   readonly isCatchingUp = false;
   readonly #turns: ProcessTurns;
-  #unread: Envelope[] = [];
+  #unreadLines: Envelope[] = [];
   /** Set while the node is waiting for the input queue to drain. */
   #drained: Deferred<void> | undefined;
 
@@ -26,15 +26,15 @@ export class LineIo implements ProcessIo {
   }
 
   get unreadLineCount(): number {
-    return this.#unread.length;
+    return this.#unreadLines.length;
   }
 
   get canStep(): boolean {
-    return this.#unread.length > 0;
+    return this.#unreadLines.length > 0;
   }
 
   get hasBacklog(): boolean {
-    return this.#unread.length > 0;
+    return this.#unreadLines.length > 0;
   }
 
   get isExpiryDeferred(): boolean {
@@ -42,13 +42,13 @@ export class LineIo implements ProcessIo {
   }
 
   hasUnreadReply(rpc: ObservedRpc): boolean {
-    return this.#unread.some(({ message }) =>
+    return this.#unreadLines.some(({ message }) =>
       message?.body.in_reply_to === rpc.id && mayAnswer(rpc, message.src)
     );
   }
 
   step(node: AnyNode): void {
-    const envelope = this.#unread.shift();
+    const envelope = this.#unreadLines.shift();
     if (envelope === undefined) return;
     this.#turns.start();
     this.#turns.passLine(node, envelope);
@@ -56,12 +56,12 @@ export class LineIo implements ProcessIo {
 
   /** Adds a line to the input. */
   push(envelope: Envelope): void {
-    this.#unread.push(envelope);
+    this.#unreadLines.push(envelope);
   }
 
   /** Discards the unread lines. */
   clear(): void {
-    this.#unread = [];
+    this.#unreadLines = [];
   }
 
   /**
@@ -70,7 +70,7 @@ export class LineIo implements ProcessIo {
    * time out, because their replies may be unread.
    */
   waitUntilDrained(): Promise<void> | undefined {
-    if (this.#unread.length === 0) return undefined;
+    if (this.#unreadLines.length === 0) return undefined;
     this.#drained ??= deferred();
     return this.#drained.promise;
   }
@@ -79,7 +79,9 @@ export class LineIo implements ProcessIo {
    * Resumes a waiting node if all input has been read. Returns whether it did.
    */
   resumeIfDrained(): boolean {
-    if (this.#unread.length > 0 || this.#drained === undefined) return false;
+    if (this.#unreadLines.length > 0 || this.#drained === undefined) {
+      return false;
+    }
     this.#drained.resolve();
     this.#drained = undefined;
     return true;

@@ -14,8 +14,8 @@ const middlewareByNode = new WeakMap<AnyNode, Middleware[]>();
  * middleware that was added first sees a request first.
  */
 export function addMiddleware(node: AnyNode, middleware: Middleware): void {
-  const earlier = middlewareByNode.get(node) ?? [];
-  middlewareByNode.set(node, [...earlier, middleware]);
+  const chain = middlewareByNode.get(node) ?? [];
+  middlewareByNode.set(node, [...chain, middleware]);
 }
 
 /**

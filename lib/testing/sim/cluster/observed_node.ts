@@ -4,7 +4,6 @@ import type {
   AnyNode,
   Handler,
   HandlerOptions,
-  HandlerResult,
   Node,
   NodeOptions,
   ReplyBody,
@@ -25,6 +24,9 @@ import type {
   NodeObserver,
   RpcEndListener,
 } from "./node_observer.ts";
+
+/** A request of any type, with the fields that a reply depends on. */
+type AnyRequest = Message<{ type: string } & BodyIds>;
 
 /**
  * The key of a getter that exposes the protected `Node.nextReapAt`. A symbol
@@ -99,12 +101,12 @@ export function createObservedClass(
             this.#observer.onRequestHandled(summary, "returned nothing");
           },
         );
-        return result as HandlerResult;
+        return result;
       }, options);
     }
 
     override reply(
-      request: Message<{ type: string } & BodyIds>,
+      request: AnyRequest,
       body: ReplyBody,
     ): void {
       FORMS.reply.check(arguments, this);
@@ -207,7 +209,8 @@ export function createObservedClass(
         options,
       );
       if (!isValidCall) {
-        // Throws, or warns and calls `rpc` again with corrected arguments.
+        // Throws, or warns and calls `rpc` again with corrected arguments. The
+        // result therefore has the return type of `rpc`.
         const { rpc } = ObservedNode.prototype;
         return repairRpc(this, rpc, arguments) as Promise<R & Body> | number;
       }
@@ -287,7 +290,7 @@ export function createObservedClass(
 }
 
 function summarizeRequest(
-  { src, body: { type, msg_id } }: Message<{ type: string } & BodyIds>,
+  { src, body: { type, msg_id } }: AnyRequest,
 ): HandledRequest {
   return { src, type, msgId: msg_id ?? undefined };
 }

@@ -35,6 +35,11 @@ const DEFAULT_LIMITS = {
  */
 const EXIT_TIMEOUT_US = 3_000_000;
 
+/** {@linkcode ServeOptions} that always include a line splitter. */
+type PipedServeOptions = ServeOptions & {
+  lines: TransformStream<string, string>;
+};
+
 /**
  * The stdin, stdout, signals and event loop of one process. Nothing happens by
  * itself: the simulation calls {@linkcode Pipes.step} whenever the process may
@@ -106,9 +111,7 @@ export class Pipes {
    * Returns the process's limits, and a line splitter that releases one line
    * per step.
    */
-  createServeOptions(): ServeOptions & {
-    lines: TransformStream<string, string>;
-  } {
+  createServeOptions(): PipedServeOptions {
     const { lines, ...limits } = this.#options;
     const { writable, readable } = lines();
     const gate = new TransformStream<string, string>({

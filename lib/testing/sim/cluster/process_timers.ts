@@ -9,12 +9,12 @@ export class ProcessTimers {
   readonly #queue = new EventQueue();
   #immediateCount = 0;
 
-  /** The number of timers. */
+  /** The number of pending timers. */
   get size(): number {
     return this.#queue.size;
   }
 
-  /** The number of timers that were set without a delay. */
+  /** The number of pending timers that were set without a delay. */
   get immediateCount(): number {
     return this.#immediateCount;
   }

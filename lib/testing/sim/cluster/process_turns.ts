@@ -19,9 +19,12 @@ const TIMER_FIRST_PROBABILITY = 0.5;
 /** The time of a turn or timer that is not scheduled. */
 const NEVER = Infinity;
 
+/** The environment in which turns are scheduled and observed. */
+type TurnWorld = ObserverWorld & Scheduler;
+
 /** Options of {@linkcode ProcessTurns}. */
 export interface TurnOptions {
-  world: ObserverWorld & Scheduler;
+  world: TurnWorld;
   process: ObservedProcess;
   /** Checks the node. Its `oracle` predicts the node's RPCs and counters. */
   observer: ProcessObserver;
@@ -45,7 +48,7 @@ export class ProcessTurns {
     this.#wakeAtUs = NEVER;
     this.take();
   };
-  readonly #world: TurnOptions["world"];
+  readonly #world: TurnWorld;
   readonly #process: ObservedProcess;
   readonly #observer: ProcessObserver;
   readonly #random: Random;

@@ -63,7 +63,7 @@ export class Recovery {
     node: string,
     attempt: number,
   ) => readonly Operation[];
-  readonly #progress = new NodeMap<Progress>();
+  readonly #progressByNode = new NodeMap<Progress>();
   /** Set only if some nodes are unreachable during the period. */
   #outage: Outage | undefined;
   #isOver = false;
@@ -89,7 +89,7 @@ export class Recovery {
   begin(outage: Outage): void {
     if (outage.unreachable.length > 0) this.#outage = outage;
     for (const node of this.#healthyNodes) {
-      this.#progress.set(node, {
+      this.#progressByNode.set(node, {
         operations: this.#planAttempt(node, 0),
         attemptCount: 1,
         successCount: 0,
@@ -106,7 +106,7 @@ export class Recovery {
    */
   onOperationEnd(entry: HistoryEntry): void {
     const { node, status } = entry;
-    const progress = this.#progress.require(node);
+    const progress = this.#progressByNode.require(node);
     progress.lastEnded = entry;
     if (status === "ok") {
       progress.successCount++;
@@ -126,7 +126,7 @@ export class Recovery {
   end(): StuckNode[] {
     this.#isOver = true;
     const stuckNodes: StuckNode[] = [];
-    for (const [node, progress] of this.#progress) {
+    for (const [node, progress] of this.#progressByNode) {
       const hasSucceeded = progress.successCount >= progress.operations.length;
       if (hasSucceeded) continue;
       stuckNodes.push({ node, problem: this.#describeProblem(node, progress) });
@@ -158,7 +158,7 @@ export class Recovery {
 
   /** Sends a node its next operation, unless none is left or time is up. */
   #sendNext(node: string): void {
-    const progress = this.#progress.require(node);
+    const progress = this.#progressByNode.require(node);
     const operation = progress.operations[progress.successCount];
     if (operation === undefined || this.#isOver) return;
     progress.requestCount++;

@@ -77,7 +77,7 @@ function unansweredRequest(progress: Progress): SendBody | undefined {
  */
 export class SetUp {
   readonly #world: SetUpWorld;
-  readonly #progress = new NodeMap<Progress>();
+  readonly #progressByNode = new NodeMap<Progress>();
   #clientCount = 0;
   #haveAllAnsweredInit = false;
   #isComplete = false;
@@ -105,7 +105,7 @@ export class SetUp {
       const requests = workloadRequest === undefined
         ? [init]
         : [init, workloadRequest];
-      this.#progress.set(node, {
+      this.#progressByNode.set(node, {
         node,
         requests,
         answeredCount: 0,
@@ -119,12 +119,13 @@ export class SetUp {
    * set-up requests since it last started.
    */
   isReady(node: string): boolean {
-    return this.#isComplete && hasAnsweredAll(this.#progress.require(node));
+    return this.#isComplete &&
+      hasAnsweredAll(this.#progressByNode.require(node));
   }
 
   /** Describes a node's first unanswered request, even if it is still unsent. */
   describeMissingReply(node: string): string | undefined {
-    const progress = this.#progress.require(node);
+    const progress = this.#progressByNode.require(node);
     const request = unansweredRequest(progress);
     if (request === undefined) return undefined;
     const text = `${node} has not replied to "${request.type}"`;
@@ -142,7 +143,7 @@ export class SetUp {
     request: HandledRequest,
     handling: Handling,
   ): void {
-    const progress = this.#progress.require(node);
+    const progress = this.#progressByNode.require(node);
     if (request.src !== progress.latestClient) return;
     progress.noReplyReason = handling === "replied"
       ? undefined
@@ -151,7 +152,7 @@ export class SetUp {
 
   /** Sends `init` to a node whose process has just started. */
   onProcessStart(node: string): void {
-    const progress = this.#progress.require(node);
+    const progress = this.#progressByNode.require(node);
     progress.answeredCount = 0;
     this.#sendNext(progress);
   }
@@ -161,7 +162,7 @@ export class SetUp {
    */
   receive(message: Message): void {
     const { src, dest, body } = message;
-    const progress = this.#progress.get(src);
+    const progress = this.#progressByNode.get(src);
     if (progress === undefined) return;
     const answersLatestRequest = dest === progress.latestClient &&
       body.in_reply_to === MSG_ID;
@@ -183,7 +184,7 @@ export class SetUp {
     else progress.answeredCount++;
     progress.wasSetUp = hasAnsweredAll(progress);
 
-    const allNodes = [...this.#progress.values()];
+    const allNodes = [...this.#progressByNode.values()];
     if (this.#haveAllAnsweredInit) {
       this.#sendNext(progress);
     } else if (allNodes.every(hasAnsweredInit)) {

@@ -35,12 +35,12 @@ export class UnfinishedWork {
 
   /** Describes the problem if work is unfinished at the end of a simulation. */
   describe(): string | undefined {
-    const [first] = this.#descriptions.values();
-    if (first === undefined) return undefined;
+    const [oldestWork] = this.#descriptions.values();
+    if (oldestWork === undefined) return undefined;
     const otherCount = this.size - 1;
-    if (otherCount === 0) return `${first} has not ended. ${ADVICE}`;
+    if (otherCount === 0) return `${oldestWork} has not ended. ${ADVICE}`;
     const verb = otherCount === 1 ? "has" : "have";
-    const rest = plural(otherCount, "other");
-    return `${first} has not ended (nor ${verb} ${rest}). ${ADVICE}`;
+    const otherWork = plural(otherCount, "other");
+    return `${oldestWork} has not ended (nor ${verb} ${otherWork}). ${ADVICE}`;
   }
 }

@@ -1,7 +1,7 @@
 /** Spreads the operations of a workload over time, clients and nodes. */
 import { Random } from "../../../util/random.ts";
 import { usesClient, type Workload } from "../../maelstrom/workload.ts";
-import type { Client, PlannedOperation } from "../cluster/client.ts";
+import type { Client, OperationSource } from "../cluster/client.ts";
 import type { SharedParts } from "./parts.ts";
 
 /**
@@ -71,7 +71,7 @@ export class OperationPlanner {
     );
   }
 
-  #generate(index: number): PlannedOperation["operation"] {
+  #generate(index: number): OperationSource {
     const { workload, random, nodeIds, options: { seed } } = this.#parts;
     if (!usesClient(workload)) return workload.generate(random, index, nodeIds);
     // The operation depends on the client's earlier results, so generate it

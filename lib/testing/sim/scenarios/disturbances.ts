@@ -3,6 +3,7 @@
  * short simulation reaches states that are otherwise rare.
  */
 import type { AnyNode } from "../../../core/node/node.ts";
+import type { Journal } from "../../../protocols/raft/journal.ts";
 import { MESSAGE_TYPES } from "../../../protocols/raft/messages.ts";
 import type { Raft } from "../../../protocols/raft/raft.ts";
 import { clusterOf, raftOf } from "../../../protocols/raft/inspection.ts";
@@ -26,7 +27,7 @@ const RAFT_TYPES: ReadonlySet<string> = new Set(MESSAGE_TYPES);
  * The first node that ran with each journal. A restart creates a new node, but
  * keeps the journal object.
  */
-const firstNodes = new WeakMap<SimulatedProcess["journal"], AnyNode>();
+const firstNodes = new WeakMap<Journal, AnyNode>();
 
 /** The period in which a node is disturbed: the first seconds of its first process. */
 class DisturbedPeriod {

@@ -13,7 +13,7 @@ import {
   RAFT_WORKLOADS,
   seededReplicas,
 } from "./replicas.ts";
-import type { Scenario } from "./scenario.ts";
+import type { Scenario, SetUp } from "./scenario.ts";
 import { SCENARIOS } from "./scenarios.ts";
 
 /** The probability that any given kind of operation is left out. */
@@ -96,7 +96,7 @@ function chooseImplementation(
 function createCalmSetUp(
   run: LinkedRun,
   scenario: Scenario,
-): Scenario["setUp"] {
+): SetUp {
   if (run.workload === "callbacks") return callbacks;
   if (!RAFT_WORKLOADS.has(run.workload)) return scenario.setUp;
   return createReplicaSetUp(run.workload, {

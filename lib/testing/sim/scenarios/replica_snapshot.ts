@@ -5,6 +5,12 @@
 import type { Entry } from "../../../protocols/raft/messages.ts";
 import type { Role } from "../../../protocols/raft/raft.ts";
 
+/** An entry of a Raft log, with its index in the log. */
+export interface IndexedEntry {
+  index: number;
+  entry: Entry;
+}
+
 /** The state of a replica in a simulation's snapshot. */
 export interface ReplicaSnapshot {
   /** The replica's role in its current term. */
@@ -18,7 +24,7 @@ export interface ReplicaSnapshot {
   /** The index of the last entry that log compaction has discarded. */
   snapshotIndex: number;
   /** The last entries of the log, at most {@linkcode MAX_SNAPSHOT_ENTRIES}. */
-  entries: { index: number; entry: Entry }[];
+  entries: IndexedEntry[];
   /**
    * The election timer on the replica's clock: `leftMs` remain out of a timeout
    * of `ofMs`. Absent for a leader.

@@ -101,12 +101,12 @@ export function createReplicaSetUp(
 
 /** Makes a node handle each client request once, even if the network duplicates it. */
 function ignoreDuplicateRequests(node: AnyNode): void {
-  const seen = new Set<string>();
+  const seenRequestIds = new Set<string>();
   addMiddleware(node, (_type, handler) => (request, limits) => {
     const id = `${request.src} ${request.body.msg_id}`;
     const isFromClient = !node.nodeIds.includes(request.src);
-    if (isFromClient && seen.has(id)) return;
-    seen.add(id);
+    if (isFromClient && seenRequestIds.has(id)) return;
+    seenRequestIds.add(id);
     return handler(request, limits);
   });
 }

@@ -5,6 +5,7 @@ import type { Raft } from "../../../protocols/raft/raft.ts";
 import { onReplicaTick, raftOf } from "../../../protocols/raft/inspection.ts";
 import type { SimulatedProcess } from "../../unit/simulated_process.ts";
 import {
+  type IndexedEntry,
   MAX_SNAPSHOT_ENTRIES,
   type ReplicaSnapshot,
 } from "./replica_snapshot.ts";
@@ -65,7 +66,7 @@ function snapshotReplica(
   return snapshot;
 }
 
-function lastEntries({ log }: Raft): ReplicaSnapshot["entries"] {
+function lastEntries({ log }: Raft): IndexedEntry[] {
   const { firstIndex, lastIndex } = log;
   const start = Math.max(firstIndex, lastIndex - MAX_SNAPSHOT_ENTRIES + 1);
   return log.slice(start).map((entry, i) => ({ index: start + i, entry }));
