@@ -1,10 +1,13 @@
 /** A min-heap keyed by deadline that can remove any entry. */
 
+/** The `position` of an entry before it is pushed, and after it is removed. */
+const NOT_IN_HEAP = -1;
+
 /** An entry of a {@linkcode DeadlineHeap}. */
 export interface HeapEntry {
   /** Orders entries with equal deadlines: the lower id comes first. */
   readonly id: number;
-  /** The entry's index in the heap, or -1 outside of it. Only the heap writes it. */
+  /** The entry's index in the heap, or `NOT_IN_HEAP`. Only the heap writes it. */
   position: number;
 }
 
@@ -53,11 +56,11 @@ export class DeadlineHeap<Entry extends HeapEntry> {
 
   /** Removes an entry. Does nothing if the entry was already removed. */
   remove(entry: Entry): void {
-    if (entry.position === -1) return;
+    if (entry.position === NOT_IN_HEAP) return;
     const last = this.#entries.pop()!;
     const deadline = this.#deadlines.pop()!;
     if (last !== entry) this.#place(last, deadline, entry.position);
-    entry.position = -1;
+    entry.position = NOT_IN_HEAP;
     if (this.#sizeMax >= MIN_SIZE_TO_SHRINK && this.size < this.#sizeMax / 4) {
       this.#entries = this.#entries.slice();
       this.#deadlines = this.#deadlines.slice();

@@ -15,7 +15,7 @@ export const IS_SOURCE: boolean = OWN_URL.endsWith(".ts");
 /** Whether Gyre runs from its npm package. */
 export const IS_PACKAGE: boolean = LIB_URL.endsWith("/dist/npm/lib/");
 
-/** Maps each import subpath of `@gyre/node` to its module's path within `lib/`. */
+/** Maps each import subpath of `@gyre/node` ("" for the package itself) to its module's path within `lib/`. */
 export const EXPORTS: Readonly<Record<string, string>> = {
   "": "mod",
   "/journal": "protocols/raft/file_journal",

@@ -6,6 +6,7 @@ export class Latest<T> {
   readonly #limit: number;
   #items: T[] = [];
 
+  /** @param limit At least 1. */
   constructor(limit: number) {
     this.#limit = limit;
   }

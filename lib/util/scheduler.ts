@@ -8,8 +8,8 @@ export interface Scheduler {
   /** The time in whole µs since the run began. */
   nowUs(): number;
   /**
-   * Schedules `fn` for the absolute time `us`, in whole µs since the run began.
+   * Schedules `fn` for the absolute time `atUs`, in whole µs since the run began.
    * Returns a function that cancels the call.
    */
-  schedule(us: number, fn: () => void): () => void;
+  schedule(atUs: number, fn: () => void): () => void;
 }

@@ -2,7 +2,7 @@
 import { ErrorCode, RpcError } from "./errors.ts";
 
 /** Tracks shutdown errors, which otherwise look like any `ErrorCode.crash` error. */
-const shutdownErrors = new WeakSet<object>();
+const shutdownErrors = new WeakSet<Error>();
 
 /**
  * Creates the error for an operation that is cancelled by shutdown. The error is

@@ -7,7 +7,7 @@ export function hexCode(character: string): string {
   return codePoint.toString(16).padStart(4, "0");
 }
 
-/** Returns the Unicode escape sequence for a character, such as `\u001b`. */
+/** Returns the Unicode escape sequence for a character up to U+FFFF, such as `\u001b`. */
 export function unicodeEscape(character: string): string {
   return `\\u${hexCode(character)}`;
 }

@@ -272,6 +272,7 @@ export class Kv<V = unknown> {
     options?: RpcOptions,
   ): Promise<R> {
     const rpcOptions = optionsOrEmpty(options);
+    // The service's reply is trusted to have the fields that Maelstrom documents.
     return this.#node.rpc(this.#service, body, rpcOptions) as Promise<R>;
   }
 }

@@ -222,6 +222,7 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
     try {
       message = decode(line);
     } catch (error) {
+      // `decode` reports an invalid line with this class of error.
       this.reject(String(line), error as InvalidMessageError, readableAt);
       return;
     }
@@ -271,7 +272,7 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
    * @param options The time limit for replies.
    * @throws {Error} The type already has a handler.
    * @throws {TypeError} `type` is not a string, or `handler` is not a function.
-   * @throws {RangeError} `replyLimitMs` is out of range.
+   * @throws {RangeError} `replyLimitMs` is below 1, or not a number.
    * @typeParam B The fields of the request's body, in a node without a protocol.
    * @typeParam T The request's type. Inferred.
    * @typeParam F The handler's type. Inferred.
@@ -288,6 +289,7 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
     FORMS.on.check(arguments, this);
     this.#handlers.set(
       type,
+      // The protocol's types exist only at compile time, so the table is untyped.
       handler as unknown as Handler,
       optionsOrEmpty(options),
     );
@@ -435,7 +437,7 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
    * @param options The RPC's timeout, deadline and abort signal.
    * @returns The RPC's `msg_id`.
    * @throws {RpcError} Nothing was sent: no time is left (code 0), too many RPCs are pending (11), the receiver's name is longer than 255 characters (12), or the node is closed or the signal aborted (13).
-   * @throws {RangeError} `timeoutMs` or `deadline` is out of range, or the message is nested deeper than {@linkcode MAX_DEPTH} or has more than {@linkcode MAX_PARTS}.
+   * @throws {RangeError} `timeoutMs` is not between 1 ms and 24 days, `deadline` is not a number, or the message is nested deeper than {@linkcode MAX_DEPTH} or has more than {@linkcode MAX_PARTS}.
    * @throws {TypeError} `dest` or the body's `type` is invalid, or the body has an `in_reply_to`.
    * @throws {Error} The node has no transport, or has not been initialized.
    * @typeParam T The fields of the reply. With a protocol, the type of the request.
@@ -517,6 +519,7 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
    */
   kv<V = unknown>(service: KvService): Kv<V> {
     FORMS.kv.check(arguments, this);
+    // The cast allows the store's requests, which the node's protocol doesn't list.
     return new Kv<V>(this as AnyNode, service);
   }
 
@@ -529,6 +532,7 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
   async tso(options?: RpcOptions): Promise<number> {
     FORMS.tso.check(arguments, this);
     const body = { type: "ts" };
+    // The cast allows `ts`, which the node's protocol doesn't list.
     const { ts } = await (this as AnyNode)
       .rpc<{ ts: number }>("lin-tso", body, optionsOrEmpty(options));
     return ts;
@@ -677,7 +681,7 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
    * While cancelling RPCs, the node yields to the event loop every 2 ms.
    *
    * @param graceMs The longest wait for handlers, in ms from 0 to 24 days, or `Infinity`. The default is 1000.
-   * @throws {RangeError} `graceMs` is out of range. The node stays open.
+   * @throws {RangeError} `graceMs` is neither between 0 and 24 days nor `Infinity`. The node stays open.
    */
   async close(graceMs: number = DEFAULT_GRACE_MS): Promise<void> {
     FORMS.close.check(arguments, this);

@@ -16,11 +16,17 @@ export interface TimedOrigin extends Origin {
   readableAt: number;
 }
 
+/** The fields of a body that do not depend on its type. */
+type BodyHeader = { type: string } & BodyIds;
+
+/** An origin whose type tells whether `readableAt` is known. */
+type OriginWith<Time> = Origin & { readableAt: Time };
+
 /** Copies the fields of a request that its reply needs. */
 export function originOf<Time extends number | undefined>(
-  { src, dest, body: { type, msg_id } }: Message<{ type: string } & BodyIds>,
+  { src, dest, body: { type, msg_id } }: Message<BodyHeader>,
   readableAt: Time,
-): Origin & { readableAt: Time } {
+): OriginWith<Time> {
   // A request that the program has built may have `null` for an absent id.
   return { src, dest, type, msgId: msg_id ?? undefined, readableAt };
 }

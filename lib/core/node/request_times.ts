@@ -9,8 +9,8 @@ const MAX_CLIENTS = 10_000;
 /** Stores the time at which each request became readable, in ms on the node's clock. */
 export class RequestTimes {
   /** The times of requests whose handlers did not return a reply synchronously. */
-  readonly #byRequest: WeakMap<object, number> = new WeakMap();
-  readonly #latestByClient: Map<string, number> = new Map();
+  readonly #timeByRequest: WeakMap<object, number> = new WeakMap();
+  readonly #latestTimeByClient: Map<string, number> = new Map();
   // Requests that are read in one batch often have the same sender and time.
   // Remembering the last pair avoids redundant map updates.
   #lastSrc: string | undefined;
@@ -20,19 +20,19 @@ export class RequestTimes {
    * Records when a client's latest request became readable. If the map is full,
    * the client that was seen first is evicted.
    */
-  recordLatest(src: string, time: number): void {
-    if (src === this.#lastSrc && time === this.#lastReadableAt) return;
+  recordLatest(src: string, readableAt: number): void {
+    if (src === this.#lastSrc && readableAt === this.#lastReadableAt) return;
     this.#lastSrc = src;
-    this.#lastReadableAt = time;
-    this.#latestByClient.set(src, time);
-    if (this.#latestByClient.size <= MAX_CLIENTS) return;
-    const firstSeen = this.#latestByClient.keys().next();
-    if (!firstSeen.done) this.#latestByClient.delete(firstSeen.value);
+    this.#lastReadableAt = readableAt;
+    this.#latestTimeByClient.set(src, readableAt);
+    if (this.#latestTimeByClient.size <= MAX_CLIENTS) return;
+    const firstSeen = this.#latestTimeByClient.keys().next();
+    if (!firstSeen.done) this.#latestTimeByClient.delete(firstSeen.value);
   }
 
   /** Records the time of a request that has no reply yet. */
-  recordUnanswered(request: object, time: number): void {
-    this.#byRequest.set(request, time);
+  recordUnanswered(request: object, readableAt: number): void {
+    this.#timeByRequest.set(request, readableAt);
   }
 
   /**
@@ -41,7 +41,7 @@ export class RequestTimes {
    * upper bound: the time of the client's latest request.
    */
   readableAt(request: { src: string }): number | undefined {
-    return this.#byRequest.get(request) ??
-      this.#latestByClient.get(request.src);
+    return this.#timeByRequest.get(request) ??
+      this.#latestTimeByClient.get(request.src);
   }
 }

@@ -1,11 +1,15 @@
 /** Remembers the latest RPCs that have ended, to classify replies that come afterwards. */
+import type { ReplyOutcome } from "./rpc_stats.ts";
+
+/** The reason why a reply did not settle an RPC. */
+type UnmatchedOutcome = Exclude<ReplyOutcome, "replied">;
 
 /** The number of message ids that are remembered. */
 const CAPACITY = 16_384;
 
 /**
  * A ring buffer indexed by message id. It stores only numbers, so it keeps no
- * objects alive.
+ * objects alive. If two ids share a slot, the RPC that ends later overwrites the other.
  */
 export class EndedRpcs {
   /**
@@ -18,7 +22,7 @@ export class EndedRpcs {
   add(msgId: number, dest: string, outcome: "answered" | "unanswered"): void {
     const slot = msgId % CAPACITY;
     this.#ids[slot] = outcome === "answered" ? msgId + 1 : -msgId - 1;
-    this.#destHashes[slot] = hash(dest);
+    this.#destHashes[slot] = hashName(dest);
   }
 
   /**
@@ -29,19 +33,19 @@ export class EndedRpcs {
   classify(
     msgId: number,
     src: string,
-  ): "late" | "duplicate" | "stray" | "unknown" {
+  ): UnmatchedOutcome {
     const slot = msgId % CAPACITY;
-    const ended = this.#ids[slot]!;
-    const isRemembered = Math.abs(ended) === msgId + 1;
+    const signedId = this.#ids[slot]!;
+    const isRemembered = Math.abs(signedId) === msgId + 1;
     if (!isRemembered) return "unknown";
-    if (this.#destHashes[slot] !== hash(src)) return "stray";
-    const wasAnswered = ended > 0;
+    if (this.#destHashes[slot] !== hashName(src)) return "stray";
+    const wasAnswered = signedId > 0;
     return wasAnswered ? "duplicate" : "late";
   }
 }
 
 /** A 32-bit hash of a name: FNV-1a (http://www.isthe.com/chongo/tech/comp/fnv/) over its UTF-16 code units. */
-function hash(name: string): number {
+function hashName(name: string): number {
   let hash = 0x811c9dc5;
   for (let i = 0; i < name.length; i++) {
     hash = Math.imul(hash ^ name.charCodeAt(i), 0x01000193);

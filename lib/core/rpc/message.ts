@@ -126,11 +126,13 @@ export function decode(line: string): Message {
   try {
     parsed = JSON.parse(line);
   } catch (error) {
-    throw new InvalidMessageError(`not JSON: ${(error as Error).message}`);
+    throw new InvalidMessageError(
+      `not JSON: ${(error as SyntaxError).message}`,
+    );
   }
   const problem = findShapeProblem(parsed) ?? findIntegerProblem(line);
   if (problem !== undefined) throw new InvalidMessageError(problem, parsed);
-  const message = parsed as Message;
+  const message = parsed as Message; // `findShapeProblem` has checked it
   dropNullIds(message.body);
   return message;
 }

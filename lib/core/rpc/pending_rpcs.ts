@@ -88,7 +88,7 @@ export class PendingRpcs {
       throw createOverloadError(this.size, "the limit 'maxPending' is reached");
     }
     checkDest(dest);
-    const rpc = { id, position: -1, dest, timeoutMs, callback };
+    const rpc = { id, position: -1, dest, timeoutMs, callback }; // not in the heap yet
     try {
       this.#table.set(id, rpc);
     } catch { // V8 limits the size of a Map

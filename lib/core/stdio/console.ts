@@ -1,7 +1,7 @@
 /** Redirects `console` to stderr: stdout carries only messages. */
 
 /** The methods of `console` at the time that this module was loaded. */
-const original: Readonly<Console> = { ...console };
+const originalMethods: Readonly<Console> = { ...console };
 
 /**
  * Makes the `console` methods that print to stdout use `console.error` instead.
@@ -14,13 +14,15 @@ const original: Readonly<Console> = { ...console };
 export function consoleToStderr(): () => void {
   const replacements = createReplacements();
   const names = Object.keys(replacements) as (keyof Console)[];
-  const replaced = names.filter((name) => console[name] === original[name]);
-  for (const name of replaced) {
+  const replacedNames = names.filter((name) =>
+    console[name] === originalMethods[name]
+  );
+  for (const name of replacedNames) {
     Object.assign(console, { [name]: replacements[name] });
   }
   return () => {
-    for (const name of replaced) {
-      Object.assign(console, { [name]: original[name] });
+    for (const name of replacedNames) {
+      Object.assign(console, { [name]: originalMethods[name] });
     }
   };
 }
@@ -30,7 +32,7 @@ export function consoleToStderr(): () => void {
  * reimplemented, because the built-in versions print to stdout.
  */
 function createReplacements(): Partial<Console> {
-  const { error } = original;
+  const { error } = originalMethods;
   const counts = new Map<string, number>();
   const startTimes = new Map<string, number>();
   function timeLog(label = "default", ...data: unknown[]): void {

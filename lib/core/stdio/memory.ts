@@ -6,7 +6,7 @@ export interface MemoryRuntime {
   /** Memory usage in bytes. */
   memoryUsage(): { rss: number; heapUsed: number };
   /** Collects all garbage. */
-  collect(): Promise<void> | void;
+  collectGarbage(): Promise<void> | void;
   /** The event loop. */
   eventLoop: Pick<EventLoop, "setTimer">;
   /** Monotonic time in ms. */
@@ -96,7 +96,7 @@ export class IdleCollector {
       return;
     }
     this.#cancelTimer = undefined;
-    if (this.#isWorthCollecting()) await this.#collect();
+    if (this.#isWorthCollecting()) await this.#collectGarbage();
   }
 
   #isWorthCollecting(): boolean {
@@ -109,11 +109,11 @@ export class IdleCollector {
       this.#countPendingRpcs() <= MAX_IDLE_PENDING_RPCS;
   }
 
-  async #collect(): Promise<void> {
-    const { collect, memoryUsage, now } = this.#runtime;
+  async #collectGarbage(): Promise<void> {
+    const { collectGarbage, memoryUsage, now } = this.#runtime;
     this.#peakPendingRpcCount = 0;
     const startedAt = now();
-    await collect();
+    await collectGarbage();
     const endedAt = now();
     this.#cooldownEndsAt = endedAt + COOLDOWN_FACTOR * (endedAt - startedAt);
     this.#baselineRssBytes = memoryUsage().rss;

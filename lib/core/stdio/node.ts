@@ -8,7 +8,7 @@ import type { EventLoop } from "./event_loop.ts";
 import type { Input } from "./inbox.ts";
 import type { Output } from "./outbox.ts";
 import { type MemoryUsage, plainEventLoop, retryWhileFull } from "./runtime.ts";
-import { socketInput, socketOutput } from "./sockets.ts";
+import { socketInput, type SocketOptions, socketOutput } from "./sockets.ts";
 
 const { Bun } = globalThis as { Bun?: { gc(isSynchronous: boolean): void } };
 /** In Bun, a socket on a file descriptor receives nothing. */
@@ -67,7 +67,7 @@ function openOutput(): Output {
 
 /** Opens a pipe, a socket or a terminal as a socket. */
 function openInputSocket(
-  options: net.SocketConstructorOpts & { fd: number },
+  options: SocketOptions,
 ): net.Socket {
   return tty.isatty(options.fd)
     ? new tty.ReadStream(options.fd, options)
@@ -106,7 +106,7 @@ export function memoryUsage(): MemoryUsage {
 }
 
 /** Collects all garbage in Bun, which does not use V8. */
-export const collect: (() => void) | undefined = Bun
+export const collectGarbage: (() => void) | undefined = Bun
   ? () => Bun.gc(true)
   : undefined;
 

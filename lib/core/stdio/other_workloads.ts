@@ -20,6 +20,7 @@ export function refuseOtherWorkloads(
 ): void {
   const { name, workloads, workload: { requests: ownTypes } } = program;
   if (workloads === undefined || ownTypes === undefined) return;
+  // Without an argument, the program runs its first workload.
   const runningWorkload = program.workloadArgument ?? Object.keys(workloads)[0];
   let hasWarned = false;
   function warnOnce(type: string, workloadNames: readonly string[]): void {

@@ -71,10 +71,15 @@ export async function runProgram(
   }
 }
 
+/** The options, once the default of `output` is filled in. */
+type OptionsWithOutput = RunOptions & { output: Output };
+/** The options, once the default of `name` is filled in. */
+type OptionsWithName = RunOptions & { name: string };
+
 async function runCommandLine(
   process: Process,
   definition: SetUp | Workloads,
-  options: RunOptions & { output: Output },
+  options: OptionsWithOutput,
   connect: Connect,
 ): Promise<number> {
   const {
@@ -102,7 +107,7 @@ async function runCommandLine(
 
 async function runNode(
   { setUp, nodeOptions, serveOptions }: NodeCommand,
-  { name, version, output }: RunOptions & { name: string },
+  { name, version, output }: OptionsWithName,
   connect: Connect,
 ): Promise<number> {
   const { log, flush } = stderrLog(

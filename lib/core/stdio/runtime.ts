@@ -14,7 +14,7 @@ export interface Process extends Omit<PipeRuntime, "collectGarbageWhenIdle"> {
   /** Memory used by the process and its heap. */
   memoryUsage(): MemoryUsage;
   /** Forces a garbage collection. Only set if the engine is not V8. */
-  collect?: (() => void) | undefined;
+  collectGarbage?: (() => void) | undefined;
 }
 
 /** Memory usage in bytes. */
@@ -76,7 +76,7 @@ type Gc = (options?: Record<"type" | "execution" | "flavor", string>) => void;
  * ordinary collection does not. Before 2.9, Deno needs
  * `--v8-flags=--expose-gc` for this. Does nothing if `gc` is unavailable.
  */
-export async function collect(): Promise<void> {
+export async function collectGarbage(): Promise<void> {
   const gc = (globalThis as { gc?: Gc }).gc ?? await exposeGc();
   // Given options, old versions of V8 collect only the young generation.
   if (isOldEngine) gc?.();

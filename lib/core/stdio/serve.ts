@@ -11,7 +11,7 @@ import { IdleCollector } from "./memory.ts";
 import { SERVE_DEFAULTS, type ServeOptions } from "./options.ts";
 import { pipe } from "./pipe.ts";
 import type { PipeSettings, ServedNode } from "./pipe_parts.ts";
-import { collect, plainEventLoop, type Process } from "./runtime.ts";
+import { collectGarbage, plainEventLoop, type Process } from "./runtime.ts";
 import { TextLineStream } from "./text_line_stream.ts";
 
 /** Runs a node on a program's streams, and resolves with the exit code. */
@@ -78,7 +78,7 @@ async function serveInProcess(
     : stderrLog(logLevel, () => idOf(node) ?? "node");
   const collector = new IdleCollector(() => node.pendingCount, {
     ...process,
-    collect: process.collect ?? collect,
+    collectGarbage: process.collectGarbage ?? collectGarbage,
     now: () => performance.now(),
   });
   const restoreConsole = output === process.stdout

@@ -6,6 +6,9 @@ import type { Input } from "./inbox.ts";
 import { READ_BYTES } from "./input_decoder.ts";
 import type { Output } from "./outbox.ts";
 
+/** The options of a socket that wraps an open file descriptor. */
+export type SocketOptions = Net.SocketConstructorOpts & { fd: number };
+
 /** A call of `read` that has no result yet. */
 interface PendingRead {
   buffer: Uint8Array;
@@ -20,7 +23,7 @@ interface PendingRead {
  * @param open Opens stdin as a socket, or throws if that is not possible.
  */
 export function socketInput(
-  open: (options: Net.SocketConstructorOpts & { fd: number }) => Net.Socket,
+  open: (options: SocketOptions) => Net.Socket,
 ): Input {
   const socketBuffer = new Uint8Array(READ_BYTES);
   let pendingRead: PendingRead | undefined;

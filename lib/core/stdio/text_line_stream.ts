@@ -7,14 +7,14 @@
 /** Splits a stream of text into lines at `\n` and `\r\n`. */
 export class TextLineStream extends TransformStream<string, string> {
   constructor() {
-    let unfinished = "";
+    let partialLine = "";
     super({
       transform(text, controller) {
         if (!text.includes("\n")) {
-          unfinished += text;
+          partialLine += text;
           return;
         }
-        if (unfinished !== "") text = unfinished + text;
+        if (partialLine !== "") text = partialLine + text;
         let start = 0;
         let newline = text.indexOf("\n");
         while (newline !== -1) {
@@ -23,10 +23,10 @@ export class TextLineStream extends TransformStream<string, string> {
           start = newline + 1;
           newline = text.indexOf("\n", start);
         }
-        unfinished = text.slice(start);
+        partialLine = text.slice(start);
       },
       flush(controller) {
-        if (unfinished !== "") controller.enqueue(unfinished);
+        if (partialLine !== "") controller.enqueue(partialLine);
       },
     });
   }

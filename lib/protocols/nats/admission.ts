@@ -113,7 +113,7 @@ export class Admission {
    * Begins to announce the nodes, and waits for objections.
    *
    * @returns The local nodes that have run before, according to their peers.
-   * @throws {Error} A running node objects, or this user may not run the nodes.
+   * @throws {Error} The start conflicts with a running node (see {@linkcode findObjection}), or the server denies a node's subscription.
    */
   async start(): Promise<ReadonlySet<string>> {
     await this.#checkPermissions();

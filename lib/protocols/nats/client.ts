@@ -32,6 +32,9 @@ export async function importNatsLibrary(): Promise<NatsLibrary> {
   return library;
 }
 
+/** A module whose exports `T` may be wrapped in its default export. */
+type ImportedModule<T> = T & { default?: T };
+
 /**
  * Awaits a module's import. If the module is not installed next to Gyre, falls
  * back to the running program's project.
@@ -41,7 +44,7 @@ export async function importNatsLibrary(): Promise<NatsLibrary> {
  */
 async function loadModule<T>(
   name: string,
-  loading: Promise<T & { default?: T }>,
+  loading: Promise<ImportedModule<T>>,
 ): Promise<T> {
   try {
     const module = await loading;

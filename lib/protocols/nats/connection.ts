@@ -155,11 +155,17 @@ export class Connection {
   }
 }
 
+/** An error that the server has reported. */
+interface ServerError extends Error {
+  /** For a permission error: the operation that was denied. */
+  operation?: string;
+}
+
 /**
  * Whether an error is a denied subscription. The subscription's own callback
  * handles such errors.
  */
-function isSubscriptionError(error: Error & { operation?: string }): boolean {
+function isSubscriptionError(error: ServerError): boolean {
   return error.operation === "subscription";
 }
 

@@ -7,7 +7,7 @@ import type { NonEmpty } from "../../util/non_empty.ts";
 import { clusterNameOf } from "../raft/identity.ts";
 import { type Member, serverOf } from "../raft/messages.ts";
 import { findRecoverySource, type RecoverySource } from "../raft/successor.ts";
-import type { RaftState } from "../raft/status.ts";
+import type { LogSummary, RaftState } from "../raft/status.ts";
 import type { Presence } from "./presence.ts";
 import { suggestRecoverValue } from "./recover_value.ts";
 
@@ -51,11 +51,11 @@ export interface RaftCluster {
 interface RaftNode {
   presence: Presence;
   raft: RaftState;
-  log: NonNullable<RaftState["log"]>;
+  log: LogSummary;
 }
 
 /** A placeholder for nodes on older Gyre versions, which don't announce their log. */
-const UNKNOWN_LOG: RaftNode["log"] = { members: [], lastTerm: 0, lastIndex: 0 };
+const UNKNOWN_LOG: LogSummary = { members: [], lastTerm: 0, lastIndex: 0 };
 
 /**
  * Returns the id of a node's cluster; `undefined` if the node doesn't use Raft or

@@ -98,7 +98,7 @@ function readFileNamedBy(
   try {
     return readFileSync(path, "utf8");
   } catch (error) {
-    const { message } = error as Error;
+    const { message } = error as Error; // `node:fs` throws only errors
     throw new UsageError(
       `${VARIABLES[name]} must name a file that can be read: ${message}`,
     );
@@ -125,13 +125,16 @@ function readTls(
   return isEncrypted ? tls : undefined;
 }
 
+/** The parts of a login that a URL can contain. */
+type UrlLogin = Partial<Pick<Login, "user" | "password" | "token">>;
+
 /** A server's address, and the login that its URL contains. */
 interface Address {
   server: string;
   isEncrypted: boolean;
   /** The text before the `@`. */
   userInfo: string | undefined;
-  login: Partial<Pick<Login, "user" | "password" | "token">>;
+  login: UrlLogin;
 }
 
 /**
@@ -188,7 +191,7 @@ function parseAddress(text: string): Address | undefined {
 }
 
 /** Parses "user:password". As in other NATS clients, text without a colon is a token. */
-function parseUserInfo(userInfo = ""): Address["login"] {
+function parseUserInfo(userInfo = ""): UrlLogin {
   const [name, ...passwordParts] = userInfo.split(":").map(decodeURIComponent);
   if (!name) return {};
   if (passwordParts.length === 0) return { token: name };

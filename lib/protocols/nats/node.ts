@@ -46,15 +46,20 @@ export interface ClusterOptions {
    */
   user?: string | undefined;
   /**
-   * The user's password. A token, a credentials file and certificates can be set by
-   * environment variables.
+   * The user's password. Other logins come from environment variables: `NATS_TOKEN`
+   * holds a token, `NATS_CREDS` names a credentials file, and `NATS_CA`, `NATS_CERT`
+   * and `NATS_KEY` name the files for TLS.
    *
    * @default the environment variable `NATS_PASSWORD`
    */
   password?: string | undefined;
   /**
-   * Whether to start an empty cluster. Stop all nodes first, and use it once, on
-   * all nodes or a majority. Give them new journals, and keep the old ones.
+   * Whether to start an empty cluster. It has none of the old cluster's data.
+   *
+   * 1. Stop all nodes.
+   * 2. Move their journals to a safe place. They hold the only copies of the old data.
+   * 3. Start at least a majority of the nodes with this option.
+   * 4. Leave the option out of all later starts.
    *
    * @default {false}
    */
@@ -115,7 +120,8 @@ export interface Membership {
  * ```
  *
  * @param options The node's id, the cluster and the server.
- * @throws {Error} The server refuses the login or the node, a running node objects, or the node's `init` fails.
+ * @throws {Error} A name or the server's address is invalid, the server refuses the login or the node's subscriptions, or the node's `init` fails.
+ * @throws {Error} The node conflicts with a running node: they have the same `id` or different `nodeIds`, or `isNew` is set while the old cluster is serving.
  * @throws {TypeError} An option is unknown, or `nodeIds` lacks the `id`.
  */
 export async function connect(
@@ -206,7 +212,7 @@ export async function serve(
     log("info", `stopped at ${signalOrError}`);
     return 0;
   } catch (error) {
-    log("error", (error as Error).message);
+    log("error", error instanceof Error ? error.message : String(error));
     return 1;
   } finally {
     signals.stop();

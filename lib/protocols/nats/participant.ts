@@ -78,7 +78,7 @@ export class Participant {
   /**
    * Gives running nodes time to object, then connects and initializes the node.
    *
-   * @throws {Error} A node or the server objects, or `init` has failed.
+   * @throws {Error} The start conflicts with a running node, the server denies a subscription, or `init` fails.
    */
   async join(): Promise<void> {
     // A client is initialized as if it were the only node.

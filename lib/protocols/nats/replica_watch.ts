@@ -30,7 +30,7 @@ export interface ReplicaWatchOptions extends Launch {
 /** Keeps the latest status of the replica of one process, and logs its changes. */
 export class ReplicaWatch {
   readonly #options: ReplicaWatchOptions;
-  #latest: { status: ReplicaStatus; atMs: number } | undefined;
+  #latestReport: { status: ReplicaStatus; atMs: number } | undefined;
   /** The replica's current wait for a cluster, if it is waiting. */
   #wait: { reason: string; sinceMs: number; isLogged: boolean } | undefined;
   /** The last member id seen as admitted, so that each rejoin is logged only once. */
@@ -42,8 +42,8 @@ export class ReplicaWatch {
 
   /** The replica's part of the node's announcement; empty until the first report. */
   get state(): Pick<NodeState, "replica" | "pendingRpcs"> {
-    if (this.#latest === undefined) return {};
-    const { status, atMs } = this.#latest;
+    if (this.#latestReport === undefined) return {};
+    const { status, atMs } = this.#latestReport;
     const ageMs = Math.round(performance.now() - atMs);
     return { replica: { ...status, ageMs }, pendingRpcs: status.pendingRpcs };
   }
@@ -56,8 +56,8 @@ export class ReplicaWatch {
     const { id, isNew, workload, send, print, onChange } = this.#options;
     // Only Gyre's own replica sends this type, so its fields need no check.
     const status = body as unknown as ReplicaStatus;
-    const previous = this.#latest?.status;
-    this.#latest = { status, atMs: performance.now() };
+    const previous = this.#latestReport?.status;
+    this.#latestReport = { status, atMs: performance.now() };
     if (previous === undefined) {
       const launch = { type: "raft_launch", isNew, workload };
       send(JSON.stringify({ src: LAUNCHER, dest: id, body: launch }));

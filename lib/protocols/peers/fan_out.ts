@@ -125,7 +125,7 @@ export async function rpcAll(
  * @param body The request.
  * @param n The number of good replies needed, from 0 to the number of nodes. With 0, nothing is sent.
  * @param options Options of each RPC, and `isGood`.
- * @throws {RangeError} `n` is out of range, or `dests` contains a node twice.
+ * @throws {RangeError} `n` is not an integer from 0 to `dests.length`, or `dests` contains a node twice.
  * @throws {RpcError} There were not enough good replies.
  */
 export function rpcQuorum<R = Body>(
@@ -144,7 +144,7 @@ export function rpcQuorum<R = Body>(
  * @param body The request.
  * @param n The number of good replies needed, from 0 to the number of nodes. With 0, nothing is sent.
  * @param options Options of each RPC, and `isGood`.
- * @throws {RangeError} `n` is out of range, or `dests` contains a node twice.
+ * @throws {RangeError} `n` is not an integer from 0 to `dests.length`, or `dests` contains a node twice.
  * @throws {RpcError} There were not enough good replies.
  */
 export function rpcQuorum<Asked, T extends RequestType<Asked>>(
@@ -206,7 +206,7 @@ export async function rpcQuorum(
  * @param dests The nodes to ask, in this order: at least one.
  * @param body The request.
  * @param options Options of each RPC, `isGood` and `hedgeMs`.
- * @throws {RangeError} `hedgeMs` is out of range, or `dests` is empty.
+ * @throws {RangeError} `hedgeMs` is not between 1 ms and 24 days, or `dests` is empty.
  * @throws {RpcError} No node sent a good reply: see {@linkcode rpcQuorum}.
  */
 export function rpcHedged<R = Body>(
@@ -223,7 +223,7 @@ export function rpcHedged<R = Body>(
  * @param dests The nodes to ask, in this order: at least one.
  * @param body The request.
  * @param options Options of each RPC, `isGood` and `hedgeMs`.
- * @throws {RangeError} `hedgeMs` is out of range, or `dests` is empty.
+ * @throws {RangeError} `hedgeMs` is not between 1 ms and 24 days, or `dests` is empty.
  * @throws {RpcError} No node sent a good reply: see {@linkcode rpcQuorum}.
  */
 export function rpcHedged<Asked, T extends RequestType<Asked>>(

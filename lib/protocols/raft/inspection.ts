@@ -7,13 +7,13 @@ import type { Raft } from "./raft.ts";
 
 const rafts = new WeakMap<
   AnyNode,
-  { raft: Raft; cluster: string | undefined }
+  { raft: Raft; clusterId: string | undefined }
 >();
 
 /**
  * Returns the Raft instance of a node's replica.
  *
- * @returns `undefined` for a node without a replica, and before `init`.
+ * @returns `undefined` for a node without a replica, and until the replica has joined a cluster.
  */
 export function raftOf(node: AnyNode): Raft | undefined {
   return rafts.get(node)?.raft;
@@ -21,7 +21,7 @@ export function raftOf(node: AnyNode): Raft | undefined {
 
 /** Returns the cluster id of a node's replica; `undefined` without a replica or an id. */
 export function clusterOf(node: AnyNode): string | undefined {
-  return rafts.get(node)?.cluster;
+  return rafts.get(node)?.clusterId;
 }
 
 const tickListeners = new WeakMap<AnyNode, () => void>();
@@ -42,9 +42,9 @@ export function onReplicaTick(node: AnyNode, listener: () => void): void {
 export function registerRaft(
   node: AnyNode,
   raft: Raft,
-  cluster: string | undefined,
+  clusterId: string | undefined,
 ): void {
-  rafts.set(node, { raft, cluster });
+  rafts.set(node, { raft, clusterId });
 }
 
 /** Runs the node's tick listener, if any. A replica calls this before each tick. */

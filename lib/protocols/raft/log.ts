@@ -31,6 +31,7 @@ export class Log {
    * @param members The initial configuration.
    */
   constructor(members: readonly Member[]) {
+    // A placeholder: a snapshot at index 0 covers no entries, so it has no data.
     this.#snapshot = { index: 0, term: 0, members, data: "" };
     this.#configuration = { index: 0, members };
   }

@@ -313,6 +313,7 @@ export class Replica<Command, Query> {
     for (const id of reads) {
       this.#requests.answer(
         id,
+        // A query is JSON that a caller passed to `read`, here or on a peer.
         (query) => this.#runMachine(() => this.#machine.read(query as Query)),
       );
     }
@@ -328,6 +329,7 @@ export class Replica<Command, Query> {
     if (members) this.#sessions.setMembers(members);
     // Configuration changes and a leader's first entry have no command.
     if (command === undefined) return;
+    // Raft treats commands as opaque. Replicas propose only session commands.
     const sessionCommand = command as SessionCommand;
     const result = this.#sessions.apply(
       sessionCommand,

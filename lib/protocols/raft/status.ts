@@ -13,6 +13,13 @@ export interface Launch {
   workload?: string | undefined;
 }
 
+/** A log's last configuration, and the position of its last entry. */
+export interface LogSummary {
+  members: readonly Member[];
+  lastTerm: number;
+  lastIndex: number;
+}
+
 /** A summary of a replica's Raft state. */
 export interface RaftState {
   member: Member;
@@ -26,8 +33,7 @@ export interface RaftState {
    * `hasJournal`.
    */
   founders?: readonly Member[];
-  /** The latest configuration, and the position of the last log entry. */
-  log?: { members: readonly Member[]; lastTerm: number; lastIndex: number };
+  log?: LogSummary;
   hasJournal?: boolean;
   /**
    * Whether the log contains a command or a snapshot. Older Gyre versions omit

@@ -69,9 +69,9 @@ export function txnRwRegister(node: AnyNode): void {
         ownWrites.set(keyJson, [key, value, lamportTime, writer]);
       }
       // A write finds itself here, so its result echoes its value.
-      const latest = ownWrites.get(keyJson) ?? registers.get(keyJson);
-      if (latest === undefined) return [type, key, null];
-      const [, latestValue] = latest;
+      const latestWrite = ownWrites.get(keyJson) ?? registers.get(keyJson);
+      if (latestWrite === undefined) return [type, key, null];
+      const [, latestValue] = latestWrite;
       return [type, key, latestValue];
     });
     // This also applies the writes locally, because `add` calls `merge`.

@@ -12,7 +12,7 @@ function setUp() {
   let collections = 0;
   const memory = new IdleCollector(() => process.pending, {
     memoryUsage: () => process,
-    collect: () => {
+    collectGarbage: () => {
       collections++;
       process.rss = 50 * MIB;
       clock.advance(40);

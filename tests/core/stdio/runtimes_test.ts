@@ -2,7 +2,7 @@ import { assert, assertEquals, assertStrictEquals } from "@std/assert";
 import process from "node:process";
 import * as deno from "../../../lib/core/stdio/deno.ts";
 import * as node from "../../../lib/core/stdio/node.ts";
-import { collect } from "../../../lib/core/stdio/runtime.ts";
+import { collectGarbage } from "../../../lib/core/stdio/runtime.ts";
 import { replaced } from "../../support/replaced.ts";
 
 for (const [name, runtime] of Object.entries({ Deno: deno, "Node.js": node })) {
@@ -40,12 +40,12 @@ for (const [name, runtime] of Object.entries({ Deno: deno, "Node.js": node })) {
   });
 }
 
-Deno.test("collect: it asks for a collection that returns memory to the system", async () => {
+Deno.test("collectGarbage: it asks for a collection that returns memory to the system", async () => {
   const calls: unknown[] = [];
   using _gc = replaced<object>(globalThis, {
     gc: (options: unknown) => calls.push(options),
   });
-  await collect();
+  await collectGarbage();
   assertEquals(calls, [{
     type: "major",
     execution: "sync",

@@ -22,9 +22,9 @@ export const EQUIVALENT: Readonly<Record<string, Record<string, string>>> = {
       "A promise of any other result never rejects. It only costs time.",
   },
   "lib/core/rpc/ended_rpcs.ts": {
-    "classify: ended > 0 → ended >= 0":
+    "classify: signedId > 0 → signedId >= 0":
       "An empty slot, which is 0, has returned earlier.",
-    "hash: i < name.length → i <= name.length":
+    "hashName: i < name.length → i <= name.length":
       "This multiplies each hash by an odd number, so the same names collide.",
   },
 };
