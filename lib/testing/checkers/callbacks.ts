@@ -47,6 +47,8 @@ const COVERAGE_CASES: Readonly<
 function hasCallbackNearExpiry(count: CallbackCount): boolean {
   const [oldest] = count.certainlyPending;
   if (oldest === undefined) return false;
+  // This tests the least possible age: the node sent the RPC by the end of its "fire"
+  // operation, and counted no earlier than the request for the count.
   return count.entry.invokedAt > oldest.trigger.completedAt + CLEARLY_EARLY_MS;
 }
 

@@ -99,6 +99,7 @@ const SNAPSHOT_ISOLATION: Rules = {
   ...UPDATE_ATOMIC,
   mildestProhibitedCycle: "G-nonadjacent-item",
 };
+// This needs no `prohibitsLostUpdates`, because a lost update is a case of `G2-item`.
 const SERIALIZABLE: Rules = {
   mildestProhibitedCycle: "G2-item",
   requiresRepeatableReads: true,
@@ -129,6 +130,7 @@ const MODELS: Readonly<Record<ConsistencyModel, Rules>> = {
   "prefix": READ_ATOMIC,
   "update-atomic": UPDATE_ATOMIC,
   "parallel-snapshot-isolation": UPDATE_ATOMIC,
+  // Adya's repeatable read is weaker only for predicate reads, which no workload has.
   "repeatable-read": SERIALIZABLE,
   "snapshot-isolation": SNAPSHOT_ISOLATION,
   "strong-session-snapshot-isolation": {

@@ -158,12 +158,14 @@ class ReadChecker {
    * possible while the read was in flight.
    */
   #checkRange(read: HistoryEntry, result: number): Problem | undefined {
+    // An addition that ties with the read is concurrent with it. The read may include
+    // it (hence "inclusive"), but need not (hence "exclusive").
     const requested = this.#requestedTotals.until(
       read.completedAt,
       "inclusive",
     );
-    const confirmed = this.#confirmedTotalsByProcess.get(processOf(read));
-    const required = confirmed?.until(read.invokedAt, "exclusive") ??
+    const ownTotals = this.#confirmedTotalsByProcess.get(processOf(read));
+    const required = ownTotals?.until(read.invokedAt, "exclusive") ??
       ZERO_TOTALS;
     // The sum is lowest if all requested decreases have taken effect, but only those
     // increases that this process has confirmed. The opposite gives the highest sum.

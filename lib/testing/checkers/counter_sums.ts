@@ -131,12 +131,14 @@ function sumBitsAt(
       sumBits |= sumBits << BigInt(Math.abs(delta));
     }
   }
+  // Renumber the bits, so that bit 0 stands for `bitZeroSum` instead of `lowest`.
   return sumBits << BigInt(lowest - bitZeroSum);
 }
 
 /**
  * Returns the times at which the number of additions in flight peaks. Any sum that
- * is possible between peaks is also possible at a peak.
+ * is possible between peaks is also possible at a peak, because the start of an
+ * addition only adds possible sums, and its end only removes some.
  */
 function peakTimes(adds: readonly HistoryEntry[]): number[] {
   const ends = adds.map((add) => ({ at: add.completedAt, isStart: false }));

@@ -132,16 +132,17 @@ function measureLag(
   poll: Poll,
   sendsByLog: ReadonlyMap<string, readonly Send[]>,
 ): number {
-  let oldestMissedAt = poll.invokedAt;
+  // Starting from the poll's request time excludes the sends that were confirmed later.
+  let missedSinceMs = poll.invokedAt;
   for (const [key, requested] of Object.entries(poll.value)) {
     const [lastOffset] = recordsOf(poll, key).at(-1) ?? [];
     for (const { result: offset, completedAt } of sendsByLog.get(key) ?? []) {
       const isBeyondResult = lastOffset === undefined || offset > lastOffset;
       const isMissed = offset >= requested && isBeyondResult;
-      if (isMissed) oldestMissedAt = Math.min(oldestMissedAt, completedAt);
+      if (isMissed) missedSinceMs = Math.min(missedSinceMs, completedAt);
     }
   }
-  return poll.invokedAt - oldestMissedAt;
+  return poll.invokedAt - missedSinceMs;
 }
 
 /** Finds replies that mention a log for which the client didn't ask. */

@@ -101,8 +101,8 @@ export function checkRegisters(
   // A read without a result constrains nothing, and would only widen the search.
   const relevant = history.filter((entry) => !isReadWithUnknownOutcome(entry));
   const byKey = groupBy(relevant, ({ key }) => canonical(key));
-  return [...byKey].map(([key, entries]) =>
-    toFinding(key, entries, isLinearizable(entries, model, maxSteps))
+  return [...byKey].map(([keyJson, entries]) =>
+    toFinding(keyJson, entries, isLinearizable(entries, model, maxSteps))
   );
 }
 
@@ -110,20 +110,21 @@ function isReadWithUnknownOutcome({ f, status }: HistoryEntry): boolean {
   return f === "read" && status === "info";
 }
 
-/** Describes the result of the search for one register, whose `key` is canonical JSON. */
+/** Describes the result of the search for one register, given its key as canonical JSON. */
 function toFinding(
-  key: string,
+  keyJson: string,
   entries: NonEmpty<HistoryEntry>,
   { outcome, steps, stuckAt }: LinearizabilityResult,
 ): Finding {
   if (outcome === "pass") {
-    const text = `key ${key}: ${entries.length} operations in ${steps} steps`;
+    const text =
+      `key ${keyJson}: ${entries.length} operations in ${steps} steps`;
     return { check: CHECK, outcome, text };
   }
   if (outcome === "fail" && stuckAt) {
     return { check: CHECK, outcome, ...reportConflict(stuckAt, entries) };
   }
   const text =
-    `key ${key}: nothing found in ${steps} steps, the limit 'maxSteps'`;
+    `key ${keyJson}: nothing found in ${steps} steps, the limit 'maxSteps'`;
   return { ...undecided(CHECK, text), keys: [entries[0].key] };
 }

@@ -77,6 +77,7 @@ function compareLists(
   if (a.length !== b.length) return a.length - b.length;
   for (const [i, item] of a.entries()) {
     const order = compareLikeClojure(item, b[i]);
+    // An incomparable pair (`undefined`) makes the lists incomparable, too.
     if (order !== 0) return order;
   }
   return 0;

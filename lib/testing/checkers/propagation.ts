@@ -57,6 +57,7 @@ export function measurePropagation(
     if (firstRead) witnesses.push(firstRead);
 
     if (readIndex.contains(lastRead, element)) {
+      // There is at least one witness, because a read contains the element.
       const knownAt = Math.min(...witnesses.map((entry) => entry.completedAt));
       const absentAt = lastAbsences.get(element);
       const wasMissedOnceKnown = absentAt !== undefined && absentAt > knownAt;
@@ -132,16 +133,16 @@ function findLastAbsences(
   added: Iterable<string>,
 ): Map<string, number> {
   const lastAbsences = new Map<string, number>();
-  const alwaysPresent = new Set(added);
+  const notYetMissed = new Set(added);
   const differ = new ReadDiffer();
   for (const read of latestFirst) {
     const { elements, previous, removed } = differ.advance(read);
     // If a read from this node was already visited, it contained all of
-    // `alwaysPresent`. Only the elements that the diff removed can be missing here.
-    const candidates = previous ? removed : alwaysPresent;
+    // `notYetMissed`. Only the elements that the diff removed can be missing here.
+    const candidates = previous ? removed : notYetMissed;
     for (const element of candidates) {
-      if (elements.has(element) || !alwaysPresent.has(element)) continue;
-      alwaysPresent.delete(element);
+      if (elements.has(element) || !notYetMissed.has(element)) continue;
+      notYetMissed.delete(element);
       lastAbsences.set(element, read.invokedAt);
     }
   }

@@ -127,6 +127,7 @@ export class RaftChecker {
   ): void {
     if (steppedMember) this.#checkMember(steppedMember);
     for (const raft of members.values()) {
+      // Only a leader tracks the progress of other members.
       if (raft.progress.size > 0) this.#checkProgress(raft, members);
       this.#checkStaleMemberCannotWin(raft, members);
     }
@@ -172,6 +173,7 @@ export class RaftChecker {
     const memberAndTerm = `${id} ${currentTerm}`;
     const firstVote = this.#votes.get(memberAndTerm) ?? votedFor;
     if (firstVote !== undefined) this.#votes.set(memberAndTerm, firstVote);
+    // Forgetting a vote is a violation, too, since the member could then vote again.
     if (firstVote !== votedFor) {
       this.#recordViolation(
         "election-safety",
@@ -317,6 +319,7 @@ export class RaftChecker {
     // A read that was not pending before has been requested in this step.
     const requiredIndex = (read: PendingRead) =>
       lastSeen.requiredIndexByRead.get(read) ?? committedBefore;
+    // Raft replaces the array whenever it answers reads, so comparing identity suffices.
     const hasNewAnswers = answeredReads !== lastSeen.answeredReads;
     if (hasNewAnswers) {
       for (const read of answeredReads) {

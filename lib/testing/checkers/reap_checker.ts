@@ -58,6 +58,7 @@ export class ReapChecker {
     const minAgeMs = maxAgeMs - this.#callbackMsInTurn;
     const unreported = this.#unreported;
     unreported.count++;
+    // Both bounds are for the oldest RPC, so even the lower bound is a maximum.
     unreported.minAgeMs = Math.max(unreported.minAgeMs, minAgeMs);
     unreported.maxAgeMs = Math.max(unreported.maxAgeMs, maxAgeMs);
     this.#timeoutCountInTurn++;

@@ -262,6 +262,7 @@ export class RpcOracle {
         `RPC ${rpc.id} to ${rpc.dest} failed with "${error.message}", which nobody sent`,
       );
     }
+    // Every RPC needs an outcome, so the two violations above also count as cancelled.
     this.#expectedStats.cancelled++;
     return "cancelled";
   }
@@ -460,7 +461,8 @@ export class RpcOracle {
    * blocked. Also limits its timers with a delay to one, or to none if it is idle.
    */
   #checkTimers(): void {
-    const timerCount = this.#world.timerCount() - this.#world.userTimerCount();
+    const reaperTimerCount = this.#world.timerCount() -
+      this.#world.userTimerCount();
     // A process is "held up" while a pause, other work or backpressure blocks it.
     const isHeldUp = this.#world.heldUpUntilMs() >= this.#world.now();
     // A timer that was set to wait for input, or to resume a reap, may remain for a moment.
@@ -468,15 +470,16 @@ export class RpcOracle {
       this.#reapChecker.hasReapedInTurn || isHeldUp ||
       this.#world.isCatchingUp();
     const maxTimers = mayHaveTimer ? 1 : 0;
-    const delayedTimerCount = timerCount - this.#world.immediateTimerCount();
+    const delayedTimerCount = reaperTimerCount -
+      this.#world.immediateTimerCount();
     if (delayedTimerCount > maxTimers) {
       this.#world.reportViolation(
         "in-proportion",
-        `${timerCount} timers are set while ${this.pendingCount} RPCs are pending`,
+        `${reaperTimerCount} timers are set while ${this.pendingCount} RPCs are pending`,
       );
     }
     const needsTimer = this.pendingCount > 0 && !isHeldUp;
-    if (needsTimer && timerCount < 1) {
+    if (needsTimer && reaperTimerCount < 1) {
       this.#world.reportViolation(
         "exactly-once",
         `no timer is set while ${this.pendingCount} RPCs are pending`,

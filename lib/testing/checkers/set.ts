@@ -237,13 +237,13 @@ class ReadChecker {
   /** Finds an element that a read lacks, although its process had returned it. */
   #findForgotten(
     read: SetRead,
-    { elements, previous, removed }: ReadDiff,
+    { elements, previous: lastChecked, removed }: ReadDiff,
   ): Problem | undefined {
     const earlierRead = this.#previousReads?.get(read);
     if (earlierRead === undefined) return undefined;
-    // Fast path: the diff is against the same earlier read, and nothing was
-    // removed.
-    if (earlierRead === previous && removed.length === 0) return undefined;
+    // The diff is against the node's last checked read, which may be a concurrent or
+    // final one. Only if that is `earlierRead` can the diff replace the search.
+    if (earlierRead === lastChecked && removed.length === 0) return undefined;
     const forgotten = listElements(earlierRead).find((element) =>
       !elements.has(element)
     );
@@ -294,5 +294,6 @@ function findExtra(
   const text =
     `${read.node}'s final read contains ${extra}, but ${other.node}'s doesn't`;
   const values = [parseCanonical(extra)];
+  // The read that lacks the element counts as the wrong one, so it comes first.
   return problem("disagreement", [other, read], text, { values });
 }

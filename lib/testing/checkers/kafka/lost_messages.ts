@@ -76,9 +76,9 @@ function collectScans(
 ): Map<string, Scan> {
   const scans = new Map<string, Scan>();
   for (const poll of polls) {
-    for (const [key, startOffset] of Object.entries(poll.value)) {
+    for (const [key, requestedOffset] of Object.entries(poll.value)) {
       const scan = getOrInsert(scans, key, () => ({
-        startOffset,
+        startOffset: requestedOffset,
         offsets: new Set<Offset>(),
         lastPoll: poll,
       }));

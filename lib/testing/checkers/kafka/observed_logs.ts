@@ -87,6 +87,7 @@ export class ObservedLogs {
           send.invokedAt <= poll.completedAt
         );
         if (earlierSends.some(mayHaveSucceeded)) continue;
+        // At this point, every earlier send is known to have failed.
         const [failedSend] = earlierSends;
         const subject = describeOperation(poll);
         const reason = explainUnsent(sends, failedSend);

@@ -80,11 +80,11 @@ export function hasValidResult({ f, result }: HistoryEntry): boolean {
   return Object.values(result).every(isInteger);
 }
 
-function isLogRecordsOrNull(value: unknown): boolean {
+function isLogRecordsOrNull(value: unknown): value is LogRecord[] | null {
   return value === null || (Array.isArray(value) && value.every(isLogRecord));
 }
 
-function isLogRecord(value: unknown): boolean {
+function isLogRecord(value: unknown): value is LogRecord {
   return Array.isArray(value) && value.length === 2 && isOffset(value[0]);
 }
 

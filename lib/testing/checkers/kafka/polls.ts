@@ -91,6 +91,7 @@ function findFirstSkip(polls: readonly AnsweredPoll[]): Problem[] {
       const hasMessages = records.length > 0;
       if (failedCommit) {
         if (consumer && hasMessages) {
+          // The second of the three polls: the client discards these messages.
           consumer.firstFailedCommit ??= failedCommit;
         }
         continue;
@@ -98,8 +99,10 @@ function findFirstSkip(polls: readonly AnsweredPoll[]): Problem[] {
       if (!hasMessages) {
         consumers.delete(id);
       } else if (consumer === undefined) {
+        // The first poll: the client now has a position from which it can jump.
         consumers.set(id, { firstFailedCommit: undefined });
       } else if (consumer.firstFailedCommit) {
+        // The third poll: the client continues after the discarded messages.
         return [reportSkip(consumer.firstFailedCommit, poll, key)];
       }
     }

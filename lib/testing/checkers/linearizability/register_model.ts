@@ -17,6 +17,7 @@ export const registerModel: SequentialModel<unknown> = {
   constrainsState: ({ code }) =>
     code === ErrorCode.keyDoesNotExist || code === ErrorCode.preconditionFailed,
   isReadOnly: ({ f, status }) => f === "read" || status === "fail",
+  // Returns the next state, or `undefined` if the operation is impossible in `state`.
   step(state, entry) {
     const { f, value, result, status } = entry;
     if (status === "fail") {

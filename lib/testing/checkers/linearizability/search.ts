@@ -144,12 +144,13 @@ function createChoicePoint<State>(
   if (readOnlyCall) {
     candidates = [readOnlyCall];
   } else if (strategy === "earliest-end") {
-    // The timeline is already in the order that "earliest-start" needs.
+    // Only this strategy needs a sort, because the timeline lists calls by start time.
     candidates.sort(compareByEndTime);
   }
   return { state, firstToEnd, candidates, nextCandidateIndex: 0 };
 }
 
 function compareByEndTime(a: Call, b: Call): number {
+  // Two ends at `NEVER` give `NaN`, which `sort` treats as a tie.
   return a.end.time - b.end.time;
 }
