@@ -55,10 +55,10 @@ function findFinalGap(
     final && follows === undefined
   );
   if (!isNonEmpty(finalRequests)) return undefined;
-  const requestsTo = (id: string) =>
-    finalRequests.filter(({ node }) => node === id);
-  const hasNoSuccess = (id: string) =>
-    requestsTo(id).every(({ status }) => status !== "ok");
+  const requestsTo = (nodeId: string) =>
+    finalRequests.filter(({ node }) => node === nodeId);
+  const hasNoSuccess = (nodeId: string) =>
+    requestsTo(nodeId).every(({ status }) => status !== "ok");
   const nodes = nodeIds.filter(hasNoSuccess);
   if (nodes.length === 0) return undefined;
   const isSilent = nodes.map(requestsTo).every(haveAllTimedOut);

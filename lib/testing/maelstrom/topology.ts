@@ -88,7 +88,9 @@ const NEIGHBOUR_FINDERS: Record<TopologyShape, FindNeighbours> = {
 function createTreeFinder(childrenPerNode: number): FindNeighbours {
   return (index) => {
     const parent = Math.floor((index - 1) / childrenPerNode); // -1 for the root
-    return [parent, ...range(childrenPerNode * index + 1, childrenPerNode)];
+    // The root and the children of all earlier nodes precede this node's children.
+    const firstChild = childrenPerNode * index + 1;
+    return [parent, ...range(firstChild, childrenPerNode)];
   };
 }
 

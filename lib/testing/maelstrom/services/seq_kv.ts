@@ -59,12 +59,12 @@ export class SeqKv implements Service {
     if (!KV_TYPES.has(request.body.type)) return undefined;
     const key = canonical(request.body["key"]);
     const pickedState = this.#pickState(request.src);
-    const currentValue = this.#valueIn(
+    const pickedValue = this.#valueIn(
       this.#toRememberedState(pickedState),
       key,
     );
-    const { reply, newValue } = evaluate(request.body, currentValue);
-    if (changesValue(currentValue, newValue)) return this.#update(request, key);
+    const { reply, newValue } = evaluate(request.body, pickedValue);
+    if (changesValue(pickedValue, newValue)) return this.#update(request, key);
     this.#lastSeenStates.set(request.src, pickedState);
     return reply;
   }
@@ -117,6 +117,7 @@ export class SeqKv implements Service {
  */
 function changesValue(current: unknown, newValue: unknown): boolean {
   if (newValue === undefined) return false;
+  // `canonical` treats `undefined` as `null`, but writing `null` creates the key.
   return current === undefined || canonical(newValue) !== canonical(current);
 }
 

@@ -61,9 +61,9 @@ export class CallbackTarget implements SimulatedPeer {
    * uses.
    */
   constructor(nodeIds: readonly string[], seed: number) {
-    let number = Math.max(MIN_NODE_NUMBER, nodeIds.length + 1);
-    while (nodeIds.includes(`n${number}`)) number++;
-    this.id = `n${number}`;
+    let nodeNumber = Math.max(MIN_NODE_NUMBER, nodeIds.length + 1);
+    while (nodeIds.includes(`n${nodeNumber}`)) nodeNumber++;
+    this.id = `n${nodeNumber}`;
     this.#random = new Random(seed, "target");
   }
 

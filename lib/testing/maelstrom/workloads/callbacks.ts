@@ -3,6 +3,7 @@
  * node removes the callbacks of its RPCs. The operation "fire" makes a node
  * send an RPC, and "pending" asks for its number of pending callbacks.
  */
+import type { SendBody } from "../../../core/node/node.ts";
 import { plural } from "../../../util/plural.ts";
 import { MAX_LIFETIME_MS } from "../../checkers/callback_counts.ts";
 import { checkCallbacks } from "../../checkers/callbacks.ts";
@@ -50,6 +51,20 @@ const UNCHECKED_REQUIREMENTS = [
   "unknown or malformed requests",
 ];
 
+/** The value of a "fire" operation: the RPC that the node must send. */
+interface RpcToSend {
+  target: string;
+  payload: SendBody;
+}
+
+/**
+ * Creates a "pending" operation. Its key is a label in histories and traces.
+ * The node never sees it.
+ */
+function createCountQuery(): Operation {
+  return { f: "pending", key: "pending" };
+}
+
 /**
  * The workload for the example node `callbacks`. Clients tell nodes to send
  * RPCs, both within the cluster and to a nonexistent node. Clients also send
@@ -65,24 +80,25 @@ export const callbacksWorkload: Workload = {
     }
     return random.chance(ECHO_SHARE)
       ? { f: "echo", value: index }
-      : { f: "pending", key: "pending" };
+      : createCountQuery();
   },
   request({ f, value }) {
     if (f === "echo") return { type: "echo", echo: value };
     if (f === "pending") return { type: "pending_count" };
-    // The remaining operation is "fire", whose value is `{ target, payload }`.
-    return { type: "send_fire_forget", ...(value as Record<string, unknown>) };
+    return { type: "send_fire_forget", ...(value as RpcToSend) };
   },
-  result({ f }, { echo, count, pending }) {
-    if (f === "echo") return echo;
-    return f === "pending" ? count : pending;
+  result({ f }, reply) {
+    if (f === "echo") return reply["echo"];
+    // Both other replies hold the number of pending callbacks. `pending_count_ok`
+    // calls it `count`, and `send_fire_forget_ok` calls it `pending`.
+    return f === "pending" ? reply["count"] : reply["pending"];
   },
   probe: (node) => [
     { f: "fire", value: { target: node, payload: { type: "echo" } } },
     { f: "echo", value: node },
-    { f: "pending", key: "pending" },
+    createCountQuery(),
   ],
-  final: () => [{ f: "pending", key: "pending" }],
+  final: () => [createCountQuery()],
   check: (history) => [
     ...checkEcho(history),
     ...history.filter(hasWrongCount).map(toWrongCountFinding),
@@ -150,7 +166,7 @@ export function callbacksTest(
       if (isFirstOperation || random.chance(TEST_FIRE_SHARE)) {
         return fire(index);
       }
-      return { f: "pending" };
+      return { f: "pending" }; // `checkCallbacks` needs no key
     },
     replies: {
       send_fire_forget: { pending: "integer" },

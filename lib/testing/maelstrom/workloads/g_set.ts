@@ -123,6 +123,7 @@ function checkLastReads(history: readonly HistoryEntry[]): Finding[] {
   const cleanedReads = lastReads.map((read) => {
     const distinct = [...new Set(read.result)];
     const result = distinct.filter((element) => added.has(element));
+    // A read that stands in for the final reads must be checked like them.
     return { ...read, result, final: true };
   });
   const findings = checkSet([...adds, ...cleanedReads]);
@@ -152,6 +153,7 @@ function wasKnownBefore(
 ): boolean {
   if (add.status === "ok" && add.completedAt < timeMs) return true;
   return reads.some((read) => {
+    // A read that ended before the addition began is no evidence of it.
     const isInWindow = add.invokedAt < read.completedAt &&
       read.completedAt < timeMs;
     return isInWindow && read.result.includes(add.value);

@@ -73,6 +73,8 @@ const REPLIES: RepliesOf<KafkaProtocol> = {
 function pickLog(random: Random, index: number): string {
   const { activeKeyCount, operationsPerKey } = LOG_ROTATION;
   const slot = random.int(activeKeyCount);
+  // A log keeps its slot for `activeKeyCount * operationsPerKey` operations. Each
+  // slot has a head start on the previous one, so they change at different times.
   const staggeredIndex = index + slot * operationsPerKey;
   const generation = Math.floor(
     staggeredIndex / (activeKeyCount * operationsPerKey),
@@ -145,6 +147,7 @@ export const kafkaWorkload: Workload = {
     }
     if (!isPoll(entry)) return [];
     if (!entry.final) return commitAfter(entry);
+    // A node may return a log in parts, so poll until the offsets stop advancing.
     if (hasFinalPollingStalled(client)) return [];
     return [{ f: "poll", value: positionsAfter(entry) }];
   },

@@ -130,6 +130,7 @@ export class KafkaClients {
 
   #generatePoll(random: Random, clientId: string): Operation {
     // A short test may end before any assignment, so each poll adds a log.
+    // If the client already has that log, its position overrides the 0.
     const extraLog = this.#isShortTest ? { [this.#keys.pick(random)]: 0 } : {};
     const offsets = { ...extraLog, ...this.#positions.get(clientId) };
     return { f: "poll", value: offsets };
@@ -150,7 +151,8 @@ export class KafkaClients {
   }
 
   #recordPoll(poll: Poll, clientId: string): void {
-    // A failed final poll must be repeated from the same offsets.
+    // A failed final poll must be repeated from the offsets that it requested, which
+    // `positionsAfter` returns unchanged. They replace the client's old assignment.
     if (poll.status === "ok" || poll.final) {
       this.#positions.set(clientId, positionsAfter(poll));
     }

@@ -8,13 +8,14 @@ import {
   splitIntoBatches,
 } from "../../checkers/kafka/operations.ts";
 
-/** Sets `offsets[key]` to `offset`, unless the current value is higher. */
+/** Raises `offsets[key]` to at least `offset`. A missing entry counts as 0. */
 export function raiseOffset(
   offsets: Offsets,
   key: string,
   offset: Offset,
 ): void {
   const currentOffset = offsets[key] ?? 0;
+  // `Math.max` would throw on an offset that is a bigint.
   offsets[key] = offset > currentOffset ? offset : currentOffset;
 }
 

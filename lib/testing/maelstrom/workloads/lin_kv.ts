@@ -57,7 +57,7 @@ export const linKvWorkload: Workload = {
   request({ f, key, value }) {
     if (f === "read") return { type: f, key };
     if (f === "write") return { type: f, key, value };
-    const [from, to] = value as [number, number];
+    const [from, to] = value as [from: number, to: number];
     return { type: f, key, from, to };
   },
   replies: REPLIES,
@@ -199,6 +199,8 @@ class RegisterClients {
 
   #needsReplacement(register: Register): boolean {
     // Each client of the group is one process, and each unknown write adds another.
+    // A group that exceeds the limit by itself keeps its register until the first
+    // unknown write, instead of replacing it at every operation.
     const maxUnknownWrites = Math.max(
       0,
       MAX_PROCESSES_PER_REGISTER - this.#groupSize,

@@ -56,6 +56,7 @@ export function pnCounterTest({ nodeIds }: WorkloadOptions): TestWorkload {
         : { f: "add", value: random.int(2 * MAX_DELTA) - MAX_DELTA },
     keepsClient: () => false,
     leakLoad: {
+      // The delta starts at 1, because adding 0 would not change the counter.
       createUpdate: (index) => ({ f: "add", value: index + 1 }),
       repeated: [{ f: "read" }],
     },

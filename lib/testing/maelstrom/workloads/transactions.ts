@@ -49,6 +49,7 @@ function buildReplySchemas(
     { tuple: [{ literal: "r" }, "any", readSchema] },
     { tuple: [{ literal: writeType }, "any", "any"] },
   ];
+  // The outer `txn` is the request's type, and the inner one is the reply's field.
   return { txn: { txn: { listOf: { oneOf: operations } } } };
 }
 
@@ -67,7 +68,7 @@ export function transactionsWorkload(
   return {
     generate(random, index) {
       const length = 1 + random.int(MAX_TXN_LENGTH);
-      const txn = Array.from({ length }, (_, i) => {
+      const txn = Array.from({ length }, (_, i): TxnOperation => {
         const key = pickKey(random, index, KEY_ROTATION);
         const uniqueValue = index * MAX_TXN_LENGTH + i;
         return random.chance(READ_SHARE)
@@ -126,11 +127,11 @@ export function transactionsTest(
     checkBeyondMaelstrom: (history) => check(history, { consistencyModels }),
     keepsClient: () => true,
     withNewValues(txn, newValue) {
-      const value = requestedOperations(txn)
-        .map((
-          [type, key],
-        ) => [type, key, type === writeType ? newValue() : null]);
-      return { f: txn.f, value };
+      const withNewValue = ([type, key]: TxnOperation): TxnOperation => {
+        const value = type === writeType ? newValue() : null;
+        return [type, key, value];
+      };
+      return { f: txn.f, value: requestedOperations(txn).map(withNewValue) };
     },
     leakLoad: {
       createUpdate: (key) => ({ f: "txn", value: [[writeType, key, 1]] }),

@@ -277,6 +277,8 @@ export class Client {
     if (request.isDuplicated) return;
     request.replyCount++;
     request.firstReplyId ??= reply.msg_id;
+    // A copy from the network repeats the `msg_id`; a second reply has a new one.
+    // Replies without ids can't be told apart, so they count as copies.
     const isNetworkDuplicate = this.#world.mayDuplicateReplies &&
       request.firstReplyId === reply.msg_id;
     if (request.replyCount === 1 || isNetworkDuplicate) return;

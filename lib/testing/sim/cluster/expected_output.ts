@@ -90,6 +90,7 @@ export class ExpectedOutput {
     const count = this.countDropped() - this.#removedCount;
     if (count === 0) return;
     this.#removedCount += count;
+    // Two lines that never expire compare as NaN, which sorting treats as a tie.
     const byExpiry = this.#lines.toSorted((a, b) =>
       a.expiresAtMs - b.expiresAtMs
     );
@@ -106,19 +107,21 @@ export class ExpectedOutput {
    * violation if they differ. Forwards each completed line to the network.
    */
   consume(bytes: Uint8Array): void {
-    let start = 0;
-    while (start < bytes.length) {
+    let matchedCount = 0;
+    while (matchedCount < bytes.length) {
       const [line] = this.#lines;
       if (line === undefined) {
-        return this.#reportMismatch(bytes.subarray(start));
+        return this.#reportMismatch(bytes.subarray(matchedCount));
       }
-      const remainingByteCount = bytes.length - start;
-      const end = this.#firstLineOffset + remainingByteCount;
+      const remainingByteCount = bytes.length - matchedCount;
+      const endInLine = this.#firstLineOffset + remainingByteCount;
       // `subarray` stops at the end of the line if the bytes go beyond it.
-      const expected = line.bytes.subarray(this.#firstLineOffset, end);
-      const isMatch = expected.every((byte, i) => byte === bytes[start + i]);
-      if (!isMatch) return this.#reportMismatch(bytes.subarray(start));
-      start += expected.length;
+      const expected = line.bytes.subarray(this.#firstLineOffset, endInLine);
+      const isMatch = expected.every((byte, i) =>
+        byte === bytes[matchedCount + i]
+      );
+      if (!isMatch) return this.#reportMismatch(bytes.subarray(matchedCount));
+      matchedCount += expected.length;
       this.#firstLineOffset += expected.length;
       this.#byteCount -= expected.length;
       const isLineComplete = this.#firstLineOffset >= line.bytes.length;

@@ -216,6 +216,8 @@ export function planAllFaults(
 
   const random = new Random(seed, "recovery");
   const shuffled = random.shuffle(nodeIds);
+  // The minority and the nodes with outages both come from the end of `shuffled`.
+  // By default, the nodes that stay healthy have therefore never lost a disk.
   const majorityCount = majoritySize(nodeIds.length);
   const minority = shuffled.slice(majorityCount);
   const planned = confineCrashes(drawn, nodeIds, minority, crashes);

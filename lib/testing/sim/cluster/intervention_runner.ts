@@ -206,6 +206,7 @@ export class InterventionRunner {
         return hasCrashed ? undefined : `${node} is not down`;
       }
       case "pause":
+        // Unlike a crash, a pause also applies to a process that is shutting down.
         if (process.node === undefined) return `${node} is down`;
         return process.isPaused ? `${node} is already paused` : undefined;
       case "resume":
@@ -382,6 +383,7 @@ function findLinksBetweenGroups(
   const links: Link[] = [];
   for (const src of nodes) {
     for (const dest of nodes) {
+      // Two nodes without a group match, because both lookups give `undefined`.
       const isSameGroup = groupByNode.get(src) === groupByNode.get(dest);
       if (!isSameGroup) links.push({ src, dest });
     }

@@ -13,6 +13,7 @@ import type { ProcessTurns } from "./process_turns.ts";
  */
 export class LineIo implements ProcessIo {
   readonly hasBackpressure = false;
+  // `step` passes each line on as it reads it, so none waits in between.
   readonly hasLineForNode = false;
   readonly isWriting = false;
   readonly isCatchingUp = false;

@@ -324,6 +324,7 @@ export class NodeProcess implements ObservedProcess {
     if (this.#pipes) {
       this.#pipes.stdin.deliver(this.#withArrivalTime(envelope));
     } else if (this.turns.isFree) {
+      // No arrival time is needed: the node takes it to be the time of reading.
       this.#lineIo.push(envelope);
       this.turns.take();
     } else {
@@ -425,6 +426,7 @@ export class NodeProcess implements ObservedProcess {
   /** Connects the node to pipes. */
   #connectPipes(node: AnyNode, bytesOptions: ResolvedBytesOptions): void {
     const { random, stallsUntilUs } = this.#options;
+    // `kill` discards the pipes, so they identify this incarnation while it runs.
     const isAlive = (): boolean => this.#pipes === pipes;
     const world = this.#createPipesWorld(isAlive);
     const pipes = new Pipes(world, random, bytesOptions, stallsUntilUs);
