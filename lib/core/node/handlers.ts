@@ -79,6 +79,7 @@ export class Handlers {
       const result = handler(request, limits);
       const expectsReply = origin.msgId !== undefined;
       if (expectsReply && mayReplyLater(result)) {
+        // `node.reply` gets only the request, and needs this time for the reply's limit.
         this.#replier.requestTimes.recordUnanswered(request, origin.readableAt);
       }
       if (isThenable(result)) this.#replyWhenSettled(request, origin, result);

@@ -157,6 +157,7 @@ export class Kv<V = unknown> {
   ): Promise<boolean> {
     KV_FORMS.createIfNotExists.check(arguments, this.#node);
     try {
+      // With `from` equal to `to`, an existing key never changes, and a repeat succeeds.
       await this.#casOrCreate(key, value, value, options);
       return true;
     } catch (error) {

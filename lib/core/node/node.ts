@@ -702,6 +702,7 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
   async #close(graceMs: number): Promise<void> {
     this.#timers.stop();
     const grace = deferred<void>();
+    // The timer starts first, so that cancelling RPCs counts towards the grace period.
     const cancelTimer = graceMs === Infinity
       ? () => {}
       : this.#clock.setTimer(grace.resolve, Math.ceil(graceMs));

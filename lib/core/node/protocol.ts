@@ -43,6 +43,7 @@ export type ReplyFields<P, T> = P[Extract<T, keyof P>] extends
 /** The result of a handler in a protocol: the reply's fields, and optionally its type. */
 export type TypedResult<P, T extends keyof P> = ReplyFields<P, T> extends
   infer Fields
+  // `infer` names the fields, so that each member of a union is tested separately.
   ? Fields extends void ? void : Fields & { type?: string | undefined }
   : never;
 

@@ -106,7 +106,7 @@ export type TxnRead<Value = unknown, Key = unknown> = [
 
 /**
  * An operation of `txn-list-append`. The value of a read is `Value[] | null`, or
- * `unknown` if `Value` isn't specified.
+ * `unknown` if `Value` isn't specified, which `unknown extends Value` detects.
  */
 export type ListAppendOperation<Value = unknown, Key = unknown> =
   | TxnRead<unknown extends Value ? Value : Value[], Key>

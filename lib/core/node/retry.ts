@@ -124,6 +124,7 @@ export async function retry<T>(
         if (isStoppedByDefaultPolicy && isPlainTimeout(error)) {
           throw withNotRetriedHint(error);
         }
+        // A definite error would wrongly tell the caller that no attempt took effect.
         if (isDefinite && mayHaveTakenEffect) throw toIndefiniteError(error);
         throw error;
       }

@@ -37,6 +37,17 @@ interface Caller {
   unhandled(reason: unknown): void;
 }
 
+/** The two signatures of `node.rpc`, before `dest` and `body` are validated. */
+interface UncheckedRpc {
+  (dest: unknown, body: unknown, options: RpcOptions): Promise<Body>;
+  (
+    dest: unknown,
+    body: unknown,
+    callback: RpcCallback,
+    options: RpcOptions,
+  ): number;
+}
+
 /** Whether the arguments match either signature. This fast path avoids `CallForm.check`. */
 export function isValidRpcCall(
   argumentCount: number,
@@ -66,15 +77,15 @@ function isOptionsOrAbsent(value: unknown): boolean {
  */
 export function repairRpc(
   node: Caller,
-  rpc: (...args: never[]) => unknown,
+  rpc: (...args: never[]) => number | Promise<Body>,
   args: ArrayLike<unknown>,
-): unknown {
+): number | Promise<Body> {
   const [dest, body, third, ...others] = Array.from(args);
-  const call = (...rest: unknown[]) =>
-    Reflect.apply(rpc, node, [dest, body, ...rest]);
+  // The forms below validate `dest` and `body`, but can't narrow their types.
+  const boundRpc = rpc.bind(node) as UncheckedRpc;
   if (isCallback(third)) {
     CALLBACK_FORM.check(args, node);
-    return call(third, toOptions(others[0]));
+    return boundRpc(dest, body, third, toOptions(others[0]));
   }
   const misplacedCallback = others.find(isCallback);
   try {
@@ -83,7 +94,7 @@ export function repairRpc(
   } catch (error) {
     return Promise.reject(error);
   }
-  const promise: Promise<Body> = call(toOptions(third));
+  const promise = boundRpc(dest, body, toOptions(third));
   if (misplacedCallback) {
     const key = MISPLACED_CALLBACK_WARNING; // the text never varies
     mistakeLoggerOf(node).warn(key, MISPLACED_CALLBACK_WARNING);

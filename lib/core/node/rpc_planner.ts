@@ -61,6 +61,7 @@ export class RpcPlanner {
     }
     const isShortenedByDeadline = remainingMs < timeoutMs;
     return {
+      // Rounded down, so that the receiver isn't promised more time than is left.
       request: { ...body, deadline_ms: Math.floor(remainingMs) },
       now,
       // Timeout errors are cached by their timeout, so a fraction would defeat the cache.

@@ -66,7 +66,7 @@ export class RpcSender {
   }
 
   #callOverride(dest: string, body: SendBody, ticket: Ticket): void {
-    const outerTicket = this.#currentTicket;
+    const outerTicket = this.#currentTicket; // set if the override itself started this RPC
     this.#currentTicket = ticket;
     try {
       this.#parts.node.send(dest, { ...body, [this.#ticketKey]: ticket });

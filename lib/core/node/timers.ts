@@ -66,7 +66,7 @@ export class Timers {
         this.#periodicTasks.delete(task);
       },
     };
-    if (this.#isStopped) return task.stop;
+    if (this.#isStopped) return task.stop; // the task never starts, so `stop` does nothing
     this.#periodicTasks.add(task);
     if (this.#isStarted) task.start();
     return task.stop;

@@ -16,6 +16,7 @@ import type { Clock } from "../../util/clock.ts";
 
 export interface InputWaitOptions {
   clock: Clock;
+  /** The longest time that unread input may delay a reap. */
   graceMs: number;
   /**
    * Calls `then` once the node has handled all input that can be read now.
@@ -26,10 +27,14 @@ export interface InputWaitOptions {
 
 /** The timestamps that determine a reap's grace period, in ms. */
 interface ReapTimes {
+  /** The time at which the reaper's timer fired. */
   wokeAt: number;
   firstDeadline: number;
   lastReapEndedAt: number;
 }
+
+/** Identifies one wait, so that callbacks of finished waits can be ignored. */
+type WaitToken = { cancelTimer?: () => void };
 
 /** Enough time to drain a full pipe. Every reap gets this, or `graceMs` if less. */
 const MIN_WAIT_MS = 20;
@@ -39,9 +44,11 @@ function startOfGrace(times: ReapTimes, graceMs: number): number {
   const { wokeAt, firstDeadline, lastReapEndedAt } = times;
   if (firstDeadline > lastReapEndedAt) return wokeAt;
   // The first RPC was due when the last reap ended, so it has been waiting since
-  // its deadline. A new grace period would add to that wait.
-  const startForMinWait = Math.min(wokeAt, wokeAt + MIN_WAIT_MS - graceMs);
-  return Math.max(firstDeadline, startForMinWait);
+  // its deadline. A new grace period would add to that wait, so it is backdated
+  // to that deadline, but must still end `MIN_WAIT_MS` or more after `wokeAt`.
+  const earliestEnd = wokeAt + MIN_WAIT_MS;
+  const earliestStart = Math.min(wokeAt, earliestEnd - graceMs);
+  return Math.max(firstDeadline, earliestStart);
 }
 
 /** Waits for unread input before each time slice of one reap. */
@@ -49,8 +56,7 @@ export class InputWait {
   readonly #options: InputWaitOptions;
   readonly #graceStart: number;
   #cutoff: number;
-  /** Identifies the wait in progress, so that callbacks of finished waits are ignored. */
-  #currentWait: { cancelTimer?: () => void } | undefined;
+  #currentWait: WaitToken | undefined;
 
   constructor(options: InputWaitOptions, times: ReapTimes) {
     this.#options = options;
@@ -66,10 +72,10 @@ export class InputWait {
   /** Calls `then` once the input is read, or the grace period is over. */
   wait(lateMs: number, then: () => void): void {
     const { clock, graceMs, afterInput } = this.#options;
-    const wait = {};
-    this.#currentWait = wait;
+    const token: WaitToken = {};
+    this.#currentWait = token;
     const end = () => {
-      if (this.#currentWait !== wait) return;
+      if (this.#currentWait !== token) return;
       this.cancel();
       then();
     };
@@ -80,8 +86,8 @@ export class InputWait {
     const remainingMs = Math.ceil(this.#graceStart + graceMs - clock.now());
     if (remainingMs <= 0) return giveUp();
     afterInput(lateMs, end);
-    if (this.#currentWait !== wait) return; // the wait ended synchronously
-    this.#currentWait.cancelTimer = clock.setTimer(giveUp, remainingMs);
+    if (this.#currentWait !== token) return; // the wait ended synchronously
+    token.cancelTimer = clock.setTimer(giveUp, remainingMs);
   }
 
   /** Like `wait`, but yields to the event loop first, so that new input can arrive. */

@@ -222,6 +222,7 @@ function findIntegerProblem(line: string): string | undefined {
 
 /** Returns the reason why a line of JSON is too large to be parsed; `undefined` if it is not. */
 export function findExceededLimit(line: string): string | undefined {
+  // Pruning changes a line only if it has a value beyond the maximum depth.
   const isTooDeep = mayExceedCount(line, "[{", MAX_DEPTH) &&
     pruneBelow(line, MAX_DEPTH) !== line;
   if (isTooDeep) return `the message is nested deeper than ${MAX_DEPTH} levels`;

@@ -149,6 +149,7 @@ export class PendingRpcs {
 
   /** Removes an RPC, then calls its callback. */
   #end(rpc: PendingRpc, error: RpcError | undefined, reply?: Body): void {
+    // The peak is recorded here and in `stats`, because a new RPC may be withdrawn.
     this.#counts.pending_max = Math.max(this.#counts.pending_max, this.size);
     this.#remove(rpc);
     const { callback } = rpc; // so that it doesn't get the entry as `this`

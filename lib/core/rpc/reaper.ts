@@ -84,9 +84,9 @@ export class Reaper {
     while (!this.#isStopped && pending.firstDeadline <= reap.input.cutoff) {
       if (!slice.tryStartStep()) return this.#pause(reap, slice);
       const rpc = pending.first!; // a deadline has passed, so there is an RPC
-      const ageMs = rpc.timeoutMs + (slice.now - pending.firstDeadline);
+      const overdueMs = slice.now - pending.firstDeadline;
       reap.count++;
-      reap.oldestAgeMs = Math.max(reap.oldestAgeMs, ageMs);
+      reap.oldestAgeMs = Math.max(reap.oldestAgeMs, rpc.timeoutMs + overdueMs);
       pending.expire(rpc, this.#timeoutErrors.get(rpc.dest, rpc.timeoutMs));
     }
     this.#finish();

@@ -92,6 +92,7 @@ export class ArrivalTimes {
     const hasStartedChecks = this.#cancelCheck !== undefined;
     const hasStalled = hasStartedChecks && now - emptyAt > STALL_THRESHOLD_MS;
     const estimate = hasStalled ? emptyAt : now;
+    // During an overflow, reads follow each other quickly, but their input is still old.
     const readableAt = this.#overflow?.readableAt ?? estimate;
     if (hasStalled && byteCount >= FULL_PIPE_BYTES) {
       this.#overflow = { readableAt: emptyAt, until: now + MAX_OVERFLOW_MS };

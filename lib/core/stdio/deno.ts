@@ -89,6 +89,7 @@ class SwitchingStreams implements Input, Output {
   }
 
   write(bytes: Uint8Array): Promise<number> {
+    // Stdout switches only after stdin has switched successfully.
     if (this.#socketInput) {
       this.#socketOutput ??= this.#tryToOpen(openStdoutSocket);
     }

@@ -130,6 +130,7 @@ export class EmptyPipeDetector {
 
   async #poll(): Promise<void> {
     const loop = this.#loop;
+    // On the main thread, available input is read within one turn of the event loop.
     const pollMs = this.#readsOnMainThread ? 0 : POLL_MS;
     while (this.#isReading && this.#waiter) {
       const watchedReadNumber = this.#startedReadCount;

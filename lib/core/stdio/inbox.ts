@@ -105,7 +105,8 @@ export class Inbox {
     // The two clocks may have different origins, so only the age carries over.
     this.#readableAt = nodeClock.now() - (loop.now() - readableAtOnLoopClock);
     const text = result === null ? decoder.end() : decoder.decodeRead(result);
-    // Until the input ends, the decoder returns only whole lines.
+    // Until the input ends, the decoder returns only whole lines. A newline before
+    // the last character therefore means that a second line follows.
     const hasSeveralLines = text.indexOf("\n") < text.length - 1;
     this.#isSingleLine = text !== "" && !hasSeveralLines;
     // A single large message does not count as a backlog.

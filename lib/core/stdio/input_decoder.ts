@@ -35,6 +35,7 @@ export class InputDecoder {
   #unfinishedLength = 0;
   /** Whether the bytes up to the next newline belong to a line that is too long. */
   #isSkipping = false;
+  // Despite its name, `ignoreBOM` keeps a BOM in the text. `#decode` removes the first.
   readonly #lenientDecoder = new TextDecoder("utf-8", { ignoreBOM: true });
   readonly #strictDecoder = new TextDecoder("utf-8", {
     fatal: true,

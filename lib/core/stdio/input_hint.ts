@@ -46,6 +46,7 @@ export function inputHint(
  * Formats a client request, with a default `msg_id` so that the node replies.
  */
 function formatRequest(dest: string, { type, ...fields }: Fields): string {
+  // `type` is listed separately so that it is printed first.
   const body = { type, msg_id: 1, ...fields };
   return JSON.stringify({ src: "c1", dest, body });
 }

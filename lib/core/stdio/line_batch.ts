@@ -4,7 +4,7 @@ export class LineBatch {
   /**
    * The expiry times, run-length encoded: each entry applies from its position
    * up to the next entry. All replies to one read expire together, so the list
-   * stays short.
+   * stays short. Lines before the first entry never expire.
    */
   #expiryRuns: { position: number; expiresAt: number }[] = [];
   #lastExpiresAt = Infinity;
