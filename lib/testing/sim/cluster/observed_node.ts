@@ -210,7 +210,7 @@ export function createObservedClass(
       );
       if (!isValidCall) {
         // Throws, or warns and calls `rpc` again with corrected arguments. The
-        // result therefore has the return type of `rpc`.
+        // cast restores the reply type `R`, which `repairRpc` doesn't know.
         const { rpc } = ObservedNode.prototype;
         return repairRpc(this, rpc, arguments) as Promise<R & Body> | number;
       }
@@ -269,6 +269,7 @@ export function createObservedClass(
         const mustThrow = onRpcEnd(error, reply);
         const result = callback(error, reply);
         observer.trackResult(result, () => `the callback of an RPC to ${dest}`);
+        // Throw only now, so that the fault doesn't skip the user's callback.
         this.#hasThrownInjectedError = mustThrow;
         if (mustThrow) throw new PlannedError("a callback throws, as planned");
         return result;

@@ -70,9 +70,11 @@ function isLinkOpen(
  * these are the next two nodes and the previous node.
  */
 function isRingNeighbour(from: number, to: number, nodeCount: number): boolean {
+  // The node itself is one member of its majority.
   const neighbourCount = majoritySize(nodeCount) - 1;
   const stepsAhead = (from - to + nodeCount) % nodeCount;
   const stepsBehind = nodeCount - stepsAhead;
+  // Split the neighbours between both directions. An odd one out is ahead.
   return stepsAhead <= Math.ceil(neighbourCount / 2) ||
     stepsBehind <= Math.floor(neighbourCount / 2);
 }

@@ -112,8 +112,8 @@ export class Pipes {
    * per step.
    */
   createServeOptions(): PipedServeOptions {
-    const { lines, ...limits } = this.#options;
-    const { writable, readable } = lines();
+    const { lines: createSplitter, ...limits } = this.#options;
+    const { writable, readable } = createSplitter();
     const gate = new TransformStream<string, string>({
       transform: async (line, controller) => {
         await new Promise<void>((resolve) => {
@@ -177,6 +177,7 @@ export class Pipes {
     this.#expectedOutput.removeDropped();
     if (this.#endRequest === undefined) return false;
     if (this.canStep || this.stdin.hasChunksInFlight) return false;
+    // A timeout that began before this time has expired.
     const cutoffUs = this.#world.nowUs() - EXIT_TIMEOUT_US;
     if (this.ending === "broken pipe") {
       // A process notices a broken pipe only when a write fails.
@@ -231,6 +232,7 @@ export class Pipes {
         `the idle process doesn't write ${lineCount} pending lines`,
       );
     }
+    // With no output left to write, backpressure is no reason to stop reading.
     if (byteCount === 0 && !this.stdin.hasPendingRead) {
       this.#world.reportViolation("the idle process doesn't read its input");
     }

@@ -60,6 +60,8 @@ export class ProcessClock {
    * the work.
    */
   get arrivalMs(): number {
+    // Unlike in `#toLocalUs`, this may be negative: the base of a busy process
+    // lies in the future.
     const elapsedUs = (this.#worldNowUs() - this.#baseWorldUs) * this.#rate;
     return (this.#baseLocalUs + Math.floor(elapsedUs)) / 1000;
   }
@@ -95,6 +97,8 @@ export class ProcessClock {
   endTurn(): void {
     if (this.#turnWorkUs === 0) return;
     this.#freeAtUs = this.#worldNowUs() + this.#turnWorkUs;
+    // The clock has counted the work already. Move the base to the end of the
+    // work, so that this time isn't counted again.
     this.#baseLocalUs = this.nowUs;
     this.#baseWorldUs = this.#freeAtUs;
     this.#turnWorkUs = 0;
@@ -113,6 +117,7 @@ export class ProcessClock {
   }
 
   #toLocalUs(worldUs: number): number {
+    // The clock stands still until the simulation reaches the base.
     const elapsedUs = Math.max(0, worldUs - this.#baseWorldUs);
     return this.#baseLocalUs + Math.floor(elapsedUs * this.#rate);
   }

@@ -170,8 +170,9 @@ export class ProcessObserver implements NodeObserver {
   }
 
   /**
-   * The time to wait, in ms, until all pending RPCs have ended and the next
-   * timer that a handler may be awaiting has fired.
+   * The time to wait, in ms, until all pending RPCs have ended. If a
+   * handler may be awaiting a one-shot timer, the wait also covers the next
+   * timer of any kind.
    */
   get drainsInMs(): number {
     const { timers, clock } = this.#process;
@@ -205,6 +206,7 @@ export class ProcessObserver implements NodeObserver {
 
   /** Compares the node with the oracle at the end of a turn. */
   onTurnEnd(node: AnyNode): void {
+    // The reaper may have put off its work in order to read the input first.
     const hasReaped = this.#isReaperTurn && !this.#process.io.isExpiryDeferred;
     this.#oracle.onTurnEnd(node, hasReaped);
     this.#isReaperTurn = false;

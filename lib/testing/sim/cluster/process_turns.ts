@@ -220,6 +220,8 @@ export class ProcessTurns {
     try {
       node.receive(line, readableAt);
     } catch (error) {
+      // `receive` must never throw, whether a handler failed on a valid message
+      // or the line itself was invalid.
       const invariant = isMessage(line) ? "failures-contained" : "bad-input";
       this.#reportViolation(invariant, `the node threw ${error} at ${line}`);
     }

@@ -121,7 +121,7 @@ export class Recovery {
 
   /**
    * Ends the period, and returns the problem of each node that made no
-   * progress.
+   * progress. A later call also counts the results that have arrived since.
    */
   end(): StuckNode[] {
     this.#isOver = true;
@@ -177,6 +177,7 @@ function describeOutage(
 
 function listNodes(nodes: readonly string[]): string {
   if (nodes.length <= MAX_NAMED_NODES) return joinWithAnd(nodes);
+  // The count takes the last place, so it always covers at least two nodes.
   const named = nodes.slice(0, MAX_NAMED_NODES - 1);
   return joinWithAnd([...named, `${nodes.length - named.length} others`]);
 }

@@ -29,6 +29,7 @@ export function describeLateReply(
   elapsedMs: number,
   timeoutMs: number,
 ): ReplyProblem {
+  // Round up, so that a late reply is never reported as 0 ms late.
   const lateMs = Math.ceil(elapsedMs - timeoutMs);
   const text = `${node} replied to operation ${index}, "${type}", ` +
     `after ${Math.round(elapsedMs)} ms, ` +

@@ -53,7 +53,8 @@ export class SentLineReader {
    */
   #scanRequest(line: string): Envelope | undefined {
     if (!line.startsWith(this.#prefix)) return undefined;
-    const hasValidId = line.endsWith(`,"msg_id":${this.#nextMsgId}}}`) ||
+    const expectedSuffix = `,"msg_id":${this.#nextMsgId}}}`;
+    const hasValidId = line.endsWith(expectedSuffix) ||
       !line.includes('"msg_id":');
     if (!hasValidId) return undefined;
     const mayBeReply = line.includes('"in_reply_to":');

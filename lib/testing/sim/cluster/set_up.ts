@@ -189,6 +189,8 @@ export class SetUp {
       this.#sendNext(progress);
     } else if (allNodes.every(hasAnsweredInit)) {
       this.#haveAllAnsweredInit = true;
+      // This was the last reply to `init`, for which the other nodes have
+      // waited.
       for (const waiting of allNodes) this.#sendNext(waiting);
     }
     if (!this.#isComplete && allNodes.every(hasAnsweredAll)) {

@@ -144,6 +144,7 @@ export class SimulatedStdin {
     this.#pendingRead = undefined;
     const count = this.#fill(buffer);
     this.#world.recordTransfer("read", count);
+    // The input was readable, so it yields no bytes only if it has ended.
     const isEndOfInput = count === 0;
     resolve(isEndOfInput ? null : count);
     return true;
@@ -180,12 +181,12 @@ export class SimulatedStdin {
     );
   }
 
-  /** Sends bytes. The node must receive `line`, if given, once all arrive. */
-  #sendInChunks(bytes: Uint8Array, line?: ExpectedLine): void {
+  /** Sends bytes. The node must receive `expected`, if any, once all arrive. */
+  #sendInChunks(bytes: Uint8Array, expected?: ExpectedLine): void {
     let start = 0;
     while (start < bytes.length) {
       const end = start + this.#drawChunkLength(bytes.length - start);
-      const completedLine = end === bytes.length ? line : undefined;
+      const completedLine = end === bytes.length ? expected : undefined;
       this.#sendChunk(bytes.subarray(start, end), completedLine);
       start = end;
     }

@@ -58,6 +58,8 @@ export class ActiveFaults {
     const number = plannedNumber ?? this.#nextNumber++;
     const { scheduler, recorder, network, processes } = this.#parts;
     this.#numberByFault.set(fault, number);
+    // The trace omits both times, as its "fault" and "heal" events have
+    // timestamps.
     const { at: _at, until: untilMs, ...details } = fault;
     recorder.recordEvent("fault", { fault: number, ...details });
     network.begin(fault);

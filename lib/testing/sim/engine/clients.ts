@@ -157,6 +157,7 @@ export class Clients {
       return nodeIds.map((node) => ({ node, clients }));
     }
     const targets = nodeIds.map((node): Target => ({ node, clients: [] }));
+    // Deal the clients out in rounds: c1 to n0, c2 to n1, and so on.
     for (let i = 0; i < options.clientsPerNode; i++) {
       for (const { clients } of targets) clients.push(this.#addNextClient());
     }
@@ -257,6 +258,8 @@ export class Clients {
     if (operations.length === 0) return;
     const { options, scheduler, nodeIds } = this.#parts;
     for (const [i, node] of nodeIds.entries()) {
+      // With `clientsPerNode`, client `i` belongs to node `i`. Otherwise, there
+      // may be fewer clients than nodes.
       const client = clients[i % clients.length]!;
       for (const operation of operations) {
         const index = this.#nextIndex++;

@@ -92,6 +92,7 @@ export class Delivery {
     const { src, dest, sentAt } = envelope;
     if (isSetUpClient(dest)) return this.sendSetUp(envelope);
     this.#recordSend(envelope);
+    // Only nodes timestamp their messages.
     if (sentAt !== undefined) {
       clients.get(dest)?.checkReplyTime(messageOf(envelope), sentAt);
     }
@@ -264,6 +265,8 @@ export class Delivery {
     const { src, dest, line, number } = envelope;
     const client = clients.get(src);
     if (client !== undefined) {
+      // Peers may reach a node before its set-up is complete, but clients may
+      // not.
       if (!setUp.isReady(dest)) return this.recordLoss(envelope, "starting");
       client.onRequestArrived(messageOf(envelope), process.clock.arrivalMs);
     }

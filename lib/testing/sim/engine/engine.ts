@@ -92,6 +92,7 @@ export class Engine {
     this.clients = new Clients({
       ...parts,
       healthy: plan.healthy,
+      // `#delivery` needs the clients, so it is created below, before any send.
       send: (envelope) => this.#delivery.send(envelope),
     });
     const clusterParts = {

@@ -47,11 +47,18 @@ export class OperationPlanner {
    */
   scheduleFrom(firstIndex: number): void {
     const { scheduler, options: { operations, burst } } = this.#parts;
+    // A batch holds whole bursts. The rest of a split burst could be scheduled
+    // after its start time.
     const burstsPerBatch = Math.ceil(BATCH_SIZE / burst);
-    const end = Math.min(firstIndex + burstsPerBatch * burst, operations);
-    for (let index = firstIndex; index < end; index++) this.#schedule(index);
-    if (end < operations) {
-      scheduler.at(this.#slotStartUs(end), () => this.scheduleFrom(end));
+    const endIndex = Math.min(firstIndex + burstsPerBatch * burst, operations);
+    for (let index = firstIndex; index < endIndex; index++) {
+      this.#schedule(index);
+    }
+    if (endIndex < operations) {
+      scheduler.at(
+        this.#slotStartUs(endIndex),
+        () => this.scheduleFrom(endIndex),
+      );
     }
   }
 

@@ -116,6 +116,8 @@ export class Phases {
       scheduler.endUs += Math.ceil(drainMs * 1000);
       return;
     }
+    // Decide this before the final checks, whose violations leave the history
+    // complete.
     this.#endedEarly = recorder.hasViolations;
     if (!this.#endedEarly) this.#checkNodes();
     const usesPipes = options.bytes !== undefined;

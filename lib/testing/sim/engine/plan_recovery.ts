@@ -27,6 +27,8 @@ export function planRecovery(parts: RecoveryParts): Recovery | undefined {
   const probedNodes = nodeIds.filter((node) => healthy.includes(node));
   const world = createWorld(parts, probedNodes);
   const recovery = new Recovery(world, probedNodes, (node, attempt) => {
+    // With three nodes, the first attempts get 0 to 2, the second 3 to 5, and
+    // so on.
     const uniqueNumber = nodeIds.indexOf(node) + attempt * nodeIds.length;
     return probe(node, uniqueNumber);
   });
@@ -44,6 +46,8 @@ export function planRecovery(parts: RecoveryParts): Recovery | undefined {
       until: endMs,
     });
   });
+  // This only stops the probes. The run's final checks call `end` again, and
+  // report the stuck nodes.
   scheduler.at(endMs * 1000, () => recovery.end());
   return recovery;
 }

@@ -35,7 +35,8 @@ function createProcess(
   { options, plannedFaults }: ProcessParts,
   world: ProcessWorld,
 ): NodeProcess {
-  const { seed, setUp, nodeOptions = {}, nodeClass = Node, bytes } = options;
+  const { seed, nodeOptions = {}, nodeClass = Node, bytes } = options;
+  const setUpNode = options.setUp;
   const ObservedNode = createObservedClass(nodeClass);
   const hasPlannedCrash = plannedFaults.some(({ kind }) => kind === "crash");
   const msgIdRandom = new Random(seed, `ids ${id}`);
@@ -65,7 +66,7 @@ function createProcess(
         journal,
         show: (fn) => process.show(fn),
       });
-      setUp(node, environment);
+      setUpNode(node, environment);
       return node;
     },
   });
@@ -74,7 +75,9 @@ function createProcess(
 
 /** Returns a random 52-bit integer. A single draw yields at most 32 bits. */
 function draw52Bits(random: Random): number {
-  return random.int(2 ** 20) * 2 ** 32 + random.int(2 ** 32);
+  const highBits = random.int(2 ** 20);
+  const lowBits = random.int(2 ** 32);
+  return highBits * 2 ** 32 + lowBits;
 }
 
 function createWorld(parts: ProcessParts): ProcessWorld {

@@ -126,6 +126,7 @@ export class Recorder {
     this.recordEvent("violation", { check, text, node });
     const culprit = node === undefined ? {} : { node, nodes: [node] };
     const atMs = this.#scheduler.nowMs;
+    // `facts` may replace `nodes` with a list of all the nodes involved.
     return { ...culprit, ...facts, check, text, event, atMs };
   }
 

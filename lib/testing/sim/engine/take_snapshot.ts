@@ -58,6 +58,7 @@ function identifyEvent(
   { parts, clients }: Engine,
   inFlight: InFlightMessages,
 ): Omit<NextEvent, "atMs"> {
+  // A duplicated message has several copies in flight, each with its own event.
   const copy = inFlight.findByEvent(event);
   if (copy) {
     return { kind: "message", message: copy.envelope.number, copy: copy.index };

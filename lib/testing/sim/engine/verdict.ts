@@ -53,7 +53,7 @@ export function judgeHistory(
 }
 
 /** Validates the result of a user's checker, so that a misspelt outcome can't pass. */
-function validateFindings(findings: readonly Finding[]): void {
+function validateFindings(findings: unknown): void {
   if (!Array.isArray(findings)) {
     throw new TypeError(
       `'workload.check' must return a list of findings, got ${show(findings)}`,
