@@ -91,6 +91,7 @@ export function stderrLog(
         );
       }
       try {
+        // One `send`, so that the notice and the entry are kept or dropped together.
         outbox.send(lines.join("\n"));
         droppedCount = 0;
       } catch { // the outbox is full
@@ -120,6 +121,7 @@ export function filteredLog(
   };
 }
 
+/** `LOG_LEVELS` lists the most important level first. */
 function isShown(level: LogLevel, threshold: LogLevel): boolean {
   return LOG_LEVELS.indexOf(level) <= LOG_LEVELS.indexOf(threshold);
 }

@@ -95,16 +95,18 @@ export class IdleCollector {
       this.#scheduleCheck();
       return;
     }
-    this.#cancelTimer = undefined;
+    this.#cancelTimer = undefined; // the next activity restarts the checks
     if (this.#isWorthCollecting()) await this.#collectGarbage();
   }
 
   #isWorthCollecting(): boolean {
     const { rss, heapUsed } = this.#runtime.memoryUsage();
     const hasGrown = rss >= this.#baselineRssBytes + MIN_GROWTH_BYTES;
-    const liveBytes = heapUsed -
+    // The RPCs of the peak count as garbage. That is close enough, because a
+    // collection also requires that few of them are still pending.
+    const estimatedLiveBytes = heapUsed -
       this.#peakPendingRpcCount * GARBAGE_BYTES_PER_RPC;
-    const isQuickToCollect = liveBytes <= MAX_LIVE_BYTES;
+    const isQuickToCollect = estimatedLiveBytes <= MAX_LIVE_BYTES;
     return hasGrown && isQuickToCollect &&
       this.#countPendingRpcs() <= MAX_IDLE_PENDING_RPCS;
   }

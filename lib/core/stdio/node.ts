@@ -10,6 +10,10 @@ import type { Output } from "./outbox.ts";
 import { type MemoryUsage, plainEventLoop, retryWhileFull } from "./runtime.ts";
 import { socketInput, type SocketOptions, socketOutput } from "./sockets.ts";
 
+const STDIN_FD = 0;
+const STDOUT_FD = 1;
+const STDERR_FD = 2;
+
 const { Bun } = globalThis as { Bun?: { gc(isSynchronous: boolean): void } };
 /** In Bun, a socket on a file descriptor receives nothing. */
 const CAN_USE_SOCKETS = Bun === undefined;
@@ -22,6 +26,7 @@ let input: Input | undefined;
  * The default input. It is opened lazily, because a program may never read it.
  */
 export const stdin: Input = {
+  // Whether reads complete on the main thread is unknown until the first read.
   get prompt() {
     return input?.prompt ?? false;
   },
@@ -41,7 +46,7 @@ export const stdout: Output = {
 };
 
 /** The default log output. */
-export const stderr: Output = fileOutput(2);
+export const stderr: Output = fileOutput(STDERR_FD);
 
 function openInput(): Input {
   try {
@@ -49,20 +54,20 @@ function openInput(): Input {
   } catch {
     // Stdin is not a pipe, a socket or a terminal, so fall back to file I/O.
   }
-  return fileInput(0);
+  return fileInput(STDIN_FD);
 }
 
 function openOutput(): Output {
   try {
     if (CAN_USE_SOCKETS) {
       return socketOutput(
-        new net.Socket({ fd: 1, readable: false, writable: true }),
+        new net.Socket({ fd: STDOUT_FD, readable: false, writable: true }),
       );
     }
   } catch {
     // Stdout is not a pipe or a socket, so fall back to file I/O.
   }
-  return fileOutput(1);
+  return fileOutput(STDOUT_FD);
 }
 
 /** Opens a pipe, a socket or a terminal as a socket. */
@@ -81,7 +86,7 @@ function fileInput(fd: number): Input {
       const { promise, resolve, reject } = deferred<number | null>();
       fs.read(fd, buffer, 0, buffer.length, null, (error, count) => {
         if (error) reject(error);
-        else resolve(count === 0 ? null : count);
+        else resolve(count === 0 ? null : count); // `null` ends the input
       });
       return promise;
     },

@@ -149,7 +149,7 @@ export class Outbox {
     fn();
     this.#isFlushPending = false;
     if (this.#batch.size > 0) this.flush();
-    else this.batchWrites();
+    else this.batchWrites(); // an async handler may still reply in a microtask
   }
 
   #scheduleFlush(defer: (write: () => void) => void): void {
@@ -191,7 +191,9 @@ export class Outbox {
     try {
       while (this.#batch.size > 0) {
         // Earlier batches are written, so all unwritten bytes belong to this one.
-        const batchBytes = this.#unwrittenBytes;
+        // This is the estimate that `send` added, so it is subtracted below instead of
+        // the encoded length, which differs for expired lines and non-ASCII text.
+        const estimatedBytes = this.#unwrittenBytes;
         const lines = this.#takeUnexpired();
         const text = lines.length === 0 ? "" : lines.join("\n") + "\n";
         const bytes = this.#encoder.encode(text);
@@ -201,7 +203,7 @@ export class Outbox {
           offset += await this.#output.write(chunkAt(bytes, offset));
           this.#writeCount++;
         }
-        this.#unwrittenBytes -= batchBytes;
+        this.#unwrittenBytes -= estimatedBytes;
       }
     } catch (error) {
       this.#fail(error as Error);

@@ -33,22 +33,22 @@ export function pipe(
 
 async function stdinToLines(
   parts: PipeParts,
-  lines: WritableStreamDefaultWriter<string>,
+  writer: WritableStreamDefaultWriter<string>,
 ): Promise<void> {
   const { inbox, outbox, runtime } = parts;
   for (;;) {
     while (outbox.isBackedUp) await outbox.flush();
     const text = await inbox.read();
-    if (text === undefined) return lines.close();
+    if (text === undefined) return writer.close();
     if (!shouldReplyAtOnce(parts)) outbox.batchWrites();
-    if (text.length > 0) await lines.write(text);
+    if (text.length > 0) await writer.write(text);
     runtime.collectGarbageWhenIdle?.();
   }
 }
 
 async function linesToNode(
   parts: PipeParts,
-  lines: ReadableStreamDefaultReader<string>,
+  reader: ReadableStreamDefaultReader<string>,
   shutdown: Shutdown,
 ): Promise<void> {
   const { inbox, node, outbox, debug } = parts;
@@ -56,7 +56,7 @@ async function linesToNode(
   const receiveAndFlush = (line: string) =>
     outbox.runAndFlush(() => node.receive(line, inbox.readableAt));
   for (;;) {
-    const { done, value: line } = await lines.read();
+    const { done, value: line } = await reader.read();
     if (done || shutdown.hasBegun) return;
     debug?.(`received ${line}`);
     if (shouldReplyAtOnce(parts)) receiveAndFlush(line);
@@ -76,7 +76,7 @@ function nodeToStdout(parts: PipeParts, { log }: PipeSettings): void {
     debug?.(`sent ${line}`);
   }
   node.connect({
-    send: (line) => send(line),
+    send: (line) => send(line), // never expires
     sendReply: send, // a reply expires when its client has timed out
     caughtUp(lateMs) { // awaited before RPCs expire, as replies may be unread
       runtime.collectGarbageWhenIdle?.();

@@ -84,6 +84,7 @@ function singleNodeProgram(
   setUp: SetUp,
   programOptions: NamedProgramOptions,
 ): Program {
+  // The help shows only the program's description, so this one stays empty.
   const workload = { does: "", load: () => setUp };
   return {
     ...programOptions,
@@ -128,13 +129,15 @@ function selectWorkload(
       `the workload must be the first argument: ${programOptions.name} ${misplacedWorkload} …`,
     );
   }
-  const [workload] = byName.values();
-  if (!workload) throw new TypeError("Cannot run a program without workloads");
+  const [defaultWorkload] = byName.values();
+  if (!defaultWorkload) {
+    throw new TypeError("Cannot run a program without workloads");
+  }
   return {
     ...programOptions,
     workloads,
     workloadArgument: undefined,
-    workload,
+    workload: defaultWorkload,
   };
 }
 
@@ -191,7 +194,9 @@ async function loadNodeCommand(
   values: FlagValues<ProgramFlags>,
 ): Promise<NodeCommand> {
   const { workload } = program;
-  const setUp = await workload.load(pickWorkloadValues(workload, values));
+  const setUpWorkload = await workload.load(
+    pickWorkloadValues(workload, values),
+  );
   return {
     nodeOptions: {
       rpcTimeoutMs: values["rpc-timeout"],
@@ -205,7 +210,7 @@ async function loadNodeCommand(
       logLevel: values["log-level"],
     },
     setUp(node, log = () => {}) {
-      setUp(node);
+      setUpWorkload(node);
       refuseOtherWorkloads(node, program, log);
     },
   };

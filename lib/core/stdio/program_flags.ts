@@ -80,8 +80,8 @@ export type ProgramFlags = typeof NODE_FLAGS & { version?: Flag };
 
 /** Parses a message id, or the word "random", which picks one. */
 function parseFirstMsgId(text: string, label: string): number {
-  const random = Math.floor(Math.random() * MAX_FIRST_MSG_ID);
-  const parse = numberIn({ min: 0, max: MAX_FIRST_MSG_ID }, { random });
+  const idsByWord = { random: Math.floor(Math.random() * MAX_FIRST_MSG_ID) };
+  const parse = numberIn({ min: 0, max: MAX_FIRST_MSG_ID }, idsByWord);
   return parse(text, label);
 }
 

@@ -36,6 +36,7 @@ export function describeProgram(program: Program): CommandLine {
       "The node's RPCs": ["rpc-timeout", "reap-interval", "first-msg-id"],
       "The node's limits": ["max-pending", "max-running", "max-line-bytes"],
     },
+    // The options in the summary of `-h`.
     common: [
       ...workloadOptionNames.slice(0, MAX_SUMMARY_OPTIONS),
       "rpc-timeout",
@@ -60,7 +61,9 @@ function describeWorkloads(
 ): Partial<CommandLine> {
   const { name, commands, examples } = program;
   const descriptions = Object.entries(workloads)
-    .map(([workloadName, workload]) => [workloadName, workload.does]);
+    .map((
+      [workloadName, workload],
+    ): [string, string] => [workloadName, workload.does]);
   const flags = collectFlags(program);
   const firstMsgIdFlag = {
     ...flags["first-msg-id"],

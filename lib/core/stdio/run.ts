@@ -110,14 +110,16 @@ async function runNode(
   { name, version, output }: OptionsWithName,
   connect: Connect,
 ): Promise<number> {
+  // The log and the node need each other. The prefix is computed for each line,
+  // and shows "-" until `init` gives the node an id.
   const { log, flush } = stderrLog(
     serveOptions.logLevel,
     () => `${name} ${idOf(node) ?? "-"}`,
   );
   const node = new Node({ ...nodeOptions, log });
   setUp(node, log);
-  const prefix = version === undefined ? "" : `version ${version}, `;
-  log("info", `${prefix}waiting for init`);
+  const versionNote = version === undefined ? "" : `version ${version}, `;
+  log("info", `${versionNote}waiting for init`);
   const code = await serveNode(node, { ...serveOptions, output, log }, connect);
   await flush();
   return code;

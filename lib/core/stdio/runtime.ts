@@ -88,5 +88,6 @@ async function exposeGc(): Promise<Gc | undefined> {
   const { setFlagsFromString } = await import("node:v8");
   const { runInNewContext } = await import("node:vm");
   setFlagsFromString("--expose-gc");
+  // The flag adds `gc` only to contexts that are created afterwards.
   return runInNewContext("globalThis.gc");
 }

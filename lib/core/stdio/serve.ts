@@ -73,6 +73,7 @@ async function serveInProcess(
     output = process.stdout,
     logLevel = SERVE_DEFAULTS.logLevel,
   } = options;
+  // A caller that passes its own log also flushes it.
   const { log, flush } = options.log
     ? { log: filteredLog(options.log, logLevel), flush: () => {} }
     : stderrLog(logLevel, () => idOf(node) ?? "node");

@@ -75,6 +75,7 @@ async function drain(
   loop: EventLoop,
 ): Promise<Error | undefined> {
   while (outbox.unwrittenBytes > 0) {
+    // Count writes, because `unwrittenBytes` falls only after a whole batch.
     const writeCountBefore = outbox.writeCount;
     await waitAtMost(loop, outbox.flush(), STALL_TIMEOUT_MS);
     const hasStalled = outbox.writeCount === writeCountBefore;

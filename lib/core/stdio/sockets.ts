@@ -56,7 +56,8 @@ export function socketInput(
     fd: 0,
     readable: true,
     writable: false,
-    // The socket pauses if the callback returns `false`.
+    // The socket pauses if the callback returns `false`. That keeps it from
+    // overwriting `socketBuffer` until `read` has copied the bytes and resumed it.
     onread: { buffer: socketBuffer, callback: deliver },
   });
   socket.on("end", () => deliver(null));

@@ -179,6 +179,7 @@ export class Admission {
       isNew,
       source: recoverFrom,
       ...stateOf(id),
+      // Overrides the value of `stateOf`, which may count a rival's clients.
       hasClients: this.#idsWithClients.has(id),
       standoff: this.#localNodes.get(id)?.standoff,
       owner: this.#launcherId,
@@ -221,7 +222,8 @@ export class Admission {
     const ownStart = { startedAt: this.#startedAt, owner: this.#launcherId };
     const wasHereFirst = this.#phase === "running" || !isOlder(other, ownStart);
     // The launcher that started later does the check, so the earlier launcher only
-    // announces itself.
+    // announces itself. A starting launcher also checks against every running node,
+    // whichever of them started first.
     if (other.isStarting && wasHereFirst) this.#announce();
     else if (this.#phase === "starting") this.#checkStart(other);
   }

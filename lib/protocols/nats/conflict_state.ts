@@ -95,6 +95,7 @@ export class ConflictState {
     const { roster, onEvicted } = this.#options;
     this.#mutedSinceRound ??= roster.round;
     const evictionRound = this.#mutedSinceRound + EVICTION_DELAY_ROUNDS;
+    // `winner.round` is the local round in which its latest announcement arrived.
     const isConfirmed = winners.some((winner) => winner.round >= evictionRound);
     if (isConfirmed) onEvicted(new Error(describeStop(own, winners)));
   }

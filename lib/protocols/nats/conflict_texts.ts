@@ -33,10 +33,10 @@ export function describeMismatch(
 
 /** Says why a node refuses clients, and what to do. */
 export function describeStandoff({ rival, isReplaced }: Standoff): string {
-  const cluster = isReplaced
+  const rivalCluster = isReplaced
     ? "a cluster that --recover has made from this one, without its later writes"
     : "another cluster of the same name";
-  return `refuses clients during a conflict: ${rival} is in ${cluster}. Stop all nodes of the cluster that you give up, then start the missing ones with new directories`;
+  return `refuses clients during a conflict: ${rival} is in ${rivalCluster}. Stop all nodes of the cluster that you give up, then start the missing ones with new directories`;
 }
 
 /** Explains why a node stops after losing a conflict with `rivals`, and what to do. */

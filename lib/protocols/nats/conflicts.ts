@@ -66,6 +66,7 @@ export function judgeConflict(
   running: readonly Presence[],
 ): Verdict {
   if (haveSameSettings(own, other) && clusterOf(own) === clusterOf(other)) {
+    // `other` may be `own` itself. It then continues, as it isn't older than itself.
     const isTwin = own.id === other.id;
     return isTwin && yieldsToTwin(own, other) ? "stop" : "continue";
   }
@@ -143,12 +144,13 @@ function examineSide(
   const allies = findAllies(node, rival, running);
   const nodeCount = new Set(allies.map(({ id }) => id)).size;
   const hasData = allies.some(holdsData);
+  const isMajority = 2 * nodeCount > node.nodeIds.length;
   const usesRaft = allies.some((ally) => clusterOf(ally) !== undefined);
   // A cluster that is still electing a leader has a quorum too: it may serve at
   // any moment.
   const hasQuorum = usesRaft
     ? examineClusters(allies).some(({ canElect }) => canElect)
-    : 2 * nodeCount > node.nodeIds.length;
+    : isMajority;
   const isEstablished = hasData && nodeCount > 1 && hasQuorum;
   return {
     nodeCount,

@@ -34,7 +34,7 @@ const RECONNECT_OPTIONS: ConnectionOptions = {
   ignoreAuthErrorAbort: true, // a restarted server may accept the login
   pingInterval: 1000, // a frozen server is noticed after 2 to 3 s
   maxPingOut: 2,
-  ignoreClusterUpdates: true,
+  ignoreClusterUpdates: true, // use only the configured servers
   // Pick the least recently tried server. By default, the client would first retry
   // the server that has just stopped responding.
   reconnectToServer: (servers) =>
@@ -95,7 +95,7 @@ export class Connection {
   /** @param print Logs disconnects, reconnects and server errors. */
   constructor(client: NatsConnection, print: (text: string) => void) {
     this.client = client;
-    this.#watchStatus(print);
+    this.#watchStatus(print); // runs until the connection closes
   }
 
   /**

@@ -122,9 +122,12 @@ function examineCluster(
   );
   const quorum = Math.floor(members.length / 2) + 1;
   const ableVoters = Object.values(votes).filter((status) => status === "able");
+  // An election needs a majority of the log's members, whereas serving is measured
+  // against all configured nodes.
   const isServing = clusterNodes.some((node) =>
     leadsMajority(node, clusterNodes)
   );
+  // Serving proves that an election succeeded, even if the members are unknown.
   const canElect = isServing || ableVoters.length >= quorum;
   const recover = canElect
     ? undefined

@@ -182,6 +182,7 @@ export class Endpoint {
     // Only the reply subject that `send` attaches to a request has a message id.
     const isDeliveryFailure = msgId !== undefined;
     if (isDeliveryFailure) {
+      // Here, `src` is the node that the request didn't reach. Reply in its name.
       const body = { ...notRunning(src), in_reply_to: msgId };
       this.#receive(JSON.stringify({ src, dest: this.#id, body }));
       return;

@@ -66,6 +66,7 @@ export function readLogin(
   const source = natsOption === undefined ? VARIABLES.url : "--nats";
   const text = natsOption ?? readVariable("url", env) ?? DEFAULT_SERVER;
   const addresses = parseAddresses(source, text);
+  // `parseAddresses` ensures that no later address has a different login.
   const fromUrl = addresses[0]?.login;
   return {
     servers: addresses.map(({ server }) => server),
@@ -192,10 +193,12 @@ function parseAddress(text: string): Address | undefined {
 
 /** Parses "user:password". As in other NATS clients, text without a colon is a token. */
 function parseUserInfo(userInfo = ""): UrlLogin {
-  const [name, ...passwordParts] = userInfo.split(":").map(decodeURIComponent);
-  if (!name) return {};
-  if (passwordParts.length === 0) return { token: name };
-  return { user: name, password: passwordParts.join(":") };
+  const [userOrToken, ...passwordParts] = userInfo.split(":").map(
+    decodeURIComponent,
+  );
+  if (!userOrToken) return {};
+  if (passwordParts.length === 0) return { token: userOrToken };
+  return { user: userOrToken, password: passwordParts.join(":") };
 }
 
 /**

@@ -63,6 +63,8 @@ function findRecoveryObjection(
 ): string | undefined {
   const theirs = recoveryInProgressOf(other);
   if (!ours || !theirs) return undefined;
+  // A value names a cluster, which of its successive failures is meant (`number`),
+  // and the node whose journal to continue from (`id`).
   const isSameFailure = theirs.cluster === ours.cluster &&
     theirs.number === ours.number;
   const isSameJournal = theirs.id === ours.id;
@@ -87,7 +89,8 @@ function findNewClusterObjection(
 ): string | undefined {
   if (!start.isNew || !hasFinishedStarting(other)) return undefined;
   // If all machines start with --new, the first machines may already be serving
-  // when the last one starts.
+  // when the last one starts. But if they have heard from one of its nodes, this is
+  // that node's second start.
   const isPartOfSameStart = other.isNew &&
     findRestarted(start, other).length === 0;
   if (isPartOfSameStart) return undefined;

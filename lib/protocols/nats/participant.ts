@@ -1,6 +1,7 @@
 /** Connects a node or client in the current process to a cluster over NATS. */
 import process from "node:process";
 import type { AnyNode, LogLevel } from "../../core/node/node.ts";
+import type { Message } from "../../core/rpc/message.ts";
 import { deferred } from "../../util/deferred.ts";
 import { LAUNCHER } from "../raft/status.ts";
 import { Admission } from "./admission.ts";
@@ -124,7 +125,8 @@ export class Participant {
   /** Handles the node's messages to its launcher locally, and publishes all others. */
   #send(line: string, dest: string, msgId: number | undefined): void {
     if (dest === LAUNCHER) {
-      this.#replicaWatch.handleStatus(JSON.parse(line).body);
+      const { body }: Message = JSON.parse(line);
+      this.#replicaWatch.handleStatus(body);
     } else if (dest === INIT_SENDER) {
       this.#handleInitReply(line);
     } else {
@@ -133,7 +135,7 @@ export class Participant {
   }
 
   #handleInitReply(line: string): void {
-    const { body } = JSON.parse(line);
+    const { body }: Message = JSON.parse(line);
     if (body.type === "init_ok") this.#initReply.resolve();
     else this.#initReply.reject(new Error(`init failed: ${body.text}`));
   }
@@ -146,7 +148,7 @@ export class Participant {
       pid: process.pid,
       heard: [...this.#endpoint.heardFrom],
       hasClients: this.#endpoint.hasClients,
-      pendingRpcs: this.#node.pendingCount,
+      pendingRpcs: this.#node.pendingCount, // newer than the replica's report
       uptimeMs: this.#isInitialized ? uptimeMs : undefined,
     };
   }

@@ -82,6 +82,7 @@ export interface Presence extends NodeState, Settings {
   isNew: boolean;
   /** The launcher's `--recover` value. */
   source?: RecoverValue | undefined;
+  /** Present while the node refuses clients. */
   standoff?: Standoff | undefined;
 }
 
@@ -92,7 +93,7 @@ const LEGACY_DEFAULTS = {
   startedAt: 0,
   isStarting: false,
   isNew: false,
-};
+} satisfies Partial<Presence>;
 
 interface PresenceListener {
   onAnnouncement(presence: Presence): void;

@@ -108,7 +108,8 @@ export class ReplicaWatch {
     // Older Gyre versions don't report the founders, so a rejoin can't be
     // detected.
     if (founders === undefined) return;
-    if (founders.includes(member)) return; // an original member
+    // A node that has lost its data rejoins under a new member id.
+    if (founders.includes(member)) return;
     this.#options.print(`has rejoined the cluster as ${member}`);
   }
 }
@@ -117,6 +118,7 @@ function hasClusterOrLeaderChanged(
   current: RaftState | undefined,
   previous: RaftState | undefined,
 ): boolean {
+  // The founding members identify a cluster.
   const isSameCluster =
     current?.founders?.join() === previous?.founders?.join();
   return !isSameCluster || current?.leader !== previous?.leader;

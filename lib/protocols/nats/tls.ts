@@ -70,7 +70,7 @@ function patchCertificateCheck(prototype: Transport): void {
     const certificate = socket.getPeerCertificate() ?? {};
     const hasCertificate = Object.keys(certificate).length > 0;
     if (hasCertificate) return socket;
-    return await new Promise((_, reject) =>
+    return await new Promise<never>((_, reject) =>
       socket.on("error", reject).resume()
     );
   };

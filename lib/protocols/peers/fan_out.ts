@@ -81,7 +81,8 @@ export async function rpcAll(
   const request = { dests, body, quorumSize: dests.length };
   const answers = await collectAnswers(node, request, optionsOrEmpty(options));
   // Sort the answers into the order of `dests`. Each match is removed, so that
-  // a node that is listed twice gets both of its replies.
+  // a node that is listed twice gets both of its replies. There is always a match,
+  // because the quorum consists of all nodes.
   return dests.flatMap((dest) => {
     const index = answers.findIndex(({ from }) => from === dest);
     return answers.splice(index, 1);
@@ -257,6 +258,6 @@ function collectAnswers(
   request: QuorumRequest,
   options: QuorumOptions,
 ): Promise<Answer[]> {
-  const call = new QuorumCall(node, request, options);
+  const call = new QuorumCall(node, request, options); // validates the options
   return request.quorumSize === 0 ? Promise.resolve([]) : call.start();
 }

@@ -189,7 +189,8 @@ export class Gossip<D> {
       );
     }
     checkDuration(ackMs, "ackMs");
-    checkDuration(retryMs / 2, "retryMs / 2");
+    const tickIntervalMs = retryMs / 2;
+    checkDuration(tickIntervalMs, "retryMs / 2");
     this.#node = node;
     this.#options = options;
     this.#topology = topology;
@@ -199,7 +200,7 @@ export class Gossip<D> {
     this.#maxParts = maxParts;
     this.#epoch = node.random();
     node.on<GossipBody<D>>(type, (message) => this.#receive(message));
-    node.every(retryMs / 2, () => this.#tick());
+    node.every(tickIntervalMs, () => this.#tick());
   }
 
   /**
@@ -292,6 +293,8 @@ export class Gossip<D> {
    */
   #applyTopology(): void {
     const { nodeId, nodeIds } = this.#node;
+    // Ask the topology twice: the reachable nodes yield any substitutes, and all
+    // nodes yield the regular peers. A node without a link counts as reachable.
     const reachable = nodeIds.filter((id) =>
       !this.#links.get(id)?.isUnreachable
     );

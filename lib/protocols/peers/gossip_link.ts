@@ -163,6 +163,7 @@ export class GossipLink<D> {
   queue(update: D): void {
     if (!this.#isActive) return this.#fallBackToFullState();
     if (this.#needsFullState) return; // the whole state includes the update
+    // Fill up the last queued message before starting another.
     const last = this.#unsentUpdates.pop();
     const joined = last === undefined ? update : this.#state.join(last, update);
     this.#unsentUpdates.push(...this.#split(joined));
@@ -252,6 +253,9 @@ export class GossipLink<D> {
     const hasNeedlessUpdate = !this.#isActive && oldest.delta !== undefined;
     // A single message keeps its number, so that a late acknowledgement still counts.
     if (sent.length === 1 && !hasNeedlessUpdate) return;
+    // Let `queue` join and split the sent updates in an emptied queue, whose first
+    // element becomes the merged message. If the peer is to get the whole state,
+    // `queue` keeps nothing, and the message is a probe.
     const unsent = this.#unsentUpdates;
     this.#inFlight.clear();
     this.#unsentUpdates = [];
@@ -289,8 +293,8 @@ export class GossipLink<D> {
       const batch = this.#nextBatchNumber++;
       const delta = this.#takeNextUpdate();
       this.#inFlight.set(batch, { delta, firstSentAtMs: this.#node.now() });
-      // Any remaining updates must wait for the acknowledgement, so mark it as
-      // urgent.
+      // A backlog blocks other sends, while this loop continues up to `maxInFlight`.
+      // The rest waits for the acknowledgements, which are therefore urgent.
       this.#isBlocked = this.#hasUpdates;
       if (this.#isBlocked) this.#transmit({ batch, delta, urgent: true });
       else this.#transmit({ batch, delta });

@@ -162,6 +162,7 @@ export class QuorumCall {
   #errorCode(): number {
     const refusals = this.#failures.filter(isDefiniteError);
     if (!isNonEmpty(refusals)) return ErrorCode.timeout;
+    // A node that has succeeded, or has yet to reply, counts as not refusing.
     const haveAllRefused = refusals.length >= this.#askedCount;
     if (!haveAllRefused) return ErrorCode.timeout;
     const { code } = refusals[0];
@@ -169,6 +170,7 @@ export class QuorumCall {
     return isUnanimous ? code : ErrorCode.abort;
   }
 
+  /** Fails with `crash`, which is indefinite: nodes may have executed the request. */
   #handleAbort(): void {
     const cause = this.#callerSignal?.reason;
     this.#reject(
