@@ -48,7 +48,8 @@ export function transactionReads(
     for (const [kind, key, value] of completedOperations(transaction)) {
       const isWrite = kind !== "r";
       if (isWrite) writtenKeys.add(key);
-      if (writtenKeys.has(key)) continue;
+      const isExternalRead = !writtenKeys.has(key);
+      if (!isExternalRead) continue;
       const writers = findWriters(writes, key, value)
         .filter((writer) => writer !== transaction);
       const latestWriter = earlierWritersByKey.get(key)

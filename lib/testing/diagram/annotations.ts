@@ -35,6 +35,7 @@ export function layOutBanners(rows: readonly Row[]): Banner[] {
     if (part === "inside") banners.push({ y, text, colour });
   }
 
+  // Faults are tracked in all rows, because a visible end may have a hidden start.
   const activeFaults = new Map<number, FaultEvent>();
   for (const row of rows) {
     const { event } = row;

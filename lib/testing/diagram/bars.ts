@@ -65,18 +65,21 @@ class BarTracker {
     this.#lanes = lanes;
   }
 
-  startRpc({ t: atMs, node, id }: RpcStartEvent, y: number): void {
-    this.#pendingRpcs.set(toRpcKey(node, id), {
+  startRpc({ t: atMs, node, id: msgId }: RpcStartEvent, y: number): void {
+    this.#pendingRpcs.set(toRpcKey(node, msgId), {
       node,
       kind: "waiting",
-      tooltip: `${node}: RPC ${id} waits from ${atMs} ms`,
+      tooltip: `${node}: RPC ${msgId} waits from ${atMs} ms`,
       column: this.#findFreeColumn(node),
       fromY: y,
     });
   }
 
-  endRpc({ t: atMs, node, id, how: outcome }: RpcEndEvent, y: number): void {
-    const key = toRpcKey(node, id);
+  endRpc(
+    { t: atMs, node, id: msgId, how: outcome }: RpcEndEvent,
+    y: number,
+  ): void {
+    const key = toRpcKey(node, msgId);
     const bar = this.#pendingRpcs.get(key);
     if (bar === undefined) return;
     this.#pendingRpcs.delete(key);

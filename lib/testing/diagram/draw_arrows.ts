@@ -183,6 +183,7 @@ function placeLabel(arrow: Arrow, placed: readonly LabelBox[]): LabelBox {
   while (true) {
     const box = placeLabelAt(distance, arrow);
     const isFree = !placed.some((other) => boxesOverlap(box, other));
+    // One width is the label itself, and the other is its clearance from the lane.
     const hasRoomToMove = distance + 2 * box.width < arrowWidth;
     if (isFree || !hasRoomToMove) return box;
     distance += box.width / 2;

@@ -57,6 +57,8 @@ function chooseAttributes(
     };
   }
   // The bars that don't fit before the next lane overlap in the last column.
+  // Column 0 is already reserved, so the number of further columns that fit is
+  // also the index of the last one.
   const availableWidth = Math.max(0, laneGap - RESERVED_WIDTH);
   const lastColumn = Math.min(
     MAX_COLUMN_INDEX,

@@ -56,6 +56,7 @@ interface MessageEnd {
   atMs: number;
 }
 
+/** Returns the ends by message number. A later copy replaces an earlier one. */
 function findMessageEnds(
   events: readonly KnownEvent[],
 ): Map<number, MessageEnd> {

@@ -185,7 +185,8 @@ function measureWidth(
     rightEdges.push(x + estimateTextWidth(id.length, NAME_FONT_SIZE));
   }
   if (isLabelled) {
-    // The rightmost label belongs to an arrow from the second to last lane.
+    // The rightmost label belongs to an arrow from the second to last lane,
+    // because arrows from the last lane have their labels on its left.
     const labelX = lastLaneX - laneGap + LABEL_DISTANCE;
     const labelWidth = estimateTextWidth(maxLabelLength, LABEL_FONT_SIZE);
     rightEdges.push(labelX + labelWidth + EDGE_CLEARANCE);

@@ -99,6 +99,7 @@ function rowHeightOf({ isDense }: Frame): number {
 
 function measureIdleGap(idleMs: number, frame: Frame): number {
   const rowHeight = rowHeightOf(frame);
+  // Adding 1 gives simultaneous events a gap of 0, and avoids negative gaps.
   const height = rowHeight * Math.log2(1 + idleMs) / DOUBLINGS_PER_ROW;
   return Math.min(height, MAX_IDLE_ROWS * rowHeight);
 }

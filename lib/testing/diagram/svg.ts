@@ -4,7 +4,10 @@
  */
 import { escape } from "../../util/html.ts";
 
-/** The control characters other than line feed and tab. */
+/**
+ * The control characters other than line feed and tab. The class is a double
+ * negation: `\P{Cc}` matches everything but control characters.
+ */
 const CONTROL_CHARACTERS = /[^\P{Cc}\n\t]/gu;
 
 /** The attributes of an element. `undefined` values are omitted. */

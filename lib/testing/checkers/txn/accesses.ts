@@ -39,12 +39,12 @@ export type Readers = ReadonlyMap<string, readonly Access[]>;
 export function listAccesses(entry: HistoryEntry): Access[] {
   const operations = entry.status === "ok"
     ? completedOperations(entry)
-    : requestedOperations(entry).filter(([f]) => f !== "r");
+    : requestedOperations(entry).filter(([action]) => action !== "r");
   const accesses = new Map<string, Access>();
-  for (const [f, rawKey, value] of operations) {
+  for (const [action, rawKey, value] of operations) {
     const key = canonical(rawKey);
     const access = accesses.get(key);
-    const isWrite = f === "w";
+    const isWrite = action === "w";
     if (access) {
       // Only a read that is the first use of its key counts as external.
       if (isWrite) access.written = value;

@@ -139,6 +139,7 @@ function omitKeys(
     const copy = { ...entry, value: requestedOperations(entry).filter(isKept) };
     all.push(copy);
     if (committedSet.has(entry)) {
+      // Only a committed transaction's reply is known to be a list of operations.
       copy.result = completedOperations(entry).filter(isKept);
       committed.push(copy);
     }

@@ -50,6 +50,8 @@ export function findCyclicComponents<T>(vertices: Iterable<Vertex<T>>): T[][] {
     path.pop();
     const parent = path.at(-1);
     if (parent) parent.lowLink = Math.min(parent.lowLink, vertex.lowLink);
+    // A vertex that reaches nothing below it on the stack is the first of its
+    // component. The vertices above it are the other members.
     const isComponentRoot = vertex.lowLink === vertex.visitNumber;
     if (!isComponentRoot) return;
     const members = stack.splice(stack.lastIndexOf(vertex));

@@ -173,6 +173,8 @@ function findNonadjacentCycle(
  * The kept dependency retains its `to`, so use the `from` of the next one instead.
  */
 function collapseTimeChains(cycle: readonly Dependency[]): Dependency[] {
+  // Test `key`, not `kind`: a `realtime` dependency with a key names an overwritten
+  // value, which the report must show.
   const isTimeBased = cycle.map(({ key }) => key === undefined);
   return cycle.filter((_, i) => {
     // The predecessor of the first dependency is the last one, at index -1.

@@ -167,6 +167,7 @@ function addRealTimeEdges(
       continue;
     }
     // Consecutive ends share a moment, unless a transaction starts between them.
+    // The latest moment has no next moment yet, so its successors are all starts.
     const hasStartSinceMoment = moment.successors.length > 0;
     if (hasStartSinceMoment) {
       const next: GraphVertex = new Vertex("moment");

@@ -83,7 +83,11 @@ function createEmptyView(): ListView {
   };
 }
 
-/** Reports a read that doesn't match the transaction's previous read and appends. */
+/**
+ * Reports a read that doesn't match the transaction's previous read and appends.
+ *
+ * @param rawResult The result as the node returned it, for the report.
+ */
 function findUnexpectedChange(
   read: ListRead,
   rawResult: unknown,

@@ -154,7 +154,8 @@ function addAppendDependencies(
     addSuccessor(lastObserved, element);
     lastObserved = element;
   }
-  // Elements that were never read must come after the last observed element.
+  // Elements that were never read must come after the last observed element. Their
+  // order among themselves is unknown, so `lastObserved` doesn't advance.
   const observed = new Set(order);
   for (const element of appends.keys()) {
     if (!observed.has(element)) addSuccessor(lastObserved, element);

@@ -39,8 +39,8 @@ export function collectLists(
     getOrCreateList(append.key).appends.set(append.value, append);
   }
   for (const reader of committed) {
-    for (const [f, rawKey, value] of completedOperations(reader)) {
-      if (f !== "r") continue;
+    for (const [action, rawKey, value] of completedOperations(reader)) {
+      if (action !== "r") continue;
       const key = canonical(rawKey);
       getOrCreateList(key).reads.push({
         reader,

@@ -32,9 +32,9 @@ export function findLostUpdates(committed: readonly HistoryEntry[]): Problem[] {
 function listUpdates(entry: HistoryEntry): Update[] {
   const firstReads = new Map<string, unknown>();
   const updates = new Map<string, Update>();
-  for (const [f, rawKey, value] of completedOperations(entry)) {
+  for (const [action, rawKey, value] of completedOperations(entry)) {
     const key = canonical(rawKey);
-    if (f === "r") {
+    if (action === "r") {
       if (!firstReads.has(key)) firstReads.set(key, value);
     } else if (firstReads.has(key)) {
       updates.set(key, {

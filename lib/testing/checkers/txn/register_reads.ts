@@ -54,7 +54,7 @@ interface Violation {
   /** For a dirty read, the transaction that wrote the value. */
   writer?: HistoryEntry;
   /** For an internal anomaly, the view that the read contradicts. */
-  expected?: KeyView;
+  contradictedView?: KeyView;
 }
 
 /** Adds the invalid reads of a committed transaction to the checklist. */
@@ -113,7 +113,12 @@ function findInternalViolation(
   if (!view.hasWritten && !mustBeRepeatable) return undefined;
   const verb = view.hasWritten ? "written" : "read";
   const clause = `after it had ${verb} ${canonical(view.value)} itself`;
-  return { check: "internal", kind: "wrong-value", clause, expected: view };
+  return {
+    check: "internal",
+    kind: "wrong-value",
+    clause,
+    contradictedView: view,
+  };
 }
 
 /** Checks that the value read comes from a write that the reader was allowed to see. */
@@ -148,7 +153,8 @@ function findWriterViolation(
 
 /**
  * Classifies a read of a value that the same transaction writes later. With
- * `likeElle`, it also gets reads of overwritten own writes, and ignores them.
+ * `likeElle`, the value may instead be an earlier write that the transaction has
+ * overwritten. Such a read is not a first use, so it isn't reported again here.
  */
 function findFutureRead(
   { reader, view }: Read,
@@ -176,13 +182,13 @@ function unsentValueViolation(
 
 function recordViolation(
   { reader, key, value }: Read,
-  { check, kind, clause, writer, expected }: Violation,
+  { check, kind, clause, writer, contradictedView }: Violation,
   checklist: Checklist,
 ): void {
   const versionText = `${canonical(value)} of key ${canonical(key)}`;
   const text =
     `operation ${reader.index} (${reader.node}) read ${versionText}, ${clause}`;
   const entries = writer ? [reader, writer] : [reader];
-  const values = expected ? [value, expected.value] : [value];
+  const values = contradictedView ? [value, contradictedView.value] : [value];
   checklist.add(check, keyProblem(kind, entries, text, key, values));
 }

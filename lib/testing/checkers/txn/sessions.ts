@@ -50,6 +50,7 @@ export function addSessionOrders(
     for (const change of reversals) problems.push(reportReversal(key, change));
     if (reversals.length > 0) continue;
     for (const { before, after } of changes) {
+      // A key that no committed transaction wrote has no order to extend.
       orders.get(key)?.add(before.lastValue, after.firstValue);
     }
   }

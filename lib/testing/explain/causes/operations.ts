@@ -131,7 +131,7 @@ function blameOperations(subject: Subject): RuleBlame {
     };
   }
   const [failed] = subject.operations;
-  const hasReply = failed !== undefined && !failed.unanswered;
+  const hasReply = failed !== undefined && failed.unanswered === undefined;
   return { symptom: { kind: hasReply ? "messages" : "silence" } };
 }
 

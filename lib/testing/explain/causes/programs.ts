@@ -68,12 +68,12 @@ const PROGRAM_RULES: Rules<ProgramCause> = {
     ...REPLY_DEFAULTS,
     remedy: { kind: "copy-msg-id" },
     describe({ node, messages: [request, reply] }) {
-      const { in_reply_to: id } = reply.body;
+      const { in_reply_to: inReplyTo } = reply.body;
       return [
         `${node}'s reply to ${formatType(request)} has `,
-        id === undefined
+        inReplyTo === undefined
           ? "no 'in_reply_to'"
-          : `the 'in_reply_to' ${formatValue(id)}`,
+          : `the 'in_reply_to' ${formatValue(inReplyTo)}`,
         `, but the request's 'msg_id' is ${request.body.msg_id}`,
       ];
     },

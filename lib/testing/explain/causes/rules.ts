@@ -48,7 +48,8 @@ export function findCauses<C extends AnyCause>(
 }
 
 /**
- * Runs each detector once. The causes from one detector are ordered by time.
+ * Runs each detector once, even if several rules share it. The causes from one
+ * detector are ordered by time.
  */
 function runDetectors<C extends AnyCause>(
   rules: readonly Rule<C>[],

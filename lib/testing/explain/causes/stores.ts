@@ -118,6 +118,7 @@ function describeOverwrite(cause: Overwrite): Phrase[] {
   );
   const bothWrites =
     say`stored ${latestValue} in ${key}. At ${time}, ${node} overwrote that with ${newValue}`;
+  // `seen` is also `undefined` after a read that found no value.
   const isBlindWrite = seen === undefined && readReply === undefined;
   if (isBlindWrite) {
     const when = crash ? " after its crash" : "";

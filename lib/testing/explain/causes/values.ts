@@ -111,6 +111,7 @@ function describeLostValue(cause: SentValue): Phrase[] {
     ...say`${describeLoss(first)}${laterLosses}. No node tried again`,
   ];
   const senders = new Set(messages.map(({ src }) => src));
+  // If a sender occurs twice, it did retry, so say when the retries stopped.
   const hasRetries = senders.size < messages.length;
   if (hasRetries) phrases.push(...say` after ${at(lastItem(messages).sentMs)}`);
   if (retriedMs !== undefined) phrases.push(...say` until ${at(retriedMs)}`);
@@ -124,13 +125,15 @@ function describeArrival({ node, value, messages }: SentValue): string {
 function describeUnsentValue(cause: MissingValue): Phrase[] {
   const { node, value, operations: [addition], crash } = cause;
   const { code, error } = addition;
+  // `error` also describes timeouts, but only an error reply has a `code`.
+  const hasErrorReply = code !== undefined;
   const [origin, ...others] = listHolders(cause);
   const otherHolders = others.length > MAX_NAMED_NODES
     ? `${others.length} others`
     : joinWithAnd(others);
   const phrases: Phrase[] = [
     `${origin} got ${formatValue(value)}`,
-    code === undefined ? "" : ` and answered with error ${error}`,
+    hasErrorReply ? ` and answered with error ${error}` : "",
     `, but no message with it was sent to ${node}`,
     others.length > 0 ? `, although it reached ${otherHolders}` : "",
   ];

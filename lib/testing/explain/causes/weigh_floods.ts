@@ -1,52 +1,48 @@
 /**
  * Decides whether a flood of messages caused a run's failure or only coincided
- * with it. The result is recorded in two flags: `isUnrelated` if the flood has
- * no link to the failed operations, and `isFact` if the report should present
- * the flood as an observation rather than as the cause.
+ * with it.
  */
 import type { HistoryEntry } from "../../checkers/history.ts";
-import type { AnyCause } from "../detectors/cause.ts";
+import type { Assessment } from "../detectors/cause.ts";
 import type { ForwardingLoop, Storm } from "../detectors/flood.ts";
 import { isStore, type TracedMessage } from "../messages/message.ts";
 import { guessKeyName } from "../messages/relevance.ts";
 import { listInvolvedValues, type Subject } from "../messages/subject.ts";
 import type { WeighOptions } from "./rule.ts";
 
-/**
- * Assesses a loop, in which nodes forward a message forever. Returns a copy
- * with `isUnrelated` and `isFact` filled in.
- */
+/** Assesses a loop, in which nodes forward a message forever. */
 export function weighForwardingLoop(
   loop: ForwardingLoop,
   subject: Subject,
-): AnyCause {
+): ForwardingLoop & Assessment {
   const [failed] = subject.operations;
   // A loop delays all replies, so it can explain any timeout.
-  const hasWrongReply = failed !== undefined && !failed.unanswered;
+  const hasWrongReply = failed !== undefined && !hasTimedOut(failed);
   const isUnrelated = hasWrongReply &&
     !concernsProblem(loop.messages[0], subject);
   return { ...loop, isUnrelated, isFact: isUnrelated };
 }
 
 /**
- * Assesses a storm, in which a node keeps resending a message. Returns a copy
- * with `isUnrelated` and `isFact` filled in, and without the remedy if the
- * storm is only an observation. Returns `undefined` to drop the storm if the
- * run's ratio of messages to requests is not meaningful.
+ * Assesses a storm, in which a node keeps resending a message. Omits the remedy
+ * if the storm is only an observation. Returns `undefined` to drop the storm if
+ * the run's ratio of messages to requests is not meaningful.
  */
 export function weighStorm(
   storm: Storm,
   subject: Subject,
   { isRatioMeaningful }: WeighOptions,
-): AnyCause | undefined {
+): (Storm & Assessment) | undefined {
   if (!isRatioMeaningful) return undefined;
   const [repeated] = storm.messages;
   const isUnrelated = !mayExplainFailure(repeated, subject);
-  // If the message encodes its values, for example as ranges, the storm may
-  // really be a loop. It is then reported without advice.
-  const isFact = isUnrelated || subject.table.mayEncodeValues(repeated);
-  const remedy = isFact ? undefined : storm.remedy;
-  return { ...storm, remedy, isUnrelated, isFact };
+  // Loops are recognized by equal content at each hop. If nodes encode their
+  // values, for example as ranges, the content may differ from hop to hop. The
+  // storm may then be one link of an undetected loop, which needs another remedy.
+  const isOnlyObservation = isUnrelated ||
+    subject.table.mayEncodeValues(repeated);
+  const remedy = isOnlyObservation ? undefined : storm.remedy;
+  return { ...storm, remedy, isUnrelated, isFact: isOnlyObservation };
 }
 
 /**
@@ -62,8 +58,11 @@ function mayExplainFailure(repeated: TracedMessage, subject: Subject): boolean {
   if (isSymptom) return false;
   if (failed === undefined) return true;
   // A storm can delay a reply, but doesn't show why a reply is wrong.
-  const hasTimedOut = failed.unanswered !== undefined;
-  return hasTimedOut && concernsProblem(repeated, subject);
+  return hasTimedOut(failed) && concernsProblem(repeated, subject);
+}
+
+function hasTimedOut({ unanswered }: HistoryEntry): boolean {
+  return unanswered !== undefined;
 }
 
 /**

@@ -56,6 +56,7 @@ export function findArrivalBefore(
     .sort(byArrival);
   const lastArrival = arrived.at(-1);
   if (lastArrival === undefined) return undefined;
+  // A crash between two arrivals may have erased the earlier one's value.
   const firstSinceCrash = arrived.find((carrier) =>
     !table.findCrash(read.node, carrier.arrivedMs, lastArrival.arrivedMs)
   );

@@ -206,16 +206,19 @@ export type ProgramCause =
   | RoundedId
   | UnsyncedRead;
 
-/** A cause in a simulation, or in a test of real programs. */
-export type AnyCause = (Cause | ProgramCause) & {
+/** The relevance of a cause to a run's failure. */
+export interface Assessment {
   /** Whether the cause's messages are unrelated to the failed operations. */
-  isUnrelated?: boolean;
+  isUnrelated: boolean;
   /**
    * Whether to report the cause as a mere observation, because the run doesn't
    * prove that it led to the failure.
    */
-  isFact?: boolean;
-};
+  isFact: boolean;
+}
+
+/** A cause in a simulation, or in a test of real programs. */
+export type AnyCause = (Cause | ProgramCause) & Partial<Assessment>;
 
 /**
  * A suggested fix for a cause. A fix is suggested only if the trace shows that
