@@ -162,6 +162,8 @@ export class CallForm {
     const rule = this.#rules[index];
     const isExtraArgument = rule === undefined;
     if (isExtraArgument) return args[index] === undefined;
+    // An omitted argument differs from an explicit `undefined`, which a kind
+    // such as `ANYTHING` accepts.
     if (index >= args.length) return rule.mayBeMissing;
     const value = args[index];
     if (value === undefined && rule.mayBeMissing) return true;
@@ -175,6 +177,7 @@ export class CallForm {
     if (rule === undefined) {
       return `argument ${index + 1}, ${value}, is one too many: ${fix}`;
     }
+    // `ANYTHING` rejects no value, so the argument can only have been omitted.
     if (rule.kind === ANYTHING) return `'${rule.name}' is missing: ${fix}`;
     return `'${rule.name}' must be ${rule.kind.name}, got ${value}: ${fix}`;
   }

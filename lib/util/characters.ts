@@ -18,6 +18,7 @@ interface Category {
 const CATEGORIES: readonly Category[] = [
   { kind: "quote", pattern: /[\u2018-\u201f]/, name: "a curly quote" },
   { kind: "space", pattern: /[\u00a0\u202f]/, name: "a non-breaking space" },
+  // `\p{Z}` matches any separator, and `(?! )` excludes the plain space.
   { kind: "space", pattern: /(?! )\p{Z}/u, name: "an unusual space" },
   { kind: "invisible", pattern: /\u200b/, name: "a zero-width space" },
   { kind: "invisible", pattern: /\p{Cf}/u, name: "an invisible character" },

@@ -59,7 +59,7 @@ export class DeadlineHeap<Entry extends HeapEntry> {
     if (entry.position === NOT_IN_HEAP) return;
     const last = this.#entries.pop()!;
     const deadline = this.#deadlines.pop()!;
-    if (last !== entry) this.#place(last, deadline, entry.position);
+    if (last !== entry) this.#place(last, deadline, entry.position); // fill the gap
     entry.position = NOT_IN_HEAP;
     if (this.#sizeMax >= MIN_SIZE_TO_SHRINK && this.size < this.#sizeMax / 4) {
       this.#entries = this.#entries.slice();
@@ -99,9 +99,9 @@ export class DeadlineHeap<Entry extends HeapEntry> {
 
   /** Whether an entry comes before the one at a position. */
   #precedes(entry: Entry, deadline: number, position: number): boolean {
-    const other = this.#deadlines[position]!;
-    return deadline < other ||
-      (deadline === other && entry.id < this.#entries[position]!.id);
+    const otherDeadline = this.#deadlines[position]!;
+    return deadline < otherDeadline ||
+      (deadline === otherDeadline && entry.id < this.#entries[position]!.id);
   }
 
   #put(entry: Entry, deadline: number, position: number): void {

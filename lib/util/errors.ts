@@ -164,6 +164,7 @@ function omitReservedFields(fields: object): Readonly<Record<string, unknown>> {
  */
 export function isRpcError(error: unknown): error is RpcError {
   try {
+    // `readonly` isn't enforced at run time, so the fields may have been replaced.
     return error instanceof RpcError && Number.isSafeInteger(error.code) &&
       typeof error.message === "string" && typeof error.details === "object";
   } catch { // for example a revoked proxy

@@ -6,7 +6,8 @@ import { orElse } from "./or_else.ts";
 import { NUMBER_MARK, unmark, WholeFloat } from "./whole_float.ts";
 
 // Every unsafe integer and whole float matches one of these two patterns. Testing
-// them one after the other is faster than a combined pattern.
+// them one after the other is faster than a combined pattern. The smallest
+// unsafe integer, 2^53, has 16 digits.
 const MANY_DIGITS = new RegExp("\\d".repeat(16)); // ten times as fast as \d{16}
 const WHOLE_FLOAT = /\d(?:\.0+(?!\d)|[eE][-+\d])/;
 
@@ -32,7 +33,7 @@ export function parseUnsafeInteger(token: string): bigint | undefined {
  */
 function toExactNumber(token: string): bigint | WholeFloat | undefined {
   if (INTEGER.test(token)) return parseUnsafeInteger(token);
-  const value = Number(token);
+  const value = Number(token); // `NaN` for a string or a brace
   return Number.isInteger(value) ? new WholeFloat(value) : undefined;
 }
 
@@ -60,14 +61,14 @@ export function parseExact(
 ): unknown {
   // Parse the original first to validate it. Marking turns numbers into strings,
   // which would make invalid JSON such as `{1.0: 2}` valid.
-  const plain = JSON.parse(text);
+  const plain: unknown = JSON.parse(text);
   if (parsesExactly(text)) return plain; // fast path
   const marked = text.replace(TOKEN, (token) => {
     if (toExact(token) === undefined) return token;
     return JSON.stringify(NUMBER_MARK + token);
   });
   if (marked === text) return plain; // avoid the slow reviver
-  return JSON.parse(marked, (_key, value) => {
+  return JSON.parse(marked, (_key, value: unknown) => {
     const isMarked = typeof value === "string" && value.startsWith(NUMBER_MARK);
     if (!isMarked) return value;
     // A string of the original text may start with the mark too.

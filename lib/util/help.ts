@@ -161,9 +161,10 @@ export function groupFlags(
 
 /** Returns a flag's syntax, and its description with the default. */
 export function describeFlag(name: string, flag: Flag): Entry {
-  const { value, short, help = "", default: defaultValue = "" } = flag;
+  const { value: placeholder, short, help = "", default: defaultValue = "" } =
+    flag;
   const names = short ? `-${short}, --${name}` : `--${name}`;
-  const syntax = value ? `${names} ${value}` : names;
+  const syntax = placeholder ? `${names} ${placeholder}` : names;
   const hasDefault = defaultValue !== "";
   return [syntax, hasDefault ? `${help} (default ${defaultValue})` : help];
 }

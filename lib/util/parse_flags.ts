@@ -127,8 +127,8 @@ export function parseFlags<T extends Flags>(
 /** Converts a table of flags for `parseArgs`. */
 export function toOptionsConfig(flags: Flags): OptionsConfig {
   const config: OptionsConfig = {};
-  for (const [name, { value, short }] of Object.entries(flags)) {
-    const type = value === undefined ? "boolean" : "string";
+  for (const [name, { value: placeholder, short }] of Object.entries(flags)) {
+    const type = placeholder === undefined ? "boolean" : "string";
     config[name] = short ? { type, short } : { type };
   }
   return config;

@@ -65,6 +65,7 @@ export class Random implements Chooser {
     this.#high0 = (high0 << 24 | low0 >>> 8) ^ xorHigh ^
       (xorHigh << 16 | xorLow >>> 16);
     this.#low0 = (low0 << 24 | high0 >>> 8) ^ xorLow ^ (xorLow << 16);
+    // Rotating by 37 = 32 + 5 swaps the halves, and then rotates by 5.
     this.#high1 = xorLow << 5 | xorHigh >>> 27;
     this.#low1 = xorHigh << 5 | xorLow >>> 27;
     return bits;
@@ -82,6 +83,7 @@ export class Random implements Chooser {
   int(n: number): number {
     if (n <= 1) return 0; // a forced choice draws no number
     // Rejection sampling: discard draws at or above `limit` to avoid modulo bias.
+    // `limit` is a multiple of `n`, so all remainders are equally frequent below it.
     const limit = UINT32_RANGE - UINT32_RANGE % n;
     for (;;) {
       // Shift the signed value into [0, 2^32). `#nextUnsigned` maps the bits
@@ -141,6 +143,8 @@ export class Random implements Chooser {
       // probability e^-x, which is the acceptance rate that the method needs.
       const isAccepted = this.#drawDescendingRun(first) % 2 === 1;
       if (isAccepted) return integerPart + first / UINT32_RANGE;
+      // A round is rejected with probability 1/e. That is also the probability that
+      // an exponential number of at least k reaches k + 1.
     }
   }
 

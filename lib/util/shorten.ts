@@ -79,6 +79,7 @@ function findSecretRangeAt(
     const firstMatch = nearbyText.indexOf(secret);
     if (firstMatch === -1) continue;
     from = Math.min(from, start + firstMatch);
+    // A secret such as "abab" can overlap itself, so the last match may end later.
     to = Math.max(to, start + nearbyText.lastIndexOf(secret) + secret.length);
   }
   return from < to ? { from, to } : undefined;

@@ -147,8 +147,8 @@ export function numberIn(
 ): Parser<number> {
   const numbersByWord = new Map(Object.entries(words));
   return (text, label) => {
-    const named = numbersByWord.get(text);
-    if (named !== undefined) return named;
+    const wordValue = numbersByWord.get(text);
+    if (wordValue !== undefined) return wordValue;
     const value = text.trim() === "" ? NaN : Number(text); // `Number("")` is 0
     const hasForbiddenFraction = whole && !Number.isInteger(value);
     const isInRange = value >= min && value <= max;

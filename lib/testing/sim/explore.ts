@@ -202,6 +202,7 @@ class BreadthFirstSearch {
     for (const [i, action] of system.actions().entries()) {
       // An action can't be undone, so each needs a system of its own.
       if (i > 0) system = this.#recreate(schedule);
+      // Check before skipping known states: the action itself may throw.
       const problem = actAndCheck(system, action);
       if (problem !== undefined) {
         result.counterexample = { schedule: [...schedule, action], problem };
@@ -308,10 +309,10 @@ export function replay(
     if (problem !== undefined) return problem;
     const possible = system.actions();
     if (!possible.includes(action)) {
-      const number = i + 1;
+      const actionNumber = i + 1;
       const choices = possible.join(", ") || "none";
       throw new Error(
-        `Action ${number}, '${action}', is not possible. Possible actions: ${choices}`,
+        `Action ${actionNumber}, '${action}', is not possible. Possible actions: ${choices}`,
       );
     }
     onAction(action);

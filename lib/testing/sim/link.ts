@@ -221,6 +221,7 @@ function checkRun(run: unknown): asserts run is LinkedRun {
       `'workload' must be a string, got ${show(workload)}`,
     );
   }
+  // `checkFields` has rejected unknown fields, so only flags such as `isCalm` remain.
   for (const [name, flag] of Object.entries(flags)) {
     if (typeof flag !== "boolean") {
       throw unreadableLinkError(
@@ -298,6 +299,7 @@ async function transformBytes(
       if (byteCount > maxBytes) {
         throw new RangeError(`it holds more than ${maxBytes} bytes`);
       }
+      // The copy is typed as backed by an `ArrayBuffer`, never a shared one.
       controller.enqueue(new Uint8Array(chunk));
     },
   });

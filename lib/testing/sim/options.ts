@@ -215,6 +215,7 @@ export type FullSimulationOptions =
 export function withDefaults(
   options: SimulationOptions,
 ): FullSimulationOptions {
+  // An explicit `undefined` would overwrite the default in the spread below.
   const given = { ...options };
   for (const [name, value] of Object.entries(options)) {
     if (value === undefined) Reflect.deleteProperty(given, name);

@@ -107,6 +107,8 @@ export class Playback {
     const isWithinLimit = ({ simulation }: Replay) =>
       simulation.steps <= step && simulation.nowMs <= atMs;
     if (!isWithinLimit(this.#currentReplay)) {
+      // A simulation only runs forward, so the latest checkpoint within the limit
+      // takes over as the current replay. Later checkpoints are dropped.
       this.#checkpoints = this.#checkpoints.filter(isWithinLimit);
       this.#currentReplay = this.#checkpoints.pop() ??
         this.#createReplay(this.interventions);
@@ -200,6 +202,8 @@ export class Playback {
     const existing = this.#checkpoints.at(-1 - rank);
     if (existing !== undefined) return existing;
     const added = this.#createReplay(this.interventions);
+    // A new replay is at step 0, so it comes first. That position has the
+    // requested rank, because `prepare` asks for the ranks in ascending order.
     this.#checkpoints.unshift(added);
     return added;
   }

@@ -123,7 +123,8 @@ export async function reduceList(
 ): Promise<boolean> {
   let kept = list;
   for (const size of chunkSizes(list.length)) {
-    // The chunks from this index on have been tried.
+    // The chunks from this index on have been tried. Removing a chunk doesn't
+    // shift the untried items, because they all come before it.
     let end = kept.length;
     while (true) {
       const candidates = omitEachChunk(kept, {
@@ -133,12 +134,13 @@ export async function reduceList(
       });
       if (!isNonEmpty(candidates) || shouldStop()) break;
       const index = await findFirstFailing(candidates);
-      const failing = candidates[index];
+      const failing = candidates[index]; // `undefined` for `NONE_FAILING`
       if (failing === undefined) {
         end -= candidates.length * size;
       } else {
         kept = failing;
-        // The later candidates still contain the removed chunk, so they are redone.
+        // Move past the `index` chunks that must stay, and the removed one. The
+        // later candidates still contain the removed chunk, so they are redone.
         end -= (index + 1) * size;
       }
     }

@@ -254,6 +254,7 @@ export class Simulation {
     }
   }
 
+  /** Runs up to a limit, or to the end if there is none. */
   async #continue(limit: StepLimit | undefined): Promise<void> {
     this.#checkNotRunning();
     this.#isRunning = true;

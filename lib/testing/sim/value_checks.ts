@@ -80,7 +80,7 @@ type FieldChecks = Readonly<Record<string, Check>>;
 /** The rules for validating an object's fields. */
 export interface FieldRules {
   checks: FieldChecks;
-  /** The fields that are checked even if they are `undefined`. */
+  /** The fields whose checks also get `undefined`, so that they can reject it. */
   required?: readonly string[];
   /** The text before a field's name in errors, such as "bytes.". */
   prefix?: string;

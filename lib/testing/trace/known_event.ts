@@ -100,7 +100,10 @@ export type KnownEvent =
 /** The name of a known event, such as "send". */
 export type EventName = KnownEvent["e"];
 
-/** The known event with a given name. */
+/**
+ * The known event with a given name. `Extract` would miss `DeliveryEvent`,
+ * which has two names.
+ */
 type NamedEvent<Name extends EventName> = KnownEvent & { e: Name };
 
 /** Narrows an event by its name. The other fields are not validated. */

@@ -6,7 +6,10 @@
 
 /** Lines are buffered until they have this many UTF-16 code units. */
 const BUFFER_LENGTH = 16_384;
-/** A full buffer is hashed in chunks of at most this many code units. */
+/**
+ * A full buffer is hashed in chunks of at most this many code units. Its last
+ * line usually overshoots `BUFFER_LENGTH`, so a chunk has room to spare.
+ */
 const CHUNK_LENGTH = 2 * BUFFER_LENGTH;
 /** UTF-8 needs at most this many bytes for a UTF-16 code unit. */
 const MAX_BYTES_PER_UNIT = 3;

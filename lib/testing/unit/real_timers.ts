@@ -44,6 +44,7 @@ let areGlobalsPatched = false;
 function patchGlobalTimers(): void {
   if (areGlobalsPatched || context === undefined) return;
   areGlobalsPatched = true;
+  // These shadow the globals, so the wrappers below call the originals.
   const { setTimeout, clearTimeout } = globalThis;
   const ownerByTimer = new Map<TimerHandle, RealTimers>();
   const untrack = (timer: TimerHandle) => {

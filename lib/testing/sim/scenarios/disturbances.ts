@@ -121,11 +121,12 @@ export function withLateMessages(setUp: SetUp, latencyMs: number): SetUp {
     const period = new DisturbedPeriod(node, process);
     addMiddleware(node, (type, handler) => (request, limits) => {
       if (RAFT_TYPES.has(type) && !period.isOver) {
+        // `int` starts at 0, so adding 1 makes every copy late.
         const delayMs = 1 + random.int(MAX_DELAY_FACTOR * latencyMs);
         node.after(delayMs, () => void handler(request, limits));
         const isHeldBack = type === "appendEntries" &&
           random.chance(HOLD_BACK_PROBABILITY);
-        if (isHeldBack) return;
+        if (isHeldBack) return; // only the delayed call above handles it
       }
       return handler(request, limits);
     });

@@ -97,6 +97,8 @@ function createCalmSetUp(
   run: LinkedRun,
   scenario: Scenario,
 ): SetUp {
+  // The scenario's own set-up may pick `callbacksWithPromises`, whose timeouts
+  // are random.
   if (run.workload === "callbacks") return callbacks;
   if (!RAFT_WORKLOADS.has(run.workload)) return scenario.setUp;
   return createReplicaSetUp(run.workload, {

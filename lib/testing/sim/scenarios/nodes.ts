@@ -49,6 +49,7 @@ export function callbacksWithPromises(node: Node): void {
 export function linKvProxy(node: AnyNode): void {
   for (const type of ["read", "write", "cas"]) {
     node.on(type, async ({ body }) => {
+      // Drop the client's `msg_id`: the RPC gets its own.
       const { msg_id: _, ...request } = body;
       const { value } = await node.rpc("lin-kv", request);
       return type === "read" ? { value } : {};
@@ -68,6 +69,7 @@ export function txnListAppendProxy(node: Node<TxnListAppendProtocol>): void {
     await database.update("lists", (storedLists = []) => {
       const lists = new Map(storedLists);
       completedTxn = body.txn.map(([action, key, value]) => {
+        // "r" reads a whole list. The only other action appends to one.
         const list = lists.get(key);
         if (action === "r") return [action, key, list ?? null];
         lists.set(key, [...list ?? [], value]);

@@ -103,10 +103,10 @@ export function createReplicaSetUp(
 function ignoreDuplicateRequests(node: AnyNode): void {
   const seenRequestIds = new Set<string>();
   addMiddleware(node, (_type, handler) => (request, limits) => {
-    const id = `${request.src} ${request.body.msg_id}`;
+    const requestId = `${request.src} ${request.body.msg_id}`;
     const isFromClient = !node.nodeIds.includes(request.src);
-    if (isFromClient && seenRequestIds.has(id)) return;
-    seenRequestIds.add(id);
+    if (isFromClient && seenRequestIds.has(requestId)) return;
+    seenRequestIds.add(requestId);
     return handler(request, limits);
   });
 }
@@ -161,5 +161,7 @@ function middleOfQuietPeriod(run: LinkedOptions): number {
     recoveryMs = SIMULATION_DEFAULTS.recoveryMs,
     quietMs = SIMULATION_DEFAULTS.quietMs,
   } = run;
-  return durationMs + recoveryMs + quietMs / 2;
+  // Some nodes may stay faulty throughout the recovery period.
+  const faultsOverAtMs = durationMs + recoveryMs;
+  return faultsOverAtMs + quietMs / 2;
 }

@@ -64,11 +64,11 @@ const CALLBACK_STYLE_PROBABILITY = 0.5;
  */
 function allowLossInCrashes(
   workload: Workload,
-  check: typeof checkSet,
+  checkReads: typeof checkSet | typeof checkCounter,
 ): Workload {
   return {
     ...workload,
-    check: (history) => check(history, { inMemory: true }),
+    check: (history) => checkReads(history, { inMemory: true }),
     checkStored: (history) => workload.check(history),
   };
 }

@@ -43,7 +43,7 @@ function snapshotReplica(
     term: raft.currentTerm,
     commitIndex: raft.commitIndex,
     lastIndex: log.lastIndex,
-    snapshotIndex: log.snapshot.index,
+    snapshotIndex: log.snapshot.index, // Raft's snapshot: the compacted entries
     entries: lastEntries(raft),
   };
   if (votedFor !== undefined) snapshot.votedFor = serverOf(votedFor);
@@ -55,6 +55,7 @@ function snapshotReplica(
     }));
   } else {
     snapshot.election = {
+      // Raft counts whole ticks, so subtract the elapsed part of the current one.
       leftMs: Math.max(0, raft.electionTicksLeft * tickMs - sinceTickMs),
       ofMs: raft.electionTimeoutTicks * tickMs,
     };
