@@ -102,7 +102,7 @@ export class FileJournal implements Journal {
     this.#assertUnchanged();
     const tempPath = `${this.#path}.new`;
     this.#writeLine(tempPath, "w", line);
-    this.#assertUnchanged();
+    this.#assertUnchanged(); // again, because syncing to disk takes time
     withPermissionHint(() => renameSync(tempPath, this.#path));
     this.#version = this.#readVersion();
     // Sync the directory, or a power cut could undo the rename. Windows can't open
@@ -127,6 +127,7 @@ export class FileJournal implements Journal {
       withPermissionHint(() => renameSync(this.#path, backupPath));
       if (this.#version) this.#version.isSetAside = true;
     } else {
+      // Copy instead of renaming, so that the journal exists at every moment.
       withPermissionHint(() => copyFileSync(this.#path, backupPath));
       syncToDisk(backupPath, "r+"); // on Windows, fsync needs write access
       this.replace(line);

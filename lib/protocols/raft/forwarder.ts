@@ -99,6 +99,7 @@ export class Forwarder {
       (limits) => this.#attempt(createRequest, unavailableError, limits),
       { ...options, ...RETRY_DELAYS_MS, totalMs: requestTimeoutMs, retryIf },
     );
+    // The state machine's errors arrive as results, so that they are not retried.
     if ("code" in result) throw new RpcError(result.code, result.text);
     return result.value;
   }

@@ -98,16 +98,16 @@ export class Founding {
       }
     }
     const blankIds = new Set([nodeId]);
-    const clusters = new Set<string>();
+    const founderLists = new Set<string>();
     for (const peer of peers) {
-      if (peer.founders) clusters.add(peer.founders.join());
+      if (peer.founders) founderLists.add(peer.founders.join());
       else blankIds.add(peer.nodeId);
     }
     const awaited = joinWithAnd(nodeIds.filter((id) => !blankIds.has(id)));
-    if (clusters.size > 1) {
+    if (founderLists.size > 1) {
       return `${nodeId} has no data, and ${awaited} are not in one cluster`;
     }
-    if (clusters.size === 1) {
+    if (founderLists.size === 1) {
       return `${nodeId} has no data, and waits for ${awaited} to elect a leader`;
     }
     if (awaited) {
@@ -172,6 +172,7 @@ export class Founding {
     // next tick.
     const { candidates } = this.#buildIntroduction();
     const knowsAllCandidates = candidates.length === this.#node.nodeIds.length;
+    // A blank node always lists at least itself.
     const isInCluster = candidates.length === 0;
     const hasChanged = !isSameList(candidates, candidatesBefore);
     if (hasChanged && (knowsAllCandidates || isInCluster)) {

@@ -40,6 +40,7 @@ export function toRaftState(
     isMember: members.includes(member),
     role: "follower",
     term: stored.currentTerm,
+    // The commit index isn't stored, but a snapshot covers only committed entries.
     commitIndex: snapshot.index,
   };
 }

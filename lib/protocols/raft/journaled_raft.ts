@@ -107,7 +107,7 @@ export class JournaledRaft {
 
   /** The cluster's initial configuration; empty until the node joins a cluster. */
   get founders(): readonly Member[] {
-    this.open();
+    this.open(); // sets `#founders`
     return this.#founders;
   }
 
@@ -201,6 +201,7 @@ export class JournaledRaft {
     this.#storage = storage;
     this.#startCount = storage.starts;
     this.#firstTermSinceStart = storage.stored.currentTerm + 1;
+    // The stored id and founders take precedence, unless the journal was empty.
     return this.#createRaft(storage.id, storage.founders, storage.stored);
   }
 

@@ -172,32 +172,34 @@ export class LeaderRequests {
       if (command && this.#mayHaveAccepted(command, term)) {
         throw maybeApplied(text);
       }
+      // The forwarding node trusts a refusal only from the member that it
+      // addressed.
       throw notApplied(text, { refusedBy: raft.id });
     }
     if (command === undefined) return this.#acceptQuery(raft, query);
     return this.#acceptCommand(raft, command);
   }
 
-  #acceptQuery(leader: Raft, query: unknown): Promise<Result> {
-    const id = leader.read();
-    if (id === undefined) throw notApplied(`${leader.id} does not lead`);
+  #acceptQuery(raft: Raft, query: unknown): Promise<Result> {
+    const id = raft.read();
+    if (id === undefined) throw notApplied(`${raft.id} does not lead`);
     const answer = deferred<Result>();
     this.#pendingQueries.set(id, { query, answer });
     this.#onAccept();
     return answer.promise;
   }
 
-  #acceptCommand(leader: Raft, command: SessionCommand): Promise<Result> {
+  #acceptCommand(raft: Raft, command: SessionCommand): Promise<Result> {
     const key = keyOf(command);
     const duplicate = this.#pendingCommands.get(key);
     if (duplicate) return duplicate.promise;
     // A session is named after a member, and lasts as long as its membership.
-    const hasSession = leader.log.members.includes(command.session);
-    const index = hasSession ? leader.propose(command) : undefined;
+    const hasSession = raft.log.members.includes(command.session);
+    const index = hasSession ? raft.propose(command) : undefined;
     if (index === undefined) {
       // The error is indefinite: a duplicate of this request may yet be accepted in
       // this term.
-      throw maybeApplied(`${leader.id} does not accept commands now`);
+      throw maybeApplied(`${raft.id} does not accept commands now`);
     }
     const answer = deferred<Result>();
     this.#pendingCommands.set(key, answer);

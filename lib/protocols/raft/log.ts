@@ -119,11 +119,11 @@ export class Log {
       to - this.firstIndex + 1,
     );
     if (maxChars === Infinity) return entries;
-    let size = 0;
+    let totalChars = 0;
     let count = 0;
     for (const entry of entries) {
-      size += sizeOf(entry);
-      if (size > maxChars && count > 0) return entries.slice(0, count);
+      totalChars += sizeOf(entry);
+      if (totalChars > maxChars && count > 0) return entries.slice(0, count);
       count++;
     }
     return entries;

@@ -76,8 +76,9 @@ export class Progress {
   recordMatch(index: number): void {
     this.matchIndex = Math.max(this.matchIndex, index);
     this.nextIndex = Math.max(this.nextIndex, this.matchIndex + 1);
-    // Acknowledged messages are no longer in flight. Also drop a probe that
-    // extends to `nextIndex` or beyond, because its entries will be sent again.
+    // Acknowledged messages are no longer in flight. A probe doesn't advance
+    // `nextIndex`, so it may extend to that index or beyond. Drop such a probe too,
+    // because its entries will be sent again.
     this.#inFlightLastIndexes = this.#inFlightLastIndexes.filter((last) =>
       last > this.matchIndex && last < this.nextIndex
     );

@@ -142,6 +142,7 @@ export class Raft {
   #leaderCommit = 0;
   #lastApplied = 0;
   // The timeout and the three `Elapsed` fields count ticks.
+  /** A leader reuses this timer to check periodically for an active majority. */
   #electionElapsed = 0;
   #electionTimeout = 0;
   #votes: Map<Member, boolean> = new Map();
@@ -360,8 +361,9 @@ export class Raft {
       joiner,
       () => new Progress(1, this.#options.maxInFlight),
     );
-    // The joiner must catch up first (§4.2.1 of the thesis). The target index is
-    // fixed, because a slow server might never reach a moving target.
+    // The joiner must catch up first (§4.2.1 of the thesis). The target starts at
+    // `Infinity` and `agreedIndex` only grows, so the first call fixes the target.
+    // A slow server might never reach a moving one.
     progress.catchUpIndex = Math.min(progress.catchUpIndex, this.agreedIndex);
     if (progress.matchIndex < progress.catchUpIndex) return;
     this.#changeMembers([...members, joiner]);
@@ -805,6 +807,8 @@ export class Raft {
     // Entries of later terms can't match. The search also ends at the start of the log.
     let index = prevLogIndex - 1;
     while ((this.#log.termAt(index) ?? NO_TERM) > conflictTerm) index--;
+    // If this log also has entries of `conflictTerm`, the logs match up to the last
+    // of them. Otherwise skip all of the follower's entries of that term as well.
     return this.#log.termAt(index) === conflictTerm
       ? index + 1
       : Math.min(conflictIndex, index + 1);
@@ -1084,6 +1088,7 @@ export class Raft {
     for (const member of members) {
       if (member === this.id || this.#progress.has(member)) continue;
       const { maxInFlight } = this.#options;
+      // Replication starts with the entry that was just appended.
       this.#progress.set(member, new Progress(lastIndex, maxInFlight));
     }
   }

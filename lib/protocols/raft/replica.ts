@@ -194,6 +194,8 @@ export class Replica<Command, Query> {
     if (!raft.log.members.includes(session)) {
       throw notApplied(`${session} is not a member of the cluster yet`);
     }
+    // A session outlives a restart with a journal, but `number` starts at 0 again.
+    // The offset keeps new commands from being mistaken for duplicates.
     const rangeStart = (startCount - 1) * COMMANDS_PER_PROCESS;
     const [oldestUnsettled = number] = this.#unsettledNumbers;
     const numbers = {

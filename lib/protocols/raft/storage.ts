@@ -85,6 +85,7 @@ export class RaftStorage {
       starts: 0,
       node: owner,
       member,
+      // Omitting the default founders lets `#rewriteJournal` use the older format.
       founders: isSameList(founders, defaultFounders) ? undefined : founders,
       currentTerm: 0,
       snapshot: log.snapshot,
@@ -184,8 +185,8 @@ export class RaftStorage {
   }
 }
 
-function formatOwner(id: string, nodeIds: readonly string[]): string {
-  return `${id} of ${nodeIds.toSorted().join(",")}`;
+function formatOwner(nodeId: string, nodeIds: readonly string[]): string {
+  return `${nodeId} of ${nodeIds.toSorted().join(",")}`;
 }
 
 /** Returns the node that a journal belongs to. Throws if its first line is damaged. */

@@ -12,7 +12,7 @@ import type { AnyNode, SendBody } from "../../core/node/node.ts";
  * - `echo` replies with the field `echo`.
  * - `pending_count` replies with the number of pending callbacks.
  * - `send_fire_forget` sends `payload` to the node `target` as an RPC, and replies
- *   without waiting for the result.
+ *   at once with the number of pending callbacks, including the new one.
  * - `stats` replies with the node's statistics.
  */
 export function callbacks(node: AnyNode): void {

@@ -41,6 +41,9 @@ export class Log {
   nextOffset(nodeId: string): number {
     const nodeCount = this.#nodeIds.length;
     const promised = this.promisedOffset(nodeId);
+    // Each round of `nodeCount` offsets has one offset per node. Take the node's
+    // offset in the round that contains `promised`, or in the next round if the
+    // promise rules that offset out.
     const roundStart = promised - promised % nodeCount;
     const offset = roundStart + this.#nodeIds.indexOf(nodeId);
     return offset < promised ? offset + nodeCount : offset;

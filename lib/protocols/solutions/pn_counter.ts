@@ -5,7 +5,7 @@ import { star } from "../peers/topology.ts";
 import { show } from "../../core/rpc/message.ts";
 import type { AnyNode } from "../../core/node/node.ts";
 
-/** The sums of one process's increases and decreases. Both only grow. */
+/** The sums of one process's increases and decreases. Both are magnitudes, and only grow. */
 type Sums = readonly [increases: number, decreases: number];
 
 /** Sums keyed by process id. A node gets a new process id each time it restarts. */
@@ -92,6 +92,8 @@ function mergeSums(
       Math.max(increases, knownIncreases),
       Math.max(decreases, knownDecreases),
     ]);
+    // A process is the only writer of its sums, so a pair that is higher in one sum
+    // is no lower in the other. `sums` therefore equals the stored maximum.
     raised.push([processId, sums]);
   }
   return raised.length > 0 ? Object.fromEntries(raised) : undefined;

@@ -64,7 +64,10 @@ export function replicatedKafka(
   });
 }
 
-/** Creates the replicated state. A message's offset is its index in its log. */
+/**
+ * Creates the replicated state. A message's offset is its index in its log. The
+ * results of commands and queries are the bodies of the replies to clients.
+ */
 function createLogStateMachine(): StateMachine<Command, Query> {
   let logs = new Map<string, unknown[]>();
   let committed = new Map<string, number>();

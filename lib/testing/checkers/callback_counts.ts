@@ -100,6 +100,11 @@ export function classifyRpcs(
   return count;
 }
 
+/**
+ * Whether a callback can't have expired by `timeMs`. The node registered it at an
+ * unknown time during the trigger. To give the node the benefit of the doubt, this
+ * counts from the trigger's start, whereas `removalDeadline` counts from its end.
+ */
 function isTooYoungToExpire({ trigger }: Rpc, timeMs: number): boolean {
   return timeMs < trigger.invokedAt + MIN_LIFETIME_MS;
 }

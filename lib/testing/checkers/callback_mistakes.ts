@@ -82,6 +82,8 @@ function explainHighCount(
     const text = `${fact}: answered RPCs are not removed`;
     return keptCallbackProblem(wrong, sortedByReplyTime, text);
   }
+  // Answered RPCs remain suspects if they alone could make up the excess, and no
+  // count proves that replies remove callbacks.
   const mayKeepAnswered = excessOf(wrong) <= answered.length &&
     !counts.some(showsRemovalByReply);
   if (mayKeepAnswered) {
@@ -115,10 +117,10 @@ function describeStoppedReaper(
   const last = lastItem(counts);
   const msUntilLast = ({ entry }: CallbackCount) =>
     last.entry.invokedAt - entry.completedAt;
-  const keepsAllExpired = counts.every(({ reportedCount, expired }) =>
+  const mayKeepAllExpired = counts.every(({ reportedCount, expired }) =>
     reportedCount >= expired.length
   );
-  if (keepsAllExpired) {
+  if (mayKeepAllExpired) {
     const duration = formatSeconds(msUntilLast(counts[0]));
     return `expired callbacks are never removed, or only after more than ${duration}`;
   }
@@ -156,7 +158,8 @@ function guessLowCountReason(
   const hadExtraReply = rpcs.some((rpc) =>
     hasExtraReplyBefore(rpc, wrong.entry.completedAt)
   );
-  // A timeout this short would have caused a low count before any extra reply.
+  // A timeout this short would have caused a low count before any extra reply. If
+  // the first low count follows such a reply, the reply is the likelier cause.
   if (hadExtraReply && ageMs < CLEARLY_EARLY_MS) {
     return "a late or repeated reply lowers the count, although its callback has gone";
   }
