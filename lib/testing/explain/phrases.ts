@@ -62,7 +62,8 @@ export function formatSeconds(ms: number): string {
 /** Formats a time in seconds with three decimals, such as "0.042 s". */
 export function formatPreciseSeconds(ms: number): string {
   if (!Number.isFinite(ms)) return `${ms} s`;
-  // Inserting the decimal point by hand is five times as fast as `toFixed`.
+  // Inserting the decimal point by hand is five times as fast as `toFixed`. The
+  // padding leaves a digit before the point: 42 becomes "0042".
   const digits = String(Math.round(Math.abs(ms))).padStart(4, "0");
   const sign = ms < 0 ? "-" : "";
   return `${sign}${digits.slice(0, -3)}.${digits.slice(-3)} s`;

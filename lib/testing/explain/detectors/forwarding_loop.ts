@@ -141,6 +141,8 @@ function findFirstRound(
   if (pairing.kind !== "loop") return undefined;
 
   const { hops, closingHop } = pairing;
+  // `closingHop` proves the loop only after many copies. Report the earliest
+  // round instead, which shows how the loop began.
   const round = hops.map(traceRound).find((traced) => traced !== undefined);
   if (round === undefined) return undefined;
   const mayBeGossip = round.length <= MAX_TIMER_NODES &&
@@ -185,6 +187,7 @@ function pairCopies(
     }
     link.position++;
     pairedCount++;
+    // A late copy uses up an arrival but lowers the share of forwarded copies.
     if (sentMs - received.message.arrivedMs > MAX_FORWARDING_DELAY_MS) continue;
 
     hop.previous = received;

@@ -78,7 +78,8 @@ function listExchanges(table: MessageTable): Exchange[] {
 
 /**
  * Returns the first input that reached the node within {@linkcode REACTION_MS}
- * before it sent `reply`, provided that the input came from a client.
+ * before it sent `reply`, provided that the input came from a client. The node
+ * may have had good reason to wait for a message from a peer or a service.
  */
 function findTrigger(
   reply: TracedMessage,

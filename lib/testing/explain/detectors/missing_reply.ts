@@ -81,10 +81,15 @@ export function explainMissingReply(
   // The reply may be in the part of the run that was not recorded.
   if (isTruncated) return undefined;
 
-  const lastRpc = findLastRpc(request, table);
-  if (lastRpc) {
-    return { ...evidence, kind: "waiting", messages: [request, ...lastRpc] };
+  const rpcExchange = findLastRpc(request, table);
+  if (rpcExchange) {
+    return {
+      ...evidence,
+      kind: "waiting",
+      messages: [request, ...rpcExchange],
+    };
   }
+  // Times can be equal, so check the send order as well.
   const hasSentMore = table.messages.some((output) =>
     output.src === node && isSentBefore(request, output) &&
     output.sentMs >= arrivedMs

@@ -258,6 +258,8 @@ function isStillSpreading(
   );
   if (lastToNewNode === undefined) return false;
   const { sentMs } = lastToNewNode;
+  // Every value reaches some nodes right after its addition, even if it then
+  // gets stuck. Only later progress shows that it is spreading slowly.
   const isLongAfterAddition = sentMs > addition.invokedAt + SPREADING_WINDOW_MS;
   const isRecent = sentMs > read.invokedAt - SPREADING_WINDOW_MS;
   return isLongAfterAddition && isRecent;

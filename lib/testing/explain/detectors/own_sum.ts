@@ -44,6 +44,7 @@ export function findOwnSum(subject: Subject): OwnSum | undefined {
 
 /** Whether an operation adds a non-zero amount to the counter. */
 function changesSum({ value }: HistoryEntry): boolean {
+  // A read has no `value`.
   return (value ?? 0) !== 0;
 }
 

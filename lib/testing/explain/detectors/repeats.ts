@@ -57,7 +57,8 @@ function findTimerInterval(copies: Copies): number | undefined {
   // Bursts also have a steady median gap. Recognize them by the pauses between
   // bursts, which take up more than half of the total time.
   const spanMs = lastItem(copies).sentMs - copies[0].sentMs;
-  const hasLongPauses = intervalMs * copies.length < spanMs / 2;
+  const spanWithoutPausesMs = intervalMs * copies.length;
+  const hasLongPauses = spanWithoutPausesMs < spanMs / 2;
   const mayBeBursts = spanMs < MIN_SPAN_MS || hasLongPauses;
   return mayBeBursts ? undefined : intervalMs;
 }

@@ -23,6 +23,7 @@ export function findReusedId({ table }: Subject): ReusedId | undefined {
   for (const request of listRequests(table)) {
     const { src: node, sentMs: atMs } = request;
     const earlier = lastRequestById.get(request);
+    // The first argument supplies the key, and the second is the value.
     lastRequestById.set(request, request);
     if (!earlier || mayBeRetry(earlier, request, table)) continue;
     // A restart may reset the node's id counter.

@@ -49,6 +49,8 @@ export function findLoopEndingIn(
   if (!isInternal(last) || isReply(last)) return undefined;
   const earlierCopies = traceBackToClient(last, table, contentOf);
   if (earlierCopies === undefined) return undefined;
+  // Count rounds from the sender of `last`. Each earlier copy that this node
+  // sent has since come back to it, and `last` starts the next round.
   const startsRound = ({ src }: TracedMessage) => src === last.src;
   const completedRounds = earlierCopies.filter(startsRound).length;
   if (completedRounds < MIN_ROUNDS) return undefined;

@@ -97,8 +97,8 @@ function explainErrorLoop(table: MessageTable): ForwardingLoop | undefined {
   // Leave out ordinary requests that failed, and the errors that answer them.
   // They are not part of a loop.
   const suspects = table.internal.filter((message) => {
-    const request = table.requestAnsweredBy(message) ?? message;
-    return isError(request) || !table.errorOf(request);
+    const exchangeStart = table.requestAnsweredBy(message) ?? message;
+    return isError(exchangeStart) || !table.errorOf(exchangeStart);
   });
   const errors = findErrorLoop(suspects, isError);
   if (errors === undefined) return undefined;
@@ -185,6 +185,8 @@ function isBusy(node: string, table: MessageTable): boolean {
   const traffic = table.internal.filter(({ src, dest }) =>
     src === node || dest === node
   );
+  // Slide a window of `messageCount + 1` messages over the traffic, which is in
+  // send order, and look for one that fits into the period.
   return traffic.some((earlier, i) => {
     const later = traffic[i + BUSY_THRESHOLD.messageCount];
     return later !== undefined &&

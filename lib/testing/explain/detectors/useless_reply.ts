@@ -37,6 +37,8 @@ function explainLateReply(
   if (!hasArrived(reply) || !hasSuccessType(reply, request)) return undefined;
   const { src: node, sentMs } = reply;
   if (table.hadFault(node, request.sentMs, sentMs)) return undefined;
+  // A program typically exits when its stdin closes, and flushes its output. A
+  // reply that appears just then was probably waiting in a buffer.
   const followsEndOfInput = table.pipeEvents.some((event) =>
     event.e === "eof" && event.node === node &&
     event.t <= sentMs && sentMs < event.t + FLUSH_WINDOW_MS

@@ -90,19 +90,25 @@ function remedyForLateRetry(
   return { kind: "repeat-on-timer", node, ms: idleMs };
 }
 
-/** Recognizes a node that tried several times, and then stopped. */
+/**
+ * Recognizes a node that tried several times, and then stopped.
+ *
+ * @param tries At least two lost messages from the node, ending with `lastTry`.
+ */
 function remedyForGivingUp(
   lastTry: TracedMessage,
   tries: readonly TracedMessage[],
   readMs: number,
   table: MessageTable,
 ): Remedy | undefined {
+  // A node that backs off may still be waiting to retry. It has given up only
+  // if its silence until the read is longer than backoff can explain.
   const longestGapMs = measureGaps(tries).reduce((a, b) => Math.max(a, b));
-  const longestWaitMs = Math.max(
+  const maxPlausibleWaitMs = Math.max(
     MAX_RETRY_WAIT_MS,
     MAX_BACKOFF_FACTOR * longestGapMs,
   );
-  if (readMs - lastTry.sentMs < longestWaitMs) return undefined;
+  if (readMs - lastTry.sentMs < maxPlausibleWaitMs) return undefined;
   return {
     kind: "keep-repeating",
     node: lastTry.src,

@@ -69,6 +69,7 @@ export class AddedValues {
   #add(request: TracedMessage, value: unknown): void {
     if (isCollection(value)) this.#hasCollections = true;
     const key = isCollection(value) ? canonical(value) : `${value}`;
+    // A value that is added again keeps its rank, so ranks can have gaps.
     const rank = this.#rankByValue[key] ?? this.requests.length;
     this.#rankByValue[key] = rank;
     this.requests.push({ message: request, parts: [rank] });

@@ -81,7 +81,8 @@ export function hasSingleValues({ cells }: Candidate): boolean {
 
 /**
  * Whether a field counts a sender's messages from 0 or 1, in total or per
- * receiver. Only the first rank in each cell is compared.
+ * receiver. Only the first rank in each cell is compared. Ranks can stand in
+ * for the field's numbers, on the assumption that clients add 0, 1, 2, etc.
  */
 export function isSequenceNumber({ cells }: Candidate): boolean {
   const [start] = cells[0].parts;
@@ -171,7 +172,8 @@ function isTrivialSubset(
 ): boolean {
   const isConstant = candidate.ranks.size === 1;
   // A count has no gaps. One rank may be missing, because it may start at 1.
-  const isCount = candidate.ranks.size >= candidate.rankLimit - 1;
+  const missingRankCount = candidate.rankLimit - candidate.ranks.size;
+  const isCount = missingRankCount <= 1;
   if (!isConstant && !isCount) return false;
   return isProperSubset(candidate.ranks, rival.ranks);
 }

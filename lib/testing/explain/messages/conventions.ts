@@ -32,6 +32,7 @@ export function findAcknowledgementTypes(
 
   const triggersByLink = groupBy(triggers.sort(byArrival), linkOf);
   return selectTypes(messages, (messagesOfType) => {
+    // Group the answers by the link on which their triggers must have come.
     const answersByLink = groupBy(messagesOfType, reverseLinkOf);
     return [...answersByLink].every(([link, answers]) =>
       allHaveTriggers(answers, triggersByLink.get(link) ?? [])

@@ -19,8 +19,8 @@ import { HEADER_FIELDS, isCollection } from "./relevance.ts";
 
 /** A field whose path is longer than this is not split any further. */
 const MAX_DEPTH = 12;
-/** Once a field has more steps than this, each new key counts as a map key. */
-const MAX_STEPS = 64;
+/** Once a field has more subfields than this, new keys count as map keys. */
+const MAX_SUBFIELDS = 64;
 /** A shorter list is never treated as a tuple. */
 const MIN_TUPLE_LENGTH = 2;
 /** A longer list is never treated as a tuple. */
@@ -117,7 +117,7 @@ function splitOneLevel(
   function isMapEntry(key: string, value: unknown): boolean {
     const isKnownProperty = steps.has(`.${key}`);
     if (isKnownProperty) return false;
-    if (isNumeric(key) || steps.size > MAX_STEPS) return true;
+    if (isNumeric(key) || steps.size > MAX_SUBFIELDS) return true;
     // In a vector clock such as `{ n1: 3 }`, each node's number is its own
     // field.
     return isData(key) && !isNumeric(value);
@@ -159,6 +159,8 @@ function addParts(
   parts: unknown[],
 ): void {
   if (parts.length === 0) return;
+  // Messages are split one after another, so only the last cell can be this
+  // message's.
   const lastCell = steps.get(step)?.at(-1);
   if (lastCell?.message === message) {
     for (const part of parts) lastCell.parts.push(part);

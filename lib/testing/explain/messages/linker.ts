@@ -107,6 +107,7 @@ export class Linker<Value> {
     const { in_reply_to: id, type } = body;
     if (id == null) return undefined;
     const key = normalizeId(id);
+    // The request travelled in the opposite direction, from `dest` to `src`.
     const request = this.#lookUp(dest, src, key);
     // A client doesn't accept "1" in reply to 1.
     const isExactId = key === id;

@@ -232,6 +232,7 @@ export class Links {
       this.internal.push(message);
       this.internalIds.add(src).add(dest);
     }
+    // The second argument is the value that the linker returns for a reply.
     const request = this.#linker.add(message, message);
     if (request) {
       request.reply ??= m;

@@ -114,6 +114,7 @@ export function reverseLinkOf({ src, dest }: Endpoints): string {
 
 /** Orders messages by first arrival, and then by send order. */
 export function byArrival(a: TracedMessage, b: TracedMessage): number {
+  // If neither arrived, the difference is `NaN`, which `||` treats as a tie.
   return a.arrivedMs - b.arrivedMs || a.m - b.m;
 }
 

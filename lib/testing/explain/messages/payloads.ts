@@ -117,7 +117,8 @@ function areConsecutive(distinct: readonly number[]): boolean {
 /**
  * Whether a field counts hops, rather than attempts. Both kinds of count start
  * at the same number for every payload. But only a hop count can have the same
- * number twice for one payload on one link.
+ * number twice for one payload on one link, because a retry increases the
+ * number of attempts and not the number of hops.
  */
 function behavesLikeHopCount(
   { cells }: Field,
@@ -205,6 +206,7 @@ function isCounter(field: Field, clientNumberCount: number): boolean {
     // A list that only rearranges the same items has no new state.
     const stateCount = Math.min(versions.size, distinctParts(cells).size);
     const exceedsClientInput = stateCount > maxDataStates;
+    // A clock may tick only once per ms, so messages within one ms count once.
     const changesOften = stateCount > sendTimesMs.size / 2;
     return exceedsClientInput && changesOften;
   });

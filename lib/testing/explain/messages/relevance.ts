@@ -80,6 +80,7 @@ export function containsUnderKey(
   function occursInList(items: unknown[]): boolean {
     return items.some((item, i) => {
       if (isCollection(item)) return occursIn(item);
+      // In a list, a value follows its key, as in `["w", 9, 16]`.
       return isKey(item) && items.slice(i + 1).some(hasValue);
     });
   }

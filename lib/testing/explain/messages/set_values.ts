@@ -146,6 +146,7 @@ export class SetValues {
     const likely = candidates.filter((candidate) =>
       !this.#looksLikeBookkeeping(candidate)
     );
+    // `likely` is a subset of `widest.candidates`, so the lengths suffice.
     const hasDropped = likely.length < widest.candidates.length;
     const narrow = hasDropped ? this.#buildHypothesis(likely) : widest;
     if (narrow.explainsReads) return narrow;
@@ -164,6 +165,7 @@ export class SetValues {
   #looksLikeBookkeeping(candidate: Candidate): boolean {
     const { cells, rankLimit } = candidate;
     const lastMessage = lastItem(cells).message;
+    // Ranks start at 0, so the nth value has the rank n - 1.
     const addedAtLeast = (count: number) =>
       this.#added.wasAddedBefore(count - 1, lastMessage.m);
     // The field only ever holds the first `rankLimit` values. Compare that with

@@ -72,6 +72,7 @@ function findRoute(
     keptMs: roundToMicroseconds(sentMs - reachedMs(src)),
     travelMs: roundToMicroseconds(arrivedMs - sentMs),
   }));
+  // A route without hops, as in a one-node cluster, starts where it ends.
   const firstNode = hops[0]?.src ?? lastNode;
   const startMs = reachedMs(firstNode);
   const totalMs = roundToMicroseconds(reachedMs(lastNode) - startMs);

@@ -111,6 +111,9 @@ export class MessageTable extends Links {
    */
   mayEncodeValues(message: TracedMessage): boolean {
     const { isTraceable, valueFields, firstArrivals } = this.values;
+    // `isTraceable` also holds if no read returned a value from another node.
+    // Encoding is then still possible if clients added values that no field
+    // carries.
     const hasDeliveredValues = firstArrivals.size > 0;
     const lacksValueFields = hasDeliveredValues && valueFields.length === 0;
     const hasUntracedValues = !isTraceable || lacksValueFields;

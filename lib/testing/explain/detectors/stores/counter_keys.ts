@@ -70,6 +70,8 @@ function findConsultedKeys(
     accesses.filter(isChange),
     ({ storeKey }) => storeKey,
   );
+  // The lookups decide which keys count. The values come from the node's writes
+  // too, because it may have updated a key after reading it.
   return selectLastPerKey(ownAccesses)
     .filter(({ storeKey }) => storeKeys.has(storeKey))
     .map(({ storeKey, value }) => ({

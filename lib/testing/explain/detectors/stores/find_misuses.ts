@@ -21,16 +21,17 @@ import { isAboutCounter } from "./versions.ts";
  */
 export function findStoreMisuses(subject: Subject): StoreMisuse[] {
   const { operations, history, table } = subject;
-  const [failed] = operations;
+  const [wrongOperation] = operations;
   // These misuses explain wrong results, not errors or timeouts.
-  if (failed?.status !== "ok") return [];
+  if (wrongOperation?.status !== "ok") return [];
 
   const accesses = replayStores(table);
-  const counterAccesses = overcountsGrowOnlySum(failed, subject)
+  const counterAccesses = overcountsGrowOnlySum(wrongOperation, subject)
     ? []
-    : selectCounterAccesses(accesses, failed, history);
-  // The failed operation may be contradicted by an operation that completes
-  // later, so search the accesses until all involved operations have completed.
+    : selectCounterAccesses(accesses, wrongOperation, history);
+  // The wrong result may be contradicted by an operation that completes later,
+  // so search the accesses until all successful operations involved have
+  // completed. There is at least one: `wrongOperation`.
   const lastToComplete = operations
     .filter(({ status }) => status === "ok")
     .reduce((a, b) => a.completedAt < b.completedAt ? b : a);
@@ -38,8 +39,9 @@ export function findStoreMisuses(subject: Subject): StoreMisuse[] {
     ? counterAccesses
     : selectUntil(accesses, lastToComplete);
 
-  const staleRead = findStaleRead(failed, suspects, accesses, subject) ??
-    findStaleAppend(accesses, subject);
+  const staleRead =
+    findStaleRead(wrongOperation, suspects, accesses, subject) ??
+      findStaleAppend(accesses, subject);
   return [
     findOverwrite(suspects, accesses, subject),
     staleRead,

@@ -94,6 +94,7 @@ function mayExplainDuplicate(
 ): boolean {
   const missedNumbers = extractNumbers(missed);
   const actualNumbers = extractNumbers(actual);
+  // The versions can be equal: two nodes both read 4, and both store 5.
   const versionsDiffer = !areEqual(missedNumbers, actualNumbers);
   const isNear = (number: number) => Math.abs(number - duplicate) <= 1;
   return missedNumbers.some((missedNumber, i) => {

@@ -147,11 +147,12 @@ function checkWriteAfterRead(
   const { write, replaced } = replacement;
   const seen = readReply.body["value"];
   // Several nodes that find the key missing may all write the same initial
-  // value, which is harmless.
+  // value, which is harmless. So an initialization may replace the value that
+  // it writes, whereas an update may only replace the value that it read.
   const isInitialization = seen === undefined &&
     INITIAL_VALUE_PATTERN.test(canonical(write.value));
-  const assumedValue = isInitialization ? write.value : seen;
-  if (areEquivalent(assumedValue, replaced.value, subject)) return undefined;
+  const safeToReplace = isInitialization ? write.value : seen;
+  if (areEquivalent(safeToReplace, replaced.value, subject)) return undefined;
   return toOverwriteAfterRead(replacement, readReply);
 }
 
@@ -182,6 +183,8 @@ function findTriggeringReply(
     return lastRead.reply;
   }
 
+  // `lastRead` is the last read that the store handled, and its reply may still
+  // be in flight. The node's latest input may answer an earlier read.
   const lastInput = table.lastInputBefore(write.request);
   if (lastInput === undefined) return undefined;
   const isRecent = sentMs - lastInput.arrivedMs < MAX_READ_AGE_MS;

@@ -45,14 +45,10 @@ export function findStaleRead(
     );
   }
   const staleReads = selectStale(sources, subject);
+  const isRelevant = ({ request, value: actual, lastWrite }: StaleAccess) =>
+    explainsProblem({ request, missed: lastWrite.value, actual }, subject);
   // All of a counter's keys contribute to its sum, so any stale read matters.
-  const stale = isCounter ? staleReads[0] : staleReads.find(
-    ({ request, value, lastWrite }) =>
-      explainsProblem(
-        { request, missed: lastWrite.value, actual: value },
-        subject,
-      ),
-  );
+  const stale = isCounter ? staleReads[0] : staleReads.find(isRelevant);
   return stale ? toStaleRead(stale, operation, allAccesses) : undefined;
 }
 
