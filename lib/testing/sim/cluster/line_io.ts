@@ -51,7 +51,7 @@ export class LineIo implements ProcessIo {
   step(node: AnyNode): void {
     const envelope = this.#unreadLines.shift();
     if (envelope === undefined) return;
-    this.#turns.start();
+    this.#turns.announceStart();
     this.#turns.passLine(node, envelope);
   }
 

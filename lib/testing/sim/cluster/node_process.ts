@@ -347,7 +347,7 @@ export class NodeProcess implements ObservedProcess {
     if (this.#node === undefined) return;
     if (this.#lineIo.resumeIfDrained()) {
       this.turns.markHeldUp();
-      this.turns.startAsync(); // the node continues in a microtask
+      this.turns.announceAsyncStart(); // the node continues in a microtask
       return;
     }
     this.turns.end();
@@ -440,7 +440,7 @@ export class NodeProcess implements ObservedProcess {
     io.run(node).then((exitCode) => {
       if (isAlive()) this.#handleExit(exitCode, pipes);
     });
-    this.turns.startAsync();
+    this.turns.announceAsyncStart();
   }
 
   #createPipesWorld(isAlive: () => boolean): PipesWorld {

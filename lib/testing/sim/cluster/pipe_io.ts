@@ -70,7 +70,7 @@ export class PipeIo implements ProcessIo {
   }
 
   step(): void {
-    this.#process.turns.startAsync();
+    this.#process.turns.announceAsyncStart();
     this.#pipes.step();
   }
 
@@ -84,13 +84,13 @@ export class PipeIo implements ProcessIo {
       // (the second argument) is ignored.
       receive: (line) => {
         if (!process.isAlive()) return;
-        const envelope = pipes.stdin.checkReceived(line);
+        const envelope = pipes.stdin.consumeExpectedLine(line);
         // Pass on the text that was read: unlike the envelope's, it may be padded.
         if (envelope) process.turns.passLine(node, { ...envelope, line });
       },
       reject: (linePrefix, error) => {
         if (!process.isAlive()) return;
-        pipes.stdin.checkSkipped(linePrefix);
+        pipes.stdin.consumeExpectedSkip(linePrefix);
         process.observer.oracle.onInvalidLine();
         node.reject(linePrefix, error);
       },

@@ -179,14 +179,14 @@ export class ProcessTurns {
     else this.schedule();
   }
 
-  /** Tells the simulation that a turn has started. The caller does the work. */
-  start(): void {
+  /** Tells the simulation that a turn has started. */
+  announceStart(): void {
     this.#onStart();
   }
 
-  /** Starts a turn that lasts until no microtask is left. */
-  startAsync(): void {
-    this.start();
+  /** Announces a turn that lasts until no microtask is left. */
+  announceAsyncStart(): void {
+    this.announceStart();
     this.#world.continueTurn();
   }
 
@@ -247,7 +247,7 @@ export class ProcessTurns {
   }
 
   #fireTimer(): void {
-    this.start();
+    this.announceStart();
     this.#observer.onTimerTurnStart();
     const callback = this.#process.timers.take();
     try {

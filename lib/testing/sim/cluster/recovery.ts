@@ -119,12 +119,13 @@ export class Recovery {
     }
   }
 
-  /**
-   * Ends the period, and returns the problem of each node that made no
-   * progress. A later call also counts the results that have arrived since.
-   */
-  end(): StuckNode[] {
+  /** Stops sending operations. The results of those in flight still count. */
+  end(): void {
     this.#isOver = true;
+  }
+
+  /** Returns the problem of each node that has made no progress so far. */
+  findStuckNodes(): StuckNode[] {
     const stuckNodes: StuckNode[] = [];
     for (const [node, progress] of this.#progressByNode) {
       const hasSucceeded = progress.successCount >= progress.operations.length;

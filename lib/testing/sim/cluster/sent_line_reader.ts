@@ -1,5 +1,6 @@
 /** Validates the lines that a simulated node sends. */
 import type { Message } from "../../../core/rpc/message.ts";
+import { isObject } from "../../../util/is_object.ts";
 import { type Envelope, UNSENT } from "./envelope.ts";
 
 /**
@@ -67,17 +68,22 @@ export class SentLineReader {
   }
 
   #parse(line: string): Envelope | undefined {
+    let message: unknown;
     try {
-      const message: Message = JSON.parse(line);
-      if (!this.#isValid(message)) return undefined;
-      const { src, dest } = message;
-      return { src, dest, line, number: UNSENT, message };
+      message = JSON.parse(line);
     } catch {
-      return undefined; // the line is not JSON, or has no body
+      return undefined;
     }
+    if (!this.#isValidMessage(message)) return undefined;
+    const { src, dest } = message;
+    return { src, dest, line, number: UNSENT, message };
   }
 
-  #isValid({ src, dest, body: { type, msg_id } }: Message): boolean {
+  #isValidMessage(value: unknown): value is Message {
+    if (!isObject(value)) return false;
+    const { src, dest, body } = value;
+    if (!isObject(body)) return false;
+    const { type, msg_id } = body;
     if (src !== this.#src) return false;
     if (typeof dest !== "string" || typeof type !== "string") return false;
     if (!this.#checksMsgIds) return true;

@@ -154,7 +154,7 @@ export class SimulatedStdin {
    * Consumes the next expected line, and returns its envelope. Reports a
    * violation if the node received a different line.
    */
-  checkReceived(line: string): Envelope | undefined {
+  consumeExpectedLine(line: string): Envelope | undefined {
     const expected = this.#expectedLines.shift();
     if (expected?.text !== line) {
       const quotedExpected = quoteLine(expected?.text);
@@ -170,7 +170,7 @@ export class SimulatedStdin {
    * Consumes the next expected skip. Reports a violation unless it matches
    * `prefix`, the beginning of the line that the process skipped.
    */
-  checkSkipped(prefix: string): void {
+  consumeExpectedSkip(prefix: string): void {
     const expected = this.#expectedSkips.shift();
     const isMatch = expected !== undefined &&
       stripFraming(expected) === stripFraming(prefix);

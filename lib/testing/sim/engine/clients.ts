@@ -145,7 +145,8 @@ export class Clients {
 
   /** Ends the recovery period, and returns the nodes that made no progress. */
   endRecovery(): StuckNode[] {
-    return this.#recovery?.end() ?? [];
+    this.#recovery?.end();
+    return this.#recovery?.findStuckNodes() ?? [];
   }
 
   /** Creates the clients of the load. Without `clientsPerNode`, all nodes share them. */

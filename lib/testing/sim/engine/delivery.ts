@@ -92,8 +92,8 @@ export class Delivery {
     const { src, dest, sentAt } = envelope;
     if (isSetUpClient(dest)) return this.sendSetUp(envelope);
     this.#recordSend(envelope);
-    // Only nodes timestamp their messages.
-    if (sentAt !== undefined) {
+    const isFromNode = sentAt !== undefined;
+    if (isFromNode) {
       clients.get(dest)?.checkReplyTime(messageOf(envelope), sentAt);
     }
     this.#countLoadMessage(src, dest);

@@ -59,11 +59,9 @@ export class Engine {
   readonly #phases: Phases;
   readonly #plannedFaults: Fault[];
   readonly #rejections = new Rejections();
-  /** The functions to call once all nodes have been initialized. */
-  readonly #readyCallbacks: (() => void)[] = [];
+  readonly #clusterReadyCallbacks: (() => void)[] = [];
   #isClusterReady = false;
-  /** Whether `continue` was called. */
-  #hasStarted = false;
+  #hasBegunRunning = false;
   #isPlanned = false;
   /** Whether an intervention sent a message that the workload's checker doesn't know about. */
   #hasForeignMessages = false;
@@ -172,19 +170,19 @@ export class Engine {
    * would be missing.
    */
   planWithTracking(): InFlightMessages {
-    if (this.#delivery.inFlight === undefined && this.#hasStarted) {
+    if (this.#delivery.inFlight === undefined && this.#hasBegunRunning) {
       throw new Error(
         "Cannot inspect a simulation that 'run' has started: start it with 'step', 'runUntil' or 'snapshot'",
       );
     }
     const inFlight = this.#delivery.trackInFlight();
-    this.#plan();
+    this.#ensurePlanned();
     return inFlight;
   }
 
   /** Runs the simulation until the limit is reached, or to its end. */
   continue(limit: StepLimit | undefined): Promise<void> {
-    this.#hasStarted = true;
+    this.#hasBegunRunning = true;
     return runExclusively(() =>
       this.#rejections.collectDuring(() => this.#continueExclusively(limit))
     );
@@ -263,8 +261,8 @@ export class Engine {
     }, interventions);
   }
 
-  /** Schedules the node starts, faults and operations. Later calls do nothing. */
-  #plan(): void {
+  /** Schedules the node starts, faults and operations. */
+  #ensurePlanned(): void {
     if (this.#isPlanned) return;
     this.#isPlanned = true;
     const { options, workload, nodeIds, recoveryMs, scheduler } = this.parts;
@@ -286,13 +284,13 @@ export class Engine {
 
   #startClientsAndFaults(): void {
     this.#isClusterReady = true;
-    for (const fn of this.#readyCallbacks) fn();
+    for (const fn of this.#clusterReadyCallbacks) fn();
     this.clients.start();
   }
 
   #onceClusterReady(fn: () => void): void {
     if (this.#isClusterReady) fn();
-    else this.#readyCallbacks.push(fn);
+    else this.#clusterReadyCallbacks.push(fn);
   }
 
   #startNode(id: string): void {
@@ -332,7 +330,7 @@ export class Engine {
 
   /** Runs the remaining phases, stopping early if the limit is reached. */
   async #simulate(limit?: StepLimit): Promise<void> {
-    this.#plan();
+    this.#ensurePlanned();
     // From here on, real timers and I/O can't interrupt the run.
     await nextMacrotask();
     while (!this.isOver) {

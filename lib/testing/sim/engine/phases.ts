@@ -55,8 +55,7 @@ export class Phases {
   readonly #parts: PhaseParts;
   #phase: Phase = "requests";
   #drainRounds = 0;
-  /** Whether a violation has cut the history short. */
-  #endedEarly = false;
+  #isHistoryCutShort = false;
   #findings: Finding[] = [];
 
   constructor(parts: PhaseParts) {
@@ -82,7 +81,7 @@ export class Phases {
         this.#startDraining();
         break;
       case "draining":
-        this.#drain();
+        this.#extendOrFinishDraining();
         break;
       case "stopping":
         this.#checkProcessesEnded();
@@ -98,28 +97,32 @@ export class Phases {
   #startDraining(): void {
     for (const process of this.#processes) process.isWindingDown = true;
     this.#phase = "draining";
-    this.#drain();
+    this.#extendOrFinishDraining();
   }
 
   /**
    * Postpones the end, up to `MAX_DRAIN_ROUNDS` times, while nodes wait for RPCs
-   * or timers. Then checks the nodes, unless there is a violation already, and
-   * starts the next phase.
+   * or timers.
    */
-  #drain(): void {
-    const { scheduler, recorder, options } = this.#parts;
+  #extendOrFinishDraining(): void {
+    const { scheduler } = this.#parts;
     const drainMs = Math.max(
       ...this.#processes.map(({ drainsInMs }) => drainsInMs),
     );
     if (drainMs > 0 && this.#drainRounds < MAX_DRAIN_ROUNDS) {
       this.#drainRounds++;
       scheduler.endUs += Math.ceil(drainMs * 1000);
-      return;
+    } else {
+      this.#finishDraining();
     }
+  }
+
+  #finishDraining(): void {
+    const { recorder, options } = this.#parts;
     // Decide this before the final checks, whose violations leave the history
     // complete.
-    this.#endedEarly = recorder.hasViolations;
-    if (!this.#endedEarly) this.#checkNodes();
+    this.#isHistoryCutShort = recorder.hasViolations;
+    if (!this.#isHistoryCutShort) this.#checkNodes();
     const usesPipes = options.bytes !== undefined;
     if (usesPipes) this.#stopProcesses();
     else this.#end();
@@ -170,7 +173,7 @@ export class Phases {
   #end(): void {
     const { recorder, counts, clients, checkHistory } = this.#parts;
     this.#phase = "over";
-    if (this.#endedEarly) return;
+    if (this.#isHistoryCutShort) return;
     for (const { status } of clients.history) {
       counts[COUNTER_BY_STATUS[status]]++;
     }

@@ -46,8 +46,6 @@ export function planRecovery(parts: RecoveryParts): Recovery | undefined {
       until: endMs,
     });
   });
-  // This only stops the probes. The run's final checks call `end` again, and
-  // report the stuck nodes.
   scheduler.at(endMs * 1000, () => recovery.end());
   return recovery;
 }

@@ -40,7 +40,7 @@ Deno.test("Recovery: a failure starts a new attempt after 100 ms", () => {
   end({ status: "ok" });
   end({ status: "ok" });
   assertEquals(asked, ["write 0", "read 0", "write 1", "write 2", "read 2"]);
-  assertEquals(recovery.end(), []);
+  assertEquals(recovery.findStuckNodes(), []);
 });
 
 Deno.test("Recovery: sends nothing after its end", () => {
@@ -69,7 +69,7 @@ Deno.test("Recovery: the problem describes the last request", () => {
     const { recovery, end } = setUp();
     end(entry);
     const text = `n0 made no progress after the faults. It was sent ${ending}`;
-    assertEquals(recovery.end(), [{
+    assertEquals(recovery.findStuckNodes(), [{
       node: "n0",
       problem: { kind: "no-progress", nodes: ["n0"], operations: [4], text },
     }]);
@@ -84,7 +84,7 @@ Deno.test("Recovery: the problem names up to four nodes that were out of reach",
   };
   for (const [[...unreachable], subject] of Object.entries(subjects)) {
     const healthy = 9 - unreachable.length;
-    assertEquals(setUp(unreachable).recovery.end()[0]?.problem, {
+    assertEquals(setUp(unreachable).recovery.findStuckNodes()[0]?.problem, {
       kind: "no-progress",
       nodes: ["n0", ...unreachable],
       operations: [],

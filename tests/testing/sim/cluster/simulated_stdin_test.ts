@@ -65,9 +65,9 @@ Deno.test("SimulatedStdin: the node must get each line, without its final carria
   const first = envelope("a\rb");
   stdin.deliver(first);
   stdin.deliver(envelope("c"));
-  assertEquals(stdin.checkReceived("a\rb"), first);
-  stdin.checkReceived("x");
-  assertEquals(stdin.checkReceived("y".repeat(201)), undefined);
+  assertEquals(stdin.consumeExpectedLine("a\rb"), first);
+  stdin.consumeExpectedLine("x");
+  assertEquals(stdin.consumeExpectedLine("y".repeat(201)), undefined);
   assertEquals(world.violations, [
     'the node got "x" from stdin instead of "c"',
     `the node got "${"y".repeat(200)}" from stdin instead of nothing`,
@@ -81,9 +81,9 @@ Deno.test("SimulatedStdin: the process must skip a line beyond the limit, and re
   }
   assertEquals([stdin.unreadLineCount, stdin.pendingSkipCount], [1, 2]);
   const start = "a".repeat(100);
-  stdin.checkSkipped(`\ufeff${start}\r`);
-  stdin.checkSkipped(`\r${start}`);
-  stdin.checkSkipped("b");
+  stdin.consumeExpectedSkip(`\ufeff${start}\r`);
+  stdin.consumeExpectedSkip(`\r${start}`);
+  stdin.consumeExpectedSkip("b");
   assertEquals(world.violations, [
     `the process skipped "\\r${start}" instead of "${start}"`,
     'the process skipped "b" instead of nothing',
