@@ -120,7 +120,7 @@ class ReadChecker {
       const fact =
         `${read.node} had returned ${previous.result} in operation ${previous.index}`;
       const expected = [previous.result];
-      return reportContradiction(
+      return contradictionProblem(
         "stale-read",
         [read, previous],
         fact,
@@ -145,12 +145,12 @@ class ReadChecker {
         fact += `, as ${additions} may or may not have happened`;
       }
       const { least, greatest } = findRange(sums);
-      return reportContradiction("wrong-sum", [read], fact, [least, greatest]);
+      return contradictionProblem("wrong-sum", [read], fact, [least, greatest]);
     }
     const minimum = this.#finalMinimum;
     if (minimum === undefined || result >= minimum) return undefined;
     const fact = `${minimum} was returned before`;
-    return reportContradiction("stale-read", [read], fact, [minimum]);
+    return contradictionProblem("stale-read", [read], fact, [minimum]);
   }
 
   /**
@@ -176,7 +176,7 @@ class ReadChecker {
     if (this.#refusedAdds.some((add) => add.invokedAt < read.completedAt)) {
       fact += ", without the additions that were refused";
     }
-    return reportContradiction("wrong-sum", [read], fact, [least, greatest]);
+    return contradictionProblem("wrong-sum", [read], fact, [least, greatest]);
   }
 }
 
@@ -184,8 +184,8 @@ function isSafeInteger(value: unknown): value is number {
   return Number.isSafeInteger(value);
 }
 
-/** Reports that a read, the first of `entries`, contradicts a fact. */
-function reportContradiction(
+/** Creates the problem that a read, the first of `entries`, contradicts a fact. */
+function contradictionProblem(
   kind: "stale-read" | "wrong-sum",
   entries: NonEmpty<HistoryEntry>,
   fact: string,

@@ -49,12 +49,12 @@ export function keyProblem(
  * Validates the results of the successful operations. Returns the well-formed
  * operations as `ok`, and a problem for each malformed result.
  */
-export function splitByShape(
+export function splitByShape<Valid extends HistoryEntry>(
   history: readonly HistoryEntry[],
-  isWellFormed: (entry: HistoryEntry) => boolean,
+  isWellFormed: (entry: HistoryEntry) => entry is Valid,
   describeOperation: (entry: HistoryEntry) => string,
-): { ok: HistoryEntry[]; malformed: Problem[] } {
-  const ok: HistoryEntry[] = [];
+): { ok: Valid[]; malformed: Problem[] } {
+  const ok: Valid[] = [];
   const malformed: Problem[] = [];
   for (const entry of history) {
     if (entry.status !== "ok") continue;

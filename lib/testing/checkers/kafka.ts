@@ -26,6 +26,7 @@ import {
   recordsOf,
   type Send,
   splitIntoBatches,
+  type ValidOperation,
 } from "./kafka/operations.ts";
 
 /**
@@ -97,7 +98,7 @@ export function checkLogsFrom(
 /** Runs the `lost` check, which is inconclusive if no log was polled to its end. */
 function checkNothingLost(
   history: readonly HistoryEntry[],
-  successful: readonly HistoryEntry[],
+  successful: readonly ValidOperation[],
   passText: string,
 ): Finding[] {
   const losses = findLostMessages(history, successful);
@@ -147,7 +148,7 @@ function measureLag(
 
 /** Finds replies that mention a log for which the client didn't ask. */
 function* findUnrequestedKeys(
-  successful: readonly HistoryEntry[],
+  successful: readonly ValidOperation[],
 ): Generator<Problem> {
   for (const entry of successful) {
     if (!isPoll(entry) && !isListing(entry)) continue;

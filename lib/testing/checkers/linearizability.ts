@@ -8,7 +8,7 @@ import {
   constrainsState,
   type SequentialModel,
 } from "./linearizability/model.ts";
-import { reportConflict } from "./linearizability/register_conflict.ts";
+import { conflictProblem } from "./linearizability/register_conflict.ts";
 import {
   lenientRegisterModel,
   registerModel,
@@ -122,7 +122,7 @@ function toFinding(
     return { check: CHECK, outcome, text };
   }
   if (outcome === "fail" && stuckAt) {
-    return { check: CHECK, outcome, ...reportConflict(stuckAt, entries) };
+    return { check: CHECK, outcome, ...conflictProblem(stuckAt, entries) };
   }
   const text =
     `key ${keyJson}: nothing found in ${steps} steps, the limit 'maxSteps'`;

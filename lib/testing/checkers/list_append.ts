@@ -14,9 +14,9 @@ import { checkInternalConsistency } from "./txn/list_internal.ts";
 import { addListDependencies, inferOrder } from "./txn/list_order.ts";
 import {
   collectLists,
+  invalidReadProblem,
   type ListHistory,
   type ListRead,
-  reportInvalidRead,
 } from "./txn/lists.ts";
 import { findLostUpdates } from "./txn/lost_updates.ts";
 
@@ -153,7 +153,8 @@ function checkElements(
     element: string,
     clause: string,
     writer?: HistoryEntry,
-  ) => reportInvalidRead(kind, read, clause, [parseCanonical(element)], writer);
+  ) =>
+    invalidReadProblem(kind, read, clause, [parseCanonical(element)], writer);
 
   const seenElements = new Set<string>();
   for (const element of read.elements) {
@@ -197,6 +198,6 @@ function checkLastElement(
   const values = [parseCanonical(lastElement)];
   checklist.add(
     "G1b",
-    reportInvalidRead("dirty-read", read, clause, values, writer),
+    invalidReadProblem("dirty-read", read, clause, values, writer),
   );
 }

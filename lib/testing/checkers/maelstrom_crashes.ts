@@ -3,7 +3,12 @@ import { canonical } from "../../util/canonical.ts";
 import { WholeFloat } from "../../util/whole_float.ts";
 import { type Problem, problem, toFindings } from "./finding.ts";
 import type { Finding, HistoryEntry } from "./history.ts";
-import { isPoll, isSend, splitIntoBatches } from "./kafka/operations.ts";
+import {
+  isPoll,
+  isSend,
+  splitIntoBatches,
+  trustSuccessful,
+} from "./kafka/operations.ts";
 
 const CHECK = "maelstrom-crash";
 /**
@@ -35,10 +40,12 @@ function findIncomparableIds(history: readonly HistoryEntry[]): Problem[] {
   let greatest = first;
   for (const entry of others) {
     const orderVsLeast = compareLikeClojure(entry.result, least.result);
-    if (orderVsLeast === undefined) return [reportIncomparable([least, entry])];
+    if (orderVsLeast === undefined) {
+      return [incomparableIdsProblem([least, entry])];
+    }
     const orderVsGreatest = compareLikeClojure(entry.result, greatest.result);
     if (orderVsGreatest === undefined) {
-      return [reportIncomparable([greatest, entry])];
+      return [incomparableIdsProblem([greatest, entry])];
     }
     if (orderVsLeast < 0) least = entry;
     if (orderVsGreatest > 0) greatest = entry;
@@ -46,7 +53,7 @@ function findIncomparableIds(history: readonly HistoryEntry[]): Problem[] {
   return [];
 }
 
-function reportIncomparable(entries: readonly HistoryEntry[]): Problem {
+function incomparableIdsProblem(entries: readonly HistoryEntry[]): Problem {
   const ids = entries.map(({ result }) => canonical(result)).join(" and ");
   const text =
     `Maelstrom's checker crashes because it can't compare the ids ${ids}: use only strings or only numbers`;
@@ -103,8 +110,7 @@ export function checkOffsetsSmall(history: readonly HistoryEntry[]): Finding[] {
 function findHugeOffset(history: readonly HistoryEntry[]): Problem[] {
   const highestByLog = new Map<string, number>();
   let total = 0;
-  for (const send of history) {
-    if (!isSend(send) || send.status !== "ok") continue;
+  for (const send of trustSuccessful(history).filter(isSend)) {
     const previousHighest = highestByLog.get(send.key) ?? 0;
     const highest = Math.max(previousHighest, Number(send.result));
     highestByLog.set(send.key, highest);
@@ -133,7 +139,7 @@ export function checkPolledLogsNonEmpty(
 }
 
 function findEmptyLog(history: readonly HistoryEntry[]): Problem[] {
-  const batches = history.filter(isPoll).filter(({ status }) => status === "ok")
+  const batches = trustSuccessful(history).filter(isPoll)
     .flatMap(splitIntoBatches);
   const nonEmptyLogs = new Set<string>();
   for (const { key, records } of batches) {

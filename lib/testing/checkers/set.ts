@@ -95,6 +95,12 @@ function findSurvivingElements(history: readonly HistoryEntry[]): Set<string> {
   return surviving;
 }
 
+/** The earlier operations with which the `ownWrites` option compares a read. */
+interface OwnWritesIndex {
+  confirmedByProcess: ReadonlyMap<string, HistoryEntry[]>;
+  previousReads: ReadonlyMap<HistoryEntry, HistoryEntry>;
+}
+
 /**
  * Checks individual reads against the rest of a history. It remembers the last read
  * checked for each node, to avoid rechecking unchanged elements.
@@ -104,9 +110,7 @@ class ReadChecker {
   /** The additions that may have happened, by element. */
   readonly #addsByElement: ReadonlyMap<string, HistoryEntry[]>;
   readonly #refusedAdds: readonly HistoryEntry[];
-  // The next two fields are set only if the `ownWrites` option is enabled.
-  readonly #confirmedByProcess?: ReadonlyMap<string, HistoryEntry[]>;
-  readonly #previousReads?: ReadonlyMap<HistoryEntry, HistoryEntry>;
+  readonly #ownWrites: OwnWritesIndex | undefined;
   readonly #differ = new ReadDiffer();
   /** The reads checked so far that contain an element which no client had sent. */
   readonly #readsWithUnsent = new Set<HistoryEntry>();
@@ -121,8 +125,10 @@ class ReadChecker {
     this.#addsByElement = groupBy(adds, ({ value }) => canonical(value));
     this.#refusedAdds = refusedAdds(history);
     if (ownWrites) {
-      this.#confirmedByProcess = confirmedByProcess(adds);
-      this.#previousReads = previousReads(history);
+      this.#ownWrites = {
+        confirmedByProcess: confirmedByProcess(adds),
+        previousReads: previousReads(history),
+      };
     }
   }
 
@@ -154,7 +160,7 @@ class ReadChecker {
       const adds = this.#addsByElement.get(element);
       if (adds === undefined || count <= adds.length) continue;
       const text = `contains ${element} more than once`;
-      return reportRead("duplicate", [read], text, [parseCanonical(element)]);
+      return readProblem("duplicate", [read], text, [parseCanonical(element)]);
     }
     return undefined;
   }
@@ -179,7 +185,7 @@ class ReadChecker {
     return distinctElements.filter(isUnsent).map((element) => {
       const text = `contains ${element}, which ${this.#explainUnsent(element)}`;
       const values = [parseCanonical(element)];
-      return reportRead("unsent-value", [read], text, values);
+      return readProblem("unsent-value", [read], text, values);
     });
   }
 
@@ -209,7 +215,7 @@ class ReadChecker {
     const examples = lost.slice(0, MAX_LISTED).join(", ");
     const more = lost.length > MAX_LISTED ? ", …" : "";
     const text = `is missing ${lost.length} of ${total}: ${examples}${more}`;
-    return reportRead(
+    return readProblem(
       "missing-values",
       [read],
       text,
@@ -222,7 +228,7 @@ class ReadChecker {
     read: SetRead,
     { elements }: ReadDiff,
   ): Problem | undefined {
-    const confirmed = this.#confirmedByProcess?.get(processOf(read));
+    const confirmed = this.#ownWrites?.confirmedByProcess.get(processOf(read));
     const add = confirmed?.find((ownAdd) => {
       const precedesRead = ownAdd.completedAt < read.invokedAt;
       return precedesRead && !elements.has(canonical(ownAdd.value));
@@ -231,7 +237,7 @@ class ReadChecker {
     const element = canonical(add.value);
     const text =
       `is missing ${element}, which ${read.node} had confirmed in operation ${add.index}`;
-    return reportRead("stale-read", [read, add], text, [add.value]);
+    return readProblem("stale-read", [read, add], text, [add.value]);
   }
 
   /** Finds an element that a read lacks, although its process had returned it. */
@@ -239,7 +245,7 @@ class ReadChecker {
     read: SetRead,
     { elements, previous: lastChecked, removed }: ReadDiff,
   ): Problem | undefined {
-    const earlierRead = this.#previousReads?.get(read);
+    const earlierRead = this.#ownWrites?.previousReads.get(read);
     if (earlierRead === undefined) return undefined;
     // The diff is against the node's last checked read, which may be a concurrent or
     // final one. Only if that is `earlierRead` can the diff replace the search.
@@ -251,7 +257,7 @@ class ReadChecker {
     const text =
       `is missing ${forgotten}, which ${read.node} had returned in operation ${earlierRead.index}`;
     const values = [parseCanonical(forgotten)];
-    return reportRead("stale-read", [read, earlierRead], text, values);
+    return readProblem("stale-read", [read, earlierRead], text, values);
   }
 }
 
@@ -261,10 +267,10 @@ function listElements(read: HistoryEntry): string[] {
 }
 
 /**
- * Reports a read, the first of `entries`. `text` continues a sentence that
- * starts with the read's name.
+ * Creates a problem for a read, the first of `entries`. `text` continues a
+ * sentence that starts with the read's name.
  */
-function reportRead(
+function readProblem(
   kind: FindingKind,
   entries: NonEmpty<HistoryEntry>,
   text: string,

@@ -15,6 +15,7 @@ import {
   type Offset,
   type Offsets,
   positionId,
+  type ValidOperation,
 } from "./operations.ts";
 
 /** Stands for a log without a committed offset. It is below all real offsets. */
@@ -28,14 +29,10 @@ interface KnownOffset {
   entry: HistoryEntry;
 }
 
-/**
- * Finds listed offsets that nobody committed, or that are too low.
- *
- * @param successful The successful operations whose results are well-formed.
- */
+/** Finds listed offsets that nobody committed, or that are too low. */
 export function checkCommittedOffsets(
   history: readonly HistoryEntry[],
-  successful: readonly HistoryEntry[],
+  successful: readonly ValidOperation[],
 ): Problem[] {
   const entries = successful.filter((entry) =>
     isCommit(entry) || isListing(entry)

@@ -6,12 +6,15 @@ import { keyProblem, type Problem } from "../finding.ts";
 import type { HistoryEntry } from "../history.ts";
 import {
   isPoll,
+  isPollRequest,
   isSend,
   type Offset,
   type Poll,
   polledOffsets,
+  type PollRequest,
   recordsOf,
   type Send,
+  type ValidOperation,
 } from "./operations.ts";
 
 /** One node's final polls of one log. Each poll resumes where the previous poll ended. */
@@ -21,7 +24,7 @@ interface Scan {
   /** The offsets that the polls returned. */
   offsets: Set<Offset>;
   /** The latest poll, which may have failed. */
-  lastPoll: Poll;
+  lastPoll: PollRequest;
 }
 
 /**
@@ -30,39 +33,40 @@ interface Scan {
  * they started.
  *
  * @param history All operations. A log whose last poll failed is not checked.
- * @param successful The successful operations whose results are well-formed.
  * @returns A problem for each lost message and node, or `undefined` if the check is
  *   inconclusive because some logs have confirmed messages, but none of those logs
  *   was polled to its end.
  */
 export function findLostMessages(
   history: readonly HistoryEntry[],
-  successful: readonly HistoryEntry[],
+  successful: readonly ValidOperation[],
 ): Problem[] | undefined {
   // Probe sends only test whether a node has recovered. They go to logs that the
   // final polls don't read.
   const sends = successful.filter(isSend).filter(({ probe }) => !probe);
   const sendsByLog = groupBy(sends, ({ key }) => key);
-  const finalPolls = history.filter(isPoll).filter(({ final }) => final);
-  const successfulSet = new Set(successful);
+  const finalPolls = history.filter(isPollRequest).filter(({ final }) => final);
+  const successfulPolls = new Set<PollRequest>(successful.filter(isPoll));
+  const isSuccessful = (poll: PollRequest): poll is Poll =>
+    successfulPolls.has(poll);
 
   const lost: Problem[] = [];
   // Without confirmed messages, nothing can be lost, so no polls are needed.
   let isConclusive = sends.length === 0;
   for (const polls of groupBy(finalPolls, ({ node }) => node).values()) {
-    const scans = collectScans(polls, successfulSet);
+    const scans = collectScans(polls, isSuccessful);
     for (const [key, confirmedSends] of sendsByLog) {
       const scan = scans.get(key);
       if (scan === undefined) continue;
       const { startOffset, offsets, lastPoll } = scan;
-      const hasReachedEnd = successfulSet.has(lastPoll) &&
+      const hasReachedEnd = isSuccessful(lastPoll) &&
         returnedNoMessages(lastPoll);
       if (!hasReachedEnd) continue;
       isConclusive = true;
       for (const send of confirmedSends) {
         const sentOffset = send.result;
         const isLost = sentOffset >= startOffset && !offsets.has(sentOffset);
-        if (isLost) lost.push(reportLoss(send, lastPoll));
+        if (isLost) lost.push(lossProblem(send, lastPoll));
       }
     }
   }
@@ -71,8 +75,8 @@ export function findLostMessages(
 
 /** Combines the final polls of one node into a scan for each log. */
 function collectScans(
-  polls: readonly Poll[],
-  successfulSet: ReadonlySet<HistoryEntry>,
+  polls: readonly PollRequest[],
+  isSuccessful: (poll: PollRequest) => poll is Poll,
 ): Map<string, Scan> {
   const scans = new Map<string, Scan>();
   for (const poll of polls) {
@@ -83,7 +87,7 @@ function collectScans(
         lastPoll: poll,
       }));
       scan.lastPoll = poll;
-      if (!successfulSet.has(poll)) continue;
+      if (!isSuccessful(poll)) continue;
       for (const offset of polledOffsets(poll, key)) scan.offsets.add(offset);
     }
   }
@@ -100,7 +104,7 @@ function returnedNoMessages(poll: Poll): boolean {
   );
 }
 
-function reportLoss(send: Send, lastPoll: Poll): Problem {
+function lossProblem(send: Send, lastPoll: PollRequest): Problem {
   const { key, value, result: offset, index } = send;
   const message = canonical(value);
   const text =

@@ -14,10 +14,12 @@ import {
   describeOperation,
   isPoll,
   isSend,
+  isSendRequest,
   type Offset,
   type Poll,
-  type Send,
+  type SendRequest,
   splitIntoBatches,
+  type ValidOperation,
 } from "./operations.ts";
 
 /**
@@ -30,7 +32,7 @@ export type PollStart = (
 
 /** An operation's claim that a log has a message at an offset. */
 interface Observation {
-  entry: HistoryEntry;
+  entry: ValidOperation;
   key: string;
   offset: Offset;
   message: unknown;
@@ -45,23 +47,19 @@ export class ObservedLogs {
   /** Problems in which a message has several offsets, and too few sends to explain them. */
   readonly duplicates: Problem[] = [];
   /** The sends by {@linkcode messageId}. A test may send a message more than once. */
-  readonly #sendsByMessage: ReadonlyMap<string, Send[]>;
+  readonly #sendsByMessage: ReadonlyMap<string, SendRequest[]>;
   /** The first observation of each offset, by log. */
   readonly #logs = new Map<string, Map<Offset, Observation>>();
   /** An observation for each offset of a message, by {@linkcode messageId}. */
   readonly #copiesByMessage = new Map<string, NonEmpty<Observation>>();
 
-  /**
-   * Reconstructs the logs, and fills in `conflicts` and `duplicates`.
-   *
-   * @param successful The successful operations whose results are well-formed.
-   */
+  /** Reconstructs the logs, and fills in `conflicts` and `duplicates`. */
   constructor(
     history: readonly HistoryEntry[],
-    successful: readonly HistoryEntry[],
+    successful: readonly ValidOperation[],
   ) {
     this.#sendsByMessage = groupBy(
-      history.filter(isSend),
+      history.filter(isSendRequest),
       ({ key, value }) => messageId(key, canonical(value)),
     );
     for (const entry of successful) {
@@ -112,7 +110,7 @@ export class ObservedLogs {
       if (requested === undefined || !isNonEmpty(offsets)) continue;
       const start = pollStart({ requested, first: offsets[0] });
       const skipped = this.#findOmitted(key, start, offsets);
-      if (skipped) yield reportSkip(poll, skipped);
+      if (skipped) yield skipProblem(poll, skipped);
     }
   }
 
@@ -136,7 +134,7 @@ export class ObservedLogs {
 
   /** Records a message at an offset, and any conflict or duplicate that this reveals. */
   #observe(
-    entry: HistoryEntry,
+    entry: ValidOperation,
     key: string,
     offset: Offset,
     message: unknown,
@@ -147,7 +145,7 @@ export class ObservedLogs {
     if (first?.json === json) return; // most polls repeat what is already known
     const observation = { entry, key, offset, message, json };
     if (first === undefined) log.set(offset, observation);
-    else this.conflicts.push(reportConflict(first, observation));
+    else this.conflicts.push(conflictProblem(first, observation));
     this.#recordCopy(observation);
   }
 
@@ -167,7 +165,7 @@ export class ObservedLogs {
     copies.push(observation);
     const sends = this.#sendsByMessage.get(id) ?? [];
     if (copies.length > sends.filter(mayHaveSucceeded).length) {
-      this.duplicates.push(reportDuplicate(copies[0], observation));
+      this.duplicates.push(duplicateProblem(copies[0], observation));
     }
   }
 
@@ -184,19 +182,19 @@ function messageId(key: string, json: string): string {
   return `${json} ${key}`;
 }
 
-function mayHaveSucceeded({ status }: Send): boolean {
+function mayHaveSucceeded({ status }: SendRequest): boolean {
   return status !== "fail";
 }
 
 function explainUnsent(
-  sends: readonly Send[],
-  failedSend: Send | undefined,
+  sends: readonly SendRequest[],
+  failedSend: SendRequest | undefined,
 ): string {
   if (failedSend) return `operation ${failedSend.index} failed to send`;
   return sends.length === 0 ? "nobody sent" : "nobody sent before";
 }
 
-function reportSkip(
+function skipProblem(
   poll: Poll,
   { entry, key, offset, json }: Observation,
 ): Problem {
@@ -207,7 +205,7 @@ function reportSkip(
   return keyProblem("missing-values", [poll, entry], text, key, values);
 }
 
-function reportConflict(
+function conflictProblem(
   first: Observation,
   { entry, key, offset, json }: Observation,
 ): Problem {
@@ -218,7 +216,7 @@ function reportConflict(
   return keyProblem("disagreement", [entry, first.entry], text, key, values);
 }
 
-function reportDuplicate(
+function duplicateProblem(
   first: Observation,
   { entry, key, offset, message, json }: Observation,
 ): Problem {

@@ -11,21 +11,25 @@ export type Offsets = Record<string, Offset>;
 /** A message in the reply to a poll. */
 export type LogRecord = [offset: Offset, message: unknown];
 
-// In the following operation types, `f` is the operation's name and `value` is its
-// argument. The type guards test only `f`, so callers may read `result` only if the
-// operation succeeded and passed `hasValidResult`.
-
 /** Appends the message `value` to a log. */
-export interface Send extends HistoryEntry {
+export interface SendRequest extends HistoryEntry {
   f: "send";
   key: string;
+}
+
+/** A successful send, with the offset of its message. */
+export interface Send extends SendRequest {
   result: Offset;
 }
 
 /** Reads messages from the logs in `value`, starting at the given offsets. */
-export interface Poll extends HistoryEntry {
+export interface PollRequest extends HistoryEntry {
   f: "poll";
   value: Offsets;
+}
+
+/** A successful poll. */
+export interface Poll extends PollRequest {
   /** The messages by log. Maelstrom accepts `null` in place of an empty list. */
   result: Record<string, LogRecord[] | null>;
 }
@@ -43,12 +47,37 @@ export interface Listing extends HistoryEntry {
   result: Offsets;
 }
 
+/** A successful operation with a well-formed result. */
+export type ValidOperation = Send | Poll | Commit | Listing;
+
 /** The messages that one poll returned for one log. */
 export interface Batch {
   poll: Poll;
   key: string;
   records: LogRecord[];
 }
+
+/** Whether an operation is a send, whatever its outcome. */
+export function isSendRequest(entry: HistoryEntry): entry is SendRequest {
+  return entry.f === "send";
+}
+
+/** Whether an operation is a poll, whatever its outcome. */
+export function isPollRequest(entry: HistoryEntry): entry is PollRequest {
+  return entry.f === "poll";
+}
+
+/**
+ * Returns the successful operations, and trusts their results. This is for Maelstrom's
+ * workload, whose clients check each reply against its schema.
+ */
+export function trustSuccessful(
+  history: readonly HistoryEntry[],
+): ValidOperation[] {
+  return history.filter(({ status }) => status === "ok") as ValidOperation[];
+}
+
+// The following guards test only `f`. Read `result` only of a `ValidOperation`.
 
 /** Whether an operation appends a message to a log. */
 export function isSend(entry: HistoryEntry): entry is Send {
@@ -71,7 +100,8 @@ export function isListing(entry: HistoryEntry): entry is Listing {
 }
 
 /** Whether a successful operation's result has the right shape for its type. */
-export function hasValidResult({ f, result }: HistoryEntry): boolean {
+export function hasValidResult(entry: HistoryEntry): entry is ValidOperation {
+  const { f, result } = entry;
   if (f === "send") return isOffset(result);
   if (f === "commit") return true;
   if (!isObject(result)) return false;
@@ -88,7 +118,7 @@ function isLogRecord(value: unknown): value is LogRecord {
   return Array.isArray(value) && value.length === 2 && isOffset(value[0]);
 }
 
-function isOffset(value: unknown): boolean {
+function isOffset(value: unknown): value is Offset {
   return isInteger(value) && value >= 0;
 }
 

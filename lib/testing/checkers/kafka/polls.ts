@@ -17,6 +17,7 @@ import {
   positionId,
   type Send,
   splitIntoBatches,
+  trustSuccessful,
 } from "./operations.ts";
 
 /** A poll to which the node replied with a result. */
@@ -60,7 +61,7 @@ function collectAnsweredPolls(
   const failedCommitsByPollIndex = new Map(
     failedCommits.map((commit) => [commit.follows, commit]),
   );
-  return history.filter(isPoll).filter(hasOkReply).map((poll) => ({
+  return trustSuccessful(history).filter(isPoll).map((poll) => ({
     poll,
     failedCommit: failedCommitsByPollIndex.get(poll.index),
   }));
@@ -103,14 +104,14 @@ function findFirstSkip(polls: readonly AnsweredPoll[]): Problem[] {
         consumers.set(id, { firstFailedCommit: undefined });
       } else if (consumer.firstFailedCommit) {
         // The third poll: the client continues after the discarded messages.
-        return [reportSkip(consumer.firstFailedCommit, poll, key)];
+        return [skipProblem(consumer.firstFailedCommit, poll, key)];
       }
     }
   }
   return [];
 }
 
-function reportSkip(commit: Commit, poll: Poll, key: string): Problem {
+function skipProblem(commit: Commit, poll: Poll, key: string): Problem {
   const text =
     `${commit.node} refused operation ${commit.index}, "commit_offsets", with error ${commit.error}. ` +
     `That fails the poll before it, so the client skips those messages of key "${key}" in operation ${poll.index}`;
@@ -180,7 +181,7 @@ function findUnpolledSends(
       for (const [offset] of records) polled.add(positionId(key, offset));
     }
   }
-  const acknowledged = history.filter(isSend).filter(hasOkReply);
+  const acknowledged = trustSuccessful(history).filter(isSend);
   return acknowledged.filter((send) =>
     !polled.has(positionId(send.key, send.result))
   );

@@ -12,7 +12,7 @@ import { casArguments } from "./register_model.ts";
  * @param stuckEntry The operation that the search could not linearize.
  * @param entries All operations on the register.
  */
-export function reportConflict(
+export function conflictProblem(
   stuckEntry: HistoryEntry,
   entries: NonEmpty<HistoryEntry>,
 ): Problem {

@@ -9,6 +9,11 @@ import {
   versionId,
 } from "./operations.ts";
 
+/** A successful transaction with a well-formed reply. */
+interface CommittedTransaction extends HistoryEntry {
+  result: TxnOperation[];
+}
+
 /** The transactions of a history. */
 interface Transactions {
   all: readonly HistoryEntry[];
@@ -41,7 +46,7 @@ export function selectCheckable(
 ): CheckableHistory {
   const { ok, malformed } = splitByShape(
     history,
-    (entry) => hasValidReply(entry, isValidRead),
+    (entry): entry is CommittedTransaction => hasValidReply(entry, isValidRead),
     ({ index, value }) => `operation ${index}: ${canonical(value)}`,
   );
   const problemsByKey = findRepeatedWrites(history);

@@ -10,8 +10,8 @@ import type { HistoryEntry } from "../history.ts";
 import type { Checklist } from "./checklist.ts";
 import {
   formatList,
+  invalidReadProblem,
   type ListRead,
-  reportInvalidRead,
   toElements,
 } from "./lists.ts";
 import { completedOperations, type TxnOperation } from "./operations.ts";
@@ -107,7 +107,7 @@ function findUnexpectedChange(
     ? expected
     : `a list that ends with ${expected}`;
   const clause = `where it had ${expectation} itself`;
-  return reportInvalidRead("wrong-value", read, clause, [rawResult]);
+  return invalidReadProblem("wrong-value", read, clause, [rawResult]);
 }
 
 /** Reports a read that lacks an element which its transaction had appended. */
@@ -118,7 +118,7 @@ function findMissingAppend(
   const missing = appended.find((element) => !read.elements.includes(element));
   if (missing === undefined) return undefined;
   const clause = `to which it had appended ${missing} itself`;
-  return reportInvalidRead("missing-values", read, clause, [
+  return invalidReadProblem("missing-values", read, clause, [
     parseCanonical(missing),
   ]);
 }
@@ -133,7 +133,7 @@ function findFutureRead(
     const element = canonical(value);
     if (!read.elements.includes(element)) continue;
     const clause = `of which it appended ${element} only after that`;
-    return reportInvalidRead("unsent-value", read, clause, [value]);
+    return invalidReadProblem("unsent-value", read, clause, [value]);
   }
   return undefined;
 }

@@ -9,9 +9,9 @@ import type { Dependencies } from "./dependencies.ts";
 import {
   describeRead,
   formatList,
+  invalidReadProblem,
   type ListHistory,
   type ListRead,
-  reportInvalidRead,
 } from "./lists.ts";
 
 /** The order of a list's elements, as far as its reads show it. */
@@ -57,7 +57,7 @@ function* findDivergentReads(
     const values = [read, longest].map(({ elements }) =>
       parseCanonical(formatList(elements))
     );
-    yield reportInvalidRead(
+    yield invalidReadProblem(
       "disagreement",
       read,
       clause,
@@ -89,7 +89,7 @@ function* findSwappedAppends(
     const clause =
       `to which operation ${writer.index} appended ${previous.value} before ${value}`;
     const values = [previous.value, value].map(parseCanonical);
-    yield reportInvalidRead("wrong-order", read, clause, values, writer);
+    yield invalidReadProblem("wrong-order", read, clause, values, writer);
   }
 }
 

@@ -75,7 +75,7 @@ export function describeRead({ reader, elements }: ListRead): string {
  * @param values The offending values, parsed rather than as canonical JSON.
  * @param conflicting A transaction that the read contradicts.
  */
-export function reportInvalidRead(
+export function invalidReadProblem(
   kind: FindingKind,
   read: ListRead,
   clause: string,
