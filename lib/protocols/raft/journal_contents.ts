@@ -63,8 +63,8 @@ export function summarizeJournal(
     const lines = journal.read();
     const [firstLine] = lines;
     if (firstLine === undefined) return undefined;
-    const { id, nodeIds } = readOwner(firstLine);
-    const { founders, stored } = openJournalCopy(lines, id, nodeIds);
+    const { nodeId, nodeIds } = readOwner(firstLine);
+    const { founders, stored } = openJournalCopy(lines, nodeId, nodeIds);
     if (founders.length === 0) return undefined;
     const cluster = clusterNameOf(clusterIdOf(founders));
     return { cluster, lastIndex: stored.log.lastIndex };

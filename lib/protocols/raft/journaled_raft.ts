@@ -23,25 +23,40 @@ function setAsideAndStartEmpty(journal: Journal): Journal {
 /** The delay before the journal is retried after an error. */
 const JOURNAL_RETRY_MS = 1000;
 
+/** A Raft instance and its cluster. Entering a cluster replaces both. */
+interface Membership {
+  readonly raft: Raft;
+  /** The cluster's initial configuration; empty until the node joins a cluster. */
+  readonly founders: readonly Member[];
+  /** Whether the node has yet to join a cluster. */
+  readonly isBlank: boolean;
+  /** The cluster's id, if it has one. */
+  readonly cluster: string | undefined;
+}
+
+/** The state of an opened {@linkcode JournaledRaft}. */
+interface OpenedState extends Membership {
+  /** `undefined` if no journal is configured. */
+  readonly storage: RaftStorage | undefined;
+  /** Number of processes that have used the journal; 1 without a journal. */
+  readonly startCount: number;
+  /**
+   * The first term after the term that was loaded from the journal; 0 without a
+   * journal. In earlier terms, a previous process may have accepted requests.
+   */
+  readonly firstTermSinceStart: number;
+}
+
 /**
  * Owns a node's Raft instance. If the node has a journal, Raft resumes from the
  * stored state, and `save` persists changes. While the journal is failing, the
  * node takes no part in the cluster.
- *
- * The node's id is unknown before `init`, so the journal is opened lazily. Reading
- * `raft`, `founders`, `isBlank` or `cluster` opens the journal, and throws on
- * failure.
  */
 export class JournaledRaft {
   readonly #node: AnyNode;
   readonly #settings: ReplicaSettings;
   readonly #onRaftCreated: (raft: Raft, founders: readonly Member[]) => void;
-  #raft: Raft | undefined;
-  #storage: RaftStorage | undefined;
-  #founders: readonly Member[] = [];
-  #cluster: string | undefined;
-  #startCount = 1;
-  #firstTermSinceStart = 0;
+  #state: OpenedState | undefined;
   /** Set while the journal is failing. */
   #failure: { text: string; retryAtMs: number } | undefined;
 
@@ -60,16 +75,12 @@ export class JournaledRaft {
   }
 
   /**
-   * Returns the Raft instance. The first successful call opens the journal and
-   * creates the instance.
+   * Returns the current state. The first successful call opens the journal, which
+   * needs the node's id from `init`. Throws if the journal can't be opened.
    */
-  open(): Raft {
-    this.#raft ??= this.#loadRaft();
-    return this.#raft;
-  }
-
-  get raft(): Raft {
-    return this.open();
+  open(): OpenedState {
+    this.#state ??= this.#load();
+    return this.#state;
   }
 
   /**
@@ -77,8 +88,8 @@ export class JournaledRaft {
    * while the journal is failing.
    */
   ensureWritten(): Raft {
-    const raft = this.open();
-    this.#useJournal(() => this.#storage?.rewriteIfNeeded(raft.stored));
+    const { raft, storage } = this.open();
+    this.#useJournal(() => storage?.rewriteIfNeeded(raft.stored));
     return raft;
   }
 
@@ -100,39 +111,23 @@ export class JournaledRaft {
     return startsIndependently ? Math.floor(nodeIds.length / 2) + 1 : 1;
   }
 
-  /** Whether a journal is configured and has been opened. */
-  get hasJournal(): boolean {
-    return this.#storage !== undefined;
-  }
-
-  /** The cluster's initial configuration; empty until the node joins a cluster. */
-  get founders(): readonly Member[] {
-    this.open(); // sets `#founders`
-    return this.#founders;
-  }
-
-  /** Whether the node has yet to join a cluster. */
-  get isBlank(): boolean {
-    return this.founders.length === 0;
-  }
-
-  /** The cluster's id, if it has one. */
-  get cluster(): string | undefined {
-    return this.isBlank ? undefined : this.#cluster;
-  }
-
   /** Whether a message carries this node's cluster id. Always false for a blank node. */
   isFromOwnCluster({ cluster }: { cluster?: string | undefined }): boolean {
-    return !this.isBlank && cluster === this.#cluster;
+    const state = this.open();
+    return !state.isBlank && cluster === state.cluster;
   }
 
   /**
    * Joins a cluster by replacing the Raft instance, whose log must be empty.
    * Throws if the new state can't be saved.
+   *
+   * @param id The node's member id in that cluster. Defaults to its current id.
    */
-  enter(founders: readonly Member[], id: Member = this.raft.id): void {
-    this.#storage?.enter(id, founders);
-    this.#raft = this.#createRaft(id, founders);
+  enter(founders: readonly Member[], id?: Member): void {
+    const state = this.open();
+    const member = id ?? state.raft.id;
+    state.storage?.enter(member, founders);
+    this.#state = { ...state, ...this.#createMembership(member, founders) };
     this.save();
   }
 
@@ -144,19 +139,6 @@ export class JournaledRaft {
     this.enter(founders, this.#newMember());
   }
 
-  /** Number of processes that have used the journal; 1 without an open journal. */
-  get startCount(): number {
-    return this.#startCount;
-  }
-
-  /**
-   * The first term after the term that was loaded from the journal; 0 without a
-   * journal. In earlier terms, a previous process may have accepted requests.
-   */
-  get firstTermSinceStart(): number {
-    return this.#firstTermSinceStart;
-  }
-
   /** The journal's last error; `undefined` if the journal works. */
   get journalError(): string | undefined {
     return this.#failure?.text;
@@ -164,7 +146,8 @@ export class JournaledRaft {
 
   /** Writes the changes of the state to the journal. Throws if that fails. */
   save(): void {
-    this.#useJournal(() => this.#storage?.save(this.raft.stored));
+    const { raft, storage } = this.open();
+    this.#useJournal(() => storage?.save(raft.stored));
   }
 
   /**
@@ -183,7 +166,7 @@ export class JournaledRaft {
     return memberOf(this.#node.nodeId, uniqueName(this.#node.random));
   }
 
-  #loadRaft(): Raft {
+  #load(): OpenedState {
     const { nodeId, nodeIds, isRestarted, isJournalOutdated } = this.#node;
     const { isToldOfRestarts } = this;
     // Under Maelstrom, the founders are known in advance. Elsewhere, the nodes
@@ -192,27 +175,34 @@ export class JournaledRaft {
     const isKnownFirstStart = isToldOfRestarts && !isRestarted;
     const id = isKnownFirstStart ? firstMemberOf(nodeId) : this.#newMember();
     const { journal } = this.#settings;
-    if (!journal) return this.#createRaft(id, founders);
+    if (!journal) {
+      return {
+        ...this.#createMembership(id, founders),
+        storage: undefined,
+        startCount: 1,
+        firstTermSinceStart: 0,
+      };
+    }
     const storage = this.#useJournal(() => {
       const opened = journal(nodeId);
       const usable = isJournalOutdated ? setAsideAndStartEmpty(opened) : opened;
       return new RaftStorage(usable, id, founders, nodeIds);
     });
-    this.#storage = storage;
-    this.#startCount = storage.starts;
-    this.#firstTermSinceStart = storage.stored.currentTerm + 1;
     // The stored id and founders take precedence, unless the journal was empty.
-    return this.#createRaft(storage.id, storage.founders, storage.stored);
+    return {
+      ...this.#createMembership(storage.id, storage.founders, storage.stored),
+      storage,
+      startCount: storage.starts,
+      firstTermSinceStart: storage.stored.currentTerm + 1,
+    };
   }
 
-  #createRaft(
+  #createMembership(
     id: Member,
     founders: readonly Member[],
     stored?: StoredState,
-  ): Raft {
+  ): Membership {
     const { electionTimeoutMs, heartbeatMs, maxMessageSize } = this.#settings;
-    this.#founders = founders;
-    this.#cluster = clusterIdOf(founders);
     const raft = new Raft({
       id,
       stored,
@@ -226,7 +216,9 @@ export class JournaledRaft {
       maxMessageSize: charsPerMessage(this.#node, maxMessageSize),
     });
     this.#onRaftCreated(raft, founders);
-    return raft;
+    const isBlank = founders.length === 0;
+    const cluster = isBlank ? undefined : clusterIdOf(founders);
+    return { raft, founders, isBlank, cluster };
   }
 
   /**

@@ -46,7 +46,7 @@ export class LauncherLink {
    * Does nothing until the launcher has replied.
    */
   reportLeader(): void {
-    const { leader } = this.#journaled.raft;
+    const { leader } = this.#journaled.open().raft;
     if (!this.#hasLauncherReplied || leader === this.#reportedLeader) return;
     this.#reportedLeader = leader;
     this.report();
@@ -81,7 +81,7 @@ export class LauncherLink {
     if (journalError !== undefined) return { journalError, pendingRpcs };
     const { waitReason, refusalReason } = this.#founding;
     if (waitReason !== undefined) return { waiting: waitReason, pendingRpcs };
-    const { founders, raft, cluster, hasJournal } = this.#journaled;
+    const { founders, raft, cluster, storage } = this.#journaled.open();
     const { id: member, role, currentTerm: term, leader, commitIndex } = raft;
     const { members, lastTerm, lastIndex } = raft.log;
     return {
@@ -92,7 +92,7 @@ export class LauncherLink {
         leader,
         commitIndex,
         cluster,
-        hasJournal,
+        hasJournal: storage !== undefined,
         log: { members, lastTerm, lastIndex },
         isMember: members.includes(member),
         hasData: raft.log.hasData,

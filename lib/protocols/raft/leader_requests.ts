@@ -74,7 +74,9 @@ export class LeaderRequests {
     node.on<LeaderRequest>("raft_request", async (message, limits) => {
       const { src, body: request } = message;
       checkPeer(node, src);
-      if (request.command) checkSize(node, request.command, journaled.raft.id);
+      if (request.command) {
+        checkSize(node, request.command, journaled.open().raft.id);
+      }
       return { result: await this.handle(request, limits) };
     });
   }
@@ -212,7 +214,7 @@ export class LeaderRequests {
     // Only one term's abandoned commands are kept, and a restart loses them. For
     // older terms, assume that the command was accepted.
     const isForgotten = term < this.#abandoned.term ||
-      term < this.#journaled.firstTermSinceStart;
+      term < this.#journaled.open().firstTermSinceStart;
     return isForgotten || this.#abandoned.commands.has(keyOf(command));
   }
 }

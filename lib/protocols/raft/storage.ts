@@ -192,10 +192,10 @@ function formatOwner(nodeId: string, nodeIds: readonly string[]): string {
 /** Returns the node that a journal belongs to. Throws if its first line is damaged. */
 export function readOwner(
   firstLine: string,
-): { id: string; nodeIds: string[] } {
+): { nodeId: string; nodeIds: string[] } {
   const state: PersistentState = JSON.parse(firstLine);
-  const [id, nodeIds] = state.node.split(" of ") as [string, string];
-  return { id, nodeIds: nodeIds.split(",") };
+  const [nodeId, nodeIds] = state.node.split(" of ") as [string, string];
+  return { nodeId, nodeIds: nodeIds.split(",") };
 }
 
 /** Rebuilds the state from a journal's lines; `undefined` for an empty journal. */

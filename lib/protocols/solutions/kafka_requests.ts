@@ -31,12 +31,11 @@ export function readSend({ key, msg }: Body): { key: string; msg: unknown } {
 }
 
 /**
- * Reads the keys of a `list_committed_offsets` request. Their types are not
- * checked: a key that isn't a string matches no log, so the reply leaves it out.
+ * Reads the keys of a `list_committed_offsets` request.
  *
  * @throws {RpcError} `keys` is not a list.
  */
-export function readKeys({ keys }: Body): string[] {
+export function readKeys({ keys }: Body): unknown[] {
   if (Array.isArray(keys)) return keys;
   throw malformedRequestError(
     `list_committed_offsets: 'keys' must be a list, got ${show(keys)}`,
@@ -74,11 +73,12 @@ export function pollReply(
  * committed offset.
  */
 export function committedOffsetsReply(
-  keys: readonly string[],
+  keys: readonly unknown[],
   committed: ReadonlyMap<string, number>,
 ): { offsets: Record<string, number> } {
   const offsets: KeyOffset[] = [];
   for (const key of keys) {
+    if (typeof key !== "string") continue; // no log has such a key
     const offset = committed.get(key);
     if (offset !== undefined) offsets.push([key, offset]);
   }

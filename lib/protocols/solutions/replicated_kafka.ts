@@ -23,7 +23,7 @@ type Command =
 
 type Query =
   | { type: "poll"; offsets: KeyOffset[] }
-  | { type: "list_committed_offsets"; keys: string[] };
+  | { type: "list_committed_offsets"; keys: unknown[] };
 
 /** The state machine's contents, as stored in a Raft snapshot. */
 type Snapshot = [

@@ -67,8 +67,8 @@ export function txnRwRegister(node: AnyNode): void {
       const keyJson = canonical(key);
       if (type === "w") {
         ownWrites.set(keyJson, [key, value, lamportTime, writer]);
+        return [type, key, value];
       }
-      // A write finds itself here, so its result echoes its value.
       const latestWrite = ownWrites.get(keyJson) ?? registers.get(keyJson);
       if (latestWrite === undefined) return [type, key, null];
       const [, latestValue] = latestWrite;
