@@ -48,8 +48,8 @@ export class TimeSlice {
    * `onExpired` is called synchronously.
    */
   pause(resume: () => void, onExpired: () => void): void {
-    // The batch isn't full, so the step was refused because the time is up.
-    if (this.#stepCount < STEPS_PER_BATCH) return onExpired();
+    const hasExpiredMidBatch = this.#stepCount < STEPS_PER_BATCH;
+    if (hasExpiredMidBatch) return onExpired();
     this.#stepCount = 0;
     // This runs after the promise callbacks that the steps have queued.
     Promise.resolve().then(() => this.#pollDeadline() ? onExpired() : resume());

@@ -192,7 +192,7 @@ export async function decodeLink(link: string): Promise<LinkedRun> {
     );
   }
   const run = await inflateJson(base64);
-  checkRun(run);
+  checkRunShape(run);
   return run;
 }
 
@@ -207,13 +207,13 @@ async function inflateJson(base64: string): Promise<unknown> {
       new TextDecoder("utf-8", { fatal: true }).decode(jsonBytes),
     );
   } catch (error) {
-    // `transformBytes` reports oversized data with a `RangeError`.
-    if (error instanceof RangeError) throw unreadableLinkError(error.message);
+    const isTooLarge = error instanceof RangeError;
+    if (isTooLarge) throw unreadableLinkError(error.message);
     throw unreadableLinkError("it has been changed or cut off");
   }
 }
 
-function checkRun(run: unknown): asserts run is LinkedRun {
+function checkRunShape(run: unknown): asserts run is LinkedRun {
   checkFields(run, RUN_FIELDS, "a run");
   const { workload, options, source, ...flags } = run;
   if (typeof workload !== "string") {

@@ -50,7 +50,7 @@ interface Replay {
 export class Playback {
   readonly #options: SimulationOptions;
   #currentReplay: Replay;
-  /** Simulations that have stopped at earlier steps, the earliest first. */
+  /** Simulations that have stopped at earlier steps, the latest first. */
   #checkpoints: Replay[] = [];
   readonly #trace: string[] = [];
   readonly #log: LogEntry[] = [];
@@ -110,7 +110,7 @@ export class Playback {
       // A simulation only runs forward, so the latest checkpoint within the limit
       // takes over as the current replay. Later checkpoints are dropped.
       this.#checkpoints = this.#checkpoints.filter(isWithinLimit);
-      this.#currentReplay = this.#checkpoints.pop() ??
+      this.#currentReplay = this.#checkpoints.shift() ??
         this.#createReplay(this.interventions);
     }
     await this.simulation.runUntil(limit);
@@ -182,30 +182,19 @@ export class Playback {
     const deadlineMs = performance.now() + ms;
     const isOutOfTime = () => performance.now() >= deadlineMs;
     const currentStep = this.simulation.steps;
-    for (const [rank, distance] of CHECKPOINT_DISTANCES.entries()) {
+    for (const [index, distance] of CHECKPOINT_DISTANCES.entries()) {
       const targetStep = currentStep - distance;
       if (targetStep <= 0) break;
-      const checkpoint = this.#getOrAddCheckpoint(rank).simulation;
+      const replay = this.#checkpoints[index] ??= this.#createReplay(
+        this.interventions,
+      );
+      const checkpoint = replay.simulation;
       const stepsBehind = currentStep - checkpoint.steps;
       if (stepsBehind < 2 * distance) continue;
       await checkpoint.runUntil({ step: targetStep, when: isOutOfTime });
       if (isOutOfTime()) return true;
     }
     return false;
-  }
-
-  /**
-   * Returns a checkpoint, creating it if necessary. Rank 0 is the latest
-   * checkpoint, rank 1 the second latest, and so on.
-   */
-  #getOrAddCheckpoint(rank: number): Replay {
-    const existing = this.#checkpoints.at(-1 - rank);
-    if (existing !== undefined) return existing;
-    const added = this.#createReplay(this.interventions);
-    // A new replay is at step 0, so it comes first. That position has the
-    // requested rank, because `prepare` asks for the ranks in ascending order.
-    this.#checkpoints.unshift(added);
-    return added;
   }
 
   /**

@@ -67,8 +67,7 @@ export async function shrink(
   options: SimulationOptions,
   limits: ShrinkOptions = {},
 ): Promise<Shrunk> {
-  checkLimits(limits);
-  const startedAtMs = performance.now();
+  const budget = startBudget(limits);
   const { onTrace: _onTrace, onLog: _onLog, ...silentOptions } = options;
   const result = await new Simulation(silentOptions).run();
   const check = rankViolations(result)[0]?.check;
@@ -77,7 +76,7 @@ export async function shrink(
       `Cannot shrink: seed ${options.seed} has no violation with these options`,
     );
   }
-  const shrinker = new Shrinker(check, limits, startedAtMs, {
+  const shrinker = new Shrinker(check, budget, limits, {
     options: silentOptions,
     result,
   });
@@ -167,9 +166,16 @@ function omitEachChunk(
   return copies;
 }
 
-function checkLimits(
+/** The validated limits of a search, and the time from which `maxMs` counts. */
+interface Budget {
+  readonly maxRuns: number;
+  readonly maxMs: number;
+  readonly startedAtMs: number;
+}
+
+function startBudget(
   { maxRuns = DEFAULT_MAX_RUNS, maxMs = Infinity }: ShrinkOptions,
-): void {
+): Budget {
   if (!Number.isSafeInteger(maxRuns) || maxRuns < 1) {
     throw new RangeError(
       `'maxRuns' must be a whole number from 1, got ${maxRuns}`,
@@ -181,6 +187,7 @@ function checkLimits(
       `'maxMs' must be a number from 0, got ${maxMs}`,
     );
   }
+  return { maxRuns, maxMs, startedAtMs: performance.now() };
 }
 
 /**
@@ -191,6 +198,7 @@ function isPlanned(entry: HistoryEntry): boolean {
   return !entry.final && !entry.probe && entry.follows === undefined;
 }
 
+type Callbacks = Pick<ShrinkOptions, "accepts" | "onRun">;
 type FailingRun = Pick<ShrunkSoFar, "options" | "result">;
 
 /** Tries smaller simulations, and keeps the smallest in which one check still fails. */
@@ -201,18 +209,18 @@ class Shrinker {
   /** The limit that has ended the search, if any. */
   cutShort: string | undefined;
   readonly #failingCheck: string;
-  readonly #searchOptions: ShrinkOptions;
-  readonly #startedAtMs: number;
+  readonly #budget: Budget;
+  readonly #callbacks: Callbacks;
 
   constructor(
     failingCheck: string,
-    searchOptions: ShrinkOptions,
-    startedAtMs: number,
+    budget: Budget,
+    callbacks: Callbacks,
     best: FailingRun,
   ) {
     this.#failingCheck = failingCheck;
-    this.#searchOptions = searchOptions;
-    this.#startedAtMs = startedAtMs;
+    this.#budget = budget;
+    this.#callbacks = callbacks;
     this.best = best;
   }
 
@@ -292,18 +300,17 @@ class Shrinker {
     const failsSameCheck =
       rankViolations(result)[0]?.check === this.#failingCheck;
     const isKept = failsSameCheck &&
-      (await this.#searchOptions.accepts?.(options) ?? true);
+      (await this.#callbacks.accepts?.(options) ?? true);
     if (isKept) this.best = { options, result };
-    this.#searchOptions.onRun?.({ ...this.best, runs: this.runs });
+    this.#callbacks.onRun?.({ ...this.best, runs: this.runs });
     return isKept;
   }
 
   /** Returns whether a limit is reached. If so, records that limit in `cutShort`. */
   #stopIfLimitReached(): boolean {
-    const { maxRuns = DEFAULT_MAX_RUNS, maxMs = Infinity } =
-      this.#searchOptions;
+    const { maxRuns, maxMs, startedAtMs } = this.#budget;
     if (this.runs >= maxRuns) this.cutShort = `${maxRuns} runs`;
-    else if (performance.now() - this.#startedAtMs >= maxMs) {
+    else if (performance.now() - startedAtMs >= maxMs) {
       this.cutShort = `${maxMs / 1000} s`;
     }
     return this.cutShort !== undefined;

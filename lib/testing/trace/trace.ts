@@ -50,11 +50,10 @@ export class Trace {
   }
 
   /**
-   * The hash of all lines, as 16 hex digits. It is not cryptographic. Read it
-   * only at the end: the getter flushes the buffer, which moves the chunk
-   * boundaries and thus changes all later hashes.
+   * Ends the trace, and returns a non-cryptographic hash of all lines as 16 hex
+   * digits.
    */
-  get hash(): string {
+  finish(): string {
     this.#flush();
     return toHex(this.#highHash) + toHex(this.#lowHash);
   }
@@ -73,12 +72,12 @@ export class Trace {
 
   #flush(): void {
     for (let i = 0; i < this.#buffer.length; i += CHUNK_LENGTH) {
-      this.#digest(this.#buffer.slice(i, i + CHUNK_LENGTH));
+      this.#hashChunk(this.#buffer.slice(i, i + CHUNK_LENGTH));
     }
     this.#buffer = "";
   }
 
-  #digest(chunk: string): void {
+  #hashChunk(chunk: string): void {
     const { written } = this.#encoder.encodeInto(chunk, this.#bytes);
     // Zero-pad the last word, which may still hold an earlier chunk's bytes.
     this.#bytes.fill(0, written, written + WORD_BYTES);

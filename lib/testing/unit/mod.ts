@@ -227,11 +227,9 @@ export class TestNode {
       this.#passToNode(line);
       return this.#settle();
     };
-    // `#initSettled` stays set after it resolves, so only `init_ok` shows that an
-    // async `init` handler has finished.
-    const isInitializing = this.#initSettled !== undefined &&
-      this.#initOk === undefined;
-    return isInitializing ? this.#initSettled.then(receive) : receive();
+    const hasAnsweredInit = this.#initOk !== undefined;
+    if (hasAnsweredInit || this.#initSettled === undefined) return receive();
+    return this.#initSettled.then(receive);
   }
 
   /**
@@ -282,9 +280,8 @@ export class TestNode {
     if (hasRunningHandler) this.#realTimers.check();
   }
 
-  #toLine(delivery: Delivery): string {
+  #toLine(delivery: Delivery | null): string {
     const nodeId = idOf(this.node);
-    // In plain JavaScript, `delivery` may be `null`, which is reported below.
     // Before `init`, the node has no id, so any `dest` is accepted.
     const dest = delivery?.dest ?? nodeId ?? DEFAULT_NODE_ID;
     const message = { ...delivery, dest };

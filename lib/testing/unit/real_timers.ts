@@ -44,8 +44,8 @@ let areGlobalsPatched = false;
 function patchGlobalTimers(): void {
   if (areGlobalsPatched || context === undefined) return;
   areGlobalsPatched = true;
-  // These shadow the globals, so the wrappers below call the originals.
-  const { setTimeout, clearTimeout } = globalThis;
+  const { setTimeout: originalSetTimeout, clearTimeout: originalClearTimeout } =
+    globalThis;
   const ownerByTimer = new Map<TimerHandle, RealTimers>();
   const untrack = (timer: TimerHandle) => {
     ownerByTimer.get(timer)?.pendingDelays.delete(timer);
@@ -57,8 +57,8 @@ function patchGlobalTimers(): void {
     ...args: unknown[]
   ) => {
     const owner = context.getStore();
-    if (owner === undefined) return setTimeout(fn, ms, ...args);
-    const timer = setTimeout(() => {
+    if (owner === undefined) return originalSetTimeout(fn, ms, ...args);
+    const timer = originalSetTimeout(() => {
       untrack(timer);
       fn(...args);
     }, ms);
@@ -70,12 +70,12 @@ function patchGlobalTimers(): void {
   // The compiler doesn't see them being copied, hence the cast.
   Object.defineProperties(
     trackingSetTimeout,
-    Object.getOwnPropertyDescriptors(setTimeout),
+    Object.getOwnPropertyDescriptors(originalSetTimeout),
   );
   globalThis.setTimeout = trackingSetTimeout as typeof setTimeout;
   globalThis.clearTimeout = (timer) => {
     untrack(timer);
-    clearTimeout(timer);
+    originalClearTimeout(timer);
   };
 }
 

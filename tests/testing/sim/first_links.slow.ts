@@ -62,7 +62,7 @@ async function hashRequests(
   const trace = new Trace();
   sent.sort((a, b) => a.op - b.op);
   for (const request of sent) trace.add(JSON.stringify(request));
-  return [result, trace.hash];
+  return [result, trace.finish()];
 }
 
 /** Runs the code of a link's nodes, as the playground's worker does. */

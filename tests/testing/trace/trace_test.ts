@@ -4,7 +4,7 @@ import { Trace } from "../../../lib/testing/trace/trace.ts";
 function hash(...lines: string[]): string {
   const trace = new Trace();
   for (const line of lines) trace.add(line);
-  return trace.hash;
+  return trace.finish();
 }
 
 Deno.test("Trace: counts its lines, and passes them on", () => {

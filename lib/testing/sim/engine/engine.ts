@@ -345,7 +345,8 @@ export class Engine {
     sometimes: SometimesCounts,
   ): SimulationResult {
     const { options, workload, scheduler, recorder } = this.parts;
-    const { violations, hash } = recorder;
+    const { violations } = recorder;
+    const hash = recorder.finishTrace();
     const { history } = this.clients;
     const { findings } = this.#phases;
     return {

@@ -38,9 +38,9 @@ export class Recorder {
     return this.#trace.lineCount;
   }
 
-  /** The hash of the trace. Don't read it before the simulation has ended. */
-  get hash(): string {
-    return this.#trace.hash;
+  /** Ends the trace, and returns its hash. */
+  finishTrace(): string {
+    return this.#trace.finish();
   }
 
   get hasViolations(): boolean {

@@ -35,11 +35,10 @@ class DisturbedPeriod {
   readonly #endsAtMs: number;
   readonly #isFirstProcess: boolean;
 
-  constructor(node: AnyNode, { journal }: SimulatedProcess) {
+  constructor(node: AnyNode, isFirstProcess: boolean) {
     this.#node = node;
     this.#endsAtMs = node.now() + DISTURBED_MS;
-    const firstNode = getOrInsert(firstNodes, journal, () => node);
-    this.#isFirstProcess = node === firstNode;
+    this.#isFirstProcess = isFirstProcess;
   }
 
   get hasRestarted(): boolean {
@@ -52,6 +51,14 @@ class DisturbedPeriod {
   get isOver(): boolean {
     return this.hasRestarted || this.#node.now() > this.#endsAtMs;
   }
+}
+
+function startDisturbedPeriod(
+  node: AnyNode,
+  { journal }: SimulatedProcess,
+): DisturbedPeriod {
+  const firstNode = getOrInsert(firstNodes, journal, () => node);
+  return new DisturbedPeriod(node, node === firstNode);
 }
 
 /** Options of {@linkcode withElections}. */
@@ -75,7 +82,7 @@ export function withElections(
   return (node, process) => {
     setUp(node, process);
     const { random } = process;
-    const period = new DisturbedPeriod(node, process);
+    const period = startDisturbedPeriod(node, process);
     const stop = node.every(intervalMs, () => {
       if (period.isOver) return stop();
       const raft = raftOf(node);
@@ -118,7 +125,7 @@ function forceElection(node: AnyNode, { id, currentTerm: term }: Raft): void {
 export function withLateMessages(setUp: SetUp, latencyMs: number): SetUp {
   return (node, process) => {
     const { random } = process;
-    const period = new DisturbedPeriod(node, process);
+    const period = startDisturbedPeriod(node, process);
     addMiddleware(node, (type, handler) => (request, limits) => {
       if (RAFT_TYPES.has(type) && !period.isOver) {
         // `int` starts at 0, so adding 1 makes every copy late.
