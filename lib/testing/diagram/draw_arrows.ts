@@ -137,7 +137,7 @@ function drawTooltip({ event, end, lossReason }: Arrow): string {
   const { t: sentMs, m: messageNumber, src, dest, body } = event;
   let summary = `${sentMs} ms: message ${messageNumber} ${src} to ${dest}`;
   if (end === "lost") summary += `, lost: ${lossReason}`;
-  if (end === "open") summary += ", on its way";
+  if (end === "in-flight") summary += ", on its way";
   return title(`${summary}\n${JSON.stringify(body)}`);
 }
 
@@ -155,7 +155,7 @@ function drawSelfMessage(arrow: Arrow, style: Attributes): string {
 function findTip(arrow: Arrow): Point {
   const { fromX, toX, fromY, toY, end } = arrow;
   const fraction = measureProgress(arrow);
-  const descent = end === "open"
+  const descent = end === "in-flight"
     ? IN_FLIGHT_ARROW.descent
     : (toY - fromY) * fraction;
   return { x: round(fromX + (toX - fromX) * fraction), y: fromY + descent };
@@ -165,7 +165,7 @@ function findTip(arrow: Arrow): Point {
  * Returns the fraction of the distance to its receiver that an arrow covers.
  */
 function measureProgress({ fromX, toX, end, lossReason }: Arrow): number {
-  if (end === "open") return IN_FLIGHT_ARROW.fraction;
+  if (end === "in-flight") return IN_FLIGHT_ARROW.fraction;
   const reachesLane = end === "recv" || ABSENT_RECEIVER_REASONS.has(lossReason);
   if (reachesLane) return 1;
   const { gap, minFraction } = LOST_ARROW;

@@ -51,8 +51,8 @@ interface StyledMessage extends MessageStyle {
 export interface Arrow extends StyledMessage {
   fromY: number;
   toY: number;
-  /** "open" means that the message is still in flight when the trace ends. */
-  end: "recv" | "lost" | "open";
+  /** The state of the message when the trace ends. */
+  end: "recv" | "lost" | "in-flight";
   /** The reason for a loss, such as "partition". */
   lossReason?: string | undefined;
 }
@@ -208,14 +208,14 @@ function layOutArrows(
     if (event.e === "send") {
       const message = messages.get(event.m);
       if (message === undefined) continue;
-      const arrow: Arrow = { ...message, fromY: y, toY: y, end: "open" };
+      const arrow: Arrow = { ...message, fromY: y, toY: y, end: "in-flight" };
       firstCopies.set(event.m, arrow);
       arrows.push(arrow);
     } else if (event.e === "recv" || event.e === "lost") {
       const arrow = firstCopies.get(event.m);
       if (arrow === undefined) continue;
       const ending = { toY: y, end: event.e, lossReason: event.why };
-      const isDuplicate = arrow.end !== "open";
+      const isDuplicate = arrow.end !== "in-flight";
       if (isDuplicate) arrows.push({ ...arrow, ...ending });
       else Object.assign(arrow, ending);
     }

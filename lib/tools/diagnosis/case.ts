@@ -67,8 +67,8 @@ export function provenCause(result: TestResult): AnyCause["kind"] | undefined {
   return causesOf(result).find(isProven)?.kind;
 }
 
-export function isProven({ kind, isFact }: AnyCause): boolean {
-  return ALL_RULES[kind].label === "Cause" && !isFact;
+export function isProven({ kind, isOnlyObservation }: AnyCause): boolean {
+  return ALL_RULES[kind].label === "Cause" && !isOnlyObservation;
 }
 
 /** Whether a cause is one of too many messages. */

@@ -52,14 +52,14 @@ function rankNote({ kind, label }: Note): number {
 
 /** Returns the statement of a cause, and its fix. */
 export function causeNotes(cause: AnyCause, result?: TestResult): Note[] {
-  const { kind, isFact, remedy } = cause;
+  const { kind, isOnlyObservation, remedy } = cause;
   const { label, describe } = ALL_RULES[kind];
   const timeOf = result ? formatPreciseSeconds : formatSeconds;
   if (label === undefined) return [];
   if (label === "Hint") return [hintOf(cause)];
   const text = `${joinPhrases(describe(cause), timeOf)}.`;
   return [
-    { label: isFact ? "Seen" : label, kind, text },
+    { label: isOnlyObservation ? "Seen" : label, kind, text },
     ...fixNotes(remedy, result?.causes !== undefined),
   ];
 }

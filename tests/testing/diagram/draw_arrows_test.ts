@@ -55,13 +55,13 @@ Deno.test("arrows: each colour has a head, and a dense diagram has smaller arrow
 
 Deno.test("arrows: a message to the sender itself is a loop", () => {
   assertStringIncludes(
-    draw({ toX: 100, end: "open" }),
+    draw({ toX: 100, end: "in-flight" }),
     '<path d="M100 10C74 10 74 110 100 110" stroke="#123" stroke-width="1.3" fill="none" data-m="3"><title>0 ms: message 3 n0 to n1, on its way\n',
   );
 });
 
 Deno.test("arrows: one that didn't arrive ends early, unless its receiver was absent", () => {
-  assertStringIncludes(draw({ end: "open" }), 'x2="190" y2="18"');
+  assertStringIncludes(draw({ end: "in-flight" }), 'x2="190" y2="18"');
   assertStringIncludes(
     draw({ end: "lost" }),
     `<g transform="translate(286 103)">${CROSS}</g>`,

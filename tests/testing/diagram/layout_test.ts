@@ -34,7 +34,7 @@ Deno.test("layout: each copy of a message has an arrow", () => {
   assertEquals(arrows.map(({ end, fromY, toY }) => `${end} ${fromY}-${toY}`), [
     "recv 17-26",
     "lost 17-35",
-    "open 48-48",
+    "in-flight 48-48",
   ]);
 });
 

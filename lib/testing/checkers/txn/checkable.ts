@@ -46,7 +46,7 @@ export function selectCheckable(
 ): CheckableHistory {
   const { ok, malformed } = splitByShape(
     history,
-    (entry): entry is CommittedTransaction => hasValidReply(entry, isValidRead),
+    (entry) => hasValidReply(entry, isValidRead),
     ({ index, value }) => `operation ${index}: ${canonical(value)}`,
   );
   const problemsByKey = findRepeatedWrites(history);
@@ -68,7 +68,7 @@ export function selectCheckable(
 function hasValidReply(
   entry: HistoryEntry,
   isValidRead: (value: unknown) => boolean,
-): boolean {
+): entry is CommittedTransaction {
   const requested = requestedOperations(entry);
   const { result } = entry;
   if (!Array.isArray(result) || result.length !== requested.length) {
@@ -105,7 +105,7 @@ function findRepeatedWrites(
       if (firstWriter === undefined) {
         firstWriters.set(version, entry);
       } else if (!problemsByKey.has(keyJson)) {
-        const problem = reportRepeatedWrite(firstWriter, entry, key, value);
+        const problem = repeatedWriteProblem(firstWriter, entry, key, value);
         problemsByKey.set(keyJson, problem);
       }
     }
@@ -113,7 +113,7 @@ function findRepeatedWrites(
   return problemsByKey;
 }
 
-function reportRepeatedWrite(
+function repeatedWriteProblem(
   first: HistoryEntry,
   second: HistoryEntry,
   key: unknown,

@@ -72,7 +72,7 @@ export function findMostSevereCycle(
       const anomaly: Anomaly = `${name}${suffix}`;
       if (!prohibited.has(anomaly)) continue;
       const cycle = findCycleOfKind(name, dependencies, timeKind);
-      if (cycle) return { anomaly, problem: describeCycle(cycle) };
+      if (cycle) return { anomaly, problem: cycleProblem(cycle) };
     }
   }
   return undefined;
@@ -167,15 +167,20 @@ function findNonadjacentCycle(
   return graph.shortestCycle()?.flat();
 }
 
+/** A transaction in a reported cycle, and the reason why it precedes the next. */
+type Step = Pick<Dependency, "from" | "label" | "key">;
+
+/** Whether a dependency follows from timing alone, and involves no value. */
+function isPurelyTimeBased({ key }: Dependency): boolean {
+  return key === undefined;
+}
+
 /**
- * Collapses each run of time-based dependencies into its first dependency. Time
- * order is transitive, so "1 before 2, 2 before 3" can be shown as "1 before 3".
- * The kept dependency retains its `to`, so use the `from` of the next one instead.
+ * Collapses each run of purely time-based dependencies into one step. Time order
+ * is transitive, so "1 before 2, 2 before 3" can be shown as "1 before 3".
  */
-function collapseTimeChains(cycle: readonly Dependency[]): Dependency[] {
-  // Test `key`, not `kind`: a `realtime` dependency with a key names an overwritten
-  // value, which the report must show.
-  const isTimeBased = cycle.map(({ key }) => key === undefined);
+function collapseTimeChains(cycle: readonly Dependency[]): Step[] {
+  const isTimeBased = cycle.map(isPurelyTimeBased);
   return cycle.filter((_, i) => {
     // The predecessor of the first dependency is the last one, at index -1.
     const continuesChain = isTimeBased[i] && isTimeBased.at(i - 1);
@@ -183,7 +188,7 @@ function collapseTimeChains(cycle: readonly Dependency[]): Dependency[] {
   });
 }
 
-function describeCycle(cycle: readonly Dependency[]): Problem {
+function cycleProblem(cycle: readonly Dependency[]): Problem {
   const steps = collapseTimeChains(cycle);
   const entries = steps.map(({ from }) => from);
   const operationNumbers = entries.map(({ index }) => String(index));

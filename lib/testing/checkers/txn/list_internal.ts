@@ -84,7 +84,7 @@ function createEmptyView(): ListView {
 }
 
 /**
- * Reports a read that doesn't match the transaction's previous read and appends.
+ * Finds a read that doesn't match the transaction's previous read and appends.
  *
  * @param rawResult The result as the node returned it, for the report.
  */
@@ -96,11 +96,8 @@ function findUnexpectedChange(
 ): Problem | undefined {
   // Elle doesn't compare a read with an immediately preceding read of `null`.
   if (likeElle && view.hasJustReadNull) return undefined;
-  // If the read is shorter than the suffix, no slice of it matches, so a negative
-  // start is harmless.
-  const start = view.isSuffixWholeList
-    ? 0
-    : read.elements.length - view.suffix.length;
+  const surplusCount = Math.max(0, read.elements.length - view.suffix.length);
+  const start = view.isSuffixWholeList ? 0 : surplusCount;
   const expected = formatList(view.suffix);
   if (formatList(read.elements.slice(start)) === expected) return undefined;
   const expectation = view.isSuffixWholeList
@@ -110,7 +107,7 @@ function findUnexpectedChange(
   return invalidReadProblem("wrong-value", read, clause, [rawResult]);
 }
 
-/** Reports a read that lacks an element which its transaction had appended. */
+/** Finds a read that lacks an element which its transaction had appended. */
 function findMissingAppend(
   read: ListRead,
   { appended }: ListView,
@@ -123,7 +120,7 @@ function findMissingAppend(
   ]);
 }
 
-/** Reports a read that contains an element which its transaction has yet to append. */
+/** Finds a read that contains an element which its transaction has yet to append. */
 function findFutureRead(
   read: ListRead,
   laterOperations: readonly TxnOperation[],

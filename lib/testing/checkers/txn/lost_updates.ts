@@ -25,7 +25,7 @@ export function findLostUpdates(committed: readonly HistoryEntry[]): Problem[] {
   );
   return [...updatesByVersion.values()]
     .filter((updates) => updates.length > 1)
-    .map(reportLostUpdate);
+    .map(lostUpdateProblem);
 }
 
 /** Returns one update for each key that a transaction read and later wrote. */
@@ -56,7 +56,7 @@ function toNormalizedJson(value: unknown): string {
   return json === "[]" ? "null" : json;
 }
 
-function reportLostUpdate(updates: NonEmpty<Update>): Problem {
+function lostUpdateProblem(updates: NonEmpty<Update>): Problem {
   const { key, valueRead } = updates[0];
   const entries = updates.map(({ entry }) => entry);
   const operationNumbers = entries.map(({ index }) => index).join(" and ");

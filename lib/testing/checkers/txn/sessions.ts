@@ -47,7 +47,7 @@ export function addSessionOrders(
     const reversals = changes.filter((change) =>
       isReversal(change, observations)
     );
-    for (const change of reversals) problems.push(reportReversal(key, change));
+    for (const change of reversals) problems.push(reversalProblem(key, change));
     if (reversals.length > 0) continue;
     for (const { before, after } of changes) {
       // A key that no committed transaction wrote has no order to extend.
@@ -74,7 +74,7 @@ export function* findMissedOwnWrites(
       precedes(write, access) &&
       isOlder(readJson, canonical(write.written), order)
     );
-    if (missed) yield reportMissedWrite(access, missed);
+    if (missed) yield missedWriteProblem(access, missed);
   }
 }
 
@@ -148,7 +148,7 @@ function isReversal(
   });
 }
 
-function reportReversal(key: string, { before, after }: ValueChange): Problem {
+function reversalProblem(key: string, { before, after }: ValueChange): Problem {
   const { index, node } = after.entry;
   const text =
     `operation ${index} read ${after.firstValue} of key ${key} again, after ${node} had ${before.lastValue} in operation ${before.entry.index}`;
@@ -157,7 +157,7 @@ function reportReversal(key: string, { before, after }: ValueChange): Problem {
   return keyProblem("stale-read", entries, text, parseCanonical(key), values);
 }
 
-function reportMissedWrite(
+function missedWriteProblem(
   { entry, key, read }: Access,
   write: Access,
 ): Problem {

@@ -42,13 +42,13 @@ export function compareFinalReads(accesses: readonly Access[]): FinalValues {
       agreed.set(key, canonical(read));
     } else if (canonical(read) !== canonical(firstRead.read)) {
       agreed.delete(key);
-      disagreements.push(reportDisagreement(firstRead, access));
+      disagreements.push(disagreementProblem(firstRead, access));
     }
   }
   return { agreed, disagreements };
 }
 
-function reportDisagreement(
+function disagreementProblem(
   first: Access,
   { entry, key, read }: Access,
 ): Problem {

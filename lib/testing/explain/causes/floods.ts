@@ -78,7 +78,7 @@ function describeForwardingLoop({ node, messages }: ForwardingLoop): Phrase[] {
 }
 
 function describeStorm(storm: Storm): Phrase[] {
-  const { node, perRequest, count, messages: [first, next] } = storm;
+  const { node, perRequest, count, messages: [first, replyOrCopy] } = storm;
   const sentences: string[] = [];
   if (perRequest !== undefined && perRequest > 0) {
     sentences.push(`The nodes sent ${perRequest} messages per request`);
@@ -87,9 +87,10 @@ function describeStorm(storm: Storm): Phrase[] {
     const message = `the same ${formatType(first)} to ${first.dest}`;
     sentences.push(`${node} sent ${message} at least ${count} times`);
   }
-  // `next` is the reply to `first` if there is one, and otherwise another copy.
-  const gotError = next !== undefined && isError(next);
-  const outcome = gotError ? `, and got ${describeErrorReply(next)}` : "";
+  const gotError = replyOrCopy !== undefined && isError(replyOrCopy);
+  const outcome = gotError
+    ? `, and got ${describeErrorReply(replyOrCopy)}`
+    : "";
   return [sentences.join(". "), outcome];
 }
 

@@ -64,8 +64,7 @@ export const OPERATION_RULES: Rules<OwnSum | MissingReply | OperationFacts> = {
       const sent = `${lost.src} sent ${formatType(lost)} to ${lost.dest}`;
       return say`${sent}, but ${describeLoss(lost)}`;
     },
-    // Blame the cause's own node and time, rather than the failed operations.
-    blame: () => ({}),
+    blame: blameCauseItself,
   },
   "waiting": {
     ...OBSERVATION_DEFAULTS,
@@ -118,6 +117,11 @@ export const OPERATION_RULES: Rules<OwnSum | MissingReply | OperationFacts> = {
     describe: describeStartTimes,
   },
 };
+
+/** Overrides nothing, so the report points to the cause's node and time. */
+export function blameCauseItself(): RuleBlame {
+  return {};
+}
 
 function blameOperations(subject: Subject): RuleBlame {
   // For a missing value, debugging starts at the node where a client added it.

@@ -16,8 +16,12 @@ import { MAX_BODY_LENGTH } from "../evidence_lines.ts";
 import { at, formatType, formatValue, say } from "../phrases.ts";
 import { FLOOD_RULES } from "./floods.ts";
 import { mark } from "./marks.ts";
-import { OBSERVATION_DEFAULTS, OPERATION_RULES } from "./operations.ts";
-import { listKinds, type Rule, type RuleBlame, type Rules } from "./rule.ts";
+import {
+  blameCauseItself,
+  OBSERVATION_DEFAULTS,
+  OPERATION_RULES,
+} from "./operations.ts";
+import { listKinds, type Rule, type Rules } from "./rule.ts";
 import { RULES } from "./rules.ts";
 import { STORE_RULES } from "./stores.ts";
 import { VALUE_RULES } from "./values.ts";
@@ -109,7 +113,7 @@ const PROGRAM_RULES: Rules<ProgramCause> = {
     holdsDespiteDelays: "never",
     describe: ({ node, ms: delayMs, messages: [request] }) =>
       say`${node} replied to ${formatType(request)} only after ${at(delayMs)}`,
-    blame: keepDefaultBlame,
+    blame: blameCauseItself,
   },
   "late-input": {
     ...OBSERVATION_DEFAULTS,
@@ -126,7 +130,7 @@ const PROGRAM_RULES: Rules<ProgramCause> = {
       ...say`and replied ${at(delayMs)} later, right after its next input`,
     ],
     marks: REPLY_DEFAULTS.marks,
-    blame: keepDefaultBlame,
+    blame: blameCauseItself,
   },
   "no-type": {
     ...OBSERVATION_DEFAULTS,
@@ -177,11 +181,6 @@ export const ALL_RULES: Readonly<Record<AnyCause["kind"], Rule>> = {
   ...VALUE_RULES,
   ...OPERATION_RULES,
 };
-
-/** Overrides nothing, so the report points to the cause's node and time. */
-function keepDefaultBlame(): RuleBlame {
-  return {};
-}
 
 function describeCallback({ isCertain }: { isCertain: boolean }): string {
   return isCertain ? "its callback" : "its callback, or an earlier one,";

@@ -20,7 +20,7 @@ export function weighForwardingLoop(
   const hasWrongReply = failed !== undefined && !hasTimedOut(failed);
   const isUnrelated = hasWrongReply &&
     !concernsProblem(loop.messages[0], subject);
-  return { ...loop, isUnrelated, isFact: isUnrelated };
+  return { ...loop, isUnrelated, isOnlyObservation: isUnrelated };
 }
 
 /**
@@ -42,7 +42,7 @@ export function weighStorm(
   const isOnlyObservation = isUnrelated ||
     subject.table.mayEncodeValues(repeated);
   const remedy = isOnlyObservation ? undefined : storm.remedy;
-  return { ...storm, remedy, isUnrelated, isFact: isOnlyObservation };
+  return { ...storm, remedy, isUnrelated, isOnlyObservation };
 }
 
 /**

@@ -214,7 +214,7 @@ export interface Assessment {
    * Whether to report the cause as a mere observation, because the run doesn't
    * prove that it led to the failure.
    */
-  isFact: boolean;
+  isOnlyObservation: boolean;
 }
 
 /** A cause in a simulation, or in a test of real programs. */

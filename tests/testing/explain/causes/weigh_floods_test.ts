@@ -23,10 +23,13 @@ function judge(subject: Subject): string[] {
     isRatioMeaningful: true,
   });
   assert(storm);
-  assertEquals(storm.remedy, storm.isFact ? undefined : flood.remedy);
-  return [circle, storm].map(({ isUnrelated, isFact }) => {
+  assertEquals(
+    storm.remedy,
+    storm.isOnlyObservation ? undefined : flood.remedy,
+  );
+  return [circle, storm].map(({ isUnrelated, isOnlyObservation }) => {
     if (isUnrelated) return "unrelated";
-    return isFact ? "fact" : "cause";
+    return isOnlyObservation ? "observation" : "cause";
   });
 }
 
@@ -83,7 +86,7 @@ Deno.test("a storm of encoded values is only a fact", () => {
     judge(
       play((run) => run.broadcast(7).send("n0", "n1", { bits: "x" })).subject(),
     ),
-    ["cause", "fact"],
+    ["cause", "observation"],
   );
 });
 
