@@ -114,7 +114,7 @@ function toFlag(option: SubcommandOption): Flag {
 
 /**
  * Returns the values of a workload's options as strings, with defaults filled
- * in. Options with neither a value nor a default are omitted.
+ * in. Options whose value is then missing or empty are omitted.
  */
 export function pickWorkloadValues(
   { options = {} }: Subcommand,
@@ -122,15 +122,17 @@ export function pickWorkloadValues(
 ): Record<string, string> {
   const workloadValues: Record<string, string> = {};
   for (const [name, option] of Object.entries(options)) {
-    const text = String(flagValues[name] ?? defaultOf(option));
-    if (text !== "") workloadValues[name] = text;
+    const value = flagValues[name] ?? defaultOf(option);
+    if (value !== undefined && value !== "") {
+      workloadValues[name] = String(value);
+    }
   }
   return workloadValues;
 }
 
-/** Returns an option's default: its duration, its first choice, or "" for a text option. */
-function defaultOf(option: SubcommandOption): string {
+/** Returns an option's default: its duration or its first choice. A text option has none. */
+function defaultOf(option: SubcommandOption): string | undefined {
   if ("ms" in option) return String(option.ms);
   if ("values" in option) return String(option.values[0]);
-  return "";
+  return undefined;
 }

@@ -40,6 +40,17 @@ export const RUN_OPTIONS: Record<keyof RunOptions, true> = {
   version: true,
 };
 
+type RunProgramOptions =
+  & Omit<RunOptions, "input" | "lines">
+  & Pick<CommandLine, "examples">;
+
+/** The options, with all defaults filled in. */
+interface ResolvedOptions extends RunProgramOptions {
+  name: string;
+  args: readonly string[];
+  output: Output;
+}
+
 /**
  * Reads the command line, and then prints the help or the version, or serves a
  * node. If the output is stdout, `console` is redirected to stderr until
@@ -51,45 +62,40 @@ export const RUN_OPTIONS: Record<keyof RunOptions, true> = {
  */
 export async function runProgram(
   definition: SetUp | Workloads,
-  options: Omit<RunOptions, "input" | "lines"> & Pick<CommandLine, "examples">,
+  options: RunProgramOptions,
   connect: Connect,
 ): Promise<number> {
   const process = await currentProcess();
-  const { output = process.stdout } = options;
-  const restoreConsole = output === process.stdout
+  const resolved = resolveOptions(options, process);
+  const restoreConsole = resolved.output === process.stdout
     ? consoleToStderr()
     : () => {};
   try {
-    return await runCommandLine(
-      process,
-      definition,
-      { ...options, output },
-      connect,
-    );
+    return await runCommandLine(process, definition, resolved, connect);
   } finally {
     restoreConsole();
   }
 }
 
-/** The options, once the default of `output` is filled in. */
-type OptionsWithOutput = RunOptions & { output: Output };
-/** The options, once the default of `name` is filled in. */
-type OptionsWithName = RunOptions & { name: string };
+function resolveOptions(
+  options: RunProgramOptions,
+  process: Process,
+): ResolvedOptions {
+  const { output = process.stdout, ...rest } = options;
+  const { name = "maelstrom-node", args = process.args } = rest;
+  return { ...rest, name, args, output };
+}
 
 async function runCommandLine(
   process: Process,
   definition: SetUp | Workloads,
-  options: OptionsWithOutput,
+  options: ResolvedOptions,
   connect: Connect,
 ): Promise<number> {
-  const {
-    name = "maelstrom-node",
-    args = process.args,
-    output,
-  } = options;
+  const { name, args, output } = options;
   let command: ParsedCommand;
   try {
-    command = await readCommandLine(definition, args, { ...options, name });
+    command = await readCommandLine(definition, args, options);
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
     await writeLine(process.stderr, `${name}: ${error.message}`);
@@ -102,12 +108,12 @@ async function runCommandLine(
     await writeLine(process.stderr, `${name}: ${text}`);
     return 1;
   }
-  return await runNode(command, { ...options, name }, connect);
+  return await runNode(command, options, connect);
 }
 
 async function runNode(
   { setUp, nodeOptions, serveOptions }: NodeCommand,
-  { name, version, output }: OptionsWithName,
+  { name, version, output }: ResolvedOptions,
   connect: Connect,
 ): Promise<number> {
   // The log and the node need each other. The prefix is computed for each line,

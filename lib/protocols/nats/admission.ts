@@ -44,6 +44,11 @@ export interface AdmissionOptions extends PlannedStart {
   onEvicted(id: string, error: Error): void;
 }
 
+type Phase = { name: "starting" } | { name: "running" } | {
+  name: "refused";
+  reason: Error;
+};
+
 /** Announces a launcher's local nodes until the connection closes, and settles their conflicts with others. */
 export class Admission {
   readonly #connection: Connection;
@@ -54,8 +59,7 @@ export class Admission {
   readonly #restartedIds = new Set<string>();
   /** Resolves at the first objection, or when the objection window closes. */
   readonly #startDecided = deferred<void>();
-  #refusal: Error | undefined;
-  #phase: "starting" | "running" | "refused" = "starting";
+  #phase: Phase = { name: "starting" };
   readonly #roster = new Roster();
   /** The local nodes that have not been evicted, by id. */
   readonly #localNodes = new Map<string, ConflictState>();
@@ -124,8 +128,8 @@ export class Admission {
     await this.#startDecided.promise;
     clearTimeout(timer);
     await this.#connection.flush(); // handles announcements that are still in flight
-    if (this.#refusal) throw this.#refusal;
-    this.#phase = "running";
+    if (this.#phase.name === "refused") throw this.#phase.reason;
+    this.#phase = { name: "running" };
     this.update();
     return this.#restartedIds;
   }
@@ -186,13 +190,15 @@ export class Admission {
       ownerPid: process.pid,
       host: hostname(),
       startedAt: this.#startedAt,
-      isStarting: this.#phase === "starting",
+      isStarting: this.#phase.name === "starting",
     };
   }
 
   #announce(): void {
     const { isConnected, client } = this.#connection;
-    if (this.#phase === "refused" || !isConnected || client.isClosed()) return;
+    if (this.#phase.name === "refused" || !isConnected || client.isClosed()) {
+      return;
+    }
     for (const id of this.#localNodes.keys()) {
       const subject = this.#subjects.presence(id);
       client.publish(subject, JSON.stringify(this.#buildPresence(id)));
@@ -217,15 +223,18 @@ export class Admission {
   }
 
   #handleAnnouncement(other: Presence): void {
-    if (other.owner === this.#launcherId || this.#phase === "refused") return;
+    if (other.owner === this.#launcherId || this.#phase.name === "refused") {
+      return;
+    }
     if (!other.isStarting) this.#recordAnnouncement(other);
     const ownStart = { startedAt: this.#startedAt, owner: this.#launcherId };
-    const wasHereFirst = this.#phase === "running" || !isOlder(other, ownStart);
+    const wasHereFirst = this.#phase.name === "running" ||
+      !isOlder(other, ownStart);
     // The launcher that started later does the check, so the earlier launcher only
     // announces itself. A starting launcher also checks against every running node,
     // whichever of them started first.
     if (other.isStarting && wasHereFirst) this.#announce();
-    else if (this.#phase === "starting") this.#checkStart(other);
+    else if (this.#phase.name === "starting") this.#checkStart(other);
   }
 
   /**
@@ -258,7 +267,7 @@ export class Admission {
 
   /** Applies the verdicts on conflicts to each local node. */
   #resolveConflicts(): void {
-    if (this.#phase !== "running") return;
+    if (this.#phase.name !== "running") return;
     const { running } = this;
     const ownNodes = running.filter(({ owner }) => owner === this.#launcherId);
     for (const own of ownNodes) {
@@ -276,8 +285,7 @@ export class Admission {
       }
       return;
     }
-    this.#phase = "refused";
-    this.#refusal = new Error(objection);
+    this.#phase = { name: "refused", reason: new Error(objection) };
     this.#startDecided.resolve();
   }
 }

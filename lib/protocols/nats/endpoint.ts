@@ -181,12 +181,7 @@ export class Endpoint {
     const { src, msgId } = this.#subjects.parse(subject);
     // Only the reply subject that `send` attaches to a request has a message id.
     const isDeliveryFailure = msgId !== undefined;
-    if (isDeliveryFailure) {
-      // Here, `src` is the node that the request didn't reach. Reply in its name.
-      const body = { ...notRunning(src), in_reply_to: msgId };
-      this.#receive(JSON.stringify({ src, dest: this.#id, body }));
-      return;
-    }
+    if (isDeliveryFailure) return this.#failRequest(src, msgId);
     const line = this.#decoder.decode(data);
     if (line === PING) return this.send(PONG, { dest: src, msgId: undefined });
     if (line === PONG) return this.#onPong();
@@ -194,6 +189,12 @@ export class Endpoint {
     if (this.#nodeIds.has(src)) this.heardFrom.add(src);
     else this.hasClients = true;
     this.#receive(line);
+  }
+
+  /** Answers an undelivered request with an error, in the name of its receiver. */
+  #failRequest(unreachedId: string, msgId: number): void {
+    const body = { ...notRunning(unreachedId), in_reply_to: msgId };
+    this.#receive(JSON.stringify({ src: unreachedId, dest: this.#id, body }));
   }
 }
 

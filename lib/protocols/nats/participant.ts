@@ -43,7 +43,7 @@ export class Participant {
     subjects: Subjects,
     options: ParticipantOptions,
   ) {
-    const { id, nodeIds, isNew, log, print } = options;
+    const { id, nodeIds, isNew, log } = options;
     this.#node = node;
     this.#connection = connection;
     this.#options = options;
@@ -59,9 +59,14 @@ export class Participant {
       send: (line) => queueMicrotask(() => node.receive(line)),
       print: (text) => log("info", text),
     });
-    const isClient = nodeIds === undefined;
-    if (isClient) return;
-    this.#admission = new Admission(connection, subjects, {
+    this.#admission = nodeIds === undefined
+      ? undefined
+      : this.#createAdmission(subjects, nodeIds);
+  }
+
+  #createAdmission(subjects: Subjects, nodeIds: readonly string[]): Admission {
+    const { id, isNew, print } = this.#options;
+    return new Admission(this.#connection, subjects, {
       nodeIds,
       only: [id],
       isNew,

@@ -120,8 +120,8 @@ export async function listen(
         isAllowed = false;
         return;
       }
-      // Ignore the requests that older Gyre versions send on these subjects.
-      if (message.reply) return;
+      const isRequestFromOlderVersion = Boolean(message.reply);
+      if (isRequestFromOlderVersion) return;
       const isRollCall = message.data.length === 0;
       if (isRollCall) return listener.onRollCall?.();
       const presence = parsePresence(message.string());

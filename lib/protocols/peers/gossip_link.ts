@@ -1,6 +1,6 @@
 /** The link from a gossiping node to one of its peers. */
 import type { AnyNode } from "../../core/node/node.ts";
-import { isNonEmpty } from "../../util/non_empty.ts";
+import { isNonEmpty, type NonEmpty } from "../../util/non_empty.ts";
 
 /**
  * Maximum number of full messages queued for an unresponsive peer. If the queue
@@ -253,9 +253,14 @@ export class GossipLink<D> {
     const hasNeedlessUpdate = !this.#isActive && oldest.delta !== undefined;
     // A single message keeps its number, so that a late acknowledgement still counts.
     if (sent.length === 1 && !hasNeedlessUpdate) return;
-    // Let `queue` join and split the sent updates in an emptied queue, whose first
-    // element becomes the merged message. If the peer is to get the whole state,
-    // `queue` keeps nothing, and the message is a probe.
+    this.#replaceInFlight(sent);
+  }
+
+  /**
+   * Requeues the updates of `sent` ahead of the unsent ones, and leaves only their
+   * first message in flight. It is a probe if the peer is to get the whole state.
+   */
+  #replaceInFlight(sent: NonEmpty<SentBatch<D>>): void {
     const unsent = this.#unsentUpdates;
     this.#inFlight.clear();
     this.#unsentUpdates = [];
@@ -264,7 +269,7 @@ export class GossipLink<D> {
     }
     const merged = {
       delta: this.#unsentUpdates.shift(),
-      firstSentAtMs: oldest.firstSentAtMs,
+      firstSentAtMs: sent[0].firstSentAtMs,
     };
     this.#inFlight.set(this.#nextBatchNumber++, merged);
     for (const update of unsent) this.queue(update);

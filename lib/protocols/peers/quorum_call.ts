@@ -126,15 +126,10 @@ export class QuorumCall {
     }
     const answers = this.#answers;
     answers.push(answer);
-    if (this.#isQuorum(answers)) {
+    if (isNonEmpty(answers) && answers.length >= this.#request.quorumSize) {
       this.#stopAsking();
       this.#result.resolve(answers);
     }
-  }
-
-  /** A quorum is never empty, because `start` requires a `quorumSize` of at least 1. */
-  #isQuorum(answers: Answer[]): answers is NonEmpty<Answer> {
-    return answers.length >= this.#request.quorumSize;
   }
 
   #handleFailure(error: Error): void {
