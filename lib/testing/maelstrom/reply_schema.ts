@@ -145,25 +145,42 @@ function checkValue(
   schema: Schema,
   path: string,
 ): string | undefined {
-  // Each branch returns if the value has the right shape. All other values fall
-  // through to the mismatch at the end.
-  if (typeof schema === "string") {
-    if (TYPE_PREDICATES[schema](value)) return undefined;
-  } else if ("literal" in schema) {
-    if (value === schema.literal) return undefined;
-  } else if ("oneOf" in schema) {
-    const fits = (option: Schema) =>
-      checkValue(value, option, path) === undefined;
-    if (schema.oneOf.some(fits)) return undefined;
-  } else if ("mapOf" in schema) {
-    if (isObject(value)) return checkMap(value, schema.mapOf, path);
-  } else if ("listOf" in schema) {
-    if (value === null) return undefined;
-    if (Array.isArray(value)) return checkList(value, schema.listOf, path);
-  } else if (Array.isArray(value) && value.length === schema.tuple.length) {
-    return checkTuple(value, schema.tuple, path);
+  if (typeof schema === "string" || "literal" in schema || "oneOf" in schema) {
+    return matches(value, schema, path)
+      ? undefined
+      : describeMismatch(value, schema, path);
   }
-  return describeMismatch(value, schema, path);
+  if ("mapOf" in schema) {
+    if (!isObject(value)) return describeMismatch(value, schema, path);
+    return checkMap(value, schema.mapOf, path);
+  }
+  if ("listOf" in schema) {
+    if (value === null) return undefined;
+    if (!Array.isArray(value)) return describeMismatch(value, schema, path);
+    return checkList(value, schema.listOf, path);
+  }
+  if (!Array.isArray(value) || value.length !== schema.tuple.length) {
+    return describeMismatch(value, schema, path);
+  }
+  return checkTuple(value, schema.tuple, path);
+}
+
+/** A schema whose mismatch is reported for the whole value, not for an element. */
+type WholeValueSchema = Extract<
+  Schema,
+  string | { literal: unknown } | { oneOf: unknown }
+>;
+
+function matches(
+  value: unknown,
+  schema: WholeValueSchema,
+  path: string,
+): boolean {
+  if (typeof schema === "string") return TYPE_PREDICATES[schema](value);
+  if ("literal" in schema) return value === schema.literal;
+  return schema.oneOf.some((option) =>
+    checkValue(value, option, path) === undefined
+  );
 }
 
 function checkMap(

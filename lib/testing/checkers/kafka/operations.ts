@@ -68,24 +68,28 @@ export function isPollRequest(entry: HistoryEntry): entry is PollRequest {
 }
 
 /**
- * Returns the successful operations, and trusts their results. This is for Maelstrom's
- * workload, whose clients check each reply against its schema.
+ * Whether an operation succeeded, for a history from Maelstrom's workload. Its
+ * clients record a success only if the reply matches its schema. For any other
+ * history, also use {@linkcode hasValidResult}.
  */
+export function isTrustedSuccess(entry: HistoryEntry): entry is ValidOperation {
+  return entry.status === "ok";
+}
+
+/** Returns the operations that satisfy {@linkcode isTrustedSuccess}. */
 export function trustSuccessful(
   history: readonly HistoryEntry[],
 ): ValidOperation[] {
-  return history.filter(({ status }) => status === "ok") as ValidOperation[];
+  return history.filter(isTrustedSuccess);
 }
 
-// The following guards test only `f`. Read `result` only of a `ValidOperation`.
-
 /** Whether an operation appends a message to a log. */
-export function isSend(entry: HistoryEntry): entry is Send {
+export function isSend(entry: ValidOperation): entry is Send {
   return entry.f === "send";
 }
 
 /** Whether an operation reads messages. */
-export function isPoll(entry: HistoryEntry): entry is Poll {
+export function isPoll(entry: ValidOperation): entry is Poll {
   return entry.f === "poll";
 }
 
@@ -95,7 +99,7 @@ export function isCommit(entry: HistoryEntry): entry is Commit {
 }
 
 /** Whether an operation lists committed offsets. */
-export function isListing(entry: HistoryEntry): entry is Listing {
+export function isListing(entry: ValidOperation): entry is Listing {
   return entry.f === "committed";
 }
 

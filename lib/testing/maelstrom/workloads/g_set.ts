@@ -110,22 +110,10 @@ function checkLastReads(history: readonly HistoryEntry[]): Finding[] {
   const lastReads = finalReads.length > 0 ? finalReads : reads.slice(-1);
   const lastRead = lastReads.at(-1);
 
-  // `checkSet` is stricter than Maelstrom. Make the additions that Maelstrom
-  // doesn't require indeterminate, and strip unknown and duplicate elements from
-  // the reads.
   const adds = history.filter(({ f }) => f === "add")
-    .map((add): HistoryEntry => {
-      const isRequired = lastRead !== undefined &&
-        wasKnownBefore(lastRead.invokedAt, add, reads);
-      return { ...add, status: isRequired ? "ok" : "info" };
-    });
+    .map((add) => requireOnlyIfKnown(add, lastRead, reads));
   const added = new Set(adds.map(({ value }) => value));
-  const cleanedReads = lastReads.map((read) => {
-    const distinct = [...new Set(read.result)];
-    const result = distinct.filter((element) => added.has(element));
-    // A read that stands in for the final reads must be checked like them.
-    return { ...read, result, final: true };
-  });
+  const cleanedReads = lastReads.map((read) => toCleanFinalRead(read, added));
   const findings = checkSet([...adds, ...cleanedReads]);
 
   const hasPassed = findings.every(({ outcome }) => outcome === "pass");
@@ -136,6 +124,27 @@ function checkLastReads(history: readonly HistoryEntry[]): Finding[] {
     return [undecided("set", text, kind)];
   }
   return findings;
+}
+
+/**
+ * Marks an addition as acknowledged if it was known before the last read began,
+ * so that `checkSet` requires its element. Any other becomes indeterminate.
+ */
+function requireOnlyIfKnown(
+  add: HistoryEntry,
+  lastRead: SetRead | undefined,
+  reads: readonly SetRead[],
+): HistoryEntry {
+  const isRequired = lastRead !== undefined &&
+    wasKnownBefore(lastRead.invokedAt, add, reads);
+  return { ...add, status: isRequired ? "ok" : "info" };
+}
+
+/** Copies a read as a final read without unknown or duplicate elements. */
+function toCleanFinalRead(read: SetRead, added: ReadonlySet<unknown>): SetRead {
+  const distinct = [...new Set(read.result)];
+  const result = distinct.filter((element) => added.has(element));
+  return { ...read, result, final: true };
 }
 
 function isSuccessfulRead({ f, status }: HistoryEntry): boolean {

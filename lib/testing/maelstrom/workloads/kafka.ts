@@ -16,7 +16,12 @@ import {
   checkOffsetsSmall,
   checkPolledLogsNonEmpty,
 } from "../../checkers/maelstrom_crashes.ts";
-import { isPoll, isSend } from "../../checkers/kafka/operations.ts";
+import {
+  isPollRequest,
+  isSend,
+  isSendRequest,
+  isTrustedSuccess,
+} from "../../checkers/kafka/operations.ts";
 import { checkPolls } from "../../checkers/kafka/polls.ts";
 import type { KafkaProtocol } from "../../../core/node/protocols.ts";
 import { canonical } from "../../../util/canonical.ts";
@@ -88,7 +93,7 @@ function pickLog(random: Random, index: number): string {
  */
 function hasFinalPollingStalled({ history }: WorkloadClient): boolean {
   const polls = history.slice(-MAX_IDENTICAL_POLLS).filter((entry) =>
-    isPoll(entry) && entry.final
+    isPollRequest(entry) && entry.final
   );
   const requests = new Set(polls.map(({ value }) => canonical(value)));
   return polls.length === MAX_IDENTICAL_POLLS && requests.size === 1;
@@ -111,7 +116,7 @@ function generateOperation(
       value: [...new Set([randomLog(), randomLog()])],
     };
   }
-  const lastPoll = client?.history.findLast(isPoll);
+  const lastPoll = client?.history.findLast(isPollRequest);
   const positions = lastPoll ? positionsAfter(lastPoll) : {};
   if (random.chance(SAME_LOGS_SHARE)) return { f: "poll", value: positions };
   return {
@@ -139,13 +144,13 @@ export const kafkaWorkload: Workload = {
     return f === "poll" ? msgs : offsets;
   },
   followUp(entry, client) {
-    if (isSend(entry) && entry.probe && entry.status === "ok") {
+    if (entry.probe && isTrustedSuccess(entry) && isSend(entry)) {
       // Probes test whether a node serves every kind of request again after the
       // faults. A probe's poll may return nothing to commit, so commit the offset
       // of the send.
       return [{ f: "commit", value: { [entry.key]: entry.result } }];
     }
-    if (!isPoll(entry)) return [];
+    if (!isPollRequest(entry)) return [];
     if (!entry.final) return commitAfter(entry);
     // A node may return a log in parts, so poll until the offsets stop advancing.
     if (hasFinalPollingStalled(client)) return [];
@@ -160,7 +165,7 @@ export const kafkaWorkload: Workload = {
     ];
   },
   final(history = []) {
-    const sends = history.filter(isSend).filter(({ probe }) => !probe);
+    const sends = history.filter(isSendRequest).filter(({ probe }) => !probe);
     const logs = new Set(sends.map(({ key }) => key));
     const groups = splitIntoChunks([...logs], MAX_LOGS_PER_FINAL_REQUEST);
     return groups.flatMap((keys): Operation[] => [

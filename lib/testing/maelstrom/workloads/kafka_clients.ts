@@ -5,10 +5,11 @@ import type { Random } from "../../../util/random.ts";
 import type { HistoryEntry, Operation } from "../../checkers/history.ts";
 import {
   isListing,
-  isPoll,
+  isPollRequest,
   isSend,
+  isTrustedSuccess,
   type Offsets,
-  type Poll,
+  type PollRequest,
 } from "../../checkers/kafka/operations.ts";
 import type { WorkloadOptions } from "../test_workload.ts";
 import type { WorkloadClient } from "../workload.ts";
@@ -79,11 +80,11 @@ export class KafkaClients {
    * it.
    */
   followUp(entry: HistoryEntry, clientId: string): Operation[] {
-    if (isPoll(entry)) {
+    if (isPollRequest(entry)) {
       this.#recordPoll(entry, clientId);
       return commitAfter(entry);
     }
-    if (entry.status !== "ok") return [];
+    if (!isTrustedSuccess(entry)) return [];
     if (isListing(entry)) {
       // Maelstrom ignores the offsets in the reply.
       const oldPositions = this.#positions.get(clientId);
@@ -150,7 +151,7 @@ export class KafkaClients {
     return { f: "committed", value: [...keys] };
   }
 
-  #recordPoll(poll: Poll, clientId: string): void {
+  #recordPoll(poll: PollRequest, clientId: string): void {
     // A failed final poll must be repeated from the offsets that it requested, which
     // `positionsAfter` returns unchanged. They replace the client's old assignment.
     if (poll.status === "ok" || poll.final) {

@@ -1,10 +1,11 @@
 /** The offsets that a client of the workload `kafka` polls and commits. */
 import type { Operation } from "../../checkers/history.ts";
 import {
+  isTrustedSuccess,
   type Offset,
   offsetAfter,
   type Offsets,
-  type Poll,
+  type PollRequest,
   splitIntoBatches,
 } from "../../checkers/kafka/operations.ts";
 
@@ -34,9 +35,9 @@ export function startOffsets(
  * Returns the last offset that a poll returned for each log. Omits logs without
  * messages. The map is empty unless the poll succeeded.
  */
-export function lastPolledOffsets(poll: Poll): Map<string, Offset> {
+export function lastPolledOffsets(poll: PollRequest): Map<string, Offset> {
   const offsets = new Map<string, Offset>();
-  if (poll.status !== "ok") return offsets;
+  if (!isTrustedSuccess(poll)) return offsets;
   for (const { key, records } of splitIntoBatches(poll)) {
     const lastRecord = records.at(-1);
     if (lastRecord === undefined) continue;
@@ -47,7 +48,7 @@ export function lastPolledOffsets(poll: Poll): Map<string, Offset> {
 }
 
 /** Returns the offsets from which a client continues after a poll. */
-export function positionsAfter(poll: Poll): Offsets {
+export function positionsAfter(poll: PollRequest): Offsets {
   const positions = { ...poll.value };
   for (const [key, lastOffset] of lastPolledOffsets(poll)) {
     raiseOffset(positions, key, offsetAfter(lastOffset));
@@ -56,7 +57,7 @@ export function positionsAfter(poll: Poll): Offsets {
 }
 
 /** Returns the commit that follows a poll, or nothing if the poll returned no message. */
-export function commitAfter(poll: Poll): Operation[] {
+export function commitAfter(poll: PollRequest): Operation[] {
   const offsets = lastPolledOffsets(poll);
   if (offsets.size === 0) return [];
   return [{ f: "commit", value: Object.fromEntries(offsets) }];

@@ -26,12 +26,6 @@ const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
  * stdout.
  */
 export class ExpectedOutput {
-  /**
-   * Returns the total number of expired replies that the process has dropped
-   * from its buffer. The owner replaces this function once the node is
-   * connected.
-   */
-  countDropped: () => number = () => 0;
   readonly #world: PipesWorld;
   readonly #maxChars: number;
   #lines: UnwrittenLine[] = [];
@@ -45,6 +39,7 @@ export class ExpectedOutput {
   #charCount = 0;
   /** The number of dropped replies that have been removed from `#lines`. */
   #removedCount = 0;
+  #countDropped: (() => number) | undefined;
 
   /**
    * @param maxChars The capacity of the buffer, which the process measures in
@@ -82,12 +77,22 @@ export class ExpectedOutput {
   }
 
   /**
+   * Starts to track the expired replies that the process drops from its buffer.
+   *
+   * @param countDropped Returns their total number.
+   */
+  trackDropped(countDropped: () => number): void {
+    this.#countDropped = countDropped;
+  }
+
+  /**
    * Removes the replies that the process has dropped since the last call. The
    * process reports only a count, so this assumes that it dropped the replies
    * with the earliest expiry times.
    */
   removeDropped(): void {
-    const count = this.countDropped() - this.#removedCount;
+    if (this.#countDropped === undefined) return;
+    const count = this.#countDropped() - this.#removedCount;
     if (count === 0) return;
     this.#removedCount += count;
     // Two lines that never expire compare as NaN, which sorting treats as a tie.

@@ -58,8 +58,8 @@ export interface MessageCopy {
   deliveryMode: DeliveryMode;
   /** The scheduled function that delivers this copy. */
   readonly arrive: () => void;
-  /** Cancels the scheduled call of `arrive`. Unset until it is scheduled. */
-  cancelArrival?: () => void;
+  /** Cancels the scheduled call of `arrive`. */
+  cancelArrival: () => void;
 }
 
 /**
@@ -85,19 +85,21 @@ export class InFlightMessages {
     const sentAtUs = this.#world.nowUs();
     const copies = getOrInsert(this.#copies, envelope.number, () => []);
     const lastCopy = copies.at(-1);
+    const arrivesAtUs = sentAtUs + latencyUs;
+    const arrive = () => {
+      this.#remove(copy);
+      this.#world.arrive(envelope, copy.deliveryMode);
+    };
     const copy: MessageCopy = {
       envelope,
       index: lastCopy === undefined ? 0 : lastCopy.index + 1,
       sentAtUs,
-      arrivesAtUs: sentAtUs + latencyUs,
+      arrivesAtUs,
       deliveryMode,
-      arrive: () => {
-        this.#remove(copy);
-        this.#world.arrive(envelope, copy.deliveryMode);
-      },
+      arrive,
+      cancelArrival: this.#world.schedule(arrivesAtUs, arrive),
     };
     copies.push(copy);
-    this.reschedule(copy, copy.arrivesAtUs);
   }
 
   /**
@@ -120,13 +122,13 @@ export class InFlightMessages {
 
   /** Removes a copy that is in flight, so that it never arrives. */
   drop(copy: MessageCopy): void {
-    copy.cancelArrival?.();
+    copy.cancelArrival();
     this.#remove(copy);
   }
 
   /** Sets the time at which a copy arrives. */
   reschedule(copy: MessageCopy, atUs: number): void {
-    copy.cancelArrival?.();
+    copy.cancelArrival();
     copy.arrivesAtUs = atUs;
     copy.cancelArrival = this.#world.schedule(atUs, copy.arrive);
   }

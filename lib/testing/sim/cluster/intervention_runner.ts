@@ -136,8 +136,7 @@ export class InterventionRunner {
 
   /**
    * Returns the reason why an intervention can't be applied now, if there is
-   * one. Until the faults end, the kinds "partition", "slow", "clock", "send"
-   * and "ask" always apply, even if they change nothing.
+   * one.
    */
   findObstacle(action: InterventionAction): string | undefined {
     const { healsAtMs } = this.#world;
@@ -158,7 +157,11 @@ export class InterventionRunner {
       case "pause":
       case "resume":
         return this.#findProcessObstacle(action);
-      default:
+      case "partition":
+      case "slow":
+      case "clock":
+      case "send":
+      case "ask":
         return undefined;
     }
   }

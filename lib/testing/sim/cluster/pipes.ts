@@ -216,7 +216,7 @@ export class Pipes {
    * process has dropped.
    */
   trackDroppedReplies(countDropped: () => number): void {
-    this.#expectedOutput.countDropped = countDropped;
+    this.#expectedOutput.trackDropped(countDropped);
   }
 
   /**

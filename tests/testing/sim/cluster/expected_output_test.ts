@@ -40,7 +40,7 @@ Deno.test("ExpectedOutput: a dropped reply is the one that expires first", () =>
   const { world, output } = setUp(["a"]);
   output.add(envelope("b"), 20);
   output.add(envelope("c"), 10);
-  output.countDropped = () => 1;
+  output.trackDropped(() => 1);
   output.removeDropped();
   output.removeDropped();
   output.add(envelope("d"), 30);
