@@ -62,11 +62,3 @@ export function isSentRightAfter(
   return input.dest === output.src && input.arrivedMs <= output.sentMs &&
     output.sentMs < input.arrivedMs + MAX_REACTION_DELAY_MS;
 }
-
-/**
- * Whether `a` was sent before `b`. Compares the messages' sequence numbers,
- * because their send times may be equal.
- */
-export function isSentBefore(a: TracedMessage, b: TracedMessage): boolean {
-  return a.m < b.m;
-}

@@ -7,12 +7,12 @@ import {
   hasArrived,
   isClient,
   type TracedMessage,
+  wasSentBefore,
 } from "../messages/message.ts";
 import type { Subject } from "../messages/subject.ts";
 import type { MessageTable } from "../messages/table.ts";
 import { REACTION_MS } from "../messages/timing.ts";
 import type { LateInput } from "./cause.ts";
-import { isSentBefore } from "./intervals.ts";
 
 /**
  * A reply counts as late if the node was idle for this long before sending it.
@@ -134,7 +134,7 @@ function arrivedWithPreviousInput(
   const untilMs = request.arrivedMs;
   const fromMs = untilMs - REACTION_MS;
   return table.messages.some((input) =>
-    input.dest === request.dest && isSentBefore(input, request) &&
+    input.dest === request.dest && wasSentBefore(input, request) &&
     fromMs < input.arrivedMs && input.arrivedMs <= untilMs
   );
 }

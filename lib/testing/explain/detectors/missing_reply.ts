@@ -5,12 +5,12 @@ import {
   isClient,
   isError,
   type TracedMessage,
+  wasSentBefore,
 } from "../messages/message.ts";
 import type { Subject } from "../messages/subject.ts";
 import type { MessageTable } from "../messages/table.ts";
 import { REACTION_MS } from "../messages/timing.ts";
 import type { PlainCause } from "./cause.ts";
-import { isSentBefore } from "./intervals.ts";
 
 /**
  * After this many failed RPCs, a handler is considered stuck in a retry loop.
@@ -91,7 +91,7 @@ export function explainMissingReply(
   }
   // Times can be equal, so check the send order as well.
   const hasSentMore = table.messages.some((output) =>
-    output.src === node && isSentBefore(request, output) &&
+    output.src === node && wasSentBefore(request, output) &&
     output.sentMs >= arrivedMs
   );
   if (hasSentMore) return undefined;

@@ -145,10 +145,9 @@ function areAllCarriersKnown({ addition, read, table }: Omission): boolean {
 /** Recognizes a read that returned "7" instead of 7. */
 function explainAsString(omission: Omission): ValueAsString | undefined {
   const { addition: { value }, read, table } = omission;
-  if (typeof value !== "number" || !Array.isArray(read.result)) {
-    return undefined;
-  }
-  if (!read.result.includes(`${value}`)) return undefined;
+  const returnedNumberAsString = typeof value === "number" &&
+    Array.isArray(read.result) && read.result.includes(`${value}`);
+  if (!returnedNumberAsString) return undefined;
   const reply = table.replyTo(read);
   const messages = reply ? [reply] : [];
   return { ...toEvidence(omission), kind: "value-as-string", messages };
@@ -189,7 +188,7 @@ function explainAsLost(
     const retry = attempts.find((attempt) => attempt.lost === undefined);
     const lost = retry ? attempts.slice(0, attempts.indexOf(retry)) : attempts;
     if (!isNonEmpty(lost)) continue;
-    if (retry && !isOverdue(retry, lastItem(lost), read)) continue;
+    if (retry && !isOverdueForFinalRead(retry, lastItem(lost), read)) continue;
     return {
       ...toEvidence(omission),
       kind: "value-lost",
@@ -207,7 +206,7 @@ function explainAsLost(
  * Whether `read` is the final read of the retry's receiver, and the retry came
  * too long after the last lost attempt.
  */
-function isOverdue(
+function isOverdueForFinalRead(
   retry: TracedMessage,
   lastLost: TracedMessage,
   read: HistoryEntry,

@@ -2,13 +2,16 @@
 import { canonical } from "../../../util/canonical.ts";
 import { ErrorCode } from "../../../util/errors.ts";
 import { lastItem, type NonEmpty } from "../../../util/non_empty.ts";
-import { isStore, type TracedMessage } from "../messages/message.ts";
+import {
+  isStore,
+  type TracedMessage,
+  wasSentBefore,
+} from "../messages/message.ts";
 import type { MessageTable } from "../messages/table.ts";
 import type { Remedy } from "./cause.ts";
 import {
   computeQuartiles,
   findSteadyInterval,
-  isSentBefore,
   isSentRightAfter,
 } from "./intervals.ts";
 
@@ -133,9 +136,9 @@ function isStaleCas(copies: Copies, table: MessageTable): boolean {
     src === first.src && dest === first.dest && body.type === "read" &&
     canonical(body["key"]) === key
   );
-  const hasReadBefore = reads.some((read) => !isSentBefore(first, read));
+  const hasReadBefore = reads.some((read) => !wasSentBefore(first, read));
   const readsInLoop = reads.filter((read) =>
-    isSentBefore(first, read) && isSentBefore(read, last)
+    wasSentBefore(first, read) && wasSentBefore(read, last)
   );
   const rarelyRereads = readsInLoop.length < copies.length / 2;
   return hasReadBefore && rarelyRereads;

@@ -24,10 +24,10 @@ const MAX_MESSAGES_PER_NODE_PAIR = 10;
  */
 const MAX_MEAN_COPIES = 5;
 /**
- * If replies outnumber the other messages by more than this factor, nodes are
- * probably replying to replies.
+ * If acknowledgements outnumber the other messages by more than this factor,
+ * nodes are probably acknowledging acknowledgements.
  */
-const MAX_REPLIES_PER_MESSAGE = 2;
+const MAX_ACKS_PER_MESSAGE = 2;
 /**
  * The weight of a failed request when ranking repeated messages. In a retry
  * loop, the failing request is more informative than the successful requests.
@@ -69,15 +69,14 @@ function findFlood(
   if (errorLoop) return errorLoop;
   if (countMessagesPerRequest(table) < STORM_PER_REQUEST) return undefined;
 
-  const nonReplies = table.internal.filter((message) =>
+  const nonAcks = table.internal.filter((message) =>
     !table.isAcknowledgement(message)
   );
-  const loop = searchForLoop(nonReplies, table);
+  const loop = searchForLoop(nonAcks, table);
   if (loop) return loop;
-  const replyCount = table.internal.length - nonReplies.length;
-  const areRepliesSuspect =
-    replyCount > MAX_REPLIES_PER_MESSAGE * nonReplies.length;
-  return findStorm(areRepliesSuspect ? table.internal : nonReplies, subject);
+  const ackCount = table.internal.length - nonAcks.length;
+  const areAcksSuspect = ackCount > MAX_ACKS_PER_MESSAGE * nonAcks.length;
+  return findStorm(areAcksSuspect ? table.internal : nonAcks, subject);
 }
 
 /**

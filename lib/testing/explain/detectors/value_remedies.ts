@@ -41,6 +41,13 @@ export interface Loss {
   readMs: number;
 }
 
+/** The lost messages of one sender that retried, in send order. */
+type SeveralTries = [TracedMessage, TracedMessage, ...TracedMessage[]];
+
+function areSeveral(tries: TracedMessage[]): tries is SeveralTries {
+  return tries.length > 1;
+}
+
 /**
  * Returns a remedy if the trace shows what is wrong with the senders'
  * retries.
@@ -60,8 +67,8 @@ export function remedyForLoss(
     return hasTriedBefore ? remedyForLateRetry(retry, table) : undefined;
   }
   const tries = lost.filter(({ src }) => src === lastLostMessage.src);
-  if (tries.length > 1) {
-    return remedyForGivingUp(lastLostMessage, tries, readMs, table);
+  if (areSeveral(tries)) {
+    return remedyForGivingUp(tries, readMs, table);
   }
   const neverRetries = hadChanceToRetry(lastLostMessage, readMs, table) &&
     !repeatsAnyValue(table);
@@ -90,17 +97,13 @@ function remedyForLateRetry(
   return { kind: "repeat-on-timer", node, ms: idleMs };
 }
 
-/**
- * Recognizes a node that tried several times, and then stopped.
- *
- * @param tries At least two lost messages from the node, ending with `lastTry`.
- */
+/** Recognizes a node that tried several times, and then stopped. */
 function remedyForGivingUp(
-  lastTry: TracedMessage,
-  tries: readonly TracedMessage[],
+  tries: SeveralTries,
   readMs: number,
   table: MessageTable,
 ): Remedy | undefined {
+  const lastTry = lastItem(tries);
   // A node that backs off may still be waiting to retry. It has given up only
   // if its silence until the read is longer than backoff can explain.
   const longestGapMs = measureGaps(tries).reduce((a, b) => Math.max(a, b));
@@ -174,12 +177,11 @@ function isFollowedByOtherReply(
 /** Whether any node sent any value to the same peer in two messages. */
 function repeatsAnyValue(table: MessageTable): boolean {
   const firstCarriers = new Map<string, TracedMessage>();
-  // A cell holds the values in one field of one message.
   const cells = table.values.valueFields.flatMap((field) => field.cells);
-  for (const { message, parts: values } of cells) {
+  for (const { message, parts: ranks } of cells) {
     if (!isBetweenNodes(message) || table.isAcknowledgement(message)) continue;
-    for (const value of values) {
-      const key = `${linkOf(message)} ${value}`;
+    for (const rank of ranks) {
+      const key = `${linkOf(message)} ${rank}`;
       const first = getOrInsert(firstCarriers, key, () => message);
       if (first !== message) return true;
     }

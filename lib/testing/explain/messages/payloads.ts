@@ -143,7 +143,7 @@ function selectDataFields(
   { writes, numberCount }: ClientInput,
 ): Field[] {
   const varying = fields.filter((field) =>
-    !isConstant(field, writes) && !isTimestamp(field)
+    !isFixedBookkeeping(field, writes) && !isTimestamp(field)
   );
   const data = varying.filter((field) => !isCounter(field, numberCount));
   if (data.length > 0) return data;
@@ -153,11 +153,14 @@ function selectDataFields(
 }
 
 /**
- * Whether a field is a constant on each link. Real data can stay the same, too.
- * So the field must also be empty, hold only the sender's or receiver's id, or
- * stay the same after a client has given the sender new data.
+ * Whether a field is constant on each link, and can't be unchanged data: it is
+ * empty, holds only the sender's or receiver's id, or stays the same after a
+ * client has given the sender new data.
  */
-function isConstant(field: Field, writes: readonly TracedMessage[]): boolean {
+function isFixedBookkeeping(
+  field: Field,
+  writes: readonly TracedMessage[],
+): boolean {
   const cellsByLink = groupByLink(field.cells);
   if (!cellsByLink.every(areAllEqual)) return false;
   return field.cells.every(isEmptyOrAddress) ||

@@ -31,10 +31,10 @@ export function findStoreMisuses(subject: Subject): StoreMisuse[] {
     : selectCounterAccesses(accesses, wrongOperation, history);
   // The wrong result may be contradicted by an operation that completes later,
   // so search the accesses until all successful operations involved have
-  // completed. There is at least one: `wrongOperation`.
+  // completed.
   const lastToComplete = operations
     .filter(({ status }) => status === "ok")
-    .reduce((a, b) => a.completedAt < b.completedAt ? b : a);
+    .reduce((a, b) => a.completedAt < b.completedAt ? b : a, wrongOperation);
   const suspects = isAboutCounter(subject)
     ? counterAccesses
     : selectUntil(accesses, lastToComplete);

@@ -3,8 +3,8 @@
  * had failed.
  */
 import type { HistoryEntry } from "../../../checkers/history.ts";
+import { wasSentBefore } from "../../messages/message.ts";
 import type { Subject } from "../../messages/subject.ts";
-import { isSentBefore } from "../intervals.ts";
 import {
   type Access,
   findPendingAdditions,
@@ -69,6 +69,6 @@ function isLostAfter(
 ): boolean {
   if (addition.status !== "ok" || addition.value === 0) return false;
   const isRetry = (access: Access) =>
-    isSentBefore(conflict.reply, access.reply) && isDuring(access, addition);
+    wasSentBefore(conflict.reply, access.reply) && isDuring(access, addition);
   return !accesses.some((access) => access.didWrite && isRetry(access));
 }

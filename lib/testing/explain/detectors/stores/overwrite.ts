@@ -54,7 +54,7 @@ export function findOverwrite(
   if (subject.history.some(({ f }) => f === "write")) return undefined;
   for (const replacement of listReplacements(suspects, subject)) {
     if (!concernsProblem(replacement, subject)) continue;
-    const cause = checkReplacement(replacement, allAccesses, subject);
+    const cause = explainReplacement(replacement, allAccesses, subject);
     if (cause === undefined) continue;
     if (isBlindWrite(cause) && mayBeMirror(replacement, subject)) continue;
     return { ...cause, remedy: chooseRemedy(cause) };
@@ -101,10 +101,10 @@ function concernsProblem(
 }
 
 /**
- * Reports a replacement as an overwrite, unless the node had seen the replaced
+ * Explains a replacement as an overwrite, unless the node had seen the replaced
  * value or no data was lost.
  */
-function checkReplacement(
+function explainReplacement(
   replacement: Replacement,
   allAccesses: readonly Access[],
   subject: Subject,
@@ -123,7 +123,7 @@ function checkReplacement(
   if (repeatsOwnCas(replacement)) return undefined;
 
   const readReply = findTriggeringReply(replacement, subject);
-  if (readReply) return checkWriteAfterRead(replacement, readReply, subject);
+  if (readReply) return explainWriteAfterRead(replacement, readReply, subject);
 
   const outdatedRead = findOutdatedRead(replacement, allAccesses, subject);
   if (outdatedRead) {
@@ -139,7 +139,7 @@ function checkReplacement(
 }
 
 /** Returns an overwrite if a write was based on a read of an outdated value. */
-function checkWriteAfterRead(
+function explainWriteAfterRead(
   replacement: Replacement,
   readReply: TracedMessage,
   subject: Subject,

@@ -5,10 +5,10 @@
  */
 import type { HistoryEntry } from "../../../checkers/history.ts";
 import { findWriters, findWrongValues } from "../../messages/focus.ts";
+import { wasSentBefore } from "../../messages/message.ts";
 import { containsUnderKey } from "../../messages/relevance.ts";
 import type { Subject } from "../../messages/subject.ts";
 import type { Remedy } from "../cause.ts";
-import { isSentBefore } from "../intervals.ts";
 import {
   type Access,
   findWriteOfSameValue,
@@ -37,19 +37,25 @@ export function findStaleRead(
   subject: Subject,
 ): StaleRead | undefined {
   const isCounter = isAboutCounter(subject);
-  let sources = suspects.filter((access) => isDuring(access, operation));
-  if (isCounter && sources.length === 0) {
-    // The node may have cached a sum from earlier reads.
-    sources = suspects.filter(({ reply }) =>
-      reply.dest === operation.node && reply.arrivedMs <= operation.invokedAt
-    );
-  }
-  const staleReads = selectStale(sources, subject);
+  const freshAccesses = suspects.filter((access) =>
+    isDuring(access, operation)
+  );
+  const mayHaveCachedSum = isCounter && freshAccesses.length === 0;
+  const accessesBehindResult = mayHaveCachedSum
+    ? suspects.filter((access) => isAnsweredBefore(access, operation))
+    : freshAccesses;
+  const staleReads = selectStaleLastReads(accessesBehindResult, subject);
   const isRelevant = ({ request, value: actual, lastWrite }: StaleAccess) =>
     explainsProblem({ request, missed: lastWrite.value, actual }, subject);
   // All of a counter's keys contribute to its sum, so any stale read matters.
   const stale = isCounter ? staleReads[0] : staleReads.find(isRelevant);
   return stale ? toStaleRead(stale, operation, allAccesses) : undefined;
+}
+
+/** Whether the operation's node had the store's reply when the operation began. */
+function isAnsweredBefore({ reply }: Access, operation: HistoryEntry): boolean {
+  return reply.dest === operation.node &&
+    reply.arrivedMs <= operation.invokedAt;
 }
 
 /**
@@ -61,19 +67,24 @@ export function findStaleAppend(
   subject: Subject,
 ): StaleRead | undefined {
   const { keys = [], values = [] } = subject.problem;
-  if (!values.every(Array.isArray)) return undefined;
   const [key] = keys;
+  const comparesListsOfKey = key !== undefined && values.every(Array.isArray);
+  if (!comparesListsOfKey) return undefined;
   for (const append of findWriters(subject)) {
-    // This is the value that the other node appended: 2 in the example.
-    const displaced = findWrongValues(subject).find((value) =>
+    const otherWritersValue = findWrongValues(subject).find((value) =>
       !containsUnderKey(append.request, key, value)
     );
-    if (displaced === undefined) continue;
-    const hasDisplaced = ({ value }: Access) =>
-      containsUnderKey(decode(value), key, displaced);
-    const sources = accesses.filter((access) => isDuring(access, append));
-    const stale = selectStale(sources, subject).find((read) =>
-      hasDisplaced(read.lastWrite) && !hasDisplaced(read)
+    if (otherWritersValue === undefined) continue;
+    const containsOtherWritersValue = ({ value }: Access) =>
+      containsUnderKey(decode(value), key, otherWritersValue);
+    const accessesDuringAppend = accesses.filter((access) =>
+      isDuring(access, append)
+    );
+    const stale = selectStaleLastReads(accessesDuringAppend, subject).find((
+      read,
+    ) =>
+      containsOtherWritersValue(read.lastWrite) &&
+      !containsOtherWritersValue(read)
     );
     if (stale) {
       return { ...toStaleRead(stale, append, accesses), operations: [append] };
@@ -85,7 +96,7 @@ export function findStaleAppend(
 /**
  * Takes the last access to each key, and returns the stale reads among them.
  */
-function selectStale(
+function selectStaleLastReads(
   accesses: readonly Access[],
   subject: Subject,
 ): StaleAccess[] {
@@ -140,7 +151,7 @@ function listPrecedingAccesses(
   const { src, dest } = read.request;
   const earlier = accesses.filter(({ request }) =>
     request.src === src && request.dest === dest &&
-    isSentBefore(request, read.request)
+    wasSentBefore(request, read.request)
   );
   if (isDuring(read, operation)) {
     return earlier.filter((access) => isDuring(access, operation));
