@@ -59,7 +59,7 @@ export class Forwarder {
    * attempts in flight.
    */
   updateLeadership(): void {
-    const { leader, currentTerm: term } = this.#journaled.open().raft;
+    const { leader, currentTerm: term } = this.#journaled.ensureOpen().raft;
     const previous = this.#leadership;
     if (leader === previous.leader && term === previous.term) return;
     this.#leadership = { leader, term };
@@ -119,7 +119,7 @@ export class Forwarder {
 
     const request = { ...createRequest(), leader, term };
     if (request.command) checkSize(this.#node, request.command);
-    if (leader === this.#journaled.open().raft.id) {
+    if (leader === this.#journaled.ensureOpen().raft.id) {
       return await this.#requests.handle(request, limits);
     }
     const timeoutMs = ELECTION_TIMEOUTS_PER_RPC *
@@ -137,7 +137,7 @@ export class Forwarder {
   /** An error message if the configuration has too few members to commit anything. */
   get #tooFewMembersReason(): string | undefined {
     const { minCopies } = this.#journaled;
-    const { raft } = this.#journaled.open();
+    const { raft } = this.#journaled.ensureOpen();
     const { members } = raft.log;
     if (members.length >= minCopies) return undefined;
     const ids = joinWithAnd(members.map(serverOf));

@@ -88,7 +88,7 @@ export class Founding {
 
   /** The reason why a blank node has no cluster yet. */
   get waitReason(): string | undefined {
-    if (!this.#journaled.open().isBlank) return undefined;
+    if (!this.#journaled.ensureOpen().isBlank) return undefined;
     const { nodeId, nodeIds } = this.#node;
     const peers = this.#recentPeers;
     for (const peer of peers) {
@@ -120,7 +120,7 @@ export class Founding {
 
   /** The reason why this node can't take part: a majority is in another cluster. */
   get refusalReason(): string | undefined {
-    const { cluster, isBlank, raft } = this.#journaled.open();
+    const { cluster, isBlank, raft } = this.#journaled.ensureOpen();
     if (isBlank || raft.leader !== undefined) return undefined;
     const isInOtherCluster = (peer: Peer): boolean => {
       if (!peer.founders || !peer.hasLeader) return false;
@@ -144,8 +144,8 @@ export class Founding {
         this.#recentPeers.map((peer) => [peer.nodeId, peer]),
       );
     }
-    if (this.#journaled.open().isBlank) this.#tryToFoundCluster();
-    if (this.#journaled.open().raft.leader === undefined) {
+    if (this.#journaled.ensureOpen().isBlank) this.#tryToFoundCluster();
+    if (this.#journaled.ensureOpen().raft.leader === undefined) {
       this.#introduceToAll();
     }
   }
@@ -158,7 +158,7 @@ export class Founding {
   joinLegacyCluster({ type, cluster }: RaftMessage): void {
     const isFromLeader = type === "appendEntries" || type === "installSnapshot";
     const isFromLegacyLeader = isFromLeader && cluster === undefined;
-    if (!this.#journaled.open().isBlank || !isFromLegacyLeader) return;
+    if (!this.#journaled.ensureOpen().isBlank || !isFromLegacyLeader) return;
     this.#journaled.enter(this.#node.nodeIds.map(firstMemberOf));
   }
 
@@ -167,7 +167,7 @@ export class Founding {
     this.#peers.set(src, { ...peer, nodeId: src, heardAtMs: this.#node.now() });
     if (this.#isCompatible(peer)) {
       if (peer.founders) this.#joinIfSafe(peer.founders, peer.hasLeader);
-      else if (this.#journaled.open().isBlank) this.#tryToFoundCluster();
+      else if (this.#journaled.ensureOpen().isBlank) this.#tryToFoundCluster();
     }
     // Peers wait for two events: this node learning of all candidates, and this
     // node joining the cluster. Broadcast either event without waiting for the
@@ -187,7 +187,7 @@ export class Founding {
    * log is empty, it has no leader, and the peer's cluster has one.
    */
   #joinIfSafe(founders: readonly Member[], hasLeader: boolean): void {
-    const { isBlank, cluster, raft } = this.#journaled.open();
+    const { isBlank, cluster, raft } = this.#journaled.ensureOpen();
     if (isBlank) {
       if (hasLeader || founders.includes(raft.id)) {
         this.#journaled.enter(founders);
@@ -279,7 +279,7 @@ export class Founding {
   /** Describes this node. First retries a failed journal write, which may throw. */
   #buildIntroduction(): Introduction {
     const { id, leader } = this.#journaled.ensureWritten();
-    const { isBlank, founders, startCount } = this.#journaled.open();
+    const { isBlank, founders, startCount } = this.#journaled.ensureOpen();
     const others = this.#blankPeers.map(({ member }) => member);
     return {
       ...this.launch,

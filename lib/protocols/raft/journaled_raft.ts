@@ -78,7 +78,7 @@ export class JournaledRaft {
    * Returns the current state. The first successful call opens the journal, which
    * needs the node's id from `init`. Throws if the journal can't be opened.
    */
-  open(): OpenedState {
+  ensureOpen(): OpenedState {
     this.#state ??= this.#load();
     return this.#state;
   }
@@ -88,7 +88,7 @@ export class JournaledRaft {
    * while the journal is failing.
    */
   ensureWritten(): Raft {
-    const { raft, storage } = this.open();
+    const { raft, storage } = this.ensureOpen();
     this.#useJournal(() => storage?.rewriteIfNeeded(raft.stored));
     return raft;
   }
@@ -113,7 +113,7 @@ export class JournaledRaft {
 
   /** Whether a message carries this node's cluster id. Always false for a blank node. */
   isFromOwnCluster({ cluster }: { cluster?: string | undefined }): boolean {
-    const state = this.open();
+    const state = this.ensureOpen();
     return !state.isBlank && cluster === state.cluster;
   }
 
@@ -124,7 +124,7 @@ export class JournaledRaft {
    * @param id The node's member id in that cluster. Defaults to its current id.
    */
   enter(founders: readonly Member[], id?: Member): void {
-    const state = this.open();
+    const state = this.ensureOpen();
     const member = id ?? state.raft.id;
     state.storage?.enter(member, founders);
     this.#state = { ...state, ...this.#createMembership(member, founders) };
@@ -146,7 +146,7 @@ export class JournaledRaft {
 
   /** Writes the changes of the state to the journal. Throws if that fails. */
   save(): void {
-    const { raft, storage } = this.open();
+    const { raft, storage } = this.ensureOpen();
     this.#useJournal(() => storage?.save(raft.stored));
   }
 

@@ -46,7 +46,7 @@ export class LauncherLink {
    * Does nothing until the launcher has replied.
    */
   reportLeader(): void {
-    const { leader } = this.#journaled.open().raft;
+    const { leader } = this.#journaled.ensureOpen().raft;
     if (!this.#hasLauncherReplied || leader === this.#reportedLeader) return;
     this.#reportedLeader = leader;
     this.report();
@@ -81,7 +81,7 @@ export class LauncherLink {
     if (journalError !== undefined) return { journalError, pendingRpcs };
     const { waitReason, refusalReason } = this.#founding;
     if (waitReason !== undefined) return { waiting: waitReason, pendingRpcs };
-    const { founders, raft, cluster, storage } = this.#journaled.open();
+    const { founders, raft, cluster, storage } = this.#journaled.ensureOpen();
     const { id: member, role, currentTerm: term, leader, commitIndex } = raft;
     const { members, lastTerm, lastIndex } = raft.log;
     return {

@@ -75,7 +75,7 @@ export class LeaderRequests {
       const { src, body: request } = message;
       checkPeer(node, src);
       if (request.command) {
-        checkSize(node, request.command, journaled.open().raft.id);
+        checkSize(node, request.command, journaled.ensureOpen().raft.id);
       }
       return { result: await this.handle(request, limits) };
     });
@@ -214,7 +214,7 @@ export class LeaderRequests {
     // Only one term's abandoned commands are kept, and a restart loses them. For
     // older terms, assume that the command was accepted.
     const isForgotten = term < this.#abandoned.term ||
-      term < this.#journaled.open().firstTermSinceStart;
+      term < this.#journaled.ensureOpen().firstTermSinceStart;
     return isForgotten || this.#abandoned.commands.has(keyOf(command));
   }
 }

@@ -61,7 +61,7 @@ export class Rejoining {
    * incarnation may have replaced it in the configuration.
    */
   requestAdmissionIfNeeded(): void {
-    const { raft, cluster } = this.#journaled.open();
+    const { raft, cluster } = this.#journaled.ensureOpen();
     const { id, leader, commitIndex, log } = raft;
     // An uncommitted configuration can be lost when the leader changes.
     const isAdmitted = log.members.includes(id) &&
@@ -84,7 +84,7 @@ export class Rejoining {
     const { to, membersIndex, cluster } = body;
     checkPeer(this.#node, src);
     if (!this.#journaled.isFromOwnCluster({ cluster })) return;
-    if (to !== this.#journaled.open().raft.id) return; // it is for an earlier incarnation
+    if (to !== this.#journaled.ensureOpen().raft.id) return; // it is for an earlier incarnation
     if (membersIndex === this.#welcomeMembersIndex) return; // it is a duplicate
     this.#welcomeMembersIndex = membersIndex;
     this.requestAdmissionIfNeeded();

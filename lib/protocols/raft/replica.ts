@@ -144,7 +144,7 @@ export class Replica<Command, Query> {
     // Unlike `after`, `every` waits for `init`.
     const stop = this.#node.every(1, () => {
       stop();
-      this.#journaled.ignoreJournalErrors(() => this.#journaled.open());
+      this.#journaled.ignoreJournalErrors(() => this.#journaled.ensureOpen());
     });
   }
 
@@ -189,7 +189,7 @@ export class Replica<Command, Query> {
    * this node is not a member yet.
    */
   #toSessionCommand(command: Command, number: number): SessionCommand {
-    const { raft, startCount } = this.#journaled.open();
+    const { raft, startCount } = this.#journaled.ensureOpen();
     const session = raft.id;
     if (!raft.log.members.includes(session)) {
       throw notApplied(`${session} is not a member of the cluster yet`);
@@ -232,7 +232,7 @@ export class Replica<Command, Query> {
    * cluster yet, so it takes part only in founding.
    */
   #tick(): void {
-    const { isBlank } = this.#journaled.open();
+    const { isBlank } = this.#journaled.ensureOpen();
     const raft = this.#journaled.ensureWritten();
     if (!this.#mayContactPeers) return;
     const isJoinAttemptDue = this.#tickCount % JOIN_INTERVAL_TICKS === 0;
@@ -252,7 +252,7 @@ export class Replica<Command, Query> {
     checkPeer(this.#node, src);
     this.#founding.joinLegacyCluster(message);
     if (!this.#journaled.isFromOwnCluster(message)) return;
-    if (message.to !== this.#journaled.open().raft.id) return; // to an earlier incarnation
+    if (message.to !== this.#journaled.ensureOpen().raft.id) return; // to an earlier incarnation
     this.#journaled.ensureWritten().step(message);
     this.#flushSoon();
   }
@@ -279,7 +279,7 @@ export class Replica<Command, Query> {
    */
   get #shouldStartFirstElection(): boolean {
     const { isRestarted, startsIndependently } = this.#node;
-    const { startCount, raft } = this.#journaled.open();
+    const { startCount, raft } = this.#journaled.ensureOpen();
     const isFirstProcess = !isRestarted && startCount === 1;
     const mayDeposeLeader = startsIndependently && raft.currentTerm > 0;
     return this.#isFirstNode && isFirstProcess && !mayDeposeLeader;
@@ -308,7 +308,7 @@ export class Replica<Command, Query> {
     // stays queued for the next flush.
     this.#journaled.save();
     this.#launcher.reportLeader();
-    const { raft } = this.#journaled.open();
+    const { raft } = this.#journaled.ensureOpen();
     const { snapshot, committed, reads, messages } = raft.ready();
     if (snapshot) this.#restore(snapshot);
     for (const { entry } of committed) this.#apply(entry);
@@ -319,7 +319,7 @@ export class Replica<Command, Query> {
         (query) => this.#runMachine(() => this.#machine.read(query as Query)),
       );
     }
-    const { cluster } = this.#journaled.open();
+    const { cluster } = this.#journaled.ensureOpen();
     for (const message of messages) {
       const body = cluster ? { ...message, cluster } : { ...message };
       sendToPeer(this.#node, serverOf(message.to), body);
@@ -353,7 +353,7 @@ export class Replica<Command, Query> {
 
   /** Replaces the applied entries with a snapshot once enough have accumulated. */
   #compactIfDue(): void {
-    const { raft } = this.#journaled.open();
+    const { raft } = this.#journaled.ensureOpen();
     const { commitIndex, log: { snapshot } } = raft;
     const entriesPerSnapshot = Math.max(
       this.#settings.compactAfter,

@@ -448,7 +448,7 @@ export const WIPE_FAULTS: Readonly<Record<string, () => Repair>> = {
     replaceGetter(JournaledRaft.prototype, "isToldOfRestarts", () => true),
   "a server without data takes the place of its predecessor": () =>
     replace(JournaledRaft.prototype, "enter", (member, enter) => (founders) => {
-      const server = serverOf(member.open().raft.id);
+      const server = serverOf(member.ensureOpen().raft.id);
       enter(founders, founders.find((one) => serverOf(one) === server));
     }),
 };
