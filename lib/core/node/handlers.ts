@@ -83,7 +83,12 @@ export class Handlers {
         this.#replier.requestTimes.recordUnanswered(request, origin.readableAt);
       }
       if (isThenable(result)) this.#replyWhenSettled(request, origin, result);
-      else this.#replier.replyWithResult(request, origin, result, "at once");
+      else {this.#replier.replyWithResult(
+          request,
+          origin,
+          result,
+          "by transport if able",
+        );}
     } catch (error) {
       this.#replier.replyWithHandlerError(origin, error);
     }
@@ -97,7 +102,7 @@ export class Handlers {
     const task: Promise<void> = Promise.resolve(promise).then(
       (result) => {
         this.#running.delete(task);
-        this.#replier.replyWithResult(request, origin, result, "later");
+        this.#replier.replyWithResult(request, origin, result, "by node");
       },
       (error) => {
         this.#running.delete(task);

@@ -58,6 +58,10 @@ export class Identity {
   isJournalOutdated = false;
   maxMessageBytes: number = Infinity;
 
+  get isInitialized(): boolean {
+    return this.nodeId !== undefined;
+  }
+
   /**
    * Stores the contents of the node's first valid `init`.
    *
@@ -127,7 +131,7 @@ function invalidField(
 }
 
 function findConflict(init: Init, identity: Identity): string | undefined {
-  if (identity.nodeId === undefined) return undefined;
+  if (!identity.isInitialized) return undefined;
   if (init.nodeId !== identity.nodeId) {
     const newId = show(init.nodeId);
     return `'node_id' is ${newId}, but this node has already been initialized as "${identity.nodeId}"`;

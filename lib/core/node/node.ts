@@ -301,7 +301,7 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
     const origin = originOf(message, readableAt);
     this.#replier.requestTimes.recordLatest(message.src, readableAt);
     if (type === "init") return this.#init(message, origin);
-    if (this.#identity.nodeId === undefined) {
+    if (!this.#identity.isInitialized) {
       return this.#replier.refuse(
         origin,
         ErrorCode.temporarilyUnavailable,
@@ -340,7 +340,7 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
         `init: ${init.problem}`,
       );
     }
-    if (this.#identity.nodeId === undefined) {
+    if (!this.#identity.isInitialized) {
       this.#identity.adopt(init, message.id);
       const { nodeId, nodeIds } = this.#identity;
       this.#log.write("info", `initialized as ${nodeId} of ${nodeIds}`);
@@ -488,7 +488,7 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
 
   /** This node's id, such as "n1". Empty before `init`; reading it then logs a warning. */
   get nodeId(): string {
-    if (this.#identity.nodeId === undefined) {
+    if (!this.#identity.isInitialized) {
       this.#log.reportEarlyRead("nodeId");
     }
     return this.#identity.nodeId ?? "";
@@ -496,7 +496,7 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
 
   /** The ids of all nodes of the cluster, including this one. Empty before `init`; reading them then logs a warning. */
   get nodeIds(): readonly string[] {
-    if (this.#identity.nodeId === undefined) {
+    if (!this.#identity.isInitialized) {
       this.#log.reportEarlyRead("nodeIds");
     }
     return this.#identity.nodeIds;
@@ -504,7 +504,7 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
 
   static {
     definePeers(Node.prototype, (node) => {
-      if (node.#identity.nodeId === undefined) {
+      if (!node.#identity.isInitialized) {
         node.#log.reportEarlyRead("peers");
       }
       return node.#identity.peers;

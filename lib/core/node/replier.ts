@@ -29,11 +29,8 @@ interface ReplierParts {
   sender: Sender;
 }
 
-/**
- * "at once" marks the result of a synchronous handler, whose expiry check may be left
- * to the transport. All other replies, including errors, count as "later".
- */
-type Timing = "at once" | "later";
+/** Selects the part that checks whether a reply is overdue. */
+type ExpiryCheck = "by transport if able" | "by node";
 
 /**
  * Sends replies. A reply that has missed its client's time limit is overdue, and is
@@ -87,12 +84,12 @@ export class Replier {
     request: Message,
     origin: Origin,
     result: unknown,
-    timing: Timing,
+    expiryCheck: ExpiryCheck,
   ): void {
     if (result === undefined) return this.#logMissingReply(request, origin);
     try {
       if (result instanceof Error) this.replyWithHandlerError(origin, result);
-      else this.#send(origin, result, timing);
+      else this.#send(origin, result, expiryCheck);
     } catch (error) {
       // The request may have taken effect, so report a crash, which is an
       // indefinite error.
@@ -175,14 +172,18 @@ export class Replier {
     return true;
   }
 
-  #send(origin: Origin, body: unknown, timing: Timing = "later"): void {
+  #send(
+    origin: Origin,
+    body: unknown,
+    expiryCheck: ExpiryCheck = "by node",
+  ): void {
     checkReplyBody(body);
     if (origin.msgId === undefined) return; // the sender expects no reply
     const { identity, sender } = this.#parts;
     const expiresAt = this.limits.expiryOf(origin, identity.nodeIds);
     // `sendReply` checks the time once for many replies. Reading the clock for each
     // of them would cost 5% more CPU time.
-    const transportChecksExpiry = timing === "at once" &&
+    const transportChecksExpiry = expiryCheck === "by transport if able" &&
       sender.transport?.sendReply !== undefined;
     if (!transportChecksExpiry) {
       const wasDropped = this.#dropIfOverdue(origin, expiresAt);

@@ -50,6 +50,7 @@ export class Timers {
    */
   every(ms: number, fn: () => unknown): () => void {
     checkDuration(ms, "ms");
+    if (this.#isStopped) return () => {};
     const intervalMs = Math.ceil(ms);
     let cancelTimer: (() => void) | undefined;
     const tick = () => {
@@ -66,7 +67,6 @@ export class Timers {
         this.#periodicTasks.delete(task);
       },
     };
-    if (this.#isStopped) return task.stop; // the task never starts, so `stop` does nothing
     this.#periodicTasks.add(task);
     if (this.#isStarted) task.start();
     return task.stop;

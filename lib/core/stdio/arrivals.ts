@@ -24,6 +24,14 @@ const MAX_OVERFLOW_MS = 1000;
 /** A read that stays pending longer than this marks the end of the overflow. */
 const OVERFLOW_GAP_MS = 20;
 
+/** Input that is read up to `until` is assumed to date from `readableAt`. */
+interface Overflow {
+  readonly readableAt: number;
+  readonly until: number;
+  /** The start of the current wait for input. */
+  waitingSince: number;
+}
+
 /**
  * Estimates when input became readable. After a stall, during which the process
  * was suspended or busy, the pipe may hold requests whose clients have timed
@@ -34,12 +42,9 @@ export class ArrivalTimes {
   readonly #loop: EventLoop;
   #readCount = 0;
   #isReading = false;
-  /** Updated and used only during an overflow, which saves reading the clock. */
-  #overflowReadBeganAt = 0;
   /** The last time that the input counted as empty: a read ended, or a check found none. */
   #emptyAt: number;
-  /** Input that is read up to `until` is assumed to date from `readableAt`. */
-  #overflow: { readableAt: number; until: number } | undefined;
+  #overflow: Overflow | undefined;
   #cancelCheck: (() => void) | undefined;
 
   constructor(loop: EventLoop) {
@@ -74,7 +79,7 @@ export class ArrivalTimes {
   beginRead(): void {
     this.#readCount++;
     this.#isReading = true;
-    if (this.#overflow) this.#overflowReadBeganAt = this.#loop.now();
+    if (this.#overflow) this.#overflow.waitingSince = this.#loop.now();
   }
 
   /**
@@ -95,14 +100,18 @@ export class ArrivalTimes {
     // During an overflow, reads follow each other quickly, but their input is still old.
     const readableAt = this.#overflow?.readableAt ?? estimate;
     if (hasStalled && byteCount >= FULL_PIPE_BYTES) {
-      this.#overflow = { readableAt: emptyAt, until: now + MAX_OVERFLOW_MS };
+      this.#overflow = {
+        readableAt: emptyAt,
+        until: now + MAX_OVERFLOW_MS,
+        waitingSince: now,
+      };
     }
     return readableAt;
   }
 
   #clearOverflowIfEnded(now: number): void {
     if (this.#overflow === undefined) return;
-    const hadToWait = now - this.#overflowReadBeganAt > OVERFLOW_GAP_MS;
+    const hadToWait = now - this.#overflow.waitingSince > OVERFLOW_GAP_MS;
     if (hadToWait || now > this.#overflow.until) this.#overflow = undefined;
   }
 }

@@ -62,11 +62,9 @@ export function speedUpStreams(
 
 /** Stdin and stdout, which switch to sockets after enough small reads. */
 class SwitchingStreams implements Input, Output {
-  /**
-   * The `node:net` module, once loaded. It is cleared if opening a socket
-   * fails, which prevents further attempts.
-   */
+  /** The `node:net` module, once loaded. */
   #netModule: typeof Net | undefined;
+  #hasOpenFailed = false;
   #socketInput: Input | undefined;
   #socketOutput: Output | undefined;
   #smallReadCount = 0;
@@ -113,11 +111,11 @@ class SwitchingStreams implements Input, Output {
   }
 
   #tryToOpen<Stream>(open: (net: typeof Net) => Stream): Stream | undefined {
-    if (this.#netModule === undefined) return undefined;
+    if (this.#netModule === undefined || this.#hasOpenFailed) return undefined;
     try {
       return open(this.#netModule);
     } catch { // the stream is not a pipe, or Deno is too old
-      this.#netModule = undefined;
+      this.#hasOpenFailed = true;
       return undefined;
     }
   }

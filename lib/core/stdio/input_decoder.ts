@@ -91,11 +91,10 @@ export class InputDecoder {
       this.#unfinishedLength = 0;
       this.#skipTooLong(this.#buffer.subarray(start, end));
     }
-    this.#moveUnfinishedLineToFront(start, end);
+    this.#compactAndResizeBuffer(start, end);
   }
 
-  /** Also resizes the buffer, if necessary. */
-  #moveUnfinishedLineToFront(start: number, end: number): void {
+  #compactAndResizeBuffer(start: number, end: number): void {
     const size = this.#chooseBufferSize();
     if (size !== this.#buffer.length) {
       const line = this.#buffer.subarray(start, start + this.#unfinishedLength);
