@@ -223,23 +223,53 @@ function explainAsStuck(
   omission: Omission,
   carriers: Carriers,
 ): MissingValue | undefined {
-  const { addition, read, table } = omission;
-  const isSpreading = isStillSpreading(omission, carriers);
+  return isStillSpreading(omission, carriers)
+    ? explainAsSpreading(omission, carriers)
+    : explainAsNotSent(omission, carriers);
+}
+
+/** Explains a value that the nodes were still passing on. */
+function explainAsSpreading(
+  omission: Omission,
+  carriers: Carriers,
+): MissingValue | undefined {
+  const { read, table } = omission;
   // Only a final read is guaranteed to allow time for propagation. An earlier
   // read may simply have come too soon.
-  if (isSpreading && !read.final) return undefined;
+  if (!read.final) return undefined;
   const dropped = explainAsDroppedElsewhere(omission, carriers);
   if (dropped) return dropped;
-  if (!isSpreading && mayHaveHiddenCarrier(addition, read.node, table)) {
-    return undefined;
-  }
+  return {
+    ...toStuckValue("value-spreading", omission, carriers),
+    remedy: remedyForDelay(carriers, table),
+  };
+}
+
+/** Explains a value that the nodes were not passing on. */
+function explainAsNotSent(
+  omission: Omission,
+  carriers: Carriers,
+): MissingValue | undefined {
+  const { addition, read, table } = omission;
+  const dropped = explainAsDroppedElsewhere(omission, carriers);
+  if (dropped) return dropped;
+  if (mayHaveHiddenCarrier(addition, read.node, table)) return undefined;
+  return toStuckValue("value-not-sent", omission, carriers);
+}
+
+function toStuckValue(
+  kind: "value-spreading" | "value-not-sent",
+  omission: Omission,
+  carriers: Carriers,
+): MissingValue {
+  const { addition, read, table } = omission;
   const [_clientRequest, ...forwarded] = carriers;
   return {
     ...toEvidence(omission),
-    kind: isSpreading ? "value-spreading" : "value-not-sent",
+    kind,
     messages: forwarded,
     crash: table.findCrashUntil(addition.node, read.invokedAt),
-    remedy: isSpreading ? remedyForDelay(carriers, table) : undefined,
+    remedy: undefined,
   };
 }
 

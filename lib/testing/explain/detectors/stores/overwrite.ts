@@ -25,8 +25,8 @@ import {
 
 /** A read older than this may be unrelated to the write that follows it. */
 const MAX_READ_AGE_MS = 1000;
-/** Matches JSON with a zero or an empty collection, as in an initial value. */
-const INITIAL_VALUE_PATTERN = /\b0\b|\[\]|\{\}/;
+/** Matches a lone digit 0, `[]` or `{}` anywhere in a JSON text. */
+const ZERO_OR_EMPTY_PATTERN = /\b0\b|\[\]|\{\}/;
 
 /** A `write` or a `cas` that replaced an earlier value. */
 interface Replacement {
@@ -149,9 +149,10 @@ function explainWriteAfterRead(
   // Several nodes that find the key missing may all write the same initial
   // value, which is harmless. So an initialization may replace the value that
   // it writes, whereas an update may only replace the value that it read.
-  const isInitialization = seen === undefined &&
-    INITIAL_VALUE_PATTERN.test(canonical(write.value));
-  const safeToReplace = isInitialization ? write.value : seen;
+  // Containing a zero or an empty collection only hints at an initial value.
+  const mayBeInitialization = seen === undefined &&
+    ZERO_OR_EMPTY_PATTERN.test(canonical(write.value));
+  const safeToReplace = mayBeInitialization ? write.value : seen;
   if (areEquivalent(safeToReplace, replaced.value, subject)) return undefined;
   return toOverwriteAfterRead(replacement, readReply);
 }
@@ -171,24 +172,40 @@ function findTriggeringReply(
   { write, lastRead }: Replacement,
   subject: Subject,
 ): TracedMessage | undefined {
-  const { table, operations } = subject;
-  const { sentMs } = write.request;
   // A program may receive several messages before it reacts to the first. A
   // read made while serving a failed operation therefore counts even if its
   // reply is old, or is not the node's latest input. Counters are exempt,
   // because their failed operation is a read of the sum, not an update.
   const hasReadForProblem = lastRead !== undefined &&
-    !isAboutCounter(subject) && isDuringAny(lastRead, operations);
-  if (hasReadForProblem && lastRead.reply.arrivedMs <= sentMs) {
-    return lastRead.reply;
-  }
+    !isAboutCounter(subject) && isDuringAny(lastRead, subject.operations);
+  if (!hasReadForProblem) return findRecentReadReply(write, subject);
+  if (lastRead.reply.arrivedMs <= write.request.sentMs) return lastRead.reply;
+  // The reply to the last read that the store handled is still in flight, but
+  // the node's latest input may answer an earlier read.
+  return findPrecedingReadReply(write, subject);
+}
 
-  // `lastRead` is the last read that the store handled, and its reply may still
-  // be in flight. The node's latest input may answer an earlier read.
+/** Like {@link findPrecedingReadReply}, but ignores a reply that is too old. */
+function findRecentReadReply(
+  write: Access,
+  subject: Subject,
+): TracedMessage | undefined {
+  const reply = findPrecedingReadReply(write, subject);
+  if (reply === undefined) return undefined;
+  const ageMs = write.request.sentMs - reply.arrivedMs;
+  return ageMs < MAX_READ_AGE_MS ? reply : undefined;
+}
+
+/**
+ * Returns the node's last input before the write, if it answers a read of the
+ * same key.
+ */
+function findPrecedingReadReply(
+  write: Access,
+  { table }: Subject,
+): TracedMessage | undefined {
   const lastInput = table.lastInputBefore(write.request);
   if (lastInput === undefined) return undefined;
-  const isRecent = sentMs - lastInput.arrivedMs < MAX_READ_AGE_MS;
-  if (!isRecent && !hasReadForProblem) return undefined;
   const request = table.requestAnsweredBy(lastInput);
   const answersRead = request?.body.type === "read" &&
     toStoreKey(request) === write.storeKey;
@@ -251,12 +268,11 @@ function storesCollection({ value }: Access): boolean {
   return isCollection(extractEntries(value));
 }
 
-/**
- * Whether the node wrote the key without reading it first. This tests for the
- * property, because `seen` is also `undefined` after a read of a missing key.
- */
+/** Whether the node wrote the key without reading it first. */
 function isBlindWrite(cause: Overwrite): boolean {
-  return !("seen" in cause);
+  // After a read of a missing key, `seen` is present but `undefined`.
+  const hasSeenVersion = Object.hasOwn(cause, "seen");
+  return !hasSeenVersion;
 }
 
 function chooseRemedy(cause: Overwrite): Remedy | undefined {

@@ -77,15 +77,14 @@ export function findStaleAppend(
     if (otherWritersValue === undefined) continue;
     const containsOtherWritersValue = ({ value }: Access) =>
       containsUnderKey(decode(value), key, otherWritersValue);
+    const missesOtherWritersValue = (read: StaleAccess) =>
+      containsOtherWritersValue(read.lastWrite) &&
+      !containsOtherWritersValue(read);
     const accessesDuringAppend = accesses.filter((access) =>
       isDuring(access, append)
     );
-    const stale = selectStaleLastReads(accessesDuringAppend, subject).find((
-      read,
-    ) =>
-      containsOtherWritersValue(read.lastWrite) &&
-      !containsOtherWritersValue(read)
-    );
+    const staleReads = selectStaleLastReads(accessesDuringAppend, subject);
+    const stale = staleReads.find(missesOtherWritersValue);
     if (stale) {
       return { ...toStaleRead(stale, append, accesses), operations: [append] };
     }
