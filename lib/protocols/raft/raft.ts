@@ -392,17 +392,18 @@ export class Raft {
    */
   compact(data: string, keepCount: number): void {
     const index = this.#lastApplied;
+    let neededCount = keepCount;
     for (const { active, snapshot } of this.#progress.values()) {
       // A member that is receiving a snapshot needs the entries after it.
       // Otherwise it would need another snapshot.
       if (active && snapshot) {
-        keepCount = Math.max(keepCount, index - snapshot.index);
+        neededCount = Math.max(neededCount, index - snapshot.index);
       }
     }
     const term = this.#log.knownTermAt(index);
     this.#log.compact(
       { index, term, members: this.#appliedMembers, data },
-      keepCount,
+      neededCount,
     );
   }
 
@@ -1079,9 +1080,9 @@ export class Raft {
   /** Adds and removes progress records to match the configuration, after an append. */
   #updateProgress(): void {
     const { members, membersIndex, lastIndex } = this.#log;
-    const tracksNoFollowers = this.#progress.size === 0;
+    const tracksFollowers = this.#progress.size > 0;
     const isNewConfiguration = membersIndex === lastIndex;
-    if (!tracksNoFollowers && !isNewConfiguration) return;
+    if (tracksFollowers && !isNewConfiguration) return;
     for (const member of this.#progress.keys()) {
       if (!members.includes(member)) this.#progress.delete(member);
     }

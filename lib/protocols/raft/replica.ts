@@ -237,11 +237,14 @@ export class Replica<Command, Query> {
     if (!this.#mayContactPeers) return;
     const isJoinAttemptDue = this.#tickCount % JOIN_INTERVAL_TICKS === 0;
     this.#tickCount++;
-    if (isJoinAttemptDue) {
-      if (!isBlank) this.#rejoining.requestAdmissionIfNeeded();
-      if (isBlank || this.#node.startsIndependently) this.#founding.tick();
+    if (isBlank) {
+      if (isJoinAttemptDue) this.#founding.tick();
+      return;
     }
-    if (isBlank) return;
+    if (isJoinAttemptDue) {
+      this.#rejoining.requestAdmissionIfNeeded();
+      if (this.#node.startsIndependently) this.#founding.tick();
+    }
     if (!this.#hasTickedRaft && this.#shouldStartFirstElection) raft.campaign();
     else raft.tick();
     this.#hasTickedRaft = true;

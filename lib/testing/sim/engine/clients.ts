@@ -18,6 +18,7 @@ import { OperationPlanner, type Target } from "./operation_planner.ts";
 import type { SharedParts } from "./parts.ts";
 import { planRecovery } from "./plan_recovery.ts";
 
+const US_PER_MS = 1000;
 /** The delay before retrying a final operation that a node has refused. */
 const FINAL_RETRY_DELAY_MS = FINAL_RETRY_WINDOW_MS / FINAL_RETRIES;
 /** The minimum interval between checks for idle clients, so that time always advances. */
@@ -87,7 +88,7 @@ export class Clients {
   get areSendingLoad(): boolean {
     if (!this.#areStarted) return false;
     const { scheduler, options } = this.#parts;
-    return scheduler.nowUs < options.durationMs * 1000 ||
+    return scheduler.nowUs < options.durationMs * US_PER_MS ||
       this.#unfinishedLoadCount > 0;
   }
 
@@ -138,9 +139,9 @@ export class Clients {
       createClient: () => this.#addNextClient(),
       allocateIndex: () => this.#nextIndex++,
     });
-    const finalUs = (durationMs + recoveryMs + quietMs) * 1000;
+    const finalUs = (durationMs + recoveryMs + quietMs) * US_PER_MS;
     const sendFinal = () => this.#sendFinalOperations(workload, loadClients);
-    this.#onceIdle(loadClients, finalUs, sendFinal);
+    this.#extendRunUntilIdle(loadClients, finalUs, sendFinal);
   }
 
   /** Ends the recovery period, and returns the nodes that made no progress. */
@@ -175,7 +176,7 @@ export class Clients {
    * Maelstrom would have removed the client, which never happens with
    * `keepsClients`.
    */
-  #timeouts(workload: Workload): ClientTimeouts {
+  #computeTimeouts(workload: Workload): ClientTimeouts {
     const { network, clientTimeoutMs } = this.#parts.options;
     const { meanMs } = network?.latency ?? DEFAULT_LATENCY;
     const maelstromMs = workload.timeoutMs?.(meanMs) ?? CLIENT_TIMEOUT_MS;
@@ -204,7 +205,7 @@ export class Clients {
         mayDuplicateReplies: true,
       },
       workload,
-      this.#timeouts(workload),
+      this.#computeTimeouts(workload),
     );
     this.#clients.set(id, client);
     return client;
@@ -242,15 +243,15 @@ export class Clients {
     if (!isRefused(entry) || retryCount === FINAL_RETRIES) return;
     this.#finalRetryCounts.set(retryKey, retryCount + 1);
     const client = this.getOrCreate(clientOf(entry));
-    const atUs = scheduler.nowUs + FINAL_RETRY_DELAY_MS * 1000;
-    const endUs = atUs + options.quietMs * 1000;
+    const atUs = scheduler.nowUs + FINAL_RETRY_DELAY_MS * US_PER_MS;
+    const endUs = atUs + options.quietMs * US_PER_MS;
     scheduler.endUs = Math.max(scheduler.endUs, endUs);
     scheduler.at(atUs, () => {
       const index = this.#nextIndex++;
       const operation = { f, key, value };
       client.enqueue({ index, operation, node, final: true, probe: true });
     });
-    this.#keepRunningWhileBusy([client], endUs);
+    this.#extendRunUntilIdle([client], endUs);
   }
 
   /** Sends the final operations to every node. The simulation lasts until they have ended. */
@@ -267,28 +268,28 @@ export class Clients {
         client.enqueue({ index, operation, node, final: true });
       }
     }
-    this.#keepRunningWhileBusy(
+    this.#extendRunUntilIdle(
       clients,
-      scheduler.nowUs + options.quietMs * 1000,
+      scheduler.nowUs + options.quietMs * US_PER_MS,
     );
   }
 
-  /** From `fromUs` on, postpones the simulation's end until the clients are idle. */
-  #keepRunningWhileBusy(clients: readonly Client[], fromUs: number): void {
-    this.#onceIdle(clients, fromUs, () => {});
-  }
-
   /**
-   * Calls `fn` at the time `atUs`. If any of the clients is still busy then,
-   * the call and the simulation's end are postponed until all of them are idle.
+   * Checks at the time `atUs` whether all the clients are idle, and calls
+   * `onIdle` if so. Otherwise, it postpones the simulation's end and checks
+   * again later.
    */
-  #onceIdle(clients: readonly Client[], atUs: number, fn: () => void): void {
+  #extendRunUntilIdle(
+    clients: readonly Client[],
+    atUs: number,
+    onIdle?: () => void,
+  ): void {
     const { options, scheduler } = this.#parts;
     scheduler.at(atUs, () => {
-      if (!clients.some(({ isBusy }) => isBusy)) return fn();
-      const delayUs = Math.max(MIN_IDLE_POLL_MS, options.quietMs) * 1000;
+      if (!clients.some(({ isBusy }) => isBusy)) return onIdle?.();
+      const delayUs = Math.max(MIN_IDLE_POLL_MS, options.quietMs) * US_PER_MS;
       scheduler.endUs += delayUs;
-      this.#onceIdle(clients, atUs + delayUs, fn);
+      this.#extendRunUntilIdle(clients, atUs + delayUs, onIdle);
     });
   }
 }

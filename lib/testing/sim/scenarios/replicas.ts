@@ -15,7 +15,11 @@ import { addMiddleware } from "../cluster/middleware.ts";
 import { DEFAULT_LATENCY } from "../cluster/network.ts";
 import type { LinkedOptions } from "../link.ts";
 import { SIMULATION_DEFAULTS } from "../options.ts";
-import { withElections, withLateMessages } from "./disturbances.ts";
+import {
+  type ElectionOptions,
+  withElections,
+  withLateMessages,
+} from "./disturbances.ts";
 import type { Scenario, SetUp } from "./scenario.ts";
 import { showReplica } from "./show_replica.ts";
 
@@ -139,19 +143,30 @@ export function seededReplicas(
 
   const timeouts = hasShortTimeouts ? SHORT_TIMEOUTS : {};
   const options: SimulatedReplicaOptions = { ...timeouts, hasDisk };
-  if (hasStorm) options.maxMessageSize = SINGLE_ENTRY_SIZE;
-  // The mean may be 0, but a storm's interval and delays must be positive.
-  const latencyMs = Math.max(FAST_LATENCY_MS, meanMs);
-
-  let setUp = createReplicaSetUp(workload, options);
-  if (hasStorm) setUp = withLateMessages(setUp, latencyMs);
-  if (hasExtraElections) {
-    setUp = withElections(setUp, {
-      intervalMs: hasStorm ? latencyMs : ELECTION_INTERVAL_MS,
-      lastTransferAtMs: middleOfQuietPeriod(run),
-    });
+  const crashes = hasDisk ? "all" : "minority";
+  const lastTransferAtMs = middleOfQuietPeriod(run);
+  if (hasStorm) {
+    // The mean may be 0, but a storm's interval and delays must be positive.
+    const intervalMs = Math.max(FAST_LATENCY_MS, meanMs);
+    const elections = { intervalMs, lastTransferAtMs };
+    return { setUp: createStormSetUp(workload, options, elections), crashes };
   }
-  return { setUp, crashes: hasDisk ? "all" : "minority" };
+  const setUp = createReplicaSetUp(workload, options);
+  if (!hasExtraElections) return { setUp, crashes };
+  const elections = { intervalMs: ELECTION_INTERVAL_MS, lastTransferAtMs };
+  return { setUp: withElections(setUp, elections), crashes };
+}
+
+/** Sets up a storm: extra elections, with small messages that may arrive late. */
+function createStormSetUp(
+  workload: string,
+  options: SimulatedReplicaOptions,
+  elections: ElectionOptions,
+): Scenario["setUp"] {
+  const stormOptions = { ...options, maxMessageSize: SINGLE_ENTRY_SIZE };
+  const setUp = createReplicaSetUp(workload, stormOptions);
+  const delayedSetUp = withLateMessages(setUp, elections.intervalMs);
+  return withElections(delayedSetUp, elections);
 }
 
 /** Returns the time halfway between the end of all faults and the final reads, in ms. */
