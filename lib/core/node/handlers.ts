@@ -82,13 +82,16 @@ export class Handlers {
         // `node.reply` gets only the request, and needs this time for the reply's limit.
         this.#replier.requestTimes.recordUnanswered(request, origin.readableAt);
       }
-      if (isThenable(result)) this.#replyWhenSettled(request, origin, result);
-      else {this.#replier.replyWithResult(
+      if (isThenable(result)) {
+        this.#replyWhenSettled(request, origin, result);
+      } else {
+        this.#replier.replyWithResult(
           request,
           origin,
           result,
           "by transport if able",
-        );}
+        );
+      }
     } catch (error) {
       this.#replier.replyWithHandlerError(origin, error);
     }

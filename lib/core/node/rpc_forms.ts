@@ -13,6 +13,7 @@ import type { Body } from "../rpc/message.ts";
 import type { RpcCallback } from "../rpc/pending_rpcs.ts";
 import { BODY, DEST, OPTIONAL_RPC_OPTIONS } from "./call_forms.ts";
 import type { RpcOptions } from "./call_options.ts";
+import type { SendBody } from "./handler.ts";
 
 const PROMISE_FORM = new CallForm(
   "node.rpc",
@@ -37,16 +38,19 @@ interface Caller {
   unhandled(reason: unknown): void;
 }
 
-/** The two signatures of `node.rpc`, before `dest` and `body` are validated. */
-interface UncheckedRpc {
-  (dest: unknown, body: unknown, options: RpcOptions): Promise<Body>;
+/** The two signatures of `node.rpc`. */
+interface Rpc {
+  (dest: string, body: SendBody, options: RpcOptions): Promise<Body>;
   (
-    dest: unknown,
-    body: unknown,
+    dest: string,
+    body: SendBody,
     callback: RpcCallback,
     options: RpcOptions,
   ): number;
 }
+
+/** The arguments of a call whose `dest` and `body` are valid. */
+type RpcArguments = [dest: string, body: SendBody, ...others: unknown[]];
 
 /** Whether the arguments match either signature. This fast path avoids `CallForm.check`. */
 export function isValidRpcCall(
@@ -77,12 +81,12 @@ function isOptionsOrAbsent(value: unknown): boolean {
  */
 export function repairRpc(
   node: Caller,
-  rpc: (...args: never[]) => number | Promise<Body>,
+  rpc: Rpc,
   args: ArrayLike<unknown>,
 ): number | Promise<Body> {
-  const [dest, body, third, ...others] = Array.from(args);
   // The forms below validate `dest` and `body`, but can't narrow their types.
-  const boundRpc = rpc.bind(node) as UncheckedRpc;
+  const [dest, body, third, ...others] = Array.from(args) as RpcArguments;
+  const boundRpc = rpc.bind(node);
   if (isCallback(third)) {
     CALLBACK_FORM.check(args, node);
     return boundRpc(dest, body, third, toOptions(others[0]));
@@ -96,14 +100,23 @@ export function repairRpc(
   }
   const promise = boundRpc(dest, body, toOptions(third));
   if (misplacedCallback) {
-    const key = MISPLACED_CALLBACK_WARNING; // the text never varies
-    mistakeLoggerOf(node).warn(key, MISPLACED_CALLBACK_WARNING);
-    promise.then(
-      (reply) => misplacedCallback(undefined, reply),
-      (error: RpcError) => misplacedCallback(error, undefined),
-    ).catch((error) => node.unhandled(error));
+    attachMisplacedCallback(node, promise, misplacedCallback);
   }
   return promise;
+}
+
+/** Warns about a misplaced callback, and calls it once the RPC's promise settles. */
+function attachMisplacedCallback(
+  node: Caller,
+  promise: Promise<Body>,
+  callback: RpcCallback,
+): void {
+  const key = MISPLACED_CALLBACK_WARNING; // the text never varies
+  mistakeLoggerOf(node).warn(key, MISPLACED_CALLBACK_WARNING);
+  promise.then(
+    (reply) => callback(undefined, reply),
+    (error: RpcError) => callback(error, undefined),
+  ).catch((error) => node.unhandled(error));
 }
 
 /**

@@ -95,10 +95,8 @@ export class RpcSender {
     // This body carries the ticket, so the body that claimed it earlier was not the request.
     const wasGuessWrong = attachedTicket?.wasGuessed;
     if (wasGuessWrong) {
-      mistakeLoggerOf(this.#parts.node).warn(
-        WRONG_GUESS_WARNING,
-        WRONG_GUESS_WARNING,
-      );
+      const key = WRONG_GUESS_WARNING; // the text never varies
+      mistakeLoggerOf(this.#parts.node).warn(key, WRONG_GUESS_WARNING);
     }
     const { identity, sender } = this.#parts;
     const { id, state: previousState } = ticket;

@@ -54,25 +54,60 @@ export class Rpcs {
     options: RpcOptions,
     callback: RpcCallback,
   ): number {
-    const { sender, rpcSender, log } = this.#parts;
     const { request, now, timeoutMs } = this.#planner.plan(dest, body, options);
     const { signal, mayForward } = options;
     if (this.#isClosed) throw createShutdownError("RPC");
     if (signal?.aborted) throw createAbortError(signal);
-    const id = sender.takeMsgId();
-    if (signal) callback = this.#abortGroups.wrapCallback(signal, id, callback);
+    const id = this.#parts.sender.takeMsgId();
+    // Register first, because a transport may deliver the reply synchronously.
+    this.#register(id, dest, now, timeoutMs, callback, signal, mayForward);
+    this.#send(id, dest, request, signal, mayForward);
+    return id;
+  }
+
+  /** Makes an RPC pending. If that fails, releases its id and throws. */
+  #register(
+    id: number,
+    dest: string,
+    now: number,
+    timeoutMs: number,
+    callback: RpcCallback,
+    signal?: AbortSignal,
+    mayForward?: boolean,
+  ): void {
     try {
-      if (signal) this.#abortGroups.join(signal, id);
-      // Register first, because a transport may deliver the reply synchronously.
-      this.#pending.register(id, dest, now, timeoutMs, callback, mayForward);
+      const onEnd = signal ? this.#joinGroup(signal, id, callback) : callback;
+      this.#pending.register(id, dest, now, timeoutMs, onEnd, mayForward);
     } catch (error) {
       if (signal) this.#abortGroups.leave(signal, id);
-      sender.releaseMsgId(id);
+      this.#parts.sender.releaseMsgId(id);
       throw error;
     }
+  }
+
+  /** Adds an RPC to its signal's group. Returns a callback that also leaves the group. */
+  #joinGroup(
+    signal: AbortSignal,
+    id: number,
+    callback: RpcCallback,
+  ): RpcCallback {
+    this.#abortGroups.join(signal, id);
+    return this.#abortGroups.wrapCallback(signal, id, callback);
+  }
+
+  /** Sends a request. If that fails while the RPC is pending, withdraws it and throws. */
+  #send(
+    id: number,
+    dest: string,
+    request: SendBody,
+    signal?: AbortSignal,
+    mayForward?: boolean,
+  ): void {
+    const { rpcSender, log } = this.#parts;
     try {
       rpcSender.send(id, dest, request, mayForward);
     } catch (error) {
+      // `RpcSender.send` releases the id of a request that wasn't sent.
       if (signal) this.#abortGroups.leave(signal, id);
       const wasPending = this.#pending.withdraw(id);
       if (wasPending) throw error;
@@ -80,7 +115,6 @@ export class Rpcs {
     } finally {
       this.#reaper.update();
     }
-    return id;
   }
 
   /** Passes a reply to its RPC's callback, if that RPC is still pending. */
@@ -112,6 +146,7 @@ export class Rpcs {
     return this.#planner.defaultTimeoutMs;
   }
 
+  /** When the reaper's timer is due, in ms on the node's clock; `Infinity` without a timer. */
   get nextReapAt(): number {
     return this.#reaper.wakesAt;
   }

@@ -119,10 +119,8 @@ export class InputDecoder {
   }
 
   /** Decodes whole lines. Skips lines that are too long or not UTF-8. */
-  #decode(bytes: Uint8Array): string {
-    if (!this.#hasSeenLine && BOM.every((byte, at) => bytes[at] === byte)) {
-      bytes = bytes.subarray(BOM.length);
-    }
+  #decode(input: Uint8Array): string {
+    const bytes = this.#hasSeenLine ? input : stripBom(input);
     this.#hasSeenLine = true;
     // Fast path: decode all lines at once. An unfinished last line has no newline,
     // but `#keepUnfinishedLine` has already checked its length.
@@ -166,4 +164,9 @@ export class InputDecoder {
     );
     this.#options.onSkipped(prefix, reason);
   }
+}
+
+function stripBom(bytes: Uint8Array): Uint8Array {
+  const hasBom = BOM.every((byte, at) => bytes[at] === byte);
+  return hasBom ? bytes.subarray(BOM.length) : bytes;
 }
