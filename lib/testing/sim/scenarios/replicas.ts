@@ -162,7 +162,7 @@ function createStormSetUp(
   workload: string,
   options: SimulatedReplicaOptions,
   elections: ElectionOptions,
-): Scenario["setUp"] {
+): SetUp {
   const stormOptions = { ...options, maxMessageSize: SINGLE_ENTRY_SIZE };
   const setUp = createReplicaSetUp(workload, stormOptions);
   const delayedSetUp = withLateMessages(setUp, elections.intervalMs);
