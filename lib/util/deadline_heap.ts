@@ -30,7 +30,10 @@ const MIN_SIZE_TO_SHRINK = 1000;
  */
 export class DeadlineHeap<Entry extends HeapEntry> {
   #entries: Entry[] = [];
-  /** The entries' deadlines, by position. V8 stores floats unboxed in an array, but not in a field. */
+  /**
+   * The entries' deadlines, by position. V8 stores floats unboxed in an array,
+   * but not in a field.
+   */
   #deadlines: number[] = [];
   /** The maximum size since the arrays were last copied. */
   #sizeMax = 0;

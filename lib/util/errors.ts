@@ -17,7 +17,10 @@ export const ErrorCode = {
   temporarilyUnavailable: 11,
   /** The request is malformed. Definite. */
   malformedRequest: 12,
-  /** An unexpected error: the operation may have happened, completely or in part. Indefinite. */
+  /**
+   * An unexpected error: the operation may have happened, completely or in
+   * part. Indefinite.
+   */
   crash: 13,
   /** The operation was aborted, and did not happen. Definite. */
   abort: 14,
@@ -25,7 +28,10 @@ export const ErrorCode = {
   keyDoesNotExist: 20,
   /** The key already exists. Definite. */
   keyAlreadyExists: 21,
-  /** A condition of the request is not met, such as that of a compare-and-set. Definite. */
+  /**
+   * A condition of the request is not met, such as that of a compare-and-set.
+   * Definite.
+   */
   preconditionFailed: 22,
   /** The transaction was aborted because it conflicts with another one. Definite. */
   txnConflict: 30,
@@ -132,7 +138,8 @@ export class RpcError extends Error {
    *
    * @param code The code: see {@linkcode ErrorCode}.
    * @param text A human-readable message.
-   * @param options `cause` is the underlying error, `details` are additional fields of the reply.
+   * @param options `cause` is the underlying error, `details` are additional
+   * fields of the reply.
    * @throws {TypeError} The code is not a safe integer.
    */
   constructor(code: number, text: string, options?: RpcErrorOptions) {

@@ -20,7 +20,10 @@ const NUMBER = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/;
 const TOKEN = new RegExp(`${STRING.source}|${NUMBER.source}|[{}]`, "g");
 const INTEGER = /^-?\d+$/;
 
-/** Parses an integer beyond the safe range as a bigint; `undefined` for any other token. */
+/**
+ * Parses an integer beyond the safe range as a bigint; `undefined` for any
+ * other token.
+ */
 export function parseUnsafeInteger(token: string): bigint | undefined {
   const isUnsafeInteger = INTEGER.test(token) &&
     !Number.isSafeInteger(Number(token));

@@ -6,7 +6,10 @@ export function escape(text: string): string {
     .replaceAll('"', "&quot;");
 }
 
-/** Decodes the entities in Gyre's pages. `&amp;` is last, so that nothing is decoded twice. */
+/**
+ * Decodes the entities in Gyre's pages. `&amp;` is last, so that nothing is
+ * decoded twice.
+ */
 function decodeEntities(html: string): string {
   return html
     .replaceAll("&lt;", "<")

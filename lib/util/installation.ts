@@ -1,4 +1,7 @@
-/** Locates Gyre's own files: `.ts` in a checkout, `.js` in the npm package and in the binary. */
+/**
+ * Locates Gyre's own files: `.ts` in a checkout, `.js` in the npm package and
+ * in the binary.
+ */
 
 const OWN_URL = import.meta.url;
 const LIB_END = OWN_URL.lastIndexOf("/lib/") + "/lib/".length;
@@ -15,7 +18,10 @@ export const IS_SOURCE: boolean = OWN_URL.endsWith(".ts");
 /** Whether Gyre runs from its npm package. */
 export const IS_PACKAGE: boolean = LIB_URL.endsWith("/dist/npm/lib/");
 
-/** Maps each import subpath of `@gyre/node` ("" for the package itself) to its module's path within `lib/`. */
+/**
+ * Maps each import subpath of `@gyre/node` ("" for the package itself) to its
+ * module's path within `lib/`.
+ */
 export const EXPORTS: Readonly<Record<string, string>> = {
   "": "mod",
   "/journal": "protocols/raft/file_journal",
@@ -25,7 +31,10 @@ export const EXPORTS: Readonly<Record<string, string>> = {
   "/testing": "testing/unit/mod",
 };
 
-/** Returns the URL of a module in `lib/`, from a path without extension such as "testing/sim/mod". */
+/**
+ * Returns the URL of a module in `lib/`, from a path without extension such as
+ * "testing/sim/mod".
+ */
 export function moduleUrl(path: string): string {
   return `${LIB_URL}${path}${IS_SOURCE ? ".ts" : ".js"}`;
 }

@@ -18,7 +18,10 @@ export interface Syntax<T extends Flags> {
   flags: T;
   /** Whether the command accepts positional arguments, before or after `--`. */
   positionals?: boolean;
-  /** Whether every flag may be repeated. The last value wins, except with `repeat: "all"`. */
+  /**
+   * Whether every flag may be repeated. The last value wins, except with
+   * `repeat: "all"`.
+   */
   allowsRepeats?: boolean;
 }
 
@@ -66,7 +69,8 @@ const OPTION_PREFIX = /^-[^\d.]/;
  * accepted.
  *
  * @returns The arguments, or "help" for `--help` or `-h`.
- * @throws {UsageError} A flag is unknown or wrongly repeated, a value is missing or invalid, or a positional argument is unexpected.
+ * @throws {UsageError} A flag is unknown or wrongly repeated, a value is
+ * missing or invalid, or a positional argument is unexpected.
  */
 export function parseFlags<T extends Flags>(
   syntax: Syntax<T>,

@@ -59,7 +59,10 @@ export function shortenStart(text: string, length: number): string {
     : text;
 }
 
-/** Keeps `lengthPerEnd` characters at each end, and replaces the rest with an ellipsis. */
+/**
+ * Keeps `lengthPerEnd` characters at each end, and replaces the rest with an
+ * ellipsis.
+ */
 export function shortenMiddle(text: string, lengthPerEnd: number): string {
   if (text.length <= 2 * lengthPerEnd) return text;
   return excerpt(text, 0, lengthPerEnd) + shortenStart(text, lengthPerEnd);

@@ -12,7 +12,10 @@ import { didYouMean } from "./suggest.ts";
  */
 export type Parser<T> = (text: string, label: string) => T;
 
-/** A command-line flag. Its key in a table of {@linkcode Flags} is its name, without dashes. */
+/**
+ * A command-line flag. Its key in a table of {@linkcode Flags} is its name,
+ * without dashes.
+ */
 export interface Flag<Trait extends string = string> {
   /**
    * The placeholder for the flag's value in the help, such as "MS". A flag without
@@ -62,7 +65,10 @@ export class UsageError extends Error {
   override name = "UsageError";
   /** The unrecognized option. Only set if there is no similar flag to suggest. */
   readonly unknownOption: string | undefined;
-  /** The output of another tool, which is printed before the message. Subclasses set it. */
+  /**
+   * The output of another tool, which is printed before the message. Subclasses
+   * set it.
+   */
   readonly output?: string;
 
   constructor(message: string, unknownOption?: string) {
@@ -139,7 +145,8 @@ export interface NumberRange {
 /**
  * Creates a parser for numbers in an inclusive range.
  *
- * @param words Words that stand for numbers, such as `{ total: 1 }`. They bypass the range check.
+ * @param words Words that stand for numbers, such as `{ total: 1 }`. They
+ * bypass the range check.
  */
 export function numberIn(
   { min, max = MAX_INT32, whole = true }: NumberRange,

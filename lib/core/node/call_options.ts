@@ -1,4 +1,7 @@
-/** Options of functions that send RPCs, and the part of a node that these functions use. */
+/**
+ * Options of functions that send RPCs, and the part of a node that these
+ * functions use.
+ */
 import { checkNames } from "../../util/check_names.ts";
 import { mistakeLoggerOf } from "../../util/mistakes.ts";
 import { didYouMean } from "../../util/suggest.ts";

@@ -138,7 +138,10 @@ export class Handlers {
     return this.#pendingInit;
   }
 
-  /** Marks `init` as successful, unless its handler returned an error. Any other result is ignored. */
+  /**
+   * Marks `init` as successful, unless its handler returned an error. Any other
+   * result is ignored.
+   */
   #completeInit(result: HandlerResult): ReplyBody {
     if (result instanceof Error) throw result;
     this.#hasInitSucceeded = true;

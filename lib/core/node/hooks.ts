@@ -1,4 +1,7 @@
-/** The members of `Node` for Raft, launchers and the simulator. An ordinary node needs none of them. */
+/**
+ * The members of `Node` for Raft, launchers and the simulator. An ordinary node
+ * needs none of them.
+ */
 import { type Identity, INIT_TIMEOUT_MS } from "./init.ts";
 import type { LogFacts } from "./log_facts.ts";
 import type { RpcSender } from "./rpc_sender.ts";
@@ -17,7 +20,10 @@ interface Parts {
   uptimeMs(): number;
 }
 
-/** The parts are kept outside the node, because a protected field could clash with one of a user's subclass. */
+/**
+ * The parts are kept outside the node, because a protected field could clash
+ * with one of a user's subclass.
+ */
 const partsByNode = new WeakMap<object, Parts>();
 
 /** Gives the hooks access to a node's parts. The constructor of `Node` calls this. */
@@ -33,7 +39,10 @@ function getParts(node: NodeHooks): Parts {
   return parts;
 }
 
-/** The members that a {@linkcode Node} inherits: facts about its launch, and hooks for the simulator. */
+/**
+ * The members that a {@linkcode Node} inherits: facts about its launch, and
+ * hooks for the simulator.
+ */
 export abstract class NodeHooks {
   // For nodes that restart, or run on a real network
 
@@ -69,11 +78,12 @@ export abstract class NodeHooks {
   }
 
   /**
-   * Whether the other nodes have probably started, so that it is safe to contact
-   * them. If a node sends a message to a peer that hasn't started, Maelstrom stops
-   * reading the sender's output. This becomes `true` once the node has received a
-   * second message (the first is normally `init`), or 10 s after its creation. If nodes start
-   * independently, it is `true` as soon as `init` arrives.
+   * Whether the other nodes have probably started, so that it is safe to
+   * contact them. If a node sends a message to a peer that hasn't started,
+   * Maelstrom stops reading the sender's output. This becomes `true` once the
+   * node has received a second message (the first is normally `init`), or 10 s
+   * after its creation. If nodes start independently, it is `true` as soon as
+   * `init` arrives.
    */
   get mayContactPeers(): boolean {
     const { receivedCount, uptimeMs } = getParts(this);
@@ -95,15 +105,24 @@ export abstract class NodeHooks {
 
   // For subclasses that observe the node, such as the simulator's
 
-  /** The time that the reaper's timer is armed for, in ms on the node's clock; `Infinity` without a timer. */
+  /**
+   * The time that the reaper's timer is armed for, in ms on the node's clock;
+   * `Infinity` without a timer.
+   */
   protected get nextReapAt(): number {
     return getParts(this).rpcs.nextReapAt;
   }
 
-  /** Called with the structured data of the next log line, so that a subclass need not parse its text. */
+  /**
+   * Called with the structured data of the next log line, so that a subclass
+   * need not parse its text.
+   */
   protected beforeLog(_facts: LogFacts): void {}
 
-  /** Whether replies start with `type` and end with their ids. Otherwise their fields stay in the handler's order. */
+  /**
+   * Whether replies start with `type` and end with their ids. Otherwise their
+   * fields stay in the handler's order.
+   */
   protected get ordersReplies(): boolean {
     return true;
   }

@@ -47,7 +47,10 @@ interface InvalidInit {
   problem: string;
 }
 
-/** The facts that a node learns from its first valid `init`. The getters of `Node` and `NodeHooks` describe them. */
+/**
+ * The facts that a node learns from its first valid `init`. The getters of
+ * `Node` and `NodeHooks` describe them.
+ */
 export class Identity {
   /** Undefined before `init`. */
   nodeId: string | undefined;
@@ -65,7 +68,8 @@ export class Identity {
   /**
    * Stores the contents of the node's first valid `init`.
    *
-   * @param messageNumber The message's `id`. Maelstrom numbers all messages of a run from 0.
+   * @param messageNumber The message's `id`. Maelstrom numbers all messages of
+   * a run from 0.
    */
   adopt(init: Init, messageNumber: number | undefined): void {
     const { nodeId, nodeIds } = init;

@@ -123,7 +123,8 @@ export class Kv<V = unknown> {
    * Sets the value of a key.
    *
    * @param options The RPC's timeout, deadline and abort signal.
-   * @throws {RpcError} The write failed. Unless the error is definite, the change may have been applied.
+   * @throws {RpcError} The write failed. Unless the error is definite, the
+   * change may have been applied.
    */
   async write(key: Key, value: V, options?: RpcOptions): Promise<void> {
     KV_FORMS.write.check(arguments, this.#node);
@@ -136,7 +137,9 @@ export class Kv<V = unknown> {
    * @param from The expected value.
    * @param to The new value.
    * @param options The RPC's timeout, deadline and abort signal.
-   * @throws {RpcError} The key has a different value (code 22) or does not exist (20), or the request failed. Unless the error is definite, the change may have been applied.
+   * @throws {RpcError} The key has a different value (code 22) or does not
+   * exist (20), or the request failed. Unless the error is definite, the change
+   * may have been applied.
    */
   async cas(key: Key, from: V, to: V, options?: RpcOptions): Promise<void> {
     KV_FORMS.cas.check(arguments, this.#node);
@@ -147,8 +150,10 @@ export class Kv<V = unknown> {
    * Sets the value of a key that does not exist. It is idempotent.
    *
    * @param options The RPC's timeout, deadline and abort signal.
-   * @returns Whether the key has this value now. If several nodes try different values, one of them gets `true`.
-   * @throws {RpcError} The request failed. Unless the error is definite, the change may have been applied. `lww-kv` can't create keys (code 20).
+   * @returns Whether the key has this value now. If several nodes try different
+   * values, one of them gets `true`.
+   * @throws {RpcError} The request failed. Unless the error is definite, the
+   * change may have been applied. `lww-kv` can't create keys (code 20).
    */
   async createIfNotExists(
     key: Key,
@@ -177,11 +182,14 @@ export class Kv<V = unknown> {
    * happened. The update then fails with an indefinite error. An `idempotent`
    * update, such as adding to a set, is retried instead.
    *
-   * @param fn Returns the new value for the current one, or for `undefined` if there is none. It may be called several times. If it returns an equal value, nothing is written. An error that it throws ends the update.
+   * @param fn Returns the new value for the current one, or for `undefined` if
+   * there is none. It may be called several times. If it returns an equal
+   * value, nothing is written. An error that it throws ends the update.
    * @param options Options of {@linkcode retry}.
    * @returns The new value.
    * @throws {TypeError} `fn` returned `NaN` or an infinite number.
-   * @throws {RpcError} The update failed. Unless the error is definite, the change may have been applied.
+   * @throws {RpcError} The update failed. Unless the error is definite, the
+   * change may have been applied.
    */
   async update(
     key: Key,
@@ -233,7 +241,8 @@ export class Kv<V = unknown> {
       else await this.cas(key, from, to, options);
     } catch (error) {
       const hasChanged = hasCode(error, ErrorCode.preconditionFailed);
-      // If a creation fails with this code, the store can't create keys, so a retry is futile.
+      // If a creation fails with this code, the store can't create keys, so a
+      // retry is futile.
       const hasVanished = from !== undefined &&
         hasCode(error, ErrorCode.keyDoesNotExist);
       throw hasChanged || hasVanished ? toRetryableError(error) : error;
@@ -295,7 +304,10 @@ function isIndefinite(error: unknown): error is RpcError {
   return error instanceof RpcError && !error.definite;
 }
 
-/** Wraps the error of an attempt that had no effect, so that `retry` repeats the attempt. */
+/**
+ * Wraps the error of an attempt that had no effect, so that `retry` repeats the
+ * attempt.
+ */
 function toRetryableError(cause: RpcError): RpcError {
   return new RpcError(
     ErrorCode.abort,

@@ -1,4 +1,7 @@
-/** The structured data of a log line. Tools read this instead of the text, which may change. */
+/**
+ * The structured data of a log line. Tools read this instead of the text, which
+ * may change.
+ */
 export interface LogFacts {
   /**
    * - `no-reply`: a handler returned nothing.
@@ -19,9 +22,15 @@ export interface LogFacts {
     | "planned-failure";
   /** For `no-reply`, and for the `failure` of a handler: the type of the request. */
   type?: string;
-  /** For a `failure` to send a reply: the name of the field that holds a promise, if any. */
+  /**
+   * For a `failure` to send a reply: the name of the field that holds a
+   * promise, if any.
+   */
   field?: string | undefined;
-  /** For an error: its location in the user's code, such as "file:///home/me/node.ts:7:11". */
+  /**
+   * For an error: its location in the user's code, such as
+   * "file:///home/me/node.ts:7:11".
+   */
   place?: string;
   /** For `timeouts`: the number of expired RPCs. */
   count?: number;

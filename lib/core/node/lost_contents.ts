@@ -15,7 +15,10 @@ const ITERATOR: LossyType = { name: "an iterator", fix: "send [...iterator]" };
 const ERROR: LossyType = { name: "an Error", fix: "send String(error)" };
 const PROMISE: LossyType = { name: "a promise", fix: "await it" };
 
-/** Warns about fields that lose their contents in JSON, once per message type and field. */
+/**
+ * Warns about fields that lose their contents in JSON, once per message type
+ * and field.
+ */
 export function warnOfLostContents(body: Body, mistakes: MistakeLogger): void {
   for (const [field, value] of Object.entries(body)) {
     const place = `the field ${show(field)} of ${show(body.type)}`;

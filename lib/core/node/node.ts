@@ -108,8 +108,10 @@ const UNKNOWN_TYPE = "";
  * });
  * ```
  *
- * @typeParam Handled The protocol that the node handles: see {@linkcode Exchange}. By default, any request is allowed.
- * @typeParam Asked The protocol of the requests that the node sends. Defaults to `Handled`.
+ * @typeParam Handled The protocol that the node handles: see
+ * {@linkcode Exchange}. By default, any request is allowed.
+ * @typeParam Asked The protocol of the requests that the node sends. Defaults
+ * to `Handled`.
  */
 export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
   /** Returns a random number in the range [0, 1). */
@@ -195,7 +197,8 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
   /** Adds a warning for calls such as `node.random(10)`. */
   #wrapRandom(random: () => number): () => number {
     return (...args: unknown[]) => {
-      // `Array.from({ length }, node.random)` passes `undefined` and an index, and is fine.
+      // `Array.from({ length }, node.random)` passes `undefined` and an index,
+      // and is fine.
       if (args[0] !== undefined) FORMS.random.check(args, this);
       return random();
     };
@@ -211,7 +214,9 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
    * an error reply if possible.
    *
    * @param line One message as JSON. Empty lines are ignored.
-   * @param readableAt The time at which the line became readable, in ms on the node's clock ({@linkcode Node.now}); by default now. The time limit for the reply starts then.
+   * @param readableAt The time at which the line became readable, in ms on the
+   * node's clock ({@linkcode Node.now}); by default now. The time limit for the
+   * reply starts then.
    */
   receive(line: string, readableAt?: number): void {
     if (!isValidReceiveCall(arguments.length, line, readableAt)) {
@@ -361,7 +366,8 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
    * @param body The reply's body: see {@linkcode ReplyBody}.
    * @throws {Error} The node has no transport.
    * @throws {TypeError} The body is not a plain object, or its `type` is not a string.
-   * @throws {RangeError} The message is nested deeper than {@linkcode MAX_DEPTH}, or has more than {@linkcode MAX_PARTS}.
+   * @throws {RangeError} The message is nested deeper than
+   * {@linkcode MAX_DEPTH}, or has more than {@linkcode MAX_PARTS}.
    */
   reply(request: Message<{ type: string } & BodyIds>, body: ReplyBody): void {
     FORMS.reply.check(arguments, this);
@@ -381,10 +387,12 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
    * override sends synchronously to the RPC's destination.
    *
    * @param body The body. A `msg_id` in it is ignored.
-   * @returns A number that is unique among this node's messages. It is negative for an overdue reply to a client, which is dropped.
+   * @returns A number that is unique among this node's messages. It is negative
+   * for an overdue reply to a client, which is dropped.
    * @throws {Error} The node has no transport, or has not been initialized.
    * @throws {TypeError} `dest`, or the body's `type` or `in_reply_to`, is invalid.
-   * @throws {RangeError} The message is nested deeper than {@linkcode MAX_DEPTH}, or has more than {@linkcode MAX_PARTS}.
+   * @throws {RangeError} The message is nested deeper than
+   * {@linkcode MAX_DEPTH}, or has more than {@linkcode MAX_PARTS}.
    */
   send<T extends string>(
     dest: string,
@@ -436,9 +444,14 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
    * @param callback Called with the outcome.
    * @param options The RPC's timeout, deadline and abort signal.
    * @returns The RPC's `msg_id`.
-   * @throws {RpcError} Nothing was sent: no time is left (code 0), too many RPCs are pending (11), the receiver's name is longer than 255 characters (12), or the node is closed or the signal aborted (13).
-   * @throws {RangeError} `timeoutMs` is not between 1 ms and 24 days, `deadline` is not a number, or the message is nested deeper than {@linkcode MAX_DEPTH} or has more than {@linkcode MAX_PARTS}.
-   * @throws {TypeError} `dest` or the body's `type` is invalid, or the body has an `in_reply_to`.
+   * @throws {RpcError} Nothing was sent: no time is left (code 0), too many
+   * RPCs are pending (11), the receiver's name is longer than 255 characters
+   * (12), or the node is closed or the signal aborted (13).
+   * @throws {RangeError} `timeoutMs` is not between 1 ms and 24 days,
+   * `deadline` is not a number, or the message is nested deeper than
+   * {@linkcode MAX_DEPTH} or has more than {@linkcode MAX_PARTS}.
+   * @throws {TypeError} `dest` or the body's `type` is invalid, or the body has
+   * an `in_reply_to`.
    * @throws {Error} The node has no transport, or has not been initialized.
    * @typeParam T The fields of the reply. With a protocol, the type of the request.
    */
@@ -486,7 +499,10 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
 
   // For handlers: ids, services and timers
 
-  /** This node's id, such as "n1". Empty before `init`; reading it then logs a warning. */
+  /**
+   * This node's id, such as "n1". Empty before `init`; reading it then logs a
+   * warning.
+   */
   get nodeId(): string {
     if (!this.#identity.isInitialized) {
       this.#log.reportEarlyRead("nodeId");
@@ -494,7 +510,10 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
     return this.#identity.nodeId ?? "";
   }
 
-  /** The ids of all nodes of the cluster, including this one. Empty before `init`; reading them then logs a warning. */
+  /**
+   * The ids of all nodes of the cluster, including this one. Empty before
+   * `init`; reading them then logs a warning.
+   */
   get nodeIds(): readonly string[] {
     if (!this.#identity.isInitialized) {
       this.#log.reportEarlyRead("nodeIds");
@@ -603,7 +622,10 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
     return this.#rpcs.defaultTimeoutMs;
   }
 
-  /** The time limit for replies to clients, in ms: see {@linkcode NodeOptions.replyLimitMs}. */
+  /**
+   * The time limit for replies to clients, in ms: see
+   * {@linkcode NodeOptions.replyLimitMs}.
+   */
   get replyLimitMs(): number {
     return this.#replier.limits.defaultMs;
   }
@@ -642,7 +664,8 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
    * reply if possible.
    *
    * @param line The input, or its start.
-   * @param readableAt The time at which the line became readable: see {@linkcode Node.receive}.
+   * @param readableAt The time at which the line became readable: see
+   * {@linkcode Node.receive}.
    */
   reject(line: string, error: Error, readableAt?: number): void {
     FORMS.reject.check(arguments, this);
@@ -680,8 +703,10 @@ export class Node<Handled = Untyped, Asked = Handled> extends NodeHooks {
    * and waits for running handlers. Repeated calls wait for the same shutdown.
    * While cancelling RPCs, the node yields to the event loop every 2 ms.
    *
-   * @param graceMs The longest wait for handlers, in ms from 0 to 24 days, or `Infinity`. The default is 1000.
-   * @throws {RangeError} `graceMs` is neither between 0 and 24 days nor `Infinity`. The node stays open.
+   * @param graceMs The longest wait for handlers, in ms from 0 to 24 days, or
+   * `Infinity`. The default is 1000.
+   * @throws {RangeError} `graceMs` is neither between 0 and 24 days nor
+   * `Infinity`. The node stays open.
    */
   async close(graceMs: number = DEFAULT_GRACE_MS): Promise<void> {
     FORMS.close.check(arguments, this);

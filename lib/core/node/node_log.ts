@@ -20,7 +20,10 @@ export class NodeLog {
   /** The warning about the first property that was read before `init`. */
   #earlyReadWarning: string | undefined;
 
-  /** @param onFacts Called with a log line's structured data, just before the line is written. */
+  /**
+   * @param onFacts Called with a log line's structured data, just before the
+   * line is written.
+   */
   constructor(
     output: (...args: LogArgs) => unknown,
     onFacts: (facts: LogFacts) => void,

@@ -20,7 +20,8 @@ export interface ReaperParts {
 /**
  * Creates the reaper, which times out the RPCs in `pending`.
  *
- * @throws {RangeError} `inputGraceMs` or `reapIntervalMs` is not between 1 ms and 24 days.
+ * @throws {RangeError} `inputGraceMs` or `reapIntervalMs` is not between 1 ms
+ * and 24 days.
  */
 export function createReaper(
   pending: PendingRpcs,

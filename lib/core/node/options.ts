@@ -1,4 +1,7 @@
-/** Options of a node and its handlers, their defaults and limits, and the node's transport and log. */
+/**
+ * Options of a node and its handlers, their defaults and limits, and the node's
+ * transport and log.
+ */
 import { type Clock, systemClock } from "../../util/clock.ts";
 import type { ReapReport } from "../rpc/rpc_stats.ts";
 
@@ -57,10 +60,14 @@ export interface Transport {
    * Resolves once the node has received all input that can be read without
    * waiting. Returns `undefined` if there is no unread input.
    *
-   * @param lateMs How late the caller's timer fired, in ms. The process may have been paused, and unable to read input, for that long.
+   * @param lateMs How late the caller's timer fired, in ms. The process may
+   * have been paused, and unable to read input, for that long.
    */
   caughtUp?(lateMs: number): Promise<void> | undefined;
-  /** @deprecated The node never calls this method, because `inputGraceMs` measures elapsed time, not CPU time. */
+  /**
+   * @deprecated The node never calls this method, because `inputGraceMs`
+   * measures elapsed time, not CPU time.
+   */
   cpuMs?(): number | undefined;
   /**
    * Writes a log line. Used only if the node has no `log` option.
@@ -111,7 +118,8 @@ export interface NodeOptions {
    */
   replyLimitMs?: number | undefined;
   /**
-   * Maximum number of pending RPCs, from 0 to 1,000,000,000. Further RPCs fail with error 11.
+   * Maximum number of pending RPCs, from 0 to 1,000,000,000. Further RPCs fail
+   * with error 11.
    *
    * @default {1_000_000}
    */
@@ -128,7 +136,8 @@ export interface NodeOptions {
    * the user's code, `place` is the source location, such as
    * "file:///home/me/node.ts:7:11".
    *
-   * @default the transport's `log`: `serve` writes to stderr, other transports may drop the lines
+   * @default the transport's `log`: `serve` writes to stderr, other transports
+   * may drop the lines
    */
   log?:
     | ((level: LogLevel, text: string, place?: string) => unknown)
@@ -141,7 +150,8 @@ export interface NodeOptions {
    */
   firstMsgId?: number | undefined;
   /**
-   * Returns random numbers in the range [0, 1). Simulations and tests pass a seeded generator.
+   * Returns random numbers in the range [0, 1). Simulations and tests pass a
+   * seeded generator.
    *
    * @default {Math.random}
    */

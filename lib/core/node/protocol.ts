@@ -64,7 +64,10 @@ export type IsUntyped<P> = 0 extends 1 & P ? true
   : P extends Untyped ? true
   : false;
 
-/** The types of request that a node can handle: those of its protocol and `init`, or any without a protocol. */
+/**
+ * The types of request that a node can handle: those of its protocol and
+ * `init`, or any without a protocol.
+ */
 export type HandledType<P> = IsUntyped<P> extends true ? string
   : RequestType<P> | "init";
 

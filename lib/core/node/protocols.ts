@@ -43,7 +43,10 @@ export interface GSetProtocol<Value = unknown> {
   read: { request: NoFields; reply: { value: Value[] } };
 }
 
-/** The protocol of the workloads `g-counter` and `pn-counter`. In the latter, `delta` may be negative. */
+/**
+ * The protocol of the workloads `g-counter` and `pn-counter`. In the latter,
+ * `delta` may be negative.
+ */
 export interface CounterProtocol {
   /** Adds to the counter. */
   add: { request: { delta: number }; reply: NoFields };
@@ -51,13 +54,19 @@ export interface CounterProtocol {
   read: { request: NoFields; reply: { value: number } };
 }
 
-/** The protocol of the workload `lin-kv`, and of the services `lin-kv`, `seq-kv` and `lww-kv`. */
+/**
+ * The protocol of the workload `lin-kv`, and of the services `lin-kv`, `seq-kv`
+ * and `lww-kv`.
+ */
 export interface KvProtocol<Value = unknown, Key = unknown> {
   /** Returns the value of a key, or error 20 if the key does not exist. */
   read: { request: { key: Key }; reply: { value: Value } };
   /** Sets the value of a key. */
   write: { request: { key: Key; value: Value }; reply: NoFields };
-  /** Replaces the value of a key if it is `from`. Otherwise returns error 22, or 20 if the key does not exist. */
+  /**
+   * Replaces the value of a key if it is `from`. Otherwise returns error 22, or
+   * 20 if the key does not exist.
+   */
   cas: {
     request: {
       key: Key;

@@ -228,7 +228,8 @@ export class Replier {
   /**
    * Logs an unexpected error, and returns the error for the client.
    *
-   * @param promiseField A field of the reply that holds a promise, which suggests a missing `await`.
+   * @param promiseField A field of the reply that holds a promise, which
+   * suggests a missing `await`.
    */
   #reportCrash(
     culprit: "the handler of" | "the reply to",
@@ -246,7 +247,10 @@ export class Replier {
   }
 }
 
-/** Returns the first field of a handler's result that is a promise. It calls no getters, which may throw. */
+/**
+ * Returns the first field of a handler's result that is a promise. It calls no
+ * getters, which may throw.
+ */
 function findPromiseField(result: unknown): string | undefined {
   try {
     const descriptors = Object.getOwnPropertyDescriptors(result);

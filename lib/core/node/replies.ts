@@ -5,7 +5,10 @@ import type { ReplyBody, SendBody } from "./handler.ts";
 import type { BodyIds } from "./protocol.ts";
 import type { TimedRequest } from "./reply_limits.ts";
 
-/** The fields of a request that its reply needs. They are copied, because the handler may change the request. */
+/**
+ * The fields of a request that its reply needs. They are copied, because the
+ * handler may change the request.
+ */
 export interface Origin extends TimedRequest {
   dest: string;
   msgId: number | undefined;
@@ -35,7 +38,8 @@ export function originOf<Time extends number | undefined>(
  * Returns the type of a reply: `<request type>_ok`, unless the body is an error
  * or has another type of its own.
  *
- * @param isForwardedReply Whether the body is a reply received from another node. If so, its type is replaced.
+ * @param isForwardedReply Whether the body is a reply received from another
+ * node. If so, its type is replaced.
  */
 export function chooseReplyType(
   requestType: string,
@@ -56,7 +60,8 @@ export function requestTypeOf(replyType: unknown): string {
 /**
  * Checks that a value is a plain object or an instance of an ordinary class.
  *
- * @throws {TypeError} The value is a primitive, or a built-in such as an array or a `Map`.
+ * @throws {TypeError} The value is a primitive, or a built-in such as an array
+ * or a `Map`.
  */
 export function checkReplyBody(body: unknown): asserts body is ReplyBody {
   const tag = Object.prototype.toString.call(body);

@@ -7,7 +7,10 @@ import { INIT_TIMEOUT_MS } from "./init.ts";
 import type { LogLevel } from "./options.ts";
 import { SERVICES } from "./services.ts";
 
-/** The lowest default limit for `init_ok`. It leaves the reply half a second to arrive. */
+/**
+ * The lowest default limit for `init_ok`. It leaves the reply half a second to
+ * arrive.
+ */
 const MIN_INIT_LIMIT_MS = INIT_TIMEOUT_MS - 500;
 
 /** The fields of a request that its time limit depends on. */
@@ -16,7 +19,10 @@ export interface TimedRequest {
   src: string;
   /** The request's type. */
   type: string;
-  /** The time at which it became readable, in ms on the node's clock; `undefined` if unknown. */
+  /**
+   * The time at which it became readable, in ms on the node's clock;
+   * `undefined` if unknown.
+   */
   readableAt: number | undefined;
 }
 
@@ -32,14 +38,18 @@ export class ReplyLimits {
   readonly #log: (level: LogLevel, text: string) => void;
   /** Overrides of the default limit. */
   readonly #limitMsByType: Map<string, number> = new Map();
-  /** The latest result of `expiryOf`. Requests that are read in one batch often share it. */
+  /**
+   * The latest result of `expiryOf`. Requests that are read in one batch often
+   * share it.
+   */
   #cachedExpiry: CachedExpiry | undefined;
   /** Types of request whose dropped reply has been logged. */
   readonly #loggedTypes: Set<string> = new Set();
   #droppedCount = 0;
 
   /**
-   * @param defaultMs The limit in ms; `Infinity` for none. The limit for `init` is at least 9.5 s.
+   * @param defaultMs The limit in ms; `Infinity` for none. The limit for `init`
+   * is at least 9.5 s.
    * @throws {RangeError} The limit is below 1, or not a number.
    */
   constructor(
@@ -74,7 +84,8 @@ export class ReplyLimits {
    * on the node's clock.
    *
    * @param nodeIds The cluster's nodes: only clients time out.
-   * @returns `undefined` if the sender is not a client or `readableAt` is unknown, and `Infinity` if the limit is disabled.
+   * @returns `undefined` if the sender is not a client or `readableAt` is
+   * unknown, and `Infinity` if the limit is disabled.
    */
   expiryOf(
     request: TimedRequest,

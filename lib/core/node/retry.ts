@@ -90,7 +90,8 @@ const RETRYABLE_CODES: ReadonlySet<number> = new Set<number>([
  * ```
  *
  * @param node The node that sends the RPCs.
- * @param attempt Makes one attempt. It must pass its options to its RPCs, so that they end in time.
+ * @param attempt Makes one attempt. It must pass its options to its RPCs, so
+ * that they end in time.
  * @param options Sets the time limits, the backoff, and which errors are retried.
  * @throws {RangeError} An option is out of range.
  * @throws {TypeError} An option is unknown.
@@ -192,7 +193,10 @@ function checkRange(
   );
 }
 
-/** Whether an error is a timeout of exactly the class `RpcError`. Wrapping a subclass would break callers' `instanceof` checks. */
+/**
+ * Whether an error is a timeout of exactly the class `RpcError`. Wrapping a
+ * subclass would break callers' `instanceof` checks.
+ */
 function isPlainTimeout(error: unknown): error is RpcError {
   return error instanceof RpcError && error.constructor === RpcError &&
     error.code === ErrorCode.timeout;

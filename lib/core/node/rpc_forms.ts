@@ -52,7 +52,10 @@ interface Rpc {
 /** The arguments of a call whose `dest` and `body` are valid. */
 type RpcArguments = [dest: string, body: SendBody, ...others: unknown[]];
 
-/** Whether the arguments match either signature. This fast path avoids `CallForm.check`. */
+/**
+ * Whether the arguments match either signature. This fast path avoids
+ * `CallForm.check`.
+ */
 export function isValidRpcCall(
   argumentCount: number,
   dest: unknown,

@@ -23,7 +23,10 @@ interface Ticket {
   readonly id: number;
   /** The only node that may reply; `undefined` if any may. */
   readonly expectedReplier: string | undefined;
-  /** A ticket is revoked if the override throws before using it. Its id may then be reused. */
+  /**
+   * A ticket is revoked if the override throws before using it. Its id may then
+   * be reused.
+   */
   state: "unused" | "used" | "revoked";
   /** Whether a body without the ticket was assumed to be the request. */
   wasGuessed?: true;
@@ -48,12 +51,18 @@ export class RpcSender {
     this.#parts = parts;
   }
 
-  /** The id of the latest RPC that was sent; `undefined` before the first, and after an override has thrown. */
+  /**
+   * The id of the latest RPC that was sent; `undefined` before the first, and
+   * after an override has thrown.
+   */
   get latestId(): number | undefined {
     return this.#latestId;
   }
 
-  /** Sends a request. If an error is thrown before the request is sent, its id is released. */
+  /**
+   * Sends a request. If an error is thrown before the request is sent, its id
+   * is released.
+   */
   send(id: number, dest: string, body: SendBody, mayForward = false): void {
     const { isSendOverridden, identity, sender } = this.#parts;
     if (isSendOverridden()) {
@@ -92,7 +101,8 @@ export class RpcSender {
     const attachedTicket = (body as TicketedBody)[this.#ticketKey];
     const ticket = attachedTicket ?? this.#claimTicketByGuess(dest);
     if (ticket === undefined || ticket.state === "revoked") return undefined;
-    // This body carries the ticket, so the body that claimed it earlier was not the request.
+    // This body carries the ticket, so the body that claimed it earlier was not
+    // the request.
     const wasGuessWrong = attachedTicket?.wasGuessed;
     if (wasGuessWrong) {
       const key = WRONG_GUESS_WARNING; // the text never varies

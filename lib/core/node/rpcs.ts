@@ -1,4 +1,7 @@
-/** Starts a node's RPCs, matches replies to them, and times them out. `node.rpc` calls `start`, and each reply goes to `settle`. */
+/**
+ * Starts a node's RPCs, matches replies to them, and times them out. `node.rpc`
+ * calls `start`, and each reply goes to `settle`.
+ */
 import { AbortGroups } from "../rpc/abort_groups.ts";
 import type { Message } from "../rpc/message.ts";
 import { PendingRpcs, type RpcCallback } from "../rpc/pending_rpcs.ts";
@@ -124,7 +127,10 @@ export class Rpcs {
     return outcome;
   }
 
-  /** Refuses new RPCs and cancels the pending ones, yielding to the event loop every 2 ms. */
+  /**
+   * Refuses new RPCs and cancels the pending ones, yielding to the event loop
+   * every 2 ms.
+   */
   async close(): Promise<void> {
     this.#isClosed = true; // set first, so that callbacks can't start new RPCs
     this.#reaper.stop();
@@ -146,7 +152,10 @@ export class Rpcs {
     return this.#planner.defaultTimeoutMs;
   }
 
-  /** When the reaper's timer is due, in ms on the node's clock; `Infinity` without a timer. */
+  /**
+   * When the reaper's timer is due, in ms on the node's clock; `Infinity`
+   * without a timer.
+   */
   get nextReapAt(): number {
     return this.#reaper.wakesAt;
   }

@@ -45,7 +45,10 @@ export class Sender {
     if (this.#nextMsgId === msgId + 1) this.#nextMsgId = msgId;
   }
 
-  /** Sends a message that expects no reply. It uses up an id, which is returned but not sent. */
+  /**
+   * Sends a message that expects no reply. It uses up an id, which is returned
+   * but not sent.
+   */
   sendOneWay(
     src: string | undefined,
     dest: string,
@@ -121,7 +124,10 @@ export class Sender {
   }
 }
 
-/** Copies a body, and replaces or clears its `msg_id`. Ids that are `null` are removed. */
+/**
+ * Copies a body, and replaces or clears its `msg_id`. Ids that are `null` are
+ * removed.
+ */
 export function withMsgId(body: SendBody, msgId: number | undefined): SendBody {
   const copy = copyOf(body);
   // The condition avoids adding `msg_id: undefined` to a body without an id.

@@ -15,6 +15,9 @@ export interface NodeStats extends PendingRpcsStats {
   dropped_replies: number;
   /** Async handlers that are running. */
   running: number;
-  /** Errors thrown by handlers, callbacks and loggers, and unhandled promise rejections. */
+  /**
+   * Errors thrown by handlers, callbacks and loggers, and unhandled promise
+   * rejections.
+   */
   failures: number;
 }

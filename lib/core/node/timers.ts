@@ -11,7 +11,10 @@ interface PeriodicTask {
   stop(): void;
 }
 
-/** The timers of a node: see {@linkcode Node.every}, {@linkcode Node.after} and {@linkcode Node.sleep}. */
+/**
+ * The timers of a node: see {@linkcode Node.every}, {@linkcode Node.after} and
+ * {@linkcode Node.sleep}.
+ */
 export class Timers {
   readonly #clock: Clock;
   readonly #log: NodeLog;
@@ -34,7 +37,10 @@ export class Timers {
     for (const task of this.#periodicTasks) task.start();
   }
 
-  /** Cancels all timers, rejects pending sleeps, and prevents new timers from starting. */
+  /**
+   * Cancels all timers, rejects pending sleeps, and prevents new timers from
+   * starting.
+   */
   stop(): void {
     this.#isStopped = true;
     for (const task of this.#periodicTasks) task.stop();

@@ -3,7 +3,10 @@ import { mistakeLoggerOf } from "../../util/mistakes.ts";
 
 /** `Date.now()` in 2001. */
 const MIN_DATE_MS = 1e12;
-/** `Date.now()` in 2286. A later deadline, such as `Number.MAX_SAFE_INTEGER`, means "no deadline". */
+/**
+ * `Date.now()` in 2286. A later deadline, such as `Number.MAX_SAFE_INTEGER`,
+ * means "no deadline".
+ */
 const MAX_DATE_MS = 1e13;
 
 /**

@@ -32,11 +32,17 @@ export interface Watcher<Calls = unknown> {
   calls(): Calls;
   /** Called during the registration of a handler. */
   handles(type: string): void;
-  /** The call stack that started the timer, RPC or operation that is currently running. Set by the node. */
+  /**
+   * The call stack that started the timer, RPC or operation that is currently
+   * running. Set by the node.
+   */
   startedBy?: Calls | undefined;
 }
 
-/** The call stack that started some work, in the tool's form and as the stack of an error. */
+/**
+ * The call stack that started some work, in the tool's form and as the stack of
+ * an error.
+ */
 interface CallSite {
   calls: unknown;
   error: Error;

@@ -43,7 +43,10 @@ export class AbortGroups {
     }
   }
 
-  /** Removes an RPC from its group, and removes the abort listener once the group is empty. */
+  /**
+   * Removes an RPC from its group, and removes the abort listener once the
+   * group is empty.
+   */
   leave(signal: AbortSignal, msgId: number): void {
     const group = this.#groups.get(signal);
     if (group === undefined) return;

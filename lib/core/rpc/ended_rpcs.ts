@@ -1,4 +1,7 @@
-/** Remembers the latest RPCs that have ended, to classify replies that come afterwards. */
+/**
+ * Remembers the latest RPCs that have ended, to classify replies that come
+ * afterwards.
+ */
 import type { ReplyOutcome } from "./rpc_stats.ts";
 
 /** The reason why a reply did not settle an RPC. */
@@ -44,7 +47,10 @@ export class EndedRpcs {
   }
 }
 
-/** A 32-bit hash of a name: FNV-1a (http://www.isthe.com/chongo/tech/comp/fnv/) over its UTF-16 code units. */
+/**
+ * A 32-bit hash of a name: FNV-1a (http://www.isthe.com/chongo/tech/comp/fnv/)
+ * over its UTF-16 code units.
+ */
 function hashName(name: string): number {
   let hash = 0x811c9dc5;
   for (let i = 0; i < name.length; i++) {

@@ -67,7 +67,10 @@ function isDigit(code: number): boolean {
   return code >= ZERO && code <= NINE;
 }
 
-/** Whether converting an integer to a number changes both its value and its printed digits. */
+/**
+ * Whether converting an integer to a number changes both its value and its
+ * printed digits.
+ */
 function isRounded(integer: string): boolean {
   const number = Number(integer);
   // JavaScript writes 2^60, which ends in 6976, as 1152921504606847000.
@@ -145,7 +148,10 @@ function isClosing(code: number): boolean {
   return code === CLOSING_BRACKET || code === CLOSING_BRACE;
 }
 
-/** Returns the index of the quote that closes a string, or else the length of the line. */
+/**
+ * Returns the index of the quote that closes a string, or else the length of
+ * the line.
+ */
 function findClosingQuote(line: string, start: number): number {
   let quote = line.indexOf('"', start + 1);
   while (quote !== -1 && isEscaped(line, quote)) {

@@ -38,7 +38,10 @@ export interface Message<B = Body> {
 export class InvalidMessageError extends Error {
   /** Always "InvalidMessageError". */
   override name = "InvalidMessageError";
-  /** The fields needed for an error reply, if the line is a request with a valid `src` and `msg_id`. A missing or invalid `dest` becomes "". */
+  /**
+   * The fields needed for an error reply, if the line is a request with a valid
+   * `src` and `msg_id`. A missing or invalid `dest` becomes "".
+   */
   readonly replyTo: { src: string; dest: string; msgId: number } | undefined;
 
   /**
@@ -141,8 +144,10 @@ export function decode(line: string): Message {
  * Converts a message to a line that {@linkcode decode} accepts.
  *
  * @param onEmptyObject Called if a value may have become `{}`, as a `Map` does.
- * @throws {TypeError} The message is invalid, or JSON can't represent it, for example because of a promise.
- * @throws {RangeError} The message exceeds {@linkcode MAX_DEPTH} or {@linkcode MAX_PARTS}.
+ * @throws {TypeError} The message is invalid, or JSON can't represent it, for
+ * example because of a promise.
+ * @throws {RangeError} The message exceeds {@linkcode MAX_DEPTH} or
+ * {@linkcode MAX_PARTS}.
  */
 export function encode(
   message: Message,
@@ -181,7 +186,10 @@ export function dropNullIds(body: Body): void {
   if (ids.in_reply_to === null) delete ids.in_reply_to;
 }
 
-/** Formats a value for an error message. Long values are truncated, and the contents of arrays and objects are omitted. */
+/**
+ * Formats a value for an error message. Long values are truncated, and the
+ * contents of arrays and objects are omitted.
+ */
 export function show(value: unknown): string {
   if (Array.isArray(value)) return "an array";
   if (typeof value === "object" && value !== null) return "an object";
@@ -220,7 +228,10 @@ function findIntegerProblem(line: string): string | undefined {
   return `the integer ${digits} is too large for a JavaScript number, which would round it: send it as a string`;
 }
 
-/** Returns the reason why a line of JSON is too large to be parsed; `undefined` if it is not. */
+/**
+ * Returns the reason why a line of JSON is too large to be parsed; `undefined`
+ * if it is not.
+ */
 export function findExceededLimit(line: string): string | undefined {
   // Pruning changes a line only if it has a value beyond the maximum depth.
   const isTooDeep = mayExceedCount(line, "[{", MAX_DEPTH) &&
@@ -234,7 +245,10 @@ export function findExceededLimit(line: string): string | undefined {
   return undefined;
 }
 
-/** Parses only the outer levels of a line, to find its sender; `undefined` if that is impossible. */
+/**
+ * Parses only the outer levels of a line, to find its sender; `undefined` if
+ * that is impossible.
+ */
 function parseEnvelope(line: string): unknown {
   const envelope = pruneBelow(line, ENVELOPE_DEPTH);
   if (findExceededLimit(envelope) !== undefined) return undefined;

@@ -74,7 +74,10 @@ export class PendingRpcs {
     return { pending: this.size, ...this.#counts, pending_max };
   }
 
-  /** Registers a callback. Throws if the id is in use, `dest` is too long, or the table is full. */
+  /**
+   * Registers a callback. Throws if the id is in use, `dest` is too long, or
+   * the table is full.
+   */
   register(
     id: number,
     dest: string,
@@ -99,7 +102,10 @@ export class PendingRpcs {
     this.#counts.registered++;
   }
 
-  /** Unregisters an RPC that could not be sent, without calling its callback. Returns whether it was still pending. */
+  /**
+   * Unregisters an RPC that could not be sent, without calling its callback.
+   * Returns whether it was still pending.
+   */
   withdraw(id: number): boolean {
     const rpc = this.#table.get(id);
     if (rpc === undefined) return false;
@@ -108,7 +114,10 @@ export class PendingRpcs {
     return true;
   }
 
-  /** Ends the RPC that a reply answers, if it is pending and the sender may answer it. Counts and returns the outcome. */
+  /**
+   * Ends the RPC that a reply answers, if it is pending and the sender may
+   * answer it. Counts and returns the outcome.
+   */
   settle({ src, body }: Message): ReplyOutcome {
     const id = body.in_reply_to!; // the caller passes only replies
     const rpc = this.#table.get(id);

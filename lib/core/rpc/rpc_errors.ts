@@ -27,7 +27,10 @@ export function createOverloadError(count: number, reason: string): RpcError {
   );
 }
 
-/** Converts an error reply to an `RpcError`. A missing or invalid code becomes `crash`. */
+/**
+ * Converts an error reply to an `RpcError`. A missing or invalid code becomes
+ * `crash`.
+ */
 export function parseErrorReply(body: Body): RpcError {
   const { code, text } = body;
   return new RpcError(

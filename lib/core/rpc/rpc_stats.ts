@@ -13,7 +13,10 @@ export interface ReapReport {
   remaining: number;
 }
 
-/** The outcome of a reply: `replied` if it settled its RPC, otherwise the reason why it did not. */
+/**
+ * The outcome of a reply: `replied` if it settled its RPC, otherwise the reason
+ * why it did not.
+ */
 export type ReplyOutcome =
   | "replied"
   | "late"
@@ -39,13 +42,19 @@ export interface PendingRpcsStats {
   late: number;
   /** Replies to RPCs that had been answered. */
   duplicate: number;
-  /** Replies from a node other than the RPC's destination, unless `mayForward` allows them. */
+  /**
+   * Replies from a node other than the RPC's destination, unless `mayForward`
+   * allows them.
+   */
   stray: number;
   /** Replies to no known RPC. */
   unknown: number;
 }
 
-/** Returns the initial counters. `pending` is omitted, because it is computed on demand. */
+/**
+ * Returns the initial counters. `pending` is omitted, because it is computed on
+ * demand.
+ */
 export function zeroCounts(): Omit<PendingRpcsStats, "pending"> {
   return {
     pending_max: 0,

@@ -1,10 +1,19 @@
-/** Timeout errors that RPCs share, because creating an error takes longer than a whole RPC. */
+/**
+ * Timeout errors that RPCs share, because creating an error takes longer than a
+ * whole RPC.
+ */
 import { ErrorCode, RpcError } from "../../util/errors.ts";
 import { getOrInsert } from "../../util/get_or_insert.ts";
 
-/** Bounds the cache, because destinations and timeouts may come from incoming messages. */
+/**
+ * Bounds the cache, because destinations and timeouts may come from incoming
+ * messages.
+ */
 const MAX_CACHE_SIZE = 10_000;
-/** A lower limit for when no RPCs are expiring, so that an idle node holds little memory. */
+/**
+ * A lower limit for when no RPCs are expiring, so that an idle node holds
+ * little memory.
+ */
 const MAX_IDLE_CACHE_SIZE = 100;
 
 /** A cache of frozen errors, keyed by timeout and destination. */

@@ -42,7 +42,10 @@ export class ArrivalTimes {
   readonly #loop: EventLoop;
   #readCount = 0;
   #isReading = false;
-  /** The last time that the input counted as empty: a read ended, or a check found none. */
+  /**
+   * The last time that the input counted as empty: a read ended, or a check
+   * found none.
+   */
   #emptyAt: number;
   #overflow: Overflow | undefined;
   #cancelCheck: (() => void) | undefined;

@@ -105,7 +105,10 @@ export class InputDecoder {
     }
   }
 
-  /** The buffer doubles if the next read doesn't fit, and shrinks again after a long line. */
+  /**
+   * The buffer doubles if the next read doesn't fit, and shrinks again after a
+   * long line.
+   */
   #chooseBufferSize(): number {
     const needed = this.#unfinishedLength + READ_BYTES;
     if (needed <= BUFFER_BYTES) return BUFFER_BYTES;

@@ -1,4 +1,7 @@
-/** Forces a garbage collection when the node is idle: V8 collects only while code runs. */
+/**
+ * Forces a garbage collection when the node is idle: V8 collects only while
+ * code runs.
+ */
 import type { EventLoop } from "./event_loop.ts";
 
 /** The runtime functions that {@linkcode IdleCollector} needs. */

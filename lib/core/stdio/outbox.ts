@@ -37,7 +37,10 @@ export interface ExpiryOptions {
   onDropped(count: number): void;
 }
 
-/** Gathers outgoing lines, and writes them in batches, by default on the next turn of the event loop. */
+/**
+ * Gathers outgoing lines, and writes them in batches, by default on the next
+ * turn of the event loop.
+ */
 export class Outbox {
   readonly #output: Output;
   readonly #maxBytes: number;

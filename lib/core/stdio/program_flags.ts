@@ -130,7 +130,10 @@ export function pickWorkloadValues(
   return workloadValues;
 }
 
-/** Returns an option's default: its duration or its first choice. A text option has none. */
+/**
+ * Returns an option's default: its duration or its first choice. A text option
+ * has none.
+ */
 function defaultOf(option: SubcommandOption): string | undefined {
   if ("ms" in option) return String(option.ms);
   if ("values" in option) return String(option.values[0]);

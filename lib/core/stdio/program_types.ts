@@ -18,7 +18,10 @@ export type SubcommandOption =
     /** The default of an option that accepts a duration in ms (1 ms to 24 days). */
     ms: number;
   } | {
-    /** The value's name in the help, such as "DIR". The option accepts any text and has no default. */
+    /**
+     * The value's name in the help, such as "DIR". The option accepts any text
+     * and has no default.
+     */
     text: string;
   });
 

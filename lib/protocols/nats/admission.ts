@@ -49,7 +49,10 @@ type Phase = { name: "starting" } | { name: "running" } | {
   reason: Error;
 };
 
-/** Announces a launcher's local nodes until the connection closes, and settles their conflicts with others. */
+/**
+ * Announces a launcher's local nodes until the connection closes, and settles
+ * their conflicts with others.
+ */
 export class Admission {
   readonly #connection: Connection;
   readonly #subjects: Subjects;
@@ -107,7 +110,10 @@ export class Admission {
     return [...local, ...others];
   }
 
-  /** Returns whether a message may reach a local node. A refused client gets an error reply. */
+  /**
+   * Returns whether a message may reach a local node. A refused client gets an
+   * error reply.
+   */
   admitOrRefuse(id: string, line: string, endpoint: Endpoint): boolean {
     const state = this.#localNodes.get(id);
     return state !== undefined && state.admitOrRefuse(line, endpoint);
@@ -117,7 +123,8 @@ export class Admission {
    * Begins to announce the nodes, and waits for objections.
    *
    * @returns The local nodes that have run before, according to their peers.
-   * @throws {Error} The start conflicts with a running node (see {@linkcode findObjection}), or the server denies a node's subscription.
+   * @throws {Error} The start conflicts with a running node (see
+   * {@linkcode findObjection}), or the server denies a node's subscription.
    */
   async start(): Promise<ReadonlySet<string>> {
     await this.#checkPermissions();
@@ -158,7 +165,10 @@ export class Admission {
     }
   }
 
-  /** Listens to all announcements or, if the server denies that, to those of the local ids. */
+  /**
+   * Listens to all announcements or, if the server denies that, to those of the
+   * local ids.
+   */
   async #listen(): Promise<void> {
     const listenTo = (id: string) =>
       listen(this.#connection, this.#subjects, id, {
@@ -276,7 +286,10 @@ export class Admission {
     }
   }
 
-  /** Refuses the start if it conflicts with `other`. Otherwise records restarted nodes. */
+  /**
+   * Refuses the start if it conflicts with `other`. Otherwise records restarted
+   * nodes.
+   */
   #checkStart(other: Presence): void {
     const objection = findObjection(this.#options, other, this.running);
     if (objection === undefined) {
@@ -290,7 +303,10 @@ export class Admission {
   }
 }
 
-/** Whether a node has changed its cluster, or its record of used-up `--recover` values. */
+/**
+ * Whether a node has changed its cluster, or its record of used-up `--recover`
+ * values.
+ */
 function hasClusterStateChanged(
   previous: Presence,
   current: Presence,

@@ -40,7 +40,8 @@ type ImportedModule<T> = T & { default?: T };
  * back to the running program's project.
  *
  * @param name The specifier for the fallback.
- * @param loading The import. The caller starts it, because bundlers need a literal specifier.
+ * @param loading The import. The caller starts it, because bundlers need a
+ * literal specifier.
  */
 async function loadModule<T>(
   name: string,

@@ -1,4 +1,7 @@
-/** Tells the operator why a node doesn't start, refuses clients or stops, and what to do. */
+/**
+ * Tells the operator why a node doesn't start, refuses clients or stops, and
+ * what to do.
+ */
 import { joinWithAnd } from "../../util/join_with_and.ts";
 import type { NonEmpty } from "../../util/non_empty.ts";
 import { findDifference, type Settings } from "../raft/settings.ts";

@@ -106,7 +106,10 @@ export class Connection {
     return this.#isConnected;
   }
 
-  /** The size of the longest message that the server accepts, in bytes; `Infinity` if unknown. */
+  /**
+   * The size of the longest message that the server accepts, in bytes;
+   * `Infinity` if unknown.
+   */
   get maxMessageBytes(): number {
     return this.client.info?.max_payload ?? Infinity;
   }
@@ -180,7 +183,8 @@ export interface ConnectOptions {
 /**
  * Connects to one of the login's servers.
  *
- * @throws {ConnectionFailure} The login or the TLS handshake fails, or no server is reachable and `waitsForServer` is false.
+ * @throws {ConnectionFailure} The login or the TLS handshake fails, or no
+ * server is reachable and `waitsForServer` is false.
  */
 export async function connectTo(
   login: Login,

@@ -106,7 +106,9 @@ export class Endpoint {
    *
    * @param line The message as JSON.
    * @param recipient The destination, and the `msg_id` of a request.
-   * @throws {RpcError} The message was definitely not sent: there is no connection (code 11), or it is too long or has an invalid receiver (code 12).
+   * @throws {RpcError} The message was definitely not sent: there is no
+   * connection (code 11), or it is too long or has an invalid receiver (code
+   * 12).
    */
   send(line: string, { dest, msgId }: Recipient): void {
     if (!this.#connection.isConnected) {

@@ -7,7 +7,10 @@ export const INIT_SENDER = "gyre-up";
 export interface InitOptions {
   /** Whether the node is known to have run before. `false` means unknown. */
   isRestarted: boolean;
-  /** Whether the user wants an empty cluster: the node must not continue an old journal. */
+  /**
+   * Whether the user wants an empty cluster: the node must not continue an old
+   * journal.
+   */
   isNew: boolean;
   /** The size of the longest message that the server accepts, in bytes. */
   maxMessageBytes: number;

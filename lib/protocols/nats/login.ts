@@ -51,7 +51,8 @@ const ADDRESS_PATTERN =
  * @param natsOption The value of `--nats`, if there is one.
  * @param user The value of `--user`, if there is one.
  * @param env The environment variables.
- * @throws {UsageError} An address is wrong, a file can't be read, or `--nats` contains a login.
+ * @throws {UsageError} An address is wrong, a file can't be read, or `--nats`
+ * contains a login.
  */
 export function readLogin(
   natsOption: string | undefined,
@@ -242,7 +243,10 @@ export function buildLoginInstructions(
   return { options, variables: variables.filter(isSet) };
 }
 
-/** Whether a login has a user name, a password, a token, a credentials file or TLS settings. */
+/**
+ * Whether a login has a user name, a password, a token, a credentials file or
+ * TLS settings.
+ */
 export function hasCredentialsOrTls(login: Login): boolean {
   const { user, password, token, credentials, tls } = login;
   return [user, password, token, credentials, tls]

@@ -120,8 +120,11 @@ export interface Membership {
  * ```
  *
  * @param options The node's id, the cluster and the server.
- * @throws {Error} A name or the server's address is invalid, the server refuses the login or the node's subscriptions, or the node's `init` fails.
- * @throws {Error} The node conflicts with a running node: they have the same `id` or different `nodeIds`, or `isNew` is set while the old cluster is serving.
+ * @throws {Error} A name or the server's address is invalid, the server refuses
+ * the login or the node's subscriptions, or the node's `init` fails.
+ * @throws {Error} The node conflicts with a running node: they have the same
+ * `id` or different `nodeIds`, or `isNew` is set while the old cluster is
+ * serving.
  * @throws {TypeError} An option is unknown, or `nodeIds` lacks the `id`.
  */
 export async function connect(

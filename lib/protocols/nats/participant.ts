@@ -23,7 +23,10 @@ interface ParticipantOptions {
   print: (text: string) => void;
 }
 
-/** Acts as a node's launcher: it announces the node, sends its `init`, and carries its messages. */
+/**
+ * Acts as a node's launcher: it announces the node, sends its `init`, and
+ * carries its messages.
+ */
 export class Participant {
   readonly #node: AnyNode;
   readonly #connection: Connection;
@@ -84,7 +87,8 @@ export class Participant {
   /**
    * Gives running nodes time to object, then connects and initializes the node.
    *
-   * @throws {Error} The start conflicts with a running node, the server denies a subscription, or `init` fails.
+   * @throws {Error} The start conflicts with a running node, the server denies
+   * a subscription, or `init` fails.
    */
   async join(): Promise<void> {
     // A client is initialized as if it were the only node.

@@ -104,7 +104,8 @@ interface PresenceListener {
 /**
  * Subscribes to announcements, until the connection closes.
  *
- * @param id The node whose announcements to get, or "*" for all. Only "*" also receives roll calls.
+ * @param id The node whose announcements to get, or "*" for all. Only "*" also
+ * receives roll calls.
  * @returns Whether the server allows the subscription.
  */
 export async function listen(

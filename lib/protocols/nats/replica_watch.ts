@@ -23,7 +23,10 @@ export interface ReplicaWatchOptions extends Launch {
   send(line: string): void;
   /** Logs a message about the node. */
   print(text: string): void;
-  /** Called when the replica reports a change of cluster or leader, or the loss of either. */
+  /**
+   * Called when the replica reports a change of cluster or leader, or the loss
+   * of either.
+   */
   onChange(): void;
 }
 

@@ -124,9 +124,11 @@ export async function rpcAll(
  * @param node The node that sends the RPCs.
  * @param dests The nodes to ask.
  * @param body The request.
- * @param n The number of good replies needed, from 0 to the number of nodes. With 0, nothing is sent.
+ * @param n The number of good replies needed, from 0 to the number of nodes.
+ * With 0, nothing is sent.
  * @param options Options of each RPC, and `isGood`.
- * @throws {RangeError} `n` is not an integer from 0 to `dests.length`, or `dests` contains a node twice.
+ * @throws {RangeError} `n` is not an integer from 0 to `dests.length`, or
+ * `dests` contains a node twice.
  * @throws {RpcError} There were not enough good replies.
  */
 export function rpcQuorum<R = Body>(
@@ -143,9 +145,11 @@ export function rpcQuorum<R = Body>(
  * @param node The node that sends the RPCs.
  * @param dests The nodes to ask.
  * @param body The request.
- * @param n The number of good replies needed, from 0 to the number of nodes. With 0, nothing is sent.
+ * @param n The number of good replies needed, from 0 to the number of nodes.
+ * With 0, nothing is sent.
  * @param options Options of each RPC, and `isGood`.
- * @throws {RangeError} `n` is not an integer from 0 to `dests.length`, or `dests` contains a node twice.
+ * @throws {RangeError} `n` is not an integer from 0 to `dests.length`, or
+ * `dests` contains a node twice.
  * @throws {RpcError} There were not enough good replies.
  */
 export function rpcQuorum<Asked, T extends RequestType<Asked>>(

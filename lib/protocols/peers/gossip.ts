@@ -171,7 +171,8 @@ export class Gossip<D> {
    *
    * @param node The node, which must still be in its set-up phase.
    * @param options The state, the topology and the timing.
-   * @throws {RangeError} `ackMs` or half of `retryMs` is not between 1 ms and 24 days, or `maxParts` is not a positive integer.
+   * @throws {RangeError} `ackMs` or half of `retryMs` is not between 1 ms and
+   * 24 days, or `maxParts` is not a positive integer.
    * @throws {Error} The message type already has a handler.
    */
   constructor(node: AnyNode, options: GossipOptions<D>) {

@@ -58,7 +58,8 @@ export class FileJournal implements Journal {
    * Creates the journal without touching the disk. The first write creates the
    * file.
    *
-   * @param path The file's path. Its directory must exist. Only one process at a time may use the file: writes throw once another process has changed it.
+   * @param path The file's path. Its directory must exist. Only one process at
+   * a time may use the file: writes throw once another process has changed it.
    */
   constructor(path: string) {
     this.#path = path;
@@ -114,8 +115,10 @@ export class FileJournal implements Journal {
    * Empties the journal, and keeps its lines under the first unused name with the
    * suffix `.old`, `.old.2`, `.old.3` and so on.
    *
-   * @param log Receives a message with the backup's path and, for a Raft log, its cluster and length. The default prints to stderr.
-   * @param line A line that replaces the old ones. After a crash, the journal has either the old lines or this one, and is never empty.
+   * @param log Receives a message with the backup's path and, for a Raft log,
+   * its cluster and length. The default prints to stderr.
+   * @param line A line that replaces the old ones. After a crash, the journal
+   * has either the old lines or this one, and is never empty.
    */
   setAside(log: (text: string) => void = console.error, line?: string): void {
     if (this.#readVersion() === undefined) {
@@ -183,8 +186,11 @@ export class FileJournal implements Journal {
  * linKv(node, { journal: journalsIn(directory) });
  * ```
  *
- * @param directory The directory, which is created if it doesn't exist. Use an absolute path for Maelstrom, which starts nodes in the system's temporary directory.
- * @returns A function that opens a node's journal, for the `journal` option of a `Replica`.
+ * @param directory The directory, which is created if it doesn't exist. Use an
+ * absolute path for Maelstrom, which starts nodes in the system's temporary
+ * directory.
+ * @returns A function that opens a node's journal, for the `journal` option of
+ * a `Replica`.
  * @throws {Error} The directory can't be created or read.
  */
 export function journalsIn(

@@ -25,7 +25,8 @@ export function firstMemberOf(server: string): Member {
 /**
  * Derives the cluster id that Raft messages carry.
  *
- * @returns `undefined` if all founders are first incarnations, as under Maelstrom. Such a cluster has no id.
+ * @returns `undefined` if all founders are first incarnations, as under
+ * Maelstrom. Such a cluster has no id.
  */
 export function clusterIdOf(founders: readonly Member[]): string | undefined {
   const isFirstMember = (member: Member) =>

@@ -13,7 +13,8 @@ const rafts = new WeakMap<
 /**
  * Returns the Raft instance of a node's replica.
  *
- * @returns `undefined` for a node without a replica, and until the replica has joined a cluster.
+ * @returns `undefined` for a node without a replica, and until the replica has
+ * joined a cluster.
  */
 export function raftOf(node: AnyNode): Raft | undefined {
   return rafts.get(node)?.raft;

@@ -62,7 +62,8 @@ export class JournaledRaft {
 
   /**
    * @param settings Timeouts, limits and the journal.
-   * @param onRaftCreated Called with the initial configuration when a Raft is created: at the start, and when the node enters a cluster.
+   * @param onRaftCreated Called with the initial configuration when a Raft is
+   * created: at the start, and when the node enters a cluster.
    */
   constructor(
     node: AnyNode,

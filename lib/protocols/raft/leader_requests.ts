@@ -106,7 +106,8 @@ export class LeaderRequests {
   /**
    * Settles the pending request for a command that has been committed.
    *
-   * @param result The command's result. `undefined`, as for an ended session, rejects the request.
+   * @param result The command's result. `undefined`, as for an ended session,
+   * rejects the request.
    */
   settle(command: SessionCommand, result: Result | undefined): void {
     const key = keyOf(command);

@@ -111,7 +111,8 @@ export class Log {
    *
    * @param from The first index, at least `firstIndex`.
    * @param to The last index, inclusive.
-   * @param maxChars The maximum total length of the entries' JSON. The first entry is returned even if it exceeds the limit.
+   * @param maxChars The maximum total length of the entries' JSON. The first
+   * entry is returned even if it exceeds the limit.
    */
   slice(from: number, to = this.lastIndex, maxChars = Infinity): Entry[] {
     const entries = this.#entries.slice(
@@ -149,7 +150,8 @@ export class Log {
   /**
    * Replaces entries with a snapshot of this member's own state.
    *
-   * @param keepCount The number of entries covered by the snapshot to keep for lagging followers.
+   * @param keepCount The number of entries covered by the snapshot to keep for
+   * lagging followers.
    */
   compact(snapshot: Snapshot, keepCount: number): void {
     this.#snapshot = snapshot;

@@ -99,7 +99,10 @@ export interface AppendEntriesReply {
    * rejections.
    */
   prevLogIndex: number;
-  /** After a failure: the first index of `conflictTerm`, or the index after the end of the log. */
+  /**
+   * After a failure: the first index of `conflictTerm`, or the index after the
+   * end of the log.
+   */
   conflictIndex: number;
   /** After a failure: the term at `prevLogIndex`; 0 if there is no entry. */
   conflictTerm: number;
@@ -128,7 +131,10 @@ export interface InstallSnapshotReply {
   lastIncludedIndex: number;
   /** The length of the data received so far. */
   offset: number;
-  /** The index up to which the log matches the leader's: at least `lastIncludedIndex` once the snapshot is installed. */
+  /**
+   * The index up to which the log matches the leader's: at least
+   * `lastIncludedIndex` once the snapshot is installed.
+   */
   matchIndex: number;
   /** Echoes the request's `round`. */
   round: number;
@@ -164,7 +170,10 @@ export const MESSAGE_TYPES: readonly Payload["type"][] = [
 export type RaftMessage = Payload & {
   from: Member;
   to: Member;
-  /** The sender's term. Pre-vote requests and grants carry the planned election's term. */
+  /**
+   * The sender's term. Pre-vote requests and grants carry the planned
+   * election's term.
+   */
   term: number;
   /** The id of the sender's cluster, if it has one. */
   cluster?: string | undefined;

@@ -36,7 +36,10 @@ import { Progress } from "./progress.ts";
  */
 export type Role = "follower" | "preCandidate" | "candidate" | "leader";
 
-/** The persistent state of figure 2. A restarted member needs it to remain the same member. */
+/**
+ * The persistent state of figure 2. A restarted member needs it to remain the
+ * same member.
+ */
 export interface StoredState {
   /** The latest term that the member has seen. */
   readonly currentTerm: number;
@@ -49,7 +52,10 @@ export interface StoredState {
 export interface RaftOptions {
   /** This member's id. */
   id: Member;
-  /** The initial configuration: the same on all servers, including those that join later. */
+  /**
+   * The initial configuration: the same on all servers, including those that
+   * join later.
+   */
   members: readonly Member[];
   /**
    * Shortest election timeout, in ticks. Timeouts are random, from this to just
@@ -109,7 +115,10 @@ export interface Ready {
  */
 export interface PendingRead {
   readonly id: number;
-  /** The index that must be applied before the answer; `undefined` until the round begins. */
+  /**
+   * The index that must be applied before the answer; `undefined` until the
+   * round begins.
+   */
   index: number | undefined;
   /** The round of heartbeats that must be confirmed; `Infinity` until it begins. */
   round: number;
@@ -198,7 +207,10 @@ export class Raft {
     return this.#options.id;
   }
 
-  /** The persistent state. Store it before you process the output of {@linkcode Raft.ready}. */
+  /**
+   * The persistent state. Store it before you process the output of
+   * {@linkcode Raft.ready}.
+   */
   get stored(): StoredState {
     return {
       currentTerm: this.#currentTerm,
@@ -312,7 +324,8 @@ export class Raft {
    * Appends a command to the log, if this is the leader.
    *
    * @param command The command for the state machine.
-   * @returns The index of the command's entry; `undefined` if this member doesn't lead, or is handing over.
+   * @returns The index of the command's entry; `undefined` if this member
+   * doesn't lead, or is handing over.
    */
   propose(command: unknown): number | undefined {
     if (this.#role !== "leader" || this.#transferee !== undefined) {
@@ -838,7 +851,10 @@ export class Raft {
     if (from === this.#transferee) this.#handOverIfCaughtUp();
   }
 
-  /** Commits the entries that a quorum has, if the last one is of this term (§5.3, §5.4.2). */
+  /**
+   * Commits the entries that a quorum has, if the last one is of this term
+   * (§5.3, §5.4.2).
+   */
   #advanceCommitIndex(): void {
     const { minCopies } = this.#options;
     this.#commitIndex = this.#findCommittableIndex(

@@ -17,7 +17,10 @@ interface Hello {
   cluster: string | undefined;
 }
 
-/** The body of a `raft_welcome`: the leader tells a joining server which index to echo. */
+/**
+ * The body of a `raft_welcome`: the leader tells a joining server which index
+ * to echo.
+ */
 interface Welcome {
   to: Member;
   membersIndex: number;

@@ -170,9 +170,12 @@ export class Replica<Command, Query> {
    * Applies a command on all nodes: exactly once if the call succeeds, and at most
    * once otherwise.
    *
-   * @param limits The time limit of the client's request: the second argument of its handler.
+   * @param limits The time limit of the client's request: the second argument
+   * of its handler.
    * @returns The result of the state machine.
-   * @throws {RpcError} The state machine's error. Or a definite error, such as code 11 when there is no leader, if the command was not applied and never will be. Or an indefinite error if it may have been applied.
+   * @throws {RpcError} The state machine's error. Or a definite error, such as
+   * code 11 when there is no leader, if the command was not applied and never
+   * will be. Or an indefinite error if it may have been applied.
    */
   command(command: Command, limits: RpcOptions = {}): Promise<unknown> {
     FORMS.command.check(arguments, this.#node);
@@ -213,9 +216,11 @@ export class Replica<Command, Query> {
    * Answers a query from a state that includes every command that had completed
    * before this call.
    *
-   * @param limits The time limit of the client's request: the second argument of its handler.
+   * @param limits The time limit of the client's request: the second argument
+   * of its handler.
    * @returns The result of the state machine.
-   * @throws {RpcError} The state machine's error, or the last attempt's if no leader answered in time.
+   * @throws {RpcError} The state machine's error, or the last attempt's if no
+   * leader answered in time.
    */
   read(query: Query, limits: RpcOptions = {}): Promise<unknown> {
     FORMS.read.check(arguments, this.#node);

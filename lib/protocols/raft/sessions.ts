@@ -74,7 +74,8 @@ export class Sessions {
   /**
    * Returns the cached result of an applied command.
    *
-   * @returns `undefined` if the command is not applied yet or is settled, its session has ended, or another process has used its number.
+   * @returns `undefined` if the command is not applied yet or is settled, its
+   * session has ended, or another process has used its number.
    */
   resultOf(
     { session: member, number, process }: SessionCommand,
@@ -88,7 +89,8 @@ export class Sessions {
    * instead. Also discards the results that the command declares settled.
    *
    * @param execute Applies the state machine's command.
-   * @returns The result; `undefined` if the command is settled, its session has ended, or another process has used its number.
+   * @returns The result; `undefined` if the command is settled, its session has
+   * ended, or another process has used its number.
    */
   apply(
     { session: member, number, settled, process, command }: SessionCommand,

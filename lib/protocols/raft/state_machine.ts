@@ -24,7 +24,8 @@ export interface StateMachine<Command, Query> {
   /**
    * Replaces the state.
    *
-   * @param state A state that {@linkcode StateMachine.save} returned, on this node or another one.
+   * @param state A state that {@linkcode StateMachine.save} returned, on this
+   * node or another one.
    */
   restore(state: unknown): void;
 }
@@ -32,7 +33,8 @@ export interface StateMachine<Command, Query> {
 /**
  * Runs a method of a state machine, and returns its result or its error.
  *
- * @param onFailure Called with any error other than an `RpcError`, which indicates a bug in the state machine.
+ * @param onFailure Called with any error other than an `RpcError`, which
+ * indicates a bug in the state machine.
  */
 export function captureResult(
   method: () => unknown,

@@ -68,7 +68,8 @@ export class RaftStorage {
    * @param member The member's id if the journal is empty.
    * @param founders The initial configuration if the journal is empty.
    * @param nodeIds The ids of all nodes.
-   * @throws {Error} The journal has a line that is not JSON, belongs to another node, or has an unknown format. The journal is left unchanged.
+   * @throws {Error} The journal has a line that is not JSON, belongs to another
+   * node, or has an unknown format. The journal is left unchanged.
    */
   constructor(
     journal: Journal,
@@ -160,7 +161,10 @@ export class RaftStorage {
     if (!this.#mayAppend) this.save(state);
   }
 
-  /** Returns the number of entries after the snapshot that the log and the journal share. */
+  /**
+   * Returns the number of entries after the snapshot that the log and the
+   * journal share.
+   */
   #countUnchangedEntries(log: Log): number {
     const { snapshot, entries } = this.#written;
     // Changes are at the end of the log, so the search starts there. Comparing by

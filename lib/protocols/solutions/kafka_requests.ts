@@ -58,7 +58,10 @@ export function readOffsets({ type, offsets }: Body): KeyOffset[] {
   );
 }
 
-/** Builds the reply to a `poll`. It leaves out logs that have no messages from the given offset on. */
+/**
+ * Builds the reply to a `poll`. It leaves out logs that have no messages from
+ * the given offset on.
+ */
 export function pollReply(
   offsets: readonly KeyOffset[],
   readLog: (key: string, offset: number) => readonly Entry[],

@@ -5,7 +5,10 @@ import { star } from "../peers/topology.ts";
 import { show } from "../../core/rpc/message.ts";
 import type { AnyNode } from "../../core/node/node.ts";
 
-/** The sums of one process's increases and decreases. Both are magnitudes, and only grow. */
+/**
+ * The sums of one process's increases and decreases. Both are magnitudes, and
+ * only grow.
+ */
 type Sums = readonly [increases: number, decreases: number];
 
 /** Sums keyed by process id. A node gets a new process id each time it restarts. */

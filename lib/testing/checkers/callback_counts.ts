@@ -51,7 +51,10 @@ export interface CallbackCount {
   expired: Rpc[];
   /** The answered RPCs whose callbacks must have been removed by now. */
   answered: Rpc[];
-  /** The number of RPCs, expired or not, that were certainly sent and have no reply yet. */
+  /**
+   * The number of RPCs, expired or not, that were certainly sent and have no
+   * reply yet.
+   */
   unansweredCount: number;
 }
 

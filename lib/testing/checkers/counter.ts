@@ -60,7 +60,10 @@ export function checkCounter(
 
 /** Checks individual reads against the rest of a history. */
 class ReadChecker {
-  /** The values that a final read may return; `undefined` if there are too many to list. */
+  /**
+   * The values that a final read may return; `undefined` if there are too many
+   * to list.
+   */
   readonly finalSums: ReadonlySet<number> | undefined;
   /**
    * The lower bound for final reads of an in-memory, grow-only counter: the highest

@@ -97,7 +97,10 @@ function sumsUntilCrash(adds: readonly HistoryEntry[]): number[] | undefined {
   return decodeSums(sumBits, least);
 }
 
-/** Lists the sums in a bit set. For example, 0b101 with a `least` of -1 holds -1 and 1. */
+/**
+ * Lists the sums in a bit set. For example, 0b101 with a `least` of -1 holds -1
+ * and 1.
+ */
 function decodeSums(sumBits: bigint, least: number): number[] {
   const lowestBitFirst = [...sumBits.toString(2)].reverse();
   const sums: number[] = [];

@@ -10,8 +10,8 @@ import { problem } from "./finding.ts";
 import { type Finding, type HistoryEntry, requestTypeOf } from "./history.ts";
 
 /**
- * The maximum number of times that a refused final request is retried. Even a correct node
- * may refuse requests until it has discovered the leader.
+ * The maximum number of times that a refused final request is retried. Even a
+ * correct node may refuse requests until it has discovered the leader.
  */
 export const FINAL_RETRIES = 4;
 /** The default total of the pauses before the retries of a final request, in ms. */
@@ -48,7 +48,10 @@ function isFinalRetry(
   return final && probe && !isFollowUp;
 }
 
-/** Returns a finding for the first node that refused the last retry of a final request. */
+/**
+ * Returns a finding for the first node that refused the last retry of a final
+ * request.
+ */
 export function checkFinalErrors(history: readonly HistoryEntry[]): Finding[] {
   const retries = history.filter(isFinalRetry);
   const retriesByRequest = groupBy(

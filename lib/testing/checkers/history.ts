@@ -80,7 +80,10 @@ export interface HistoryEntry extends Operation {
 export interface Finding extends Facts {
   /** The check's name. */
   check: string;
-  /** "unknown" means that the checker reached a limit, or that there was nothing to check. */
+  /**
+   * "unknown" means that the checker reached a limit, or that there was nothing
+   * to check.
+   */
   outcome: "pass" | "fail" | "unknown";
   /** A human-readable description. Its wording may change between versions. */
   text: string;

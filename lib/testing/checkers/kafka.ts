@@ -1,4 +1,7 @@
-/** The checker for Kafka-style logs: clients append messages, poll them, and commit offsets. */
+/**
+ * The checker for Kafka-style logs: clients append messages, poll them, and
+ * commit offsets.
+ */
 import { canonical } from "../../util/canonical.ts";
 import { addToGroup, groupBy } from "../../util/group_by.ts";
 import {
@@ -185,7 +188,10 @@ function* checkPollOrder(batches: readonly Batch[]): Generator<Problem> {
   }
 }
 
-/** Checks that a node gives increasing offsets to successive sends to a log, until it restarts. */
+/**
+ * Checks that a node gives increasing offsets to successive sends to a log,
+ * until it restarts.
+ */
 function* checkSendOrder(sends: readonly Send[]): Generator<Problem> {
   const earlierSends = new Map<string, Send[]>();
   for (const send of sends) {

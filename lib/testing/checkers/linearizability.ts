@@ -110,7 +110,10 @@ function isReadWithUnknownOutcome({ f, status }: HistoryEntry): boolean {
   return f === "read" && status === "info";
 }
 
-/** Describes the result of the search for one register, given its key as canonical JSON. */
+/**
+ * Describes the result of the search for one register, given its key as
+ * canonical JSON.
+ */
 function toFinding(
   keyJson: string,
   entries: NonEmpty<HistoryEntry>,

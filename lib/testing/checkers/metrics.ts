@@ -32,7 +32,10 @@ export interface MessageCounts {
 export interface SimulationMetrics {
   /** The number of operations. */
   operations: number;
-  /** The mean number of messages per operation. `undefined` if there were no operations. */
+  /**
+   * The mean number of messages per operation. `undefined` if there were no
+   * operations.
+   */
   messagesPerOperation: MessageCounts | undefined;
   /** Latencies of successful operations by kind, and the workload's own measurements. */
   latencies: Record<string, LatencySummary>;

@@ -378,7 +378,10 @@ export class RaftChecker {
     });
   }
 
-  /** Checks that a member that lacks the last committed entry couldn't win an election now. */
+  /**
+   * Checks that a member that lacks the last committed entry couldn't win an
+   * election now.
+   */
   #checkStaleMemberCannotWin(
     { log, id }: Raft,
     members: ReadonlyMap<Member, Raft>,

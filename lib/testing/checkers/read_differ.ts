@@ -85,7 +85,10 @@ export class ReadDiffer {
     return { elements: state.elements, previous, added, removed };
   }
 
-  /** Adds the items of a list from `start` on. Returns the elements that are new to the node. */
+  /**
+   * Adds the items of a list from `start` on. Returns the elements that are new
+   * to the node.
+   */
   #addItems(
     state: NodeState,
     list: readonly unknown[],
@@ -130,7 +133,10 @@ function changeCount(
   return count;
 }
 
-/** Compares items with `===`. Equal objects may end the prefix early, which only costs time. */
+/**
+ * Compares items with `===`. Equal objects may end the prefix early, which only
+ * costs time.
+ */
 function commonPrefixLength(
   a: readonly unknown[],
   b: readonly unknown[],

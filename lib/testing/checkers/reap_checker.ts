@@ -155,7 +155,10 @@ export class ReapChecker {
     }
   }
 
-  /** Checks that an RPC was not due before the previous one to time out, and records it. */
+  /**
+   * Checks that an RPC was not due before the previous one to time out, and
+   * records it.
+   */
   #checkOrder(rpc: ObservedRpc): void {
     const last = this.#lastTimedOut;
     this.#lastTimedOut = rpc;

@@ -11,7 +11,10 @@ import { mayAnswer, type ObservedRpc } from "./observed_rpc.ts";
 import type { Invariant, ObservedLimits, OracleWorld } from "./oracle_world.ts";
 import { ReapChecker, TIMER_RESOLUTION_MS } from "./reap_checker.ts";
 
-/** A node must recognize late and duplicate replies to this many of its latest messages. */
+/**
+ * A node must recognize late and duplicate replies to this many of its latest
+ * messages.
+ */
 const REMEMBERED_MESSAGES = 16_384;
 /**
  * The allowed number of idle wake-ups, in which the reaper's timer fires but no RPC
@@ -398,7 +401,10 @@ export class RpcOracle {
     }
   }
 
-  /** Checks that a callback's arguments, `error` and `reply`, match the `answer` that arrived. */
+  /**
+   * Checks that a callback's arguments, `error` and `reply`, match the `answer`
+   * that arrived.
+   */
   #checkReply(
     rpc: ObservedRpc,
     answer: Body,
@@ -465,7 +471,8 @@ export class RpcOracle {
       this.#world.userTimerCount();
     // A process is "held up" while a pause, other work or backpressure blocks it.
     const isHeldUp = this.#world.heldUpUntilMs() >= this.#world.now();
-    // A timer that was set to wait for input, or to resume a reap, may remain for a moment.
+    // A timer that was set to wait for input, or to resume a reap, may remain
+    // for a moment.
     const mayHaveTimer = this.pendingCount > 0 ||
       this.#reapChecker.hasReapedInTurn || isHeldUp ||
       this.#world.isCatchingUp();

@@ -21,7 +21,10 @@ export class RunningTotals {
   /** The totals after each addition, ordered by time. */
   readonly #prefixSums: PrefixSum[] = [];
 
-  /** @param timeField Selects whether an addition counts from its request or its reply. */
+  /**
+   * @param timeField Selects whether an addition counts from its request or its
+   * reply.
+   */
   constructor(
     adds: readonly HistoryEntry[],
     timeField: "invokedAt" | "completedAt",

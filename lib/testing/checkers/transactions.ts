@@ -33,8 +33,9 @@ export interface TransactionsOptions {
    */
   strictSerializable?: boolean;
   /**
-   * Whether to report only what Maelstrom's checker, Elle, finds. Elle accepts values that
-   * nobody wrote and some `internal` anomalies, and doesn't order values by real time.
+   * Whether to report only what Maelstrom's checker, Elle, finds. Elle accepts
+   * values that nobody wrote and some `internal` anomalies, and doesn't order
+   * values by real time.
    *
    * @default {false}
    */

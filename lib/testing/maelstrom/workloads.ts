@@ -1,4 +1,7 @@
-/** The registry of the workloads that `gyre test` runs. Each has a file in `workloads/`. */
+/**
+ * The registry of the workloads that `gyre test` runs. Each has a file in
+ * `workloads/`.
+ */
 import { ErrorCode } from "../../util/errors.ts";
 import type { TestWorkload, WorkloadOptions } from "./test_workload.ts";
 import { broadcastTest } from "./workloads/broadcast.ts";

@@ -262,7 +262,8 @@ export interface WalkOptions {
  * not in the initial state.
  *
  * @param options The system, and the limits.
- * @returns The number of walks, and the first schedule that leads to a problem, if one was found.
+ * @returns The number of walks, and the first schedule that leads to a problem,
+ * if one was found.
  */
 export function walk(
   { start, seed, walks = 1000, length = 500, maxMs = Infinity }: WalkOptions,
@@ -322,7 +323,10 @@ export function replay(
   return system.problem();
 }
 
-/** Executes an action, and returns the resulting problem, if any. An exception counts as a problem. */
+/**
+ * Executes an action, and returns the resulting problem, if any. An exception
+ * counts as a problem.
+ */
 function actAndCheck(system: Explorable, action: string): string | undefined {
   try {
     system.act(action);

@@ -37,7 +37,10 @@ export interface SimulationOptions {
    * @default {3}
    */
   nodes?: number;
-  /** Adds a node's handlers and periodic work. Use the same function as your `main.ts`. */
+  /**
+   * Adds a node's handlers and periodic work. Use the same function as your
+   * `main.ts`.
+   */
   setUp: (node: AnyNode, process: SimulatedProcess) => void;
   /** Options of the nodes, except the clock. */
   nodeOptions?: Omit<NodeOptions, "clock">;
@@ -133,7 +136,8 @@ export interface SimulationOptions {
   /**
    * The timeout of the clients' requests, in ms.
    *
-   * @default Maelstrom's timeout for the workload: 5000, or for `lin-kv` ten times the mean latency and at least 1000
+   * @default Maelstrom's timeout for the workload: 5000, or for `lin-kv` ten
+   * times the mean latency and at least 1000
    */
   clientTimeoutMs?: number;
   /**
@@ -142,7 +146,10 @@ export interface SimulationOptions {
    * @default {10_000}
    */
   quietMs?: number;
-  /** Your own checks. Pass a function if they have state: each simulation calls it once. */
+  /**
+   * Your own checks. Pass a function if they have state: each simulation calls
+   * it once.
+   */
   checks?: readonly Check[] | (() => readonly Check[]) | undefined;
   /** Runs only the faults with these indexes, counted from 0. */
   onlyFaults?: readonly number[] | undefined;

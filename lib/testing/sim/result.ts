@@ -69,7 +69,10 @@ export interface SimulationResult {
   reasons: string[];
   /** The seed that reproduces this run. */
   seed: number;
-  /** The hash of the trace. The same seed and options give the same hash on every machine. */
+  /**
+   * The hash of the trace. The same seed and options give the same hash on
+   * every machine.
+   */
   hash: string;
   /** The number of lines in the trace. */
   events: number;

@@ -21,7 +21,10 @@ export interface ShrunkSoFar {
 
 /** The smallest simulation found that fails in the same way. */
 export interface Shrunk extends ShrunkSoFar {
-  /** The limit that ended the search, such as "300 runs"; `undefined` if the search is complete. */
+  /**
+   * The limit that ended the search, such as "300 runs"; `undefined` if the
+   * search is complete.
+   */
   cutShort: string | undefined;
 }
 
@@ -107,10 +110,12 @@ export function rankViolations(
  * fails. It works from the end: for `[1, 2, 3, 4]`, it tries `[]`, then `[1, 2]`
  * and `[3, 4]`, then `[1, 2, 3]`, and so on.
  *
- * @param findFirstFailing Returns the index of the first candidate that still fails, or -1.
+ * @param findFirstFailing Returns the index of the first candidate that still
+ * fails, or -1.
  * @param shouldStop Returns `true` to end the search.
  * @param parallelism The maximum number of candidates per call of `findFirstFailing`.
- * @returns Whether anything was removed. The reduced list is not returned, so `findFirstFailing` must save it.
+ * @returns Whether anything was removed. The reduced list is not returned, so
+ * `findFirstFailing` must save it.
  */
 export async function reduceList(
   list: readonly number[],
@@ -153,7 +158,10 @@ function chunkSizes(length: number): number[] {
   return [length, ...chunkSizes(Math.ceil(length / 2))];
 }
 
-/** Returns copies of a list that each lack one chunk, going backwards from the index `end`. */
+/**
+ * Returns copies of a list that each lack one chunk, going backwards from the
+ * index `end`.
+ */
 function omitEachChunk(
   list: readonly number[],
   { end, size, maxCount }: { end: number; size: number; maxCount: number },

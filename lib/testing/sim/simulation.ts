@@ -141,7 +141,10 @@ export class Simulation {
     return this.#engine.result;
   }
 
-  /** The clients' operations so far. Operations without a reply have the status "info". */
+  /**
+   * The clients' operations so far. Operations without a reply have the status
+   * "info".
+   */
   get history(): readonly HistoryEntry[] {
     return this.#engine.clients.history;
   }
@@ -213,7 +216,8 @@ export class Simulation {
   /**
    * Replaces the future interventions.
    *
-   * @param interventions All interventions from the beginning. Those that have happened already are skipped.
+   * @param interventions All interventions from the beginning. Those that have
+   * happened already are skipped.
    * @throws {TypeError} An intervention has a missing, unknown or malformed field.
    * @throws {RangeError} A kind or an id is unknown, or a number is out of range.
    * @throws {Error} `run` started the simulation untracked.

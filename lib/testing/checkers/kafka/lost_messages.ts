@@ -1,4 +1,7 @@
-/** Checks that the polls at the end of a run return every confirmed message, on every node. */
+/**
+ * Checks that the polls at the end of a run return every confirmed message, on
+ * every node.
+ */
 import { canonical } from "../../../util/canonical.ts";
 import { getOrInsert } from "../../../util/get_or_insert.ts";
 import { groupBy } from "../../../util/group_by.ts";

@@ -1,4 +1,7 @@
-/** Reconstructs logs from the replies to sends and polls, and finds contradictions in them. */
+/**
+ * Reconstructs logs from the replies to sends and polls, and finds
+ * contradictions in them.
+ */
 import { canonical } from "../../../util/canonical.ts";
 import { getOrInsert } from "../../../util/get_or_insert.ts";
 import { groupBy } from "../../../util/group_by.ts";
@@ -44,7 +47,10 @@ interface Observation {
 export class ObservedLogs {
   /** Problems in which different messages were observed at the same offset. */
   readonly conflicts: Problem[] = [];
-  /** Problems in which a message has several offsets, and too few sends to explain them. */
+  /**
+   * Problems in which a message has several offsets, and too few sends to
+   * explain them.
+   */
   readonly duplicates: Problem[] = [];
   /** The sends by {@linkcode messageId}. A test may send a message more than once. */
   readonly #sendsByMessage: ReadonlyMap<string, SendRequest[]>;

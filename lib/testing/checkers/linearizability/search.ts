@@ -1,4 +1,7 @@
-/** A depth-first search for an order of concurrent operations that explains their results. */
+/**
+ * A depth-first search for an order of concurrent operations that explains
+ * their results.
+ */
 import { canonical } from "../../../util/canonical.ts";
 import type { Finding, HistoryEntry } from "../history.ts";
 import { isReadOnly, type SequentialModel } from "./model.ts";
@@ -20,7 +23,10 @@ export interface LinearizabilityResult {
 /** The order in which the search tries the operations that may come next. */
 type Strategy = "earliest-start" | "earliest-end";
 
-/** A point at which the search picks the next operation, and to which it can backtrack. */
+/**
+ * A point at which the search picks the next operation, and to which it can
+ * backtrack.
+ */
 interface ChoicePoint<State> {
   state: State;
   /**

@@ -1,4 +1,7 @@
-/** Selects the transactions of a history, and the keys, that can be checked for anomalies. */
+/**
+ * Selects the transactions of a history, and the keys, that can be checked for
+ * anomalies.
+ */
 import { canonical } from "../../../util/canonical.ts";
 import { keyProblem, type Problem, splitByShape } from "../finding.ts";
 import type { Finding, HistoryEntry } from "../history.ts";

@@ -12,7 +12,10 @@ export class Vertex<T> {
   readonly successors: Vertex<T>[] = [];
   /** The 1-based position in depth-first order. */
   visitNumber = UNVISITED;
-  /** The lowest `visitNumber` of any vertex on the stack known to be reachable from here. */
+  /**
+   * The lowest `visitNumber` of any vertex on the stack known to be reachable
+   * from here.
+   */
   lowLink = UNVISITED;
   /** The index in `successors` of the next edge to follow. */
   nextSuccessorIndex = 0;

@@ -37,7 +37,10 @@ export class Graph<V, L = void> {
     return this.shortestPath(from, to) !== undefined;
   }
 
-  /** Returns the edge labels of a shortest cycle, or `undefined` if the graph is acyclic. */
+  /**
+   * Returns the edge labels of a shortest cycle, or `undefined` if the graph is
+   * acyclic.
+   */
   shortestCycle(): L[] | undefined {
     let shortest: L[] | undefined;
     for (const vertex of this.cyclicComponents().flat()) {

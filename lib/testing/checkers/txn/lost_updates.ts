@@ -9,7 +9,10 @@ import { keyProblem, parseCanonical, type Problem } from "../finding.ts";
 import type { HistoryEntry } from "../history.ts";
 import { completedOperations, versionId } from "./operations.ts";
 
-/** A transaction's write to a key that it had read. The key and the value are canonical JSON. */
+/**
+ * A transaction's write to a key that it had read. The key and the value are
+ * canonical JSON.
+ */
 interface Update {
   entry: HistoryEntry;
   key: string;
@@ -17,7 +20,10 @@ interface Update {
   valueRead: string;
 }
 
-/** Returns a problem for each value that multiple transactions read and then overwrote. */
+/**
+ * Returns a problem for each value that multiple transactions read and then
+ * overwrote.
+ */
 export function findLostUpdates(committed: readonly HistoryEntry[]): Problem[] {
   const updatesByVersion = groupBy(
     committed.flatMap(listUpdates),

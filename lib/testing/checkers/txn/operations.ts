@@ -2,7 +2,10 @@
 import { canonical } from "../../../util/canonical.ts";
 import type { HistoryEntry, Operation } from "../history.ts";
 
-/** A read ("r"), a write ("w") or an "append". In a request, the value of a read is `null`. */
+/**
+ * A read ("r"), a write ("w") or an "append". In a request, the value of a read
+ * is `null`.
+ */
 export type TxnOperation = readonly [f: string, key: unknown, value: unknown];
 
 /** A write or an append. Its key and value are canonical JSON. */

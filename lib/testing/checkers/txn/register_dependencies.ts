@@ -1,4 +1,7 @@
-/** Derives the dependencies between transactions from the order of each register's values. */
+/**
+ * Derives the dependencies between transactions from the order of each
+ * register's values.
+ */
 import { canonical } from "../../../util/canonical.ts";
 import type { HistoryEntry } from "../history.ts";
 import {

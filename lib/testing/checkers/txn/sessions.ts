@@ -57,7 +57,10 @@ export function addSessionOrders(
   return problems;
 }
 
-/** Finds reads that return a value older than a write confirmed earlier in the session. */
+/**
+ * Finds reads that return a value older than a write confirmed earlier in the
+ * session.
+ */
 export function* findMissedOwnWrites(
   accesses: readonly Access[],
   orders: VersionOrders,

@@ -1,7 +1,10 @@
 /** Computes the real-time order and the per-process order of operations. */
 import type { HistoryEntry } from "../history.ts";
 
-/** The time from an operation's request to its reply, or to `Infinity` if its outcome is unknown. */
+/**
+ * The time from an operation's request to its reply, or to `Infinity` if its
+ * outcome is unknown.
+ */
 type Interval = Pick<HistoryEntry, "invokedAt" | "completedAt">;
 
 /** Two operations, where `before` precedes `after` in real time or in their process. */

@@ -13,7 +13,10 @@ interface Version {
   value: unknown;
 }
 
-/** The number of states that `seq-kv` remembers, including the newest, as in Maelstrom. */
+/**
+ * The number of states that `seq-kv` remembers, including the newest, as in
+ * Maelstrom.
+ */
 const REMEMBERED_STATE_COUNT = 32;
 /** The number of the state in which the store is empty. */
 const INITIAL_STATE = 0;

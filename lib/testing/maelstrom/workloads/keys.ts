@@ -37,7 +37,10 @@ export function splitIntoChunks<T>(items: readonly T[], length: number): T[][] {
   );
 }
 
-/** The weights of `n` slots add up to `2 ** n - 1`, which overflows beyond this number. */
+/**
+ * The weights of `n` slots add up to `2 ** n - 1`, which overflows beyond this
+ * number.
+ */
 const MAX_WEIGHTED_SLOTS = 1023;
 
 /** A position in the pool, which holds one active key at a time. */

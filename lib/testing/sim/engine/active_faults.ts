@@ -17,7 +17,10 @@ export class ActiveFaults {
   readonly #numberByFault: Map<Fault, number> = new Map();
   #nextNumber: number;
 
-  /** @param plannedCount The number of planned faults. Unplanned faults are numbered from there. */
+  /**
+   * @param plannedCount The number of planned faults. Unplanned faults are
+   * numbered from there.
+   */
   constructor(parts: FaultTargets, plannedCount: number) {
     this.#parts = parts;
     this.#nextNumber = plannedCount;
@@ -52,7 +55,8 @@ export class ActiveFaults {
   /**
    * Starts a fault, and schedules its end.
    *
-   * @param plannedNumber The fault's number in the plan. An unplanned fault gets the next unused number.
+   * @param plannedNumber The fault's number in the plan. An unplanned fault
+   * gets the next unused number.
    */
   begin(fault: Fault, plannedNumber?: number): void {
     const number = plannedNumber ?? this.#nextNumber++;

@@ -211,7 +211,10 @@ export class Clients {
     return client;
   }
 
-  /** Records an entry. Clients report each entry twice: when it is invoked, and when it ends. */
+  /**
+   * Records an entry. Clients report each entry twice: when it is invoked, and
+   * when it ends.
+   */
   #record(entry: HistoryEntry): void {
     if (isPending(entry)) this.#onInvoked(entry);
     else this.#onCompleted(entry);
@@ -254,7 +257,10 @@ export class Clients {
     this.#extendRunUntilIdle([client], endUs);
   }
 
-  /** Sends the final operations to every node. The simulation lasts until they have ended. */
+  /**
+   * Sends the final operations to every node. The simulation lasts until they
+   * have ended.
+   */
   #sendFinalOperations(workload: Workload, clients: readonly Client[]): void {
     const operations = workload.final?.(this.history) ?? [];
     if (operations.length === 0) return;

@@ -306,7 +306,10 @@ export class Delivery {
     });
   }
 
-  /** Passes a request to a service, and sends its reply, if any. Services ignore replies. */
+  /**
+   * Passes a request to a service, and sends its reply, if any. Services ignore
+   * replies.
+   */
   #serve(service: Service, request: Message): void {
     const { src, dest, body } = request;
     if (body.in_reply_to !== undefined) return;

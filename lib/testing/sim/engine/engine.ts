@@ -63,7 +63,10 @@ export class Engine {
   #isClusterReady = false;
   #hasBegunRunning = false;
   #isPlanned = false;
-  /** Whether an intervention sent a message that the workload's checker doesn't know about. */
+  /**
+   * Whether an intervention sent a message that the workload's checker doesn't
+   * know about.
+   */
   #hasForeignMessages = false;
   #result: SimulationResult | undefined;
 
@@ -120,12 +123,18 @@ export class Engine {
     }
   }
 
-  /** The result. It is set shortly after `isOver`, once late rejections have been reported. */
+  /**
+   * The result. It is set shortly after `isOver`, once late rejections have
+   * been reported.
+   */
   get result(): SimulationResult | undefined {
     return this.#result;
   }
 
-  /** Whether a node has answered `init` and any other set-up request since it last started. */
+  /**
+   * Whether a node has answered `init` and any other set-up request since it
+   * last started.
+   */
   isNodeReady(node: string): boolean {
     return this.#setUp.isReady(node);
   }
@@ -145,7 +154,10 @@ export class Engine {
     return this.loop.interventionRunner?.outcomes ?? [];
   }
 
-  /** Returns the intervention runner. If there is none yet, plans the run and creates one. */
+  /**
+   * Returns the intervention runner. If there is none yet, plans the run and
+   * creates one.
+   */
   ensureInterventionRunner(): InterventionRunner {
     return this.loop.interventionRunner ?? this.#planWithInterventions([]);
   }

@@ -57,7 +57,10 @@ export class EventLoop {
   stepCount = 0;
   /** The id of the node that ran during the latest event, if any. */
   actingNode: string | undefined;
-  /** Whether to look for unhandled rejections after each event in which a node ran. This is slow. */
+  /**
+   * Whether to look for unhandled rejections after each event in which a node
+   * ran. This is slow.
+   */
   checksRejectionsPerEvent = false;
   /** Applies the user's interventions, such as dropping a message. Created on demand. */
   interventionRunner: InterventionRunner | undefined;
@@ -83,7 +86,10 @@ export class EventLoop {
     return Math.max(nowUs, this.#pausedAtUs);
   }
 
-  /** Whether the synchronous part of a turn is running, rather than one of its microtasks. */
+  /**
+   * Whether the synchronous part of a turn is running, rather than one of its
+   * microtasks.
+   */
   get isInSyncTurn(): boolean {
     return this.#processInSyncTurn !== undefined;
   }
@@ -173,7 +179,10 @@ export class EventLoop {
     return "continue";
   }
 
-  /** Returns whether a limit is reached before the next event, and updates `#pausedAtUs`. */
+  /**
+   * Returns whether a limit is reached before the next event, and updates
+   * `#pausedAtUs`.
+   */
   #pauseIfAtLimit({ step, atUs, when }: StepLimit): boolean {
     if (this.stepCount >= step) return true;
     if (this.#parts.scheduler.queue.nextTime > atUs) {

@@ -74,7 +74,10 @@ export class Phases {
     return this.#findings;
   }
 
-  /** Extends the current phase, or starts the next. Call this when the event loop returns "end". */
+  /**
+   * Extends the current phase, or starts the next. Call this when the event
+   * loop returns "end".
+   */
   advance(): void {
     switch (this.#phase) {
       case "requests":
@@ -169,7 +172,10 @@ export class Phases {
     for (const process of this.#processes) process.checkEnded();
   }
 
-  /** Enters the last phase, and checks the history unless a violation has cut it short. */
+  /**
+   * Enters the last phase, and checks the history unless a violation has cut it
+   * short.
+   */
   #end(): void {
     const { recorder, counts, clients, checkHistory } = this.#parts;
     this.#phase = "over";

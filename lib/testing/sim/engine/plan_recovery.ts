@@ -50,7 +50,10 @@ export function planRecovery(parts: RecoveryParts): Recovery | undefined {
   return recovery;
 }
 
-/** Gives each node a client of its own, so that a stuck node doesn't delay the others' probes. */
+/**
+ * Gives each node a client of its own, so that a stuck node doesn't delay the
+ * others' probes.
+ */
 function createWorld(
   { scheduler, createClient, allocateIndex }: RecoveryParts,
   nodes: readonly string[],

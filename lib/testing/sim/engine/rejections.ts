@@ -56,7 +56,10 @@ export function rejectionText(reason: unknown): string {
 /** A line of a node's log, without its time and node. */
 type LogLine = Omit<LogEntry, "atMs" | "node">;
 
-/** Returns the log lines about an unhandled rejection: the error, and its stack if it has one. */
+/**
+ * Returns the log lines about an unhandled rejection: the error, and its stack
+ * if it has one.
+ */
 export function rejectionLogEntries(reason: unknown): LogLine[] {
   const text = `a promise that nobody handles failed: ${describeError(reason)}`;
   const errorLine: LogLine = { level: "error", kind: "rejection", text };

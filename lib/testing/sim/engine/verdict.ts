@@ -26,7 +26,10 @@ export interface HistoryContext {
   hasServiceWrites: boolean;
   /** Whether the user has supplied custom checks. */
   hasChecks: boolean;
-  /** Whether an intervention sent messages that the workload's checker doesn't know about. */
+  /**
+   * Whether an intervention sent messages that the workload's checker doesn't
+   * know about.
+   */
   hasForeignMessages: boolean;
 }
 

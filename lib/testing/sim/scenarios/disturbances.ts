@@ -12,7 +12,10 @@ import type { SimulatedProcess } from "../../unit/simulated_process.ts";
 import { addMiddleware } from "../cluster/middleware.ts";
 import type { SetUp } from "./scenario.ts";
 
-/** Random disturbances end this long after a node's start, so that the cluster can make progress. */
+/**
+ * Random disturbances end this long after a node's start, so that the cluster
+ * can make progress.
+ */
 const DISTURBED_MS = 6000;
 /** The probability that a node causes an election in one interval. */
 const ELECTION_PROBABILITY = 0.1;

@@ -1,4 +1,7 @@
-/** Turns a decoded link, such as one from the playground, into the options of a simulation. */
+/**
+ * Turns a decoded link, such as one from the playground, into the options of a
+ * simulation.
+ */
 import {
   type LinkedRun,
   Random,

@@ -55,7 +55,10 @@ const WITHOUT_DUPLICATION_OR_CRASHES = WITHOUT_DUPLICATION.filter((kind) =>
   kind !== "crash"
 );
 
-/** The probability that a node of the "callbacks" scenario uses callbacks rather than promises. */
+/**
+ * The probability that a node of the "callbacks" scenario uses callbacks rather
+ * than promises.
+ */
 const CALLBACK_STYLE_PROBABILITY = 0.5;
 
 /**
