@@ -13,6 +13,7 @@ import {
 import * as WORKLOADS from "./workloads.ts";
 import {
   type FullSimulationOptions,
+  type RunLimit,
   SIMULATION_DEFAULTS,
   type SimulationOptions,
 } from "./options.ts";
@@ -194,4 +195,13 @@ function checkIndexes(
   if (invalid === undefined) return;
   const existing = count === 0 ? `no ${noun}` : `${noun} 0 to ${count - 1}`;
   throw new OptionError(name, `has ${invalid}, but there are ${existing}`);
+}
+
+/** Throws a `RangeError` if a limit's step or time is `NaN`. */
+export function checkRunLimit(limit: RunLimit): void {
+  for (const name of ["step", "atMs"] as const) {
+    if (Number.isNaN(limit[name])) {
+      throw new RangeError(`'${name}' must be a number, got NaN`);
+    }
+  }
 }

@@ -1,4 +1,5 @@
 /** A simulation that can go back in time. */
+import { checkRunLimit } from "./check_options.ts";
 import type { LogEntry, RunLimit, SimulationOptions } from "./options.ts";
 import { Simulation } from "./simulation.ts";
 import type {
@@ -75,7 +76,7 @@ export class Playback {
 
   /**
    * The trace lines up to the furthest step reached. After going back, only the
-   * first `snapshot.events` lines are in the past.
+   * first `snapshot().events` lines are in the past.
    */
   get trace(): readonly string[] {
     return this.#trace;
@@ -103,6 +104,7 @@ export class Playback {
    * @throws {RangeError} `limit.step` or `limit.atMs` is `NaN`.
    */
   async goTo(limit: RunLimit): Promise<void> {
+    checkRunLimit(limit);
     const { step = Infinity, atMs = Infinity } = limit;
     const isWithinLimit = ({ simulation }: Replay) =>
       simulation.steps <= step && simulation.nowMs <= atMs;

@@ -1,5 +1,6 @@
 /** Simulates a cluster of real nodes in virtual time. */
 import type { Finding, HistoryEntry } from "../checkers/history.ts";
+import { checkRunLimit } from "./check_options.ts";
 import type {
   Intervention,
   InterventionAction,
@@ -117,8 +118,7 @@ export class Simulation {
    */
   async runUntil(limit: RunLimit): Promise<void> {
     const { step = Infinity, atMs = Infinity, when } = limit;
-    checkNotNaN(step, "step");
-    checkNotNaN(atMs, "atMs");
+    checkRunLimit(limit);
     this.#engine.planWithTracking();
     await this.#continue({ step, atUs: toMicroseconds(atMs), when });
   }
@@ -283,12 +283,6 @@ export class Simulation {
     } finally {
       scheduler.nowUs = nowUs;
     }
-  }
-}
-
-function checkNotNaN(value: number, name: string): void {
-  if (Number.isNaN(value)) {
-    throw new RangeError(`'${name}' must be a number, got NaN`);
   }
 }
 

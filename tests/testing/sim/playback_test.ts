@@ -131,3 +131,12 @@ Deno.test("Playback: a rejected intervention restores a long future", async () =
   );
   assertEquals([playback.trace.length, playback.log.length], [length, length]);
 });
+
+Deno.test("Playback: a rejected limit keeps the position", async () => {
+  const { playback } = setUp();
+  await playback.goTo({ step: 10 });
+  for (const limit of [{ step: NaN }, { atMs: NaN }]) {
+    await assertRejects(() => playback.goTo(limit), RangeError, "got NaN");
+    assertEquals(playback.simulation.steps, 10);
+  }
+});
