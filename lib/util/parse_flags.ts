@@ -38,12 +38,17 @@ export interface Arguments<T extends Flags> {
   rest: string[];
 }
 
+/** The values of the flags that were given, by name. */
+type GivenValues<T extends Flags> = {
+  [Name in keyof T]?: NonNullable<FlagValues<T>[Name]>;
+};
+
 /** Returns only the values that the user gave explicitly, omitting defaults. */
 export function givenValues<T extends Flags>(
   { values, given }: Arguments<T>,
-): { [Name in keyof T]?: NonNullable<FlagValues<T>[Name]> } {
-  const entries = given.map((name) => [name, values[name]]);
-  return Object.fromEntries(entries);
+): GivenValues<T> {
+  const entries = given.map((name) => [name, values[name]] as const);
+  return Object.fromEntries(entries) as GivenValues<T>;
 }
 
 /** Flag definitions in the format of `parseArgs`, which calls flags "options". */

@@ -99,9 +99,10 @@ export function parseValues<T extends Flags>(
 ): FlagValues<T> {
   const entries = Object.entries(flags).map(([name, flag]) => {
     const label = labels[name] ?? `--${name}`;
-    return [name, parseValue(flag, rawValues.get(name) ?? [], label)];
+    return [name, parseValue(flag, rawValues.get(name) ?? [], label)] as const;
   });
-  return Object.fromEntries(entries);
+  // `Object.fromEntries` loses the link between a name and its value's type.
+  return Object.fromEntries(entries) as FlagValues<T>;
 }
 
 /** Parses one flag. `rawValues` has an entry for each occurrence of the flag. */

@@ -109,7 +109,7 @@ export class Reaper {
     input.cancel();
     this.#reap = undefined;
     this.#lastReapEndedAt = clock.now();
-    this.#timeoutErrors.trim();
+    this.#timeoutErrors.clearIfOversized();
     this.update();
     if (count > 0) report({ count, oldestAgeMs, remaining: pending.size });
   }

@@ -11,7 +11,7 @@ import { getOrInsert } from "../../util/get_or_insert.ts";
  */
 const MAX_CACHE_SIZE = 10_000;
 /**
- * A lower limit for when no RPCs are expiring, so that an idle node holds
+ * A smaller maximum for when no RPCs are expiring, so that an idle node holds
  * little memory.
  */
 const MAX_IDLE_CACHE_SIZE = 100;
@@ -25,7 +25,7 @@ export class TimeoutErrors {
   get(dest: string, timeoutMs: number): RpcError {
     const cached = this.#errors.get(timeoutMs)?.get(dest);
     if (cached !== undefined) return cached;
-    this.trim(MAX_CACHE_SIZE - 1); // makes room for one more
+    this.clearIfOversized(MAX_CACHE_SIZE - 1); // makes room for one more
     const text = `no reply from ${dest} within ${timeoutMs} ms`;
     const error = Object.freeze(new RpcError(ErrorCode.timeout, text));
     getOrInsert(this.#errors, timeoutMs, () => new Map()).set(dest, error);
@@ -34,7 +34,7 @@ export class TimeoutErrors {
   }
 
   /** Clears the whole cache if it holds more than `max` errors. */
-  trim(max = MAX_IDLE_CACHE_SIZE): void {
+  clearIfOversized(max = MAX_IDLE_CACHE_SIZE): void {
     if (this.#count <= max) return;
     this.#errors.clear();
     this.#count = 0;

@@ -76,7 +76,17 @@ const NODE_FLAGS = {
  * The flags that are known statically. Workload-specific flags are left out,
  * because their names are known only at run time.
  */
-export type ProgramFlags = typeof NODE_FLAGS & { version?: Flag };
+export type ProgramFlags =
+  & Omit<typeof NODE_FLAGS, "first-msg-id">
+  & typeof HELP_FLAG
+  & { "first-msg-id": FirstMsgIdFlag; version?: Flag };
+
+/** The flag `--first-msg-id`, whose default a workload may override. */
+interface FirstMsgIdFlag extends Flag {
+  value: string;
+  default: string | number;
+  parse: typeof parseFirstMsgId;
+}
 
 /** Parses a message id, or the word "random", which picks one. */
 function parseFirstMsgId(text: string, label: string): number {
@@ -89,7 +99,7 @@ function parseFirstMsgId(text: string, label: string): number {
 export function collectFlags({ version, workload }: Program): ProgramFlags {
   const { options = {}, firstMsgId } = workload;
   const workloadFlags = Object.entries(options)
-    .map(([name, option]) => [name, toFlag(option)]);
+    .map(([name, option]): [string, Flag] => [name, toFlag(option)]);
   const idFlag = NODE_FLAGS["first-msg-id"];
   const flags: ProgramFlags = {
     ...Object.fromEntries(workloadFlags),

@@ -167,7 +167,7 @@ export class QuorumCall {
 
   /** Fails with `crash`, which is indefinite: nodes may have executed the request. */
   #handleAbort(): void {
-    const cause = this.#callerSignal?.reason;
+    const cause: unknown = this.#callerSignal?.reason;
     this.#reject(
       new RpcError(ErrorCode.crash, "RPCs cancelled: aborted", { cause }),
     );

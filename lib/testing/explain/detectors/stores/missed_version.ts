@@ -15,8 +15,9 @@ import { listInvolvedValues, type Subject } from "../../messages/subject.ts";
 import {
   areEqual,
   decode,
-  extractEntries,
   extractNumbers,
+  holdsEntries,
+  stripMetadata,
 } from "./versions.ts";
 
 /** A request to a store that missed the latest version of its key. */
@@ -45,8 +46,7 @@ export function explainsProblem(
 
   // The key holds a log or a set. This comes before the test for duplicates,
   // which would mistake the entries for counters.
-  const isList = Array.isArray(extractEntries(missed));
-  if (isList) return dropsInvolvedValue(miss, subject);
+  if (holdsEntries(missed)) return dropsInvolvedValue(miss, subject);
 
   // Two operations got the same id or offset.
   const [result, otherResult] = operations.map((entry) => entry.result);
@@ -76,8 +76,8 @@ function dropsInvolvedValue(
   { missed, actual }: MissedVersion,
   subject: Subject,
 ): boolean {
-  const missedEntries = extractEntries(missed);
-  const actualEntries = extractEntries(actual);
+  const missedEntries = stripMetadata(missed);
+  const actualEntries = stripMetadata(actual);
   return listInvolvedValues(subject).some((value) =>
     contains(missedEntries, value) && !contains(actualEntries, value)
   );

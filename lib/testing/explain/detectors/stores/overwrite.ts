@@ -19,7 +19,8 @@ import { type Overwrite, toStoredVersion } from "./misuse.ts";
 import {
   areEqual,
   areEquivalent,
-  extractEntries,
+  decode,
+  holdsEntries,
   isAboutCounter,
 } from "./versions.ts";
 
@@ -260,12 +261,12 @@ function mayBeMirror(
   if (isAboutCounter(subject) || crash) return false;
   // Reading a key and then writing a non-list suggests an update, not a copy.
   const updatesRecord = lastRead !== undefined &&
-    !Array.isArray(extractEntries(write.value));
+    !holdsEntries(write.value);
   return storesCollection(replaced) && !updatesRecord;
 }
 
 function storesCollection({ value }: Access): boolean {
-  return isCollection(extractEntries(value));
+  return isCollection(decode(value));
 }
 
 /** Whether the node wrote the key without reading it first. */

@@ -45,20 +45,29 @@ export function decode(version: unknown): unknown {
 }
 
 /**
- * Strips the metadata from a version that holds entries, such as a log or a
- * set. For such a version, the result is always an array, so callers can test
- * for it with `Array.isArray`. For example, `{ items: [7], length: 1 }` becomes
- * `[{ items: [7] }]`. An array, a primitive or a flat record, such as
- * `{ offset: 3 }`, is only decoded.
+ * Whether a version holds entries, as a log or a set does. A primitive or a flat
+ * record, such as `{ offset: 3 }`, holds none.
  */
-export function extractEntries(version: unknown): unknown {
+export function holdsEntries(version: unknown): boolean {
+  const value = decode(version);
+  if (Array.isArray(value)) return true;
+  return isObject(value) && Object.entries(value).some(isEntryField);
+}
+
+/**
+ * Decodes a version. If it holds entries, drops its other fields: for example,
+ * `{ items: [7], length: 1 }` becomes `{ items: [7] }`.
+ */
+export function stripMetadata(version: unknown): unknown {
   const value = decode(version);
   if (!isObject(value)) return value;
-  // Entries are in nested collections, or under numeric keys such as offsets.
-  const entries = Object.entries(value).filter(([name, part]) =>
-    isCollection(part) || isNumeric(name)
-  );
-  return entries.length > 0 ? [Object.fromEntries(entries)] : value;
+  const entryFields = Object.entries(value).filter(isEntryField);
+  return entryFields.length > 0 ? Object.fromEntries(entryFields) : value;
+}
+
+/** Entries are in nested collections, or under numeric keys such as offsets. */
+function isEntryField([name, value]: [string, unknown]): boolean {
+  return isCollection(value) || isNumeric(name);
 }
 
 /**

@@ -2,8 +2,9 @@ import { assertEquals } from "@std/assert";
 import {
   areEquivalent,
   decode,
-  extractEntries,
   extractNumbers,
+  holdsEntries,
+  stripMetadata,
 } from "../../../../../lib/testing/explain/detectors/stores/versions.ts";
 import { Run } from "../../scripted_run.ts";
 
@@ -20,11 +21,15 @@ Deno.test("only strings with JSON are decoded", () => {
 });
 
 Deno.test("a version's entries are its collections and numbered fields", () => {
-  assertEquals(extractEntries({ items: [7], 3: 8, length: 2 }), [{
+  assertEquals(
+    [[], "[7]", { 3: 8, length: 1 }, { offset: 3 }, 7].map(holdsEntries),
+    [true, true, true, false, false],
+  );
+  assertEquals(stripMetadata({ items: [7], 3: 8, length: 2 }), {
     items: [7],
     3: 8,
-  }]);
-  assertEquals([{ offset: 3 }, [7], 7].map(extractEntries), [
+  });
+  assertEquals([{ offset: 3 }, [7], 7].map(stripMetadata), [
     { offset: 3 },
     [7],
     7,
