@@ -7,6 +7,9 @@ import { CallForm, OPTIONS, type ParameterKind, STRING } from "./call_form.ts";
  * error, the outcome is unknown. Codes 1000 and above are free for your own use.
  */
 export const ErrorCode = {
+  // Keep each doc comment on one line. `deno pack` puts it between `readonly` and
+  // the name, where TypeScript allows no line break.
+
   /** The operation could not be completed in time. Indefinite. */
   timeout: 0,
   /** The receiver does not exist. Definite. */
@@ -17,10 +20,7 @@ export const ErrorCode = {
   temporarilyUnavailable: 11,
   /** The request is malformed. Definite. */
   malformedRequest: 12,
-  /**
-   * An unexpected error: the operation may have happened, completely or in
-   * part. Indefinite.
-   */
+  /** An unexpected error: the operation may or may not have happened. Indefinite. */
   crash: 13,
   /** The operation was aborted, and did not happen. Definite. */
   abort: 14,
@@ -28,10 +28,7 @@ export const ErrorCode = {
   keyDoesNotExist: 20,
   /** The key already exists. Definite. */
   keyAlreadyExists: 21,
-  /**
-   * A condition of the request is not met, such as that of a compare-and-set.
-   * Definite.
-   */
+  /** A precondition, such as that of a compare-and-set, is not met. Definite. */
   preconditionFailed: 22,
   /** The transaction was aborted because it conflicts with another one. Definite. */
   txnConflict: 30,

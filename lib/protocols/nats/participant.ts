@@ -146,7 +146,7 @@ export class Participant {
   #handleInitReply(line: string): void {
     const { body }: Message = JSON.parse(line);
     if (body.type === "init_ok") this.#initReply.resolve();
-    else this.#initReply.reject(new Error(`init failed: ${body.text}`));
+    else this.#initReply.reject(new Error(`init failed: ${body["text"]}`));
   }
 
   /** The state that the node's announcements carry. */
