@@ -11,7 +11,6 @@ import type { BodyIds } from "./protocol.ts";
 import {
   checkReplyBody,
   chooseReplyType,
-  copyOf,
   type Origin,
   originOf,
   requestTypeOf,
@@ -19,7 +18,7 @@ import {
 } from "./replies.ts";
 import { ReplyLimits, type TimedRequest } from "./reply_limits.ts";
 import { RequestTimes } from "./request_times.ts";
-import type { Sender } from "./sender.ts";
+import { copyOf, type Sender } from "./sender.ts";
 
 /** The parts of a node that a {@linkcode Replier} uses. */
 interface ReplierParts {

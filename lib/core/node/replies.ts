@@ -1,7 +1,6 @@
-/** Checks and builds the bodies of replies. */
-import { isOldEngine } from "../../util/v8_version.ts";
+/** Derives a reply from its request and from a handler's result. */
 import { type Message, show } from "../rpc/message.ts";
-import type { ReplyBody, SendBody } from "./handler.ts";
+import type { ReplyBody } from "./handler.ts";
 import type { BodyIds } from "./protocol.ts";
 import type { TimedRequest } from "./reply_limits.ts";
 
@@ -52,7 +51,12 @@ export function chooseReplyType(
   return type ?? `${requestType}_ok`;
 }
 
-/** Infers a request's type from its reply's type, by removing any `_ok` suffix. */
+/**
+ * Infers a request's type from its reply's type, by removing any `_ok` suffix.
+ *
+ * @param replyType May be any value, because a body is validated only when it
+ * is encoded.
+ */
 export function requestTypeOf(replyType: unknown): string {
   return String(replyType).replace(/_ok$/, "");
 }
@@ -70,23 +74,6 @@ export function checkReplyBody(body: unknown): asserts body is ReplyBody {
   throw new TypeError(
     `Cannot reply with ${shown}: a reply's body is an object with fields, such as { value: 1 }`,
   );
-}
-
-/** Throws if an RPC has an `in_reply_to`: the receiver would mistake it for a reply. */
-export function checkIsNotReply({ in_reply_to }: SendBody): void {
-  if (in_reply_to === undefined || in_reply_to === null) return;
-  const value = show(in_reply_to);
-  throw new TypeError(
-    `Cannot send an RPC with an 'in_reply_to', got ${value}: use send or reply to send a reply`,
-  );
-}
-
-/** Returns a shallow copy of a body, to which fields can be added cheaply. */
-export function copyOf<B extends object>(body: B): B {
-  // In V8 before 11.7, as in Node.js 20, adding a field to a spread copy takes 1 µs.
-  // `Object.assign` avoids that, but would treat a `__proto__` field as the prototype.
-  const usesAssign = isOldEngine && !Object.hasOwn(body, "__proto__");
-  return usesAssign ? Object.assign({}, body) : { ...body };
 }
 
 /**

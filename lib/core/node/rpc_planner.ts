@@ -6,10 +6,10 @@ import {
   quoteIfString,
 } from "../../util/check_range.ts";
 import { ErrorCode, RpcError } from "../../util/errors.ts";
+import { show } from "../rpc/message.ts";
 import { type RpcOptions, warnOfUnknownOptions } from "./call_options.ts";
 import type { SendBody } from "./handler.ts";
 import { NODE_DEFAULTS } from "./options.ts";
-import { checkIsNotReply } from "./replies.ts";
 import { warnOfWallClock } from "./wall_clock.ts";
 
 interface PlannerParts {
@@ -68,6 +68,15 @@ export class RpcPlanner {
       timeoutMs: isShortenedByDeadline ? Math.ceil(remainingMs) : timeoutMs,
     };
   }
+}
+
+/** Throws if an RPC has an `in_reply_to`: the receiver would mistake it for a reply. */
+function checkIsNotReply({ in_reply_to }: SendBody): void {
+  if (in_reply_to === undefined || in_reply_to === null) return;
+  const value = show(in_reply_to);
+  throw new TypeError(
+    `Cannot send an RPC with an 'in_reply_to', got ${value}: use send or reply to send a reply`,
+  );
 }
 
 /** Returns the time until a deadline, in ms. Throws if the deadline is not a number. */

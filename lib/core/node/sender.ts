@@ -2,10 +2,10 @@
 import { type Body, dropNullIds, encode } from "../rpc/message.ts";
 import { checkLimit } from "../../util/check_range.ts";
 import type { MistakeLogger } from "../../util/mistakes.ts";
+import { isOldEngine } from "../../util/v8_version.ts";
 import type { SendBody } from "./handler.ts";
 import { warnOfLostContents } from "./lost_contents.ts";
 import { MAX_FIRST_MSG_ID, NODE_DEFAULTS, type Transport } from "./options.ts";
-import { copyOf } from "./replies.ts";
 
 /** Thrown if a node sends a message before it has a transport. */
 export class NotConnectedError extends Error {}
@@ -134,4 +134,12 @@ export function withMsgId(body: SendBody, msgId: number | undefined): SendBody {
   if (copy["msg_id"] !== msgId) copy["msg_id"] = msgId;
   dropNullIds(copy);
   return copy;
+}
+
+/** Returns a shallow copy of a body, to which fields can be added cheaply. */
+export function copyOf<B extends object>(body: B): B {
+  // In V8 before 11.7, as in Node.js 20, adding a field to a spread copy takes 1 µs.
+  // `Object.assign` avoids that, but would treat a `__proto__` field as the prototype.
+  const usesAssign = isOldEngine && !Object.hasOwn(body, "__proto__");
+  return usesAssign ? Object.assign({}, body) : { ...body };
 }
