@@ -271,7 +271,7 @@ export class Kv<V = unknown> {
     key: Key,
     from: V | null,
     to: V,
-    options?: RpcOptions,
+    options: RpcOptions | undefined,
   ): Promise<void> {
     const body = { type: "cas", key, from, to, create_if_not_exists: true };
     await this.#request(body, options);
@@ -279,7 +279,7 @@ export class Kv<V = unknown> {
 
   #request<R>(
     body: { type: string; key: Key; [field: string]: unknown },
-    options?: RpcOptions,
+    options: RpcOptions | undefined,
   ): Promise<R> {
     const rpcOptions = optionsOrEmpty(options);
     // The service's reply is trusted to have the fields that Maelstrom documents.
@@ -287,13 +287,18 @@ export class Kv<V = unknown> {
   }
 }
 
-/** Rejects `NaN` and `Infinity`, which JSON would store as `null`. */
+/**
+ * Rejects an update whose result is `NaN` or infinite, which JSON would store as
+ * `null`. Numbers inside an array or an object are not checked.
+ */
 function checkFinite(to: unknown, from: unknown): void {
   if (typeof to !== "number" || Number.isFinite(to)) return;
-  const input = from === undefined
-    ? "undefined, as the key doesn't exist: use (now = 0) => …, and check the other values"
-    : JSON.stringify(from);
-  throw new TypeError(`The function of update returned ${to} for ${input}`);
+  const input = from === undefined ? "undefined" : JSON.stringify(from);
+  const problem = `The function of update returned ${to} for ${input}`;
+  if (from !== undefined) throw new TypeError(problem);
+  // The usual cause is arithmetic on the missing value, as in `undefined + 1`.
+  const fix = "use (now = 0) => …, and check the other values";
+  throw new TypeError(`${problem}, as the key doesn't exist: ${fix}`);
 }
 
 function hasCode(error: unknown, code: number): error is RpcError {
