@@ -63,7 +63,7 @@ export class RpcSender {
    * Sends a request. If an error is thrown before the request is sent, its id
    * is released.
    */
-  send(id: number, dest: string, body: SendBody, mayForward = false): void {
+  send(id: number, dest: string, body: SendBody, mayForward: boolean): void {
     const { isSendOverridden, identity, sender } = this.#parts;
     if (isSendOverridden()) {
       const expectedReplier = mayForward ? undefined : dest;

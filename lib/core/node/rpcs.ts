@@ -58,7 +58,7 @@ export class Rpcs {
     callback: RpcCallback,
   ): number {
     const { request, now, timeoutMs } = this.#planner.plan(dest, body, options);
-    const { signal, mayForward } = options;
+    const { signal, mayForward = false } = options;
     if (this.#isClosed) throw createShutdownError("RPC");
     if (signal?.aborted) throw createAbortError(signal);
     const id = this.#parts.sender.takeMsgId();
@@ -75,8 +75,8 @@ export class Rpcs {
     now: number,
     timeoutMs: number,
     callback: RpcCallback,
-    signal?: AbortSignal,
-    mayForward?: boolean,
+    signal: AbortSignal | undefined,
+    mayForward: boolean,
   ): void {
     try {
       const onEnd = signal ? this.#joinGroup(signal, id, callback) : callback;
@@ -103,8 +103,8 @@ export class Rpcs {
     id: number,
     dest: string,
     request: SendBody,
-    signal?: AbortSignal,
-    mayForward?: boolean,
+    signal: AbortSignal | undefined,
+    mayForward: boolean,
   ): void {
     const { rpcSender, log } = this.#parts;
     try {

@@ -24,7 +24,7 @@ import type {
 /** A node to run, with the options from the command line. */
 export interface NodeCommand {
   /** Sets up a node. `log` gets warnings about requests meant for other workloads. */
-  setUp: (node: AnyNode, log?: Log) => void;
+  setUp: (node: AnyNode, log: Log) => void;
   nodeOptions: NodeOptions;
   serveOptions: { maxLineBytes: number; logLevel: LogLevel };
 }
@@ -32,7 +32,7 @@ export interface NodeCommand {
 /** The result of reading a command line: text to print, or a node to run. */
 export type ParsedCommand = { text: string } | NodeCommand;
 
-type NamedProgramOptions = ProgramOptions & { name: string };
+type NamedProgramOptions = ProgramOptions & Pick<Program, "name" | "examples">;
 
 /**
  * Parses a command line. Unless it asks for the help or the version, this also
@@ -209,7 +209,7 @@ async function loadNodeCommand(
       maxLineBytes: values["max-line-bytes"],
       logLevel: values["log-level"],
     },
-    setUp(node, log = () => {}) {
+    setUp(node, log) {
       setUpWorkload(node);
       refuseOtherWorkloads(node, program, log);
     },

@@ -61,9 +61,7 @@ function describeWorkloads(
 ): Partial<CommandLine> {
   const { name, commands, examples } = program;
   const descriptions = Object.entries(workloads)
-    .map((
-      [workloadName, workload],
-    ): [string, string] => [workloadName, workload.does]);
+    .map(([workloadName, { does }]) => [workloadName, does] as const);
   const flags = collectFlags(program);
   const firstMsgIdFlag = {
     ...flags["first-msg-id"],

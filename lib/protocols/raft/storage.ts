@@ -75,7 +75,7 @@ export class RaftStorage {
     journal: Journal,
     member: Member,
     founders: readonly Member[],
-    nodeIds: readonly string[] = founders.map(serverOf),
+    nodeIds: readonly string[],
   ) {
     this.#journal = journal;
     const log = new Log(founders);

@@ -139,7 +139,8 @@ Deno.test("requests: a forwarded command is sent again as soon as there is a new
 
 Deno.test("requests: each process of a journal has its own numbers, and names its oldest open one", async () => {
   const journal = new MemoryJournal();
-  new RaftStorage(journal, "n1/0", ["n1/0", "n2/0", "n3/0"]);
+  const nodeIds = ["n1", "n2", "n3"];
+  new RaftStorage(journal, "n1/0", ["n1/0", "n2/0", "n3/0"], nodeIds);
   const { raft, tell, hear, sent } = await started({ journal });
   assertEquals(raft.role, "follower"); // only a first process campaigns at once
   await hear("appendEntries");

@@ -8,6 +8,7 @@ import {
 import type { Log } from "../../../lib/protocols/raft/log.ts";
 import { RaftStorage } from "../../../lib/protocols/raft/storage.ts";
 
+const NODE_IDS = ["n1", "n2", "n3"];
 const MEMBERS = ["n1/0", "n2/0", "n3/0"];
 
 function journalOf(lines: readonly string[]): Journal {
@@ -33,7 +34,7 @@ Deno.test("storage: a restarted member has the last saved state after any change
   });
   fc.assert(fc.property(fc.array(step, { maxLength: 30 }), (steps) => {
     const journal = new MemoryJournal();
-    const storage = new RaftStorage(journal, "n1/0", MEMBERS);
+    const storage = new RaftStorage(journal, "n1/0", MEMBERS, NODE_IDS);
     const { log } = storage.stored;
     steps.forEach(({ what, size, votedFor, isSaved, fails }, currentTerm) => {
       const { snapshot, lastIndex } = log;
@@ -76,6 +77,7 @@ Deno.test("storage: a restarted member has the last saved state after any change
         journalOf(journal.read()),
         "n1/other",
         MEMBERS,
+        NODE_IDS,
       );
       assertEquals(next.starts, 2);
       const { id, stored } = next;
@@ -89,7 +91,7 @@ Deno.test("storage: a restarted member has the last saved state after any change
 
 Deno.test("storage: an unchanged state is not written", () => {
   const journal = new MemoryJournal();
-  const storage = new RaftStorage(journal, "n1/0", MEMBERS);
+  const storage = new RaftStorage(journal, "n1/0", MEMBERS, NODE_IDS);
   const { stored } = storage;
   const before = journal.read();
   storage.save(stored);
@@ -98,20 +100,20 @@ Deno.test("storage: an unchanged state is not written", () => {
 
 Deno.test("storage: rejects the journal of another node and files that are not journals", () => {
   const journal = new MemoryJournal();
-  new RaftStorage(journal, "n1/0", MEMBERS);
+  new RaftStorage(journal, "n1/0", MEMBERS, NODE_IDS);
   assertThrows(
-    () => new RaftStorage(journal, "n2/0", MEMBERS),
+    () => new RaftStorage(journal, "n2/0", MEMBERS, NODE_IDS),
     Error,
     "the journal belongs to n1 of n1,n2,n3, not to n2 of n1,n2,n3: use a separate journal for each node, and new ones for each cluster",
   );
-  new RaftStorage(journal, "n1/0", MEMBERS.toReversed()); // the same ones
+  new RaftStorage(journal, "n1/0", MEMBERS.toReversed(), NODE_IDS.toReversed()); // the same ones
   assertThrows(
-    () => new RaftStorage(journalOf(["null"]), "n1/0", MEMBERS),
+    () => new RaftStorage(journalOf(["null"]), "n1/0", MEMBERS, NODE_IDS),
     Error,
     "the journal belongs to an unknown node, not to n1 of n1,n2,n3",
   );
   assertThrows(
-    () => new RaftStorage(journalOf(["{}", "{cut"]), "n1/0", MEMBERS),
+    () => new RaftStorage(journalOf(["{}", "{cut"]), "n1/0", MEMBERS, NODE_IDS),
     Error,
     'line 2 of the journal is not JSON: "{cut"',
   );
@@ -119,7 +121,7 @@ Deno.test("storage: rejects the journal of another node and files that are not j
 
 Deno.test("storage: a line has only the change, and a new cluster replaces all lines", () => {
   const journal = new MemoryJournal();
-  const storage = new RaftStorage(journal, "n1/0", ["n1/0"]);
+  const storage = new RaftStorage(journal, "n1/0", ["n1/0"], ["n1"]);
   const { stored } = storage;
   const lines = () => journal.read().map((line) => JSON.parse(line));
   for (const term of [1, 2]) {

@@ -18,7 +18,7 @@ const ENTRIES = [{ term: 1, command: "a" }, { term: 2, command: "b" }];
 
 function journalOfN1({ isCompacted = false } = {}) {
   const journal = new MemoryJournal();
-  const storage = new RaftStorage(journal, "n1/0", FOUNDERS);
+  const storage = new RaftStorage(journal, "n1/0", FOUNDERS, NODE_IDS);
   const { log } = storage.stored;
   for (const entry of ENTRIES) log.append(entry);
   if (isCompacted) {
