@@ -1,7 +1,7 @@
 /** A min-heap keyed by deadline that can remove any entry. */
 
 /** The `position` of an entry before it is pushed, and after it is removed. */
-const NOT_IN_HEAP = -1;
+export const NOT_IN_HEAP = -1;
 
 /** An entry of a {@linkcode DeadlineHeap}. */
 export interface HeapEntry {

@@ -1,8 +1,5 @@
 /** A queue of future events in virtual time. */
-import { DeadlineHeap, type HeapEntry } from "./deadline_heap.ts";
-
-/** The position of an event until the heap has placed it. */
-const NOT_IN_HEAP = -1;
+import { DeadlineHeap, type HeapEntry, NOT_IN_HEAP } from "./deadline_heap.ts";
 
 interface ScheduledEvent extends HeapEntry {
   readonly fn: () => void;

@@ -5,7 +5,11 @@
  * Invariant: each pending RPC is in both. It leaves both before its callback
  * runs, so the callback never runs twice, and may send and cancel RPCs.
  */
-import { DeadlineHeap, type HeapEntry } from "../../util/deadline_heap.ts";
+import {
+  DeadlineHeap,
+  type HeapEntry,
+  NOT_IN_HEAP,
+} from "../../util/deadline_heap.ts";
 import type { RpcError } from "../../util/errors.ts";
 import { isThenable } from "../../util/guard.ts";
 import { EndedRpcs } from "./ended_rpcs.ts";
@@ -91,7 +95,7 @@ export class PendingRpcs {
       throw createOverloadError(this.size, "the limit 'maxPending' is reached");
     }
     checkDest(dest);
-    const rpc = { id, position: -1, dest, timeoutMs, callback }; // not in the heap yet
+    const rpc = { id, position: NOT_IN_HEAP, dest, timeoutMs, callback };
     try {
       this.#table.set(id, rpc);
     } catch { // V8 limits the size of a Map
