@@ -1071,7 +1071,7 @@ export class Raft {
     this.#reads = this.#reads.filter(({ round }) =>
       round > this.#confirmedRound
     );
-    this.#confirmedReads.push(...confirmed);
+    for (const read of confirmed) this.#confirmedReads.push(read);
   }
 
   // ---- Membership (§4 of the thesis), and leadership transfer (§3.10) ----

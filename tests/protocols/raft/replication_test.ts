@@ -156,3 +156,12 @@ Deno.test("membership: a leader steps down when its own removal is committed", (
   );
   assertEquals(roles, ["leader", "follower"]);
 });
+
+Deno.test("reads: one round confirms more reads than a call can have arguments", () => {
+  const readCount = 200_000;
+  const raft = new LoneMember().elected();
+  for (let i = 0; i < readCount; i++) raft.read();
+  raft.ready();
+  raft.hear("appendEntriesReply", { matchIndex: 1, round: 1 });
+  assertEquals(raft.ready().reads.length, readCount);
+});
