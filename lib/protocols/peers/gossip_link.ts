@@ -166,7 +166,7 @@ export class GossipLink<D> {
     // Fill up the last queued message before starting another.
     const last = this.#unsentUpdates.pop();
     const joined = last === undefined ? update : this.#state.join(last, update);
-    this.#unsentUpdates.push(...this.#split(joined));
+    for (const part of this.#split(joined)) this.#unsentUpdates.push(part);
     if (this.#unsentUpdates.length > MAX_QUEUED_MESSAGES) {
       this.#fallBackToFullState();
     }

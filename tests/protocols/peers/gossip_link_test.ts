@@ -135,3 +135,10 @@ Deno.test("GossipLink: an update takes acknowledgements along, and cancels their
     of: 2,
   }], 0]);
 });
+
+Deno.test("GossipLink: an update may have more parts than a call can have arguments", () => {
+  const { link, state, send } = setUp();
+  link.queue(range(400_000));
+  state.push(7);
+  assertEquals(send(), [{ batch: 0, delta: [7] }]);
+});
