@@ -17,6 +17,8 @@ export class Log {
   readonly #outOfOrderSegments: Segment[] = [];
   /** The messages of the complete prefix, in order of their offsets. */
   readonly #completePrefix: Entry[] = [];
+  /** The offset below which the log is complete. */
+  #completeEnd = 0;
   /** The messages beyond the complete prefix, unsorted. */
   #pendingEntries: Entry[] = [];
 
@@ -85,6 +87,9 @@ export class Log {
     const end = Math.min(
       ...this.#nodeIds.map((nodeId) => this.promisedOffset(nodeId)),
     );
+    // While a node is down, pending messages pile up. Don't scan them in vain.
+    if (end === this.#completeEnd) return;
+    this.#completeEnd = end;
     const complete = this.#pendingEntries.filter(([offset]) => offset < end);
     if (complete.length === 0) return;
     this.#pendingEntries = this.#pendingEntries.filter(([offset]) =>

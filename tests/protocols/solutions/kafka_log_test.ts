@@ -52,3 +52,20 @@ Deno.test("kafka log: a segment is held until the one before it has arrived", ()
     undefined,
   ]);
 });
+
+Deno.test("kafka log: while a node is silent, adding a message doesn't read the earlier ones", () => {
+  const log = new Log(["a", "b"]);
+  let readCount = 0;
+  const watchedEntry = new Proxy([0, "a"] as const, {
+    get(entry, key) {
+      readCount++;
+      return Reflect.get(entry, key);
+    },
+  });
+  log.add({ ...segment("a", 0, 1, []), entries: [watchedEntry] });
+  readCount = 0;
+  log.add(segment("a", 1, 3, [2]));
+  assertEquals(readCount, 0);
+  log.add(segment("b", 0, 3, []));
+  assertEquals(log.readFrom(0).map(([offset]) => offset), [0, 2]);
+});
