@@ -11,7 +11,11 @@ import { NUMBER_MARK, unmark, WholeFloat } from "./whole_float.ts";
 const MANY_DIGITS = new RegExp("\\d".repeat(16)); // ten times as fast as \d{16}
 const WHOLE_FLOAT = /\d(?:\.0+(?!\d)|[eE][-+\d])/;
 
-const STRING = /"[^"\\]*(?:\\.[^"\\]*)*"/;
+/**
+ * The closing quote is optional. Otherwise, an unterminated string would be
+ * scanned again from each escaped quote in it, which takes quadratic time.
+ */
+const STRING = /"[^"\\]*(?:\\.[^"\\]*)*"?/;
 const NUMBER = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/;
 /**
  * Matches a string, a number or a brace. Strings are matched whole, so that the

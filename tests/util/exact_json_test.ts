@@ -47,6 +47,10 @@ Deno.test("firstObject: it ends at the matching brace, outside strings", () => {
   assertEquals(firstObject('{"a":{}'), undefined);
 });
 
+Deno.test("firstObject: an unterminated string extends to the end of the text", () => {
+  assertEquals(firstObject('{"a":"{\\"b\\":1}}'), undefined);
+});
+
 Deno.test("parseExact: a number is no key, even if it needs exact parsing", () => {
   for (const text of ["{1.0:2}", "{12345678901234567890 :2}"]) {
     assertThrows(() => parseExact(text), SyntaxError);
