@@ -65,10 +65,14 @@ export function describeCharacter(character: string): string {
 
 /**
  * Replaces control characters (including line breaks), formatting characters and
- * unusual spaces with `\uXXXX` escapes.
+ * unusual spaces with `\uXXXX` escapes. As in JSON, a character beyond U+FFFF
+ * becomes two escapes.
  */
 export function escapeInvisible(text: string): string {
-  return text.replace(NEEDS_ESCAPE, unicodeEscape);
+  return text.replace(NEEDS_ESCAPE, (character) => {
+    const codeUnits = character.split("");
+    return codeUnits.map(unicodeEscape).join("");
+  });
 }
 
 /**

@@ -39,3 +39,7 @@ Deno.test("characters: only those that copying adds are odd", () => {
   assertEquals(withPlainSpaces("a\u00a0b\u200bc"), "a bc");
   assertEquals(escapeInvisible("a b\u00a0\u200b"), "a b\\u00a0\\u200b");
 });
+
+Deno.test("escapeInvisible: a character beyond U+FFFF becomes a surrogate pair", () => {
+  assertEquals(escapeInvisible("a\u{e0067}"), "a\\udb40\\udc67");
+});
