@@ -1,4 +1,5 @@
 /** Aligns text in columns, for tables in the terminal. */
+import { memoized } from "./memoized.ts";
 
 export interface ColumnLayout {
   /** The text before each line (default: none). */
@@ -21,8 +22,9 @@ type Rows = readonly (readonly string[])[];
 /** Returns one line for each row. Rows may have different numbers of cells. */
 export function alignColumns(rows: Rows, layout: ColumnLayout = {}): string[] {
   const { indent = "", gap = "  ", widths, alignsRight, keepsPadding } = layout;
+  const measure = memoized((column: number) => measureColumn(rows, column));
   function pad(cell: string, column: number): string {
-    const width = widths?.[column] ?? measureColumn(rows, column);
+    const width = widths?.[column] ?? measure(column);
     const isRightAligned = alignsRight && column > 0;
     return isRightAligned ? cell.padStart(width) : cell.padEnd(width);
   }
@@ -32,7 +34,9 @@ export function alignColumns(rows: Rows, layout: ColumnLayout = {}): string[] {
 
 /** Returns the length of a column's longest cell. */
 function measureColumn(rows: Rows, column: number): number {
-  return Math.max(...rows.map((row) => row[column]?.length ?? 0));
+  let width = 0;
+  for (const row of rows) width = Math.max(width, row[column]?.length ?? 0);
+  return width;
 }
 
 /** Aligns rows and indents them by two spaces, for display below a heading. */

@@ -24,3 +24,8 @@ Deno.test("kept padding covers only the cells that a row has", () => {
   const lines = alignColumns(rows, { keepsPadding: true });
   assertEquals(lines, ["a ", "bb  c ", "d   ee"]);
 });
+
+Deno.test("alignColumns: a table may have more rows than a call can have arguments", () => {
+  const rows = Array.from({ length: 200_000 }, (_, i) => [String(i), "x"]);
+  assertEquals(alignColumns(rows)[0], "0       x");
+});
