@@ -1,6 +1,7 @@
 /** Reduces a failing simulation to a smaller one. */
 import { isNonEmpty, type NonEmpty } from "../../util/non_empty.ts";
 import type { HistoryEntry } from "../checkers/history.ts";
+import type { InterventionAction } from "./cluster/intervention.ts";
 import { SIMULATION_DEFAULTS, type SimulationOptions } from "./options.ts";
 import type { SimulationResult, Violation } from "./result.ts";
 import { Simulation } from "./simulation.ts";
@@ -206,6 +207,25 @@ function isPlanned(entry: HistoryEntry): boolean {
   return !entry.final && !entry.probe && entry.follows === undefined;
 }
 
+/**
+ * Returns the smallest cluster size that satisfies `needs`, and includes every
+ * node that an intervention names.
+ */
+function minNodeCount(options: SimulationOptions): number {
+  const { nodes = SIMULATION_DEFAULTS.nodes, needs = 1, interventions = [] } =
+    options;
+  const namedIds = new Set(interventions.flatMap(listNamedIds));
+  let count = nodes;
+  while (count > needs && !namedIds.has(`n${count - 1}`)) count--;
+  return count;
+}
+
+function listNamedIds(action: InterventionAction): string[] {
+  if ("groups" in action) return action.groups.flat();
+  if ("dest" in action) return [action.src, action.dest];
+  return "node" in action ? [action.node] : [];
+}
+
 type Callbacks = Pick<ShrinkOptions, "accepts" | "onRun">;
 type FailingRun = Pick<ShrunkSoFar, "options" | "result">;
 
@@ -244,12 +264,12 @@ class Shrinker {
   /** Tries cluster sizes in ascending order, and keeps the first that fails. */
   async removeNodes(): Promise<void> {
     const { options } = this.best;
-    const { nodes = SIMULATION_DEFAULTS.nodes, needs: minNodes = 1 } = options;
+    const { nodes = SIMULATION_DEFAULTS.nodes } = options;
     const { onlyFaults = [], onlyOperations } = options;
     // With fewer nodes, the selected indexes would refer to different faults
     // and operations.
     if (onlyFaults.length > 0 || onlyOperations !== undefined) return;
-    for (let count = minNodes; count < nodes; count++) {
+    for (let count = minNodeCount(options); count < nodes; count++) {
       if (await this.#tryChange({ nodes: count })) return;
     }
   }

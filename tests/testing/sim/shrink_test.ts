@@ -182,3 +182,20 @@ Deno.test("shrink: lists operations by number, even if they were sent in another
   const { options } = await shrink(run, { maxRuns: 2 });
   assertEquals(options.onlyOperations, [0, 1, 2, 3, 4, 5, 6, 7]);
 });
+
+Deno.test("shrink: keeps the nodes that an intervention names", async () => {
+  const actions = [
+    { kind: "slow", node: "n2", messageMs: 1 },
+    { kind: "cut", src: "n2", dest: "n0" },
+    { kind: "cut", src: "n0", dest: "n2" },
+    { kind: "partition", groups: [["n2"]] },
+  ] as const;
+  for (const action of actions) {
+    const { options } = await shrink({
+      ...FAILING,
+      nodes: 5,
+      interventions: [action],
+    });
+    assertEquals(options.nodes, 3);
+  }
+});
