@@ -1,6 +1,5 @@
 /** Reduces a failing simulation to a smaller one. */
 import { isNonEmpty, type NonEmpty } from "../../util/non_empty.ts";
-import type { HistoryEntry } from "../checkers/history.ts";
 import type { InterventionAction } from "./cluster/intervention.ts";
 import { SIMULATION_DEFAULTS, type SimulationOptions } from "./options.ts";
 import type { SimulationResult, Violation } from "./result.ts";
@@ -200,14 +199,6 @@ function startBudget(
 }
 
 /**
- * Whether `onlyOperations` can select an operation. The simulation adds final
- * operations, probes and follow-ups by itself.
- */
-function isPlanned(entry: HistoryEntry): boolean {
-  return !entry.final && !entry.probe && entry.follows === undefined;
-}
-
-/**
  * Returns the smallest cluster size that satisfies `needs`, and includes every
  * node that an intervention names.
  */
@@ -285,9 +276,12 @@ class Shrinker {
 
   /** Removes planned operations. */
   async removeOperations(): Promise<void> {
+    const { operations = SIMULATION_DEFAULTS.operations } = this.best.options;
+    // `onlyOperations` can't select final operations, probes, follow-ups or the
+    // operations of interventions. Their indexes come after the planned ones.
     const planned = this.best.result.history
-      .filter(isPlanned)
       .map(({ index }) => index)
+      .filter((index) => index < operations)
       .sort((a, b) => a - b);
     await this.#reduce(
       planned,

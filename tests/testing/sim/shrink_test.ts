@@ -199,3 +199,12 @@ Deno.test("shrink: keeps the nodes that an intervention names", async () => {
     assertEquals(options.nodes, 3);
   }
 });
+
+Deno.test("shrink: selects only planned operations, not those of interventions", async () => {
+  const operation = { f: "echo", value: 1 };
+  const { options } = await shrink({
+    ...FAILING,
+    interventions: [{ kind: "ask", client: "c1", node: "n0", operation }],
+  });
+  assertEquals(options.onlyOperations, [1]);
+});
