@@ -177,6 +177,8 @@ export class TestNode {
       init = true,
       services,
       seed = 0,
+      // Replies have no latency here, so they may take the client's whole timeout.
+      replyLimitMs = CLIENT_TIMEOUT_MS,
       log = (level, text) => this.#log(level, text),
       ...nodeOptions
     } = options;
@@ -184,12 +186,12 @@ export class TestNode {
     checkServices(services);
     const allServices = { ...maelstromServices(chooseNewest), ...services };
     this.#services = new Map(Object.entries(allServices));
-    const random = new Random(seed, `numbers ${nodeId}`);
+    const nodeRandom = new Random(seed, `numbers ${nodeId}`);
+    const { random = () => nodeRandom.fraction() } = nodeOptions;
     this.node = new Node({
-      random: () => random.fraction(),
-      // Replies have no latency here, so they may take the client's whole timeout.
-      replyLimitMs: CLIENT_TIMEOUT_MS,
       ...nodeOptions,
+      random,
+      replyLimitMs,
       log,
       clock: this.clock,
     });

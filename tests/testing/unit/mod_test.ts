@@ -92,3 +92,12 @@ Deno.test("TestNode: once an async init has ended, `deliver` runs handlers at on
   assertEquals(test.sent().length, 1);
   await delivered;
 });
+
+Deno.test("TestNode: an undefined option selects the test's default", () => {
+  const { node } = new TestNode(() => {}, {
+    random: undefined,
+    replyLimitMs: undefined,
+  });
+  assertEquals(node.random(), new Random(0, "numbers n1").fraction());
+  assertEquals(node.replyLimitMs, 5000);
+});

@@ -55,11 +55,11 @@ function createProcess(
       return needsRandomIds ? draw52Bits(msgIdRandom) : 0;
     },
     random: new Random(seed, `host ${id}`),
-    create(fullOptions, observer) {
+    create(givenOptions, observer) {
       const { incarnation, journal } = process;
       const nodeRandom = new Random(seed, `numbers ${id} ${incarnation}`);
-      const random = () => nodeRandom.fraction();
-      const node = new ObservedNode({ random, ...fullOptions }, observer);
+      const { random = () => nodeRandom.fraction() } = givenOptions;
+      const node = new ObservedNode({ ...givenOptions, random }, observer);
       const environment = new SetUpProcess({
         random: new Random(seed, `node ${id} ${incarnation}`),
         wallNow: () => process.wallNow(),
