@@ -151,3 +151,11 @@ Deno.test("bad-input: finds a wrong number of invalid lines", async () => {
   });
   assertEquals(violation?.check, "bad-input");
 });
+
+Deno.test("bytes: an undefined option selects its default", async () => {
+  const { hash } = await simulate({ bytes: {} });
+  for (const name of ["lines", "maxLineBytes", "maxOutputBytes"]) {
+    const result = await simulate({ bytes: { [name]: undefined } });
+    assertEquals(result.hash, hash, name);
+  }
+});

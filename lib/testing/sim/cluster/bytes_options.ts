@@ -23,10 +23,3 @@ export interface BytesOptions {
    */
   maxOutputBytes?: number;
 }
-
-/**
- * {@linkcode BytesOptions} after the default for `lines` has been filled in.
- */
-export type ResolvedBytesOptions =
-  & BytesOptions
-  & Required<Pick<BytesOptions, "lines">>;

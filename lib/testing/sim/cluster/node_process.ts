@@ -16,7 +16,7 @@ import type { NodeObserver } from "./node_observer.ts";
 import { LineIo } from "./line_io.ts";
 import { PipeIo } from "./pipe_io.ts";
 import type { ProcessIo } from "./process_io.ts";
-import type { ResolvedBytesOptions } from "./bytes_options.ts";
+import type { BytesOptions } from "./bytes_options.ts";
 import { ENDINGS, Pipes } from "./pipes.ts";
 import type { PipesWorld } from "./pipes_world.ts";
 import { ProcessClock } from "./process_clock.ts";
@@ -61,7 +61,7 @@ export interface ProcessOptions extends Omit<ObserverOptions, "usesPipes"> {
   /** Creates the node. Called at each start. */
   create: (options: NodeOptions, observer: NodeObserver) => AnyNode;
   /** Options for simulated pipes; `undefined` to pass whole lines instead. */
-  bytes: ResolvedBytesOptions | undefined;
+  bytes: BytesOptions | undefined;
   /** The time until which the reader of stdout may stall, in µs. */
   stallsUntilUs: number;
   /** Returns the first `msg_id` of a new incarnation. */
@@ -424,7 +424,7 @@ export class NodeProcess implements ObservedProcess {
   }
 
   /** Connects the node to pipes. */
-  #connectPipes(node: AnyNode, bytesOptions: ResolvedBytesOptions): void {
+  #connectPipes(node: AnyNode, bytesOptions: BytesOptions): void {
     const { random, stallsUntilUs } = this.#options;
     // `kill` discards the pipes, so they identify this incarnation while it runs.
     const isAlive = (): boolean => this.#pipes === pipes;

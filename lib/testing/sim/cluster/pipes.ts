@@ -4,9 +4,10 @@
  */
 import type { ServeOptions } from "../../../core/stdio/options.ts";
 import type { PipeRuntime } from "../../../core/stdio/pipe_parts.ts";
+import { TextLineStream } from "../../../core/stdio/text_line_stream.ts";
 import { deferred } from "../../../util/deferred.ts";
 import type { Random } from "../../../util/random.ts";
-import type { BytesOptions, ResolvedBytesOptions } from "./bytes_options.ts";
+import type { BytesOptions } from "./bytes_options.ts";
 import type { Envelope } from "./envelope.ts";
 import { ExpectedOutput } from "./expected_output.ts";
 import type { PipesWorld } from "./pipes_world.ts";
@@ -70,16 +71,18 @@ export class Pipes {
   constructor(
     world: PipesWorld,
     random: Random,
-    options: ResolvedBytesOptions,
+    options: BytesOptions,
     stallsUntilUs: number,
   ) {
+    const {
+      lines = () => new TextLineStream(),
+      maxLineBytes = DEFAULT_LIMITS.maxLineBytes,
+      maxOutputBytes = DEFAULT_LIMITS.maxOutputBytes,
+    } = options;
     this.#world = world;
-    this.#options = { ...DEFAULT_LIMITS, ...options };
+    this.#options = { lines, maxLineBytes, maxOutputBytes };
     this.#tasks = new TaskQueue(world);
-    this.#expectedOutput = new ExpectedOutput(
-      world,
-      this.#options.maxOutputBytes,
-    );
+    this.#expectedOutput = new ExpectedOutput(world, maxOutputBytes);
     this.#stdout = new SimulatedStdout({
       world,
       random,
@@ -87,7 +90,7 @@ export class Pipes {
       expected: this.#expectedOutput,
       stallsUntilUs,
     });
-    this.stdin = new SimulatedStdin(world, random, this.#options.maxLineBytes);
+    this.stdin = new SimulatedStdin(world, random, maxLineBytes);
   }
 
   /** The runtime that the process uses. */

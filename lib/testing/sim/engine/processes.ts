@@ -1,5 +1,4 @@
 /** Creates the processes of a simulation's nodes, and connects them to the engine. */
-import { TextLineStream } from "../../../core/stdio/text_line_stream.ts";
 import { Node } from "../../../core/node/node.ts";
 import { isSetUpClient } from "../../maelstrom/clients.ts";
 import type { Fault } from "../../trace/fault.ts";
@@ -43,9 +42,7 @@ function createProcess(
   const process: NodeProcess = new NodeProcess(world, {
     id,
     nodeOptions,
-    bytes: bytes === undefined
-      ? undefined
-      : { lines: () => new TextLineStream(), ...bytes },
+    bytes,
     stallsUntilUs: options.durationMs * 1000,
     firstMsgId() {
       if (nodeOptions.firstMsgId !== undefined) return nodeOptions.firstMsgId;
