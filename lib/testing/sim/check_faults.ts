@@ -3,6 +3,7 @@ import { show } from "../../core/rpc/message.ts";
 import { type Fault, FAULT_KINDS, PARTITION_SHAPES } from "../trace/fault.ts";
 import { checkObject } from "../unit/check_options.ts";
 import {
+  between,
   checkList,
   checkVariant,
   oneOf,
@@ -37,13 +38,15 @@ const checkKind: (
 const checkKindOrWipe = oneOf([...FAULT_KINDS, "wipe"]);
 /** A "links" partition has no predefined shape: its `drops` list the cut links. */
 const checkShape = oneOf([...PARTITION_SHAPES, "links"]);
+/** A clock that ran backwards would never reach its next timer. */
+const checkRate = between(0, Infinity, "from 0");
 
 /**
  * Accepts a list of kinds, such as `["crash"]`, or a list of complete faults.
  *
  * @throws {TypeError} The list mixes kinds and faults, or a field is missing or unknown.
- * @throws {RangeError} A kind or shape doesn't exist, or `at` or `until` is
- *   missing or invalid.
+ * @throws {RangeError} A kind or shape doesn't exist, `rate` is invalid, or `at`
+ *   or `until` is missing or invalid.
  */
 export function checkFaults(faults: unknown, name: string): void {
   checkList(faults, name);
@@ -69,7 +72,10 @@ function checkFault(fault: unknown, name: string): void {
   checkVariant(
     fault,
     { required, optional: [...COMMON_FIELDS, ...optional] },
-    { shape: (shape) => checkShape(shape, `${name}.shape`) },
+    {
+      shape: (shape) => checkShape(shape, `${name}.shape`),
+      rate: (rate) => checkRate(rate, `${name}.rate`),
+    },
     `'${name}', a fault of kind '${kind}',`,
   );
   const areNumbers = typeof at === "number" && typeof until === "number";

@@ -55,3 +55,13 @@ Deno.test("faults: rejects other types, kinds and shapes", () => {
     assertStringIncludes(errorFor({ faults }) ?? "", text);
   }
 });
+
+Deno.test("faults: a clock may stop, but not run backwards", () => {
+  const drift = (rate: number) =>
+    errorFor({ faults: [{ ...PAUSE, kind: "drift", rate }] });
+  assertEquals(drift(0), undefined);
+  assertEquals(
+    drift(-1),
+    "RangeError: 'faults[0].rate' must be from 0, got -1",
+  );
+});
