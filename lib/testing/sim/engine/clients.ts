@@ -325,7 +325,8 @@ function isRecoveryProbe(entry: HistoryEntry): boolean {
 function formatInvocation(
   { index, f, key, value, node, process }: HistoryEntry,
 ): string {
-  return `"op":${index},"f":"${f}","node":"${node}","process":"${process}"` +
+  const name = JSON.stringify(String(f)); // plain JavaScript may omit `f`
+  return `"op":${index},"f":${name},"node":"${node}","process":"${process}"` +
     formatField("key", key) + formatField("value", value);
 }
 

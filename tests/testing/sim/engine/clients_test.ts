@@ -197,3 +197,15 @@ Deno.test("clients: a reply is overdue only after both timeouts, and never if cl
   assertEquals(await isOverdue(10, {}), false);
   assertEquals(await isOverdue(10, { timeoutMs, keepsClients: true }), false);
 });
+
+Deno.test("clients: the trace is JSON whatever an operation is called", async () => {
+  const f = 'say "hello"';
+  const trace: string[] = [];
+  await smallRun({
+    operations: 1,
+    workload: { ...echoWorkload, generate: () => ({ f }) },
+    onTrace: (line) => trace.push(line),
+  }).run();
+  const events = trace.map((line) => JSON.parse(line));
+  assertEquals(events.find(({ e }) => e === "invoke").f, f);
+});
