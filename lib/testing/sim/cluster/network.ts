@@ -94,7 +94,10 @@ export class Network {
     for (const fault of this.#activeFaults) {
       if (fault.kind !== "partition") continue;
       const blockedSenders = fault.drops?.[dest];
-      if (blockedSenders?.includes(src)) return true;
+      // A node may write to any id, even an inherited key such as "constructor".
+      if (Array.isArray(blockedSenders) && blockedSenders.includes(src)) {
+        return true;
+      }
     }
     return false;
   }

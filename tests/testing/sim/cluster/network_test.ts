@@ -51,3 +51,17 @@ Deno.test("Network: reordering adds up to 20 latencies of at least 1 ms, except 
     0,
   ]);
 });
+
+Deno.test("Network: a partition separates only the receivers that it lists", () => {
+  const network = new Network(new ScriptedRandom());
+  network.begin({
+    kind: "partition",
+    ...WINDOW,
+    shape: "links",
+    drops: { n1: ["n0"] },
+  });
+  assertEquals(
+    ["n1", "n2", "constructor"].map((dest) => network.separates("n0", dest)),
+    [true, false, false],
+  );
+});
