@@ -185,7 +185,8 @@ function placeLabel(arrow: Arrow, placed: readonly LabelBox[]): LabelBox {
     const isFree = !placed.some((other) => boxesOverlap(box, other));
     // One width is the label itself, and the other is its clearance from the lane.
     const hasRoomToMove = distance + 2 * box.width < arrowWidth;
-    if (isFree || !hasRoomToMove) return box;
+    const isEmpty = box.width === 0;
+    if (isFree || isEmpty || !hasRoomToMove) return box;
     distance += box.width / 2;
   }
 }

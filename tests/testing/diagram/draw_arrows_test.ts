@@ -90,3 +90,8 @@ Deno.test("labels: one that would overlap moves along its arrow while there is r
   ]);
   assertEquals(placeLabels(FLAT, { fromY: 21, toY: 21 }), [158, 158]);
 });
+
+Deno.test("arrows: an empty label stays where another label covers it", () => {
+  const covering = { ...FLAT, fromX: 95 };
+  assertEquals(placeLabels(covering, { ...FLAT, label: "" }), [153, 158]);
+});
