@@ -50,9 +50,8 @@ export class MessageStyler {
 
   #chooseColour({ kind, answer }: Described, { code }: Body): string {
     if (kind === "error") {
-      // A definite error means that the request had no effect. A missing code
-      // becomes NaN, which counts as indefinite.
-      return isDefinite(Number(code)) ? REFUSED_COLOUR : FAILED_COLOUR;
+      const hadNoEffect = typeof code === "number" && isDefinite(code);
+      return hadNoEffect ? REFUSED_COLOUR : FAILED_COLOUR;
     }
     return answer === "no" ? REFUSED_COLOUR : this.#getOrAssignColour(kind);
   }

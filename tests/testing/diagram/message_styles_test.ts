@@ -36,3 +36,10 @@ Deno.test("styles: the palette starts over when it is used up", () => {
     COLOURS[0],
   );
 });
+
+Deno.test("styles: an error whose code is not a number is indefinite", () => {
+  for (const code of ["22", [22], true, null, undefined]) {
+    const { colour } = new MessageStyler({}).style({ type: "error", code });
+    assertEquals(colour, FAILED_COLOUR);
+  }
+});
