@@ -1,6 +1,7 @@
 /**
  * Lays out the bars along a node's lane: its pending RPCs, crashes and pauses.
  */
+import { getOrInsert } from "../../util/get_or_insert.ts";
 import type {
   FaultEvent,
   HealEvent,
@@ -9,6 +10,9 @@ import type {
 } from "../trace/known_event.ts";
 import type { Lanes } from "./lanes.ts";
 import type { Row } from "./rows.ts";
+
+/** The last column of bars. RPCs that find no free column share this one. */
+export const MAX_COLUMN_INDEX = 9;
 
 /** The outcome of an RPC, or "waiting" if the trace ends before it has one. */
 export type RpcState = RpcEndEvent["how"] | "waiting";
@@ -57,6 +61,8 @@ class BarTracker {
   readonly #lanes: Lanes;
   /** The pending RPCs, by node and `msg_id`. */
   readonly #pendingRpcs = new Map<string, OpenBar>();
+  /** For each node, the key of the latest RPC in each column. */
+  readonly #columnsByNode = new Map<string, string[]>();
   /** The active crashes and pauses, by the fault's id. */
   readonly #outages = new Map<number, OpenBar>();
   readonly #closedBars: Bar[] = [];
@@ -66,11 +72,12 @@ class BarTracker {
   }
 
   startRpc({ t: atMs, node, id: msgId }: RpcStartEvent, y: number): void {
-    this.#pendingRpcs.set(toRpcKey(node, msgId), {
+    const key = toRpcKey(node, msgId);
+    this.#pendingRpcs.set(key, {
       node,
       kind: "waiting",
       tooltip: `${node}: RPC ${msgId} waits from ${atMs} ms`,
-      column: this.#findFreeColumn(node),
+      column: this.#takeColumn(node, key),
       fromY: y,
     });
   }
@@ -109,13 +116,17 @@ class BarTracker {
     return this.#closedBars;
   }
 
-  #findFreeColumn(node: string): number {
-    const pending = [...this.#pendingRpcs.values()].filter((bar) =>
-      bar.node === node
-    );
-    const used = new Set(pending.map((bar) => bar.column));
+  /** Puts an RPC into its node's first free column, and returns that column. */
+  #takeColumn(node: string, rpcKey: string): number {
+    const keys = getOrInsert(this.#columnsByNode, node, () => []);
+    const isTaken = (column: number) => {
+      const key = keys[column];
+      // A restarted node may reuse a key in another column.
+      return key !== undefined && this.#pendingRpcs.get(key)?.column === column;
+    };
     let column = 0;
-    while (used.has(column)) column++;
+    while (column < MAX_COLUMN_INDEX && isTaken(column)) column++;
+    keys[column] = rpcKey;
     return column;
   }
 

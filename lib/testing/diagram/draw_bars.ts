@@ -3,7 +3,7 @@
  * or a pause, and a thin bar beside the lane shows a pending RPC. All sizes are
  * in px.
  */
-import type { Bar, RpcState } from "./bars.ts";
+import { type Bar, MAX_COLUMN_INDEX, type RpcState } from "./bars.ts";
 import { type Attributes, element, round, title } from "./svg.ts";
 
 /** The bar of a node that is down or paused. */
@@ -26,7 +26,6 @@ const OUTAGE_OPACITY = { crash: 0.6, pause: 0.3 };
 const MIN_HEIGHT = 1.5;
 /** The bars of concurrent RPCs lie side by side, in columns of this width. */
 const COLUMN_WIDTH = 5;
-const MAX_COLUMN_INDEX = 9;
 /**
  * The part of the gap between lanes that is reserved for outages and the first
  * column.

@@ -68,3 +68,11 @@ Deno.test("bars: there is none for other faults, or without a start, a lane or a
     [],
   );
 });
+
+Deno.test("bars: the search for a free column ends at the tenth", () => {
+  const rows = toRows(...Array.from({ length: 12 }, (_, id) => startRpc(id)));
+  assertEquals(
+    layOutBars(rows, layOutPair().lanes, 99).map(({ column }) => column),
+    [0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 9, 9],
+  );
+});
