@@ -108,10 +108,13 @@ function checkLastReads(history: readonly HistoryEntry[]): Finding[] {
   const reads = history.filter(isSuccessfulRead).filter(hasListResult);
   const finalReads = reads.filter(({ final }) => final);
   const lastReads = finalReads.length > 0 ? finalReads : reads.slice(-1);
-  const lastRead = lastReads.at(-1);
+  const lastReadBeganAtMs = lastReads.at(-1)?.invokedAt ?? -Infinity;
 
-  const adds = history.filter(({ f }) => f === "add")
-    .map((add) => requireOnlyIfKnown(add, lastRead, reads));
+  const adds = requireOnlyKnown(
+    history.filter(({ f }) => f === "add"),
+    reads,
+    lastReadBeganAtMs,
+  );
   const added = new Set(adds.map(({ value }) => value));
   const cleanedReads = lastReads.map((read) => toCleanFinalRead(read, added));
   const findings = checkSet([...adds, ...cleanedReads]);
@@ -127,17 +130,51 @@ function checkLastReads(history: readonly HistoryEntry[]): Finding[] {
 }
 
 /**
- * Marks an addition as acknowledged if it was known before the last read began,
- * so that `checkSet` requires its element. Any other becomes indeterminate.
+ * Marks the additions that were acknowledged or read before `timeMs` as
+ * acknowledged, so that `checkSet` requires their elements. The others become
+ * indeterminate.
  */
-function requireOnlyIfKnown(
-  add: HistoryEntry,
-  lastRead: SetRead | undefined,
+function requireOnlyKnown(
+  adds: readonly HistoryEntry[],
   reads: readonly SetRead[],
-): HistoryEntry {
-  const isRequired = lastRead !== undefined &&
-    wasKnownBefore(lastRead.invokedAt, add, reads);
-  return { ...add, status: isRequired ? "ok" : "info" };
+  timeMs: number,
+): HistoryEntry[] {
+  const wasAcknowledged = ({ status, completedAt }: HistoryEntry) =>
+    status === "ok" && completedAt < timeMs;
+  const lastReadAtMs = findLastReadTimes(
+    adds.filter((add) => !wasAcknowledged(add)),
+    reads.filter(({ completedAt }) => completedAt < timeMs),
+  );
+  return adds.map((add) => {
+    const readAtMs = lastReadAtMs.get(add.value);
+    // A read that ended before the addition began is no evidence of it.
+    const wasRead = readAtMs !== undefined && readAtMs > add.invokedAt;
+    return { ...add, status: wasAcknowledged(add) || wasRead ? "ok" : "info" };
+  });
+}
+
+/**
+ * Returns the end of the last read that contains each addition's element. Reads
+ * that ended before the first addition began are ignored.
+ */
+function findLastReadTimes(
+  adds: readonly HistoryEntry[],
+  reads: readonly SetRead[],
+): Map<unknown, number> {
+  const startMs = adds.reduce(
+    (min, add) => Math.min(min, add.invokedAt),
+    Infinity,
+  );
+  const missing = new Set(adds.map(({ value }) => value));
+  const times = new Map<unknown, number>();
+  const latestFirst = reads.toSorted((a, b) => b.completedAt - a.completedAt);
+  for (const { completedAt, result } of latestFirst) {
+    if (missing.size === 0 || completedAt <= startMs) break;
+    for (const element of result) {
+      if (missing.delete(element)) times.set(element, completedAt);
+    }
+  }
+  return times;
 }
 
 /** Copies a read as a final read without unknown or duplicate elements. */
@@ -149,22 +186,4 @@ function toCleanFinalRead(read: SetRead, added: ReadonlySet<unknown>): SetRead {
 
 function isSuccessfulRead({ f, status }: HistoryEntry): boolean {
   return f === "read" && status === "ok";
-}
-
-/**
- * Whether an addition was acknowledged, or its element was read, before
- * `timeMs`.
- */
-function wasKnownBefore(
-  timeMs: number,
-  add: HistoryEntry,
-  reads: readonly SetRead[],
-): boolean {
-  if (add.status === "ok" && add.completedAt < timeMs) return true;
-  return reads.some((read) => {
-    // A read that ended before the addition began is no evidence of it.
-    const isInWindow = add.invokedAt < read.completedAt &&
-      read.completedAt < timeMs;
-    return isInWindow && read.result.includes(add.value);
-  });
 }

@@ -82,3 +82,23 @@ Deno.test("set workloads: the summary names the nodes, and counts the additions"
     "all 2 nodes have all 2 messages",
   );
 });
+
+Deno.test("set workloads: a read is scanned once, however many additions have failed", () => {
+  let scanCount = 0;
+  const result = Object.defineProperty([1], 0, {
+    get() {
+      scanCount++;
+      return 1;
+    },
+  });
+  const failed = [2, 3, 4].map((value) => add(value, { status: "info" }));
+  const history = historyOf([
+    add(1),
+    ...failed,
+    { f: "read", result },
+    final(1),
+  ]);
+  scanCount = 0;
+  assertNoProblems(create("g-set").check(history));
+  assertEquals(scanCount, 1);
+});
