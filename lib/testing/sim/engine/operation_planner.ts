@@ -34,11 +34,14 @@ export interface PlannerParts extends SharedParts {
 export class OperationPlanner {
   readonly #parts: PlannerParts;
   readonly #slotUs: number;
+  /** The indexes in `onlyOperations`, if that option is set. */
+  readonly #selected: ReadonlySet<number> | undefined;
 
   constructor(parts: PlannerParts) {
-    const { durationMs, operations } = parts.options;
+    const { durationMs, operations, onlyOperations } = parts.options;
     this.#parts = parts;
     this.#slotUs = durationMs * 1000 / Math.max(1, operations);
+    this.#selected = onlyOperations && new Set(onlyOperations);
   }
 
   /**
@@ -63,15 +66,14 @@ export class OperationPlanner {
   }
 
   #schedule(index: number): void {
-    const { scheduler, random, targets, options } = this.#parts;
+    const { scheduler, random, targets } = this.#parts;
     // Draw random numbers even if `onlyOperations` excludes this operation, so
     // that the remaining operations don't change.
     const operation = this.#generate(index);
     const { node, clients } = random.pick(targets);
     const client = random.pick(clients);
     const atUs = this.#drawStartUs(index);
-    const { onlyOperations } = options;
-    if (onlyOperations && !onlyOperations.includes(index)) return;
+    if (this.#selected && !this.#selected.has(index)) return;
     scheduler.at(
       atUs,
       () => client.enqueue({ index, operation, node, final: false }),
