@@ -75,7 +75,8 @@ const SIMULATION_CHECKS: Checks<SimulationOptions> = {
   bytes: objectWithFields(BYTES_CHECKS),
   faults: checkFaults,
   needs: wholeNumber(1),
-  crashes: (value, name) => checkCrashes(value ?? "all", name), // allows `null`
+  // `null` is allowed for compatibility. It has the effect of "minority".
+  crashes: (value, name) => checkCrashes(value ?? "minority", name),
   recoveryMs: checkDuration,
   workload: orFunction(checkWorkload),
   topology: oneOf(TOPOLOGY_SHAPES),

@@ -45,7 +45,7 @@ export function checkFunction(value: unknown, name: string): void {
   );
 }
 
-/** Throws a `TypeError` unless an option is an object. */
+/** Throws a `TypeError` unless an option is an object. An array counts as one. */
 export function checkObject(
   value: unknown,
   name: string,

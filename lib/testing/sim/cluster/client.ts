@@ -27,7 +27,7 @@ export interface ClientWorld extends Scheduler {
   /** Allocates the history index for a follow-up of a completed operation. */
   allocateFollowUpIndex(entry: HistoryEntry): number;
   /** Called twice per operation: when it is sent, and when it ends. */
-  onHistoryEntry(entry: HistoryEntry): void;
+  onHistoryEntry(entry: HistoryEntry, stage: "sent" | "ended"): void;
   /** Reports a node's reply that Maelstrom would not accept. */
   reportViolation(
     check: string,
@@ -312,7 +312,7 @@ export class Client {
       noReplyReason: undefined,
     };
     this.#sentRequests.set(msgId, this.#inFlight);
-    this.#world.onHistoryEntry(entry);
+    this.#world.onHistoryEntry(entry, "sent");
     const deadlineUs = nowUs + Math.round(this.#timeouts.requestMs * 1000);
     this.#cancelTimeout = this.#world.schedule(deadlineUs, this.timeoutEvent);
     this.#world.sendRequest({
@@ -411,7 +411,7 @@ export class Client {
     if (followUpDepth < MAX_FOLLOW_UP_DEPTH) {
       this.#planFollowUps(entry, followUpDepth + 1);
     }
-    this.#world.onHistoryEntry(entry); // may call `enqueue`, which sends the next request
+    this.#world.onHistoryEntry(entry, "ended"); // may call `enqueue`, which sends the next request
     if (!this.isBusy) this.#sendNext();
   }
 

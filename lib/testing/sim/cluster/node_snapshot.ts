@@ -41,7 +41,7 @@ export interface NodeSnapshot {
   state: "up" | "slow" | "paused" | "down";
   /**
    * Whether the node has answered its set-up requests, such as `init`, since
-   * its process started.
+   * its process started. Always present: it is optional only for compatibility.
    */
   ready?: boolean;
   /** The number of times the node's process has started. */

@@ -156,7 +156,7 @@ export class ProcessObserver implements NodeObserver {
     this.#options = options;
     // Both are placeholders until `onStart` supplies the first `msg_id`.
     this.#oracle = this.#createOracle(0);
-    this.#sentLineReader = new SentLineReader(process.id);
+    this.#sentLineReader = new SentLineReader(process.id, 0);
   }
 
   /** The expected state of the node's RPCs. */

@@ -19,7 +19,7 @@ export class SentLineReader {
    * @param src The node's id.
    * @param firstMsgId The `msg_id` of the node's first message.
    */
-  constructor(src: string, firstMsgId = 0) {
+  constructor(src: string, firstMsgId: number) {
     this.#src = src;
     this.#nextMsgId = firstMsgId;
     this.#prefix = `{"src":${JSON.stringify(src)},"dest":"`;

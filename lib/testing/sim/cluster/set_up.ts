@@ -92,7 +92,7 @@ export class SetUp {
     world: SetUpWorld,
     nodeIds: readonly string[],
     workloadRequest: SendBody | undefined,
-    launch: LaunchInfo = {},
+    launch: LaunchInfo,
   ) {
     this.#world = world;
     for (const node of nodeIds) {

@@ -194,7 +194,10 @@ export class Clients {
         nowUs: () => scheduler.nowUs,
         schedule: (us, fn) => scheduler.schedule(us, fn),
         sendRequest: (message) => send(toEnvelope(message)),
-        onHistoryEntry: (entry) => this.#record(entry),
+        onHistoryEntry: (entry, stage) => {
+          if (stage === "sent") this.#onInvoked(entry);
+          else this.#onCompleted(entry);
+        },
         allocateFollowUpIndex: (entry) => {
           if (isLoad(entry)) this.#unfinishedLoadCount++;
           return this.#nextIndex++;
@@ -209,15 +212,6 @@ export class Clients {
     );
     this.#clients.set(id, client);
     return client;
-  }
-
-  /**
-   * Records an entry. Clients report each entry twice: when it is invoked, and
-   * when it ends.
-   */
-  #record(entry: HistoryEntry): void {
-    if (isPending(entry)) this.#onInvoked(entry);
-    else this.#onCompleted(entry);
   }
 
   #onInvoked(entry: HistoryEntry): void {
@@ -298,11 +292,6 @@ export class Clients {
       this.#extendRunUntilIdle(clients, atUs + delayUs, onIdle);
     });
   }
-}
-
-/** Whether an operation has neither a completion time nor an error, such as a timeout. */
-function isPending({ completedAt, error }: HistoryEntry): boolean {
-  return completedAt === Infinity && error === undefined;
 }
 
 /** Whether the workload derived an operation from the result of an earlier one. */

@@ -28,7 +28,10 @@ export class Recorder {
    *
    * @param onTrace Called with each line of the trace.
    */
-  constructor(scheduler: VirtualScheduler, onTrace?: (line: string) => void) {
+  constructor(
+    scheduler: VirtualScheduler,
+    onTrace: ((line: string) => void) | undefined,
+  ) {
     this.#scheduler = scheduler;
     this.#trace = new Trace(onTrace);
   }

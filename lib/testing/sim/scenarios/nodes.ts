@@ -68,15 +68,27 @@ export function txnListAppendProxy(node: Node<TxnListAppendProtocol>): void {
     let completedTxn: ListAppendOperation[] = [];
     await database.update("lists", (storedLists = []) => {
       const lists = new Map(storedLists);
-      completedTxn = body.txn.map(([action, key, value]) => {
-        // "r" reads a whole list. The only other action appends to one.
-        const list = lists.get(key);
-        if (action === "r") return [action, key, list ?? null];
-        lists.set(key, [...list ?? [], value]);
-        return [action, key, value];
-      });
+      completedTxn = applyTransaction(body.txn, lists);
       return [...lists];
     }, limits);
     return { txn: completedTxn };
   });
+}
+
+/** Applies a transaction to `lists`, and returns it with the results of its reads. */
+function applyTransaction(
+  txn: readonly ListAppendOperation[],
+  lists: Map<unknown, unknown[]>,
+): ListAppendOperation[] {
+  const completed: ListAppendOperation[] = [];
+  for (const [action, key, value] of txn) {
+    const list = lists.get(key);
+    if (action === "r") {
+      completed.push([action, key, list ?? null]);
+    } else {
+      lists.set(key, [...list ?? [], value]);
+      completed.push([action, key, value]);
+    }
+  }
+  return completed;
 }

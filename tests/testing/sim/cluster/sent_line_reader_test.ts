@@ -31,14 +31,14 @@ Deno.test("SentLineReader: parses replies, escaped receivers and other layouts",
   ];
   for (const sent of lines) {
     assertEquals(
-      new SentLineReader("n0").read(sent)?.message,
+      new SentLineReader("n0", 0).read(sent)?.message,
       JSON.parse(sent),
     );
   }
 });
 
 Deno.test("SentLineReader: rejects an invalid line, which uses up no id", () => {
-  const reader = new SentLineReader("n0");
+  const reader = new SentLineReader("n0", 0);
   const lines = [
     "{",
     "{}",
@@ -52,7 +52,7 @@ Deno.test("SentLineReader: rejects an invalid line, which uses up no id", () => 
 });
 
 Deno.test("SentLineReader: can accept ids out of order", () => {
-  const reader = new SentLineReader("n0");
+  const reader = new SentLineReader("n0", 0);
   reader.acceptAnyId();
   assert(reader.read(line({ msg_id: 5 })));
 });

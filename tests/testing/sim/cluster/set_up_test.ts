@@ -18,6 +18,7 @@ function start({ paused = "" } = {}) {
     },
     ["n0", "n1"],
     { type: "topology" },
+    {},
   );
   setUp.onProcessStart("n0");
   setUp.onProcessStart("n1");
