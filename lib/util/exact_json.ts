@@ -12,16 +12,18 @@ const MANY_DIGITS = new RegExp("\\d".repeat(16)); // ten times as fast as \d{16}
 const WHOLE_FLOAT = /\d(?:\.0+(?!\d)|[eE][-+\d])/;
 
 /**
- * The closing quote is optional. Otherwise, an unterminated string would be
- * scanned again from each escaped quote in it, which takes quadratic time.
+ * Matches a string up to the first quote after an even number of backslashes.
+ * The repetition is lazy, because a greedy one overflows the stack after a few
+ * million escapes. An unterminated string extends to the end of the text, so that
+ * it isn't scanned again from each escaped quote.
  */
-const STRING = /"[^"\\]*(?:\\.[^"\\]*)*"?/;
+export const JSON_STRING: RegExp = /"[^]*?(?:(?<!\\)(?:\\\\)*"|$)/;
 const NUMBER = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/;
 /**
  * Matches a string, a number or a brace. Strings are matched whole, so that the
  * digits and braces inside them are skipped.
  */
-const TOKEN = new RegExp(`${STRING.source}|${NUMBER.source}|[{}]`, "g");
+const TOKEN = new RegExp(`${JSON_STRING.source}|${NUMBER.source}|[{}]`, "g");
 const INTEGER = /^-?\d+$/;
 
 /**

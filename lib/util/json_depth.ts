@@ -2,6 +2,7 @@
  * Limits the nesting depth of JSON. Gyre compares and prints values recursively, so
  * unlimited nesting could overflow the stack.
  */
+import { JSON_STRING } from "./exact_json.ts";
 
 /** The maximum nesting depth. A message's envelope and body use two of the levels. */
 export const MAX_DEPTH = 1000;
@@ -10,7 +11,7 @@ export const TOO_DEEP_DESCRIPTION: string =
   `JSON that is nested more than ${MAX_DEPTH} levels deep`;
 
 /** Matches a string literal (possibly unterminated), a bracket or a brace. */
-const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"?|[[\]{}]/g;
+const TOKEN = new RegExp(String.raw`${JSON_STRING.source}|[[\]{}]`, "g");
 
 /**
  * Whether JSON is nested deeper than {@linkcode MAX_DEPTH}. The JSON need not be

@@ -56,3 +56,8 @@ Deno.test("parseExact: a number is no key, even if it needs exact parsing", () =
     assertThrows(() => parseExact(text), SyntaxError);
   }
 });
+
+Deno.test("parseExact: a string may have millions of escapes", () => {
+  const json = `["${"\\n".repeat(4_000_000)}",1.0]`;
+  assertEquals(stringifyExact(parseExact(json)).slice(-5), ",1.0]");
+});

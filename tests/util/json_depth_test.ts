@@ -17,3 +17,8 @@ Deno.test("depth: the limit counts lists and objects that are open at once", () 
 Deno.test("depth: brackets in a string don't count", () => {
   assertEquals(isTooDeep(JSON.stringify([`"${nested(2 * MAX_DEPTH)}`])), false);
 });
+
+Deno.test("depth: a string may have millions of escapes", () => {
+  const text = "[".repeat(MAX_DEPTH + 1) + "\n".repeat(4_000_000);
+  assertEquals(isTooDeep(JSON.stringify([text])), false);
+});
