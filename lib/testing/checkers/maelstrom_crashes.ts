@@ -1,6 +1,6 @@
 /** Finds results that are valid, but would crash Maelstrom's own checkers. */
 import { canonical } from "../../util/canonical.ts";
-import { WholeFloat } from "../../util/whole_float.ts";
+import { isNumber } from "../../util/is_number.ts";
 import { type Problem, problem, toFindings } from "./finding.ts";
 import type { Finding, HistoryEntry } from "./history.ts";
 import {
@@ -96,9 +96,7 @@ function compareLists(
  */
 function toScalar(value: unknown): string | number | boolean | undefined {
   if (typeof value === "string" || typeof value === "boolean") return value;
-  const isNumeric = typeof value === "number" || typeof value === "bigint" ||
-    value instanceof WholeFloat;
-  return isNumeric ? Number(value) : undefined;
+  return isNumber(value) ? Number(value) : undefined;
 }
 
 /** Checks that the offsets of all logs fit into Maelstrom's memory. */

@@ -2,6 +2,7 @@
 import { canonical } from "../../util/canonical.ts";
 import type { Facts } from "../checkers/facts.ts";
 import type { Body } from "../../core/rpc/message.ts";
+import { isNumber } from "../../util/is_number.ts";
 import { isObject } from "../../util/is_object.ts";
 import { excerpt } from "../../util/shorten.ts";
 
@@ -58,7 +59,7 @@ const TYPE_PREDICATES: Readonly<
   any: () => true,
   boolean: (value) => typeof value === "boolean",
   integer: (value) => Number.isInteger(value) || typeof value === "bigint",
-  number: (value) => typeof value === "number",
+  number: isNumber,
   string: (value) => typeof value === "string",
 };
 

@@ -1,6 +1,7 @@
 /** Reads a line of a node's output as Maelstrom does. */
 import type { Message } from "../../core/rpc/message.ts";
 import { firstObject, tryParseExact } from "../../util/exact_json.ts";
+import { isObject } from "../../util/is_object.ts";
 import { isTooDeep, TOO_DEEP_DESCRIPTION } from "../../util/json_depth.ts";
 
 /** The message in a line, and the text after it, which Maelstrom ignores. Or the reason why it rejects the line. */
@@ -54,11 +55,6 @@ function problemWith(message: Record<string, unknown>): string | undefined {
   return isObject(body) || isEmpty
     ? undefined
     : "a message whose 'body' is not an object";
-}
-
-function isObject(value: unknown): value is Record<string, unknown> {
-  return typeof value === "object" && value !== null &&
-    Object.getPrototypeOf(value) === Object.prototype;
 }
 
 /** Describes a line that is not JSON. */

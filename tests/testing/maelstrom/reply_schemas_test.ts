@@ -33,6 +33,7 @@ import {
   uniqueIdsWorkload,
   type Workload,
 } from "../../../lib/testing/sim/mod.ts";
+import { parseExact } from "../../../lib/util/exact_json.ts";
 
 type Fields = Record<string, unknown>;
 
@@ -262,4 +263,15 @@ Deno.test("every item of a map, a list and a tuple is checked, not only the firs
     findSchemaErrors({ type: "ok", value }, { value: schema }),
     `'value.b[1][1]' must be an integer, got "2"`,
   );
+});
+
+Deno.test("every JSON number is a number and no object, however it is written", () => {
+  for (const json of ["1", "1.5", "1.0", "9007199254740993"]) {
+    const body = { type: "ok", value: parseExact(json) };
+    assertEquals(findSchemaErrors(body, { value: "number" }), undefined);
+    assertEquals(
+      findSchemaErrors(body, { value: { mapOf: "integer" } }),
+      `'value' must be an object of integer, got ${json}`,
+    );
+  }
 });

@@ -8,7 +8,6 @@ import type { Body } from "../../../core/rpc/message.ts";
 import { canonical } from "../../../util/canonical.ts";
 import { ErrorCode } from "../../../util/errors.ts";
 import { isObject } from "../../../util/is_object.ts";
-import { WholeFloat } from "../../../util/whole_float.ts";
 
 /** The types of requests that key-value stores answer. */
 export const KV_TYPES: ReadonlySet<string> = new Set(["read", "write", "cas"]);
@@ -75,8 +74,7 @@ function isTruthy(value: unknown): boolean {
 /** Formats a JSON value like Clojure's `pr-str`, which Maelstrom's error texts use. */
 function toEdn(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map(toEdn).join(" ")}]`;
-  // A `WholeFloat` is an object, but represents a number such as 1.0.
-  if (isObject(value) && !(value instanceof WholeFloat)) {
+  if (isObject(value)) {
     const entries = Object.entries(value)
       .map(([key, field]) => `${toEdn(key)} ${toEdn(field)}`);
     return `{${entries.join(", ")}}`;
