@@ -22,8 +22,11 @@ type Log = NonNullable<NodeOptions["log"]>;
 /** Characters that could start a new line or control a terminal. */
 // deno-lint-ignore no-control-regex
 const CONTROL_CHARACTERS = /[\x00-\x1f\x7f-\x9f\u2028\u2029]/g;
-/** A line break, with the white space around it. */
-const LINE_BREAK = /\s*[\r\n]+\s*/g;
+/**
+ * A line break, with the white space around it. The lookbehind tries each run of
+ * white space only once; without it, a long run would take quadratic time.
+ */
+const LINE_BREAK = /(?<!\s)\s*[\r\n]\s*/g;
 /** The default log output. */
 const stderr: Output = {
   write: async (bytes) => (await currentProcess()).stderr.write(bytes),
@@ -35,8 +38,8 @@ const MAX_FLUSH_MS = 1000;
 
 /**
  * Creates a log on stderr, with one line per entry. It never blocks the node: if
- * nobody reads stderr, it keeps up to 1 MiB, drops further lines, and later logs
- * the number of dropped lines.
+ * nobody reads stderr, it keeps up to 1 MiB and drops further lines. The next
+ * line that fits is preceded by the number of dropped lines.
  *
  * @example
  * ```ts

@@ -987,6 +987,15 @@ Deno.test("stderrLog escapes control characters in the text and the node's name"
   ]);
 });
 
+Deno.test("stderrLog replaces only white space that has a line break, in linear time", async () => {
+  const output = new Sink();
+  const { log, flush } = stderrLog("info", () => "n1", output);
+  const padding = " ".repeat(1_000_000); // quadratic work would take many minutes
+  log("info", `a${padding}b \r\n \n c\rd`);
+  await flush();
+  assert(output.writes.join("") === `n1 info: a${padding}b | c | d\n`);
+});
+
 Deno.test("stderrLog filters by level, joins lines, and counts the lines dropped while stderr is blocked", async () => {
   const output = new Sink();
   const { log, flush } = stderrLog("info", () => "gyre n1", output);
