@@ -47,12 +47,14 @@ export interface Workload {
    * Generates an operation. If the implementation declares the `client`
    * parameter, it is called just before the client sends each operation.
    * Otherwise all operations are generated in advance. The test is
-   * `generate.length`, so don't use default values or rest parameters.
+   * `generate.length`, so don't use default values or rest parameters, and give
+   * a wrapper as many parameters as the function that it wraps.
    *
    * @param index The operation's number, from 0.
    * @param nodes The nodes' ids.
-   * @param client The client that will send the operation. Always present in a
-   * simulation.
+   * @param client The client that will send the operation. An implementation
+   * that declares this parameter always gets it. It is optional so that a
+   * wrapper can call an implementation that doesn't.
    */
   generate(
     random: Random,
@@ -117,7 +119,9 @@ export interface Workload {
    * Returns the final operations. They are sent to every node in order, once
    * the nodes have had time to recover from all faults.
    *
-   * @param history All operations so far. Always present in a simulation.
+   * @param history All operations so far. Gyre always passes it. It is optional
+   * because users' workloads may wrap another and call its `final()` without an
+   * argument, which stands for an empty history.
    */
   final?(history?: readonly HistoryEntry[]): Operation[];
   /**
