@@ -1,15 +1,14 @@
 /** Maelstrom's error codes, and the error class that carries them. */
 import { CallForm, OPTIONS, type ParameterKind, STRING } from "./call_form.ts";
 
+// Keep each code's doc comment on one line. `deno pack` puts the comment between
+// `readonly` and the name, where TypeScript allows no line break.
 /**
  * The error codes of Maelstrom's protocol (`doc/protocol.md`). A definite error
  * means that the operation did not happen and never will. After an indefinite
  * error, the outcome is unknown. Codes 1000 and above are free for your own use.
  */
 export const ErrorCode = {
-  // Keep each doc comment on one line. `deno pack` puts it between `readonly` and
-  // the name, where TypeScript allows no line break.
-
   /** The operation could not be completed in time. Indefinite. */
   timeout: 0,
   /** The receiver does not exist. Definite. */
