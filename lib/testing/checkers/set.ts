@@ -109,7 +109,7 @@ class ReadChecker {
   readonly #requiredElements: readonly string[];
   /** The additions that may have happened, by element. */
   readonly #addsByElement: ReadonlyMap<string, HistoryEntry[]>;
-  readonly #refusedAdds: readonly HistoryEntry[];
+  readonly #refusedAddsByElement: ReadonlyMap<string, NonEmpty<HistoryEntry>>;
   readonly #ownWrites: OwnWritesIndex | undefined;
   readonly #differ = new ReadDiffer();
   /** The reads checked so far that contain an element which no client had sent. */
@@ -122,8 +122,8 @@ class ReadChecker {
   ) {
     const adds = possibleAdds(history);
     this.#requiredElements = required;
-    this.#addsByElement = groupBy(adds, ({ value }) => canonical(value));
-    this.#refusedAdds = refusedAdds(history);
+    this.#addsByElement = groupByElement(adds);
+    this.#refusedAddsByElement = groupByElement(refusedAdds(history));
     if (ownWrites) {
       this.#ownWrites = {
         confirmedByProcess: confirmedByProcess(adds),
@@ -197,9 +197,7 @@ class ReadChecker {
 
   #explainUnsent(element: string): string {
     if (this.#addsByElement.has(element)) return "no client sent before";
-    const add = this.#refusedAdds.find(({ value }) =>
-      canonical(value) === element
-    );
+    const add = this.#refusedAddsByElement.get(element)?.[0];
     if (add === undefined) return "no client sent";
     return `${add.node} had refused with error ${add.error}`;
   }
@@ -259,6 +257,12 @@ class ReadChecker {
     const values = [parseCanonical(forgotten)];
     return readProblem("stale-read", [read, earlierRead], text, values);
   }
+}
+
+function groupByElement(
+  adds: readonly HistoryEntry[],
+): Map<string, NonEmpty<HistoryEntry>> {
+  return groupBy(adds, ({ value }) => canonical(value));
 }
 
 /** Returns a read's elements as canonical JSON, or none if its result is malformed. */

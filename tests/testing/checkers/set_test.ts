@@ -72,6 +72,19 @@ Deno.test("set: an element must have been sent by the end of the read, and not r
   );
 });
 
+Deno.test("set: a refused element is serialized once, however many reads return it", () => {
+  let serializationCount = 0;
+  const value = {
+    toJSON() {
+      serializationCount++;
+      return 1;
+    },
+  };
+  const reads = [read([1]), read([1]), read([1])];
+  const findings = check([{ f: "add", value, status: "fail" }, ...reads]);
+  assertEquals([findings.length, serializationCount], [3, 1]);
+});
+
 Deno.test("set: five lost elements are listed in full", () => {
   assertProblems(
     check([...[1, 2, 3, 4, 5].map((value) => add(value)), final([])]),
