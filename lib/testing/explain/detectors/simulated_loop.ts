@@ -20,35 +20,35 @@ const MIN_ROUNDS = 3;
 
 /**
  * Returns the first loop that a message completes, among the first {@linkcode
- * MAX_SEARCHED_MESSAGES} of `messages`.
+ * MAX_SEARCHED_MESSAGES} of `messages`. To rule out periodic gossip, which also
+ * repeats messages, the chain of copies must start with a client request, and
+ * each node must forward the message the instant it arrives.
  */
 export function findSimulatedLoop(
   messages: readonly TracedMessage[],
   table: MessageTable,
 ): ForwardingLoop | undefined {
-  const contentOf = (message: TracedMessage) => table.contentOf(message);
+  // A chain that a timer started may be thousands of copies long. Tracing all
+  // of it for each copy would take quadratic time.
+  const deadEnds = new Set<TracedMessage>();
   for (const message of messages.slice(0, MAX_SEARCHED_MESSAGES)) {
-    const loop = findLoopEndingIn(message, table, contentOf);
+    if (!isInternal(message) || isReply(message)) continue;
+    const earlierCopies = traceBackToClient(message, table, deadEnds);
+    if (earlierCopies === undefined) {
+      deadEnds.add(message);
+      continue;
+    }
+    const loop = findLoopEndingIn(message, earlierCopies);
     if (loop) return loop;
   }
   return undefined;
 }
 
-/**
- * Returns the loop that `last` completes, if any. To rule out periodic
- * gossip, which also repeats messages, the chain must start with a client
- * request, and each node must forward the message the instant it arrives.
- *
- * @param contentOf Returns a key that is equal for all copies of a message.
- */
-export function findLoopEndingIn(
+/** Returns the loop that `last` completes, given the copies that led to it. */
+function findLoopEndingIn(
   last: TracedMessage,
-  table: MessageTable,
-  contentOf: (message: TracedMessage) => string,
+  earlierCopies: readonly TracedMessage[],
 ): ForwardingLoop | undefined {
-  if (!isInternal(last) || isReply(last)) return undefined;
-  const earlierCopies = traceBackToClient(last, table, contentOf);
-  if (earlierCopies === undefined) return undefined;
   // Count rounds from the sender of `last`. Each earlier copy that this node
   // sent has since come back to it, and `last` starts the next round.
   const startsRound = ({ src }: TracedMessage) => src === last.src;
@@ -71,21 +71,23 @@ export function findLoopEndingIn(
  * Returns the chain of copies that led to `last`, oldest first. Returns
  * `undefined` unless the chain starts with a client request and every copy was
  * forwarded without delay.
+ *
+ * @param deadEnds The messages that are known to have no such chain.
  */
 function traceBackToClient(
   last: TracedMessage,
   table: MessageTable,
-  contentOf: (message: TracedMessage) => string,
+  deadEnds: ReadonlySet<TracedMessage>,
 ): TracedMessage[] | undefined {
   const earlierCopies: TracedMessage[] = [];
   let copy = last;
   while (true) {
     const input = table.lastInputBefore(copy);
-    if (input === undefined) return undefined;
+    if (input === undefined || deadEnds.has(input)) return undefined;
     const wasDelayed = input.arrivedMs < copy.sentMs;
     if (wasDelayed) return undefined;
     if (isClient(input.src)) return earlierCopies;
-    if (contentOf(input) !== contentOf(last)) return undefined;
+    if (table.contentOf(input) !== table.contentOf(last)) return undefined;
     earlierCopies.unshift(input);
     copy = input;
   }

@@ -3,8 +3,7 @@ import {
   findProgramFlood,
   findSimulatedFlood,
 } from "../../../../lib/testing/explain/detectors/storm.ts";
-import { findLoopEndingIn } from "../../../../lib/testing/explain/detectors/simulated_loop.ts";
-import { toExactContentKey } from "../../../../lib/testing/explain/messages/relevance.ts";
+import { findSimulatedLoop } from "../../../../lib/testing/explain/detectors/simulated_loop.ts";
 import { timeOut } from "./timeout.ts";
 import { errorBody, play, present, Run, tell, upTo } from "../scripted_run.ts";
 
@@ -138,12 +137,24 @@ Deno.test("a simulated circle marks one round, its repeat and the client's reque
 Deno.test("a simulated circle needs four rounds of the same request, without a pause", () => {
   function hasCircle(run: Run): boolean {
     const table = run.table();
-    return table.messages.some((message) =>
-      findLoopEndingIn(message, table, toExactContentKey)
-    );
+    return findSimulatedLoop(table.messages, table) !== undefined;
   }
   assertEquals([6, 7].filter((count) => hasCircle(bounce(count))), [7]);
-  assert(!hasCircle(bounce(7, (hops) => ({ hops }))));
+  assert(!hasCircle(bounce(7, (i) => ({ type: `hop_${i}` }))));
   assert(!hasCircle(bounce(7, () => ({ in_reply_to: 1 }))));
   assert(!hasCircle(bounce(7, undefined, 1)));
+});
+
+Deno.test("the search for a simulated circle takes linear time if no client started the chain", () => {
+  const run = new Run();
+  for (const i of upTo(100)) run.send(`n${i % 2}`, `n${1 - i % 2}`);
+  const table = run.table();
+  const lastInputBefore = table.lastInputBefore.bind(table);
+  let stepCount = 0;
+  table.lastInputBefore = (output) => {
+    stepCount++;
+    return lastInputBefore(output);
+  };
+  assertEquals(findSimulatedLoop(table.messages, table), undefined);
+  assertEquals(stepCount, 100);
 });
