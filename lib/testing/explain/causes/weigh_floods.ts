@@ -2,7 +2,9 @@
  * Decides whether a flood of messages caused a run's failure or only coincided
  * with it.
  */
+import { isObject } from "../../../util/is_object.ts";
 import type { HistoryEntry } from "../../checkers/history.ts";
+import { requestedOperations } from "../../checkers/txn/operations.ts";
 import type { Assessment } from "../detectors/cause.ts";
 import type { ForwardingLoop, Storm } from "../detectors/flood.ts";
 import { isStore, type TracedMessage } from "../messages/message.ts";
@@ -81,10 +83,16 @@ function concernsProblem(message: TracedMessage, subject: Subject): boolean {
   );
 }
 
-/**
- * Whether an operation uses the named key. An operation on several logs lists
- * its keys in `value`, as in `{ "7": 0 }`.
- */
-function usesKey({ key, value }: HistoryEntry, name: string): boolean {
-  return `${key}` === name || Object.hasOwn(value ?? {}, name);
+function usesKey(operation: HistoryEntry, name: string): boolean {
+  return listKeys(operation).some((key) => `${key}` === name);
+}
+
+/** Returns the keys of the registers, lists or logs that an operation uses. */
+function listKeys(operation: HistoryEntry): unknown[] {
+  const { f, key, value } = operation;
+  if (f === "txn") return requestedOperations(operation).map(([, key]) => key);
+  // A request for committed offsets lists its logs, as in `["7"]`.
+  if (f === "committed" && Array.isArray(value)) return value;
+  // A poll or a commit maps its logs to offsets, as in `{ "7": 0 }`.
+  return isObject(value) ? [key, ...Object.keys(value)] : [key];
 }

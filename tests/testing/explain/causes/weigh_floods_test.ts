@@ -68,6 +68,21 @@ Deno.test("requests to a store concern the operations on the key that they name"
   ]);
 });
 
+Deno.test("a position in an operation's list is not one of its keys", () => {
+  function concernsKey1(failed: Partial<HistoryEntry>): boolean {
+    const run = new Run();
+    run.send("n0", "lin-kv", { key: "log-1" });
+    run.operation({ f: "cas", unanswered: "timeout", ...failed });
+    const [, storm] = judge(run.subject());
+    return storm === "cause";
+  }
+  assert(!concernsKey1({ key: 3, value: [4, 5] }));
+  assert(!concernsKey1({ f: "committed", value: ["4", "5"] }));
+  assert(!concernsKey1({ f: "txn", value: [["w", 4, 1], ["r", 5, null]] }));
+  assert(concernsKey1({ f: "committed", value: ["1"] }));
+  assert(concernsKey1({ f: "txn", value: [["r", 1, null]] }));
+});
+
 Deno.test("a storm explains a failed set-up only if its requests fail", () => {
   const inSetUp = (reply: object) =>
     judge(
