@@ -1,25 +1,35 @@
 /** Collects problems by check, and converts them into findings. */
 import { getOrInsert } from "../../../util/get_or_insert.ts";
+import type { Anomaly } from "../consistency.ts";
 import { type Problem, toFindings } from "../finding.ts";
 import type { Finding } from "../history.ts";
 
+/** The name of a check of transactions. */
+type CheckName =
+  | Anomaly
+  | "shape"
+  | "duplicates"
+  | "unwritten"
+  | "own-writes"
+  | "monotonic";
+
 /** The enabled checks of a history, and the problems that each has found. */
 export class Checklist {
-  readonly #problemsByCheck = new Map<string, Problem[]>();
+  readonly #problemsByCheck = new Map<CheckName, Problem[]>();
 
   /** Enables checks. They are reported in the order in which they were first enabled. */
-  enable(...checks: readonly string[]): void {
+  enable(...checks: readonly CheckName[]): void {
     for (const check of checks) {
       getOrInsert(this.#problemsByCheck, check, () => []);
     }
   }
 
   /** Records a problem. It is ignored if its check is not enabled. */
-  add(check: string, problem: Problem): void {
+  add(check: CheckName, problem: Problem): void {
     this.#problemsByCheck.get(check)?.push(problem);
   }
 
-  addAll(check: string, problems: Iterable<Problem>): void {
+  addAll(check: CheckName, problems: Iterable<Problem>): void {
     for (const problem of problems) this.add(check, problem);
   }
 

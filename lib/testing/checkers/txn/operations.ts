@@ -6,7 +6,11 @@ import type { HistoryEntry, Operation } from "../history.ts";
  * A read ("r"), a write ("w") or an "append". In a request, the value of a read
  * is `null`.
  */
-export type TxnOperation = readonly [f: string, key: unknown, value: unknown];
+export type TxnOperation = readonly [
+  f: "r" | "w" | "append",
+  key: unknown,
+  value: unknown,
+];
 
 /** A write or an append. Its key and value are canonical JSON. */
 export interface Write {

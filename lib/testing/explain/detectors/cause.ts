@@ -161,7 +161,9 @@ export interface LateInput extends Evidence {
 export interface KeptCallback extends Evidence {
   kind: "kept-callback";
   /** The RPC, and its reply if the reply preceded the client's query. */
-  messages: readonly [rpc: TracedMessage, ...reply: TracedMessage[]];
+  messages:
+    | readonly [rpc: TracedMessage]
+    | readonly [rpc: TracedMessage, reply: TracedMessage];
   /** The time from the RPC to the client's query. */
   ms: number;
   /** False if the node may have kept an earlier RPC's callback instead. */

@@ -1,5 +1,5 @@
 /** Follows a client's request that got no reply, to find where it got stuck. */
-import { lastItem, type NonEmpty } from "../../../util/non_empty.ts";
+import { lastItem } from "../../../util/non_empty.ts";
 import {
   hasArrived,
   isClient,
@@ -18,7 +18,10 @@ import type { PlainCause } from "./cause.ts";
 const MAX_FAILED_RPCS = 10;
 
 /** A request, followed by its reply if it has one. */
-type Exchange = NonEmpty<TracedMessage>;
+type Exchange = [request: TracedMessage] | [
+  request: TracedMessage,
+  reply: TracedMessage,
+];
 
 /** The network lost the request or its reply. */
 interface Undelivered extends PlainCause {

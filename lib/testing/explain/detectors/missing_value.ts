@@ -40,7 +40,9 @@ interface ValueEvidence extends Omit<ValueCause, "kind" | "messages"> {
    * The operation that added the value. If the checker reported a different
    * node's read, the second element is `node`'s own read.
    */
-  operations: readonly [addition: HistoryEntry, ...read: HistoryEntry[]];
+  operations:
+    | readonly [addition: HistoryEntry]
+    | readonly [addition: HistoryEntry, read: HistoryEntry];
 }
 
 /** The value was sent to the node. `messages` holds the relevant carriers. */

@@ -13,11 +13,13 @@ type StoredVersion = NonNullable<StoreCause["latest"]>;
 export interface Overwrite extends StoreCause {
   kind: "overwrite";
   /** `readReply` is present if the write was based on an outdated read. */
-  messages: readonly [
-    write: TracedMessage,
-    replacedWrite: TracedMessage,
-    ...readReply: TracedMessage[],
-  ];
+  messages:
+    | readonly [write: TracedMessage, replacedWrite: TracedMessage]
+    | readonly [
+      write: TracedMessage,
+      replacedWrite: TracedMessage,
+      readReply: TracedMessage,
+    ];
   latest: StoredVersion;
 }
 

@@ -269,11 +269,13 @@ function storesCollection({ value }: Access): boolean {
   return isCollection(decode(value));
 }
 
-/** Whether the node wrote the key without reading it first. */
-function isBlindWrite(cause: Overwrite): boolean {
-  // After a read of a missing key, `seen` is present but `undefined`.
-  const hasSeenVersion = Object.hasOwn(cause, "seen");
-  return !hasSeenVersion;
+/**
+ * Whether the node wrote the key without reading it first. A `cas` is never
+ * blind, because it names the value that it expects.
+ */
+function isBlindWrite({ messages }: Overwrite): boolean {
+  const [write, _replacedWrite, readReply] = messages;
+  return write.body.type !== "cas" && readReply === undefined;
 }
 
 function chooseRemedy(cause: Overwrite): Remedy | undefined {
@@ -299,6 +301,7 @@ function toOverwriteAfterRead(
   readReply: TracedMessage,
 ): Overwrite {
   const cause = toOverwrite(replacement);
+  const [write, replacedWrite] = cause.messages;
   const seen = readReply.body["value"];
-  return { ...cause, seen, messages: [...cause.messages, readReply] };
+  return { ...cause, seen, messages: [write, replacedWrite, readReply] };
 }
