@@ -2,6 +2,7 @@
  * The checker for counters. A "final read" is sent at the end of a run, after the nodes
  * have recovered from all faults. A "process" is a node between two of its restarts.
  */
+import { isSafeInteger } from "../../util/is_integer.ts";
 import { isNonEmpty, type NonEmpty } from "../../util/non_empty.ts";
 import { plural } from "../../util/plural.ts";
 import { deltaOf, MAX_SUMS, possibleSums } from "./counter_sums.ts";
@@ -181,10 +182,6 @@ class ReadChecker {
     }
     return contradictionProblem("wrong-sum", [read], fact, [least, greatest]);
   }
-}
-
-function isSafeInteger(value: unknown): value is number {
-  return Number.isSafeInteger(value);
 }
 
 /** Creates the problem that a read, the first of `entries`, contradicts a fact. */

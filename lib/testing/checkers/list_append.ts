@@ -75,8 +75,8 @@ export interface ListAppendOptions {
  * A transaction without a reply (`info`) may have committed at any time after its
  * request, or never. It counts as committed if one of its elements was read.
  *
- * Elements that were never read come last in their list, in an unknown order. The
- * checker can miss an anomaly only if it involves such elements.
+ * Elements that were never read come last in their list, in an unknown order, so the
+ * checker can miss an anomaly that involves them.
  *
  * @param history The `txn` operations.
  * @param options The guarantees to check.

@@ -5,7 +5,9 @@ import type { TracedMessage } from "../messages/message.ts";
 
 /**
  * A message sent within this time of an input is considered a reaction to that
- * input rather than to a timer.
+ * input rather than to a timer. This is tighter than `REACTION_MS`, which must
+ * cover even a slow reaction: here, timing is the evidence, and a longer time
+ * would let more ticks of a timer pass for reactions.
  */
 const MAX_REACTION_DELAY_MS = 20;
 /**

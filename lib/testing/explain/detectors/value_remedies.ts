@@ -112,10 +112,13 @@ function remedyForGivingUp(
     MAX_BACKOFF_FACTOR * longestGapMs,
   );
   if (readMs - lastTry.sentMs < maxPlausibleWaitMs) return undefined;
+  const triesOfLastType = tries.filter(({ body }) =>
+    body.type === lastTry.body.type
+  );
   return {
     kind: "keep-repeating",
     node: lastTry.src,
-    tries: tries.filter(({ body }) => body.type === lastTry.body.type).length,
+    tries: triesOfLastType.length,
     followsOtherReply: isFollowedByOtherReply(lastTry, longestGapMs, table),
   };
 }

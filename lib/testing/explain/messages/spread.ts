@@ -1,4 +1,5 @@
 /** Traces how each value that a client added to a set spread to all nodes. */
+import { roundToMicroseconds } from "../../checkers/propagation.ts";
 import type { MessageTable } from "./table.ts";
 
 /** The arrival time of a value that didn't reach a node. */
@@ -77,9 +78,4 @@ function findRoute(
   const startMs = reachedMs(firstNode);
   const totalMs = roundToMicroseconds(reachedMs(lastNode) - startMs);
   return { value, startMs, totalMs, hops };
-}
-
-/** Removes floating-point error from a difference of times. Returns ms. */
-function roundToMicroseconds(ms: number): number {
-  return Math.round(ms * 1000) / 1000;
 }

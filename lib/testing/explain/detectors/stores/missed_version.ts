@@ -48,10 +48,12 @@ export function explainsProblem(
   // which would mistake the entries for counters.
   if (holdsEntries(missed)) return dropsInvolvedValue(miss, subject);
 
-  // Two operations got the same id or offset.
+  // Equal results suggest a duplicate id or offset. The problem's `kind` doesn't
+  // settle this, because two sends with one offset count as a "disagreement".
   const [result, otherResult] = operations.map((entry) => entry.result);
-  const isDuplicate = result !== undefined && result === otherResult;
-  if (isDuplicate) return mayExplainDuplicate(miss, Number(result));
+  const hasResult = result !== undefined && result !== null;
+  const isDuplicate = hasResult && result === otherResult;
+  if (isDuplicate) return mayExplainDuplicate(miss, result);
 
   // The key holds a flat object, such as `{ offset: 3 }`.
   const isRecord = isCollection(decode(missed));
@@ -90,8 +92,10 @@ function dropsInvolvedValue(
  */
 function mayExplainDuplicate(
   { missed, actual }: MissedVersion,
-  duplicate: number,
+  result: unknown,
 ): boolean {
+  // An id may be a string, such as "7". Text that is no number is near nothing.
+  const duplicate = Number(result);
   const missedNumbers = extractNumbers(missed);
   const actualNumbers = extractNumbers(actual);
   // The versions can be equal: two nodes both read 4, and both store 5.
