@@ -1,5 +1,6 @@
 /** Maelstrom's error codes, and the error class that carries them. */
 import { CallForm, OPTIONS, type ParameterKind, STRING } from "./call_form.ts";
+import { isObject } from "./is_object.ts";
 
 // Keep each code's doc comment on one line. `deno pack` puts the comment between
 // `readonly` and the name, where TypeScript allows no line break.
@@ -169,7 +170,7 @@ export function isRpcError(error: unknown): error is RpcError {
   try {
     // `readonly` isn't enforced at run time, so the fields may have been replaced.
     return error instanceof RpcError && Number.isSafeInteger(error.code) &&
-      typeof error.message === "string" && typeof error.details === "object";
+      typeof error.message === "string" && isObject(error.details);
   } catch { // for example a revoked proxy
     return false;
   }

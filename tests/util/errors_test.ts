@@ -34,6 +34,7 @@ Deno.test("isRpcError: it refuses imitations, damaged errors and revoked proxies
   assertEquals(isRpcError(changed({})), true);
   assertEquals(isRpcError({ code: 0, message: "", details: {} }), false);
   assertEquals(isRpcError(proxy), false);
+  assertEquals(isRpcError(changed({ details: null })), false);
   for (const fields of [{ code: "0" }, { message: 1 }, { details: 1 }]) {
     assertEquals(isRpcError(changed(fields)), false);
   }
