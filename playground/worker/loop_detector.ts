@@ -1,6 +1,6 @@
 /** Looks for a forwarding loop while a run plays. */
 import { describeCause } from "../../lib/testing/explain/causes/rules.ts";
-import { findLoopEndingIn } from "../../lib/testing/explain/detectors/simulated_loop.ts";
+import { LoopFinder } from "../../lib/testing/explain/detectors/simulated_loop.ts";
 import { toExactContentKey } from "../../lib/testing/explain/messages/relevance.ts";
 import { MessageTable } from "../../lib/testing/explain/messages/table.ts";
 import type { Failure } from "../failure.ts";
@@ -9,6 +9,7 @@ import type { Failure } from "../failure.ts";
 export class LoopDetector {
   readonly #trace: readonly string[];
   readonly #table = new MessageTable();
+  readonly #finder = new LoopFinder(this.#table, toExactContentKey);
   #linesRead = 0;
   #found: Failure | undefined;
 
@@ -21,8 +22,7 @@ export class LoopDetector {
   findWithin(lineCount: number): Failure | undefined {
     while (!this.#found && this.#linesRead < lineCount) {
       const sent = this.#table.add(this.#trace[this.#linesRead++]!);
-      const loop = sent &&
-        findLoopEndingIn(sent, this.#table, toExactContentKey);
+      const loop = sent && this.#finder.findLoopEndingIn(sent);
       this.#found = loop && {
         message: `${
           describeCause(loop)

@@ -20,32 +20,77 @@ const MIN_ROUNDS = 3;
 
 /**
  * Returns the first loop that a message completes, among the first {@linkcode
- * MAX_SEARCHED_MESSAGES} of `messages`. To rule out periodic gossip, which also
- * repeats messages, the chain of copies must start with a client request, and
- * each node must forward the message the instant it arrives.
+ * MAX_SEARCHED_MESSAGES} of `messages`.
  */
 export function findSimulatedLoop(
   messages: readonly TracedMessage[],
   table: MessageTable,
 ): ForwardingLoop | undefined {
-  // A chain that a timer started may be thousands of copies long. Tracing all
-  // of it for each copy would take quadratic time.
-  const deadEnds = new Set<TracedMessage>();
+  const finder = new LoopFinder(table, (message) => table.contentOf(message));
   for (const message of messages.slice(0, MAX_SEARCHED_MESSAGES)) {
-    if (!isInternal(message) || isReply(message)) continue;
-    const earlierCopies = traceBackToClient(message, table, deadEnds);
-    if (earlierCopies === undefined) {
-      deadEnds.add(message);
-      continue;
-    }
-    const loop = findLoopEndingIn(message, earlierCopies);
+    const loop = finder.findLoopEndingIn(message);
     if (loop) return loop;
   }
   return undefined;
 }
 
+/**
+ * Examines messages in the order in which they were sent. To rule out periodic
+ * gossip, which also repeats messages, a loop's chain of copies must start with
+ * a client request, and each node must forward the message the instant it
+ * arrives.
+ */
+export class LoopFinder {
+  readonly #table: MessageTable;
+  readonly #contentOf: (message: TracedMessage) => string;
+  /**
+   * The messages that have no such chain. A chain that a timer started may be
+   * thousands of copies long, so tracing all of it for each copy would take
+   * quadratic time.
+   */
+  readonly #deadEnds = new Set<TracedMessage>();
+
+  /** @param contentOf Returns a key that is equal for all copies of a message. */
+  constructor(
+    table: MessageTable,
+    contentOf: (message: TracedMessage) => string,
+  ) {
+    this.#table = table;
+    this.#contentOf = contentOf;
+  }
+
+  /** Returns the loop that `last` completes, if any. */
+  findLoopEndingIn(last: TracedMessage): ForwardingLoop | undefined {
+    if (!isInternal(last) || isReply(last)) return undefined;
+    const earlierCopies = this.#traceBackToClient(last);
+    if (earlierCopies) return findLoopInChain(last, earlierCopies);
+    this.#deadEnds.add(last);
+    return undefined;
+  }
+
+  /**
+   * Returns the chain of copies that led to `last`, oldest first. Returns
+   * `undefined` unless the chain starts with a client request and every copy was
+   * forwarded without delay.
+   */
+  #traceBackToClient(last: TracedMessage): TracedMessage[] | undefined {
+    const earlierCopies: TracedMessage[] = [];
+    let copy = last;
+    while (true) {
+      const input = this.#table.lastInputBefore(copy);
+      if (input === undefined || this.#deadEnds.has(input)) return undefined;
+      const wasDelayed = input.arrivedMs < copy.sentMs;
+      if (wasDelayed) return undefined;
+      if (isClient(input.src)) return earlierCopies;
+      if (this.#contentOf(input) !== this.#contentOf(last)) return undefined;
+      earlierCopies.unshift(input);
+      copy = input;
+    }
+  }
+}
+
 /** Returns the loop that `last` completes, given the copies that led to it. */
-function findLoopEndingIn(
+function findLoopInChain(
   last: TracedMessage,
   earlierCopies: readonly TracedMessage[],
 ): ForwardingLoop | undefined {
@@ -65,30 +110,4 @@ function findLoopEndingIn(
     messages: lastRound,
     remedy: { kind: "forward-once" },
   };
-}
-
-/**
- * Returns the chain of copies that led to `last`, oldest first. Returns
- * `undefined` unless the chain starts with a client request and every copy was
- * forwarded without delay.
- *
- * @param deadEnds The messages that are known to have no such chain.
- */
-function traceBackToClient(
-  last: TracedMessage,
-  table: MessageTable,
-  deadEnds: ReadonlySet<TracedMessage>,
-): TracedMessage[] | undefined {
-  const earlierCopies: TracedMessage[] = [];
-  let copy = last;
-  while (true) {
-    const input = table.lastInputBefore(copy);
-    if (input === undefined || deadEnds.has(input)) return undefined;
-    const wasDelayed = input.arrivedMs < copy.sentMs;
-    if (wasDelayed) return undefined;
-    if (isClient(input.src)) return earlierCopies;
-    if (table.contentOf(input) !== table.contentOf(last)) return undefined;
-    earlierCopies.unshift(input);
-    copy = input;
-  }
 }

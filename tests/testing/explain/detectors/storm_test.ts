@@ -3,7 +3,11 @@ import {
   findProgramFlood,
   findSimulatedFlood,
 } from "../../../../lib/testing/explain/detectors/storm.ts";
-import { findSimulatedLoop } from "../../../../lib/testing/explain/detectors/simulated_loop.ts";
+import {
+  findSimulatedLoop,
+  LoopFinder,
+} from "../../../../lib/testing/explain/detectors/simulated_loop.ts";
+import { toExactContentKey } from "../../../../lib/testing/explain/messages/relevance.ts";
 import { timeOut } from "./timeout.ts";
 import { errorBody, play, present, Run, tell, upTo } from "../scripted_run.ts";
 
@@ -137,9 +141,11 @@ Deno.test("a simulated circle marks one round, its repeat and the client's reque
 Deno.test("a simulated circle needs four rounds of the same request, without a pause", () => {
   function hasCircle(run: Run): boolean {
     const table = run.table();
-    return findSimulatedLoop(table.messages, table) !== undefined;
+    const finder = new LoopFinder(table, toExactContentKey);
+    return table.messages.some((message) => finder.findLoopEndingIn(message));
   }
   assertEquals([6, 7].filter((count) => hasCircle(bounce(count))), [7]);
+  assert(!hasCircle(bounce(7, (hops) => ({ hops }))));
   assert(!hasCircle(bounce(7, (i) => ({ type: `hop_${i}` }))));
   assert(!hasCircle(bounce(7, () => ({ in_reply_to: 1 }))));
   assert(!hasCircle(bounce(7, undefined, 1)));
