@@ -1,5 +1,7 @@
 /** Detects a counter node that never learned of the other nodes' additions. */
+import { deltaOf } from "../../checkers/counter_sums.ts";
 import type { HistoryEntry } from "../../checkers/history.ts";
+import { possibleAdds } from "../../checkers/reads.ts";
 import { hasArrived, isBetweenNodes, isError } from "../messages/message.ts";
 import type { Subject } from "../messages/subject.ts";
 import type { MessageTable } from "../messages/table.ts";
@@ -22,8 +24,10 @@ export function findOwnSum(subject: Subject): OwnSum | undefined {
   const { problem, operations: [read], history, table } = subject;
   if (problem.check !== "counter" || !read) return undefined;
   const { node, invokedAt: atMs } = read;
-  const additions = history.filter((operation) =>
-    changesSum(operation) && operation.invokedAt < read.completedAt
+  // An addition with an unknown outcome counts as applied. If it wasn't, the sums
+  // differ, and this detector finds nothing.
+  const additions = possibleAdds(history).filter((addition) =>
+    deltaOf(addition) !== 0 && addition.invokedAt < read.completedAt
   );
   const lastAddition = additions.at(-1);
   if (lastAddition === undefined) return undefined;
@@ -42,12 +46,6 @@ export function findOwnSum(subject: Subject): OwnSum | undefined {
   };
 }
 
-/** Whether an operation adds a non-zero amount to the counter. */
-function changesSum({ value }: HistoryEntry): boolean {
-  // A read has no `value`.
-  return (value ?? 0) !== 0;
-}
-
 /**
  * Whether a read returned the sum of its own node's additions, although other
  * nodes had additions too.
@@ -57,7 +55,7 @@ function hasOnlyOwnAdditions(
   additions: readonly HistoryEntry[],
 ): boolean {
   const own = additions.filter(({ node }) => node === read.node);
-  const ownSum = own.reduce((sum, { value }) => sum + Number(value), 0);
+  const ownSum = own.reduce((sum, addition) => sum + deltaOf(addition), 0);
   const othersHaveAdded = own.length < additions.length;
   return othersHaveAdded && read.result === ownSum;
 }

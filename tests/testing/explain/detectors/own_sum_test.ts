@@ -53,6 +53,13 @@ Deno.test("a counter that has only its own additions is told to share", () => {
   }
 });
 
+Deno.test("an own sum leaves out the additions that a node has refused", () => {
+  const refuse: Script = (run) =>
+    run.operation({ f: "add", value: 4, status: "fail" });
+  assertEquals(explainSum(refuse)?.kind, "no-messages");
+  assertEquals(explainSum(refuse, { result: 6 }), undefined);
+});
+
 Deno.test("an own sum is no finding if the node received the right sum after the last addition", () => {
   assert(
     !explainSum((
