@@ -30,7 +30,8 @@ export interface WorkloadClient {
  *
  * const locks: Workload = {
  *   generate(random, _index, _nodes, client) {
- *     const last = client?.history.findLast(({ status }) => status === "ok");
+ *     const { history } = client!; // present, because `generate` declares it
+ *     const last = history.findLast(({ status }) => status === "ok");
  *     return last?.f === "acquire"
  *       ? { f: "release", key: last.key }
  *       : { f: "acquire", key: random.int(3) };
@@ -157,7 +158,8 @@ export interface Workload {
 
 /**
  * Whether operations depend on the client, so that they can't be generated in
- * advance.
+ * advance. Users' workloads signal this only by their parameters, and any other
+ * test would change the runs of their seeds.
  */
 export function usesClient({ generate }: Workload): boolean {
   return generate.length > 3; // `client` is the fourth parameter
@@ -171,7 +173,9 @@ export function requireClient(
   client: WorkloadClient | undefined,
 ): WorkloadClient {
   if (client) return client;
-  throw new TypeError("Cannot generate an operation without its client");
+  throw new TypeError(
+    "Cannot generate an operation without its client: a wrapper of 'generate' must declare all four parameters, and pass them on",
+  );
 }
 
 /**
