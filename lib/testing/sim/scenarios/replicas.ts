@@ -66,7 +66,8 @@ const PROBABILITIES = {
 };
 
 /** Options of a simulated replica. */
-export interface SimulatedReplicaOptions extends ReplicaOptions {
+export interface SimulatedReplicaOptions
+  extends Omit<ReplicaOptions, "journal"> {
   /**
    * Whether the replica's term, vote and log survive a crash.
    *
