@@ -24,7 +24,7 @@ export function chooseLanes(
   wantedIds: readonly string[] | undefined,
 ): string[] {
   const ids = listParticipants(events);
-  if (wantedIds === undefined) return ids;
+  if (!wantedIds) return ids;
   const unknownId = wantedIds.find((id) => !ids.includes(id));
   if (unknownId !== undefined) {
     throw new OptionError(

@@ -119,6 +119,12 @@ Deno.test("diagram: `fromMs`, `toMs` and `lanes` select a part of the trace", ()
   assert(!some.includes(">n0</text>"));
 });
 
+Deno.test("diagram: `lanes: null` draws all lanes", () => {
+  const trace = conversation(10);
+  // @ts-expect-error Options from JavaScript or JSON may have `null`.
+  assertEquals(diagram(trace, { lanes: null }), diagram(trace));
+});
+
 Deno.test("diagrams: splits a long trace into numbered pages of limited height", () => {
   const trace = conversation(8000);
   const pages = diagrams(trace);
