@@ -23,7 +23,6 @@ import type { NetworkOptions } from "./cluster/network.ts";
 import type { BytesOptions } from "./cluster/bytes_options.ts";
 import { TOPOLOGY_SHAPES } from "../maelstrom/topology.ts";
 import {
-  anything,
   between,
   checkFields,
   checkList,
@@ -36,6 +35,7 @@ import {
 
 const checkCrashes = oneOf(["all", "minority"]);
 const checkDuration = between(0, 1e12, "from 0 to 1e12 ms");
+const checkByteLimit = between(0, Infinity, "from 0");
 
 const LATENCY_CHECKS: Checks<Latency> = {
   distribution: oneOf(DISTRIBUTIONS),
@@ -54,10 +54,8 @@ const NETWORK_CHECKS: Checks<NetworkOptions> = {
 /** The checks of {@linkcode BytesOptions}. */
 const BYTES_CHECKS: Checks<BytesOptions> = {
   lines: checkFunction,
-  // The limits are listed only so that they count as known options. Their
-  // values reach the pipes unchecked.
-  maxLineBytes: anything,
-  maxOutputBytes: anything,
+  maxLineBytes: checkByteLimit,
+  maxOutputBytes: checkByteLimit,
 };
 
 /**

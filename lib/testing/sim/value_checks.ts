@@ -14,7 +14,7 @@ export type Check = (value: unknown, name: string) => void;
 export type Checks<T> = Readonly<Record<keyof Required<T>, Check>>;
 
 /** Accepts every value. Use it to allow a field without checking it. */
-export const anything: Check = () => {};
+const anything: Check = () => {};
 
 /**
  * Accepts the values that pass `test`. `expected` completes the error message

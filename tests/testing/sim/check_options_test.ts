@@ -36,6 +36,14 @@ Deno.test("options: an error names the option, the valid values and the given on
       { network: { clientLatency: { distribution: "constant" } } },
       "'clientLatency.meanMs' must be from 0, got undefined",
     ],
+    [
+      { bytes: { maxOutputBytes: -1 } },
+      "'bytes.maxOutputBytes' must be from 0, got -1",
+    ],
+    [
+      { bytes: { maxLineBytes: "9" } },
+      `'bytes.maxLineBytes' must be from 0, got "9"`,
+    ],
     [{ checks: {} }, "'checks' must be a list, got an object"],
     [{ checks: [1] }, "'checks[0]' must be an object, got 1"],
     [{ nodeOptions: 1 }, "'nodeOptions' must be an object, got 1"],
