@@ -1,8 +1,8 @@
 /**
  * Registers callbacks with different destinations, settles, cancels and reaps them,
- * and prints the remaining memory, and whether an awaited RPC keeps its body. A test
- * runs it in a separate process, because it needs
- * `--v8-flags=--expose-gc`.
+ * and prints the remaining memory. It also prints whether a node keeps the body of an
+ * awaited RPC, or a sleep that has ended. A test runs it in a separate process,
+ * because it needs `--v8-flags=--expose-gc`.
  */
 import { DeadlineHeap } from "../../../lib/util/deadline_heap.ts";
 import { RpcError } from "../../../lib/util/errors.ts";
@@ -78,7 +78,26 @@ async function keepsBody(): Promise<boolean> {
   return kept;
 }
 
+/** Whether a node keeps an aborted sleep, and with it the reason for the abort. */
+async function keepsSleep(): Promise<boolean> {
+  const node = new Node();
+  const sleepAndAbort = () => {
+    const controller = new AbortController();
+    node.sleep(1000, { signal: controller.signal }).catch(() => {});
+    const reason = {};
+    controller.abort(reason);
+    return new WeakRef(reason);
+  };
+  const reason = sleepAndAbort();
+  await turn();
+  gc();
+  const kept = reason.deref() !== undefined;
+  await node.close();
+  return kept;
+}
+
 const keptBody = await keepsBody();
+const keptSleep = await keepsSleep();
 const [, externalAtFirst] = await memory();
 for (const first of [0, 30_000]) { // memory that grows only once
   register(first);
@@ -114,6 +133,7 @@ while (emptied.first) emptied.remove(emptied.first);
 const [heap, external] = await memory();
 console.log(JSON.stringify({
   keptBody,
+  keptSleep,
   leftPending,
   leftAlive,
   leftHeap: heapLeft - heapBefore,

@@ -14,6 +14,7 @@ test("the table releases callbacks and destinations after use, and bodies after 
   );
   assertEquals(others, {
     keptBody: false,
+    keptSleep: false,
     leftPending: 10,
     leftAlive: 10,
     pending: 0,

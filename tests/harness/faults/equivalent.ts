@@ -12,8 +12,15 @@ export const EQUIVALENT: Readonly<Record<string, Record<string, string>>> = {
     "#precedes: entry.id < this.#entries[position]!.id → entry.id <= this.#entries[position]!.id":
       "No two entries have the same id.",
   },
+  "lib/util/json_depth.ts": {
+    "isTooDeep: openerCount <= MAX_DEPTH → false":
+      "This is a fast path. The full scan has the same result.",
+  },
+  "lib/protocols/raft/raft.ts": {
+    "#handOverIfCaughtUp: this.#transferee === undefined → false":
+      "Without a transferee, there is no progress, so the next check returns.",
+  },
   "lib/core/rpc/pending_rpcs.ts": {
-    "register: -1 → +1": "The heap sets the position before anything reads it.",
     'cancel: "unanswered" → ""':
       'Any value but "answered" has the same effect.',
     'expire: "unanswered" → ""':

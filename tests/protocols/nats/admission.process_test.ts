@@ -210,6 +210,7 @@ test("admission: a client gets no definite error while a twin may execute its re
     return launcher.sent().length;
   }
   assertEquals(countRefusals(twin), 0);
+  assertEquals(countRefusals(N2), 0); // whatever other nodes run beside the twin
   assertEquals(
     countRefusals({ ...twin, standoff: { rival: "n1", isReplaced: false } }),
     1,

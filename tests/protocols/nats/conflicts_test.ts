@@ -130,6 +130,17 @@ for (const [name, [first, second, expected]] of Object.entries(CASES)) {
   });
 }
 
+Deno.test("a replica that still waits for a cluster doesn't strengthen a side", () => {
+  const [own] = announced({ ...OLD, ids: "n1", workload: "a" }, 2);
+  const [rival] = announced({ ...OTHER, ids: "n3", workload: "b" }, 1);
+  const [ally] = announced({ ...OLD, ids: "n2", workload: "a" }, 2);
+  const waiting = { ...ally, replica: { pendingRpcs: 0, ageMs: 0 } };
+  const judgeBeside = (node: Presence) =>
+    judgeConflict(own, rival, [own, rival, node]);
+  assertEquals(judgeBeside(ally), "continue");
+  assertEquals(judgeBeside(waiting), "refuse");
+});
+
 Deno.test("serves: a majority of all nodes must follow one leader, and accept clients", () => {
   const majority = announced({ ...OLD, ids: "n1,n2" });
   const standoff = { rival: "n3", isReplaced: true };
