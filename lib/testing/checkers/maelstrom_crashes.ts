@@ -1,6 +1,6 @@
 /** Finds results that are valid, but would crash Maelstrom's own checkers. */
 import { canonical } from "../../util/canonical.ts";
-import { isNumber } from "../../util/is_number.ts";
+import { isJsonNumber } from "../../util/json_types.ts";
 import { type Problem, problem, toFindings } from "./finding.ts";
 import type { Finding, HistoryEntry } from "./history.ts";
 import {
@@ -96,7 +96,7 @@ function compareLists(
  */
 function toScalar(value: unknown): string | number | boolean | undefined {
   if (typeof value === "string" || typeof value === "boolean") return value;
-  return isNumber(value) ? Number(value) : undefined;
+  return isJsonNumber(value) ? Number(value) : undefined;
 }
 
 /** Checks that the offsets of all logs fit into Maelstrom's memory. */

@@ -2,8 +2,7 @@
 import { canonical } from "../../util/canonical.ts";
 import type { Facts } from "../checkers/facts.ts";
 import type { Body } from "../../core/rpc/message.ts";
-import { isNumber } from "../../util/is_number.ts";
-import { isObject } from "../../util/is_object.ts";
+import { isJsonNumber, isJsonObject } from "../../util/json_types.ts";
 import { excerpt } from "../../util/shorten.ts";
 
 /**
@@ -59,7 +58,7 @@ const TYPE_PREDICATES: Readonly<
   any: () => true,
   boolean: (value) => typeof value === "boolean",
   integer: (value) => Number.isInteger(value) || typeof value === "bigint",
-  number: isNumber,
+  number: isJsonNumber,
   string: (value) => typeof value === "string",
 };
 
@@ -152,7 +151,7 @@ function checkValue(
       : describeMismatch(value, schema, path);
   }
   if ("mapOf" in schema) {
-    if (!isObject(value)) return describeMismatch(value, schema, path);
+    if (!isJsonObject(value)) return describeMismatch(value, schema, path);
     return checkMap(value, schema.mapOf, path);
   }
   if ("listOf" in schema) {

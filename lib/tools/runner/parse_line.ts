@@ -1,7 +1,7 @@
 /** Reads a line of a node's output as Maelstrom does. */
 import type { Message } from "../../core/rpc/message.ts";
 import { firstObject, tryParseExact } from "../../util/exact_json.ts";
-import { isObject } from "../../util/is_object.ts";
+import { isJsonObject } from "../../util/json_types.ts";
 import { isTooDeep, TOO_DEEP_DESCRIPTION } from "../../util/json_depth.ts";
 
 /** The message in a line, and the text after it, which Maelstrom ignores. Or the reason why it rejects the line. */
@@ -22,15 +22,15 @@ export function parseLine(line: string): ParsedLine {
   const text = whole === undefined ? firstObject(line) ?? "" : line;
   const value = whole ?? tryParseExact(text);
   if (value === undefined) return { problem: notJson(line) };
-  if (typeof value === "string" && isObject(tryParseExact(value))) {
+  if (typeof value === "string" && isJsonObject(tryParseExact(value))) {
     return { problem: "an object that is encoded as JSON twice" };
   }
-  if (!isObject(value)) {
+  if (!isJsonObject(value)) {
     return { problem: `a line that is no message: ${ONLY_MESSAGES}` };
   }
   const problem = problemWith(value);
   if (problem !== undefined) return { problem };
-  if (!isObject(value["body"])) value["body"] = {};
+  if (!isJsonObject(value["body"])) value["body"] = {};
   const rest = line.slice(text.length).trim();
   return { message: value as unknown as Message, rest };
 }
@@ -52,7 +52,7 @@ function problemWith(message: Record<string, unknown>): string | undefined {
   }
   // Maelstrom takes null, "" and [] for an empty body.
   const isEmpty = ((body ?? "") as string).length === 0;
-  return isObject(body) || isEmpty
+  return isJsonObject(body) || isEmpty
     ? undefined
     : "a message whose 'body' is not an object";
 }

@@ -1,5 +1,5 @@
 /** The operations of Maelstrom's workload `kafka`, in which each key names a log. */
-import { isObject } from "../../../util/is_object.ts";
+import { isJsonObject } from "../../../util/json_types.ts";
 import type { HistoryEntry } from "../history.ts";
 
 /** A position in a log. Offsets beyond the safe integer range are bigints. */
@@ -108,7 +108,7 @@ export function hasValidResult(entry: HistoryEntry): entry is ValidOperation {
   const { f, result } = entry;
   if (f === "send") return isOffset(result);
   if (f === "commit") return true;
-  if (!isObject(result)) return false;
+  if (!isJsonObject(result)) return false;
   if (f === "poll") return Object.values(result).every(isLogRecordsOrNull);
   // A listing may report -1 for a log without a committed offset.
   return Object.values(result).every(isInteger);

@@ -7,7 +7,7 @@ import type { SendBody } from "../../../core/node/node.ts";
 import type { Body } from "../../../core/rpc/message.ts";
 import { canonical } from "../../../util/canonical.ts";
 import { ErrorCode } from "../../../util/errors.ts";
-import { isObject } from "../../../util/is_object.ts";
+import { isJsonObject } from "../../../util/json_types.ts";
 
 /** The types of requests that key-value stores answer. */
 export const KV_TYPES: ReadonlySet<string> = new Set(["read", "write", "cas"]);
@@ -74,7 +74,7 @@ function isTruthy(value: unknown): boolean {
 /** Formats a JSON value like Clojure's `pr-str`, which Maelstrom's error texts use. */
 function toEdn(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map(toEdn).join(" ")}]`;
-  if (isObject(value)) {
+  if (isJsonObject(value)) {
     const entries = Object.entries(value)
       .map(([key, field]) => `${toEdn(key)} ${toEdn(field)}`);
     return `{${entries.join(", ")}}`;
