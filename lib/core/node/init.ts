@@ -106,13 +106,13 @@ export function readInit(
   if (!isStringArray(nodeIds)) {
     return { problem: "'node_ids' is not an array of strings" };
   }
-  if (isRestarted !== undefined && typeof isRestarted !== "boolean") {
+  if (!isOptionalBoolean(isRestarted)) {
     return invalidField("restarted", "true or false", isRestarted);
   }
   if (typeof isJournalOutdated !== "boolean") {
     return invalidField("journal_outdated", "true or false", isJournalOutdated);
   }
-  if (maxBytes !== undefined && !isPositiveInteger(maxBytes)) {
+  if (!isOptionalLimit(maxBytes)) {
     return invalidField("max_message_bytes", "an integer from 1", maxBytes);
   }
   const init: Init = {
@@ -152,6 +152,10 @@ function isStringArray(value: unknown): value is string[] {
     value.every((item) => typeof item === "string");
 }
 
-function isPositiveInteger(value: unknown): value is number {
-  return isSafeInteger(value) && value > 0;
+function isOptionalBoolean(value: unknown): value is boolean | undefined {
+  return value === undefined || typeof value === "boolean";
+}
+
+function isOptionalLimit(value: unknown): value is number | undefined {
+  return value === undefined || (isSafeInteger(value) && value > 0);
 }

@@ -67,10 +67,11 @@ export function callMarks(
     accesses.findLast(({ request, reply, didWrite }) =>
       didWrite && reply.m < read.reply.m && hasItsKey(request)
     ));
+  const decisive = groups.get(true)?.sort(([a], [b]) =>
+    Number(isStore(a.dest)) - Number(isStore(b.dest))
+  );
   return {
-    decisive: (groups.get(true) ?? [])
-      .sort(([a], [b]) => Number(isStore(a.dest)) - Number(isStore(b.dest)))
-      .flatMap(marksOf),
+    decisive: decisive?.flatMap(marksOf) ?? [],
     others: groups.get(false)?.flatMap(marksOf) ?? [],
     earlier: mark(write?.request, "write"),
   };
