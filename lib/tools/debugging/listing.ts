@@ -23,7 +23,7 @@ import type { Fault } from "../../testing/trace/fault.ts";
 import { DeadlineHeap, type HeapEntry } from "../../util/deadline_heap.ts";
 import type { Filter } from "./filter.ts";
 import type { StoredMark } from "../../testing/explain/pointers.ts";
-import { placeNamer } from "../report/source/place_namer.ts";
+import { placeNamer } from "../source/place_namer.ts";
 
 /** Formats a line with its time in ms. */
 export function timedLine(t: number, text: string): string {

@@ -23,7 +23,7 @@ import type { SiteList } from "./statement.ts";
 import type { GrownSite, LeakResult } from "./verdict.ts";
 import { statementsOf, verdictLines } from "./words.ts";
 import type { Site } from "../languages/runtime.ts";
-import { isForeign } from "../report/source/own_source.ts";
+import { isForeign } from "../source/own_source.ts";
 import { statementLines } from "../diagnosis/words/note.ts";
 import type { SourceMark } from "../diagnosis/story/story.ts";
 import { crashMarks, errorMarks } from "../diagnosis/stacks/errors.ts";

@@ -2,8 +2,8 @@
 import { groupBy } from "../../util/group_by.ts";
 import type { Block } from "../diagnosis/analysis/source_lines.ts";
 import type { LineCounts } from "../languages/shared/observer.ts";
-import type { Outline } from "../report/source/outline.ts";
-import { essentialLines } from "../report/source/routine.ts";
+import type { Outline } from "../source/outline.ts";
+import { essentialLines } from "../source/routine.ts";
 import type { ObservedRun } from "./observed_run.ts";
 import type { SourceFiles } from "./source_files.ts";
 

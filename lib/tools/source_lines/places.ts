@@ -12,7 +12,7 @@ import {
   isClient,
   typeLabelOf,
 } from "../../testing/explain/messages/message.ts";
-import { quoteLines } from "../report/source/source_line.ts";
+import { quoteLines } from "../source/source_line.ts";
 import type { Stack } from "../languages/shared/observer.ts";
 import type { Place } from "../languages/shared/place.ts";
 import { lastProcess, type ObservedRun } from "./observed_run.ts";

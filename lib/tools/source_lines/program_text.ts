@@ -3,13 +3,9 @@ import { dirname } from "node:path";
 import { getOrInsert } from "../../util/get_or_insert.ts";
 import { groupBy } from "../../util/group_by.ts";
 import type { Place } from "../languages/shared/place.ts";
-import {
-  type Definition,
-  linesOf,
-  REGISTRATION,
-} from "../report/source/functions.ts";
-import { essentialLines } from "../report/source/routine.ts";
-import type { Outline } from "../report/source/outline.ts";
+import { type Definition, linesOf, REGISTRATION } from "../source/functions.ts";
+import { essentialLines } from "../source/routine.ts";
+import type { Outline } from "../source/outline.ts";
 import { keyOf } from "./senders.ts";
 import type { SourceFiles } from "./source_files.ts";
 

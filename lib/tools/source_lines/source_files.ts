@@ -1,8 +1,8 @@
 /** The user's files during one search for lines. Each is read and outlined once. */
 import { memoized } from "../../util/memoized.ts";
 import { textOf } from "../languages/shared/folders.ts";
-import { Functions } from "../report/source/functions.ts";
-import { MAX_BYTES, visible } from "../report/source/own_source.ts";
+import { Functions } from "../source/functions.ts";
+import { MAX_BYTES, visible } from "../source/own_source.ts";
 
 export interface OutlinedFile {
   lines: readonly string[];

@@ -5,7 +5,7 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { Excerpts } from "../../../lib/tools/report/pages/excerpts.ts";
 import { formatted } from "../../../lib/tools/report/pages/formatter.ts";
-import { readOwnSource } from "../../../lib/tools/report/source/own_source.ts";
+import { readOwnSource } from "../../../lib/tools/source/own_source.ts";
 import { verdictLines } from "../../support/verdict_lines.ts";
 import { leakyLibrary } from "../../../lib/tools/languages/go/leaky_library.ts";
 import { temporaryFolder, test } from "../../support/permissions.ts";

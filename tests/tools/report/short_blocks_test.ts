@@ -1,6 +1,6 @@
 import { assertEquals } from "@std/assert";
 import type { SourceMark } from "../../../lib/tools/diagnosis/story/story.ts";
-import { quotesOf } from "../../../lib/tools/report/source/quotes.ts";
+import { quotesOf } from "../../../lib/tools/source/quotes.ts";
 import { joinShortBlocks } from "../../../lib/tools/report/story/short_blocks.ts";
 
 /** Returns the rows of a function in Go whose first statement is marked, without its routine lines. */

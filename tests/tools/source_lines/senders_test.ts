@@ -1,7 +1,7 @@
 import { assertEquals } from "@std/assert";
 import type { ObservedRun } from "../../../lib/tools/source_lines/observed_run.ts";
 import { SenderIndex } from "../../../lib/tools/source_lines/senders.ts";
-import { placeNamer } from "../../../lib/tools/report/source/place_namer.ts";
+import { placeNamer } from "../../../lib/tools/source/place_namer.ts";
 import { REPEAT_LINES } from "../../../lib/tools/diagnosis/stacks/repeat_lines.ts";
 import type { StackedRun } from "../../../lib/tools/diagnosis/stacks/rule.ts";
 

@@ -1,6 +1,6 @@
 /** Formats the growing sites for a verdict. */
 import { basename } from "node:path";
-import { sourceLine } from "../../report/source/source_line.ts";
+import { sourceLine } from "../../source/source_line.ts";
 import { ANONYMOUS, type Site } from "../../languages/runtime.ts";
 import { amount, counted, rounded } from "../amounts.ts";
 import type { GrownSite } from "../verdict.ts";

@@ -5,18 +5,18 @@ import {
   type NoSource,
   readOwnSource,
   type SourceFile,
-} from "../source/own_source.ts";
+} from "../../source/own_source.ts";
 import {
   markAt,
   type Quotable,
   type Quote,
   quotesOf,
-} from "../source/quotes.ts";
+} from "../../source/quotes.ts";
 import { plainText } from "../../diagnosis/words/event_words.ts";
 import { type Content, Html, markup } from "../../../util/html.ts";
 import { loadFormatter } from "./load_formatter.ts";
 import type { RunProgram, SourceMark } from "../../diagnosis/story/story.ts";
-import { placeNamer } from "../source/place_namer.ts";
+import { placeNamer } from "../../source/place_namer.ts";
 
 /** The number of characters in a row, on a laptop. */
 const COLUMNS = 78;

@@ -1,5 +1,5 @@
 /** Saves rows of source: a short `if` with one statement, or a short list, gets only one. */
-import { markAt, type Quote, type QuotedLine } from "../source/quotes.ts";
+import { markAt, type Quote, type QuotedLine } from "../../source/quotes.ts";
 
 /** These match the first and the last line of a block that may share one row of at most this length. */
 const CONDITION = /^\s*(if|elif|else|except)\b.*[{:]$/;

@@ -7,8 +7,12 @@ import type {
   Story,
 } from "../../diagnosis/story/story.ts";
 import { plainText } from "../../diagnosis/words/event_words.ts";
-import { isForeign, NO_SOURCE, readOwnSource } from "../source/own_source.ts";
-import { placeNamer } from "../source/place_namer.ts";
+import {
+  isForeign,
+  NO_SOURCE,
+  readOwnSource,
+} from "../../source/own_source.ts";
+import { placeNamer } from "../../source/place_namer.ts";
 import {
   markAt,
   type Quotable,
@@ -16,7 +20,7 @@ import {
   type Quotes,
   quotesOf,
   type Space,
-} from "../source/quotes.ts";
+} from "../../source/quotes.ts";
 import { type Style, widthOf, wrapped } from "./style.ts";
 import { depthOf, joinShortBlocks } from "./short_blocks.ts";
 import { isInside } from "../../languages/shared/folders.ts";

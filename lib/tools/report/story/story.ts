@@ -22,7 +22,7 @@ import { timelineRows } from "./timeline_rows.ts";
 import type { Diagnosed } from "../../diagnosis/diagnose.ts";
 import { openingOf } from "./opening.ts";
 import type { Story } from "../../diagnosis/story/story.ts";
-import { isForeign } from "../source/own_source.ts";
+import { isForeign } from "../../source/own_source.ts";
 import { contrastRows } from "./contrast_rows.ts";
 
 /** Stands for `Details:` and the next step, if they are not known yet. */

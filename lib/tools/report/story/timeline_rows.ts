@@ -3,7 +3,7 @@ import { formatPreciseSeconds } from "../../../testing/explain/phrases.ts";
 import { plainText } from "../../diagnosis/words/event_words.ts";
 import type { TimelineEvent } from "./events.ts";
 import { type Style, widthOf, wrapped } from "./style.ts";
-import { placeNamer } from "../source/place_namer.ts";
+import { placeNamer } from "../../source/place_namer.ts";
 
 /** The largest number of rows for the text of one event. */
 const MAX_ROWS = 3;

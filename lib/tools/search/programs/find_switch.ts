@@ -5,7 +5,7 @@
  */
 import { keyOfPlace, type LockPlace } from "../../process/lock_experiment.ts";
 import { DEBUG_REGISTERS } from "../../process/native/x86_64.ts";
-import { sourceLine } from "../../report/source/source_line.ts";
+import { sourceLine } from "../../source/source_line.ts";
 import { stacksIn } from "../../runner/threads/stacks.ts";
 import type { ThreadSwitch } from "../../runner/threads/switch.ts";
 import type { Coverage, Frame, StackFormat } from "../../languages/runtime.ts";

@@ -1,5 +1,5 @@
 /** Short names for places in the source. */
-import type { Place } from "../../languages/shared/place.ts";
+import type { Place } from "../languages/shared/place.ts";
 
 /** Returns a function that names a place by its line, and by as much of its path as tells it from the others. */
 export function placeNamer(places: readonly Place[]): (place: Place) => string {

@@ -1,8 +1,8 @@
 /** Chooses the source lines to show: whole functions, folded as far as the room demands. */
-import { getOrInsert } from "../../../util/get_or_insert.ts";
-import type { Block } from "../../diagnosis/analysis/source_lines.ts";
-import type { SourceMark } from "../../diagnosis/story/story.ts";
-import { shortName } from "../../diagnosis/words/thread_lines.ts";
+import { getOrInsert } from "../../util/get_or_insert.ts";
+import type { Block } from "../diagnosis/analysis/source_lines.ts";
+import type { SourceMark } from "../diagnosis/story/story.ts";
+import { shortName } from "../diagnosis/words/thread_lines.ts";
 import {
   type Definition,
   Functions,

@@ -2,8 +2,8 @@
 import { existsSync, realpathSync } from "node:fs";
 import { homedir, tmpdir } from "node:os";
 import { dirname } from "node:path";
-import { all } from "../../languages/runtimes.ts";
-import { ancestorsOf, hasAny, isFile } from "../../languages/shared/folders.ts";
+import { all } from "../languages/runtimes.ts";
+import { ancestorsOf, hasAny, isFile } from "../languages/shared/folders.ts";
 
 /**
  * The project is the program's repository, or else its outermost folder with a manifest.

@@ -5,19 +5,15 @@
 import { readFileSync, realpathSync, statSync } from "node:fs";
 import { extname, isAbsolute, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import { firstLine } from "../../process/program_file.ts";
-import { all } from "../../languages/runtimes.ts";
-import {
-  ancestorsOf,
-  changedMs,
-  isFile,
-} from "../../languages/shared/folders.ts";
-import { isOwnFile } from "../../languages/shared/own_files.ts";
-import { sourceAt } from "../../languages/source.ts";
+import { firstLine } from "../process/program_file.ts";
+import { all } from "../languages/runtimes.ts";
+import { ancestorsOf, changedMs, isFile } from "../languages/shared/folders.ts";
+import { isOwnFile } from "../languages/shared/own_files.ts";
+import { sourceAt } from "../languages/source.ts";
 import { isInProject } from "./project_folders.ts";
-import type { RunProgram } from "../../diagnosis/story/story.ts";
-import type { Place } from "../../languages/shared/place.ts";
-import { shorten } from "../../../util/shorten.ts";
+import type { RunProgram } from "../diagnosis/story/story.ts";
+import type { Place } from "../languages/shared/place.ts";
+import { shorten } from "../../util/shorten.ts";
 
 export const MAX_BYTES = 1_000_000;
 /** A longer line is cut, in characters. */

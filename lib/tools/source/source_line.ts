@@ -1,6 +1,6 @@
 /** Quotes the user's source code. */
-import { shorten } from "../../../util/shorten.ts";
-import { textOf } from "../../languages/shared/folders.ts";
+import { shorten } from "../../util/shorten.ts";
+import { textOf } from "../languages/shared/folders.ts";
 
 const MAX_LENGTH = 59;
 

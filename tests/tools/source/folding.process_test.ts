@@ -2,8 +2,8 @@
 import { assert, assertEquals } from "@std/assert";
 import { fileURLToPath } from "node:url";
 import type { SourceMark } from "../../../lib/tools/diagnosis/story/story.ts";
-import { Functions } from "../../../lib/tools/report/source/functions.ts";
-import { quotesOf } from "../../../lib/tools/report/source/quotes.ts";
+import { Functions } from "../../../lib/tools/source/functions.ts";
+import { quotesOf } from "../../../lib/tools/source/quotes.ts";
 import { test } from "../../support/permissions.ts";
 
 const FILES = [

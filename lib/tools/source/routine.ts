@@ -1,5 +1,5 @@
 /** Tells the lines that compute something from routine ones, which an excerpt folds first. */
-import { memoized } from "../../../util/memoized.ts";
+import { memoized } from "../../util/memoized.ts";
 import { type Functions, linesOf, type Span } from "./functions.ts";
 import type { Outline } from "./outline.ts";
 

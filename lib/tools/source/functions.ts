@@ -1,5 +1,5 @@
 /** The functions of a source file, as their first lines and their indentation show them. */
-import { RUNTIMES } from "../../languages/runtimes.ts";
+import { RUNTIMES } from "../languages/runtimes.ts";
 import { Outline } from "./outline.ts";
 
 /** Matches the first line of a function in Ruby, Java or C. */

@@ -1,6 +1,6 @@
 import { assertEquals } from "@std/assert";
-import { Functions } from "../../../lib/tools/report/source/functions.ts";
-import { Outline } from "../../../lib/tools/report/source/outline.ts";
+import { Functions } from "../../../lib/tools/source/functions.ts";
+import { Outline } from "../../../lib/tools/source/outline.ts";
 
 const GO = `func main() {
 \tif ready(

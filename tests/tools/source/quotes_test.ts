@@ -1,7 +1,7 @@
 /** The choice of source lines when only a part of a function fits. */
 import { assertEquals } from "@std/assert";
 import type { SourceMark } from "../../../lib/tools/diagnosis/story/story.ts";
-import { quotesOf } from "../../../lib/tools/report/source/quotes.ts";
+import { quotesOf } from "../../../lib/tools/source/quotes.ts";
 
 const SOURCE = [
   "def count():",
