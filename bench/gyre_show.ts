@@ -5,7 +5,10 @@
  */
 import { spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
-import { NO_WORDS, testCommandOf } from "../lib/commands/test_options.ts";
+import {
+  NO_WORDS,
+  testCommandOf,
+} from "../lib/commands/shared/test_options/options.ts";
 import { writeMessages } from "../lib/tools/report/store/messages_file.ts";
 import { TimedLogs } from "../lib/tools/report/store/timed_logs.ts";
 import type { SentMessage } from "../lib/tools/runner/network.ts";
@@ -13,7 +16,7 @@ import { EMPTY_RESULT } from "../lib/tools/search/nodes/test_result.ts";
 
 const MESSAGES = 500_000;
 const NODES = 25;
-const SHOW = new URL("../lib/commands/show.ts", import.meta.url).href;
+const SHOW = new URL("../lib/commands/show/main.ts", import.meta.url).href;
 const CONFIG = fileURLToPath(new URL("../deno.json", import.meta.url));
 const OPTIONS = [[], ["--json"], ["--node", "n1"], ["--value", "47"], [
   "--key",

@@ -24,7 +24,7 @@ const CONTENTS = [
   "lib/testing/README.md",
   "lib/tools/README.md",
   "lib/commands/README.md",
-  "lib/commands/challenges/README.md",
+  "lib/commands/shared/challenges/README.md",
   "lib/tools/diagnosis/README.md",
   "lib/tools/process/README.md",
   "lib/protocols/raft/README.md",

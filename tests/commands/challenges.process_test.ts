@@ -11,7 +11,7 @@ import { formatHelp } from "../../lib/util/help.ts";
 import { root } from "../support/root.ts";
 import { testCommand } from "../support/test_command.ts";
 import { test } from "../support/permissions.ts";
-import { TEST } from "../../lib/commands/test_flags.ts";
+import { TEST } from "../../lib/commands/shared/test_options/flags.ts";
 
 function read(line: string) {
   return testCommand(line.split(" "));

@@ -6,7 +6,7 @@ import { assert, assertEquals, assertRejects } from "@std/assert";
 import { temporaryFolder, test } from "../support/permissions.ts";
 import { endedRun, verdictLines } from "../support/verdict_lines.ts";
 import { testOn } from "../tools/report/test_on.ts";
-import { conclude, type ShownRun } from "../../lib/commands/conclude.ts";
+import { conclude, type ShownRun } from "../../lib/commands/shared/conclude.ts";
 import { createStore } from "../../lib/tools/report/store/store.ts";
 import { TimedLogs } from "../../lib/tools/report/store/timed_logs.ts";
 import { LateError } from "../../lib/tools/report/terminal/command_result.ts";

@@ -1,6 +1,6 @@
 /** `gyre` chooses between its commands and its nodes. */
 import { assertEquals, assertStringIncludes } from "@std/assert";
-import { COMMANDS } from "../../lib/commands/commands.ts";
+import { COMMANDS } from "../../lib/commands/shared/commands.ts";
 import { outcome } from "../support/outcome.ts";
 import { root } from "../support/root.ts";
 import { test } from "../support/permissions.ts";
@@ -32,10 +32,10 @@ test("a node's modules include no command, not even as a dynamic import", async 
     /\/lib\/commands\/(.*)/.exec(specifier)?.[1] ?? []
   );
   assertEquals(commands.sort(), [
-    "commands.ts",
-    "deno_host.ts",
-    "dispatcher.ts",
-    "nodes.ts",
+    "shared/commands.ts",
+    "shared/deno_host.ts",
+    "shared/dispatcher.ts",
+    "shared/nodes.ts",
   ]);
 });
 

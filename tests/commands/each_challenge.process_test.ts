@@ -2,8 +2,8 @@
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { match } from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { eachChallenge } from "../../lib/commands/each_challenge.ts";
-import { TEST_COMMAND } from "../../lib/commands/test.ts";
+import { eachChallenge } from "../../lib/commands/shared/challenges/each_challenge.ts";
+import { TEST_COMMAND } from "../../lib/commands/test/main.ts";
 import { CHALLENGES } from "../../lib/testing/maelstrom/challenges.ts";
 import type { Grade } from "../../lib/tools/diagnosis/analysis/ending.ts";
 import { resultWith } from "../support/results.ts";
@@ -18,7 +18,7 @@ import { outcome } from "../support/outcome.ts";
 import { root } from "../support/root.ts";
 import { test } from "../support/permissions.ts";
 import { GO, inFolder, PYTHON } from "./folder.ts";
-import { TEST } from "../../lib/commands/test_flags.ts";
+import { TEST } from "../../lib/commands/shared/test_options/flags.ts";
 
 /**
  * Runs a command whose challenges have given grades or errors.

@@ -1,8 +1,8 @@
 /** The help of `gyre`, of each command, and of each workload. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { match } from "node:assert/strict";
-import { CHALLENGE } from "../../lib/commands/challenges/arguments.ts";
-import { SUBCOMMANDS } from "../../lib/commands/nodes.ts";
+import { CHALLENGE } from "../../lib/commands/shared/challenges/arguments.ts";
+import { SUBCOMMANDS } from "../../lib/commands/shared/nodes.ts";
 import { readCommandLine } from "../../lib/core/stdio/program.ts";
 import { CHALLENGES } from "../../lib/testing/maelstrom/challenges.ts";
 import { parseFlags } from "../../lib/util/command_line.ts";
@@ -21,7 +21,10 @@ async function help(name: string, flag: string): Promise<string> {
   }
   const { code, stdout } = name === ""
     ? await outcome([...GYRE, flag])
-    : await runMain((await import(`../../lib/commands/${name}.ts`)).main, flag);
+    : await runMain(
+      (await import(`../../lib/commands/${name}/main.ts`)).main,
+      flag,
+    );
   assertEquals(code, 0);
   return stdout.trimEnd();
 }

@@ -2,7 +2,7 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { cpSync, readdirSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { main } from "../../lib/commands/new.ts";
+import { main } from "../../lib/commands/new/main.ts";
 import { root } from "../support/root.ts";
 import { Project } from "../support/project.ts";
 import { runMain } from "../support/run_script.ts";

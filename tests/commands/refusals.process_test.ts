@@ -1,6 +1,6 @@
 /** Command lines that `gyre test` refuses before it starts a program. */
 import { assertEquals, assertStringIncludes } from "@std/assert";
-import { main } from "../../lib/commands/test.ts";
+import { main } from "../../lib/commands/test/main.ts";
 import { test } from "../support/permissions.ts";
 import { runMain } from "../support/run_script.ts";
 

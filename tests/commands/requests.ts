@@ -4,11 +4,11 @@
  */
 import { plainResult } from "../../lib/tools/report/terminal/command_result.ts";
 import { fileURLToPath } from "node:url";
-import type { ChallengeCommand } from "../../lib/commands/challenges/command.ts";
-import { eachChallenge } from "../../lib/commands/each_challenge.ts";
-import { LEAKS_COMMAND } from "../../lib/commands/leaks.ts";
+import type { ChallengeCommand } from "../../lib/commands/shared/challenges/command.ts";
+import { eachChallenge } from "../../lib/commands/shared/challenges/each_challenge.ts";
+import { LEAKS_COMMAND } from "../../lib/commands/leaks/main.ts";
 import { needsBin, SIM } from "../../lib/commands/sim/flags.ts";
-import { TEST_COMMAND } from "../../lib/commands/test.ts";
+import { TEST_COMMAND } from "../../lib/commands/test/main.ts";
 import { NotOneProgram } from "../../lib/tools/languages/shared/toolchain.ts";
 import { isFile } from "../../lib/tools/languages/shared/folders.ts";
 import type { Flags } from "../../lib/util/command_line.ts";

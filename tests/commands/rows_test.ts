@@ -5,14 +5,14 @@ import type {
   Needs,
   RunContext,
   Task,
-} from "../../lib/commands/challenges/command.ts";
-import { runRows } from "../../lib/commands/challenges/rows.ts";
+} from "../../lib/commands/shared/challenges/command.ts";
+import { runRows } from "../../lib/commands/shared/challenges/rows.ts";
 import {
   type EndedRow,
   type Row,
   tableLines,
-} from "../../lib/commands/challenges/table.ts";
-import { LiveTable } from "../../lib/commands/challenges/table_view.ts";
+} from "../../lib/commands/shared/challenges/table.ts";
+import { LiveTable } from "../../lib/commands/shared/challenges/table_view.ts";
 import type { NodeError } from "../../lib/tools/diagnosis/analysis/node_error.ts";
 import type { Grade } from "../../lib/tools/diagnosis/analysis/ending.ts";
 import { resultWith } from "../support/results.ts";

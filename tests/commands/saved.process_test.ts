@@ -3,7 +3,7 @@ import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { doesNotMatch, match, throws } from "node:assert/strict";
 import { cpSync, existsSync } from "node:fs";
 import { join } from "node:path";
-import { readSaved, writeSaved } from "../../lib/commands/saved/file.ts";
+import { readSaved, writeSaved } from "../../lib/commands/shared/saved/file.ts";
 import { test } from "../support/permissions.ts";
 import { GO, inFolder, PYTHON } from "./folder.ts";
 import { ECHO, gyreIn } from "./repository.ts";
@@ -260,7 +260,7 @@ test("gyre.json: in a parent folder, it counts only if the user owns it", () =>
     { ".git/HEAD": "", "gyre.json": "{}", "mine/a": "" },
     async (cwd) => {
       const module = import.meta.resolve(
-        "../../lib/commands/saved/location.ts",
+        "../../lib/commands/shared/saved/location.ts",
       );
       const owner = Deno.statSync(cwd).uid ?? 0;
       const script = `import { locateSaved } from "${module}";

@@ -1,13 +1,13 @@
 /** Unusual paths and entries of `gyre.json`. */
 import { assertEquals, assertStringIncludes, assertThrows } from "@std/assert";
 import { join } from "node:path";
-import { readSaved, writeSaved } from "../../lib/commands/saved/file.ts";
-import { main } from "../../lib/commands/test.ts";
+import { readSaved, writeSaved } from "../../lib/commands/shared/saved/file.ts";
+import { main } from "../../lib/commands/test/main.ts";
 import { UsageError } from "../../lib/util/command_line.ts";
 import { test } from "../support/permissions.ts";
 import { runMain } from "../support/run_script.ts";
 import { inFolder } from "./folder.ts";
-import { locateSaved } from "../../lib/commands/saved/location.ts";
+import { locateSaved } from "../../lib/commands/shared/saved/location.ts";
 
 test("gyre.json: only a program outside the project keeps its absolute path", () =>
   inFolder({}, (folder) => {

@@ -4,7 +4,10 @@ import { quoted } from "../../lib/util/shell.ts";
 import { outcome } from "../support/outcome.ts";
 import { test } from "../support/permissions.ts";
 
-const module = new URL("../../lib/commands/typed_command.ts", import.meta.url);
+const module = new URL(
+  "../../lib/commands/shared/typed_command.ts",
+  import.meta.url,
+);
 
 test("a printed command starts Deno through npx if the user did", async () => {
   const code = `import { typedCommand } from "${module}";

@@ -3,7 +3,7 @@ import { assertEquals } from "@std/assert";
 import { match } from "node:assert/strict";
 import { truncateSync } from "node:fs";
 import { join } from "node:path";
-import { Sources } from "../../lib/commands/watch/sources.ts";
+import { Sources } from "../../lib/commands/test/watch/sources.ts";
 import { storeSizeLines } from "../../lib/tools/report/store/size.ts";
 import { test } from "../support/permissions.ts";
 import { inFolder } from "./folder.ts";

@@ -5,7 +5,7 @@ import { root } from "../support/root.ts";
 
 const ROUND = `
   import process from "node:process";
-  import { joinRound } from "${root}lib/commands/watch/join.ts";
+  import { joinRound } from "${root}lib/commands/test/watch/join.ts";
   import { interruptibly } from "${root}lib/tools/system/interrupt.ts";
   await joinRound();
   process.emit("SIGINT");

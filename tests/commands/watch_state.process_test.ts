@@ -2,13 +2,13 @@
 import { assertEquals } from "@std/assert";
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { Memory } from "../../lib/commands/watch/memory.ts";
+import { Memory } from "../../lib/commands/test/watch/memory.ts";
 import {
   type Ending,
   plainEnding,
 } from "../../lib/tools/diagnosis/analysis/ending.ts";
-import type { StepResult } from "../../lib/commands/watch/round.ts";
-import { Sources } from "../../lib/commands/watch/sources.ts";
+import type { StepResult } from "../../lib/commands/test/watch/round.ts";
+import { Sources } from "../../lib/commands/test/watch/sources.ts";
 import { test } from "../support/permissions.ts";
 import { inFolder } from "./folder.ts";
 

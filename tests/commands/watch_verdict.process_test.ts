@@ -6,10 +6,10 @@ import type {
   RunContext,
   Task,
   Workshop,
-} from "../../lib/commands/challenges/command.ts";
-import { runAndPrint } from "../../lib/commands/challenges/run_one.ts";
-import { eventsIn } from "../../lib/commands/watch/round.ts";
-import { TEST } from "../../lib/commands/test_flags.ts";
+} from "../../lib/commands/shared/challenges/command.ts";
+import { runAndPrint } from "../../lib/commands/shared/challenges/run_one.ts";
+import { eventsIn } from "../../lib/commands/test/watch/round.ts";
+import { TEST } from "../../lib/commands/shared/test_options/flags.ts";
 import { resultWith, storedIn } from "../support/results.ts";
 import { plainEnding } from "../../lib/tools/diagnosis/analysis/ending.ts";
 import type {

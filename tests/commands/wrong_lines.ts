@@ -2,14 +2,14 @@
  * Tries many command lines in the working directory, and prints their errors as
  * JSON, by line. No line starts a program or opens a connection.
  */
-import type { ChallengeCommand } from "../../lib/commands/challenges/command.ts";
-import type { Command } from "../../lib/commands/commands.ts";
-import { eachChallenge } from "../../lib/commands/each_challenge.ts";
-import { LEAKS_COMMAND } from "../../lib/commands/leaks.ts";
-import { main as replay } from "../../lib/commands/replay.ts";
+import type { ChallengeCommand } from "../../lib/commands/shared/challenges/command.ts";
+import type { Command } from "../../lib/commands/shared/commands.ts";
+import { eachChallenge } from "../../lib/commands/shared/challenges/each_challenge.ts";
+import { LEAKS_COMMAND } from "../../lib/commands/leaks/main.ts";
+import { main as replay } from "../../lib/commands/replay/main.ts";
 import { simCommand } from "../../lib/commands/sim/command.ts";
-import { TEST_COMMAND } from "../../lib/commands/test.ts";
-import { main as up } from "../../lib/commands/up.ts";
+import { TEST_COMMAND } from "../../lib/commands/test/main.ts";
+import { main as up } from "../../lib/commands/up/main.ts";
 import { type Flags, UsageError } from "../../lib/util/command_line.ts";
 import { COMMAND_LINES } from "../support/command_lines.ts";
 import { runMain } from "../support/run_script.ts";

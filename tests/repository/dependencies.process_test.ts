@@ -273,7 +273,7 @@ test("only five files use Deno, and only two files of the library use node:fs or
       .filter((file) => file.endsWith(".ts"))
       .filter((file) => globals.test(code(new URL(file, lib))));
   assertEquals(touching(/\bDeno[.;]/).sort(), [
-    "commands/deno_host.ts",
+    "commands/shared/deno_host.ts",
     "core/stdio/deno.ts",
     "tools/process/assets.ts",
     "tools/process/native/libc.ts",

@@ -1,6 +1,9 @@
 /** Renders one stored result in the outputs that a single command doesn't print. */
-import { jsonOf, tableLines } from "../../lib/commands/challenges/table.ts";
-import { lastLine } from "../../lib/commands/watch/last_line.ts";
+import {
+  jsonOf,
+  tableLines,
+} from "../../lib/commands/shared/challenges/table.ts";
+import { lastLine } from "../../lib/commands/test/watch/last_line.ts";
 import type { Diagnosed } from "../../lib/tools/diagnosis/diagnose.ts";
 import { runsPage } from "../../lib/tools/report/pages/runs_page.ts";
 import { diagnosedResult } from "../../lib/tools/report/terminal/result_text.ts";

@@ -6,7 +6,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import process from "node:process";
 import { guardConsole } from "../../tools/report/terminal/safe_console.ts";
-import { sim } from "../sim.ts";
+import { sim } from "./main.ts";
 import { reportUncaught } from "../../tools/report/terminal/unexpected_error.ts";
 
 const hasTask = existsSync("deno.json") &&

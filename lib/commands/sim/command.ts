@@ -19,13 +19,13 @@ import type {
   ChallengeCommand,
   RunContext,
   TaskResult,
-} from "../challenges/command.ts";
-import { staleBuildOf } from "../program.ts";
+} from "../shared/challenges/command.ts";
+import { staleBuildOf } from "../shared/program.ts";
 import { argumentsWith, needsBin, SIM, type SimRequest } from "./flags.ts";
 import { nodeSearchOf } from "./node_options.ts";
 import { forProgram, type Prepared } from "./program_search.ts";
 import { shownRunOf } from "./shown_run.ts";
-import { conclude } from "../conclude.ts";
+import { conclude } from "../shared/conclude.ts";
 
 /**
  * Overrides for `argumentsWith` that remove flags such as `--seeds` from the

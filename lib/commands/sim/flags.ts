@@ -17,11 +17,18 @@ import {
   UsageError,
 } from "../../util/command_line.ts";
 import { quoted } from "../../util/shell.ts";
-import { endOfOptions, isChallengeWord } from "../challenges/arguments.ts";
-import type { Request } from "../challenges/command.ts";
-import { COMMANDS } from "../commands.ts";
-import { locateSaved } from "../saved/location.ts";
-import { flagList, TEST, type TestTrait } from "../test_flags.ts";
+import {
+  endOfOptions,
+  isChallengeWord,
+} from "../shared/challenges/arguments.ts";
+import type { Request } from "../shared/challenges/command.ts";
+import { COMMANDS } from "../shared/commands.ts";
+import { locateSaved } from "../shared/saved/location.ts";
+import {
+  flagList,
+  TEST,
+  type TestTrait,
+} from "../shared/test_options/flags.ts";
 
 /** The limits of a search, unless the user sets one. */
 const DEFAULT_SEEDS = 500;

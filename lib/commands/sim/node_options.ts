@@ -11,8 +11,8 @@ import {
   parseFlags,
   UsageError,
 } from "../../util/command_line.ts";
-import { CHALLENGE } from "../challenges/arguments.ts";
-import { NO_WORDS } from "../test_options.ts";
+import { CHALLENGE } from "../shared/challenges/arguments.ts";
+import { NO_WORDS } from "../shared/test_options/options.ts";
 import {
   listOrNone,
   NODE_COUNT,

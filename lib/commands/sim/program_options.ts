@@ -18,7 +18,7 @@ import {
 } from "../../util/command_line.ts";
 import { joinWithAnd } from "../../util/join_with_and.ts";
 import type { Source } from "../../tools/languages/runtime.ts";
-import { hasNoEffect } from "../test_options.ts";
+import { hasNoEffect } from "../shared/test_options/options.ts";
 import {
   NUMBERS,
   type Parsed,

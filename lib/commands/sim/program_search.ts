@@ -15,8 +15,8 @@ import {
 import { Runs } from "../../tools/search/real_time/runs.ts";
 import type { SearchPlan } from "../../tools/search/plan.ts";
 import { Workers } from "../../tools/search/workers.ts";
-import { build } from "../build.ts";
-import type { RunContext, Workshop } from "../challenges/command.ts";
+import { build } from "../shared/build.ts";
+import type { RunContext, Workshop } from "../shared/challenges/command.ts";
 import type { SimRequest } from "./flags.ts";
 import { programSearchOf } from "./program_options.ts";
 

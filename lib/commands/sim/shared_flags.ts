@@ -6,9 +6,9 @@ import {
   type TestCommand,
   testCommandOf,
   type TestWords,
-} from "../test_options.ts";
+} from "../shared/test_options/options.ts";
 import { listOrNone, type Parsed } from "./flags.ts";
-import { TEST } from "../test_flags.ts";
+import { TEST } from "../shared/test_options/flags.ts";
 
 /**
  * Returns the test that the runs are short variants of.

@@ -1,13 +1,13 @@
 /** Prepares the run that a search has found for its verdict. It is stored in the same form as a run of `gyre test`. */
 import { join } from "node:path";
 import { writeFileSync } from "node:fs";
-import type { ShownRun } from "../conclude.ts";
+import type { ShownRun } from "../shared/conclude.ts";
 import type { ChosenChallenge } from "../../tools/diagnosis/analysis/summary.ts";
 import type { FoundRun } from "../../tools/search/search.ts";
 import { TimedLogs } from "../../tools/report/store/timed_logs.ts";
 import { holdsOf } from "../../tools/search/real_time/runs.ts";
 import type { ScriptedRun } from "../../tools/search/programs/draw_run.ts";
-import { USUAL_PACE } from "../test_options.ts";
+import { USUAL_PACE } from "../shared/test_options/options.ts";
 import { playRun } from "../../tools/search/programs/play_run.ts";
 import { createStore } from "../../tools/report/store/store.ts";
 import type { Played } from "../../tools/search/engine.ts";

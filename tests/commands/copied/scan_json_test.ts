@@ -2,12 +2,12 @@
 import { assertEquals } from "@std/assert";
 import { Buffer } from "node:buffer";
 import fc from "fast-check";
-import { decodeText } from "../../../lib/commands/copied/decode.ts";
+import { decodeText } from "../../../lib/commands/shared/copied/decode.ts";
 import {
   brokenRule,
   describeJsonError,
-} from "../../../lib/commands/copied/json_words.ts";
-import { scanWholeJson } from "../../../lib/commands/copied/scan_json.ts";
+} from "../../../lib/commands/shared/copied/json_words.ts";
+import { scanWholeJson } from "../../../lib/commands/shared/copied/scan_json.ts";
 import { orElse } from "../../../lib/util/or_else.ts";
 import { seed } from "../../support/form.ts";
 

@@ -1,7 +1,7 @@
 /** A page that was damaged by copying is read correctly, or gets the blame. */
 import { assert, assertEquals, assertThrows } from "@std/assert";
-import { linesIn } from "../../../lib/commands/samples/lines.ts";
-import { samplesOnPage } from "../../../lib/commands/samples/page.ts";
+import { linesIn } from "../../../lib/commands/test/samples/lines.ts";
+import { samplesOnPage } from "../../../lib/commands/test/samples/page.ts";
 import { compare } from "../../../lib/tools/runner/samples/compare.ts";
 import { UsageError } from "../../../lib/util/command_line.ts";
 import { SAMPLES } from "../../support/samples.ts";

@@ -1,7 +1,7 @@
 /** The end of an input or an output that has no code fence. */
 import { assertEquals } from "@std/assert";
-import { linesIn } from "../../../lib/commands/samples/lines.ts";
-import { samplesOnPage } from "../../../lib/commands/samples/page.ts";
+import { linesIn } from "../../../lib/commands/test/samples/lines.ts";
+import { samplesOnPage } from "../../../lib/commands/test/samples/page.ts";
 
 Deno.test("samples: a blank line ends a block before prose, but not before more JSON", () => {
   const page = [

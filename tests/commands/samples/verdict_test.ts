@@ -1,9 +1,9 @@
 /** The verdict on samples, with programs that are functions. */
 import { assertEquals } from "@std/assert";
 import { doesNotMatch, match } from "node:assert/strict";
-import { linesIn } from "../../../lib/commands/samples/lines.ts";
-import { samplesOnPage } from "../../../lib/commands/samples/page.ts";
-import { samplesVerdict } from "../../../lib/commands/samples/verdict.ts";
+import { linesIn } from "../../../lib/commands/test/samples/lines.ts";
+import { samplesOnPage } from "../../../lib/commands/test/samples/page.ts";
+import { samplesVerdict } from "../../../lib/commands/test/samples/verdict.ts";
 import { statementLines } from "../../../lib/tools/diagnosis/words/note.ts";
 import { checkSample } from "../../../lib/tools/runner/samples/check.ts";
 import type { Output } from "../../../lib/tools/runner/samples/pipe.ts";

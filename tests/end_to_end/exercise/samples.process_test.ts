@@ -2,9 +2,9 @@
 import { deepEqual, equal, throws } from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { runSamples } from "../../../lib/commands/samples/command.ts";
-import { readSamples } from "../../../lib/commands/samples/files.ts";
-import { testCommandOf } from "../../../lib/commands/test_options.ts";
+import { runSamples } from "../../../lib/commands/test/samples/command.ts";
+import { readSamples } from "../../../lib/commands/test/samples/files.ts";
+import { testCommandOf } from "../../../lib/commands/shared/test_options/options.ts";
 import { exerciseRoleOf } from "../../../lib/tools/runner/exercise_role.ts";
 import { inFolder } from "../../commands/folder.ts";
 import { test } from "../../support/permissions.ts";

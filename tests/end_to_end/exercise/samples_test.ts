@@ -1,7 +1,7 @@
 /** The samples on a page, and the comparison of their lines. */
 import { deepEqual, equal, ok, throws } from "node:assert/strict";
-import { linesIn } from "../../../lib/commands/samples/lines.ts";
-import { samplesOnPage } from "../../../lib/commands/samples/page.ts";
+import { linesIn } from "../../../lib/commands/test/samples/lines.ts";
+import { samplesOnPage } from "../../../lib/commands/test/samples/page.ts";
 import { firstDifference } from "../../../lib/tools/runner/samples/difference.ts";
 import { markedLines } from "../../../lib/tools/runner/samples/marked_lines.ts";
 

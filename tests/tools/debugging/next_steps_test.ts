@@ -1,9 +1,9 @@
 /** The commands in the last lines of a failure. */
 import { assert, assertEquals } from "@std/assert";
 import { match } from "node:assert/strict";
-import { requestOf } from "../../../lib/commands/challenges/arguments.ts";
-import { TEST } from "../../../lib/commands/test_flags.ts";
-import { canShrink, simArguments } from "../../../lib/commands/test_to_sim.ts";
+import { requestOf } from "../../../lib/commands/shared/challenges/arguments.ts";
+import { TEST } from "../../../lib/commands/shared/test_options/flags.ts";
+import { canShrink, simArguments } from "../../../lib/commands/test/to_sim.ts";
 import { nextStepsOf } from "../../../lib/tools/debugging/next_steps.ts";
 import { nextStepLines } from "../../../lib/tools/report/terminal/details.ts";
 import { resultWith, storedIn } from "../../support/results.ts";

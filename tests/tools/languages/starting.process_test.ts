@@ -5,8 +5,11 @@ import { join, relative } from "node:path";
 import {
   programsFor,
   withProgramFor,
-} from "../../../lib/commands/challenges/programs.ts";
-import { programOf, staleBuildOf } from "../../../lib/commands/program.ts";
+} from "../../../lib/commands/shared/challenges/programs.ts";
+import {
+  programOf,
+  staleBuildOf,
+} from "../../../lib/commands/shared/program.ts";
 import { launch } from "../../../lib/tools/languages/javascript/launch.ts";
 import { GO, inFolder, PYTHON } from "../../commands/folder.ts";
 import { test } from "../../support/permissions.ts";

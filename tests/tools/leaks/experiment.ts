@@ -1,5 +1,8 @@
 /** Runs the whole experiment of `gyre leaks` on the fake machine. */
-import { NO_WORDS, testCommandOf } from "../../../lib/commands/test_options.ts";
+import {
+  NO_WORDS,
+  testCommandOf,
+} from "../../../lib/commands/shared/test_options/options.ts";
 import { THRESHOLDS } from "../../../lib/tools/leaks/by_line/thresholds.ts";
 import { findLeaks } from "../../../lib/tools/leaks/find_leaks.ts";
 import type { LeakOptions } from "../../../lib/tools/leaks/sample.ts";

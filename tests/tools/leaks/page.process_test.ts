@@ -2,7 +2,10 @@
 import { doesNotMatch, match } from "node:assert/strict";
 import { join } from "node:path";
 import { assertEquals } from "@std/assert";
-import { NO_WORDS, testCommandOf } from "../../../lib/commands/test_options.ts";
+import {
+  NO_WORDS,
+  testCommandOf,
+} from "../../../lib/commands/shared/test_options/options.ts";
 import {
   type EndedExperiment,
   leaksPage,

@@ -2,10 +2,13 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { doesNotMatch, match } from "node:assert/strict";
 import fc from "fast-check";
-import { jsonOf, tableLines } from "../../../lib/commands/challenges/table.ts";
-import { lastLine } from "../../../lib/commands/watch/last_line.ts";
+import {
+  jsonOf,
+  tableLines,
+} from "../../../lib/commands/shared/challenges/table.ts";
+import { lastLine } from "../../../lib/commands/test/watch/last_line.ts";
 import { partitionDrops } from "../../../lib/testing/sim/cluster/partition_drops.ts";
-import { samplesVerdict } from "../../../lib/commands/samples/verdict.ts";
+import { samplesVerdict } from "../../../lib/commands/test/samples/verdict.ts";
 import { joinReplyCounts } from "../../../lib/tools/diagnosis/analysis/missing_replies.ts";
 import { stuckText } from "../../../lib/tools/diagnosis/words/ending_words.ts";
 import {

@@ -2,7 +2,7 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { join } from "node:path";
 import { latestRun } from "../../support/latest_run.ts";
-import { main } from "../../../lib/commands/test.ts";
+import { main } from "../../../lib/commands/test/main.ts";
 import { runMain } from "../../support/run_script.ts";
 import { test } from "../../support/permissions.ts";
 import { gyreTest, nodeArguments } from "./program.ts";

@@ -2,8 +2,8 @@
 import { existsSync } from "node:fs";
 import { relative } from "node:path";
 import { assert } from "@std/assert";
-import { requestOf } from "../../../lib/commands/challenges/arguments.ts";
-import { EXIT_CODES } from "../../../lib/commands/challenges/command.ts";
+import { requestOf } from "../../../lib/commands/shared/challenges/arguments.ts";
+import { EXIT_CODES } from "../../../lib/commands/shared/challenges/command.ts";
 import { argumentsWith, SIM } from "../../../lib/commands/sim/flags.ts";
 import { programSearchOf } from "../../../lib/commands/sim/program_options.ts";
 import type { Capacity } from "../../../lib/tools/process/capacity.ts";
@@ -21,7 +21,7 @@ import { quoted } from "../../../lib/util/shell.ts";
 import { fakeMachine, type FakeProgram } from "../runner/fake_machine.ts";
 import { fixFirstSeed } from "../../support/form.ts";
 import { latestRun } from "../../support/latest_run.ts";
-import { conclude } from "../../../lib/commands/conclude.ts";
+import { conclude } from "../../../lib/commands/shared/conclude.ts";
 import { shownRunOf } from "../../../lib/commands/sim/shown_run.ts";
 import {
   resultJson,

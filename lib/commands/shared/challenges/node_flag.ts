@@ -1,0 +1,53 @@
+/** `gyre test --node` takes a file, as in `gyre sim`, or a node's id, as in Maelstrom. */
+import { existsSync } from "node:fs";
+import { all } from "../../../tools/languages/runtimes.ts";
+import { isFile } from "../../../tools/languages/shared/folders.ts";
+import {
+  type Arguments,
+  type Flags,
+  UsageError,
+} from "../../../util/command_line.ts";
+import { endOfOptions } from "./arguments.ts";
+
+/**
+ * Replaces `--node FILE` with `--bin FILE`.
+ *
+ * @throws {UsageError} The file is missing, or the arguments name two programs.
+ */
+export function withNodeAsBin<T extends Flags>(
+  { values, given, labels }: Arguments<T>,
+  args: readonly string[],
+): readonly string[] {
+  const names: unknown = values["node"];
+  // Only `gyre test` takes a list.
+  if (!Array.isArray(names)) return args;
+  const hasBin = given.includes("bin");
+  // Maelstrom requires --bin, so its ids can still be host names with dots.
+  const isAlone = names.length === 1 && !hasBin;
+  const [file, second]: string[] = names.filter((name) =>
+    hasSourceName(name) || isAlone && (/[./\\]/.test(name) || isFile(name))
+  );
+  if (file === undefined) return args;
+  const node = labels["node"];
+  if (hasBin || second !== undefined) {
+    const other = hasBin ? "--bin" : `${node} ${second}`;
+    throw new UsageError(`use ${other} or ${node} ${file}, not both`);
+  }
+  if (!existsSync(file)) {
+    throw new UsageError(
+      `${node}: ${file} does not exist. If it is a node's id, use --nodes`,
+    );
+  }
+  const end = endOfOptions(args);
+  return args.flatMap((arg, i) => {
+    if (i >= end) return arg;
+    if ([`--node=${file}`, `-n${file}`].includes(arg)) return ["--bin", file];
+    const isFlag = ["--node", "-n"].includes(arg) && args[i + 1] === file;
+    return isFlag ? "--bin" : arg;
+  });
+}
+
+function hasSourceName(name: string): boolean {
+  return [...all("compiler"), ...all("scripts")]
+    .some(({ files }) => files.test(name));
+}

@@ -1,0 +1,69 @@
+/** Reads the files of a repository that may contain commands. */
+import { lstatSync, realpathSync } from "node:fs";
+import { basename, join, relative, sep } from "node:path";
+import {
+  isInside,
+  pathsIn,
+  textOf,
+} from "../../../../tools/languages/shared/folders.ts";
+import { orElse } from "../../../../util/or_else.ts";
+
+const SKIPPED =
+  /^(\..*|node_modules|vendor|venv|target|dist|store|demo|gyre|old|archived?)$/;
+const MAX_PATHS = 5000;
+const MAX_FILES = 100;
+const MAX_BYTES = 100_000;
+
+export type Format = "recipes" | "prose" | "shell";
+const FORMATS: readonly (readonly [RegExp, Format])[] = [
+  [/^((gnu)?makefile|\.?justfile|taskfile\.ya?ml|package\.json)$/i, "recipes"],
+  [/^readme(\.\w+)?$/i, "prose"],
+  [/\.(ba|z)?sh$|^(run|test)[^.]*$/, "shell"],
+];
+
+export interface CommandFile {
+  /** The path below the repository, with forward slashes. */
+  name: string;
+  format: Format;
+  text: string;
+}
+
+/** Returns the files that mention `--bin` and a workload, the topmost first. It follows no links. */
+export function commandFilesIn(folder: string): CommandFile[] {
+  const files: CommandFile[] = [];
+  const paths = pathsIn(folder).slice(0, MAX_PATHS);
+  // The loop also visits the paths that it adds.
+  for (const path of paths) {
+    if (statsOf(path)?.isDirectory() && !SKIPPED.test(basename(path))) {
+      paths.push(...pathsIn(path).slice(0, MAX_PATHS - paths.length));
+    }
+    const format = FORMATS.find(([names]) => names.test(basename(path)))?.[1];
+    if (format === undefined) continue;
+    const name = nameIn(folder, path);
+    const text = smallText(folder, name);
+    if (!text.includes("--bin") || !/-w(orkload)?\b/.test(text)) continue;
+    if (files.push({ name, format, text }) === MAX_FILES) break;
+  }
+  return files;
+}
+
+/** Returns the text of a small, regular file inside the repository, or else "". */
+export function smallText(folder: string, name: string): string {
+  const path = join(folder, name);
+  const stats = statsOf(path);
+  const isSmall = stats?.isFile() && stats.size <= MAX_BYTES;
+  return isSmall && isReallyInside(folder, path) ? textOf(path) : "";
+}
+
+export function nameIn(folder: string, path: string): string {
+  return relative(folder, path).replaceAll(sep, "/");
+}
+
+/** Whether an existing path is inside a folder, even after following links. */
+export function isReallyInside(folder: string, path: string): boolean {
+  return isInside(realpathSync(folder), realpathSync(path));
+}
+
+function statsOf(path: string) {
+  return orElse(() => lstatSync(path), undefined);
+}

@@ -1,0 +1,80 @@
+/** Withdraws a verdict if Gyre has used a runner that isn't the project's, and that can't load the program. */
+import { execFile } from "node:child_process";
+import process from "node:process";
+import {
+  createRunFolder,
+  placeIn,
+  removeRunFolder,
+} from "../../../tools/process/run_folder.ts";
+import { system } from "../../../tools/system/system.ts";
+import { plainText } from "../../../tools/diagnosis/words/event_words.ts";
+import type { NodeCommand } from "../../../tools/languages/runtime.ts";
+import type { Task, TaskResult } from "./command.ts";
+import {
+  type CommandResult,
+  plainResult,
+  runOf,
+} from "../../../tools/report/terminal/command_result.ts";
+
+/** A program that still waits for input after this time has loaded, in ms. */
+const LOAD_MS = 3000;
+const MAX_ERROR_LINES = 8;
+
+export async function unlessUnloadable<Options>(
+  result: TaskResult<Options>,
+  task: Task<Options>,
+): Promise<TaskResult<Options>> {
+  const { test } = task;
+  const error = test && mayNotLoad(result, task) && await loadError(test);
+  if (!error) return result;
+  const { used, wanted, step } = test.substitute!;
+  const summary =
+    `no verdict: Gyre used ${used} in place of ${wanted}, and ${used} can't load the program`;
+  const quote = error.split("\n", MAX_ERROR_LINES).map((line) =>
+    `  ${plainText(line)}`
+  );
+  const lines = [`${summary}:`, ...quote, ...step.split("\n")];
+  return {
+    ...plainResult("unknown", summary, lines),
+    kind: "check",
+    json: { verdict: "unknown", passed: false },
+    repeat: undefined,
+    stored: undefined,
+    nodeError: undefined,
+  };
+}
+
+/** Whether a node may have crashed only because Gyre has started it with another runner. */
+export function mayNotLoad(
+  result: CommandResult,
+  { test }: Task<unknown>,
+): boolean {
+  const { nodeError } = runOf(result) ?? {};
+  return !!test?.substitute && !test.staleBuild && !!nodeError?.isCrash;
+}
+
+/** Starts a program without sending it anything, so that no handler runs. Returns its stderr if it fails. */
+function loadError(command: NodeCommand): Promise<string | undefined> {
+  const { file, args, ...quoting } = system.commandOf(
+    command.bin,
+    command.args,
+  );
+  const folder = createRunFolder();
+  const place = placeIn(folder);
+  const env = { ...process.env, ...place.env, ...command.env, NO_COLOR: "1" };
+  return new Promise<string | undefined>((resolve) =>
+    execFile(
+      file,
+      args,
+      {
+        ...quoting,
+        env,
+        cwd: place.cwd,
+        timeout: LOAD_MS,
+        killSignal: "SIGKILL",
+      },
+      (error, _, stderr) =>
+        resolve(error?.code && !error.killed ? stderr.trim() : undefined),
+    )
+  ).finally(() => removeRunFolder(folder));
+}

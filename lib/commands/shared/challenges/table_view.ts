@@ -1,0 +1,171 @@
+/** Shows the progress of a table's rows on stderr. */
+import process from "node:process";
+import { StatusLine } from "../../../tools/report/terminal/status_line.ts";
+import {
+  type Paint,
+  paintFor,
+} from "../../../tools/report/terminal/verdict_colour.ts";
+import {
+  folded,
+  labelsOf,
+  programText,
+  type Row,
+  shadeOfRow,
+  summaryOfRow,
+} from "./table.ts";
+
+/** The shortest time between two updates for progress, in ms. */
+const UPDATE_MS = 200;
+
+export interface TableView {
+  /**
+   * Calls `write` to print permanent output, which progress updates won't
+   * overwrite.
+   */
+  print(write: () => void): void;
+  /**
+   * @param logMs The time between progress lines if stderr is not a terminal.
+   */
+  began(row: Row, logMs?: number): void;
+  progress(row: Row, text: string): void;
+  /**
+   * Called when a row has its result, or has failed and will be repeated alone.
+   */
+  ended(row: Row): void;
+  /** Erases the progress display. */
+  close(): void;
+}
+
+export function viewOf(rows: readonly Row[]): TableView {
+  const { stderr, env } = process;
+  return stderr.isTTY && env["TERM"] !== "dumb"
+    ? new LiveTable(rows, stderr, paintFor(stderr, env))
+    : new TableLog();
+}
+
+const WILL_REPEAT = "did not pass beside others, so it will run again alone";
+
+/**
+ * The view for files and pipes. It prints a line when a row starts, and another
+ * when it ends.
+ */
+class TableLog implements TableView {
+  readonly #lines = new Map<Row, StatusLine>();
+
+  print(write: () => void): void {
+    write();
+  }
+
+  began(row: Row, logMs?: number): void {
+    const { id, unconfirmed } = row;
+    const again = unconfirmed ? ", again and alone" : "";
+    console.error(`== Challenge ${id}: ${programText(row)}${again}`);
+    this.#lines.set(row, new StatusLine(logMs));
+  }
+
+  progress(row: Row, text: string): void {
+    this.#lines.get(row)?.show(`${row.id}: ${text}`);
+  }
+
+  ended(row: Row): void {
+    const { id, result } = row;
+    this.#lines.get(row)?.end();
+    console.error(
+      `${id}: ${result ? summaryOfRow({ ...row, result }) : WILL_REPEAT}`,
+    );
+  }
+
+  close(): void {}
+}
+
+type Terminal = Pick<NodeJS.WriteStream, "columns" | "rows"> & {
+  write(text: string): unknown;
+};
+
+/** The view for terminals. It redraws the whole table in place. */
+export class LiveTable implements TableView {
+  readonly #rows: readonly Row[];
+  readonly #terminal: Terminal;
+  readonly #paint: Paint;
+  /** The progress of the rows that run. */
+  readonly #texts = new Map<Row, string>();
+  /** The number of lines on the screen. */
+  #height = 0;
+  #drawnAt = -Infinity;
+
+  constructor(rows: readonly Row[], terminal: Terminal, paint: Paint) {
+    this.#rows = rows;
+    this.#terminal = terminal;
+    this.#paint = paint;
+  }
+
+  print(write: () => void): void {
+    this.close();
+    write();
+    this.#draw();
+  }
+
+  began(row: Row): void {
+    this.#texts.set(row, "starting");
+    this.#draw();
+  }
+
+  progress(row: Row, text: string): void {
+    this.#texts.set(row, text);
+    if (performance.now() - this.#drawnAt >= UPDATE_MS) this.#draw();
+  }
+
+  ended(row: Row): void {
+    this.#texts.delete(row);
+    this.#draw();
+  }
+
+  close(): void {
+    this.#replace([]);
+  }
+
+  #draw(): void {
+    // The cursor can't return to a line that has wrapped or has scrolled away.
+    const width = (this.#terminal.columns || 80) - 1;
+    const height = Math.max((this.#terminal.rows || 24) - 1, 1);
+    const rows = folded(this.#rows);
+    const lines = labelsOf(rows, width).map((label, i) => {
+      const row = rows[i]!;
+      const line = printable(label + this.#textOf(row)).slice(0, width);
+      return row.result && !row.isOptional
+        ? line.slice(0, label.length) +
+          this.#paint(
+            line.slice(label.length),
+            shadeOfRow({ ...row, result: row.result }),
+          )
+        : line;
+    });
+    const firstOpen = rows.findIndex(({ result }) => !result);
+    const start = Math.max(0, Math.min(firstOpen, lines.length - height));
+    this.#replace(lines.slice(start, start + height));
+    this.#drawnAt = performance.now();
+  }
+
+  #textOf(row: Row): string {
+    const { result, unconfirmed } = row;
+    if (result) return summaryOfRow({ ...row, result });
+    return this.#texts.get(row) ?? (unconfirmed ? WILL_REPEAT : "waiting");
+  }
+
+  #replace(lines: readonly string[]): void {
+    const up = this.#height > 0 ? `\x1b[${this.#height}A` : "";
+    // Overwrite line by line. If the screen were cleared first, some terminals
+    // would copy it to their scrollback.
+    const text = lines.map((line) => `${line}\x1b[K\n`).join("");
+    this.#terminal.write(`\r${up}${text}\x1b[J`);
+    this.#height = lines.length;
+  }
+}
+
+/**
+ * Replaces control characters and wide characters, which would break the
+ * layout. They can occur because a summary may quote a node's output.
+ */
+function printable(text: string): string {
+  return text.replace(/[^ -~\u00a0-\u052f…]/gu, "?");
+}

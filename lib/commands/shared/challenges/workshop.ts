@@ -1,0 +1,22 @@
+/** The means with which a command prepares all of its tasks. */
+import type { Flags } from "../../../util/command_line.ts";
+import { builder } from "../build.ts";
+import { unsaid } from "../../test/watch/round.ts";
+import type { ChallengeCommand, Workshop } from "./command.ts";
+
+export function workshopOf<T extends Flags, Options>(
+  { line, gyre = "gyre", round }: ChallengeCommand<T, Options>,
+): Workshop {
+  const warnings = new Set<string>();
+  const note = (text: string) => {
+    for (const fresh of unsaid(round, [text])) console.error(fresh);
+  };
+  return {
+    build: builder(note),
+    gyre,
+    warn(text) {
+      if (!warnings.has(text)) note(`${line.name}: ${text}`);
+      warnings.add(text);
+    },
+  };
+}

@@ -1,0 +1,67 @@
+/** The flags that `gyre up`, `gyre ask` and `gyre status` share, and their connection. */
+import process from "node:process";
+import {
+  type Connection,
+  ConnectionFailure,
+  connectTo,
+} from "../../protocols/nats/connection.ts";
+import { DEFAULT_SERVER, readLogin } from "../../protocols/nats/login.ts";
+import { checkToken, Subjects } from "../../protocols/nats/subjects.ts";
+import type { Flags, FlagValues } from "../../util/command_line.ts";
+
+/** Parses a flag whose value must be valid as part of a NATS subject. */
+export function token(text: string, label: string): string {
+  checkToken(label, text);
+  return text;
+}
+
+/** The flags that select the NATS server, the cluster and the user. */
+export const CLUSTER_FLAGS = {
+  nats: {
+    value: "HOST:PORT",
+    help:
+      `the NATS server, or several separated by commas (default: NATS_URL, or else ${DEFAULT_SERVER})`,
+  },
+  cluster: {
+    value: "NAME",
+    help: "the cluster's name; several can share a server",
+    default: "gyre",
+    parse: token,
+  },
+  user: {
+    value: "NAME",
+    help: "log in to the server; the password is in NATS_PASSWORD",
+  },
+} as const satisfies Flags;
+
+/** The help text on the environment variables for logging in. */
+export const ENVIRONMENT =
+  "Environment: NATS_URL, NATS_USER, NATS_PASSWORD, NATS_TOKEN, NATS_CREDS, and for TLS NATS_CA, NATS_CERT and NATS_KEY, as for the program nats.";
+
+/**
+ * Runs a command that connects to a cluster once, and prints its error as one line.
+ *
+ * @returns The exit code: 0 if `use` returns `true`, else 1.
+ * @throws {UsageError} The login is invalid.
+ */
+export async function withCluster(
+  command: string,
+  { nats, cluster, user }: FlagValues<typeof CLUSTER_FLAGS>,
+  use: (connection: Connection, subjects: Subjects) => Promise<boolean>,
+): Promise<number> {
+  const login = readLogin(nats, user, process.env);
+  const print = (text: string) => console.error(`${command}: ${text}`);
+  let connection: Connection | undefined;
+  try {
+    connection = await connectTo(login, { print, waitsForServer: false });
+    return await use(connection, new Subjects(cluster)) ? 0 : 1;
+  } catch (error) {
+    const isUnreachable = error instanceof ConnectionFailure &&
+      error.isUnreachable;
+    const hint = isUnreachable ? ". gyre up starts a cluster" : "";
+    print(`${(error as Error).message}${hint}`);
+    return 1;
+  } finally {
+    await connection?.close();
+  }
+}

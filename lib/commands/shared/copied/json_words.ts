@@ -1,0 +1,53 @@
+/** Words for the mistakes in copied JSON. */
+import { describeCharacter, oddCharacters } from "../../../util/characters.ts";
+import type { JsonError } from "./scan_json.ts";
+
+const EXPECTED: Readonly<Record<JsonError["expected"], string>> = {
+  "value": "a value",
+  "first-item": "a value",
+  "key": "a key in double quotes",
+  "first-key": "a key in double quotes",
+  "colon": "a colon",
+  "comma": "a comma or a closing bracket",
+  "closing-quote": "the rest of a string",
+  "end": "nothing more",
+};
+
+/** Returns the number of the line that has an offset. It counts from 1. */
+export function lineNumberAt(text: string, offset: number): number {
+  return text.slice(0, offset).split("\n").length;
+}
+
+/** Describes an error within its line, as in "column 7 has '=', but JSON needs a colon there". */
+export function describeJsonError(text: string, error: JsonError): string {
+  const { offset, expected } = error;
+  const codePoint = text.codePointAt(offset);
+  if (codePoint === undefined) {
+    return `the JSON ends before ${EXPECTED[expected]}`;
+  }
+  const before = text.slice(0, offset).split("\n").at(-1)!;
+  const found = describeCharacter(String.fromCodePoint(codePoint));
+  const column = before.length + 1;
+  const needed = EXPECTED[expected];
+  const problem =
+    `column ${column} has ${found}, but JSON needs ${needed} there`;
+  // A string that opens with a straight quote runs on past a curly one.
+  const quote = oddCharacters(before).find(({ kind }) => kind === "quote");
+  return quote
+    ? `${problem}. The line also has ${describeCharacter(quote.character)}`
+    : problem;
+}
+
+/** Returns the rule that an error breaks, if it is one that other formats lack. */
+export function brokenRule(text: string, error: JsonError): string | undefined {
+  const rest = text.slice(error.offset);
+  const followsComma = text.slice(0, error.offset).trimEnd().endsWith(",");
+  if (error.expected === "closing-quote") {
+    return rest.startsWith("\\") ? "Write a backslash as \\\\" : undefined;
+  }
+  if (/^(\/[/*]|#)/.test(rest)) return "JSON has no comments";
+  if (followsComma && /^[}\]]/.test(rest)) {
+    return "JSON has no comma before } or ]";
+  }
+  return undefined;
+}

@@ -1,0 +1,72 @@
+/** Repeats a failed run to find the lines of the user's code, and shows the progress. */
+import type { FailedRun } from "../../tools/source_lines/repeat.ts";
+import type { ObservedRun } from "../../tools/source_lines/observed_run.ts";
+import type { TestOptions } from "../../tools/runner/options.ts";
+import type { Machine } from "../../tools/process/machine.ts";
+import type { TestRun } from "../../tools/runner/run.ts";
+import type { TestResult } from "../../tools/runner/result.ts";
+import type { RunContext } from "./challenges/command.ts";
+import type { FoundLines } from "../../tools/diagnosis/story/story_of.ts";
+import type { EndedRun, Failed } from "../../tools/diagnosis/examine.ts";
+import { findLines, linesIn } from "../../tools/source_lines/find_lines.ts";
+import { USUAL_PACE } from "./test_options/options.ts";
+import { sourceAt } from "../../tools/languages/source.ts";
+import { build } from "./build.ts";
+import { progressText } from "../../tools/report/terminal/progress.ts";
+
+/** The time between updates of the progress line, in ms. */
+const PROGRESS_MS = 100;
+
+export interface Repeatable extends Pick<FailedRun, "holdMs"> {
+  /** Plays a run of the user's module again in the simulator. */
+  observe?: (() => Promise<ObservedRun | undefined>) | undefined;
+  /** Plays a run of a program again, and passes its test to `onStart`. */
+  play(
+    options: TestOptions,
+    machine: Machine,
+    onStart: (test: TestRun) => void,
+  ): Promise<TestResult>;
+  /** Whether Ctrl-C ends a watch, and not just this step. */
+  isWatched?: boolean;
+}
+
+export async function lookForLines(
+  run: EndedRun & Repeatable,
+  first: Failed,
+  { signal, progress, note }: RunContext,
+): Promise<FoundLines> {
+  const { options, observe, play, holdMs, isWatched } = run;
+  if (observe) return linesIn({ ended: run, first }, await observe(), signal);
+  let describe = () => "starting";
+  const skip = isWatched ? "" : " (Ctrl-C skips this)";
+  const timer = setInterval(
+    () => progress(`Looking for your lines${skip}: ${describe()}`),
+    PROGRESS_MS,
+  );
+  const found = await findLines({
+    ended: run,
+    first,
+    options: { ...options, pace: options.pace ?? USUAL_PACE },
+    source: sourceAt(options.named!.bin),
+    holdMs,
+    build(source) {
+      describe = () => `building ${source.typed}`;
+      return build(source, "lines", () => {});
+    },
+    announce(ms, attempts) {
+      const times = attempts > 1 ? `, up to ${attempts} times` : "";
+      const seconds = Math.ceil(ms / 1000);
+      note(
+        `To find your lines, Gyre repeats the run in real time: about ${seconds} s${times}${skip}.`,
+      );
+    },
+    play: (options, machine, stop) =>
+      play(options, machine, (repeat) => {
+        describe = () => progressText(repeat.progress, options.timeLimitMs);
+        stop.onabort = () => repeat.abandon("interrupted");
+        if (stop.aborted) repeat.abandon("interrupted");
+      }),
+  }, signal);
+  clearInterval(timer);
+  return found;
+}

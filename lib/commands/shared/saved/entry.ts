@@ -1,0 +1,161 @@
+/** One challenge in `gyre.json`: its contents, and the errors in them. */
+import { CHALLENGES } from "../../../testing/maelstrom/challenges.ts";
+import { type Flag, UsageError } from "../../../util/command_line.ts";
+import { joinWithAnd } from "../../../util/join_with_and.ts";
+import { didYouMean } from "../../../util/suggest.ts";
+import { TEST } from "../test_options/flags.ts";
+import { concurrencyOf } from "../test_options/options.ts";
+
+/** The way to test one challenge. Only `bin` is required in the file. */
+export interface Entry {
+  bin: string;
+  /** The values of flags of `gyre test`, by their names without dashes. */
+  options?: Record<string, string | number | boolean>;
+  env?: Record<string, string>;
+  args?: string[];
+}
+
+const KEYS: readonly string[] = ["bin", "options", "env", "args"];
+const FLAGS: Readonly<Record<string, Flag>> = TEST.flags;
+
+/**
+ * The flags that an entry may have. They say what is tested. Others, such as
+ * `--seed` and `--virtual-time`, concern one run or one machine.
+ */
+export const SAVED_FLAGS: readonly string[] = Object.keys(FLAGS).filter((
+  name,
+) =>
+  name === "strict" ||
+  !FLAGS[name]!.traits?.includes("neutral") &&
+    !["workload", "node", "nodes-file"].includes(name)
+);
+
+/** A wrong key or value. The message starts with the key's path. */
+export class Mistake extends Error {
+  constructor(keys: readonly string[], problem: string) {
+    super(`${keys.length > 0 ? keys.join(".") : "the file"} ${problem}`);
+  }
+}
+
+/**
+ * Returns the entries of a parsed file, by challenge.
+ *
+ * @throws {Mistake}
+ */
+export function entriesIn(contents: unknown): Map<string, Entry> {
+  const ids = [...CHALLENGES.keys()];
+  const top = objectAt([], contents, '{"challenges": {"1": {"bin": "echo"}}}');
+  const misplaced = ids.find((id) => id in top);
+  if (misplaced !== undefined) {
+    throw new Mistake([misplaced], 'must be inside "challenges"');
+  }
+  checkKeys([], top, ["challenges"]);
+  const keys = ["challenges"];
+  const all = objectAt(keys, top["challenges"] ?? {}, '{"1": {"bin": "echo"}}');
+  checkKeys(keys, all, ids);
+  return new Map(
+    Object.entries(all).map(([id, one]) => [id, entryAt([...keys, id], one)]),
+  );
+}
+
+function entryAt(keys: readonly string[], value: unknown): Entry {
+  const example = typeof value === "string" ? value : "cmd/echo";
+  const entry = objectAt(keys, value, `{"bin": ${JSON.stringify(example)}}`);
+  const misplaced = SAVED_FLAGS.find((name) => name in entry);
+  if (misplaced !== undefined) {
+    throw new Mistake([...keys, misplaced], 'must be inside "options"');
+  }
+  checkKeys(keys, entry, KEYS);
+  const { bin, options = {}, env = {}, args = [] } = entry;
+  if (!isText(bin) || bin === "") {
+    throw wrongType([...keys, "bin"], 'a path, such as "cmd/echo"', bin);
+  }
+  if (!Array.isArray(args) || !args.every(isText)) {
+    const kind = 'a list of strings, such as ["--mode", "2"]';
+    throw wrongType([...keys, "args"], kind, args);
+  }
+  checkOptions([...keys, "options"], options);
+  checkVariables([...keys, "env"], env);
+  return entry as unknown as Entry;
+}
+
+function checkOptions(keys: readonly string[], value: unknown): void {
+  const options = objectAt(keys, value, '{"topology": "tree4"}');
+  const other = Object.keys(options).find((name) =>
+    Object.hasOwn(FLAGS, name) && !SAVED_FLAGS.includes(name)
+  );
+  if (other !== undefined) {
+    throw new Mistake(
+      [...keys, other],
+      KEYS.includes(other)
+        ? 'must be beside "options"'
+        : `can't be saved: pass --${other} on the command line`,
+    );
+  }
+  checkKeys(keys, options, SAVED_FLAGS);
+  for (const [name, value] of Object.entries(options)) {
+    const { value: takesValue, parse } = FLAGS[name]!;
+    const types = takesValue ? ["string", "number"] : ["boolean"];
+    if (!types.includes(typeof value)) {
+      const kind = takesValue ? "a string or a number" : "true or false";
+      throw wrongType([...keys, name], kind, value);
+    }
+    try {
+      parse?.(String(value), "the value");
+      if (name === "concurrency") concurrencyOf(String(value), 1, "the value");
+    } catch (error) {
+      if (!(error instanceof UsageError)) throw error;
+      throw new Mistake([...keys, name], `is wrong: ${error.message}`);
+    }
+  }
+}
+
+function checkVariables(keys: readonly string[], value: unknown): void {
+  const env = objectAt(keys, value, '{"MODE": "tree"}');
+  for (const [name, text] of Object.entries(env)) {
+    if (!/^[a-z_]\w*$/i.test(name)) {
+      throw new Mistake([...keys, name], "is not the name of a variable");
+    }
+    if (!isText(text)) throw wrongType([...keys, name], "a string", text);
+  }
+}
+
+/** A program's arguments and variables can't contain the null character. */
+function isText(value: unknown): value is string {
+  return typeof value === "string" && !value.includes("\0");
+}
+
+function objectAt(
+  keys: readonly string[],
+  value: unknown,
+  example: string,
+): Record<string, unknown> {
+  if (typeof value === "object" && value !== null && !Array.isArray(value)) {
+    return value as Record<string, unknown>;
+  }
+  throw wrongType(keys, `an object, such as ${example}`, value);
+}
+
+function checkKeys(
+  keys: readonly string[],
+  object: object,
+  known: readonly string[],
+): void {
+  const wrong = Object.keys(object).find((key) => !known.includes(key));
+  if (wrong === undefined) return;
+  const names = known.map((key) => `"${key}"`);
+  const advice = didYouMean(wrong, names) ||
+    `: the known keys are ${joinWithAnd(names)}`;
+  throw new Mistake([...keys, wrong], `is unknown${advice}`);
+}
+
+function wrongType(
+  keys: readonly string[],
+  kind: string,
+  value: unknown,
+): Mistake {
+  const found = value === undefined
+    ? "but is missing"
+    : `not ${JSON.stringify(value).slice(0, 60)}`;
+  return new Mistake(keys, `must be ${kind}, ${found}`);
+}

@@ -1,0 +1,158 @@
+/** Reads and writes `gyre.json`, which has the program for each challenge. */
+import { existsSync, readFileSync, realpathSync, statSync } from "node:fs";
+import { dirname, isAbsolute, join, relative, resolve, sep } from "node:path";
+import process from "node:process";
+import { CHALLENGES } from "../../../testing/maelstrom/challenges.ts";
+import { hasAny, isInside } from "../../../tools/languages/shared/folders.ts";
+import {
+  describeCharacter,
+  escapeInvisible,
+  oddCharacters,
+} from "../../../util/characters.ts";
+import { UsageError } from "../../../util/command_line.ts";
+import { orElse } from "../../../util/or_else.ts";
+import { decodeText } from "../copied/decode.ts";
+import { entriesIn, type Entry, Mistake } from "./entry.ts";
+import { repairJson } from "./repair.ts";
+import { updateFile } from "./update_file.ts";
+
+const MAX_BYTES = 1_000_000;
+
+/** Stands for the file's folder in arguments and variables. Nodes start elsewhere, so a relative path won't do. */
+const ROOT = "${root}";
+
+export interface SavedFile {
+  /** The path, as the user would type it. The file need not exist. */
+  path: string;
+  /** The entries by challenge. Their paths are ready for the command line. */
+  entries: ReadonlyMap<string, Entry>;
+}
+
+/** @throws {UsageError} The file has a mistake. */
+export function readSaved(path: string): SavedFile {
+  const folder = dirname(path);
+  const entries = [...parse(path, textAt(path))].map(([id, entry]) => {
+    const { bin, ...rest } = relocated(entry, ROOT, resolve(folder));
+    const program = programPath(folder, bin);
+    checkUnseen(`${path}: challenges.${id}.bin`, entry.bin, program);
+    return [id, { bin: program, ...rest }] as const;
+  });
+  return { path, entries: new Map(entries) };
+}
+
+/** "node.py does not exist" would puzzle a user who can't see a character of that name. */
+function checkUnseen(place: string, bin: string, program: string): void {
+  const unseen = oddCharacters(bin).find(({ kind }) => kind !== "quote");
+  if (!unseen || orElse(() => existsSync(program), false)) return;
+  const name = describeCharacter(unseen.character);
+  throw new UsageError(
+    `${place} has ${name}, and no such program exists. Retype the path`,
+  );
+}
+
+/** Returns an entry's `bin` as the user would type it in the working directory. */
+function programPath(folder: string, bin: string): string {
+  if (isAbsolute(bin)) return bin;
+  // The file may come from Windows.
+  const name = hasAny(folder, [bin]) ? bin : bin.replaceAll("\\", "/");
+  const path = join(folder, name);
+  return path.startsWith("..") ? relative(".", path) || "." : path;
+}
+
+/**
+ * Adds or replaces some entries, and keeps the others as they are.
+ *
+ * @throws {UsageError} The file has a mistake, or can't be written.
+ */
+export function writeSaved(
+  path: string,
+  added: ReadonlyMap<string, Entry>,
+): void {
+  updateFile(path, () => textWith(path, added));
+}
+
+function textWith(path: string, added: ReadonlyMap<string, Entry>): string {
+  const before = textAt(path);
+  const entries = parse(path, before);
+  const folder = resolve(dirname(path));
+  // A shell's $PWD may reach the same folder through a link.
+  const typed = resolve(process.env["PWD"] ?? "", dirname(path));
+  const isAlias = orElse(() => realpathSync(typed), "") === folder;
+  for (const [id, entry] of added) {
+    const named = isAlias ? relocated(entry, typed, folder) : entry;
+    entries.set(id, portable(named, folder));
+  }
+  // An object would put the keys "1", "2" and "4" before "3a".
+  const members = [...CHALLENGES.keys()].filter((id) => entries.has(id))
+    .map((id) => `"${id}": ${JSON.stringify(entries.get(id), null, 2)}`);
+  const indented = members.join(",\n").replaceAll(/^/gm, "    ");
+  const text = `{\n  "challenges": {\n${indented}\n  }\n}\n`;
+  return before?.includes("\r\n") ? text.replaceAll("\n", "\r\n") : text;
+}
+
+/** Makes an entry's paths independent of the place of its folder, and of the system. */
+function portable(entry: Entry, folder: string): Entry {
+  const isElsewhere = isAbsolute(entry.bin) && !isInside(folder, entry.bin);
+  const bin = isElsewhere
+    ? entry.bin
+    : relative(folder, entry.bin).replaceAll(sep, "/") || ".";
+  return { ...relocated(entry, folder, ROOT), bin };
+}
+
+/** Replaces a folder in all paths of an entry. */
+function relocated(entry: Entry, from: string, to: string): Entry {
+  const change = (text: string) =>
+    text.split(from).reduce((start, rest) =>
+      // The name of another folder may start like this one.
+      start + (/^[\w.-]/.test(rest) ? from : to) + rest
+    );
+  const { bin, options, env = {}, args = [] } = entry;
+  const variables = Object.entries(env)
+    .map(([name, value]) => [name, change(value)]);
+  return {
+    bin: change(bin),
+    ...options && Object.keys(options).length > 0 && { options },
+    ...variables.length > 0 && { env: Object.fromEntries(variables) },
+    ...args.length > 0 && { args: args.map(change) },
+  };
+}
+
+/** Returns the text without its byte order mark, or `undefined` if there is no file. */
+function textAt(path: string): string | undefined {
+  if (!orElse(() => existsSync(path), false)) return undefined;
+  try {
+    if (statSync(path).size > MAX_BYTES) throw new Error("it is over 1 MB");
+    return decodeText(readFileSync(path));
+  } catch (error) {
+    throw new UsageError(`${path} can't be read: ${(error as Error).message}`);
+  }
+}
+
+function parse(path: string, text = ""): Map<string, Entry> {
+  const json = text.trim() === "" ? "{}" : repairJson(path, text);
+  try {
+    checkRepeats(json);
+    return entriesIn(JSON.parse(json));
+  } catch (error) {
+    if (!(error instanceof Mistake)) throw error;
+    throw new UsageError(`${path}: ${escapeInvisible(error.message)}`);
+  }
+}
+
+/** `JSON.parse` keeps only the last value of a repeated key, so the next `--save` would lose the others. */
+function checkRepeats(json: string): void {
+  /** The keys so far of each object that is open. */
+  const open: Set<string>[] = [];
+  const tokens = json.matchAll(/("(?:\\.|[^"\\])*")(\s*:)?|[{}]/g);
+  for (const [token, text, colon] of tokens) {
+    if (token === "{") open.push(new Set());
+    if (token === "}") open.pop();
+    if (colon === undefined) continue;
+    const key: string = JSON.parse(text!);
+    if (open.at(-1)!.has(key)) {
+      const parents = open.slice(0, -1).map((keys) => [...keys].at(-1)!);
+      throw new Mistake([...parents, key], "appears twice: remove one");
+    }
+    open.at(-1)!.add(key);
+  }
+}

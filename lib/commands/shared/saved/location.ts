@@ -1,0 +1,80 @@
+/** Finds the `gyre.json` that applies to a command. */
+import { lstatSync, statSync } from "node:fs";
+import { basename, join, relative } from "node:path";
+import process from "node:process";
+import {
+  ancestorsOf,
+  hasAny,
+  pathsIn,
+} from "../../../tools/languages/shared/folders.ts";
+import { orElse } from "../../../util/or_else.ts";
+
+export const FILE_NAME = "gyre.json";
+/** Matches the names that an editor or a user may give the file by mistake. */
+const SIMILAR_NAME = /^\.?gyre\.json[c5]?(\.txt|\.json)?$/i;
+
+export interface Location {
+  /** The path of the file, or else of a new one. */
+  path: string;
+  /** The first file that the search has passed over. */
+  ignored: IgnoredFile | undefined;
+}
+
+export interface IgnoredFile {
+  path: string;
+  reason: "misnamed" | "foreign";
+}
+
+/**
+ * Looks for the file in the folder of `--bin`, and then from the working directory up to
+ * the repository's root. The file can start any program, and anyone may write to a parent
+ * folder such as `/tmp`. So a file in a parent folder counts only if the user owns it.
+ *
+ * @param getUserId Returns `undefined` on Windows.
+ */
+export function locateSaved(
+  bin: string,
+  getUserId: () => number | undefined = () => process.geteuid?.(),
+): Location {
+  const named = [bin, "."];
+  let ignored: IgnoredFile | undefined;
+  for (const folder of [...named, ...parentFolders()]) {
+    const path = join(folder, FILE_NAME);
+    if (!has(folder, FILE_NAME)) ignored ??= findMisnamed(folder);
+    else if (named.includes(folder) || isOwnedBy(getUserId(), path)) {
+      return { path, ignored };
+    } else ignored ??= { path, reason: "foreign" };
+  }
+  return { path: FILE_NAME, ignored };
+}
+
+export function describeIgnored({ path, reason }: IgnoredFile): string {
+  return reason === "misnamed"
+    ? `${path} is ignored: to use it, rename it to ${FILE_NAME}`
+    : `${path} is ignored, because another user owns it. If you trust it, run Gyre in its folder`;
+}
+
+/** Returns the folders above the working directory, up to the repository's root. */
+function parentFolders(): string[] {
+  const ancestors = orElse(() => ancestorsOf("."), []);
+  const root = ancestors.findIndex((folder) => has(folder, ".git"));
+  return ancestors.slice(1, root + 1).map((folder) => relative(".", folder));
+}
+
+function findMisnamed(folder: string): IgnoredFile | undefined {
+  const path = pathsIn(folder).find((path) =>
+    SIMILAR_NAME.test(basename(path))
+  );
+  return path === undefined ? undefined : { path, reason: "misnamed" };
+}
+
+/** Another user's link may point to any file, and the paths in that would start at the link's folder. */
+function isOwnedBy(userId: number | undefined, path: string): boolean {
+  if (userId === undefined) return true;
+  const owners = orElse(() => [lstatSync(path).uid, statSync(path).uid], [NaN]);
+  return owners.every((owner) => owner === userId);
+}
+
+function has(folder: string, name: string): boolean {
+  return orElse(() => hasAny(folder, [name]), false);
+}

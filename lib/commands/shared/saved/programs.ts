@@ -1,0 +1,68 @@
+/** Compares the programs in `gyre.json` with those in the repository. */
+import { dirname, relative, resolve } from "node:path";
+import { programsIn } from "../../../tools/languages/programs.ts";
+import { isInside } from "../../../tools/languages/shared/folders.ts";
+import { type NamedFile, withNames } from "../challenges/pick_program.ts";
+import {
+  isProgramFolder,
+  isRunnable,
+  scriptIn,
+} from "../challenges/programs.ts";
+import type { Entry } from "./entry.ts";
+import type { SavedFile } from "./file.ts";
+
+/** Matches the path of a project's own program, relative to its folder. */
+const MAIN_FILE = /^(src[/\\])?[^/\\]+\.\w+$/;
+
+/**
+ * Returns the entries whose programs apply. `--bin` overrides an entry unless it
+ * names that program, or a folder of solutions that contains it.
+ *
+ * @param mayBeProgram Whether the user may mean a folder as one program, such as a Go package.
+ */
+export function savedPrograms(
+  { path, entries }: SavedFile,
+  bin: string,
+  mayBeProgram: boolean,
+): Map<string, Entry> {
+  if (entries.size === 0) return new Map();
+  const isProgram = mayBeProgram && isProgramFolder(bin);
+  const isTop = resolve(bin) === resolve(dirname(path));
+  return new Map(
+    [...entries].filter(([, entry]) =>
+      isProgram
+        ? resolve(bin) === resolve(entry.bin)
+        : isTop || isInside(bin, entry.bin)
+    ).map((
+      [id, entry],
+    ) => [id, { ...entry, bin: scriptIn(entry.bin, id) ?? entry.bin }]),
+  );
+}
+
+/**
+ * Returns the folder whose saved programs a command without `--bin` tests. In the
+ * folder of an unsaved program, the user means that program.
+ */
+export function defaultFolder(file: SavedFile): string {
+  const folder = dirname(file.path);
+  if (folder === ".") return folder;
+  const hasSaved = [...file.entries.values()].some(({ bin }) =>
+    isInside(".", bin)
+  );
+  return hasSaved || unsavedPrograms(file, ".").length === 0 ? folder : ".";
+}
+
+/** Returns the likely nodes in a folder that no entry names. */
+export function unsavedPrograms(
+  { entries }: SavedFile,
+  folder: string,
+): NamedFile[] {
+  const isSaved = (path: string) =>
+    [...entries.values()].some(({ bin }) =>
+      isInside(path, bin) || MAIN_FILE.test(relative(bin, path))
+    );
+  return withNames(programsIn(folder), folder).filter((file) =>
+    isRunnable(file) && !file.isTool && !file.ignoresInput &&
+    !isSaved(file.path)
+  );
+}

@@ -1,0 +1,44 @@
+/** Turns the text of `gyre.json` into JSON, even if it was copied from a page. */
+import { describeCharacter, oddCharacters } from "../../../util/characters.ts";
+import { UsageError } from "../../../util/command_line.ts";
+import {
+  brokenRule,
+  describeJsonError,
+  lineNumberAt,
+} from "../copied/json_words.ts";
+import { scanWholeJson } from "../copied/scan_json.ts";
+
+/** @throws {UsageError} The text is no JSON, or its meaning is uncertain. */
+export function repairJson(path: string, text: string): string {
+  const { json, repairs, error } = scanWholeJson(text);
+  if (error) {
+    const line = lineNumberAt(text, error.offset);
+    const problem = describeJsonError(text, error);
+    const rule = brokenRule(text, error);
+    const advice = rule ? `. ${rule}` : "";
+    throw new UsageError(
+      `${path} is not valid JSON in line ${line}: ${problem}${advice}`,
+    );
+  }
+  // Whatever changed the text between the strings may have changed the strings, too.
+  const suspect = oddCharacters(json).find(({ kind }) =>
+    kind === "undecodable" || repairs.has(kind)
+  );
+  if (suspect === undefined) return json;
+  const { character, kind } = suspect;
+  const string = stringsIn(json).find((text) => text.includes(character))!;
+  const line = lineNumberAt(text, text.indexOf(string));
+  const name = describeCharacter(character);
+  const advice = kind === "undecodable"
+    ? "Save the file as UTF-8"
+    : "The file has such characters between its strings, too. Retype those that you don't mean";
+  throw new UsageError(
+    `${path} has ${name} inside a string in line ${line}. ${advice}`,
+  );
+}
+
+/** Returns the text between the quotes of each string. */
+function stringsIn(json: string): string[] {
+  const strings = json.matchAll(/"([^"\\]*(?:\\.[^"\\]*)*)"/g);
+  return [...strings].map(([, content]) => content!);
+}

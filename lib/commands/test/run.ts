@@ -1,0 +1,225 @@
+/** Runs one test of `gyre test`. */
+import { join } from "node:path";
+import process from "node:process";
+import { staysFree } from "../../tools/process/capacity.ts";
+import type { Machine } from "../../tools/process/machine.ts";
+import { openMachine } from "../../tools/process/open_machine.ts";
+import type { Invocation } from "../../tools/report/pages/first_screen.ts";
+import {
+  createStore,
+  isDiskFull,
+  lastRun,
+} from "../../tools/report/store/store.ts";
+import { countFrom, TimedLogs } from "../../tools/report/store/timed_logs.ts";
+import { NOT_RUN } from "../../tools/report/terminal/command_result.ts";
+import { progressText } from "../../tools/report/terminal/progress.ts";
+import type { TestOptions } from "../../tools/runner/options.ts";
+import type { TestResult } from "../../tools/runner/result.ts";
+import { TestRun } from "../../tools/runner/run.ts";
+import { hasBlindSpot, joinCoverage } from "../../tools/search/blind_spots.ts";
+import { mayBeDelay } from "../../tools/search/delays.ts";
+import { onAbort } from "../../util/on_abort.ts";
+import { withoutSwitch, withSeed } from "../shared/challenges/arguments.ts";
+import type { RunContext, TaskResult } from "../shared/challenges/command.ts";
+import type { SampleSet } from "./samples/sample.ts";
+import { TEST } from "../shared/test_options/flags.ts";
+import {
+  randomSeed,
+  type TestCommand,
+} from "../shared/test_options/options.ts";
+import { canShrink } from "./to_sim.ts";
+import { record, recordFolders, type Round } from "./watch/round.ts";
+import {
+  type Grading,
+  limitsOf,
+} from "../../tools/diagnosis/analysis/summary_of.ts";
+import { quoted } from "../../util/shell.ts";
+import { conclude, type ShownRun } from "../shared/conclude.ts";
+
+/** The time between updates of the progress line, in ms. */
+const PROGRESS_MS = 200;
+/**
+ * With more messages than this, explaining and storing a run can take over a
+ * second.
+ */
+const MANY_MESSAGES = 50_000;
+
+/** A test whose program is built. */
+export interface GradedTest {
+  test: TestCommand["options"];
+  /** The samples of `--samples`, which replace the workload. */
+  samples: SampleSet | undefined;
+  /** The arguments of `gyre test`. */
+  args: readonly string[];
+  grading: Omit<Grading, "command">;
+  /** The arguments of `gyre sim` for the same test. */
+  sim: readonly string[];
+  invocation: Invocation;
+  round: Round | undefined;
+  /** Whether the test runs again in real time if virtual time can't run its program. */
+  triesVirtualTime: boolean;
+  /** If a short search has looked for races: the kinds of bugs that it could not find. */
+  blindSpots?: readonly string[];
+}
+
+export async function runTest(
+  graded: GradedTest,
+  context: RunContext,
+): Promise<TaskResult<GradedTest>> {
+  const { test, grading, round } = graded;
+  const start = performance.now();
+  const options = { ...test, seed: test.seed ?? randomSeed() };
+  const hasLimits = limitsOf(grading.challenge, options) !== undefined;
+  const isFree = async () => hasLimits && !options.pace && await staysFree();
+  const wasFreeBefore = await isFree();
+  recordFolders(round); // a row may have a thread of its own
+  const machine = await openMachine({ ...options, core: context.core });
+  const store = createStore(options.workload);
+  const { directory } = store;
+  record(round, { kind: "began", path: directory });
+  const logs = new TimedLogs();
+  const result = await play(options, machine, directory, logs, context);
+  // A watch removes a cancelled run anyway.
+  if (round && context.signal.aborted) return NOT_RUN;
+  if (graded.triesVirtualTime && result.needsRealTime) {
+    return await runTest(inRealTime(graded, context), context);
+  }
+  if (result.messages.length > MANY_MESSAGES) context.blocks?.();
+  countFrom(result, logs.lines);
+  const durationMs = performance.now() - start;
+  const wasFree = wasFreeBefore && await isFree();
+  const command = ["gyre", "test", ...graded.args].map(quoted).join(" ");
+  const { workload } = options;
+  const { challenge } = grading;
+  const verdict = await conclude({
+    ...repeatsOf(graded, options, result),
+    result,
+    options,
+    grading: { ...grading, command, wasFree },
+    durationMs,
+    logs,
+    invocation: graded.invocation,
+    last: result.outcome === "valid"
+      ? lastRun({ workload, challenge }, hasLimits)
+      : undefined,
+    blindSpots: blindSpotsOf(graded, result),
+    openStore: () => store,
+  }, {
+    ...context,
+    stored(result) {
+      const name = challenge?.id ?? workload;
+      record(round, { kind: "stored", name, path: directory });
+      context.stored?.(result);
+    },
+  });
+  const { grade } = verdict.ending;
+  const isDoubtful = !options.pace && grade !== "interrupted" &&
+    (grade === "valid"
+      ? result.history.some(({ unanswered }) => unanswered)
+      : mayBeDelay(result, options));
+  return {
+    ...verdict,
+    ...isDoubtful && { retry: { ...graded, test: options } },
+  };
+}
+
+/** Returns the ways in which the user or Gyre can run a test again. */
+function repeatsOf(
+  { args, sim, invocation, round }: GradedTest,
+  options: TestOptions,
+  result: TestResult,
+): Pick<
+  ShownRun,
+  "args" | "repeat" | "shortRepeat" | "sim" | "isWatched" | "play"
+> {
+  const { seed } = options;
+  const date = options.pace && options.date;
+  const again = `test ${withSeed(args, { seed, date })}`;
+  return {
+    args: again,
+    repeat: `${invocation.gyre} ${again}`,
+    shortRepeat: `add --seed ${seed}${date ? ` --date ${date}` : ""}`,
+    sim: canShrink(result, options) ? sim : undefined,
+    isWatched: round !== undefined,
+    play(options, machine, onStart) {
+      const failFast = result.stoppedEarly ?? false;
+      const test = new TestRun({ ...options, failFast }, machine, {
+        print() {},
+      });
+      onStart(test);
+      return test.run();
+    },
+  };
+}
+
+/** Virtual time runs one thread at a time, so a test in it rarely shows a race. */
+function blindSpotsOf(
+  { test, blindSpots }: GradedTest,
+  { coverage = [] }: TestResult,
+): string[] {
+  if (!test.pace) return [];
+  if (blindSpots) return ["other seeds (use gyre sim)", ...blindSpots];
+  // A search is no help with the races that it can't find either.
+  return hasBlindSpot(joinCoverage(coverage), "thread-races")
+    ? [
+      "races around RPCs and sleeps (use gyre sim)",
+      "other races between threads",
+    ]
+    : ["races, which virtual time can hide (use gyre sim)"];
+}
+
+/** Returns the same test in real time, and says why. */
+export function inRealTime(
+  graded: GradedTest,
+  { note }: RunContext,
+): GradedTest {
+  note(
+    `${TEST.name}: virtual time can't run this program, so it runs in real time.`,
+  );
+  return {
+    ...graded,
+    test: { ...graded.test, pace: undefined },
+    args: withoutSwitch(graded.args, "--virtual-time"),
+    triesVirtualTime: false,
+  };
+}
+
+/** Runs a test and shows its progress, until it ends or the user interrupts. */
+async function play(
+  options: TestOptions,
+  machine: Machine,
+  directory: string,
+  logs: TimedLogs,
+  { note, progress, started, signal }: RunContext,
+): Promise<TestResult> {
+  const test = new TestRun(options, machine, {
+    logDirectory: join(process.cwd(), directory, "node-logs"),
+    print: note,
+    onLogError(node, error) {
+      const reason = isDiskFull(error) ? "the disk is full" : error.message;
+      note(
+        `${TEST.name}: the rest of the log of ${node} is not stored: ${reason}`,
+      );
+    },
+    onLog(node, text, isDump) {
+      logs.add({ atMs: machine.time.nowUs() / 1000, node, text, isDump });
+      if (options.logStderr) note(`${node}: ${text}`);
+    },
+  });
+  const timer = setInterval(() => {
+    if (test.progress.nowMs > 0) started();
+    progress(progressText(test.progress, options.timeLimitMs));
+  }, PROGRESS_MS);
+  const stopListening = onAbort(signal, () => test.cutShort("interrupted"));
+  try {
+    const result = await test.run();
+    // After Ctrl-C, keep only the first messages, so that the run is stored
+    // quickly.
+    return signal.aborted
+      ? { ...result, messages: result.messages.slice(0, MANY_MESSAGES) }
+      : result;
+  } finally {
+    clearInterval(timer);
+    stopListening();
+  }
+}

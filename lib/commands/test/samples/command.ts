@@ -1,0 +1,110 @@
+/** `gyre test --samples`: pipes a task's samples into a program. */
+import { MachineError } from "../../../tools/process/machine.ts";
+import { openMachine } from "../../../tools/process/open_machine.ts";
+import {
+  type CommandResult,
+  NOT_RUN,
+} from "../../../tools/report/terminal/command_result.ts";
+import type { TestOptions } from "../../../tools/runner/options.ts";
+import {
+  checkSample,
+  explainEarlyExit,
+  type Pipe,
+  type SampleResult,
+} from "../../../tools/runner/samples/check.ts";
+import { pipeSample } from "../../../tools/runner/samples/pipe.ts";
+import { UsageError } from "../../../util/command_line.ts";
+import type { Request, RunContext } from "../../shared/challenges/command.ts";
+import type { TEST } from "../../shared/test_options/flags.ts";
+import { randomSeed } from "../../shared/test_options/options.ts";
+import { type GradedTest, inRealTime } from "../run.ts";
+import { readSamples } from "./files.ts";
+import type { SampleSet } from "./sample.ts";
+import { samplesVerdict } from "./verdict.ts";
+
+/** All other flags concern a cluster, or several challenges. */
+const FLAGS: readonly string[] = [
+  "samples",
+  "bin",
+  "env",
+  "watch",
+  "json",
+  "verbose",
+  "test-count",
+  "virtual-time",
+  "real-time",
+  "seed",
+  "date",
+];
+
+/**
+ * Reads the samples of `--samples`, if a request has that flag.
+ *
+ * @throws {UsageError} They can't be read, or the request asks for something else, too.
+ */
+export function samplesOf(
+  { challenge, parsed: { given, labels, values } }: Request<typeof TEST.flags>,
+): SampleSet | undefined {
+  if (values.samples === undefined) return undefined;
+  const flag = given.find((name) => !FLAGS.includes(name));
+  if (!flag && !challenge) return readSamples(values.samples);
+  throw new UsageError(
+    `--samples runs only the samples: leave out ${
+      challenge ? "the challenge" : labels[flag!]
+    }`,
+  );
+}
+
+export async function runSamples(
+  set: SampleSet,
+  graded: GradedTest,
+  context: RunContext,
+): Promise<CommandResult> {
+  const { signal, progress } = context;
+  const { samples } = set;
+  const test = { ...graded.test, seed: graded.test.seed ?? randomSeed() };
+  const pipe = pipeFor(test, signal);
+  const { args } = test;
+  const mode = test.pace ? "virtual-time" : "real-time";
+  const results: SampleResult[] = [];
+  try {
+    for (const sample of samples) {
+      progress(`Sample ${results.length + 1} of ${samples.length}`);
+      results.push(await checkSample(sample, pipe, { mode, args }));
+    }
+    progress("Looking for a cause");
+    await explainEarlyExit(results, pipe, args);
+  } catch (error) {
+    if (!signal.aborted) {
+      const needsRealTime = error instanceof MachineError;
+      if (!(needsRealTime && graded.triesVirtualTime)) throw error;
+      return await runSamples(set, inRealTime(graded, context), context);
+    }
+    // A watch cancels a round only to start the next one, or to end.
+    if (graded.round) return NOT_RUN;
+  }
+  const run = { ...set, results, isInterrupted: signal.aborted };
+  return samplesVerdict(run, test, graded.invocation);
+}
+
+/** Each run gets a machine of its own, so that it finds no files of earlier runs. */
+function pipeFor(test: TestOptions, signal: AbortSignal): Pipe {
+  const { bin: file, env } = test;
+  let { seed } = test;
+  return async (piping) => {
+    const machine = await openMachine({ ...test, seed: seed++ });
+    try {
+      const output = await pipeSample(
+        piping,
+        { file, env },
+        machine,
+        signal,
+      );
+      if (output.unsupported === undefined) return output;
+      throw new MachineError(`the program ${output.unsupported}`);
+    } finally {
+      machine.time.stop();
+      machine.close();
+    }
+  };
+}

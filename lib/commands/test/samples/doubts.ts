@@ -1,0 +1,171 @@
+/**
+ * Finds the lines of a sample that may not be what the exercise means. A sample
+ * with such a line can still pass. If it fails, the verdict names the line.
+ */
+import type { Difference } from "../../../tools/runner/samples/difference.ts";
+import { readMessage } from "../../../tools/runner/samples/messages.ts";
+import {
+  describeCharacter,
+  oddCharacters,
+  type OddKind,
+} from "../../../util/characters.ts";
+import { describeJsonError } from "../../shared/copied/json_words.ts";
+import {
+  type JsonError,
+  scanWholeJson,
+} from "../../shared/copied/scan_json.ts";
+import {
+  isBlank,
+  isButton,
+  isJson,
+  isMessage,
+  type Line,
+  placeOf,
+} from "./lines.ts";
+
+type Flaw =
+  | { kind: "broken-json"; error: JsonError }
+  | { kind: "text-among-messages" }
+  | { kind: "odd-character"; character: string }
+  | { kind: "button" }
+  | { kind: "stray-reply" }
+  | { kind: "outside-sample" }
+  | { kind: "pattern" };
+
+interface Place {
+  line: Line;
+  /** Its number in the expected output, counted from 1. It is missing for other lines. */
+  outputLine?: number;
+}
+
+export interface Doubt extends Place {
+  flaw: Flaw;
+  /** Whether the file is more likely at fault than the program. The sample then gets no verdict. */
+  blamesFile: boolean;
+}
+
+/** Matches a message, even after a line number, a bullet or other markup. */
+const LIKE_MESSAGE = /^[^\p{L}{]*\{.*\b(src|body|type)\b/u;
+/** Some exercises write this for a value that varies. */
+const PATTERN = '.*"';
+
+/** @param repairs The kinds of character that were repaired in the sample. They may have changed its strings, too. */
+export function findDoubts(
+  input: readonly Line[],
+  expected: readonly Line[],
+  repairs: ReadonlySet<OddKind>,
+): Doubt[] {
+  const inputPlaces = input.map((line) => ({ line }));
+  const outputPlaces = expected.map((line, index) => ({
+    line,
+    outputLine: index + 1,
+  }));
+  return [
+    ...findDamage(outputPlaces, repairs),
+    ...findDamage(inputPlaces, repairs),
+    ...findStrayReplies(input, outputPlaces),
+    ...findPatterns(outputPlaces),
+  ];
+}
+
+function findDamage(
+  places: readonly Place[],
+  repairs: ReadonlySet<OddKind>,
+): Doubt[] {
+  const hasMessages = places.some(({ line }) => isMessage(line.text));
+  const doubts: Doubt[] = [];
+  for (const place of places) {
+    const { text } = place.line;
+    // An exercise could send bad input on purpose, but none that we know does.
+    const flaw = findSyntaxFlaw(text, hasMessages);
+    if (flaw) doubts.push({ ...place, flaw, blamesFile: true });
+    for (const { character, kind } of oddCharacters(text)) {
+      // Outside of JSON, nothing would show that copying has added a space.
+      const isHidden = kind !== "quote" && !isJson(text);
+      const blamesFile = kind === "undecodable" || isHidden ||
+        repairs.has(kind);
+      const flaw = { kind: "odd-character", character } as const;
+      doubts.push({ ...place, flaw, blamesFile });
+    }
+  }
+  return doubts;
+}
+
+/** Finds the replies to requests that the input lacks, as after an incomplete copy. */
+function findStrayReplies(
+  input: readonly Line[],
+  places: readonly Place[],
+): Doubt[] {
+  const fieldOf = ({ text }: Line, name: string) =>
+    readMessage(text)?.body[name];
+  const ids = new Set(input.map((line) => fieldOf(line, "msg_id")));
+  const flaw = { kind: "stray-reply" } as const;
+  return places.filter(({ line }) => {
+    const id = fieldOf(line, "in_reply_to");
+    return id !== undefined && id !== null && !ids.has(id);
+  }).map((place) => ({ ...place, flaw, blamesFile: true }));
+}
+
+function findPatterns(places: readonly Place[]): Doubt[] {
+  const flaw = { kind: "pattern" } as const;
+  return places.filter(({ line }) => line.text.includes(PATTERN))
+    .map((place) => ({ ...place, flaw, blamesFile: false }));
+}
+
+function findSyntaxFlaw(text: string, hasMessages: boolean): Flaw | undefined {
+  if (isButton(text)) return { kind: "button" };
+  if (!LIKE_MESSAGE.test(text)) {
+    const isStray = hasMessages && !isJson(text);
+    return isStray ? { kind: "text-among-messages" } : undefined;
+  }
+  const { error } = scanWholeJson(text);
+  return error && { kind: "broken-json", error };
+}
+
+/** Returns a doubt if a line after a sample is a whole message. A page's footer may have cut it off. */
+export function doubtAfterSample(line: Line): Doubt | undefined {
+  const isWhole = LIKE_MESSAGE.test(line.text) && /\bdest\b/.test(line.text);
+  if (!isWhole) return undefined;
+  return { line, flaw: { kind: "outside-sample" }, blamesFile: true };
+}
+
+/** Returns the doubt that may explain a difference. For a pass, returns a line in which Gyre may have missed a request or a reply. */
+export function relevantDoubt(
+  doubts: readonly Doubt[],
+  difference: Difference | undefined,
+): Doubt | undefined {
+  const isOutsideOutput = ({ outputLine }: Doubt) => outputLine === undefined;
+  if (difference === undefined) {
+    return doubts.filter(isOutsideOutput).find(({ flaw }) =>
+      flaw.kind !== "odd-character"
+    );
+  }
+  return doubts.find(({ blamesFile }) => blamesFile) ??
+    doubts.find((doubt) =>
+      isOutsideOutput(doubt) || doubt.outputLine === difference.line
+    );
+}
+
+export function describeDoubt({ flaw, line }: Doubt): string {
+  const place = placeOf(line);
+  switch (flaw.kind) {
+    case "broken-json": {
+      const problem = describeJsonError(line.text, flaw.error);
+      return `${place} is not JSON: ${problem}`;
+    }
+    case "text-among-messages": {
+      const what = isBlank(line.text) ? "empty" : "text";
+      return `${place} is ${what}, but the other lines are messages`;
+    }
+    case "odd-character":
+      return `${place} has ${describeCharacter(flaw.character)}`;
+    case "button":
+      return `${place} looks like the label of a button`;
+    case "outside-sample":
+      return `${place} has a message that belongs to no sample`;
+    case "stray-reply":
+      return `${place} replies to a msg_id that is not in the input`;
+    case "pattern":
+      return `${place} has ".*", which may stand for any text, but Gyre compares it as it is`;
+  }
+}

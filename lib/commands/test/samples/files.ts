@@ -1,0 +1,114 @@
+/** Reads the samples that `--samples` names: a page, or a folder with pairs of files. */
+import { readFileSync, statSync } from "node:fs";
+import { basename } from "node:path";
+import { SAMPLE_TIMEOUT_MS } from "../../../testing/maelstrom/test_workload.ts";
+import { isFile, pathsIn } from "../../../tools/languages/shared/folders.ts";
+import { escapeInvisible } from "../../../util/characters.ts";
+import { UsageError } from "../../../util/command_line.ts";
+import { groupBy } from "../../../util/group_by.ts";
+import { joinWithAnd } from "../../../util/join_with_and.ts";
+import { orElse } from "../../../util/or_else.ts";
+import { decodeText } from "../../shared/copied/decode.ts";
+import {
+  isFence,
+  type Line,
+  linesIn,
+  withoutBlankEnd,
+  withoutButtons,
+} from "./lines.ts";
+import { samplesOnPage } from "./page.ts";
+import { type CopiedSample, sampleFrom, type SampleSet } from "./sample.ts";
+
+const MAX_MIB = 4;
+/** The most skipped files that are named. */
+const MAX_NAMED = 10;
+/** Matches a file of a pair. The two have the same `id`. Notepad appends ".txt" to any name. */
+const PAIRED =
+  /^(input|expected([-_ ]?output)?)[-_ ]*(?<id>([^.]|\.\d)*)(\.(jsonl?|txt))*$/i;
+const PAIR = "such as input-1.jsonl and expected-1.txt";
+const FORM =
+  `A page is plain text or Markdown in this form, with or without code fences:
+  Input
+  {"src":"c0","dest":"n1","body":{"type":"init", …}}
+  Expected Output
+  {"src":"n1","dest":"c0","body":{"type":"init_ok", …}}
+A folder has pairs of files, ${PAIR}.`;
+
+/** @throws {UsageError} There is no sample, or an incomplete or damaged one. */
+export function readSamples(path: string): SampleSet {
+  if (!orElse(() => statSync(path), undefined)) {
+    throw new UsageError(`--samples: ${path} does not exist`);
+  }
+  const { samples, skipped } = isFile(path)
+    ? { samples: samplesOnPage(readLines(path)), skipped: [] }
+    : readFolder(path);
+  if (samples.length > 0) return { samples, skipped };
+  const others = skipped.length > 0 ? `, only ${listFiles(skipped)}` : "";
+  throw new UsageError(`${path} has no samples${others}. ${FORM}`);
+}
+
+/** Returns the files of a folder's samples. */
+export function pairedFiles(folder: string): string[] {
+  return pathsIn(folder).filter((path) =>
+    idOf(path) !== undefined && isFile(path)
+  );
+}
+
+export function listFiles(names: readonly string[]): string {
+  const shown = names.slice(0, MAX_NAMED).map(escapeInvisible);
+  const rest = names.length - shown.length;
+  return joinWithAnd(rest > 0 ? [...shown, `${rest} more`] : shown);
+}
+
+function idOf(path: string): string | undefined {
+  return PAIRED.exec(basename(path))?.groups?.["id"];
+}
+
+function readFolder(folder: string): SampleSet {
+  const paired = new Set(pairedFiles(folder));
+  const skipped = pathsIn(folder).filter((path) => !paired.has(path))
+    .map((path) => basename(path));
+  const samples = [...groupBy([...paired], idOf).values()].map(readPair);
+  samples.sort((a, b) => a.name.localeCompare(b.name, "en", { numeric: true }));
+  return { samples, skipped };
+}
+
+function readPair(files: readonly string[]): CopiedSample {
+  const input = files.find((path) => /^input/i.test(basename(path)));
+  const expected = files.find((path) => /^expected/i.test(basename(path)));
+  const names = listFiles(files);
+  if (files.length === 1) {
+    const missing = input ? "expected output" : "input";
+    throw new UsageError(
+      `${names} has no ${missing}: a sample needs two files with the same number, ${PAIR}`,
+    );
+  }
+  if (!input || !expected || files.length > 2) {
+    throw new UsageError(
+      `${names} belong to the same sample, which needs one input and one expected output. Remove or rename a file`,
+    );
+  }
+  const title = { name: basename(input), timeoutMs: SAMPLE_TIMEOUT_MS };
+  return sampleFrom(title, readBlock(input), readBlock(expected));
+}
+
+/** Reads an input or an output. It may have been copied with its code fence. */
+function readBlock(path: string): Line[] {
+  const lines = withoutBlankEnd(withoutButtons(readLines(path)));
+  const isFenced = [lines[0], lines.at(-1)]
+    .every((line) => line && isFence(line.text));
+  return isFenced ? withoutBlankEnd(lines.slice(1, -1)) : lines;
+}
+
+function readLines(path: string): Line[] {
+  if (statSync(path).size > MAX_MIB * 2 ** 20) {
+    throw new UsageError(
+      `${path} is larger than ${MAX_MIB} MiB, the limit for samples`,
+    );
+  }
+  const bytes = orElse(() => readFileSync(path), undefined);
+  if (!bytes) {
+    throw new UsageError(`${path} can't be read: check its permissions`);
+  }
+  return linesIn(decodeText(bytes), path);
+}

@@ -1,0 +1,75 @@
+/** Recognises the labels around the samples of a page. */
+import { scanJson } from "../../shared/copied/scan_json.ts";
+import { asSeen, isButton, isJson, type Line } from "./lines.ts";
+
+// These patterns apply to a line without its markup. Pasting may append the label of a button.
+export const INPUT = /^(sample )?input( \d+)?( \(stdin\))?( ?copy)?$/i;
+export const OUTPUT =
+  /^(expected|(expected |sample )?output)( \d+)?( \(stdout\))?( ?copy)?$/i;
+export const INLINE_OUTPUT = /^expected output: *\S/i;
+/** Pasting joins this heading to the line before it, and a timeout to its title. */
+export const FIRST_HEADING = /Sample Test Cases$|^(Sample )?[Tt]est [Cc]ases$/;
+export const TIMEOUT = /\(?Timeout: ?(\d+) ?ms\)?$/;
+export const NEXT_HEADING = /^(Hints|Hint 1▾?|Resources|OVERVIEW)$/;
+
+export const HEADING = /^#+\s/;
+const QUOTING = /^(> ?)+/;
+/** Matches the place between a timeout and an "Input" that is joined to it. */
+const BEFORE_INPUT = /(?<=\d ?ms)\s*(?=Input\s*$)/;
+
+/** Removes the marks with which an email quotes samples. */
+export function withoutQuoting(lines: readonly Line[]): readonly Line[] {
+  const hasQuotedSample = lines.some(({ text }) =>
+    QUOTING.test(text) && INPUT.test(withoutMarkup(text.replace(QUOTING, "")))
+  );
+  if (!hasQuotedSample) return lines;
+  return lines.map((line) => ({
+    ...line,
+    text: line.text.replace(QUOTING, ""),
+  }));
+}
+
+export function withoutMarkup(text: string): string {
+  return asSeen(text).replace(HEADING, "").replaceAll("*", "").trim()
+    .replace(/:$/, "");
+}
+
+export function titleIn(text: string): string {
+  return text.replace(TIMEOUT, "").replace(/^\d+\. |^-+$/, "").trim();
+}
+
+/** Whether a line ends an input or an output that has no code fence. */
+export function isLabel(text: string): boolean {
+  const label = withoutMarkup(text);
+  return [INPUT, OUTPUT, TIMEOUT, NEXT_HEADING]
+    .some((pattern) => pattern.test(label));
+}
+
+/** Splits a line in which pasting has joined labels to messages, or to each other. */
+export function splitAtLabels(line: Line): Line[] {
+  const { text } = line;
+  // Most lines are whole messages, and parsing is faster than scanning.
+  if (text.trimEnd().endsWith("}") && isJson(text)) return [line];
+  const parts: string[] = [];
+  let hasLabel = false;
+  for (let offset = 0;;) {
+    const brace = text.indexOf("{", offset);
+    const words = text.slice(offset, brace === -1 ? undefined : brace);
+    const labels = words.split(BEFORE_INPUT).filter((part) => asSeen(part));
+    // With a colon, "Input: {…}" is an example in the exercise's prose.
+    if (!labels.every(isJoinedLabel)) return [line];
+    hasLabel ||= labels.length > 0;
+    parts.push(...labels);
+    if (brace === -1) break;
+    const { end, error } = scanJson(text, brace);
+    if (error) return [line];
+    parts.push(text.slice(brace, end));
+    offset = end;
+  }
+  const isJoined = hasLabel && parts.length > 1;
+  return isJoined ? parts.map((text) => ({ ...line, text })) : [line];
+}
+
+function isJoinedLabel(text: string): boolean {
+  return isButton(text) || isLabel(text) && !asSeen(text).endsWith(":");
+}

@@ -1,0 +1,110 @@
+/** Puts each message of an input or an output on one line again, as valid JSON. Other lines stay as they are. */
+import {
+  describeCharacter,
+  oddCharacters,
+  type OddKind,
+} from "../../../util/characters.ts";
+import { scanJson } from "../../shared/copied/scan_json.ts";
+import {
+  isJson,
+  isMessage,
+  type Line,
+  mistakeIn,
+  opensObject,
+} from "./lines.ts";
+
+/** The most lines over which Gyre looks for the rest of a wrapped message. */
+const MAX_WRAPPED = 50;
+const LINE_END = /[\t\p{Z}\p{Cf}]*(\n|$)/uy;
+
+export interface Restored {
+  lines: Line[];
+  /** The kinds of character that were repaired. */
+  repairs: Set<OddKind>;
+}
+
+/** @throws {UsageError} Copying has damaged a message, and its meaning is uncertain. */
+export function restoreMessages(block: readonly Line[]): Restored {
+  const text = block.map((line) => line.text).join("\n");
+  const repairs = new Set<OddKind>();
+
+  /** Restores the lines of one message, or of several joined ones. `count` is their number in the block. */
+  const restoreAt = (index: number, offset: number) => {
+    const line = block[index]!;
+    const isIntact = !opensObject(line.text) || isJson(line.text);
+    if (isIntact) return { lines: [line], count: 1 };
+
+    const { messages, end } = readMessages(text, offset, repairs);
+    const breaks = text.slice(offset, end).split("\n").length - 1;
+    if (messages) {
+      const lines = messages.map((json) => ({ ...line, text: json }));
+      return { lines, count: breaks + 1 };
+    }
+    refuseDamage(block.slice(index, index + MAX_WRAPPED), breaks);
+    // The line of the error may start a message of its own.
+    const count = Math.max(breaks, 1);
+    return { lines: block.slice(index, index + count), count };
+  };
+
+  const parts: Line[][] = [];
+  for (let index = 0, offset = 0; index < block.length;) {
+    const { lines, count } = restoreAt(index, offset);
+    parts.push(lines);
+    for (const line of block.slice(index, index + count)) {
+      offset += line.text.length + 1;
+    }
+    index += count;
+  }
+  return { lines: parts.flat(), repairs };
+}
+
+/** Reads messages until one ends with its line. There are none if other text comes first. */
+function readMessages(
+  text: string,
+  start: number,
+  repairs: Set<OddKind>,
+): { messages?: string[]; end: number } {
+  const messages: string[] = [];
+  for (let offset = start;;) {
+    const scan = scanJson(text, offset);
+    offset = scan.end;
+    if (scan.error || !isMessage(scan.json)) return { end: offset };
+    messages.push(scan.json.trim());
+    for (const kind of scan.repairs) repairs.add(kind);
+    if (endsLine(text, offset)) return { messages, end: offset };
+  }
+}
+
+function endsLine(text: string, offset: number): boolean {
+  LINE_END.lastIndex = offset;
+  return LINE_END.test(text);
+}
+
+/**
+ * Refuses only what copying does. Other broken JSON may be meant, such as a
+ * pattern in an expected line.
+ *
+ * @param lines The lines from the start of the broken JSON.
+ * @param errorIndex The index of the line in which it breaks.
+ */
+function refuseDamage(lines: readonly Line[], errorIndex: number): void {
+  const line = lines[errorIndex] ?? lines[0]!;
+  const texts = lines.map(({ text }) => text);
+  const joined = scanJson(texts.join(""), 0);
+  const isWrapped = !joined.error && isMessage(joined.json) &&
+    scanJson(texts.join("\n"), 0).error;
+  // A page may or may not drop a space where it wraps a line.
+  if (isWrapped) {
+    throw mistakeIn(
+      line,
+      "a line break splits a string or a value of this message. Put the whole message on one line",
+    );
+  }
+  const [odd] = oddCharacters(line.text);
+  if (odd === undefined) return;
+  const name = describeCharacter(odd.character);
+  const advice = odd.kind === "undecodable"
+    ? "Save the file as UTF-8"
+    : "Copy the sample again, or retype the line";
+  throw mistakeIn(line, `this line is not JSON, and has ${name}. ${advice}`);
+}

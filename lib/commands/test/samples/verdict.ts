@@ -1,0 +1,132 @@
+/** The verdict of `gyre test --samples`, as text and as JSON. */
+import {
+  checkEnding,
+  type Ending,
+  type Grade,
+} from "../../../tools/diagnosis/analysis/ending.ts";
+import { mainQualifier } from "../../../tools/diagnosis/words/ending_words.ts";
+import { uncheckedNote } from "../../../tools/diagnosis/words/note.ts";
+import type { Invocation } from "../../../tools/report/pages/first_screen.ts";
+import type { CheckResult } from "../../../tools/report/terminal/command_result.ts";
+import type { TestOptions } from "../../../tools/runner/options.ts";
+import type { SampleResult } from "../../../tools/runner/samples/check.ts";
+import { indentedTable } from "../../../util/columns.ts";
+import { plural } from "../../../util/plural.ts";
+import { describeDoubt, relevantDoubt } from "./doubts.ts";
+import type { SampleSet } from "./sample.ts";
+import {
+  detailsOf,
+  hintsOf,
+  type Judged,
+  remarksOf,
+  replyReservations,
+  rowOf,
+} from "./words.ts";
+
+export interface SamplesRun extends SampleSet {
+  /** The results of the samples, in their order. After an interruption, the last ones are missing. */
+  results: readonly SampleResult[];
+  isInterrupted: boolean;
+}
+
+export function samplesVerdict(
+  run: SamplesRun,
+  options: TestOptions,
+  { program, isVerbose = false }: Pick<Invocation, "program" | "isVerbose">,
+): CheckResult {
+  const { pace, seed, date } = options;
+  const judged = judge(run);
+  const grade = gradeOf(judged, run);
+  const passed = grade === "valid";
+  const hints = hintsOf(judged);
+  const reservations = replyReservations(judged);
+  if (hints.length > 0) {
+    reservations.push({ kind: "risk", hints: hints.length });
+  }
+  const ending = checkEnding(grade, options, reservations);
+  const summary = summaryOf(ending, judged, run);
+  const lines = [
+    summary,
+    ...indentedTable(judged.map(rowOf)),
+    ...judged.flatMap((result) => detailsOf(result, isVerbose)),
+    ...remarksOf(judged, run.skipped, isVerbose),
+    ...hints.map((text) => `Hint: ${text}.`),
+    ...passed ? [uncheckedNote(limitsOf(options))] : [],
+  ];
+  const json = {
+    kind: "samples",
+    program,
+    verdict: passed || grade === "invalid" ? grade : "unknown",
+    passed,
+    ...pace && { seed, date },
+    samples: judged.map(jsonOf),
+    skipped: run.skipped,
+    hints,
+  };
+  const repeat = pace && `add --seed ${seed} --date ${date}`;
+  return {
+    kind: "check",
+    ending,
+    summary,
+    lines,
+    json,
+    repeat,
+    stored: undefined,
+    nodeError: undefined,
+  };
+}
+
+function judge({ samples, results }: SamplesRun): Judged[] {
+  return results.map((result, index) => {
+    const { difference } = result;
+    const doubt = relevantDoubt(samples[index]!.doubts, difference);
+    const failure = doubt?.blamesFile ? "unclear" : "failed";
+    const outcome = difference ? failure : "passed";
+    return { ...result, number: index + 1, outcome, doubt };
+  });
+}
+
+function gradeOf(judged: readonly Judged[], run: SamplesRun): Grade {
+  const has = (wanted: Judged["outcome"]) =>
+    judged.some(({ outcome }) => outcome === wanted);
+  if (run.isInterrupted) return "interrupted";
+  if (has("failed")) return "invalid";
+  return has("unclear") ? "refused" : "valid";
+}
+
+function summaryOf(
+  { grade, reservations }: Ending,
+  judged: readonly Judged[],
+  { samples }: SamplesRun,
+): string {
+  const all = plural(samples.length, "sample");
+  const failed = judged.filter(({ outcome }) => outcome === "failed").length;
+  if (grade === "interrupted") {
+    const failures = failed > 0 ? `, of which ${failed} failed` : "";
+    return `No verdict: interrupted after ${judged.length} of ${all}${failures}.`;
+  }
+  if (grade === "invalid") return `Invalid: ${failed} of ${all} failed.`;
+  const doubt = judged.find(({ outcome }) => outcome === "unclear")?.doubt;
+  return doubt
+    ? `Unclear sample: ${describeDoubt(doubt)}.`
+    : `Valid: ${all} passed${mainQualifier(reservations)}.`;
+}
+
+function limitsOf({ pace }: TestOptions): string {
+  const races = pace
+    ? "; races that change the order of lines (they need real time)"
+    : "";
+  return `any other input${races}. Only these samples ran, and the task may have more tests`;
+}
+
+function jsonOf(result: Judged): object {
+  const { sample, lines, log, number: _, doubt, ...facts } = result;
+  return {
+    name: sample.name,
+    passed: !facts.difference,
+    ...facts,
+    doubt: doubt && describeDoubt(doubt),
+    stdout: lines,
+    stderr: log,
+  };
+}

@@ -1,0 +1,188 @@
+/** The lines below the verdict of `gyre test --samples`. */
+import { formatValue } from "../../../testing/explain/phrases.ts";
+import { commonCode } from "../../../tools/diagnosis/analysis/error_replies.ts";
+import type { Reservation } from "../../../tools/diagnosis/analysis/reservations.ts";
+import { mainQualifier } from "../../../tools/diagnosis/words/ending_words.ts";
+import { plainText } from "../../../tools/diagnosis/words/event_words.ts";
+import { exitText } from "../../../tools/process/machine.ts";
+import type { SampleResult } from "../../../tools/runner/samples/check.ts";
+import { wholeLine } from "../../../tools/runner/samples/marked_lines.ts";
+import {
+  readMessage,
+  type Request,
+} from "../../../tools/runner/samples/messages.ts";
+import {
+  addedArguments,
+  evidenceLines,
+  exitHints,
+  failureText,
+  logLines,
+} from "../../../tools/runner/samples/words.ts";
+import { escapeInvisible } from "../../../util/characters.ts";
+import { plural } from "../../../util/plural.ts";
+import { describeDoubt, type Doubt } from "./doubts.ts";
+import { listFiles } from "./files.ts";
+
+const MAX_NAME = 60;
+
+export interface Judged extends SampleResult {
+  /** It counts from 1. */
+  number: number;
+  /** An unclear sample has failed, but its file is probably at fault. */
+  outcome: "passed" | "failed" | "unclear";
+  doubt: Doubt | undefined;
+}
+
+export function rowOf(result: Judged): string[] {
+  const { number, outcome, sample } = result;
+  const name = plainText(sample.name.slice(0, MAX_NAME));
+  const qualifier = mainQualifier(replyReservations([result]));
+  return [String(number), outcome + qualifier, name];
+}
+
+/** Returns the reservations about the replies that the samples don't list. */
+export function replyReservations(results: readonly Judged[]): Reservation[] {
+  const { length: count } = results.flatMap(({ unanswered }) => unanswered);
+  const errors = results.flatMap(({ unhandled }) => unhandled);
+  const found: Reservation[] = [];
+  if (count > 0) found.push({ kind: "missing-replies", count, late: 0 });
+  if (errors.length > 0) {
+    const code = commonCode(errors);
+    found.push({ kind: "errors", count: errors.length, code });
+  }
+  return found;
+}
+
+export function detailsOf(result: Judged, isVerbose: boolean): string[] {
+  const { number, difference, doubt, uncompared, unanswered, exit, log } =
+    result;
+  const paragraph = (heading: string, lines: readonly string[]) => [
+    "",
+    `Sample ${number}: ${heading}`,
+    ...lines.map((line) => `  ${line}`),
+  ];
+  if (difference) {
+    const evidence = evidenceLines(result);
+    if (doubt) evidence.push(doubtText(doubt));
+    return paragraph(`${failureText(result)}.`, evidence);
+  }
+  const lines: string[] = [];
+  if (exit && exit.code !== 0 && unanswered.length > 0) {
+    const heading = `the program ${exitText(exit)}, and a reply is missing.`;
+    lines.push(...paragraph(heading, logLines(log)));
+  }
+  if (isVerbose && uncompared.length > 0) {
+    const messages = uncompared.map((line) => wholeLine(line));
+    lines.push(...paragraph("not compared:", messages));
+  }
+  return lines;
+}
+
+function doubtText(doubt: Doubt): string {
+  const flaw = describeDoubt(doubt);
+  if (doubt.blamesFile) {
+    return `The sample may be at fault: ${flaw}. Compare that line with the exercise, and correct or remove it.`;
+  }
+  return doubt.flaw.kind === "pattern"
+    ? `Note: ${flaw}.`
+    : `Note: ${flaw}. Check that the exercise has that, too.`;
+}
+
+/** Says what Gyre has left out or added. */
+export function remarksOf(
+  results: readonly Judged[],
+  skipped: readonly string[],
+  isVerbose: boolean,
+): string[] {
+  const remarks: string[] = [];
+  const { length: count } = results.flatMap(({ uncompared }) => uncompared);
+  if (count > 0) {
+    const [verb, them] = count === 1 ? ["was", "it"] : ["were", "them"];
+    const messages = plural(count, "further message");
+    const advice = isVerbose ? "" : ` To see ${them}, add --verbose.`;
+    remarks.push(
+      `${messages} ${verb} not compared, because a sample may list only the start of the output.${advice}`,
+    );
+  }
+  const badInput = results.find(({ outcome, doubt }) =>
+    outcome === "passed" && doubt && doubt.flaw.kind !== "outside-sample"
+  )?.doubt;
+  if (badInput) {
+    remarks.push(`${describeDoubt(badInput)}. Gyre piped it in as it is.`);
+  }
+  const added = addedArguments(results);
+  if (added) {
+    remarks.push(
+      `Gyre added ${added}, because your node otherwise starts with a random msg_id.`,
+    );
+  }
+  if (skipped.length > 0) {
+    const names = listFiles(skipped);
+    remarks.push(
+      `Skipped ${names}: the files of a sample have names such as input-1.jsonl and expected-1.txt.`,
+    );
+  }
+  return remarks;
+}
+
+/** Returns each kind of hint at most once, for the first sample that has it. */
+export function hintsOf(results: readonly Judged[]): string[] {
+  const firstOf = (hintFor: (result: Judged) => string | undefined) =>
+    results.flatMap((result) => hintFor(result) ?? []).slice(0, 1);
+  return [
+    ...firstOf(unansweredHint),
+    ...firstOf(unhandledHint),
+    ...firstOf(emptySampleHint),
+    ...firstOf(cutOffHint),
+    ...exitHints(results),
+    ...firstOf(extraLineHint),
+  ];
+}
+
+function unansweredHint(result: Judged): string | undefined {
+  const { number, unanswered: [request], runs, incompleteRuns = runs } = result;
+  if (request === undefined) return undefined;
+  const when = incompleteRuns < runs
+    ? ` in ${incompleteRuns} of ${runs} runs`
+    : "";
+  const subject = describeRequest(request, number);
+  return `${subject} got no reply${when}. The sample doesn't list that reply, but the exercise may still want it`;
+}
+
+function unhandledHint({ number, unhandled }: Judged): string | undefined {
+  const [request] = unhandled;
+  if (request === undefined) return undefined;
+  const subject = describeRequest(request, number);
+  return `${subject} got error ${request.code}. The sample doesn't list that reply, but the exercise may want another one`;
+}
+
+function emptySampleHint(result: Judged): string | undefined {
+  const { number, sample, uncompared } = result;
+  return sample.expected.length === 0 && uncompared.length > 0
+    ? `sample ${number} lists no output, so Gyre compared nothing`
+    : undefined;
+}
+
+function cutOffHint({ outcome, doubt }: Judged): string | undefined {
+  const isCutOff = doubt?.flaw.kind === "outside-sample";
+  if (outcome !== "passed" || !isCutOff) return undefined;
+  const flaw = describeDoubt(doubt);
+  return `${flaw}. If it is part of the output, remove the text before it`;
+}
+
+function describeRequest({ type, line }: Request, sample: number): string {
+  const name = escapeInvisible(formatValue(type));
+  return `the request ${name} in line ${line} of sample ${sample}`;
+}
+
+function extraLineHint({ difference, outcome }: Judged): string | undefined {
+  if (!difference || outcome === "unclear") return undefined;
+  const { expected, found = "", allowsMessages } = difference;
+  if (expected !== undefined) return undefined;
+  if (!readMessage(found)) {
+    return "Gyre checks all of stdout, so print logs to stderr";
+  }
+  return allowsMessages
+    ? 'a message needs "src", "dest" and "body"'
+    : "Gyre allows further messages only if a sample leaves a request unanswered";
+}

@@ -1,0 +1,20 @@
+/** Notices when the user presses Enter. */
+import process from "node:process";
+import { textOf } from "../../../tools/languages/shared/folders.ts";
+
+/** Calls a function after each line that the user types. Returns a function that stops this, or `undefined` without a keyboard. */
+export function onEnter(listener: () => void): (() => void) | undefined {
+  const { stdin } = process;
+  if (!stdin.isTTY || isInBackground()) return undefined;
+  // Reading fails once the terminal is closed.
+  stdin.on("data", listener).on("error", () => {});
+  return () => void stdin.destroy();
+}
+
+/** The system stops a background job that reads from its terminal. Only Linux has this file. */
+function isInBackground(): boolean {
+  const stat = textOf("/proc/self/stat");
+  const [, , group, , , foreground] = stat.slice(stat.lastIndexOf(")") + 2)
+    .split(" ");
+  return group !== foreground;
+}

@@ -1,0 +1,48 @@
+/** Decides which rows of a table the user is waiting for. */
+import { resolve, sep } from "node:path";
+import type { Row } from "../../shared/challenges/table.ts";
+import type { Round } from "./round.ts";
+
+type Past = Pick<Round, "changed" | "failed" | "passed">;
+
+export interface RowOrder {
+  /** All rows, in the order in which they start. */
+  ordered: Row[];
+  /** The row that runs alone before any other is built. */
+  first: Row | undefined;
+  /** The rows that get a short search. */
+  searched: Row[];
+}
+
+/** Rows whose source has changed come first. Within both groups, those that have failed do. */
+export function orderOf(rows: readonly Row[], past: Past): RowOrder {
+  const changed = new Set(past.changed.flatMap((file) => nearest(rows, file)));
+  const hasFailed = ({ id }: Row) => past.failed.includes(id);
+  const hasPassed = ({ id }: Row) => past.passed.includes(id);
+  const rankOf = (row: Row) =>
+    (changed.has(row) ? 2 : 0) + Number(hasFailed(row));
+  const ordered = rows.toSorted((a, b) => rankOf(b) - rankOf(a));
+  // A row that has never run may turn out to be unsolved.
+  const isSolved = (row: Row) => !row.mayBeUnsolved || hasPassed(row);
+  return {
+    ordered,
+    first: ordered.find((row) =>
+      hasFailed(row) || changed.has(row) && isSolved(row)
+    ),
+    searched: ordered.filter((row) =>
+      changed.size === 0 || changed.has(row) || !hasPassed(row)
+    ),
+  };
+}
+
+/** Returns the rows whose programs share the longest path with a file. A common library is equally near to all of them. */
+function nearest(rows: readonly Row[], file: string): Row[] {
+  const parts = file.split(sep);
+  const lengths = rows.map(({ program }) => {
+    if (program === undefined) return 0;
+    const own = resolve(program).split(sep);
+    const end = own.findIndex((part, i) => part !== parts[i]);
+    return end === -1 ? own.length : end;
+  });
+  return rows.filter((_, i) => lengths[i] === Math.max(...lengths));
+}

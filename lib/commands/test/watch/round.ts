@@ -1,0 +1,100 @@
+/**
+ * The link between a watch and one of its rounds. Each round is a process of its
+ * own, so a watch can end it at any time, and inherits no state from it.
+ */
+import { appendFileSync } from "node:fs";
+import { onRunFolder } from "../../../tools/process/run_folder.ts";
+import {
+  type Ending,
+  plainEnding,
+} from "../../../tools/diagnosis/analysis/ending.ts";
+import type { CommandResult } from "../../../tools/report/terminal/command_result.ts";
+import { textOf } from "../../../tools/languages/shared/folders.ts";
+
+/** This variable tells a process to read a {@linkcode Round} from stdin, as a line of JSON. */
+export const ROUND_VARIABLE = "GYRE_WATCH_ROUND";
+
+export interface Round {
+  /** The arguments of `gyre test`. */
+  args: readonly string[];
+  /** The file to which the round appends its events. */
+  journal: string;
+  /** The challenges that failed their latest search or test, and those that passed. */
+  failed: readonly string[];
+  passed: readonly string[];
+  /** The files that have changed since the last complete round. */
+  changed: readonly string[];
+  /** The notes that earlier rounds have printed. */
+  said: readonly string[];
+}
+
+export interface StepResult {
+  kind: "result";
+  step: "search" | "test";
+  /** A challenge, a workload or "samples". */
+  name: string;
+  /** It is missing if the program could not be started. */
+  ending: Ending | undefined;
+}
+
+export type RoundEvent =
+  | { kind: "program"; path: string }
+  | { kind: "folder"; path: string }
+  | { kind: "began"; path: string }
+  /** It supersedes the run or table of the same name. A search that passes stores nothing. */
+  | { kind: "stored"; name: string; path: string | undefined }
+  | { kind: "said"; text: string }
+  | StepResult;
+
+/** Lets the watch remove this thread's temporary folders. A round that is killed can't do that. */
+export function recordFolders(round: Round | undefined): void {
+  onRunFolder((path) => record(round, { kind: "folder", path }));
+}
+
+/** Any thread may call this. */
+export function record(round: Round | undefined, event: RoundEvent): void {
+  if (round) appendFileSync(round.journal, `${JSON.stringify(event)}\n`);
+}
+
+export function recordResult(
+  round: Round | undefined,
+  step: StepResult["step"],
+  name: string,
+  result: CommandResult,
+): void {
+  if (result.ending.grade === "interrupted") return;
+  record(round, {
+    kind: "result",
+    step,
+    name,
+    ending: endingOfProgram(result),
+  });
+}
+
+/** An error of Gyre or of the system says nothing about the program. */
+export function endingOfProgram(result: CommandResult): Ending {
+  if (result.kind !== "error") return result.ending;
+  return result.verdict?.ending ?? plainEnding("unknown");
+}
+
+/** Whether a run has failed, or has no verdict but a proven cause. */
+export function isFinding({ grade, failureKind }: Ending): boolean {
+  return grade === "invalid" || grade === "failed" ||
+    grade === "unknown" && failureKind !== undefined;
+}
+
+/** Returns the notes that no earlier round has printed. The caller must print them. */
+export function unsaid(
+  round: Round | undefined,
+  notes: readonly string[],
+): string[] {
+  const fresh = notes.filter((text) => !round?.said.includes(text));
+  for (const text of fresh) record(round, { kind: "said", text });
+  return fresh;
+}
+
+/** The last line is left out if the round was killed while it wrote that. */
+export function eventsIn(journal: string): RoundEvent[] {
+  const lines = textOf(journal).split("\n").slice(0, -1);
+  return lines.map((line) => JSON.parse(line));
+}

@@ -1,0 +1,38 @@
+/** Searches the rows of a watch's table, and reports their results to the watch. */
+import type { Searched, Task } from "../../shared/challenges/command.ts";
+import { endingOfTest, type Row } from "../../shared/challenges/table.ts";
+import { record, recordResult, type Round } from "./round.ts";
+
+/** Searches rows in turn. It stops at the first finding, because the screen has room for only one. */
+export async function searchRows<Options>(
+  rows: readonly Row[],
+  tasks: Map<Row, Task<Options>>,
+  signal: AbortSignal,
+  search: (task: Task<Options>) => Promise<Searched<Options>> | undefined,
+): Promise<void> {
+  for (const row of rows) {
+    if (signal.aborted || rows.some(({ finding }) => finding)) return;
+    const task = tasks.get(row);
+    const searched = task && await search(task);
+    if (searched === undefined) continue;
+    tasks.set(row, searched.task);
+    row.finding = searched.finding;
+  }
+}
+
+/** Records the rows that have ended. Recording one twice does no harm. */
+export function recordRows(
+  round: Round | undefined,
+  rows: readonly Row[],
+): void {
+  for (const row of rows) {
+    const { id: name, result, verdict, isOptional } = row;
+    if (result === undefined || isOptional) continue;
+    if (verdict === undefined) {
+      const ending = endingOfTest({ ...row, result });
+      recordResult(round, "test", name, { ...result, ending });
+    } else {
+      record(round, { kind: "result", step: "test", name, ending: undefined });
+    }
+  }
+}

@@ -1,0 +1,117 @@
+/** The short search before each test of a watch. It finds many mistakes sooner, and races that virtual time hides. */
+import {
+  type Arguments,
+  parseFlags,
+  UsageError,
+} from "../../../util/command_line.ts";
+import { requestOf, withArguments } from "../../shared/challenges/arguments.ts";
+import type {
+  Output,
+  Searched,
+  Task,
+  Workshop,
+} from "../../shared/challenges/command.ts";
+import {
+  type SimCommand,
+  simCommand,
+  type SimOptions,
+} from "../../sim/command.ts";
+import { SIM } from "../../sim/flags.ts";
+import type { GradedTest } from "../run.ts";
+import { endingOfProgram, isFinding, record, recordResult } from "./round.ts";
+import { VERDICT_ROWS } from "./screen.ts";
+import {
+  type CommandResult,
+  runOf,
+  searchOf,
+} from "../../../tools/report/terminal/command_result.ts";
+import { isHint, noteText } from "../../../tools/diagnosis/words/note.ts";
+import {
+  type Abridged,
+  runWithVerdict,
+} from "../../shared/challenges/print_verdict.ts";
+
+/** Four seeds in a row include each style of run. */
+const FLAGS: readonly string[] = ["--seeds", "4", "--shrink-seconds", "0"];
+/** No further seed starts after this time, so that a slow program gets its test, in ms. */
+const MAX_MS = 10_000;
+
+/** Searches, and prints a finding. In real time, there is no search, because it would take as long as the test. */
+export async function searchBriefly(
+  task: Task<GradedTest>,
+  workshop: Workshop,
+  output: Output,
+): Promise<Searched<GradedTest>> {
+  const { test, samples, round } = task.options;
+  const { name = "" } = task;
+  if (samples || !test.pace || output.isJson) return { task };
+  const command = simCommand(`${workshop.gyre} sim`, workshop.gyre);
+  const search = await prepare(command, task.options, workshop);
+  if (search === undefined) return { task };
+  const abridge = (result: CommandResult): Abridged | undefined =>
+    isFinding(endingOfProgram(result))
+      ? undefined
+      : { result: briefly(result, output.isRow) };
+  const report = (result: CommandResult) => {
+    const path = runOf(result)?.stored?.directory;
+    record(round, { kind: "stored", name: `search of ${name}`, path });
+    recordResult(round, "search", name, result);
+  };
+  const space = {
+    ...output,
+    isRow: true, // the test replaces store/latest
+    rows: output.rows && output.rows - VERDICT_ROWS,
+    label: `Short search of ${name}`,
+  };
+  const result = await runWithVerdict(command, search, space, abridge, report);
+  const hasFinding = isFinding(endingOfProgram(result));
+  if (!hasFinding && result.ending.grade !== "valid") return { task };
+  const { blindSpots = [] } = searchOf(result) ?? {};
+  return {
+    task: { ...task, options: { ...task.options, blindSpots } },
+    finding: hasFinding ? result : undefined,
+  };
+}
+
+/**
+ * Shortens a result without a finding. The test will probably have the same problem, and
+ * explain it. But it may lack the search's hints, so the first of those stays.
+ */
+function briefly(result: CommandResult, isRow: boolean): CommandResult {
+  const { ending, summary } = result;
+  if (isRow) return { kind: "plain", ending, summary, lines: [] };
+  if (result.kind === "error") {
+    return { ...result, lines: [summary], verdict: undefined };
+  }
+  const [hint] = result.lines.filter(isHint);
+  const lines = hint ? [summary, noteText(hint)] : [summary];
+  return { kind: "plain", ending, summary, lines };
+}
+
+async function prepare(
+  command: SimCommand,
+  { sim, test: { seed, date } }: GradedTest,
+  workshop: Workshop,
+): Promise<Task<SimOptions> | undefined> {
+  const args = withArguments(sim, [
+    ...FLAGS,
+    "--seed",
+    String(seed),
+    ...date ? ["--date", date] : [],
+  ]);
+  try {
+    const parsed = parseFlags(SIM, args) as Arguments<typeof SIM.flags>;
+    // The test has given the same warnings.
+    const task = await command.prepare(requestOf(parsed, args), {
+      ...workshop,
+      warn() {},
+    });
+    task.options.plan.maxMs = MAX_MS;
+    task.options.plan.precedesTest = true;
+    return task;
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error;
+    workshop.warn(`the short search can't run: ${error.message}`);
+    return undefined;
+  }
+}

@@ -1,0 +1,140 @@
+/** `gyre test --watch`: tests again after each change of the source. */
+import { rmSync } from "node:fs";
+import { join } from "node:path";
+import process from "node:process";
+import {
+  createRunFolder,
+  removeRunFolder,
+} from "../../../tools/process/run_folder.ts";
+import {
+  interruptibly,
+  outlastInterrupts,
+} from "../../../tools/system/interrupt.ts";
+import { paintFor } from "../../../tools/report/terminal/verdict_colour.ts";
+import { shownPath } from "../../../tools/languages/shared/toolchain.ts";
+import { UsageError } from "../../../util/command_line.ts";
+import { onAbort } from "../../../util/on_abort.ts";
+import { plural } from "../../../util/plural.ts";
+import {
+  withArguments,
+  withoutSwitch,
+} from "../../shared/challenges/arguments.ts";
+import type { Self } from "../../shared/commands.ts";
+import { TEST, type TestValues } from "../../shared/test_options/flags.ts";
+import { randomSeed } from "../../shared/test_options/options.ts";
+import { onEnter } from "./enter.ts";
+import { lastLine } from "./last_line.ts";
+import { Memory } from "./memory.ts";
+import { eventsIn, type StepResult } from "./round.ts";
+import { RoundProcess } from "./round_process.ts";
+import { clearScreen, screenOf } from "./screen.ts";
+import { Sources } from "./sources.ts";
+
+/**
+ * Runs rounds until the user interrupts.
+ *
+ * @param args The arguments of each round, apart from its seed.
+ */
+export async function watch(
+  self: Self,
+  values: TestValues,
+  args: readonly string[],
+): Promise<void> {
+  const { samples, save } = values;
+  if (save) {
+    throw new UsageError("use --save first, and then --watch without it");
+  }
+  outlastInterrupts(); // a second Ctrl-C must not skip the clean-up
+  const folder = createRunFolder();
+  const state = new Watch(self, join(folder, "journal"), new Sources(samples));
+  const own = withoutSwitch(args, "--watch");
+  await interruptibly((signal) => state.run(values, own, signal))
+    .finally(() => removeRunFolder(folder));
+}
+
+class Watch {
+  readonly #self: Self;
+  readonly #journal: string;
+  readonly #sources: Sources;
+  readonly #memory = new Memory();
+  #next: RoundProcess;
+
+  constructor(self: Self, journal: string, sources: Sources) {
+    this.#sources = sources;
+    this.#self = self;
+    this.#next = new RoundProcess(self);
+    this.#journal = journal;
+  }
+
+  async run(
+    { bin, json, seed: fixedSeed }: TestValues,
+    args: readonly string[],
+    signal: AbortSignal,
+  ): Promise<void> {
+    this.#sources.add(bin!, Infinity);
+    const ownsScreen = !json && screenOf() !== undefined;
+    let enter = new AbortController();
+    const stopReading = ownsScreen ? onEnter(() => enter.abort()) : undefined;
+    onAbort(signal, () => enter.abort());
+    let seed = randomSeed();
+    if (ownsScreen) clearScreen();
+    while (!signal.aborted) {
+      enter = new AbortController();
+      const added = fixedSeed === undefined ? ["--seed", String(seed)] : [];
+      const change = this.#sources.changes(enter.signal);
+      const results = await this.#play(withArguments(args, added), change);
+      if (signal.aborted) break;
+      this.#next = new RoundProcess(this.#self);
+      if (results) this.#printEnd(results, stopReading !== undefined);
+      const files = await change;
+      if (signal.aborted) break;
+      this.#memory.addChanges(files);
+      const keepsSeed = files.length > 0 &&
+        this.#memory.facts.failed.length > 0;
+      if (!keepsSeed) seed = randomSeed();
+      if (ownsScreen) clearScreen();
+      else console.error("");
+      console.error(`──── ${reasonText(files, fixedSeed ?? seed)} ────`);
+    }
+    stopReading?.();
+    await this.#next.end();
+  }
+
+  /** Runs one round, and cancels it when `cancellation` resolves. Returns its results if it ran to its end. */
+  async #play(
+    args: readonly string[],
+    cancellation: Promise<unknown>,
+  ): Promise<StepResult[] | undefined> {
+    const round = { ...this.#memory.facts, args, journal: this.#journal };
+    const startMs = Date.now();
+    const isWhole = await this.#next.play(round, cancellation);
+    const events = eventsIn(this.#journal);
+    rmSync(this.#journal, { force: true });
+    for (const event of events) {
+      if (event.kind === "program") this.#sources.add(event.path, startMs);
+      if (event.kind === "folder") removeRunFolder(event.path);
+    }
+    this.#memory.learn(events, isWhole);
+    return isWhole ? events.filter((one) => one.kind === "result") : undefined;
+  }
+
+  #printEnd(results: readonly StepResult[], hasKeyboard: boolean): void {
+    const paint = paintFor(process.stderr, process.env);
+    const files = plural(this.#sources.count, "file");
+    const keys = `${hasKeyboard ? "Enter runs again. " : ""}Ctrl-C ends this.`;
+    const status = paint(`${TEST.name}: watching ${files}. ${keys}`, "soft");
+    console.error(`${status}\n${lastLine(results, paint)}`);
+  }
+}
+
+/** Says why a round starts. Without changed files, the user has pressed Enter. */
+function reasonText(
+  [first, ...others]: readonly string[],
+  seed: number,
+): string {
+  if (first === undefined) return `again, with seed ${seed}`;
+  const more = others.length > 0
+    ? ` and ${plural(others.length, "other file")}`
+    : "";
+  return `${shownPath(first)}${more} changed`;
+}
