@@ -5,8 +5,8 @@ import { EXPORTS } from "../lib/util/installation.ts";
 /** The modules that the commands load by computed names, as paths in `lib/` without extension. */
 export const ENTRIES: readonly string[] = [
   ...Object.keys(COMMANDS).map((name) => `commands/${name}/main`),
-  "commands/shared/challenges/worker",
-  "commands/shared/challenges/stated/shell_words",
+  "commands/shared/table/worker",
+  "commands/shared/picking/stated/shell_words",
   "tools/report/terminal/unexpected_error",
   "tools/report/pages/formatter",
   "tools/report/terminal/safe_console",

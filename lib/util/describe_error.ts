@@ -40,3 +40,14 @@ export function stackOf(error: unknown): string | undefined {
     return undefined;
   }
 }
+
+/** Returns the message of an error, without its name. Any other thrown value becomes a string. */
+export function errorMessage(error: unknown): string {
+  return error instanceof Error ? error.message : toStringSafely(error);
+}
+
+/** Returns the code of a system error, such as "ENOENT". */
+export function errorCode(error: unknown): string | undefined {
+  const code = error instanceof Error && "code" in error && error.code;
+  return typeof code === "string" ? code : undefined;
+}

@@ -5,11 +5,11 @@ import { join, relative } from "node:path";
 import {
   pickProgram,
   withNames,
-} from "../../lib/commands/shared/challenges/pick_program.ts";
+} from "../../lib/commands/shared/picking/pick_program.ts";
 import {
   programsFor,
   withProgramFor,
-} from "../../lib/commands/shared/challenges/programs.ts";
+} from "../../lib/commands/shared/picking/programs.ts";
 import { CHALLENGES } from "../../lib/testing/maelstrom/challenges.ts";
 import { programsIn } from "../../lib/tools/languages/programs.ts";
 import { test } from "../support/permissions.ts";

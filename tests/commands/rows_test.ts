@@ -6,13 +6,13 @@ import type {
   RunContext,
   Task,
 } from "../../lib/commands/shared/challenges/command.ts";
-import { runRows } from "../../lib/commands/shared/challenges/rows.ts";
+import { runRows } from "../../lib/commands/shared/table/run_rows.ts";
 import {
   type EndedRow,
   type Row,
   tableLines,
-} from "../../lib/commands/shared/challenges/table.ts";
-import { LiveTable } from "../../lib/commands/shared/challenges/table_view.ts";
+} from "../../lib/commands/shared/table/table.ts";
+import { LiveTable } from "../../lib/commands/shared/table/table_view.ts";
 import type { NodeError } from "../../lib/tools/diagnosis/analysis/node_error.ts";
 import type { Grade } from "../../lib/tools/diagnosis/analysis/ending.ts";
 import { resultWith } from "../support/results.ts";

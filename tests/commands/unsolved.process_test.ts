@@ -4,10 +4,10 @@ import { assert, assertEquals } from "@std/assert";
 import {
   type EndedRow,
   tableLines,
-} from "../../lib/commands/shared/challenges/table.ts";
+} from "../../lib/commands/shared/table/table.ts";
 import { examiner } from "../../lib/tools/runner/knowledge.ts";
 import type { Reaction } from "../../lib/tools/runner/reaction.ts";
-import { NO_PROGRAM } from "../../lib/commands/shared/challenges/unsolved.ts";
+import { NO_PROGRAM } from "../../lib/commands/shared/table/unsolved.ts";
 import { resultWith } from "../support/results.ts";
 import { uncheckedNote } from "../../lib/tools/diagnosis/words/note.ts";
 

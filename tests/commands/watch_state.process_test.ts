@@ -7,7 +7,7 @@ import {
   type Ending,
   plainEnding,
 } from "../../lib/tools/diagnosis/analysis/ending.ts";
-import type { StepResult } from "../../lib/commands/test/watch/round.ts";
+import type { StepResult } from "../../lib/commands/shared/round/round.ts";
 import { Sources } from "../../lib/commands/test/watch/sources.ts";
 import { test } from "../support/permissions.ts";
 import { inFolder } from "./folder.ts";

@@ -2,15 +2,15 @@
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { resolve } from "node:path";
-import { orderOf } from "../../lib/commands/test/watch/order.ts";
+import { orderOf } from "../../lib/commands/shared/round/order.ts";
 import { lastLine } from "../../lib/commands/test/watch/last_line.ts";
 import {
   type CommandResult,
   errorResult,
 } from "../../lib/tools/report/terminal/command_result.ts";
 import { resultWith } from "../support/results.ts";
-import { endingOfProgram } from "../../lib/commands/test/watch/round.ts";
-import { wordRows } from "../../lib/commands/test/watch/screen.ts";
+import { endingOfProgram } from "../../lib/commands/shared/round/round.ts";
+import { wordRows } from "../../lib/commands/shared/round/screen.ts";
 import { firstLines, shortTimeline } from "../../lib/tools/report/story/fit.ts";
 import { BRIEF, rowsOf } from "../../lib/tools/report/story/style.ts";
 

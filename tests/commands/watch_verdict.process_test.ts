@@ -8,7 +8,7 @@ import type {
   Workshop,
 } from "../../lib/commands/shared/challenges/command.ts";
 import { runAndPrint } from "../../lib/commands/shared/challenges/run_one.ts";
-import { eventsIn } from "../../lib/commands/test/watch/round.ts";
+import { eventsIn } from "../../lib/commands/shared/round/round.ts";
 import { TEST } from "../../lib/commands/shared/test_options/flags.ts";
 import { resultWith, storedIn } from "../support/results.ts";
 import { plainEnding } from "../../lib/tools/diagnosis/analysis/ending.ts";

@@ -13,8 +13,10 @@ process.stdout.write = (text: string, done?: unknown) => {
 };
 for await (const line of createInterface(process.stdin)) {
   const { cwd, args: [name, ...args] } = JSON.parse(line);
-  const folder = name === "render" ? "." : "../../lib/commands";
-  const { main } = await import(`${folder}/${name}.ts`);
+  const path = name === "render"
+    ? "./render.ts"
+    : `../../lib/commands/${name}/main.ts`;
+  const { main } = await import(path);
   forgetProbes();
   process.chdir(cwd);
   const outcome = await runMain(main, ...args)

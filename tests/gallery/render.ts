@@ -1,5 +1,5 @@
 /** Renders a stored run again, from its `results.json` and the source files alone. */
-import { tableLines } from "../../lib/commands/shared/challenges/table.ts";
+import { tableLines } from "../../lib/commands/shared/table/table.ts";
 import { statementLines } from "../../lib/tools/diagnosis/words/note.ts";
 import { reportHtml } from "../../lib/tools/report/pages/first_screen.ts";
 import { storyScreen } from "../../lib/tools/report/pages/story_screen.ts";

@@ -185,7 +185,7 @@ test("the analysis of a run imports no wording", () => {
 
 /** The files that lay a diagnosis out for the terminal, a table and the first screen of a report. */
 const RENDERERS =
-  /\/tools\/source\/|\/report\/(story|diagram|text|terminal\/(result_text|command_result)|pages\/(story_screen|first_screen|selection|excerpts|figures_pane))\b|\/challenges\/table\.ts/;
+  /\/tools\/source\/|\/report\/(story|diagram|text|terminal\/(result_text|command_result)|pages\/(story_screen|first_screen|selection|excerpts|figures_pane))\b|\/shared\/table\/table\.ts/;
 
 test("the renderers of a diagnosis neither name nor load anything that reads a run", () => {
   const reading = /\/runner\/|\/diagnosis\/(stacks\/|trail\/|examine|case)/;

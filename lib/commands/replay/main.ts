@@ -27,8 +27,8 @@ import {
 } from "../../util/command_line.ts";
 import { quoted } from "../../util/shell.ts";
 import { build, unlessInterrupted } from "../shared/build.ts";
-import type { Stated } from "../shared/challenges/pick_program.ts";
-import { withProgramFor } from "../shared/challenges/programs.ts";
+import type { Stated } from "../shared/picking/pick_program.ts";
+import { withProgramFor } from "../shared/picking/programs.ts";
 import { COMMANDS } from "../shared/commands.ts";
 import { onInterrupt } from "../../tools/system/interrupt.ts";
 import { programOf } from "../shared/program.ts";

@@ -28,7 +28,7 @@ import {
   type TestCommand,
 } from "../shared/test_options/options.ts";
 import { canShrink } from "./to_sim.ts";
-import { record, recordFolders, type Round } from "./watch/round.ts";
+import { record, recordFolders, type Round } from "../shared/round/round.ts";
 import {
   type Grading,
   limitsOf,

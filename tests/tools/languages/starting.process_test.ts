@@ -5,7 +5,7 @@ import { join, relative } from "node:path";
 import {
   programsFor,
   withProgramFor,
-} from "../../../lib/commands/shared/challenges/programs.ts";
+} from "../../../lib/commands/shared/picking/programs.ts";
 import {
   programOf,
   staleBuildOf,

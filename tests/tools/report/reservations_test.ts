@@ -5,7 +5,7 @@ import fc from "fast-check";
 import {
   jsonOf,
   tableLines,
-} from "../../../lib/commands/shared/challenges/table.ts";
+} from "../../../lib/commands/shared/table/table.ts";
 import { lastLine } from "../../../lib/commands/test/watch/last_line.ts";
 import { partitionDrops } from "../../../lib/testing/sim/cluster/partition_drops.ts";
 import { samplesVerdict } from "../../../lib/commands/test/samples/verdict.ts";

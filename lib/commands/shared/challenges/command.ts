@@ -14,7 +14,7 @@ import type {
   Flags,
 } from "../../../util/command_line.ts";
 import type { Build } from "../build.ts";
-import type { Round } from "../../test/watch/round.ts";
+import type { Round } from "../round/round.ts";
 
 /** The part of a command line that concerns one challenge and one program. */
 export interface Request<T extends Flags> {

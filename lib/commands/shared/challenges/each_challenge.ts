@@ -6,7 +6,7 @@ import { malformedChallenges, misplacedChallenge } from "./arguments.ts";
 import { type ChallengeCommand, EXIT_CODES, worstOf } from "./command.ts";
 import { withNodeAsBin } from "./node_flag.ts";
 import { runOne } from "./run_one.ts";
-import { runTable } from "./run_table.ts";
+import { runTable } from "../table/run_table.ts";
 import { selectionOf } from "./selection.ts";
 import { workshopOf } from "./workshop.ts";
 import { describeIgnored } from "../saved/location.ts";

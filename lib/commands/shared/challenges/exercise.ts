@@ -13,7 +13,7 @@ import {
 } from "../../../util/command_line.ts";
 import { requestOf, withArguments, withProgram } from "./arguments.ts";
 import type { ChallengeCommand, Workshop } from "./command.ts";
-import { withProgramFor } from "./programs.ts";
+import { withProgramFor } from "../picking/programs.ts";
 import { type Selection, selectionOf } from "./selection.ts";
 
 /** The wait for a reply after `init`, in ms. Each program that ignores unknown types costs this much. */

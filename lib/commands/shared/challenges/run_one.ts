@@ -7,8 +7,8 @@ import {
 } from "../../../tools/report/terminal/command_result.ts";
 import type { Arguments, Flags } from "../../../util/command_line.ts";
 import { save, savedFlags } from "../saved/requests.ts";
-import { recordResult, unsaid } from "../../test/watch/round.ts";
-import { rowsForVerdict, VERDICT_ROWS } from "../../test/watch/screen.ts";
+import { recordResult, unsaid } from "../round/round.ts";
+import { rowsForVerdict, VERDICT_ROWS } from "../round/screen.ts";
 import type {
   ChallengeCommand,
   Output,
@@ -17,9 +17,9 @@ import type {
   Workshop,
 } from "./command.ts";
 import { requestOf, type Start, withFlags, withProgram } from "./arguments.ts";
-import { withProgramFor } from "./programs.ts";
+import { withProgramFor } from "../picking/programs.ts";
 import type { Selection } from "./selection.ts";
-import { programText } from "./table.ts";
+import { programText } from "../table/table.ts";
 import { type Abridged, runWithVerdict } from "./print_verdict.ts";
 
 /** Returns the grade of the last run. */

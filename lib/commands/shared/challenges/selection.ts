@@ -27,7 +27,7 @@ import {
   withoutSwitch,
 } from "./arguments.ts";
 import type { ChallengeCommand } from "./command.ts";
-import type { NamedFile } from "./pick_program.ts";
+import type { NamedFile } from "../picking/pick_program.ts";
 import { type IgnoredFile, locateSaved } from "../saved/location.ts";
 
 /** The challenges and programs that a command line asks for. */

@@ -1,7 +1,7 @@
 /** The means with which a command prepares all of its tasks. */
 import type { Flags } from "../../../util/command_line.ts";
 import { builder } from "../build.ts";
-import { unsaid } from "../../test/watch/round.ts";
+import { unsaid } from "../round/round.ts";
 import type { ChallengeCommand, Workshop } from "./command.ts";
 
 export function workshopOf<T extends Flags, Options>(

@@ -2,12 +2,8 @@
 import { dirname, relative, resolve } from "node:path";
 import { programsIn } from "../../../tools/languages/programs.ts";
 import { isInside } from "../../../tools/languages/shared/folders.ts";
-import { type NamedFile, withNames } from "../challenges/pick_program.ts";
-import {
-  isProgramFolder,
-  isRunnable,
-  scriptIn,
-} from "../challenges/programs.ts";
+import { type NamedFile, withNames } from "../picking/pick_program.ts";
+import { isProgramFolder, isRunnable, scriptIn } from "../picking/programs.ts";
 import type { Entry } from "./entry.ts";
 import type { SavedFile } from "./file.ts";
 

@@ -8,8 +8,8 @@ import {
 } from "../../../util/command_line.ts";
 import { joinWithAnd } from "../../../util/join_with_and.ts";
 import type { Request } from "../challenges/command.ts";
-import { exactProgram } from "../challenges/programs.ts";
-import type { Row } from "../challenges/table.ts";
+import { exactProgram } from "../picking/programs.ts";
+import type { Row } from "../table/table.ts";
 import { TEST } from "../test_options/flags.ts";
 import { type Entry, SAVED_FLAGS } from "./entry.ts";
 import { type SavedFile, writeSaved } from "./file.ts";

@@ -7,7 +7,11 @@ import {
   onInterrupt,
   outlastInterrupts,
 } from "../../../tools/system/interrupt.ts";
-import { recordFolders, type Round, ROUND_VARIABLE } from "./round.ts";
+import {
+  recordFolders,
+  type Round,
+  ROUND_VARIABLE,
+} from "../../shared/round/round.ts";
 
 /** Waits for the round, unless the watch ends first. The round is cancelled when its input ends. */
 export async function joinRound(): Promise<Round | undefined> {

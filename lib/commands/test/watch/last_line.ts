@@ -11,7 +11,7 @@ import {
   withWarning,
 } from "../../../tools/diagnosis/words/ending_words.ts";
 import type { Paint } from "../../../tools/report/terminal/verdict_colour.ts";
-import { isFinding, type StepResult } from "./round.ts";
+import { isFinding, type StepResult } from "../../shared/round/round.ts";
 
 /** The words for the results that are no pass, from the worst to the best. */
 const OTHERS = {

@@ -7,7 +7,7 @@ import {
   type Round,
   type RoundEvent,
   type StepResult,
-} from "./round.ts";
+} from "../../shared/round/round.ts";
 
 export class Memory {
   /** By challenge: whether its latest test passed. */

@@ -4,7 +4,7 @@ import { once } from "node:events";
 import process from "node:process";
 import type { Writable } from "node:stream";
 import type { Self } from "../../shared/commands.ts";
-import { type Round, ROUND_VARIABLE } from "./round.ts";
+import { type Round, ROUND_VARIABLE } from "../../shared/round/round.ts";
 
 /** A cancelled round gets this long to end its nodes, in ms. Then it is killed, and they end with it. */
 const CANCEL_MS = 2000;

@@ -18,8 +18,13 @@ import {
 } from "../../sim/command.ts";
 import { SIM } from "../../sim/flags.ts";
 import type { GradedTest } from "../run.ts";
-import { endingOfProgram, isFinding, record, recordResult } from "./round.ts";
-import { VERDICT_ROWS } from "./screen.ts";
+import {
+  endingOfProgram,
+  isFinding,
+  record,
+  recordResult,
+} from "../../shared/round/round.ts";
+import { VERDICT_ROWS } from "../../shared/round/screen.ts";
 import {
   type CommandResult,
   runOf,

@@ -25,9 +25,9 @@ import { randomSeed } from "../../shared/test_options/options.ts";
 import { onEnter } from "./enter.ts";
 import { lastLine } from "./last_line.ts";
 import { Memory } from "./memory.ts";
-import { eventsIn, type StepResult } from "./round.ts";
+import { eventsIn, type StepResult } from "../../shared/round/round.ts";
 import { RoundProcess } from "./round_process.ts";
-import { clearScreen, screenOf } from "./screen.ts";
+import { clearScreen, screenOf } from "../../shared/round/screen.ts";
 import { Sources } from "./sources.ts";
 
 /**

@@ -7,8 +7,8 @@ import type { Flags } from "../../../util/command_line.ts";
 import { stringifyExact } from "../../../util/exact_json.ts";
 import { LEAKS_COMMAND } from "../../leaks/main.ts";
 import { TEST_COMMAND } from "../../test/main.ts";
-import { attempt } from "./attempt.ts";
-import type { ChallengeCommand } from "./command.ts";
+import { attempt } from "../challenges/attempt.ts";
+import type { ChallengeCommand } from "../challenges/command.ts";
 import type { Order, Report } from "./row_threads.ts";
 
 type Command = Pick<ChallengeCommand<Flags, unknown>, "line" | "run">;

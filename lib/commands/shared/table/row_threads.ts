@@ -7,8 +7,8 @@ import { runOf } from "../../../tools/report/terminal/command_result.ts";
 import { parseExact } from "../../../util/exact_json.ts";
 import { moduleUrl } from "../../../util/installation.ts";
 import { onAbort } from "../../../util/on_abort.ts";
-import { resultOfError } from "./attempt.ts";
-import type { RunContext, Task, TaskResult } from "./command.ts";
+import { resultOfError } from "../challenges/attempt.ts";
+import type { RunContext, Task, TaskResult } from "../challenges/command.ts";
 
 /** A message to a thread. */
 export type Order =
@@ -69,7 +69,7 @@ export class RowThreads<Options> {
 
   #start(slot: number): Thread {
     const tell = (report: Report | Error) => this.#listeners.get(slot)!(report);
-    const url = moduleUrl("commands/challenges/worker");
+    const url = moduleUrl("commands/shared/table/worker");
     const thread = startThread<Report>(url, tell, (text) => {
       this.#threads.delete(slot);
       tell(new Error(text));

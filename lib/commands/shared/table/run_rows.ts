@@ -6,13 +6,13 @@ import {
   runOf,
 } from "../../../tools/report/terminal/command_result.ts";
 import type { Flags } from "../../../util/command_line.ts";
-import { attempt } from "./attempt.ts";
+import { attempt } from "../challenges/attempt.ts";
 import type {
   ChallengeCommand,
   RunContext,
   Task,
   TaskResult,
-} from "./command.ts";
+} from "../challenges/command.ts";
 import type { RowThreads } from "./row_threads.ts";
 import { type Room, sideBySide } from "./side_by_side.ts";
 import type { Row } from "./table.ts";

@@ -6,7 +6,12 @@ import {
 } from "../../../tools/languages/shared/toolchain.ts";
 import { plainResult } from "../../../tools/report/terminal/command_result.ts";
 import type { Flags } from "../../../util/command_line.ts";
-import type { ChallengeCommand, Request, Task, Workshop } from "./command.ts";
+import type {
+  ChallengeCommand,
+  Request,
+  Task,
+  Workshop,
+} from "../challenges/command.ts";
 import type { Row } from "./table.ts";
 import { NO_PROGRAM, untested } from "./unsolved.ts";
 

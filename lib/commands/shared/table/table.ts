@@ -33,7 +33,7 @@ import { joinWithAnd } from "../../../util/join_with_and.ts";
 import { plural } from "../../../util/plural.ts";
 import { quoted } from "../../../util/shell.ts";
 import type { Entry } from "../saved/entry.ts";
-import type { Stated } from "./pick_program.ts";
+import type { Stated } from "../picking/pick_program.ts";
 import {
   resultJson,
   resultText,

@@ -36,7 +36,9 @@ export async function statementsIn(
   let library: typeof import("./shell_words.ts");
   try {
     // Not a literal: Deno would download the package for every repository.
-    library = await import(moduleUrl("commands/challenges/stated/shell_words"));
+    library = await import(
+      moduleUrl("commands/shared/picking/stated/shell_words")
+    );
   } catch {
     warn(
       "the package shell-quote didn't load, so Gyre ignores the repository's own commands. Check your network",

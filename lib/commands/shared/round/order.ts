@@ -1,6 +1,6 @@
 /** Decides which rows of a table the user is waiting for. */
 import { resolve, sep } from "node:path";
-import type { Row } from "../../shared/challenges/table.ts";
+import type { Row } from "../table/table.ts";
 import type { Round } from "./round.ts";
 
 type Past = Pick<Round, "changed" | "failed" | "passed">;

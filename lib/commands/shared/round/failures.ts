@@ -1,9 +1,5 @@
 /** Prints the failures in a watch's table that the user has probably just caused, without waiting for the other rows. */
-import {
-  type EndedRow,
-  type Row,
-  sectionOf,
-} from "../../shared/challenges/table.ts";
+import { type EndedRow, type Row, sectionOf } from "../table/table.ts";
 import type { Round } from "./round.ts";
 
 /**

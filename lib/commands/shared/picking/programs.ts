@@ -23,7 +23,7 @@ import {
 } from "./pick_program.ts";
 import { pickStated } from "./stated/pick.ts";
 import { statementsIn } from "./stated/statements.ts";
-import { programText } from "./table.ts";
+import { programText } from "../table/table.ts";
 
 /**
  * Finds the program for a single challenge, and passes it to `prepare`. The

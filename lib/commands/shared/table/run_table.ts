@@ -9,19 +9,23 @@ import { NOT_RUN } from "../../../tools/report/terminal/command_result.ts";
 import type { CommandLine, Flags } from "../../../util/command_line.ts";
 import { onAbort } from "../../../util/on_abort.ts";
 import { isWorthSaving, save, savedFlags } from "../saved/requests.ts";
-import { failurePrinter } from "../../test/watch/failures.ts";
-import { orderOf } from "../../test/watch/order.ts";
-import { recordRows, searchRows } from "../../test/watch/rows.ts";
-import { requestFor, withFlags, withProgram } from "./arguments.ts";
-import { type ChallengeCommand, type Workshop, worstOf } from "./command.ts";
-import type { Picked } from "./pick_program.ts";
+import { failurePrinter } from "../round/failures.ts";
+import { orderOf } from "../round/order.ts";
+import { recordRows, searchRows } from "../round/rows.ts";
+import { requestFor, withFlags, withProgram } from "../challenges/arguments.ts";
+import {
+  type ChallengeCommand,
+  type Workshop,
+  worstOf,
+} from "../challenges/command.ts";
+import type { Picked } from "../picking/pick_program.ts";
 import { preparer } from "./prepare_rows.ts";
 import { printTable } from "./print_table.ts";
-import { adviceOn, programsFor } from "./programs.ts";
+import { adviceOn, programsFor } from "../picking/programs.ts";
 import { RowThreads } from "./row_threads.ts";
-import { runRows } from "./rows.ts";
-import { outputOf, runAndPrint } from "./run_one.ts";
-import type { Selection, Table } from "./selection.ts";
+import { runRows } from "./run_rows.ts";
+import { outputOf, runAndPrint } from "../challenges/run_one.ts";
+import type { Selection, Table } from "../challenges/selection.ts";
 import { type EndedRow, folded, jsonOf, type Row } from "./table.ts";
 import { viewOf } from "./table_view.ts";
 import { dropUnsolved, NO_PROGRAM, untested } from "./unsolved.ts";

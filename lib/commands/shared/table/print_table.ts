@@ -8,11 +8,11 @@ import { plainText } from "../../../tools/diagnosis/words/event_words.ts";
 import type { Flags } from "../../../util/command_line.ts";
 import { quoted } from "../../../util/shell.ts";
 import { FILE_NAME } from "../saved/location.ts";
-import { record, unsaid } from "../../test/watch/round.ts";
-import { envFlags, leadingChallenges } from "./arguments.ts";
-import type { ChallengeCommand } from "./command.ts";
-import { fits } from "./pick_program.ts";
-import type { Selection, Table } from "./selection.ts";
+import { record, unsaid } from "../round/round.ts";
+import { envFlags, leadingChallenges } from "../challenges/arguments.ts";
+import type { ChallengeCommand } from "../challenges/command.ts";
+import { fits } from "../picking/pick_program.ts";
+import type { Selection, Table } from "../challenges/selection.ts";
 import { type EndedRow, type Row, tableLines } from "./table.ts";
 
 /** The largest number of commands for one row. */

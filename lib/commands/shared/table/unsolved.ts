@@ -8,7 +8,7 @@ import {
 import { examiner, type Knowledge } from "../../../tools/runner/knowledge.ts";
 import { asker } from "../../../tools/runner/reaction.ts";
 import { groupBy } from "../../../util/group_by.ts";
-import type { Task } from "./command.ts";
+import type { Task } from "../challenges/command.ts";
 import type { Row } from "./table.ts";
 
 const MAX_USAGE_LINES = 8;
