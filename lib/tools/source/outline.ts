@@ -5,13 +5,30 @@ const COMMENT =
   /^(\/\/|\/\*|\*( |\/|$)|#(?![a-z]\w*\()|(?!(else|try|except|finally|default):)\w+:$)/;
 /** Matches the end of a block or of a long signature. */
 const CONTINUES = /^([)\]{]|\}(?! else)|(end|where)$)/;
+
+// An unclosed block comment or raw string extends to the end of the file.
+// Otherwise, each of many such starts would search the whole file again.
+const BLOCK_COMMENT = /^[ \t]*\/\*[^]*?(?:\*\/|(?![^]))/;
+const RUST_RAW_STRING = /\br#"[^]*?(?:"#|(?![^]))/;
+const TRIPLE_QUOTED_STRING = /"""[^]*?"""|'{3}[^]*?'{3}/;
+const BACKTICK_STRING = /`[^`]*`/;
+const LINE_COMMENT = /\/\/.*/;
+const SHORT_STRING = /"(?:\\.|[^"\\\n])*"/;
 /**
- * Matches a comment or a string. The further lines of a long one may look like code, and
- * a short one may contain the start of a long one. Some extend to the end of the file if
- * nothing closes them, so that each of their starts doesn't search the whole file again.
+ * Matches the comments and strings that span lines, because those lines may look like code.
+ * It also consumes one-line comments and strings, so that a backtick in them starts nothing.
  */
-const LONG_TEXT =
-  /^[ \t]*\/\*[^]*?(?:\*\/|(?![^]))|"""[^]*?"""|'''[^]*?'''|\br#"[^]*?(?:"#|(?![^]))|\/\/.*|"(?:\\.|[^"\\\n])*"|`[^`]*`/gm;
+const LONG_TEXT = new RegExp(
+  [
+    BLOCK_COMMENT,
+    TRIPLE_QUOTED_STRING,
+    RUST_RAW_STRING,
+    LINE_COMMENT,
+    SHORT_STRING,
+    BACKTICK_STRING,
+  ].map(({ source }) => source).join("|"),
+  "gm",
+);
 const ONLY_BRACKETS = /^[\s()[\]{};,]*$/;
 
 interface Line {

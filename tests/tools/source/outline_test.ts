@@ -59,3 +59,19 @@ Deno.test("outline: a string or a comment opens no long text", () => {
   const { all } = new Functions("node.go", source.split("\n"));
   assertEquals(all.map(({ name }) => name), ["a", "b"]);
 });
+
+Deno.test("outline: a block comment has no code, even if it is never closed", () => {
+  const linesWithCode = (text: string) => {
+    const outline = new Outline(text);
+    return [1, 2, 3, 4].filter((line) => outline.hasCode(line));
+  };
+  assertEquals(linesWithCode("  /*\nold()\n*/\nrun()"), [4]);
+  assertEquals(linesWithCode("run()\n/*\nold()\nolder()"), [1]);
+  assertEquals(linesWithCode('x = r#"\nold()\nolder()'), [1]);
+  assertEquals(linesWithCode('glob("a/*")\nrun()'), [1, 2]);
+});
+
+Deno.test("outline: an escaped quote doesn't end a string", () => {
+  const outline = new Outline('x("\\"`")\nrun()\ny("`")');
+  assertEquals(outline.text(2), "run()");
+});
